@@ -33,7 +33,7 @@ const BUNDLES = {
   'commands/commands': 'src/cli/commands/commands.ts',
   'kafka-tools/tools': 'src/cli/kafka-tools/tools.ts',
   codecs: 'protocol/batch/codecs-thread.ts',
-  'schema-thread': 'src/apis/schema-thread.ts',
+  'schema-thread': 'src/services/in-broker/schema-thread.ts',
 };
 
 const GLOBALS = 'src/host/node/globals.ts';

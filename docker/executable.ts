@@ -19,7 +19,7 @@ const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 const THREADS = {
   'codecs.js': 'protocol/batch/codecs-thread.ts',
-  'schema-thread.js': 'src/apis/schema-thread.ts',
+  'schema-thread.js': 'src/services/in-broker/schema-thread.ts',
 };
 
 /** Removes indentation and comments. Names stay, for stack traces. */

@@ -11,12 +11,12 @@ const FORMATS = {
   protobuf: 'src/schema/protobuf/index.ts',
   'json-schema': 'src/schema/json-schema/index.ts',
 };
-const APIS = 'src/apis/apis.ts';
-const STANDALONE = 'src/standalone/standalone.ts';
-const CONSOLE = 'src/console/console.ts';
-const KAFKA_DIR = 'src/kafka-dir/bundle/kafka-dir.ts';
-const MIRROR = 'src/mirror/mirror.ts';
-const S3 = 'src/object-store/s3.ts';
+const APIS = 'src/services/in-broker/apis.ts';
+const STANDALONE = 'src/services/standalone/standalone.ts';
+const CONSOLE = 'src/services/console/server/console.ts';
+const KAFKA_DIR = 'src/migration/kafka-dir/bundle/kafka-dir.ts';
+const MIRROR = 'src/migration/mirror/mirror.ts';
+const S3 = 'src/data-dir/s3/s3.ts';
 const BROKER = 'src/cli/start/start.ts';
 
 /** Where an import of a project file leads, relative to the root; null for other imports. */

@@ -4,13 +4,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
-const FOLDER = 'src/console-page';
+const FOLDER = 'src/services/console/page';
 
 /** Returns what esbuild would for the module, so that the package and the executable treat it like a feature. */
 export async function buildPage({ absWorkingDir, outdir }) {
   const { outputFiles, metafile } = await build({
     absWorkingDir,
-    entryPoints: { script: 'src/console-page/main.tsx', style: `${FOLDER}/styles/all.css` },
+    entryPoints: { script: 'src/services/console/page/main.tsx', style: `${FOLDER}/styles/all.css` },
     outdir,
     bundle: true,
     minify: true,

@@ -6,8 +6,8 @@
 
 import { addressText } from '../protocol';
 import { EmbeddedNodes, InvalidOptionsError } from './embedded/nodes';
-import { type AdminServer, startAdmin } from './http/server';
 import { loadConsole } from './launch/console';
+import { type AdminServer, startAdmin } from './services/admin/server';
 import { TestControls } from './test-controls/controls';
 import { say as sayTo } from './test-controls/dispatch';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { segmentName } from '../../src/kafka-dir/segments';
+import { segmentName } from '../../src/migration/kafka-dir/segments';
 import { fetchJars } from '../jvm';
 import { runOk } from '../process';
 import type { Suite } from '../suite';

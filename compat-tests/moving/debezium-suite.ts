@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
-import { Reader } from '../../src/client/reader';
+import { Reader } from '../../src/client/consume/reader';
 import { waitUntil } from '../../tests/support/wait';
 import { connector } from '../connect/debezium';
 import { Postgres } from '../connect/postgres';

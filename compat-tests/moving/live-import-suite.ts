@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { segmentName } from '../../src/kafka-dir/segments';
+import { segmentName } from '../../src/migration/kafka-dir/segments';
 import { BrokerProcess } from '../../tests/support/broker-process';
 import { waitUntil } from '../../tests/support/wait';
 import { run } from '../process';

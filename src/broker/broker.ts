@@ -24,6 +24,7 @@ import { EventLog } from '../telemetry/events';
 import { type LogLevel, LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
 import { DiskHealth, failureNotice } from './disk-health';
+import { type LoadMirrors, withoutMirrors } from './mirrors';
 import { BrokerParts } from './parts';
 import type { RemoteHighWatermarks } from './remote-high-watermarks';
 import type { LoadSchemaChecker } from './schema-checker';
@@ -61,6 +62,8 @@ export interface BrokerOptions {
    * multi-broker cluster, where the other brokers wait for this one.
    */
   readonly beforeClients?: BeforeClients | undefined;
+  /** Without it, mirrors copy nothing. */
+  readonly loadMirrors?: LoadMirrors;
   /** Without it, a topic with schema validation rejects every batch. */
   readonly loadSchemaChecker?: LoadSchemaChecker | undefined;
 }
@@ -160,6 +163,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     events,
     trouble,
     replicasPerTurn,
+    loadMirrors: options.loadMirrors ?? withoutMirrors,
     loadSchemaChecker: options.loadSchemaChecker,
     security,
     authorizer,

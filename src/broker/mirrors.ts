@@ -1,14 +1,39 @@
 /** Loads the code of mirrors when the metadata first has a running one. */
 import { MIRROR_RESOURCE_TYPE, MIRROR_STATE } from '../config/mirror-config';
-import type { MirrorContext } from '../mirror/live/context';
-import type { Mirrors } from '../mirror/live/mirrors';
+import type { BrokerServices } from '../handlers/handler';
+import type { Stream, StreamHandler } from '../host/host';
+import type { PartitionReplica } from '../partition/replica/partition';
+import type { Logger } from '../telemetry/logger';
+
+/** What mirrors need of their broker. */
+export interface MirrorContext {
+  readonly services: Pick<BrokerServices, 'config' | 'endOffsets' | 'host' | 'metadata' | 'nodeId'>;
+  readonly logger: Logger;
+  replicaOf(topicId: string, index: number): PartitionReplica | undefined;
+  /** Connects to a broker of this cluster, with the permissions of a broker. */
+  connect(nodeId: number, stream: Stream): Promise<StreamHandler>;
+}
+
+interface Mirrors {
+  update(): void;
+  statusOf(name: string): Iterable<readonly [string, string]>;
+  close(): void;
+}
+
+export type LoadMirrors = () => Promise<{ createMirrors(context: MirrorContext): Mirrors }>;
+
+export const withoutMirrors: LoadMirrors = () =>
+  Promise.reject(new Error('the broker was started without them'));
 
 export class LazyMirrors {
   #mirrors: Mirrors | null = null;
   #isLoading = false;
   #isClosed = false;
 
-  constructor(private readonly context: () => MirrorContext) {}
+  constructor(
+    private readonly load: LoadMirrors,
+    private readonly context: () => MirrorContext,
+  ) {}
 
   /** Call it after the start, and when the settings of a mirror have changed. */
   update(): void {
@@ -20,7 +45,7 @@ export class LazyMirrors {
     );
     if (!isNeeded) return;
     this.#isLoading = true;
-    import('../mirror/mirror').then(
+    this.load().then(
       ({ createMirrors }) => {
         this.#mirrors = createMirrors(context);
         this.#isLoading = false;

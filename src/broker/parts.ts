@@ -43,7 +43,7 @@ import { cleanerSettingsOf } from '../partition/upkeep/cleaning';
 import { Housekeeping } from '../partition/upkeep/housekeeping';
 import { Scrubber } from '../partition/upkeep/scrubber';
 import { LogRuntime } from '../replicated/runtime';
-import { SchemaLog } from '../schema-log/schema-log';
+import { SchemaLog } from '../replicated/schema-log/schema-log';
 import type { AclSet, Authorizer } from '../security/authorizer/authorizer';
 import type { ListenerSecurity } from '../security/listeners/listener-security';
 import { brokerCaller } from '../security/principal';
@@ -67,7 +67,7 @@ import { HostedTopics } from './hosted-topics';
 import { InProcessClients } from './in-process-clients';
 import { leaderRecorder } from './leader-events';
 import { LinkAccess } from './link-access';
-import { LazyMirrors } from './mirrors';
+import { LazyMirrors, type LoadMirrors } from './mirrors';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteHighWatermarks } from './remote-high-watermarks';
 import { guardMetadataLog, whenWitnessed } from './restored-controller';
@@ -88,6 +88,7 @@ export interface BrokerPartsOptions {
   readonly trouble: DiskHealth;
   /** See `BrokerOptions`. */
   readonly replicasPerTurn: number | undefined;
+  readonly loadMirrors: LoadMirrors;
   readonly loadSchemaChecker: LoadSchemaChecker | undefined;
   readonly security: ListenerSecurity;
   /** null: every client may do everything. */
@@ -128,12 +129,15 @@ export class BrokerParts {
   /** null: a single broker, without other copies to repair from. */
   readonly #scrubber: Scrubber | null;
   readonly #coordinators: Coordinators;
-  readonly #mirrors = new LazyMirrors(() => ({
-    services: this.services,
-    logger: this.#options.levels.named('broker'),
-    replicaOf: (topicId, index) => this.#registry.get(topicId, index),
-    connect: (nodeId, stream) => this.inProcessClients.connect(nodeId, stream, brokerCaller),
-  }));
+  readonly #mirrors = new LazyMirrors(
+    () => this.#options.loadMirrors(),
+    () => ({
+      services: this.services,
+      logger: this.#options.levels.named('broker'),
+      replicaOf: (topicId, index) => this.#registry.get(topicId, index),
+      connect: (nodeId, stream) => this.inProcessClients.connect(nodeId, stream, brokerCaller),
+    }),
+  );
   #machine: MetadataMachine | null = null;
   #metadata: BrokerMetadata | null = null;
   #snapshots: Snapshots | null = null;

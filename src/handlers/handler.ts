@@ -11,7 +11,7 @@ import type { PartitionProblem } from '../metadata/availability';
 import type { Metadata } from '../metadata/types';
 import type { Lease, Partitions } from '../partition/types';
 import type { ClientQuotas } from '../quotas/client-quotas';
-import type { SchemaLog } from '../schema-log/schema-log';
+import type { SchemaLog } from '../replicated/schema-log/schema-log';
 import type { Authorizer } from '../security/authorizer/authorizer';
 import type { Permissions } from '../security/authorizer/permissions';
 import type { ListenerSecurity } from '../security/listeners/listener-security';

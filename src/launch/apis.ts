@@ -1,8 +1,9 @@
 /** Starts a broker together with its schema registry and HTTP API, whose code is loaded only if one of them is on. */
-import type { OpenPort } from '../apis/ports';
+
 import type { BrokerOptions, RunningBroker } from '../broker/broker';
 import type { BrokerConfig } from '../config/broker-config';
 import { RefusedSettingError } from '../security/refused-setting';
+import type { OpenPort } from '../services/in-broker/ports';
 
 export const API_NAMES = ['registry', 'rest'] as const;
 type ApiName = (typeof API_NAMES)[number];
@@ -58,11 +59,13 @@ export class ApiPorts {
     const ports = this.of(options.config.nodeId);
     const starting = start({
       ...options,
-      loadSchemaChecker: async (services) => (await import('../apis/apis')).createSchemaChecker(services),
+      loadMirrors: () => import('../migration/mirror/mirror'),
+      loadSchemaChecker: async (services) =>
+        (await import('../services/in-broker/apis')).createSchemaChecker(services),
     });
     if (Object.keys(ports).length === 0) return { ...(await starting), apis: {} };
     // The code loads while the broker waits for its disk.
-    const loading = import('../apis/apis');
+    const loading = import('../services/in-broker/apis');
     loading.catch(() => {});
     const broker = await starting;
     const apis: Partial<Record<ApiName, OpenPort>> = {};

@@ -205,9 +205,9 @@ function kafkaData(directory: string, command: string | null): readonly ForeignD
 async function kafkaDataBeside(directory: string): Promise<readonly ForeignData[]> {
   if (storeDirectory(directory) === directory) return kafkaData(directory, null);
   if (!hasKafkaData(directory)) return [];
-  const [first, ...more] = await (await import('../kafka-dir/bundle/kafka-dir')).partitionsWrittenSince(
-    directory,
-  );
+  const [first, ...more] = await (
+    await import('../migration/kafka-dir/bundle/kafka-dir')
+  ).partitionsWrittenSince(directory);
   if (first === undefined) return [];
   const others = more.length === 0 ? '' : ` and ${more.length} more`;
   const what = `Apache Kafka has written to ${first}${others} in ${directory} since Pyralog imported it`;

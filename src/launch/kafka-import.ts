@@ -19,7 +19,7 @@ export async function planKafkaImport(
   { draw, logger }: ImportOutput,
   refusal: (reason: string) => Error,
 ): Promise<() => Promise<void>> {
-  const { planFirstStart, progressReporter } = await import('../kafka-dir/bundle/kafka-dir');
+  const { planFirstStart, progressReporter } = await import('../migration/kafka-dir/bundle/kafka-dir');
   const reporter = progressReporter('Importing', {
     draw,
     info: (message) => logger.info(message),

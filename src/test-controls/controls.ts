@@ -4,7 +4,7 @@
  * only forward commands to it.
  */
 import type { RunningBroker } from '../broker/broker';
-import { type ExplainSubject, explain } from '../client/explain';
+import { type ExplainSubject, explain } from '../client/admin/explain';
 import type { BrokerConfig } from '../config/broker-config';
 import type { Handler } from '../handlers/handler';
 import type { Host } from '../host/host';

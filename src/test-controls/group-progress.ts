@@ -1,16 +1,16 @@
 /** Checks whether a group of any type is stable, and whether it has consumed everything. */
 import { ErrorCode } from '../../protocol';
-import type { Cluster } from '../client/cluster';
-import { findGroup, type GroupDescription } from '../client/group-descriptions';
-import { type GroupOffset, groupOffsets } from '../client/lag';
+import { findGroup, type GroupDescription } from '../client/admin/group-descriptions';
+import { type GroupOffset, groupOffsets } from '../client/admin/lag';
 import {
   endOffsets,
   partitionKey,
   partitionName,
   startOffsets,
   type TopicPartition,
-} from '../client/offsets';
-import { Reader } from '../client/reader';
+} from '../client/admin/offsets';
+import type { Cluster } from '../client/cluster';
+import { Reader } from '../client/consume/reader';
 import { counted } from '../text/counted';
 
 /** `state` describes what was seen, whether or not the condition holds. */

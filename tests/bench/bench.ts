@@ -25,7 +25,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { runOk } from '../../compat-tests/process';
-import { deleteTopics } from '../../src/client/topics';
+import { deleteTopics } from '../../src/client/admin/topics';
 import { buildOf } from '../support/earlier-build';
 import {
   type Brokers,

@@ -1,9 +1,9 @@
 /** Loads by ordinary clients: each takes a broker's address and a size, and returns figures. */
 import { CompressionTypes, Kafka, logLevel } from 'kafkajs';
 import { OffsetCommitRequest, OffsetCommitResponse } from '../../protocol';
+import { commitOffsets, deleteGroup } from '../../src/client/admin/groups';
+import { createTopics, deleteTopics, type Result } from '../../src/client/admin/topics';
 import type { Cluster } from '../../src/client/cluster';
-import { commitOffsets, deleteGroup } from '../../src/client/groups';
-import { createTopics, deleteTopics, type Result } from '../../src/client/topics';
 import { clusterAt, withTopic } from './group-load';
 
 const SEND_RECORDS = 1_000;

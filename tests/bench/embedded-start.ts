@@ -7,8 +7,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { get } from 'node:http';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createTopics } from '../../src/client/admin/topics';
 import { Cluster } from '../../src/client/cluster';
-import { createTopics } from '../../src/client/topics';
 import type { Broker as BrokerClass } from '../../src/embedded';
 
 const ROUNDS = 100;

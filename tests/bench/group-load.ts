@@ -2,11 +2,12 @@
  * Measures, over the raw protocol, how long a group with many members takes until
  * every partition is assigned.
  */
+
+import { alterConfigs, ResourceType } from '../../src/client/admin/configs';
+import { deleteGroup } from '../../src/client/admin/groups';
+import { createTopics, deleteTopics } from '../../src/client/admin/topics';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
-import { alterConfigs, ResourceType } from '../../src/client/configs';
-import { type Assigned, GroupMember } from '../../src/client/group-member';
-import { deleteGroup } from '../../src/client/groups';
-import { createTopics, deleteTopics } from '../../src/client/topics';
+import { type Assigned, GroupMember } from '../../src/client/consume/group-member';
 
 /**
  * Limits how late a member learns of a rebalance. Milliseconds. The default of clients, seconds, would

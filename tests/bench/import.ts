@@ -14,8 +14,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildBatch, setBaseOffset } from '../../protocol/batch';
 import { IMPORT_FOLDER, importedStore } from '../../src/data-dir/location';
-import { SegmentWriter } from '../../src/kafka-dir/segment-writer';
-import { kraftNode, topicRecords, writeFiles } from '../src/kafka-dir/support/kafka-files';
+import { SegmentWriter } from '../../src/migration/kafka-dir/segment-writer';
+import { kraftNode, topicRecords, writeFiles } from '../src/migration/kafka-dir/support/kafka-files';
 import { waitUntil } from '../support/wait';
 
 const WRITE_SIZE_BYTES = 1 << 20;

@@ -2,7 +2,7 @@
  * Compares Pyralog and Kafka at equal durability: both with fsync, both without, and both with their defaults. Each
  * part has its own brokers, and takes about two minutes with the default rounds.
  */
-import { alterConfigs, describeConfigs, ResourceType } from '../../src/client/configs';
+import { alterConfigs, describeConfigs, ResourceType } from '../../src/client/admin/configs';
 import { waitUntil } from '../support/wait';
 import { type Brokers, restDisk, startFloor, startOurs } from './brokers';
 import { turn } from './generator';

@@ -11,7 +11,7 @@ import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CompressionCode } from '../../protocol/batch';
 import { Cluster } from '../../src/client/cluster';
-import { Producer } from '../../src/client/producer';
+import { Producer } from '../../src/client/produce/producer';
 import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
 import { costlySchema } from '../support/costly-schema';
 import { agent, bodyOf, STALL_CASES, type Stall, type Stalls, stallsOf, statusOf } from './registry-stalls';

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { createTopics } from '../../src/client/topics';
+import { createTopics } from '../../src/client/admin/topics';
 import { SeededRandom } from '../sim/random';
 import { brokerLogs } from '../support/broker-process';
 import { Fleet } from '../support/fleet';

@@ -1,11 +1,12 @@
 /** Clients of a cluster with faults: producers that retry forever, and a group that reads their records. */
+
+import { committedOffsets } from '../../src/client/admin/groups';
+import { latestTimestamp, listOffsets } from '../../src/client/admin/offsets';
 import { Cluster, parseBootstrap, pause } from '../../src/client/cluster';
+import { GroupMember } from '../../src/client/consume/group-member';
+import { Reader } from '../../src/client/consume/reader';
 import { BrokerConnectionError, ResponseError } from '../../src/client/errors';
-import { GroupMember } from '../../src/client/group-member';
-import { committedOffsets } from '../../src/client/groups';
-import { latestTimestamp, listOffsets } from '../../src/client/offsets';
-import { Producer } from '../../src/client/producer';
-import { Reader } from '../../src/client/reader';
+import { Producer } from '../../src/client/produce/producer';
 import { type Ledger, VALUE_SIZE_BYTES } from './ledger';
 
 /** Limit for the wait for one answer. */

@@ -1,7 +1,7 @@
 /** The faults of a chaos run. When the promise of a fault resolves, it is over and everything works again. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { runOk } from '../../compat-tests/process';
-import { reassign } from '../../src/client/membership';
+import { reassign } from '../../src/client/admin/membership';
 import type { SeededRandom } from '../sim/random';
 import type { Fleet } from '../support/fleet';
 import { clusterAt, persist } from './clients';

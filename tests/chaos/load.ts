@@ -3,13 +3,13 @@
  * compares the record with the log.
  */
 import { CompressionCode } from '../../protocol/batch';
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../../src/client/admin/offsets';
+import { createTopics, deleteRecords } from '../../src/client/admin/topics';
 import { Cluster, pause } from '../../src/client/cluster';
 import type { Address } from '../../src/client/connection';
+import { Reader } from '../../src/client/consume/reader';
 import { BrokerConnectionError, ResponseError } from '../../src/client/errors';
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../src/client/offsets';
-import { Producer } from '../../src/client/producer';
-import { Reader } from '../../src/client/reader';
-import { createTopics, deleteRecords } from '../../src/client/topics';
+import { Producer } from '../../src/client/produce/producer';
 import { Ledger } from '../soak/ledger';
 
 const TOPIC = 'ledger';

@@ -13,8 +13,8 @@ import { withDirectory } from '../../src/data-dir/directory';
 import { IMPORT_FOLDER } from '../../src/data-dir/location';
 import { verifyReport } from '../../src/data-dir/verify';
 import { Broker } from '../../src/embedded';
-import { importKafka } from '../../src/kafka-dir/bundle/kafka-dir';
-import { segmentName } from '../../src/kafka-dir/segments';
+import { importKafka } from '../../src/migration/kafka-dir/bundle/kafka-dir';
+import { segmentName } from '../../src/migration/kafka-dir/segments';
 import {
   checkpoint,
   type Files,
@@ -23,7 +23,7 @@ import {
   snapshot,
   votersBatch,
   writeFiles,
-} from '../src/kafka-dir/support/kafka-files';
+} from '../src/migration/kafka-dir/support/kafka-files';
 
 const METADATA_SEGMENT = `__cluster_metadata-0/${segmentName(0)}`;
 const EDGE_BYTES: readonly number[] = [0, 1, 2, 0x7f, 0x80, 0xff];

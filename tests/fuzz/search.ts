@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { buildBatch, RecordCursor } from '../../protocol/batch';
-import { changeOf } from '../../src/console/changes';
-import { ConsoleError } from '../../src/console/errors';
-import { jsonAt } from '../../src/console/json-path';
-import { Matcher } from '../../src/console/matcher';
-import { parseQuery } from '../../src/console/query';
-import { StoredRecord } from '../../src/console/stored-record';
+import { changeOf } from '../../src/services/console/server/changes';
+import { ConsoleError } from '../../src/services/console/server/errors';
+import { jsonAt } from '../../src/services/console/server/json-path';
+import { Matcher } from '../../src/services/console/server/matcher';
+import { parseQuery } from '../../src/services/console/server/query';
+import { StoredRecord } from '../../src/services/console/server/stored-record';
 
 const { values } = parseArgs({ options: { count: { type: 'string' }, seed: { type: 'string' } } });
 let state = Number(values.seed ?? 1) >>> 0;

@@ -6,7 +6,7 @@ export const REGISTRY_MUTANTS: readonly Mutant[] = [
   {
     name: 'the leader appends schemas without checking the end of its log',
     rule: 'nothing is issued twice',
-    file: 'src/schema-log/schema-log.ts',
+    file: 'src/replicated/schema-log/schema-log.ts',
     find: 'partition.endOffset !== request.offset',
     replace: 'false',
     simulation,
@@ -14,15 +14,15 @@ export const REGISTRY_MUTANTS: readonly Mutant[] = [
   {
     name: 'a deposed leader tells a registry that it has all schemas',
     rule: 'reads see what was committed before',
-    file: 'src/schema-log/schema-log.ts',
+    file: 'src/replicated/schema-log/schema-log.ts',
     find: 'return this.#readConfirmed(partition, request, respond);',
     replace: 'return this.#read(partition, request, respond);',
-    simulation: 'tests/src/schema-log/schema-log.test.ts',
+    simulation: 'tests/src/replicated/schema-log/schema-log.test.ts',
   },
   {
     name: 'a registry decides a write again whose response was lost',
     rule: 'producers write each batch once',
-    file: 'src/registry/replicated/store.ts',
+    file: 'src/services/registry/replicated/store.ts',
     find: 'if (attempt?.isCommitted) return',
     replace: 'if (false) return',
     simulation,
@@ -30,7 +30,7 @@ export const REGISTRY_MUTANTS: readonly Mutant[] = [
   {
     name: 'a registry that compaction has overtaken reads on',
     rule: 'removed entries stay removed',
-    file: 'src/registry/replicated/log-state.ts',
+    file: 'src/services/registry/replicated/log-state.ts',
     find: 'if (hasGap && this.isLoaded) return false;',
     replace: '',
     simulation,
@@ -38,7 +38,7 @@ export const REGISTRY_MUTANTS: readonly Mutant[] = [
   {
     name: 'the highest schema id is lost with its schema',
     rule: 'nothing is issued twice',
-    file: 'src/registry/state/batch.ts',
+    file: 'src/services/registry/state/batch.ts',
     find: 'this.state.maxId(context));',
     replace: '0);',
     simulation,

@@ -6,7 +6,7 @@ const permissions = 'tests/src/handlers/access/table.test.ts';
 const rules = 'tests/src/security/authorizer/rules.test.ts';
 const certificates = 'tests/src/host/node/secure-server.test.ts';
 const links = 'tests/src/broker/link-login.test.ts';
-const inProcess = 'tests/src/http/client.test.ts';
+const inProcess = 'tests/src/services/admin/client.test.ts';
 
 /** Slips by which a stranger gets in, or learns what is none of its business. */
 export const SECURITY_MUTANTS: readonly Mutant[] = [

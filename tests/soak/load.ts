@@ -2,12 +2,7 @@
  * The load of the soak test beside the group: producers, topics, groups, commits, config changes, trimming.
  */
 import type { CompressionCode } from '../../protocol/batch';
-import type { Cluster } from '../../src/client/cluster';
-import { ResponseError } from '../../src/client/errors';
-import { GroupMember } from '../../src/client/group-member';
-import { commitOffsets, committedOffsets, deleteGroup } from '../../src/client/groups';
-import { Producer } from '../../src/client/producer';
-import { Reader } from '../../src/client/reader';
+import { commitOffsets, committedOffsets, deleteGroup } from '../../src/client/admin/groups';
 import {
   alterTopic,
   createPartitions,
@@ -16,7 +11,12 @@ import {
   deleteTopics,
   describeTopicConfig,
   type Result,
-} from '../../src/client/topics';
+} from '../../src/client/admin/topics';
+import type { Cluster } from '../../src/client/cluster';
+import { GroupMember } from '../../src/client/consume/group-member';
+import { Reader } from '../../src/client/consume/reader';
+import { ResponseError } from '../../src/client/errors';
+import { Producer } from '../../src/client/produce/producer';
 import type { Ledger } from './ledger';
 
 const BATCH_RECORDS = 200;

@@ -1,8 +1,9 @@
 /** The consumer group of the soak test: members join and leave, read all records, and commit. */
+
+import { committedOffsets } from '../../src/client/admin/groups';
 import type { Cluster } from '../../src/client/cluster';
-import { GroupMember } from '../../src/client/group-member';
-import { committedOffsets } from '../../src/client/groups';
-import { Reader } from '../../src/client/reader';
+import { GroupMember } from '../../src/client/consume/group-member';
+import { Reader } from '../../src/client/consume/reader';
 import { clusterAt } from '../bench/group-load';
 import type { Ledger } from './ledger';
 

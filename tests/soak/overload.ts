@@ -7,9 +7,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { runOk } from '../../compat-tests/process';
+import { latestTimestamp, listOffsets } from '../../src/client/admin/offsets';
+import { createTopics } from '../../src/client/admin/topics';
 import type { ClientConnection } from '../../src/client/connection';
-import { latestTimestamp, listOffsets } from '../../src/client/offsets';
-import { createTopics } from '../../src/client/topics';
 import { commandArgs, runProgram } from '../bench/brokers';
 import { figure } from '../bench/figure';
 import { clusterAt } from '../bench/group-load';

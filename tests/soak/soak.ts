@@ -11,11 +11,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runOk } from '../../compat-tests/process';
+import { committedOffsets } from '../../src/client/admin/groups';
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../../src/client/admin/offsets';
+import { createTopics } from '../../src/client/admin/topics';
 import type { Cluster } from '../../src/client/cluster';
-import { committedOffsets } from '../../src/client/groups';
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../src/client/offsets';
-import { Reader } from '../../src/client/reader';
-import { createTopics } from '../../src/client/topics';
+import { Reader } from '../../src/client/consume/reader';
 import { cache, commandArgs, runProgram, writeBetween } from '../bench/brokers';
 import { clusterAt } from '../bench/group-load';
 import { logTail, SoakBroker } from './broker';

@@ -4,8 +4,8 @@ import yargs from 'yargs/yargs';
 import { ProduceRequest, ProduceResponse } from '../../protocol';
 import { buildBatch } from '../../protocol/batch';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
-import { Producer } from '../../src/client/producer';
-import { TransactionSession } from '../../src/client/transaction-session';
+import { Producer } from '../../src/client/produce/producer';
+import { TransactionSession } from '../../src/client/produce/transaction-session';
 import { Broker } from '../../src/embedded';
 import { authorizerSettings } from './secured-listener';
 

@@ -1,7 +1,8 @@
 /** The cluster on which the script of the admin tools is recorded and replayed. */
+
+import { alterQuotas } from '../../src/client/admin/quotas';
+import { listTransactions } from '../../src/client/admin/transactions';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
-import { alterQuotas } from '../../src/client/quotas';
-import { listTransactions } from '../../src/client/transactions';
 import { Broker } from '../../src/embedded';
 import { freePorts } from './ports';
 import { authorizerSettings, PLAIN } from './secured-listener';

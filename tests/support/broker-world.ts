@@ -45,6 +45,7 @@ export class BrokerWorld {
   async start(): Promise<RunningBroker> {
     const starting = startBroker({
       host: this.machine.host,
+      loadMirrors: () => import('../../src/migration/mirror/mirror'),
       // A small journal, since the simulated disk writes all of it at the first start, as a real one does.
       config: defaultBrokerConfig({ 'journal.file.bytes': '1048576', ...this.#options.config }),
       logger: lineLogger(this.lines),

@@ -73,6 +73,7 @@ export class ClusterWorld {
     node.broker = null;
     const broker = await startBroker({
       host: node.machine.host,
+      loadMirrors: () => import('../../src/migration/mirror/mirror'),
       config: defaultBrokerConfig({
         'journal.file.bytes': '1048576',
         'node.id': String(nodeId),

@@ -1,6 +1,6 @@
 /** A client of the console's API, as the page uses it. */
 import { request } from 'node:http';
-import type { Calls, Streams } from '../../src/console/api';
+import type { Calls, Streams } from '../../src/services/console/server/api';
 
 export class ConsoleClient {
   token = 'anonymous';

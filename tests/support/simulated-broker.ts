@@ -53,6 +53,7 @@ export async function startOn(
   let failure: unknown = null;
   startBroker({
     host: machine.host,
+    loadMirrors: () => import('../../src/migration/mirror/mirror'),
     config: defaultBrokerConfig({ ...smallFiles, ...overrides }),
     logger,
     replicasPerTurn,

@@ -25,14 +25,11 @@ const mayWait = [
   'src/handlers/',
   'src/server/',
   'src/http/',
+  'src/services/',
   'src/test-controls/',
   'src/data-dir/',
   'src/broker/',
-  'src/apis/',
-  'src/console/',
-  'src/registry/',
-  'src/rest/',
-  'src/mirror/',
+  'src/migration/',
 ];
 
 export const bans: readonly Ban[] = [
@@ -41,7 +38,13 @@ export const bans: readonly Ban[] = [
     instead: 'take host.monotonic or host.brokerTime',
     pattern: /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bhrtime\b|\bprocess\.uptime\b/g,
     where: product,
-    except: ['src/host/node/host.ts', 'src/rest/', 'src/console/test-controls.ts', page, ...worldFiles.main],
+    except: [
+      'src/host/node/host.ts',
+      'src/services/rest/',
+      'src/services/console/server/test-controls.ts',
+      page,
+      ...worldFiles.main,
+    ],
     bad: [
       'const nowMs = Date.now();',
       'const at = new Date();',
@@ -66,7 +69,7 @@ export const bans: readonly Ban[] = [
     where: product,
     except: [
       'src/host/node/',
-      'src/rest/',
+      'src/services/rest/',
       page,
       ...worldFiles.http,
       ...worldFiles.disk,

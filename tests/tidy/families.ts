@@ -1,5 +1,5 @@
 /** Rules about whole files: numbered families, tests beside their code, unused files. */
-import { libraries, roomOf } from './layers';
+import { libraries, moduleOf } from './layers';
 import type { Problem, Source } from './source';
 
 const problem = (path: string, words: string): Problem => ({ path, line: 1, words });
@@ -75,46 +75,48 @@ export function handlerHeader(
 }
 
 /** Tested in a separate process or in a browser, so no test imports them. */
-const processRooms: readonly string[] = ['main', 'cli/start', 'console-page'];
+const processModules: readonly string[] = ['main', 'cli/start', 'services/console/page'];
 
-/** A test in the folder of a room must reach at least one file of that room. */
-export function checkTestsReachTheirRoom(sources: ReadonlyMap<string, Source>): readonly Problem[] {
+/** A test in the folder of a module must reach at least one file of that module. */
+export function checkTestsReachTheirModule(sources: ReadonlyMap<string, Source>): readonly Problem[] {
   const problems: Problem[] = [];
   for (const path of sources.keys()) {
     if (!/^tests\/(?:protocol|storage|raft|src)\/.*\.test\.ts$/.test(path)) continue;
-    const module = roomOf(path.replace(/^tests\//, '').replace(/(?:\.slow)?\.test\.ts$/, '.ts')) ?? '';
-    const isOfRoom = (file: string): boolean => {
-      const other = roomOf(file);
+    const module = moduleOf(path.replace(/^tests\//, '').replace(/(?:\.slow)?\.test\.ts$/, '.ts')) ?? '';
+    const isOfModule = (file: string): boolean => {
+      const other = moduleOf(file);
       return (
         other !== null &&
         (other === module || module.startsWith(`${other}-`) || module.startsWith(`${other}.`))
       );
     };
     const found = reachable(sources, [path]);
-    if (!processRooms.includes(module) && ![...found].some(isOfRoom))
+    if (!processModules.includes(module) && ![...found].some(isOfModule))
       problems.push(problem(path, `reaches nothing of ${module}`));
   }
   return problems;
 }
 
 /**
- * A file with a function or a class must be reached by a test of its own room, directly or through imports.
+ * A file with a function or a class must be reached by a test of its own module, directly or through imports.
  */
 export function checkReachedByTests(sources: ReadonlyMap<string, Source>): readonly Problem[] {
-  const reachedByRoom = new Map<string, ReadonlySet<string>>();
+  const reachedByModule = new Map<string, ReadonlySet<string>>();
   const reached = (module: string): ReadonlySet<string> => {
-    const known = reachedByRoom.get(module);
+    const known = reachedByModule.get(module);
     if (known !== undefined) return known;
-    const folder = libraries.includes(module) ? `tests/${module}/` : `tests/src/${module}`;
+    const folder = libraries.includes(module)
+      ? `tests/${module}/`
+      : `tests/src/${module.replace(/^migration\/(?:clone|common)$/, 'migration/')}`;
     const tests = [...sources.keys()].filter((path) => path.startsWith(folder) && path.endsWith('.ts'));
     const found = reachable(sources, tests);
-    reachedByRoom.set(module, found);
+    reachedByModule.set(module, found);
     return found;
   };
   const problems: Problem[] = [];
   for (const [path, source] of sources) {
-    const module = roomOf(path);
-    if (module === null || processRooms.includes(module) || !/\bfunction\b|\bclass\b|=>/.test(source.code))
+    const module = moduleOf(path);
+    if (module === null || processModules.includes(module) || !/\bfunction\b|\bclass\b|=>/.test(source.code))
       continue;
     if (!reached(module).has(path)) problems.push(problem(path, `no test of ${module} reaches it`));
   }
@@ -131,13 +133,13 @@ export function checkDeadFiles(
     'src/main.ts',
     'src/embedded.ts',
     'src/host/node/globals.ts',
-    'src/console-page/main.tsx',
+    'src/services/console/page/main.tsx',
   ]);
   const tests = [...sources.keys()].filter((path) => path.endsWith('.test.ts'));
   const rest = reachable(sources, [...tests, ...entries]);
   const problems: Problem[] = [];
   for (const path of sources.keys()) {
-    const isProduct = roomOf(path) !== null;
+    const isProduct = moduleOf(path) !== null;
     if (isProduct && !product.has(path))
       problems.push(problem(path, 'nothing that starts at src/main.ts or src/embedded.ts imports it'));
     if (!isProduct && !rest.has(path)) problems.push(problem(path, 'no test and no script imports it'));

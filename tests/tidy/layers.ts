@@ -1,10 +1,10 @@
 /**
  * Who may import whom, as data. A line here is an architectural decision: docs/architecture.md gives the reasons, and
- * a new room or a new arrow deserves a sentence there.
+ * a new module or a new arrow deserves a sentence there.
  */
 import type { Problem, Source } from './source';
 
-/** What every room from `security` upwards may import. */
+/** What every module from `security` upwards may import. */
 const ground: readonly string[] = [
   'protocol',
   'protocol/batch',
@@ -16,9 +16,9 @@ const ground: readonly string[] = [
   'version',
 ];
 
-/** Each room, lowest first, with the rooms that it may import from. Inside a room, `layers` applies. */
+/** Each module, lowest first, with the modules that it may import from. Inside a module, `layers` applies. */
 export const allowedImports: Readonly<Record<string, readonly string[]>> = {
-  // The check of invariants. Every room may import it.
+  // The check of invariants. Every module may import it.
   assert: [],
   // Record batches: the bytes that clients, brokers and disks share. Knows no message and no broker.
   'protocol/batch': [],
@@ -34,7 +34,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // Avro, Protobuf and JSON Schema: parsing, printing, compatibility and payloads. Does no I/O.
   schema: ['text'],
   // The schema registry's state and routes, over a store and a listener that it is given.
-  registry: ['text', 'schema', 'version', 'http'],
+  'services/registry': ['text', 'schema', 'version', 'http'],
   // Clocks, random numbers, network and disk as interfaces.
   host: ['protocol/batch', 'storage'],
   // Node's implementation of them. The broker and all that it builds must run without it, in the simulator.
@@ -54,7 +54,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // Share partitions, on the partition's leader; the coordinator stores their state.
   share: [...ground, 'partition', 'metadata', 'coordinator'],
   // The leader's side of the schema registry's topic: committed reads and conditional appends.
-  'schema-log': [...ground, 'cluster', 'partition'],
+  'replicated/schema-log': [...ground, 'cluster', 'partition'],
   handlers: [
     ...ground,
     'text',
@@ -66,19 +66,33 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'metadata',
     'coordinator',
     'share',
-    'schema-log',
+    'replicated/schema-log',
   ],
-  // Clones and mirrors of another cluster, with the same offsets; the broker's part is a bundle of its own.
-  mirror: [
+  // Reads batches, groups and settings of another cluster.
+  'migration/common': [...ground, 'client'],
+  // Copies topics of another cluster into a folder, and loads them with the same offsets.
+  'migration/clone': [
+    'partition',
+    'metadata',
     ...ground,
     'text',
     'schema',
+    'client',
+    'data-dir',
+    'migration/common',
+    'migration/kafka-dir',
+  ],
+  // Follows another cluster, with the same offsets; the broker's part is a bundle of its own.
+  'migration/mirror': [
+    ...ground,
+    'text',
     'security',
     'client',
     'partition',
     'metadata',
-    'handlers',
-    'kafka-dir',
+    'broker',
+    'migration/common',
+    'migration/clone',
   ],
   server: [...ground, 'quotas', 'security', 'cluster', 'handlers'],
   // Constructs everything over the host that it is given: the simulator builds it too.
@@ -92,9 +106,8 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'metadata',
     'coordinator',
     'share',
-    'schema-log',
+    'replicated/schema-log',
     'handlers',
-    'mirror',
     'server',
   ],
   // A client for any Kafka broker; knows the protocol and nothing of how it is served.
@@ -121,8 +134,11 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'handlers',
     'broker',
   ],
-  // The HTTP server: health, metrics and the routes of the test controls.
-  http: [
+  // The transport of all HTTP ports: exchange, routing, CORS and authentication.
+  http: [...ground, 'host/node', 'security'],
+  // The admin port: health, metrics and the routes of the test controls.
+  'services/admin': [
+    'http',
     ...ground,
     'host/node',
     'quotas',
@@ -135,29 +151,37 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'broker',
   ],
   // Checks produced batches against the registry's schemas.
-  'registry/validation': [...ground, 'partition', 'schema', 'registry'],
+  'services/registry/validation': [...ground, 'partition', 'schema', 'services/registry'],
   // The schema registry's store: follows `_schemas-0` and writes to it, through the partition's leader.
-  'registry/replicated': [...ground, 'metadata', 'schema-log', 'handlers', 'registry'],
+  'services/registry/replicated': [
+    ...ground,
+    'metadata',
+    'replicated/schema-log',
+    'handlers',
+    'services/registry',
+  ],
   // The HTTP API for producing and consuming, over the client: it also runs against a remote cluster.
-  rest: ['protocol', 'protocol/batch', 'text', 'schema', 'security', 'client', 'http'],
+  'services/rest': ['protocol', 'protocol/batch', 'text', 'schema', 'security', 'client', 'http'],
   // Connects the schema registry and the HTTP API to a broker and opens their ports; a bundle of its own.
-  apis: [
+  'services/in-broker': [
+    'services/admin',
     ...ground,
     'security',
     'schema',
-    'registry',
-    'registry/replicated',
-    'registry/validation',
+    'services/registry',
+    'services/registry/replicated',
+    'services/registry/validation',
     'partition',
-    'rest',
+    'services/rest',
     'cluster',
-    'schema-log',
+    'replicated/schema-log',
     'handlers',
     'broker',
     'http',
   ],
   // The server side of the console, over the client with the user's permissions; a bundle of its own.
-  console: [
+  'services/console/server': [
+    'services/admin',
     ...ground,
     'text',
     'schema',
@@ -167,12 +191,22 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'handlers',
     'broker',
     'http',
-    'registry',
-    'rest',
-    'apis',
+    'services/registry',
+    'services/rest',
+    'services/in-broker',
   ],
   // The registry or the HTTP API without a broker, over the client.
-  standalone: [...ground, 'host/node', 'security', 'client', 'schema', 'registry', 'rest', 'http', 'apis'],
+  'services/standalone': [
+    ...ground,
+    'host/node',
+    'security',
+    'client',
+    'schema',
+    'services/registry',
+    'services/rest',
+    'http',
+    'services/in-broker',
+  ],
   // Inspection, backup and recovery of the data directory of a stopped broker.
   'data-dir': [
     'protocol',
@@ -187,9 +221,9 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'replicated',
   ],
   // Backups of a data directory in a bucket; the S3 client is a bundle of its own.
-  'object-store': ['data-dir', 'kafka-dir'],
+  'data-dir/s3': ['data-dir'],
   // Import from and export to the log directories of Apache Kafka; a bundle of its own.
-  'kafka-dir': [
+  'migration/kafka-dir': [
     ...ground,
     'host/node',
     'quotas',
@@ -203,7 +237,9 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   ],
   // Starts brokers on Node's host and a real directory, and applies seed data through the client.
   launch: [
-    'mirror',
+    'migration/mirror',
+    'migration/clone',
+    'migration/common',
     'text',
     'protocol',
     'protocol/batch',
@@ -215,11 +251,11 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'security',
     'client',
     'broker',
-    'apis',
-    'http',
-    'console',
+    'services/in-broker',
+    'services/admin',
+    'services/console/server',
     'data-dir',
-    'kafka-dir',
+    'migration/kafka-dir',
   ],
   embedded: [
     'protocol',
@@ -232,16 +268,16 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'data-dir',
     'launch',
     'test-controls',
-    'http',
+    'services/admin',
     'broker',
   ],
   // The console's page. It runs in a browser, and takes only the API's types from the console.
-  'console-page': ['text', 'console'],
+  'services/console/page': ['text', 'services/console/server'],
   // Parses a command line and explains usage errors; runs nothing.
   'cli/parse': ['text'],
   // A broker in a process of its own.
   'cli/start': [
-    'standalone',
+    'services/standalone',
     'protocol',
     'version',
     'text',
@@ -249,7 +285,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'telemetry',
     'launch',
     'test-controls',
-    'http',
+    'services/admin',
     'broker',
   ],
   'cli/commands': [
@@ -261,10 +297,12 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'security',
     'metadata',
     'client',
-    'mirror',
-    'object-store',
+    'migration/mirror',
+    'migration/clone',
+    'migration/common',
+    'data-dir/s3',
     'data-dir',
-    'kafka-dir',
+    'migration/kafka-dir',
     'test-controls',
   ],
   // The command lines of Kafka's own tools, over the same client.
@@ -273,8 +311,8 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * The folders of a room, lowest first: a folder may import from those before it and from itself. `.` stands
- * for the files that lie in the room without a folder. The door of a library is above them all.
+ * The folders of a module, lowest first: a folder may import from those before it and from itself. `.` stands
+ * for the files that lie in the module without a folder. The entry point of a library is above them all.
  */
 export const layers: Readonly<Record<string, readonly string[]>> = {
   'protocol/batch': ['compression', '.'],
@@ -310,13 +348,15 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'group/all',
     'transaction',
   ],
-  'src/mirror': ['common', 'clone', 'live', 'admin', '.'],
-  'src/kafka-dir': ['.', 'import', 'export', 'bundle'],
+  'src/migration/mirror': ['live', 'admin', '.'],
+  'src/migration/kafka-dir': ['.', 'import', 'export', 'bundle'],
   'src/broker': ['moves', '.'],
-  'src/rest': ['.', 'consumer', 'routing', 'v2', 'v3', 'api'],
-  'src/http': ['metrics', '.', 'security'],
-  'src/registry': ['state', '.', 'routing', 'apicurio', 'api', 'validation', 'replicated'],
-  'src/console-page': ['core', 'ui', 'records', 'views', '.'],
+  'src/services/rest': ['.', 'consumer', 'routing', 'v2', 'v3', 'api'],
+  'src/http': ['.', 'security'],
+  'src/services/admin': ['metrics', '.'],
+  'src/client': ['.', 'admin', 'produce', 'consume', 'registry', 'perf'],
+  'src/services/registry': ['state', '.', 'routing', 'apicurio', 'api', 'validation', 'replicated'],
+  'src/services/console/page': ['core', 'ui', 'records', 'views', '.'],
   'src/share': ['partition', '.'],
   'src/handlers': ['fetch', '.', 'access'],
   'src/cli/kafka-tools': [
@@ -334,7 +374,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The libraries, each with one door: other folders import its index and nothing behind it. */
+/** The libraries, each with one entry point: other folders import its index and nothing behind it. */
 export const libraries: readonly string[] = ['protocol/batch', 'protocol', 'storage', 'raft'];
 
 /** The files that touch the world outside the process. */
@@ -355,20 +395,17 @@ export const worldFiles = {
     'src/embedded.ts',
     'src/embedded/',
     'src/launch/',
-    'src/standalone/',
-    'src/data-dir/backup.ts',
-    'src/data-dir/location.ts',
-    'src/data-dir/recover.ts',
-    'src/kafka-dir/',
-    'src/mirror/clone/',
-    'src/object-store/',
+    'src/services/standalone/',
+    'src/data-dir/',
+    'src/migration/kafka-dir/',
+    'src/migration/clone/',
     'src/client/',
   ],
-  http: ['src/http/', 'src/apis/', 'src/console/'],
+  http: ['src/http/', 'src/services/admin/', 'src/services/in-broker/', 'src/services/console/server/'],
 } as const;
 
 /** Runs in a browser tab, which has its own clock, timers and state. */
-export const page = 'src/console-page/';
+export const page = 'src/services/console/page/';
 
 const everywhere = ['protocol/', 'storage/', 'raft/', 'src/'];
 
@@ -376,87 +413,20 @@ const everywhere = ['protocol/', 'storage/', 'raft/', 'src/'];
 export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:assert/strict': everywhere,
   'node:buffer': everywhere,
-  // zstd-library.ts reads the code of a library, linux-metrics.ts what the kernel says of the process: no data.
-  'node:fs': [
-    ...worldFiles.disk,
-    ...worldFiles.lock,
-    ...worldFiles.main,
-    'src/telemetry/output.ts',
-    'protocol/batch/compression/zstd-library.ts',
-    'src/host/node/',
-    'src/test-controls/storage.ts',
-    'src/http/metrics/linux-metrics.ts',
-  ],
-  'node:fs/promises': [...worldFiles.main, 'src/test-controls/storage.ts'],
-  // Variables of wurstmeister and bitnami hold commands that print a value. Older Node does not know every volume.
-  'node:child_process': [
-    'src/cli/start/container-env.ts',
-    'storage/disk/volume.ts',
-    'src/cli/kafka-tools/server-start.ts',
-    'src/cli/start/processes.ts',
-  ],
-  'node:readline': ['src/cli/start/processes.ts'],
-  'node:path': [
-    ...worldFiles.disk,
-    ...worldFiles.lock,
-    ...worldFiles.main,
-    'src/test-controls/storage.ts',
-    'src/apis/',
-  ],
-  'node:os': ['src/http/host-check.ts', ...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main],
-  'node:module': ['src/main.ts', 'src/cli/start/code-cache.ts'],
-  // Flags are of the process: only a broker that has one of its own sets them. The host only reads the heap limit.
-  'node:v8': ['src/cli/start/start.ts', 'src/host/node/heap.ts'],
-  'node:dns': ['src/host/node/host.ts', ...worldFiles.http],
-  'node:net': ['src/http/security/tls.ts', ...worldFiles.network, ...worldFiles.lock],
-  'node:tls': [...worldFiles.network],
-  // Protections use what it computes; random numbers come from the host, except those of tools.
-  'node:crypto': [
-    'src/object-store/backups.ts',
-    'src/host/node/tls-alert.ts',
-    'src/host/node/trust.ts',
-    'src/host/node/host.ts',
-    'src/security/',
-    'src/cli/kafka-tools/',
-    'src/cli/start/code-cache.ts',
-    'src/http/auth.ts',
-    'src/http/security/',
-    'src/standalone/common/password-file.ts',
-    'src/registry/state/guid.ts',
-    ...worldFiles.lock,
-  ],
-  // The code cache; a library is loaded a second time.
-  'node:vm': [
-    'src/cli/start/code-cache.ts',
-    'src/host/node/globals.ts',
-    'protocol/batch/compression/zstd-library.ts',
-  ],
-  'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts', 'src/apis/'],
-  'node:zlib': ['protocol/batch/', 'src/host/node/host.ts'],
+  // zstd-library.ts reads the code of a library, not data.
+  'node:fs': [...worldFiles.disk, 'src/telemetry/output.ts', 'protocol/batch/compression/zstd-library.ts'],
+  // Older Node does not know every volume.
+  'node:child_process': ['storage/disk/volume.ts'],
+  'node:path': worldFiles.disk,
+  'node:os': worldFiles.disk,
+  // Only for what it computes: random numbers come from the host.
+  'node:crypto': ['src/security/'],
+  // A library is loaded a second time.
+  'node:vm': ['protocol/batch/compression/zstd-library.ts'],
+  'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts'],
+  'node:zlib': ['protocol/batch/'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
-  'node:http': [
-    'src/standalone/',
-    'src/cli/kafka-tools/cub.ts',
-    'src/client/registry-client.ts',
-    ...worldFiles.http,
-    'src/host/node/',
-    'src/cli/commands/test.ts',
-  ],
-  'node:stream/consumers': ['src/standalone/'],
-  'node:https': [
-    'src/standalone/',
-    'src/cli/kafka-tools/cub.ts',
-    'src/client/registry-client.ts',
-    'src/host/node/',
-  ],
-  'node:stream': [...worldFiles.http, 'src/client/connection.ts', 'src/client/in-process-socket.ts'],
-  'node:perf_hooks': [
-    'src/client/perf/',
-    ...worldFiles.http,
-    'src/cli/start/heap-growth.ts',
-    'src/host/node/globals.ts',
-  ],
-  'node:timers': ['src/host/node/globals.ts'],
+  'node:net': worldFiles.network,
   'crc-32': ['protocol/batch/'],
   'crc-32/crc32c': ['protocol/batch/'],
   '@node-rs/crc32': ['protocol/batch/'],
@@ -465,7 +435,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   '@bokuweb/zstd-wasm': ['protocol/batch/'],
   // Key stores of Java, and names in certificates.
   'jks-js': ['src/security/tls/'],
-  '@aws-sdk/client-s3': ['src/object-store/s3.ts'],
+  '@aws-sdk/client-s3': ['src/data-dir/s3/s3.ts'],
   jose: ['src/security/sasl/jwt.ts'],
   asn1js: ['src/security/tls/asn1.ts'],
   '@peculiar/asn1-schema': ['src/security/tls/authority.ts'],
@@ -481,38 +451,49 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   preact: [page],
   'preact/hooks': [page],
   '@preact/signals': [page],
-  'bundle:console-page.js': ['src/console/'],
+  'bundle:console-page.js': ['src/services/console/server/'],
   // Lists that people write.
   yaml: ['src/test-controls/'],
   yargs: ['src/main.ts', 'src/cli/commands/', 'src/cli/parse/'],
 };
 
-/** The room of a file, or null when the file is none of the product's. */
-export function roomOf(path: string): string | null {
-  const [first, second, third] = path.split('/');
-  if (first === 'src' && second !== undefined) {
-    const nested = `${second}/${third}`;
-    return nested in allowedImports ? nested : second.replace(/\.ts$/, '');
+/** The module of a file, or null when the file is none of the product's. */
+export function moduleOf(path: string): string | null {
+  const [first, ...names] = path.replace(/\.tsx?$/, '').split('/');
+  if (first === 'src') {
+    const folders = names.slice(0, -1).map((_, at) => names.slice(0, at + 1).join('/'));
+    return folders.findLast((folder) => folder in allowedImports) ?? names[0] ?? null;
   }
   return libraries.find((entryPoint) => path.startsWith(`${entryPoint}/`)) ?? null;
+}
+
+/** The modules that `module` may import, directly or through others, and itself. */
+export function reachOf(module: string): ReadonlySet<string> {
+  const reached = new Set([module]);
+  for (const one of reached) for (const other of allowedImports[one] ?? []) reached.add(other);
+  return reached;
 }
 
 export const isWithin = (path: string, locations: readonly string[]): boolean =>
   locations.some((place) => (place.endsWith('/') ? path.startsWith(place) : path === place));
 
+/** The broker and all that it builds. It runs in the simulator, so only here are Node's modules restricted. */
+const core = reachOf('broker');
+
 export function checkLayers(source: Source): readonly Problem[] {
   const problems: Problem[] = [];
-  const module = roomOf(source.path);
+  const module = moduleOf(source.path);
   if (module === null) return problems;
   const report = (line: number, words: string) => problems.push({ path: source.path, line, words });
 
   const allowed = allowedImports[module];
   if (allowed === undefined) {
-    report(1, `the room ${module} has no line in tests/tidy/layers.ts`);
+    report(1, `the module ${module} has no line in tests/tidy/layers.ts`);
     return problems;
   }
   for (const { specifier, target, line } of source.imports) {
     if (target === null) {
+      if (specifier.startsWith('node:') && !core.has(module) && !source.path.startsWith(page)) continue;
       const locations = modules[specifier];
       if (locations === undefined) report(line, `the module ${specifier} is not in the table of modules`);
       else if (!isWithin(source.path, locations))
@@ -520,17 +501,19 @@ export function checkLayers(source: Source): readonly Problem[] {
       continue;
     }
     if (target === 'package.json' && module === 'version') continue;
-    const other = libraries.includes(target) ? target : roomOf(`${target}.ts`);
+    const other = libraries.includes(target)
+      ? target
+      : moduleOf(target.replace(/^src\//, '') in allowedImports ? `${target}/index.ts` : `${target}.ts`);
     if (other === null) report(line, `${specifier} leads out of the product`);
     else if (other === module) {
       if (libraries.includes(module) && target === module)
-        report(line, `inside ${module}, import the file and not the door`);
+        report(line, `inside ${module}, import the file and not the entry point`);
     } else if (other !== 'assert' && !allowed.includes(other))
       report(line, `${module} may not import from ${other}`);
     else if (libraries.includes(other) && target !== other && target !== `${other}/index`) {
       report(
         line,
-        `${other} is entered by its door: import '${specifier.slice(0, specifier.indexOf(other) + other.length)}'`,
+        `${other} is entered by its entry point: import '${specifier.slice(0, specifier.indexOf(other) + other.length)}'`,
       );
     }
   }

@@ -1,11 +1,11 @@
 /**
- * Rules about folders: arrows inside a room run one way, nothing imports itself through others.
+ * Rules about folders: arrows inside a module run one way, nothing imports itself through others.
  */
 import { dirname } from 'node:path/posix';
 import { layers, libraries } from './layers';
 import type { Problem, Source } from './source';
 
-/** The folder of a file. Files that lie in `src/` itself are rooms of their own, and so are the doors. */
+/** The folder of a file. Files that lie in `src/` itself are modules of their own, and so are the entry points. */
 export function folderOf(path: string): string {
   const folder = dirname(path);
   return folder === 'src' || isEntryPoint(path) ? path : folder;
@@ -14,22 +14,22 @@ export function folderOf(path: string): string {
 const isEntryPoint = (path: string): boolean =>
   libraries.some((entryPoint) => path === `${entryPoint}/index.ts`);
 
-/** Inside a room of several folders, a file imports from its own folder and from those below it. */
-export function checkFloors(source: Source): readonly Problem[] {
-  const own = floorOf(source.path);
+/** Inside a module of several folders, a file imports from its own folder and from those below it. */
+export function checkFolderOrder(source: Source): readonly Problem[] {
+  const own = layerOf(source.path);
   if (own === null || isEntryPoint(source.path)) return [];
   const problems: Problem[] = [];
   const report = (line: number, words: string) => problems.push({ path: source.path, line, words });
-  if (own.level === -1) report(1, `the folder ${own.name} has no place in the floors of ${own.module}`);
+  if (own.level === -1) report(1, `the folder ${own.name} has no place in the layers of ${own.module}`);
   for (const { target, line } of source.imports) {
-    const other = target === null ? null : floorOf(`${target}.ts`);
+    const other = target === null ? null : layerOf(`${target}.ts`);
     if (other === null || other.module !== own.module || other.level <= own.level) continue;
     report(line, `${own.name} is below ${other.name} and may not import from it`);
   }
   return problems;
 }
 
-function floorOf(path: string): { module: string; name: string; level: number } | null {
+function layerOf(path: string): { module: string; name: string; level: number } | null {
   const module = Object.keys(layers).find((each) => path.startsWith(`${each}/`));
   if (module === undefined) return null;
   const folder = dirname(path).slice(module.length + 1);

@@ -18,10 +18,10 @@ import {
   checkHandlerHeader,
   checkNumberedFamilies,
   checkReachedByTests,
-  checkTestsReachTheirRoom,
+  checkTestsReachTheirModule,
 } from './families';
-import { allowedImports, checkLayers, roomOf } from './layers';
-import { checkCircles, checkFloors } from './modules';
+import { allowedImports, checkLayers, moduleOf, reachOf } from './layers';
+import { checkCircles, checkFolderOrder } from './modules';
 import {
   listAllFiles,
   listFiles,
@@ -70,13 +70,13 @@ describe('the scanner', () => {
       "const e = await import('./late');",
       `const f = "import g from './no'";`,
     ].join('\n');
-    const { imports } = sourceOf('src/room/x.ts', text);
+    const { imports } = sourceOf('src/module/x.ts', text);
     expect(imports.map(({ target, specifier, line }) => `${line} ${target ?? specifier}`)).toEqual([
       '1 src/b/c',
-      '2 src/room/t',
-      '3 src/room/side',
+      '2 src/module/t',
+      '3 src/module/side',
       '4 node:fs',
-      '5 src/room/late',
+      '5 src/module/late',
     ]);
   });
 });
@@ -100,10 +100,14 @@ describe('layers', () => {
     [
       'src/handlers/03-metadata.ts',
       "import { decode } from '../../protocol/codec';",
-      'protocol is entered by its door',
+      'protocol is entered by its entry point',
     ],
-    ['protocol/codec.ts', "import { apis } from '.';", 'inside protocol, import the file and not the door'],
-    ['src/attic/x.ts', '', 'the room attic has no line'],
+    [
+      'protocol/codec.ts',
+      "import { apis } from '.';",
+      'inside protocol, import the file and not the entry point',
+    ],
+    ['src/attic/x.ts', '', 'the module attic has no line'],
     [
       'src/host/host.ts',
       "import { fixture } from '../../tests/support/fixtures';",
@@ -145,13 +149,20 @@ describe('layers', () => {
     visit('broker', []);
   });
 
+  test('the broker and what it builds import nothing from services/ or migration/', () => {
+    const optionsOf = (module: string) =>
+      [...reachOf(module)].filter((one) => /^(services|migration)\//.test(one));
+    expect(optionsOf('broker')).toEqual([]);
+    expect(optionsOf('embedded')).toEqual(expect.arrayContaining(['services/rest', 'migration/mirror']));
+  });
+
   test('the tree keeps them', () => {
     expect(inEach(checkLayers)).toBe('');
   });
 });
 
 describe('folders', () => {
-  const product = new Map([...sources].filter(([path]) => roomOf(path) !== null));
+  const product = new Map([...sources].filter(([path]) => moduleOf(path) !== null));
 
   test.each([
     [
@@ -160,13 +171,13 @@ describe('folders', () => {
       'storage/log is below storage/open',
     ],
     ['storage/types.ts', "import type { Log } from './log/log';", 'storage/ is below storage/log'],
-    ['storage/attic/x.ts', '', 'storage/attic has no place in the floors of storage'],
+    ['storage/attic/x.ts', '', 'storage/attic has no place in the layers of storage'],
   ])('%s: %s', (path, text, message) => {
-    expect(renderProblems(checkFloors(sourceOf(path, text)))).toContain(message);
+    expect(renderProblems(checkFolderOrder(sourceOf(path, text)))).toContain(message);
   });
 
-  test('a folder may import from those below it, and a door from all', () => {
-    const layers = (path: string, text: string) => checkFloors(sourceOf(path, text));
+  test('a folder may import from those below it, and an entry point from all', () => {
+    const layers = (path: string, text: string) => checkFolderOrder(sourceOf(path, text));
     expect(layers('storage/open/log-store.ts', "import type { Log } from '../log/log';")).toEqual([]);
     expect(layers('storage/index.ts', "export { openLogStore } from './open/log-store';")).toEqual([]);
   });
@@ -187,7 +198,7 @@ describe('folders', () => {
   });
 
   test('the tree keeps both', () => {
-    const problems = [...product.values()].flatMap(checkFloors);
+    const problems = [...product.values()].flatMap(checkFolderOrder);
     expect(renderProblems([...problems, ...checkCircles(product)])).toBe('');
   });
 });
@@ -394,12 +405,12 @@ describe('tests stand where their subjects stand', () => {
       'tests/storage/stray.test.ts': "import { log } from '../../raft/log';",
       'tests/src/broker-restart.test.ts': "import { broker } from '../../src/broker';",
     };
-    expect(checkTestsReachTheirRoom(map(files)).map(({ path }) => path)).toEqual([
+    expect(checkTestsReachTheirModule(map(files)).map(({ path }) => path)).toEqual([
       'tests/storage/stray.test.ts',
     ]);
   });
 
-  test('a file with logic that no test of its room reaches is found', () => {
+  test('a file with logic that no test of its module reaches is found', () => {
     const files = {
       'storage/log.ts': "import { row } from './row';\nexport function log() {}",
       'storage/row.ts': 'export const row = () => 1;',
@@ -413,7 +424,9 @@ describe('tests stand where their subjects stand', () => {
   });
 
   test('the tree keeps both', () => {
-    expect(renderProblems([...checkTestsReachTheirRoom(sources), ...checkReachedByTests(sources)])).toBe('');
+    expect(renderProblems([...checkTestsReachTheirModule(sources), ...checkReachedByTests(sources)])).toBe(
+      '',
+    );
   });
 });
 

@@ -16,7 +16,7 @@ import {
   parseOperation,
   roleOperations,
   supportedOperations,
-} from '../../client/acls';
+} from '../../client/admin/acls';
 import { ArgumentError } from './output';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
 

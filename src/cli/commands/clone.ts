@@ -1,7 +1,7 @@
 /** `pyralog clone`: copies topics of any Kafka broker into a folder that `--seed` loads. */
 import type { Argv } from 'yargs';
-import type { RegistryClient } from '../../client/registry-client';
-import { isRegistrySetting } from '../../client/registry-settings';
+import type { RegistryClient } from '../../client/registry/registry-client';
+import { isRegistrySetting } from '../../client/registry/registry-settings';
 import { printable } from '../../text/printable';
 import { tell } from './output';
 import { offsetsAt, POINT_HELP, parsePoint } from './points';
@@ -68,7 +68,7 @@ async function clone(
     parsePoint('--from', argv.from ?? 'start', nowMs),
     parsePoint('--until', argv.until ?? 'end', nowMs),
   ];
-  const { saveClone } = await import('../../mirror/clone/save');
+  const { saveClone } = await import('../../migration/clone/save');
   const counts = await saveClone(cluster, argv.to, {
     topics: argv.topic.flatMap(patternsOf),
     groups: patternsOf(argv.groups),

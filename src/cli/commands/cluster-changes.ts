@@ -1,7 +1,6 @@
 /** Adds and removes cluster nodes, and rebalances the cluster. Each command can be interrupted and rerun. */
 
-import { alterConfigs, describeConfigs, ResourceType } from '../../client/configs';
-import { ResponseError } from '../../client/errors';
+import { alterConfigs, describeConfigs, ResourceType } from '../../client/admin/configs';
 import {
   type ClusterNode,
   describeLayout,
@@ -10,8 +9,9 @@ import {
   reassign,
   setVoter,
   unregister,
-} from '../../client/membership';
-import { checkVoterChanges } from '../../client/quorum';
+} from '../../client/admin/membership';
+import { checkVoterChanges } from '../../client/admin/quorum';
+import { ResponseError } from '../../client/errors';
 import { listElements } from '../../config/keys';
 import { DRAINED_BROKERS } from '../../config/own-keys';
 import {

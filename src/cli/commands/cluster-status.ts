@@ -1,8 +1,9 @@
 /** Collects and prints the cluster state for the `cluster` commands. */
+
+import { describeConfigs, ResourceType } from '../../client/admin/configs';
+import { describeLayout, type Layout, type PlacedPartition } from '../../client/admin/membership';
 import { pause } from '../../client/cluster';
-import { describeConfigs, ResourceType } from '../../client/configs';
 import { ResponseError } from '../../client/errors';
-import { describeLayout, type Layout, type PlacedPartition } from '../../client/membership';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import type { PartitionProblem } from '../../metadata/availability';
 import { problemRows, problemsOf } from './partition-problems';

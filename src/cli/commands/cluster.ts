@@ -1,6 +1,6 @@
 /** `pyralog cluster …`: broker membership and replica placement. */
 import type { Argv } from 'yargs';
-import { upgradeFeatures } from '../../client/membership';
+import { upgradeFeatures } from '../../client/admin/membership';
 import { abandon, abandonCommand } from './cluster-abandon';
 import { add, balance, drain, remove } from './cluster-changes';
 import { status } from './cluster-status';

@@ -1,10 +1,11 @@
 /** Consumes topics indefinitely, standalone or as a group member, across broker restarts. */
+
+import { committedOffsets } from '../../client/admin/groups';
+import { latestTimestamp, listOffsets } from '../../client/admin/offsets';
+import type { Point } from '../../client/admin/points';
 import { type Cluster, pause, type Topic } from '../../client/cluster';
-import { GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/group-member';
-import { committedOffsets } from '../../client/groups';
-import { latestTimestamp, listOffsets } from '../../client/offsets';
-import type { Point } from '../../client/points';
-import { type Position, Reader, type ReadRecord } from '../../client/reader';
+import { GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/consume/group-member';
+import { type Position, Reader, type ReadRecord } from '../../client/consume/reader';
 import { OutageRetry } from './outage-retry';
 import { readersOfOutput } from './pipe-readers';
 import { offsetsAt } from './points';

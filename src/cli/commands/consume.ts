@@ -1,9 +1,9 @@
 /** `pyralog consume TOPIC...`: prints records, with a group or without one. */
 import type { Argv } from 'yargs';
-import type { ReadRecord } from '../../client/reader';
-import { recordJson } from '../../client/record-lines';
-import type { RegistrySchemas } from '../../client/registry-schemas';
-import { isRegistrySetting } from '../../client/registry-settings';
+import type { ReadRecord } from '../../client/consume/reader';
+import { recordJson } from '../../client/consume/record-lines';
+import type { RegistrySchemas } from '../../client/registry/registry-schemas';
+import { isRegistrySetting } from '../../client/registry/registry-settings';
 import type { JsonStyle } from '../../schema/format';
 import { printable } from '../../text/printable';
 import { consumeRecords, Ending } from './consume-records';

@@ -1,7 +1,7 @@
 /** Decodes the keys and values of `consume` that name a schema, by an id in front or a GUID in a header. */
-import type { ReadRecord } from '../../client/reader';
-import { RegistryError } from '../../client/registry-client';
-import type { RegistrySchemas } from '../../client/registry-schemas';
+import type { ReadRecord } from '../../client/consume/reader';
+import { RegistryError } from '../../client/registry/registry-client';
+import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
 import type { JsonStyle, ParsedSchema } from '../../schema/format';
 import {

@@ -1,8 +1,8 @@
 /** Encodes the JSON keys and values of `produce` with the schemas of their subjects. */
 
 import type { Argv } from 'yargs';
-import { RegistryError } from '../../client/registry-client';
-import type { RegistrySchemas } from '../../client/registry-schemas';
+import { RegistryError } from '../../client/registry/registry-client';
+import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import { LimitError, PayloadError } from '../../schema/errors';
 import type { ParsedSchema } from '../../schema/format';
 import { FIRST_MESSAGE, frame, KEY_SCHEMA_HEADER, VALUE_SCHEMA_HEADER } from '../../schema/framing';

@@ -1,10 +1,10 @@
 /** `pyralog group …` */
 import type { Argv } from 'yargs';
+import { findGroup } from '../../client/admin/group-descriptions';
+import { commitOffsets, deleteGroup, listGroups } from '../../client/admin/groups';
+import { describeGroupLag, type GroupLag, groupOffsets } from '../../client/admin/lag';
+import { moveShareGroup } from '../../client/admin/share-groups';
 import type { Cluster, Topic } from '../../client/cluster';
-import { findGroup } from '../../client/group-descriptions';
-import { commitOffsets, deleteGroup, listGroups } from '../../client/groups';
-import { describeGroupLag, type GroupLag, groupOffsets } from '../../client/lag';
-import { moveShareGroup } from '../../client/share-groups';
 import { ArgumentError } from './output';
 import { offsetsAt, POINT_HELP, parsePoint } from './points';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';

@@ -1,10 +1,10 @@
 /** `pyralog import` and `pyralog export`: between the directories of a stopped Kafka and a stopped Pyralog. */
 import type { Argv } from 'yargs';
-import type { Reporter } from '../../kafka-dir/reporter';
+import type { Reporter } from '../../migration/kafka-dir/reporter';
 import { printable } from '../../text/printable';
 import { ArgumentError, errorText, tell, write } from './output';
 
-type KafkaDir = typeof import('../../kafka-dir/bundle/kafka-dir');
+type KafkaDir = typeof import('../../migration/kafka-dir/bundle/kafka-dir');
 
 interface Arguments {
   readonly dir: readonly string[];
@@ -87,7 +87,7 @@ async function run(
   { nodeId = 0 }: Arguments,
   work: (kafkaDir: KafkaDir, reporter: Reporter) => Promise<readonly string[]>,
 ): Promise<void> {
-  const kafkaDir = await import('../../kafka-dir/bundle/kafka-dir');
+  const kafkaDir = await import('../../migration/kafka-dir/bundle/kafka-dir');
   const reporter = kafkaDir.progressReporter(action, {
     info: (message) => tell(`${message}\n`),
     warn: (message) => tell(`pyralog: warning: ${printable(message)}\n`),

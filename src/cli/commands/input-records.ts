@@ -1,6 +1,6 @@
 /** Parses records from standard input: lines of text, or with `--json` the records of a seed file. */
 import type { NewHeader } from '../../../protocol/batch';
-import type { ProducedRecord } from '../../client/producer';
+import type { ProducedRecord } from '../../client/produce/producer';
 import {
   expectFields,
   type Fields,
@@ -9,7 +9,7 @@ import {
   recordOf,
   subjectOf,
   wrongUnitOf,
-} from '../../client/record-json';
+} from '../../client/produce/record-json';
 import { InputError, Utf8Stream } from '../../text/encoding';
 import { type JsonItem, JsonStream } from '../../text/json-stream';
 import { jsonBytesOf } from '../../text/json-syntax';

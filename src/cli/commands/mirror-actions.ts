@@ -1,8 +1,13 @@
 /** What the subcommands of `pyralog mirror` do. */
+
+import { committedOffsets } from '../../client/admin/groups';
+import { partitionKey, partitionName } from '../../client/admin/offsets';
 import { type Cluster, pause } from '../../client/cluster';
-import { committedOffsets } from '../../client/groups';
-import { partitionKey, partitionName } from '../../client/offsets';
 import { MIRROR_GENERATION } from '../../config/mirror-config';
+import { CopyError } from '../../migration/common/errors';
+import { readGroups, type SourceGroup } from '../../migration/common/groups';
+import { PartitionReader } from '../../migration/common/partition-reader';
+import { describeSettings, isCompacted } from '../../migration/common/settings';
 import {
   beginPromotion,
   defineMirror,
@@ -10,13 +15,9 @@ import {
   listMirrors,
   type MirrorDescription,
   removeMirror,
-} from '../../mirror/admin/control';
-import { Standstill } from '../../mirror/admin/standstill';
-import { type Verification, verifyPartition } from '../../mirror/admin/verify';
-import { CopyError } from '../../mirror/common/errors';
-import { readGroups, type SourceGroup } from '../../mirror/common/groups';
-import { PartitionReader } from '../../mirror/common/partition-reader';
-import { describeSettings, isCompacted } from '../../mirror/common/settings';
+} from '../../migration/mirror/admin/control';
+import { Standstill } from '../../migration/mirror/admin/standstill';
+import { type Verification, verifyPartition } from '../../migration/mirror/admin/verify';
 import { counted } from '../../text/counted';
 import { printable } from '../../text/printable';
 import { patternsOf } from './clone';

@@ -1,8 +1,8 @@
 /** Fetches and prints the partitions that reject writes or have only one copy. */
 import { DescribeLogDirsRequest, DescribeLogDirsResponse } from '../../../protocol';
+import { comparePartitions } from '../../client/admin/offsets';
 import type { Cluster, ClusterView } from '../../client/cluster';
 import { BrokerConnectionError } from '../../client/errors';
-import { comparePartitions } from '../../client/offsets';
 import { diagnose, type PartitionProblem } from '../../metadata/availability';
 
 /** Sorted. If the broker is older, or denies Describe on the cluster, only the problems that `view` shows. */

@@ -1,8 +1,8 @@
 /** Log positions as arguments: `start`, `end`, an offset, a record count from either end, or a time. */
 
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/admin/offsets';
+import { type Point, pointOf } from '../../client/admin/points';
 import type { Cluster, Topic } from '../../client/cluster';
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets';
-import { type Point, pointOf } from '../../client/points';
 import { ArgumentError } from './output';
 
 export const POINT_HELP =

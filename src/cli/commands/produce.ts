@@ -2,9 +2,9 @@
 
 import type { Argv } from 'yargs';
 import { CompressionCode } from '../../../protocol/batch';
-import { Producer, RecordTooLargeError, type Written } from '../../client/producer';
-import { dataSizeOf } from '../../client/record-json';
-import { isRegistrySetting } from '../../client/registry-settings';
+import { Producer, RecordTooLargeError, type Written } from '../../client/produce/producer';
+import { dataSizeOf } from '../../client/produce/record-json';
+import { isRegistrySetting } from '../../client/registry/registry-settings';
 import {
   type Encoders,
   encodeRecords,

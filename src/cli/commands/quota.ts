@@ -1,6 +1,12 @@
 /** `pyralog quota …`: lists, sets and removes the quotas of users, client ids and IP addresses. */
 import type { Argv } from 'yargs';
-import { alterQuotas, describeQuotas, type QuotaEntity, type Quotas, quotaKeys } from '../../client/quotas';
+import {
+  alterQuotas,
+  describeQuotas,
+  type QuotaEntity,
+  type Quotas,
+  quotaKeys,
+} from '../../client/admin/quotas';
 import { ArgumentError } from './output';
 import { inSession, parsePairs, type Session, type SessionArguments, withSessionOptions } from './session';
 

@@ -1,5 +1,5 @@
 /** Output formats of `consume`: `%` placeholders as in kcat and rpk, or JSON. */
-import type { ReadRecord } from '../../client/reader';
+import type { ReadRecord } from '../../client/consume/reader';
 import { printable } from '../../text/printable';
 import { ArgumentError } from './output';
 

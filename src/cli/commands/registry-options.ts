@@ -1,8 +1,8 @@
 /** Options for connecting to a schema registry. */
 import type { Argv } from 'yargs';
-import { RegistryClient, RegistryError } from '../../client/registry-client';
-import { RegistrySchemas } from '../../client/registry-schemas';
-import { registryOptions } from '../../client/registry-settings';
+import { RegistryClient, RegistryError } from '../../client/registry/registry-client';
+import { RegistrySchemas } from '../../client/registry/registry-schemas';
+import { registryOptions } from '../../client/registry/registry-settings';
 import { BACKGROUND_STEPS, Budget } from '../../schema/budget';
 import { ArgumentError } from './output';
 import { passwordIn, typedPassword } from './passwords';

@@ -1,6 +1,7 @@
 /** `pyralog topic alter --replication-factor`: adds or removes replicas, and waits until that is done. */
+
+import { type Layout, reassign } from '../../client/admin/membership';
 import { check } from '../../client/errors';
-import { type Layout, reassign } from '../../client/membership';
 import { planMoves } from '../../metadata/controller/balance';
 import { balanceInputOf, MOVES_MAX } from './cluster-changes';
 import { drainedOf, isMoving, megabytesOf, targetOf, watch } from './cluster-status';

@@ -5,7 +5,7 @@ import { backUp } from '../../data-dir/backup';
 import { carryOut, surveyDirectory } from '../../data-dir/recover';
 import type { RecoveryOutcome } from '../../data-dir/recovery-plan';
 import type { SurveyedStep } from '../../data-dir/recovery-survey';
-import { type Bucket, parseAddress } from '../../object-store/bucket';
+import { type Bucket, parseAddress } from '../../data-dir/s3/bucket';
 import { ArgumentError, errorText, tableText, tell, write } from './output';
 
 async function telling(work: () => Promise<unknown>): Promise<void> {
@@ -48,7 +48,7 @@ async function withBucket<T>(
   const options = { ...parseAddress(address), endpoint, region };
   // The SDK would warn about versions of Node that its future releases drop, which does not concern a bundled copy.
   env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED = 'true';
-  const bucket = (await import('../../object-store/s3')).openBucket(options);
+  const bucket = (await import('../../data-dir/s3/s3')).openBucket(options);
   return work(bucket).finally(() => bucket.close());
 }
 
@@ -93,7 +93,7 @@ export const runBackup = (argv: BackupArguments): Promise<void> =>
     }
     if (keep !== undefined && !(Number.isInteger(keep) && keep >= 1))
       throw new ArgumentError(`--keep ${keep}: expected a whole number of at least 1`);
-    const { uploadBackup } = await import('../../object-store/backups');
+    const { uploadBackup } = await import('../../data-dir/s3/backups');
     const options = { staging: staging ?? tmpdir(), keptCount: keep ?? null, nowMs: Date.now() };
     const { deletedCount, id, logs, uploadedSizeBytes } = await withBucket(to, argv, (bucket) =>
       uploadBackup(dir, bucket, options),
@@ -118,7 +118,7 @@ export const runRestore = (
   },
 ): Promise<void> =>
   telling(async () => {
-    const { restoreBackup } = await import('../../object-store/backups');
+    const { restoreBackup } = await import('../../data-dir/s3/backups');
     const { id, logs } = await withBucket(argv.from, argv, (bucket) =>
       restoreBackup(bucket, argv.dir, argv.backup ?? null),
     );

@@ -7,8 +7,8 @@ import {
   type SchemaContent,
   type SchemaReference,
   type SubjectVersion,
-} from '../../client/registry-client';
-import type { RegistrySchemas } from '../../client/registry-schemas';
+} from '../../client/registry/registry-client';
+import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import type { Incompatibility, ParsedSchema, SchemaType } from '../../schema/format';
 import { decodeText } from '../../text/encoding';
 import { printable } from '../../text/printable';

@@ -1,9 +1,7 @@
 /** `pyralog topic …` */
 import type { Argv } from 'yargs';
-import type { Cluster, Topic } from '../../client/cluster';
-import type { ConfigChange } from '../../client/configs';
-import { check } from '../../client/errors';
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets';
+import type { ConfigChange } from '../../client/admin/configs';
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/admin/offsets';
 import {
   alterTopic,
   createPartitions,
@@ -13,7 +11,9 @@ import {
   describeTopicConfig,
   type Result,
   type Setting,
-} from '../../client/topics';
+} from '../../client/admin/topics';
+import type { Cluster, Topic } from '../../client/cluster';
+import { check } from '../../client/errors';
 import { ArgumentError } from './output';
 import { offsetsAt, POINT_HELP, parsePoint } from './points';
 import { setReplicationFactor } from './replication-factor';

@@ -1,7 +1,6 @@
 /** `pyralog transaction …`: inspects transactions and producers, and aborts transactions. */
 import type { Argv } from 'yargs';
-import { partitionName } from '../../client/offsets';
-import { TransactionSession } from '../../client/transaction-session';
+import { partitionName } from '../../client/admin/offsets';
 import {
   describeProducers,
   describeTransaction,
@@ -10,7 +9,8 @@ import {
   type ProducerState,
   partitionsToSearch,
   writeAbortMarker,
-} from '../../client/transactions';
+} from '../../client/admin/transactions';
+import { TransactionSession } from '../../client/produce/transaction-session';
 import { ArgumentError } from './output';
 import { inSession, type Session, withSessionOptions } from './session';
 

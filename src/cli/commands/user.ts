@@ -1,8 +1,8 @@
 /** `pyralog user …`: manages the SCRAM users stored in the cluster. */
 import type { Argv } from 'yargs';
+import { mechanismOf, passwordMechanisms, removePasswords, setPassword } from '../../client/admin/passwords';
+import { describeCredentials, type UserCredentials } from '../../client/admin/quotas';
 import type { Cluster } from '../../client/cluster';
-import { mechanismOf, passwordMechanisms, removePasswords, setPassword } from '../../client/passwords';
-import { describeCredentials, type UserCredentials } from '../../client/quotas';
 import { ArgumentError } from './output';
 import { passwordIn, typedPassword } from './passwords';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';

@@ -1,7 +1,7 @@
 /** `kafka-groups`: the groups of all types. */
 
+import { type ListedGroup, listGroups } from '../../client/admin/groups';
 import type { Cluster } from '../../client/cluster';
-import { type ListedGroup, listGroups } from '../../client/groups';
 import { exceptionText, illegal, sentenceOf, traceText } from './java/errors';
 import { adminSettings } from './shell/client-settings';
 import { adminOf, awaitAdmin } from './shell/connect';

@@ -1,6 +1,7 @@
 /** `kafka-cluster`: the cluster id, the endpoints and API versions of its nodes, and their registrations. */
+
+import { unregisterBroker, unregisterController } from '../../client/admin/quorum';
 import type { Cluster } from '../../client/cluster';
-import { unregisterBroker, unregisterController } from '../../client/quorum';
 import { printApiVersions } from './broker-api-versions';
 import { illegal } from './java/errors';
 import { adminPart, serverOrControllerOptions, withAdmin } from './shell/admin';

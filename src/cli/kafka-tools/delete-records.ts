@@ -1,10 +1,10 @@
 /** `kafka-delete-records`: deletes the records before the offsets listed in a file. */
 
 import { ErrorCode } from '../../../protocol';
+import { partitionName } from '../../client/admin/offsets';
+import { deleteRecords } from '../../client/admin/topics';
 import type { Cluster } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
-import { partitionName } from '../../client/offsets';
-import { deleteRecords } from '../../client/topics';
 import { exceptionText, sentenceOf, traceText } from './java/errors';
 import { adminSettings } from './shell/client-settings';
 import { adminOf, awaitAdmin, maxWaitOf } from './shell/connect';

@@ -1,8 +1,8 @@
 /** `kafka-get-offsets`: offsets of partitions as `topic:partition:offset`. */
 
+import { listOffsets } from '../../client/admin/offsets';
 import type { Cluster, Topic } from '../../client/cluster';
 import { AuthenticationError } from '../../client/errors';
-import { listOffsets } from '../../client/offsets';
 import { exceptionText, JavaError, sentenceOf, traceText, wrapped } from './java/errors';
 import { type PartitionFilter, partitionFilter } from './partition-filter';
 import { adminSettings } from './shell/client-settings';

@@ -1,7 +1,7 @@
 /** `kafka-storage`: generates cluster ids and formats data directories. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { saltPassword } from '../../client/passwords';
+import { saltPassword } from '../../client/admin/passwords';
 import { randomOctets } from '../../client/random';
 import { firstUserText, parseFirstUser } from '../../config/first-users';
 import { parseProperties } from '../../config/properties';

@@ -11,7 +11,7 @@ import {
 import { javaProperty } from '../../config/java-options';
 import { readProperties } from '../../config/properties';
 import { fillVariables } from '../../config/variables';
-import type { SettingsInput } from '../../standalone/common/settings';
+import type { SettingsInput } from '../../services/standalone/common/settings';
 import type { Logger } from '../../telemetry/logger';
 import { decodeText } from '../../text/encoding';
 import { version } from '../../version';
@@ -48,7 +48,7 @@ export async function startService(
   logger: Logger,
 ): Promise<{ stop(): Promise<void> }> {
   const input = settingsOf(name, args, variablesOf(env), logger);
-  const { createService, openHealthPort } = await import('../../standalone/standalone');
+  const { createService, openHealthPort } = await import('../../services/standalone/standalone');
   const service = await createService(name, input, logger);
   let isReady = false;
   const healthPort = args.env === undefined ? -1 : Number(env.KAFKA_ADMIN_PORT || DEFAULT_ADMIN_PORT);

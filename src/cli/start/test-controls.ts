@@ -1,7 +1,7 @@
 /** Decides from the arguments and the environment whether the test controls are on, and who may use them. */
 import { existsSync } from 'node:fs';
 import type { BrokerConfig } from '../../config/broker-config';
-import { adminHostOf, adminTokenOf } from '../../http/auth';
+import { adminHostOf, adminTokenOf } from '../../services/admin/auth';
 import type { Logger } from '../../telemetry/logger';
 import { type StartArguments, UsageError } from './arguments';
 

@@ -1,9 +1,10 @@
 /** Consumes records as fast as possible and counts them. */
+
+import { committedOffsets } from '../admin/groups';
+import { endOffsets, partitionKey, startOffsets } from '../admin/offsets';
 import { type Cluster, pause } from '../cluster';
-import { type Assigned, GroupMember, HEARTBEAT_INTERVAL_MS } from '../group-member';
-import { committedOffsets } from '../groups';
-import { endOffsets, partitionKey, startOffsets } from '../offsets';
-import { type Position, Reader, type ReaderOptions } from '../reader';
+import { type Assigned, GroupMember, HEARTBEAT_INTERVAL_MS } from '../consume/group-member';
+import { type Position, Reader, type ReaderOptions } from '../consume/reader';
 import { type Throughput, throughputOf } from './meter';
 
 export interface ConsumeLoad extends Pick<ReaderOptions, 'isolation' | 'partitionSizeBytesMax'> {

@@ -1,7 +1,7 @@
 /** Produces generated records at a given rate and measures how long their acknowledgements take. */
 import { type Cluster, pause } from '../cluster';
-import { partitionOf } from '../partitioner';
-import { type ProducedRecord, Producer, type ProducerOptions } from '../producer';
+import { partitionOf } from '../produce/partitioner';
+import { type ProducedRecord, Producer, type ProducerOptions } from '../produce/producer';
 import { type Measurement, Meter } from './meter';
 
 export interface ProduceLoad

@@ -3,11 +3,11 @@
  * offsets. The same seeds can therefore be applied on every start, and by several brokers at once.
  */
 import { ErrorCode } from '../../../protocol';
+import { commitOffsets, committedOffsets } from '../../client/admin/groups';
+import { availableEndOffsets, partitionKey, partitionName } from '../../client/admin/offsets';
+import { createTopics, deleteTopics } from '../../client/admin/topics';
 import { type Cluster, pause } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
-import { commitOffsets, committedOffsets } from '../../client/groups';
-import { availableEndOffsets, partitionKey, partitionName } from '../../client/offsets';
-import { createTopics, deleteTopics } from '../../client/topics';
 import { SeedBatches } from './batches';
 import type { SeedOffset, Seeds, SeedTopic } from './seeds';
 import { SeedError } from './sources';

@@ -2,8 +2,8 @@
  * Gives seed records their partitions and offsets, and groups them into batches. The result depends only on the seeds
  * and the partition counts, so a batch from another broker or an earlier start is recognized as a duplicate.
  */
-import { partitionOf } from '../../client/partitioner';
-import { dataSizeOf } from '../../client/record-json';
+import { partitionOf } from '../../client/produce/partitioner';
+import { dataSizeOf } from '../../client/produce/record-json';
 import { recordsOf, type SeedRecord, type Seeds } from './seeds';
 import { SeedError } from './sources';
 

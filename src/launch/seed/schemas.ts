@@ -1,7 +1,15 @@
 /** Seed data for the schema registry: a subject with the fields of a registration. */
-import type { SchemaSeed } from '../../apis/schema-seeds';
+
 import type { RunningBroker } from '../../broker/broker';
-import { expectFields, type Fields, fieldsOf, numberOf, textOf, unexpected } from '../../client/record-json';
+import {
+  expectFields,
+  type Fields,
+  fieldsOf,
+  numberOf,
+  textOf,
+  unexpected,
+} from '../../client/produce/record-json';
+import type { SchemaSeed } from '../../services/in-broker/schema-seeds';
 import { type JsonNode, jsonBytesOf } from '../../text/json-syntax';
 import { SeedError } from './sources';
 
@@ -68,7 +76,7 @@ export async function applySchemaSeeds(
       `${seeds[0]!.where}: a schema needs the schema registry: add --registry-port 8081, or registry: true to Broker.start`,
     );
   }
-  const { registryOf, seedSchemas } = await import('../../apis/apis');
+  const { registryOf, seedSchemas } = await import('../../services/in-broker/apis');
   const result = await seedSchemas(registryOf(services).forSeeds(), seeds);
   if (typeof result === 'string') throw new SeedError(result);
   return result;

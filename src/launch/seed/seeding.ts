@@ -154,7 +154,7 @@ export class Seeding {
   async #loadClones(cluster: Cluster, hasClients: boolean): Promise<readonly SeedCounts[]> {
     const counts: SeedCounts[] = [];
     for (const folder of this.#clones) {
-      const { loadClone } = await import('../../mirror/mirror');
+      const { loadClone } = await import('../../migration/mirror/mirror');
       const loading = loadClone(cluster, folder, hasClients, this.warn).catch(
         (error: NodeJS.ErrnoException) => {
           throw error.code === undefined ? error : new SeedError(error.message, { cause: error });

@@ -1,6 +1,7 @@
 /** Seed data for a new cluster: schemas, topics, records and group offsets, each a JSON object. */
-import type { SchemaSeed } from '../../apis/schema-seeds';
-import { murmur2 } from '../../client/partitioner';
+
+import type { NewTopic } from '../../client/admin/topics';
+import { murmur2 } from '../../client/produce/partitioner';
 import {
   expectFields,
   type Fields,
@@ -12,8 +13,8 @@ import {
   textOf,
   unexpected,
   type Warn,
-} from '../../client/record-json';
-import type { NewTopic } from '../../client/topics';
+} from '../../client/produce/record-json';
+import type { SchemaSeed } from '../../services/in-broker/schema-seeds';
 import { InputError } from '../../text/encoding';
 import { type JsonNode, jsonBytesOf } from '../../text/json-syntax';
 import { isSchemaSeed, schemaSeedOf } from './schemas';

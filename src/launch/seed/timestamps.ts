@@ -1,6 +1,7 @@
 /** Warns when a topic's settings will delete seed records or replace their timestamps. */
+
+import { describeConfigs, ResourceType } from '../../client/admin/configs';
 import type { Cluster } from '../../client/cluster';
-import { describeConfigs, ResourceType } from '../../client/configs';
 import type { RecordSummary } from './seeds';
 
 export async function checkTimestamps(

@@ -5,11 +5,11 @@
  */
 import { DescribeProducersRequest, DescribeProducersResponse, ErrorCode } from '../../../protocol';
 import { CompressionCode } from '../../../protocol/batch';
+import { latestTimestamp, listOffsets } from '../../client/admin/offsets';
+import { deleteRecords } from '../../client/admin/topics';
 import { type Cluster, pause, type Topic } from '../../client/cluster';
 import { check, ResponseError } from '../../client/errors';
-import { latestTimestamp, listOffsets } from '../../client/offsets';
-import { Producer, RecordTooLargeError } from '../../client/producer';
-import { deleteRecords } from '../../client/topics';
+import { Producer, RecordTooLargeError } from '../../client/produce/producer';
 import type { PlacedRecord } from './batches';
 import type { RecordSummary } from './seeds';
 import { SeedError } from './sources';

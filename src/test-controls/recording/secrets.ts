@@ -1,6 +1,6 @@
 /** Removes secrets from recorded requests. */
 
-import { ResourceType } from '../../client/configs';
+import { ResourceType } from '../../client/admin/configs';
 import { isSensitiveKey } from '../../config/dynamic-broker-keys';
 import { MIRROR_RESOURCE_TYPE, mirrorSecretKeys } from '../../config/mirror-config';
 import type { JsonObject } from './readable';

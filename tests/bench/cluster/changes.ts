@@ -1,8 +1,8 @@
 /** Measures a cluster that grows and is drained, and partitions with two replicas that lose one. */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { describeLayout, electPreferredLeaders } from '../../../src/client/admin/membership';
 import type { Cluster } from '../../../src/client/cluster';
-import { describeLayout, electPreferredLeaders } from '../../../src/client/membership';
 import { median } from '../../support/statistics';
 import { waitUntil } from '../../support/wait';
 import { restDisk } from '../brokers';

@@ -1,6 +1,6 @@
 /** A cluster of this broker and one of Apache Kafka, each changed in the way of its operators. */
 import { runOk } from '../../../compat-tests/process';
-import { describeLayout, electPreferredLeaders, reassign } from '../../../src/client/membership';
+import { describeLayout, electPreferredLeaders, reassign } from '../../../src/client/admin/membership';
 import { waitUntil } from '../../support/wait';
 import { Nodes, PROGRAM } from '../brokers';
 import { clusterAt } from '../group-load';

@@ -8,10 +8,10 @@ import {
   OffsetCommitRequest,
   OffsetCommitResponse,
 } from '../../../protocol';
+import { commitOffsets, committedOffsets, type GroupMembership } from '../../../src/client/admin/groups';
+import { createTopics } from '../../../src/client/admin/topics';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
-import { GroupMember } from '../../../src/client/group-member';
-import { commitOffsets, committedOffsets, type GroupMembership } from '../../../src/client/groups';
-import { createTopics } from '../../../src/client/topics';
+import { GroupMember } from '../../../src/client/consume/group-member';
 import { median } from '../../support/statistics';
 import { waitUntil } from '../../support/wait';
 import { Nodes } from '../brokers';

@@ -1,6 +1,6 @@
 /** Compares how fast this broker and Apache Kafka compact a log in which each key occurs many times. */
 import { buildBatch } from '../../../protocol/batch';
-import { alterTopic } from '../../../src/client/topics';
+import { alterTopic } from '../../../src/client/admin/topics';
 import { SoakBroker } from '../../soak/broker';
 import { restDisk } from '../brokers';
 import { figure, printedRatio } from '../figure';

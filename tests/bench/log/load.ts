@@ -7,9 +7,9 @@ import {
   ProduceRequest,
   ProduceResponse,
 } from '../../../protocol';
+import { createTopics } from '../../../src/client/admin/topics';
 import type { Cluster } from '../../../src/client/cluster';
 import type { ClientConnection } from '../../../src/client/connection';
-import { createTopics } from '../../../src/client/topics';
 import type { CheckResult } from '../verdicts';
 
 const produceExchange = { request: ProduceRequest, response: ProduceResponse, versionMax: 12 };

@@ -5,8 +5,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildBatch } from '../../../protocol/batch';
+import { deleteTopics } from '../../../src/client/admin/topics';
 import type { Cluster } from '../../../src/client/cluster';
-import { deleteTopics } from '../../../src/client/topics';
 import { SoakBroker } from '../../soak/broker';
 import { waitUntil } from '../../support/wait';
 import { folder } from '../brokers';

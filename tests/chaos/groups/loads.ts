@@ -2,12 +2,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { checkCounts, instance, LINE } from '../../../compat-tests/java/streams';
 import { Tools } from '../../../compat-tests/java/tools';
+import { describeAnyGroup } from '../../../src/client/admin/group-descriptions';
+import { committedOffsets } from '../../../src/client/admin/groups';
+import { shareOffsets } from '../../../src/client/admin/share-groups';
+import { createTopics } from '../../../src/client/admin/topics';
 import type { Cluster } from '../../../src/client/cluster';
-import { describeAnyGroup } from '../../../src/client/group-descriptions';
-import { committedOffsets } from '../../../src/client/groups';
-import { Producer } from '../../../src/client/producer';
-import { shareOffsets } from '../../../src/client/share-groups';
-import { createTopics } from '../../../src/client/topics';
+import { Producer } from '../../../src/client/produce/producer';
 import { setOfGroup } from '../../bench/group-load';
 import { persist, write } from '../clients';
 import { Ledger } from '../ledger';

@@ -1,6 +1,6 @@
 /** Renders docs/metrics.md from a scrape of a broker that has served a producer and a consumer. */
-import { readScrape, scrapeText } from '../../src/http/scrape';
-import { workedBroker } from '../../src/http/worked-broker';
+import { readScrape, scrapeText } from '../../src/services/admin/scrape';
+import { workedBroker } from '../../src/services/admin/worked-broker';
 import { code, table } from './table';
 
 /** Labels of the metrics for which that broker has no samples. */

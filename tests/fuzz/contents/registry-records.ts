@@ -4,7 +4,12 @@
  */
 import assert from 'node:assert/strict';
 import type { SeededRandom } from '../../sim/random';
-import { compact, MemoryStore, recordOf, TestRegistry } from '../../src/registry/support/memory-store';
+import {
+  compact,
+  MemoryStore,
+  recordOf,
+  TestRegistry,
+} from '../../src/services/registry/support/memory-store';
 import { mutatedJson } from './json';
 import type { FuzzTarget } from './target';
 

@@ -3,11 +3,16 @@
  * schemas, and a restart after compaction must give the same state.
  */
 import assert from 'node:assert/strict';
-import { routes } from '../../../src/registry/api/routes';
-import { v2Routes } from '../../../src/registry/apicurio/v2';
-import { v3Routes } from '../../../src/registry/apicurio/v3';
+import { routes } from '../../../src/services/registry/api/routes';
+import { v2Routes } from '../../../src/services/registry/apicurio/v2';
+import { v3Routes } from '../../../src/services/registry/apicurio/v3';
 import type { SeededRandom } from '../../sim/random';
-import { compact, describeState, MemoryStore, TestRegistry } from '../../src/registry/support/memory-store';
+import {
+  compact,
+  describeState,
+  MemoryStore,
+  TestRegistry,
+} from '../../src/services/registry/support/memory-store';
 import { mutatedJson } from './json';
 import type { FuzzTarget } from './target';
 import { oddText } from './text';

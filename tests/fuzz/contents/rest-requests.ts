@@ -1,17 +1,18 @@
 /** Requests to the HTTP API of a broker in memory. The API must respond with JSON, and never with a server error. */
-import { restSchemasOf } from '../../../src/apis/rest-schemas';
+
 import { startBroker } from '../../../src/broker/broker';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { nodeHost } from '../../../src/host/node/host';
-import { clientFor } from '../../../src/http/client';
-import { FULL_ACCESS } from '../../../src/registry/access';
-import { createRestApi, type RestApi } from '../../../src/rest/api';
-import { defaultRestSettings } from '../../../src/rest/context';
-import { mediaTypeFor, V2_JSON } from '../../../src/rest/formats';
 import { anonymous } from '../../../src/security/principal';
+import { clientFor } from '../../../src/services/admin/client';
+import { restSchemasOf } from '../../../src/services/in-broker/rest-schemas';
+import { FULL_ACCESS } from '../../../src/services/registry/access';
+import { createRestApi, type RestApi } from '../../../src/services/rest/api';
+import { defaultRestSettings } from '../../../src/services/rest/context';
+import { mediaTypeFor, V2_JSON } from '../../../src/services/rest/formats';
 import { MemoryDisk } from '../../../storage';
 import type { SeededRandom } from '../../sim/random';
-import { TestRegistry } from '../../src/registry/support/memory-store';
+import { TestRegistry } from '../../src/services/registry/support/memory-store';
 import { lineLogger } from '../../support/fixtures';
 import { mutatedJson } from './json';
 import type { FuzzTarget } from './target';

@@ -9,10 +9,10 @@ import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { resolveTopicConfig } from '../../../src/config/topic-config';
 import type { CheckedBatch, SchemaRejection } from '../../../src/partition/schema-check';
 import { validationOf } from '../../../src/partition/settings';
-import { SchemaValidator } from '../../../src/registry/validation/validator';
+import { SchemaValidator } from '../../../src/services/registry/validation/validator';
 import { SchemaValidationCounts } from '../../../src/telemetry/schema-validation';
 import type { SeededRandom } from '../../sim/random';
-import { TestRegistry } from '../../src/registry/support/memory-store';
+import { TestRegistry } from '../../src/services/registry/support/memory-store';
 import type { FuzzTarget } from './target';
 
 type Input = Pick<CheckedBatch, 'parts' | 'records'>;

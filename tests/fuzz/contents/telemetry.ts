@@ -1,8 +1,8 @@
 /** The payload of PushTelemetry. What is kept must stay within its limit, and give valid text for Prometheus. */
 import assert from 'node:assert';
 import { decodeClientMetrics } from '../../../protocol';
-import { clientMetricFamilies } from '../../../src/http/metrics/client-metrics';
-import { expositionOf } from '../../../src/http/metrics/exposition';
+import { clientMetricFamilies } from '../../../src/services/admin/metrics/client-metrics';
+import { expositionOf } from '../../../src/services/admin/metrics/exposition';
 import { ClientMetrics } from '../../../src/telemetry/client-metrics/client-metrics';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import type { SeededRandom } from '../../sim/random';

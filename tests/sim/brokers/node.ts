@@ -59,6 +59,7 @@ export class SimulatedNode {
     const startedMs = this.#scene.world.scheduler.nowMs;
     startBroker({
       host: this.machine.host,
+      loadMirrors: () => import('../../../src/migration/mirror/mirror'),
       config: defaultBrokerConfig({
         'node.id': String(this.plan.nodeId),
         listeners: `PLAINTEXT://:${this.plan.port}`,

@@ -10,19 +10,19 @@ import {
   readEndMarker,
   recordCountOf,
 } from '../../../protocol/batch';
+import { committedOffsets } from '../../../src/client/admin/groups';
+import { earliestTimestamp, latestTimestamp, partitionName } from '../../../src/client/admin/offsets';
 import { Cluster } from '../../../src/client/cluster';
-import { committedOffsets } from '../../../src/client/groups';
-import { earliestTimestamp, latestTimestamp, partitionName } from '../../../src/client/offsets';
+import { readGroups } from '../../../src/migration/common/groups';
+import { PartitionReader } from '../../../src/migration/common/partition-reader';
 import {
   beginPromotion,
   defineMirror,
   describeMirror,
   type MirroredPartition,
-} from '../../../src/mirror/admin/control';
-import { Standstill } from '../../../src/mirror/admin/standstill';
-import { readGroups } from '../../../src/mirror/common/groups';
-import { PartitionReader } from '../../../src/mirror/common/partition-reader';
-import { HostSocket } from '../../../src/mirror/live/host-socket';
+} from '../../../src/migration/mirror/admin/control';
+import { Standstill } from '../../../src/migration/mirror/admin/standstill';
+import { HostSocket } from '../../../src/migration/mirror/live/host-socket';
 import { Administrator } from '../brokers/administrator';
 import { Ledger } from '../brokers/ledger';
 import { SimulatedNode } from '../brokers/node';

@@ -1,5 +1,5 @@
 /** What clients have been told about schemas, and the guarantees that follow from it. */
-import type { RegistryView } from '../../../src/registry/state/view';
+import type { RegistryView } from '../../../src/services/registry/state/view';
 import { check } from '../violation';
 
 /** Each text is registered under one subject, and once. */

@@ -3,9 +3,9 @@
  * under the faults of the broker simulation and with compaction.
  */
 import { SCHEMAS_TOPIC_NAME } from '../../../src/metadata/schemas-topic';
-import { ReplicatedStore } from '../../../src/registry/replicated/store';
-import type { WriteCommand, WriteResult } from '../../../src/registry/state/commands';
-import { RegistryError } from '../../../src/registry/state/errors';
+import { ReplicatedStore } from '../../../src/services/registry/replicated/store';
+import type { WriteCommand, WriteResult } from '../../../src/services/registry/state/commands';
+import { RegistryError } from '../../../src/services/registry/state/errors';
 import { Ledger } from '../brokers/ledger';
 import { SimulatedNode } from '../brokers/node';
 import { drawPlan, FAULTS, type FaultKind, type Plan } from '../brokers/plan';

@@ -1,5 +1,5 @@
-import { availabilityFamilies } from '../../../src/http/metrics/availability-metrics';
-import { expositionOf } from '../../../src/http/metrics/exposition';
+import { availabilityFamilies } from '../../../src/services/admin/metrics/availability-metrics';
+import { expositionOf } from '../../../src/services/admin/metrics/exposition';
 import { MovingCluster } from '../../support/moving-cluster';
 
 const nodeIds = [1, 2, 3];

@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { latestTimestamp, listOffsets } from '../../../src/client/admin/offsets';
+import { createTopics } from '../../../src/client/admin/topics';
 import { Cluster } from '../../../src/client/cluster';
-import { latestTimestamp, listOffsets } from '../../../src/client/offsets';
-import { Producer } from '../../../src/client/producer';
-import { createTopics } from '../../../src/client/topics';
+import { Producer } from '../../../src/client/produce/producer';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { type DirectoryBroker, startInDirectory } from '../../../src/launch/directory-broker';
 import { certificatePath } from '../../support/certificates';

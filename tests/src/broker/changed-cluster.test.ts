@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse } from '../../../protocol';
+import { committedOffsets } from '../../../src/client/admin/groups';
+import { describeLayout } from '../../../src/client/admin/membership';
+import { latestTimestamp, listOffsets } from '../../../src/client/admin/offsets';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
-import { committedOffsets } from '../../../src/client/groups';
-import { describeLayout } from '../../../src/client/membership';
-import { latestTimestamp, listOffsets } from '../../../src/client/offsets';
-import { Reader } from '../../../src/client/reader';
+import { Reader } from '../../../src/client/consume/reader';
 import { Broker } from '../../../src/embedded';
 
 const directory = mkdtempSync(join(tmpdir(), 'pyralog-changed-'));

@@ -1,10 +1,10 @@
 // Errors between a client and its brokers.
 
 import { buildBatch, buildEndMarker, CompressionCode } from '../../../protocol/batch';
+import { listOffsets } from '../../../src/client/admin/offsets';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
-import { listOffsets } from '../../../src/client/offsets';
-import { Producer } from '../../../src/client/producer';
-import { Reader } from '../../../src/client/reader';
+import { Reader } from '../../../src/client/consume/reader';
+import { Producer } from '../../../src/client/produce/producer';
 import { type Script, type ScriptedBroker, scriptedBroker } from '../../support/scripted-broker';
 
 const open: { close(): Promise<void> }[] = [];

@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { alterCredentials } from '../../../src/client/admin/quotas';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
-import { alterCredentials } from '../../../src/client/quotas';
 import { clientSecurity } from '../../../src/client/security';
 import { Broker } from '../../../src/embedded';
 import { saltedPassword } from '../../../src/security/sasl/scram';

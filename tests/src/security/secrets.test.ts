@@ -1,9 +1,9 @@
 // Passwords, keys and tokens of a broker: nothing that it prints or answers has them.
 import { readFileSync } from 'node:fs';
+import { alterConfigs, describeConfigs, ResourceType } from '../../../src/client/admin/configs';
+import { passwordMechanisms, setPassword } from '../../../src/client/admin/passwords';
+import { describeCredentials } from '../../../src/client/admin/quotas';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
-import { alterConfigs, describeConfigs, ResourceType } from '../../../src/client/configs';
-import { passwordMechanisms, setPassword } from '../../../src/client/passwords';
-import { describeCredentials } from '../../../src/client/quotas';
 import { clientSecurity } from '../../../src/client/security';
 import { Broker } from '../../../src/embedded';
 import { certificatePath, certificateText } from '../../support/certificates';

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigResourceTypes, Kafka, logLevel, type Producer } from 'kafkajs';
 import { createAndWait, untilJoined, withAdmin } from '../../../compat-tests/topics';
+import { commitOffsets } from '../../../src/client/admin/groups';
 import { Cluster } from '../../../src/client/cluster';
-import { commitOffsets } from '../../../src/client/groups';
-import { Reader } from '../../../src/client/reader';
+import { Reader } from '../../../src/client/consume/reader';
 import { Broker } from '../../../src/embedded';
 import { waitUntil } from '../../support/wait';
 

@@ -9,8 +9,8 @@ import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
 } from '../../../protocol';
+import { moveShareGroup } from '../../../src/client/admin/share-groups';
 import { Cluster } from '../../../src/client/cluster';
-import { moveShareGroup } from '../../../src/client/share-groups';
 import { Broker } from '../../../src/embedded';
 import { textBatch } from '../../support/fixtures';
 

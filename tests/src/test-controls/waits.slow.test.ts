@@ -13,11 +13,11 @@ import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
 } from '../../../protocol';
+import { commitOffsets } from '../../../src/client/admin/groups';
+import { describeLayout } from '../../../src/client/admin/membership';
+import { endOffsets } from '../../../src/client/admin/offsets';
+import { moveShareGroup } from '../../../src/client/admin/share-groups';
 import { Cluster } from '../../../src/client/cluster';
-import { commitOffsets } from '../../../src/client/groups';
-import { describeLayout } from '../../../src/client/membership';
-import { endOffsets } from '../../../src/client/offsets';
-import { moveShareGroup } from '../../../src/client/share-groups';
 import { Broker, type BrokerOptions } from '../../../src/embedded';
 import { waitUntil } from '../../support/wait';
 

@@ -14,7 +14,7 @@ import {
   parseOperation,
   roleOperations,
   supportedOperations,
-} from '../../../client/acls';
+} from '../../../client/admin/acls';
 import type { Cluster } from '../../../client/cluster';
 import { illegal, sentenceOf, traceText } from '../java/errors';
 import { checkedPrincipal } from '../java/principal';

@@ -1,6 +1,13 @@
 /** `kafka-delegation-tokens`: creates, renews, expires and describes delegation tokens. */
+
+import {
+  createToken,
+  describeTokens,
+  expireToken,
+  renewToken,
+  type Token,
+} from '../../../client/admin/tokens';
 import type { Cluster } from '../../../client/cluster';
-import { createToken, describeTokens, expireToken, renewToken, type Token } from '../../../client/tokens';
 import { illegal } from '../java/errors';
 import { checkedPrincipal } from '../java/principal';
 import { dateFormatOf } from '../java/time';

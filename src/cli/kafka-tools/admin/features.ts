@@ -1,6 +1,7 @@
 /** `kafka-features`: describes, upgrades and downgrades feature levels. */
+
+import { describeFeatures, UpgradeType, updateFeatures } from '../../../client/admin/features';
 import type { Cluster } from '../../../client/cluster';
-import { describeFeatures, UpgradeType, updateFeatures } from '../../../client/features';
 import { sentenceOf, TerseError } from '../java/errors';
 import { adminPart, isRequestError, serverOrControllerOptions, withAdmin } from '../shell/admin';
 import { duplicatesOf } from '../shell/input-files';

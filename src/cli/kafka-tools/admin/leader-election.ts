@@ -1,9 +1,9 @@
 /** `kafka-leader-election`: elects preferred or unclean leaders. */
 import { ErrorCode } from '../../../../protocol';
+import { partitionName, type TopicPartition } from '../../../client/admin/offsets';
+import { electLeaders } from '../../../client/admin/replicas';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
-import { partitionName, type TopicPartition } from '../../../client/offsets';
-import { electLeaders } from '../../../client/replicas';
 import { exceptionText } from '../java/errors';
 import { exitCodeOf, serverOptions, withAdmin } from '../shell/admin';
 import { commandFailure, duplicatesOf, JsonValue } from '../shell/input-files';

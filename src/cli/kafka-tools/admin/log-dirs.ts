@@ -1,7 +1,8 @@
 /** `kafka-log-dirs`: the size of each replica, as JSON. */
+
+import { describeLogDirs } from '../../../client/admin/replicas';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
-import { describeLogDirs } from '../../../client/replicas';
 import { exceptionOf, TerseError } from '../java/errors';
 import { parseInteger } from '../java/numbers';
 import { exitCodeOf, serverOptions, withAdmin } from '../shell/admin';

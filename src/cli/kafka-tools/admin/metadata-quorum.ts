@@ -1,7 +1,6 @@
 /** `kafka-metadata-quorum`: describes the metadata quorum, and adds and removes its voters. */
 import { join } from 'node:path';
 import { addressText, zeroUuid } from '../../../../protocol';
-import { uuidText } from '../../../client/cluster';
 import {
   addVoter,
   describeQuorum,
@@ -9,7 +8,8 @@ import {
   type QuorumListener,
   removeVoter,
   unregisterController,
-} from '../../../client/quorum';
+} from '../../../client/admin/quorum';
+import { uuidText } from '../../../client/cluster';
 import { sentenceOf, TerseError } from '../java/errors';
 import { parseInteger } from '../java/numbers';
 import { adminPart, serverOrControllerOptions, withAdmin } from '../shell/admin';

@@ -1,16 +1,16 @@
 /** `kafka-reassign-partitions`: proposes, starts, verifies, lists and cancels partition reassignments. */
 import { ErrorCode } from '../../../../protocol';
-import type { Cluster } from '../../../client/cluster';
-import { check } from '../../../client/errors';
-import { byTopic, partitionName } from '../../../client/offsets';
-import { randomOctets } from '../../../client/random';
+import { byTopic, partitionName } from '../../../client/admin/offsets';
 import {
   type Assignment,
   alterReassignments,
   listReassignments,
   type PartitionResult,
   placeReplicas,
-} from '../../../client/replicas';
+} from '../../../client/admin/replicas';
+import type { Cluster } from '../../../client/cluster';
+import { check } from '../../../client/errors';
+import { randomOctets } from '../../../client/random';
 import { JavaError, sentenceOf, TerseError, traceText } from '../java/errors';
 import { parseInteger } from '../java/numbers';
 import { exitCodeOf, serverOrControllerOptions, withAdmin } from '../shell/admin';

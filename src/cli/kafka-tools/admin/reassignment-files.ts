@@ -1,6 +1,6 @@
 /** The JSON files of `kafka-reassign-partitions`. */
-import { comparePartitions, partitionName, type TopicPartition } from '../../../client/offsets';
-import type { Assignment } from '../../../client/replicas';
+import { comparePartitions, partitionName, type TopicPartition } from '../../../client/admin/offsets';
+import type { Assignment } from '../../../client/admin/replicas';
 import { commandFailure, duplicatesOf, JsonValue } from '../shell/input-files';
 
 export const ANY_LOG_DIR = 'any';

@@ -1,9 +1,9 @@
 /** The part of `kafka-reassign-partitions` that moves replicas between the log directories of one broker. */
 import { ErrorCode } from '../../../../protocol';
+import { comparePartitions, partitionName, type TopicPartition } from '../../../client/admin/offsets';
+import { alterLogDir, describeLogDirs } from '../../../client/admin/replicas';
 import { type Cluster, pause } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
-import { comparePartitions, partitionName, type TopicPartition } from '../../../client/offsets';
-import { alterLogDir, describeLogDirs } from '../../../client/replicas';
 import { TerseError } from '../java/errors';
 import { commandFailure } from '../shell/input-files';
 import type { Terminal } from '../shell/terminal';

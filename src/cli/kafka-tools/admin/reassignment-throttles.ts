@@ -1,8 +1,9 @@
 /** The replication throttles that `kafka-reassign-partitions` sets and clears. */
+
+import { alterConfigs, ResourceType } from '../../../client/admin/configs';
+import { byTopic, partitionName } from '../../../client/admin/offsets';
+import type { Assignment, Reassignment } from '../../../client/admin/replicas';
 import type { Cluster } from '../../../client/cluster';
-import { alterConfigs, ResourceType } from '../../../client/configs';
-import { byTopic, partitionName } from '../../../client/offsets';
-import type { Assignment, Reassignment } from '../../../client/replicas';
 import type { Terminal } from '../shell/terminal';
 
 const rateKeys: readonly string[] = [

@@ -1,8 +1,6 @@
 /** `kafka-transactions`: lists and describes transactions and producers, and finds and aborts hanging transactions. */
-import type { Cluster } from '../../../client/cluster';
-import { ResponseError } from '../../../client/errors';
-import { partitionName, type TopicPartition } from '../../../client/offsets';
-import { TransactionSession } from '../../../client/transaction-session';
+
+import { partitionName, type TopicPartition } from '../../../client/admin/offsets';
 import {
   type AbortSpec,
   describeProducers,
@@ -11,7 +9,10 @@ import {
   listTransactions,
   partitionsToSearch,
   writeAbortMarker,
-} from '../../../client/transactions';
+} from '../../../client/admin/transactions';
+import type { Cluster } from '../../../client/cluster';
+import { ResponseError } from '../../../client/errors';
+import { TransactionSession } from '../../../client/produce/transaction-session';
 import { sentenceOf, TerseError } from '../java/errors';
 import { adminPart, isRequestError, serverOptions, withAdmin } from '../shell/admin';
 import { OptionError, type OptionTable, type ParsedOptions, text, whole } from '../shell/options';

@@ -1,6 +1,6 @@
 /** `kafka-configs --zookeeper` in a container's start script: it adds SCRAM users before the broker runs. */
 import { appendFileSync, existsSync } from 'node:fs';
-import type { ConfigChange } from '../../../client/configs';
+import type { ConfigChange } from '../../../client/admin/configs';
 import { STAGED_USERS_FILE } from '../../../config/environment/staged-users';
 import { firstUserText, parseFirstUsers } from '../../../config/first-users';
 import { illegal } from '../java/errors';

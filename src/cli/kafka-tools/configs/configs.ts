@@ -1,6 +1,5 @@
 /** `kafka-configs`: shows and changes settings of topics, brokers, groups, users and others. */
 
-import type { Cluster } from '../../../client/cluster';
 import {
   alterConfigs,
   type Config,
@@ -9,8 +8,9 @@ import {
   describeConfigs,
   listConfigured,
   ResourceType,
-} from '../../../client/configs';
-import { listGroups } from '../../../client/groups';
+} from '../../../client/admin/configs';
+import { listGroups } from '../../../client/admin/groups';
+import type { Cluster } from '../../../client/cluster';
 import { illegal, JavaError, sentenceOf, traceText, wrapped } from '../java/errors';
 import { adminSettings } from '../shell/client-settings';
 import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, maxWaitOf, readSettings } from '../shell/connect';

@@ -1,7 +1,7 @@
 /** Quotas and passwords, which `kafka-configs` treats as settings of users, clients and addresses. */
-import type { Cluster } from '../../../client/cluster';
-import type { ConfigChange } from '../../../client/configs';
-import { loadScram, mechanismCode, passwordMechanisms, saltPassword } from '../../../client/passwords';
+
+import type { ConfigChange } from '../../../client/admin/configs';
+import { loadScram, mechanismCode, passwordMechanisms, saltPassword } from '../../../client/admin/passwords';
 import {
   alterCredentials,
   alterQuotas,
@@ -10,7 +10,8 @@ import {
   type EntityType,
   type QuotaEntity,
   quotaKeys,
-} from '../../../client/quotas';
+} from '../../../client/admin/quotas';
+import type { Cluster } from '../../../client/cluster';
 import { doubleText } from '../java/deserializers';
 import { illegal, JavaError, sentenceOf, wrapped } from '../java/errors';
 import type { Terminal } from '../shell/terminal';

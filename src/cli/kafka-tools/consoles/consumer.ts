@@ -1,8 +1,9 @@
 /** `kafka-console-consumer`: prints records of topics. */
+
+import type { Point } from '../../../client/admin/points';
 import type { Cluster } from '../../../client/cluster';
+import type { ReadRecord } from '../../../client/consume/reader';
 import { AuthenticationError, ResponseError } from '../../../client/errors';
-import type { Point } from '../../../client/points';
-import type { ReadRecord } from '../../../client/reader';
 import { type Consuming, consumeRecords, Ending } from '../../commands/consume-records';
 import { exceptionText, JavaError, traceText } from '../java/errors';
 import { choiceOf, isEnabled, warnOfUnapplied } from '../shell/client-settings';

@@ -13,7 +13,7 @@ import {
   zeroUuid,
 } from '../../../../protocol';
 import { uuidText } from '../../../client/cluster';
-import type { ReadRecord } from '../../../client/reader';
+import type { ReadRecord } from '../../../client/consume/reader';
 
 type Values = Readonly<Record<string, unknown>>;
 

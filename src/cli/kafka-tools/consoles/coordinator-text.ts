@@ -1,6 +1,6 @@
 /** The formatters that Kafka had before 4.0: one line `KEY::VALUE` per record, which older scripts parse. */
 import { decodeGroupRecord, decodeTransactionRecord } from '../../../../protocol';
-import type { ReadRecord } from '../../../client/reader';
+import type { ReadRecord } from '../../../client/consume/reader';
 import { transactionStates } from './coordinator-json';
 
 /** null: the record is skipped. The second part is null for a tombstone. */

@@ -1,5 +1,5 @@
 /** How `kafka-console-consumer` prints a record. */
-import type { ReadRecord } from '../../../client/reader';
+import type { ReadRecord } from '../../../client/consume/reader';
 import { deserializerOf } from '../java/deserializers';
 import { JavaError } from '../java/errors';
 import { jsonFormats } from './coordinator-json';

@@ -1,7 +1,8 @@
 /** `auto.offset.reset`: where the console consumer starts without a committed offset. */
+
+import { committedOffsets } from '../../../client/admin/groups';
+import type { Point } from '../../../client/admin/points';
 import type { Cluster } from '../../../client/cluster';
-import { committedOffsets } from '../../../client/groups';
-import type { Point } from '../../../client/points';
 import { JavaError } from '../java/errors';
 import { durationOf } from '../java/time';
 import { CONFIG_EXCEPTION } from '../shell/connect';

@@ -2,7 +2,7 @@
 import { CompressionCode } from '../../../../protocol/batch';
 import type { Cluster } from '../../../client/cluster';
 import { AuthenticationError, ResponseError } from '../../../client/errors';
-import { type ProducedRecord, Producer } from '../../../client/producer';
+import { type ProducedRecord, Producer } from '../../../client/produce/producer';
 import { unappliedWarning } from '../../../client/unapplied-settings';
 import { LineSplitter } from '../../commands/lines';
 import { exceptionText, JavaError, traceText } from '../java/errors';

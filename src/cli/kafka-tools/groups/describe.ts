@@ -1,13 +1,14 @@
 /** `kafka-consumer-groups --describe`: offsets and lag, members, or states. */
-import type { Cluster } from '../../../client/cluster';
+
 import {
   describeConsumerGroup,
   type GroupDescription,
   type MemberDescription,
-} from '../../../client/group-descriptions';
-import { committedOffsets } from '../../../client/groups';
-import { partitionLags } from '../../../client/lag';
-import { comparePartitions, type TopicPartition } from '../../../client/offsets';
+} from '../../../client/admin/group-descriptions';
+import { committedOffsets } from '../../../client/admin/groups';
+import { partitionLags } from '../../../client/admin/lag';
+import { comparePartitions, type TopicPartition } from '../../../client/admin/offsets';
+import type { Cluster } from '../../../client/cluster';
 import { wrapped } from '../java/errors';
 import { padded, type Terminal } from '../shell/terminal';
 import { chosenGroups, type GroupsArgs, printError } from './options';

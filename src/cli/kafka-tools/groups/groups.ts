@@ -1,7 +1,7 @@
 /** `kafka-consumer-groups`: lists, describes, deletes and resets groups. */
 
+import { deleteGroup } from '../../../client/admin/groups';
 import type { Cluster } from '../../../client/cluster';
-import { deleteGroup } from '../../../client/groups';
 import { compilePattern } from '../../../text/regex/re2';
 import { exceptionText, JavaError, sentenceOf, traceText, wrapped } from '../java/errors';
 import { adminSettings } from '../shell/client-settings';

@@ -1,5 +1,5 @@
 /** The CSV file of `--reset-offsets --from-file`, as `--export`, an editor or a spreadsheet writes it. */
-import type { TopicPartition } from '../../../client/offsets';
+import type { TopicPartition } from '../../../client/admin/offsets';
 import { decodeText, InputError } from '../../../text/encoding';
 
 const HEADER = /^(?:group,)?topic,partition,offset$/i;

@@ -1,7 +1,8 @@
 /** The options of `kafka-consumer-groups`, and the groups and partitions that they name. */
+
+import { type ListedGroup, listGroups } from '../../../client/admin/groups';
+import type { TopicPartition } from '../../../client/admin/offsets';
 import type { Cluster } from '../../../client/cluster';
-import { type ListedGroup, listGroups } from '../../../client/groups';
-import type { TopicPartition } from '../../../client/offsets';
 import { exclude, flag, optional, type ParsedOptions, text, UsageError, whole } from '../shell/options';
 import type { Terminal } from '../shell/terminal';
 

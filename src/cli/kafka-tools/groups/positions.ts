@@ -1,9 +1,9 @@
 /** `--delete-offsets` of the group tools. */
 import { ErrorCode } from '../../../../protocol';
+import { deleteOffsets } from '../../../client/admin/group-descriptions';
+import type { TopicPartition } from '../../../client/admin/offsets';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
-import { deleteOffsets } from '../../../client/group-descriptions';
-import type { TopicPartition } from '../../../client/offsets';
 import { exceptionText, sentenceOf } from '../java/errors';
 import { padded, type Terminal } from '../shell/terminal';
 import { partitionsIn, printError } from './options';

@@ -1,10 +1,8 @@
 /** `kafka-consumer-groups --reset-offsets`: plans new offsets, prints or exports them, and commits them. */
 
 import { readFile } from 'node:fs/promises';
-import type { Cluster } from '../../../client/cluster';
-import { ResponseError } from '../../../client/errors';
-import { describeConsumerGroup } from '../../../client/group-descriptions';
-import { commitOffsets, committedOffsets } from '../../../client/groups';
+import { describeConsumerGroup } from '../../../client/admin/group-descriptions';
+import { commitOffsets, committedOffsets } from '../../../client/admin/groups';
 import {
   endOffsets,
   type Offsets,
@@ -12,7 +10,9 @@ import {
   partitionKey,
   startOffsets,
   type TopicPartition,
-} from '../../../client/offsets';
+} from '../../../client/admin/offsets';
+import type { Cluster } from '../../../client/cluster';
+import { ResponseError } from '../../../client/errors';
 import { illegal, JavaError } from '../java/errors';
 import { durationOf, timeOf } from '../java/time';
 import { UsageError } from '../shell/options';

@@ -10,8 +10,8 @@ import {
   VALUE_SIZE_BYTES_MAX,
 } from '../../../client/perf/payloads';
 import { type ProduceLoad, produceLoad } from '../../../client/perf/produce-load';
+import { TransactionSession } from '../../../client/produce/transaction-session';
 import { randomOctets } from '../../../client/random';
-import { TransactionSession } from '../../../client/transaction-session';
 import { JavaPattern } from '../../../text/regex/java-pattern';
 import { illegal, JavaError } from '../java/errors';
 import { exitCodeOf } from '../shell/admin';

@@ -1,8 +1,9 @@
 /** `kafka-share-groups --describe`: start offsets with lag, members, or states. */
+
+import { describeShareGroup, type GroupDescription } from '../../../client/admin/group-descriptions';
+import { comparePartitions } from '../../../client/admin/offsets';
+import { sharePartitions } from '../../../client/admin/share-groups';
 import type { Cluster } from '../../../client/cluster';
-import { describeShareGroup, type GroupDescription } from '../../../client/group-descriptions';
-import { comparePartitions } from '../../../client/offsets';
-import { sharePartitions } from '../../../client/share-groups';
 import { wrapped } from '../java/errors';
 import { padded, type Terminal } from '../shell/terminal';
 import { chosenGroups, type ShareArgs } from './options';

@@ -1,6 +1,7 @@
 /** The options of `kafka-share-groups`, their valid combinations, and the groups that they name. */
+
+import { type ListedGroup, listGroups } from '../../../client/admin/groups';
 import type { Cluster } from '../../../client/cluster';
-import { type ListedGroup, listGroups } from '../../../client/groups';
 import { excludeScenarios, groupOptions } from '../groups/options';
 import { exclude, flag, type ParsedOptions, require, UsageError } from '../shell/options';
 

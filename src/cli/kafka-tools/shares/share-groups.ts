@@ -1,14 +1,14 @@
 /** `kafka-share-groups`: administers share groups. */
 
-import type { Cluster } from '../../../client/cluster';
-import { ResponseError } from '../../../client/errors';
-import { deleteGroup } from '../../../client/groups';
+import { deleteGroup } from '../../../client/admin/groups';
 import {
   deleteShareOffsets,
   moveShareGroup,
   shareOffsets,
   sharePartitions,
-} from '../../../client/share-groups';
+} from '../../../client/admin/share-groups';
+import type { Cluster } from '../../../client/cluster';
+import { ResponseError } from '../../../client/errors';
 import { filterOf, printError } from '../groups/options';
 import { csvOf, partitionsNamed, planOf, tableOf as planTable } from '../groups/reset';
 import { exceptionText, JavaError, sentenceOf, traceText } from '../java/errors';

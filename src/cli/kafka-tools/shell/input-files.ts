@@ -1,7 +1,7 @@
 /** Text and JSON files that users pass to tools, in the encodings that editors and PowerShell write. */
 
 import { readFile } from 'node:fs/promises';
-import type { TopicPartition } from '../../../client/offsets';
+import type { TopicPartition } from '../../../client/admin/offsets';
 import { decodeText } from '../../../text/encoding';
 import { parseJson, plainValueOf } from '../../../text/json-syntax';
 import { JavaError } from '../java/errors';

@@ -1,8 +1,9 @@
 /** `kafka-streams-groups`: deletes groups and an application's internal topics. */
+
+import { committedOffsets, deleteGroup } from '../../../client/admin/groups';
+import type { TopicPartition } from '../../../client/admin/offsets';
+import { deleteTopics } from '../../../client/admin/topics';
 import type { Cluster } from '../../../client/cluster';
-import { committedOffsets, deleteGroup } from '../../../client/groups';
-import type { TopicPartition } from '../../../client/offsets';
-import { deleteTopics } from '../../../client/topics';
 import { printError } from '../groups/options';
 import { exceptionText, illegal, JavaError } from '../java/errors';
 import type { Terminal } from '../shell/terminal';

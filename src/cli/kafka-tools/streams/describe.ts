@@ -1,8 +1,9 @@
 /** `kafka-streams-groups --describe`: lag, members with their tasks, or states. */
+
+import { committedOffsets } from '../../../client/admin/groups';
+import { partitionLagsFromStart } from '../../../client/admin/lag';
+import { partitionsOf, type StreamsDescription } from '../../../client/admin/streams-groups';
 import type { Cluster } from '../../../client/cluster';
-import { committedOffsets } from '../../../client/groups';
-import { partitionLagsFromStart } from '../../../client/lag';
-import { partitionsOf, type StreamsDescription } from '../../../client/streams-groups';
 import { printError } from '../groups/options';
 import { padded, type Terminal } from '../shell/terminal';
 import { chosenGroups, described, type StreamsArgs } from './options';

@@ -1,7 +1,8 @@
 /** The options of `kafka-streams-groups`, and the groups that they name. */
+
+import { type ListedGroup, listGroups } from '../../../client/admin/groups';
+import { describeStreamsGroup, type StreamsDescription } from '../../../client/admin/streams-groups';
 import type { Cluster } from '../../../client/cluster';
-import { type ListedGroup, listGroups } from '../../../client/groups';
-import { describeStreamsGroup, type StreamsDescription } from '../../../client/streams-groups';
 import { scenarios } from '../groups/options';
 import { illegal, wrapped } from '../java/errors';
 import { flag, optional, type ParsedOptions, text, whole } from '../shell/options';

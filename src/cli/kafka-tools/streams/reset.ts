@@ -1,10 +1,10 @@
 /** `kafka-streams-groups --reset-offsets`: makes an application reprocess or skip input. */
 import { ErrorCode } from '../../../../protocol';
+import { commitOffsets, committedOffsets } from '../../../client/admin/groups';
+import { partitionKey, type TopicPartition } from '../../../client/admin/offsets';
+import { deleteTopics } from '../../../client/admin/topics';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
-import { commitOffsets, committedOffsets } from '../../../client/groups';
-import { partitionKey, type TopicPartition } from '../../../client/offsets';
-import { deleteTopics } from '../../../client/topics';
 import { partitionsIn, printError } from '../groups/options';
 import { csvOf, type Move, type Plans, planOf } from '../groups/reset';
 import { sentenceOf } from '../java/errors';

@@ -6,8 +6,8 @@ import {
   ListPartitionReassignmentsResponse,
   type ValueOf,
 } from '../../../../protocol';
+import { type Config, DEFAULT_CONFIG, describeConfigs, ResourceType } from '../../../client/admin/configs';
 import type { Cluster, Topic, TopicPartition } from '../../../client/cluster';
-import { type Config, DEFAULT_CONFIG, describeConfigs, ResourceType } from '../../../client/configs';
 import { check } from '../../../client/errors';
 import { JavaError } from '../java/errors';
 import type { Terminal } from '../shell/terminal';

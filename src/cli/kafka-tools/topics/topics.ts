@@ -1,9 +1,9 @@
 /** `kafka-topics`: creates, lists, describes, alters and deletes topics. */
 
 import { ErrorCode } from '../../../../protocol';
+import { createPartitions, createTopics, deleteTopics } from '../../../client/admin/topics';
 import type { Cluster } from '../../../client/cluster';
 import type { ResponseError } from '../../../client/errors';
-import { createPartitions, createTopics, deleteTopics } from '../../../client/topics';
 import { illegal, JavaError, sentenceOf, traceText } from '../java/errors';
 import { adminSettings } from '../shell/client-settings';
 import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, maxWaitOf } from '../shell/connect';

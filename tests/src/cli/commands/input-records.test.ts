@@ -1,5 +1,5 @@
 import { type InputOptions, InputRecords } from '../../../../src/cli/commands/input-records';
-import { recordJson } from '../../../../src/client/record-lines';
+import { recordJson } from '../../../../src/client/consume/record-lines';
 
 const options: InputOptions = {
   json: false,

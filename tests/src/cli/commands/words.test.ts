@@ -4,7 +4,7 @@ import { errorText, jsonText, tableText } from '../../../../src/cli/commands/out
 import { parsePoint } from '../../../../src/cli/commands/points';
 import { recordFormat, unescaped } from '../../../../src/cli/commands/record-format';
 import { parsePairs, parsePartitions } from '../../../../src/cli/commands/session';
-import { recordJson } from '../../../../src/client/record-lines';
+import { recordJson } from '../../../../src/client/consume/record-lines';
 
 const nowMs = Date.parse('2026-05-01T12:00:00Z');
 

@@ -1,7 +1,7 @@
 // kafka-streams-groups on a group with a member, which has its tasks from the broker.
 import { StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse } from '../../../../protocol';
+import { commitOffsets } from '../../../../src/client/admin/groups';
 import { Cluster } from '../../../../src/client/cluster';
-import { commitOffsets } from '../../../../src/client/groups';
 import { Broker } from '../../../../src/embedded';
 import { joiningStreams } from '../../../support/streams-members';
 import { runOwn } from '../../../support/tool-script';

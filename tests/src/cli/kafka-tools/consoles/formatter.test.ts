@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type EncodedRecord, encodeGroupRecord, encodeTransactionRecord } from '../../../../../protocol';
 import { formatOf } from '../../../../../src/cli/kafka-tools/consoles/formatter';
 import { Properties } from '../../../../../src/cli/kafka-tools/consoles/properties';
-import type { ReadRecord } from '../../../../../src/client/reader';
+import type { ReadRecord } from '../../../../../src/client/consume/reader';
 
 const formatted = (className: string, record: EncodedRecord): string =>
   formatOf(className, new Properties(new Map()), () => {})(record as ReadRecord).toString();

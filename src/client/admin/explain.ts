@@ -1,0 +1,141 @@
+/** Explains in plain text what is waiting for what, from the state of the brokers and their events. */
+import { ErrorCode } from '../../../protocol';
+import type { EventQuery } from '../../telemetry/reports';
+import { counted } from '../../text/counted';
+import type { Cluster } from '../cluster';
+import { check, ResponseError } from '../errors';
+import { findGroup } from './group-descriptions';
+import { committedOffsets } from './groups';
+import { partitionName } from './offsets';
+import { gatherEvents, gatherReports, joined } from './reports';
+import { sharePartitions } from './share-groups';
+import { describeTransaction } from './transactions';
+
+export type ExplainSubject =
+  | { readonly group: string }
+  | { readonly topic: string }
+  | { readonly transaction: string }
+  | { readonly disk: true };
+
+const EVENTS_SHOWN = 20;
+
+const timeText = (ms: number): string => new Date(ms).toISOString();
+
+const missingLines = (nodeIds: readonly number[]): string[] =>
+  nodeIds.map(
+    (nodeId) => `broker ${nodeId} reports nothing: it does not respond, or is not a current Pyralog`,
+  );
+
+/** Shows what the client's principal may see. @throws ResponseError, BrokerConnectionError */
+export async function explain(cluster: Cluster, subject: ExplainSubject): Promise<string[]> {
+  if ('disk' in subject) {
+    const gathered = await gatherReports(cluster, 'explain-disk', {});
+    return [...joined(gathered), ...missingLines(gathered.missingBrokers)];
+  }
+  const lines = await ('group' in subject
+    ? groupLines(cluster, subject.group)
+    : 'topic' in subject
+      ? topicLines(cluster, subject.topic)
+      : transactionLines(cluster, subject.transaction));
+  return [...lines, ...(await eventLines(cluster, subject))];
+}
+
+async function eventLines(cluster: Cluster, query: EventQuery): Promise<string[]> {
+  const { events, missingBrokers } = await gatherEvents(cluster, { ...query, limit: EVENTS_SHOWN });
+  const lines = events
+    .reverse()
+    .map(({ atMs, count, message }) => `${timeText(atMs)} ${message}${count > 1 ? ` (${count} times)` : ''}`);
+  if (lines.length === 0) lines.push('the log of the broker does not mention it');
+  return [...missingLines(missingBrokers), ...lines];
+}
+
+async function topicLines(cluster: Cluster, topic: string): Promise<string[]> {
+  const { errorCode, partitions } = (await cluster.describe([topic])).topics[0]!;
+  if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || errorCode === ErrorCode.INVALID_TOPIC_EXCEPTION)
+    return [`there is no topic ${topic}`];
+  check(errorCode, `Topic ${topic}`);
+  const explained = new Map(joined(await gatherReports(cluster, 'explain-topic', { topic })));
+  return partitions.flatMap(
+    ({ index, leaderId }) =>
+      explained.get(index) ??
+      `${topic}-${index}: ${leaderId < 0 ? 'it has no leader' : `its leader, broker ${leaderId}, reports nothing`}`,
+  );
+}
+
+async function groupLines(cluster: Cluster, group: string): Promise<string[]> {
+  const described = await findGroup(cluster, group);
+  const isShared = described?.type === 'share';
+  const positions = isShared ? [] : await committedOffsets(cluster, group);
+  // Older Kafka releases report a nonexistent group as Dead.
+  const isThere = described !== null && described.state !== 'Dead';
+  if (!isThere && positions.length === 0) return [`there is no group ${group}`];
+  const members = described?.members ?? [];
+  const lines = [`${group}: ${described?.state ?? 'Empty'}, ${counted(members.length, 'member')}`];
+  const read = new Set<string>();
+  for (const { assigned, clientId, host, memberId } of members) {
+    const what = assigned.flatMap(({ partitions, topic }) => partitions.map((index) => `${topic}-${index}`));
+    for (const name of what) read.add(name);
+    lines.push(`${memberId} (${clientId} at ${host}) reads ${what.join(', ') || 'nothing'}`);
+  }
+  if (isShared) return [...lines, ...(await shareLines(cluster, group))];
+  const topics = [...new Set(positions.map(({ topic }) => topic))];
+  const reports = await gatherReports(
+    cluster,
+    'partitions',
+    topics.length === 1 ? { topic: topics[0]! } : {},
+  );
+  const logs = new Map(joined(reports).map((report) => [`${report[0]}-${report[1]}`, report]));
+  const gone = (await cluster.describe(topics)).topics.filter(
+    ({ errorCode }) => errorCode !== ErrorCode.NONE,
+  );
+  for (const position of positions) {
+    const { offset, topic } = position;
+    const name = partitionName(position);
+    const [, , , end, lastStableOffset] = logs.get(name) ?? [];
+    if (gone.some((one) => one.name === topic))
+      lines.push(`${name}: the topic is gone, its position ${offset} stays`);
+    else if (end === undefined) lines.push(`${name}: committed ${offset}; no leader reports the end`);
+    else {
+      const reader = read.has(name) ? '' : ', and no member reads it';
+      const held = end > offset && lastStableOffset === offset ? ', at an open transaction' : '';
+      const state = end === offset ? 'at the end' : `${end - offset} behind${reader}${held}`;
+      lines.push(`${name}: committed ${offset} of ${end}, ${state}`);
+    }
+  }
+  return lines;
+}
+
+/** The progress of a share group, and the members that hold the records it is waiting for. */
+async function shareLines(cluster: Cluster, group: string): Promise<string[]> {
+  const reports = joined(await gatherReports(cluster, 'explain-shares', { group }));
+  const holders = new Map(reports.map(([topic, partition, lines]) => [`${topic}-${partition}`, lines]));
+  return (await sharePartitions(cluster, group)).flatMap(({ lag, offset, partition, topic }) => {
+    const name = `${topic}-${partition}`;
+    const progress =
+      offset < 0
+        ? [`${name}: nothing is settled yet; share.auto.offset.reset says where the group begins`]
+        : lag === null
+          ? []
+          : [`${name}: ${counted(lag, 'record')} not settled`];
+    return [...progress, ...(holders.get(name) ?? [])];
+  });
+}
+
+async function transactionLines(cluster: Cluster, id: string): Promise<string[]> {
+  const found = await describeTransaction(cluster, id).catch((error: unknown) => {
+    if (error instanceof ResponseError && error.errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND)
+      return null;
+    throw error;
+  });
+  if (found === null) return [`there is no transactional id ${id}`];
+  const { partitions, producerEpoch, producerId, startTimeMs, state, timeoutMs } = found;
+  const lines = [`${id}: ${state}, producer ${producerId} in epoch ${producerEpoch}`];
+  if (startTimeMs !== null)
+    lines.push(
+      `${id}: open since ${timeText(startTimeMs)}; it is aborted at ${timeText(startTimeMs + timeoutMs)} if the producer does not end it`,
+    );
+  return [
+    ...lines,
+    ...partitions.map((one) => `${id}: blocks read_committed consumers of ${partitionName(one)}`),
+  ];
+}

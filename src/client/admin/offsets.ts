@@ -1,0 +1,131 @@
+/** Offsets of partitions: the earliest, the latest, or by timestamp. */
+import { ErrorCode, type Int64, ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol';
+import type { Cluster, Topic } from '../cluster';
+import { check, ResponseError } from '../errors';
+
+const exchange = { request: ListOffsetsRequest, response: ListOffsetsResponse };
+
+export const earliestTimestamp = -2;
+export const latestTimestamp = -1;
+
+export interface TopicPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+/** Offsets by `partitionKey`. */
+export type Offsets = ReadonlyMap<string, number>;
+
+export const partitionKey = ({ partition, topic }: TopicPartition): string => `${topic} ${partition}`;
+
+/** As Kafka prints it: `orders-3`. */
+export const partitionName = ({ partition, topic }: TopicPartition): string => `${topic}-${partition}`;
+
+export function byTopic<T extends TopicPartition>(
+  partitions: readonly T[],
+): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>();
+  for (const one of partitions) {
+    if (!groups.has(one.topic)) groups.set(one.topic, []);
+    groups.get(one.topic)!.push(one);
+  }
+  return groups;
+}
+
+export const comparePartitions = (left: TopicPartition, right: TopicPartition): number =>
+  left.topic === right.topic ? left.partition - right.partition : left.topic < right.topic ? -1 : 1;
+
+/**
+ * Offset of each requested partition, by index.
+ *
+ * @param timestamp  Unix milliseconds (first record at or after it, -1 if there is
+ * none), or one of the two above.
+ */
+export async function listOffsets(
+  cluster: Cluster,
+  topic: Topic,
+  timestamp: Int64,
+  partitions: readonly number[] = topic.partitions.map(({ index }) => index),
+): Promise<ReadonlyMap<number, number>> {
+  const offsets = new Map<number, number>();
+  const byLeader = new Map<number, number[]>();
+  for (const index of partitions) {
+    const leaderId = topic.partitions[index]!.leaderId;
+    if (!byLeader.has(leaderId)) byLeader.set(leaderId, []);
+    byLeader.get(leaderId)!.push(index);
+  }
+  await Promise.all(
+    [...byLeader].map(async ([leaderId, indexes]) => {
+      const connection = await cluster.broker(leaderId);
+      const response = await connection.send(exchange, {
+        replicaId: -1,
+        topics: [
+          {
+            name: topic.name,
+            partitions: indexes.map((partitionIndex) => ({ partitionIndex, timestamp })),
+          },
+        ],
+        timeoutMs: cluster.timeoutMs,
+      });
+      for (const { partitionIndex, errorCode, offset } of response.topics[0]?.partitions ?? []) {
+        check(errorCode, `Topic ${topic.name}, partition ${partitionIndex}`);
+        offsets.set(partitionIndex, offset);
+      }
+    }),
+  );
+  return offsets;
+}
+
+/**
+ * `listOffsets` for partitions of several topics.
+ *
+ * @throws ResponseError  if a partition does not exist or has no leader
+ */
+export async function offsetsForTimestamp(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+  timestamp: number,
+): Promise<Offsets> {
+  const offsets = new Map<string, number>();
+  for (const name of new Set(partitions.map(({ topic }) => topic))) {
+    const topic = await cluster.topic(name);
+    const indexes = partitions.filter((one) => one.topic === name).map(({ partition }) => partition);
+    const missing = indexes.filter((index) => topic.partitions[index] === undefined);
+    if (missing.length > 0)
+      throw new ResponseError(
+        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        `Topic ${name}`,
+        `The partitions "${missing.map((index) => `${name}-${index}`).join(',')}" do not exist`,
+      );
+    for (const [partition, offset] of await listOffsets(cluster, topic, timestamp, indexes))
+      offsets.set(partitionKey({ topic: name, partition }), offset);
+  }
+  return offsets;
+}
+
+export const startOffsets = (cluster: Cluster, partitions: readonly TopicPartition[]): Promise<Offsets> =>
+  offsetsForTimestamp(cluster, partitions, earliestTimestamp);
+
+export const endOffsets = (cluster: Cluster, partitions: readonly TopicPartition[]): Promise<Offsets> =>
+  offsetsForTimestamp(cluster, partitions, latestTimestamp);
+
+/** Like `endOffsets`, but omits partitions that do not exist or have no leader. */
+export async function availableEndOffsets(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+): Promise<Offsets> {
+  const offsets = new Map<string, number>();
+  if (partitions.length === 0) return offsets;
+  const wanted = new Set(partitions.map(partitionKey));
+  const { topics } = await cluster.describe([...new Set(partitions.map(({ topic }) => topic))]);
+  for (const topic of topics) {
+    if (topic.errorCode !== ErrorCode.NONE) continue;
+    const keyOf = (partition: number): string => partitionKey({ topic: topic.name, partition });
+    const indexes = topic.partitions
+      .filter(({ index, leaderId }) => leaderId >= 0 && wanted.has(keyOf(index)))
+      .map(({ index }) => index);
+    for (const [index, offset] of await listOffsets(cluster, topic, latestTimestamp, indexes))
+      offsets.set(keyOf(index), offset);
+  }
+  return offsets;
+}

@@ -1,0 +1,79 @@
+/** Requests reports from all brokers of a Pyralog cluster: what each one alone knows. */
+import { DescribeClusterRequest, DescribeClusterResponse } from '../../../protocol';
+import type { BrokerEvent } from '../../telemetry/events';
+import type { EventQuery, Reports } from '../../telemetry/reports';
+import type { Cluster } from '../cluster';
+import { BrokerConnectionError } from '../errors';
+
+const exchange = { request: DescribeClusterRequest, response: DescribeClusterResponse };
+
+/** A view must not wait long for a broker that hangs. */
+const REPORT_TIMEOUT_MS = 3_000;
+
+export interface Gathered<Report> {
+  /** By node id. */
+  readonly reports: ReadonlyMap<number, Report>;
+  /** Brokers that did not respond, or do not know this report. */
+  readonly missingBrokers: number[];
+}
+
+/** undefined if the broker does not respond, or does not know this report. */
+export async function requestReport<Name extends keyof Reports>(
+  cluster: Cluster,
+  nodeId: number,
+  name: Name,
+  query: Reports[Name]['query'],
+): Promise<Reports[Name]['report'] | undefined> {
+  const reportQuery = Buffer.from(JSON.stringify({ ...query, name }));
+  try {
+    const connection = await cluster.broker(nodeId);
+    const { report } = await connection.send(exchange, {
+      includeClusterAuthorizedOperations: false,
+      reportQuery,
+    });
+    return report ? JSON.parse(report.toString()) : undefined;
+  } catch (error) {
+    if (error instanceof BrokerConnectionError) return undefined;
+    throw error;
+  }
+}
+
+export async function gatherReports<Name extends keyof Reports>(
+  cluster: Cluster,
+  name: Name,
+  query: Reports[Name]['query'],
+): Promise<Gathered<Reports[Name]['report']>> {
+  const nodeIds = (await cluster.describe([])).brokers
+    .map(({ id }) => id)
+    .sort((left, right) => left - right);
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise<undefined>((resolve) => {
+    // A single broker has no others whose reports would wait for it.
+    if (nodeIds.length > 1) timer = setTimeout(resolve, REPORT_TIMEOUT_MS, undefined);
+  });
+  const all = await Promise.all(
+    nodeIds.map((nodeId) => Promise.race([requestReport(cluster, nodeId, name, query), timeout])),
+  ).finally(() => clearTimeout(timer));
+  return {
+    reports: new Map(
+      nodeIds.flatMap((nodeId, at) =>
+        all[at] === undefined ? [] : [[nodeId, all[at] as Reports[Name]['report']]],
+      ),
+    ),
+    missingBrokers: nodeIds.filter((_, at) => all[at] === undefined),
+  };
+}
+
+/** The lists of all brokers as one. */
+export const joined = <T>({ reports }: Gathered<readonly T[] | null>): T[] =>
+  [...reports.values()].flatMap((report) => report ?? []);
+
+/** Newest first. */
+export async function gatherEvents(
+  cluster: Cluster,
+  query: EventQuery & { limit: number },
+): Promise<{ events: BrokerEvent[]; missingBrokers: number[] }> {
+  const gathered = await gatherReports(cluster, 'events', query);
+  const events = joined(gathered).sort((left, right) => right.atMs - left.atMs);
+  return { events: events.slice(0, query.limit), missingBrokers: gathered.missingBrokers };
+}

@@ -1,0 +1,197 @@
+/** Inspects and aborts the transactions of other clients (KIP-664). Every function throws ResponseError. */
+import {
+  DescribeProducersRequest,
+  DescribeProducersResponse,
+  DescribeTransactionsRequest,
+  DescribeTransactionsResponse,
+  ErrorCode,
+  type InputOf,
+  ListTransactionsRequest,
+  ListTransactionsResponse,
+  type ValueOf,
+  WriteTxnMarkersRequest,
+  WriteTxnMarkersResponse,
+} from '../../../protocol';
+import type { Cluster } from '../cluster';
+import { check, ResponseError } from '../errors';
+import { byTopic, comparePartitions, partitionName, type TopicPartition } from './offsets';
+
+export interface ListedTransaction {
+  readonly transactionalId: string;
+  readonly coordinatorId: number;
+  readonly producerId: number;
+  readonly state: string;
+}
+
+/** Queries every broker. Sorted by transactional id. */
+export function listTransactions(
+  cluster: Cluster,
+  filter: Partial<InputOf<typeof ListTransactionsRequest>> = {},
+): Promise<readonly ListedTransaction[]> {
+  const exchange = { request: ListTransactionsRequest, response: ListTransactionsResponse };
+  const versionMin = filter.transactionalIdPattern ? 2 : Number(filter.durationFilter ?? -1) >= 0 ? 1 : 0;
+  return cluster.retrying(async () => {
+    const listed: ListedTransaction[] = [];
+    for (const { id } of (await cluster.describe([])).brokers) {
+      const connection = await cluster.broker(id);
+      if ((connection.versionOf(exchange) ?? versionMin) < versionMin)
+        check(ErrorCode.UNSUPPORTED_VERSION, `Broker ${id}`, 'The broker does not support this filter');
+      const response = await connection.send(exchange, {
+        stateFilters: [],
+        producerIdFilters: [],
+        ...filter,
+      });
+      check(response.errorCode, `Transactions of broker ${id}`);
+      for (const { producerId, transactionalId, transactionState } of response.transactionStates)
+        listed.push({ transactionalId, coordinatorId: id, producerId, state: transactionState });
+    }
+    return listed.sort((left, right) => (left.transactionalId < right.transactionalId ? -1 : 1));
+  });
+}
+
+export interface DescribedTransaction extends ListedTransaction {
+  readonly producerEpoch: number;
+  readonly timeoutMs: number;
+  /** null: no transaction has started. */
+  readonly startTimeMs: number | null;
+  readonly partitions: readonly TopicPartition[];
+}
+
+export function describeTransaction(
+  cluster: Cluster,
+  transactionalId: string,
+): Promise<DescribedTransaction> {
+  return cluster.retrying(async () => {
+    const { connection, nodeId } = await cluster.findCoordinator('transaction', transactionalId);
+    const { transactionStates } = await connection.send(
+      { request: DescribeTransactionsRequest, response: DescribeTransactionsResponse },
+      { transactionalIds: [transactionalId] },
+    );
+    const found = transactionStates[0]!;
+    check(found.errorCode, `Transactional id ${transactionalId}`);
+    return {
+      transactionalId,
+      coordinatorId: nodeId,
+      producerId: found.producerId,
+      producerEpoch: found.producerEpoch,
+      state: found.transactionState,
+      timeoutMs: found.transactionTimeoutMs,
+      startTimeMs: found.transactionStartTimeMs < 0 ? null : found.transactionStartTimeMs,
+      partitions: found.topics
+        .flatMap(({ partitions, topic }) => partitions.map((partition) => ({ topic, partition })))
+        .sort(comparePartitions),
+    };
+  });
+}
+
+type ProducerPartition = ValueOf<typeof DescribeProducersResponse>['topics'][number]['partitions'][number];
+
+export type ProducerState = TopicPartition & ProducerPartition['activeProducers'][number];
+
+async function byLeader(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+): Promise<ReadonlyMap<number, readonly TopicPartition[]>> {
+  const groups = new Map<number, TopicPartition[]>();
+  const wanted = byTopic(partitions);
+  for (const topic of (await cluster.describe([...wanted.keys()])).topics) {
+    check(topic.errorCode, `Topic ${topic.name}`);
+    for (const one of wanted.get(topic.name) ?? []) {
+      const subject = `Partition ${partitionName(one)}`;
+      const leaderId = topic.partitions[one.partition]?.leaderId;
+      if (leaderId === undefined) throw new ResponseError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, subject);
+      if (leaderId < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, subject);
+      if (!groups.has(leaderId)) groups.set(leaderId, []);
+      groups.get(leaderId)!.push(one);
+    }
+  }
+  return groups;
+}
+
+/** @param brokerId  The replica to query; null: the leader of each partition. */
+export function describeProducers(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+  brokerId: number | null = null,
+): Promise<readonly ProducerState[]> {
+  const describe = async (): Promise<readonly ProducerState[]> => {
+    const groups =
+      brokerId === null ? await byLeader(cluster, partitions) : new Map([[brokerId, partitions]]);
+    const states: ProducerState[] = [];
+    for (const [id, own] of groups) {
+      const topics = [...byTopic(own)].map(([name, list]) => ({
+        name,
+        partitionIndexes: list.map(({ partition }) => partition),
+      }));
+      const response = await (await cluster.broker(id)).send(
+        { request: DescribeProducersRequest, response: DescribeProducersResponse },
+        { topics },
+      );
+      for (const { name: topic, partitions: results } of response.topics)
+        for (const { activeProducers, errorCode, errorMessage, partitionIndex: partition } of results) {
+          check(errorCode, `Partition ${topic}-${partition}`, errorMessage);
+          for (const producer of activeProducers) states.push({ topic, partition, ...producer });
+        }
+    }
+    return states.sort((left, right) => comparePartitions(left, right) || left.producerId - right.producerId);
+  };
+  return brokerId === null ? cluster.retrying(describe) : describe();
+}
+
+/** The partitions of a topic, or of all topics for null, that have a replica on the broker, if one is given. */
+export async function partitionsToSearch(
+  cluster: Cluster,
+  topic: string | null,
+  brokerId: number | null = null,
+): Promise<readonly TopicPartition[]> {
+  const { topics } = await cluster.describe(topic === null ? null : [topic]);
+  return topics.flatMap(({ errorCode, name, partitions }) => {
+    check(errorCode, `Topic ${name}`);
+    return partitions
+      .filter(({ replicas }) => brokerId === null || replicas.includes(brokerId))
+      .map(({ index }) => ({ topic: name, partition: index }));
+  });
+}
+
+/** The producers with an open transaction that no coordinator will end, because none knows of its partition. */
+export async function hangingAmong(
+  cluster: Cluster,
+  producers: readonly ProducerState[],
+): Promise<readonly ProducerState[]> {
+  const open = producers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
+  if (open.length === 0) return [];
+  const producerIdFilters = [...new Set(open.map(({ producerId }) => producerId))];
+  const known = new Set<string>();
+  for (const { producerId, transactionalId } of await listTransactions(cluster, { producerIdFilters })) {
+    try {
+      for (const partition of (await describeTransaction(cluster, transactionalId)).partitions)
+        known.add(`${producerId} ${partitionName(partition)}`);
+    } catch (error) {
+      if (!(error instanceof ResponseError && error.errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND))
+        throw error;
+    }
+  }
+  return open.filter((state) => !known.has(`${state.producerId} ${partitionName(state)}`));
+}
+
+export type AbortSpec = TopicPartition &
+  Pick<ProducerState, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'>;
+
+/** Writes an abort marker to one partition, without the coordinator. */
+export function writeAbortMarker(cluster: Cluster, spec: AbortSpec): Promise<void> {
+  const marker = {
+    producerId: spec.producerId,
+    producerEpoch: spec.producerEpoch,
+    coordinatorEpoch: Math.max(spec.coordinatorEpoch, 0),
+    transactionResult: false,
+    topics: [{ name: spec.topic, partitionIndexes: [spec.partition] }],
+  };
+  return cluster.retrying(async () => {
+    const [leaderId] = (await byLeader(cluster, [spec])).keys();
+    const { markers } = await (await cluster.broker(leaderId!)).send(
+      { request: WriteTxnMarkersRequest, response: WriteTxnMarkersResponse },
+      { markers: [marker] },
+    );
+    check(markers[0]!.topics[0]!.partitions[0]!.errorCode, `Partition ${partitionName(spec)}`);
+  });
+}

@@ -1,0 +1,374 @@
+/**
+ * Reads partitions in offset order: long polls to their leaders, without the records of aborted transactions.
+ */
+import { ErrorCode, FetchRequest, FetchResponse, type ValueOf } from '../../../protocol';
+import {
+  batchEnd,
+  type Codecs,
+  type CompressionCode,
+  compressionOf,
+  HEADER_SIZE_BYTES,
+  headersOf,
+  isControl,
+  isLogAppendTime,
+  isTransactional,
+  leaderEpochOf,
+  nextOffsetOf,
+  type PlainRecord,
+  producerIdOf,
+  RecordCursor,
+  readEndMarker,
+} from '../../../protocol/batch';
+import { byTopic, earliestTimestamp, listOffsets, partitionKey } from '../admin/offsets';
+import type { Cluster } from '../cluster';
+import { pause } from '../cluster';
+import { check } from '../errors';
+
+// From version 13 on topics are named by id; names work with brokers of every version.
+const exchange = { request: FetchRequest, response: FetchResponse, versionMax: 12 };
+
+export interface ReadRecord extends PlainRecord {
+  readonly topic: string;
+  readonly partition: number;
+  readonly leaderEpoch: number;
+  /** The timestamp is the broker's, not the producer's. */
+  readonly isAppendTime: boolean;
+}
+
+export interface Position {
+  readonly topic: string;
+  readonly partition: number;
+  offset: number;
+  /** Exclusive; null: no end. */
+  readonly endOffset: number | null;
+}
+
+export interface ReaderOptions {
+  readonly isolation: 'read_uncommitted' | 'read_committed';
+  /** Longest wait of a poll for the first record. */
+  readonly waitMs: number;
+  /** Limit for one partition in one fetch; 1 MiB by default. */
+  readonly partitionSizeBytesMax?: number;
+  /** Limit for one fetch from one broker; 8 MiB by default. */
+  readonly sizeBytesMax?: number;
+  readonly limits?: ReadLimits;
+  /** Decompresses large batches without blocking the event loop. */
+  readonly codecs?: Codecs;
+}
+
+/** For a process that must survive whatever a producer has written. */
+export interface ReadLimits {
+  /** For a compressed batch, once it is decompressed. */
+  readonly batchSizeBytesMax: number;
+  readonly headersMax: number;
+  readonly pollRecordsMax?: number;
+}
+
+const NO_LIMITS: ReadLimits = { batchSizeBytesMax: 2 ** 31 - 1, headersMax: Number.POSITIVE_INFINITY };
+
+export class ReadLimitError extends Error {
+  override readonly name = 'ReadLimitError';
+  readonly code = 'LIMIT_EXCEEDED';
+
+  constructor({ offset, partition, topic }: Position, reason: string, nextOffset: number) {
+    super(
+      `Topic ${topic}, partition ${partition}, offset ${offset}: ${reason}; the next offset is ${nextOffset}`,
+    );
+  }
+}
+
+const FETCH_SIZE_BYTES_MAX = 8 * 1024 * 1024;
+const PARTITION_SIZE_BYTES_MAX = 1024 * 1024;
+const RETRY_PAUSE_MS = 100;
+/** Limits for one poll; the record that reaches one of them is returned. */
+const POLL_RECORDS_MAX = 10_000;
+const POLL_SIZE_BYTES_MAX = 1024 * 1024;
+
+type PartitionResult = ValueOf<typeof FetchResponse>['responses'][number]['partitions'][number];
+
+/** The response for one partition, still compressed: decompressed batches may be a thousand times larger. */
+interface Fetched {
+  readonly position: Position;
+  readonly records: Buffer;
+  /** Position of the current batch. */
+  at: number;
+  /** null until that batch is opened. */
+  cursor: RecordCursor | null;
+  readonly aborted: AbortedFilter;
+}
+
+export class Reader {
+  readonly #cluster: Cluster;
+  readonly #options: ReaderOptions;
+  readonly #positions: readonly Position[];
+  readonly #fetched: Fetched[] = [];
+
+  constructor(cluster: Cluster, positions: readonly Position[], options: ReaderOptions) {
+    this.#cluster = cluster;
+    this.#options = options;
+    this.#positions = [...positions];
+  }
+
+  get positions(): readonly Position[] {
+    return this.#positions;
+  }
+
+  /** Every position has reached its end offset. */
+  get isAtEnd(): boolean {
+    return this.#positions.every(({ offset, endOffset }) => endOffset !== null && offset >= endOffset);
+  }
+
+  /**
+   * Returns some of the available records, after waiting up to `waitMs`; `[]` if there are none. Positions
+   * advance past the returned records. @throws ResponseError, BrokerConnectionError
+   */
+  async poll(waitMs = this.#options.waitMs): Promise<readonly ReadRecord[]> {
+    if (this.#fetched.length === 0) {
+      try {
+        await this.#fetchAll(waitMs);
+      } catch (error) {
+        // Stale topic metadata may be the cause.
+        this.#cluster.forget();
+        throw error;
+      }
+    }
+    const records: ReadRecord[] = [];
+    const { codecs, limits = NO_LIMITS } = this.#options;
+    const recordsMax = limits.pollRecordsMax ?? POLL_RECORDS_MAX;
+    for (let sizeBytes = 0; records.length < recordsMax && sizeBytes < POLL_SIZE_BYTES_MAX; ) {
+      const [fetched] = this.#fetched;
+      if (fetched === undefined) break;
+      try {
+        const recordSizeBytes = takeRecord(fetched, records, limits, codecs);
+        if (recordSizeBytes === null) this.#fetched.shift();
+        else if (recordSizeBytes !== 'large') sizeBytes += recordSizeBytes;
+        else if (records.length > 0) break;
+        else fetched.cursor = await openLargeBatch(fetched, limits, codecs!);
+      } catch (error) {
+        // The next poll fails in the same place.
+        if (error instanceof ReadLimitError && records.length > 0) break;
+        throw error;
+      }
+    }
+    return records;
+  }
+
+  async #fetchAll(waitMs: number): Promise<void> {
+    const open = this.#positions.filter(({ offset, endOffset }) => endOffset === null || offset < endOffset);
+    if (open.length === 0) return;
+    const topics = [...new Set(open.map(({ topic }) => topic))];
+    const view = await this.#cluster.describeOnce(topics);
+    const byLeader = new Map<number, Position[]>();
+    for (const position of open) {
+      const topic = view.topics.find(({ name }) => name === position.topic);
+      check(topic?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${position.topic}`);
+      const leaderId = topic!.partitions[position.partition]?.leaderId ?? -1;
+      if (!byLeader.has(leaderId)) byLeader.set(leaderId, []);
+      byLeader.get(leaderId)!.push(position);
+    }
+    if (byLeader.delete(-1)) {
+      this.#cluster.forget();
+      if (byLeader.size === 0) await pause(RETRY_PAUSE_MS);
+    }
+    // With several leaders, one without new records must not delay those of the others.
+    const fetchWaitMs = byLeader.size > 1 ? Math.min(waitMs, RETRY_PAUSE_MS) : waitMs;
+    await Promise.all(
+      [...byLeader].map(async ([leaderId, positions]) => {
+        try {
+          await this.#fetch(leaderId, positions, fetchWaitMs);
+        } catch (error) {
+          // Another broker will soon lead these partitions.
+          if (!this.#cluster.isReplaceable(error)) throw error;
+          this.#cluster.forget();
+          await pause(RETRY_PAUSE_MS);
+        }
+      }),
+    );
+  }
+
+  async #fetch(leaderId: number, positions: readonly Position[], waitMs: number): Promise<void> {
+    const connection = await this.#cluster.broker(leaderId);
+    const byKey = new Map(positions.map((position) => [partitionKey(position), position]));
+    const response = await connection.send(
+      exchange,
+      {
+        maxWaitMs: waitMs,
+        minBytes: 1,
+        maxBytes:
+          this.#options.sizeBytesMax ??
+          Math.max(FETCH_SIZE_BYTES_MAX, this.#options.partitionSizeBytesMax ?? 0),
+        isolationLevel: this.#options.isolation === 'read_committed' ? 1 : 0,
+        topics: [...byTopic(positions)].map(([topic, list]) => ({
+          topic,
+          partitions: list.map(({ partition, offset }) => ({
+            partition,
+            fetchOffset: offset,
+            partitionMaxBytes: this.#options.partitionSizeBytesMax ?? PARTITION_SIZE_BYTES_MAX,
+          })),
+        })),
+      },
+      waitMs,
+    );
+    check(response.errorCode, 'Fetch');
+    for (const { topic, partitions } of response.responses) {
+      for (const data of partitions) {
+        const position = byKey.get(partitionKey({ topic, partition: data.partitionIndex }));
+        if (position !== undefined) await this.#take(position, data);
+      }
+    }
+  }
+
+  async #take(position: Position, data: PartitionResult): Promise<void> {
+    const about = `Topic ${position.topic}, partition ${position.partition}`;
+    switch (data.errorCode) {
+      case ErrorCode.NONE:
+        break;
+      case ErrorCode.NOT_LEADER_OR_FOLLOWER:
+      case ErrorCode.FENCED_LEADER_EPOCH:
+      case ErrorCode.UNKNOWN_LEADER_EPOCH:
+      case ErrorCode.LEADER_NOT_AVAILABLE:
+      // A deleted topic is missing in the next view too.
+      case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
+        this.#cluster.forget();
+        await pause(RETRY_PAUSE_MS);
+        return;
+      case ErrorCode.OFFSET_OUT_OF_RANGE: {
+        await this.#moveIntoLog(position, about);
+        return;
+      }
+      default:
+        check(data.errorCode, about);
+    }
+    const { records } = data;
+    if (records === null || records.length === 0) return;
+    const aborted = new AbortedFilter(data.abortedTransactions ?? []);
+    this.#fetched.push({ position, records, at: 0, cursor: null, aborted });
+  }
+
+  /** If the log start offset has passed the position, continues from there. A position beyond the end is an error. */
+  async #moveIntoLog(position: Position, about: string): Promise<void> {
+    const topic = await this.#cluster.topic(position.topic);
+    const first = (await listOffsets(this.#cluster, topic, earliestTimestamp, [position.partition])).get(
+      position.partition,
+    )!;
+    if (position.offset >= first) check(ErrorCode.OFFSET_OUT_OF_RANGE, `${about}, offset ${position.offset}`);
+    position.offset = first;
+  }
+}
+
+/**
+ * Adds the next record to `into` and moves the position past it. Returns its size; null: there are no more; `large`: its
+ * batch must be opened with the codecs.
+ */
+function takeRecord(
+  fetched: Fetched,
+  into: ReadRecord[],
+  limits: ReadLimits,
+  codecs: Codecs | undefined,
+): number | null | 'large' {
+  const { position, records, aborted } = fetched;
+  const { topic, partition, endOffset } = position;
+  for (;;) {
+    const { at } = fetched;
+    const end = batchEnd(records, at);
+    if (end < 0 || (endOffset !== null && position.offset >= endOffset)) return null;
+    if (fetched.cursor === null && aborted.shows(records, at)) {
+      fetched.cursor = openBatch(fetched, codecs?.hereSizeBytesMax ?? limits.batchSizeBytesMax);
+      if (fetched.cursor === null && codecs === undefined) throw batchTooLarge(fetched, limits);
+      if (fetched.cursor === null) return 'large';
+    }
+    const { cursor } = fetched;
+    while (cursor?.next()) {
+      const { bytes, headerCount, keyAt, keyLength, offset, timestamp, valueAt, valueLength } = cursor;
+      if (offset < position.offset) continue;
+      if (endOffset !== null && offset >= endOffset) break;
+      if (headerCount > limits.headersMax) {
+        fetched.cursor = null;
+        throw new ReadLimitError(position, `a record has more than ${limits.headersMax} headers`, offset + 1);
+      }
+      into.push({
+        offset,
+        timestamp,
+        key: keyLength < 0 ? null : bytes.subarray(keyAt, keyAt + keyLength),
+        value: valueLength < 0 ? null : bytes.subarray(valueAt, valueAt + valueLength),
+        headers: headersOf(cursor),
+        topic,
+        partition,
+        leaderEpoch: leaderEpochOf(records, at),
+        isAppendTime: isLogAppendTime(records, at),
+      });
+      position.offset = offset + 1;
+      // Records that compaction has removed from the batch's end are passed with the last one.
+      if (cursor.remainingSizeBytes === 0) position.offset = Math.max(offset + 1, nextOffsetOf(records, at));
+      return cursor.endAt - cursor.startAt;
+    }
+    position.offset = Math.max(position.offset, nextOffsetOf(records, at));
+    fetched.at = end;
+    fetched.cursor = null;
+  }
+}
+
+const isTooLarge = (error: unknown): boolean => (error as { readonly code?: string }).code === 'TOO_LARGE';
+
+const batchTooLarge = ({ at, position, records }: Fetched, { batchSizeBytesMax }: ReadLimits): Error =>
+  new ReadLimitError(
+    position,
+    `a batch decompresses to more than ${batchSizeBytesMax} bytes`,
+    nextOffsetOf(records, at),
+  );
+
+/** null if the batch decompresses to more than `sizeBytesMax`. */
+function openBatch({ at, records }: Fetched, sizeBytesMax: number): RecordCursor | null {
+  const cursor = new RecordCursor();
+  try {
+    cursor.open(records, at, Number.POSITIVE_INFINITY, sizeBytesMax);
+  } catch (error) {
+    if (isTooLarge(error)) return null;
+    throw error;
+  }
+  return cursor;
+}
+
+async function openLargeBatch(fetched: Fetched, limits: ReadLimits, codecs: Codecs): Promise<RecordCursor> {
+  const { at, records } = fetched;
+  // The codecs take over the whole ArrayBuffer.
+  const own = Buffer.from(
+    new Uint8Array(records.subarray(at + HEADER_SIZE_BYTES, batchEnd(records, at))).buffer,
+  );
+  const plain = await new Promise<Buffer>((resolve, reject) =>
+    codecs.decompress(
+      compressionOf(records, at) as CompressionCode,
+      own,
+      limits.batchSizeBytesMax,
+      (error, bytes) =>
+        error === null ? resolve(bytes) : reject(isTooLarge(error) ? batchTooLarge(fetched, limits) : error),
+    ),
+  );
+  const cursor = new RecordCursor();
+  cursor.openPlain(records, at, plain, Number.POSITIVE_INFINITY);
+  return cursor;
+}
+
+/** Tracks, batch by batch, which producers have an open transaction that was aborted (KIP-98). */
+class AbortedFilter {
+  readonly #aborted: readonly { readonly producerId: number; readonly firstOffset: number }[];
+  readonly #open = new Set<number>();
+  #next = 0;
+
+  constructor(aborted: readonly { readonly producerId: number; readonly firstOffset: number }[]) {
+    this.#aborted = [...aborted].sort((left, right) => left.firstOffset - right.firstOffset);
+  }
+
+  shows(records: Buffer, at: number): boolean {
+    const endOffset = nextOffsetOf(records, at);
+    for (; (this.#aborted[this.#next]?.firstOffset ?? endOffset) < endOffset; this.#next++) {
+      this.#open.add(this.#aborted[this.#next]!.producerId);
+    }
+    const producerId = producerIdOf(records, at);
+    if (isControl(records, at)) {
+      if (readEndMarker(records, at)?.isCommit === false) this.#open.delete(producerId);
+      return false;
+    }
+    return !(isTransactional(records, at) && this.#open.has(producerId));
+  }
+}

@@ -1,0 +1,257 @@
+/**
+ * An idempotent producer for many concurrent callers and any topics. Records that wait for the same partition share a
+ * batch, and each has a result of its own: a record that the broker rejects does not fail its neighbours.
+ */
+import {
+  ErrorCode,
+  InitProducerIdRequest,
+  InitProducerIdResponse,
+  ProduceRequest,
+  ProduceResponse,
+} from '../../../protocol';
+import { buildBatch, type NewRecord } from '../../../protocol/batch';
+import type { Cluster, Topic } from '../cluster';
+import { check, ResponseError } from '../errors';
+
+// From version 13 on topics are named by id; names work with brokers of every version.
+const exchange = { request: ProduceRequest, response: ProduceResponse, versionMax: 12 };
+const idExchange = { request: InitProducerIdRequest, response: InitProducerIdResponse, versionMax: 4 };
+
+/** Half of the default `max.message.bytes`. */
+const BATCH_SIZE_BYTES = 512 * 1024;
+/** Building a batch holds the event loop. */
+const BATCH_RECORDS_MAX = 2_048;
+/** The batches of all partitions that are built in one turn of the event loop have about this many records. */
+const TURN_RECORDS_MAX = 1_024;
+const METADATA_AGE_MS_MAX = 5_000;
+/** Kafka reports a topic as unknown while it creates it. */
+const AUTO_CREATION_WAIT_MS = 2_000;
+
+/** The batch was not written, because of its size or some of its records. */
+const recordErrorCodes: ReadonlySet<number> = new Set<number>([
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+  ErrorCode.INVALID_RECORD,
+  ErrorCode.INVALID_TIMESTAMP,
+]);
+/** The partition has forgotten the producer, for instance because its topic was created again. */
+const sequenceErrorCodes: ReadonlySet<number> = new Set<number>([
+  ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+  ErrorCode.UNKNOWN_PRODUCER_ID,
+]);
+
+export interface Acknowledgement {
+  readonly partition: number;
+  readonly offset: number;
+  /** The broker's, if the topic uses `LogAppendTime`. */
+  readonly timestamp: number;
+}
+
+interface Pending {
+  readonly record: NewRecord;
+  /** null once the record has its result. */
+  resolve: Resolve | null;
+}
+
+type Resolve = (result: Acknowledgement | Error) => void;
+
+/** A batch that is written in parts may fail after some of its records have their results. */
+function settle(pending: Pending, result: Acknowledgement | Error): void {
+  pending.resolve?.(result);
+  pending.resolve = null;
+}
+
+interface Identity {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  /** By `Lane.key`. */
+  readonly sequences: Map<string, number>;
+}
+
+/** A partition with records to write. It has one batch in flight. */
+interface Lane {
+  readonly key: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly queue: Pending[];
+}
+
+export class BatchingProducer {
+  readonly #cluster: Cluster;
+  readonly #lanes = new Map<string, Lane>();
+  readonly #topics = new Map<string, Promise<Topic>>();
+  #topicsExpireMs = 0;
+  #identity: Promise<Identity> | null = null;
+  #turn = 0;
+  /** In the batches that were built in this turn of the event loop. */
+  #turnRecords = 0;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /**
+   * Creates the topic if the broker does that automatically.
+   *
+   * @param partition  A cached count that lacks this partition is refreshed.
+   * @throws ResponseError, BrokerConnectionError
+   */
+  async partitionCount(topic: string, partition = 0): Promise<number> {
+    const count = (await this.#topic(topic)).partitions.length;
+    if (partition < count) return count;
+    this.#topics.delete(topic);
+    return (await this.#topic(topic)).partitions.length;
+  }
+
+  /** The partition for the next records without a key. */
+  nextPartition(partitionCount: number): number {
+    return this.#turn++ % partitionCount;
+  }
+
+  /**
+   * Records of a partition are written in the order of the calls, with acks=all. A callback, because the promises of
+   * 50,000 records would make the garbage collector's pauses long.
+   */
+  send(topic: string, partition: number, record: NewRecord, resolve: Resolve): void {
+    const key = `${topic} ${partition}`;
+    const busy = this.#lanes.get(key);
+    if (busy !== undefined) return void busy.queue.push({ record, resolve });
+    const lane = { key, topic, partition, queue: [{ record, resolve }] };
+    this.#lanes.set(key, lane);
+    // Other records of this turn of the event loop join the first batch.
+    setImmediate(() => void this.#drain(lane));
+  }
+
+  async #drain(lane: Lane): Promise<void> {
+    const { queue } = lane;
+    while (queue.length > 0) {
+      let count = 1;
+      for (
+        let sizeBytes = sizeOf(queue[0]!.record);
+        count < Math.min(queue.length, BATCH_RECORDS_MAX);
+        count++
+      ) {
+        sizeBytes += sizeOf(queue[count]!.record);
+        if (sizeBytes > BATCH_SIZE_BYTES) break;
+      }
+      const batch = queue.splice(0, count);
+      try {
+        await this.#write(lane, batch);
+      } catch (error) {
+        // The batch may have been written, so its sequence numbers must not be used for other records.
+        this.#identity = null;
+        // Those that wait would fail likewise, each after another timeout.
+        for (const pending of [...batch, ...queue.splice(0)]) settle(pending, error as Error);
+      }
+    }
+    this.#lanes.delete(lane.key);
+  }
+
+  async #write(lane: Lane, batch: readonly Pending[], mayRenewId = true): Promise<void> {
+    if (batch.length === 0) return;
+    const { key, partition, topic } = lane;
+    this.#identity ??= this.#newIdentity();
+    const { producerEpoch, producerId, sequences } = await this.#identity;
+    while (this.#turnRecords >= TURN_RECORDS_MAX) await new Promise((resolve) => setImmediate(resolve));
+    if (this.#turnRecords === 0) setImmediate(this.#endTurn);
+    this.#turnRecords += batch.length;
+    const baseSequence = sequences.get(key) ?? 0;
+    const records = batch.map(({ record }) => record);
+    const result = await this.#produce(
+      lane,
+      buildBatch({ records, producerId, producerEpoch, baseSequence }),
+    );
+    const { baseOffset, errorCode, logAppendTimeMs } = result;
+    if (errorCode === ErrorCode.NONE) {
+      sequences.set(key, (baseSequence + batch.length) % 2 ** 31);
+      for (const [index, pending] of batch.entries()) {
+        const timestamp = logAppendTimeMs >= 0 ? logAppendTimeMs : pending.record.timestamp;
+        settle(pending, { partition, offset: baseOffset + index, timestamp });
+      }
+      return;
+    }
+    const errorOf = (message: string | null | undefined): Error =>
+      new ResponseError(errorCode, `Topic ${topic}, partition ${partition}`, message ?? result.errorMessage);
+    if (sequenceErrorCodes.has(errorCode) && mayRenewId && result.attempts === 1) {
+      this.#identity = null;
+      return this.#write(lane, batch, false);
+    }
+    if (!recordErrorCodes.has(errorCode)) throw errorOf(null);
+    const reasons = new Map(result.recordErrors.map((one) => [one.batchIndex, one.batchIndexErrorMessage]));
+    const others = batch.filter((pending, index) => {
+      const isRejected = batch.length === 1 || reasons.has(index);
+      if (isRejected) settle(pending, errorOf(reasons.get(index)));
+      return !isRejected;
+    });
+    // In halves, because a broker may name only the first invalid record, or none.
+    const middle = Math.ceil(others.length / 2);
+    await this.#write(lane, others.slice(0, middle));
+    await this.#write(lane, others.slice(middle));
+  }
+
+  readonly #endTurn = (): void => {
+    this.#turnRecords = 0;
+  };
+
+  /** Retries within the timeout. Returns errors that a retry cannot fix. */
+  #produce({ partition, topic }: Lane, records: Buffer) {
+    const cluster = this.#cluster;
+    const about = `Topic ${topic}, partition ${partition}`;
+    let attempts = 0;
+    let isKnown = false;
+    const attempt = async () => {
+      if (attempts++ > 0) this.#topics.delete(topic);
+      isKnown = false;
+      const found = (await this.#topic(topic)).partitions[partition];
+      if (found === undefined) throw new ResponseError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, about);
+      isKnown = true;
+      if (found.leaderId < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, about);
+      const { timeoutMs } = cluster;
+      const topicData = [{ name: topic, partitionData: [{ index: partition, records }] }];
+      const connection = await cluster.broker(found.leaderId);
+      const response = await connection.send(exchange, { acks: -1, timeoutMs, topicData }, timeoutMs);
+      const result = response.responses[0]!.partitionResponses[0]!;
+      if (result.errorCode !== ErrorCode.NONE) {
+        const error = new ResponseError(result.errorCode, about, result.errorMessage);
+        if (error.isRetriable) throw error;
+      }
+      return { ...result, attempts };
+    };
+    return cluster.retrying(attempt, () => isKnown);
+  }
+
+  #topic(name: string): Promise<Topic> {
+    const nowMs = performance.now();
+    if (nowMs > this.#topicsExpireMs) {
+      this.#topics.clear();
+      this.#topicsExpireMs = nowMs + METADATA_AGE_MS_MAX;
+    }
+    const cached = this.#topics.get(name);
+    if (cached !== undefined) return cached;
+    const describe = async (): Promise<Topic> => {
+      const topic = (await this.#cluster.describe([name], true)).topics[0]!;
+      check(topic.errorCode, `Topic ${name}`);
+      return topic;
+    };
+    const topic = this.#cluster.retrying(describe, () => performance.now() < nowMs + AUTO_CREATION_WAIT_MS);
+    this.#topics.set(name, topic);
+    topic.catch(() => this.#topics.delete(name));
+    return topic;
+  }
+
+  #newIdentity(): Promise<Identity> {
+    const cluster = this.#cluster;
+    return cluster.retrying(async () => {
+      const request = { transactionalId: null, transactionTimeoutMs: cluster.timeoutMs };
+      const { errorCode, producerEpoch, producerId } = await (await cluster.any()).send(idExchange, request);
+      check(errorCode, 'Producer id request');
+      return { producerId, producerEpoch, sequences: new Map() };
+    });
+  }
+}
+
+const sizeOf = ({ headers = [], key, value }: NewRecord): number =>
+  headers.reduce(
+    (sum, header) => sum + header.key.length + (header.value?.length ?? 0) + 4,
+    (key?.length ?? 0) + (value?.length ?? 0) + 16,
+  );

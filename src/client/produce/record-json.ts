@@ -1,0 +1,201 @@
+/** Records as JSON objects: what `consume --json`, `kcat -J` and `rpk topic consume` print, and what people write. */
+import { isUtf8 } from 'node:buffer';
+import type { NewHeader } from '../../../protocol/batch';
+import { NOT_UTF8 } from '../../text/encoding';
+import { type JsonNode, jsonBytesOf, membersOf, stringBytesOf } from '../../text/json-syntax';
+import { printable } from '../../text/printable';
+import type { ProducedRecord } from './producer';
+
+export type Fields = ReadonlyMap<string, JsonNode>;
+
+export interface JsonRecord extends ProducedRecord {
+  readonly partition: number | null;
+  /** Its offset in the topic that it was read from. */
+  readonly offset: number | null;
+}
+
+/** Reports something that is read as written, but is probably not what was meant. */
+export type Warn = (kind: string, message: string) => void;
+
+export const recordFields: readonly string[] = [
+  'topic',
+  'partition',
+  'offset',
+  'timestamp',
+  'key',
+  'keyBase64',
+  'value',
+  'valueBase64',
+  'headers',
+];
+/** kcat's names for the timestamp and the value, and what it prints about the source. */
+const kcatFields: readonly string[] = ['ts', 'payload', 'tstype', 'broker'];
+const headerFields: readonly string[] = ['name', 'key', 'value', 'valueBase64'];
+
+/** @throws for another value than an object, and for a repeated field. */
+export function fieldsOf(node: JsonNode): Fields {
+  if (node.kind !== 'object') throw new Error('expected an object');
+  const fields = new Map<string, JsonNode>();
+  for (const [key, value] of membersOf(node)) {
+    const name = textOf('a field name', key);
+    if (fields.has(name)) throw new Error(`${printable(name)}: the field occurs twice`);
+    fields.set(name, value);
+  }
+  return fields;
+}
+
+/** Besides records, seed files describe topics and the offsets of groups. */
+export function subjectOf(fields: Fields): 'record' | 'topic' | 'offset' {
+  if (fields.has('group')) return 'offset';
+  const hasData = ['value', 'valueBase64', 'payload', 'key', 'keyBase64'].some((name) => fields.has(name));
+  return hasData || !fields.has('topic') ? 'record' : 'topic';
+}
+
+/** @param others  Fields that are allowed, but that the message does not suggest. */
+export function expectFields(fields: Fields, known: readonly string[], others: readonly string[] = []): void {
+  for (const name of fields.keys()) {
+    if (!known.includes(name) && !others.includes(name))
+      throw new Error(`${printable(name)}: unknown field; expected ${known.join(', ')}`);
+  }
+}
+
+/** The content of a string that must be text, such as a name. */
+export function textOf(what: string, node: JsonNode): string {
+  if (node.isVerbatim) return node.source.toString('latin1', node.start + 1, node.end - 1);
+  const bytes = stringBytesOf(node);
+  const text = bytes.toString();
+  if (text.includes('\ufffd') && !isUtf8(bytes)) throw new Error(`${what} is ${NOT_UTF8}: save it as UTF-8`);
+  return text;
+}
+
+/** The error for a field that is missing or has a wrong value. */
+export function unexpected(name: string, expected: string, node: JsonNode | undefined): Error {
+  const found = node === undefined ? '' : `, not ${printable(jsonBytesOf(node).toString('utf8', 0, 80))}`;
+  return new Error(`${printable(name)}: expected ${expected}${found}`);
+}
+
+/** A number, also in a string as kafkajs prints offsets and timestamps. NaN for anything else. */
+export function numberOf({ end, kind, source, start }: JsonNode): number {
+  const text = source.toString('latin1', start, end);
+  return kind === 'number' ? Number(text) : /^"-?\d+"$/.test(text) ? Number(text.slice(1, -1)) : Number.NaN;
+}
+
+/** @throws with the name of the field. */
+export function recordOf(fields: Fields, nowMs: number, warn: Warn): JsonRecord {
+  expectFields(fields, recordFields, kcatFields);
+  const offset = positionIn(fields, 'offset');
+  const record = {
+    timestamp: timestampIn(fields, offset !== null, warn) ?? nowMs,
+    partition: positionIn(fields, 'partition'),
+    offset,
+    key: bytesIn(fields, ['key', 'keyBase64']),
+    value: bytesIn(fields, ['value', 'valueBase64', 'payload']),
+    headers: headersIn(fields),
+  };
+  for (const [name, { end, isVerbatim, source, start }] of fields) {
+    if (isVerbatim || isUtf8(source.subarray(start, end))) continue;
+    warn(
+      'encoding',
+      `${name} is ${NOT_UTF8}; its bytes are stored unchanged. If it is text, save it as UTF-8`,
+    );
+  }
+  return record;
+}
+
+/** The one of these fields that is set to something other than null. */
+function oneOf(fields: Fields, names: readonly string[]): string | undefined {
+  const [name, other] = names.filter((one) => (fields.get(one)?.kind ?? 'null') !== 'null');
+  if (other !== undefined) throw new Error(`${name} and ${other}: set only one of them`);
+  return name;
+}
+
+function positionIn(fields: Fields, name: string): number | null {
+  const node = fields.get(name);
+  if (node === undefined || node.kind === 'null') return null;
+  const number = numberOf(node);
+  if (Number.isSafeInteger(number) && number >= 0) return number;
+  // Kafka's value for an unknown offset.
+  if (name === 'offset' && number === -1) return null;
+  throw unexpected(name, 'a whole number of at least 0', node);
+}
+
+/** A string gives its content, and any other value its JSON. */
+function bytesOf(node: JsonNode): Buffer | null {
+  return node.kind === 'null' ? null : node.kind === 'string' ? stringBytesOf(node) : jsonBytesOf(node);
+}
+
+function bytesIn(fields: Fields, names: readonly string[]): Buffer | null {
+  const name = oneOf(fields, names);
+  if (name === undefined) return null;
+  const node = fields.get(name)!;
+  if (!name.endsWith('Base64')) return bytesOf(node);
+  const encoded = node.kind === 'string' ? stringBytesOf(node).toString('latin1') : '?';
+  const digits = /^([A-Za-z0-9+/]*)={0,2}$/.exec(encoded)?.[1];
+  if (digits === undefined || digits.length % 4 === 1) throw unexpected(name, 'base64', node);
+  return Buffer.from(digits, 'base64');
+}
+
+const isoTime = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:?\d\d)$/;
+/** In each of these units, the years 2001 to 2286. As milliseconds they would be in 1970, or in the far future. */
+const otherUnits = Object.entries({ seconds: 1e9, microseconds: 1e15, nanoseconds: 1e18 });
+
+/** @param isCopy  The record comes from a topic, so its timestamp is what a broker had, however unlikely. */
+function timestampIn(fields: Fields, isCopy: boolean, warn: Warn): number | null {
+  const name = oneOf(fields, ['timestamp', 'ts']);
+  if (name === undefined) return null;
+  const node = fields.get(name)!;
+  const text = node.kind === 'string' ? stringBytesOf(node).toString() : '';
+  const day = isoTime.exec(text)?.[1];
+  // Date.parse would turn February 30 into March 2.
+  const isTime = day !== undefined && new Date(day).getUTCDate() === Number(day.slice(-2));
+  const timestamp = isTime ? Date.parse(text) : numberOf(node);
+  const unit = isTime ? null : wrongUnitOf(timestamp);
+  if (unit !== null) {
+    const problem = `${name}: ${timestamp} looks like ${unit}, but timestamps are Unix milliseconds`;
+    if (!isCopy || !Number.isSafeInteger(timestamp))
+      throw new Error(`${problem}: convert it, or write a time such as "2026-05-01T12:00:00Z"`);
+    warn('timestamp', `${problem}; it is stored unchanged`);
+  }
+  if (Number.isSafeInteger(timestamp)) return timestamp;
+  throw unexpected(name, 'Unix milliseconds, or a time with its zone such as "2026-05-01T12:00:00Z"', node);
+}
+
+/** The unit that a timestamp seems to have; null if it can be milliseconds. */
+export function wrongUnitOf(timestamp: number): string | null {
+  for (const [unit, least] of otherUnits) if (timestamp >= least && timestamp < least * 10) return unit;
+  return null;
+}
+
+function headersIn(fields: Fields): readonly NewHeader[] {
+  const node = fields.get('headers');
+  if (node === undefined || node.kind === 'null') return [];
+  const { children, kind } = node;
+  // kcat prints names and values in turn. In other lines, a list of strings could as well be `name=value` pairs.
+  const isInTurn = fields.has('payload') && children[0]?.kind === 'string' && children.length % 2 === 0;
+  if (kind === 'object' || isInTurn)
+    return membersOf(node).map(([name, value]) => header(name, bytesOf(value)));
+  const expected =
+    'an object such as {"source":"shop"}, or a list such as [{"name":"source","value":"shop"}]';
+  if (kind !== 'array') throw unexpected('headers', expected, node);
+  return children.map((child) => {
+    if (child.kind === 'array' && child.children.length === 2)
+      return header(child.children[0], bytesOf(child.children[1]!));
+    if (child.kind !== 'object') throw unexpected('headers', expected, node);
+    const own = fieldsOf(child);
+    const name = oneOf(own, ['name', 'key']);
+    if (name === undefined || [...own.keys()].some((field) => !headerFields.includes(field)))
+      throw unexpected('headers', expected, node);
+    return header(own.get(name), bytesIn(own, ['value', 'valueBase64']));
+  });
+}
+
+function header(name: JsonNode | undefined, value: Buffer | null): NewHeader {
+  if (name?.kind !== 'string') throw unexpected('headers', 'a string as the name of a header', name);
+  return { key: textOf('the name of a header', name), value };
+}
+
+/** The bytes of a record's key, value and headers. */
+export function dataSizeOf({ headers = [], key, value }: ProducedRecord): number {
+  const ofHeaders = headers.reduce((sum, one) => sum + one.key.length + (one.value?.length ?? 0), 0);
+  return (key?.length ?? 0) + (value?.length ?? 0) + ofHeaders;
+}

@@ -1,0 +1,36 @@
+/** File operations for commands that write a directory. */
+import { open } from 'node:fs/promises';
+
+export async function syncDirectory(path: string): Promise<void> {
+  // Windows cannot open a directory.
+  if (process.platform === 'win32') return;
+  const directory = await open(path, 'r');
+  await directory.sync().finally(() => directory.close());
+}
+
+/** The contents are durable when this resolves; the name only after `syncDirectory`. */
+export async function writeDurably(path: string, contents: string | Buffer): Promise<void> {
+  const file = await open(path, 'w');
+  try {
+    await file.writeFile(contents);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
+
+/** Runs up to `count` at a time. After a failure it starts no more, and rejects when the running ones have ended. */
+export async function inParallel<T>(
+  items: readonly T[],
+  count: number,
+  work: (item: T) => Promise<unknown>,
+): Promise<void> {
+  const errors: unknown[] = [];
+  let next = 0;
+  const run = async (): Promise<void> => {
+    while (next < items.length && errors.length === 0)
+      await work(items[next++]!).catch((error) => errors.push(error));
+  };
+  await Promise.all(Array.from({ length: count }, run));
+  if (errors.length > 0) throw errors[0];
+}

@@ -1,0 +1,234 @@
+/** Copies topics into a folder. It reads as a consumer without a group, and writes nothing to the source. */
+import { existsSync } from 'node:fs';
+import { mkdir, rename, rm } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import {
+  baseOffsetOf,
+  isControl,
+  isTransactional,
+  maxTimestampOf,
+  nextOffsetOf,
+  producerEpochOf,
+  producerIdOf,
+  recordCountOf,
+} from '../../../protocol/batch';
+import { earliestTimestamp, latestTimestamp } from '../../client/admin/offsets';
+import type { Cluster, Topic } from '../../client/cluster';
+import type { RegistryClient } from '../../client/registry/registry-client';
+import { syncDirectory, writeDurably } from '../../data-dir/files';
+import { isInternalTopicName } from '../../metadata/topic-names';
+import { Continuation, type TransactionOwner } from '../common/batches';
+import { CopyError } from '../common/errors';
+import { readGroups } from '../common/groups';
+import { type FetchedBatches, PartitionReader } from '../common/partition-reader';
+import { matcherOf } from '../common/patterns';
+import { describeSettings, isCompacted } from '../common/settings';
+import { SegmentWriter } from '../kafka-dir/segment-writer';
+import {
+  type ClonedPartition,
+  type ClonedTopic,
+  MANIFEST_FILE,
+  type Manifest,
+  SCHEMAS_FILE,
+} from './manifest';
+import { NamedSchemas } from './schemas';
+
+export interface CloneOptions {
+  /** Patterns. */
+  readonly topics: readonly string[];
+  readonly groups: readonly string[];
+  /** The wanted offsets of each partition, by index; null for all. The end is exclusive. */
+  rangeOf(topic: Topic): Promise<{
+    readonly from: ReadonlyMap<number, number>;
+    readonly until: ReadonlyMap<number, number>;
+  } | null>;
+  readonly registry: RegistryClient | null;
+  warn(message: string): void;
+}
+
+export interface CloneCounts {
+  readonly topics: number;
+  readonly records: number;
+  readonly groups: number;
+  readonly schemas: number;
+}
+
+/** `folder` appears once it is complete and synced. @throws CopyError, and errors of the client and the file system */
+export async function saveClone(
+  source: Cluster,
+  folder: string,
+  options: CloneOptions,
+): Promise<CloneCounts> {
+  if (existsSync(folder)) throw new CopyError(`${folder} already exists`);
+  const topics = await selectedTopics(source, options.topics);
+  const unfinished = `${resolve(folder)}.unfinished`;
+  if (existsSync(unfinished))
+    throw new CopyError(
+      `${unfinished} is left from an interrupted clone, or another one is running: delete it first`,
+    );
+  await mkdir(dirname(unfinished), { recursive: true });
+  await mkdir(unfinished);
+  try {
+    const counts = await new CloneWriter(source, unfinished, options).write(topics);
+    await syncDirectory(unfinished);
+    await rename(unfinished, folder);
+    await syncDirectory(dirname(unfinished));
+    return counts;
+  } finally {
+    await rm(unfinished, { recursive: true, force: true });
+  }
+}
+
+async function selectedTopics(source: Cluster, patterns: readonly string[]): Promise<readonly Topic[]> {
+  const internal = patterns.find(isInternalTopicName);
+  if (internal !== undefined) throw new CopyError(`${internal} is an internal topic, which cannot be cloned`);
+  const all = (await source.describe(null)).topics.filter(
+    ({ isInternal, name }) => !isInternal && !isInternalTopicName(name),
+  );
+  const missing = patterns.find((pattern) => !all.map(({ name }) => name).some(matcherOf([pattern])));
+  if (missing !== undefined)
+    throw new CopyError(`The source has no topic ${missing}, or does not allow describing it`);
+  const selects = matcherOf(patterns);
+  return all.filter(({ name }) => selects(name)).sort((left, right) => (left.name < right.name ? -1 : 1));
+}
+
+class CloneWriter {
+  readonly #schemas: NamedSchemas | null;
+  #recordCount = 0;
+
+  constructor(
+    private readonly source: Cluster,
+    private readonly folder: string,
+    private readonly options: CloneOptions,
+  ) {
+    this.#schemas = options.registry && new NamedSchemas(options.registry, options.warn);
+  }
+
+  async write(selected: readonly Topic[]): Promise<CloneCounts> {
+    const { folder, options, source } = this;
+    const names = selected.map(({ name }) => name);
+    // Before the records, so that no offset is beyond them.
+    const { groups: found, problems } = await readGroups(source, options.groups, (name) =>
+      names.includes(name),
+    );
+    for (const problem of problems) options.warn(problem);
+    const described = await describeSettings(source, names);
+    const topics = new Map<string, ClonedTopic>();
+    for (const topic of selected) {
+      const settings = described.get(topic.name)!;
+      if (settings instanceof Error) throw settings;
+      if (settings.skipped.length > 0)
+        options.warn(`${topic.name}: these settings are not copied: ${settings.skipped.join(', ')}`);
+      topics.set(topic.name, await this.#writeTopic(topic, settings.copied));
+      const { id } = await source.topic(topic.name);
+      if (id !== topic.id)
+        throw new CopyError(
+          `${topic.name} was created again while it was cloned: its id is ${id}, not ${topic.id}`,
+        );
+    }
+    const groups = found.map(({ group, offsets }) => ({
+      group,
+      offsets: offsets.flatMap((one) => {
+        const cloned = topics.get(one.topic)!.partitions[one.partition];
+        return cloned === undefined
+          ? []
+          : [{ ...one, offset: Math.min(Math.max(one.offset, cloned.startOffset), cloned.endOffset) }];
+      }),
+    }));
+    const seeds = (await this.#schemas?.seeds()) ?? [];
+    if (seeds.length > 0)
+      await writeDurably(
+        join(folder, SCHEMAS_FILE),
+        seeds.map((seed) => `${JSON.stringify(seed)}\n`).join(''),
+      );
+    const manifest: Manifest = { version: 1, topics: [...topics.values()], groups };
+    await writeDurably(join(folder, MANIFEST_FILE), `${JSON.stringify(manifest, null, 2)}\n`);
+    return { topics: topics.size, records: this.#recordCount, groups: groups.length, schemas: seeds.length };
+  }
+
+  async #writeTopic(topic: Topic, settings: ReadonlyMap<string, string>): Promise<ClonedTopic> {
+    const { name } = topic;
+    let range = await this.options.rangeOf(topic);
+    if (range !== null && isCompacted(settings)) {
+      this.options.warn(
+        `${name} is compacted, so it is copied whole: a range would lack the values of older keys`,
+      );
+      range = null;
+    }
+    const partitions: ClonedPartition[] = [];
+    for (const { index } of topic.partitions) {
+      // Below the last stable offset, the outcome of every transaction is known.
+      const reader = new PartitionReader(this.source, { topic: name, partition: index }, true);
+      const [first, stable] = [
+        await reader.offsetAt(earliestTimestamp),
+        await reader.offsetAt(latestTimestamp),
+      ];
+      const within = (offset: number, least: number): number => Math.max(least, Math.min(offset, stable));
+      const startOffset = within(range?.from.get(index) ?? first, first);
+      const endOffset = within(range?.until.get(index) ?? stable, startOffset);
+      const writer = new SegmentWriter(join(this.folder, `${name}-${index}`), startOffset);
+      const batches = reader.read(startOffset, endOffset, { isComplete: !isCompacted(settings) });
+      const written = this.#writePartition(name, batches, writer, startOffset, endOffset).finally(() =>
+        writer.close(),
+      );
+      partitions.push(
+        await written.catch((error: NodeJS.ErrnoException) => {
+          // The errors of the source name the partition already.
+          throw error.syscall === undefined ? error : new CopyError(`${name}-${index}: ${error.message}`);
+        }),
+      );
+    }
+    return { name, configs: Object.fromEntries(settings), partitions };
+  }
+
+  async #writePartition(
+    topic: string,
+    responses: AsyncIterable<FetchedBatches>,
+    writer: SegmentWriter,
+    startOffset: number,
+    wantedEndOffset: number,
+  ): Promise<ClonedPartition> {
+    const open = new Map<
+      number,
+      TransactionOwner & { readonly isCommit: boolean; readonly timestampMs: number }
+    >();
+    let [endOffset, sizeBytes] = [wantedEndOffset, 0];
+    const add = (batches: readonly Buffer[]): Promise<void> => {
+      const bytes = Buffer.concat(batches);
+      sizeBytes += bytes.length;
+      return writer.add(bytes);
+    };
+    for await (const { aborted, batches: fetched } of responses) {
+      const batches = fetched.filter((batch) => baseOffsetOf(batch, 0) < wantedEndOffset);
+      const pending = [...aborted].sort((left, right) => left.firstOffset - right.firstOffset);
+      const aborting = new Set<number>();
+      for (const batch of batches) {
+        const producerId = producerIdOf(batch, 0);
+        endOffset = Math.max(endOffset, nextOffsetOf(batch, 0));
+        while (pending[0] !== undefined && pending[0].firstOffset < nextOffsetOf(batch, 0))
+          aborting.add(pending.shift()!.producerId);
+        if (isControl(batch, 0)) {
+          open.delete(producerId);
+          aborting.delete(producerId);
+          continue;
+        }
+        const outcome = { isCommit: !aborting.has(producerId), timestampMs: maxTimestampOf(batch, 0) };
+        if (isTransactional(batch, 0))
+          open.set(producerId, { producerId, producerEpoch: producerEpochOf(batch, 0), ...outcome });
+        this.#recordCount += Math.max(
+          0,
+          recordCountOf(batch, 0) - Math.max(0, startOffset - baseOffsetOf(batch, 0)),
+        );
+        this.#schemas?.scan(topic, batch);
+      }
+      await add(batches);
+    }
+    // The markers of these transactions lie beyond the range.
+    const markers = new Continuation(endOffset);
+    for (const transaction of open.values())
+      markers.endTransaction(transaction, transaction.isCommit, transaction.timestampMs);
+    await add(markers.batches);
+    await writer.finish(markers.endOffset);
+    return { startOffset, endOffset: markers.endOffset, sizeBytes };
+  }
+}

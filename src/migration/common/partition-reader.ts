@@ -1,0 +1,173 @@
+/** Reads the batches of one partition as they are stored, as a consumer without a group. */
+import {
+  ErrorCode,
+  FetchRequest,
+  FetchResponse,
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from '../../../protocol';
+import { baseOffsetOf, nextOffsetOf } from '../../../protocol/batch';
+import { partitionName, type TopicPartition } from '../../client/admin/offsets';
+import type { Cluster } from '../../client/cluster';
+import type { ClientConnection } from '../../client/connection';
+import { check } from '../../client/errors';
+import { checkedBatches } from './batches';
+import { compareBatches } from './compare';
+import { CopyError } from './errors';
+
+// From version 13 on topics are named by id.
+const exchange = { request: FetchRequest, response: FetchResponse, versionMax: 12 };
+const FETCH_SIZE_BYTES = 4 << 20;
+/** Kafka also returns nothing for a moment after an election. */
+const EMPTY_FETCHES_MAX = 3;
+const EMPTY_WAIT_MS = 200;
+
+export interface FetchedBatches {
+  /** Never empty. */
+  readonly batches: readonly Buffer[];
+  /** The aborted transactions that overlap them; only for committed reads. */
+  readonly aborted: readonly { readonly producerId: number; readonly firstOffset: number }[];
+}
+
+export class PartitionReader {
+  #connection: ClientConnection | null = null;
+  /** Counts retries and new connections. */
+  #interruptions = 0;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly at: TopicPartition,
+    private readonly isCommittedOnly = false,
+  ) {}
+
+  /** @param timestamp  As for `listOffsets`. The latest offset of a committed read is the last stable one. */
+  offsetAt(timestamp: number): Promise<number> {
+    const { partition: partitionIndex, topic: name } = this.at;
+    return this.#atLeader(async (connection) => {
+      const { topics } = await connection.send(
+        { request: ListOffsetsRequest, response: ListOffsetsResponse },
+        {
+          replicaId: -1,
+          isolationLevel: Number(this.isCommittedOnly),
+          topics: [{ name, partitions: [{ partitionIndex, timestamp }] }],
+          timeoutMs: this.cluster.timeoutMs,
+        },
+      );
+      const { errorCode, offset } = topics[0]!.partitions[0]!;
+      check(errorCode, partitionName(this.at));
+      return offset;
+    });
+  }
+
+  /**
+   * The first batch may begin before `fromOffset`, and the last ones may lie after `endOffset`.
+   *
+   * @param isComplete  The topic is not compacted, so it must have records up to `endOffset`.
+   * @throws CopyError, ResponseError, BrokerConnectionError
+   */
+  async *read(
+    fromOffset: number,
+    endOffset: number,
+    { isComplete = false, sizeBytes = FETCH_SIZE_BYTES } = {},
+  ): AsyncGenerator<FetchedBatches> {
+    let lastBatch: Buffer | undefined;
+    for (let offset = fromOffset, emptyCount = 0; offset < endOffset; ) {
+      const interruptions = this.#interruptions;
+      const { abortedTransactions, highWatermark, lastStableOffset, records, throttleTimeMs } =
+        await this.#fetch(offset, sizeBytes);
+      if (lastBatch !== undefined && this.#interruptions > interruptions) await this.#confirm(lastBatch);
+      const batches = this.#checked(records).filter((batch) => nextOffsetOf(batch, 0) > offset);
+      if (batches.length > 0) {
+        lastBatch = batches.at(-1)!;
+        offset = nextOffsetOf(lastBatch, 0);
+        emptyCount = 0;
+        yield { batches, aborted: abortedTransactions ?? [] };
+      } else if (throttleTimeMs === 0 && ++emptyCount === EMPTY_FETCHES_MAX) {
+        const readableEnd = this.isCommittedOnly ? lastStableOffset : highWatermark;
+        if (readableEnd >= endOffset && isComplete)
+          throw new CopyError(
+            `${partitionName(this.at)} ends at offset ${readableEnd}, but the broker returns nothing at ${offset}`,
+          );
+        // Compaction has removed the last records.
+        if (readableEnd >= endOffset) return;
+        throw new CopyError(
+          `${partitionName(this.at)} was truncated from offset ${endOffset} to ${readableEnd} while it was read`,
+        );
+      }
+    }
+  }
+
+  /** After an interruption the partition may have another log, which must not be joined to the first. */
+  async #confirm(lastBatch: Buffer): Promise<void> {
+    const endOffset = nextOffsetOf(lastBatch, 0);
+    const [theirs] = this.#checked((await this.#fetch(endOffset - 1, 1)).records);
+    if (
+      theirs === undefined ||
+      baseOffsetOf(theirs, 0) >= endOffset ||
+      compareBatches(lastBatch, theirs) !== 'different'
+    )
+      return;
+    throw new CopyError(
+      `${partitionName(this.at)} was truncated and written again before offset ${endOffset} while it was read`,
+    );
+  }
+
+  #checked(records: Buffer | null): readonly Buffer[] {
+    try {
+      return records === null ? [] : checkedBatches(records);
+    } catch (error) {
+      throw new CopyError(`${partitionName(this.at)}: ${(error as Error).message}`);
+    }
+  }
+
+  #fetch(fetchOffset: number, partitionMaxBytes: number) {
+    const { partition, topic } = this.at;
+    return this.#atLeader(async (connection) => {
+      const { errorCode, responses, throttleTimeMs } = await connection.send(
+        exchange,
+        {
+          maxWaitMs: EMPTY_WAIT_MS,
+          minBytes: 1,
+          isolationLevel: Number(this.isCommittedOnly),
+          topics: [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes }] }],
+        },
+        EMPTY_WAIT_MS,
+      );
+      const about = `${partitionName(this.at)}, offset ${fetchOffset}`;
+      check(errorCode, about);
+      // A throttled response has no partitions.
+      const data = responses[0]?.partitions[0];
+      if (data?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
+        throw new CopyError(
+          `${about}: the partition was truncated, or its records were deleted, while it was read`,
+        );
+      check(data?.errorCode ?? 0, about);
+      const {
+        abortedTransactions = null,
+        highWatermark = -1,
+        lastStableOffset = -1,
+        records = null,
+      } = data ?? {};
+      return { abortedTransactions, highWatermark, lastStableOffset, records, throttleTimeMs };
+    });
+  }
+
+  #atLeader<T>(send: (connection: ClientConnection) => Promise<T>): Promise<T> {
+    const { cluster, at } = this;
+    let isRetry = false;
+    return cluster.retrying(
+      async () => {
+        const view = await (isRetry ? cluster.describe([at.topic]) : cluster.describeOnce([at.topic]));
+        if (isRetry) this.#interruptions++;
+        isRetry = true;
+        const topic = view.topics.find(({ name }) => name === at.topic)!;
+        check(topic.errorCode, `Topic ${at.topic}`);
+        const connection = await cluster.broker(topic.partitions[at.partition]?.leaderId ?? -1);
+        if (connection !== this.#connection) this.#interruptions++;
+        this.#connection = connection;
+        return send(connection);
+      },
+      () => true,
+    );
+  }
+}

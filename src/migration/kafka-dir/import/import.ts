@@ -1,0 +1,206 @@
+/** Imports the log directories of a stopped Kafka cluster. Kafka's files are only read. */
+import { stat } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { type LogStore, nodeDisk, writeJoinedCluster } from '../../../../storage';
+import { foundingOf } from '../../../cluster/formation';
+import { type BrokerConfig, defaultBrokerConfig } from '../../../config/broker-config';
+import { offlineHost } from '../../../data-dir/directory';
+import { syncDirectory, writeDurably } from '../../../data-dir/files';
+import { ZOOKEEPER_IMPORT } from '../../../data-dir/location';
+import { promised, withStore } from '../../../data-dir/offline-store';
+import type { Random } from '../../../host/host';
+import { monotonicMs, nodeHost } from '../../../host/node/host';
+import { randomUuid } from '../../../metadata/topic-id';
+import { isInternalTopicName } from '../../../metadata/topic-names';
+import { concerning, counted, KafkaDirectoryError } from '../errors';
+import { checkSpace, sizeText } from '../files';
+import { readLogDirectory } from '../log-directory';
+import { checkSource, checkTarget } from '../paths';
+import type { Reporter } from '../reporter';
+import { securityCounts } from '../summary';
+import { ImportCopy } from './copy';
+import { EarlySync } from './early-sync';
+import { type ImportPlan, planImport } from './plan';
+import { liveSegments } from './source-log';
+import { checkNotImported, maybeResumeCommit, type Staging, stageBeside, stageIn } from './staging';
+
+export interface ImportOptions {
+  readonly directories: readonly string[];
+  /** A new directory for one broker with all data. Without it, each node's data goes beside Kafka's files. */
+  readonly dataDirectory?: string | undefined;
+  /** Of that broker. Defaults to the id of Kafka's only broker, or else to 1. */
+  readonly nodeId?: number | undefined;
+}
+
+export interface Imported {
+  readonly nodes: readonly { readonly nodeId: number; readonly directory: string }[];
+  /** What was imported, as a sentence. */
+  readonly summary: string;
+}
+
+/** The journal and the manifest of a new store, and the two files of a log. */
+const STORE_SIZE_BYTES = 4 << 20;
+const LOG_SIZE_BYTES = 12 << 10;
+
+export const randomAt = (directory: string): Random => nodeHost(nodeDisk(directory, monotonicMs)).random;
+
+/** @throws KafkaDirectoryError, DirectoryLockedError, and errors of the file system */
+export async function importKafka(options: ImportOptions, reporter: Reporter): Promise<Imported> {
+  const { dataDirectory, directories, nodeId = null } = options;
+  for (const directory of directories) await checkSource('import', directory);
+  if (dataDirectory !== undefined) await checkTarget(dataDirectory);
+  if (dataDirectory === undefined && (await maybeResumeCommit(directories)))
+    return { nodes: [], summary: 'Completed an interrupted import.' };
+  for (const directory of directories) checkNotImported(resolve(directory));
+  const config = defaultBrokerConfig();
+  const merged = dataDirectory === undefined ? null : { nodeId };
+  const random = randomAt(directories[0]!);
+  const plan = await planImport({ directories, merged, config, random, warn: reporter.warn });
+  if (plan.absentIds.length > 0) {
+    reporter.warn(
+      `The directories of broker ${plan.absentIds.join(', ')} were not named. Records that only they received are missing`,
+    );
+  }
+  const nodes = plan.nodes.map((node) =>
+    dataDirectory ? { ...node, directory: resolve(dataDirectory) } : node,
+  );
+  const aclCount = plan.records.filter(({ kind }) => kind === 'acl').length;
+  if (aclCount > 0)
+    reporter.warn(
+      `Kafka had ${counted(aclCount, 'ACL')}, which have no effect without authorizer.class.name`,
+    );
+  const stage = async (directory: string): Promise<Staging> => {
+    const staging = await (merged === null ? stageBeside : stageIn)(directory, plan.sources);
+    return plan.usesZooKeeper ? withZooKeeperMark(staging) : staging;
+  };
+  return { nodes, summary: await carryOut({ ...plan, nodes }, stage, config, reporter) };
+}
+
+/** The settings are not known here, so the first start checks that they are safe without ZooKeeper's ACLs. */
+const withZooKeeperMark = (staging: Staging): Staging => ({
+  ...staging,
+  async prepare(importId) {
+    await writeDurably(join(staging.path, ZOOKEEPER_IMPORT), '');
+    await syncDirectory(staging.path);
+    await staging.prepare(importId);
+  },
+});
+
+/** Returns the summary. */
+export async function carryOut(
+  plan: ImportPlan,
+  stage: (directory: string) => Promise<Staging>,
+  config: BrokerConfig,
+  reporter: Reporter,
+): Promise<string> {
+  const random = randomAt(plan.sources[0]!.path);
+  const stagings: Staging[] = [];
+  try {
+    for (const { directory } of plan.nodes) stagings.push(await stage(directory));
+    await checkVolumes(plan, stagings);
+    const totalSizeBytes = sizeOf(plan, null);
+    let doneSizeBytes = 0;
+    reporter.progress(0, totalSizeBytes);
+    const onRead = (sizeBytes: number): void => {
+      doneSizeBytes += sizeBytes;
+      reporter.progress(doneSizeBytes, totalSizeBytes);
+    };
+    const groupCount = await withStores(plan, stagings, random, async (stores) => {
+      const copy = new ImportCopy({ plan, stores, config, nowMs: Date.now(), warn: reporter.warn, onRead });
+      await copy.run();
+      return copy.groups.size;
+    });
+    await checkUnchanged(plan);
+    const importId = randomUuid(random);
+    for (const staging of stagings) await staging.prepare(importId);
+    for (const staging of stagings) await staging.commit();
+    return summaryOf(plan, groupCount, totalSizeBytes);
+  } catch (error) {
+    const { cause, code, message } = error as NodeJS.ErrnoException;
+    if (code !== 'ENOSPC' && (cause as NodeJS.ErrnoException | undefined)?.code !== 'ENOSPC') throw error;
+    throw new KafkaDirectoryError(
+      `${message}. The volume is full: the copy needs the size of Kafka's segments, and 48 bytes for each batch`,
+      { cause: error },
+    );
+  } finally {
+    for (const staging of stagings) await staging.close();
+  }
+}
+
+/** The bytes of Kafka's segments that a node gets; with null, those of one replica of each partition. */
+function sizeOf({ topics }: ImportPlan, nodeId: number | null, overheadSizeBytes = 0): number {
+  let sum = 0;
+  for (const { replicas, source } of topics.flatMap(({ partitions }) => partitions)) {
+    if (nodeId !== null && !replicas.includes(nodeId)) continue;
+    for (const { sizeBytes } of liveSegments(source)) sum += sizeBytes && sizeBytes + overheadSizeBytes;
+  }
+  return sum;
+}
+
+/** Several nodes may share a volume. */
+async function checkVolumes(plan: ImportPlan, stagings: readonly Staging[]): Promise<void> {
+  const needed = new Map<number, number>();
+  for (const [at, { directory, nodeId }] of plan.nodes.entries()) {
+    const { dev } = await stat(stagings[at]!.path);
+    needed.set(dev, (needed.get(dev) ?? 0) + sizeOf(plan, nodeId, LOG_SIZE_BYTES) + STORE_SIZE_BYTES);
+    await checkSpace(directory, needed.get(dev)!);
+  }
+}
+
+/** Creates the stores of all nodes, as members of one cluster. They are durable and closed when this resolves. */
+async function withStores<T>(
+  plan: ImportPlan,
+  stagings: readonly Staging[],
+  random: Random,
+  work: (stores: ReadonlyMap<number, LogStore>) => Promise<T>,
+): Promise<T> {
+  const nodes = plan.nodes.map((node) => ({ ...node, incarnation: randomUuid(random) }));
+  const voters = nodes
+    .filter(({ isVoter }) => isVoter)
+    .map(({ nodeId, incarnation }) => ({ nodeId, incarnation }));
+  const clusterId = plan.clusterId ?? foundingOf(voters);
+  const stores = new Map<number, LogStore>();
+  const earlySync = new EarlySync();
+  let result: T;
+  const openFrom = async (at: number): Promise<void> => {
+    const node = nodes[at];
+    if (node === undefined) {
+      result = await work(stores);
+      return;
+    }
+    const { directory, incarnation, nodeId } = node;
+    const { disk, monotonic } = offlineHost(stagings[at]!.path);
+    const host = { disk: earlySync.wrap(disk), monotonic };
+    const isAlone = nodes.length === 1;
+    await withStore(host, { clusterId: isAlone ? clusterId : '', nodeId, incarnation }, (store) => {
+      stores.set(nodeId, store);
+      return openFrom(at + 1);
+    });
+    if (isAlone) return;
+    const joined = { clusterId, note: JSON.stringify(voters) };
+    await concerning(directory, () =>
+      promised((done) => writeJoinedCluster(host.disk, joined, (error) => done(error, undefined))),
+    );
+  };
+  await openFrom(0);
+  return result!;
+}
+
+/** Finds a Kafka that was started meanwhile. */
+async function checkUnchanged({ sources }: ImportPlan): Promise<void> {
+  for (const source of sources) {
+    if (JSON.stringify(await readLogDirectory(source.path)) !== JSON.stringify(source))
+      throw new KafkaDirectoryError(`${source.path} has changed during the import: stop Kafka first`);
+  }
+}
+
+function summaryOf({ records, topics }: ImportPlan, groupCount: number, sizeBytes: number): string {
+  const ofUsers = topics.filter(({ name }) => !isInternalTopicName(name));
+  const partitionCount = ofUsers.reduce((sum, { partitions }) => sum + partitions.length, 0);
+  const parts = [
+    `${counted(ofUsers.length, 'topic')} with ${counted(partitionCount, 'partition')} (${sizeText(sizeBytes)})`,
+    ...(groupCount > 0 ? [counted(groupCount, 'group')] : []),
+    ...securityCounts(records),
+  ];
+  return `Imported ${parts.join(', ')}.`;
+}

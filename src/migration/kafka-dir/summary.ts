@@ -1,0 +1,16 @@
+import type { MetadataRecord } from '../../metadata/records';
+import { counted } from './errors';
+
+const NOUNS = {
+  acl: 'ACL',
+  'scram-credential': 'SCRAM credential',
+  quota: 'quota',
+  token: 'delegation token',
+};
+
+/** For the last line of an import or export: `2 ACLs`, `1 quota`. */
+export const securityCounts = (records: readonly MetadataRecord[]): readonly string[] =>
+  Object.entries(NOUNS).flatMap(([kind, noun]) => {
+    const { length } = records.filter((record) => record.kind === kind);
+    return length === 0 ? [] : [counted(length, noun)];
+  });

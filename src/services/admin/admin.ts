@@ -1,0 +1,116 @@
+/** Handlers for health checks, metrics and the version. */
+
+import type { RunningBroker } from '../../broker/broker';
+import { type HttpResponse, JSON_CONTENT_TYPE, textResponse, uncachedResponse } from '../../http/response';
+import { version } from '../../version';
+import { availabilityFamilies } from './metrics/availability-metrics';
+import { brokerFamilies } from './metrics/broker-metrics';
+import { clientMetricFamilies } from './metrics/client-metrics';
+import { connectionFamilies } from './metrics/connection-metrics';
+import { EXPOSITION_CONTENT_TYPE, expositionOf, type Family } from './metrics/exposition';
+import { groupFamilies } from './metrics/group-metrics';
+import { linkFamilies } from './metrics/link-metrics';
+import { linuxFamilies } from './metrics/linux-metrics';
+import { metadataLogFamilies } from './metrics/metadata-log-metrics';
+import type { ProcessWatch } from './metrics/process-metrics';
+import { quotaFamilies } from './metrics/quota-metrics';
+import { registryFamilies } from './metrics/registry-metrics';
+import { replicaFamilies } from './metrics/replica-metrics';
+import { requestFamilies } from './metrics/request-metrics';
+import { strayFamilies } from './metrics/stray-metrics';
+import { Survey } from './metrics/survey';
+import { topicFamilies } from './metrics/topic-metrics';
+import { trafficFamilies } from './metrics/traffic-metrics';
+import { validationFamilies } from './metrics/validation-metrics';
+
+export interface AdminSource {
+  /** The brokers of this process, all of one cluster; empty until they serve clients. */
+  brokers(): readonly RunningBroker[];
+  readonly process: ProcessWatch;
+}
+
+const PATHS: readonly string[] = ['/livez', '/readyz', '/syncz', '/metrics', '/version'];
+
+export const index = (): HttpResponse => textResponse(200, `${PATHS.join('\n')}\n`);
+
+export const notFound = (path: string): HttpResponse =>
+  textResponse(404, `${path} is not served; there are: ${PATHS.join(' ')}\n`);
+
+export const liveness = (): HttpResponse => textResponse(200, 'live\n');
+
+/** 200 if the broker is fully available, otherwise 503 with the reason. */
+export function readiness(source: AdminSource): HttpResponse {
+  const [broker] = source.brokers();
+  const reason = broker === undefined ? 'starting' : broker.notReadyReason();
+  return reason === null ? textResponse(200, 'ready\n') : textResponse(503, `${reason}\n`);
+}
+
+/**
+ * 200 once the replicas of this process have been in sync since its start, and from then on. It needs no token, so it
+ * names no topics.
+ */
+export async function syncState(source: AdminSource): Promise<HttpResponse> {
+  const brokers = source.brokers();
+  if (brokers.length === 0) return textResponse(503, 'starting\n');
+  const behind = (await Promise.all(brokers.map((broker) => broker.replicasBehind()))).flat();
+  return behind.length === 0
+    ? textResponse(200, 'in sync\n')
+    : textResponse(503, `replicas that are not in sync yet: ${behind.length}\n`);
+}
+
+export function versionInfo(source: AdminSource): HttpResponse {
+  const [broker] = source.brokers();
+  const info = {
+    name: 'pyralog',
+    version,
+    node: process.version,
+    clusterId: broker?.clusterId ?? null,
+    nodeId: broker?.nodeId ?? null,
+  };
+  return uncachedResponse(200, JSON_CONTENT_TYPE, [`${JSON.stringify(info, null, 2)}\n`]);
+}
+
+/** In the Prometheus text format. */
+export const metrics = (source: AdminSource): HttpResponse =>
+  uncachedResponse(200, EXPOSITION_CONTENT_TYPE, expositionOf(families(source)));
+
+/** Await this before `metrics`: it fetches end offsets and the faults of replicas from the other brokers. */
+export async function prepareMetrics(source: AdminSource): Promise<void> {
+  const brokers = source.brokers();
+  const sources = [
+    brokers[0]?.services.availability,
+    ...brokers.map(({ remoteHighWatermarks }) => remoteHighWatermarks),
+  ];
+  await Promise.all(sources.map((one) => one && new Promise<void>((done) => one.refresh(done))));
+}
+
+function* families(source: AdminSource): Generator<Family> {
+  const brokers = source.brokers();
+  const [broker] = brokers;
+  yield* brokerFamilies(broker ?? null);
+  if (broker !== undefined) {
+    const surveys = brokers.map(({ services }) => new Survey(services));
+    yield* topicFamilies(broker.services, surveys);
+    yield* replicaFamilies(broker.services, surveys[0]!);
+    yield* availabilityFamilies(brokers);
+    yield* trafficFamilies(surveys[0]!);
+    yield* groupFamilies(brokers);
+    yield* requestFamilies(broker.services.counters);
+    yield* connectionFamilies(broker.services);
+    yield* quotaFamilies(broker.services);
+    yield* clientMetricFamilies(brokers.map(({ services }) => services));
+    yield* metadataLogFamilies(broker.services);
+    yield* registryFamilies(broker.services);
+    yield* validationFamilies(broker.services);
+    yield* strayFamilies(broker.services);
+    yield* linkFamilies(broker.services.counters.links);
+  }
+  yield* source.process.families();
+  yield* linuxFamilies();
+  yield {
+    name: 'pyralog_build_info',
+    help: 'Version of Pyralog',
+    type: 'gauge',
+    samples: [{ labels: { version }, value: 1 }],
+  };
+}

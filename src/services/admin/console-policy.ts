@@ -1,0 +1,74 @@
+/** Whether a broker serves its console, and to whom. The console must not be more open than the Kafka listeners. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ListenerConfig } from '../../config/listeners';
+import type { BrokerServices } from '../../handlers/handler';
+import { adminTokenOf } from './auth';
+
+/** The part that is loaded at the first request. */
+export interface ConsoleServer {
+  /** Never rejects. */
+  serve(request: IncomingMessage, response: ServerResponse): Promise<void>;
+}
+
+export type ConsolePolicy =
+  | { readonly isOn: false; readonly reason: string }
+  | {
+      readonly isOn: true;
+      readonly isReadOnly: boolean;
+      /** Its users log in with their passwords. null: every visitor is `User:ANONYMOUS`. */
+      readonly loginListener: ListenerConfig | null;
+      /** Why other machines need a declared proxy; null if they need none. */
+      readonly localReason: string | null;
+      /** Other machines must connect to an address of one of these hosts; null if a listener binds all addresses. */
+      readonly listenerHosts: readonly string[] | null;
+    };
+
+const LOOPBACK_HOST = /^(?:localhost|127\.[\d.]+|::1)$/;
+const WILDCARD_HOST = /^[0.:]*$/;
+
+export function consolePolicyOf({
+  config,
+  security,
+}: Pick<BrokerServices, 'config' | 'security'>): ConsolePolicy {
+  const mode = config.value('console.mode')!.trim();
+  const { interBrokerListenerName, listeners } = config;
+  if (mode === 'off') return { isOn: false, reason: 'console.mode is off' };
+  if (listeners.length === 0) return { isOn: false, reason: 'this node is a controller only' };
+  const needsCertificates = (listener: ListenerConfig): boolean =>
+    listener.securityProtocol.endsWith('SSL') &&
+    security.tls.settingsOf(listener)?.clientCertificates === 'required';
+  const hasSasl = ({ securityProtocol }: ListenerConfig): boolean => securityProtocol.startsWith('SASL_');
+  const rank = (listener: ListenerConfig): number =>
+    (needsCertificates(listener) ? 2 : 0) + (listener.name === interBrokerListenerName ? 1 : 0);
+  const [loginListener = null] = listeners
+    .filter(
+      (one) =>
+        hasSasl(one) && [...security.mechanismsOf(one).keys()].some((name) => /^(?:PLAIN|SCRAM)/.test(name)),
+    )
+    .sort((one, other) => rank(one) - rank(other));
+  if (mode === 'auto') {
+    const advice = 'set console.mode to on or read-only to serve it anyway';
+    const lacksCredentials =
+      loginListener === null
+        ? listeners.some((one) => hasSasl(one) || needsCertificates(one))
+        : needsCertificates(loginListener);
+    if (lacksCredentials)
+      return {
+        isOn: false,
+        reason: `clients need a certificate or a token, which it cannot check; ${advice}`,
+      };
+    if (loginListener === null && adminTokenOf(config) !== null)
+      return {
+        isOn: false,
+        reason: `admin.token protects this port, and the console would have no login; ${advice}`,
+      };
+  }
+  const localReason = listeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
+    ? 'The broker uses TLS or SASL, and the admin port has no TLS'
+    : listeners.every(({ host }) => LOOPBACK_HOST.test(host))
+      ? 'The broker accepts Kafka clients only from its own machine'
+      : null;
+  const hosts = listeners.map(({ host }) => host);
+  const listenerHosts = hosts.some((host) => WILDCARD_HOST.test(host)) ? null : hosts;
+  return { isOn: true, isReadOnly: mode === 'read-only', loginListener, localReason, listenerHosts };
+}

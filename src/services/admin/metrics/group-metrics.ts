@@ -1,0 +1,109 @@
+/** Metrics of the consumer groups that the brokers of this process coordinate, with the names of kafka_exporter. */
+import type { RunningBroker } from '../../../broker/broker';
+import type { GroupView } from '../../../coordinator/group/types';
+import { type Family, type Sample, single } from './exposition';
+
+interface PartitionKey {
+  readonly group: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  /** -1 if the end of the partition is not known. */
+  readonly lag: number;
+}
+
+export function* groupFamilies(brokers: readonly RunningBroker[]): Generator<Family> {
+  const byState = new Map<string, number>();
+  yield {
+    name: 'kafka_consumergroup_members',
+    help: 'Members of the group',
+    type: 'gauge',
+    samples: each(brokers, function* ({ groupId, memberCount, state }) {
+      byState.set(state, (byState.get(state) ?? 0) + 1);
+      yield { labels: { consumergroup: groupId }, value: memberCount };
+    }),
+  };
+  yield* stateFamilies(byState);
+  const byPartition = (value: (topicPartition: PartitionKey) => number): Iterable<Sample> =>
+    each(brokers, function* (group, broker) {
+      for (const topicPartition of placesOf(broker, group)) {
+        const { topic, partition } = topicPartition;
+        yield { labels: { consumergroup: group.groupId, topic, partition }, value: value(topicPartition) };
+      }
+    });
+  const byTopic = (value: (topicPartition: PartitionKey) => number): Iterable<Sample> =>
+    each(brokers, function* (group, broker) {
+      const sums = new Map<string, number>();
+      for (const topicPartition of placesOf(broker, group))
+        sums.set(topicPartition.topic, (sums.get(topicPartition.topic) ?? 0) + value(topicPartition));
+      for (const [topic, sum] of sums) yield { labels: { consumergroup: group.groupId, topic }, value: sum };
+    });
+  const offset = (topicPartition: PartitionKey): number => topicPartition.offset;
+  const lag = (topicPartition: PartitionKey): number => topicPartition.lag;
+  const knownLag = (topicPartition: PartitionKey): number => Math.max(0, topicPartition.lag);
+  yield gauge('kafka_consumergroup_current_offset', 'Committed offset', byPartition(offset));
+  yield gauge('kafka_consumergroup_current_offset_sum', 'Committed offsets of a topic', byTopic(offset));
+  yield gauge(
+    'kafka_consumergroup_lag',
+    'Records between the committed offset and the end',
+    byPartition(lag),
+  );
+  yield gauge(
+    'kafka_consumergroup_uncommitted_offsets',
+    'The lag, as Grafana Cloud names it',
+    byPartition(lag),
+  );
+  yield gauge('kafka_consumergroup_lag_sum', 'Lag of a topic', byTopic(knownLag));
+}
+
+/** Names of Kafka's GroupMetadataManager. */
+function* stateFamilies(byState: ReadonlyMap<string, number>): Generator<Family> {
+  const name = 'kafka_coordinator_group_groupmetadatamanager_numgroups';
+  const all = [...byState.values()].reduce((sum, count) => sum + count, 0);
+  yield single(name, 'gauge', 'Groups that this broker coordinates', all);
+  for (const state of ['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead', 'Empty']) {
+    const help = `Groups in the state ${state}`;
+    yield single(`${name}${state.toLowerCase()}`, 'gauge', help, byState.get(state) ?? 0);
+  }
+}
+
+const gauge = (name: string, help: string, samples: Iterable<Sample>): Family => ({
+  name,
+  help,
+  type: 'gauge',
+  samples,
+});
+
+function* each(
+  brokers: readonly RunningBroker[],
+  samples: (group: GroupView, broker: RunningBroker) => Iterable<Sample>,
+): Generator<Sample> {
+  // During a scrape a group may be created again or move to another broker, and its offsets may change.
+  const seen = new Set<string>();
+  for (const broker of brokers) {
+    for (const group of broker.services.groups.views()) {
+      if (seen.has(group.groupId)) continue;
+      seen.add(group.groupId);
+      yield* [...samples(group, broker)];
+    }
+  }
+}
+
+function* placesOf(broker: RunningBroker, group: GroupView): Generator<PartitionKey> {
+  for (const [topic, offsets] of group.offsets) {
+    const id = broker.services.metadata.image.topicsByName.get(topic)?.id;
+    for (const [partition, { offset }] of offsets) {
+      const end = id === undefined ? -1 : endOf(broker, id, partition);
+      yield { group: group.groupId, topic, partition, offset, lag: end < 0 ? -1 : Math.max(0, end - offset) };
+    }
+  }
+}
+
+function endOf(
+  { remoteHighWatermarks, services }: RunningBroker,
+  topicId: string,
+  partition: number,
+): number {
+  const end = services.partitions.get(topicId, partition)?.highWatermark ?? -1;
+  return end < 0 && remoteHighWatermarks !== null ? remoteHighWatermarks.get(topicId, partition) : end;
+}

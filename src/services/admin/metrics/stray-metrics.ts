@@ -1,0 +1,10 @@
+/** Logs that this broker has set aside because the metadata does not assign them to it. */
+import type { BrokerServices } from '../../../handlers/handler';
+import { type Family, single } from './exposition';
+
+export function* strayFamilies({ counters }: BrokerServices): Generator<Family> {
+  const logs = [...counters.strayLogs];
+  const sizeBytes = logs.reduce((sum, log) => sum + log.sizeBytes, 0);
+  yield single('pyralog_stray_logs', 'gauge', 'Logs that are set aside: see pyralog stray', logs.length);
+  yield single('pyralog_stray_log_bytes', 'gauge', 'Bytes of the logs that are set aside', sizeBytes);
+}

@@ -1,0 +1,48 @@
+/**
+ * Traffic by topic. As in Kafka's MBeans, names that end in `_total` also have an all-topics series without
+ * the `topic` label, and dashboards select `topic=""` or `topic!=""`. Dashboards that use the other names do
+ * not filter, and would count everything twice.
+ */
+import type { TrafficField } from '../../../telemetry/counters';
+import { type Family, type Sample, single } from './exposition';
+import { SPELLINGS } from './spellings';
+import type { Survey } from './survey';
+
+const counters: readonly (readonly [name: string, help: string, field: TrafficField])[] = [
+  ['messagesin', 'Records appended', 'messagesIn'],
+  ['bytesin', 'Bytes of batches appended', 'bytesIn'],
+  ['bytesout', 'Bytes of batches fetched', 'bytesOut'],
+  ['totalproducerequests', 'Produce requests, counted once per partition', 'produceRequests'],
+  ['failedproducerequests', 'Appends refused', 'failedProduceRequests'],
+  ['totalfetchrequests', 'Fetch requests, counted once per partition', 'fetchRequests'],
+  ['failedfetchrequests', 'Reads refused', 'failedFetchRequests'],
+  [
+    'producemessageconversions',
+    'Records converted to the compression type of the topic',
+    'messagesConverted',
+  ],
+];
+
+export function* trafficFamilies(survey: Survey): Generator<Family> {
+  for (const [suffix, type] of SPELLINGS) {
+    for (const [name, help, field] of counters) {
+      yield {
+        name: `kafka_server_brokertopicmetrics_${name}${suffix}`,
+        help,
+        type,
+        samples: samplesOf(survey, field, suffix === '_total'),
+      };
+    }
+    const never = 'Always 0: records are sent as they are stored';
+    yield single(`kafka_server_brokertopicmetrics_fetchmessageconversions${suffix}`, type, never, 0);
+  }
+}
+
+function* samplesOf(
+  { topics, traffic: ofBroker }: Survey,
+  field: TrafficField,
+  hasTotal: boolean,
+): Generator<Sample | null> {
+  if (hasTotal) yield { value: ofBroker[field] };
+  for (const { labels, traffic } of topics) yield traffic === null ? null : { labels, value: traffic[field] };
+}

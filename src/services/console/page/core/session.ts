@@ -1,0 +1,42 @@
+/** What the page knows about the broker on every screen. */
+import { batch, computed, effect, signal } from '@preact/signals';
+import type { Session } from '../../server/api';
+import { type ApiError, asApiError, call, token } from './api';
+import { isVisible, poll } from './poll';
+
+export const session = signal<Session | null>(null);
+export const sessionError = signal<ApiError | null>(null);
+
+/** The broker's clock, which tests can move. */
+export const nowMs = computed(() => session.value?.nowMs ?? Date.now());
+export const isReadOnly = computed(() => session.value?.isReadOnly ?? true);
+export const isRestricted = computed(() => session.value?.isRestricted ?? false);
+export const hasSchemas = computed(() => session.value?.hasSchemas ?? false);
+export const startedAtMs = computed(() => session.value?.startedAtMs);
+
+/** Everything on the screen is requested again when this changes. */
+export const revision = signal(0);
+
+export function refresh(): void {
+  revision.value = revision.peek() + 1;
+}
+
+export function watchSession(): void {
+  effect(() => {
+    void [token.value, revision.value];
+    if (!isVisible.value && session.peek() !== null) return undefined;
+    return poll(2000, async (abort) => {
+      try {
+        const current = await call('session', {}, abort);
+        batch(() => {
+          if (sessionError.peek() !== null) refresh();
+          sessionError.value = null;
+          session.value = current;
+        });
+      } catch (error) {
+        if (!abort.aborted) sessionError.value = asApiError(error);
+      }
+      return true;
+    });
+  });
+}

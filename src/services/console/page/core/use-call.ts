@@ -1,0 +1,46 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { Calls } from '../../server/api';
+import { type ApiError, asApiError, call } from './api';
+import { isVisible, poll } from './poll';
+import { revision } from './session';
+
+/** Both are null while loading. After a passing failure, `data` keeps the last response. */
+export interface Loaded<T> {
+  readonly data: T | null;
+  readonly error: ApiError | null;
+}
+
+const LOADING = { data: null, error: null };
+
+/**
+ * The response to a call, requested again after each change, and every `intervalMs` while the tab is visible.
+ *
+ * @param request  null sends nothing.
+ */
+export function useCall<Name extends keyof Calls>(
+  name: Name,
+  request: Calls[Name]['request'] | null,
+  intervalMs = 0,
+): Loaded<Calls[Name]['response']> {
+  const key = JSON.stringify([name, request]);
+  const [state, setState] = useState<Loaded<Calls[Name]['response']> & { key: string }>({
+    ...LOADING,
+    key,
+  });
+  const repeats = intervalMs > 0 && isVisible.value;
+  useEffect(() => {
+    if (request === null) return undefined;
+    return poll(intervalMs, async (abort) => {
+      try {
+        setState({ key, data: await call(name, request, abort), error: null });
+      } catch (thrown) {
+        if (abort.aborted) return false;
+        const error = asApiError(thrown);
+        const isPassing = ['offline', 'unavailable', 'busy'].includes(error.code);
+        setState((last) => ({ key, data: isPassing && last.key === key ? last.data : null, error }));
+      }
+      return repeats;
+    });
+  }, [key, repeats, revision.value]);
+  return state.key === key ? state : LOADING;
+}

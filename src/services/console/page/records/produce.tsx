@@ -1,0 +1,352 @@
+/** Dialogs that move records into and out of a topic. */
+
+import { signal } from '@preact/signals';
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { commandLine } from '../../../../text/command-line';
+import type { DownloadRequest, Payload, PayloadInput, RecordDetail } from '../../server/api';
+import { ApiError, call, rawLines } from '../core/api';
+import { bytes, counted } from '../core/format';
+import { indented } from '../core/json';
+import { saveFile } from '../core/save';
+import { hasSchemas } from '../core/session';
+import { useCall } from '../core/use-call';
+import { Button, IconButton, Segments, Select } from '../ui/controls';
+import { Field, type Fields, FormDialog, reportChange } from '../ui/dialog';
+import { Notice } from '../ui/states';
+import { isJson } from './payload';
+
+const IMPORT_BYTES_MAX = 8 * 1024 * 1024;
+/** A download is held in the tab's memory until it is complete. */
+const DOWNLOAD_BYTES_MAX = 512 * 1024 * 1024;
+
+/** A key or value in the form. */
+interface Draft {
+  /** `text`, `base64`, `null`, `subject:NAME` or `id:NUMBER`. */
+  readonly encoding: string;
+  readonly text: string;
+  /** The stored bytes, which are sent unless the user edits the draft. */
+  readonly base64?: string | undefined;
+}
+
+function draftOf(payload: Payload | null): Draft {
+  if (payload === null) return { encoding: 'null', text: '' };
+  const { format, text, base64, schemaId, isTruncated } = payload;
+  // A text field would turn carriage returns into line feeds.
+  if (base64 !== undefined && (format === 'binary' || isTruncated || text.includes('\r')))
+    return { encoding: 'base64', text: base64 };
+  if (schemaId !== undefined && isJson(payload))
+    return { encoding: `id:${schemaId}`, text: indented(text), base64 };
+  return { encoding: 'text', text, base64 };
+}
+
+/** @param message  The name of a Protobuf message, or empty. */
+function inputOf({ encoding, text, base64 }: Draft, message = ''): PayloadInput {
+  if (base64 !== undefined) return { base64 };
+  if (encoding === 'null') return null;
+  if (encoding === 'base64') return { base64: text.replace(/\s/g, '') };
+  if (encoding === 'text') return { text };
+  const schema = encoding.startsWith('id:')
+    ? { id: Number(encoding.slice(3)) }
+    : { subject: encoding.slice('subject:'.length) };
+  return { text, schema: { ...schema, ...(message === '' ? {} : { message }) } };
+}
+
+interface DraftFieldProps {
+  name: string;
+  draft: Draft;
+  onChange: (draft: Draft) => void;
+  /** Encodings with a schema. */
+  schemas?: readonly string[];
+  rows?: number;
+}
+
+function DraftField({ name, draft: { encoding, text }, onChange, schemas = [], rows = 1 }: DraftFieldProps) {
+  const options = [
+    ['text', 'Text'],
+    ['base64', 'Base64'],
+    ['null', 'Null'],
+    ...schemas.map((each) => [each, each.replace('id:', 'Schema ').replace('subject:', 'Schema ')] as const),
+  ] as const;
+  return (
+    <div class="draft">
+      <textarea
+        aria-label={name}
+        rows={rows}
+        data-first={rows > 1 || undefined}
+        spellcheck={false}
+        placeholder={encoding === 'null' ? 'null' : schemas.includes(encoding) ? 'JSON' : 'empty'}
+        value={text}
+        onInput={({ currentTarget }) =>
+          onChange({
+            encoding: encoding === 'null' ? (schemas[0] ?? 'text') : encoding,
+            text: currentTarget.value,
+          })
+        }
+      />
+      <Select
+        label={`Encoding of ${name.toLowerCase()}`}
+        value={encoding}
+        options={options}
+        onChange={(chosen) => onChange({ encoding: chosen, text: chosen === 'null' ? '' : text })}
+      />
+    </div>
+  );
+}
+
+type HeaderDraft = { readonly name: string; readonly value: Draft };
+
+function HeaderFields({
+  headers,
+  onChange,
+}: {
+  headers: readonly HeaderDraft[];
+  onChange: (all: HeaderDraft[]) => void;
+}) {
+  return (
+    <div class="field">
+      <span>Headers</span>
+      {headers.map(({ name, value }, at) => (
+        <div key={at} class="header-draft">
+          <input
+            aria-label={`Name of header ${at + 1}`}
+            placeholder="name"
+            value={name}
+            onInput={(event) => onChange(headers.with(at, { name: event.currentTarget.value, value }))}
+          />
+          <DraftField
+            name={`Header ${at + 1}`}
+            draft={value}
+            onChange={(draft) => onChange(headers.with(at, { name, value: draft }))}
+          />
+          <IconButton
+            icon="close"
+            label={`Remove header ${at + 1}`}
+            onClick={() => onChange(headers.toSpliced(at, 1))}
+          />
+        </div>
+      ))}
+      <div>
+        <Button
+          icon="plus"
+          onClick={() => onChange([...headers, { name: '', value: { encoding: 'text', text: '' } }])}
+        >
+          Add header
+        </Button>
+      </div>
+    </div>
+  );
+}
+
+async function importFile(topic: string, file: File | undefined): Promise<void> {
+  if (file === undefined) throw new ApiError('invalid', 'Choose a file.');
+  if (file.size > IMPORT_BYTES_MAX)
+    throw new ApiError(
+      'invalid',
+      `The file is larger than 8 MiB. Use: ${commandLine('produce', [topic], ['--json'])} < FILE`,
+    );
+  const lines = await file
+    .arrayBuffer()
+    .then((content) => new TextDecoder('utf-8', { fatal: true }).decode(content))
+    .catch(() => Promise.reject(new ApiError('invalid', 'The file cannot be read as UTF-8.')));
+  const result = await call('produce', { topic, lines });
+  reportChange(`Wrote ${counted(result.count, 'record')} to ${topic}`, result);
+}
+
+/** The last new record, so that closing the dialog loses nothing. */
+const lastDraft = signal<{
+  topic: string;
+  edits: { key?: Draft; value?: Draft };
+  headers: HeaderDraft[];
+} | null>(null);
+
+function looksLikeBrokenJson({ encoding, text }: Draft): boolean {
+  try {
+    // Only as a check: the text is sent as it is.
+    if (encoding === 'text' && /^\s*[{[]/.test(text)) JSON.parse(text);
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDetail }) {
+  const subjects = useCall('subjects', hasSchemas.value ? {} : null).data?.subjects ?? [];
+  const [source, setSource] = useState<'form' | 'file'>('form');
+  const [file, setFile] = useState<File>();
+  const kept = from === undefined && lastDraft.peek()?.topic === topic ? lastDraft.peek() : null;
+  const [edits, setEdits] = useState(kept?.edits ?? {});
+  const [headers, setHeaders] = useState(
+    kept?.headers ?? from?.headers.map(({ name, value }) => ({ name, value: draftOf(value) })) ?? [],
+  );
+  useLayoutEffect(() => {
+    if (from === undefined) lastDraft.value = { topic, edits, headers };
+  }, [edits, headers]);
+  const original = useMemo(() => from && { key: draftOf(from.key), value: draftOf(from.value) }, [from]);
+
+  const schemasOf = (part: 'key' | 'value'): string[] => [
+    ...(original?.[part].encoding.startsWith('id:') ? [original[part].encoding] : []),
+    ...subjects
+      .filter(({ subject }) => subject === `${topic}-${part}`)
+      .map(({ subject }) => `subject:${subject}`),
+  ];
+  const key = edits.key ?? original?.key ?? { encoding: 'null', text: '' };
+  const value = edits.value ?? original?.value ?? { encoding: schemasOf('value')[0] ?? 'text', text: '' };
+  const isProtobuf = value.encoding.startsWith('id:')
+    ? from?.value?.format === 'protobuf'
+    : subjects.some(({ subject, type }) => value.encoding === `subject:${subject}` && type === 'PROTOBUF');
+  // Clients partition differently, so a record with its original key returns to its original partition.
+  const samePartition = edits.key === undefined ? from?.partition : undefined;
+  const isIncomplete =
+    from !== undefined &&
+    (from.headers.length < from.headerCount ||
+      [from.key, from.value, ...from.headers.map((header) => header.value)].some(
+        (payload) =>
+          payload !== null &&
+          payload.base64 === undefined &&
+          (payload.isTruncated || payload.format === 'binary'),
+      ));
+
+  const submit = async (field: Fields): Promise<void> => {
+    if (source === 'file') return importFile(field('topic'), file);
+    const partition =
+      field('partition') === ''
+        ? field('topic') === topic
+          ? samePartition
+          : undefined
+        : Number(field('partition'));
+    const message = isProtobuf ? field('message').trim() : '';
+    const result = await call('produce', {
+      topic: field('topic'),
+      ...(partition === undefined ? {} : { partition }),
+      key: inputOf(key, from?.key?.message),
+      value: inputOf(
+        message === (from?.value?.message ?? '') || !isProtobuf ? value : { ...value, base64: undefined },
+        message,
+      ),
+      headers: headers.map((header) => ({ name: header.name, value: inputOf(header.value) })),
+    });
+    const [written] = result.records;
+    reportChange(
+      `Wrote offset ${written?.offset} to partition ${written?.partition} of ${written?.topic}`,
+      result,
+    );
+  };
+  return (
+    <FormDialog
+      kind="wide"
+      title={from ? 'Edit and resend' : 'Produce'}
+      action="Send"
+      isBlocked={isIncomplete}
+      submit={submit}
+    >
+      {!from && (
+        <Segments
+          label="Source"
+          value={source}
+          options={[
+            ['form', 'One record'],
+            ['file', 'From a file'],
+          ]}
+          onChange={setSource}
+        />
+      )}
+      {isIncomplete && (
+        <Notice>
+          This record is too large to edit here. Use pyralog consume --json and pyralog produce --json.
+        </Notice>
+      )}
+      <div class="columns">
+        <Field isRequired label="Topic" name="topic" initial={topic} />
+        {source === 'form' && (
+          <Field
+            label="Partition"
+            name="partition"
+            min={0}
+            placeholder={samePartition === undefined ? 'by key' : `${samePartition}, as before`}
+          />
+        )}
+      </div>
+      {source === 'file' ? (
+        <div class="field">
+          <label>
+            File
+            <input type="file" onChange={(event) => setFile(event.currentTarget.files?.[0])} />
+          </label>
+          <small>A download, or the output of pyralog consume --json or kcat -J. At most 8 MiB.</small>
+        </div>
+      ) : (
+        <>
+          <div class="field">
+            <span>Key</span>
+            <DraftField
+              name="Key"
+              draft={key}
+              schemas={schemasOf('key')}
+              onChange={(draft) => setEdits({ ...edits, key: draft })}
+            />
+          </div>
+          <div class="field">
+            <span>Value</span>
+            <DraftField
+              name="Value"
+              rows={9}
+              draft={value}
+              schemas={schemasOf('value')}
+              onChange={(draft) => setEdits({ ...edits, value: draft })}
+            />
+            {looksLikeBrokenJson(value) && (
+              <small class="caution">This is not valid JSON. It is sent as it is.</small>
+            )}
+          </div>
+          {isProtobuf && (
+            <Field
+              label="Message"
+              name="message"
+              initial={from?.value?.message ?? ''}
+              placeholder="the first of the schema"
+            />
+          )}
+          <HeaderFields headers={headers} onChange={setHeaders} />
+        </>
+      )}
+    </FormDialog>
+  );
+}
+
+export function DownloadDialog({ request }: { request: DownloadRequest }) {
+  const controller = useMemo(() => new AbortController(), []);
+  const [received, setReceived] = useState('');
+  useEffect(() => () => controller.abort(), []);
+  const submit = async (field: Fields): Promise<void> => {
+    const range = { from: field('from') || 'start', to: field('to') || 'end' };
+    const parts: string[] = [];
+    let length = 0;
+    for await (const line of rawLines('download', { ...request, ...range }, controller.signal)) {
+      length += line.length + 1;
+      if (length > DOWNLOAD_BYTES_MAX)
+        throw new ApiError(
+          'invalid',
+          `That is more than 512 MiB. Use: ${commandLine('consume', [request.topic], ['-e', '--json'])}`,
+        );
+      if (parts.push(`${line}\n`) % 1000 === 0)
+        setReceived(`${counted(parts.length, 'record')}, ${bytes(length)}`);
+    }
+    if (parts.length === 0) throw new ApiError('not-found', 'There are no records in this range.');
+    saveFile(`${request.topic}.jsonl`, parts);
+  };
+  return (
+    <FormDialog title="Download records" action="Download" submit={submit}>
+      <p>
+        Saves the records of {request.partitions && `partition ${request.partitions.join(', ')} of `}
+        <strong>{request.topic}</strong>
+        {request.query && ' that match the search'} as JSON lines. Produce and <code>--seed</code> read this
+        format.
+      </p>
+      <div class="columns">
+        <Field label="From" name="from" placeholder="start" hint="Such as 42, -100 or @-15m" />
+        <Field label="Up to" name="to" placeholder="end" hint="Not included" />
+      </div>
+      {received && <p role="status">{received}</p>}
+    </FormDialog>
+  );
+}

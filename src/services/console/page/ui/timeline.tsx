@@ -1,0 +1,110 @@
+/** Causes: the broker's events, and its explanation of a state. */
+import type { BrokerEvent, Calls, EventFilter, EventKind } from '../../server/api';
+import { dateTime, integer, timestamp } from '../core/format';
+import { isRestricted, nowMs } from '../core/session';
+import { useCall } from '../core/use-call';
+import { Badge } from './controls';
+import { ClientLink, GroupLink, TopicLink } from './layout';
+import { Await } from './states';
+
+export const EVENT_NAMES: Readonly<Record<EventKind, string>> = {
+  rebalance: 'Rebalance',
+  'group-stable': 'Stable',
+  'member-joined': 'Member joined',
+  'member-left': 'Member left',
+  group: 'Group',
+  'records-rejected': 'Records rejected',
+  'leader-changed': 'Leader changed',
+  transaction: 'Transaction',
+  'authentication-failed': 'Authentication failed',
+  'access-denied': 'Access denied',
+  'connection-closed': 'Connection closed',
+  'console-change': 'Changed in the console',
+  broker: 'Broker',
+};
+
+/** Member ids end in a UUID, whose first part tells them apart. */
+const UUID_TAIL = /(-[\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
+
+export const shortIds = (text: string): string => text.replace(UUID_TAIL, '$1…');
+
+const isEmptied = ({ kind, message }: BrokerEvent): boolean =>
+  kind === 'group-stable' && / is empty as of generation \d+\.$/.test(message);
+
+/** Leaves out what the line above it says: the group and the epoch. */
+function textOf({ group, message }: BrokerEvent): string {
+  const prefix = `Group ${group}`;
+  if (!message.startsWith(prefix)) return shortIds(message);
+  const rest = message.slice(prefix.length);
+  const heading = /^ rebalances after \w+ \d+: |^ has generation \d+ with |^: epoch \d+, |^: /.exec(rest);
+  return shortIds(heading === null ? message : rest.slice(heading[0].length).replace(/\.$/, ''));
+}
+
+function toneOf(event: BrokerEvent): string {
+  const { level, kind } = event;
+  if (isEmptied(event)) return 'plain';
+  if (level !== 'info') return level === 'warn' ? 'warning' : 'bad';
+  return kind === 'group-stable' ? 'good' : kind === 'rebalance' ? 'info' : 'plain';
+}
+
+interface TimelineProps {
+  events: readonly BrokerEvent[];
+  /** What all events are about, and so needs no link. */
+  about: EventFilter;
+  empty: string;
+}
+
+export function Timeline({ events, about, empty }: TimelineProps) {
+  if (events.length === 0)
+    return (
+      <p class="none">
+        {empty} {isRestricted.value && 'ACLs may hide some from you.'}
+      </p>
+    );
+  return (
+    <ol class="timeline">
+      {events.map((event, at) => (
+        <li key={at} class={toneOf(event)}>
+          <div>
+            <strong>{isEmptied(event) ? 'Empty' : (EVENT_NAMES[event.kind] ?? event.kind)}</strong>
+            {event.epoch !== undefined && event.kind !== 'rebalance' && (
+              <Badge>
+                {/ generation \d/.test(event.message) ? 'generation' : 'epoch'} {event.epoch}
+              </Badge>
+            )}
+            {event.count > 1 && <Badge>{integer(event.count)} times</Badge>}
+            {event.group !== undefined && about.group === undefined && <GroupLink group={event.group} />}
+            {event.topic !== undefined && about.topic === undefined && <TopicLink topic={event.topic} />}
+            {event.clientId !== undefined && about.clientId === undefined && (
+              <ClientLink clientId={event.clientId} />
+            )}
+            <time title={`${dateTime(event.atMs)} on broker ${event.nodeId}`}>
+              {timestamp(event.atMs, nowMs.value)}
+            </time>
+          </div>
+          <p title={event.message}>{textOf(event)}</p>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+export function Events({ filter, empty }: { filter: EventFilter; empty: string }) {
+  const loaded = useCall('events', filter, 3000);
+  return (
+    <Await of={loaded}>{({ events }) => <Timeline events={events} about={filter} empty={empty} />}</Await>
+  );
+}
+
+const ISO_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
+const EVENT_LINE = /^\d{4}-\S+Z |^the log of the broker/;
+
+export function Explanation({ of, hidesEvents }: { of: Calls['explain']['request']; hidesEvents?: boolean }) {
+  const loaded = useCall('explain', of, 5000);
+  const textOf = (lines: readonly string[]): string =>
+    lines
+      .filter((line) => !hidesEvents || !EVENT_LINE.test(line))
+      .join('\n')
+      .replace(ISO_TIME, (time) => dateTime(Date.parse(time)));
+  return <Await of={loaded}>{({ lines }) => <p class="explanation">{textOf(lines)}</p>}</Await>;
+}

@@ -1,0 +1,64 @@
+import type { GroupSummary } from '../../server/api';
+import { duration, integer } from '../core/format';
+import { link } from '../core/router';
+import { useCall } from '../core/use-call';
+import { Badge, Command, FilterBox } from '../ui/controls';
+import { Header } from '../ui/layout';
+import { List } from '../ui/list';
+import { Await, Empty } from '../ui/states';
+import { type Column, numberColumn } from '../ui/table';
+
+export function GroupState({ state }: { state: string }) {
+  return (
+    <Badge tone={state === 'Stable' ? 'good' : state === 'Empty' || state === 'Dead' ? 'plain' : 'warning'}>
+      {state}
+    </Badge>
+  );
+}
+
+const COLUMNS: readonly Column<GroupSummary>[] = [
+  { title: 'Group', sortBy: (row) => row.group, cell: (row) => <b>{row.group || '""'}</b> },
+  { title: 'State', width: 168, sortBy: (row) => row.state, cell: (row) => <GroupState state={row.state} /> },
+  { title: 'Type', width: 100, isOptional: true, sortBy: (row) => row.type, cell: (row) => row.type },
+  { title: 'Topics', isOptional: true, cell: (row) => row.topics.slice(0, 20).join(', ') },
+  numberColumn('Members', 96, (row) => row.members),
+  numberColumn('Lag', 120, (row) => row.lag, {
+    cell: ({ lag }) => (lag ? <b>{integer(lag)}</b> : integer(lag)),
+  }),
+  numberColumn('Behind', 128, (row) => row.lagMs, {
+    hint: 'The age of the oldest unread record',
+    cell: ({ lagMs, isLagMsPartial }) => `${lagMs && isLagMsPartial ? '≥ ' : ''}${duration(lagMs)}`,
+  }),
+];
+
+function GroupList({ groups }: { groups: readonly GroupSummary[] }) {
+  return (
+    <List
+      noun="Group"
+      all={groups}
+      columns={COLUMNS}
+      textOf={(row) => [row.group, row.type, row.state, ...row.topics].join(' ')}
+      keyOf={(row) => `:${row.group}`}
+      hrefOf={(row) => link(['groups', row.group])}
+      empty={
+        <Empty icon="groups" title="No groups yet">
+          <p>Classic, consumer, share and streams groups appear here when a member joins.</p>
+          <Command text="pyralog consume TOPIC -g my-group" />
+        </Empty>
+      }
+    />
+  );
+}
+
+export function Groups() {
+  const loaded = useCall('groups', {}, 3000);
+  return (
+    <>
+      <Header title="Groups" />
+      <div class="toolbar">
+        <FilterBox label="Filter by name, topic, type or state" />
+      </div>
+      <Await of={loaded}>{({ groups }) => <GroupList groups={groups} />}</Await>
+    </>
+  );
+}

@@ -1,0 +1,47 @@
+/** The checks that keep other web sites and other machines away from the console. */
+import type { IncomingHttpHeaders } from 'node:http';
+import type { HostPolicy } from '../../../http/host-check';
+
+export const TOKEN_HEADER = 'x-pyralog-console';
+
+export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
+  'content-security-policy':
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; " +
+    "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'",
+  'x-content-type-options': 'nosniff',
+  'cache-control': 'no-store',
+  'cross-origin-resource-policy': 'same-origin',
+  'referrer-policy': 'same-origin',
+};
+
+const ALWAYS_ALLOWED = /^(?:\[[\da-f:.]+\]|\d+(?:\.\d+){3}|(?:[\w.-]+\.)?localhost)$/;
+
+export const hostNameOf = ({ host = '' }: IncomingHttpHeaders): string =>
+  host.toLowerCase().replace(/\.?(?::\d*)?$/, '');
+
+/** Stricter than the rest of the admin port: another machine of the network can claim `name` or `name.local`. */
+export function hostProblem(headers: IncomingHttpHeaders, { names }: HostPolicy): string | null {
+  const isAllowed = (name: string): boolean =>
+    name !== '' &&
+    (ALWAYS_ALLOWED.test(name) ||
+      names.some((known) => (known.startsWith('*') ? name.endsWith(known.slice(1)) : name === known)));
+  const problemIn = (header: string): string =>
+    `The name in the ${header} header is not allowed; add it to admin.allowed.hosts`;
+  if (!isAllowed(hostNameOf(headers))) return problemIn('Host');
+  // Behind a proxy that replaces Host, the first of these is the name that the browser used.
+  const forwarded = headers['x-forwarded-host']?.toString().split(',', 1)[0]?.trim();
+  return forwarded === undefined || isAllowed(hostNameOf({ host: forwarded }))
+    ? null
+    : problemIn('X-Forwarded-Host');
+}
+
+/** A foreign page can send neither our header nor X-Forwarded-Host without a preflight, and none is granted. */
+export function originProblem(headers: IncomingHttpHeaders): string | null {
+  const { host, origin, 'sec-fetch-site': site, 'x-forwarded-host': forwarded } = headers;
+  if (headers[TOKEN_HEADER] === undefined) return `The header ${TOKEN_HEADER} is missing`;
+  const originHost = /^https?:\/\/(.+)$/.exec(origin ?? '')?.[1];
+  const isOwn = origin === undefined || (originHost !== undefined && [host, forwarded].includes(originHost));
+  return isOwn && (site ?? 'same-origin') === 'same-origin'
+    ? null
+    : 'Pages of other origins may not use the console';
+}

@@ -1,0 +1,77 @@
+/** What a route of the console may use. */
+import { addressText } from '../../../../protocol';
+import type { RunningBroker } from '../../../broker/broker';
+import type { Cluster } from '../../../client/cluster';
+import { CLUSTER_NAME, Operation, Resource } from '../../../security/authorizer/actions';
+import type { Permissions } from '../../../security/authorizer/permissions';
+import type { EventSubject } from '../../../telemetry/events';
+import { optionWith } from '../../../text/command-line';
+import type { ResponseBuffers } from './response-buffers';
+import type { Samples } from './samples';
+
+export type Apis = typeof import('../../in-broker/apis');
+
+export interface Context {
+  readonly broker: RunningBroker;
+  /** Has the ACLs and quotas of the principal. It is closed when the request ends. */
+  readonly cluster: Cluster;
+  /** The memory of `cluster`'s responses. */
+  readonly buffers: ResponseBuffers;
+  readonly permissions: Permissions;
+  readonly principal: string;
+  /** The name by which the browser reached this machine. */
+  readonly hostName: string;
+  readonly samples: Samples;
+  readonly nowMs: number;
+  loadApis(): Promise<Apis>;
+  /** Whether the request has used its slice of the event loop, and should call `pause`. */
+  isSliceOver(): boolean;
+  /** Lets Kafka requests run. Rejects if the page has left or the login has ended. */
+  pause(delayMs?: number): Promise<void>;
+  /** Takes one of the few slots for large batches, until the request ends or pauses with a delay. @throws ConsoleError */
+  reserveLargeBatch(): void;
+  /** Logs a change with its principal. */
+  changed(what: string, subject?: Pick<EventSubject, 'group' | 'topic'>): void;
+}
+
+export const seesCluster = ({ permissions }: Context): boolean =>
+  permissions.sees(Operation.describe, Resource.cluster, CLUSTER_NAME);
+
+export const seesTopic = (
+  { permissions }: Context,
+  topic: string,
+  operation: number = Operation.describe,
+): boolean => permissions.sees(operation, Resource.topic, topic);
+
+/** The listener that users are told to connect to. */
+export const clientListenerOf = ({ broker }: Context): RunningBroker['listeners'][number] =>
+  broker.listeners.find(({ name }) => name !== broker.services.config.interBrokerListenerName) ??
+  broker.listeners[0]!;
+
+/** Empty if the broker has no such listener. */
+export function advertisedAddress(
+  { broker, hostName }: Context,
+  nodeId: number,
+  { name, port }: { name: string; port: number },
+): string {
+  const endpoint = broker.services.advertisedEndpoint(nodeId, {
+    listenerName: name,
+    localAddress: hostName,
+    localPort: port,
+  });
+  return endpoint === null ? '' : addressText(endpoint);
+}
+
+/** The options that make a command reach this cluster. */
+export function connectionOptions(context: Context): string[] {
+  const { broker, principal } = context;
+  const listener = clientListenerOf(context);
+  const address = advertisedAddress(context, broker.nodeId, listener);
+  const protocol =
+    broker.services.config.listeners.find(({ name }) => name === listener.name)?.securityProtocol ?? '';
+  return [
+    /^(?:(?:localhost|127\.0\.0\.1):9092)?$/.test(address) ? [] : ['-b', address],
+    protocol.endsWith('SSL') ? '--tls' : [],
+    protocol.startsWith('SASL') ? optionWith('--sasl', principal.replace(/^User:/, '')) : [],
+  ].flat();
+}

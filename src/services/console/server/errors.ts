@@ -1,0 +1,54 @@
+/** The errors of the console's API. */
+import { BrokerConnectionError, ResponseError } from '../../../client/errors';
+import type { Failure } from './api';
+
+type Code = Failure['error']['code'];
+
+export const statuses: Readonly<Record<Code, number>> = {
+  invalid: 400,
+  'login-required': 401,
+  forbidden: 403,
+  'read-only': 403,
+  'not-found': 404,
+  conflict: 409,
+  busy: 429,
+  unavailable: 503,
+  internal: 500,
+};
+
+export class ConsoleError extends Error {
+  override readonly name = 'ConsoleError';
+
+  constructor(
+    readonly code: Code,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+export const invalid = (message: string): ConsoleError => new ConsoleError('invalid', message);
+
+/** null for an unexpected error. */
+export function codeOf(error: unknown): Code | null {
+  if (error instanceof ConsoleError) return error.code;
+  if (error instanceof BrokerConnectionError) return 'unavailable';
+  if (error instanceof ResponseError) {
+    if (error.code.endsWith('AUTHORIZATION_FAILED')) return 'forbidden';
+    if (/^UNKNOWN_TOPIC|NOT_FOUND$/.test(error.code)) return 'not-found';
+    if (/ALREADY_EXISTS$|^NON_EMPTY_GROUP$|^UNKNOWN_MEMBER_ID$/.test(error.code)) return 'conflict';
+    return error.isRetriable ? 'unavailable' : 'invalid';
+  }
+  // The classes of these errors are in other bundles.
+  const { errorCode = 0, name, status } = error as { errorCode?: number; name?: string; status?: number };
+  if (name === 'RegistryError')
+    return errorCode >= 50_000 ? 'unavailable' : errorCode === 40_301 ? 'forbidden' : 'invalid';
+  if (name === 'RejectedRequestError') return status === 503 ? 'busy' : 'invalid';
+  return /^(?:Payload|Schema|Limit|JsonSyntax)Error$/.test(name ?? '') ? 'invalid' : null;
+}
+
+/** For `catch`: an expected error leaves a part of a view unknown. */
+export function unlessExpected(error: unknown): null {
+  if (codeOf(error) === null) throw error;
+  return null;
+}

@@ -1,0 +1,99 @@
+/** Reads the fields of a request's JSON body. Every method throws a ConsoleError that names the field. */
+import { type Point, pointOf } from '../../../client/admin/points';
+import { invalid } from './errors';
+
+/** Kafka's strings have a 16-bit length. */
+const NAME_SIZE_BYTES_MAX = 32_767;
+const INT32_MAX = 2 ** 31 - 1;
+
+export const isIndex = (value: unknown, max = INT32_MAX): value is number =>
+  Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= max;
+
+export const isName = (value: unknown): value is string =>
+  typeof value === 'string' && Buffer.byteLength(value) <= NAME_SIZE_BYTES_MAX;
+
+const TIME =
+  /^(?:\d+(?:\.\d+)?|-.+|(\d{4}-\d\d-\d\d)(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:?\d\d)?)?)$/;
+
+/** Like `pointOf`, but only for ISO dates that exist: JavaScript reads `Dec 26` as a day of 2001. */
+export function strictPointOf(text: string, nowMs: number): Point | null {
+  const point = pointOf(text, nowMs);
+  if (point?.kind !== 'time') return point;
+  const [found, day] = TIME.exec(text.slice(text.indexOf('@') + 1)) ?? [];
+  return found !== undefined && (day === undefined || new Date(day).toJSON()?.startsWith(day)) ? point : null;
+}
+
+export class Input {
+  readonly fields: Readonly<Record<string, unknown>>;
+
+  constructor(value: unknown, what = 'The request') {
+    if (typeof value !== 'object' || value === null || Array.isArray(value))
+      throw invalid(`${what} must be a JSON object`);
+    this.fields = value as Record<string, unknown>;
+  }
+
+  has(field: string): boolean {
+    return (this.fields[field] ?? null) !== null;
+  }
+
+  text(field: string): string {
+    const value = this.fields[field];
+    if (typeof value !== 'string') throw invalid(`${field}: expected a string`);
+    return value;
+  }
+
+  name(field: string): string {
+    const value = this.fields[field];
+    if (!isName(value)) throw invalid(`${field}: expected a string of at most ${NAME_SIZE_BYTES_MAX} bytes`);
+    return value;
+  }
+
+  /** Leaves out the fields that are absent. */
+  names(fields: readonly string[]): Record<string, string> {
+    return Object.fromEntries(
+      fields.filter((field) => this.has(field)).map((field) => [field, this.name(field)]),
+    );
+  }
+
+  integer(
+    field: string,
+    { min = 0, max = INT32_MAX, otherwise }: { min?: number; max?: number; otherwise?: number } = {},
+  ): number {
+    const value = this.fields[field];
+    if (!this.has(field) && otherwise !== undefined) return otherwise;
+    if (!isIndex(value, max) || value < min)
+      throw invalid(`${field}: expected a whole number from ${min} to ${max}`);
+    return value;
+  }
+
+  flag(field: string): boolean {
+    const value = this.fields[field] ?? false;
+    if (typeof value !== 'boolean') throw invalid(`${field}: expected true or false`);
+    return value;
+  }
+
+  /** Empty if the field is absent. */
+  list<T>(field: string, isElement: (value: unknown) => value is T): T[] {
+    const value = this.fields[field] ?? [];
+    if (!Array.isArray(value) || !value.every((one) => isElement(one)))
+      throw invalid(`${field}: expected a list of valid values`);
+    return value;
+  }
+
+  /** null: all. */
+  partitions(): number[] | null {
+    const list = this.list('partitions', isIndex);
+    return list.length === 0 ? null : [...new Set(list)];
+  }
+
+  point(field: string, nowMs: number, otherwise?: string): Point {
+    const text = this.has(field) || otherwise === undefined ? this.name(field) : otherwise;
+    const point = strictPointOf(text.trim(), nowMs);
+    const isBeforeEpoch = point?.kind === 'time' && point.timestampMs < 0;
+    if (point !== null && Object.values(point).some(Number.isSafeInteger))
+      return isBeforeEpoch ? { kind: 'start', plus: 0 } : point;
+    throw invalid(
+      `${field}: expected start, end, an offset, +N, -N, or a time such as @-15m or @2026-05-01 12:00`,
+    );
+  }
+}

@@ -1,0 +1,135 @@
+/** Tests records against a query. */
+import { MATCH_STEPS_MAX } from '../../../text/regex/re2';
+import { compare, comparesNumbers, formsOf, holds, literalPattern } from './comparisons';
+import { invalid } from './errors';
+import { strictPointOf } from './input';
+import { contentOf, jsonAt } from './json-path';
+import { prefilterOf } from './prefilter';
+import type { Term } from './query';
+import type { ScanOptions } from './scan';
+import type { StoredRecord } from './stored-record';
+
+/** The record, with key and value as JSON where a schema has decoded them. */
+export type Candidate = Pick<
+  StoredRecord,
+  'headers' | 'key' | 'offset' | 'partition' | 'timestamp' | 'value'
+>;
+
+const NO_BYTES = Buffer.alloc(0);
+const DECIMAL = /^-?\d{1,80}\.\d+$/;
+
+/** Costs in steps of RE2, which are far slower than those of a native search or of skipping JSON. */
+const STEPS_PER_TEXT = 10;
+const SCAN_STEPS_PER_BYTE = 1 / 16;
+const LITERAL_STEPS_PER_BYTE_AND_CHARACTER = 1 / 256;
+
+export class Matcher {
+  /** Texts that were not tested in full, because their record had used up its steps. */
+  shortenedTexts = 0;
+  readonly prefilter: ScanOptions['prefilter'];
+  readonly #tests: readonly ((candidate: Candidate) => boolean)[];
+  #stepsLeft = 0;
+
+  /** @param hasSchemas  Records may name a schema, and then do not hold their text as it is. @throws ConsoleError */
+  constructor(terms: readonly Term[], nowMs: number, hasSchemas: boolean) {
+    this.#tests = terms.map((term) => {
+      const test = this.#testOf(term, nowMs);
+      return term.isNegated ? (candidate) => !test(candidate) : test;
+    });
+    this.prefilter = prefilterOf(terms, hasSchemas);
+  }
+
+  /** One record gets `MATCH_STEPS_MAX`. Each term has an equal share, plus what the earlier terms have left. */
+  matches(candidate: Candidate): boolean {
+    this.#stepsLeft = 0;
+    return this.#tests.every((test) => {
+      this.#stepsLeft += MATCH_STEPS_MAX / this.#tests.length;
+      return test(candidate);
+    });
+  }
+
+  /** Charges for a text, and returns how many of its bytes may be tested; -1 if it must be skipped. */
+  #allowedLength({ length }: Buffer, stepsPerByte: number): number {
+    const steps = this.#stepsLeft - STEPS_PER_TEXT;
+    const allowed = steps < 0 ? -1 : Math.min(length, Math.floor(steps / stepsPerByte));
+    this.#stepsLeft = Math.max(0, steps - Math.max(0, allowed) * stepsPerByte);
+    if (allowed < length) this.shortenedTexts++;
+    return allowed;
+  }
+
+  /** For tests in which the beginning of a text could give a wrong match. */
+  #allowsWhole(bytes: Buffer | null): bytes is Buffer {
+    return bytes !== null && this.#allowedLength(bytes, SCAN_STEPS_PER_BYTE) === bytes.length;
+  }
+
+  #testOf(term: Term, nowMs: number): (candidate: Candidate) => boolean {
+    const { field, operator, path, text } = term;
+    if (field === 'offset' || field === 'partition' || field === 'time') {
+      const point = strictPointOf(field === 'time' ? `@${text.replace(/^@/, '')}` : text, nowMs);
+      const bound =
+        point?.kind === 'time' && field === 'time'
+          ? point.timestampMs
+          : point?.kind === 'offset'
+            ? point.offset
+            : null;
+      if (bound === null)
+        throw invalid(
+          `query: ${field} needs ${field === 'time' ? 'a time such as -15m or 2026-05-01T12:00Z' : 'a whole number'}`,
+        );
+      return (candidate) => holds(operator, candidate[field === 'time' ? 'timestamp' : field] - bound);
+    }
+    const test = this.#bytesTest(term);
+    if (field === 'header')
+      return ({ headers }) => headers.some(({ key, value }) => key === path[0] && test(value));
+    // The value comes last, because it is the most likely to use up the steps.
+    if (field === 'any')
+      return ({ headers, key, value }) =>
+        test(key) ||
+        headers.some((header) => test(header.value) || test(Buffer.from(header.key))) ||
+        test(value);
+    if (path.length === 0) return (candidate) => test(candidate[field]);
+    const isEquality = operator === ':' && term.pattern === null;
+    const isNumeric = comparesNumbers(term);
+    const testJson = (json: string): boolean => {
+      const content = contentOf(json);
+      if (operator === '~' || term.pattern !== null) return test(Buffer.from(content));
+      // Avro's decimals are decoded as strings, with the zeros of their scale.
+      const isDecimal = isNumeric && DECIMAL.test(content);
+      if (isEquality && !isDecimal && (term.isQuoted || json.startsWith('"'))) return content === text;
+      return holds(operator, compare(content, text));
+    };
+    return ({ [field]: bytes }) => {
+      if (!this.#allowsWhole(bytes)) return false;
+      for (const json of jsonAt(bytes, path)) {
+        if (json !== '' && testJson(json)) return true;
+        if (json === '' && this.#allowedLength(NO_BYTES, 1) < 0) break;
+      }
+      return false;
+    };
+  }
+
+  #bytesTest({ isQuoted, operator, pattern, text }: Term): (bytes: Buffer | null) => boolean {
+    if (pattern !== null) {
+      return (bytes) => {
+        if (bytes === null) return false;
+        const length = this.#allowedLength(bytes, pattern.size);
+        return length >= 0 && pattern.matches(bytes.toString('utf8', 0, length));
+      };
+    }
+    if (operator === '~') {
+      const wanted = literalPattern(text);
+      const stepsPerByte = SCAN_STEPS_PER_BYTE + text.length * LITERAL_STEPS_PER_BYTE_AND_CHARACTER;
+      return (bytes) => {
+        if (bytes === null) return false;
+        const length = this.#allowedLength(bytes, stepsPerByte);
+        return length >= 0 && bytes.toString('latin1', 0, length).search(wanted) >= 0;
+      };
+    }
+    if (operator !== ':')
+      return (bytes) =>
+        this.#allowsWhole(bytes) && holds(operator, compare(contentOf(bytes.toString()), text));
+    if (text === 'null' && !isQuoted) return (bytes) => bytes === null;
+    const forms = formsOf(text, isQuoted);
+    return (bytes) => bytes !== null && forms.some((form) => form.equals(bytes));
+  }
+}

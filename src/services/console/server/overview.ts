@@ -1,0 +1,187 @@
+/** The cluster as a whole: its brokers, its clients, and what is wrong now. */
+
+import { gatherEvents, gatherReports, joined } from '../../../client/admin/reports';
+import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
+import { mergeClients } from '../../../telemetry/merge-clients';
+import type { GroupReport } from '../../../telemetry/reports';
+import { counted } from '../../../text/counted';
+import type { BrokerSummary, Calls, Overview, Problem } from './api';
+import { advertisedAddress, type Context, clientListenerOf, seesCluster, seesTopic } from './context';
+import { ConsoleError } from './errors';
+import type { Input } from './input';
+import { openTransactions } from './transactions';
+
+const RECENT_MS = 5 * 60_000;
+const REBALANCES_MIN = 5;
+const FREE_SHARE_MIN = 0.05;
+/** For each list. */
+const LISTED_MAX = 50;
+
+export async function listClients(_input: Input, context: Context): Promise<Calls['clients']['response']> {
+  if (!seesCluster(context))
+    throw new ConsoleError('forbidden', `${context.principal} has no Describe permission on the cluster`);
+  const gathered = await gatherReports(context.cluster, 'clients', {});
+  const clients = mergeClients(joined(gathered)).sort((left, right) =>
+    left.clientId < right.clientId ? -1 : 1,
+  );
+  return { clients, missingBrokers: gathered.missingBrokers };
+}
+
+export async function overview(_input: Input, context: Context): Promise<Overview> {
+  const { broker, cluster, nowMs, samples } = context;
+  const { config, host, metadata } = broker.services;
+  const [statuses, groupReports] = await Promise.all([
+    gatherReports(cluster, 'status', {}),
+    gatherReports(cluster, 'groups', {}),
+  ]);
+  const listener = clientListenerOf(context);
+  const brokers = new Map<number, BrokerSummary>();
+  for (const { id: nodeId, isFenced, rack } of [...metadata.image.brokers.values()].sort(
+    (left, right) => left.id - right.id,
+  )) {
+    const isUp = nodeId === broker.nodeId || (!isFenced && broker.peers?.peer(nodeId)?.isHeard === true);
+    const status = statuses.reports.get(nodeId) ?? null;
+    brokers.set(nodeId, {
+      nodeId,
+      address: advertisedAddress(context, nodeId, listener),
+      rack,
+      isUp,
+      isController: nodeId === metadata.controllerId,
+      leaders: 0,
+      replicas: 0,
+      status,
+    });
+  }
+  const topics = [...metadata.image.topicsByName.values()].filter(({ name }) => seesTopic(context, name));
+  const moves: Overview['moves'] = [];
+  for (const { id, name: topic, partitions } of topics) {
+    if (context.isSliceOver()) await context.pause();
+    for (const { index: partition, replicas, transition } of partitions) {
+      const { leaderId } = metadata.leadership(id, partition);
+      for (const holder of replicas.flatMap((nodeId) => brokers.get(nodeId) ?? [])) {
+        holder.replicas++;
+        if (holder.nodeId === leaderId) holder.leaders++;
+      }
+      const [adding, removing] = [[...(transition?.adding ?? [])], [...(transition?.removing ?? [])]];
+      if (adding.length + removing.length > 0 && moves.length < LISTED_MAX && seesCluster(context))
+        moves.push({ topic, partition, replicas: [...replicas], adding, removing });
+    }
+  }
+  const own = topics.filter(({ isInternal, name }) => !isInternal && name !== SCHEMAS_TOPIC_NAME);
+  const groups = joined(groupReports);
+  const { problems: transactionProblems, transactions } = await openTransactions(
+    [...statuses.reports.keys()],
+    context,
+  );
+  const { apis } = broker as {
+    readonly apis?: Partial<Record<'registry' | 'rest', { readonly port: number }>>;
+  };
+  const problems = [
+    ...brokerProblems([...brokers.values()]),
+    ...(seesCluster(context) ? await partitionProblems(context) : []),
+    ...transactionProblems,
+    ...(await recentProblems(groups, context)),
+  ];
+  return {
+    clusterId: broker.clusterId,
+    connect: {
+      listeners: (seesCluster(context) ? broker.listeners : [listener]).map((one) => ({
+        name: one.name,
+        address: advertisedAddress(context, broker.nodeId, one),
+        protocol: config.listeners.find(({ name }) => name === one.name)?.securityProtocol ?? '',
+      })),
+      registry: apis?.registry?.port ?? null,
+      rest: apis?.rest?.port ?? null,
+    },
+    topics: own.length,
+    partitions: own.reduce((sum, { partitions }) => sum + partitions.length, 0),
+    groups: groups.length,
+    brokers: [...brokers.values()],
+    problems: problems.sort((left, right) => left.level.localeCompare(right.level)).slice(0, LISTED_MAX),
+    moves,
+    transactions,
+    throughput: seesCluster(context)
+      ? samples.throughput(nowMs, host.monotonic.nowMs(), statuses.reports)
+      : null,
+    missingBrokers: statuses.missingBrokers,
+  };
+}
+
+const brokerProblems = (brokers: readonly BrokerSummary[]): Problem[] =>
+  brokers.flatMap(({ isUp, nodeId, status }): Problem[] => {
+    if (!isUp) return [{ level: 'error', message: `Broker ${nodeId} is down.` }];
+    if (
+      status === null ||
+      status.diskTotalBytes <= 0 ||
+      status.diskFreeBytes >= FREE_SHARE_MIN * status.diskTotalBytes
+    )
+      return [];
+    return [
+      {
+        level: 'warn',
+        message: `The disk of broker ${nodeId} has only ${Math.round(status.diskFreeBytes / 1e6)} MB free.`,
+      },
+    ];
+  });
+
+async function partitionProblems(context: Context): Promise<Problem[]> {
+  const { availability } = context.broker.services;
+  await new Promise<void>((resolve) => availability.refresh(resolve));
+  const found = new Map<string, { topic: string; message: string; effect: string; count: number }>();
+  for (const problem of availability.problems()) {
+    if (context.isSliceOver()) await context.pause();
+    // One replica is a choice, not a fault.
+    if (problem === null || problem.reason === 'one-replica' || !seesTopic(context, problem.topic)) continue;
+    const key = `${problem.topic} ${problem.message}`;
+    found.set(key, { ...problem, count: (found.get(key)?.count ?? 0) + 1 });
+  }
+  return [...found.values()].map(({ count, effect, message, topic }) => ({
+    level: effect === 'no-writes' ? 'error' : 'warn',
+    message: `${counted(count, 'partition')} of ${topic}: ${message}.`,
+    topic,
+  }));
+}
+
+async function recentProblems(
+  groups: readonly GroupReport[],
+  { cluster, nowMs }: Context,
+): Promise<Problem[]> {
+  const { events } = await gatherEvents(cluster, {
+    kinds: ['records-rejected', 'authentication-failed', 'rebalance'],
+    limit: 1_000,
+  });
+  const problems = new Map<string, Problem>();
+  const rebalances = new Map<string, number>();
+  // Outside the classic protocol, every member that joins raises the epoch, so that is not reported.
+  const limits = new Map(
+    groups
+      .filter(({ members }) => members > 0)
+      .map(({ group, members, type }) => [group, REBALANCES_MIN + (type === 'classic' ? 0 : members)]),
+  );
+  for (const { atMs, clientId, group = '', kind, message, topic } of events) {
+    // Clients recover from these errors by themselves.
+    if (nowMs - atMs > RECENT_MS || /: (?:NOT_LEADER_OR_FOLLOWER|LEADER_NOT_AVAILABLE)/.test(message))
+      continue;
+    if (kind === 'rebalance') rebalances.set(group, (rebalances.get(group) ?? 0) + 1);
+    else if (!problems.has(`${kind} ${topic}`))
+      problems.set(`${kind} ${topic}`, {
+        level: 'warn',
+        message,
+        ...(topic ? { topic } : {}),
+        ...(clientId ? { clientId } : {}),
+      });
+  }
+  const unstable = [...rebalances].filter(
+    ([group, count]) => count >= (limits.get(group) ?? Number.POSITIVE_INFINITY),
+  );
+  return [
+    ...problems.values(),
+    ...unstable.map(
+      ([group, count]): Problem => ({
+        level: 'warn',
+        message: `Group ${group} has rebalanced ${count} times in five minutes.`,
+        group,
+      }),
+    ),
+  ];
+}

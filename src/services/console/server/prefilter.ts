@@ -1,0 +1,104 @@
+/** Drops most records that cannot match a query, before any object is made for them. */
+import type { RecordCursor } from '../../../../protocol/batch';
+import { binaryFormsOf, comparesNumbers, formsOf, holds, literalPattern, NUMBER } from './comparisons';
+import { shortNumberAt } from './json-path';
+import type { Term } from './query';
+import type { ScanOptions } from './scan';
+
+/** The prefilter cannot pause, so a larger batch is tested record by record. */
+const PREFILTERED_SIZE_BYTES_MAX = 2 * 1024 * 1024;
+
+function isAt(form: Buffer, bytes: Buffer, start: number): boolean {
+  for (let at = form.length - 1; at >= 0; at--) if (bytes[start + at] !== form[at]) return false;
+  return true;
+}
+
+/** Allocates nothing. null unless the term wants one key. */
+function keyTestOf({ field, isNegated, isQuoted, operator, path, pattern, text }: Term) {
+  if (
+    field !== 'key' ||
+    path.length > 0 ||
+    operator !== ':' ||
+    isNegated ||
+    pattern !== null ||
+    text === 'null'
+  )
+    return null;
+  const forms = formsOf(text, isQuoted);
+  return ({ bytes, keyAt, keyLength }: RecordCursor): boolean => {
+    for (const form of forms) if (form.length === keyLength && isAt(form, bytes, keyAt)) return true;
+    return false;
+  };
+}
+
+/** The next position from `from` on that a matching record could contain, or the end. `text` is `records` as Latin-1. */
+type Finder = (text: string, records: Buffer, from: number) => number;
+
+function textFinder(literal: string): Finder {
+  const wanted = literalPattern(literal.slice(0, 64).replace(/[\ud800-\udbff]$/, ''));
+  return (text, _records, from) => {
+    wanted.lastIndex = from;
+    return wanted.exec(text)?.index ?? text.length;
+  };
+}
+
+/** Compares the number after each member with the last name of the path, at any depth: far faster than following the path. */
+function numberFinder(term: Term): Finder | null {
+  const { field, isNegated, operator, path } = term;
+  const name = path.at(-1) ?? '';
+  if (field === 'header' || isNegated || !comparesNumbers(term) || !isPlainName(name) || name.length > 64)
+    return null;
+  const member = new RegExp(`"${literalPattern(name).source}"[\\0- ]*:[\\0- ]*`, 'g');
+  const bound = Number(term.text);
+  return (text, records, from) => {
+    for (member.lastIndex = from; member.test(text); ) {
+      const number = shortNumberAt(records, member.lastIndex, records.length);
+      if (Number.isNaN(number) || holds(operator, number - bound)) return member.lastIndex;
+    }
+    return text.length;
+  };
+}
+
+/** Looks in the whole batch at once, for the longest text that a match must contain, or else for a number. */
+export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOptions['prefilter'] {
+  const [keyTest] = terms.flatMap((term) => keyTestOf(term) ?? []);
+  const [byNumber] = terms.flatMap((term) => numberFinder(term) ?? []);
+  const [literal] = terms
+    .filter((term) => numberFinder(term) === null)
+    .flatMap(requiredTexts)
+    .sort((left, right) => right.length - left.length);
+  const find = literal ? textFinder(literal) : byNumber;
+  if (find === undefined && keyTest === undefined) return undefined;
+  return (records) => {
+    if (records.length > PREFILTERED_SIZE_BYTES_MAX || (hasSchemas && records.includes('_schema_id')))
+      return () => true;
+    const text = find === undefined ? '' : records.toString('latin1');
+    let hit = find?.(text, records, 0) ?? 0;
+    if (hit === records.length && !hasSchemas) return null;
+    return (start, end, cursor) => {
+      const { keyAt, keyLength, valueAt, valueLength } = cursor;
+      if (
+        hasSchemas &&
+        ((valueLength > 4 && records[valueAt] === 0) || (keyLength > 4 && records[keyAt] === 0))
+      )
+        return true;
+      if (find !== undefined && hit < start) hit = find(text, records, start);
+      return hit < end && (keyTest?.(cursor) ?? true);
+    };
+  };
+}
+
+/** An index has no text, and JSON has several ways to write the other characters. */
+const isPlainName = (segment: string): boolean => !/^(?:\d*|\*)$|[\\"\ufffd]/.test(segment);
+
+/** Texts that a record must contain to match the term. */
+function requiredTexts({ field, isNegated, isQuoted, operator, path, pattern, text }: Term): string[] {
+  if (isNegated || field === 'offset' || field === 'partition' || field === 'time') return [];
+  // A number has several spellings, and an index or null has no text.
+  const isInJson = path.length > 0 && field !== 'header';
+  const hasOtherForms = isInJson ? NUMBER.test(text) : operator === ':' && binaryFormsOf(text).length > 0;
+  const isLiteral = isQuoted || (text !== 'null' && !hasOtherForms);
+  const own = pattern === null && (operator === '~' || (operator === ':' && isLiteral)) ? [text] : [];
+  const texts = own.length > 0 ? own : path.filter(isPlainName);
+  return texts.filter((one) => !/[\\"\ufffd]/.test(one));
+}

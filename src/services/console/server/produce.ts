@@ -1,0 +1,178 @@
+/** Writes records that the user has typed or uploaded. */
+import { CompressionCode } from '../../../../protocol/batch';
+import { bytesJson } from '../../../client/consume/record-lines';
+import { type ProducedRecord, Producer } from '../../../client/produce/producer';
+import { fieldsOf, recordOf } from '../../../client/produce/record-json';
+import { Budget } from '../../../schema/budget';
+import { FIRST_MESSAGE, frame, KEY_SCHEMA_HEADER, VALUE_SCHEMA_HEADER } from '../../../schema/framing';
+import { findMessage, messagesOf } from '../../../schema/message-names';
+import { Operation, Resource } from '../../../security/authorizer/actions';
+import { commandLine, shellWords } from '../../../text/command-line';
+import { counted } from '../../../text/counted';
+import { InputError } from '../../../text/encoding';
+import { JsonStream } from '../../../text/json-stream';
+import type { Calls } from './api';
+import { type Context, connectionOptions } from './context';
+import { codecOf, PAYLOAD_STEPS, schemasOf } from './decoder';
+import { ConsoleError, codeOf, invalid } from './errors';
+import { Input } from './input';
+import { HEADERS_MAX } from './stored-record';
+
+const LINES_SIZE_BYTES_MAX = 8 * 1024 * 1024;
+const CHUNK_SIZE_BYTES = 64 * 1024;
+const COMMAND_LENGTH_MAX = 10_000;
+const LISTED_MAX = 1_000;
+
+async function bytesOf(
+  value: unknown,
+  what: string,
+  topic: string,
+  context: Context,
+): Promise<Buffer | null> {
+  if ((value ?? null) === null) return null;
+  const input = new Input(value, what);
+  if (input.has('base64')) {
+    const text = input.text('base64').replace(/\s/g, '');
+    const bytes = Buffer.from(text, 'base64');
+    if (bytes.toString('base64').replace(/=+$/, '') !== text.replace(/={1,2}$/, ''))
+      throw invalid(`${what}: expected base64`);
+    return bytes;
+  }
+  if (!input.has('schema')) return Buffer.from(input.text('text'));
+  const named = new Input(input.fields.schema, 'schema');
+  const schemas = await schemasOf(context);
+  const schema = await (named.has('id')
+    ? schemas.byId(named.integer('id'), `${topic}-${what}`)
+    : schemas.version(named.name('subject'), 'latest'));
+  if (schema === null) throw new ConsoleError('not-found', `${what}: there is no such schema`);
+  const budget = new Budget(PAYLOAD_STEPS, `encoding the ${what}`);
+  // The codecs recognize the values of their own bundle's parser only.
+  const json = (await context.loadApis()).parseJson(input.text('text'), budget);
+  const isProtobuf = schema.parsed.type === 'PROTOBUF';
+  const indexes =
+    isProtobuf && named.has('message')
+      ? findMessage(
+          messagesOf((at) => codecOf(schema, at)),
+          named.name('message'),
+        )
+      : FIRST_MESSAGE;
+  if (typeof indexes === 'string') throw invalid(`The message of the ${what}: expected one of ${indexes}`);
+  return frame(
+    schema.id,
+    isProtobuf ? indexes : null,
+    codecOf(schema, indexes).encode(json, 'readable', budget),
+  );
+}
+
+async function typedRecord(input: Input, topic: string, context: Context): Promise<ProducedRecord> {
+  const listed = input.list('headers', (value) => typeof value === 'object');
+  if (listed.length > HEADERS_MAX) throw invalid(`headers: there are more than ${HEADERS_MAX}`);
+  const isEncoded = (side: string): boolean =>
+    input.has(side) && new Input(input.fields[side], side).has('schema');
+  // Consumers prefer a header to the id in front, so one that was copied with the record must go.
+  const stale = [isEncoded('key') && KEY_SCHEMA_HEADER, isEncoded('value') && VALUE_SCHEMA_HEADER];
+  const headers = [];
+  for (const header of listed.map((value) => new Input(value, 'A header')))
+    headers.push({
+      key: header.name('name'),
+      value: await bytesOf(header.fields.value, 'header', topic, context),
+    });
+  return {
+    timestamp: context.nowMs,
+    partition: input.has('partition') ? input.integer('partition') : null,
+    key: await bytesOf(input.fields.key, 'key', topic, context),
+    value: await bytesOf(input.fields.value, 'value', topic, context),
+    headers: headers.filter(({ key }) => !stale.includes(key)),
+  };
+}
+
+async function uploadedRecords(lines: Buffer, context: Context): Promise<ProducedRecord[]> {
+  if (lines.length > LINES_SIZE_BYTES_MAX)
+    throw invalid(`lines: they exceed the limit of ${LINES_SIZE_BYTES_MAX} bytes`);
+  const stream = new JsonStream();
+  const records: ProducedRecord[] = [];
+  for (let at = 0; at < lines.length; at += CHUNK_SIZE_BYTES) {
+    for (const item of stream.add(
+      lines.subarray(at, at + CHUNK_SIZE_BYTES),
+      at + CHUNK_SIZE_BYTES >= lines.length,
+    )) {
+      if (item instanceof InputError) throw invalid(item.message);
+      if (records.length === 100 * LISTED_MAX)
+        throw invalid(`lines: there are more than ${records.length} records`);
+      try {
+        records.push(recordOf(fieldsOf(item.node), context.nowMs, () => {}));
+      } catch (error) {
+        throw invalid(`line ${item.line}: ${(error as Error).message}`);
+      }
+      if ((records.at(-1)!.headers?.length ?? 0) > HEADERS_MAX)
+        throw invalid(`line ${item.line}: there are more than ${HEADERS_MAX} headers`);
+    }
+    await context.pause();
+  }
+  if (records.length === 0) throw invalid('lines: there are no records');
+  return records;
+}
+
+/** A record that is too long for a command line is taken from a file, as an upload is. */
+function produceCommand(topic: string, typed: ProducedRecord | null, context: Context): string {
+  const command = commandLine('produce', [topic], ['--json', ...connectionOptions(context)]);
+  if (typed === null) return `${command} < FILE`;
+  const line = JSON.stringify({
+    partition: typed.partition ?? undefined,
+    ...bytesJson('key', typed.key ?? null),
+    ...bytesJson('value', typed.value ?? null),
+    headers: typed.headers?.length
+      ? typed.headers.map(({ key, value }) => ({ name: key, ...bytesJson('value', value) }))
+      : undefined,
+  });
+  return line.length > COMMAND_LENGTH_MAX
+    ? `${command} < FILE`
+    : `${shellWords('printf', '%s', line)} | ${command}`;
+}
+
+export async function produce(input: Input, context: Context): Promise<Calls['produce']['response']> {
+  const topic = input.name('topic');
+  if (!context.permissions.may(Operation.write, Resource.topic, topic))
+    throw new ConsoleError('forbidden', `${context.principal} has no Write permission on topic ${topic}`);
+  const records = input.has('lines')
+    ? await uploadedRecords(Buffer.from(input.text('lines')), context)
+    : [await typedRecord(input, topic, context)];
+  const producer = new Producer(context.cluster, {
+    topic,
+    acks: -1,
+    compression: CompressionCode.none,
+    partition: null,
+    allowAutoTopicCreation: false,
+  });
+  await producer.start();
+  const isMisplaced = ({ partition }: ProducedRecord): boolean => (partition ?? 0) >= producer.partitionCount;
+  if (!input.has('lines') && isMisplaced(records[0]!))
+    throw invalid(`Topic ${topic} has no partition ${records[0]!.partition}`);
+  // As in `pyralog produce`: a copy of a topic may have fewer partitions, and their records are partitioned by key.
+  const placed = records.map((record) => (isMisplaced(record) ? { ...record, partition: null } : record));
+  const addresses: Calls['produce']['response']['records'] = [];
+  let sent = 0;
+  try {
+    for (; sent < records.length; sent += LISTED_MAX) {
+      for (const { baseOffset, count, partition } of await producer.write(
+        placed.slice(sent, sent + LISTED_MAX),
+      ))
+        for (let at = 0; at < count && addresses.length < LISTED_MAX; at++)
+          addresses.push({ topic, partition, offset: baseOffset + at });
+    }
+  } catch (error) {
+    const code = codeOf(error);
+    if (records.length === 1) throw error;
+    const progress = `${sent} or more of ${records.length} records`;
+    context.changed(`write an upload to topic ${topic}, which failed after ${progress}`, { topic });
+    throw code === null
+      ? error
+      : new ConsoleError(code, `${(error as Error).message} (after ${progress} were written)`);
+  }
+  context.changed(`write ${counted(records.length, 'record')} to topic ${topic}`, { topic });
+  return {
+    command: produceCommand(topic, input.has('lines') ? null : records[0]!, context),
+    count: records.length,
+    records: addresses,
+  };
+}

@@ -1,0 +1,298 @@
+/**
+ * Reads a range of one partition in either direction, through Fetch requests of the user and in slices of the event
+ * loop. It walks batches, so gaps from compaction, markers and aborted records cost no more than their bytes.
+ */
+import { ErrorCode, FetchRequest, FetchResponse } from '../../../../protocol';
+import {
+  baseOffsetOf,
+  batchPositions,
+  type CompressionCode,
+  compressionOf,
+  HEADER_SIZE_BYTES,
+  isControl,
+  isTransactional,
+  nextOffsetOf,
+  producerIdOf,
+  RecordCursor,
+  readEndMarker,
+  sizeBytesOf,
+} from '../../../../protocol/batch';
+import { partitionName } from '../../../client/admin/offsets';
+import { check } from '../../../client/errors';
+import type { RecordRow } from './api';
+import type { Context } from './context';
+import { ConsoleError } from './errors';
+import { LARGE_BATCH_SIZE_BYTES } from './large-batches';
+import { outcomesIn } from './outcomes';
+import { leaderOf, type Range } from './ranges';
+import { StoredRecord } from './stored-record';
+
+const exchange = { request: FetchRequest, response: FetchResponse, versionMax: 12 };
+
+const FETCH_SIZE_BYTES = 512 * 1024;
+const DECOMPRESSED_SIZE_BYTES_MAX = 64 * 1024 * 1024;
+/** Of one batch at a time; a batch with more is walked again for the rest. */
+const HELD_RECORDS_MAX = 20_000;
+const WALKED_BYTES_PER_CLOCK_CHECK = 32 * 1024;
+const TESTED_BYTES_PER_CLOCK_CHECK = 2048;
+
+export interface ScanOptions {
+  readonly isBackward: boolean;
+  readonly showHidden: boolean;
+  /** About how many records the caller needs; it sizes the first request. */
+  readonly expected: number;
+  /** For the bytes of one batch, returns a cheap test that passes at least all matching records, or null if none match. */
+  readonly prefilter?:
+    | ((records: Buffer) => ((start: number, end: number, cursor: RecordCursor) => boolean) | null)
+    | undefined;
+  /** Drops records before they are yielded, which costs far more than most tests. */
+  readonly mayMatch?: ((record: StoredRecord) => boolean) | undefined;
+  /** A record is valid only until the next is requested. No other request may use the context's cluster at the same time. */
+  readonly isLent?: boolean;
+  /** Checked between batches, to end the scan early. */
+  readonly isExhausted: () => boolean;
+}
+
+export class Meter {
+  bytes = 0;
+  records = 0;
+  /** Aborted records and markers that were skipped. */
+  hidden = 0;
+}
+
+interface Batch {
+  readonly bytes: Buffer;
+  readonly kind: RecordRow['kind'];
+}
+
+/** Shrinks `range` as it goes: it always excludes the records that were yielded. */
+export async function* scan(
+  context: Context,
+  range: Range,
+  options: ScanOptions,
+  meter: Meter,
+): AsyncGenerator<StoredRecord> {
+  const { expected, isBackward, isExhausted, isLent } = options;
+  let span = expected;
+  let sizeBytes = Math.min(FETCH_SIZE_BYTES, expected * 4096);
+  let previous: Batch | undefined;
+  while (range.startOffset < range.endOffset && !isExhausted()) {
+    if (isLent && previous !== undefined) context.buffers.recycle(previous.bytes);
+    const from = isBackward ? Math.max(range.startOffset, range.endOffset - span) : range.startOffset;
+    const { batches, logStartOffset } = await fetchBatches(context, range, from, sizeBytes);
+    previous = batches[0];
+    await context.pause();
+    if (logStartOffset > from) {
+      range.startOffset = Math.min(logStartOffset, range.endOffset);
+      continue;
+    }
+    const reached = batches.length === 0 ? range.endOffset : nextOffsetOf(batches.at(-1)!.bytes, 0);
+    const wanted = batches.filter(({ bytes }) => baseOffsetOf(bytes, 0) < range.endOffset);
+    sizeBytes = Math.min(FETCH_SIZE_BYTES, 4 * sizeBytes);
+    if (isBackward && reached < range.endOffset) {
+      // The response did not get to the end, so the newest records are not in it.
+      span = Math.max(1, Math.min(range.endOffset - reached, Math.floor(0.9 * (reached - from))));
+      continue;
+    }
+    for (const batch of isBackward ? wanted.reverse() : wanted) {
+      yield* scanBatch(context, batch, range, options, meter);
+      if (isExhausted()) return;
+    }
+    if (!isBackward) range.startOffset = Math.min(Math.max(range.startOffset, reached), range.endOffset);
+    else {
+      range.endOffset = Math.min(range.endOffset, from);
+      const usedBytes = wanted.reduce((sum, { bytes }) => sum + bytes.length, 1);
+      span = Math.max(1, Math.floor(span * Math.min(4, (0.85 * sizeBytes) / usedBytes)));
+    }
+  }
+}
+
+async function* scanBatch(
+  context: Context,
+  batch: Batch,
+  range: Range,
+  options: ScanOptions,
+  meter: Meter,
+): AsyncGenerator<StoredRecord> {
+  const { bytes, kind } = batch;
+  const { isBackward, mayMatch, prefilter, showHidden } = options;
+  const [baseOffset, nextOffset] = [baseOffsetOf(bytes, 0), nextOffsetOf(bytes, 0)];
+  const count = Math.max(0, Math.min(nextOffset, range.endOffset) - Math.max(baseOffset, range.startOffset));
+  const isShown = showHidden || kind === 'record' || kind === 'open';
+  if (!isShown) meter.hidden += count;
+  else meter.records += Math.min(count, bytes.readInt32BE(HEADER_SIZE_BYTES - 4));
+  const plain = isShown && compressionOf(bytes, 0) !== 0 ? await decompressed(context, bytes, range) : null;
+  meter.bytes += plain?.length ?? bytes.length;
+  for (let isPartial = isShown; isPartial; ) {
+    const isCandidate = prefilter === undefined ? () => true : prefilter(plain ?? bytes);
+    if (isCandidate === null) break;
+    isPartial = false;
+    let held: StoredRecord[] = [];
+    let testedBytes = 0;
+    const cursor = new RecordCursor();
+    cursor.openPlain(bytes, 0, plain, Number.POSITIVE_INFINITY);
+    const walk = { cursor, range, isCandidate, checkedAt: 0 };
+    for (let step = nextCandidate(walk); step !== 'end'; step = nextCandidate(walk)) {
+      if (step === 'check') {
+        if (context.isSliceOver()) await context.pause();
+        continue;
+      }
+      const record = new StoredRecord(range, kind, bytes, cursor);
+      const isHeld = mayMatch?.(record) ?? true;
+      testedBytes += cursor.endAt - cursor.startAt;
+      if (testedBytes >= TESTED_BYTES_PER_CLOCK_CHECK) {
+        testedBytes = 0;
+        if (context.isSliceOver()) await context.pause();
+      }
+      if (!isHeld || held.push(record) < HELD_RECORDS_MAX) continue;
+      isPartial = true;
+      if (!isBackward) break;
+      held = held.slice(HELD_RECORDS_MAX / 2);
+    }
+    for (const record of isBackward ? held.reverse() : held) {
+      if (isBackward) range.endOffset = record.offset;
+      else range.startOffset = record.offset + 1;
+      yield record;
+      if (context.isSliceOver()) await context.pause();
+    }
+  }
+  if (isBackward) range.endOffset = Math.max(range.startOffset, Math.min(range.endOffset, baseOffset));
+  else range.startOffset = Math.min(range.endOffset, Math.max(range.startOffset, nextOffset));
+  if (context.isSliceOver()) await context.pause();
+}
+
+interface Walk {
+  readonly cursor: RecordCursor;
+  readonly range: Range;
+  readonly isCandidate: (start: number, end: number, cursor: RecordCursor) => boolean;
+  /** The position at the last `check`. */
+  checkedAt: number;
+}
+
+/** Apart from `scanBatch`, because V8 optimizes a loop far better outside a generator. `check`: look at the clock. */
+function nextCandidate(walk: Walk): 'found' | 'check' | 'end' {
+  const { cursor, isCandidate } = walk;
+  const { endOffset, startOffset } = walk.range;
+  const checkAt = walk.checkedAt + WALKED_BYTES_PER_CLOCK_CHECK;
+  while (cursor.endAt < checkAt) {
+    if (!cursor.next() || cursor.offset >= endOffset) return 'end';
+    if (cursor.offset >= startOffset && isCandidate(cursor.startAt, cursor.endAt, cursor)) return 'found';
+  }
+  walk.checkedAt = cursor.endAt;
+  return 'check';
+}
+
+/** A large batch is decompressed on another thread. */
+async function decompressed(context: Context, batch: Buffer, range: Range): Promise<Buffer> {
+  const { codecs } = context.broker.services.host;
+  try {
+    const cursor = new RecordCursor();
+    cursor.open(batch, 0, Number.POSITIVE_INFINITY, codecs.hereSizeBytesMax);
+    return cursor.bytes;
+  } catch {
+    // The thread reports the error again if it is not about the size.
+  }
+  const upTo = (sizeBytesMax: number): Promise<Buffer | Error> =>
+    new Promise((resolve) =>
+      codecs.decompress(
+        compressionOf(batch, 0) as CompressionCode,
+        // The thread takes this copy over.
+        Buffer.from(new Uint8Array(batch.subarray(HEADER_SIZE_BYTES)).buffer),
+        sizeBytesMax,
+        (error, bytes) => resolve(error ?? bytes),
+      ),
+    );
+  // The size is unknown until the batch is decompressed.
+  const small = await upTo(LARGE_BATCH_SIZE_BYTES);
+  if (Buffer.isBuffer(small)) return small;
+  context.reserveLargeBatch();
+  const large = await upTo(DECOMPRESSED_SIZE_BYTES_MAX);
+  if (Buffer.isBuffer(large)) return large;
+  const offsets = `offsets ${baseOffsetOf(batch, 0)} to ${nextOffsetOf(batch, 0) - 1}`;
+  throw new ConsoleError(
+    'invalid',
+    `${partitionName(range)}: the batch with ${offsets} cannot be shown: ${large.message}`,
+  );
+}
+
+async function fetchBatches(
+  context: Context,
+  range: Range,
+  fetchOffset: number,
+  maxBytes: number,
+): Promise<{ batches: Batch[]; logStartOffset: number }> {
+  const { partition, topic } = range;
+  const about = `Topic ${topic}, partition ${partition}`;
+  const leaderId = leaderOf(context, range);
+  if (leaderId < 0) check(ErrorCode.LEADER_NOT_AVAILABLE, about);
+  const connection = await context.cluster.broker(leaderId);
+  const fetch = async (isolationLevel: number) => {
+    const topics = [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: maxBytes }] }];
+    const response = await connection.send(exchange, {
+      maxWaitMs: 0,
+      minBytes: 0,
+      maxBytes,
+      isolationLevel,
+      topics,
+    });
+    check(response.errorCode, about);
+    const data = response.responses[0]?.partitions[0];
+    // A throttled response is empty, which must not look like the end of the log.
+    if (data === undefined || (response.throttleTimeMs > 0 && !data.records?.length))
+      throw new ConsoleError('busy', `${about}: the quota of ${context.principal} is used up`);
+    if (data.errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE || data.logStartOffset <= fetchOffset)
+      check(data.errorCode, about);
+    return data;
+  };
+  // Only read_committed lists the aborted transactions, and only read_uncommitted gets past an open one.
+  const committed = await fetch(1);
+  const isStable = committed.errorCode !== ErrorCode.NONE || fetchOffset < committed.lastStableOffset;
+  const { abortedTransactions, logStartOffset, records } = isStable ? committed : await fetch(0);
+  if ((records?.length ?? 0) > LARGE_BATCH_SIZE_BYTES) context.reserveLargeBatch();
+  const all =
+    records === null
+      ? []
+      : [...batchPositions(records)].map((at) => records.subarray(at, at + sizeBytesOf(records, at)));
+  const batches = classify(all, abortedTransactions ?? [], isStable);
+  if (!batches.some(({ kind }) => kind === 'open')) return { batches, logStartOffset };
+  // A transaction that has ended behind an open one may have its marker beyond this response.
+  const outcomeOf = await outcomesIn(context, range, baseOffsetOf(all[0]!, 0), nextOffsetOf(all.at(-1)!, 0));
+  const resolved = batches.map(({ bytes, kind }) => ({
+    bytes,
+    kind: kind === 'open' ? outcomeOf(producerIdOf(bytes, 0), baseOffsetOf(bytes, 0)) : kind,
+  }));
+  return { batches: resolved, logStartOffset };
+}
+
+/** The outcome of a transactional batch is in the next marker of its producer, or else in the list of aborted transactions. */
+function classify(
+  batches: readonly Buffer[],
+  aborted: readonly { producerId: number; firstOffset: number }[],
+  isStable: boolean,
+): Batch[] {
+  const endings = new Map<number, boolean>();
+  const lastMarkers = new Map<number, number>();
+  const kindOf = (bytes: Buffer): Batch['kind'] => {
+    if (!isTransactional(bytes, 0) && !isControl(bytes, 0)) return 'record';
+    const [producerId, offset] = [producerIdOf(bytes, 0), baseOffsetOf(bytes, 0)];
+    if (isControl(bytes, 0)) {
+      const isCommit = readEndMarker(bytes, 0)?.isCommit ?? true;
+      endings.set(producerId, isCommit);
+      return isCommit ? 'commit' : 'abort';
+    }
+    const isCommitted = endings.get(producerId);
+    if (isCommitted !== undefined) return isCommitted ? 'record' : 'aborted';
+    if (!isStable) return 'open';
+    const since = lastMarkers.get(producerId) ?? -1;
+    const isAborted = aborted.some(
+      (one) => one.producerId === producerId && one.firstOffset > since && one.firstOffset <= offset,
+    );
+    return isAborted ? 'aborted' : 'record';
+  };
+  for (const bytes of batches)
+    if (isControl(bytes, 0)) lastMarkers.set(producerIdOf(bytes, 0), baseOffsetOf(bytes, 0));
+  return batches
+    .toReversed()
+    .map((bytes) => ({ bytes, kind: kindOf(bytes) }))
+    .reverse();
+}

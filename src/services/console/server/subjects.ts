@@ -1,0 +1,87 @@
+/** The subjects of the schema registry, with the permissions that its own port applies. */
+import { configInScope } from '../../registry/state/scopes';
+import type { Calls, SubjectDetail } from './api';
+import type { Context } from './context';
+import { hasSchemas } from './decoder';
+import { ConsoleError } from './errors';
+import type { Input } from './input';
+
+const INDENT_DEPTH_MAX = 40;
+
+async function open(context: Context) {
+  const { registryOf, subjectAccessOf } = await context.loadApis();
+  const { services } = context.broker;
+  const registry = registryOf(services);
+  await registry.catchUp();
+  const { state } = registry;
+  return {
+    state,
+    access: subjectAccessOf(context.permissions),
+    versionsOf: (subject: string) => state.versions(subject).filter(({ isDeleted }) => !isDeleted),
+    compatibilityOf: (subject: string): string =>
+      configInScope(state, subject).compatibilityLevel ??
+      state.config(null)?.compatibilityLevel ??
+      services.config.value('registry.compatibility.level')!,
+  };
+}
+
+export async function listSubjects(_input: Input, context: Context): Promise<Calls['subjects']['response']> {
+  if (!hasSchemas(context)) {
+    if (context.broker.services.config.int('registry.port') >= 0) return { subjects: [] };
+    throw new ConsoleError(
+      'unavailable',
+      'The schema registry is off; start the broker with --registry-port 8081',
+    );
+  }
+  const { access, compatibilityOf, state, versionsOf } = await open(context);
+  const subjects = [...state.subjects()].sort().flatMap((subject) => {
+    const versions = access.sees('describe', subject) ? versionsOf(subject) : [];
+    const latest = versions.at(-1);
+    if (latest === undefined) return [];
+    return {
+      subject,
+      type: latest.schema.schemaType,
+      latestVersion: latest.version,
+      versions: versions.length,
+      compatibility: compatibilityOf(subject),
+    };
+  });
+  return { subjects };
+}
+
+export async function describeSubject(input: Input, context: Context): Promise<SubjectDetail> {
+  const subject = input.name('subject');
+  const missing = new ConsoleError('not-found', `There is no subject ${subject}`);
+  if (!hasSchemas(context)) throw missing;
+  const { access, compatibilityOf, versionsOf } = await open(context);
+  if (!access.may('read', subject))
+    throw new ConsoleError('forbidden', `${context.principal} may not read subject ${subject}`);
+  const versions: SubjectDetail['versions'] = [];
+  for (const { schema: stored, version } of versionsOf(subject)) {
+    const { id, references, schema, schemaType: type } = stored;
+    versions.push({
+      version,
+      id,
+      type,
+      schema: type === 'PROTOBUF' ? schema : indented(schema),
+      references: [...references],
+    });
+    if (context.isSliceOver()) await context.pause();
+  }
+  if (versions.length === 0) throw missing;
+  return { subject, compatibility: compatibilityOf(subject), versions };
+}
+
+/** Works on tokens, so that numbers stay as they are written. */
+function indented(json: string): string {
+  let depth = 0;
+  const lineBreak = (): string => `\n${'  '.repeat(Math.max(0, Math.min(depth, INDENT_DEPTH_MAX)))}`;
+  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[{}[\],:]|\s+/g, (token) => {
+    if (token === '{' || token === '[') depth++;
+    if (token === '}' || token === ']') {
+      depth--;
+      return lineBreak() + token;
+    }
+    return /^[{[,]$/.test(token) ? token + lineBreak() : token === ':' ? ': ' : token.trim();
+  });
+}

@@ -1,0 +1,63 @@
+/** The open transactions of the cluster. */
+import { ListTransactionsRequest, ListTransactionsResponse } from '../../../../protocol';
+import { describeTransaction } from '../../../client/admin/transactions';
+import { check } from '../../../client/errors';
+import type { Overview, Problem } from './api';
+import type { Context } from './context';
+import { unlessExpected } from './errors';
+
+const LONG_TRANSACTION_MS = 60_000;
+const LISTED_MAX = 50;
+
+const exchange = { request: ListTransactionsRequest, response: ListTransactionsResponse };
+
+/** @param nodeIds  The brokers that respond: the others must not hide the transactions of these. */
+export async function openTransactions(
+  nodeIds: readonly number[],
+  { cluster, nowMs }: Context,
+): Promise<Pick<Overview, 'problems' | 'transactions'>> {
+  const list = async (nodeId: number, durationFilter: number): Promise<string[]> => {
+    const { errorCode, transactionStates } = await (await cluster.broker(nodeId)).send(exchange, {
+      stateFilters: ['Ongoing', 'PrepareCommit', 'PrepareAbort'],
+      producerIdFilters: [],
+      durationFilter,
+    });
+    check(errorCode, `Transactions of broker ${nodeId}`);
+    return transactionStates.map(({ transactionalId }) => transactionalId).sort();
+  };
+  const ids = new Set<string>();
+  const unknown = new Set<number>();
+  // Long ones first, so that many short ones do not displace them.
+  for (const durationMs of [LONG_TRANSACTION_MS, -1]) {
+    for (const nodeId of nodeIds) {
+      const listed = await list(nodeId, durationMs).catch(unlessExpected);
+      if (listed === null) unknown.add(nodeId);
+      for (const id of listed ?? []) ids.add(id);
+    }
+  }
+  const problems = [...unknown].map(
+    (nodeId): Problem => ({
+      level: 'warn',
+      message: `The open transactions of broker ${nodeId} are unknown.`,
+    }),
+  );
+  const transactions: Overview['transactions'] = [];
+  for (const transaction of [...ids].slice(0, LISTED_MAX)) {
+    const described = await describeTransaction(cluster, transaction).catch(unlessExpected);
+    if (described === null) continue;
+    const { partitions, producerId, startTimeMs: startedAtMs, state, timeoutMs } = described;
+    transactions.push({
+      transaction,
+      state,
+      producerId,
+      startedAtMs,
+      timeoutMs,
+      partitions: [...partitions],
+    });
+    const topic = partitions[0]?.topic;
+    if (topic === undefined || startedAtMs === null || nowMs - startedAtMs < LONG_TRANSACTION_MS) continue;
+    const message = `Transaction ${transaction} has been open for ${Math.round((nowMs - startedAtMs) / 1000)} s, and blocks read_committed consumers of ${topic}.`;
+    problems.push({ level: 'warn', message, topic });
+  }
+  return { problems, transactions };
+}

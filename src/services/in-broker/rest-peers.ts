@@ -1,0 +1,40 @@
+/** Carries the HTTP API's requests for consumer instances over the links between brokers. */
+import type { Peers } from '../../cluster/types';
+import type { RestPeers } from '../rest/context';
+
+const TOPIC = 'rest-consumer';
+/** Messages wait while more than this is unsent on the link, so that they do not delay replication for long. */
+const LINK_BACKLOG_BYTES_MAX = 256 * 1024;
+/** The response of a broker that may not send records over its link. */
+const WITHHELD = Buffer.alloc(0);
+
+export function restPeersOf(peers: Peers): RestPeers {
+  const queues = new Map<number, Promise<void>>();
+  /** One at a time, since all that wait for room would otherwise be sent together. */
+  const whenRoom = (nodeId: number, send: () => void): void => {
+    const turn = (): Promise<void> =>
+      new Promise<void>((resolve) => peers.whenRoom(nodeId, LINK_BACKLOG_BYTES_MAX, resolve)).then(send);
+    queues.set(nodeId, (queues.get(nodeId) ?? Promise.resolve()).then(turn));
+  };
+  const isWithheld = (nodeId: number): boolean => peers.peer(nodeId)?.withholdsRecords === true;
+  return {
+    nodeIds: () => [...peers.peers()].filter(({ isHeard }) => isHeard).map(({ identity }) => identity.nodeId),
+    request: (nodeId, body, timeoutMs) =>
+      new Promise((resolve, reject) => {
+        const withheld = (): void => reject(new Error('the link to it is too weakly protected for records'));
+        whenRoom(nodeId, () => {
+          if (isWithheld(nodeId)) return withheld();
+          peers.request(nodeId, TOPIC, body, timeoutMs, (error, response) => {
+            if (error === null) return response!.length === 0 ? withheld() : resolve(Buffer.from(response!));
+            if (error.isUnsupported || error.code === 'NOT_SENT') resolve(null);
+            else reject(error);
+          });
+        });
+      }),
+    onRequest: (handler) =>
+      peers.onRequest(TOPIC, ({ nodeId }, body, respond) => {
+        if (isWithheld(nodeId)) respond(WITHHELD);
+        else void handler(Buffer.from(body)).then((response) => whenRoom(nodeId, () => respond(response)));
+      }),
+  };
+}

@@ -1,0 +1,58 @@
+/** Decodes a request body. A large one is decoded on the thread, because Node cannot do that in steps. */
+import { isUtf8 } from 'node:buffer';
+import { DEPTH_MAX } from '../../schema/budget';
+import { bufferOf } from '../../schema/record-tasks';
+import { RegistryError, RegistryErrorCode } from './state/errors';
+
+export interface BodyJob {
+  readonly body: Uint8Array;
+  /** false: the result is the text. */
+  readonly isJson: boolean;
+}
+
+/** Outside of strings. The time that parsing takes depends on this number far more than on the size. */
+const VALUES_MAX = 5000;
+const [QUOTE, BACKSLASH, COMMA, OPEN_ARRAY, OPEN_OBJECT, CLOSE_ARRAY, CLOSE_OBJECT] = Buffer.from('"\\,[{]}');
+
+const badRequest = (problem: string): RegistryError =>
+  new RegistryError(RegistryErrorCode.BAD_REQUEST, `The request body ${problem}`);
+
+const tooLarge = (limit: string): RegistryError =>
+  new RegistryError(RegistryErrorCode.BODY_TOO_LARGE, `The request body exceeds the limit of ${limit}`);
+
+function checkSize(body: Buffer): void {
+  let [count, depth] = [0, 0];
+  for (let at = 0; at < body.length; at++) {
+    const byte = body[at];
+    const opens = byte === OPEN_ARRAY || byte === OPEN_OBJECT;
+    if (byte === QUOTE) {
+      for (at++; at < body.length && body[at] !== QUOTE; at++) if (body[at] === BACKSLASH) at++;
+    } else if (byte === CLOSE_ARRAY || byte === CLOSE_OBJECT) depth--;
+    else if (opens && ++depth > DEPTH_MAX) throw tooLarge(`${DEPTH_MAX} levels of JSON`);
+    else if ((opens || byte === COMMA) && ++count > VALUES_MAX) throw tooLarge(`${VALUES_MAX} JSON values`);
+  }
+}
+
+/** Windows tools write a byte order mark, and some of them UTF-16. Confluent reads both. */
+function asUtf8(bytes: Buffer): Buffer {
+  if (bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf) return bytes.subarray(3);
+  const mark = bytes.length >= 2 && bytes.length % 2 === 0 ? bytes.readUInt16BE() : 0;
+  if (mark !== 0xfffe && mark !== 0xfeff) return bytes;
+  const text = (mark === 0xfffe ? bytes : Buffer.from(bytes).swap16()).toString('utf16le', 2);
+  if (/\p{Surrogate}/u.test(text)) throw badRequest('is not valid UTF-16');
+  return Buffer.from(text);
+}
+
+/** Empty JSON is null. @throws RegistryError */
+export function decodeBody({ body, isJson }: BodyJob): unknown {
+  const bytes = asUtf8(bufferOf(body));
+  if (isJson && bytes.length > VALUES_MAX) checkSize(bytes);
+  if (!isUtf8(bytes)) throw badRequest('is not valid UTF-8');
+  const text = bytes.toString();
+  if (!isJson) return text;
+  try {
+    return text.trim() === '' ? null : JSON.parse(text);
+  } catch (error) {
+    throw badRequest(`is not valid JSON: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,152 @@
+/** Finds the version of a subject that a client's schema stands for. */
+import type { PrintStyle, SchemaSource } from '../../schema/format';
+import { resolveSource } from './sources';
+import {
+  isSameContent,
+  isSameJson,
+  normalizeReferences,
+  versionProperty,
+  withoutVersionProperty,
+} from './state/content';
+import { RegistryError } from './state/errors';
+import type { SchemaContent, StoredSchema, SubjectVersion } from './state/types';
+import type { RegistryView } from './state/view';
+import type { Work } from './work';
+
+/** Digests of a schema's printed forms. */
+interface Forms {
+  readonly plain: string;
+  readonly normalized: string;
+  /** Normalized, with Avro references inlined. */
+  readonly resolved: string;
+}
+
+/** A client's schema, parsed and printed. */
+export interface Candidate {
+  readonly content: SchemaContent;
+  readonly source: SchemaSource;
+  readonly forms: Forms;
+}
+
+export interface Search {
+  readonly versions: readonly SubjectVersion[];
+  /** A Protobuf descriptor and its text differ until they are normalized; only a look-up equates them. */
+  readonly isLookUp: boolean;
+  /** The candidate's references are sorted, but stored ones may be in any order. */
+  readonly normalize: boolean;
+}
+
+const stylesOf = ({ schemaType, references }: SchemaContent): readonly PrintStyle[] =>
+  schemaType === 'AVRO' && references.length > 0
+    ? ['plain', 'normalized', 'resolved_normalized']
+    : ['plain', 'normalized'];
+
+function formsOf([plain, normalized, resolved]: readonly string[]): Forms {
+  return { plain: plain!, normalized: normalized!, resolved: resolved ?? normalized! };
+}
+
+interface PrepareOptions {
+  readonly isNew: boolean;
+  readonly requiresImports: boolean;
+  readonly normalize: boolean;
+}
+
+/** @param content  With pinned references. @throws RegistryError  INVALID_SCHEMA */
+export async function prepare(
+  work: Work,
+  content: SchemaContent,
+  source: SchemaSource,
+  { isNew, requiresImports, normalize }: PrepareOptions,
+): Promise<Candidate> {
+  const { digests, printed } = await work.run({
+    type: content.schemaType,
+    source,
+    isNew,
+    requiresImports,
+    style: normalize ? 'normalized' : 'plain',
+    digestStyles: stylesOf(content),
+    check: null,
+  });
+  const forms = formsOf(digests);
+  return {
+    content: { ...content, schema: printed! },
+    source,
+    forms: normalize ? { ...forms, plain: forms.normalized } : forms,
+  };
+}
+
+/** The highest of the `versions` with exactly this content. Parses nothing. */
+export const findExact = (
+  content: SchemaContent,
+  versions: readonly SubjectVersion[],
+): SubjectVersion | null => versions.findLast(({ schema }) => isSameContent(schema, content)) ?? null;
+
+/** A client does not know the version property that the registry added. */
+function hasSameMetadata({ metadata }: SchemaContent, { schema, version }: SubjectVersion): boolean {
+  const [ours, theirs] = [versionProperty(metadata), versionProperty(schema.metadata)];
+  if ((ours === null) === (theirs === null)) return isSameJson(metadata, schema.metadata);
+  if (ours !== null && ours !== String(version)) return false;
+  return isSameJson(withoutVersionProperty(metadata), withoutVersionProperty(schema.metadata));
+}
+
+/**
+ * Compares with stored schemas as this registry prints them. That also finds what another registry stored with
+ * other spacing, Avro properties in another order, and Avro references that the client has inlined.
+ */
+export class Matcher {
+  /** null for a schema that cannot be parsed. */
+  readonly #forms = new WeakMap<StoredSchema, Forms | null>();
+
+  async find(
+    state: RegistryView,
+    work: Work,
+    candidate: Candidate,
+    search: Search,
+  ): Promise<SubjectVersion | null> {
+    const { content, forms } = candidate;
+    const { schemaType } = content;
+    for (const version of search.versions.toReversed()) {
+      const { schema } = version;
+      if (schema.schemaType !== schemaType || !isSameJson(content.ruleSet, schema.ruleSet)) continue;
+      const references = search.normalize ? normalizeReferences(schema.references) : schema.references;
+      if (content.references.length > 0 && !isSameJson(content.references, references)) continue;
+      if (!hasSameMetadata(content, version)) continue;
+      const stored = await this.#formsOf(state, work, schema);
+      if (stored === null) continue;
+      const ignoresOrder = schemaType === 'AVRO' || (schemaType === 'PROTOBUF' && search.isLookUp);
+      if (stored.plain === forms.plain || (ignoresOrder && stored.normalized === forms.normalized))
+        return version;
+      if (schemaType === 'AVRO' && stored.resolved === forms.resolved) return version;
+    }
+    return null;
+  }
+
+  /** Saves parsing a schema that was just registered. */
+  remember(schema: StoredSchema, { forms }: Candidate): void {
+    this.#forms.set(schema, forms);
+  }
+
+  async #formsOf(state: RegistryView, work: Work, schema: StoredSchema): Promise<Forms | null> {
+    const known = this.#forms.get(schema);
+    if (known !== undefined) return known;
+    let source: SchemaSource;
+    try {
+      source = resolveSource(state, schema.context, schema);
+    } catch (error) {
+      if (error instanceof RegistryError) return null;
+      throw error;
+    }
+    const digestStyles = stylesOf(schema);
+    const result = await work.attempt({
+      type: schema.schemaType,
+      source,
+      isNew: false,
+      style: null,
+      digestStyles,
+      check: null,
+    });
+    const forms = result.kind === 'done' ? formsOf(result.digests) : null;
+    this.#forms.set(schema, forms);
+    return forms;
+  }
+}

@@ -1,0 +1,204 @@
+/** Validates the batches of one broker against the registry's committed state. */
+import { ErrorCode } from '../../../../protocol';
+import {
+  type BatchContents,
+  decompressSteps,
+  HEADER_SIZE_BYTES,
+  MIXED_IDS,
+  NO_ID,
+  recordCountOf,
+} from '../../../../protocol/batch';
+import type { PartValidation, RecordPart } from '../../../config/schema-validation';
+import type { Host } from '../../../host/host';
+import type { CheckedBatch, SchemaChecker, SchemaRejection } from '../../../partition/schema-check';
+import { COLD_STEPS } from '../../../schema/budget';
+import type { Logger } from '../../../telemetry/logger';
+import type { SchemaValidationCounts } from '../../../telemetry/schema-validation';
+import type { Registry } from '../registry';
+import { RegistryError } from '../state/errors';
+import type { RegistryView } from '../state/view';
+import { BatchCheck, type CheckContext, type CheckRegistry } from './batch-check';
+import { ALL_NULL, findSharedReference, NOT_SHARED } from './references';
+import { isUnderSubject, type SchemaName, schemaNameAt, schemasNamed, subjectOf } from './subjects';
+
+export interface ValidatorOptions {
+  readonly registry: CheckRegistry & Pick<Registry, 'catchUp'>;
+  readonly host: Pick<Host, 'codecs' | 'endOfTurn'> & {
+    readonly monotonic: Pick<Host['monotonic'], 'nowMs'>;
+  };
+  readonly logger: Pick<Logger, 'error' | 'warn'>;
+  readonly countsOf: (topicName: string) => SchemaValidationCounts;
+}
+
+/** With the one payload that may exceed it, a turn stays below 20 ms. */
+const TURN_STEPS = COLD_STEPS;
+/** After the registry was out of reach: the pause between warnings, and before `count` waits for it again. */
+const UNAVAILABLE_PAUSE_MS = 30_000;
+
+type Done = (rejection: SchemaRejection | null) => void;
+
+/** The schema that all keys or all values name; true if they are all null, and false if they name several or none. */
+function sharedName(records: Buffer, { ids, plain }: BatchContents, part: RecordPart): SchemaName | boolean {
+  if (ids[part] !== MIXED_IDS) return ids[part] === NO_ID || ids[part];
+  const bytes = plain ?? records;
+  const at = findSharedReference(
+    bytes,
+    plain === null ? HEADER_SIZE_BYTES : 0,
+    recordCountOf(records, 0),
+    part,
+  );
+  return at === ALL_NULL || (at !== NOT_SHARED && schemaNameAt(bytes, at));
+}
+
+export class SchemaValidator implements SchemaChecker {
+  /** The schemas that are known to be under the subjects of TopicNameStrategy, for one revision of the state. */
+  readonly #known = { key: new Map<string, Set<SchemaName>>(), value: new Map<string, Set<SchemaName>>() };
+  #knownState: RegistryView | null = null;
+  #knownRevision = -1;
+  #turnSteps = 0;
+  #lastFailure: RegistryError | null = null;
+  #unavailableAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(private readonly options: ValidatorOptions) {}
+
+  check(batch: CheckedBatch, done: Done): void {
+    const parts = batch.parts.filter((settings) => !this.#isPlainlyValid(batch, settings));
+    if (parts.length === 0) done(null);
+    else this.#run(this.#checkParts(batch, parts), batch, done);
+  }
+
+  /** The usual case of the level `id`: all records name the same schema, which is known. */
+  #isPlainlyValid({ contents, records, topicName }: CheckedBatch, settings: PartValidation): boolean {
+    if (contents === null || settings.level !== 'id' || settings.strategy !== 'TopicNameStrategy')
+      return false;
+    const name = sharedName(records, contents, settings.part);
+    if (typeof name === 'boolean') return name;
+    const { state } = this.options.registry;
+    if (state !== this.#knownState || state.revision !== this.#knownRevision) {
+      this.#known.key.clear();
+      this.#known.value.clear();
+      [this.#knownState, this.#knownRevision] = [state, state.revision];
+    }
+    const byTopic = this.#known[settings.part];
+    if (byTopic.get(topicName)?.has(name)) return true;
+    const subject = subjectOf(topicName, settings, '');
+    if (!schemasNamed(state, name).some((schema) => isUnderSubject(state, schema, subject))) return false;
+    byTopic.set(topicName, (byTopic.get(topicName) ?? new Set<SchemaName>()).add(name));
+    return true;
+  }
+
+  /** Runs the steps at once until one has to wait. `done` is called outside of promises, like any commit. */
+  #run(
+    steps: Generator<Promise<void>, SchemaRejection | null>,
+    batch: CheckedBatch,
+    done: Done,
+    failure?: { error: unknown },
+  ): void {
+    const { host, logger } = this.options;
+    let step: IteratorResult<Promise<void>, SchemaRejection | null>;
+    try {
+      step = failure === undefined ? steps.next() : steps.throw(failure.error);
+    } catch (error) {
+      const errorMessage = `Schema validation of ${batch.topicName} failed: ${(error as Error).message}`;
+      logger.error(errorMessage);
+      step = {
+        done: true,
+        value: { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage, recordErrors: [] },
+      };
+    }
+    if (step.done) {
+      done(step.value);
+      return;
+    }
+    step.value.then(
+      () => host.endOfTurn(() => this.#run(steps, batch, done)),
+      (error: unknown) => host.endOfTurn(() => this.#run(steps, batch, done, { error })),
+    );
+  }
+
+  *#checkParts(
+    batch: CheckedBatch,
+    parts: readonly PartValidation[],
+  ): Generator<Promise<void>, SchemaRejection | null> {
+    const { records, topicName } = batch;
+    const plain = batch.contents?.plain ?? (yield* this.#decompress(records));
+    const enforced: BatchCheck[] = [];
+    for (const settings of parts) {
+      const isEnforced = settings.level !== 'count';
+      const check = new BatchCheck(this.#contextOf(isEnforced), topicName, settings, records, plain);
+      try {
+        for (let wait = check.advance(); wait !== null; wait = check.advance()) yield wait;
+      } catch (error) {
+        if (!(error instanceof RegistryError)) throw error;
+        const rejection = this.#unavailable(topicName, error);
+        if (isEnforced) return rejection;
+      }
+      if (check.invalidCount === 0) continue;
+      this.options.countsOf(topicName).invalid[settings.part] += check.invalidCount;
+      if (isEnforced) enforced.push(check);
+    }
+    if (enforced.length === 0) return null;
+    this.options.countsOf(topicName).rejectedBatches++;
+    return rejectionOf(enforced, recordCountOf(records, 0));
+  }
+
+  /** A large batch was validated on another thread, which does not return its decompressed records. */
+  *#decompress(records: Buffer): Generator<Promise<void>, Buffer | null> {
+    const steps = decompressSteps(records, this.options.host.codecs);
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done) return step.value;
+      const begin = step.value;
+      yield begin === undefined ? Promise.resolve() : new Promise<void>((resolve) => begin(resolve));
+    }
+  }
+
+  #contextOf(isEnforced: boolean): CheckContext {
+    const { host, registry } = this.options;
+    return {
+      registry,
+      catchUp: () =>
+        isEnforced || this.#recentFailure === null ? registry.catchUp() : Promise.reject(this.#recentFailure),
+      spend: (steps) => {
+        if (this.#turnSteps === 0 && steps > 0) host.endOfTurn(this.#endTurn);
+        this.#turnSteps += steps;
+        return this.#turnSteps < TURN_STEPS;
+      },
+      // `#run` continues at the end of the turn.
+      nextTurn: () => Promise.resolve(),
+    };
+  }
+
+  readonly #endTurn = (): void => {
+    this.#turnSteps = 0;
+  };
+
+  get #recentFailure(): RegistryError | null {
+    const isRecent = this.options.host.monotonic.nowMs() < this.#unavailableAtMs + UNAVAILABLE_PAUSE_MS;
+    return isRecent ? this.#lastFailure : null;
+  }
+
+  /** Producers retry NOT_ENOUGH_REPLICAS, and it tells them that nothing was appended. */
+  #unavailable(topicName: string, error: RegistryError): SchemaRejection {
+    const { countsOf, host, logger } = this.options;
+    const errorMessage = `Records of ${topicName} cannot be validated, because the schema registry is unavailable: ${error.message}`;
+    countsOf(topicName).unavailableBatches++;
+    if (this.#recentFailure === null) {
+      logger.warn(errorMessage);
+      [this.#lastFailure, this.#unavailableAtMs] = [error, host.monotonic.nowMs()];
+    }
+    return { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS, errorMessage, recordErrors: [] };
+  }
+}
+
+/** Clients expect one error for each record, in order. Many show only the summary, so it includes the first. */
+function rejectionOf(checks: readonly BatchCheck[], recordCount: number): SchemaRejection {
+  const messages = new Map<number, string>();
+  for (const { batchIndex, message } of checks.flatMap(({ recordErrors }) => recordErrors)) {
+    const earlier = messages.get(batchIndex);
+    messages.set(batchIndex, earlier === undefined ? message : `${earlier}; ${message}`);
+  }
+  const recordErrors = Array.from(messages, ([batchIndex, message]) => ({ batchIndex, message }));
+  const [first] = recordErrors.sort((one, other) => one.batchIndex - other.batchIndex);
+  const errorMessage = `Schema validation rejected a batch of ${recordCount}: record ${first!.batchIndex}, ${first!.message}`;
+  return { errorCode: ErrorCode.INVALID_RECORD, errorMessage, recordErrors };
+}

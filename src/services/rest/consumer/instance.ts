@@ -1,0 +1,321 @@
+/** A consumer instance: its settings, and the operations under its URL. */
+
+import { comparePartitions, partitionKey, type TopicPartition } from '../../../client/admin/offsets';
+import { ManagedConsumer, type PartitionOffset } from '../../../client/consume/managed-consumer';
+import { negotiate } from '../../../http/media-types';
+import type { Caller } from '../../../security/principal';
+import { compileJavaPattern, type Pattern } from '../../../text/regex/re2';
+import { newClient } from '../client-pool';
+import type { RestContext, RestSettings } from '../context';
+import { badRequest, RestError, RestErrorCode } from '../errors';
+import {
+  choiceOf,
+  type Fields,
+  INT32_MAX,
+  nameOf,
+  optionalBody,
+  queryFields,
+  recordCountMaxOf,
+  requiredBody,
+} from '../fields';
+import {
+  FORMATS,
+  type Format,
+  JSON_TYPE,
+  mediaTypeFor,
+  RecordPrinter,
+  V2_FORMATS,
+  V2_JSON,
+} from '../formats';
+import { KEEP_ALIVE_MS } from './events';
+import {
+  ISOLATION_LEVELS,
+  jsonList,
+  type PageRecord,
+  type PageResources,
+  READ_TIMEOUT_MS_MAX,
+  readPage,
+  rotated,
+} from './page';
+
+export type Operation = keyof typeof operations;
+
+/** Plain JSON, so that another broker can forward it. */
+export interface InstanceRequest {
+  readonly operation: Operation | 'delete';
+  readonly query: string;
+  readonly accept: string;
+}
+
+export interface InstanceInput extends InstanceRequest {
+  readonly body: Buffer;
+  readonly isForwarded: boolean;
+  isCancelled(): boolean;
+}
+
+export interface InstanceResponse {
+  /** null: no content. */
+  readonly text: string | null;
+  /** By default the negotiated one. */
+  readonly contentType?: string;
+}
+
+export const INSTANCE_FIELDS: readonly string[] = [
+  'name',
+  'id',
+  'format',
+  'key.format',
+  'auto.offset.reset',
+  'auto.commit.enable',
+  'isolation.level',
+  'fetch.min.bytes',
+  'consumer.request.timeout.ms',
+  'topic.metadata.refresh.interval.ms',
+  'responseMinBytes',
+  'requestWaitMs',
+];
+
+export type InstanceConfig = ReturnType<typeof instanceConfigOf>;
+
+export function instanceConfigOf(body: Fields, settings: RestSettings) {
+  const invalid = RestErrorCode.INVALID_CONSUMER_CONFIG;
+  const format: Format = body.choice('format', V2_FORMATS, RestErrorCode.INVALID_REQUEST) ?? 'binary';
+  const either = (name: string, alias: string, min: number, max: number): number | null =>
+    body.integer(name, min, max) ?? body.integer(alias, min, max);
+  return {
+    format,
+    keyFormat: body.choice('key.format', FORMATS, RestErrorCode.INVALID_REQUEST) ?? format,
+    offsetReset:
+      body.choice('auto.offset.reset', ['earliest', 'latest', 'none'], invalid) ?? settings.autoOffsetReset,
+    isAutoCommit: body.boolean('auto.commit.enable', invalid) ?? settings.isAutoCommit,
+    isolation: body.choice('isolation.level', ISOLATION_LEVELS, invalid) ?? settings.isolation,
+    sizeBytesMin: either('fetch.min.bytes', 'responseMinBytes', -1, 10_000_000) ?? -1,
+    defaultTimeoutMs: settings.readTimeoutMs,
+    timeoutMsMax: either('consumer.request.timeout.ms', 'requestWaitMs', 0, INT32_MAX),
+    // Karapace's option.
+    metadataAgeMsMax: body.integer('topic.metadata.refresh.interval.ms', 100, 3_600_000) ?? 5_000,
+  };
+}
+
+/** Responses between brokers share a link with replication. */
+const FORWARDED_LENGTH_MAX = 1024 * 1024;
+const FORWARDED_RECORD_LENGTH_MAX = 4 * 1024 * 1024;
+/** How long a read waits for the group, besides its timeout. */
+export const JOIN_WAIT_MS = 20_000;
+const WAITING_REQUESTS_MAX = 32;
+
+export class Instance {
+  readonly consumer: ManagedConsumer;
+  /** Requests in progress. */
+  requestCount = 0;
+  #readCount = 0;
+  #lastRead: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly context: RestContext,
+    private readonly resources: PageResources,
+    private readonly caller: Caller,
+    group: string,
+    readonly config: InstanceConfig,
+  ) {
+    const { isAutoCommit, metadataAgeMsMax, offsetReset } = config;
+    const options = { group, offsetReset, isAutoCommit, metadataAgeMsMax };
+    this.consumer = new ManagedConsumer(newClient(context, caller), newClient(context, caller), options);
+  }
+
+  async run(operation: Operation, input: InstanceInput): Promise<InstanceResponse> {
+    if (this.requestCount >= WAITING_REQUESTS_MAX) {
+      const message = `The instance already has ${WAITING_REQUESTS_MAX} requests in progress`;
+      throw new RestError(RestErrorCode.TOO_MANY_REQUESTS, message);
+    }
+    this.requestCount++;
+    try {
+      return (await operations[operation](this, input)) ?? { text: null };
+    } finally {
+      this.requestCount--;
+    }
+  }
+
+  /** Reads run one at a time. Positions advance only if the client is still there. */
+  read(input: InstanceInput, timeoutMs: number): Promise<readonly PageRecord[]> {
+    const deadlineMs = performance.now() + timeoutMs;
+    const read = this.#lastRead.then(() => this.#read(input, deadlineMs));
+    this.#lastRead = read.then(
+      () => {},
+      () => {},
+    );
+    return read;
+  }
+
+  async #read(input: InstanceInput, requestedDeadlineMs: number): Promise<readonly PageRecord[]> {
+    const { config, consumer, context } = this;
+    const query = queryFields(input.query);
+    const included = (query.text('include')?.split(',') ?? []).map((name) =>
+      choiceOf(name, 'include', ['headers', 'timestamp']),
+    );
+    const shape = {
+      key: config.keyFormat,
+      value: config.format,
+      hasHeaders: included.includes('headers'),
+      hasTimestamp: included.includes('timestamp'),
+    };
+    const { readSizeBytesMax } = context.settings;
+    const options = {
+      resources: this.resources,
+      printer: new RecordPrinter(shape, () => context.schemasFor(this.caller), context.runTask),
+      isolation: config.isolation,
+      sizeBytesMin: config.sizeBytesMin,
+      sizeBytesMax: positive(query, 'max_bytes') ?? readSizeBytesMax,
+      lengthMax: input.isForwarded ? Math.min(readSizeBytesMax, FORWARDED_LENGTH_MAX) : readSizeBytesMax,
+      recordLengthMax: input.isForwarded ? FORWARDED_RECORD_LENGTH_MAX : Number.POSITIVE_INFINITY,
+      countMax: recordCountMaxOf(query),
+    };
+    let deadlineMs = requestedDeadlineMs;
+    const lastDeadlineMs = deadlineMs + JOIN_WAIT_MS;
+    for (let isFirst = true; !input.isCancelled(); isFirst = false) {
+      const startMs = performance.now();
+      const snapshot = await within(lastDeadlineMs - startMs, consumer.snapshot());
+      if (snapshot === null) break;
+      deadlineMs = Math.min(deadlineMs + performance.now() - startMs, lastDeadlineMs);
+      const isCancelled = (): boolean => snapshot.isStale() || input.isCancelled();
+      const from = rotated(snapshot.positions, this.#readCount++);
+      try {
+        const page = await readPage(consumer.fetcher, from, { ...options, deadlineMs, isCancelled });
+        if (!isCancelled()) {
+          consumer.advance(page.positions);
+          return page.records;
+        }
+      } catch (error) {
+        if (!(await consumer.maybeRecover(error)) && !snapshot.isStale()) throw error;
+      }
+      // A read that a rebalance has interrupted gets a second attempt even after its timeout.
+      if (!isFirst && performance.now() >= deadlineMs) break;
+    }
+    return [];
+  }
+}
+
+/** null after the timeout; the work goes on. */
+function within<T>(timeoutMs: number, work: Promise<T>): Promise<T | null> {
+  return new Promise((resolve, reject) => {
+    // A join may wait a minute for a member that has died.
+    const timer = setTimeout(() => resolve(null), Math.max(0, timeoutMs));
+    work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+/** 0 and negative numbers stand for the default. */
+function positive(query: Fields, name: string): number | null {
+  const value = query.integer(name, Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY) ?? 0;
+  return value > 0 ? value : null;
+}
+
+const json = (value: unknown): InstanceResponse => ({ text: JSON.stringify(value) });
+
+const partitionOf = (fields: Fields): TopicPartition => ({
+  topic: fields.name('topic') || fields.missing('topic'),
+  partition: fields.integer('partition') ?? fields.missing('partition'),
+});
+
+const partitionsOf = (body: Fields): readonly TopicPartition[] =>
+  (body.objects('partitions', ['topic', 'partition']) ?? body.missing('partitions')).map(partitionOf);
+
+const offsetsOf = (
+  body: Fields,
+): readonly (PartitionOffset & { readonly metadata: string | null })[] | null =>
+  body.objects('offsets', ['topic', 'partition', 'offset', 'metadata'])?.map((fields) => ({
+    ...partitionOf(fields),
+    offset: fields.integer('offset', 0, Number.MAX_SAFE_INTEGER - 1) ?? fields.missing('offset'),
+    metadata: fields.name('metadata'),
+  })) ?? null;
+
+function subscribe({ consumer }: Instance, input: InstanceInput): Promise<void> {
+  const body = requiredBody(input.body, ['topics', 'topic_pattern']);
+  const topics = body.list('topics', nameOf);
+  const pattern = body.text('topic_pattern');
+  if (topics !== null && pattern !== null)
+    throw new RestError(RestErrorCode.ILLEGAL_STATE, 'Set either topics or topic_pattern');
+  if (topics?.includes('')) throw badRequest('A topic name must not be empty');
+  if (topics !== null)
+    return topics.length === 0 ? consumer.unsubscribe() : consumer.subscribe([...new Set(topics)]);
+  const compiled = compileJavaPattern(pattern ?? body.missing('topics or topic_pattern'));
+  if (typeof compiled === 'string') throw badRequest(`topic_pattern is not valid: ${compiled}`);
+  return consumer.subscribe(() => compileJavaPattern(pattern!) as Pattern);
+}
+
+const seekTo =
+  (end: 'earliest' | 'latest') =>
+  ({ consumer }: Instance, { body }: InstanceInput): Promise<void> =>
+    consumer.seekTo(end, partitionsOf(requiredBody(body, ['partitions'])));
+
+const eventsOf = (records: readonly PageRecord[]): InstanceResponse => ({
+  text: records.map((record) => `data: ${record.json}\n\n`).join(''),
+});
+
+const operations = {
+  subscribe,
+  subscription: async ({ consumer }: Instance) => json({ topics: consumer.topics }),
+  unsubscribe: ({ consumer }: Instance) => consumer.unsubscribe(),
+  assign: ({ consumer }: Instance, { body }: InstanceInput) =>
+    consumer.assign(partitionsOf(requiredBody(body, ['partitions']))),
+  assignment: async ({ consumer }: Instance) =>
+    json({ partitions: consumer.assignment.toSorted(comparePartitions) }),
+  seekToBeginning: seekTo('earliest'),
+  seekToEnd: seekTo('latest'),
+
+  seek({ consumer }: Instance, input: InstanceInput) {
+    const body = requiredBody(input.body, ['offsets', 'timestamps']);
+    const times = body
+      .objects('timestamps', ['topic', 'partition', 'timestamp', 'metadata'])
+      ?.map((fields) => ({
+        ...partitionOf(fields),
+        timestamp: fields.timestamp('timestamp') ?? fields.missing('timestamp'),
+      }));
+    return consumer.seek(offsetsOf(body) ?? [], times ?? []);
+  },
+
+  async commit({ consumer }: Instance, input: InstanceInput) {
+    const body = optionalBody(input.body, ['offsets']);
+    // The client names the last record that it has processed.
+    const offsets = body && offsetsOf(body)?.map((one) => ({ ...one, offset: one.offset + 1 }));
+    await consumer.commit(offsets ?? null);
+    return json([]);
+  },
+
+  async committed({ consumer }: Instance, { body }: InstanceInput) {
+    const partitions = partitionsOf(requiredBody(body, ['partitions'], RestErrorCode.PARTITION_NOT_FOUND));
+    const committed = new Map((await consumer.committed()).map((one) => [partitionKey(one), one]));
+    // Once for each partition: repeats would multiply its metadata.
+    const distinct = new Map(partitions.map((one) => [partitionKey(one), one]));
+    const offsets = [...distinct].flatMap(([key, { partition, topic }]) => {
+      const found = committed.get(key);
+      return found === undefined
+        ? []
+        : [{ topic, partition, offset: found.offset, metadata: found.metadata ?? '' }];
+    });
+    return json({ offsets });
+  },
+
+  async read(instance: Instance, input: InstanceInput): Promise<InstanceResponse> {
+    const { defaultTimeoutMs, format, timeoutMsMax } = instance.config;
+    const own = mediaTypeFor(format);
+    const contentType = negotiate(
+      input.accept,
+      format === 'binary' ? [own, V2_JSON, JSON_TYPE] : [own, JSON_TYPE],
+    );
+    if (contentType === null)
+      throw new RestError(
+        RestErrorCode.FORMAT_MISMATCH,
+        `The instance has the format ${format}; accept ${own}`,
+      );
+    const requestedMs = positive(queryFields(input.query), 'timeout') ?? timeoutMsMax ?? defaultTimeoutMs;
+    const timeoutMs = Math.min(requestedMs, timeoutMsMax ?? requestedMs, READ_TIMEOUT_MS_MAX);
+    return { text: jsonList(await instance.read(input, timeoutMs)), contentType };
+  },
+
+  firstEvents: async (instance: Instance, input: InstanceInput) => eventsOf(await instance.read(input, 0)),
+  nextEvents: async (instance: Instance, input: InstanceInput) =>
+    eventsOf(await instance.read(input, KEEP_ALIVE_MS)),
+} as const;
+
+export const isOperation = (name: string): name is Operation => Object.hasOwn(operations, name);

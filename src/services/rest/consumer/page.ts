@@ -1,0 +1,167 @@
+/** Reads the records of one response. What was fetched beyond them is dropped, so nothing is held between reads. */
+
+import { partitionKey } from '../../../client/admin/offsets';
+import type { Cluster } from '../../../client/cluster';
+import { pause } from '../../../client/cluster';
+import type { PartitionOffset } from '../../../client/consume/managed-consumer';
+import { Reader, type ReaderOptions, type ReadLimits, type ReadRecord } from '../../../client/consume/reader';
+import type { RestContext } from '../context';
+import { RestError, RestErrorCode } from '../errors';
+import type { RecordPrinter } from '../formats';
+import { Pacer, type Turns } from '../pacer';
+
+/** What the reads of one API share. */
+export interface PageResources {
+  readonly context: Pick<RestContext, 'codecs' | 'settings'>;
+  readonly turns: Turns;
+  /** Of the printed records of all pages that are not complete yet. */
+  heldLength: number;
+}
+
+export interface PageOptions {
+  readonly resources: PageResources;
+  readonly printer: RecordPrinter;
+  readonly isolation: ReaderOptions['isolation'];
+  /** On the clock of `performance.now`. */
+  readonly deadlineMs: number;
+  /** The read waits until keys and values have this size. */
+  readonly sizeBytesMin: number;
+  /** For keys and values. Like the next limit, it does not apply to the first record. */
+  readonly sizeBytesMax: number;
+  /** For the printed records. */
+  readonly lengthMax: number;
+  /** A printed record above this length is an error. */
+  readonly recordLengthMax: number;
+  readonly countMax: number;
+  isCancelled(): boolean;
+}
+
+export interface PageRecord {
+  readonly json: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+export interface Page {
+  readonly records: readonly PageRecord[];
+  /** After the records. */
+  readonly positions: readonly PartitionOffset[];
+}
+
+export const READ_TIMEOUT_MS_MAX = 60_000;
+export const ISOLATION_LEVELS = ['read_uncommitted', 'read_committed'] as const;
+/** The longest time for which a cancelled read goes on. */
+const FETCH_WAIT_MS_MAX = 500;
+const FETCH_SIZE_BYTES_MAX = 1024 * 1024;
+const READ_LIMITS: ReadLimits = {
+  batchSizeBytesMax: 16 * 1024 * 1024,
+  headersMax: 10_000,
+  pollRecordsMax: 1_000,
+};
+/** Once it has enough, a read collects more for this long, so that a steady producer cannot delay it. */
+const COLLECT_MS = 50;
+
+/** A failure after the first record ends the page instead; the next read meets it again. */
+export async function readPage(
+  cluster: Cluster,
+  from: readonly PartitionOffset[],
+  options: PageOptions,
+): Promise<Page> {
+  const page = new PageBuilder(from, options);
+  const reader = new Reader(
+    cluster,
+    from.map((position) => ({ ...position, endOffset: null })),
+    {
+      isolation: options.isolation,
+      limits: READ_LIMITS,
+      codecs: options.resources.context.codecs,
+      waitMs: 0,
+      sizeBytesMax: Math.min(options.sizeBytesMax, FETCH_SIZE_BYTES_MAX),
+    },
+  );
+  let { deadlineMs } = options;
+  try {
+    for (;;) {
+      const hasEnough = page.records.length > 0 && page.sizeBytes >= options.sizeBytesMin;
+      if (hasEnough) deadlineMs = Math.min(deadlineMs, performance.now() + COLLECT_MS);
+      const remainingMs = Math.max(0, Math.ceil(deadlineMs - performance.now()));
+      const waitMs = hasEnough ? 0 : Math.min(remainingMs, FETCH_WAIT_MS_MAX);
+      if (from.length === 0) await pause(waitMs);
+      const records = await reader.poll(waitMs);
+      if (options.isCancelled() || !(await page.maybeAddAll(records))) break;
+      // The reader also passes transaction markers and aborted records.
+      for (const position of reader.positions) page.moveTo(position);
+      if (remainingMs === 0 || (hasEnough && records.length === 0)) break;
+    }
+  } catch (error) {
+    if (page.records.length === 0) throw error;
+  } finally {
+    options.resources.heldLength -= page.length;
+  }
+  return { records: page.records, positions: [...page.positions.values()] };
+}
+
+class PageBuilder {
+  readonly records: PageRecord[] = [];
+  readonly positions = new Map<string, PartitionOffset>();
+  sizeBytes = 0;
+  /** Of the printed records. */
+  length = 0;
+  /** Its slices include the time that fetching takes. */
+  readonly #pacer: Pacer;
+
+  constructor(
+    from: readonly PartitionOffset[],
+    private readonly options: PageOptions,
+  ) {
+    this.#pacer = new Pacer(options.resources.turns);
+    for (const position of from) this.moveTo(position);
+  }
+
+  moveTo({ offset, partition, topic }: PartitionOffset): void {
+    this.positions.set(partitionKey({ topic, partition }), { topic, partition, offset });
+  }
+
+  /** false: the page is full. */
+  async maybeAddAll(records: readonly ReadRecord[]): Promise<boolean> {
+    const { countMax, lengthMax, printer, recordLengthMax, resources, sizeBytesMax } = this.options;
+    for (const record of records) {
+      if (this.#pacer.isDue) await this.#pacer.pause();
+      const { key, offset, partition, topic, value } = record;
+      const isFirst = this.records.length === 0;
+      this.sizeBytes += (key?.length ?? 0) + (value?.length ?? 0);
+      if (!isFirst && this.sizeBytes > sizeBytesMax) return false;
+      const json = await printer.print(record);
+      this.length += json.length;
+      resources.heldLength += json.length;
+      if (!isFirst && this.length > lengthMax) return false;
+      if (json.length > recordLengthMax) {
+        const where = `topic ${topic}, partition ${partition}, offset ${offset}`;
+        const message = `The record at ${where} exceeds the limit of ${recordLengthMax} bytes between brokers; send the request to the broker that created the instance`;
+        throw new RestError(RestErrorCode.TOO_LARGE, message);
+      }
+      this.records.push({ json, partition, offset });
+      this.moveTo({ topic, partition, offset: offset + 1 });
+      if (
+        this.records.length === countMax ||
+        resources.heldLength > resources.context.settings.readsSizeBytesMax
+      )
+        return false;
+    }
+    return true;
+  }
+}
+
+/** Starts each read at another partition, so that a busy one cannot starve the rest. */
+export function rotated<T>(items: readonly T[], turn: number): readonly T[] {
+  const first = turn % items.length;
+  return [...items.slice(first), ...items.slice(0, first)];
+}
+
+/** One join, because each further concatenation would copy the whole text again when it is sent. */
+export function jsonList(records: readonly PageRecord[], prefix = '', suffix = ''): string {
+  const items = records.length === 0 ? [''] : records.map(({ json }) => json);
+  items[0] = `${prefix}[${items[0]}`;
+  items[items.length - 1] += `]${suffix}`;
+  return items.join(',');
+}

@@ -1,0 +1,243 @@
+/** Converts keys, values and headers between their bytes and the JSON of requests and responses. */
+import type { NewHeader } from '../../../protocol/batch';
+import type { ReadRecord } from '../../client/consume/reader';
+import { payloadBudget } from '../../schema/budget';
+import { LimitError, PayloadError } from '../../schema/errors';
+import type { SchemaType } from '../../schema/format';
+import {
+  FIRST_MESSAGE,
+  frame,
+  GUID_FRAME_BYTES,
+  ID_FRAME_BYTES,
+  KEY_SCHEMA_HEADER,
+  readMessageIndexes,
+  readSchemaGuid,
+  readSchemaId,
+  VALUE_SCHEMA_HEADER,
+} from '../../schema/framing';
+import { type JsonValue, printJson } from '../../schema/json';
+import type { LoadedSchema } from '../../schema/loaded-schema';
+import {
+  bufferOf,
+  convertInline,
+  decodeValue,
+  type Encoding,
+  encodeValue,
+  parsePayloadJson,
+} from '../../schema/record-tasks';
+import type { RestSchema, RestSchemas, TaskRunner } from './context';
+import { badRequest, RestError, RestErrorCode } from './errors';
+import { base64Of, Fields, nameOf, RawJson } from './fields';
+import type { Pacer } from './pacer';
+
+/** v2 has a media type for each of these. */
+export const V2_FORMATS = ['binary', 'json', 'avro', 'jsonschema', 'protobuf'] as const;
+export const FORMATS = [...V2_FORMATS, 'string'] as const;
+export type Format = (typeof FORMATS)[number];
+export type Side = 'key' | 'value';
+
+export const JSON_TYPE = 'application/json';
+export const V2_JSON = 'application/vnd.kafka.v2+json';
+export const mediaTypeFor = (format: Format): string => `application/vnd.kafka.${format}.v2+json`;
+
+const schemaTypes: Readonly<Partial<Record<Format, SchemaType>>> = {
+  avro: 'AVRO',
+  jsonschema: 'JSON',
+  protobuf: 'PROTOBUF',
+};
+/** null for a format without a schema. */
+export const schemaTypeOf = (format: Format): SchemaType | null => schemaTypes[format] ?? null;
+export const formatOf = (type: SchemaType): Format => FORMATS.find((format) => schemaTypes[format] === type)!;
+
+const encodingOf = (format: Format): Encoding => (format in schemaTypes ? 'schema' : (format as Encoding));
+
+/** A thread that has failed or is busy is worth a retry. */
+function throwThreadError(error: Error): never {
+  throw 'errorCode' in error ? new RestError(RestErrorCode.KAFKA_RETRIABLE_ERROR, error.message) : error;
+}
+
+/** Runs a call to the registry, and translates its errors. */
+export async function withRegistry<T>(
+  schemas: RestSchemas | null,
+  call: (schemas: RestSchemas) => Promise<T>,
+): Promise<T> {
+  if (schemas === null)
+    throw new RestError(
+      RestErrorCode.SERIALIZATION_FAILED,
+      'This format needs a schema registry, and none is set',
+    );
+  try {
+    return await call(schemas);
+  } catch (error) {
+    const { errorCode, message } = error as { readonly errorCode?: unknown; readonly message: string };
+    if (typeof errorCode !== 'number' || error instanceof RestError) throw error;
+    const status = String(errorCode).slice(0, 3);
+    let code: number = RestErrorCode.SERIALIZATION_FAILED;
+    if (status === '401' || status === '403') code = RestErrorCode.FORBIDDEN;
+    else if (status >= '500') code = RestErrorCode.KAFKA_RETRIABLE_ERROR;
+    else if (errorCode === 42201) code = RestErrorCode.INVALID_SCHEMA;
+    throw new RestError(code, `Schema registry: ${message}`);
+  }
+}
+
+export interface Datum {
+  readonly format: Format;
+  /** null for a format without one. */
+  readonly schema: RestSchema | null;
+  /** null is a null key or value in every format. */
+  readonly data: JsonValue | RawJson;
+  /** The size of the JSON that contains `data`. */
+  readonly sizeBytes: number;
+  /** For errors. */
+  readonly path: string;
+}
+
+export async function encode(
+  { data, format, path, schema, sizeBytes }: Datum,
+  runTask: TaskRunner,
+): Promise<Buffer | null> {
+  if (data === null) return null;
+  const [encoding, indexes, parsed] = [encodingOf(format), FIRST_MESSAGE, schema?.parsed ?? null];
+  try {
+    let payload = convertInline(parsed, indexes, sizeBytes, (codec, budget) =>
+      encodeValue(
+        encoding,
+        codec,
+        data instanceof RawJson ? parsePayloadJson(data.bytes, budget) : data,
+        budget,
+      ),
+    );
+    if (payload === null) {
+      const bytes =
+        data instanceof RawJson ? data.bytes : Buffer.from(printJson(data, payloadBudget(sizeBytes)));
+      payload = bufferOf(
+        await runTask(parsed, { kind: 'encode', encoding, indexes, bytes }).catch(throwThreadError),
+      );
+    }
+    return schema === null
+      ? payload
+      : frame(schema.id, parsed!.type === 'PROTOBUF' ? indexes : null, payload);
+  } catch (error) {
+    if (error instanceof PayloadError || error instanceof LimitError)
+      throw badRequest(`${path}: ${error.message}`);
+    throw error;
+  }
+}
+
+/** A header's name may be called `key`, as in Kafka's own API. */
+export async function headersOf(record: Fields, pacer: Pacer): Promise<readonly NewHeader[]> {
+  const headers: NewHeader[] = [];
+  for (const [item, path] of record.list('headers', (...entry) => entry) ?? []) {
+    if (pacer.isDue) await pacer.pause();
+    const header = new Fields(item, path, ['name', 'key', 'value']);
+    const name = header.text('name') ?? header.text('key') ?? header.missing('name');
+    const value = header.value('value');
+    headers.push({
+      key: nameOf(name, header.pathOf('name')),
+      value: value === null ? null : base64Of(value, header.pathOf('value')),
+    });
+  }
+  return headers;
+}
+
+export interface RecordShape {
+  readonly key: Format;
+  readonly value: Format;
+  readonly hasHeaders: boolean;
+  readonly hasTimestamp: boolean;
+}
+
+/** Prints the records of one response. */
+export class RecordPrinter {
+  readonly #known = new Map<string, RestSchema>();
+
+  constructor(
+    private readonly shape: RecordShape,
+    /** Called only for a format with a schema, so that the others do not open the registry. */
+    private readonly schemas: () => RestSchemas | null,
+    private readonly runTask: TaskRunner,
+  ) {}
+
+  /** Returns JSON on one line. @throws RestError */
+  async print(record: ReadRecord): Promise<string> {
+    const { headers, offset, partition, timestamp, topic } = record;
+    const key = await this.#decode(record, 'key');
+    const value = await this.#decode(record, 'value');
+    // A join makes one flat string. Concatenation would leave the copying to the turn that sends the whole page.
+    const parts = [
+      `{"topic":${JSON.stringify(topic)},"key":${key},"value":${value}`,
+      `,"partition":${partition},"offset":${offset}`,
+    ];
+    if (this.shape.hasTimestamp) parts.push(`,"timestamp":${timestamp}`);
+    if (this.shape.hasHeaders) {
+      const printed = headers.map((header) => ({
+        name: header.key,
+        value: header.value?.toString('base64') ?? null,
+      }));
+      parts.push(`,"headers":${JSON.stringify(printed)}`);
+    }
+    parts.push('}');
+    return parts.join('');
+  }
+
+  async #decode(record: ReadRecord, side: Side): Promise<string> {
+    const bytes = record[side];
+    const format = this.shape[side];
+    if (bytes === null) return 'null';
+    const encoding = encodingOf(format);
+    try {
+      return await (encoding === 'schema'
+        ? this.#decodeFramed(record, side)
+        : this.#convert(encoding, null, FIRST_MESSAGE, bytes));
+    } catch (error) {
+      if (!(error instanceof PayloadError || error instanceof LimitError)) throw error;
+      const where = `topic ${record.topic}, partition ${record.partition}, offset ${record.offset}`;
+      const message = `Cannot read the ${side} at ${where} as ${format}: ${error.message}`;
+      throw new RestError(RestErrorCode.UNDECODABLE_RECORD, message);
+    }
+  }
+
+  async #decodeFramed(record: ReadRecord, side: Side): Promise<string> {
+    const bytes = record[side]!;
+    const headerName = side === 'key' ? KEY_SCHEMA_HEADER : VALUE_SCHEMA_HEADER;
+    const header = record.headers.findLast(({ key }) => key === headerName)?.value ?? null;
+    const framed = header ?? bytes;
+    const reference = readSchemaId(framed) ?? readSchemaGuid(framed);
+    if (reference === null) throw new PayloadError('it does not begin with a schema id');
+    const { parsed } = await this.#schema(reference, `${record.topic}-${side}`);
+    if (parsed.type !== schemaTypeOf(this.shape[side]))
+      throw new PayloadError(`schema ${reference} has the type ${parsed.type}`);
+    const start = typeof reference === 'number' ? ID_FRAME_BYTES : GUID_FRAME_BYTES;
+    const { end, indexes } =
+      parsed.type === 'PROTOBUF'
+        ? readMessageIndexes(framed, start, framed.length)
+        : { end: start, indexes: FIRST_MESSAGE };
+    const payload = header === null ? bytes.subarray(end) : bytes;
+    return this.#convert('schema', parsed, indexes, payload);
+  }
+
+  #convert(
+    encoding: Encoding,
+    schema: LoadedSchema | null,
+    indexes: readonly number[],
+    bytes: Buffer,
+  ): string | Promise<string> {
+    return (
+      convertInline(schema, indexes, bytes.length, (codec, budget) =>
+        decodeValue(encoding, codec, bytes, budget),
+      ) ?? this.runTask(schema, { kind: 'decode', encoding, indexes, bytes }).catch(throwThreadError)
+    );
+  }
+
+  async #schema(reference: number | string, subject: string): Promise<RestSchema> {
+    const key = `${reference} ${subject}`;
+    const schema =
+      this.#known.get(key) ??
+      (await withRegistry(this.schemas(), (schemas) =>
+        typeof reference === 'number' ? schemas.byId(reference, subject) : schemas.byGuid(reference),
+      ));
+    if (schema === null) throw new PayloadError(`schema ${reference} does not exist`);
+    this.#known.set(key, schema);
+    return schema;
+  }
+}

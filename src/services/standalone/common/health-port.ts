@@ -1,0 +1,18 @@
+/** `/livez` and `/readyz` for a service in the image, whose health check asks the admin port. */
+import { createServer } from 'node:http';
+import { listenAtAll } from '../../../http/listen';
+
+/** @throws AdminListenError */
+export async function openHealthPort(port: number, isReady: () => boolean): Promise<() => void> {
+  const servers = await listenAtAll({ host: '', port }, () =>
+    createServer(({ url }, response) => {
+      if (url === '/livez') response.end('live\n');
+      else if (url !== '/readyz') response.writeHead(404).end('only /livez and /readyz exist\n');
+      else if (isReady()) response.end('ready\n');
+      else response.writeHead(503).end('starting\n');
+    }),
+  );
+  return () => {
+    for (const server of servers) server.close().closeAllConnections();
+  };
+}

@@ -1,0 +1,261 @@
+/**
+ * The topic `_schemas` on any Kafka broker, with an append that succeeds only if nothing was written since the last read.
+ *
+ * Kafka has no conditional append, but its idempotence provides one. All registries write with the same producer id, and
+ * continue the sequence of the last batch that they have read. If another batch came first, the broker rejects the new
+ * one as out of order, or drops it as a duplicate. So two registries that both believe they are the writer never decide
+ * on the same state. Transactions could fence too, but many small clusters cannot create their topic.
+ *
+ * The broker forgets a producer after `producer.id.expiration.ms` (a day), so a request must not be delayed that long.
+ */
+import {
+  ErrorCode,
+  FetchRequest,
+  FetchResponse,
+  ProduceRequest,
+  ProduceResponse,
+} from '../../../../protocol';
+import {
+  batchEnd,
+  buildBatch,
+  isControl,
+  lastSequenceOf,
+  nextOffsetOf,
+  producerEpochOf,
+  producerIdOf,
+  recordsOf,
+} from '../../../../protocol/batch';
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets';
+import type { Cluster, Topic } from '../../../client/cluster';
+import { check, ResponseError } from '../../../client/errors';
+import { randomOctets } from '../../../client/random';
+import { DEFAULT_CONTEXT } from '../../registry/state/names';
+import { RegistryState } from '../../registry/state/state';
+import type { SchemasRecord } from '../../registry/state/types';
+
+/** Far above the ids that brokers assign, which count from 0. */
+const PRODUCER_ID = 2 ** 52 + 8081;
+const EPOCH_MAX = 2 ** 15 - 2;
+/** On the first record of a batch: a random value by which its writer recognizes it. */
+const WRITE_HEADER = 'pyralog.write';
+/** A record that every registry skips. */
+const EPOCH_KEY = Buffer.from('{"keytype":"NOOP","subject":"pyralog.epoch","magic":0}');
+const FETCH_SIZE_BYTES = 1024 * 1024;
+/** A reader that has been away for longer may have missed a tombstone that compaction has removed since. */
+const ABSENCE_MS_MAX = 3_600_000;
+
+// From version 13 on topics are named by id; names work with brokers of every version.
+const fetchExchange = { request: FetchRequest, response: FetchResponse, versionMax: 12 };
+const produceExchange = { request: ProduceRequest, response: ProduceResponse, versionMax: 12 };
+
+/** The broker has not appended the batch, because its sequence or epoch is not the next one. */
+const conflictCodes: ReadonlySet<number> = new Set<number>([
+  ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+  ErrorCode.DUPLICATE_SEQUENCE_NUMBER,
+  ErrorCode.INVALID_PRODUCER_EPOCH,
+  ErrorCode.UNKNOWN_PRODUCER_ID,
+]);
+
+/** What the next batch must carry. Another object after every batch of a registry. */
+interface Turn {
+  readonly epoch: number;
+  readonly sequence: number;
+}
+
+/** The result of reading a topic from its start up to `nextOffset`. */
+interface Replica {
+  readonly topicId: string;
+  readonly state: RegistryState;
+  nextOffset: number;
+  turn: Turn;
+  readAtMs: number;
+}
+
+const emptyReplica = (topicId: string): Replica => ({
+  topicId,
+  state: new RegistryState(),
+  nextOffset: 0,
+  turn: { epoch: 0, sequence: 0 },
+  readAtMs: Date.now(),
+});
+
+/** The methods throw the errors of the client. Only one `append` may run at a time. */
+export class SchemasLog {
+  /** The highest id of a topic that has been lost since. Clients may still have it cached. */
+  idFloor = 0;
+  readonly #cluster: Cluster;
+  readonly #topic: string;
+  #replica = emptyReplica('');
+  /** Replaces `#replica` once it has caught up. */
+  #rebuilt: Replica | null = null;
+  #reading: Promise<unknown> = Promise.resolve();
+  /** The read that starts after the current one; callers share it. */
+  #nextRead: Promise<void> | null = null;
+  #ownWrite: { readonly id: Buffer; isInLog: boolean } | null = null;
+
+  constructor(cluster: Cluster, topic: string) {
+    this.#cluster = cluster;
+    this.#topic = topic;
+  }
+
+  get state(): RegistryState {
+    return this.#replica.state;
+  }
+
+  /** Resolves when `state` has every record that was committed before the call. */
+  catchUp(): Promise<void> {
+    if (this.#nextRead === null) {
+      this.#nextRead = this.#reading.then(() => {
+        this.#nextRead = null;
+        return this.#onLeader((topic) => this.#readToEnd(topic));
+      });
+      this.#reading = this.#nextRead.catch(() => {});
+    }
+    return this.#nextRead;
+  }
+
+  /**
+   * Call it in the same turn of the event loop in which the records were derived from `state`.
+   *
+   * @returns  false if they were not appended because `state` was outdated. Either way `state` is current afterwards.
+   */
+  async append(records: readonly SchemasRecord[]): Promise<boolean> {
+    const { turn } = this.#replica;
+    const write = { id: randomOctets(16), isInLog: false };
+    this.#ownWrite = write;
+    const conflict = await this.#produce(records, turn, write.id);
+    await this.catchUp();
+    if (write.isInLog) return true;
+    if (this.#replica.turn === turn) await this.#startEpoch(turn.epoch + 1, conflict);
+    return false;
+  }
+
+  /**
+   * The broker expects a sequence that the log does not show, for instance after compaction. A new epoch starts at 0
+   * whatever came before, so its first batch must not decide anything.
+   */
+  async #startEpoch(epoch: number, cause: ResponseError | null): Promise<void> {
+    if (epoch > EPOCH_MAX)
+      throw cause ?? new ResponseError(ErrorCode.INVALID_PRODUCER_EPOCH, `Topic ${this.#topic}`);
+    const record = { key: EPOCH_KEY, value: null };
+    const { turn } = this.#replica;
+    const conflict = await this.#produce([record], { epoch, sequence: 0 }, randomOctets(16));
+    await this.catchUp();
+    // The log does not show the broker's epoch either.
+    if (conflict?.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH && this.#replica.turn === turn)
+      await this.#startEpoch(epoch + 1, conflict);
+  }
+
+  /** Returns the error if it is a conflict. A retry is safe, because the broker drops duplicates. */
+  async #produce(
+    records: readonly SchemasRecord[],
+    turn: Turn,
+    writeId: Buffer,
+  ): Promise<ResponseError | null> {
+    const timestamp = Date.now();
+    const batch = buildBatch({
+      records: records.map(({ key, value }, index) => ({
+        key,
+        value,
+        timestamp,
+        headers: index === 0 ? [{ key: WRITE_HEADER, value: writeId }] : [],
+      })),
+      producerId: PRODUCER_ID,
+      producerEpoch: turn.epoch,
+      baseSequence: turn.sequence,
+    });
+    const { timeoutMs } = this.#cluster;
+    return this.#onLeader(async ({ name, partitions }) => {
+      const connection = await this.#cluster.broker(partitions[0]!.leaderId);
+      const topicData = [{ name, partitionData: [{ index: 0, records: batch }] }];
+      const response = await connection.send(produceExchange, { acks: -1, timeoutMs, topicData }, timeoutMs);
+      const { errorCode, errorMessage } = response.responses[0]!.partitionResponses[0]!;
+      if (conflictCodes.has(errorCode)) return new ResponseError(errorCode, `Topic ${name}`, errorMessage);
+      check(errorCode, `Topic ${name}`, errorMessage);
+      return null;
+    });
+  }
+
+  #onLeader<T>(operation: (topic: Topic) => Promise<T>): Promise<T> {
+    const cluster = this.#cluster;
+    return cluster.retrying(
+      async () => {
+        try {
+          const topic = (await cluster.describeOnce([this.#topic])).topics.find(
+            ({ name }) => name === this.#topic,
+          )!;
+          check(topic.errorCode, `Topic ${topic.name}`);
+          if (topic.partitions[0]!.leaderId < 0) check(ErrorCode.LEADER_NOT_AVAILABLE, `Topic ${topic.name}`);
+          return await operation(topic);
+        } catch (error) {
+          cluster.forget();
+          throw error;
+        }
+      },
+      () => true,
+    );
+  }
+
+  async #readToEnd(topic: Topic): Promise<void> {
+    // Unlike a fetch, ListOffsets never reports the lower high watermark of a new leader (KIP-207).
+    const endOffset = (await listOffsets(this.#cluster, topic, latestTimestamp, [0])).get(0)!;
+    const { nextOffset, readAtMs, topicId } = this.#rebuilt ?? this.#replica;
+    if (topicId !== topic.id || nextOffset > endOffset || Date.now() - readAtMs > ABSENCE_MS_MAX)
+      this.#rebuilt = emptyReplica(topic.id);
+    const replica = this.#rebuilt ?? this.#replica;
+    while (replica.nextOffset < endOffset) await this.#fetch(topic, replica, endOffset);
+    replica.readAtMs = Date.now();
+    if (this.#rebuilt === null) return;
+    this.idFloor = Math.max(this.idFloor, this.state.maxId(DEFAULT_CONTEXT));
+    [this.#replica, this.#rebuilt] = [replica, null];
+  }
+
+  async #fetch(topic: Topic, replica: Replica, endOffset: number): Promise<void> {
+    const connection = await this.#cluster.broker(topic.partitions[0]!.leaderId);
+    const fetchOffset = replica.nextOffset;
+    const response = await connection.send(fetchExchange, {
+      maxWaitMs: 0,
+      minBytes: 1,
+      maxBytes: FETCH_SIZE_BYTES,
+      topics: [
+        {
+          topic: topic.name,
+          partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: FETCH_SIZE_BYTES }],
+        },
+      ],
+    });
+    const about = `Topic ${topic.name}, offset ${fetchOffset}`;
+    check(response.errorCode, about);
+    const data = response.responses[0]?.partitions[0];
+    if (data?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+      const startOffset = (await listOffsets(this.#cluster, topic, earliestTimestamp, [0])).get(0)!;
+      replica.nextOffset = Math.max(fetchOffset, startOffset);
+    } else check(data?.errorCode ?? ErrorCode.NONE, about);
+    const batches = data?.records ?? Buffer.alloc(0);
+    for (let at = 0; batchEnd(batches, at) >= 0; at = batchEnd(batches, at))
+      this.#apply(replica, batches, at);
+    // A fetch that a quota throttles is empty. The error is retriable.
+    if (replica.nextOffset === fetchOffset)
+      check(
+        ErrorCode.OFFSET_NOT_AVAILABLE,
+        about,
+        `the broker sent no records, although its log ends at ${endOffset}`,
+      );
+  }
+
+  #apply(replica: Replica, batches: Buffer, at: number): void {
+    if (nextOffsetOf(batches, at) <= replica.nextOffset) return;
+    const own = this.#ownWrite;
+    for (const record of isControl(batches, at) ? [] : recordsOf(batches, at)) {
+      if (record.offset < replica.nextOffset || record.key?.equals(EPOCH_KEY)) continue;
+      replica.state.apply(record, record.offset, record.timestamp);
+      if (own !== null && record.headers.some(({ value }) => value?.equals(own.id))) own.isInLog = true;
+    }
+    replica.nextOffset = nextOffsetOf(batches, at);
+    if (producerIdOf(batches, at) === PRODUCER_ID)
+      replica.turn = {
+        epoch: producerEpochOf(batches, at),
+        sequence: (lastSequenceOf(batches, at) + 1) % 2 ** 31,
+      };
+  }
+}

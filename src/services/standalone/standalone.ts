@@ -1,0 +1,31 @@
+/** The entry point of the bundle that runs the schema registry or the HTTP API against any Kafka cluster. */
+import type { ServiceName } from '../../config/environment/services';
+import type { Logger } from '../../telemetry/logger';
+import { openHealthPort } from './common/health-port';
+import type { Service } from './common/service';
+import { Settings, type SettingsInput } from './common/settings';
+import { createProxyService } from './proxy/proxy-service';
+import { createRegistryService } from './registry/registry-service';
+
+/** @throws RefusedSettingError */
+export async function createService(
+  name: ServiceName,
+  input: SettingsInput,
+  logger: Logger,
+): Promise<Service> {
+  const settings = new Settings(input);
+  // They only change Confluent's log, or have been applied already.
+  settings.markRead(['debug', 'config.providers']);
+  settings.markRead([...settings.under('config.providers.').keys()].map((key) => `config.providers.${key}`));
+  const service = await (name === 'registry' ? createRegistryService : createProxyService)(settings, logger);
+  try {
+    settings.checkUnread();
+  } catch (error) {
+    await service.stop();
+    throw error;
+  }
+  for (const warning of settings.warnings) logger.warn(warning);
+  return service;
+}
+
+export { openHealthPort };

@@ -1,0 +1,111 @@
+// Group members with a broker in this process: partitions are shared, positions outlive members.
+
+import { describeAnyGroup } from '../../../../src/client/admin/group-descriptions';
+import {
+  commitOffsets,
+  committedOffsets,
+  deleteGroup,
+  listGroups,
+} from '../../../../src/client/admin/groups';
+import { createTopics } from '../../../../src/client/admin/topics';
+import { Cluster } from '../../../../src/client/cluster';
+import { assignRanges, GroupMember } from '../../../../src/client/consume/group-member';
+import { Broker } from '../../../../src/embedded';
+
+const assigned = (
+  members: Readonly<Record<string, readonly string[]>>,
+  counts: Readonly<Record<string, number>>,
+) =>
+  Object.fromEntries(
+    [
+      ...assignRanges(
+        Object.entries(members).map(([memberId, topics]) => ({ memberId, topics })),
+        new Map(Object.entries(counts)),
+      ),
+    ].map(([memberId, list]) => [
+      memberId,
+      list.map(({ topic, partitions }) => `${topic}:${partitions.join(',')}`).join(' '),
+    ]),
+  );
+
+test('range assignor: members that subscribe to a topic share it, the first ones get the remainder', () => {
+  expect(assigned({ b: ['t', 'u'], a: ['t'], c: ['t'] }, { t: 5, u: 1 })).toEqual({
+    a: 't:0,1',
+    b: 't:2,3 u:0',
+    c: 't:4',
+  });
+  expect(assigned({ a: ['t'], b: ['t'] }, { t: 1 })).toEqual({ a: 't:0', b: '' });
+  expect(assigned({ a: ['missing'] }, { missing: 0 })).toEqual({ a: '' });
+});
+
+describe('with a broker', () => {
+  let broker: Broker;
+  let cluster: Cluster;
+  beforeAll(async () => {
+    broker = await Broker.start();
+    const { host, port } = broker;
+    cluster = new Cluster({ bootstrap: [{ host, port }], clientId: 'member', timeoutMs: 60_000 });
+    await createTopics(cluster, [{ name: 't', partitions: 4, replicationFactor: 1, configs: [] }]);
+  });
+  afterAll(async () => {
+    await cluster.close();
+    await broker.stop();
+  });
+
+  test('a member alone, with a second one, and alone again', async () => {
+    const first = new GroupMember(cluster, 'g', ['t']);
+    expect(await first.join()).toEqual([{ topic: 't', partitions: [0, 1, 2, 3] }]);
+    expect(await first.heartbeat()).toBe(true);
+    expect(await first.commit([{ topic: 't', partition: 2, offset: 5 }])).toBe(true);
+    // Its own connection: a join waits for the other member, and blocks later requests.
+    const { host, port } = broker;
+    const others = new Cluster({ bootstrap: [{ host, port }], clientId: 'other', timeoutMs: 60_000 });
+    const second = new GroupMember(others, 'g', ['t']);
+    const joining = second.join();
+    while (await first.heartbeat());
+    const [ofFirst, ofSecond] = await Promise.all([first.join(), joining]);
+    const all = [...ofFirst, ...ofSecond].flatMap(({ partitions }) => partitions).sort();
+    expect([ofFirst.length, ofSecond.length, all]).toEqual([1, 1, [0, 1, 2, 3]]);
+    const described = await describeAnyGroup(cluster, 'g');
+    expect(described).toMatchObject({ state: 'Stable', assignor: 'range', epoch: null });
+    expect(described.members.map(({ clientId, host: from }) => [clientId, from]).sort()).toEqual([
+      ['member', '/127.0.0.1'],
+      ['other', '/127.0.0.1'],
+    ]);
+    await second.leave();
+    while (await first.heartbeat());
+    expect(await first.join()).toEqual([{ topic: 't', partitions: [0, 1, 2, 3] }]);
+    expect(await committedOffsets(cluster, 'g')).toEqual([
+      { topic: 't', partition: 2, offset: 5, metadata: '', leaderEpoch: -1 },
+    ]);
+    await expect(commitOffsets(cluster, 'g', [{ topic: 't', partition: 0, offset: 1 }])).rejects.toThrow(
+      'Group g, topic t, partition 0: the group has members; stop them first (UNKNOWN_MEMBER_ID)',
+    );
+    expect((await deleteGroup(cluster, 'g')).error?.code).toBe('NON_EMPTY_GROUP');
+    await first.leave();
+    await others.close();
+    await commitOffsets(cluster, 'g', [{ topic: 't', partition: 0, offset: 1 }]);
+    expect(await listGroups(cluster)).toEqual([
+      { group: 'g', type: 'classic', protocol: 'consumer', state: 'Empty', coordinator: 1 },
+    ]);
+    expect(await deleteGroup(cluster, 'g')).toEqual({ name: 'g', error: null });
+    await expect(describeAnyGroup(cluster, 'g')).rejects.toMatchObject({ code: 'GROUP_ID_NOT_FOUND' });
+  });
+
+  test('a commit of an ended generation returns false', async () => {
+    const member = new GroupMember(cluster, 'late', ['t']);
+    await member.join();
+    const { host, port } = broker;
+    const others = new Cluster({ bootstrap: [{ host, port }], clientId: 'other', timeoutMs: 60_000 });
+    const next = new GroupMember(others, 'late', ['t']);
+    const joining = next.join();
+    while (await member.heartbeat());
+    const old = await member.commit([{ topic: 't', partition: 0, offset: 3 }]);
+    await member.leave();
+    await joining;
+    expect(await member.commit([{ topic: 't', partition: 0, offset: 4 }])).toBe(true);
+    expect((await committedOffsets(cluster, 'late')).map(({ offset }) => offset)).toEqual(old ? [3] : []);
+    await next.leave();
+    await others.close();
+  });
+});

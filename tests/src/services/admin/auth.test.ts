@@ -1,0 +1,54 @@
+import { defaultBrokerConfig } from '../../../../src/config/broker-config';
+import { adminHostOf, checkPermissions, type Permission } from '../../../../src/services/admin/auth';
+
+const hosts = { names: [], isStrict: false };
+
+test.each([
+  ['', {}],
+  ['localhost', { listeners: 'SSL://:9093' }],
+  ['localhost', { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' }],
+  ['', { listeners: 'SSL://:9093', 'admin.host': '' }],
+  ['10.0.0.1', { listeners: 'SSL://:9093', 'admin.host': '10.0.0.1' }],
+  ['', { listeners: 'SSL://:9093', 'admin.token': 'secret' }],
+])('the admin port is at "%s" with %j', (host, settings) => {
+  expect(adminHostOf(defaultBrokerConfig(settings))).toBe(host);
+});
+
+test.each([
+  { authorization: undefined, token: null, status: undefined },
+  { authorization: 'Bearer secret', token: 'secret', status: undefined },
+  { authorization: 'bearer  secret', token: 'secret', status: undefined },
+  { authorization: Buffer.from('Bearer tök€').toString('latin1'), token: 'tök€', status: undefined },
+  { authorization: 'Bearer tök', token: 'tök', status: undefined },
+  { authorization: Buffer.from('Bearer täk').toString('latin1'), token: 'tök', status: 401 },
+  ...[undefined, '', 'secret', 'Bearer ', 'Bearer secre', 'Bearer secrets', 'Basic secret'].map(
+    (authorization) => ({ authorization, token: 'secret', status: 401 }),
+  ),
+])(
+  'with admin.token $token, the header $authorization is denied with $status',
+  ({ authorization, token, status }) => {
+    const requester = { headers: { authorization }, remoteAddress: '127.0.0.1' };
+    expect(checkPermissions(['admin-token'], requester, { token, hosts, tests: null })?.status).toBe(status);
+  },
+);
+
+test.each([
+  { remoteAddress: '127.0.0.1', isOpenToAll: false, status: undefined },
+  { remoteAddress: '::ffff:127.0.0.2', isOpenToAll: false, status: undefined },
+  { remoteAddress: '::1', isOpenToAll: false, status: undefined },
+  { remoteAddress: '192.0.2.1', isOpenToAll: false, status: 403 },
+  { remoteAddress: '', isOpenToAll: false, status: 403 },
+  { remoteAddress: '192.0.2.1', isOpenToAll: true, status: undefined },
+])(
+  'test controls (open to all: $isOpenToAll) deny $remoteAddress with $status',
+  ({ remoteAddress, isOpenToAll, status }) => {
+    const policy = { token: null, hosts, tests: { isOpenToAll } };
+    expect(checkPermissions(['test-controls'], { headers: {}, remoteAddress }, policy)?.status).toBe(status);
+  },
+);
+
+test('a route with several permissions requires all of them', () => {
+  const permissions: Permission[] = ['test-controls', 'admin-token'];
+  const policy = { token: 'secret', hosts, tests: { isOpenToAll: true } };
+  expect(checkPermissions(permissions, { headers: {}, remoteAddress: '::1' }, policy)?.status).toBe(401);
+});
