@@ -19,7 +19,7 @@ export function runSuites(suites: readonly Suite[], names: readonly string[]): v
   });
 }
 
-/** Disables the one intended difference (docs/differences.md) that a suite would take for a missing error. */
+/** Disables the one intended difference (docs/reference/differences.md) that a suite would take for a missing error. */
 const asKafka = ['--override', 'replication.factor.clamp=false'];
 
 async function main(suites: readonly Suite[], names: readonly string[]): Promise<void> {

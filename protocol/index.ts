@@ -8,7 +8,7 @@
  * 3. This file: export both names.
  * 4. `tests/protocol/testdata/`: a compact sample of the messages that Kafka's own code encodes (`UPDATE=1
  * npm run oracle`).
- * 5. The handler's header comment and test, and the generated `docs/protocol-support.md`.
+ * 5. The handler's header comment and test, and the generated `docs/reference/protocol-support.md`.
  */
 
 export { addressText, hostForClient } from './address';

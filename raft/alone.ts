@@ -1,4 +1,4 @@
-/** Lets one of two voters continue without the other (docs/decisions/0020-two-replicas.md). */
+/** Lets one of two voters continue without the other (docs/internals/decisions/0020-two-replicas.md). */
 import { assert } from '../src/assert';
 import { NOTHING } from './lists';
 import { allReplicas, includesReplica, isJoint, sameReplica } from './membership';

@@ -117,7 +117,7 @@ export class BrokerOptionsError extends Error {
   readonly code = 'BROKER_OPTIONS';
 }
 
-/** A fault to inject. See docs/testing.md. */
+/** A fault to inject. See docs/start/other-languages.md. */
 export interface FaultRule {
   /** Kafka API names, such as `Produce`. Defaults to every API. */
   readonly api?: string | readonly string[];
@@ -176,7 +176,7 @@ export interface WaitOptions {
   readonly timeout?: number | string | undefined;
 }
 
-/** Fake time, fault injection and snapshots for tests. See docs/testing.md. */
+/** Fake time, fault injection and snapshots for tests. See docs/start/other-languages.md. */
 export interface BrokerTest {
   /** The broker's current time, in Unix milliseconds. */
   now(): number;

@@ -1,5 +1,5 @@
 /**
- * The public types of `storage/`. For the on-disk format, see docs/storage-format.md.
+ * The public types of `storage/`. For the on-disk format, see docs/internals/storage-format.md.
  *
  * Offsets and indexes are safe integers. `startOffset` is inclusive, `endOffset` exclusive.
  */

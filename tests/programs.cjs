@@ -237,7 +237,7 @@ const COMMANDS = {
       file: 'compat-tests/console/screenshots.ts',
       build: true,
       options: '--out FOLDER',
-      about: 'pictures of the console; renews docs/console.png',
+      about: 'pictures of the console; renews docs/guides/console.png',
     },
     kubernetes: {
       file: 'compat-tests/kubernetes/run.ts',

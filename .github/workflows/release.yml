@@ -1,4 +1,4 @@
-# Makes a draft release from a tag. See docs/releasing.md.
+# Makes a draft release from a tag. See docs/internals/releasing.md.
 name: Release
 
 on:

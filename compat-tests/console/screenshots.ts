@@ -1,6 +1,6 @@
 /**
  * Takes screenshots of every screen of the console, wide and light as well as narrow and dark, with the data
- * of a small shop, and renews docs/console.png. `--out` names the folder for the others.
+ * of a small shop, and renews docs/guides/console.png. `--out` names the folder for the others.
  */
 import { copyFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -57,7 +57,7 @@ async function main(): Promise<void> {
     await tab.visit('topics/orders');
     await tab.rows().nth(3).click();
     await capture(tab, join(out, 'records.png'));
-    copyFileSync(join(out, 'records.png'), 'docs/console.png');
+    copyFileSync(join(out, 'records.png'), 'docs/guides/console.png');
 
     // The charts need traffic, and a page that samples it.
     await sampler.visit('overview');
@@ -77,7 +77,7 @@ async function main(): Promise<void> {
     }
     clearInterval(traffic);
     await clients.stop();
-    console.log([`Wrote docs/console.png and ${out}`, ...tab.incidents].join('\n'));
+    console.log([`Wrote docs/guides/console.png and ${out}`, ...tab.incidents].join('\n'));
   } finally {
     await Promise.all([browser.close(), killBrokers()]);
   }

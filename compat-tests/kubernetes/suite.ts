@@ -128,7 +128,7 @@ async function scales(release: Release): Promise<void> {
 const JAAS =
   'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret" user_admin="secret";';
 
-/** The example of docs/kubernetes.md, with one of the two JAAS lines in a mounted file. */
+/** The example of docs/operate/kubernetes.md, with one of the two JAAS lines in a mounted file. */
 async function authenticates(release: Release): Promise<void> {
   await release.apply({
     securityProtocol: 'SASL_PLAINTEXT',

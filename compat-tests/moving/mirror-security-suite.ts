@@ -25,7 +25,7 @@ const SECURED = [
   'listener.name.scram.connections.max.reauth.ms=3000',
 ];
 
-/** The users get only the permissions that docs/mirror.md names. */
+/** The users get only the permissions that docs/guides/mirror.md names. */
 async function prepareSource(address: string): Promise<void> {
   const tool = (line: string) =>
     runOk(process.execPath, ['dist/pyralog.js', ...line.split(' '), '--bootstrap-server', address]);

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Runs the example of docs/testing.md for JUnit. -->
+<!-- Runs the example of docs/start/other-languages.md for JUnit. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>pyralog</groupId>

@@ -10,7 +10,7 @@ import { cacheFolder, type Suite, sourceFolder } from '../suite';
 
 const NAME = 'testing';
 
-/** The examples of docs/testing.md for other languages, as they stand there, with their own test runners. */
+/** The examples of docs/start/other-languages.md for other languages, as they stand there, with their own test runners. */
 export const testingSuite: Suite = {
   name: NAME,
   programs: ['python3', 'java', 'javac', 'mvn', 'go', 'kcat'],
@@ -22,7 +22,7 @@ export const testingSuite: Suite = {
   run: async ({ report }) => {
     const adminPort = await freePort();
     const broker = await startBroker(['--admin-port', String(adminPort), '--test-controls']);
-    const page = readFileSync('docs/testing.md', 'utf8')
+    const page = readFileSync('docs/start/other-languages.md', 'utf8')
       .replaceAll('localhost:9644', `127.0.0.1:${adminPort}`)
       .replaceAll('localhost:9092', broker.bootstrap);
     const folder = join(cacheFolder(NAME), 'examples');

@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains these values.
+# docs/operate/kubernetes.md explains these values.
 
 # Built from this repository, and pushed to a registry that the cluster can reach.
 image: pyralog

@@ -1,5 +1,5 @@
 /**
- * Detects that the data directory of a node was rolled back (docs/decisions/0022-rollbacks.md). A node counts
+ * Detects that the data directory of a node was rolled back (docs/internals/decisions/0022-rollbacks.md). A node counts
  * generations of its directory while it writes, and announces each one when it is durable. Its peers store what
  * they hear, and object when a later process of that node has started below it.
  */

@@ -2,7 +2,7 @@
  * Connects clients inside this process to any broker of the cluster, as a given caller. Connections to other brokers
  * are tunnelled over the links between brokers with the caller's identity, like Kafka's Envelope (KIP-590). The
  * receiving broker authorizes each request itself. It trusts the identity because a peer can already change all
- * metadata, including ACLs; see docs/broker-security.md.
+ * metadata, including ACLs; see docs/operate/security/broker-security.md.
  */
 import { peerConnectionLimits } from '../cluster/peer-connection';
 import { CHUNK_SIZE_BYTES_MAX, type Tunnel } from '../cluster/tunnel';

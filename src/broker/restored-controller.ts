@@ -1,7 +1,7 @@
 /**
  * The only voter of the metadata log elects itself before it can learn that its directory was rolled back. It may
  * even reuse a term, so that Raft takes its new entries for the lost ones. The other nodes must not follow it: their
- * copies are the only ones with those entries (docs/decisions/0022-rollbacks.md).
+ * copies are the only ones with those entries (docs/internals/decisions/0022-rollbacks.md).
  */
 import type { Membership, ReplicaId } from '../../raft';
 import type { PeerLinks } from '../cluster/peers';

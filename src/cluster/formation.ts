@@ -1,5 +1,5 @@
 /**
- * The rule by which brokers form a cluster (docs/decisions/0013-brokers-of-one-cluster.md). Every broker
+ * The rule by which brokers form a cluster (docs/internals/decisions/0013-brokers-of-one-cluster.md). Every broker
  * applies it to what it has seen of the others, and all reach the same result.
  */
 import type { ReplicaId } from '../../raft';

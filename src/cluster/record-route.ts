@@ -1,6 +1,6 @@
 /**
  * Moves the link to one broker from the controller listener to its inter-broker listener, where that protects records
- * better (docs/broker-security.md). Until it has moved, the link carries no records.
+ * better (docs/operate/security/broker-security.md). Until it has moved, the link carries no records.
  */
 import { addressText } from '../../protocol';
 import type { DialledLink } from './dialled-link';

@@ -1,5 +1,5 @@
 /**
- * The interface between the brokers of one cluster (docs/decisions/0013-brokers-of-one-cluster.md).
+ * The interface between the brokers of one cluster (docs/internals/decisions/0013-brokers-of-one-cluster.md).
  * `peers.ts` implements `Peers` over the host's network.
  */
 import type { Message } from '../../raft';

@@ -1,4 +1,4 @@
-/** Limits on the state that clients can make a broker keep in memory (docs/limits.md). */
+/** Limits on the state that clients can make a broker keep in memory (docs/reference/limits.md). */
 import type { Host } from '../host/host';
 import type { BrokerConfig } from './broker-config';
 

@@ -1,6 +1,6 @@
 /**
  * The settings of mirrors. A mirror is a config resource of its own type, so the metadata log stores it in ordinary
- * ConfigRecords, and IncrementalAlterConfigs and DescribeConfigs manage it. See docs/mirror.md.
+ * ConfigRecords, and IncrementalAlterConfigs and DescribeConfigs manage it. See docs/guides/mirror.md.
  */
 import { type ConfigEntry, ConfigSource } from './config-entry';
 import { configTypeCode } from './keys';

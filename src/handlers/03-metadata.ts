@@ -24,7 +24,7 @@ const autoCreateTimeoutMs = 5_000;
  * Metadata: v0-13.
  *
  * Behaviour: null topics (v0: an empty list) ask for all topics. A missing topic that may be created is ready
- * before the response (docs/differences.md). Every broker names itself as the controller, because each
+ * before the response (docs/reference/differences.md). Every broker names itself as the controller, because each
  * accepts admin requests. Only brokers that have the client's listener are returned.
  * Versions: v0 leaves out replicas that are unavailable, with REPLICA_NOT_AVAILABLE; v1 racks, controller; v4
  * auto-creation flag; v5 offline replicas; v7 leader epochs; v8 operations; v10 topic ids; v12 queries by id.

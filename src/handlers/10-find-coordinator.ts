@@ -41,7 +41,7 @@ interface Found {
  *
  * Behaviour: returns the leader of the partition that stores the group, the transactional id, or the state of
  * a share partition. The first request creates the internal topic and is answered when that is ready
- * (docs/differences.md).
+ * (docs/reference/differences.md).
  * Versions: v1 key types and messages; v4 several keys, each with its own result; v6 share partitions.
  */
 export const findCoordinator: Handler<FindCoordinatorRequest, Response> = {

@@ -8,7 +8,7 @@ export interface PartitionState {
   readonly leaderId: number;
   readonly inSyncReplicas: readonly number[];
   readonly minInSyncCount: number;
-  /** The one of two replicas that continues alone (docs/decisions/0020-two-replicas.md), or -1. */
+  /** The one of two replicas that continues alone (docs/internals/decisions/0020-two-replicas.md), or -1. */
   readonly permitHolder: number;
   /** null for a replica without a known fault. */
   faultOf(nodeId: number): ReplicaFault | 'down' | null;

@@ -49,7 +49,7 @@ export const FIRST_SHARE_LEVEL = 1;
 export const supportsDeadLetters = (features: ReadonlyMap<string, number>): boolean =>
   (features.get(SHARE_VERSION) ?? 0) >= SHARE_VERSION_LEVEL;
 
-/** 1: the metadata log may hold mirrors (docs/mirror.md). Kafka has no such feature. */
+/** 1: the metadata log may hold mirrors (docs/guides/mirror.md). Kafka has no such feature. */
 export const MIRROR_VERSION = 'pyralog.mirror.version';
 
 export const MIRROR_VERSION_LEVEL = 1;

@@ -1,7 +1,7 @@
 /**
  * Classifies a stored log against the metadata. A log with records is deleted only on proof that it is
  * obsolete; any other log that the metadata does not assign to its broker is a stray
- * (docs/decisions/0023-identity-and-stray-logs.md).
+ * (docs/internals/decisions/0023-identity-and-stray-logs.md).
  */
 import type { HardState, StoredLog } from '../../storage';
 import { NO_NODE, recoveryFloor } from '../partition/raft/recovered';

@@ -32,7 +32,7 @@ export interface BrokerImage {
   readonly hasRegistry?: boolean | undefined;
 }
 
-/** How far the Raft group of a partition is from its assignment (docs/decisions/0019-replicas-move.md). */
+/** How far the Raft group of a partition is from its assignment (docs/internals/decisions/0019-replicas-move.md). */
 export interface Transition {
   /** Incremented by each change of the partition. A replica's report is valid only for the epoch that it has seen. */
   readonly epoch: number;

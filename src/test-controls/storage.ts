@@ -141,7 +141,7 @@ async function ownFiles(directory: string) {
 
 /**
  * The files of all segments but the newest are hard-linked instead of copied: a log never changes what it
- * has written there, see docs/storage-format.md.
+ * has written there, see docs/internals/storage-format.md.
  */
 async function copyData(from: string, to: string): Promise<void> {
   const copy = (path: string): Promise<void> =>

@@ -1,6 +1,6 @@
 /**
  * The format of a journal file: journal writes, one after the other. Each has a header and records and is
- * padded to the alignment of the disk. docs/storage-format.md shows an example.
+ * padded to the alignment of the disk. docs/internals/storage-format.md shows an example.
  *
  * Write header, little-endian:
  *      0 uint32 magic "PYJG"            36 uint32 mark: generation of the file of the previous write

@@ -1,7 +1,7 @@
 /**
  * Which bytes of a data file need no check before they are served. Bytes that this process wrote or checked a
  * short time ago are in the page cache, where damage of the medium does not reach them. Later, or after a
- * restart, they are checked again (docs/decisions/0010).
+ * restart, they are checked again (docs/internals/decisions/0010).
  *
  * The file is divided into chunks of 1 MiB. For each chunk that is used, two numbers say how many of its
  * first bytes are good and since when. Most files are small, and thousands are open.

@@ -1,6 +1,6 @@
 /**
  * A pool of buffers for reads from files. A new buffer for each read takes 1.3 to 1.5 times as long as the
- * read itself (docs/decisions/0001-index-and-offset.md), and its garbage collection stops the process for
+ * read itself (docs/internals/decisions/0001-index-and-offset.md), and its garbage collection stops the process for
  * milliseconds. Sizes are powers of two. The pool keeps as much memory as was recently in use at the same
  * time.
  */

@@ -1,7 +1,7 @@
 /**
  * Reuses the data files of dropped segments for large batches. A direct write to existing blocks changes
  * neither the allocation nor the size of the file, which saves a third of its time
- * (docs/decisions/0011-large-batches-are-written-directly.md).
+ * (docs/internals/decisions/0011-large-batches-are-written-directly.md).
  *
  * Such a file has old batches after those of its segment. They are never read: manifest and journal say where
  * a segment ends, and the journal record of a batch that bypassed it has the checksum of the batch.

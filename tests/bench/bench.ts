@@ -13,8 +13,8 @@
  *   --copies 1           brokers of each side of ours, which share its rounds: two of one build differ by a tenth
  *   --seconds 2          of load in a turn; 1 with --like
  *   --built              does not build the broker first
- *   --write              stores each row in docs/performance.json when it is measured, and updates the table
- *                        and the chart of docs/performance.md and the headlines of README.md from there
+ *   --write              stores each row in docs/reference/performance.json when it is measured, and updates the table
+ *                        and the chart of docs/reference/performance.md and the headlines of README.md from there
  *   --render             measures nothing and only updates tables and chart
  *
  * Without --write the results go to node_modules/.cache/pyralog/bench.json. The load generator needs Go;
@@ -78,7 +78,7 @@ import {
 import { withStolenTime } from './stolen-time';
 import { type Figures, inRotation, inTurns, type Side } from './turns';
 
-const PUBLISHED = 'docs/performance.json';
+const PUBLISHED = 'docs/reference/performance.json';
 /** A JVM needs half a minute of load to reach its full speed. */
 const WARM_UP_S_MAX = 30;
 /** Length of the unmeasured turn, in which both engines compile their code. A new broker of ours needs that long. */
@@ -266,8 +266,8 @@ function publish(results: Results): void {
   writeBetween('README.md', 'like', renderLikeHeadlines(results));
   const chart = '![Chart of selected ratios from the tables below](performance.svg)';
   const text = [renderNotes(results), chart, renderTables(results, 'manual')].join('\n\n');
-  writeBetween('docs/performance.md', 'figures', text);
-  writeFileSync('docs/performance.svg', renderChart(results));
+  writeBetween('docs/reference/performance.md', 'figures', text);
+  writeFileSync('docs/reference/performance.svg', renderChart(results));
 }
 
 /** @returns Number of failed scenarios. */

@@ -3,7 +3,7 @@
  *
  *   npm run bench -- profile [--only NAME,NAME] [--write]
  *
- * `NAME+caching` is the scenario with `write.caching`. `--write` replaces the table in docs/performance.md.
+ * `NAME+caching` is the scenario with `write.caching`. `--write` replaces the table in docs/reference/performance.md.
  */
 import { readFileSync, rmSync } from 'node:fs';
 import { cpus } from 'node:os';
@@ -95,7 +95,7 @@ async function main(): Promise<number> {
     if (scenario === undefined) throw new Error(`--only ${name}: no scenario of one broker has that name`);
     add([`\`${name}\``, ...(await profile(scenario, name.endsWith(CACHING) ? CACHING_SETTINGS : []))]);
   }
-  if (has('--write')) writeBetween('docs/performance.md', 'profile', rows.join('\n'));
+  if (has('--write')) writeBetween('docs/reference/performance.md', 'profile', rows.join('\n'));
   return 0;
 }
 

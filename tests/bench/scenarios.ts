@@ -15,7 +15,7 @@ export interface Row {
   /** Desired ratio of this broker to Kafka. */
   readonly target: number;
   readonly isLessBetter: boolean;
-  /** Also shown in the chart of docs/performance.md. */
+  /** Also shown in the chart of docs/reference/performance.md. */
   readonly isInChart: boolean;
   /** Also shown in README.md, for readers who have not tried the broker yet. */
   readonly isHeadline: boolean;
@@ -40,7 +40,7 @@ export interface DiskLoop {
   readonly inFlight: number;
 }
 
-/** The tables of docs/performance.md, in their order. */
+/** The tables of docs/reference/performance.md, in their order. */
 export const sections = [
   'Startup and footprint',
   'Produce',

@@ -24,7 +24,7 @@ export function atLeast(what: string, value: number, unit: string, min: number):
 export interface Rendered {
   /** For the terminal, with bounds. */
   readonly text: string;
-  /** For docs/performance.md, without bounds. */
+  /** For docs/reference/performance.md, without bounds. */
   readonly published: string;
   readonly isMet: boolean;
 }

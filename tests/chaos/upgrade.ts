@@ -1,5 +1,5 @@
 /**
- * `npm run chaos -- upgrade [--from COMMIT]`: for each earlier release in docs/releasing.md, replaces its three brokers
+ * `npm run chaos -- upgrade [--from COMMIT]`: for each earlier release in docs/internals/releasing.md, replaces its three brokers
  * with this build one by one, rolls back, and upgrades again, while producers write and a group reads. Then it enables
  * the new features, moves a replica, and starts a mirror, after which the earlier release must be rejected with the reason.
  * The releases are built from the history of this repository.
@@ -177,7 +177,7 @@ function chooseReleases(): readonly EarlierRelease[] {
   const chosen = all.filter(({ commit }) => from === undefined || from.startsWith(commit));
   if (chosen.length > 0) return chosen;
   throw new Error(
-    `docs/releasing.md has no commit ${from}; it lists ${all.map(({ commit }) => commit).join(', ')}`,
+    `docs/internals/releasing.md has no commit ${from}; it lists ${all.map(({ commit }) => commit).join(', ')}`,
   );
 }
 

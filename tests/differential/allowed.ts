@@ -1,5 +1,5 @@
 /**
- * Parses `allowed.txt`, the intended differences: below a heading that quotes a row of docs/differences.md,
+ * Parses `allowed.txt`, the intended differences: below a heading that quotes a row of docs/reference/differences.md,
  * lines of the form
  *
  *     API VERSIONS PATH: KAFKA -> OURS [in SCENARIO...] [sometimes]
@@ -15,7 +15,7 @@ import { type Difference, OUTCOME } from './compare';
 
 export interface Allowance {
   readonly line: number;
-  /** Words of the row of docs/differences.md that explains it. */
+  /** Words of the row of docs/reference/differences.md that explains it. */
   readonly row: string;
   readonly text: string;
   readonly isSometimes: boolean;
@@ -37,7 +37,8 @@ export function parseAllowed(text: string): readonly Allowance[] {
     if (line === '') continue;
     const heading = /^\[(.+)\]$/.exec(line);
     if (heading !== null) row = heading[1]!;
-    else if (row === '') throw new Error(`allowed.txt:${index + 1}: no row of docs/differences.md above it`);
+    else if (row === '')
+      throw new Error(`allowed.txt:${index + 1}: no row of docs/reference/differences.md above it`);
     else allowances.push(parseAllowance(line, index + 1, row));
   }
   return allowances;

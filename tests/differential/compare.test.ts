@@ -130,9 +130,9 @@ describe('intended differences', () => {
     expect(allowance.matches(location, { path: '(outcome)', kafka: 'answer', ours: 'closed' })).toBe(false);
   });
 
-  test('each quotes docs/differences.md', () => {
+  test('each quotes docs/reference/differences.md', () => {
     const read = (path: string): string => readFileSync(join(__dirname, path), 'utf8');
-    const reasons = read('../../docs/differences.md');
+    const reasons = read('../../docs/reference/differences.md');
     for (const { row, line } of parseAllowed(read('allowed.txt'))) {
       expect(`${line}: ${reasons.includes(row) ? 'found' : row}`).toBe(`${line}: found`);
     }

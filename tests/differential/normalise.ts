@@ -272,7 +272,7 @@ function normaliseFields(value: object, lens: Lens, api: string): unknown {
 /**
  * Keeps only aborted transactions that begin before the end of the received records, in the order of their
  * beginnings. Kafka also lists some later ones, depending on the sizes of its index and of the request, in
- * the order of their ends (docs/differences.md).
+ * the order of their ends (docs/reference/differences.md).
  */
 function withAbortedAmongSent(partition: object): object {
   const { abortedTransactions, records } = partition as {

@@ -246,7 +246,7 @@ export class Side implements Names {
     return true;
   }
 
-  /** In scenarios the first replica leads, but a slow node may miss its election (docs/differences.md). */
+  /** In scenarios the first replica leads, but a slow node may miss its election (docs/reference/differences.md). */
   async #electFirst(): Promise<void> {
     const body = { electionType: 0, topicPartitions: null, timeoutMs: 5_000 };
     await this.#sendPlain(ElectLeadersRequest, ElectLeadersResponse, 2, body);

@@ -1,4 +1,4 @@
-// The tables of measured figures are what `npm run bench -- --render` makes of docs/performance.json.
+// The tables of measured figures are what `npm run bench -- --render` makes of docs/reference/performance.json.
 import { readFileSync } from 'node:fs';
 import { renderChart } from '../bench/chart';
 import {
@@ -9,7 +9,7 @@ import {
   renderTables,
 } from '../bench/results';
 
-const results = JSON.parse(readFileSync('docs/performance.json', 'utf8')) as Results;
+const results = JSON.parse(readFileSync('docs/reference/performance.json', 'utf8')) as Results;
 
 test('README.md has four headlines', () => {
   const headlines = renderHeadlines(results);
@@ -23,14 +23,14 @@ test('README.md compares the brokers at equal durability, warm and new', () => {
   expect(rows.match(/ × \|/g)).toHaveLength(4 * 3);
 });
 
-test('docs/performance.md has the notes, the chart and all tables', () => {
-  const page = readFileSync('docs/performance.md', 'utf8');
+test('docs/reference/performance.md has the notes, the chart and all tables', () => {
+  const page = readFileSync('docs/reference/performance.md', 'utf8');
   expect(page).toContain(`<!-- figures -->\n${renderNotes(results)}\n`);
   expect(page).toContain(`\n${renderTables(results, 'manual')}\n<!-- /figures -->`);
-  expect(readFileSync('docs/performance.svg', 'utf8')).toBe(renderChart(results));
+  expect(readFileSync('docs/reference/performance.svg', 'utf8')).toBe(renderChart(results));
 });
 
-test.each(['README.md', 'docs/performance.md'])(
+test.each(['README.md', 'docs/reference/performance.md'])(
   'each ratio in %s is that of the figures before it',
   (path) => {
     const rows = [

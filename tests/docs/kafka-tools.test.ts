@@ -8,8 +8,8 @@ test.each(readToolOptions().filter(({ ours }) => ours !== null))(
   },
 );
 
-test('docs/kafka-tools.md has the table of options that `npm run docs` makes', () => {
-  const path = 'docs/kafka-tools.md';
+test('docs/reference/kafka-tools.md has the table of options that `npm run docs` makes', () => {
+  const path = 'docs/reference/kafka-tools.md';
   const page = readFileSync(path, 'utf8');
   const wanted = page.replace(
     /(?<=<!-- options -->\n)[\s\S]*?(?=<!-- \/options -->)/,

@@ -33,10 +33,10 @@ function problemOf(page: string, link: string): string | null {
 
 test('a missing file and a missing heading are found', () => {
   expect(problemOf('README.md', 'docs/nowhere.md')).toBe('README.md: docs/nowhere.md: no such file');
-  expect(problemOf('README.md', 'docs/cli.md#nothing')).toBe(
-    'README.md: docs/cli.md#nothing: no such heading',
+  expect(problemOf('README.md', 'docs/reference/cli.md#nothing')).toBe(
+    'README.md: docs/reference/cli.md#nothing: no such heading',
   );
-  expect(problemOf('docs/README.md', 'cli.md#topics')).toBeNull();
+  expect(problemOf('docs/README.md', 'reference/cli.md#topics')).toBeNull();
 });
 
 test('links of the manual', () => {

@@ -8,14 +8,14 @@ function expectGenerated(path: string, text: string): void {
   expect(readFileSync(path, 'utf8')).toBe(text);
 }
 
-test('docs/settings.md matches the output of `npm run docs`', () => {
-  expectGenerated('docs/settings.md', renderSettings());
+test('docs/reference/settings.md matches the output of `npm run docs`', () => {
+  expectGenerated('docs/reference/settings.md', renderSettings());
 });
 
 // Some metrics of the process exist only on Linux.
 (process.platform === 'linux' ? test : test.skip)(
-  'docs/metrics.md matches the output of `npm run docs`',
+  'docs/reference/metrics.md matches the output of `npm run docs`',
   async () => {
-    expectGenerated('docs/metrics.md', await renderMetrics());
+    expectGenerated('docs/reference/metrics.md', await renderMetrics());
   },
 );

@@ -1,5 +1,5 @@
 /**
- * The lines of docs/security.md that lead from nothing to passwords over TLS run as they are shown.
+ * The lines of docs/operate/security/README.md that lead from nothing to passwords over TLS run as they are shown.
  *
  * @jest-environment ./tests/support/jest/broker-environment.cjs
  */
@@ -50,7 +50,7 @@ function printed(child: ChildProcess, message: string | null = null): Promise<st
 
 test('from nothing to passwords over TLS in ten lines', async () => {
   const port = String(await freePort());
-  const chapter = readFileSync('docs/security.md', 'utf8').split(/^## /m)[1]!;
+  const chapter = readFileSync('docs/operate/security/README.md', 'utf8').split(/^## /m)[1]!;
   const blocks = [...chapter.matchAll(/```\n([\s\S]*?)```/g)].map(([, text]) => text!);
   expect(blocks).toHaveLength(2);
   expect(blocks.join('').trim().split('\n')).toHaveLength(10);

@@ -1,4 +1,4 @@
-// docs/architecture.md lists the files that a produced and a fetched batch pass, in order. The lists are held
+// docs/internals/architecture.md lists the files that a produced and a fetched batch pass, in order. The lists are held
 // against a running broker: each function that they name runs, and each file that is on the call stack where
 // the broker calls its host (end of a turn, disk, socket) is listed. Files that are only asked a question
 // have returned by then.
@@ -13,9 +13,9 @@ import { batch, createTopic, fetchFrom, produceTo, texts } from '../support/topi
 
 /** The rows `| 1 | [file](../file) | what happens | function, function |` below a heading of the page. */
 function listedBelow(heading: string): ReadonlyMap<string, readonly string[]> {
-  const page = readFileSync('docs/architecture.md', 'utf8');
+  const page = readFileSync('docs/internals/architecture.md', 'utf8');
   const section = page.split(`\n## ${heading}\n`)[1]!.split('\n## ')[0]!;
-  const rows = section.matchAll(/^\| \d+ \| \[[^\]]+\]\(\.\.\/([^)]+)\) \| .* \| ([^|]*) \|$/gm);
+  const rows = section.matchAll(/^\| \d+ \| \[[^\]]+\]\(\.\.\/\.\.\/([^)]+)\) \| .* \| ([^|]*) \|$/gm);
   return new Map(
     [...rows].map(([, file, names]) => [file!, [...names!.matchAll(/`([^`]+)`/g)].map(([, name]) => name!)]),
   );

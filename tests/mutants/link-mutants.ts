@@ -3,7 +3,7 @@ import type { Mutant } from './mutant';
 const simulation = 'tests/src/cluster/links-sim.ts';
 const contact = 'src/cluster/peer-connection.ts';
 
-/** Rules for contacts between brokers (docs/decisions/0013-brokers-of-one-cluster.md). */
+/** Rules for contacts between brokers (docs/internals/decisions/0013-brokers-of-one-cluster.md). */
 export const LINK_MUTANTS: readonly Mutant[] = [
   {
     name: 'what comes outside of a contact is taken',

@@ -1,6 +1,6 @@
 /**
  * Operations per second of the codec: `npm run bench -- codec`. Prints one line per case, for
- * docs/performance.md.
+ * docs/reference/performance.md.
  */
 import {
   decode,

@@ -1,4 +1,4 @@
-// The table of releases in docs/releasing.md against the rest of the repository. Needs no git history.
+// The table of releases in docs/internals/releasing.md against the rest of the repository. Needs no git history.
 // tests/src/broker/release.test.ts opens the golden directories of every earlier row.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -63,12 +63,12 @@ test('the changelog has a section for each version, newest first', () => {
   expect(headings).toEqual([...new Set(releases.map((release) => release.version))].reverse());
 });
 
-test.each(['README.md', 'docs/embedding.md'])('%s names no tarball of another version', (page) => {
+test.each(['README.md', 'docs/start/node-tests.md'])('%s names no tarball of another version', (page) => {
   const names = read(page).match(/pyralog-[\d.]+\.tgz/g) ?? [];
   expect(names.filter((name) => name !== `pyralog-${version}.tgz`)).toEqual([]);
 });
 
 test('a malformed row is rejected, not skipped', () => {
-  const page = read('docs/releasing.md').replace('`8038d06` |', '8038d06 |');
+  const page = read('docs/internals/releasing.md').replace('`8038d06` |', '8038d06 |');
   expect(() => parseReleases(page)).toThrow('malformed row: | 0.1.0 | 8038d06 |');
 });

@@ -1,6 +1,6 @@
 /**
  * `npm run sim -- --seeds 2000`: whole brokers on simulated machines, with clients and faults, on every core.
- * `--seed 42 --trace` replays one seed and prints its events. See docs/simulation.md.
+ * `--seed 42 --trace` replays one seed and prints its events. See docs/internals/simulation.md.
  */
 import { FAULTS } from './brokers/plan';
 import { runBrokers } from './brokers/run';

@@ -1,4 +1,4 @@
-/** `npm run sim -- controls`: random sequences of test controls, with clients that outlive them. See docs/simulation.md. */
+/** `npm run sim -- controls`: random sequences of test controls, with clients that outlive them. See docs/internals/simulation.md. */
 import { runControls } from './controls/run';
 import { runProgram } from './seed-program';
 

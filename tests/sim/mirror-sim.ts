@@ -1,4 +1,4 @@
-/** `npm run sim -- mirror`: one simulated cluster mirrors another, with faults on both. See docs/simulation.md. */
+/** `npm run sim -- mirror`: one simulated cluster mirrors another, with faults on both. See docs/internals/simulation.md. */
 import { runMirror } from './mirror/run';
 import { runProgram } from './seed-program';
 

@@ -1,4 +1,4 @@
-/** `npm run sim -- operator`: whole clusters whose disks are wiped, rolled back, cloned and recovered. See docs/simulation.md. */
+/** `npm run sim -- operator`: whole clusters whose disks are wiped, rolled back, cloned and recovered. See docs/internals/simulation.md. */
 import { runOperator } from './operator/run';
 import { runProgram } from './seed-program';
 

@@ -1,4 +1,4 @@
-/** `npm run sim -- registry`: the schema registry's store on simulated brokers. See docs/simulation.md. */
+/** `npm run sim -- registry`: the schema registry's store on simulated brokers. See docs/internals/simulation.md. */
 import { runRegistry } from './registry/run';
 import { runProgram } from './seed-program';
 

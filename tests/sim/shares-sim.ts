@@ -1,4 +1,4 @@
-/** `npm run sim -- shares`: the simulation of whole brokers, with members of share groups. See docs/simulation.md. */
+/** `npm run sim -- shares`: the simulation of whole brokers, with members of share groups. See docs/internals/simulation.md. */
 import { runBrokers } from './brokers/run';
 import { drawSharePlan } from './brokers/share-plan';
 import { runProgram, type SeedReport } from './seed-program';

@@ -1,5 +1,5 @@
 /**
- * A broken guarantee. The message begins with the name of the invariant in docs/simulation.md, if it has one.
+ * A broken guarantee. The message begins with the name of the invariant in docs/internals/simulation.md, if it has one.
  */
 export class Violation extends Error {
   override readonly name = 'Violation';

@@ -5,7 +5,7 @@
  * changes, trimming. Measures the broker's memory, the delay of its event loop and its garbage collection,
  * without the first sixth (at most 5 minutes). Checks everything acknowledged for order, gaps, duplicates and
  * committed offsets, at the end also after a kill. Exits with 1 when a bound or a check fails. With `--write`
- * the table replaces the text between the marks `soak` in docs/performance.md. Samples go to
+ * the table replaces the text between the marks `soak` in docs/reference/performance.md. Samples go to
  * node_modules/.cache/pyralog/soak.json.
  */
 import { writeFileSync } from 'node:fs';
@@ -232,7 +232,7 @@ async function main(): Promise<number> {
   console.log(text);
   for (const violation of result.violations) console.log(`broken: ${violation}`);
   if (result.violations.length > 0) console.log(logTail(DATA));
-  if (has('--write')) writeBetween('docs/performance.md', 'soak', published);
+  if (has('--write')) writeBetween('docs/reference/performance.md', 'soak', published);
   return isMet ? 0 : 1;
 }
 

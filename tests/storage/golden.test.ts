@@ -19,7 +19,7 @@ import {
 // Release 0.1.0 wrote these directories, and every later version must read them. `UPDATE=1` writes them
 // again, which is only allowed together with a new format version.
 const ROOT = path.join(__dirname, 'testdata', 'format-2');
-const DOCUMENT = path.join(__dirname, '..', '..', 'docs', 'storage-format.md');
+const DOCUMENT = path.join(__dirname, '..', '..', 'docs', 'internals', 'storage-format.md');
 const METADATA = '00000000-0000-0000-0000-000000000001';
 const JOURNAL = { fileSizeBytes: 16_384, bypassSizeBytesMin: 2_000, lazySizeBytesMax: 1 << 20 };
 

@@ -1,4 +1,4 @@
-/** Generates docs/protocol-support.md from the registry of APIs and the header comments of the handlers. */
+/** Generates docs/reference/protocol-support.md from the registry of APIs and the header comments of the handlers. */
 import { type Api, apis } from '../../protocol';
 import { handlerHeader } from '../tidy/families';
 import { listFiles, readSource } from '../tidy/source';
@@ -41,7 +41,7 @@ const rangeOf = ([low, high]: readonly [number, number]): string =>
 function row({ key, name, served, advertised, request }: Api): string {
   const file = `${String(key).padStart(2, '0')}-${kebab(name)}.ts`;
   const flexible = request.flexibleFrom > served[1] ? 'never' : `v${request.flexibleFrom}`;
-  const source = `[handler](../src/handlers/${file}), [schema](../protocol/messages/${file})`;
+  const source = `[handler](../../src/handlers/${file}), [schema](../../protocol/messages/${file})`;
   return `| ${key} | ${name} | ${rangeOf(served)} | ${rangeOf(advertised)} | ${flexible} | ${source} |`;
 }
 

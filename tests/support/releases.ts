@@ -1,8 +1,8 @@
-/** Reads the table of releases in docs/releasing.md. */
+/** Reads the table of releases in docs/internals/releasing.md. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const TABLE = 'docs/releasing.md';
+const TABLE = 'docs/internals/releasing.md';
 const HEADER = '| version | commit | journal | other files | `metadata.version` | golden directory |';
 const ROW =
   /^\| (\d+\.\d+\.\d+) \| (?:`([0-9a-f]{7,40})`|current) \| (\d+) \| (\d+) \| \S+ \(level (\d+)\) \| (?:\[[^\]]+\]\(([^)]+)\) )?\|$/;
@@ -41,7 +41,7 @@ export function parseReleases(page: string): readonly Release[] {
       journalFormat: Number(journal),
       fileFormat: Number(files),
       metadataLevel: Number(level),
-      goldenDirectory: link === undefined ? null : join('docs', link),
+      goldenDirectory: link === undefined ? null : join('docs/internals', link),
     });
   }
   return releases;

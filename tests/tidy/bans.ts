@@ -81,7 +81,7 @@ export const bans: readonly Ban[] = [
   },
   {
     name: 'promise',
-    instead: 'submit, and be called: below the handlers nothing waits (docs/decisions/0004)',
+    instead: 'submit, and be called: below the handlers nothing waits (docs/internals/decisions/0004)',
     pattern: /\basync\b|\bawait\b(?!\()|\bPromise\b|\.then\(/g,
     where: product,
     // jwt.ts turns the promises of a library into a callback; formats/ loads code on first use.

@@ -38,13 +38,13 @@ export function checkNumberedFamilies(sources: ReadonlyMap<string, Source>): rea
 
 /**
  * A handler begins with a comment about the API that it serves;
- * docs/protocol-support.md is generated from it.
+ * docs/reference/protocol-support.md is generated from it.
  */
 export function checkHandlerHeader(source: Source): readonly Problem[] {
   if (!/^src\/handlers\/\d+-/.test(source.path)) return [];
   const header = handlerHeader(source);
   if (header === null)
-    return [problem(source.path, 'a handler carries a comment `Name: v0-12.` (docs/style.md)')];
+    return [problem(source.path, 'a handler carries a comment `Name: v0-12.` (docs/internals/style.md)')];
   return [];
 }
 
@@ -77,6 +77,13 @@ export function handlerHeader(
 /** Tested in a separate process or in a browser, so no test imports them. */
 const processModules: readonly string[] = ['main', 'cli/start', 'services/console/page'];
 
+/** Modules that are tested together with another one, and the folder of those tests. */
+const alsoTestedIn: Readonly<Record<string, string>> = {
+  'migration/clone': 'tests/src/migration/',
+  'migration/common': 'tests/src/migration/',
+  'services/admin': 'tests/src/http/',
+};
+
 /** A test in the folder of a module must reach at least one file of that module. */
 export function checkTestsReachTheirModule(sources: ReadonlyMap<string, Source>): readonly Problem[] {
   const problems: Problem[] = [];
@@ -105,10 +112,11 @@ export function checkReachedByTests(sources: ReadonlyMap<string, Source>): reado
   const reached = (module: string): ReadonlySet<string> => {
     const known = reachedByModule.get(module);
     if (known !== undefined) return known;
-    const folder = libraries.includes(module)
-      ? `tests/${module}/`
-      : `tests/src/${module.replace(/^migration\/(?:clone|common)$/, 'migration/')}`;
-    const tests = [...sources.keys()].filter((path) => path.startsWith(folder) && path.endsWith('.ts'));
+    const folder = libraries.includes(module) ? `tests/${module}/` : `tests/src/${module}`;
+    const tests = [...sources.keys()].filter(
+      (path) =>
+        (path.startsWith(folder) || path.startsWith(alsoTestedIn[module] ?? folder)) && path.endsWith('.ts'),
+    );
     const found = reachable(sources, tests);
     reachedByModule.set(module, found);
     return found;

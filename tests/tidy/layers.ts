@@ -1,5 +1,5 @@
 /**
- * Who may import whom, as data. A line here is an architectural decision: docs/architecture.md gives the reasons, and
+ * Who may import whom, as data. A line here is an architectural decision: docs/internals/architecture.md gives the reasons, and
  * a new module or a new arrow deserves a sentence there.
  */
 import type { Problem, Source } from './source';

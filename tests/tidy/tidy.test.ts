@@ -300,7 +300,7 @@ describe('comments and words', () => {
     [`// a torn write (${'D'}7)`, 1],
     [`// see ${'protocol'}.md`, 1],
     [`// ${'who'}ever asks is told`, 1],
-    ['// as in decision 7 (docs/decisions/0007-names-on-disk-never-repeat.md)', 0],
+    ['// as in decision 7 (docs/internals/decisions/0007-names-on-disk-never-repeat.md)', 0],
     [`const answer = '${'no'}body'; // KIP-227, T1 lines, Raft thesis 4.1`, 0],
   ])('references: %s', (text, count) => {
     expect(checkReferences(sourceOf('src/x.ts', text))).toHaveLength(count);
@@ -351,10 +351,10 @@ describe('families', () => {
   const message = 'export const ProduceRequest = message({ apiKey: 0 });';
 
   test('each decision has a number of its own, which its title says', () => {
-    const files = readdirSync('docs/decisions').filter((file) => file !== 'README.md');
+    const files = readdirSync('docs/internals/decisions').filter((file) => file !== 'README.md');
     expect(new Set(files.map((file) => file.slice(0, 4))).size).toBe(files.length);
     for (const file of files) {
-      const title = readFileSync(`docs/decisions/${file}`, 'utf8').split('\n')[0]!;
+      const title = readFileSync(`docs/internals/decisions/${file}`, 'utf8').split('\n')[0]!;
       expect(`${file}: ${title}`).toMatch(/^0*(\d+)-.*: # \1\. /);
     }
   });

@@ -1,6 +1,6 @@
 /**
  * A broker that holds the permit of a partition takes it along when it stops, and the other replica cannot lead
- * until it returns (docs/decisions/0020-two-replicas.md). So a stop first waits for those permits to be returned.
+ * until it returns (docs/internals/decisions/0020-two-replicas.md). So a stop first waits for those permits to be returned.
  */
 import type { Peers } from '../../cluster/types';
 import type { MonotonicClock } from '../../host/host';

@@ -1,6 +1,6 @@
 /**
  * Reports the progress and the needs of this broker's Raft groups to the controller, and applies its
- * responses (docs/decisions/0019-replicas-move.md, 0020-two-replicas.md).
+ * responses (docs/internals/decisions/0019-replicas-move.md, 0020-two-replicas.md).
  */
 import { ErrorCode } from '../../../protocol';
 import type { Host, Timer } from '../../host/host';

@@ -1,6 +1,6 @@
 /**
  * Keeps the replicas of a rolled-back directory from acting on incomplete state
- * (docs/decisions/0022-rollbacks.md). Such a replica does not vote, lead or continue alone until it knows how
+ * (docs/internals/decisions/0022-rollbacks.md). Such a replica does not vote, lead or continue alone until it knows how
  * far the other copies reach. That position becomes its floor, and normal replication does the rest.
  */
 import type { LogPosition } from '../../../raft';

@@ -1,6 +1,6 @@
 /**
  * Ticks and connection events for all Raft members of a broker
- * (docs/decisions/0013-brokers-of-one-cluster.md). Brokers watch each other, so a partition needs no
+ * (docs/internals/decisions/0013-brokers-of-one-cluster.md). Brokers watch each other, so a partition needs no
  * heartbeats of its own: its member gets ticks only while it waits for something.
  */
 import type { LogKey } from '../../../storage';

@@ -5,7 +5,7 @@
  *     [--rounds 3] [--seconds 5] [--gigabytes 1] [--kafka] [--write]
  *
  * Exits with 1 when a bound is broken. `--kafka` measures the last three parts with Apache Kafka too. With
- * `--write` each table of docs/performance.md whose parts all ran is replaced.
+ * `--write` each table of docs/reference/performance.md whose parts all ran is replaced.
  */
 import { runOk } from '../../../compat-tests/process';
 import { commandArgs, runProgram, UsageError, writeBetween } from '../brokers';
@@ -18,7 +18,7 @@ import { type Bound, coordinators, failover } from './failover';
 import { recovery, rest } from './rest';
 
 interface Table {
-  /** Its marks in docs/performance.md. */
+  /** Its marks in docs/reference/performance.md. */
   readonly mark: string;
   readonly hasBaseline: boolean;
   readonly parts: Readonly<Record<string, (start: StartCluster) => Promise<readonly Bound[]>>>;
@@ -91,7 +91,7 @@ async function main(): Promise<number> {
     if (!has('--write') || chosen.length < Object.keys(parts).length) continue;
     const columns = ['Pyralog', ...(hasBaseline ? [kafkaName] : [])];
     const head = [`| measurement | ${columns.join(' | ')} |`, `| --- |${' --: |'.repeat(columns.length)}`];
-    writeBetween('docs/performance.md', mark, [...head, ...rows].join('\n'));
+    writeBetween('docs/reference/performance.md', mark, [...head, ...rows].join('\n'));
   }
   return bounds.every(isMet) ? 0 : 1;
 }

@@ -3,7 +3,7 @@
  * [--gigabytes N] [--alone] [--write]`.
  *
  * Each part is a table with bounds; exits with 1 when one is broken. With `--write` a table replaces the text
- * between the marks `log-PART` in docs/performance.md. `--alone` measures compaction without Apache Kafka.
+ * between the marks `log-PART` in docs/reference/performance.md. `--alone` measures compaction without Apache Kafka.
  */
 import { runOk } from '../../../compat-tests/process';
 import { fetchKafka } from '../../differential/peer';
@@ -47,7 +47,7 @@ async function main(): Promise<number> {
     });
     const { text, published, isMet } = renderResults(rows);
     console.log(`${name}\n${text}\n`);
-    if (has('--write')) writeBetween('docs/performance.md', `log-${name}`, published);
+    if (has('--write')) writeBetween('docs/reference/performance.md', `log-${name}`, published);
     isAllMet &&= isMet;
   }
   return isAllMet ? 0 : 1;

@@ -90,7 +90,7 @@ async function find(world: World): Promise<void> {
   if (topic === null) return;
   const { random } = world;
   const requested = world.pickSome(topic.partitions).map((partition) => {
-    // Kafka may still find deleted records by timestamp (docs/differences.md).
+    // Kafka may still find deleted records by timestamp (docs/reference/differences.md).
     const isWhole = partition.startOffset === 0 && topic.isDated;
     const byTime = isWhole ? [-3, LONG_AGO_MS + random.below(HOUR_MS), 0, LONG_AGO_MS * 2] : [-1];
     const timestamp = random.pick([-1, -2, -4, -5, -6, ...byTime]);
@@ -102,7 +102,7 @@ async function find(world: World): Promise<void> {
 }
 
 async function deleteRecords(world: World): Promise<void> {
-  // Within an open transaction, Kafka's stable offset is the start of the batch (docs/differences.md).
+  // Within an open transaction, Kafka's stable offset is the start of the batch (docs/reference/differences.md).
   const topic = world.pick(world.topics.filter(({ openBy }) => openBy.size === 0));
   if (topic === null) return;
   const partition = world.random.pick(topic.partitions);

@@ -63,7 +63,7 @@ function nextOf(world: World, producer: Producer, partition: Partition): Sent {
 async function write(world: World, producer: Producer, batch: Sent, version: string): Promise<boolean> {
   const { partition, records, count, sequence } = batch;
   const name = 'name' in producer ? `transactionalId: ${producer.name}, ` : '';
-  // In a transaction, a future epoch has lasting effects in Kafka (docs/differences.md).
+  // In a transaction, a future epoch has lasting effects in Kafka (docs/reference/differences.md).
   const epoch = world.mostly(`$${producer.epoch}`, ['7'], name === '' ? 0.03 : 0);
   const options = `pid=$${producer.id} epoch=${epoch} seq=${sequence}${name === '' ? '' : ' transactional'}`;
   const response = await world.request(

@@ -1,4 +1,4 @@
-// Every later version must serve all that a released version has stored. docs/releasing.md lists the directories.
+// Every later version must serve all that a released version has stored. docs/internals/releasing.md lists the directories.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';

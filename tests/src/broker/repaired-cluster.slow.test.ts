@@ -41,7 +41,7 @@ async function valuesOf(cluster: ClusterWorld, nodeId: number, topic: string): P
   );
 }
 
-test('the small files and the stray log are as docs/storage-format.md describes them', async () => {
+test('the small files and the stray log are as docs/internals/storage-format.md describes them', async () => {
   const cluster = await restored();
   const bytes = fileOf(0, 'generations');
   const end = bytes.length - 4;
@@ -54,7 +54,7 @@ test('the small files and the stray log are as docs/storage-format.md describes 
     new Promise<Generations>((resolve) => readGenerations(cluster.node(0).machine.disk, resolve)),
   );
   expect(generations).toEqual(JSON.parse(bytes.toString('utf8', 8, end)));
-  const page = readFileSync('docs/storage-format.md', 'utf8');
+  const page = readFileSync('docs/internals/storage-format.md', 'utf8');
   const fields = [...Object.keys(generations), ...Object.keys(generations.peers[0]!)];
   expect(fields.filter((field) => !page.includes(`\`${field}\``))).toEqual([]);
   expect(generations.peers.map(({ nodeId }) => nodeId).sort()).toEqual([1, 2]);

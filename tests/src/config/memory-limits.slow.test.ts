@@ -1,4 +1,4 @@
-/** Each limit of docs/limits.md, on a simulated broker. `npm run bench -- scaling` compares them with the real heap. */
+/** Each limit of docs/reference/limits.md, on a simulated broker. `npm run bench -- scaling` compares them with the real heap. */
 import { apiByKey, type CreateTopicsResponse } from '../../../protocol';
 import { buildBatch } from '../../../protocol/batch';
 import { brokerKeys, defaultBrokerConfig } from '../../../src/config/broker-config';

@@ -173,7 +173,7 @@ describe('while the dead-letter partition is unavailable', () => {
     },
   );
 
-  test('the state is stored in the bytes of docs/storage-format.md', () => {
+  test('the state is stored in the bytes of docs/internals/storage-format.md', () => {
     const world = waiting();
     const stored = Buffer.concat(world.partitions.fetch(world.stateLog, 0).buffers);
     const [record] = recordsOf(stored, [...batchPositions(stored)].at(-1));

@@ -1,4 +1,4 @@
-/** Runs this broker's part of every mirror that is not promoted yet. See docs/mirror.md. */
+/** Runs this broker's part of every mirror that is not promoted yet. See docs/guides/mirror.md. */
 
 import type { MirrorContext } from '../../../broker/mirrors';
 import type { Cluster } from '../../../client/cluster';

@@ -56,7 +56,7 @@ export interface Calls {
   subjects: Call<Empty, { subjects: SubjectSummary[] }>;
   subject: Call<{ subject: string }, SubjectDetail>;
 
-  /** Runs a command of `pyralog test` (docs/testing.md), and returns what `POST /test/COMMAND` returns. */
+  /** Runs a command of `pyralog test` (docs/start/other-languages.md), and returns what `POST /test/COMMAND` returns. */
   test: Call<
     { command: string; args: Record<string, unknown> },
     Change & { result: Record<string, unknown> }
@@ -272,7 +272,7 @@ export interface SearchRequest {
    * Terms that must all match: `word`, `"two words"` and `/regex/` anywhere; `key:7` (equal), `key~7` (contains),
    * `key:/regex/`, and the same for `value`, `header.NAME`, `key.PATH` and `value.PATH`; `>`, `>=`, `<`, `<=` for paths,
    * `offset`, `partition` and `time`; `value:null`; `-term` negates. Values and path segments may be JSON strings:
-   * `value."a b".0:"x y"`. docs/console.md has the rest.
+   * `value."a b".0:"x y"`. docs/guides/console.md has the rest.
    */
   query: string;
   /** Empty: every topic that the user may read, except internal ones. */

@@ -1,4 +1,4 @@
-/** The routes of Confluent's API. A test keeps docs/registry.openapi.yaml equal to this table. */
+/** The routes of Confluent's API. A test keeps docs/guides/registry.openapi.yaml equal to this table. */
 import { version } from '../../../version';
 import { type Route, route } from '../routing/call';
 import * as ids from './ids';

@@ -571,7 +571,7 @@ describe("Confluent's API", () => {
 
   test('the OpenAPI description lists the routes and parameters of the route table', () => {
     type Operation = { parameters?: { $ref: string }[] };
-    const { paths, components } = parse(readFileSync('docs/registry.openapi.yaml', 'utf8'));
+    const { paths, components } = parse(readFileSync('docs/guides/registry.openapi.yaml', 'utf8'));
     const described = Object.entries<Record<string, Operation>>(paths).flatMap(([path, operations]) =>
       Object.entries(operations).map(([method, { parameters = [] }]) => {
         const all = parameters.map(({ $ref }) => components.parameters[$ref.split('/').at(-1)!]);

@@ -15,7 +15,7 @@ interface Operation {
 }
 
 test('the OpenAPI description has the paths, methods and request types of the route table', () => {
-  const text = readFileSync('docs/http-api.openapi.yaml', 'utf8');
+  const text = readFileSync('docs/guides/http-api.openapi.yaml', 'utf8');
   const { components, paths } = parse(text, { maxAliasCount: -1 });
   const described = Object.entries<Record<string, Operation>>(paths).flatMap(
     ([path, { parameters, ...methods }]) => {
