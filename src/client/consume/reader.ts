@@ -1,7 +1,7 @@
 /**
  * Reads partitions in offset order: long polls to their leaders, without the records of aborted transactions.
  */
-import { ErrorCode, FetchRequest, FetchResponse, type ValueOf } from '../../../protocol';
+import { ErrorCode } from '../../../protocol';
 import {
   batchEnd,
   type Codecs,
@@ -9,23 +9,17 @@ import {
   compressionOf,
   HEADER_SIZE_BYTES,
   headersOf,
-  isControl,
   isLogAppendTime,
-  isTransactional,
   leaderEpochOf,
   nextOffsetOf,
   type PlainRecord,
-  producerIdOf,
   RecordCursor,
-  readEndMarker,
 } from '../../../protocol/batch';
-import { byTopic, earliestTimestamp, listOffsets, partitionKey } from '../admin/offsets';
+import { earliestTimestamp, listOffsets } from '../admin/offsets';
 import type { Cluster } from '../cluster';
 import { pause } from '../cluster';
 import { check } from '../errors';
-
-// From version 13 on topics are named by id; names work with brokers of every version.
-const exchange = { request: FetchRequest, response: FetchResponse, versionMax: 12 };
+import { BatchKinds, type FetchedPartition, fetchBatches } from './fetch-batches';
 
 export interface ReadRecord extends PlainRecord {
   readonly topic: string;
@@ -84,8 +78,6 @@ const RETRY_PAUSE_MS = 100;
 const POLL_RECORDS_MAX = 10_000;
 const POLL_SIZE_BYTES_MAX = 1024 * 1024;
 
-type PartitionResult = ValueOf<typeof FetchResponse>['responses'][number]['partitions'][number];
-
 /** The response for one partition, still compressed: decompressed batches may be a thousand times larger. */
 interface Fetched {
   readonly position: Position;
@@ -94,7 +86,7 @@ interface Fetched {
   at: number;
   /** null until that batch is opened. */
   cursor: RecordCursor | null;
-  readonly aborted: AbortedFilter;
+  readonly kinds: BatchKinds;
 }
 
 export class Reader {
@@ -188,37 +180,17 @@ export class Reader {
 
   async #fetch(leaderId: number, positions: readonly Position[], waitMs: number): Promise<void> {
     const connection = await this.#cluster.broker(leaderId);
-    const byKey = new Map(positions.map((position) => [partitionKey(position), position]));
-    const response = await connection.send(
-      exchange,
-      {
-        maxWaitMs: waitMs,
-        minBytes: 1,
-        maxBytes:
-          this.#options.sizeBytesMax ??
-          Math.max(FETCH_SIZE_BYTES_MAX, this.#options.partitionSizeBytesMax ?? 0),
-        isolationLevel: this.#options.isolation === 'read_committed' ? 1 : 0,
-        topics: [...byTopic(positions)].map(([topic, list]) => ({
-          topic,
-          partitions: list.map(({ partition, offset }) => ({
-            partition,
-            fetchOffset: offset,
-            partitionMaxBytes: this.#options.partitionSizeBytesMax ?? PARTITION_SIZE_BYTES_MAX,
-          })),
-        })),
-      },
+    const { isolation, partitionSizeBytesMax = PARTITION_SIZE_BYTES_MAX, sizeBytesMax } = this.#options;
+    const { partitions } = await fetchBatches(connection, positions, {
+      isCommittedOnly: isolation === 'read_committed',
       waitMs,
-    );
-    check(response.errorCode, 'Fetch');
-    for (const { topic, partitions } of response.responses) {
-      for (const data of partitions) {
-        const position = byKey.get(partitionKey({ topic, partition: data.partitionIndex }));
-        if (position !== undefined) await this.#take(position, data);
-      }
-    }
+      sizeBytesMax: sizeBytesMax ?? Math.max(FETCH_SIZE_BYTES_MAX, partitionSizeBytesMax),
+      partitionSizeBytesMax,
+    });
+    for (const data of partitions) if (data.position !== undefined) await this.#take(data.position, data);
   }
 
-  async #take(position: Position, data: PartitionResult): Promise<void> {
+  async #take(position: Position, data: FetchedPartition): Promise<void> {
     const about = `Topic ${position.topic}, partition ${position.partition}`;
     switch (data.errorCode) {
       case ErrorCode.NONE:
@@ -227,6 +199,8 @@ export class Reader {
       case ErrorCode.FENCED_LEADER_EPOCH:
       case ErrorCode.UNKNOWN_LEADER_EPOCH:
       case ErrorCode.LEADER_NOT_AVAILABLE:
+      case ErrorCode.REPLICA_NOT_AVAILABLE:
+      case ErrorCode.OFFSET_NOT_AVAILABLE:
       // A deleted topic is missing in the next view too.
       case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
         this.#cluster.forget();
@@ -239,10 +213,9 @@ export class Reader {
       default:
         check(data.errorCode, about);
     }
-    const { records } = data;
-    if (records === null || records.length === 0) return;
-    const aborted = new AbortedFilter(data.abortedTransactions ?? []);
-    this.#fetched.push({ position, records, at: 0, cursor: null, aborted });
+    const { aborted, records } = data;
+    if (records.length > 0)
+      this.#fetched.push({ position, records, at: 0, cursor: null, kinds: new BatchKinds(aborted) });
   }
 
   /** If the log start offset has passed the position, continues from there. A position beyond the end is an error. */
@@ -266,13 +239,13 @@ function takeRecord(
   limits: ReadLimits,
   codecs: Codecs | undefined,
 ): number | null | 'large' {
-  const { position, records, aborted } = fetched;
+  const { position, records, kinds } = fetched;
   const { topic, partition, endOffset } = position;
   for (;;) {
     const { at } = fetched;
     const end = batchEnd(records, at);
     if (end < 0 || (endOffset !== null && position.offset >= endOffset)) return null;
-    if (fetched.cursor === null && aborted.shows(records, at)) {
+    if (fetched.cursor === null && kinds.of(records, at) === 'record') {
       fetched.cursor = openBatch(fetched, codecs?.hereSizeBytesMax ?? limits.batchSizeBytesMax);
       if (fetched.cursor === null && codecs === undefined) throw batchTooLarge(fetched, limits);
       if (fetched.cursor === null) return 'large';
@@ -347,28 +320,4 @@ async function openLargeBatch(fetched: Fetched, limits: ReadLimits, codecs: Code
   const cursor = new RecordCursor();
   cursor.openPlain(records, at, plain, Number.POSITIVE_INFINITY);
   return cursor;
-}
-
-/** Tracks, batch by batch, which producers have an open transaction that was aborted (KIP-98). */
-class AbortedFilter {
-  readonly #aborted: readonly { readonly producerId: number; readonly firstOffset: number }[];
-  readonly #open = new Set<number>();
-  #next = 0;
-
-  constructor(aborted: readonly { readonly producerId: number; readonly firstOffset: number }[]) {
-    this.#aborted = [...aborted].sort((left, right) => left.firstOffset - right.firstOffset);
-  }
-
-  shows(records: Buffer, at: number): boolean {
-    const endOffset = nextOffsetOf(records, at);
-    for (; (this.#aborted[this.#next]?.firstOffset ?? endOffset) < endOffset; this.#next++) {
-      this.#open.add(this.#aborted[this.#next]!.producerId);
-    }
-    const producerId = producerIdOf(records, at);
-    if (isControl(records, at)) {
-      if (readEndMarker(records, at)?.isCommit === false) this.#open.delete(producerId);
-      return false;
-    }
-    return !(isTransactional(records, at) && this.#open.has(producerId));
-  }
 }

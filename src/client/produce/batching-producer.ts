@@ -2,20 +2,11 @@
  * An idempotent producer for many concurrent callers and any topics. Records that wait for the same partition share a
  * batch, and each has a result of its own: a record that the broker rejects does not fail its neighbours.
  */
-import {
-  ErrorCode,
-  InitProducerIdRequest,
-  InitProducerIdResponse,
-  ProduceRequest,
-  ProduceResponse,
-} from '../../../protocol';
+import { ErrorCode } from '../../../protocol';
 import { buildBatch, type NewRecord } from '../../../protocol/batch';
 import type { Cluster, Topic } from '../cluster';
 import { check, ResponseError } from '../errors';
-
-// From version 13 on topics are named by id; names work with brokers of every version.
-const exchange = { request: ProduceRequest, response: ProduceResponse, versionMax: 12 };
-const idExchange = { request: InitProducerIdRequest, response: InitProducerIdResponse, versionMax: 4 };
+import { type ProducerIdentity, requestProducerId, sendBatch } from './send-batch';
 
 /** Half of the default `max.message.bytes`. */
 const BATCH_SIZE_BYTES = 512 * 1024;
@@ -61,9 +52,7 @@ function settle(pending: Pending, result: Acknowledgement | Error): void {
   pending.resolve = null;
 }
 
-interface Identity {
-  readonly producerId: number;
-  readonly producerEpoch: number;
+interface Identity extends ProducerIdentity {
   /** By `Lane.key`. */
   readonly sequences: Map<string, number>;
 }
@@ -150,17 +139,18 @@ export class BatchingProducer {
   async #write(lane: Lane, batch: readonly Pending[], mayRenewId = true): Promise<void> {
     if (batch.length === 0) return;
     const { key, partition, topic } = lane;
-    this.#identity ??= this.#newIdentity();
+    this.#identity ??= requestProducerId(this.#cluster).then((id) => ({ ...id, sequences: new Map() }));
     const { producerEpoch, producerId, sequences } = await this.#identity;
     while (this.#turnRecords >= TURN_RECORDS_MAX) await new Promise((resolve) => setImmediate(resolve));
     if (this.#turnRecords === 0) setImmediate(this.#endTurn);
     this.#turnRecords += batch.length;
     const baseSequence = sequences.get(key) ?? 0;
     const records = batch.map(({ record }) => record);
-    const result = await this.#produce(
-      lane,
-      buildBatch({ records, producerId, producerEpoch, baseSequence }),
-    );
+    const bytes = buildBatch({ records, producerId, producerEpoch, baseSequence });
+    const result = await sendBatch(this.#cluster, { topic, partition, records: bytes }, (isStale) => {
+      if (isStale) this.#topics.delete(topic);
+      return this.#topic(topic);
+    });
     const { baseOffset, errorCode, logAppendTimeMs } = result;
     if (errorCode === ErrorCode.NONE) {
       sequences.set(key, (baseSequence + batch.length) % 2 ** 31);
@@ -172,7 +162,7 @@ export class BatchingProducer {
     }
     const errorOf = (message: string | null | undefined): Error =>
       new ResponseError(errorCode, `Topic ${topic}, partition ${partition}`, message ?? result.errorMessage);
-    if (sequenceErrorCodes.has(errorCode) && mayRenewId && result.attempts === 1) {
+    if (sequenceErrorCodes.has(errorCode) && mayRenewId && !result.isRetry) {
       this.#identity = null;
       return this.#write(lane, batch, false);
     }
@@ -193,33 +183,6 @@ export class BatchingProducer {
     this.#turnRecords = 0;
   };
 
-  /** Retries within the timeout. Returns errors that a retry cannot fix. */
-  #produce({ partition, topic }: Lane, records: Buffer) {
-    const cluster = this.#cluster;
-    const about = `Topic ${topic}, partition ${partition}`;
-    let attempts = 0;
-    let isKnown = false;
-    const attempt = async () => {
-      if (attempts++ > 0) this.#topics.delete(topic);
-      isKnown = false;
-      const found = (await this.#topic(topic)).partitions[partition];
-      if (found === undefined) throw new ResponseError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, about);
-      isKnown = true;
-      if (found.leaderId < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, about);
-      const { timeoutMs } = cluster;
-      const topicData = [{ name: topic, partitionData: [{ index: partition, records }] }];
-      const connection = await cluster.broker(found.leaderId);
-      const response = await connection.send(exchange, { acks: -1, timeoutMs, topicData }, timeoutMs);
-      const result = response.responses[0]!.partitionResponses[0]!;
-      if (result.errorCode !== ErrorCode.NONE) {
-        const error = new ResponseError(result.errorCode, about, result.errorMessage);
-        if (error.isRetriable) throw error;
-      }
-      return { ...result, attempts };
-    };
-    return cluster.retrying(attempt, () => isKnown);
-  }
-
   #topic(name: string): Promise<Topic> {
     const nowMs = performance.now();
     if (nowMs > this.#topicsExpireMs) {
@@ -237,16 +200,6 @@ export class BatchingProducer {
     this.#topics.set(name, topic);
     topic.catch(() => this.#topics.delete(name));
     return topic;
-  }
-
-  #newIdentity(): Promise<Identity> {
-    const cluster = this.#cluster;
-    return cluster.retrying(async () => {
-      const request = { transactionalId: null, transactionTimeoutMs: cluster.timeoutMs };
-      const { errorCode, producerEpoch, producerId } = await (await cluster.any()).send(idExchange, request);
-      check(errorCode, 'Producer id request');
-      return { producerId, producerEpoch, sequences: new Map() };
-    });
   }
 }
 

@@ -1,26 +1,12 @@
 /** Writes records: batches per partition, one request in flight for each, retries without duplicates. */
-import {
-  ErrorCode,
-  InitProducerIdRequest,
-  InitProducerIdResponse,
-  ProduceRequest,
-  ProduceResponse,
-} from '../../../protocol';
+import { ErrorCode } from '../../../protocol';
 import { buildBatch, type CompressionCode, lastOffsetDeltaOf, type NewRecord } from '../../../protocol/batch';
 import { describeTopicConfig } from '../admin/topics';
 import type { Cluster, Topic } from '../cluster';
 import { check, ResponseError } from '../errors';
 import { partitionOf } from './partitioner';
-import { TRANSACTIONAL_PRODUCE_VERSION_MAX, type TransactionSession } from './transaction-session';
-
-// From version 13 on topics are named by id; names work with brokers of every version.
-const exchange = { request: ProduceRequest, response: ProduceResponse, versionMax: 12 };
-const transactionalExchange = { ...exchange, versionMax: TRANSACTIONAL_PRODUCE_VERSION_MAX };
-const producerIdExchange = {
-  request: InitProducerIdRequest,
-  response: InitProducerIdResponse,
-  versionMax: 4,
-};
+import { producerIdExchange, requestProducerId, sendBatch } from './send-batch';
+import type { TransactionSession } from './transaction-session';
 
 export interface ProducerOptions {
   readonly topic: string;
@@ -159,7 +145,7 @@ export class Producer {
   }
 
   async #writeTo(partition: number, records: readonly ProducedRecord[]): Promise<Written> {
-    const { topic, transaction } = this.#options;
+    const { acks, topic, transaction } = this.#options;
     await transaction?.include({ topic, partition });
     const baseSequence = this.#producerId < 0 ? -1 : (this.#sequences.get(partition) ?? 0);
     let offsetDelta = -1;
@@ -177,23 +163,19 @@ export class Producer {
     });
     // A broker closes the connection without a response if a request is far too large.
     if (batch.length > ASK_SIZE_BYTES) await this.#checkSize(records[0]!, batch.length);
-    let isKnown = true;
-    const baseOffset = await this.#cluster.retrying(
-      async () => {
-        try {
-          return await this.#send(partition, batch);
-        } catch (error) {
-          if (error instanceof ResponseError && tooLargeCodes.has(error.errorCode) && records.length === 1)
-            await this.#checkSize(records[0]!, batch.length);
-          if (this.#cluster.isReplaceable(error) || (error instanceof ResponseError && error.isRetriable)) {
-            isKnown = false;
-            this.#topic = await this.#cluster.topic(topic);
-            isKnown = true;
-          }
-          throw error;
-        }
-      },
-      () => isKnown,
+    const { baseOffset, errorCode, errorMessage, recordErrors } = await sendBatch(
+      this.#cluster,
+      { topic, partition, records: batch, acks, transactionalId: transaction?.transactionalId },
+      (isStale) => this.#metadata(isStale),
+    );
+    if (tooLargeCodes.has(errorCode) && records.length === 1)
+      await this.#checkSize(records[0]!, batch.length);
+    // The summary of schema validation has the first record's error, and also its position.
+    const detail = errorMessage?.startsWith('Schema validation') ? null : recordErrors[0];
+    check(
+      errorCode,
+      `Topic ${topic}, partition ${partition}`,
+      detail?.batchIndexErrorMessage ?? errorMessage,
     );
     if (baseSequence >= 0)
       this.#sequences.set(partition, (baseSequence + lastOffsetDeltaOf(batch, 0) + 1) % 2 ** 31);
@@ -213,46 +195,16 @@ export class Producer {
     if (sizeBytes > sizeBytesMax) throw new RecordTooLargeError(topic, record, sizeBytes, sizeBytesMax);
   }
 
-  async #send(partition: number, batch: Buffer): Promise<number> {
-    const { topic, acks, transaction } = this.#options;
-    const about = `Topic ${topic}, partition ${partition}`;
-    const leaderId = this.#topic!.partitions[partition]!.leaderId;
-    if (leaderId < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, about);
-    const connection = await this.#cluster.broker(leaderId);
-    const request = {
-      transactionalId: transaction?.transactionalId ?? null,
-      acks,
-      timeoutMs: this.#cluster.timeoutMs,
-      topicData: [{ name: topic, partitionData: [{ index: partition, records: batch }] }],
-    };
-    if (acks === 0) {
-      await connection.sendOnly(exchange, request);
-      return -1;
-    }
-    const response = await connection.send(
-      transaction ? transactionalExchange : exchange,
-      request,
-      this.#cluster.timeoutMs,
-    );
-    const result = response.responses[0]!.partitionResponses[0]!;
-    // The summary of schema validation has the first record's error, and also its position.
-    const detail = result.errorMessage?.startsWith('Schema validation') ? null : result.recordErrors[0];
-    const message = detail?.batchIndexErrorMessage ?? result.errorMessage;
-    check(result.errorCode, about, message);
-    return result.baseOffset;
+  async #metadata(isStale: boolean): Promise<Topic> {
+    if (!isStale) return this.#topic!;
+    const topic = (await this.#cluster.describe([this.#options.topic])).topics[0]!;
+    if (topic.errorCode === ErrorCode.NONE) this.#topic = topic;
+    return topic;
   }
 
   async #becomeIdempotent(): Promise<void> {
     if ((await this.#cluster.any()).versionOf(producerIdExchange) === null) return;
-    const response = await this.#cluster.retrying(async () => {
-      const connection = await this.#cluster.any();
-      const result = await connection.send(producerIdExchange, {
-        transactionalId: null,
-        transactionTimeoutMs: this.#cluster.timeoutMs,
-      });
-      check(result.errorCode, 'Producer id request');
-      return result;
-    });
+    const response = await requestProducerId(this.#cluster);
     this.#producerId = response.producerId;
     this.#producerEpoch = response.producerEpoch;
   }

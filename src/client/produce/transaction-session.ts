@@ -4,16 +4,12 @@ import {
   AddPartitionsToTxnResponse,
   EndTxnRequest,
   EndTxnResponse,
-  InitProducerIdRequest,
-  InitProducerIdResponse,
 } from '../../../protocol';
 import { partitionKey, type TopicPartition } from '../admin/offsets';
 import type { Cluster } from '../cluster';
 import type { ClientConnection } from '../connection';
 import { check } from '../errors';
-
-/** Later versions of Produce belong to the newer protocol. */
-export const TRANSACTIONAL_PRODUCE_VERSION_MAX = 11;
+import { producerIdExchange } from './send-batch';
 
 export class TransactionSession {
   readonly #cluster: Cluster;
@@ -36,10 +32,7 @@ export class TransactionSession {
   ): Promise<TransactionSession> {
     const session = new TransactionSession(cluster, transactionalId);
     await session.#atCoordinator(async (connection) => {
-      const response = await connection.send(
-        { request: InitProducerIdRequest, response: InitProducerIdResponse, versionMax: 4 },
-        { transactionalId, transactionTimeoutMs },
-      );
+      const response = await connection.send(producerIdExchange, { transactionalId, transactionTimeoutMs });
       session.producerId = response.producerId;
       session.producerEpoch = response.producerEpoch;
       return response.errorCode;

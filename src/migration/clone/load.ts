@@ -1,6 +1,6 @@
 /** Loads a clone into a cluster. As with other seed data, existing state is kept and an interrupted load resumes. */
 import { join } from 'node:path';
-import { ErrorCode, ProduceRequest, ProduceResponse } from '../../../protocol';
+import { ErrorCode } from '../../../protocol';
 import { batchPositions, isControl, nextOffsetOf, recordCountOf, sizeBytesOf } from '../../../protocol/batch';
 import { commitOffsets, committedOffsets } from '../../client/admin/groups';
 import {
@@ -13,6 +13,7 @@ import {
 import { createTopics, deleteTopics } from '../../client/admin/topics';
 import type { Cluster } from '../../client/cluster';
 import { check, ResponseError } from '../../client/errors';
+import { sendBatch } from '../../client/produce/send-batch';
 import { SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
 import { encodeVerbatim } from '../../partition/replica/verbatim';
 import { Continuation, checkedBatches } from '../common/batches';
@@ -190,21 +191,8 @@ class PartitionLoad {
       startOffset: startOffset > baseOffset ? startOffset : -1,
       expiresProducers,
     });
-    await cluster.retryingOn(at.topic, async ({ partitions }) => {
-      const connection = await cluster.broker(partitions[at.partition]!.leaderId);
-      const { responses } = await connection.send(
-        // From version 13 on topics are named by id.
-        { request: ProduceRequest, response: ProduceResponse, versionMax: 12 },
-        {
-          transactionalId: null,
-          acks: -1,
-          timeoutMs: cluster.timeoutMs,
-          topicData: [{ name: at.topic, partitionData: [{ index: at.partition, records }] }],
-        },
-      );
-      const { errorCode, errorMessage } = responses[0]!.partitionResponses[0]!;
-      check(errorCode, `Offset ${baseOffset}`, errorMessage);
-    });
+    const { errorCode, errorMessage } = await sendBatch(cluster, { ...at, records });
+    check(errorCode, `Offset ${baseOffset}`, errorMessage);
     for (const batch of batches) if (!isControl(batch, 0)) this.#recordCount += recordCountOf(batch, 0);
   }
 }

@@ -14,6 +14,7 @@ import {
 } from '../../../protocol/batch';
 import { earliestTimestamp, latestTimestamp } from '../../client/admin/offsets';
 import type { Cluster, Topic } from '../../client/cluster';
+import { BatchKinds } from '../../client/consume/fetch-batches';
 import type { RegistryClient } from '../../client/registry/registry-client';
 import { syncDirectory, writeDurably } from '../../data-dir/files';
 import { isInternalTopicName } from '../../metadata/topic-names';
@@ -200,19 +201,16 @@ class CloneWriter {
     };
     for await (const { aborted, batches: fetched } of responses) {
       const batches = fetched.filter((batch) => baseOffsetOf(batch, 0) < wantedEndOffset);
-      const pending = [...aborted].sort((left, right) => left.firstOffset - right.firstOffset);
-      const aborting = new Set<number>();
+      const kinds = new BatchKinds(aborted);
       for (const batch of batches) {
         const producerId = producerIdOf(batch, 0);
         endOffset = Math.max(endOffset, nextOffsetOf(batch, 0));
-        while (pending[0] !== undefined && pending[0].firstOffset < nextOffsetOf(batch, 0))
-          aborting.add(pending.shift()!.producerId);
+        const kind = kinds.of(batch, 0);
         if (isControl(batch, 0)) {
           open.delete(producerId);
-          aborting.delete(producerId);
           continue;
         }
-        const outcome = { isCommit: !aborting.has(producerId), timestampMs: maxTimestampOf(batch, 0) };
+        const outcome = { isCommit: kind === 'record', timestampMs: maxTimestampOf(batch, 0) };
         if (isTransactional(batch, 0))
           open.set(producerId, { producerId, producerEpoch: producerEpochOf(batch, 0), ...outcome });
         this.#recordCount += Math.max(

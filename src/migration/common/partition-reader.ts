@@ -1,22 +1,19 @@
 /** Reads the batches of one partition as they are stored, as a consumer without a group. */
-import {
-  ErrorCode,
-  FetchRequest,
-  FetchResponse,
-  ListOffsetsRequest,
-  ListOffsetsResponse,
-} from '../../../protocol';
+import { ErrorCode, ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol';
 import { baseOffsetOf, nextOffsetOf } from '../../../protocol/batch';
 import { partitionName, type TopicPartition } from '../../client/admin/offsets';
 import type { Cluster } from '../../client/cluster';
 import type { ClientConnection } from '../../client/connection';
+import {
+  type AbortedTransaction,
+  type FetchedPartition,
+  fetchPartition,
+} from '../../client/consume/fetch-batches';
 import { check } from '../../client/errors';
 import { checkedBatches } from './batches';
 import { compareBatches } from './compare';
 import { CopyError } from './errors';
 
-// From version 13 on topics are named by id.
-const exchange = { request: FetchRequest, response: FetchResponse, versionMax: 12 };
 const FETCH_SIZE_BYTES = 4 << 20;
 /** Kafka also returns nothing for a moment after an election. */
 const EMPTY_FETCHES_MAX = 3;
@@ -26,7 +23,7 @@ export interface FetchedBatches {
   /** Never empty. */
   readonly batches: readonly Buffer[];
   /** The aborted transactions that overlap them; only for committed reads. */
-  readonly aborted: readonly { readonly producerId: number; readonly firstOffset: number }[];
+  readonly aborted: readonly AbortedTransaction[];
 }
 
 export class PartitionReader {
@@ -73,16 +70,15 @@ export class PartitionReader {
     let lastBatch: Buffer | undefined;
     for (let offset = fromOffset, emptyCount = 0; offset < endOffset; ) {
       const interruptions = this.#interruptions;
-      const { abortedTransactions, highWatermark, lastStableOffset, records, throttleTimeMs } =
-        await this.#fetch(offset, sizeBytes);
+      const { aborted, highWatermark, lastStableOffset, records } = await this.#fetch(offset, sizeBytes);
       if (lastBatch !== undefined && this.#interruptions > interruptions) await this.#confirm(lastBatch);
       const batches = this.#checked(records).filter((batch) => nextOffsetOf(batch, 0) > offset);
       if (batches.length > 0) {
         lastBatch = batches.at(-1)!;
         offset = nextOffsetOf(lastBatch, 0);
         emptyCount = 0;
-        yield { batches, aborted: abortedTransactions ?? [] };
-      } else if (throttleTimeMs === 0 && ++emptyCount === EMPTY_FETCHES_MAX) {
+        yield { batches, aborted };
+      } else if (++emptyCount === EMPTY_FETCHES_MAX) {
         const readableEnd = this.isCommittedOnly ? lastStableOffset : highWatermark;
         if (readableEnd >= endOffset && isComplete)
           throw new CopyError(
@@ -112,44 +108,27 @@ export class PartitionReader {
     );
   }
 
-  #checked(records: Buffer | null): readonly Buffer[] {
+  #checked(records: Buffer): readonly Buffer[] {
     try {
-      return records === null ? [] : checkedBatches(records);
+      return checkedBatches(records);
     } catch (error) {
       throw new CopyError(`${partitionName(this.at)}: ${(error as Error).message}`);
     }
   }
 
-  #fetch(fetchOffset: number, partitionMaxBytes: number) {
-    const { partition, topic } = this.at;
-    return this.#atLeader(async (connection) => {
-      const { errorCode, responses, throttleTimeMs } = await connection.send(
-        exchange,
-        {
-          maxWaitMs: EMPTY_WAIT_MS,
-          minBytes: 1,
-          isolationLevel: Number(this.isCommittedOnly),
-          topics: [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes }] }],
-        },
-        EMPTY_WAIT_MS,
+  /** Repeats a throttled request. The broker delays the next one until the quota allows it. */
+  async #fetch(offset: number, sizeBytesMax: number): Promise<FetchedPartition> {
+    const { at, isCommittedOnly } = this;
+    const position = { topic: at.topic, partition: at.partition, offset };
+    const options = { isCommittedOnly, waitMs: EMPTY_WAIT_MS, sizeBytesMax };
+    for (;;) {
+      const data = await this.#atLeader((connection) => fetchPartition(connection, position, options));
+      if (data === 'throttled') continue;
+      if (data.errorCode === ErrorCode.NONE) return data;
+      throw new CopyError(
+        `${partitionName(at)}, offset ${offset}: the partition was truncated, or its records were deleted, while it was read`,
       );
-      const about = `${partitionName(this.at)}, offset ${fetchOffset}`;
-      check(errorCode, about);
-      // A throttled response has no partitions.
-      const data = responses[0]?.partitions[0];
-      if (data?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
-        throw new CopyError(
-          `${about}: the partition was truncated, or its records were deleted, while it was read`,
-        );
-      check(data?.errorCode ?? 0, about);
-      const {
-        abortedTransactions = null,
-        highWatermark = -1,
-        lastStableOffset = -1,
-        records = null,
-      } = data ?? {};
-      return { abortedTransactions, highWatermark, lastStableOffset, records, throttleTimeMs };
-    });
+    }
   }
 
   #atLeader<T>(send: (connection: ClientConnection) => Promise<T>): Promise<T> {

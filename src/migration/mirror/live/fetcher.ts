@@ -1,34 +1,23 @@
 /** Fetches all partitions that one broker of the source leads, over a connection of its own. */
-import {
-  ErrorCode,
-  FetchRequest,
-  FetchResponse,
-  ListOffsetsRequest,
-  ListOffsetsResponse,
-  zeroUuid,
-} from '../../../../protocol';
+import { ErrorCode, ListOffsetsRequest, ListOffsetsResponse } from '../../../../protocol';
 import { byTopic, earliestTimestamp, latestTimestamp, partitionKey } from '../../../client/admin/offsets';
 import type { Cluster } from '../../../client/cluster';
 import type { Address, ClientConnection } from '../../../client/connection';
-import { check, ResponseError } from '../../../client/errors';
+import { type FetchPosition, fetchBatches } from '../../../client/consume/fetch-batches';
+import { ResponseError } from '../../../client/errors';
 import { TIMEOUT_MS } from './clients';
 import type { PartitionCopy, Position } from './partition-copy';
 import { problemOf } from './problems';
 import type { Timers } from './timers';
 
 const WAIT_MS = 500;
-/** While partitions are left out because they wait for their commits. */
+/** Fetch wait time while some partitions are paused until their batches commit. */
 const SHORT_WAIT_MS = 20;
 const SIZE_BYTES_MAX = 16 << 20;
 const PARTITION_SIZE_BYTES_MAX = 4 << 20;
 const SHARED_PART_MIN = 16;
-/** Later versions name topics by id. */
-const NAMES_VERSION_MAX = 12;
-const NO_RECORDS = Buffer.alloc(0);
 
-interface Item {
-  readonly topic: string;
-  readonly partition: number;
+interface Item extends FetchPosition {
   readonly copy: PartitionCopy;
   readonly position: Position;
 }
@@ -116,66 +105,39 @@ export class Fetcher {
     const positions = await Promise.all(ready.map((copy) => copy.position()));
     const items = ready.flatMap((copy, at): Item[] => {
       const position = positions[at]!;
-      return position === null
-        ? []
-        : [{ topic: copy.replica.topicName, partition: copy.replica.index, copy, position }];
+      if (position === null) return [];
+      const { index: partition, topicName: topic } = copy.replica;
+      const { epoch: currentLeaderEpoch, topicId } = position.leader;
+      return [{ topic, topicId, partition, currentLeaderEpoch, offset: position.offset, copy, position }];
     });
     if (items.length === 0) return;
-    const hasIds = items.every(({ position }) => position.leader.topicId !== zeroUuid);
-    const exchange = {
-      request: FetchRequest,
-      response: FetchResponse,
-      ...(hasIds ? {} : { versionMax: NAMES_VERSION_MAX }),
-    };
-    const topics = [...byTopic(items)].map(([topic, list]) => ({
-      topic,
-      topicId: list[0]!.position.leader.topicId,
-      partitions: list.map(({ partition, position }) => ({
-        partition,
-        currentLeaderEpoch: position.leader.epoch,
-        fetchOffset: position.offset,
-        partitionMaxBytes: PARTITION_SIZE_BYTES_MAX,
-      })),
-    }));
-    const maxWaitMs = ready.length < copies.length ? SHORT_WAIT_MS : WAIT_MS;
-    const response = await connection.send(
-      exchange,
-      { maxWaitMs, minBytes: 1, maxBytes: SIZE_BYTES_MAX, topics },
-      maxWaitMs,
-    );
-    check(response.errorCode, 'Fetch');
-    const names = new Map(topics.map(({ topic, topicId }) => [topicId, topic]));
-    const byKey = new Map(items.map((item) => [partitionKey(item), item]));
+    const response = await fetchBatches(connection, items, {
+      isCommittedOnly: false,
+      waitMs: ready.length < copies.length ? SHORT_WAIT_MS : WAIT_MS,
+      sizeBytesMax: SIZE_BYTES_MAX,
+      partitionSizeBytesMax: PARTITION_SIZE_BYTES_MAX,
+    });
     const outOfRange: Item[] = [];
     const served: PartitionCopy[] = [];
     let isConclusive = response.throttleTimeMs === 0;
-    for (const { partitions, topic, topicId } of response.responses) {
-      for (const {
+    for (const data of response.partitions) {
+      const {
         errorCode,
         highWatermark,
         logStartOffset,
-        partitionIndex,
+        position: item,
         preferredReadReplica,
         records,
-      } of partitions) {
-        const key = partitionKey({ topic: topic || names.get(topicId)!, partition: partitionIndex });
-        const item = byKey.get(key);
-        byKey.delete(key);
-        if (item === undefined || this.timers.isClosed || !isAwaited(item)) isConclusive = false;
-        else if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) outOfRange.push(item);
-        else if (errorCode !== ErrorCode.NONE) item.copy.retry(new ResponseError(errorCode, 'Fetch').message);
-        else if (preferredReadReplica >= 0)
-          item.copy.retry(`the source redirects to its replica ${preferredReadReplica}`);
-        else {
-          const fetched = {
-            records: detached(records ?? NO_RECORDS),
-            logStartOffset,
-            highWatermark,
-            isConclusive,
-          };
-          if (item.copy.take(item.position, fetched)) served.push(item.copy);
-          isConclusive &&= fetched.records.length === 0;
-        }
+      } = data;
+      if (item === undefined || this.timers.isClosed || !isAwaited(item)) isConclusive = false;
+      else if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) outOfRange.push(item);
+      else if (errorCode !== ErrorCode.NONE) item.copy.retry(new ResponseError(errorCode, 'Fetch').message);
+      else if (preferredReadReplica >= 0)
+        item.copy.retry(`the source redirects to its replica ${preferredReadReplica}`);
+      else {
+        const fetched = { records: detached(records), logStartOffset, highWatermark, isConclusive };
+        if (item.copy.take(item.position, fetched)) served.push(item.copy);
+        isConclusive &&= fetched.records.length === 0;
       }
     }
     rotate(this.#copies, served, ({ replica }) => replica.topicName);

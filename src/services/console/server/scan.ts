@@ -2,32 +2,25 @@
  * Reads a range of one partition in either direction, through Fetch requests of the user and in slices of the event
  * loop. It walks batches, so gaps from compaction, markers and aborted records cost no more than their bytes.
  */
-import { ErrorCode, FetchRequest, FetchResponse } from '../../../../protocol';
+import { ErrorCode } from '../../../../protocol';
 import {
   baseOffsetOf,
-  batchPositions,
   type CompressionCode,
   compressionOf,
   HEADER_SIZE_BYTES,
-  isControl,
-  isTransactional,
   nextOffsetOf,
   producerIdOf,
   RecordCursor,
-  readEndMarker,
-  sizeBytesOf,
 } from '../../../../protocol/batch';
 import { partitionName } from '../../../client/admin/offsets';
+import { type Batch, fetchClassified } from '../../../client/consume/fetch-batches';
 import { check } from '../../../client/errors';
-import type { RecordRow } from './api';
 import type { Context } from './context';
 import { ConsoleError } from './errors';
 import { LARGE_BATCH_SIZE_BYTES } from './large-batches';
 import { outcomesIn } from './outcomes';
 import { leaderOf, type Range } from './ranges';
 import { StoredRecord } from './stored-record';
-
-const exchange = { request: FetchRequest, response: FetchResponse, versionMax: 12 };
 
 const FETCH_SIZE_BYTES = 512 * 1024;
 const DECOMPRESSED_SIZE_BYTES_MAX = 64 * 1024 * 1024;
@@ -60,11 +53,6 @@ export class Meter {
   hidden = 0;
 }
 
-interface Batch {
-  readonly bytes: Buffer;
-  readonly kind: RecordRow['kind'];
-}
-
 /** Shrinks `range` as it goes: it always excludes the records that were yielded. */
 export async function* scan(
   context: Context,
@@ -79,7 +67,7 @@ export async function* scan(
   while (range.startOffset < range.endOffset && !isExhausted()) {
     if (isLent && previous !== undefined) context.buffers.recycle(previous.bytes);
     const from = isBackward ? Math.max(range.startOffset, range.endOffset - span) : range.startOffset;
-    const { batches, logStartOffset } = await fetchBatches(context, range, from, sizeBytes);
+    const { batches, logStartOffset } = await fetchRange(context, range, from, sizeBytes);
     previous = batches[0];
     await context.pause();
     if (logStartOffset > from) {
@@ -215,7 +203,7 @@ async function decompressed(context: Context, batch: Buffer, range: Range): Prom
   );
 }
 
-async function fetchBatches(
+async function fetchRange(
   context: Context,
   range: Range,
   fetchOffset: number,
@@ -226,73 +214,23 @@ async function fetchBatches(
   const leaderId = leaderOf(context, range);
   if (leaderId < 0) check(ErrorCode.LEADER_NOT_AVAILABLE, about);
   const connection = await context.cluster.broker(leaderId);
-  const fetch = async (isolationLevel: number) => {
-    const topics = [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: maxBytes }] }];
-    const response = await connection.send(exchange, {
-      maxWaitMs: 0,
-      minBytes: 0,
-      maxBytes,
-      isolationLevel,
-      topics,
-    });
-    check(response.errorCode, about);
-    const data = response.responses[0]?.partitions[0];
-    // A throttled response is empty, which must not look like the end of the log.
-    if (data === undefined || (response.throttleTimeMs > 0 && !data.records?.length))
-      throw new ConsoleError('busy', `${about}: the quota of ${context.principal} is used up`);
-    if (data.errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE || data.logStartOffset <= fetchOffset)
-      check(data.errorCode, about);
-    return data;
-  };
-  // Only read_committed lists the aborted transactions, and only read_uncommitted gets past an open one.
-  const committed = await fetch(1);
-  const isStable = committed.errorCode !== ErrorCode.NONE || fetchOffset < committed.lastStableOffset;
-  const { abortedTransactions, logStartOffset, records } = isStable ? committed : await fetch(0);
-  if ((records?.length ?? 0) > LARGE_BATCH_SIZE_BYTES) context.reserveLargeBatch();
-  const all =
-    records === null
-      ? []
-      : [...batchPositions(records)].map((at) => records.subarray(at, at + sizeBytesOf(records, at)));
-  const batches = classify(all, abortedTransactions ?? [], isStable);
+  const data = await fetchClassified(connection, { topic, partition, offset: fetchOffset }, maxBytes);
+  if (data === 'throttled')
+    throw new ConsoleError('busy', `${about}: the quota of ${context.principal} is used up`);
+  const { batches, errorCode, logStartOffset, records } = data;
+  if (logStartOffset <= fetchOffset) check(errorCode, about);
+  if (records.length > LARGE_BATCH_SIZE_BYTES) context.reserveLargeBatch();
   if (!batches.some(({ kind }) => kind === 'open')) return { batches, logStartOffset };
   // A transaction that has ended behind an open one may have its marker beyond this response.
-  const outcomeOf = await outcomesIn(context, range, baseOffsetOf(all[0]!, 0), nextOffsetOf(all.at(-1)!, 0));
+  const outcomeOf = await outcomesIn(
+    context,
+    range,
+    baseOffsetOf(batches[0]!.bytes, 0),
+    nextOffsetOf(batches.at(-1)!.bytes, 0),
+  );
   const resolved = batches.map(({ bytes, kind }) => ({
     bytes,
     kind: kind === 'open' ? outcomeOf(producerIdOf(bytes, 0), baseOffsetOf(bytes, 0)) : kind,
   }));
   return { batches: resolved, logStartOffset };
-}
-
-/** The outcome of a transactional batch is in the next marker of its producer, or else in the list of aborted transactions. */
-function classify(
-  batches: readonly Buffer[],
-  aborted: readonly { producerId: number; firstOffset: number }[],
-  isStable: boolean,
-): Batch[] {
-  const endings = new Map<number, boolean>();
-  const lastMarkers = new Map<number, number>();
-  const kindOf = (bytes: Buffer): Batch['kind'] => {
-    if (!isTransactional(bytes, 0) && !isControl(bytes, 0)) return 'record';
-    const [producerId, offset] = [producerIdOf(bytes, 0), baseOffsetOf(bytes, 0)];
-    if (isControl(bytes, 0)) {
-      const isCommit = readEndMarker(bytes, 0)?.isCommit ?? true;
-      endings.set(producerId, isCommit);
-      return isCommit ? 'commit' : 'abort';
-    }
-    const isCommitted = endings.get(producerId);
-    if (isCommitted !== undefined) return isCommitted ? 'record' : 'aborted';
-    if (!isStable) return 'open';
-    const since = lastMarkers.get(producerId) ?? -1;
-    const isAborted = aborted.some(
-      (one) => one.producerId === producerId && one.firstOffset > since && one.firstOffset <= offset,
-    );
-    return isAborted ? 'aborted' : 'record';
-  };
-  for (const bytes of batches)
-    if (isControl(bytes, 0)) lastMarkers.set(producerIdOf(bytes, 0), baseOffsetOf(bytes, 0));
-  return batches
-    .toReversed()
-    .map((bytes) => ({ bytes, kind: kindOf(bytes) }))
-    .reverse();
 }

@@ -8,15 +8,9 @@
  *
  * The broker forgets a producer after `producer.id.expiration.ms` (a day), so a request must not be delayed that long.
  */
+import { ErrorCode } from '../../../../protocol';
 import {
-  ErrorCode,
-  FetchRequest,
-  FetchResponse,
-  ProduceRequest,
-  ProduceResponse,
-} from '../../../../protocol';
-import {
-  batchEnd,
+  batchPositions,
   buildBatch,
   isControl,
   lastSequenceOf,
@@ -27,7 +21,9 @@ import {
 } from '../../../../protocol/batch';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets';
 import type { Cluster, Topic } from '../../../client/cluster';
+import { fetchPartition } from '../../../client/consume/fetch-batches';
 import { check, ResponseError } from '../../../client/errors';
+import { sendBatch } from '../../../client/produce/send-batch';
 import { randomOctets } from '../../../client/random';
 import { DEFAULT_CONTEXT } from '../../registry/state/names';
 import { RegistryState } from '../../registry/state/state';
@@ -43,10 +39,6 @@ const EPOCH_KEY = Buffer.from('{"keytype":"NOOP","subject":"pyralog.epoch","magi
 const FETCH_SIZE_BYTES = 1024 * 1024;
 /** A reader that has been away for longer may have missed a tombstone that compaction has removed since. */
 const ABSENCE_MS_MAX = 3_600_000;
-
-// From version 13 on topics are named by id; names work with brokers of every version.
-const fetchExchange = { request: FetchRequest, response: FetchResponse, versionMax: 12 };
-const produceExchange = { request: ProduceRequest, response: ProduceResponse, versionMax: 12 };
 
 /** The broker has not appended the batch, because its sequence or epoch is not the next one. */
 const conflictCodes: ReadonlySet<number> = new Set<number>([
@@ -164,16 +156,15 @@ export class SchemasLog {
       producerEpoch: turn.epoch,
       baseSequence: turn.sequence,
     });
-    const { timeoutMs } = this.#cluster;
-    return this.#onLeader(async ({ name, partitions }) => {
-      const connection = await this.#cluster.broker(partitions[0]!.leaderId);
-      const topicData = [{ name, partitionData: [{ index: 0, records: batch }] }];
-      const response = await connection.send(produceExchange, { acks: -1, timeoutMs, topicData }, timeoutMs);
-      const { errorCode, errorMessage } = response.responses[0]!.partitionResponses[0]!;
-      if (conflictCodes.has(errorCode)) return new ResponseError(errorCode, `Topic ${name}`, errorMessage);
-      check(errorCode, `Topic ${name}`, errorMessage);
-      return null;
+    const topic = this.#topic;
+    const { errorCode, errorMessage } = await sendBatch(this.#cluster, {
+      topic,
+      partition: 0,
+      records: batch,
     });
+    if (conflictCodes.has(errorCode)) return new ResponseError(errorCode, `Topic ${topic}`, errorMessage);
+    check(errorCode, `Topic ${topic}`, errorMessage);
+    return null;
   }
 
   #onLeader<T>(operation: (topic: Topic) => Promise<T>): Promise<T> {
@@ -213,28 +204,20 @@ export class SchemasLog {
   async #fetch(topic: Topic, replica: Replica, endOffset: number): Promise<void> {
     const connection = await this.#cluster.broker(topic.partitions[0]!.leaderId);
     const fetchOffset = replica.nextOffset;
-    const response = await connection.send(fetchExchange, {
-      maxWaitMs: 0,
-      minBytes: 1,
-      maxBytes: FETCH_SIZE_BYTES,
-      topics: [
-        {
-          topic: topic.name,
-          partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: FETCH_SIZE_BYTES }],
-        },
-      ],
-    });
+    const data = await fetchPartition(
+      connection,
+      { topic: topic.name, partition: 0, offset: fetchOffset },
+      { isCommittedOnly: false, waitMs: 0, sizeBytesMax: FETCH_SIZE_BYTES },
+    );
     const about = `Topic ${topic.name}, offset ${fetchOffset}`;
-    check(response.errorCode, about);
-    const data = response.responses[0]?.partitions[0];
-    if (data?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+    // The caller retries OFFSET_NOT_AVAILABLE.
+    if (data === 'throttled')
+      throw new ResponseError(ErrorCode.OFFSET_NOT_AVAILABLE, about, 'a quota throttles the reads');
+    if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       const startOffset = (await listOffsets(this.#cluster, topic, earliestTimestamp, [0])).get(0)!;
       replica.nextOffset = Math.max(fetchOffset, startOffset);
-    } else check(data?.errorCode ?? ErrorCode.NONE, about);
-    const batches = data?.records ?? Buffer.alloc(0);
-    for (let at = 0; batchEnd(batches, at) >= 0; at = batchEnd(batches, at))
-      this.#apply(replica, batches, at);
-    // A fetch that a quota throttles is empty. The error is retriable.
+    }
+    for (const at of batchPositions(data.records)) this.#apply(replica, data.records, at);
     if (replica.nextOffset === fetchOffset)
       check(
         ErrorCode.OFFSET_NOT_AVAILABLE,
