@@ -79,7 +79,7 @@ export interface JournalConfig {
   readonly lazySizeBytesMax: number;
   /**
    * Bytes of large batches kept in memory for readers, because they are not in the page cache. Freed after
-   * two minutes without a large batch. If negative or omitted: a sixteenth of the memory, at most 1 GiB.
+   * two minutes without a large batch. If negative or omitted: `lazySizeBytesMax`, at most 16 MiB.
    */
   readonly recentSizeBytesMax?: number;
   /**

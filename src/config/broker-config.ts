@@ -1,5 +1,6 @@
 /** Broker settings from a properties file, `--override`, the metadata log and Kafka's defaults. */
 import type { JournalConfig } from '../../storage';
+import { DEFAULT_MEMORY_PLAN, type MemoryPlan } from '../host/memory-plan';
 import { addressCounts, checkBrokerTogether } from './broker-checks';
 import { brokerKeyRows } from './broker-keys';
 import { javaProperty } from './java-options';
@@ -68,9 +69,10 @@ export interface BrokerConfig {
   /** Limit on the bytes of all requests in progress. Above it sockets are not read. */
   readonly queuedRequestSizeBytesMax: number;
   readonly maxRequestPartitionSizeLimit: number;
-  /** -1: derived from the machine's memory. */
   readonly maxDecompressedBatchSizeBytes: number;
   readonly journal: JournalConfig;
+  /** The defaults of buffer sizes come from it. Where a setting exists, read the setting. */
+  readonly memory: MemoryPlan;
   readonly connectionsPerAddressOverrides: ReadonlyMap<string, number>;
   /** Values from the file and the overrides. */
   readonly settings: ReadonlyMap<string, string>;
@@ -96,6 +98,7 @@ export interface BrokerConfigInput {
   readonly overrides: ReadonlyMap<string, string>;
   /** Used by `config.providers`. If absent, variables in settings are left unresolved. */
   readonly sources?: ConfigSources;
+  readonly memory?: MemoryPlan;
 }
 
 export type LoadedBrokerConfig = BuiltConfig & {
@@ -115,6 +118,19 @@ export const brokerKeys: ReadonlyMap<string, ConfigKey> = new Map(
     { name, type, defaultValue, validValues, updateMode },
   ]),
 );
+
+/** Settings whose default is smaller on a machine with little memory. */
+const plannedKeys: ReadonlyMap<string, keyof MemoryPlan> = new Map<IntegerKey, keyof MemoryPlan>([
+  ['authentication.pending.bytes', 'unauthenticatedBytes'],
+  ['cluster.unsent.bytes', 'linkBacklogBytes'],
+  ['fetch.unsent.bytes', 'fetchedBytes'],
+  ['journal.lazy.bytes', 'lazyBatchesBytes'],
+  ['log.cleaner.dedupe.buffer.size', 'keyMapBytes'],
+  ['queued.request.bytes', 'queuedRequestsBytes'],
+  ['socket.incomplete.request.bytes', 'incompleteRequestsBytes'],
+  ['socket.unsent.response.bytes', 'unsentResponsesBytes'],
+  ['telemetry.total.bytes', 'cacheBytes'],
+]);
 
 export const DEFAULT_ADMIN_PORT = '9644';
 
@@ -144,7 +160,8 @@ function isOfSeveral(overrides: ReadonlyMap<string, string>): boolean {
   return addresses.some((key) => listElements(overrides.get(key) ?? '').length > 1);
 }
 
-export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput): LoadedBrokerConfig {
+export function loadBrokerConfig(input: BrokerConfigInput): LoadedBrokerConfig {
+  const { file, overrides, sources, memory = DEFAULT_MEMORY_PLAN } = input;
   const errors: string[] = [];
   const shipped = new Map(isOfSeveral(overrides) ? shippedClusterValues : shippedValues);
   // The shipped directory is a default, and log.dirs would override log.dir.
@@ -184,7 +201,8 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
   };
   if (errors.length > 0) return { errors, config: null, ...notes };
   const shippedKeys = new Set(file === null ? [...shipped.keys()].filter((key) => !overrides.has(key)) : []);
-  const built = buildConfig(settings, shippedKeys, NOTHING_DYNAMIC, (name) => sources?.variable(name));
+  const environmentVariable: ConfigSources['variable'] = (name) => sources?.variable(name);
+  const built = buildConfig({ settings, shippedKeys, environmentVariable, memory }, NOTHING_DYNAMIC);
   const coordinator = settings.get('zookeeper.connect');
   if (coordinator !== undefined && built.config?.cluster === null) {
     warnings.push(
@@ -265,8 +283,8 @@ export class LiveBrokerConfig {
         }),
       );
     const layers = { broker: valid(dynamic.broker), cluster: valid(dynamic.cluster) };
-    const { dynamic: before, environmentVariable, settings, shippedKeys } = this.#current;
-    const { config, errors } = buildConfig(settings, shippedKeys, layers, environmentVariable);
+    const before = this.#current.dynamic;
+    const { config, errors } = buildConfig(this.#current, layers);
     const withTls = (layer: keyof DynamicSettings): ReadonlyMap<string, string> =>
       new Map([
         ...[...before[layer]].filter(([name]) => !affectsTls(name)),
@@ -274,12 +292,7 @@ export class LiveBrokerConfig {
       ]);
     this.#current =
       config ??
-      buildConfig(
-        settings,
-        shippedKeys,
-        { broker: withTls('broker'), cluster: withTls('cluster') },
-        environmentVariable,
-      ).config ??
+      buildConfig(this.#current, { broker: withTls('broker'), cluster: withTls('cluster') }).config ??
       this.#current;
     return [...problems, ...(errors ?? [])];
   }
@@ -300,17 +313,21 @@ export function defaultBrokerConfig(overrides: Readonly<Record<string, string>> 
 }
 
 function buildConfig(
-  set: ReadonlyMap<string, string>,
-  shippedKeys: ReadonlySet<string>,
+  fixed: Pick<BrokerConfig, 'environmentVariable' | 'memory' | 'settings' | 'shippedKeys'>,
   dynamic: DynamicSettings,
-  environmentVariable: ConfigSources['variable'],
 ): BuiltConfig {
-  const defaultValue = (key: string): string | null => brokerKeys.get(key)?.defaultValue ?? null;
+  const { environmentVariable, memory, settings: set, shippedKeys } = fixed;
+  const defaultValue = (key: string): string | null => {
+    const part = plannedKeys.get(key);
+    return part === undefined ? (brokerKeys.get(key)?.defaultValue ?? null) : String(memory[part]);
+  };
   const value = (key: string): string | null =>
     dynamic.broker.get(key) ?? dynamic.cluster.get(key) ?? set.get(key) ?? defaultValue(key);
   const errors = checkBrokerTogether(value);
   const integer = (key: IntegerKey): number => integerValue(value(key)!);
   const boolean = (key: BooleanKey): boolean => booleanValue(value(key)!);
+  const orPlanned = (key: IntegerKey, plannedBytes: number): number =>
+    integer(key) < 0 ? plannedBytes : integer(key);
   const lazySizeBytes = integer('journal.lazy.bytes');
   // Unwritten batches should fit in half of the disk reserve, which has the size of a journal file.
   const safeLazySizeBytes = Math.max(integer('journal.file.bytes') / 2, lazySizeBytes / 2);
@@ -352,20 +369,21 @@ function buildConfig(
     connectionIdleMsMax: integer('connections.max.idle.ms'),
     queuedRequestSizeBytesMax: queued > 0 ? queued : integer('queued.request.bytes'),
     maxRequestPartitionSizeLimit: integer('max.request.partition.size.limit'),
-    maxDecompressedBatchSizeBytes: integer('max.decompressed.batch.bytes'),
+    maxDecompressedBatchSizeBytes: orPlanned('max.decompressed.batch.bytes', memory.decompressedBatchBytes),
     journal: {
       fileSizeBytes: integer('journal.file.bytes'),
       bypassSizeBytesMin: integer('journal.bypass.bytes'),
       lazySizeBytesMax: set.has('journal.lazy.bytes')
         ? lazySizeBytes
         : Math.min(lazySizeBytes, safeLazySizeBytes),
-      recentSizeBytesMax: integer('journal.recent.bytes'),
+      recentSizeBytesMax: orPlanned('journal.recent.bytes', memory.recentBatchesBytes),
       recycledSizeBytesMax: integer('journal.spare.bytes'),
       unsentSizeBytesMax: integer('fetch.unsent.bytes'),
       // A stalled disk must not stop the heartbeats to other brokers.
       blockingMsMax: cluster === null ? integer('disk.blocking.ms') : 0,
     },
     connectionsPerAddressOverrides: addressCounts(value('max.connections.per.ip.overrides')!),
+    memory,
     settings: set,
     shippedKeys,
     dynamic,

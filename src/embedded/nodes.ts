@@ -5,6 +5,7 @@ import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/b
 import { type BrokerConfig, loadBrokerConfig } from '../config/broker-config';
 import { storeDirectory } from '../data-dir/location';
 import type { Listener } from '../host/host';
+import { nodeMemoryPlan } from '../host/node/heap';
 import { nodeHost } from '../host/node/host';
 import { API_NAMES, ApiPorts, type WithApis } from '../launch/apis';
 import { startInDirectory } from '../launch/directory-broker';
@@ -36,11 +37,14 @@ type StartOptions = Omit<BrokerOptions, 'host'>;
 
 const DEFAULT_MEMORY_BYTES_MAX = 1024 ** 3;
 
-/**
- * A journal in memory protects nothing, and its files are written in full when they are created: small ones
- * start faster and use less memory.
- */
-const MEMORY_JOURNAL_FILE_BYTES = 2 * 1024 * 1024;
+const IN_MEMORY_DEFAULTS = {
+  // A journal in memory protects nothing, and its files are written in full when they are created: small ones
+  // start faster and use less memory.
+  'journal.file.bytes': String(2 * 1024 * 1024),
+  // Spare files and a cache of recent batches save work on a disk. Here they would only hold memory.
+  'journal.spare.bytes': '0',
+  'journal.recent.bytes': String(4 * 1024 * 1024),
+};
 
 const PORT_ATTEMPTS = 5;
 
@@ -234,7 +238,7 @@ function startAt(storage: NodeStorage, options: StartOptions): Promise<RunningBr
 }
 
 async function startInMemory(disk: MemoryDisk, options: StartOptions): Promise<RunningBroker> {
-  const running = await startBroker({ host: nodeHost(disk), ...options });
+  const running = await startBroker({ host: nodeHost(disk, options.config.memory), ...options });
   const stop = async (): Promise<void> => {
     // The data is discarded with the broker, so writes blocked by a full disk need not wait.
     disk.liftLimit();
@@ -285,9 +289,11 @@ function configOf(options: NodesOptions): BrokerConfig {
     const address = host.includes(':') ? `[${host}]` : host;
     overrides.set('listeners', `PLAINTEXT://${address}:${options.port ?? 0}`);
   }
-  if (!isDirectory(options.storage) && !overrides.has('journal.file.bytes'))
-    overrides.set('journal.file.bytes', String(MEMORY_JOURNAL_FILE_BYTES));
-  const { config, errors, warnings } = loadBrokerConfig({ file: null, overrides });
+  if (!isDirectory(options.storage))
+    for (const [key, value] of Object.entries(IN_MEMORY_DEFAULTS))
+      overrides.set(key, overrides.get(key) ?? value);
+  const memory = nodeMemoryPlan(options);
+  const { config, errors, warnings } = loadBrokerConfig({ file: null, overrides, memory });
   // Unlike a file, which may be shared with other brokers, these keys are for this one, so an unknown key is
   // an error.
   problems.push(...warnings.map((message) => message.replace(' is ignored.', '')), ...(errors ?? []));

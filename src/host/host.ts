@@ -198,7 +198,7 @@ export interface Host {
   readonly idFloors?: IdFloors | undefined;
   /** Absent without test controls. */
   readonly issuedIds?: IssuedIds;
-  /** The heap limit of the process. Absent if the host has no such limit. */
+  /** This broker's part of the heap (memory-plan.ts). Absent if the host has no such limit. */
   heapLimitBytes?(): number;
   /** Clients are waiting for elections: the host should postpone its background work. Called for each partition. */
   readonly onFailover?: (() => void) | undefined;

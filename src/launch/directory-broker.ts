@@ -38,7 +38,7 @@ export async function startInDirectory(
   let broker: RunningBroker;
   try {
     const idFloors = readIdFloors(directory);
-    const host = { ...nodeHost(nodeDisk(directory, monotonicMs)), idFloors, onFailover };
+    const host = { ...nodeHost(nodeDisk(directory, monotonicMs), rest.config.memory), idFloors, onFailover };
     broker = await startBroker({ host, ...rest });
   } catch (error) {
     lock.release();

@@ -29,29 +29,15 @@ export function logConfigOf(
   };
 }
 
-const DECOMPRESSED_SIZE_BYTES_MIN = 128 << 20;
-const DECOMPRESSED_SIZE_BYTES_MAX = 2 ** 31 - 1;
-
-/** One batch is decompressed at a time, and a quarter leaves room for a second copy of its records. */
-const memoryShare = (memorySizeBytes: number): number =>
-  Math.min(Math.max(memorySizeBytes / 4, DECOMPRESSED_SIZE_BYTES_MIN), DECOMPRESSED_SIZE_BYTES_MAX);
-
-/** @param memorySizeBytes  Memory of the machine; 0 if it is not known. */
-export function validationOf(
-  topicName: string,
-  index: number,
-  config: TopicConfig,
-  memorySizeBytes: number,
-): ValidateConfig {
-  const { compressionType, compressionLevels, maxDecompressedBatchSizeBytes: batchSizeBytesMax } = config;
+export function validationOf(topicName: string, index: number, config: TopicConfig): ValidateConfig {
+  const { compressionType, compressionLevels } = config;
   const hasLevel = compressionType === 'gzip' || compressionType === 'lz4' || compressionType === 'zstd';
   return {
     partitionName: `${topicName}-${index}`,
     messageSizeBytesMax: config.maxMessageSizeBytes,
     segmentSizeBytesMax: config.segmentSizeBytes,
     decompressedSizeBytesMax: config.maxDecompressedSizeBytes,
-    decompressedBatchSizeBytesMax:
-      batchSizeBytesMax < 0 ? Math.floor(memoryShare(memorySizeBytes)) : batchSizeBytesMax,
+    decompressedBatchSizeBytesMax: config.maxDecompressedBatchSizeBytes,
     isCompacted: config.cleanupPolicies.compact,
     timestampType: config.timestampType,
     timestampBeforeMsMax: config.timestampBeforeMaxMs,

@@ -65,8 +65,6 @@ export class ListenError extends Error {
   }
 }
 
-/** Limit on free read buffers that are kept for later requests. */
-const pooledSizeBytesMax = 32 * 1024 * 1024;
 /** Interval of the sweep without an idle timeout. */
 const sweepMs = 150_000;
 
@@ -105,7 +103,7 @@ class RunningServer implements Server {
       quotas,
       dispatcher: dispatcher(handlers, services, (info, reason) => this.#abort(info, reason)),
       framePool: new FramePool({
-        pooledSizeBytesMax,
+        pooledSizeBytesMax: config.memory.framePoolBytes,
         scarceSizeBytes: config.queuedRequestSizeBytesMax + incompleteSizeBytesMax,
       }),
       inFlight: new FramesInFlight(host.monotonic, config.queuedRequestSizeBytesMax, this.#connections),

@@ -46,7 +46,6 @@ export class ControlledDisk {
     const own: Record<string, unknown> = {
       alignmentBytes: real.alignmentBytes,
       location: real.location,
-      memorySizeBytes: real.memorySizeBytes,
       openFilesMax: real.openFilesMax,
       allocateAligned: real.allocateAligned.bind(real),
       borrowAligned: real.borrowAligned?.bind(real),

@@ -4,7 +4,6 @@
  */
 
 import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 import { assert } from '../../src/assert';
 import type { BlockingLimit } from './blocking';
@@ -84,12 +83,6 @@ function borrowAligned(sizeBytes: number): Buffer {
 
 function giveBack(memory: Buffer): void {
   (memory.buffer as unknown as { resize(sizeBytes: number): void }).resize(0);
-}
-
-/** Memory of the machine, or of the container if that has less. */
-function memorySizeBytes(): number {
-  const limit = process.constrainedMemory();
-  return Math.min(os.totalmem(), limit === undefined || limit === 0 ? Number.POSITIVE_INFINITY : limit);
 }
 
 /** Descriptors that are left for connections, which need one each. */
@@ -307,7 +300,6 @@ class NodeDisk implements Disk {
   readonly allocateAligned = allocateAligned;
   readonly borrowAligned = borrowAligned;
   readonly giveBack = giveBack;
-  readonly memorySizeBytes = memorySizeBytes();
   readonly openFilesMax = openFilesMax();
 
   private readonly device: Device;

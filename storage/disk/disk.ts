@@ -88,8 +88,6 @@ export interface Disk {
   borrowAligned?(sizeBytes: number): Buffer;
   /** Frees borrowed memory. No view of it may be used afterwards. */
   giveBack?(memory: Buffer): void;
-  /** Memory that the process may use; undefined if unknown. */
-  readonly memorySizeBytes?: number;
   /** Number of files that should be open at once; undefined if unknown. */
   readonly openFilesMax?: number;
   open(path: string, options: OpenOptions, done: Done<DiskFile>): void;

@@ -11,8 +11,6 @@ import type { TailEntry } from '../log/tail-entry';
 import { EntryKind, type LogStoreOptions } from '../types';
 import { FEW_LOGS_SIZE_BYTES } from './lazy-memory';
 
-/** Enough for consumers that keep up. Less memory is also faster, because it is reused sooner. */
-const KEPT_SIZE_BYTES_MAX = 64 << 20;
 /** All of it is freed after this time, or at most twice as long, without a new direct write. */
 const KEPT_MS = 120_000;
 /** Pause between two slabs, because freeing one blocks the event loop for some milliseconds. */
@@ -48,9 +46,7 @@ export class Extents {
   ) {
     this.#idle = idle;
     const wanted = journal.recentSizeBytesMax ?? -1;
-    const share = Math.min((disk.memorySizeBytes ?? 0) / 16, KEPT_SIZE_BYTES_MAX);
-    const leastBytes = Math.min(journal.lazySizeBytesMax, FEW_LOGS_SIZE_BYTES);
-    this.#keptSizeBytesMax = wanted >= 0 ? wanted : Math.max(share, leastBytes);
+    this.#keptSizeBytesMax = wanted >= 0 ? wanted : Math.min(journal.lazySizeBytesMax, FEW_LOGS_SIZE_BYTES);
     const slabSizeBytes = roundUp(this.#keptSizeBytesMax / SLABS, disk.alignmentBytes);
     this.#arena = new Arena(disk, {
       slabSizeBytes: Math.max(slabSizeBytesMin, Math.min(slabSizeBytes, SLAB_SIZE_BYTES_MAX)),

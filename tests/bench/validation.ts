@@ -106,8 +106,8 @@ function idCheckNs({ registry }: TestRegistry, records: Buffer): number {
   });
   const settings = new Map([['value.schema.validation', 'id']]);
   const parts = resolveSchemaValidation(settings)!;
-  const plain = validationOf('id', 0, resolveTopicConfig(new Map(), defaultBrokerConfig()), 0);
-  const checked = validationOf('id', 0, resolveTopicConfig(settings, defaultBrokerConfig()), 0);
+  const plain = validationOf('id', 0, resolveTopicConfig(new Map(), defaultBrokerConfig()));
+  const checked = validationOf('id', 0, resolveTopicConfig(settings, defaultBrokerConfig()));
   const [batchCount, nowMs] = [2_000, Date.now()];
   const measure = (checksIds: boolean): number => {
     let acceptedCount = 0;

@@ -121,7 +121,7 @@ export const bans: readonly Ban[] = [
     instead: 'only main.ts reads the environment and ends the process',
     pattern: /\bprocess\.(?:env|argv|exit|on|once|cwd)\b/g,
     where: product,
-    except: [...worldFiles.main, ...worldFiles.lock],
+    except: [...worldFiles.main, ...worldFiles.lock, 'src/host/node/heap.ts'],
     bad: ['const home = process.env.HOME;', 'process.exit(1);'],
     good: ['process.platform', 'const process1 = { exits: 1 };'],
   },

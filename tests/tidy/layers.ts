@@ -277,6 +277,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'cli/parse': ['text'],
   // A broker in a process of its own.
   'cli/start': [
+    'host/node',
     'services/standalone',
     'protocol',
     'version',

@@ -13,6 +13,7 @@ import { listElements } from '../../config/keys';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
 import { clientListener, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
+import { nodeMemoryPlan } from '../../host/node/heap';
 import { hasIdentity, hasKafkaData } from '../../launch/directory-contents';
 import { forLocalNodes, LOCAL_NODES_MAX, localNodeOverrides, ONE_COPY } from '../../launch/local-nodes';
 import type { Logger } from '../../telemetry/logger';
@@ -191,7 +192,8 @@ function readConfig(
     variable: (name: string) => process.env[name],
     file: (path: string) => decodeText(readFileSync(path), 'replace'),
   };
-  const { config, errors, warnings, withoutEffect } = loadBrokerConfig({ file, overrides, sources });
+  const memory = nodeMemoryPlan(options);
+  const { config, errors, warnings, withoutEffect } = loadBrokerConfig({ file, overrides, sources, memory });
   const named = (message: string): string => environment?.named(message, overrides) ?? message;
   for (const warning of warnings) logger?.warn(named(warning));
   if (config === null) throw new UsageError(errors.map(named).join('\n'));

@@ -1,12 +1,48 @@
-/** The size of the old generation at which V8 ends the process. */
+/** Finds out how much memory this process may use. */
+import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import { type MemoryPlan, planMemory } from '../memory-plan';
 
 const MIB = 1024 * 1024;
+/** By default, V8's young generation is at most this share of the whole heap. */
+const YOUNG_SHARE_MAX = 0.1;
 
-export function heapLimitBytes(): number {
-  const totalBytes = getHeapStatistics().heap_size_limit;
-  // V8's limit includes the young generation, which holds no long-lived objects. It is smaller on machines
-  // with little memory.
-  const youngBytesMax = (Number.parseInt(process.versions.node, 10) < 23 ? 48 : 192) * MIB;
-  return Math.max(totalBytes - youngBytesMax, totalBytes / 2);
+export interface MemorySharing {
+  /** Processes that share the container or machine. */
+  readonly processes?: number | undefined;
+  /** Brokers in this process. */
+  readonly nodes?: number | undefined;
 }
+
+export function nodeMemoryPlan({ processes = 1, nodes = 1 }: MemorySharing = {}): MemoryPlan {
+  // Without a limit, Node returns undefined, 0 or about 2^64, depending on its version.
+  const totalBytes =
+    Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY) / processes;
+  const options = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
+  const major = Number.parseInt(process.versions.node, 10);
+  return planMemory(
+    { totalBytes, ...oldGeneration(getHeapStatistics().heap_size_limit, options, major) },
+    nodes,
+  );
+}
+
+/** V8 reports only the limit of the whole heap, whose young generation holds no long-lived objects. */
+export function oldGeneration(
+  wholeBytes: number,
+  nodeOptions: string,
+  nodeMajor: number,
+): { readonly heapLimitBytes: number; readonly isHeapLimitSet: boolean } {
+  const options = nodeOptions.replaceAll('_', '-');
+  const bytesOf = (flag: string): number =>
+    Number([...options.matchAll(new RegExp(`--${flag}="?(\\d+)`, 'g'))].at(-1)?.[1] ?? 0) * MIB;
+  const oldBytes = bytesOf('max-old-space-size');
+  if (oldBytes > 0 && oldBytes < wholeBytes) return { heapLimitBytes: oldBytes, isHeapLimitSet: true };
+  const youngBytes =
+    3 * bytesOf('max-semi-space-size') ||
+    Math.min((nodeMajor < 23 ? 48 : 192) * MIB, wholeBytes * YOUNG_SHARE_MAX);
+  const isHeapLimitSet = /--max-(?:heap-size|old-space-size-percentage)\b/.test(options);
+  return { heapLimitBytes: wholeBytes - youngBytes, isHeapLimitSet };
+}
+
+/** The heap of a process that runs one broker or service. */
+export const heapLimitBytes = (): number => nodeMemoryPlan().heapBytes;

@@ -10,7 +10,7 @@ import { nodeCodecs } from '../../../protocol/batch';
 import type { Disk } from '../../../storage';
 import type { Host, Listener, MonotonicClock, Network, Random, Timer, TlsSettings } from '../host';
 import { realProcess } from './globals';
-import { heapLimitBytes } from './heap';
+import { nodeMemoryPlan } from './heap';
 import { createMixedServer } from './mixed-server';
 import { ownersFiles } from './owners-files';
 import { checkTls, connectSecurely, createSecureServer, type Handshake } from './secure-server';
@@ -37,7 +37,7 @@ export function monotonicMs(): number {
   return originMs + (time[0] - originS) * 1e3 + time[1] / 1e6;
 }
 
-export function nodeHost(disk: Disk): Host {
+export function nodeHost(disk: Disk, { heapBytes } = nodeMemoryPlan()): Host {
   const monotonic = nodeClock();
   const turns = nodeTurns(() => performance.now());
   return {
@@ -49,7 +49,7 @@ export function nodeHost(disk: Disk): Host {
     files: ownersFiles,
     web,
     codecs: nodeCodecs(),
-    heapLimitBytes,
+    heapLimitBytes: () => heapBytes,
     endOfTurn: turns.endOfTurn,
     afterCall: turns.afterCall,
   };

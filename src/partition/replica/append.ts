@@ -361,8 +361,7 @@ export class Appends {
   #validationFor(config: TopicConfig): ValidateConfig {
     if (this.#validation?.config !== config) {
       const { topicName, index } = this.#side;
-      const memorySizeBytes = this.#context.host.disk.memorySizeBytes ?? 0;
-      this.#validation = { config, settings: validationOf(topicName, index, config, memorySizeBytes) };
+      this.#validation = { config, settings: validationOf(topicName, index, config) };
     }
     return this.#validation.settings;
   }

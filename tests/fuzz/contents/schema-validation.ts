@@ -43,7 +43,7 @@ export async function createTarget(): Promise<FuzzTarget<Input>> {
   });
   const check = (batch: CheckedBatch) =>
     new Promise<SchemaRejection | null>((resolve) => validator.check(batch, resolve));
-  const config = validationOf('t', 0, resolveTopicConfig(new Map(), defaultBrokerConfig()), 0);
+  const config = validationOf('t', 0, resolveTopicConfig(new Map(), defaultBrokerConfig()));
   return {
     countShare: 0.5,
     generate(random) {

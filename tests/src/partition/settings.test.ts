@@ -21,12 +21,10 @@ test('segment.jitter.ms shortens the age limit of a segment, at most to 0', () =
   expect(segmentAgeMsMax({ 'segment.ms': '1000', 'segment.jitter.ms': '5000' }, most)).toBe(1);
 });
 
-test('a batch may decompress to a quarter of the memory, unless a setting says otherwise', () => {
-  const limit = (memorySizeBytes: number, configs: Readonly<Record<string, string>> = {}) =>
-    validationOf('t', 0, resolveTopicConfig(new Map(), defaultBrokerConfig(configs)), memorySizeBytes)
+test('a batch may decompress to the size in the memory plan, unless a setting says otherwise', () => {
+  const limit = (configs: Readonly<Record<string, string>>) =>
+    validationOf('t', 0, resolveTopicConfig(new Map(), defaultBrokerConfig(configs)))
       .decompressedBatchSizeBytesMax;
-  expect(limit(4 * 2 ** 30)).toBe(2 ** 30);
-  expect(limit(0)).toBe(2 ** 27);
-  expect(limit(64 * 2 ** 30)).toBe(2 ** 31 - 1);
-  expect(limit(0, { 'max.decompressed.batch.bytes': '1000' })).toBe(1000);
+  expect(limit({})).toBe(2 ** 27);
+  expect(limit({ 'max.decompressed.batch.bytes': '1000' })).toBe(1000);
 });

@@ -82,7 +82,7 @@ class Setup {
     const bytes = buildBatch({ records, compression });
     const result = validateBatch(
       bytes,
-      { ...validationOf('t', 0, topicConfig(), 0), reportsContents: true },
+      { ...validationOf('t', 0, topicConfig()), reportsContents: true },
       0,
       12,
     );

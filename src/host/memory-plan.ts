@@ -1,0 +1,88 @@
+/** Divides the memory of a machine or container among the heap, buffers and threads (docs/operate/sizing.md). */
+
+const MIB = 1024 * 1024;
+
+/** Node's code, stacks and young generation, and the kernel's memory for sockets and files. */
+export const RUNTIME_BYTES = 48 * MIB;
+const HEAP_SHARE = 0.5;
+/** Smaller buffers would not hold a batch of the default size. */
+const PART_BYTES_MIN = MIB;
+
+/**
+ * What lies outside the heap: each part's share of the memory that the runtime leaves, and the size above which it gains
+ * nothing.
+ */
+const PARTS = {
+  queuedRequestsBytes: [0.04, 128 * MIB],
+  incompleteRequestsBytes: [0.03, 256 * MIB],
+  /** Free read buffers of connections. */
+  framePoolBytes: [0.02, 32 * MIB],
+  unauthenticatedBytes: [0.02, 64 * MIB],
+  /** Includes `fetchedBytes`. */
+  unsentResponsesBytes: [0.08, 256 * MIB],
+  /** Batches that are in the journal and not yet in their segments. */
+  lazyBatchesBytes: [0.04, 32 * MIB],
+  /** Large batches that are kept for consumers. -1 leaves the size to the storage. */
+  recentBatchesBytes: [0.03, 64 * MIB],
+  keyMapBytes: [0.04, 128 * MIB],
+  /** Request bodies, fetched records and unsent responses of all HTTP ports together. */
+  httpBytes: [0.06, 512 * MIB],
+  /** The heaps of all schema threads together. */
+  schemaThreadsBytes: [0.08, 1024 * MIB],
+} as const;
+
+type Part = keyof typeof PARTS;
+
+/** The memory of one broker. */
+export interface MemoryPlan extends Readonly<Record<Part, number>> {
+  /** The broker's part of V8's old generation. */
+  readonly heapBytes: number;
+  /** The one large batch that is being validated. */
+  readonly decompressedBatchBytes: number;
+  /** Records that were read for consumers and are not sent yet. */
+  readonly fetchedBytes: number;
+  /** The backlog of a link to another broker. It refers to batches that other parts count. */
+  readonly linkBacklogBytes: number;
+  /** The most that one cache may take of `heapBytes`. */
+  readonly cacheBytes: number;
+}
+
+export interface ProcessMemory {
+  /** This process's part of the container or machine. */
+  readonly totalBytes: number;
+  /** The size of the old generation at which V8 ends the process. */
+  readonly heapLimitBytes: number;
+  /** The user chose `heapLimitBytes`. V8's own choice is never below 256 MiB, even in a smaller container. */
+  readonly isHeapLimitSet: boolean;
+}
+
+/** @param brokers  The number of brokers in the process. */
+export function planMemory(memory: ProcessMemory, brokers = 1): MemoryPlan {
+  const usableBytes = Math.max(memory.totalBytes - RUNTIME_BYTES, memory.totalBytes / 2) / brokers;
+  const heapShare = memory.isHeapLimitSet ? 1 : HEAP_SHARE;
+  const heapBytes = Math.floor(Math.min(memory.heapLimitBytes / brokers, usableBytes * heapShare));
+  const parts = {} as Record<Part, number>;
+  let leftBytes = usableBytes - Math.min(heapBytes, usableBytes * HEAP_SHARE);
+  for (const [name, [share, bytesMax]] of Object.entries(PARTS)) {
+    parts[name as Part] = bounded(usableBytes * share, bytesMax);
+    leftBytes -= parts[name as Part];
+  }
+  return {
+    ...parts,
+    heapBytes,
+    decompressedBatchBytes: bounded(Math.min(leftBytes, memory.totalBytes / brokers / 4), 2 ** 31 - 1),
+    fetchedBytes: bounded(parts.unsentResponsesBytes / 2, 64 * MIB),
+    linkBacklogBytes: bounded(Math.max(usableBytes / 6, 32 * MIB), 256 * MIB),
+    cacheBytes: bounded(heapBytes / 50, 64 * MIB),
+  };
+}
+
+const bounded = (bytes: number, bytesMax: number): number =>
+  Math.floor(Math.min(Math.max(bytes, PART_BYTES_MIN), bytesMax));
+
+/** For brokers without a machine of their own, such as simulated ones. Every setting has its documented default. */
+export const DEFAULT_MEMORY_PLAN: MemoryPlan = {
+  ...planMemory({ totalBytes: 2 ** 34, heapLimitBytes: 2 ** 32, isHeapLimitSet: false }),
+  recentBatchesBytes: -1,
+  decompressedBatchBytes: 128 * MIB,
+};

@@ -1,0 +1,19 @@
+import { oldGeneration } from '../../../../src/host/node/heap';
+
+const MIB = 2 ** 20;
+
+test.each([
+  [259, '', 24, 233, false],
+  [4144, '', 20, 4096, false],
+  [4288, '', 24, 4096, false],
+  [320, '--max-old-space-size=128', 24, 128, true],
+  [176, '--max-old-space-size=64 --max_old_space_size=128', 22, 128, true],
+  [448, '--max-semi-space-size=64', 20, 256, false],
+  [400, '--max-heap-size=400', 20, 360, true],
+])(
+  'a heap of %d MiB with options "%s" on Node %d has an old generation of %d MiB',
+  (whole, options, major, old, isSet) => {
+    const { heapLimitBytes, isHeapLimitSet } = oldGeneration(whole * MIB, options, major);
+    expect([Math.floor(heapLimitBytes / MIB), isHeapLimitSet]).toEqual([old, isSet]);
+  },
+);
