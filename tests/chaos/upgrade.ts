@@ -1,7 +1,8 @@
 /**
  * `npm run chaos -- upgrade [--from COMMIT]`: for each earlier release in docs/internals/releasing.md, replaces its three brokers
  * with this build one by one, rolls back, and upgrades again, while producers write and a group reads. Then it enables
- * the new features, moves a replica, and starts a mirror, after which the earlier release must be rejected with the reason.
+ * the new features, moves a replica, and starts a mirror. After that, a release that lacks one of these features must be
+ * rejected with the reason, and any other must still join.
  * The releases are built from the history of this repository.
  */
 import assert from 'node:assert/strict';
@@ -35,6 +36,9 @@ const RUN_TIMEOUT_MS = 600_000;
 
 const until = (description: string, check: () => boolean | Promise<boolean>): Promise<boolean> =>
   waitUntil(description, check, { timeoutMs: STEP_TIMEOUT_MS, intervalMs: 50 });
+
+/** Release 0.1.0 has no mirrors, and lacks a level of `metadata.version` or `share.version`. */
+const lacksFeatures = ({ version }: EarlierRelease): boolean => version === '0.1.0';
 
 /** @param upgraded  The brokers that `fleet` starts with this build. */
 async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded: Set<number>): Promise<void> {
@@ -75,8 +79,7 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
       assert.equal(await health.whole(STEP_TIMEOUT_MS), null);
       await waitForProgress();
       console.log(`  this build runs on brokers [${[...upgraded].sort()}]`);
-      // Every earlier release lacks a level of `metadata.version` or `share.version`.
-      if (upgraded.size === BROKERS - 1) {
+      if (lacksFeatures(release) && upgraded.size === BROKERS - 1) {
         const newer = clusterAt(fleet.address([...upgraded][0]!));
         await assert.rejects(
           persist(() => upgradeFeatures(newer)),
@@ -102,7 +105,7 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
       ),
     );
   };
-  const refuseDowngrade = async (): Promise<void> => {
+  const downgradeWithMirror = async (): Promise<void> => {
     await persist(() => startMirror(cluster));
     await until('every broker to have the mirror', async () => {
       const brokers = fleet.nodeIds.map((nodeId) => clusterAt(fleet.address(nodeId)));
@@ -114,6 +117,12 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     await fleet.stop([2]);
     upgraded.delete(2);
     await fleet.start([2]);
+    if (!lacksFeatures(release)) {
+      assert.equal(await health.whole(STEP_TIMEOUT_MS), null);
+      const earlier = clusterAt(fleet.address(2));
+      assert.deepEqual(await persist(() => listMirrors(earlier)), ['old']);
+      return earlier.close();
+    }
     await until(
       'the earlier release to report its rejection',
       () => fleet.countOf('Broker 2 runs an older release', 2) > 0,
@@ -135,8 +144,8 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     { lost, duplicated, reordered, violations: ledger.violations },
     { lost: 0, duplicated: 0, reordered: 0, violations: [] },
   );
+  await downgradeWithMirror();
   await health.close();
-  await refuseDowngrade();
   await cluster.close();
 }
 

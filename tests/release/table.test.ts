@@ -43,8 +43,8 @@ describe('the current row', () => {
   });
 });
 
-test('the table keeps the first two releases', () => {
-  expect(releases.slice(0, 2).map(({ commit }) => commit)).toEqual(['69c7f60', '8038d06']);
+test('the table keeps the first three releases', () => {
+  expect(releases.slice(0, 3).map(({ commit }) => commit)).toEqual(['69c7f60', '8038d06', 'ff6f9f6b']);
 });
 
 test.each(earlierReleases())(
@@ -63,10 +63,13 @@ test('the changelog has a section for each version, newest first', () => {
   expect(headings).toEqual([...new Set(releases.map((release) => release.version))].reverse());
 });
 
-test.each(['README.md', 'docs/start/node-tests.md'])('%s names no tarball of another version', (page) => {
-  const names = read(page).match(/pyralog-[\d.]+\.tgz/g) ?? [];
-  expect(names.filter((name) => name !== `pyralog-${version}.tgz`)).toEqual([]);
-});
+test.each(['README.md', 'docs/start/node-tests.md', 'docs/guides/recipes.md'])(
+  '%s names no tarball of another version',
+  (page) => {
+    const names = read(page).match(/pyralog-[\d.]+\.tgz/g) ?? [];
+    expect(names.filter((name) => name !== `pyralog-${version}.tgz`)).toEqual([]);
+  },
+);
 
 test('a malformed row is rejected, not skipped', () => {
   const page = read('docs/internals/releasing.md').replace('`8038d06` |', '8038d06 |');

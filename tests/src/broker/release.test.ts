@@ -316,7 +316,7 @@ describe.each(['mirrors', 'mirrors-693d88d3'])('%s', (folder) => {
   );
 });
 
-describe.each(earlierReleases())('commit $commit', ({ goldenDirectory, metadataLevel }) => {
+describe.each(earlierReleases())('commit $commit', ({ goldenDirectory, metadataLevel, version }) => {
   test.each(['closed', 'crashed'])('a %s directory is served completely', async (name) => {
     const path = join(goldenDirectory!, name);
     if (metadataLevel === FIRST_RELEASE_LEVEL)
@@ -326,6 +326,7 @@ describe.each(earlierReleases())('commit $commit', ({ goldenDirectory, metadataL
     await broker.request(SaslAuthenticateRequest, SaslAuthenticateResponse, 2, {
       authBytes: Buffer.from('\0admin\0secret'),
     });
-    expectAsRecorded(path, (await describeContents(broker)) + (await describeNewerContents(broker)));
+    const contents = (await describeContents(broker)) + (await describeNewerContents(broker));
+    expectAsRecorded(path, version === '0.1.0' ? contents : contents + (await describeMirrors(broker)));
   });
 });

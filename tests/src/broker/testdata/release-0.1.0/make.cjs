@@ -27,9 +27,12 @@ const settings = {
 
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
-async function startBroker(directory, config) {
-  const overrides = Object.entries({ ...settings, ...config }).flatMap((pair) => ['--override', pair.join('=')]);
-  const words = ['start', '--data-dir', directory, '--admin-port', '-1', ...overrides];
+/** A null in `config` removes that setting. */
+async function startBroker(directory, config, args = []) {
+  const overrides = Object.entries({ ...settings, ...config })
+    .filter(([, value]) => value !== null)
+    .flatMap((pair) => ['--override', pair.join('=')]);
+  const words = ['start', '--data-dir', directory, '--admin-port', '-1', ...args, ...overrides];
   const broker = spawn(process.execPath, [join(checkout, 'dist/pyralog.js'), ...words], { stdio: 'inherit' });
   await pause(3000);
   return broker;

@@ -1,0 +1,134 @@
+// The cluster, the clone and the S3 backup that a release has written. release.test.ts has its single brokers.
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { ConfigResourceTypes, ConfigSource, Kafka, logLevel } from 'kafkajs';
+import { Cluster, parseBootstrap } from '../../../src/client/cluster';
+import { Reader } from '../../../src/client/consume/reader';
+import { restoreBackup } from '../../../src/data-dir/s3/backups';
+import type { Bucket } from '../../../src/data-dir/s3/bucket';
+import { Broker, type BrokerOptions } from '../../../src/embedded';
+import { earlierReleases } from '../../support/releases';
+
+type Files = ReadonlyMap<string, Buffer>;
+
+const scratch = mkdtempSync(join(tmpdir(), 'pyralog-release-'));
+afterAll(() => rmSync(scratch, { recursive: true }));
+
+function unpack(files: Files, directory: string): string {
+  for (const [name, bytes] of files) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), bytes);
+  }
+  return directory;
+}
+
+async function restore(files: Files, directory: string): Promise<string> {
+  const readOnly = () => Promise.reject(new Error('the bucket is read-only'));
+  const bucket: Bucket = {
+    list: async (folder) =>
+      new Map(
+        [...files]
+          .filter(([key]) => key.startsWith(folder))
+          .map(([key, bytes]) => [key.slice(folder.length), bytes.length]),
+      ),
+    get: async (key) => files.get(key)!,
+    put: readOnly,
+    delete: readOnly,
+    close: () => {},
+  };
+  await restoreBackup(bucket, directory, null);
+  return directory;
+}
+
+const OPTIONS: Readonly<Record<string, (files: Files, directory: string) => Promise<BrokerOptions>>> = {
+  cluster: async (files, directory) => ({ nodes: 3, storage: { directory: unpack(files, directory) } }),
+  clone: async (files, directory) => ({ seed: unpack(files, directory) }),
+  bucket: async (files, directory) => ({ storage: { directory: await restore(files, directory) } }),
+};
+
+async function topicLines({ bootstrapServers }: Broker): Promise<string[]> {
+  const retry = { retries: 100, initialRetryTime: 50, maxRetryTime: 500 };
+  const admin = new Kafka({
+    brokers: bootstrapServers.split(','),
+    logLevel: logLevel.NOTHING,
+    retry,
+  }).admin();
+  const cluster = new Cluster({
+    bootstrap: parseBootstrap(bootstrapServers)!,
+    clientId: 'test',
+    timeoutMs: 60_000,
+  });
+  const lines: string[] = [];
+  try {
+    await admin.connect();
+    for (const topic of (await admin.listTopics()).filter((name) => !name.startsWith('_')).sort()) {
+      const resources = [{ type: ConfigResourceTypes.TOPIC, name: topic }];
+      const configs = (
+        await admin.describeConfigs({ resources, includeSynonyms: false })
+      ).resources[0]!.configEntries.filter(
+        ({ configSource }) => configSource === ConfigSource.TOPIC_CONFIG,
+      ).map(({ configName, configValue }) => `${configName}=${configValue}`);
+      lines.push(`topic ${topic} ${configs.sort().join(' ')}`);
+      const { partitions } = (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]!;
+      const committed = (await admin.fetchOffsets({ groupId: 'shipping', topics: [topic] }))[0]!.partitions;
+      const ranges = (await admin.fetchTopicOffsets(topic)).sort((a, b) => a.partition - b.partition);
+      for (const { high, low, partition } of ranges) {
+        const { replicas } = partitions.find(({ partitionId }) => partitionId === partition)!;
+        const { offset } = committed.find((each) => each.partition === partition)!;
+        lines.push(`  partition ${partition} on ${replicas} from ${low} to ${high}, committed ${offset}`);
+        const range = { topic, partition, offset: Number(low), endOffset: Number(high) };
+        const reader = new Reader(cluster, [range], { isolation: 'read_committed', waitMs: 100 });
+        while (!reader.isAtEnd)
+          for (const { key, offset, timestamp, value } of await reader.poll())
+            lines.push(`    ${offset} time ${timestamp} ${key} ${value?.toString('hex')}`);
+      }
+    }
+  } finally {
+    await admin.disconnect();
+    await cluster.close();
+  }
+  return lines;
+}
+
+async function schemaLines({ registryUrl }: Broker): Promise<string[]> {
+  const get = async <T>(path: string): Promise<T> => (await fetch(`${registryUrl}${path}`)).json() as T;
+  const fields = ['subject', 'version', 'id', 'guid', 'schemaType', 'schema', 'references', 'metadata'];
+  const schemas = await get<Record<string, unknown>[]>('/schemas?deleted=true&subjectPrefix=:*:');
+  const lines = schemas.map((schema) => `schema ${JSON.stringify(fields.map((name) => schema[name]))}`);
+  for (const path of [
+    '/subjects',
+    '/config/avro-value?defaultToGlobal=true',
+    '/mode/money?defaultToGlobal=true',
+  ])
+    lines.push(`${path} ${JSON.stringify(await get(path))}`);
+  return lines;
+}
+
+// Release 0.1.0 had neither clones nor backups in a bucket.
+describe.each(earlierReleases().filter(({ version }) => version !== '0.1.0'))(
+  'release $version',
+  ({ goldenDirectory, version }) => {
+    test.each(Object.keys(OPTIONS))('its %s is served completely', async (name) => {
+      const path = join(goldenDirectory!, name);
+      const packed: Record<string, string> = JSON.parse(
+        gunzipSync(readFileSync(`${path}.json.gz`)).toString(),
+      ).files;
+      const files = new Map(
+        Object.entries(packed).map(([file, text]) => [file, Buffer.from(text, 'base64')]),
+      );
+      const options = await OPTIONS[name]!(files, join(scratch, version, name));
+      // These brokers run on the real clock, long after the offsets were committed.
+      const config = { 'offsets.retention.minutes': 2 ** 31 - 1, 'journal.file.bytes': 1 << 20 };
+      const broker = await Broker.start({ ...options, registry: true, config });
+      try {
+        const text = `${[...(await topicLines(broker)), ...(await schemaLines(broker))].join('\n')}\n`;
+        if (process.env.UPDATE === '1') writeFileSync(`${path}.txt`, text);
+        expect(text).toBe(readFileSync(`${path}.txt`, 'utf8'));
+      } finally {
+        await broker.stop();
+      }
+    });
+  },
+);
