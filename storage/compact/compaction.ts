@@ -113,8 +113,7 @@ export class Compaction implements CompactionOfLog {
     if (last === undefined || dirty === undefined) return this.#finish(false);
     this.endOffset = last.nextOffset;
     this.#endIndex = last.nextIndex;
-    const keysMax = last.nextOffset - Math.max(dirty.baseOffset, firstDirtyOffset);
-    this.#map = new OffsetMap(limits.mapSizeBytesMax, limits.mapLoadMax, Math.max(1, keysMax));
+    this.#map = new OffsetMap(limits.mapSizeBytesMax, limits.mapLoadMax);
     this.#noteKeys(dirty);
   }
 

@@ -1,56 +1,118 @@
 /**
- * A hash map from each key to its last offset, in memory of a fixed size. It holds a hash of 128 bits instead
+ * A hash map from each key to its last offset, which grows up to a fixed size. It holds a hash of 128 bits instead
  * of the key: that two keys have the same hash by accident is practically impossible.
  */
 import { assert } from '../../src/assert';
 
 export const SLOT_SIZE_BYTES = 24;
 const HASH_WORDS = 4;
+/** The keys are spread over tables that grow separately, so that no growth blocks the event loop or doubles the memory. */
+const TABLE_SLOTS_MAX = 65_536;
+const TABLE_SLOTS_MIN = 16;
+/** More than any machine gives to one map. It bounds the list of tables. */
+const SIZE_BYTES_MAX = 2 ** 40;
+const GROWTH_FACTOR = 4;
+/** A table that may still grow does so at this load, which keeps its searches short. */
+const GROWING_LOAD = 0.75;
 
 export class OffsetMap {
-  readonly #hashes: Int32Array;
-  /** Offset + 1; 0 for an empty slot. */
-  readonly #offsets: Float64Array;
-  readonly #slots: number;
-  readonly #countMax: number;
+  readonly #tables: (Table | undefined)[];
+  /** The sizes that a table goes through, in slots. */
+  readonly #sizes: number[] = [];
+  /** The number of keys in a full table of the last size. */
+  readonly #tableCountMax: number;
   readonly #hash = new Int32Array(HASH_WORDS);
   count = 0;
+  isFull = false;
 
-  /** @param countWanted  Largest number of keys to expect, which limits the memory. */
-  constructor(sizeBytesMax: number, loadMax: number, countWanted: number) {
-    const wanted = Math.ceil(countWanted / loadMax) + 16;
-    this.#slots = primeUpTo(Math.min(Math.floor(sizeBytesMax / SLOT_SIZE_BYTES), wanted));
-    this.#countMax = Math.floor(this.#slots * loadMax);
-    assert(this.#countMax >= 1, 'no room for a single key');
-    this.#hashes = new Int32Array(this.#slots * HASH_WORDS);
-    this.#offsets = new Float64Array(this.#slots);
+  constructor(sizeBytesMax: number, loadMax: number) {
+    const allSlots = Math.min(sizeBytesMax, SIZE_BYTES_MAX) / SLOT_SIZE_BYTES;
+    this.#tables = new Array(Math.max(1, Math.ceil(allSlots / TABLE_SLOTS_MAX)));
+    let slots = allSlots / this.#tables.length;
+    do {
+      this.#sizes.unshift(primeUpTo(Math.floor(slots)));
+      slots /= GROWTH_FACTOR;
+    } while (slots >= TABLE_SLOTS_MIN);
+    const slotsMax = this.#sizes.at(-1)!;
+    // A search for an unknown key ends only at an empty slot.
+    this.#tableCountMax = Math.min(Math.floor(slotsMax * loadMax), slotsMax - 1);
+    assert(this.#tableCountMax >= 1, 'no room for a single key');
   }
 
-  get isFull(): boolean {
-    return this.count >= this.#countMax;
+  get sizeBytes(): number {
+    return this.#tables.reduce((sum, table) => sum + (table?.slots ?? 0) * SLOT_SIZE_BYTES, 0);
   }
 
   /** Replaces the previous offset of the key. */
   put(bytes: Buffer, at: number, length: number, offset: number): void {
-    const slot = this.#find(bytes, at, length);
-    if (this.#offsets[slot] === 0) {
-      assert(!this.isFull);
-      this.count++;
-      this.#hashes.set(this.#hash, slot * HASH_WORDS);
-    }
-    this.#offsets[slot] = offset + 1;
+    assert(!this.isFull);
+    const index = this.#hashKey(bytes, at, length);
+    this.#tables[index] ??= new Table(this.#sizes[0]!);
+    const table = this.#tables[index];
+    if (!table.put(this.#hash, offset)) return;
+    this.count++;
+    this.isFull = table.count >= this.#tableCountMax;
+    if (table.count < table.slots * GROWING_LOAD) return;
+    const slots = this.#sizes[this.#sizes.indexOf(table.slots) + 1];
+    if (slots !== undefined) this.#tables[index] = table.resized(slots);
   }
 
   /** Returns -1 for an unknown key. */
   get(bytes: Buffer, at: number, length: number): number {
-    return this.#offsets[this.#find(bytes, at, length)]! - 1;
+    return this.#tables[this.#hashKey(bytes, at, length)]?.get(this.#hash) ?? -1;
+  }
+
+  /** Sets `#hash`, and returns the index of the key's table. */
+  #hashKey(bytes: Buffer, at: number, length: number): number {
+    const hash = this.#hash;
+    hashInto(hash, bytes, at, length);
+    return ((hash[0]! ^ hash[2]!) >>> 1) % this.#tables.length;
+  }
+}
+
+class Table {
+  readonly #hashes: Int32Array;
+  /** Offset + 1; 0 for an empty slot. */
+  readonly #offsets: Float64Array;
+  readonly slots: number;
+  count = 0;
+
+  constructor(slots: number) {
+    this.slots = slots;
+    this.#hashes = new Int32Array(slots * HASH_WORDS);
+    this.#offsets = new Float64Array(slots);
+  }
+
+  /** Returns whether the key is new. */
+  put(hash: Int32Array, offset: number): boolean {
+    const slot = this.#find(hash);
+    const isNew = this.#offsets[slot] === 0;
+    if (isNew) {
+      this.count++;
+      this.#hashes.set(hash, slot * HASH_WORDS);
+    }
+    this.#offsets[slot] = offset + 1;
+    return isNew;
+  }
+
+  get(hash: Int32Array): number {
+    return this.#offsets[this.#find(hash)]! - 1;
+  }
+
+  resized(slots: number): Table {
+    const table = new Table(slots);
+    const hash = new Int32Array(HASH_WORDS);
+    for (let slot = 0; slot < this.slots; slot++) {
+      if (this.#offsets[slot] === 0) continue;
+      for (let word = 0; word < HASH_WORDS; word++) hash[word] = this.#hashes[slot * HASH_WORDS + word]!;
+      table.put(hash, this.#offsets[slot]! - 1);
+    }
+    return table;
   }
 
   /** The slot of the key, or the empty slot for it. */
-  #find(bytes: Buffer, at: number, length: number): number {
-    const hash = this.#hash;
-    hashInto(hash, bytes, at, length);
-    const slots = this.#slots;
+  #find(hash: Int32Array): number {
+    const { slots } = this;
     // The number of slots is prime, so any step reaches all of them.
     const step = 1 + ((hash[1]! >>> 0) % (slots - 1));
     let slot = (hash[0]! >>> 0) % slots;

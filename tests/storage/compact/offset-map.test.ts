@@ -12,7 +12,7 @@ test('the hash is MurmurHash3_x86_128', () => {
 });
 
 test('it gives the same offsets as a Map, up to its size, and never takes more memory', () => {
-  const map = new OffsetMap(1000 * SLOT_SIZE_BYTES, 0.9, 1_000_000);
+  const map = new OffsetMap(1000 * SLOT_SIZE_BYTES, 0.9);
   const expected = new Map<string, number>();
   let offset = 0;
   while (!map.isFull) {
@@ -28,8 +28,26 @@ test('it gives the same offsets as a Map, up to its size, and never takes more m
   expect(map.get(Buffer.alloc(0), 0, 0)).toBe(-1);
 });
 
-test('few keys take little memory', () => {
-  const map = new OffsetMap(1 << 30, 0.9, 2);
-  for (const key of ['a', 'b']) map.put(Buffer.from(key), 0, 1, 5);
-  expect([map.get(Buffer.from('b'), 0, 1), map.isFull]).toEqual([5, false]);
+test('its memory follows the number of keys, not of records', () => {
+  const map = new OffsetMap(128 << 20, 0.9);
+  const key = Buffer.alloc(4);
+  for (let offset = 0; offset < 50_000; offset++) {
+    key.writeInt32BE(offset % 5000);
+    map.put(key, 0, 4, offset);
+  }
+  expect([map.count, map.get(key, 0, 4)]).toEqual([5000, 49_999]);
+  expect(map.sizeBytes).toBeLessThan(6 * 5000 * SLOT_SIZE_BYTES);
+});
+
+test.each([0.9, 1])('several tables fill evenly to a load of %d and keep every key', (load) => {
+  const slots = 70_000;
+  const map = new OffsetMap(slots * SLOT_SIZE_BYTES, load);
+  const key = Buffer.alloc(4);
+  const keyOf = (number: number): Buffer => key.subarray(0, key.writeInt32BE(number));
+  while (!map.isFull) map.put(keyOf(map.count), 0, 4, map.count);
+  expect(map.count).toBeGreaterThan(0.97 * load * slots);
+  expect(map.sizeBytes).toBeLessThanOrEqual(slots * SLOT_SIZE_BYTES);
+  let found = 0;
+  while (map.get(keyOf(found), 0, 4) === found) found++;
+  expect(found).toBe(map.count);
 });
