@@ -82,8 +82,8 @@ export class Rebuild implements LogRebuild {
   }
 
   #makeDirectory(done: (error: DiskError | null) => void): void {
-    const { disk } = this.#owner;
-    disk.makeDirectory(this.#log.directory, (error) => {
+    const { directories, disk } = this.#owner;
+    directories.create(this.#log.directory, (error) => {
       if (error !== null) return done(error);
       disk.syncDirectory('logs', done);
     });

@@ -1,12 +1,14 @@
 import type { Codecs } from '../../protocol/batch';
 import type { Disk } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
+import type { LogDirectories } from '../disk/log-directories';
 import type { LogCommit } from '../log/log';
 import type { Numbers } from '../log/numbers';
 
 /** The parts of the store that a compaction or a rebuild uses. */
 export interface RewriteOwner {
   readonly disk: Disk;
+  readonly directories: LogDirectories;
   readonly files: FilePool;
   readonly numbers: Numbers;
   /** On a full disk, lends the reserve to work that will free space: see `SpaceWatch`. */

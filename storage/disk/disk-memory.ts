@@ -271,7 +271,9 @@ export class MemoryDisk implements Disk {
     this.#run('remove', path, done, () => {
       const name = normal(path);
       if (!this.#nodes.has(name)) return 'ENOENT';
-      for (const each of this.#nodes.keys()) if (each !== '' && parentOf(each) === name) return 'EOTHER';
+      const prefix = `${name}/`;
+      if (this.#nodes.get(name) === null)
+        for (const each of this.#nodes.keys()) if (each.startsWith(prefix)) return 'EOTHER';
       this.#nodes.get(name)?.leave();
       this.#nodes.delete(name);
       return undefined;

@@ -96,6 +96,7 @@ export interface Disk {
   /** Sorted names. Manifest and journal, not this list, decide which files belong to a log. */
   list(path: string, done: Done<string[]>): void;
   rename(from: string, to: string, done: Done): void;
+  /** Removes a file or an empty directory. */
   remove(path: string, done: Done): void;
   /** Makes created, renamed and removed names of a directory durable. */
   syncDirectory(path: string, done: Done): void;

@@ -564,7 +564,9 @@ export class GroupCommit implements LogCommit {
   /** The next write records the log's deletion. */
   deleted(log: Log): void {
     this.#writeCache.forget(log);
-    if (log.journal.isRecorded) this.#deleted.push(log);
+    if (!log.journal.isRecorded) return;
+    this.#deleted.push(log);
+    this.#parts.removals.addLog(log);
   }
 
   /** Called when the log has failed: entries appended since the last write will never be written. */

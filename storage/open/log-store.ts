@@ -202,7 +202,7 @@ class Opening {
       this.#options.onNotice('info', `replayed ${found.writeCount} journal writes: ${logs}`);
     }
     store.begin(() => {
-      if (!wasClean && !this.#isNew) removeOrphans(this.#disk, store, boot);
+      if (!this.#isNew) removeOrphans(this.#disk, store, boot);
       this.#done(null, store);
     });
   }

@@ -1,7 +1,7 @@
 /**
  * Removes the files that no log uses: those of a journal write that was cut, or that was dropped just before
- * a crash. This runs while the store is already in use. New files have higher generations and are not
- * touched.
+ * a crash. Also removes the directories of deleted logs, which earlier releases kept. This runs while the store is
+ * already in use. New files have higher generations and are not touched.
  */
 import type { Disk } from '../disk/disk';
 import { isRecycledByOther } from '../segments/recycled-files';
@@ -14,24 +14,32 @@ export function removeOrphans(disk: Disk, store: Store, boot: number): void {
   });
   const limit = store.numbers.nextSegmentGeneration;
   const live = new Set<string>();
-  for (const log of store.liveLogs()) {
+  // An orderly close leaves no orphans, so then only empty directories are removed.
+  for (const log of store.wasClean ? [] : store.liveLogs()) {
     for (const segment of log.segments) live.add(segment.dataPath).add(segment.rowsPath);
   }
   const isOrphan = (path: string, name: string): boolean => {
     const generation = /^(\d{10})\.(data|rows)$/.exec(name)?.[1];
-    return generation !== undefined && Number(generation) < limit && !live.has(path);
+    return !store.wasClean && generation !== undefined && Number(generation) < limit && !live.has(path);
   };
-  disk.list('logs', (error, directories) => {
+  disk.list('logs', (error, all) => {
     if (error !== null) return;
+    const directories = store.wasClean
+      ? all.filter((name) => !store.directories.isUsed(`logs/${name}`))
+      : all;
     const nextDirectory = (number: number): void => {
       const directory = directories[number];
       if (directory === undefined || store.isClosing) return;
       disk.list(`logs/${directory}`, (listError, names) => {
-        const paths =
-          listError === null ? names.filter((name) => isOrphan(`logs/${directory}/${name}`, name)) : [];
+        const next = (): void => nextDirectory(number + 1);
+        if (listError !== null) return next();
+        const paths = names.filter((name) => isOrphan(`logs/${directory}/${name}`, name));
+        const isRemovable = paths.length === names.length && /-\d+$/.test(directory);
         const nextFile = (at: number): void => {
           const name = paths[at];
-          if (name === undefined || store.isClosing) return nextDirectory(number + 1);
+          if (store.isClosing) return;
+          if (name === undefined)
+            return isRemovable ? store.directories.removeIfUnused(`logs/${directory}`, next) : next();
           disk.remove(`logs/${directory}/${name}`, () => nextFile(at + 1));
         };
         nextFile(0);

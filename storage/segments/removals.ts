@@ -1,6 +1,7 @@
-/** Deletes the files of dropped segments, after the journal has durably recorded that they are dropped. */
+/** Deletes the files of dropped segments and the directories of deleted logs, after the journal has durably recorded that. */
 import type { Disk } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
+import type { LogDirectories } from '../disk/log-directories';
 import type { Log } from '../log/log';
 import type { Segment } from '../log/segment';
 import type { RecycledFiles } from './recycled-files';
@@ -10,24 +11,27 @@ const AT_ONCE_MAX = 2;
 
 interface Removal {
   readonly log: Log;
-  readonly segment: Segment;
+  /** null: the log itself was deleted. */
+  readonly segment: Segment | null;
 }
 
 export class Removals {
   readonly #disk: Disk;
   readonly #files: FilePool;
+  readonly #directories: LogDirectories;
   readonly #recycled: RecycledFiles;
   /** The journal does not record yet that they are dropped. */
   #waiting: Removal[] = [];
   /** The journal writes in flight record it. */
   #recorded: Removal[] = [];
   /** The record is durable: the files can be deleted. */
-  readonly #due: Segment[] = [];
+  readonly #due: Removal[] = [];
   #runningCount = 0;
   #isStopped = false;
   #whenStopped: (() => void) | null = null;
 
-  constructor(disk: Disk, files: FilePool, recycled: RecycledFiles) {
+  constructor(disk: Disk, files: FilePool, recycled: RecycledFiles, directories: LogDirectories) {
+    this.#directories = directories;
     this.#disk = disk;
     this.#files = files;
     this.#recycled = recycled;
@@ -42,7 +46,17 @@ export class Removals {
     // Batches that bypass the journal create the files before the journal names the segment.
     const wasSubmitted = segment.isCreated || segment.submittedIndex >= segment.firstIndex;
     const hasFiles = wasSubmitted || (segment.isRecorded && !segment.isNew);
-    if (hasFiles) this.#waiting.push({ log, segment });
+    if (hasFiles) this.#wait({ log, segment });
+  }
+
+  /** A log may have a directory although none of its segments has files. */
+  addLog(log: Log): void {
+    this.#wait({ log, segment: null });
+  }
+
+  #wait(removal: Removal): void {
+    this.#directories.hold(removal.log.directory);
+    this.#waiting.push(removal);
   }
 
   /**
@@ -64,10 +78,11 @@ export class Removals {
   /** Called when the journal writes in flight are durable. */
   stored(): void {
     if (this.#recorded.length === 0) return;
-    for (const { log, segment } of this.#recorded.splice(0)) {
+    for (const removal of this.#recorded.splice(0)) {
+      const { log, segment } = removal;
       // A late write to the segment would create its files again, so it must end first.
-      if (log.files.isBusy && !segment.isCreated) log.files.after(() => this.#add(segment));
-      else this.#add(segment);
+      if (log.files.isBusy && segment?.isCreated !== true) log.files.after(() => this.#add(removal));
+      else this.#add(removal);
     }
   }
 
@@ -78,9 +93,9 @@ export class Removals {
     this.#begin();
   }
 
-  #add(segment: Segment): void {
+  #add(removal: Removal): void {
     if (this.#isStopped) return;
-    this.#due.push(segment);
+    this.#due.push(removal);
     this.#begin();
   }
 
@@ -88,10 +103,13 @@ export class Removals {
     const countMax = this.#isStopped ? Number.POSITIVE_INFINITY : AT_ONCE_MAX;
     while (this.#runningCount < countMax && this.#due.length > 0) {
       this.#runningCount++;
+      // A removal that needs no I/O ends at once, and thousands of them must not recurse.
+      let isInLoop = true;
       this.#remove(this.#due.pop()!, () => {
         this.#runningCount--;
-        this.#begin();
+        if (!isInLoop) this.#begin();
       });
+      isInLoop = false;
     }
     if (this.#runningCount > 0) return;
     const whenStopped = this.#whenStopped;
@@ -100,10 +118,12 @@ export class Removals {
   }
 
   /** If this fails, a later start removes the file as an orphan. */
-  #remove(segment: Segment, done: () => void): void {
+  #remove({ log, segment }: Removal, done: () => void): void {
+    const release = (): void => this.#directories.release(log.directory, done);
+    if (segment === null) return release();
     this.#recycled.remove(segment, () => {
       this.#files.forget(segment.rowsPath);
-      this.#disk.remove(segment.rowsPath, done);
+      this.#disk.remove(segment.rowsPath, release);
     });
   }
 }

@@ -6,6 +6,7 @@ import { assert } from '../../src/assert';
 import type { Arena } from '../disk/arena';
 import type { Disk, DiskError } from '../disk/disk';
 import type { FilePool, Use } from '../disk/file-pool';
+import type { LogDirectories } from '../disk/log-directories';
 import type { SpaceWatch } from '../disk/space-watch';
 import { ROW_SIZE_BYTES, slotsOf, writeOverflow, writeRow } from '../format/rows';
 import { NOTHING } from '../lists';
@@ -45,6 +46,7 @@ export interface WriteFaults {
 
 export interface SegmentWriterParts {
   readonly arena: Arena;
+  readonly directories: LogDirectories;
   readonly files: FilePool;
   readonly extents: Extents;
   readonly memory: LazyMemory;
@@ -60,6 +62,7 @@ type Written = () => void;
 export class SegmentWriter {
   readonly #disk: Disk;
   readonly #arena: Arena;
+  readonly #directories: LogDirectories;
   readonly #files: FilePool;
   readonly #extents: Extents;
   readonly #memory: LazyMemory;
@@ -75,6 +78,7 @@ export class SegmentWriter {
   constructor(disk: Disk, parts: SegmentWriterParts, faults: WriteFaults) {
     this.#disk = disk;
     this.#arena = parts.arena;
+    this.#directories = parts.directories;
     this.#files = parts.files;
     this.#extents = parts.extents;
     this.#memory = parts.memory;
@@ -415,7 +419,7 @@ export class SegmentWriter {
 
   #createDirectory(log: Log, retry: (error: DiskError) => void, done: Written): void {
     if (log.files.hasDirectory) return done();
-    this.#disk.makeDirectory(log.directory, (error) => {
+    this.#directories.create(log.directory, (error) => {
       if (error !== null) return retry(error);
       log.files.hasDirectory = true;
       done();

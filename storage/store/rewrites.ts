@@ -7,6 +7,7 @@ import { Rebuild } from '../compact/rebuild';
 import type { RewriteOwner } from '../compact/rewrite-owner';
 import type { Disk } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
+import type { LogDirectories } from '../disk/log-directories';
 import type { SpaceWatch } from '../disk/space-watch';
 import type { GroupCommit } from '../journal/group-commit';
 import type { Log, LogRewrites } from '../log/log';
@@ -23,6 +24,7 @@ import type { Checkpointer } from './checkpoint';
 
 export interface RewritesParts {
   readonly disk: Disk;
+  readonly directories: LogDirectories;
   readonly files: FilePool;
   readonly numbers: Numbers;
   readonly checkpointer: Checkpointer;
@@ -32,6 +34,7 @@ export interface RewritesParts {
 
 export class Rewrites implements LogRewrites, RewriteOwner {
   readonly disk: Disk;
+  readonly directories: LogDirectories;
   readonly files: FilePool;
   readonly numbers: Numbers;
   readonly commit: GroupCommit;
@@ -45,6 +48,7 @@ export class Rewrites implements LogRewrites, RewriteOwner {
   /** @param ended  Called when a compaction is over. */
   constructor(parts: RewritesParts, options: LogStoreOptions, ended: () => void) {
     this.disk = parts.disk;
+    this.directories = parts.directories;
     this.files = parts.files;
     this.numbers = parts.numbers;
     this.commit = parts.commit;

@@ -7,6 +7,7 @@ import { Arena } from '../disk/arena';
 import { blockingLimit } from '../disk/blocking';
 import type { Disk } from '../disk/disk';
 import { FilePool } from '../disk/file-pool';
+import { LogDirectories } from '../disk/log-directories';
 import { SpaceWatch } from '../disk/space-watch';
 import type { CorruptEntryError } from '../errors';
 import { GroupCommit } from '../journal/group-commit';
@@ -50,6 +51,7 @@ export class Store implements LogStore {
   readonly identity: StoreIdentity;
   readonly isNew: boolean;
   readonly wasClean: boolean;
+  readonly directories: LogDirectories;
   readonly numbers: Numbers;
   readonly rewrites: Rewrites;
   readonly #options: LogStoreOptions;
@@ -91,13 +93,14 @@ export class Store implements LogStore {
       boot,
     });
     const extents = new Extents(disk, slabSizeBytes, options, () => recycled.clear());
-    const writerParts = { arena, files, extents, memory, recycled, space, timers };
+    const directories = new LogDirectories(disk, (path) => this.#logs.has(path.slice('logs/'.length)));
+    const writerParts = { arena, directories, files, extents, memory, recycled, space, timers };
     const writer = new SegmentWriter(disk, writerParts, {
       logFailed: (log, error) => this.#faults.logFailed(log, error),
       droppedFailed: (log, error, done) => this.#faults.droppedFailed(log, error, done),
     });
     const lazyWriter = new LazyWriter(writer, memory, () => this.#commit.formIfIdle());
-    const removals = new Removals(disk, files, recycled);
+    const removals = new Removals(disk, files, recycled, directories);
     const { manifestSequence } = start;
     const checkpointParts = { journal, lazyWriter, numbers, space };
     const checkpointer = new Checkpointer(disk, checkpointParts, options, manifestSequence, {
@@ -112,7 +115,11 @@ export class Store implements LogStore {
       { arena, alignmentBytes: disk.alignmentBytes, sizeBytesMax, boot },
     );
     const ended = (): void => this.#closing.continue();
-    const rewrites = new Rewrites({ disk, files, numbers, checkpointer, commit, space }, options, ended);
+    const rewrites = new Rewrites(
+      { directories, disk, files, numbers, checkpointer, commit, space },
+      options,
+      ended,
+    );
     const unsentSizeBytesMax = options.journal.unsentSizeBytesMax ?? UNSENT_SIZE_BYTES_MAX;
     const buffers = new ReadBuffers(unsentSizeBytesMax, timers);
     const ahead = new ReadAhead(buffers, unsentSizeBytesMax / 4, timers);
@@ -122,6 +129,7 @@ export class Store implements LogStore {
       { nowMs: () => timers.nowMs(), damaged: (log, offset, error) => this.#damaged(log, offset, error) },
     );
     const closed = { extents, files, journal, lazyWriter, buffers, removals, space, recycled, writer };
+    this.directories = directories;
     this.numbers = numbers;
     this.rewrites = rewrites;
     this.#checkpointer = checkpointer;

@@ -2,6 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Arena } from '../../../storage/disk/arena';
 import { FilePool } from '../../../storage/disk/file-pool';
+import { LogDirectories } from '../../../storage/disk/log-directories';
 import { SpaceWatch } from '../../../storage/disk/space-watch';
 import { Log } from '../../../storage/log/log';
 import { Extents } from '../../../storage/segments/extents';
@@ -84,7 +85,16 @@ test('a checkpoint skips thousands of logs that have nothing to write', () => {
   const recycled = new RecycledFiles(disk, files, { sizeBytesMin: 1, sizeBytesMax: 0, boot: 1 });
   const extents = new Extents(disk, 4096, options);
   const space = new SpaceWatch(disk, options, { freeSpace: () => {}, unwrittenSizeBytes: () => 0 });
-  const parts = { arena, files, extents, memory, recycled, space, timers: options.timers };
+  const parts = {
+    directories: new LogDirectories(disk, () => true),
+    arena,
+    files,
+    extents,
+    memory,
+    recycled,
+    space,
+    timers: options.timers,
+  };
   const faults = { logFailed: () => {}, droppedFailed: () => {} };
   const writer = new LazyWriter(new SegmentWriter(disk, parts, faults), memory, () => {});
   let isDone = false;

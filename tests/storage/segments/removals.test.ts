@@ -1,3 +1,4 @@
+import type { Disk } from '../../../storage';
 import type { LogStore } from '../../../storage/types';
 import {
   batchEntry,
@@ -29,7 +30,7 @@ function storeWithDeleted() {
   for (let partition = 0; partition < LOGS; partition++) store.delete(key(partition));
   store.flush();
   const segmentFiles = (): number => disk.paths().filter((path) => path.startsWith('logs/')).length;
-  return { queue, store, running, segmentFiles };
+  return { disk, queue, store, running, segmentFiles };
 }
 
 function fill(store: LogStore, queue: Queue): void {
@@ -57,4 +58,61 @@ test('an orderly close leaves no file of a deleted log', () => {
   expect(segmentFiles()).toBeGreaterThan(LOGS);
   closeStore(store, queue);
   expect(segmentFiles()).toBe(0);
+});
+
+function directoriesOf(disk: Disk, queue: Queue): readonly string[] | null {
+  let found: readonly string[] | null = null;
+  disk.list('logs', (_error, names) => {
+    found = names;
+  });
+  queue.settle();
+  return found;
+}
+
+test('the directory of a deleted log is removed', () => {
+  const { disk, queue } = storeWithDeleted();
+  queue.settle();
+  expect(directoriesOf(disk, queue)).toEqual([]);
+});
+
+test('a start removes the empty directories of deleted logs, and nothing else', () => {
+  const { disk, queue, store } = storeWithDeleted();
+  closeStore(store, queue);
+  for (const name of [`${TOPIC}-1`, `${TOPIC}-2`, 'lost+found']) disk.makeDirectory(`logs/${name}`, () => {});
+  for (const name of [`${TOPIC}-3/notes`, 'file-1']) disk.put(`logs/${name}`, Buffer.from('text'));
+  queue.settle();
+  openStore(disk, queue);
+  queue.settle();
+  expect(directoriesOf(disk, queue)).toEqual([`${TOPIC}-3`, 'file-1', 'lost+found'].sort());
+});
+
+test('a log that is created again at any moment of the removal gets its files', () => {
+  for (let steps = 0; steps < 12; steps++) {
+    const { disk, queue } = memoryDisk();
+    const { store } = openStore(disk, queue);
+    // The disk removes a directory at the worst moment: right after it was created again, or else at the end.
+    const [remove, makeDirectory] = [disk.remove.bind(disk), disk.makeDirectory.bind(disk)];
+    const slow: (() => void)[] = [];
+    disk.remove = (path, done) =>
+      path === `logs/${TOPIC}-0` ? void slow.push(() => remove(path, done)) : remove(path, done);
+    disk.makeDirectory = (path, done) => {
+      makeDirectory(path, done);
+      slow.pop()?.();
+    };
+    const write = () => {
+      const log = store.create(key(0), LOG_CONFIG);
+      log.append([batchEntry(log, { valueSizeBytes: 150_000 })]);
+      store.flush();
+      queue.settle();
+      return log;
+    };
+    write();
+    store.delete(key(0));
+    store.flush();
+    queue.step(steps);
+    const log = write();
+    slow.pop()?.();
+    queue.settle();
+    expect([steps, log.durableIndex]).toEqual([steps, 1]);
+  }
 });
