@@ -54,6 +54,7 @@ class ThreadCodecs implements Codecs {
   /** Start the validation of one batch each. One runs at a time, because each copies its batch. */
   readonly #produced: (() => void)[] = [];
   #idle: NodeJS.Timeout | null = null;
+  #isClosed = false;
 
   constructor(program: Program) {
     this.#program = program;
@@ -78,6 +79,17 @@ class ThreadCodecs implements Codecs {
       copyInTurns(records, (bytes) => this.#submit({ kind: 'validate', bytes, batch: rest }, onResponse)),
     );
     if (this.#produced.length === 1) this.#produced[0]!();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#endWhenIdle();
+  }
+
+  #endWhenIdle(): void {
+    if (this.#waiting.length > 0) return;
+    if (this.#isClosed) this.#end();
+    else this.#idle = setTimeout(() => this.#end(), IDLE_MS).unref();
   }
 
   #submit(task: CodecTask, onResponse: OnResponse): void {
@@ -106,7 +118,7 @@ class ThreadCodecs implements Codecs {
 
   #onResponse(response: CodecResponse): void {
     const onResponse = this.#waiting.shift()!;
-    if (this.#waiting.length === 0) this.#idle = setTimeout(() => this.#end(), IDLE_MS).unref();
+    this.#endWhenIdle();
     const { failure } = response;
     if (failure === null) onResponse(null, response);
     else if (failure.code === null) onResponse(new Error(failure.message), null);

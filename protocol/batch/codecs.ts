@@ -32,4 +32,6 @@ export interface Codecs extends CodecLimits {
   decompress(code: CompressionCode, bytes: Buffer, sizeBytesMax: number, done: CodecDone): void;
   /** See `validateBatch`. The records are borrowed until `done` is called. */
   validate(batch: ProducedBatch, done: (result: BatchResult) => void): void;
+  /** Ends the other thread as soon as it is idle. Later tasks still work. */
+  close?(): void;
 }

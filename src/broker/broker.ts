@@ -168,7 +168,8 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     security,
     authorizer,
   });
-  const close = (): Promise<void> => Promise.race([parts.close(), trouble.lost]);
+  const close = (): Promise<void> =>
+    Promise.race([parts.close(), trouble.lost]).finally(() => host.codecs.close?.());
   const { services } = parts;
   const server =
     options.server === null

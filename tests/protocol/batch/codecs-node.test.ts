@@ -6,6 +6,7 @@ import { CompressionCode, compress } from '../../../protocol/batch/compression/c
 import { buildBatch } from '../../../protocol/batch/record-build';
 import { validateBatch } from '../../../protocol/batch/validate';
 import type { BatchResult, ValidateConfig } from '../../../protocol/batch/verdict';
+import { realProcess } from '../../../src/host/node/globals';
 
 const file = resolve('node_modules/.cache/pyralog', `codecs-${process.pid}.js`);
 const text = Buffer.from('it was the best of times, it was the worst of times; '.repeat(20_000));
@@ -138,4 +139,23 @@ test('if the thread cannot start, batches are validated on this thread', async (
     checkResultOf(codecs, { records, config, nowMs: NOW_MS, apiVersion: 13 }),
   );
   expect(await Promise.all(results)).toMatchObject(batches.map((batch) => ({ errorCode: 0, batch })));
+});
+
+test.each(['during', 'after'])('closing %s a task ends the thread without the idle timer', async (when) => {
+  jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate'] });
+  try {
+    const exited = new Promise((resolve) =>
+      realProcess.once('worker', (thread) => thread.once('exit', resolve)),
+    );
+    const codecs = nodeCodecs(file);
+    const work = responseOf(codecs, (each, done) =>
+      each.compress(CompressionCode.lz4, null, Buffer.from(text), done),
+    );
+    if (when === 'after') await work;
+    codecs.close!();
+    expect((await work).length).toBeLessThan(text.length);
+    await exited;
+  } finally {
+    jest.useRealTimers();
+  }
 });
