@@ -4,6 +4,7 @@ import { ClientQuotas } from '../quotas/client-quotas';
 
 export function clientQuotas(config: BrokerConfig, { network }: Pick<Host, 'network'>): ClientQuotas {
   return new ClientQuotas({
+    cacheBytes: config.memory.cacheBytes,
     windows: {
       count: config.int('quota.window.num'),
       lengthMs: 1_000 * config.int('quota.window.size.seconds'),

@@ -5,7 +5,7 @@
 import { AddressQuota, type Lookup } from './address-quota';
 import type { QuotaImage } from './entity';
 import type { QuotaClient } from './limits';
-import { Meters } from './meters';
+import { METERS_SIZE_BYTES_MAX, Meters } from './meters';
 import { Rate, type Windows } from './rate';
 import { TokenBucket } from './token-bucket';
 
@@ -14,6 +14,8 @@ export interface ClientQuotasOptions {
   /** Windows of the controller mutation quota. */
   readonly controllerWindows: Windows;
   readonly lookup: Lookup;
+  /** The most memory that one cache may take. */
+  readonly cacheBytes?: number;
 }
 
 /** All quotas, by `entityKey`. */
@@ -33,9 +35,10 @@ export class RateQuota {
   readonly #windows: Windows;
   readonly #waitMsMax: number;
 
-  constructor(name: string, windows: Windows, waitMsMax = WAIT_MS_MAX) {
+  constructor(name: string, windows: Windows, sizeBytesMax: number, waitMsMax = WAIT_MS_MAX) {
     this.meters = new Meters({
       name,
+      sizeBytesMax,
       newGauge: () => new Rate(windows),
       isOver: (rate, nowMs) => rate.isOver(nowMs),
     });
@@ -90,9 +93,10 @@ export const granted: MutationResult = { isRefused: false, waitMs: 0 };
 export class MutationQuota {
   readonly meters: Meters<TokenBucket>;
 
-  constructor(windows: Windows) {
+  constructor(windows: Windows, sizeBytesMax: number) {
     this.meters = new Meters({
       name: 'controller_mutation_rate',
+      sizeBytesMax,
       newGauge: () => new TokenBucket(windows),
       isOver: (bucket, nowMs) => bucket.isFull(nowMs),
     });
@@ -123,11 +127,17 @@ export class ClientQuotas {
   readonly addresses: AddressQuota;
   #followed: ReadonlyMap<string, QuotaImage> = new Map();
 
-  constructor({ controllerWindows, lookup, windows }: ClientQuotasOptions) {
-    this.produce = new RateQuota('producer_byte_rate', windows);
-    this.fetch = new RateQuota('consumer_byte_rate', windows);
-    this.request = new RateQuota('request_percentage', windows, windows.lengthMs);
-    this.mutations = new MutationQuota(controllerWindows);
+  constructor({
+    cacheBytes = METERS_SIZE_BYTES_MAX,
+    controllerWindows,
+    lookup,
+    windows,
+  }: ClientQuotasOptions) {
+    const sizeBytesMax = Math.min(cacheBytes, METERS_SIZE_BYTES_MAX);
+    this.produce = new RateQuota('producer_byte_rate', windows, sizeBytesMax);
+    this.fetch = new RateQuota('consumer_byte_rate', windows, sizeBytesMax);
+    this.request = new RateQuota('request_percentage', windows, sizeBytesMax, windows.lengthMs);
+    this.mutations = new MutationQuota(controllerWindows, sizeBytesMax);
     this.addresses = new AddressQuota(windows, lookup);
   }
 

@@ -31,6 +31,8 @@ export class Waits {
 export interface MeterKind<Gauge> {
   /** The quota's name, such as `producer_byte_rate`. */
   readonly name: string;
+  /** Limit on the memory of all its meters. */
+  readonly sizeBytesMax: number;
   newGauge(): Gauge;
   /** The gauge has expired: it is equivalent to a new one. */
   isOver(gauge: Gauge, nowMs: number): boolean;
@@ -82,7 +84,7 @@ export class Meters<Gauge> {
     let meter = this.#meters.get(key);
     if (meter === undefined) {
       this.#sizeBytes += sizeOf(limit);
-      if (this.#meters.size >= this.#sweepCount || this.#sizeBytes > METERS_SIZE_BYTES_MAX)
+      if (this.#meters.size >= this.#sweepCount || this.#sizeBytes > this.#kind.sizeBytesMax)
         this.#sweep(nowMs);
       const gauge = this.#kind.newGauge();
       meter = { user, clientId, gauge, limit: perSecond, usedAtMs: nowMs, waits: new Waits() };
@@ -97,7 +99,7 @@ export class Meters<Gauge> {
   #sweep(nowMs: number): void {
     for (const [key, meter] of this.#meters)
       if (this.#kind.isOver(meter.gauge, nowMs)) this.#drop(key, meter);
-    const sizeBytesMax = 0.75 * METERS_SIZE_BYTES_MAX;
+    const sizeBytesMax = 0.75 * this.#kind.sizeBytesMax;
     if (this.#sizeBytes > sizeBytesMax) {
       for (const [key, meter] of [...this.#meters].sort(
         ([, one], [, other]) => one.usedAtMs - other.usedAtMs,

@@ -17,18 +17,30 @@ const INTERVAL_MS = 10_000;
 /** Events closer together belong to the same collection. */
 const SEPARATE_MS = 100;
 
+/** Near the planned size. Less would leave the process collecting all the time. */
+const TIGHT_PERCENT_MIN = 10;
+
 export class HeapGrowth {
   /** Allowed growth until the next full collection, relative to what was in use after the last one. */
   percent = PERCENT_MAX;
+  readonly #heapBytes: number;
   #collectedAtMs = 0;
 
-  /** A full collection began at `atMs`, in milliseconds since the start of the process. */
-  collected(atMs: number): void {
+  /** @param heapBytes  The planned size. V8's own limit cannot be lowered in a running process. */
+  constructor(heapBytes: number) {
+    this.#heapBytes = heapBytes;
+  }
+
+  /** A full collection began at `atMs`, in milliseconds since the start of the process, and left `usedBytes`. */
+  collected(atMs: number, usedBytes: number): void {
     const intervalMs = atMs - this.#collectedAtMs;
     if (intervalMs < SEPARATE_MS) return;
     this.#collectedAtMs = atMs;
-    const wanted = Math.round((this.percent * INTERVAL_MS) / intervalMs);
-    this.percent = Math.min(Math.max(wanted, PERCENT_MIN), PERCENT_MAX);
+    const wanted = Math.min(Math.max((this.percent * INTERVAL_MS) / intervalMs, PERCENT_MIN), PERCENT_MAX);
+    // V8 has already set its next limit with the old value, so two steps of growth must fit.
+    const room = this.#heapBytes / usedBytes;
+    const factor = Math.min(Math.sqrt(room), room / (1 + this.percent / 100));
+    this.percent = Math.round(Math.min(wanted, Math.max(100 * (factor - 1), TIGHT_PERCENT_MIN)));
   }
 }
 

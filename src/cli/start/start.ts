@@ -2,10 +2,11 @@
 
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { addressText } from '../../../protocol';
 import type { BrokerOptions, RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
+import { nodeMemoryPlan } from '../../host/node/heap';
 import { ApiPorts, type WithApis } from '../../launch/apis';
 import { loadConsole } from '../../launch/console';
 import { type DirectoryBroker, startInDirectory } from '../../launch/directory-broker';
@@ -47,13 +48,13 @@ const ADMIN_EARLY_MS = 300;
  * collected a heap of 10 MB eight times a second. Here the heap grows as `heap-growth.ts` decides, and the
  * young generation is large from the start. Not for embedded brokers, whose program has its own settings.
  */
-function tuneCollector(): void {
-  const growth = new HeapGrowth();
+function tuneCollector(processes: number | undefined): void {
+  const growth = new HeapGrowth(nodeMemoryPlan({ processes }).heapBytes);
   const allow = (): void => setFlagsFromString(`--heap-growing-percent=${growth.percent}`);
   allow();
   setFlagsFromString('--semi-space-growth-factor=8');
   afterEachCollection((atMs) => {
-    growth.collected(atMs);
+    growth.collected(atMs, getHeapStatistics().used_heap_size);
     allow();
   });
 }
@@ -61,7 +62,7 @@ function tuneCollector(): void {
 export async function start(args: ServiceArguments): Promise<void> {
   // A changed V8 flag voids the code cache of Node's own modules, which then take three times as long to load.
   if (args.adminPort !== -1 || args.registryPort !== undefined || args.restPort !== undefined) loadHttp();
-  tuneCollector();
+  tuneCollector(args.processes);
   // The broker's own log levels, which clients may change, decide what is written.
   const output = standardOutput();
   const sink = createLogger({ level: 'debug', readable: process.stdout.isTTY === true, target: output });

@@ -3,11 +3,11 @@ import { runInNewContext } from 'node:vm';
 import { afterEachCollection, HeapGrowth } from '../../../../src/cli/start/heap-growth';
 
 test('the limit settles at about ten seconds between collections, within bounds', () => {
-  const growth = new HeapGrowth();
+  const growth = new HeapGrowth(4e9);
   let atMs = 0;
   const after = (intervalMs: number): number => {
     atMs += intervalMs;
-    growth.collected(atMs);
+    growth.collected(atMs, 1e7);
     return growth.percent;
   };
   expect([500, 15_000, 15_000, 10_000, 60_000, 600_000, 5_000, 1_000].map(after)).toEqual([
@@ -15,6 +15,20 @@ test('the limit settles at about ten seconds between collections, within bounds'
   ]);
   expect([100_000, 5, 95, 300, 300].map(after)).toEqual([30, 30, 300, 300, 300]);
 });
+
+test.each([10, 30, 60, 85])(
+  'garbage stays within the planned heap while live data grows to %d percent of it',
+  (liveMax) => {
+    const growth = new HeapGrowth(100);
+    let limit = 8;
+    for (let collection = 1; collection < 20; collection++) {
+      const live = Math.min(limit, liveMax);
+      limit = live * (1 + growth.percent / 100);
+      growth.collected(collection * 200, live);
+      expect(limit).toBeLessThan(101);
+    }
+  },
+);
 
 test('full collections are reported, those of the young generation are not', async () => {
   setFlagsFromString('--expose-gc');
