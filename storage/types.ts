@@ -148,7 +148,7 @@ export interface CompactionRequest {
   readonly deleteRetentionMs: number;
   /** Aborted transactions below `endOffset`, by first offset. */
   readonly aborted: readonly AbortedTransaction[];
-  readonly lastOfProducers: ReadonlyMap<number, LastOfProducer>;
+  readonly lastOfProducers: Pick<ReadonlyMap<number, LastOfProducer>, 'get'>;
   /** A manifest must record the log's current state first, even if it already has a state with the same index. */
   readonly isStateNew: boolean;
   /** Small segments that follow each other are merged into one of up to this size. */

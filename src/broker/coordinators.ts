@@ -2,7 +2,7 @@
 
 import type { Peers } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
-import { MemoryLimit } from '../config/memory-limits';
+import type { MemoryBudget } from '../config/memory-limits';
 import { DeadlineHeap } from '../coordinator/deadlines';
 import { LocalGroupCoordinator } from '../coordinator/group/all/coordinator';
 import { LocalShareStates } from '../coordinator/share-state/states';
@@ -30,6 +30,7 @@ export interface CoordinatorsOptions {
   readonly host: Host;
   readonly config: BrokerConfig;
   readonly logger: Logger;
+  readonly memory: MemoryBudget;
   /** Not called before the first partition is attached. */
   readonly services: () => BrokerServices;
   /** null: a single broker. */
@@ -53,16 +54,17 @@ export class Coordinators {
   readonly shares: SharePartitions;
   readonly #routedStates: RoutedShareStates;
 
-  constructor({ config, host, logger, peers, services }: CoordinatorsOptions) {
+  constructor({ config, host, logger, memory, peers, services }: CoordinatorsOptions) {
     const own = ownBroker(services);
     this.brokers = peers === null ? own : allBrokers(own, peers);
     const image = (): MetadataImage => services().metadata.image;
-    this.shareStates = new LocalShareStates({ host, config, logger, image });
+    this.shareStates = new LocalShareStates({ host, config, logger, memory, image });
     this.#routedStates = new RoutedShareStates({ host, local: this.shareStates, services, peers });
     this.groups = new LocalGroupCoordinator({
       host,
       config,
       logger,
+      memory,
       image,
       shareStates: this.#routedStates,
       deadlines: new DeadlineHeap(host.brokerTime),
@@ -81,12 +83,13 @@ export class Coordinators {
       }),
       deadlines: new DeadlineHeap(host.brokerTime),
       partitions: () => services().partitions,
-      sessionMemory: new MemoryLimit('max.share.session.memory.bytes', { config, host, logger }),
+      memory,
     });
     this.transactions = new LocalTransactionCoordinator({
       host,
       config,
       logger,
+      memory,
       brokers: this.brokers,
       allocateProducerId: (done) => services().metadata.allocateProducerId(done),
       transactionVersion: () => services().metadata.image.features.get(TRANSACTION_VERSION) ?? 0,

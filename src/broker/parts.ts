@@ -11,6 +11,7 @@ import {
 } from '../config/broker-config';
 import { ResourceType } from '../config/config-entry';
 import { IN_PROCESS_LISTENER, inProcessEndpoint } from '../config/in-process-listener';
+import { MemoryBudget } from '../config/memory-limits';
 import { MIRROR_RESOURCE_TYPE } from '../config/mirror-config';
 import { resolveTopicConfig } from '../config/topic-config';
 import { joinTransaction } from '../coordinator/transaction/joining';
@@ -36,11 +37,11 @@ import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names'
 import type { QuorumImage } from '../metadata/types';
 import { PartitionRegistry } from '../partition/hosted/partitions';
 import { ProducerMemory } from '../partition/producers/producer-memory';
-import { expireProducers, hasExpiredProducers } from '../partition/replica/commands';
 import type { PartitionDriver } from '../partition/replica/driver';
 import { Cleaner } from '../partition/upkeep/cleaner';
 import { cleanerSettingsOf } from '../partition/upkeep/cleaning';
 import { Housekeeping } from '../partition/upkeep/housekeeping';
+import { ProducerExpiry } from '../partition/upkeep/producer-expiry';
 import { Scrubber } from '../partition/upkeep/scrubber';
 import { LogRuntime } from '../replicated/runtime';
 import { SchemaLog } from '../replicated/schema-log/schema-log';
@@ -62,6 +63,7 @@ import { BrokerCluster } from './cluster';
 import { ClusterServices } from './cluster-services';
 import { Coordinators } from './coordinators';
 import type { DiskHealth } from './disk-health';
+import { EarlyExpiry } from './early-expiry';
 import { Generations } from './generations';
 import { HostedTopics } from './hosted-topics';
 import { InProcessClients } from './in-process-clients';
@@ -124,6 +126,8 @@ export class BrokerParts {
   readonly #leaders = new LeaderTable();
   readonly #topics: HostedTopics;
   readonly #housekeeping: Housekeeping;
+  readonly #producerExpiry: ProducerExpiry;
+  readonly #earlyExpiry: EarlyExpiry;
   readonly #cleaner: Cleaner;
   readonly #tokenSweep: TokenSweep;
   /** null: a single broker, without other copies to repair from. */
@@ -143,7 +147,6 @@ export class BrokerParts {
   #snapshots: Snapshots | null = null;
   /** The image is complete: from now on its changes are applied one by one. */
   #isFollowing = false;
-  #sweep: Timer | null = null;
   #registrationPause: Timer | null = null;
   #isClosed = false;
 
@@ -166,15 +169,15 @@ export class BrokerParts {
       this.#cluster &&
       new LinkAccess({ ...options, cluster: this.#cluster, logger: levels.named('cluster') });
     const recordLeader = this.#cluster && leaderRecorder(this.#cluster.links, options.events);
+    const memory = new MemoryBudget({ config, host, logger: levels.named('broker') });
+    const producerMemory = new ProducerMemory(memory, host.monotonic, () => this.#registry.all());
     this.#registry = new PartitionRegistry({
       host,
       store,
       driver,
       logger: levels.named('partition'),
       ...(this.#cluster === null ? {} : { peers: this.#cluster.links }),
-      producerMemory: new ProducerMemory({ config, host, logger: levels.named('partition') }, () =>
-        this.#registry.all(),
-      ),
+      producerMemory,
       schemaChecker: lazySchemaChecker(() => this.services, options.loadSchemaChecker),
       replicaLagMsMax: config.int('replica.lag.time.max.ms'),
       mayDeferCommits: !config.value('replica.selector.class'),
@@ -240,8 +243,23 @@ export class BrokerParts {
       host,
       config,
       logger: levels.named('coordinator'),
+      memory,
       services: () => this.services,
       peers: this.#cluster?.links ?? null,
+    });
+    this.#producerExpiry = new ProducerExpiry({
+      host,
+      config,
+      memory: producerMemory,
+      replicas: () => this.#registry.all(),
+      replicasPerTurn,
+    });
+    this.#earlyExpiry = new EarlyExpiry({
+      host,
+      logger: levels.named('broker'),
+      memory,
+      producers: this.#producerExpiry,
+      transactions: this.#coordinators.transactions,
     });
     const strays = new StrayLogs({
       store,
@@ -268,7 +286,7 @@ export class BrokerParts {
       onAssigned: (replica) => this.#clusterServices?.reassignmentReporter.note(replica),
       replicasPerTurn,
     });
-    this.services = this.#newServices();
+    this.services = this.#newServices(memory);
     this.services.counters.strayLogs = strays.all;
     this.inProcessClients = new InProcessClients(this.services, this.#cluster);
     this.remoteHighWatermarks =
@@ -350,8 +368,9 @@ export class BrokerParts {
       this.#registry.rollbackGuard?.limitTo(this.#machine!.committedImage.topicsById.keys());
       this.#topics.openAll(resolve);
     });
-    this.#keepHouse();
     if (this.#isClosed) return;
+    this.#producerExpiry.start();
+    this.#earlyExpiry.start();
     this.#housekeeping.start();
     this.#tokenSweep.start();
     this.#cleaner.start();
@@ -434,6 +453,7 @@ export class BrokerParts {
         config,
         host,
         logger: levels.named('metadata'),
+        memory: this.services.memory,
         runtime,
         partitions: this.#registry,
         leaders: this.#leaders,
@@ -498,26 +518,6 @@ export class BrokerParts {
     });
   }
 
-  /** Expires idle producers by wall clock time. */
-  #keepHouse(): void {
-    // A start that has failed may still get here.
-    if (this.#isClosed) return;
-    const { host, config } = this.#options;
-    const intervalMs = config.int('producer.id.expiration.check.interval.ms');
-    const cutoffIn = (aheadMs: number): number =>
-      host.brokerTime.nowMs() + aheadMs - config.producerIdExpirationMs;
-    const sweep = (): void => {
-      const cutoffMs = cutoffIn(0);
-      for (const replica of this.#registry.all()) expireProducers(replica, cutoffMs);
-      this.#keepHouse();
-    };
-    const hasWorkIn = (aheadMs: number): boolean => {
-      const cutoffMs = cutoffIn(aheadMs);
-      return [...this.#registry.all()].some((replica) => hasExpiredProducers(replica, cutoffMs));
-    };
-    this.#sweep = host.brokerTime.after(intervalMs, sweep, { intervalMs, hasWorkIn });
-  }
-
   /** Call it after the start. null: a single broker. */
   newCatchUp(): CatchUp | null {
     const { config, host } = this.#options;
@@ -552,7 +552,8 @@ export class BrokerParts {
 
   close(): Promise<void> {
     this.#isClosed = true;
-    this.#sweep?.cancel();
+    this.#producerExpiry.close();
+    this.#earlyExpiry.close();
     this.#registrationPause?.cancel();
     this.#housekeeping.close();
     this.#tokenSweep.close();
@@ -627,7 +628,7 @@ export class BrokerParts {
     }
   }
 
-  #newServices(): BrokerServices {
+  #newServices(memory: MemoryBudget): BrokerServices {
     const { authorizer, config, events, host, levels, security, trouble } = this.#options;
     const cluster = this.#cluster;
     const { brokers, groups, shareStates, shares, transactions } = this.#coordinators;
@@ -638,6 +639,7 @@ export class BrokerParts {
       nodeId: config.nodeId,
       config,
       host,
+      memory,
       logger: levels.named('server'),
       logLevels: levels,
       counters,

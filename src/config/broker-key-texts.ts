@@ -204,18 +204,18 @@ max.connections.per.ip.overrides Limits for individual addresses or host names, 
 max.decompressed.batch.bytes Maximum decompressed size of a batch; -1: a quarter of the memory, from 128 MiB to 2 GiB.
 max.decompressed.message.bytes Maximum decompressed size of a record in a compressed batch.
 max.describe.configs.entries Maximum number of settings that one DescribeConfigs request may cover.
-max.group.memory.bytes Memory limit for groups, their members and their offsets; -1: 10% of the heap limit.
+max.group.memory.bytes Memory limit for groups, their members and their offsets; -1: what the other tables leave of the memory budget.
 max.incremental.fetch.session.cache.slots Maximum number of cached fetch sessions.
 max.incremental.fetch.session.partitions Maximum number of partitions in all cached fetch sessions together.
-max.metadata.memory.bytes Memory limit for ACLs, SCRAM users, delegation tokens, quotas and the configs of everything but topics; -1: 7.5% of the heap limit.
-max.producer.memory.bytes Memory limit for the state of idempotent and transactional producers in partitions; -1: 10% of the heap limit.
-max.registry.memory.bytes Memory limit for the schemas, subjects and configs of the schema registry; -1: 5% of the heap limit.
+max.metadata.memory.bytes Memory limit for ACLs, SCRAM users, delegation tokens, quotas and the configs of everything but topics; -1: what the other tables leave of the memory budget.
+max.producer.memory.bytes Memory limit for the state of idempotent and transactional producers in partitions; -1: what the other tables leave of the memory budget.
+max.registry.memory.bytes Memory limit for the schemas, subjects and configs of the schema registry; -1: what the other tables leave of the memory budget.
 max.request.memory.bytes Memory limit for large requests in progress, once decoded, and their responses; -1: 15% of the heap limit.
 max.request.partition.size.limit Maximum number of partitions in a DescribeTopicPartitions response.
-max.share.session.memory.bytes Memory limit for the partitions of share sessions; -1: 2.5% of the heap limit.
-max.share.state.memory.bytes Memory limit for the state of share partitions; -1: 2.5% of the heap limit.
-max.topic.memory.bytes Memory limit for topics, partitions and the replicas of one broker; -1: 25% of the heap limit.
-max.transaction.memory.bytes Memory limit for transactional ids and their partitions; -1: 2.5% of the heap limit.
+max.share.session.memory.bytes Memory limit for the partitions of share sessions; -1: what the other tables leave of the memory budget.
+max.share.state.memory.bytes Memory limit for the state of share partitions; -1: what the other tables leave of the memory budget.
+max.topic.memory.bytes Memory limit for topics, partitions and the replicas of one broker; -1: what the other tables leave of the memory budget.
+max.transaction.memory.bytes Memory limit for transactional ids and their partitions; -1: what the other tables leave of the memory budget.
 metadata.log.dir Directory of the metadata log, where it is not the data directory.
 metadata.log.max.record.bytes.between.snapshots Bytes of new metadata from which a snapshot is taken.
 metadata.log.max.snapshot.interval.ms Maximum time between two metadata snapshots.
@@ -248,6 +248,7 @@ org.apache.kafka.sasl.oauthbearer.allowed.urls The JWKS URLs that may be used. I
 principal.builder.class Class that tells who a connection belongs to.
 process.roles Roles of this node: broker, controller, or both.
 producer.id.expiration.check.interval.ms Interval between checks for expired producer ids.
+producer.id.expiration.min.ms Time for which a producer must be idle before it may expire early because memory is short. Keep it above the delivery timeout of the producers.
 producer.id.expiration.ms Idle time after which a producer id expires.
 producer.purgatory.purge.interval.requests Requests after which waiting produces are swept.
 queued.max.request.bytes Maximum total size of requests in progress; -1 uses queued.request.bytes.
@@ -428,6 +429,7 @@ transaction.state.log.num.partitions Partitions of the transaction state topic w
 transaction.state.log.replication.factor Replicas of the transaction state topic, or as many as there are brokers.
 transaction.state.log.segment.bytes Segment size of the transaction state topic.
 transaction.two.phase.commit.enable Whether producers may take part in two-phase commits.
+transactional.id.expiration.min.ms Time for which a transactional id must be unused before it may expire early because memory is short.
 transactional.id.expiration.ms Idle time after which a transactional id expires.
 unclean.leader.election.interval.ms Interval between checks for partitions that need an unclean leader.
 unstable.api.versions.enable Whether versions under development are offered.

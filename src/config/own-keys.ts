@@ -80,7 +80,7 @@ export const ownKeys = [
   ['max.decompressed.batch.bytes', 'INT', '-1', '[-1,...]', 'cluster-wide'],
   ['max.incremental.fetch.session.partitions', 'INT', '500000', '[0,...]', 'read-only'],
   ['max.describe.configs.entries', 'INT', '1000000', '[1000,...]', 'read-only'],
-  // See memory-limits.ts. -1: a share of the heap limit.
+  // See memory-limits.ts. -1: the table shares the memory budget.
   ['max.group.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
   ['max.metadata.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
   ['max.producer.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
@@ -90,6 +90,9 @@ export const ownKeys = [
   ['max.share.state.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
   ['max.topic.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
   ['max.transaction.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
+  // Early expiry spares what was used within these times.
+  ['producer.id.expiration.min.ms', 'INT', '600000', '[1000,...]', 'read-only'],
+  ['transactional.id.expiration.min.ms', 'INT', '3600000', '[1000,...]', 'read-only'],
   ['disk.blocking.ms', 'INT', '1', '[0,...]', 'read-only'],
   ['journal.file.bytes', 'INT', '67108864', '[1048576,...]', 'read-only'],
   ['journal.bypass.bytes', 'INT', '102400', '[4096,...]', 'read-only'],

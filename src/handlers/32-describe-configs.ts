@@ -8,7 +8,6 @@ import { describeAllBrokers, describeBroker } from '../config/broker-description
 import { describeClientMetrics } from '../config/client-metrics-config';
 import { type ConfigEntry, ResourceType } from '../config/config-entry';
 import { describeGroup } from '../config/group-config';
-import { MemoryLimit } from '../config/memory-limits';
 import { describeMirror, MIRROR_RESOURCE_TYPE, MIRROR_STATE } from '../config/mirror-config';
 import { topicDescriber } from '../config/topic-config';
 import { clipped } from '../metadata/api-error';
@@ -168,6 +167,6 @@ const ENTRY_BYTES = 400;
 /** The configured limit; by default no more than fit into `max.request.memory.bytes`. */
 function entriesMax(broker: BrokerServices): number {
   const key = 'max.describe.configs.entries';
-  const fitting = Math.floor(new MemoryLimit('max.request.memory.bytes', broker).bytes / ENTRY_BYTES);
+  const fitting = Math.floor(broker.memory.table('max.request.memory.bytes').bytes / ENTRY_BYTES);
   return broker.config.isSet(key) ? broker.config.int(key) : Math.min(broker.config.int(key), fitting);
 }

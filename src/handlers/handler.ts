@@ -2,6 +2,7 @@
 
 import type { ErrorCode } from '../../protocol';
 import type { BrokerConfig } from '../config/broker-config';
+import type { MemoryBudget } from '../config/memory-limits';
 import type { GroupCoordinator } from '../coordinator/group/all/coordinator';
 import type { ShareStates } from '../coordinator/share-state/types';
 import type { JoinTransaction } from '../coordinator/transaction/joining';
@@ -51,6 +52,7 @@ export interface BrokerServices {
   readonly nodeId: number;
   readonly config: BrokerConfig;
   readonly host: Host;
+  readonly memory: MemoryBudget;
   readonly metadata: Metadata;
   readonly partitions: Partitions;
   /** The problems of all partitions of the cluster, null for a healthy one; `refresh` asks the other brokers first. */

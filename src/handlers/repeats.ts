@@ -11,7 +11,6 @@ import {
   type ReadShareGroupStateRequest,
 } from '../../protocol';
 import { estimateBytes } from '../config/memory-estimate';
-import { MemoryLimit } from '../config/memory-limits';
 import type { Handler } from './handler';
 import { withPromise } from './with-promise';
 
@@ -31,18 +30,15 @@ export function boundingRepeats<Request, Response>(
   deduplicate: Deduplicate<Request>,
   handler: Handler<Request, Response>,
 ): Handler<Request, Response> {
-  const limits = new WeakMap<object, MemoryLimit>();
   return {
     ...handler,
     handle(request, context) {
       const { distinct, repeats } = deduplicate(request);
       if (repeats <= 1) return handler.handle(request, context);
-      const { broker } = context;
-      const limit = limits.get(broker) ?? new MemoryLimit('max.request.memory.bytes', broker);
-      limits.set(broker, limit);
+      const limit = context.broker.memory.table('max.request.memory.bytes');
       const respond = async () => {
         const sample = await withPromise(handler.handle(distinct, context)).response;
-        return limit.check(0, REPEAT_FACTOR * (repeats - 1) * estimateBytes(sample)) === null
+        return limit.check(REPEAT_FACTOR * (repeats - 1) * estimateBytes(sample)) === null
           ? withPromise(handler.handle(request, context)).response
           : handler.errorResponse(request, ErrorCode.INVALID_REQUEST, context);
       };

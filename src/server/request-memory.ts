@@ -3,8 +3,8 @@
  * name a partition become objects of a hundred times that size.
  */
 import { decode, type Message } from '../../protocol';
-import { MemoryLimit, type MemoryLimitOptions } from '../config/memory-limits';
-import type { ConnectionInfo } from '../handlers/handler';
+import type { MemoryTable } from '../config/memory-limits';
+import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
 import type { MonotonicClock } from '../host/host';
 
 /** An array element: decoded, in the handler's maps, and in the response. */
@@ -31,7 +31,7 @@ export class RequestMemoryError extends Error {
 }
 
 export class RequestMemory {
-  readonly #limit: MemoryLimit;
+  readonly #limit: MemoryTable;
   readonly #clock: MonotonicClock;
   readonly #abort: AbortConnection;
   readonly #holders = new Set<Holder>();
@@ -40,10 +40,10 @@ export class RequestMemory {
   /** Cost of the last decoded request; 0 for nearly all requests. */
   costBytes = 0;
 
-  constructor(options: MemoryLimitOptions, abort: AbortConnection) {
+  constructor(options: Pick<BrokerServices, 'host' | 'memory'>, abort: AbortConnection) {
     this.#clock = options.host.monotonic;
     this.#abort = abort;
-    this.#limit = new MemoryLimit('max.request.memory.bytes', options);
+    this.#limit = options.memory.table('max.request.memory.bytes', () => this.#usedBytes);
   }
 
   /** @throws DecodeError, RequestMemoryError */
@@ -74,7 +74,7 @@ export class RequestMemory {
 
   #add(bytes: number): void {
     this.costBytes += bytes;
-    const message = this.#limit.check(this.#usedBytes, this.costBytes);
+    const message = this.#limit.check(this.costBytes);
     if (message === null) return;
     this.#closeLargestStalled();
     throw new RequestMemoryError(message);

@@ -1,7 +1,7 @@
 /** The partitions that share groups read from this broker, and the members that do so. */
 
 import { ErrorCode, errorOf } from '../../protocol';
-import type { MemoryLimit } from '../config/memory-limits';
+import type { MemoryBudget } from '../config/memory-limits';
 import type { SharePartitionId } from '../coordinator/share-state/types';
 import type { ParkedFetch, Partition, Partitions } from '../partition/types';
 import { type AcknowledgedBatch, ShareError } from './partition/types';
@@ -13,7 +13,7 @@ import { ShareSessions } from './share-sessions';
 export interface SharePartitionsOptions extends Omit<ServedPartitionOptions, 'onFenced'> {
   readonly host: ServedPartitionOptions['host'] & ConstructorParameters<typeof ShareFetch>[0]['host'];
   readonly partitions: () => Partitions;
-  readonly sessionMemory?: MemoryLimit;
+  readonly memory?: MemoryBudget;
 }
 
 const keyOf = ({ groupId, partition, topicId }: SharePartitionId): string =>
@@ -29,7 +29,7 @@ export class SharePartitions {
     this.#options = options;
     this.sessions = new ShareSessions({
       sessionsMax: options.config.int('group.share.max.share.sessions'),
-      memory: options.sessionMemory,
+      memory: options.memory,
       release: ({ groupId, memberId }) => this.#release(groupId, memberId),
     });
   }

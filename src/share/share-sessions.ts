@@ -4,7 +4,7 @@
  */
 
 import { ErrorCode } from '../../protocol';
-import type { MemoryLimit } from '../config/memory-limits';
+import type { MemoryBudget, MemoryTable } from '../config/memory-limits';
 
 export const OPENS = 0;
 export const CLOSES = -1;
@@ -31,7 +31,7 @@ interface Session extends SessionMember {
 
 export interface ShareSessionsOptions {
   readonly sessionsMax: number;
-  readonly memory?: Pick<MemoryLimit, 'check'> | undefined;
+  readonly memory?: MemoryBudget | undefined;
   /** A session has ended. */
   readonly release: (member: SessionMember) => void;
 }
@@ -50,10 +50,12 @@ export class ShareSessions {
   readonly #options: ShareSessionsOptions;
   readonly #sessions = new Map<string, Session>();
   readonly #byConnection = new Map<number, Set<Session>>();
+  readonly #memory: MemoryTable | undefined;
   #sizeBytes = 0;
 
   constructor(options: ShareSessionsOptions) {
     this.#options = options;
+    this.#memory = options.memory?.table('max.share.session.memory.bytes', () => this.#sizeBytes);
   }
 
   get count(): number {
@@ -114,7 +116,7 @@ export class ShareSessions {
   }
 
   #hasRoom(addedBytes: number, mayUseReserve: boolean): boolean {
-    return !this.#options.memory?.check(this.#sizeBytes, addedBytes, mayUseReserve);
+    return !this.#memory?.check(addedBytes, mayUseReserve);
   }
 
   #add(session: Session, added: readonly TopicPartitionId[]): void {

@@ -101,9 +101,9 @@ export const COORDINATOR_MUTANTS: readonly Mutant[] = [
   {
     name: 'an id that was used again a moment ago is deleted',
     rule: 'new producers fence old ones',
-    file: 'src/coordinator/transaction/sweep.ts',
-    find: 'updatedMs <= cutoffMs &&',
-    replace: 'updatedMs > 0 &&',
+    file: 'src/coordinator/transaction/table.ts',
+    find: 'transaction.updatedMs > cutoffMs',
+    replace: 'transaction.updatedMs < 0',
     simulation: transactionSweep,
   },
   {

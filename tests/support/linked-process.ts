@@ -11,6 +11,7 @@ import { createServer, type Server } from '../../src/server/server';
 import { BrokerCounters } from '../../src/telemetry/counters';
 import type { Disk } from '../../storage';
 import { lineLogger } from './fixtures';
+import { testBudget } from './memory-budget';
 import { noShares } from './no-shares';
 
 export interface LinkedProcess {
@@ -53,6 +54,7 @@ export async function startLinked(
     security: new ListenerSecurity({ config, host, logger, credentialOf: () => undefined }),
     acceptPeer: (stream, hello) => links.accept(stream, hello),
     shares: noShares(),
+    memory: testBudget(),
   } as Partial<BrokerServices> as BrokerServices;
   const server = createServer(services, []);
   const port = (await server.listen())[0]!.port;

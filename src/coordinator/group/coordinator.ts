@@ -2,6 +2,7 @@
 
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
+import type { MemoryBudget } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
 import type { MetadataImage } from '../../metadata/types';
 import type {
@@ -48,11 +49,9 @@ import type {
 } from './types';
 
 export interface GroupOperationsOptions {
-  readonly host: Pick<
-    Host,
-    'brokerTime' | 'heapLimitBytes' | 'idFloors' | 'issuedIds' | 'monotonic' | 'random'
-  >;
+  readonly host: Pick<Host, 'brokerTime' | 'idFloors' | 'issuedIds' | 'monotonic' | 'random'>;
   readonly config: BrokerConfig;
+  readonly memory: MemoryBudget;
   readonly logger: Logger;
   /** Not called before the first partition is attached. */
   readonly image: () => MetadataImage;
@@ -103,7 +102,7 @@ export class GroupOperations implements CommonGroups {
       onFailed: (partitionIndex, error) =>
         logger.error(`The groups of partition ${partitionIndex} are unavailable: ${error.message}`),
     });
-    this.memory = new GroupMemory(options, this.#shards);
+    this.memory = new GroupMemory(options.memory, options.host.monotonic, this.#shards);
   }
 
   /** Loads the groups of a partition of `__consumer_offsets`: see `CoordinatorShards.attach`. */

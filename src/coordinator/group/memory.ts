@@ -1,40 +1,32 @@
-/** Applies `max.group.memory.bytes` to the groups and offsets of all shards on this broker. */
-import { MemoryLimit, type MemoryLimitOptions } from '../../config/memory-limits';
+/** Charges the groups and offsets of all shards on this broker to the memory budget. */
+import type { MemoryBudget, MemoryClient, MemoryTable } from '../../config/memory-limits';
 import type { MonotonicClock } from '../../host/host';
+import type { CoordinatorShards } from '../shards';
 import type { GroupShard } from './shard';
 
 /** Near the limit, each shard remeasures this many bytes of its groups at a time, at a rate that costs little CPU. */
-const REFRESH_BYTES = 256 * 1024;
+const REFRESH_BYTES = 32 * 1024;
 const REFRESH_BYTES_PER_MS = 10_000;
 
-type Shards = Iterable<{ readonly runtime: { readonly machine: GroupShard } }>;
-
 export class GroupMemory {
-  readonly #limit: MemoryLimit;
+  readonly #table: MemoryTable;
   readonly #clock: MonotonicClock;
-  readonly #shards: Shards;
+  readonly #shards: CoordinatorShards<GroupShard>;
   #nextRefreshMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: MemoryLimitOptions, shards: Shards) {
-    this.#limit = new MemoryLimit('max.group.memory.bytes', options);
-    this.#clock = options.host.monotonic;
+  constructor(budget: MemoryBudget, clock: MonotonicClock, shards: CoordinatorShards<GroupShard>) {
+    this.#table = budget.table('max.group.memory.bytes', () => shards.sum(({ sizeBytes }) => sizeBytes));
+    this.#clock = clock;
     this.#shards = shards;
   }
 
-  /** See `MemoryLimit.check`. */
-  check(addedBytes: number, mayUseReserve: boolean): string | null {
-    if (addedBytes <= 0 || this.#usedBytes() + addedBytes <= this.#limit.bytes / 2) return null;
+  /** See `MemoryTable.check`. */
+  check(addedBytes: number, mayUseReserve: boolean, client?: MemoryClient): string | null {
+    if (addedBytes <= 0 || this.#table.bytesAbove(0.5) + addedBytes <= 0) return null;
     if (this.#clock.nowMs() >= this.#nextRefreshMs) {
-      let measuredBytes = 0;
-      for (const { runtime } of this.#shards) measuredBytes += runtime.machine.sizes.refresh(REFRESH_BYTES);
+      const measuredBytes = this.#shards.sum(({ sizes }) => sizes.refresh(REFRESH_BYTES));
       this.#nextRefreshMs = this.#clock.nowMs() + measuredBytes / REFRESH_BYTES_PER_MS;
     }
-    return this.#limit.check(this.#usedBytes(), addedBytes, mayUseReserve);
-  }
-
-  #usedBytes(): number {
-    let bytes = 0;
-    for (const { runtime } of this.#shards) bytes += runtime.machine.sizeBytes;
-    return bytes;
+    return this.#table.check(addedBytes, mayUseReserve, client);
   }
 }

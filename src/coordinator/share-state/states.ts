@@ -2,7 +2,7 @@
 
 import { ErrorCode, errorOf } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
-import { MemoryLimit } from '../../config/memory-limits';
+import type { MemoryBudget, MemoryTable } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
 import { uuidToBase64 } from '../../metadata/topic-id';
 import type { MetadataImage } from '../../metadata/types';
@@ -23,8 +23,9 @@ import {
 } from './types';
 
 export interface LocalShareStatesOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'heapLimitBytes' | 'monotonic'>;
+  readonly host: Pick<Host, 'brokerTime' | 'monotonic'>;
   readonly config: BrokerConfig;
+  readonly memory: MemoryBudget;
   readonly logger: Logger;
   readonly image: () => MetadataImage;
 }
@@ -55,13 +56,15 @@ export class LocalShareStates implements ShareStates {
   readonly #options: LocalShareStatesOptions;
   readonly #shards: CoordinatorShards<ShareStateShard, PrunedLog>;
   readonly #steps: Steps;
-  readonly #memory: MemoryLimit;
+  readonly #memory: MemoryTable;
   #timers: Timer[] = [];
   #isStopping = false;
 
   constructor(options: LocalShareStatesOptions) {
     this.#options = options;
-    this.#memory = new MemoryLimit('max.share.state.memory.bytes', options);
+    this.#memory = options.memory.table('max.share.state.memory.bytes', () =>
+      this.#shards.sum(({ sizeBytes }) => sizeBytes),
+    );
     const { config, host, logger } = options;
     this.#shards = new CoordinatorShards({
       host,
@@ -170,11 +173,7 @@ export class LocalShareStates implements ShareStates {
     const isNew = call === 'initialize' && shard.get(sharePartition) === undefined;
     const batchCount = requested !== null && 'batches' in requested ? requested.batches.length : 0;
     const addedBytes = isNew ? stateBytes(sharePartition) : BATCH_BYTES * batchCount;
-    return this.#memory.check(
-      this.#shards.sum(({ sizeBytes }) => sizeBytes),
-      addedBytes,
-      !isNew,
-    );
+    return this.#memory.check(addedBytes, !isNew);
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
-import { MemoryLimit } from '../../config/memory-limits';
+import type { MemoryBudget, MemoryTable } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
 import type { Outcome, Rejection, RespondWhen } from '../../replicated/machine';
 import type { MachineLog } from '../../replicated/runtime';
@@ -28,8 +28,9 @@ import { transactionRecord } from './records';
 import { type TransactionSettings, transactionSettings } from './settings';
 import { TransactionShard } from './shard';
 import { adoptSurvivor, heldBy } from './survivors';
-import { expireTransactionalIds, hasIdleIds } from './sweep';
-import { completed, eachPartition, isPrepared, type Transaction, transactionBytes } from './transaction';
+import { expireEarly, expireTransactionalIds, hasIdleIds, nextToExpire } from './sweep';
+import { transactionBytes } from './table';
+import { completed, eachPartition, isPrepared, type Transaction } from './transaction';
 import type {
   AddPartitions,
   DescribedTransaction,
@@ -45,8 +46,9 @@ import type {
 export type TransactionLog = MachineLog & { readonly leaderEpoch: number };
 
 export interface LocalTransactionCoordinatorOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'heapLimitBytes' | 'idFloors' | 'issuedIds' | 'monotonic'>;
+  readonly host: Pick<Host, 'brokerTime' | 'idFloors' | 'issuedIds' | 'monotonic'>;
   readonly config: BrokerConfig;
+  readonly memory: MemoryBudget;
   readonly logger: Logger;
   readonly brokers: TransactionBrokers;
   readonly allocateProducerId: (
@@ -80,14 +82,16 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   readonly #settings: TransactionSettings;
   /** By partition of `__transaction_state`. */
   readonly #shards: CoordinatorShards<TransactionShard, TransactionLog>;
-  readonly #memory: MemoryLimit;
+  readonly #memory: MemoryTable;
   #timers: Timer[] = [];
   #isStopping = false;
 
   constructor(options: LocalTransactionCoordinatorOptions) {
     this.#options = options;
     this.#settings = transactionSettings(options.config);
-    this.#memory = new MemoryLimit('max.transaction.memory.bytes', options);
+    this.#memory = options.memory.table('max.transaction.memory.bytes', () =>
+      this.#shards.sum(({ transactions }) => transactions.sizeBytes),
+    );
     const { host, logger } = options;
     this.#shards = new CoordinatorShards({
       host,
@@ -209,7 +213,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   }
 
   list(filter: TransactionFilter, done: (response: ListedTransactions) => void): void {
-    const runtimes = [...this.#shards].map(({ runtime }) => runtime);
+    const runtimes = this.#runtimes();
     let errorCode: ErrorCode = ErrorCode.NONE;
     if (this.#isStopping) errorCode = ErrorCode.COORDINATOR_NOT_AVAILABLE;
     else if (runtimes.some(({ isLoading }) => isLoading)) errorCode = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
@@ -219,6 +223,28 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
       errorCode,
       transactions: here.flatMap(({ machine }) => listTransactions(machine, filter, nowMs)),
     });
+  }
+
+  /** No id expires early that has been used within this time. */
+  get idleMsMin(): number {
+    return this.#options.config.int('transactional.id.expiration.min.ms');
+  }
+
+  /** Whether an id could expire early `aheadMs` from now. */
+  hasIdleIn(aheadMs: number): boolean {
+    return (
+      nextToExpire(this.#runtimes(), this.#options.host.brokerTime.nowMs() + aheadMs - this.idleMsMin) !==
+      null
+    );
+  }
+
+  /** Deletes some of the longest idle ids, and reports their number. */
+  expireEarly(done: (count: number) => void): void {
+    expireEarly(this.#runtimes(), this.#options.host.brokerTime.nowMs() - this.idleMsMin, done);
+  }
+
+  #runtimes(): Led['runtime'][] {
+    return Array.from(this.#shards, ({ runtime }) => runtime);
   }
 
   #read<Reply>(
@@ -361,9 +387,8 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
 
   #hasRoom(present: Transaction | undefined, next: Transaction): boolean {
     const addedBytes = transactionBytes(next) - transactionBytes(present);
-    if (addedBytes <= 0) return true;
-    const usedBytes = this.#shards.sum(({ sizeBytes }) => sizeBytes);
-    return this.#memory.check(usedBytes, addedBytes, present !== undefined) === null;
+    // A transaction can always end.
+    return isPrepared(next) || this.#memory.check(addedBytes, present !== undefined) === null;
   }
 
   #newEnding(): Ending {
@@ -376,8 +401,8 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     led.runtime.machine.lead(this.#options.host.brokerTime.nowMs(), this.#elapsedMs());
     const { issuedIds } = this.#options.host;
     if (issuedIds !== undefined)
-      for (const [id, transaction] of transactions) issuedIds.noteProducer(id, heldBy(transaction));
-    const waiting = [...transactions.values()].filter(isPrepared);
+      for (const one of transactions.values()) issuedIds.noteProducer(one.transactionalId, heldBy(one));
+    const waiting = [...transactions.inProgress()].filter(isPrepared);
     for (const { transactionalId } of waiting) endings.set(transactionalId, this.#newEnding());
     for (const transaction of waiting) this.#end(led, transaction);
   }

@@ -41,10 +41,13 @@ export function listTransactions(
   nowMs: number,
 ): ListedTransactions['transactions'] {
   const [idSet, stateSet] = [new Set(producerIds), new Set(states)];
-  return [...transactions.values()].filter(
-    ({ producerId, startMs, state }) =>
+  const listed: ListedTransactions['transactions'][number][] = [];
+  for (const { producerId, startMs, state, transactionalId } of transactions.values(states)) {
+    const isListed =
       (producerIds.length === 0 || idSet.has(producerId)) &&
       (states.length === 0 || stateSet.has(state)) &&
-      (durationMs < 0 || nowMs - startMs > durationMs),
-  );
+      (durationMs < 0 || nowMs - startMs > durationMs);
+    if (isListed) listed.push({ transactionalId, producerId, state });
+  }
+  return listed;
 }

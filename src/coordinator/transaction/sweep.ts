@@ -1,38 +1,99 @@
-/** Deletes unused transactional ids. */
+/** Deletes unused transactional ids: after their time, or early to free memory. */
 import type { MachineRecord, Runtime } from '../../replicated/machine';
 import { transactionTombstone } from './records';
 import type { TransactionShard } from './shard';
+import { type IdleQueue, transactionBytes } from './table';
 import type { Transaction } from './transaction';
 
-/** Limit of tombstones per operation. */
-const RECORDS_MAX = 1_000;
-
-const isIdle = ({ state, updatedMs }: Transaction, cutoffMs: number): boolean =>
-  updatedMs <= cutoffMs && (state === 'Empty' || state === 'CompleteCommit' || state === 'CompleteAbort');
+/** An operation of the regular sweep is small, because all shards run one in the same turn of the event loop. */
+const SWEEP_BYTES = 8 << 10;
+const EARLY_BYTES_MAX = 64 << 10;
+/** An operation takes no more of a queue than this, so that the queues of all shards age evenly. */
+const EARLY_QUEUE_SHARE = 1 / 16;
 
 export const hasIdleIds = ({ transactions }: TransactionShard, cutoffMs: number): boolean =>
-  [...transactions.values()].some((transaction) => isIdle(transaction, cutoffMs));
+  transactions.idleAt(cutoffMs).next().done !== true;
+
+/** Deletes ids in one operation until it has freed `bytes`, and reports their number. */
+function deleteIds(
+  runtime: Runtime<TransactionShard>,
+  select: (shard: TransactionShard, nowMs: number) => Iterable<Transaction>,
+  bytes: number,
+  done: (count: number) => void,
+): void {
+  runtime.operate(
+    (shard, nowMs) => {
+      const records: MachineRecord[] = [];
+      let freedBytes = 0;
+      for (const transaction of select(shard, nowMs)) {
+        records.push(transactionTombstone(transaction.transactionalId));
+        freedBytes += transactionBytes(transaction);
+        if (freedBytes >= bytes) break;
+      }
+      return { records, response: records.length };
+    },
+    ({ response }) => done(response ?? 0),
+  );
+}
 
 /** Deletes ids whose last transaction, or last producer, is older than `expirationMs`. */
 export function expireTransactionalIds(
   runtime: Runtime<TransactionShard>,
   expirationMs: number,
-  recordsMax = RECORDS_MAX,
+  bytesPerOperation = SWEEP_BYTES,
 ): void {
-  let isMore = false;
-  runtime.operate(
-    ({ transactions }, nowMs) => {
-      const records: MachineRecord[] = [];
-      for (const transaction of transactions.values()) {
-        if (!isIdle(transaction, nowMs - expirationMs)) continue;
-        isMore = records.length === recordsMax;
-        if (isMore) break;
-        records.push(transactionTombstone(transaction.transactionalId));
-      }
-      return { records, response: null };
+  deleteIds(
+    runtime,
+    ({ transactions }, nowMs) => transactions.idleAt(nowMs - expirationMs),
+    bytesPerOperation,
+    (count) => {
+      if (count > 0) expireTransactionalIds(runtime, expirationMs, bytesPerOperation);
     },
-    ({ refused }) => {
-      if (refused === null && isMore) expireTransactionalIds(runtime, expirationMs, recordsMax);
-    },
+  );
+}
+
+interface ExpiryCandidate {
+  readonly runtime: Runtime<TransactionShard>;
+  readonly queue: IdleQueue;
+}
+
+/**
+ * The queue with the longest idle id, among those that are at least half as large as the largest. Smaller ones are
+ * spared even if the large ones have only recent ids, which is the case during a flood.
+ */
+export function nextToExpire(
+  runtimes: readonly Runtime<TransactionShard>[],
+  cutoffMs: number,
+): ExpiryCandidate | null {
+  const all = runtimes.flatMap((runtime) =>
+    Array.from(runtime.machine.transactions.queues(), (queue) => ({ runtime, queue })),
+  );
+  const largestBytes = all.reduce((bytes, { queue }) => Math.max(bytes, queue.sizeBytes), 0);
+  let found: ExpiryCandidate | null = null;
+  let oldestMs = cutoffMs;
+  for (const candidate of all) {
+    if (!candidate.runtime.isReady || candidate.queue.sizeBytes < largestBytes / 2) continue;
+    const [oldest] = candidate.queue.idleAt(oldestMs);
+    if (oldest === undefined) continue;
+    found = candidate;
+    oldestMs = oldest.updatedMs;
+  }
+  return found;
+}
+
+/** Deletes the oldest ids of `nextToExpire`, and reports their number. */
+export function expireEarly(
+  runtimes: readonly Runtime<TransactionShard>[],
+  cutoffMs: number,
+  done: (count: number) => void,
+): void {
+  const found = nextToExpire(runtimes, cutoffMs);
+  if (found === null) return done(0);
+  const { queue, runtime } = found;
+  deleteIds(
+    runtime,
+    () => queue.idleAt(cutoffMs),
+    Math.min(queue.sizeBytes * EARLY_QUEUE_SHARE, EARLY_BYTES_MAX),
+    done,
   );
 }

@@ -94,11 +94,3 @@ export function completed(from: Transaction, nowMs: number): Transaction {
     updatedMs: nowMs,
   });
 }
-
-/** Estimated memory use; 0 for undefined. */
-export function transactionBytes(transaction: Transaction | undefined): number {
-  if (transaction === undefined) return 0;
-  let bytes = 500 + 2 * transaction.transactionalId.length;
-  for (const [topic, indexes] of transaction.partitions) bytes += 250 + 2 * topic.length + 40 * indexes.size;
-  return bytes;
-}

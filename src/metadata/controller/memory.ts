@@ -1,7 +1,7 @@
 /** Rejects changes that would make the metadata exceed its memory limits. */
 import { ErrorCode } from '../../../protocol';
 import { estimateBytes, stringBytes } from '../../config/memory-estimate';
-import { isMemoryLimitKey, MemoryLimit, type MemoryLimitOptions } from '../../config/memory-limits';
+import { isMemoryLimitKey, type MemoryBudget, type MemoryTable } from '../../config/memory-limits';
 import { type ApiError, refused } from '../api-error';
 import { type ClusterImage, emptyImage, ImageEdit } from '../image';
 import type { PersistentMap } from '../persistent-map';
@@ -31,14 +31,19 @@ interface Usage {
 const RESERVED_KINDS: ReadonlySet<MetadataRecord['kind']> = new Set(['acl', 'scram-credential', 'quota']);
 
 export class MetadataMemory {
-  readonly #topics: MemoryLimit;
-  readonly #others: MemoryLimit;
-  /** Usage of the last checked image; the next image is measured incrementally from it. */
+  readonly #topics: MemoryTable;
+  readonly #others: MemoryTable;
+  /** Usage of the last measured image; the next image is measured incrementally from it. */
   #usage: Usage = { image: emptyImage(''), topicBytes: 0, replicasByBroker: new Map(), otherBytes: 0 };
 
-  constructor(options: MemoryLimitOptions) {
-    this.#topics = new MemoryLimit('max.topic.memory.bytes', options);
-    this.#others = new MemoryLimit('max.metadata.memory.bytes', options);
+  constructor(budget: MemoryBudget, image: () => ClusterImage) {
+    this.#topics = budget.table('max.topic.memory.bytes', () => fullestBrokerBytes(this.#measure(image())));
+    this.#others = budget.table('max.metadata.memory.bytes', () => this.#measure(image()).otherBytes);
+  }
+
+  #measure(image: ClusterImage): Usage {
+    if (image !== this.#usage.image) this.#usage = usageOf(image, this.#usage);
+    return this.#usage;
   }
 
   /** Returns null if the records may be applied to the image. */
@@ -49,15 +54,12 @@ export class MetadataMemory {
     if (created.length > 0 && created.every(({ name }) => isInternalTopicName(name))) return null;
     const edit = new ImageEdit(image);
     for (const record of records) edit.apply(record);
-    const before = usageOf(image, this.#usage);
+    const before = this.#measure(image);
     const after = usageOf(edit.done(image.endOffset), before);
-    this.#usage = before;
     const isReserved = records.some(({ kind }) => RESERVED_KINDS.has(kind));
     const message =
-      this.#topics.check(
-        fullestBrokerBytes(before),
-        fullestBrokerBytes(after) - fullestBrokerBytes(before),
-      ) ?? this.#others.check(before.otherBytes, after.otherBytes - before.otherBytes, isReserved);
+      this.#topics.check(fullestBrokerBytes(after) - fullestBrokerBytes(before)) ??
+      this.#others.check(after.otherBytes - before.otherBytes, isReserved);
     return message === null ? null : refused(ErrorCode.POLICY_VIOLATION, message);
   }
 }

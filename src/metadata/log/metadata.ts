@@ -6,6 +6,7 @@
 import { ErrorCode } from '../../../protocol';
 import type { FullDiskUse } from '../../../storage';
 import type { BrokerConfig } from '../../config/broker-config';
+import type { MemoryBudget } from '../../config/memory-limits';
 import type { Host } from '../../host/host';
 import type { Partitions } from '../../partition/types';
 import type { OperationResult, Rejection, Runtime } from '../../replicated/machine';
@@ -98,7 +99,8 @@ export interface Transfer extends PartitionName {
 export interface MetadataOptions {
   readonly nodeId: number;
   readonly config: BrokerConfig;
-  readonly host: Pick<Host, 'heapLimitBytes' | 'idFloors' | 'monotonic' | 'random'>;
+  readonly memory: MemoryBudget;
+  readonly host: Pick<Host, 'idFloors' | 'monotonic' | 'random'>;
   readonly logger: Logger;
   readonly runtime: Runtime<MetadataMachine>;
   /** Leader of the metadata log. */
@@ -148,7 +150,7 @@ export class BrokerMetadata implements Metadata {
     const { charge, config, configuredVoterIds, host, nodeId, peers, runtime } = options;
     this.#options = options;
     this.#runtime = runtime;
-    this.#memory = new MetadataMemory(options);
+    this.#memory = new MetadataMemory(options.memory, () => runtime.machine.image);
     const highestEpoch = (topic: TopicImage): number => this.#highestEpoch(topic);
     const isAlive = (id: number): boolean => id === nodeId || peers?.isAlive(id) === true;
     const { idFloors, random } = host;

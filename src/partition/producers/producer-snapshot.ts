@@ -6,9 +6,9 @@ import { crc32c, readInt64, writeInt64 } from '../../../protocol/batch';
 import type { AbortedTransaction } from '../../../storage';
 import type { ProducerEntry, RememberedBatch } from './producer-entry';
 
-export interface ProducerSnapshot {
+export interface ProducerSnapshot<Entries> {
   readonly startOffset: number;
-  readonly entries: readonly ProducerEntry[];
+  readonly entries: Entries;
   readonly aborted: readonly AbortedTransaction[];
 }
 
@@ -27,23 +27,24 @@ const BATCH_SIZE_BYTES = 4 + 4 + 8 + 8 + 8;
 const ABORTED_SIZE_BYTES = 4 * 8;
 const CRC_SIZE_BYTES = 4;
 
-export function encodeSnapshot(snapshot: ProducerSnapshot): Buffer {
-  const { entries, aborted } = snapshot;
-  let batchCount = 0;
-  for (const entry of entries) batchCount += entry.batches.length;
+/** The output of `writeEntry` for `count` producers, with one byte for each character. */
+type Pages = readonly { readonly count: number; readonly entries: string }[];
+
+export function encodeSnapshot(snapshot: ProducerSnapshot<Pages>): Buffer {
+  const { entries: pages, aborted } = snapshot;
+  const count = pages.reduce((sum, page) => sum + page.count, 0);
   const bytes = Buffer.alloc(
     HEADER_SIZE_BYTES +
-      entries.length * ENTRY_SIZE_BYTES +
-      batchCount * BATCH_SIZE_BYTES +
+      pages.reduce((sum, page) => sum + page.entries.length, 0) +
       aborted.length * ABORTED_SIZE_BYTES +
       CRC_SIZE_BYTES,
   );
   bytes.writeUInt16BE(VERSION, 0);
   writeInt64(bytes, 2, snapshot.startOffset);
-  bytes.writeUInt32BE(entries.length, 10);
+  bytes.writeUInt32BE(count, 10);
   bytes.writeUInt32BE(aborted.length, 14);
   let at = HEADER_SIZE_BYTES;
-  for (const entry of entries) at = writeEntry(bytes, at, entry);
+  for (const page of pages) at += bytes.write(page.entries, at, 'latin1');
   for (const transaction of aborted) {
     writeInt64(bytes, at, transaction.producerId);
     writeInt64(bytes, at + 8, transaction.firstOffset);
@@ -55,7 +56,8 @@ export function encodeSnapshot(snapshot: ProducerSnapshot): Buffer {
   return bytes;
 }
 
-function writeEntry(bytes: Buffer, start: number, entry: ProducerEntry): number {
+/** Returns the end of the entry. */
+export function writeEntry(bytes: Buffer, start: number, entry: ProducerEntry): number {
   writeInt64(bytes, start, entry.producerId);
   bytes.writeInt16BE(entry.producerEpoch, start + 8);
   bytes.writeInt32BE(entry.coordinatorEpoch, start + 10);
@@ -92,8 +94,8 @@ class Reader {
   }
 }
 
-/** @throws SnapshotFormatError */
-export function decodeSnapshot(bytes: Buffer): ProducerSnapshot {
+/** The entries are a view of `bytes`. @throws SnapshotFormatError */
+export function decodeSnapshot(bytes: Buffer): ProducerSnapshot<Buffer> {
   const end = bytes.length - CRC_SIZE_BYTES;
   if (end < HEADER_SIZE_BYTES) throw new SnapshotFormatError('producer state is cut off');
   const version = bytes.readUInt16BE(0);
@@ -105,8 +107,11 @@ export function decodeSnapshot(bytes: Buffer): ProducerSnapshot {
   }
   const reader = new Reader(bytes, end);
   reader.take(HEADER_SIZE_BYTES);
-  const entries: ProducerEntry[] = [];
-  for (let left = bytes.readUInt32BE(10); left > 0; left--) entries.push(readEntry(reader));
+  for (let left = bytes.readUInt32BE(10); left > 0; left--) {
+    const at = reader.take(ENTRY_SIZE_BYTES);
+    reader.take(entryEnd(bytes, at) - reader.at);
+  }
+  const entries = bytes.subarray(HEADER_SIZE_BYTES, reader.at);
   const aborted: AbortedTransaction[] = [];
   for (let left = bytes.readUInt32BE(14); left > 0; left--) {
     const at = reader.take(ABORTED_SIZE_BYTES);
@@ -121,12 +126,19 @@ export function decodeSnapshot(bytes: Buffer): ProducerSnapshot {
   return { startOffset: readInt64(bytes, 2), entries, aborted };
 }
 
-function readEntry(reader: Reader): ProducerEntry {
-  const { bytes } = reader;
-  const at = reader.take(ENTRY_SIZE_BYTES);
+export const entryIdAt = (bytes: Buffer, at: number): number => readInt64(bytes, at);
+
+export const entryEnd = (bytes: Buffer, at: number): number =>
+  at + ENTRY_SIZE_BYTES + bytes[at + 30]! * BATCH_SIZE_BYTES;
+
+/** The lowest cutoff at which the producer expires; infinite while it has an open transaction. */
+export const expiryTimestampAt = (bytes: Buffer, at: number): number =>
+  readInt64(bytes, at + 22) >= 0 ? Number.POSITIVE_INFINITY : readInt64(bytes, at + 14);
+
+export function readEntry(bytes: Buffer, at: number): ProducerEntry {
   const batches: RememberedBatch[] = [];
-  for (let left = bytes.readUInt8(at + 30); left > 0; left--) {
-    const batchAt = reader.take(BATCH_SIZE_BYTES);
+  const end = entryEnd(bytes, at);
+  for (let batchAt = at + ENTRY_SIZE_BYTES; batchAt < end; batchAt += BATCH_SIZE_BYTES) {
     batches.push({
       baseSequence: bytes.readInt32BE(batchAt),
       lastSequence: bytes.readInt32BE(batchAt + 4),

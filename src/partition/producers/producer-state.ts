@@ -12,49 +12,60 @@ import { assert } from '../../assert';
 import type { ProducerDescription } from '../types';
 import type { BatchInfo, ProducerEntry, ProducerResult } from './producer-entry';
 import { checkInfo, copyEntry, newEntry, noteInfo } from './producer-entry';
-import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES } from './producer-memory';
-import type { ProducerSnapshot } from './producer-snapshot';
+import { ABORTED_TRANSACTION_BYTES } from './producer-memory';
 import { decodeSnapshot, encodeSnapshot } from './producer-snapshot';
+import { ProducerTable, UNPACKED_PRODUCER_BYTES } from './producer-table';
+import { RecentBatches } from './recent-batches';
 import { TransactionIndex } from './transaction-index';
 
 type Pending =
   | { readonly index: number; readonly info: BatchInfo }
-  | { readonly index: number; readonly info: null; readonly cutoffMs: number; producerIds: number[] };
+  | { readonly index: number; readonly info: null; readonly cutoffMs: number };
 
 /** A producer in the appended view; `entry` is null if it has expired there. */
 interface Appended {
   entry: ProducerEntry | null;
-  /** Number of pending items for this producer. At zero, both views agree. */
+  /** Number of pending batches of this producer. */
   pendingCount: number;
 }
 
 /** Most partitions never have a producer, so they share these empty collections, which are never modified. */
-const NONE_APPLIED: ReadonlyMap<number, ProducerEntry> = new Map();
+const NONE_APPLIED: Readonly<ProducerTable> = new ProducerTable();
 const NONE_APPENDED: ReadonlyMap<number, Appended> = new Map();
 const NO_TRANSACTIONS: Readonly<TransactionIndex> = new TransactionIndex();
 
+const expiresAt = (entry: ProducerEntry | null, cutoffMs: number): boolean =>
+  entry !== null && entry.transactionFirstOffset < 0 && entry.lastTimestamp <= cutoffMs;
+
 export class ProducerState {
-  private applied = NONE_APPLIED as Map<number, ProducerEntry>;
+  /** How many producers have expired from the applied view. */
+  expiredCount = 0;
+  private applied = NONE_APPLIED;
   private appended = NONE_APPENDED as Map<number, Appended>;
   private transactions = NO_TRANSACTIONS as TransactionIndex;
   private pending: readonly Pending[] = NOTHING;
   /** Pending items before this position have been applied; they are removed in bulk from time to time. */
   private pendingFrom = 0;
+  /** The cutoffs of the pending expiries, in order. They hide applied producers from the appended view. */
+  private pendingCutoffs: readonly number[] = NOTHING;
   private startOffset = 0;
+  /** The lowest timestamp of the batches since `noteArrivals`. */
+  private arrivedTimestamp = Number.POSITIVE_INFINITY;
+  private recent: RecentBatches | null = null;
 
   /** Restores the output of `encode`. @throws SnapshotFormatError */
   static decode(bytes: Buffer): ProducerState {
     const snapshot = decodeSnapshot(bytes);
     const state = new ProducerState();
     state.startOffset = snapshot.startOffset;
-    const open: { producerId: number; firstOffset: number }[] = [];
-    if (snapshot.entries.length > 0) state.applied = new Map();
-    for (const entry of snapshot.entries) {
-      state.applied.set(entry.producerId, entry);
-      if (entry.transactionFirstOffset >= 0) {
-        open.push({ producerId: entry.producerId, firstOffset: entry.transactionFirstOffset });
-      }
+    if (snapshot.entries.length > 0) {
+      state.applied = ProducerTable.from(snapshot.entries);
+      // A snapshot does not say when its batches arrived, so any of them may still be retried.
+      state.arrivedTimestamp = Number.NEGATIVE_INFINITY;
     }
+    const open = state.applied
+      .withOpenTransaction()
+      .map(({ producerId, transactionFirstOffset }) => ({ producerId, firstOffset: transactionFirstOffset }));
     if (open.length > 0 || snapshot.aborted.length > 0) {
       state.transactions = new TransactionIndex();
       state.transactions.restore(open, snapshot.aborted);
@@ -64,9 +75,9 @@ export class ProducerState {
 
   /** The applied view, with version and checksum. */
   encode(): Buffer {
-    const snapshot: ProducerSnapshot = {
+    const snapshot = {
       startOffset: this.startOffset,
-      entries: [...this.applied.values()],
+      entries: this.applied.pages(),
       aborted: this.transactions.allAborted(),
     };
     return encodeSnapshot(snapshot);
@@ -80,27 +91,35 @@ export class ProducerState {
   encodeBelow(offset: number): Buffer {
     return encodeSnapshot({
       startOffset: this.startOffset,
-      entries: [...this.applied.values()].filter(
-        ({ batches }) => (batches.at(-1)?.lastOffset ?? -1) < offset,
-      ),
+      entries: this.applied.filter(({ batches }) => (batches.at(-1)?.lastOffset ?? -1) < offset).pages(),
       aborted: this.transactions.allAborted().filter(({ firstOffset }) => firstOffset < offset),
     });
   }
 
   /** True when there is nothing that a snapshot would have to keep. */
   get isEmpty(): boolean {
-    return this.applied.size === 0 && this.transactions.allAborted().length === 0;
+    return this.applied.isEmpty && this.transactions.allAborted().length === 0;
   }
 
   /** Estimated memory use. */
   get sizeBytes(): number {
     const abortedBytes = this.transactions.allAborted().length * ABORTED_TRANSACTION_BYTES;
-    return (this.applied.size + this.appended.size) * PRODUCER_BYTES + abortedBytes;
+    return this.applied.sizeBytes + this.appended.size * UNPACKED_PRODUCER_BYTES + abortedBytes;
   }
 
   private lastOf(producerId: number): ProducerEntry | null {
     const appended = this.appended.get(producerId);
-    return appended === undefined ? (this.applied.get(producerId) ?? null) : appended.entry;
+    return appended === undefined ? this.unexpired(producerId) : appended.entry;
+  }
+
+  /** The appended view of a producer without pending batches. */
+  private unexpired(producerId: number): ProducerEntry | null {
+    const entry = this.applied.get(producerId) ?? null;
+    return this.pendingCutoffs.length > 0 && expiresAt(entry, this.pendingCutoffMs) ? null : entry;
+  }
+
+  private get pendingCutoffMs(): number {
+    return this.pendingCutoffs.reduce((one, other) => Math.max(one, other), Number.NEGATIVE_INFINITY);
   }
 
   /** Checks whether this batch may be appended to the log: see `checkInfo`. Changes nothing. */
@@ -120,12 +139,13 @@ export class ProducerState {
 
   /** Records a batch appended at `index`: after `check` on a leader, unchecked on a follower. */
   append(index: number, info: BatchInfo): void {
+    if (info.maxTimestamp < this.arrivedTimestamp) this.arrivedTimestamp = info.maxTimestamp;
     this.push({ index, info });
   }
 
   /** Records an entry that expires the producers whose last batch is not newer than `cutoffMs` (broker time). */
   appendExpiry(index: number, cutoffMs: number): void {
-    this.push({ index, info: null, cutoffMs, producerIds: [] });
+    this.push({ index, info: null, cutoffMs });
   }
 
   private push(pending: Pending): void {
@@ -142,16 +162,17 @@ export class ProducerState {
       noteInfo(appended.entry, pending.info);
       return;
     }
-    pending.producerIds = this.expiredAt(pending.cutoffMs);
-    for (const producerId of pending.producerIds) this.appendedOf(producerId).entry = null;
+    this.pendingCutoffs = added(this.pendingCutoffs, pending.cutoffMs);
+    for (const appended of this.appended.values())
+      if (expiresAt(appended.entry, pending.cutoffMs)) appended.entry = null;
   }
 
   /** Returns the producer's own copy in the appended view, and counts one more pending item. */
   private appendedOf(producerId: number): Appended {
     let appended = this.appended.get(producerId);
     if (appended === undefined) {
-      const applied = this.applied.get(producerId);
-      appended = { entry: applied === undefined ? null : copyEntry(applied), pendingCount: 0 };
+      const applied = this.unexpired(producerId);
+      appended = { entry: applied === null ? null : copyEntry(applied), pendingCount: 0 };
       if (this.appended === NONE_APPENDED) this.appended = new Map();
       this.appended.set(producerId, appended);
     }
@@ -159,22 +180,38 @@ export class ProducerState {
     return appended;
   }
 
-  /** The producers in the appended view that expire at this cutoff: idle, and without an open transaction. */
-  private expiredAt(cutoffMs: number): number[] {
-    const producerIds: number[] = [];
-    const consider = (entry: ProducerEntry | null): void => {
-      if (entry !== null && entry.transactionFirstOffset < 0 && entry.lastTimestamp <= cutoffMs) {
-        producerIds.push(entry.producerId);
-      }
-    };
-    for (const [producerId, entry] of this.applied) if (!this.appended.has(producerId)) consider(entry);
-    for (const { entry } of this.appended.values()) consider(entry);
-    return producerIds;
+  /** Whether any producer would expire at this cutoff. It may also be true for one that has a newer pending batch. */
+  hasExpired(cutoffMs: number): boolean {
+    for (const { entry } of this.appended.values()) if (expiresAt(entry, cutoffMs)) return true;
+    return cutoffMs > this.pendingCutoffMs && this.applied.oldestMs() <= cutoffMs;
   }
 
-  /** Whether any producer would expire at this cutoff. */
-  hasExpired(cutoffMs: number): boolean {
-    return this.expiredAt(cutoffMs).length > 0;
+  /** The lowest cutoff at which an applied producer expires; infinite if none can. */
+  oldestTimestamp(): number {
+    return this.applied.oldestMs();
+  }
+
+  /** Frees memory without changing the state. */
+  pack(): void {
+    this.applied.pack();
+  }
+
+  get hasArrivals(): boolean {
+    return this.arrivedTimestamp !== Number.POSITIVE_INFINITY;
+  }
+
+  /** Records that the batches since the last call arrived by `elapsedMs`, and remembers that for `windowMs`. */
+  noteArrivals(elapsedMs: number, windowMs: number): void {
+    if (!this.hasArrivals) return;
+    this.recent ??= new RecentBatches();
+    this.recent.add(this.arrivedTimestamp, elapsedMs, windowMs);
+    this.arrivedTimestamp = Number.POSITIVE_INFINITY;
+  }
+
+  /** The highest cutoff that expires no producer whose last batch may have arrived after `elapsedMs`. */
+  cutoffSparing(elapsedMs: number): number {
+    const recent = this.recent?.lowestTimestampSince(elapsedMs) ?? Number.POSITIVE_INFINITY;
+    return Math.min(recent, this.arrivedTimestamp, Number.MAX_SAFE_INTEGER) - 1;
   }
 
   /** Everything up to `index` is committed: it moves to the applied view. */
@@ -192,18 +229,12 @@ export class ProducerState {
   private apply(pending: Pending): void {
     const { info } = pending;
     if (info === null) {
-      for (const producerId of pending.producerIds) {
-        this.applied.delete(producerId);
-        this.forgetPending(producerId);
-      }
+      if (this.applied !== NONE_APPLIED) this.expiredCount += this.applied.expire(pending.cutoffMs);
+      this.pendingCutoffs = this.pendingCutoffs.slice(1);
       return;
     }
-    let entry = this.applied.get(info.producerId);
-    if (entry === undefined) {
-      entry = newEntry(info.producerId);
-      if (this.applied === NONE_APPLIED) this.applied = new Map();
-      this.applied.set(info.producerId, entry);
-    }
+    if (this.applied === NONE_APPLIED) this.applied = new ProducerTable();
+    const entry = this.applied.edit(info.producerId);
     const before = entry.transactionFirstOffset;
     noteInfo(entry, info);
     if (info.marker !== null) {
@@ -231,6 +262,7 @@ export class ProducerState {
     }
     this.pending = kept;
     this.pendingFrom = 0;
+    this.pendingCutoffs = NOTHING;
     this.appended.clear();
     for (const pending of kept) this.advanceAppended(pending);
   }
@@ -253,12 +285,19 @@ export class ProducerState {
   }
 
   /** The entries that compaction keeps for each applied producer: see `LastOfProducer`. */
-  lastOfProducers(): Map<number, LastOfProducer> {
-    const last = new Map<number, LastOfProducer>();
-    for (const { producerId, producerEpoch, batches } of this.applied.values()) {
-      last.set(producerId, { producerEpoch, lastDataOffset: batches.at(-1)?.lastOffset ?? -1 });
-    }
-    return last;
+  lastOfProducers(): Pick<ReadonlyMap<number, LastOfProducer>, 'get'> {
+    const producers = this.applied.copy();
+    return {
+      get(producerId) {
+        const entry = producers.get(producerId);
+        return (
+          entry && {
+            producerEpoch: entry.producerEpoch,
+            lastDataOffset: entry.batches.at(-1)?.lastOffset ?? -1,
+          }
+        );
+      },
+    };
   }
 
   /** The log now starts at `startOffset`. Producers stay known, and their sequences continue. */
@@ -270,7 +309,7 @@ export class ProducerState {
 
   /** Applied producers, for DescribeProducers. */
   *describe(): Generator<ProducerDescription> {
-    for (const entry of this.applied.values()) {
+    for (const entry of this.applied) {
       yield {
         producerId: entry.producerId,
         producerEpoch: entry.producerEpoch,

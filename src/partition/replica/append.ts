@@ -24,7 +24,12 @@ import { noteAppended } from '../log/recovery';
 import { Verifications } from '../log/verification';
 import { notAppended } from '../outcomes';
 import { type BatchInfo, infoOf, type ProducerResult } from '../producers/producer-entry';
-import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES, type ProducerMemory } from '../producers/producer-memory';
+import {
+  ABORTED_TRANSACTION_BYTES,
+  PRODUCER_BYTES,
+  type ProducerMemory,
+  VERIFICATION_BYTES,
+} from '../producers/producer-memory';
 import type { RaftMembership } from '../raft/membership';
 import type { SchemaChecker } from '../schema-check';
 import { validationOf } from '../settings';
@@ -259,7 +264,7 @@ export class Appends {
   }
 
   get producerSizeBytes(): number {
-    return this.#log.producers.sizeBytes + (this.#verifications?.count ?? 0) * PRODUCER_BYTES;
+    return this.#log.producers.sizeBytes + (this.#verifications?.count ?? 0) * VERIFICATION_BYTES;
   }
 
   /** See `MachinePartition.propose`. */

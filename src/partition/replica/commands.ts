@@ -15,7 +15,7 @@ export interface CommandSide extends Partition {
   readonly config: Pick<TopicConfig, 'cleanupPolicies'>;
   readonly producers: ProducerState;
   readonly isQuarantined: boolean;
-  readonly appends: Pick<Appends, 'expireVerifications' | 'proposeCommand'>;
+  readonly appends: Pick<Appends, 'proposeCommand'>;
 }
 
 /**
@@ -65,12 +65,15 @@ export function deleteRecords(
 /**
  * Expires producers whose last batch is not newer than `cutoffMs`. All replicas do so at the same log
  * position, so that they validate later batches identically. Also returns NONE if this replica does not lead,
- * or no producer is that old.
+ * or no producer is that old; `awaited` is not notified then.
  */
-export function expireProducers(partition: CommandSide, cutoffMs: number): ErrorCode {
-  partition.appends.expireVerifications(cutoffMs);
+export function expireProducers(
+  partition: CommandSide,
+  cutoffMs: number,
+  awaited: AwaitedCommand | null = null,
+): ErrorCode {
   if (!hasExpiredProducers(partition, cutoffMs)) return ErrorCode.NONE;
-  return partition.appends.proposeCommand(EntryKind.producerExpiry, encodeProducerExpiry(cutoffMs));
+  return partition.appends.proposeCommand(EntryKind.producerExpiry, encodeProducerExpiry(cutoffMs), awaited);
 }
 
 export const hasExpiredProducers = (partition: CommandSide, cutoffMs: number): boolean =>

@@ -455,7 +455,7 @@ function transactionsWithBatches(
 
 function isLast(
   { bytes, nextOffset }: LogEntry,
-  lastOfProducers: ReadonlyMap<number, LastOfProducer>,
+  lastOfProducers: Pick<ReadonlyMap<number, LastOfProducer>, 'get'>,
 ): boolean {
   const last = lastOfProducers.get(producerIdOf(bytes, 0));
   if (last === undefined) return false;

@@ -12,6 +12,7 @@ import { BrokerCounters } from '../../../src/telemetry/counters';
 import type { LogKey } from '../../../storage';
 import { createWorld, SimulatedMachine, type World } from '../../sim/host';
 import { lineLogger } from '../../support/fixtures';
+import { testBudget } from '../../support/memory-budget';
 import { noShares } from '../../support/no-shares';
 
 export const key: LogKey = { topicId: '00000000-0000-4000-8000-00000000000a', partition: 3 };
@@ -81,6 +82,7 @@ export class LinkedNode {
       quotas: clientQuotas(config, host),
       acceptPeer: (stream, hello) => this.links.accept(stream, hello),
       shares: noShares(),
+      memory: testBudget(),
     } as Partial<BrokerServices> as BrokerServices;
     void createServer(services, []).listen();
     for (const other of this.cluster.nodeIds) this.links.setAddress(other, addressOf(other), port);

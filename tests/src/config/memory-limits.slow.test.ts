@@ -1,8 +1,6 @@
 /** Each limit of docs/reference/limits.md, on a simulated broker. `npm run bench -- scaling` compares them with the real heap. */
 import { apiByKey, type CreateTopicsResponse } from '../../../protocol';
 import { buildBatch } from '../../../protocol/batch';
-import { brokerKeys, defaultBrokerConfig } from '../../../src/config/broker-config';
-import { isMemoryLimitKey, MemoryLimit, type MemoryLimitKey } from '../../../src/config/memory-limits';
 import { newTopic, ruleOf } from '../../support/acls';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 
@@ -90,37 +88,6 @@ beforeEach(async () => {
   topicId = ((await send(19, 7, { topics: [newTopic('t')] })) as CreateTopicsResponse).topics[0]!.topicId;
   for (const [keyType, key] of ['g', 'x', 'g:AAAAAAAAAAAAAAAAAAAAAQ:0'].entries())
     await send(10, 6, { keyType, coordinatorKeys: [key] });
-});
-
-test('the defaults with a reserve of a quarter fit into the heap together', () => {
-  const host = { monotonic: broker.machine.host.monotonic, heapLimitBytes: () => 1_000 };
-  const options = { config: defaultBrokerConfig(), host, logger: { warn() {} } };
-  const keys = [...brokerKeys.keys()].filter(isMemoryLimitKey) as MemoryLimitKey[];
-  const sumOf = (pattern: RegExp): number =>
-    keys.reduce((bytes, key) => bytes + (pattern.test(key) ? new MemoryLimit(key, options).bytes : 0), 0);
-  expect(1.25 * sumOf(/^max\.(?!registry)/)).toBeLessThan(950);
-  // The optional registry fits too, because topics and requests have no reserve.
-  expect(1.25 * sumOf(/^max/) - 0.25 * sumOf(/^max\.(topic|request)/)).toBeLessThan(950);
-});
-
-test('a default is a share of the heap limit, and the message names the setting', () => {
-  const host = { monotonic: broker.machine.host.monotonic, heapLimitBytes: () => 400 };
-  const lines: string[] = [];
-  const limit = new MemoryLimit('max.topic.memory.bytes', {
-    config: defaultBrokerConfig(),
-    host,
-    logger: { warn: (line) => lines.push(line) },
-  });
-  const message =
-    'Memory limit reached: max.topic.memory.bytes is 100, about 90 bytes are in use, and the request needs 11 more.';
-  expect([limit.check(90, 10), limit.check(90, 11), limit.check(90, 35, true), limit.check(500, 0)]).toEqual([
-    null,
-    message,
-    null,
-    null,
-  ]);
-  expect(limit.check(90, 36, true)).not.toBeNull();
-  expect(lines).toEqual([message]);
 });
 
 test.each<[string, string, number, number, (id: string, at: number) => Promise<number>]>([

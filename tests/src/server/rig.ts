@@ -11,6 +11,7 @@ import { createServer, type Server } from '../../../src/server/server';
 import { BrokerCounters } from '../../../src/telemetry/counters';
 import type { Logger } from '../../../src/telemetry/logger';
 import { createWorld, SimulatedMachine, type World } from '../../sim/host';
+import { testBudget } from '../../support/memory-budget';
 import { elapse, MemoryClient } from '../../support/memory-client';
 import { noShares } from '../../support/no-shares';
 
@@ -133,7 +134,16 @@ export async function startServer(
   const security = new ListenerSecurity({ config, host, logger, credentialOf: () => undefined });
   if (sessionOf !== undefined) security.sessionsOf = () => sessionOf;
   const quotas = clientQuotas(config, host);
-  const services = { config, host, logger, counters, quotas, security, shares: noShares() } as BrokerServices;
+  const services = {
+    config,
+    host,
+    logger,
+    counters,
+    quotas,
+    security,
+    shares: noShares(),
+    memory: testBudget(config),
+  } as BrokerServices;
   const server = createServer(services, handlers);
   const listening = server.listen();
   await elapse(world, 1);

@@ -9,6 +9,7 @@ import { createServer } from '../../../src/server/server';
 import { BrokerCounters } from '../../../src/telemetry/counters';
 import type { Disk } from '../../../storage';
 import { lineLogger } from '../../support/fixtures';
+import { testBudget } from '../../support/memory-budget';
 import { noShares } from '../../support/no-shares';
 import { waitUntil } from '../../support/wait';
 import { cluster, scripted } from './rig';
@@ -33,6 +34,7 @@ test('over real sockets, clients that fill each shared limit are closed and a pr
     quotas: clientQuotas(config, host),
     security: new ListenerSecurity({ config, host, logger, credentialOf: () => undefined }),
     shares: noShares(),
+    memory: testBudget(),
   } as Partial<BrokerServices> as BrokerServices;
   // More than the socket buffers of the kernel take.
   const largeResponse = {

@@ -15,6 +15,7 @@ import type { AcknowledgedBatch, ShareError } from '../../../src/share/partition
 import type { Fetched, FetchRequest } from '../../../src/share/share-fetch';
 import { SharePartitions } from '../../../src/share/share-partitions';
 import { lineLogger, topicConfig } from '../../support/fixtures';
+import { testBudget } from '../../support/memory-budget';
 import { defaultAppend, PartitionWorld, Reply, TOPIC_ID } from '../../support/partition-world';
 import { texts } from '../../support/topics';
 
@@ -74,7 +75,7 @@ export class ShareWorld {
     const config = defaultBrokerConfig(this.#overrides);
     this.log = this.partitions.create(0);
     this.stateLog = this.partitions.create(STATES, topicConfig({ 'cleanup.policy': 'delete' }));
-    this.states = new LocalShareStates({ host, config, logger: lineLogger(), image });
+    this.states = new LocalShareStates({ memory: testBudget(), host, config, logger: lineLogger(), image });
     this.states.attach(0, 1, this.stateLog, () => 1 << 20);
     const route: DeadLetterRoute = {
       createTopic: (...request) => this.controller(...request),

@@ -14,7 +14,7 @@ import { RegistryError, RegistryErrorCode } from '../state/errors';
 
 export type StoreServices = Pick<
   BrokerServices,
-  'config' | 'host' | 'logger' | 'metadata' | 'nodeId' | 'schemaLog'
+  'config' | 'host' | 'logger' | 'memory' | 'metadata' | 'nodeId' | 'schemaLog'
 >;
 
 /** An error that another attempt may not meet. */

@@ -4,7 +4,6 @@
  * own, and no id is issued twice.
  */
 import { baseOffsetOf, buildBatch } from '../../../../protocol/batch';
-import { MemoryLimit } from '../../../config/memory-limits';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import type { RegistryMetrics } from '../../../replicated/schema-log/schema-log';
 import type { Decision, WriteCommand, WriteResult } from '../state/commands';
@@ -38,14 +37,14 @@ interface Attempt {
   isCommitted: boolean;
 }
 
-const limitsOf = (services: StoreServices): RegistryLimits => ({
+const limitsOf = (services: StoreServices, usedBytes: () => number): RegistryLimits => ({
   get subjectsMax() {
     return services.config.int('registry.subjects.max');
   },
   get contextsMax() {
     return services.config.int('registry.contexts.max');
   },
-  memory: new MemoryLimit('max.registry.memory.bytes', services),
+  memory: services.memory.table('max.registry.memory.bytes', usedBytes),
 });
 
 export class ReplicatedStore implements SchemaStore {
@@ -66,7 +65,7 @@ export class ReplicatedStore implements SchemaStore {
 
   constructor(services: StoreServices) {
     this.#services = services;
-    this.#limits = limitsOf(services);
+    this.#limits = limitsOf(services, () => (this.#isClosed ? 0 : this.state.sizeBytes));
     this.#client = new LogClient(services);
     this.#topic = new SchemasTopic(services, this.#client);
     this.#follower = new Follower(this.#client, this.#topic, (current) => this.#onChange(current));

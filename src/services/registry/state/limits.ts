@@ -10,7 +10,7 @@ export interface RegistryLimits {
   /** Besides the default context. */
   readonly contextsMax: number;
   /** Returns null if the growth fits, else the error message. */
-  readonly memory: { check(usedBytes: number, addedBytes: number, mayUseReserve: boolean): string | null };
+  readonly memory: { check(addedBytes: number, mayUseReserve: boolean): string | null };
 }
 
 /** A longer subject would not fit in a URL once it is percent-encoded, and so could not be deleted. */
@@ -30,13 +30,8 @@ function checkNames(state: RegistryState, subject: string): void {
   if (state.versions(subject).length === 0) checkSize('subject', subject, SUBJECT_SIZE_BYTES_MAX);
 }
 
-function checkMemory(
-  state: RegistryState,
-  limits: RegistryLimits,
-  addedBytes: number,
-  isKnown: boolean,
-): void {
-  const message = limits.memory.check(state.sizeBytes, addedBytes, isKnown);
+function checkMemory(limits: RegistryLimits, addedBytes: number, isKnown: boolean): void {
+  const message = limits.memory.check(addedBytes, isKnown);
   if (message !== null) throw notPermitted(message);
 }
 
@@ -60,7 +55,7 @@ export function checkNewVersion(
   let addedBytes = versionBytes(subject);
   if (state.schemaById(context, id) === null) addedBytes += schemaBytes(context, content);
   if (context !== DEFAULT_CONTEXT && state.maxId(context) === 0) addedBytes += contextBytes(context);
-  checkMemory(state, limits, addedBytes, isKnown);
+  checkMemory(limits, addedBytes, isKnown);
 }
 
 /** For a config or a mode. @throws RegistryError */
@@ -72,5 +67,5 @@ export function checkSetting<Value extends object | string>(
 ): void {
   if (before === null) checkNames(state, scope ?? '');
   const isKnown = scope === null || before !== null || state.versions(scope).length > 0;
-  checkMemory(state, limits, settingBytes(scope, after) - settingBytes(scope, before), isKnown);
+  checkMemory(limits, settingBytes(scope, after) - settingBytes(scope, before), isKnown);
 }

@@ -4,6 +4,8 @@ import type { StoredSchema, SubjectConfig, SubjectVersion } from './types';
 export interface RegistryView {
   /** Grows with every applied record. Comparable only within one state object. */
   readonly revision: number;
+  /** An estimate of the memory in use. */
+  readonly sizeBytes: number;
   /** Also returns a schema whose versions are all soft-deleted. */
   schemaById(context: string, id: number): StoredSchema | null;
   /** In all contexts, oldest first. */

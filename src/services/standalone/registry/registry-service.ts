@@ -1,6 +1,6 @@
 /** The schema registry alone, in place of Confluent's. */
 
-import { MemoryLimit } from '../../../config/memory-limits';
+import { MemoryBudget } from '../../../config/memory-limits';
 import { heapLimitBytes } from '../../../host/node/heap';
 import { nextTurn } from '../../../http/next-turn';
 import { SchemaLoader } from '../../../schema/formats/loader';
@@ -45,7 +45,7 @@ export async function createRegistryService(settings: Settings, logger: Logger):
     isStrict: settings.boolean('compatibility.strict', false),
     isModeMutable: settings.boolean('mode.mutability', true),
   };
-  const limits = limitsOf(settings, logger);
+  const limits = limitsOf(settings, logger, (): number => store.state.sizeBytes);
   const electionOptions = electionOptionsOf(settings);
   const { isEligible } = electionOptions;
   const preferred = settings.choice(
@@ -106,7 +106,7 @@ export async function createRegistryService(settings: Settings, logger: Logger):
   };
 }
 
-function limitsOf(settings: Settings, logger: Logger): RegistryLimits {
+function limitsOf(settings: Settings, logger: Logger, usedBytes: () => number): RegistryLimits {
   const key = 'max.registry.memory.bytes';
   const configured = settings.integer([key], -1, -1, Number.MAX_SAFE_INTEGER);
   // Unlike in a broker, the schemas have the heap to themselves.
@@ -115,7 +115,7 @@ function limitsOf(settings: Settings, logger: Logger): RegistryLimits {
   return {
     subjectsMax: settings.integer(['registry.subjects.max'], 100_000, 0),
     contextsMax: settings.integer(['registry.contexts.max'], 1_000, 0),
-    memory: new MemoryLimit(key, { config: { int: () => bytes }, host, logger }),
+    memory: new MemoryBudget({ config: { int: () => bytes }, host, logger }).table(key, usedBytes),
   };
 }
 

@@ -25,6 +25,7 @@ import type {
 } from '../../../../src/coordinator/group/types';
 import { emptyImage } from '../../../../src/metadata/image';
 import { lineLogger, topicConfig } from '../../../support/fixtures';
+import { testBudget } from '../../../support/memory-budget';
 import { PartitionWorld, Reply } from '../../../support/partition-world';
 import { noShareStates } from './group-context';
 
@@ -43,6 +44,7 @@ class Node {
     const { host } = this.partitions.machine;
     const logger = lineLogger(this.lines);
     this.coordinator = new LocalGroupCoordinator({
+      memory: testBudget(),
       shareStates: noShareStates(host),
       host,
       config: defaultBrokerConfig(),

@@ -8,11 +8,18 @@ import type { Host } from '../../../../src/host/host';
 import { emptyImage } from '../../../../src/metadata/image';
 import { createWorld, SimulatedMachine } from '../../../sim/host';
 import { lineLogger } from '../../../support/fixtures';
+import { testBudget } from '../../../support/memory-budget';
 
 /** For coordinators of groups of other kinds: these states have no place. */
 export function noShareStates(host: Host): ShareStates {
   const image = () => emptyImage('c');
-  return new LocalShareStates({ host, config: defaultBrokerConfig(), logger: lineLogger(), image });
+  return new LocalShareStates({
+    memory: testBudget(),
+    host,
+    config: defaultBrokerConfig(),
+    logger: lineLogger(),
+    image,
+  });
 }
 
 /** For groups without a coordinator: no deadline of theirs expires. */

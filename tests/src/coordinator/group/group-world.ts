@@ -18,6 +18,7 @@ import type { CommitOffsets, ParkedRequest } from '../../../../src/coordinator/g
 import type { BrokerTime } from '../../../../src/host/host';
 import { emptyImage } from '../../../../src/metadata/image';
 import { lineLogger, topicConfig } from '../../../support/fixtures';
+import { testBudget } from '../../../support/memory-budget';
 import { type PartitionHome, PartitionWorld, RecordFeed } from '../../../support/partition-world';
 import { noShareStates } from './group-context';
 
@@ -84,6 +85,7 @@ export class GroupWorld {
     const config = defaultBrokerConfig(this.#overrides);
     this.#deadlines = new ListedDeadlines(host.brokerTime);
     this.coordinator = new LocalGroupCoordinator({
+      memory: testBudget(),
       shareStates: noShareStates(host),
       host,
       config,

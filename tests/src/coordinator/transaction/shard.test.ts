@@ -62,7 +62,10 @@ function operation(
 
 // Only the coordinator knows the last epoch: see `Transaction`.
 const stateOf = ({ transactions }: TransactionShard) =>
-  [...transactions].map(([id, transaction]) => [id, { ...transaction, lastProducerEpoch: 0 }]);
+  [...transactions.values()].map((transaction) => [
+    transaction.transactionalId,
+    { ...transaction, lastProducerEpoch: 0 },
+  ]);
 
 /** What a coordinator has under way. */
 const extraCount = (shard: TransactionShard): number =>

@@ -10,6 +10,7 @@ import type { TransactionBrokers } from '../../../../src/coordinator/transaction
 import { LocalTransactionCoordinator } from '../../../../src/coordinator/transaction/coordinator';
 import type { InitialisedProducer, TopicPartition } from '../../../../src/coordinator/transaction/types';
 import { lineLogger, topicConfig } from '../../../support/fixtures';
+import { testBudget } from '../../../support/memory-budget';
 import { type PartitionHome, PartitionWorld, RecordFeed } from '../../../support/partition-world';
 
 /** Enough for every synced write, too short for any timeout. */
@@ -59,6 +60,7 @@ export class TransactionWorld {
   #start(): void {
     const { host } = this.partitions.machine;
     this.coordinator = new LocalTransactionCoordinator({
+      memory: testBudget(),
       host,
       config: defaultBrokerConfig(this.#overrides),
       logger: lineLogger(this.lines),

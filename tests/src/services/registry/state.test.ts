@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { MemoryLimit } from '../../../../src/config/memory-limits';
+import { MemoryBudget } from '../../../../src/config/memory-limits';
 import { Registry } from '../../../../src/services/registry/registry';
 import type { WriteCommand } from '../../../../src/services/registry/state/commands';
 import { guidOf } from '../../../../src/services/registry/state/guid';
@@ -149,7 +149,10 @@ describe('limits', () => {
 
   function limitMemory({ store }: TestRegistry, bytes: number): void {
     const options = { config: { int: () => bytes }, host: { monotonic: { nowMs: () => 0 } } };
-    const memory = new MemoryLimit('max.registry.memory.bytes', { ...options, logger: { warn() {} } });
+    const memory = new MemoryBudget({ ...options, logger: { warn() {} } }).table(
+      'max.registry.memory.bytes',
+      () => store.state.sizeBytes,
+    );
     store.limits = { ...store.limits, memory };
   }
 

@@ -15,6 +15,7 @@ import type { ShareStates } from '../../../../../src/coordinator/share-state/typ
 import type { Host } from '../../../../../src/host/host';
 import { type ClusterImage, emptyImage, ImageEdit } from '../../../../../src/metadata/image';
 import { lineLogger, topicConfig } from '../../../../support/fixtures';
+import { testBudget } from '../../../../support/memory-budget';
 import { PartitionWorld, RecordFeed } from '../../../../support/partition-world';
 import { noShareStates } from '../group-context';
 
@@ -46,7 +47,15 @@ export class ConsumerWorld {
     const deadlines = new DeadlineHeap(host.brokerTime);
     const shareStates = this.shareStates(host);
     const logger = lineLogger();
-    this.coordinator = new LocalGroupCoordinator({ host, config, logger, image, deadlines, shareStates });
+    this.coordinator = new LocalGroupCoordinator({
+      memory: testBudget(),
+      host,
+      config,
+      logger,
+      image,
+      deadlines,
+      shareStates,
+    });
     this.coordinator.attach(0, 1, this.partitions.create(0, topicConfig()), () => 1 << 20);
     this.settle();
   }

@@ -9,6 +9,7 @@ import { LocalShareStates } from '../../../../../src/coordinator/share-state/sta
 import type { ShareStates } from '../../../../../src/coordinator/share-state/types';
 import type { Host } from '../../../../../src/host/host';
 import { lineLogger, topicConfig } from '../../../../support/fixtures';
+import { testBudget } from '../../../../support/memory-budget';
 import { ConsumerWorld, writtenText } from '../consumer/consumer-world';
 
 export class ShareGroupWorld extends ConsumerWorld {
@@ -20,7 +21,13 @@ export class ShareGroupWorld extends ConsumerWorld {
   protected override shareStates(host: Host): ShareStates {
     const log = this.partitions.create(1, topicConfig());
     const config = defaultBrokerConfig();
-    const states = new LocalShareStates({ host, config, logger: lineLogger(), image: () => this.image });
+    const states = new LocalShareStates({
+      memory: testBudget(),
+      host,
+      config,
+      logger: lineLogger(),
+      image: () => this.image,
+    });
     states.attach(0, 1, log, () => 1 << 20);
     return states;
   }

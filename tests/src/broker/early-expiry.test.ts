@@ -1,0 +1,149 @@
+/** A simulated broker whose memory budget is so small that a few hundred entries fill it. */
+import {
+  apiByKey,
+  ErrorCode,
+  type InitProducerIdResponse,
+  type ListTransactionsResponse,
+  type ProduceResponse,
+} from '../../../protocol';
+import { buildBatch } from '../../../protocol/batch';
+import { createWorld, SimulatedMachine } from '../../sim/host';
+import { newTopic } from '../../support/acls';
+import { elapse } from '../../support/memory-client';
+import { type SimulatedBroker, startOn } from '../../support/simulated-broker';
+
+const IDLE_MS = 60_000;
+const BUDGET_BYTES = 50_000;
+const settings = {
+  'transaction.state.log.num.partitions': '1',
+  'producer.id.expiration.min.ms': `${IDLE_MS}`,
+  'transactional.id.expiration.min.ms': `${IDLE_MS}`,
+};
+
+let broker: SimulatedBroker;
+
+function send<Response>(apiKey: number, version: number, body: object): Promise<Response> {
+  const { request, response } = apiByKey(apiKey)!;
+  return broker.request(request, response, version, body as never) as Promise<Response>;
+}
+
+const nowMs = (): number => broker.machine.host.brokerTime.nowMs();
+const expiredCount = (name: string): number =>
+  broker.broker.services.memory.tables.find((table) => table.name === name)!.expiredEarlyCount;
+
+const pass = (ms: number): Promise<void> => elapse(broker.world, ms, 100);
+
+async function produce(producerId: number, timestamp = nowMs()) {
+  const records = buildBatch({
+    producerId,
+    producerEpoch: 0,
+    baseSequence: 0,
+    records: [{ timestamp, key: null, value: null }],
+  });
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }];
+  const { responses } = await send<ProduceResponse>(0, 9, { acks: -1, timeoutMs: 9_000, topicData });
+  const { baseOffset, errorCode } = responses[0]!.partitionResponses[0]!;
+  return { baseOffset, errorCode };
+}
+
+const init = (transactionalId: string) =>
+  send<InitProducerIdResponse>(22, 4, {
+    transactionalId,
+    transactionTimeoutMs: 900_000,
+    producerId: -1,
+    producerEpoch: -1,
+  });
+
+async function listIds(): Promise<string[]> {
+  const listed = await send<ListTransactionsResponse>(66, 0, { stateFilters: [], producerIdFilters: [] });
+  return listed.transactionStates.map(({ transactionalId }) => transactionalId).sort();
+}
+
+/** Adds entries until one is refused, and returns how many were accepted. */
+async function flood(add: (at: number) => Promise<{ errorCode: number }>): Promise<number> {
+  for (let count = 0; count < 1_000; count++) {
+    const { errorCode } = await add(count);
+    if (errorCode === ErrorCode.POLICY_VIOLATION) return count;
+    expect(errorCode).toBe(ErrorCode.NONE);
+  }
+  throw new Error('nothing was refused');
+}
+
+async function start(machine: SimulatedMachine, world: SimulatedBroker['world']): Promise<void> {
+  machine.host.heapLimitBytes = () => 2 * BUDGET_BYTES;
+  broker = await startOn(world, machine, settings);
+}
+
+async function restart(): Promise<void> {
+  broker.machine.crash('process');
+  await start(broker.machine, broker.world);
+}
+
+beforeEach(async () => {
+  const world = createWorld(1);
+  await start(new SimulatedMachine(world), world);
+  await send(19, 7, { topics: [newTopic('t')] });
+  await send(10, 6, { keyType: 1, coordinatorKeys: ['x'] });
+});
+
+test('an application with a new transactional id for each checkpoint displaces only its own oldest ids', async () => {
+  await init('billing');
+  const { producerEpoch, producerId } = await init('sink-0');
+  await send(24, 3, {
+    v3AndBelowTransactionalId: 'sink-0',
+    v3AndBelowProducerId: producerId,
+    v3AndBelowProducerEpoch: producerEpoch,
+    v3AndBelowTopics: [{ name: 't', partitions: [0] }],
+  });
+  const ids = Array.from({ length: 300 }, (_, at) => `sink-${100 + at}`);
+  for (const [at, id] of ids.entries()) {
+    expect((await init(id)).errorCode).toBe(ErrorCode.NONE);
+    if (at % 50 === 0) await pass(IDLE_MS / 2);
+  }
+  const kept = ['billing', 'sink-0', ...ids.slice(expiredCount('transactions'))];
+  expect(kept.length).toBeGreaterThan(150);
+  expect(await listIds()).toEqual(kept);
+  expect(broker.lines.join()).toContain('the longest idle transactional ids expired early');
+  await restart();
+  expect(await listIds()).toEqual(kept);
+});
+
+test('a flood of ids is refused while they are recent, and expires before the idle ids of others', async () => {
+  await init('billing');
+  await pass(2 * IDLE_MS);
+  const count = await flood((at) => init(`flood-${at}`));
+  expect(await listIds()).toHaveLength(1 + count);
+  await pass(2 * IDLE_MS);
+  expect((await init('flood-1000')).errorCode).toBe(ErrorCode.NONE);
+  expect(await listIds()).toContain('billing');
+});
+
+test('a producer expires early only when its batch arrived long ago, whatever its timestamp', async () => {
+  const timestamp = nowMs() - 3_600_000;
+  const first = await produce(5_000, timestamp);
+  await flood((at) => produce(at));
+  await pass(IDLE_MS / 2);
+  expect(await produce(5_000, timestamp)).toEqual(first);
+  // A retry is most likely after an outage.
+  await restart();
+  await pass(IDLE_MS * 0.9);
+  expect(await produce(5_000, timestamp)).toEqual(first);
+  await flood((at) => produce(1_000 + at));
+  expect(expiredCount('producers')).toBe(0);
+  await pass(2 * IDLE_MS);
+  expect(expiredCount('producers')).toBeGreaterThan(0);
+  expect((await produce(5_001)).errorCode).toBe(ErrorCode.NONE);
+});
+
+test('idle producers make room for another table, and go before transactional ids', async () => {
+  for (let at = 0; at < 50; at++) await init(`sink-${at}`);
+  for (let at = 0; at < 130; at++) await produce(1_000 + at);
+  await pass(2 * IDLE_MS);
+  expect(expiredCount('producers')).toBe(0);
+  for (const name of ['a', 'b']) {
+    expect(await send(19, 7, { topics: [newTopic(name)] })).toMatchObject({ topics: [{ errorCode: 0 }] });
+    await pass(1_000);
+  }
+  expect(expiredCount('producers')).toBeGreaterThan(0);
+  expect(await listIds()).toHaveLength(50);
+});
