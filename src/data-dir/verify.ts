@@ -44,7 +44,7 @@ export async function verifyReport({ directory, inspection, names }: OpenedDirec
       verifyLog(inspection, log, { stateDamage }, done);
     });
     const { key, damages: found, ...rest } = verified;
-    damages.push(...found);
+    for (const damage of found) damages.push(damage);
     const topic = names.get(key.topicId) ?? null;
     logs.push({
       topic,

@@ -102,7 +102,7 @@ class MemoryImage {
   /** An independent copy-on-write image with the same contents. */
   copy(room: Room): MemoryImage {
     const copy = new MemoryImage(room);
-    copy.pages.push(...this.pages);
+    for (const page of this.pages) copy.pages.push(page);
     copy.sizeBytes = this.sizeBytes;
     copy.#shared = new Set(this.pages.keys());
     this.#shared = new Set(this.pages.keys());

@@ -37,6 +37,11 @@ export interface SegmentBounds {
   isClean: boolean;
 }
 
+/** The offsets and the largest timestamp of consecutive batches. */
+export type TimeRange = Readonly<
+  Pick<SegmentBounds, 'baseOffset' | 'nextOffset' | 'maxTimestamp' | 'maxTimestampOffset'>
+>;
+
 /** Where a batch begins in the data file. `offset` is at most its base offset. */
 export interface Border {
   readonly offset: number;
@@ -108,6 +113,7 @@ class WritableSegment implements SegmentBounds {
   /** Every read and write looks it up in the file pool, and a new string would be hashed again. */
   #dataPath: string | null = null;
   #sparse: SparseIndex | null = null;
+  #timeRanges: (TimeRange | undefined)[] | null = null;
   /** Bytes of the data file that are still in memory, ascending. */
   extents: GrowingList<Extent> = NOTHING;
   #checked: CheckedRanges | null = null;
@@ -144,6 +150,12 @@ class WritableSegment implements SegmentBounds {
   get sparse(): SparseIndex {
     this.#sparse ??= new SparseIndex();
     return this.#sparse;
+  }
+
+  /** Summaries of the blocks of the row file that lookups by timestamp have read, by block number. */
+  get timeRanges(): (TimeRange | undefined)[] {
+    this.#timeRanges ??= [];
+    return this.#timeRanges;
   }
 
   /** Bytes of the data file that a read need not check. */

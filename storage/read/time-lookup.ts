@@ -1,5 +1,6 @@
 /**
- * Finds batches by timestamp: skips segments by their largest timestamp, and searches the rows of the others.
+ * Finds batches by timestamp. A search skips segments by their largest timestamp, and within a segment the blocks
+ * of rows that an earlier search has summarized.
  */
 
 import {
@@ -11,7 +12,7 @@ import {
   rowNextOffset,
 } from '../format/rows';
 import type { Log } from '../log/log';
-import type { Segment } from '../log/segment';
+import type { Segment, TimeRange } from '../log/segment';
 import { EntryKind } from '../types';
 import { type RowFiles, WINDOW_SLOTS } from './row-file';
 
@@ -20,6 +21,19 @@ type Found = (error: Error | null, offset: number) => void;
 
 /** Returns true to stop. */
 type Visit = (baseOffset: number, nextOffset: number, maxTimestamp: number) => boolean;
+
+interface Search {
+  /** Whether the batches of a segment or of a block of rows must be visited. */
+  enters(range: TimeRange): boolean;
+  /** The search needs no row of the segment before this one. */
+  firstSlot(segment: Segment): number;
+  readonly visit: Visit;
+  /** Compaction has replaced a segment, so the search must start again. */
+  restart(): void;
+  done(error: Error | null): void;
+}
+
+const BLOCK_SLOTS = 4 * WINDOW_SLOTS;
 
 /**
  * Finds the first batch whose largest timestamp is at least `timestamp`. It must end after `fromOffset` and
@@ -33,32 +47,21 @@ export function findByTimestamp(
   endOffset: number,
   done: Found,
 ): void {
-  const candidates = log.segments.filter(
-    (each) =>
-      each.nextOffset > Math.max(fromOffset, log.startOffset) &&
-      each.baseOffset < endOffset &&
-      each.maxTimestamp >= timestamp,
-  );
-  const next = (): void => {
-    const segment = candidates.shift();
-    if (segment === undefined) return done(null, -1);
-    let found = -1;
-    const visit: Visit = (baseOffset, nextOffset, maxTimestamp) => {
+  const isAfterStart = (nextOffset: number): boolean => nextOffset > Math.max(fromOffset, log.startOffset);
+  let found = -1;
+  searchSegments(log, rows, {
+    enters: (range) =>
+      range.maxTimestamp >= timestamp && range.baseOffset < endOffset && isAfterStart(range.nextOffset),
+    firstSlot: ({ sparse }) => sparse.at(sparse.lastBeforeTimestamp(timestamp))?.slot ?? 0,
+    visit(baseOffset, nextOffset, maxTimestamp) {
       if (nextOffset > endOffset) return true;
-      if (maxTimestamp < timestamp || nextOffset <= Math.max(fromOffset, log.startOffset)) return false;
+      if (maxTimestamp < timestamp || !isAfterStart(nextOffset)) return false;
       found = baseOffset;
       return true;
-    };
-    const point = segment.sparse.at(segment.sparse.lastBeforeTimestamp(timestamp));
-    visitBatches(log, rows, segment, point?.slot ?? 0, visit, (error) => {
-      if (segment.isReplaced) return findByTimestamp(log, rows, timestamp, fromOffset, endOffset, done);
-      // Retention has removed the segment in the meantime.
-      if (segment.isDropped) return next();
-      if (error !== null || found >= 0) return done(error, found);
-      next();
-    });
-  };
-  next();
+    },
+    restart: () => findByTimestamp(log, rows, timestamp, fromOffset, endOffset, done),
+    done: (error) => done(error, found),
+  });
 }
 
 /** Finds the first batch with the largest timestamp before `endOffset`. */
@@ -70,58 +73,92 @@ export function findBatchOfMaxTimestamp(log: Log, rows: RowFiles, endOffset: num
     bestTimestamp = timestamp;
     bestOffset = offset;
   };
-  const segments = log.segments.filter(
-    (each) => each.nextOffset > log.startOffset && each.baseOffset < endOffset,
-  );
-  const next = (): void => {
-    const segment = segments.shift();
-    if (segment === undefined) return done(null, bestOffset);
-    const isWhole = segment.baseOffset >= log.startOffset && segment.nextOffset <= endOffset;
-    if (segment.sizeBytes === 0 || (bestOffset >= 0 && segment.maxTimestamp <= bestTimestamp)) return next();
-    if (isWhole && segment.maxTimestampOffset >= 0) {
-      offer(segment.maxTimestampOffset, segment.maxTimestamp);
-      return next();
-    }
-    const visit: Visit = (baseOffset, nextOffset, maxTimestamp) => {
+  searchSegments(log, rows, {
+    enters({ baseOffset, nextOffset, maxTimestamp, maxTimestampOffset }) {
+      if (nextOffset <= log.startOffset || baseOffset >= endOffset) return false;
+      if (bestOffset >= 0 && maxTimestamp <= bestTimestamp) return false;
+      if (maxTimestampOffset < log.startOffset || nextOffset > endOffset) return true;
+      offer(maxTimestampOffset, maxTimestamp);
+      return false;
+    },
+    firstSlot: () => 0,
+    visit(baseOffset, nextOffset, maxTimestamp) {
       if (nextOffset > endOffset) return true;
       if (nextOffset > log.startOffset) offer(baseOffset, maxTimestamp);
       return false;
-    };
-    visitBatches(log, rows, segment, 0, visit, (error) => {
-      if (segment.isReplaced) return findBatchOfMaxTimestamp(log, rows, endOffset, done);
-      if (error === null || segment.isDropped) return next();
-      done(error, -1);
-    });
-  };
-  next();
+    },
+    restart: () => findBatchOfMaxTimestamp(log, rows, endOffset, done),
+    done: (error) => done(error, error === null ? bestOffset : -1),
+  });
 }
 
-/** Calls `visit` for the batches from `slot` on, in the row file and in memory, until it returns true. */
-function visitBatches(
-  log: Log,
-  rows: RowFiles,
-  segment: Segment,
-  slot: number,
-  visit: Visit,
-  done: (error: Error | null) => void,
-): void {
-  if (slot < segment.writtenSlots) {
-    const count = Math.min(4 * WINDOW_SLOTS, segment.writtenSlots - slot);
+/** Visits the batches in order. It continues from a callback only after a read, so the stack stays flat. */
+function searchSegments(log: Log, rows: RowFiles, search: Search): void {
+  const { segments } = log;
+  /** @param resumedSlot  Where the search of the first segment continues; null if it has not begun. */
+  const searchFrom = (first: number, resumedSlot: number | null): void => {
+    for (let at = first; at < segments.length; at++) {
+      const segment = segments[at]!;
+      const resumed = at === first ? resumedSlot : null;
+      if (resumed === null && (segment.sizeBytes === 0 || !search.enters(segment))) continue;
+      const slot = skipBlocks(segment, resumed ?? search.firstSlot(segment), search);
+      if (slot < segment.writtenSlots) return readBlock(at, slot);
+      if (visitUnwritten(log, segment, slot, search.visit)) break;
+    }
+    search.done(null);
+  };
+  const readBlock = (at: number, slot: number): void => {
+    const segment = segments[at]!;
+    const count = Math.min(BLOCK_SLOTS - (slot % BLOCK_SLOTS), segment.writtenSlots - slot);
     rows.read(segment, slot, count, (error, read) => {
-      if (error !== null || visitRows(read, read.length, visit)) return done(error);
-      visitBatches(log, rows, segment, slot + count, visit, done);
+      if (segment.isReplaced) return search.restart();
+      // Retention has removed the segment in the meantime.
+      if (segment.isDropped) return searchFrom(at + 1, null);
+      if (error !== null) return search.done(error);
+      if (count === BLOCK_SLOTS) segment.timeRanges[slot / BLOCK_SLOTS] ??= timeRangeOf(read);
+      if (visitRows(read, read.length, search.visit)) return search.done(null);
+      searchFrom(at, slot + count);
     });
-    return;
+  };
+  searchFrom(0, null);
+}
+
+/** The first slot from `from` on that the search must read. The summary of a truncated block is not used. */
+function skipBlocks(segment: Segment, from: number, search: Search): number {
+  let block = Math.floor(from / BLOCK_SLOTS);
+  for (; (block + 1) * BLOCK_SLOTS <= segment.writtenSlots; block++) {
+    const range = segment.timeRanges[block];
+    if (range === undefined || search.enters(range)) break;
   }
+  return Math.max(from, block * BLOCK_SLOTS);
+}
+
+function timeRangeOf(rows: Buffer): TimeRange {
+  const range = { baseOffset: -1, nextOffset: -1, maxTimestamp: -1, maxTimestampOffset: -1 };
+  visitRows(rows, rows.length, (baseOffset, nextOffset, maxTimestamp) => {
+    const isFirst = range.baseOffset < 0;
+    if (isFirst) range.baseOffset = baseOffset;
+    range.nextOffset = nextOffset;
+    if (isFirst || maxTimestamp > range.maxTimestamp) {
+      range.maxTimestamp = maxTimestamp;
+      range.maxTimestampOffset = baseOffset;
+    }
+    return false;
+  });
+  return range;
+}
+
+/** Visits the batches from `slot` on whose rows are only in memory. Returns whether `visit` stopped. */
+function visitUnwritten(log: Log, segment: Segment, slot: number, visit: Visit): boolean {
   const from = (slot - segment.backlogFrom) * ROW_SIZE_BYTES;
   const end = (Math.min(segment.backlogTo, segment.slots) - segment.backlogFrom) * ROW_SIZE_BYTES;
-  if (from < end && visitRows(segment.backlog.subarray(from), end - from, visit)) return done(null);
+  if (from < end && visitRows(segment.backlog.subarray(from), end - from, visit)) return true;
   for (let at = log.tailHead; at < log.tail.length; at++) {
     const entry = log.tail[at]!;
     if (entry.segment !== segment || entry.slot < slot || entry.kind !== EntryKind.batch) continue;
-    if (visit(entry.baseOffset, entry.nextOffset, entry.maxTimestamp)) break;
+    if (visit(entry.baseOffset, entry.nextOffset, entry.maxTimestamp)) return true;
   }
-  done(null);
+  return false;
 }
 
 function visitRows(rows: Buffer, sizeBytes: number, visit: Visit): boolean {
