@@ -279,6 +279,11 @@ export class ProducerState {
     return this.transactions.abortedBetween(fromOffset, endOffset);
   }
 
+  /** Whether an applied aborted transaction ends at or after `offset`. */
+  hasAbortedFrom(offset: number): boolean {
+    return (this.transactions.allAborted().at(-1)?.lastOffset ?? -1) >= offset;
+  }
+
   /** Drops aborted transactions whose records compaction has removed, so that readers have nothing to skip. */
   forgetAborted(transactions: readonly AbortedTransaction[]): void {
     this.transactions.forget(transactions);

@@ -153,9 +153,7 @@ function abortedIn(
   buffers: readonly Buffer[],
 ): readonly AbortedTransaction[] {
   const last = buffers[buffers.length - 1];
-  if (last === undefined) return NO_ABORTED;
-  const possible = side.producers.abortedBetween(offset, side.lastStableOffset);
-  if (possible.length === 0) return NO_ABORTED;
+  if (last === undefined || !side.producers.hasAbortedFrom(offset)) return NO_ABORTED;
   let endOffset = offset;
   for (let at = 0, next = batchEnd(last, 0); next > 0; at = next, next = batchEnd(last, at)) {
     endOffset = nextOffsetOf(last, at);
