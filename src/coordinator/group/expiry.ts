@@ -73,9 +73,9 @@ export function tombstonesOf(
   recordsMax: number,
 ): readonly MachineRecord[] {
   const records: MachineRecord[] = [];
-  for (const [groupId, topics] of offsets.groups()) {
-    for (const { name, id } of deletedTopics) {
-      for (const [partition, committed] of topics.get(name) ?? []) {
+  for (const { name, id } of deletedTopics) {
+    for (const groupId of offsets.groupIdsOf(name)) {
+      for (const [partition, committed] of offsets.group(groupId)!.get(name)!) {
         if (!isOf(committed, id)) continue;
         if (records.length === recordsMax) return records;
         records.push(offsetTombstone(groupId, name, partition));

@@ -4,6 +4,7 @@ import { ErrorCode, zeroUuid } from '../../../protocol';
 import { stringBytes } from '../../config/memory-estimate';
 import type { MachineRecord, Outcome } from '../../replicated/machine';
 import { coordinatorErrorOf } from '../errors';
+import { Multimap } from '../multimap';
 import type { GroupContext } from './context';
 import type { Group } from './group';
 import { type CommittedOffset, offsetRecord, offsetTombstone } from './offset-records';
@@ -28,6 +29,7 @@ const offsetBytes = (metadata: string | undefined): number =>
 /** Committed offsets by group, topic and partition. Contains no empty maps. */
 export class OffsetStore {
   readonly #groups = new Map<string, Map<string, Map<number, CommittedOffset>>>();
+  readonly #groupIdsByTopic = new Multimap();
   #sizeBytes = 0;
 
   /** Estimated memory use. */
@@ -43,6 +45,11 @@ export class OffsetStore {
     return this.#groups;
   }
 
+  /** The groups that have committed an offset for this topic. */
+  groupIdsOf(topic: string): Iterable<string> {
+    return this.#groupIdsByTopic.get(topic);
+  }
+
   put(groupId: string, topic: string, partition: number, committed: CommittedOffset): void {
     let topics = this.#groups.get(groupId);
     if (topics === undefined) {
@@ -54,6 +61,7 @@ export class OffsetStore {
     if (partitions === undefined) {
       partitions = new Map();
       topics.set(topic, partitions);
+      this.#groupIdsByTopic.add(topic, groupId);
       this.#sizeBytes += mapBytes(topic);
     }
     this.#sizeBytes += offsetBytes(committed.metadata) - offsetBytes(partitions.get(partition)?.metadata);
@@ -66,12 +74,16 @@ export class OffsetStore {
     if (topics === undefined || partitions === undefined) return;
     this.#sizeBytes -= offsetBytes(partitions.get(partition)?.metadata);
     partitions.delete(partition);
-    if (partitions.size === 0 && topics.delete(topic)) this.#sizeBytes -= mapBytes(topic);
+    if (partitions.size > 0) return;
+    topics.delete(topic);
+    this.#groupIdsByTopic.delete(topic, groupId);
+    this.#sizeBytes -= mapBytes(topic);
     if (topics.size === 0 && this.#groups.delete(groupId)) this.#sizeBytes -= mapBytes(groupId);
   }
 
   clear(): void {
     this.#groups.clear();
+    this.#groupIdsByTopic.clear();
     this.#sizeBytes = 0;
   }
 

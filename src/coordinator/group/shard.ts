@@ -26,6 +26,8 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
   readonly pendingOffsets = new PendingOffsets();
   readonly sizes = new GroupSizes();
   readonly context: GroupContext;
+  /** The groups whose kind keeps state about topics apart from offsets. */
+  readonly #withTopicState = new Set<Group>();
   readonly #simpleGroup: GroupKinds['simpleGroup'];
   readonly #byType: ReadonlyMap<GroupType, GroupKind>;
   readonly #byRecord: ReadonlyMap<GroupRecordName, GroupKind>;
@@ -84,6 +86,7 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
   reset(): void {
     const groups = [...this.groups.values()];
     this.groups.clear();
+    this.#withTopicState.clear();
     this.sizes.clear();
     this.offsets.clear();
     this.pendingOffsets.clear();
@@ -105,7 +108,7 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
    */
   forget(topicIds: ReadonlySet<string>, recordsMax: number): readonly MachineRecord[] {
     const records: MachineRecord[] = [];
-    for (const group of this.groups.values()) {
+    for (const group of this.#withTopicState) {
       if (records.length >= recordsMax) break;
       records.push(...(this.#byType.get(group.type)?.forget?.(group, topicIds) ?? []));
     }
@@ -116,6 +119,7 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
     this.remove(group.groupId);
     this.groups.set(group.groupId, group);
     this.sizes.add(group);
+    if (this.#byType.get(group.type)?.forget !== undefined) this.#withTopicState.add(group);
   }
 
   remove(groupId: string): void {
@@ -123,6 +127,7 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
     if (group === undefined) return;
     this.groups.delete(groupId);
     this.sizes.remove(group);
+    this.#withTopicState.delete(group);
     this.#stop(group);
   }
 
