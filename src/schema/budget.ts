@@ -33,9 +33,14 @@ export class Budget {
   }
 }
 
-/** A budget in proportion to a payload's size. */
-export const payloadBudget = (sizeBytes: number): Budget =>
-  new Budget(20_000 + 64 * sizeBytes, 'the payload');
+/**
+ * Enough to visit every part of the schema for every byte of the payload, up to `BACKGROUND_STEPS`. Work that grows
+ * faster, such as backtracking, ends early.
+ *
+ * @param schemaSteps  What parsing the schema took.
+ */
+export const payloadBudget = (sizeBytes: number, schemaSteps = 0): Budget =>
+  new Budget(Math.min(COLD_STEPS + (64 + schemaSteps) * (1 + sizeBytes), BACKGROUND_STEPS), 'the payload');
 
 /** V8 hashes a longer string by its length alone. */
 const HASHED_LENGTH_MAX = 16_383;

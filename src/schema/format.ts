@@ -70,6 +70,16 @@ export interface PayloadCodec {
   encode(value: JsonValue, style: JsonStyle, budget: Budget): Buffer;
 }
 
+/** A Protobuf message that a payload may hold after a prefix. */
+export interface MessageCandidate {
+  /** Its indexes, or its name without the package. */
+  readonly message: readonly number[] | string;
+  readonly prefixLength: number;
+}
+
+/** Message indexes, or candidates of which the first that the schema has counts. Its codec then skips the prefix. */
+export type MessageSelector = readonly number[] | { readonly candidates: readonly MessageCandidate[] };
+
 export interface ParsedSchema {
   readonly type: SchemaType;
   print(style: PrintStyle, budget: Budget): string;
@@ -77,6 +87,6 @@ export interface ParsedSchema {
   checkCanRead(writer: ParsedSchema, options: CompatibilityOptions): readonly Incompatibility[];
   /** Passes each record and field to the search. @throws LimitError */
   findTags(search: TagSearch): void;
-  /** `messageIndexes` selects a Protobuf message; the other formats ignore it. Cached. @throws PayloadError, LimitError */
-  codec(messageIndexes: readonly number[], budget: Budget): PayloadCodec;
+  /** Only Protobuf uses `message`. Cached. @throws PayloadError, LimitError */
+  codec(message: MessageSelector, budget: Budget): PayloadCodec;
 }

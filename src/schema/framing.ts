@@ -1,56 +1,197 @@
 /**
- * How a key or value names its schema. Either it begins with byte 0 and the id (int32), or a record header holds
- * byte 1 and the GUID. For Protobuf the message indexes follow the id or GUID.
+ * How a key or value names its schema. These are the framings, in the order of their precedence:
+ *
+ * - Confluent's header holds byte 0 and the id (int32), or byte 1 and the GUID.
+ * - Apicurio's header holds the id (int64).
+ * - The key or value begins with what Confluent's header would hold, or with byte 0 and the id as an int64 (Apicurio 2).
+ *
+ * For Protobuf, Confluent adds the indexes of the message, Apicurio its name, and KafkaJS nothing.
  */
 import { DEPTH_MAX } from './budget';
 import { PayloadError } from './errors';
+import type { MessageCandidate, MessageSelector, SchemaType } from './format';
 
-export const KEY_SCHEMA_HEADER = '__key_schema_id';
-export const VALUE_SCHEMA_HEADER = '__value_schema_id';
-export const MAGIC_ID = 0;
-export const MAGIC_GUID = 1;
-/** The magic byte and the id. */
-export const ID_FRAME_BYTES = 5;
-/** The magic byte and the GUID. */
-export const GUID_FRAME_BYTES = 17;
+export type Side = 'key' | 'value';
+/** An id, or a GUID in the form of a UUID. */
+export type SchemaName = number | string;
 
-/** The id, or null if the bytes do not begin with one. */
-export function readSchemaId(bytes: Buffer, start = 0, end = bytes.length): number | null {
-  return end - start >= ID_FRAME_BYTES && bytes[start] === MAGIC_ID ? bytes.readInt32BE(start + 1) : null;
+const headerNamesOf = (side: Side) => ({
+  confluent: `__${side}_schema_id`,
+  contentId: `apicurio.${side}.contentId`,
+  globalId: `apicurio.${side}.globalId`,
+  encoding: `apicurio.${side}.encoding`,
+  messageName: side === 'key' ? 'apicurio.protobuf.type.key' : 'apicurio.protobuf.type',
+});
+
+/** All headers that affect how a key or value is read. */
+export const FRAMING_HEADERS = { key: headerNamesOf('key'), value: headerNamesOf('value') } as const;
+
+/** Headers take precedence over a prefix, so whoever encodes a key or value again must drop these. */
+export const isFramingHeader = (name: string, side: Side): boolean =>
+  Object.values(FRAMING_HEADERS[side]).includes(name);
+
+const MAGIC_ID = 0;
+const MAGIC_GUID = 1;
+const LONG_BYTES = 8;
+/** Each with its magic byte. */
+const PREFIX_BYTES = { id: 5, longId: 9, guid: 17 } as const;
+/** Beside Apicurio's header, a larger number is taken for the start of the payload. */
+const PLAUSIBLE_ID_MAX = 2 ** 24 - 1;
+/** No Protobuf message begins with a smaller byte, because field numbers begin at 1. */
+const TAG_MIN = 8;
+/** Of field 1 with a length. */
+const NAME_TAG = 0x0a;
+
+/** One way to read a key or value. */
+export interface Frame {
+  readonly schema: SchemaName;
+  /** 0 if a header names the schema. */
+  readonly prefixLength: number;
+  /** Data without a schema that often begins like this frame. `likelihoodOf` decides such cases. */
+  readonly resembles: 'long key' | 'binary' | null;
+  /** What follows the id or GUID in Confluent's header. */
+  readonly indexBytes?: Buffer;
+  /** From Apicurio's headers. */
+  readonly messageName?: string | undefined;
+  readonly isAvroJson?: boolean;
 }
 
-/** The GUID in the form of a UUID, or null if the bytes do not begin with one. */
-export function readSchemaGuid(bytes: Buffer, start = 0, end = bytes.length): string | null {
-  if (end - start < GUID_FRAME_BYTES || bytes[start] !== MAGIC_GUID) return null;
-  const hex = bytes.toString('hex', start + 1, start + GUID_FRAME_BYTES);
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
+export type Headers = readonly { readonly key: string; readonly value: Buffer | null }[];
+
+/**
+ * The ways to read a key or value, the most likely first; none if it names no schema.
+ *
+ * @param expectsSchema  Also reads the id 0, which only an import can assign, and which every small long begins with.
+ */
+export function readFrames(
+  bytes: Buffer,
+  headers: Headers,
+  side: Side,
+  expectsSchema = false,
+): readonly Frame[] {
+  const prefixes = readPrefixes(bytes, side, expectsSchema);
+  if (headers.length === 0) return prefixes;
+  const names = FRAMING_HEADERS[side];
+  const last = (name: string): Buffer | null => headers.findLast(({ key }) => key === name)?.value ?? null;
+  const confluent = last(names.confluent);
+  if (confluent !== null) {
+    return readPrefixes(confluent, side, expectsSchema).map(({ prefixLength, schema }) => ({
+      schema,
+      prefixLength: 0,
+      resembles: null,
+      indexBytes: confluent.subarray(prefixLength),
+    }));
+  }
+  const apicurio = last(names.contentId) ?? last(names.globalId);
+  const id = apicurio?.length === LONG_BYTES ? readLongId(apicurio, 0) : null;
+  if (id === null) return prefixes;
+  const messageName = last(names.messageName)?.toString();
+  const isAvroJson = last(names.encoding)?.toString() === 'JSON';
+  // Kafka Streams copies headers to its output, and Confluent's serializers leave those of Apicurio in place.
+  const rewritten = prefixes
+    .filter(({ schema }) => typeof schema === 'string' || schema <= PLAUSIBLE_ID_MAX)
+    .map((prefix) => ({ ...prefix, resembles: prefix.resembles ?? 'binary' }));
+  return [{ schema: id, prefixLength: 0, resembles: null, messageName, isAvroJson }, ...rewritten];
 }
+
+function readPrefixes(bytes: Buffer, side: Side, allowsZero: boolean): readonly Frame[] {
+  if (bytes[0] === MAGIC_GUID && bytes.length >= PREFIX_BYTES.guid) {
+    const guid = formatGuid(bytes.toString('hex', 1, PREFIX_BYTES.guid));
+    return [{ schema: guid, prefixLength: PREFIX_BYTES.guid, resembles: 'binary' }];
+  }
+  if (bytes[0] !== MAGIC_ID || bytes.length < PREFIX_BYTES.id) return [];
+  const frames: Frame[] = [];
+  const longId = bytes.length >= PREFIX_BYTES.longId ? readLongId(bytes, 1) : null;
+  if (longId !== null)
+    frames.push({ schema: longId, prefixLength: PREFIX_BYTES.longId, resembles: 'binary' });
+  const id = bytes.readInt32BE(1);
+  if (id > 0 || (id === 0 && allowsZero)) {
+    const long = side === 'key' ? 'long key' : 'binary';
+    frames.push({
+      schema: id,
+      prefixLength: PREFIX_BYTES.id,
+      resembles: bytes.length === LONG_BYTES ? long : null,
+    });
+  }
+  return frames;
+}
+
+/** null unless the int64 is in the range of ids. */
+function readLongId(bytes: Buffer, at: number): number | null {
+  const id = bytes.readInt32BE(at + 4);
+  return bytes.readInt32BE(at) === 0 && id > 0 ? id : null;
+}
+
+export const formatGuid = (hex: string): string =>
+  [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-');
 
 /** The message indexes of a file's first message. */
 export const FIRST_MESSAGE: readonly number[] = [0];
 
-/** Reads a count and that many indexes, all zigzag varints. A count of 0 is the first message. @throws PayloadError */
-export function readMessageIndexes(
-  bytes: Buffer,
-  start: number,
-  end: number,
-): { readonly indexes: readonly number[]; readonly end: number } {
-  if (start < end && bytes[start] === 0) return { indexes: FIRST_MESSAGE, end: start + 1 };
-  let at = start;
-  const readIndex = (): number => {
-    let zigzag = 0;
-    for (let shift = 0; shift < 35 && at < end; shift += 7) {
+export interface Content {
+  /** Selects the codec. */
+  readonly message: MessageSelector;
+  /** The end of the key or value, which that codec reads. */
+  readonly payload: Buffer;
+}
+
+/** Reads the rest of a frame, which depends on the type of its schema. @throws PayloadError */
+export function contentOf(bytes: Buffer, frame: Frame, type: SchemaType): Content {
+  const payload = bytes.subarray(frame.prefixLength);
+  if (type === 'AVRO' && frame.isAvroJson)
+    throw new PayloadError(
+      "Avro's JSON encoding is not supported; set apicurio.registry.avro.encoding=BINARY in the producer",
+    );
+  if (type !== 'PROTOBUF') return { message: FIRST_MESSAGE, payload };
+  if (frame.indexBytes !== undefined)
+    return { message: (readMessageIndexes(frame.indexBytes) ?? failOnIndexes()).message, payload };
+  const [indexed, named] = [readMessageIndexes(payload), readMessageName(payload)];
+  const bare = mayBeMessage(payload)
+    ? { message: frame.messageName ?? FIRST_MESSAGE, prefixLength: 0 }
+    : null;
+  if (named !== null || bare !== null)
+    return { message: { candidates: [indexed, named, bare].filter((one) => one !== null) }, payload };
+  const { message, prefixLength } = indexed ?? failOnIndexes();
+  return { message, payload: payload.subarray(prefixLength) };
+}
+
+const mayBeMessage = (bytes: Buffer): boolean => bytes.length === 0 || bytes[0]! >= TAG_MIN;
+
+function failOnIndexes(): never {
+  throw new PayloadError(`the message indexes are truncated, negative or more than ${DEPTH_MAX}`);
+}
+
+/** Reads a count and that many indexes, all zigzag varints. A count of 0 is the first message. */
+function readMessageIndexes(bytes: Buffer): { message: readonly number[]; prefixLength: number } | null {
+  let at = 0;
+  const readIndex = (): number | null => {
+    for (let shift = 0, zigzag = 0; shift < 35 && at < bytes.length; shift += 7) {
       const byte = bytes[at++]!;
       zigzag += (byte & 0x7f) * 2 ** shift;
-      if (byte >= 0x80) continue;
-      if (zigzag % 2 === 0) return zigzag / 2;
-      break;
+      if (byte < 0x80) return zigzag % 2 === 0 ? zigzag / 2 : null;
     }
-    throw new PayloadError('the message indexes are truncated or negative');
+    return null;
   };
   const count = readIndex();
-  if (count > DEPTH_MAX) throw new PayloadError(`${count} message indexes exceed the limit of ${DEPTH_MAX}`);
-  return { indexes: count === 0 ? FIRST_MESSAGE : Array.from({ length: count }, readIndex), end: at };
+  if (count === null || count > DEPTH_MAX) return null;
+  const indexes: number[] = [];
+  while (indexes.length < count) {
+    const index = readIndex();
+    if (index === null) return null;
+    indexes.push(index);
+  }
+  return { message: count === 0 ? FIRST_MESSAGE : indexes, prefixLength: at };
+}
+
+/** Apicurio writes a length and a message whose field 1 is the name. Version 3 can write the indexes after that. */
+function readMessageName(bytes: Buffer): MessageCandidate | null {
+  if (bytes[1] !== NAME_TAG) return null;
+  const end = 1 + bytes[0]!;
+  if (end > bytes.length || bytes[2] !== end - 3) return null;
+  const [message, rest] = [bytes.toString('latin1', 3, end), bytes.subarray(end)];
+  if (!/^\w+$/.test(message)) return null;
+  const indexed = mayBeMessage(rest) ? null : readMessageIndexes(rest);
+  return { message, prefixLength: end + (indexed?.prefixLength ?? 0) };
 }
 
 /** Puts the id before a payload. `messageIndexes` is null except for Protobuf. */

@@ -1,7 +1,14 @@
 /** A stored schema, ready for payloads. One that is too costly for the event loop is used on a thread instead. */
 import { Budget, INLINE_STEPS } from './budget';
 import { LimitError } from './errors';
-import type { ParsedSchema, PayloadCodec, SchemaFormat, SchemaSource, SchemaType } from './format';
+import type {
+  MessageSelector,
+  ParsedSchema,
+  PayloadCodec,
+  SchemaFormat,
+  SchemaSource,
+  SchemaType,
+} from './format';
 
 /** All that the event loop can spare, because each payload of a costlier schema needs a trip to the thread. */
 export const PARSE_STEPS_MAX = 120_000;
@@ -36,14 +43,14 @@ export class LoadedSchema {
   }
 
   /** As `codec`, for a caller that has no thread and accepts a longer stall instead. null: that is not enough. */
-  codecWithoutThread(messageIndexes: readonly number[], budget: Budget): PayloadCodec | null {
-    const codec = this.codec(messageIndexes, budget);
+  codecWithoutThread(message: MessageSelector, budget: Budget): PayloadCodec | null {
+    const codec = this.codec(message, budget);
     if (codec !== null || this.#parsedOnDemand === null) return codec;
     try {
       const options = { isNew: false, budget: new Budget(2 * INLINE_STEPS) };
       const parsed = this.#parsedOnDemand?.deref() ?? this.format.parse(this.source, options);
       this.#parsedOnDemand = new WeakRef(parsed);
-      return parsed.codec(messageIndexes, budget);
+      return parsed.codec(message, budget);
     } catch (error) {
       if (!isOverBudget(error)) throw error;
       this.#parsedOnDemand = null;
@@ -52,9 +59,9 @@ export class LoadedSchema {
   }
 
   /** null: the schema needs the thread. @throws PayloadError, LimitError */
-  codec(messageIndexes: readonly number[], budget = new Budget(INLINE_STEPS)): PayloadCodec | null {
+  codec(message: MessageSelector, budget = new Budget(INLINE_STEPS)): PayloadCodec | null {
     try {
-      return this.#parsed?.codec(messageIndexes, budget) ?? null;
+      return this.#parsed?.codec(message, budget) ?? null;
     } catch (error) {
       if (!isOverBudget(error)) throw error;
       this.#parsed = null;

@@ -1,8 +1,8 @@
 /** The work on keys and values, as tasks that survive `structuredClone`, so that costly ones can run on a thread. */
 import { isUtf8 } from 'node:buffer';
-import { BACKGROUND_STEPS, Budget, COLD_STEPS, payloadBudget } from './budget';
+import { Budget, COLD_STEPS, payloadBudget } from './budget';
 import { LimitError, PayloadError } from './errors';
-import type { PayloadCodec } from './format';
+import type { MessageSelector, PayloadCodec } from './format';
 import { type JsonValue, parseJson, printJson } from './json';
 import { isOverBudget, type LoadedSchema } from './loaded-schema';
 
@@ -14,8 +14,7 @@ interface Conversion {
   readonly bytes: Uint8Array;
 }
 
-/** `indexes` selects a Protobuf message. */
-export type RecordTask = { readonly indexes: readonly number[] } & (
+export type RecordTask = { readonly message: MessageSelector } & (
   | { readonly kind: 'name' }
   /** `bytes` holds one payload after the other, and `ends` says where each ends. */
   | { readonly kind: 'validate'; readonly bytes: Uint8Array; readonly ends: readonly number[] }
@@ -25,7 +24,7 @@ export type RecordTask = { readonly indexes: readonly number[] } & (
 
 export interface TaskResults {
   readonly name: string | null;
-  /** What is wrong with each payload. */
+  /** What is wrong with each of the first payloads: those that fit into one turn on the thread, and at least one. */
   readonly validate: readonly (string | null)[];
   readonly encode: Uint8Array;
   /** JSON on one line. */
@@ -34,6 +33,8 @@ export interface TaskResults {
 
 /** About 150,000 values, which is what a megabyte of ordinary JSON has. */
 export const JSON_STEPS_MAX = 3_000_000;
+/** About 50 ms. After that, a task begins no further payload, so that other topics get their turn. */
+const THREAD_TURN_STEPS = 1_000_000;
 /** Of the conversions that Node does natively. */
 const BYTES_PER_STEP = { binary: 16, string: 4, json: 2 } as const;
 
@@ -93,16 +94,13 @@ function fail(reason: string): never {
 /** Runs a conversion on the event loop. Returns null if it needs the thread. */
 export function convertInline<T>(
   schema: LoadedSchema | null,
-  indexes: readonly number[],
-  sizeBytes: number,
+  message: MessageSelector,
   convert: (codec: PayloadCodec | null, budget: Budget) => T,
 ): T | null {
   // The Protobuf library builds all types of a schema for the first conversion, and cannot be interrupted.
   if (schema?.type === 'PROTOBUF' && schema.steps > COLD_STEPS) return null;
-  const codec = schema?.codec(indexes) ?? null;
+  const codec = schema?.codec(message) ?? null;
   if (schema !== null && codec === null) return null;
-  const allowed = payloadBudget(sizeBytes);
-  if (allowed.steps <= COLD_STEPS) return convert(codec, allowed);
   try {
     return convert(codec, new Budget(COLD_STEPS));
   } catch (error) {
@@ -116,27 +114,44 @@ export function parsePayloadJson(bytes: Buffer, budget: Budget): JsonValue {
   return isUtf8(bytes) ? parseJson(bytes, budget) : fail('it is not valid UTF-8');
 }
 
-const threadBudget = (sizeBytes: number): Budget =>
-  new Budget(Math.min(payloadBudget(sizeBytes).steps, BACKGROUND_STEPS), 'the payload');
-
-/** The thread's side. @throws PayloadError, JsonSyntaxError, LimitError */
-export function runTask(codec: PayloadCodec | null, task: RecordTask): TaskResults[keyof TaskResults] {
+/**
+ * The thread's side.
+ *
+ * @param schemaSteps  What parsing the schema took.
+ * @throws PayloadError, JsonSyntaxError, LimitError
+ */
+export function runTask(
+  codec: PayloadCodec | null,
+  task: RecordTask,
+  schemaSteps: number,
+): TaskResults[keyof TaskResults] {
   if (task.kind === 'name') return codec!.recordName;
   const bytes = bufferOf(task.bytes);
-  if (task.kind === 'validate')
-    return task.ends.map((end, index) => problemOf(codec!, bytes, task.ends[index - 1] ?? 0, end));
-  const budget = threadBudget(bytes.length);
+  if (task.kind === 'validate') return validateSome(codec!, bytes, task.ends, schemaSteps);
+  const budget = payloadBudget(bytes.length, schemaSteps);
   if (task.kind === 'decode') return decodeValue(task.encoding, codec, bytes, budget);
   const value = parsePayloadJson(bytes, new Budget(JSON_STEPS_MAX, 'parsing one JSON value'));
   // A view would be sent with all the memory behind it.
   return new Uint8Array(encodeValue(task.encoding, codec, value, budget));
 }
 
-function problemOf(codec: PayloadCodec, bytes: Buffer, start: number, end: number): string | null {
-  try {
-    return codec.validate(bytes, start, end, threadBudget(end - start));
-  } catch (error) {
-    if (error instanceof LimitError) return error.message;
-    throw error;
+function validateSome(
+  codec: PayloadCodec,
+  bytes: Buffer,
+  ends: readonly number[],
+  schemaSteps: number,
+): (string | null)[] {
+  const problems: (string | null)[] = [];
+  for (let at = 0, steps = 0; at < ends.length && steps < THREAD_TURN_STEPS; at++) {
+    const [start, end] = [ends[at - 1] ?? 0, ends[at]!];
+    const budget = payloadBudget(end - start, schemaSteps);
+    try {
+      problems.push(codec.validate(bytes, start, end, budget));
+    } catch (error) {
+      if (!(error instanceof LimitError)) throw error;
+      problems.push(error.message);
+    }
+    steps += budget.steps - budget.remaining;
   }
+  return problems;
 }

@@ -1,33 +1,25 @@
-/** Decodes the keys and values of `consume` that name a schema, by an id in front or a GUID in a header. */
+/** Decodes the keys and values of `consume` that name a schema. */
 import type { ReadRecord } from '../../client/consume/reader';
 import { RegistryError } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
 import type { JsonStyle, ParsedSchema } from '../../schema/format';
-import {
-  GUID_FRAME_BYTES,
-  ID_FRAME_BYTES,
-  KEY_SCHEMA_HEADER,
-  readMessageIndexes,
-  readSchemaGuid,
-  readSchemaId,
-  VALUE_SCHEMA_HEADER,
-} from '../../schema/framing';
+import { decodeFrames } from '../../schema/framed-records';
+import { contentOf, type Frame, readFrames, type SchemaName, type Side } from '../../schema/framing';
 import type { ShownRecord } from './record-format';
 import { commandBudget } from './registry-options';
-
-type Side = 'key' | 'value';
 
 /** Reports a key or value that is left as it is. */
 export type OnUndecodable = (side: Side, message: string) => void;
 
-const MISSES_MAX = 10_000;
+const REMEMBERED_MAX = 10_000;
 
 const isNotFound = (error: unknown): boolean => error instanceof RegistryError && error.status === 404;
 
 export class RecordDecoder {
   /** The schemas that could not be loaded, with the error, so that each is requested once. */
   readonly #misses = new Map<string, unknown>();
+  readonly #subjects = new Map<string, readonly string[]>();
 
   constructor(
     private readonly schemas: RegistrySchemas,
@@ -51,36 +43,53 @@ export class RecordDecoder {
   async #json(record: ReadRecord, side: Side): Promise<Buffer | null> {
     const { headers, offset, partition, topic, [side]: bytes } = record;
     if (bytes === null) return null;
-    const name = side === 'key' ? KEY_SCHEMA_HEADER : VALUE_SCHEMA_HEADER;
-    const header = headers.findLast(({ key }) => key === name)?.value ?? null;
-    const prefix = header ?? bytes;
-    const [id, guid] = [readSchemaId(prefix), header === null ? null : readSchemaGuid(header)];
-    // Ids begin at 1. A small big-endian number looks like the id 0.
-    if (guid === null && (id === null || id < 1)) return null;
-    try {
-      const schema = await (guid === null
-        ? this.#byId(id!, `${topic}-${side}`)
-        : this.#load(guid, () => this.schemas.byGuid(guid)));
-      const start = guid === null ? ID_FRAME_BYTES : GUID_FRAME_BYTES;
-      const { indexes, end } =
-        schema.type === 'PROTOBUF'
-          ? readMessageIndexes(prefix, start, prefix.length)
-          : { indexes: [], end: start };
-      const budget = commandBudget('decoding');
-      const json = schema
-        .codec(indexes, budget)
-        .decode(header === null ? bytes.subarray(end) : bytes, this.style, budget);
-      // In JSON a line break is white space.
-      return Buffer.from(json.replace(/[\r\n]+/g, ' '));
-    } catch (error) {
-      if (!isPermanent(error)) throw error;
-      const where = `${topic}-${partition} offset ${offset}`;
-      this.onUndecodable(
-        side,
-        `${where}: cannot decode the ${side} with schema ${guid ?? id}: ${(error as Error).message}`,
+    const subject = `${topic}-${side}`;
+    const result = await decodeFrames(
+      readFrames(bytes, headers, side),
+      { topic, side },
+      {
+        subjectsOf: (schema) => this.#subjectsOf(schema, subject),
+        decode: (frame) => this.#decodeFrame(bytes, frame, subject),
+        isOfRecord: isPermanent,
+      },
+    );
+    if (result === null) return null;
+    if ('decoded' in result) return result.decoded;
+    const where = `${topic}-${partition} offset ${offset}`;
+    this.onUndecodable(
+      side,
+      `${where}: cannot decode the ${side} with schema ${result.schema}: ${result.error.message}`,
+    );
+    return null;
+  }
+
+  async #decodeFrame(bytes: Buffer, frame: Frame, subject: string): Promise<Buffer> {
+    const name = frame.schema;
+    const schema = await (typeof name === 'number'
+      ? this.#byId(name, subject)
+      : this.#load(name, () => this.schemas.byGuid(name)));
+    const { message, payload } = contentOf(bytes, frame, schema.type);
+    const budget = commandBudget('decoding');
+    const json = schema.codec(message, budget).decode(payload, this.style, budget);
+    // In JSON a line break is white space.
+    return Buffer.from(json.replace(/[\r\n]+/g, ' '));
+  }
+
+  async #subjectsOf(schema: SchemaName, subject: string): Promise<readonly string[]> {
+    const key = `${schema} ${subject}`;
+    if (!this.#subjects.has(key)) {
+      const versions = await this.schemas.client.versionsWith(schema, subject).catch((error: unknown) => {
+        // A numeric key may look like the id of a schema that the user may not read.
+        if (subject.endsWith('-key') && error instanceof RegistryError && error.status === 403) return [];
+        throw error;
+      });
+      if (this.#subjects.size >= REMEMBERED_MAX) this.#subjects.clear();
+      this.#subjects.set(
+        key,
+        versions.map((version) => version.subject),
       );
-      return null;
     }
+    return this.#subjects.get(key)!;
   }
 
   /** The topic's subject selects the context. With another naming strategy the id is not under that subject. */
@@ -98,7 +107,7 @@ export class RecordDecoder {
     try {
       return await load();
     } catch (error) {
-      if (this.#misses.size >= MISSES_MAX) this.#misses.clear();
+      if (this.#misses.size >= REMEMBERED_MAX) this.#misses.clear();
       if (isPermanent(error)) this.#misses.set(key, error);
       throw error;
     }

@@ -1,11 +1,12 @@
 /** Encodes the JSON keys and values of `produce` with the schemas of their subjects. */
 
+import { isUtf8 } from 'node:buffer';
 import type { Argv } from 'yargs';
 import { RegistryError } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import { LimitError, PayloadError } from '../../schema/errors';
 import type { ParsedSchema } from '../../schema/format';
-import { FIRST_MESSAGE, frame, KEY_SCHEMA_HEADER, VALUE_SCHEMA_HEADER } from '../../schema/framing';
+import { FIRST_MESSAGE, frame, isFramingHeader, type Side } from '../../schema/framing';
 import { JsonSyntaxError, type JsonValue, parseJson } from '../../schema/json';
 import { findMessage, messagesOf } from '../../schema/message-names';
 import type { InputRecord } from './input-records';
@@ -13,7 +14,6 @@ import { ArgumentError, tell } from './output';
 import { commandBudget, parseVersion } from './registry-options';
 
 const sides = ['key', 'value'] as const;
-type Side = (typeof sides)[number];
 
 export type SchemaArguments = {
   readonly [name in `${Side}${'Subject' | 'Version' | 'Message'}`]: string | undefined;
@@ -86,6 +86,7 @@ async function loadEncoder(
 }
 
 function parseInput(json: Buffer, side: Side): JsonValue {
+  if (!isUtf8(json)) throw new PayloadError('it is not valid UTF-8; save the input as UTF-8');
   try {
     return parseJson(json, commandBudget('parsing the JSON'));
   } catch (error) {
@@ -108,8 +109,8 @@ function messageIndexes(schema: ParsedSchema, option: string, wanted: string): r
 
 /** @throws ArgumentError  with the number of the line, after the records before it. */
 export function* encodeRecords(records: Iterable<InputRecord>, encoders: Encoders): Generator<InputRecord> {
-  // Consumers prefer a header to the id in front, so one that was copied with the record must go.
-  const stale = [encoders.key && KEY_SCHEMA_HEADER, encoders.value && VALUE_SCHEMA_HEADER];
+  const isStale = (name: string): boolean =>
+    sides.some((side) => encoders[side] !== null && isFramingHeader(name, side));
   for (const record of records) {
     const [key = null, value = null] = sides.map((side) => {
       const json = record[side];
@@ -128,7 +129,7 @@ export function* encodeRecords(records: Iterable<InputRecord>, encoders: Encoder
       ...record,
       key,
       value,
-      headers: (record.headers ?? []).filter((header) => !stale.includes(header.key)),
+      headers: (record.headers ?? []).filter((header) => !isStale(header.key)),
     };
   }
 }

@@ -33,6 +33,8 @@ export interface SubjectVersion extends SchemaContent {
   readonly version: number;
   readonly id: number;
   readonly guid?: string;
+  readonly metadata?: object | null;
+  readonly ruleSet?: object | null;
 }
 
 export type Version = number | 'latest';
@@ -66,12 +68,17 @@ const listOf =
   (check: Check): Check =>
   (body) =>
     Array.isArray(body) && body.every(check);
-const isReference: Check = (body) =>
-  isString(member(body, 'name')) && isString(member(body, 'subject')) && isNumber(member(body, 'version'));
+const isSubjectAndVersion: Check = (body) =>
+  isString(member(body, 'subject')) && isNumber(member(body, 'version'));
+const isReference: Check = (body) => isString(member(body, 'name')) && isSubjectAndVersion(body);
 const isContent: Check = (body) =>
   isString(member(body, 'schema')) && listOf(isReference)(member(body, 'references') ?? []);
 const hasId: Check = (body) => isNumber(member(body, 'id'));
 const isVersion: Check = (body) => isContent(body) && hasId(body) && isNumber(member(body, 'version'));
+
+/** An unqualified reference is in the context of the subject that refers to it. */
+export const subjectOfReference = (parent: string, { subject }: SchemaReference): string =>
+  subject.startsWith(':.') ? subject : (/^:\.[^:]*:/.exec(parent)?.[0] ?? '') + subject;
 
 const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`;
 
@@ -102,6 +109,30 @@ export class RegistryClient {
 
   schemaByGuid(guid: string, query: Query = {}): Promise<SchemaContent> {
     return this.request('GET', `/schemas/guids/${encodeURIComponent(guid)}`, query, null, isContent);
+  }
+
+  /**
+   * The versions that have the schema with this id or GUID, also soft-deleted ones. Empty for an unknown schema.
+   *
+   * @param subject  Selects the context of an id, if it has that id.
+   */
+  async versionsWith(
+    schema: number | string,
+    subject: string,
+  ): Promise<readonly Pick<SubjectVersion, 'subject' | 'version'>[]> {
+    const list = <T>(path: string, query: Query, check: Check): Promise<T[]> =>
+      this.request<T[]>('GET', path, query, null, listOf(check)).catch((error: unknown) => {
+        if (error instanceof RegistryError && error.status === 404) return [];
+        throw error;
+      });
+    if (typeof schema === 'string') {
+      const [found] = await list<{ id: number; context?: string }>(`/schemas/guids/${schema}/ids`, {}, hasId);
+      return found === undefined ? [] : this.versionsWith(found.id, `:${found.context ?? '.'}:`);
+    }
+    const find = (query: Query) =>
+      list<SubjectVersion>(`/schemas/ids/${schema}/versions`, query, isSubjectAndVersion);
+    const found = await find({ deleted: true, subject });
+    return found.length > 0 ? found : find({ deleted: true });
   }
 
   /** Registries before Confluent 8 respond with the id alone. */

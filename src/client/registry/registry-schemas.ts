@@ -3,7 +3,7 @@ import { Budget, checkDepth } from '../../schema/budget';
 import { LimitError } from '../../schema/errors';
 import type { ParsedSchema, SchemaSource } from '../../schema/format';
 import { loadFormat } from '../../schema/formats';
-import type { RegistryClient, SchemaContent } from './registry-client';
+import { type RegistryClient, type SchemaContent, subjectOfReference } from './registry-client';
 
 const CACHED_MAX = 1000;
 /** The subject versions that one schema may refer to, directly or not. */
@@ -57,10 +57,9 @@ export class RegistrySchemas {
     depth: number,
   ): Promise<SchemaSource> {
     checkDepth(depth, 'the chain of references');
-    const context = /^:\.[^:]*:/.exec(parent)?.[0] ?? '';
     const references: SchemaSource['references'][number][] = [];
     for (const reference of content.references ?? []) {
-      const subject = reference.subject.startsWith(':.') ? reference.subject : context + reference.subject;
+      const subject = subjectOfReference(parent, reference);
       const key = `${reference.version} ${subject}`;
       if (!fetched.has(key)) {
         if (fetched.size >= REFERENCES_MAX)

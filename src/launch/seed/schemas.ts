@@ -10,7 +10,7 @@ import {
   unexpected,
 } from '../../client/produce/record-json';
 import type { SchemaSeed } from '../../services/in-broker/schema-seeds';
-import { type JsonNode, jsonBytesOf } from '../../text/json-syntax';
+import { type JsonNode, jsonBytesOf, plainValueOf } from '../../text/json-syntax';
 import { SeedError } from './sources';
 
 const TYPES = ['AVRO', 'JSON', 'PROTOBUF'] as const;
@@ -20,7 +20,16 @@ export const isSchemaSeed = (fields: Fields): boolean =>
   !fields.has('topic') && (fields.has('subject') || fields.has('schema'));
 
 export function schemaSeedOf(fields: Fields, where: string): SchemaSeed {
-  expectFields(fields, ['subject', 'schema', 'schemaType', 'id', 'version', 'references']);
+  expectFields(fields, [
+    'subject',
+    'schema',
+    'schemaType',
+    'id',
+    'version',
+    'references',
+    'metadata',
+    'ruleSet',
+  ]);
   const [schema, references] = [fields.get('schema'), fields.get('references')];
   if (schema?.kind !== 'string' && schema?.kind !== 'object' && schema?.kind !== 'array')
     throw unexpected('schema', 'the text of a schema, or its JSON', schema);
@@ -38,6 +47,8 @@ export function schemaSeedOf(fields: Fields, where: string): SchemaSeed {
     id: fields.has('id') ? positiveIn(fields, 'id') : undefined,
     version: fields.has('version') ? positiveIn(fields, 'version') : undefined,
     references: references?.children.map(referenceOf),
+    metadata: objectIn(fields, 'metadata') as SchemaSeed['metadata'],
+    ruleSet: objectIn(fields, 'ruleSet') as SchemaSeed['ruleSet'],
   };
 }
 
@@ -49,6 +60,13 @@ function referenceOf(node: JsonNode): NonNullable<SchemaSeed['references']>[numb
     subject: stringIn(fields, 'subject'),
     version: positiveIn(fields, 'version'),
   };
+}
+
+/** The registry checks the content. */
+function objectIn(fields: Fields, field: string): unknown {
+  const node = fields.get(field);
+  if (node !== undefined && node.kind !== 'object') throw unexpected(field, 'an object', node);
+  return node && plainValueOf(node);
 }
 
 function stringIn(fields: Fields, field: string): string {

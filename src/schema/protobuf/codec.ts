@@ -13,7 +13,7 @@ import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { type DescriptorProto, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { Budget } from '../budget';
 import { LimitError, PayloadError } from '../errors';
-import type { PayloadCodec } from '../format';
+import type { MessageSelector, PayloadCodec } from '../format';
 import { printLibraryJson, toLibraryJson } from './json-mapping';
 import {
   defaultJsonName,
@@ -22,6 +22,7 @@ import {
   type Option,
   optionWord,
   type ProtoFile,
+  scopesOf,
   VARINT,
 } from './model';
 import { checkPayload, type Layout, layoutsOf } from './payload-check';
@@ -93,41 +94,62 @@ function convert<T>(conversion: () => T): T {
   }
 }
 
+/** A file that only re-exports another one stands for that file. */
+function rootOf(file: ProtoFile): ProtoFile {
+  const [only, ...others] = file.imports;
+  const isEmpty = file.messages.length + file.enums.length + others.length === 0;
+  return isEmpty && only?.modifier === 'public' ? (file.dependencies.get(only.path) ?? file) : file;
+}
+
+const afterPrefix = (codec: PayloadCodec, length: number): PayloadCodec => ({
+  ...codec,
+  validate: (bytes, start, end, budget) => codec.validate(bytes, start + length, end, budget),
+  decode: (payload, style, budget) => codec.decode(payload.subarray(length), style, budget),
+});
+
 export class Codecs {
+  readonly #root: ProtoFile;
+  readonly #byName: ReadonlyMap<string, Message>;
   readonly #files: readonly ProtoFile[];
   readonly #layouts: ReadonlyMap<string, Layout>;
   readonly #codecs = new Map<Message, PayloadCodec>();
   #types: Registry | PayloadError | null = null;
 
   /** @throws LimitError */
-  constructor(
-    private readonly file: ProtoFile,
-    budget: Budget,
-  ) {
+  constructor(file: ProtoFile, budget: Budget) {
     this.#files = withDependencies(file);
     this.#layouts = layoutsOf(this.#files, budget);
+    this.#root = rootOf(file);
+    // A top-level message takes precedence over nested ones of its name.
+    const all = [...scopesOf(this.#root).flatMap(({ messages }) => messages), ...this.#root.messages];
+    this.#byName = new Map(all.map((message) => [message.name, message]));
   }
 
   /** @throws PayloadError */
-  get(indexes: readonly number[]): PayloadCodec {
-    const message = this.#messageAt(indexes.length === 0 ? [0] : indexes);
-    if (!this.#codecs.has(message)) this.#codecs.set(message, this.#create(message));
-    return this.#codecs.get(message)!;
+  get(selector: MessageSelector): PayloadCodec {
+    const candidates =
+      'candidates' in selector ? selector.candidates : [{ message: selector, prefixLength: 0 }];
+    for (const { message: wanted, prefixLength } of candidates) {
+      const message = typeof wanted === 'string' ? this.#byName.get(wanted) : this.#messageAt(wanted);
+      if (message === undefined) continue;
+      if (!this.#codecs.has(message)) this.#codecs.set(message, this.#create(message));
+      const codec = this.#codecs.get(message)!;
+      return prefixLength === 0 ? codec : afterPrefix(codec, prefixLength);
+    }
+    const wanted = candidates.at(-1)!.message;
+    const described =
+      typeof wanted === 'string' ? wanted.slice(0, 200) : `at the indexes [${wanted.join(', ')}]`;
+    throw new PayloadError(`the schema has no message ${described}`);
   }
 
-  #messageAt(indexes: readonly number[]): Message {
-    let scope: ProtoFile | Message = this.file;
-    // A file that only re-exports another one stands for that file.
-    const [only, ...others] = scope.imports;
-    if (scope.messages.length + scope.enums.length + others.length === 0 && only?.modifier === 'public')
-      scope = scope.dependencies.get(only.path) ?? scope;
-    for (const index of indexes) {
+  #messageAt(indexes: readonly number[]): Message | undefined {
+    let scope: ProtoFile | Message = this.#root;
+    for (const index of indexes.length === 0 ? [0] : indexes) {
       let message: Message | undefined = scope.messages[index];
       // No record is a map entry. Confluent's JavaScript client does not count them, although its descriptors have them.
       if (message !== undefined && isMapEntry(message))
         message = scope.messages.filter((each) => !isMapEntry(each))[index];
-      if (message === undefined)
-        throw new PayloadError(`the schema has no message at the indexes [${indexes.join(', ')}]`);
+      if (message === undefined) return undefined;
       scope = message;
     }
     return scope as Message;

@@ -5,6 +5,7 @@ import type { Budget } from '../budget';
 import type {
   CompatibilityOptions,
   Incompatibility,
+  MessageSelector,
   ParsedSchema,
   PayloadCodec,
   PrintStyle,
@@ -42,9 +43,9 @@ export class ProtobufSchema implements ParsedSchema {
     findTags(this.linked.file, search);
   }
 
-  codec(messageIndexes: readonly number[], budget: Budget): PayloadCodec {
+  codec(message: MessageSelector, budget: Budget): PayloadCodec {
     this.#codecs ??= new Codecs(this.linked.file, budget);
-    return this.#codecs.get(messageIndexes);
+    return this.#codecs.get(message);
   }
 }
 

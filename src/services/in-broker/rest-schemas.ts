@@ -5,6 +5,7 @@ import { RegistryError, RegistryErrorCode } from '../registry/state/errors';
 import { normalizeSubject } from '../registry/state/names';
 import { resolveAlias } from '../registry/state/scopes';
 import type { StoredSchema, SubjectVersion } from '../registry/state/types';
+import { schemasNamed } from '../registry/validation/subjects';
 import type { RestSchema, RestSchemas, RestSchemaVersion } from '../rest/context';
 
 export function restSchemasOf(registry: Schemas, access: RegistryAccess): RestSchemas {
@@ -35,7 +36,18 @@ export function restSchemasOf(registry: Schemas, access: RegistryAccess): RestSc
     subject,
     version,
   });
+  let caughtUp: Promise<void> | undefined;
   return {
+    async subjectsOf(name) {
+      // Only once, because binary data can look like any number of ids. Without a writer the local state must do.
+      if (schemasNamed(registry.state, name).length === 0) {
+        caughtUp ??= registry.catchUp().catch(() => {});
+        await caughtUp;
+      }
+      return schemasNamed(registry.state, name)
+        .flatMap(versionsOf)
+        .map(({ subject }) => subject);
+    },
     byId: async (id, subject) => readable(await registry.byId(id, subject)),
     byGuid: async (guid) => readable(await registry.byGuid(guid)),
     async version(subject, version) {

@@ -9,7 +9,7 @@ import type { ThreadRequest } from './schema-thread';
 const PROGRAM = 'schema-thread.js';
 
 export interface WorkerLimits {
-  /** Jobs that wait or run. */
+  /** Jobs that wait or run. A topic that has none may still add one. */
   readonly jobsMax: number;
   /** Several times what a job's budget allows: it ends work that the budget does not count. */
   readonly timeoutMs: number;
@@ -19,15 +19,9 @@ export interface WorkerLimits {
 
 const DEFAULT_LIMITS: WorkerLimits = { jobsMax: 256, timeoutMs: 30_000, heapMbMax: 512, idleMs: 10_000 };
 
-/** The result of a job that has used up the thread's time or memory. */
-export interface OverBudget {
-  readonly kind: 'over-budget';
-  readonly message: string;
-}
-
 interface Queued<Job, Result> {
   readonly job: Job;
-  resolve(result: Result | OverBudget): void;
+  resolve(result: Result): void;
   reject(error: Error): void;
 }
 
@@ -36,8 +30,9 @@ const failure = (message: string): RegistryError => new RegistryError(RegistryEr
 export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobResult> {
   readonly #file: string;
   readonly #limits: WorkerLimits;
-  /** The first one is running. */
-  readonly #queue: Queued<Job, Result>[] = [];
+  /** By topic, in the order of their turns. None is empty, and the first job of the first one is running. */
+  readonly #queues = new Map<string, Queued<Job, Result>[]>();
+  #jobCount = 0;
   #thread: Worker | null = null;
   /** The timeout of the running job, or of the idle thread. */
   #timer: NodeJS.Timeout | undefined;
@@ -48,40 +43,45 @@ export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobR
     this.#limits = { ...DEFAULT_LIMITS, ...limits };
   }
 
-  /** See `JobRunner`. */
-  readonly run = (job: Job): Promise<Result | OverBudget> =>
+  /** See `JobRunner`. Topics take turns, and the jobs of each run in order. */
+  readonly run = (job: Job, topic = ''): Promise<Result> =>
     new Promise((resolve, reject) => {
       const { jobsMax } = this.#limits;
+      const queue = this.#queues.get(topic) ?? [];
       if (this.#isClosed) reject(failure('The schema registry is stopping'));
-      else if (this.#queue.length >= jobsMax)
-        reject(
-          failure(`The limit of ${jobsMax} costly schemas that wait for their check is reached; try again`),
-        );
-      else if (this.#queue.push({ job, resolve, reject }) === 1) this.#startNext();
+      else if (this.#jobCount >= jobsMax && queue.length > 0)
+        reject(failure(`The limit of ${jobsMax} jobs that wait for the schema thread is reached; try again`));
+      else {
+        queue.push({ job, resolve, reject });
+        this.#queues.set(topic, queue);
+        if (++this.#jobCount === 1) this.#startNext();
+      }
     });
 
   close(): void {
     this.#isClosed = true;
     this.#endThread();
-    for (const { reject } of this.#queue.splice(0)) reject(failure('The schema registry is stopping'));
+    for (const { reject } of [...this.#queues.values()].flat())
+      reject(failure('The schema registry is stopping'));
+    this.#queues.clear();
   }
 
   #startNext(): void {
     const { idleMs, timeoutMs } = this.#limits;
-    const [next] = this.#queue;
+    const [queue] = this.#queues.values();
     clearTimeout(this.#timer);
-    if (next === undefined) {
+    if (queue === undefined) {
       // Only the end of the thread frees the memory of its largest job.
       this.#timer = setTimeout(() => this.#endThread(), idleMs).unref();
       return;
     }
     // The thread cannot interrupt itself.
-    this.#timer = setTimeout(() => this.#abort(`${timeoutMs} ms`), timeoutMs);
+    this.#timer = setTimeout(() => this.#fail(`did not finish within ${timeoutMs} ms; try again`), timeoutMs);
     try {
       this.#thread ??= this.#startThread();
-      this.#thread.postMessage(next.job);
+      this.#thread.postMessage(queue[0]!.job);
     } catch (error) {
-      this.#fail(error as Error);
+      this.#fail(`has failed: ${(error as Error).message}`);
     }
   }
 
@@ -99,30 +99,28 @@ export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobR
     });
     thread.on('error', (error: NodeJS.ErrnoException) => {
       if (this.#thread !== thread) return;
-      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY') this.#abort(`${heapMbMax} MiB of memory`);
-      else this.#fail(error);
+      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY')
+        this.#fail(`has used up its ${heapMbMax} MiB of memory; try again, or give the server more memory`);
+      else this.#fail(`has failed: ${error.message}`);
     });
     thread.unref();
     return thread;
   }
 
-  #abort(limit: string): void {
+  /** Time and memory depend on the machine and its load, so their lack is never blamed on the schema or record. */
+  #fail(problem: string): void {
     this.#endThread();
-    this.#finish(({ resolve }) =>
-      resolve({ kind: 'over-budget', message: `the schema exceeds the limit of ${limit}` }),
-    );
-  }
-
-  #fail({ message }: Error): void {
-    this.#endThread();
-    this.#finish(({ reject }) =>
-      reject(failure(`The thread that checks costly schemas has failed: ${message}`)),
-    );
+    this.#finish(({ reject }) => reject(failure(`The schema thread ${problem}`)));
   }
 
   #finish(settle: (job: Queued<Job, Result>) => void): void {
-    const running = this.#queue.shift();
-    if (running !== undefined) settle(running);
+    const [first] = this.#queues;
+    if (first === undefined) return;
+    const [topic, queue] = first;
+    settle(queue.shift()!);
+    this.#jobCount--;
+    this.#queues.delete(topic);
+    if (queue.length > 0) this.#queues.set(topic, queue);
     this.#startNext();
   }
 

@@ -16,6 +16,7 @@ export interface TaskRequest {
   readonly schema?: { readonly type: SchemaType; readonly source: SchemaSource };
 }
 
+type Parsed = { readonly schema: ParsedSchema; readonly steps: number };
 type Failure = { readonly kind: 'invalid-schema' | 'invalid-payload'; readonly message: string };
 
 export type TaskResponse =
@@ -28,7 +29,7 @@ const CACHE_STEPS_MAX = 16_000_000;
 const ENTRY_STEPS = 1000;
 
 export class TaskHost {
-  readonly #schemas = new BoundedCache<number, ParsedSchema | Failure>(CACHE_STEPS_MAX);
+  readonly #schemas = new BoundedCache<number, Parsed | Failure>(CACHE_STEPS_MAX);
 
   async serve({ schema, schemaKey, task }: TaskRequest): Promise<TaskResponse> {
     let parsed = schemaKey === null ? null : this.#schemas.get(schemaKey);
@@ -38,24 +39,23 @@ export class TaskHost {
     }
     if (parsed !== null && 'message' in parsed) return parsed;
     try {
-      const codec = parsed?.codec(task.indexes, new Budget(BACKGROUND_STEPS, 'preparing the schema')) ?? null;
-      return { kind: 'done', result: runTask(codec, task) };
+      const codec =
+        parsed?.schema.codec(task.message, new Budget(BACKGROUND_STEPS, 'preparing the schema')) ?? null;
+      return { kind: 'done', result: runTask(codec, task, parsed?.steps ?? 0) };
     } catch (error) {
       if (![PayloadError, JsonSyntaxError, LimitError].some((type) => error instanceof type)) throw error;
       return { kind: 'invalid-payload', message: (error as Error).message };
     }
   }
 
-  async #parse(
-    key: number,
-    { source, type }: NonNullable<TaskRequest['schema']>,
-  ): Promise<ParsedSchema | Failure> {
+  async #parse(key: number, { source, type }: NonNullable<TaskRequest['schema']>): Promise<Parsed | Failure> {
     const budget = new Budget(BACKGROUND_STEPS, 'parsing the schema');
-    let parsed: ParsedSchema | Failure;
+    let parsed: Parsed | Failure;
     let steps = ENTRY_STEPS;
     try {
-      parsed = (await loadFormat(type)).parse(source, { isNew: false, budget });
+      const schema = (await loadFormat(type)).parse(source, { isNew: false, budget });
       steps += budget.steps - budget.remaining;
+      parsed = { schema, steps };
     } catch (error) {
       if (!(error instanceof SchemaError || error instanceof LimitError)) throw error;
       parsed = { kind: 'invalid-schema', message: error.message };

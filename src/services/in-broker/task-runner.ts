@@ -4,20 +4,20 @@ import { PayloadError, SchemaError } from '../../schema/errors';
 import type { LoadedSchema } from '../../schema/loaded-schema';
 import type { RecordTask } from '../../schema/record-tasks';
 import type { TaskRunner } from '../registry/job';
-import { type OverBudget, SchemaWorker } from './schema-worker';
+import { SchemaWorker } from './schema-worker';
 import type { TaskRequest, TaskResponse } from './task-host';
 
 export function taskRunnerOver(
-  send: (request: TaskRequest) => Promise<TaskResponse | OverBudget>,
+  send: (request: TaskRequest, topic: string) => Promise<TaskResponse>,
 ): TaskRunner {
   const keys = new WeakMap<LoadedSchema, number>();
   let lastKey = 0;
-  return async (schema, original) => {
+  return async (schema, original, topic) => {
     if (schema !== null && !keys.has(schema)) keys.set(schema, ++lastKey);
     const request = { task: withOwnBytes(original), schemaKey: schema && keys.get(schema)! };
-    let response = await send(request);
+    let response = await send(request, topic);
     if (response.kind === 'unknown-schema')
-      response = await send({ ...request, schema: { type: schema!.type, source: schema!.source } });
+      response = await send({ ...request, schema: { type: schema!.type, source: schema!.source } }, topic);
     if ('result' in response) return response.result as never;
     const { kind, message } = response as Extract<typeof response, { message: string }>;
     throw kind === 'invalid-schema' ? new SchemaError(message) : new PayloadError(message);

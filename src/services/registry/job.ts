@@ -72,18 +72,19 @@ export type JobResult =
 /**
  * Runs a job on a worker thread.
  *
- * @throws RegistryError  The thread failed or its queue is full.
+ * @throws RegistryError  The thread failed, ran out of time or memory, or has a full queue. A retry may succeed.
  */
 export type JobRunner = (job: Job) => Promise<JobResult>;
 
 /**
- * Runs a record task on a thread.
+ * Runs a record task on a thread, on which topics take turns.
  *
  * @throws PayloadError, SchemaError; RegistryError as `JobRunner` does.
  */
 export type TaskRunner = <Task extends RecordTask>(
   schema: LoadedSchema | null,
   task: Task,
+  topic: string,
 ) => Promise<TaskResults[Task['kind']]>;
 
 export async function runJob(job: Job, stepsMax: number): Promise<JobResult> {

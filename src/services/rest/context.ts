@@ -10,6 +10,7 @@ import type { Caller } from '../../security/principal';
 export type TaskRunner = <Task extends RecordTask>(
   schema: LoadedSchema | null,
   task: Task,
+  topic: string,
 ) => Promise<TaskResults[Task['kind']]>;
 
 export interface RestSchema {
@@ -30,6 +31,8 @@ export interface RestSchemas {
   /** @param subject  Selects the context. */
   byId(id: number, subject: string): Promise<RestSchema | null>;
   byGuid(guid: string): Promise<RestSchema | null>;
+  /** The subjects that have the schema, also in soft-deleted versions. `subject` selects the context. */
+  subjectsOf(schema: number | string, subject: string): Promise<readonly string[]>;
   version(subject: string, version: number | 'latest'): Promise<RestSchemaVersion | null>;
   /** The version of the subject that has this id. */
   versionOf(subject: string, id: number): Promise<number | null>;

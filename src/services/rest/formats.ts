@@ -4,16 +4,14 @@ import type { ReadRecord } from '../../client/consume/reader';
 import { payloadBudget } from '../../schema/budget';
 import { LimitError, PayloadError } from '../../schema/errors';
 import type { SchemaType } from '../../schema/format';
+import { decodeFrames } from '../../schema/framed-records';
 import {
+  type Content,
+  contentOf,
   FIRST_MESSAGE,
   frame,
-  GUID_FRAME_BYTES,
-  ID_FRAME_BYTES,
-  KEY_SCHEMA_HEADER,
-  readMessageIndexes,
-  readSchemaGuid,
-  readSchemaId,
-  VALUE_SCHEMA_HEADER,
+  readFrames,
+  type SchemaName,
 } from '../../schema/framing';
 import { type JsonValue, printJson } from '../../schema/json';
 import type { LoadedSchema } from '../../schema/loaded-schema';
@@ -94,12 +92,13 @@ export interface Datum {
 
 export async function encode(
   { data, format, path, schema, sizeBytes }: Datum,
+  topic: string,
   runTask: TaskRunner,
 ): Promise<Buffer | null> {
   if (data === null) return null;
   const [encoding, indexes, parsed] = [encodingOf(format), FIRST_MESSAGE, schema?.parsed ?? null];
   try {
-    let payload = convertInline(parsed, indexes, sizeBytes, (codec, budget) =>
+    let payload = convertInline(parsed, indexes, (codec, budget) =>
       encodeValue(
         encoding,
         codec,
@@ -111,7 +110,9 @@ export async function encode(
       const bytes =
         data instanceof RawJson ? data.bytes : Buffer.from(printJson(data, payloadBudget(sizeBytes)));
       payload = bufferOf(
-        await runTask(parsed, { kind: 'encode', encoding, indexes, bytes }).catch(throwThreadError),
+        await runTask(parsed, { kind: 'encode', encoding, message: indexes, bytes }, topic).catch(
+          throwThreadError,
+        ),
       );
     }
     return schema === null
@@ -150,6 +151,7 @@ export interface RecordShape {
 /** Prints the records of one response. */
 export class RecordPrinter {
   readonly #known = new Map<string, RestSchema>();
+  readonly #subjects = new Map<string, readonly string[]>();
 
   constructor(
     private readonly shape: RecordShape,
@@ -188,7 +190,7 @@ export class RecordPrinter {
     try {
       return await (encoding === 'schema'
         ? this.#decodeFramed(record, side)
-        : this.#convert(encoding, null, FIRST_MESSAGE, bytes));
+        : this.#convert(encoding, null, { message: FIRST_MESSAGE, payload: bytes }, record.topic));
     } catch (error) {
       if (!(error instanceof PayloadError || error instanceof LimitError)) throw error;
       const where = `topic ${record.topic}, partition ${record.partition}, offset ${record.offset}`;
@@ -199,34 +201,47 @@ export class RecordPrinter {
 
   async #decodeFramed(record: ReadRecord, side: Side): Promise<string> {
     const bytes = record[side]!;
-    const headerName = side === 'key' ? KEY_SCHEMA_HEADER : VALUE_SCHEMA_HEADER;
-    const header = record.headers.findLast(({ key }) => key === headerName)?.value ?? null;
-    const framed = header ?? bytes;
-    const reference = readSchemaId(framed) ?? readSchemaGuid(framed);
-    if (reference === null) throw new PayloadError('it does not begin with a schema id');
-    const { parsed } = await this.#schema(reference, `${record.topic}-${side}`);
-    if (parsed.type !== schemaTypeOf(this.shape[side]))
-      throw new PayloadError(`schema ${reference} has the type ${parsed.type}`);
-    const start = typeof reference === 'number' ? ID_FRAME_BYTES : GUID_FRAME_BYTES;
-    const { end, indexes } =
-      parsed.type === 'PROTOBUF'
-        ? readMessageIndexes(framed, start, framed.length)
-        : { end: start, indexes: FIRST_MESSAGE };
-    const payload = header === null ? bytes.subarray(end) : bytes;
-    return this.#convert('schema', parsed, indexes, payload);
+    const { headers, topic } = record;
+    const subject = `${topic}-${side}`;
+    const result = await decodeFrames(
+      readFrames(bytes, headers, side, true),
+      { topic, side, expectsSchema: true },
+      {
+        subjectsOf: (name) => this.#subjectsOf(name, subject),
+        decode: async (found) => {
+          const { parsed } = await this.#schema(found.schema, subject);
+          if (parsed.type !== schemaTypeOf(this.shape[side]))
+            throw new PayloadError(`schema ${found.schema} has the type ${parsed.type}`);
+          return this.#convert('schema', parsed, contentOf(bytes, found, parsed.type), topic);
+        },
+        isOfRecord: (error) => error instanceof PayloadError || error instanceof LimitError,
+      },
+    );
+    if (result === null) throw new PayloadError('it does not begin with a schema id');
+    if ('error' in result) throw result.error;
+    return result.decoded;
   }
 
   #convert(
     encoding: Encoding,
     schema: LoadedSchema | null,
-    indexes: readonly number[],
-    bytes: Buffer,
+    { message, payload: bytes }: Content,
+    topic: string,
   ): string | Promise<string> {
     return (
-      convertInline(schema, indexes, bytes.length, (codec, budget) =>
-        decodeValue(encoding, codec, bytes, budget),
-      ) ?? this.runTask(schema, { kind: 'decode', encoding, indexes, bytes }).catch(throwThreadError)
+      convertInline(schema, message, (codec, budget) => decodeValue(encoding, codec, bytes, budget)) ??
+      this.runTask(schema, { kind: 'decode', encoding, message, bytes }, topic).catch(throwThreadError)
     );
+  }
+
+  async #subjectsOf(name: SchemaName, subject: string): Promise<readonly string[]> {
+    const key = `${name} ${subject}`;
+    if (!this.#subjects.has(key))
+      this.#subjects.set(
+        key,
+        await withRegistry(this.schemas(), (schemas) => schemas.subjectsOf(name, subject)),
+      );
+    return this.#subjects.get(key)!;
   }
 
   async #schema(reference: number | string, subject: string): Promise<RestSchema> {

@@ -124,12 +124,16 @@ export async function splitContainer(
   throw invalid();
 }
 
+const BYTE_ORDER_MARK = Buffer.from('\ufeff');
+
 /** Splits a stream of JSON objects, with or without white space between them. */
 export class ObjectStream {
   readonly #nesting = new Nesting();
   /** Holds the start of an incomplete object. */
   #buffer = EMPTY;
   #sizeBytes = 0;
+  /** How much of a byte order mark has arrived. Each of several concatenated files may have one. */
+  #markLength = 0;
 
   constructor(private readonly objectSizeBytesMax: number) {}
 
@@ -144,8 +148,13 @@ export class ObjectStream {
     for (let at = 0; at < chunk.length; at++) {
       const byte = chunk[at]!;
       if (nesting.depth === 0) {
-        if (isBlank(byte)) continue;
-        if (byte !== OPEN_OBJECT) throw badRequest('The request body must be a sequence of JSON objects');
+        if (byte === BYTE_ORDER_MARK[this.#markLength]) {
+          this.#markLength = (this.#markLength + 1) % BYTE_ORDER_MARK.length;
+          continue;
+        }
+        if (this.#markLength === 0 && isBlank(byte)) continue;
+        if (this.#markLength > 0 || byte !== OPEN_OBJECT)
+          throw badRequest('The request body must be a sequence of JSON objects');
         start = at;
       }
       if (nesting.step(byte) && nesting.depth === 0) yield this.#complete(chunk.subarray(start, at + 1));

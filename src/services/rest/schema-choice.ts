@@ -49,9 +49,10 @@ async function find(
   const topicSubject = `${topic}-${side}`;
   const known = choice.subject ?? ((strategy ?? 'TOPIC_NAME') === 'TOPIC_NAME' ? topicSubject : null);
   const subjectOf = async (parsed: LoadedSchema): Promise<string> => {
-    const indexes = FIRST_MESSAGE;
-    const codec = parsed.codec(indexes);
-    const name = codec === null ? await context.runTask(parsed, { kind: 'name', indexes }) : codec.recordName;
+    const message = FIRST_MESSAGE;
+    const codec = parsed.codec(message);
+    const name =
+      codec === null ? await context.runTask(parsed, { kind: 'name', message }, topic) : codec.recordName;
     if (name === null) throw badRequest(`The strategy ${strategy} needs a schema that has a name`);
     return strategy === 'RECORD_NAME' ? name : `${topic}-${name}`;
   };

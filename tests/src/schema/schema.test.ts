@@ -3,7 +3,6 @@ import { Parser } from '../../../src/schema/avro/parse';
 import { Budget, payloadBudget } from '../../../src/schema/budget';
 import type { JsonStyle, ParsedSchema, SchemaSource } from '../../../src/schema/format';
 import { loadFormat } from '../../../src/schema/formats';
-import { frame, readMessageIndexes, readSchemaGuid, readSchemaId } from '../../../src/schema/framing';
 import { type JsonOptions, parseJson, printJson, toPlain } from '../../../src/schema/json';
 import { SeededRandom } from '../../sim/random';
 import { generatePayload, SchemaGenerator, textOf } from './avro/generate';
@@ -37,31 +36,6 @@ describe('JSON values', () => {
       `{${Array.from({ length: 40 }, (_, at) => `"${String(at).padStart(length)}":0`)}}`;
     expect(parseJson(withKeys(16_000), new Budget(90_000))).toHaveProperty('size', 40);
     expect(() => parseJson(withKeys(16_400), new Budget(90_000))).toThrow('steps of work');
-  });
-});
-
-describe('framing', () => {
-  test.each([
-    [[0], '00'],
-    [[1], '0202'],
-    [[0, 64], '04008001'],
-  ])('the message indexes %j are %s', (indexes, hex) => {
-    const bytes = frame(258, indexes, Buffer.of(7));
-    expect(bytes.toString('hex')).toBe(`0000000102${hex}07`);
-    expect(readSchemaId(bytes)).toBe(258);
-    expect(readMessageIndexes(bytes, 5, bytes.length)).toEqual({ indexes, end: bytes.length - 1 });
-  });
-
-  test.each(['', '01', '0280', 'feffffff0f'])('the message indexes %j are rejected', (hex) => {
-    expect(() => readMessageIndexes(Buffer.from(hex, 'hex'), 0, hex.length / 2)).toThrow('message indexes');
-  });
-
-  test('a GUID follows the byte 1', () => {
-    const bytes = Buffer.from('01095d71cf12556b9d5e330ad575b3df5d', 'hex');
-    expect([readSchemaGuid(bytes), readSchemaId(bytes)]).toEqual([
-      '095d71cf-1255-6b9d-5e33-0ad575b3df5d',
-      null,
-    ]);
   });
 });
 

@@ -3,16 +3,9 @@ import { isUtf8 } from 'node:buffer';
 import { producerIdOf } from '../../../../protocol/batch';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Budget, INLINE_STEPS } from '../../../schema/budget';
-import type { PayloadCodec } from '../../../schema/format';
-import {
-  GUID_FRAME_BYTES,
-  ID_FRAME_BYTES,
-  KEY_SCHEMA_HEADER,
-  readMessageIndexes,
-  readSchemaGuid,
-  readSchemaId,
-  VALUE_SCHEMA_HEADER,
-} from '../../../schema/framing';
+import type { MessageSelector, PayloadCodec } from '../../../schema/format';
+import { decodeFrames } from '../../../schema/framed-records';
+import { contentOf, type Frame, readFrames, type SchemaName, type Side } from '../../../schema/framing';
 import type { RestSchema, RestSchemas } from '../../rest/context';
 import type { Payload, RecordRow } from './api';
 import { changeOf, lacksEarlierState, type Part } from './changes';
@@ -50,7 +43,7 @@ const BASE64_SIZE_BYTES_MAX = 1024 * 1024;
 const HEADERS_SIZE_BYTES_MAX = 2 * 1024 * 1024;
 /** Larger JSON is recognized by its brackets alone. */
 const VALIDATED_SIZE_BYTES_MAX = 64 * 1024;
-/** For one request. Binary data can look like any number of schema ids. */
+/** Parsed schemas that one request may hold. */
 const SCHEMAS_MAX = 200;
 export const PAYLOAD_STEPS = 5 * INLINE_STEPS;
 const formats = { AVRO: 'avro', PROTOBUF: 'protobuf', JSON: 'json-schema' } as const;
@@ -65,87 +58,94 @@ export async function schemasOf(context: Context): Promise<RestSchemas> {
   return restSchemasOf(registryOf(context.broker.services), subjectAccessOf(context.permissions));
 }
 
-export function codecOf({ id, parsed }: RestSchema, indexes: readonly number[]): PayloadCodec {
+export function codecOf({ id, parsed }: RestSchema, message: MessageSelector): PayloadCodec {
   const codec: PayloadCodec | null = parsed.codecWithoutThread(
-    indexes,
+    message,
     new Budget(PAYLOAD_STEPS, 'preparing the schema'),
   );
   if (codec === null) throw invalid(`schema ${id} is too large for the console`);
   return codec;
 }
 
-/** The id or GUID of the schema that a key or value names, and the header if it is named there. */
-export function frameOf(
-  record: StoredRecord,
-  side: 'key' | 'value',
-): { id: number | string; header: Buffer | null } | null {
+export function framesOf(record: StoredRecord, side: Side): readonly Frame[] {
   const bytes = record[side];
-  if (bytes === null) return null;
-  const name = side === 'key' ? KEY_SCHEMA_HEADER : VALUE_SCHEMA_HEADER;
-  const header =
-    record.headerCount === 0 ? null : (record.headers.findLast(({ key }) => key === name)?.value ?? null);
-  const id = (header && readSchemaGuid(header)) ?? readSchemaId(header ?? bytes);
-  // Ids begin at 1. A small big-endian number looks like the id 0.
-  return id === null || (typeof id === 'number' && id < 1) ? null : { id, header };
+  return bytes === null ? [] : readFrames(bytes, record.headerCount === 0 ? [] : record.headers, side);
 }
 
 export class Decoder {
   readonly #schemas = new Map<string, Promise<RestSchema | null>>();
   readonly #connectSchemas = new Map<RestSchema, ConnectSchema | undefined>();
+  #knownCount = 0;
+  #registry: Promise<RestSchemas> | undefined;
 
   constructor(private readonly context: Context) {}
 
   /** Synchronous unless the record names a schema. */
-  decode(record: StoredRecord, side: 'key' | 'value'): Decoded | null | Promise<Decoded> {
+  decode(record: StoredRecord, side: Side): Decoded | null | Promise<Decoded> {
     const bytes = record[side];
     if (bytes === null) return null;
-    const frame = frameOf(record, side);
-    if (frame === null) return { bytes };
-    return this.#withSchema(bytes, frame.header, frame.id, `${record.topic}-${side}`);
+    const frames = framesOf(record, side);
+    return frames.length === 0 ? { bytes } : this.#withSchema(bytes, frames, record.topic, side);
   }
 
-  async #withSchema(
-    bytes: Buffer,
-    header: Buffer | null,
-    id: number | string,
-    subject: string,
-  ): Promise<Decoded> {
-    try {
-      const key = `${id} ${subject}`;
-      if (!this.#schemas.has(key)) {
-        if (this.#schemas.size >= SCHEMAS_MAX)
-          throw invalid(`these records name more than ${SCHEMAS_MAX} schemas`);
-        const find = async (all: RestSchemas): Promise<RestSchema | null> =>
-          typeof id === 'string' ? all.byGuid(id) : ((await all.byId(id, subject)) ?? all.byId(id, ''));
-        this.#schemas.set(key, schemasOf(this.context).then(find));
-      }
-      const schema = await this.#schemas.get(key)!;
-      if (schema === null) throw invalid(`there is no schema ${id}`);
-      const prefix = header ?? bytes;
-      const start = typeof id === 'string' ? GUID_FRAME_BYTES : ID_FRAME_BYTES;
-      const { type } = schema.parsed;
-      const { indexes, end } =
-        type === 'PROTOBUF' ? readMessageIndexes(prefix, start, prefix.length) : { indexes: [], end: start };
-      const payload = header === null ? bytes.subarray(end) : bytes;
-      const codec = codecOf(schema, indexes);
-      const text = codec.decode(payload, 'readable', new Budget(PAYLOAD_STEPS, 'decoding'));
-      if (type === 'AVRO' && !this.#connectSchemas.has(schema))
-        this.#connectSchemas.set(schema, connectSchemaOf(schema.parsed.source.text));
-      return {
-        bytes: Buffer.from(text),
-        format: formats[type],
-        schemaId: schema.id,
-        connectSchema: this.#connectSchemas.get(schema),
-        ...(type === 'PROTOBUF' ? { message: codec.recordName! } : {}),
-      };
-    } catch (error) {
-      if (codeOf(error) === null) throw error;
-      return {
-        bytes,
-        problem: (error as Error).message,
-        ...(typeof id === 'number' ? { schemaId: id } : {}),
-      };
+  async #withSchema(bytes: Buffer, frames: readonly Frame[], topic: string, side: Side): Promise<Decoded> {
+    const subject = `${topic}-${side}`;
+    const result = await decodeFrames(
+      frames,
+      { topic, side },
+      {
+        subjectsOf: async (name) =>
+          hasSchemas(this.context) ? (await this.#open()).subjectsOf(name, subject) : [],
+        decode: async (frame) => this.#decodeFrame(bytes, frame, await this.#schema(frame.schema, subject)),
+        isOfRecord: (error) => codeOf(error) !== null,
+      },
+    );
+    if (result === null) return { bytes };
+    if ('decoded' in result) return result.decoded;
+    const { error, schema } = result;
+    return { bytes, problem: error.message, ...(typeof schema === 'number' ? { schemaId: schema } : {}) };
+  }
+
+  #open(): Promise<RestSchemas> {
+    this.#registry ??= schemasOf(this.context);
+    return this.#registry;
+  }
+
+  async #schema(name: SchemaName, subject: string): Promise<RestSchema> {
+    const key = `${name} ${subject}`;
+    const all = await this.#open();
+    if (!this.#schemas.has(key)) {
+      const isKnown = (await all.subjectsOf(name, subject)).length > 0;
+      if (isKnown && ++this.#knownCount > SCHEMAS_MAX)
+        throw invalid(`these records name more than ${SCHEMAS_MAX} schemas`);
+      // Binary data can look like any number of unknown ids, which must leave room for the known ones.
+      if (isKnown || this.#schemas.size < SCHEMAS_MAX)
+        this.#schemas.set(
+          key,
+          typeof name === 'string'
+            ? all.byGuid(name)
+            : all.byId(name, subject).then((found) => found ?? all.byId(name, '')),
+        );
     }
+    const schema = await this.#schemas.get(key);
+    if (!schema) throw invalid(`there is no schema ${name}`);
+    return schema;
+  }
+
+  #decodeFrame(bytes: Buffer, frame: Frame, schema: RestSchema): Decoded {
+    const { source, type } = schema.parsed;
+    const { message, payload } = contentOf(bytes, frame, type);
+    const codec = codecOf(schema, message);
+    const text = codec.decode(payload, 'readable', new Budget(PAYLOAD_STEPS, 'decoding'));
+    if (type === 'AVRO' && !this.#connectSchemas.has(schema))
+      this.#connectSchemas.set(schema, connectSchemaOf(source.text));
+    return {
+      bytes: Buffer.from(text),
+      format: formats[type],
+      schemaId: schema.id,
+      connectSchema: this.#connectSchemas.get(schema),
+      ...(type === 'PROTOBUF' ? { message: codec.recordName! } : {}),
+    };
   }
 
   /** @param previous  Finds the key's previous record, for a change event without `before`. */

@@ -4,7 +4,7 @@ import { bytesJson } from '../../../client/consume/record-lines';
 import { type ProducedRecord, Producer } from '../../../client/produce/producer';
 import { fieldsOf, recordOf } from '../../../client/produce/record-json';
 import { Budget } from '../../../schema/budget';
-import { FIRST_MESSAGE, frame, KEY_SCHEMA_HEADER, VALUE_SCHEMA_HEADER } from '../../../schema/framing';
+import { FIRST_MESSAGE, frame, isFramingHeader } from '../../../schema/framing';
 import { findMessage, messagesOf } from '../../../schema/message-names';
 import { Operation, Resource } from '../../../security/authorizer/actions';
 import { commandLine, shellWords } from '../../../text/command-line';
@@ -69,8 +69,7 @@ async function typedRecord(input: Input, topic: string, context: Context): Promi
   if (listed.length > HEADERS_MAX) throw invalid(`headers: there are more than ${HEADERS_MAX}`);
   const isEncoded = (side: string): boolean =>
     input.has(side) && new Input(input.fields[side], side).has('schema');
-  // Consumers prefer a header to the id in front, so one that was copied with the record must go.
-  const stale = [isEncoded('key') && KEY_SCHEMA_HEADER, isEncoded('value') && VALUE_SCHEMA_HEADER];
+  const encoded = (['key', 'value'] as const).filter(isEncoded);
   const headers = [];
   for (const header of listed.map((value) => new Input(value, 'A header')))
     headers.push({
@@ -82,7 +81,7 @@ async function typedRecord(input: Input, topic: string, context: Context): Promi
     partition: input.has('partition') ? input.integer('partition') : null,
     key: await bytesOf(input.fields.key, 'key', topic, context),
     value: await bytesOf(input.fields.value, 'value', topic, context),
-    headers: headers.filter(({ key }) => !stale.includes(key)),
+    headers: headers.filter(({ key }) => !encoded.some((side) => isFramingHeader(key, side))),
   };
 }
 

@@ -8,7 +8,7 @@ import { counted } from '../../../text/counted';
 import { MATCH_STEPS_MAX } from '../../../text/regex/re2';
 import type { RecordAddress, RecordRow, SearchLine } from './api';
 import { type Context, seesTopic } from './context';
-import { Decoder, frameOf, HISTORY, hasSchemas } from './decoder';
+import { Decoder, framesOf, HISTORY, hasSchemas } from './decoder';
 import { ConsoleError, codeOf } from './errors';
 import { type Input, isName } from './input';
 import { Matcher } from './matcher';
@@ -47,7 +47,7 @@ export function filterOf(terms: readonly Term[], decoder: Decoder, context: Cont
   const isDecoding = hasSchemas(context);
   const matcher = new Matcher(terms, context.nowMs, isDecoding);
   const needsDecoding = (record: StoredRecord): boolean =>
-    isDecoding && (frameOf(record, 'value') !== null || frameOf(record, 'key') !== null);
+    isDecoding && (framesOf(record, 'value').length > 0 || framesOf(record, 'key').length > 0);
   let undecoded = '';
   const decodeAndMatch = async (record: StoredRecord): Promise<boolean> => {
     const [key, value] = [await decoder.decode(record, 'key'), await decoder.decode(record, 'value')];

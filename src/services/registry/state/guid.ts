@@ -1,5 +1,6 @@
 /** A schema's GUID is an MD5 hash of its content, written as a UUID. Clients compute the same value. */
 import { createHash } from 'node:crypto';
+import { formatGuid } from '../../../schema/framing';
 import { rulesOf } from './content';
 import { sortedEntries } from './fields';
 import type { SchemaContent } from './types';
@@ -24,9 +25,6 @@ export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent)
   }
   return formatGuid(hash.digest('hex'));
 }
-
-export const formatGuid = (hex: string): string =>
-  [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-');
 
 /** Accepts upper case and missing hyphens. null if the text is not a GUID. */
 export function normalizeGuid(text: string): string | null {

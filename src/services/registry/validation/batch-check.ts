@@ -1,23 +1,23 @@
 /** Checks the keys or the values of one batch, record by record, in steps that do not block the event loop. */
 import { RecordCursor } from '../../../../protocol/batch';
 import type { PartValidation } from '../../../config/schema-validation';
-import { Budget, COLD_STEPS, INLINE_STEPS, payloadBudget } from '../../../schema/budget';
+import { Budget, COLD_STEPS, INLINE_STEPS } from '../../../schema/budget';
 import { LimitError, PayloadError, SchemaError } from '../../../schema/errors';
-import type { PayloadCodec } from '../../../schema/format';
-import { FIRST_MESSAGE, readMessageIndexes } from '../../../schema/framing';
+import type { MessageSelector, PayloadCodec } from '../../../schema/format';
+import {
+  contentOf,
+  FIRST_MESSAGE,
+  FRAMING_HEADERS,
+  type Frame,
+  readFrames,
+  type SchemaName,
+} from '../../../schema/framing';
 import type { LoadedSchema } from '../../../schema/loaded-schema';
 import type { Registry } from '../registry';
 import { RegistryError, RegistryErrorCode } from '../state/errors';
 import type { StoredSchema } from '../state/types';
-import { findSchemaHeader, isSameBytes, referenceLength } from './references';
-import {
-  describeSchema,
-  isUnderSubject,
-  type SchemaName,
-  schemaNameAt,
-  schemasNamed,
-  subjectOf,
-} from './subjects';
+import { FrameComparer } from './references';
+import { describeSchema, isUnderSubject, schemasNamed, subjectOf } from './subjects';
 
 export type CheckRegistry = Pick<Registry, 'state' | 'parse' | 'parsedIfCached' | 'runTask'>;
 
@@ -33,14 +33,14 @@ export interface CheckContext {
 /** The record must be checked again when this has resolved. */
 type Wait = Promise<void>;
 
-/** A schema that a record may use, with the message that its indexes select. */
+/** A schema that a record may use, with the message that its frame selects. */
 interface Accepted {
   /** null if only the id is checked. */
   readonly schema: LoadedSchema | null;
   /** Also null if the schema needs the thread. */
   readonly codec: PayloadCodec | null;
-  readonly indexes: readonly number[];
-  /** The length of the reference, and of the message indexes if they were read. */
+  readonly message: MessageSelector;
+  /** Of the bytes before the payload. */
   readonly length: number;
 }
 
@@ -52,7 +52,6 @@ interface Deferred {
   sizeBytes: number;
 }
 
-/** At most about 5 s of work for the thread, besides the last payload. */
 const DEFERRED_COUNT_MAX = 1_000;
 const DEFERRED_SIZE_BYTES_MAX = 1024 * 1024;
 const RECORD_ERRORS_MAX = 100;
@@ -68,15 +67,15 @@ export class BatchCheck {
   readonly #needsCodec: boolean;
   /** The registry's cache may drop a schema before a long batch is done with it. A string is the error of parsing. */
   readonly #parsed = new Map<StoredSchema, LoadedSchema | string>();
-  /** The record names that the thread has found, by context, id and message indexes. */
+  /** The record names that the thread has found, by context, id and message. */
   readonly #names = new Map<string, { readonly recordName: string | null } | string>();
   #deferred: Deferred | null = null;
   #isAtEnd = false;
   /** Whether an id belongs to a subject, since the state was last brought up to date. */
   readonly #memberships = new Map<StoredSchema, Map<string, boolean>>();
-  /** Consecutive records nearly always have the same reference. */
+  /** For the record that `#frames` remembers. */
   #last: Accepted | null = null;
-  #lastAt = 0;
+  readonly #frames: FrameComparer;
   #index = -1;
   #isCurrentDone = true;
   #hasCaughtUp = false;
@@ -91,6 +90,7 @@ export class BatchCheck {
   ) {
     this.#needsCodec = settings.level !== 'id' || settings.strategy !== 'TopicNameStrategy';
     this.#cursor.openPlain(records, 0, plain, Number.POSITIVE_INFINITY);
+    this.#frames = new FrameComparer(this.#cursor.bytes, settings.part);
   }
 
   /** Returns null when all records are checked, or else what to wait for before the next call. */
@@ -124,73 +124,71 @@ export class BatchCheck {
   }
 
   #checkRecord(): string | null | Wait {
-    const { bytes, headerCount, headersAt, keyAt, keyLength, valueAt, valueLength } = this.#cursor;
+    const { headerCount, headersAt, keyAt, keyLength, valueAt, valueLength } = this.#cursor;
     const { part, level } = this.settings;
     const at = part === 'key' ? keyAt : valueAt;
     const length = part === 'key' ? keyLength : valueLength;
     this.#steps += RECORD_STEPS + headerCount;
     if (length < 0) return null;
-    const header = headerCount === 0 ? null : findSchemaHeader(bytes, headersAt, headerCount, part);
-    if (header !== null && referenceLength(bytes, header.at, header.length) === 0)
-      return `the header __${part}_schema_id holds neither a schema id nor a GUID`;
-    const accepted = header === null ? this.#accept(at, length) : this.#accept(header.at, header.length);
+    this.#frames.scanHeaders(headersAt, headerCount);
+    const accepted = this.#frames.isSame(at, length) ? this.#last! : this.#accept(at, length);
     if (typeof accepted === 'string' || 'then' in accepted) return accepted;
-    if (level === 'id') return null;
-    return this.#checkPayload(accepted, header === null ? at + accepted.length : at, at + length);
+    return level === 'id' ? null : this.#checkPayload(accepted, at + accepted.length, at + length);
   }
 
   #accept(at: number, length: number): Accepted | string | Wait {
-    const { bytes } = this.#cursor;
-    const last = this.#last;
-    if (last !== null && length >= last.length && isSameBytes(bytes, at, bytes, this.#lastAt, last.length))
-      return last;
-    const nameLength = referenceLength(bytes, at, length);
-    if (nameLength === 0)
-      return 'it has no schema id: it must begin with byte 0 and the id, or have a schema header';
-    const name = schemaNameAt(bytes, at);
-    const { state } = this.context.registry;
-    this.#steps += LOOKUP_STEPS + 5 * state.contexts().length;
-    let problem: string | undefined;
-    for (const schema of schemasNamed(state, name)) {
-      const accepted = this.#acceptSchema(name, schema, at, nameLength, length);
-      if (typeof accepted === 'string') {
-        problem ??= accepted;
-        continue;
-      }
-      if (!('then' in accepted)) [this.#last, this.#lastAt] = [accepted, at];
-      return accepted;
+    const { part } = this.settings;
+    const [bytes, headers] = [this.#cursor.bytes.subarray(at, at + length), this.#frames.headers()];
+    const frames = readFrames(bytes, headers, part, true);
+    if (frames.length === 0) {
+      const { confluent } = FRAMING_HEADERS[part];
+      return headers.some(({ key }) => key === confluent)
+        ? `the header ${confluent} holds neither a schema id nor a GUID`
+        : 'it has no schema id: it must begin with byte 0 and the id, or have a schema header';
     }
-    if (this.#hasCaughtUp) return problem ?? `${describeSchema(name)} is not registered`;
+    const { state } = this.context.registry;
+    let problem: string | undefined;
+    for (const frame of frames) {
+      this.#steps += LOOKUP_STEPS + 5 * state.contexts().length;
+      for (const schema of schemasNamed(state, frame.schema)) {
+        const accepted = this.#acceptSchema(frame, schema, bytes);
+        if (typeof accepted === 'string') {
+          problem ??= accepted;
+          continue;
+        }
+        // Candidates depend on the payload too.
+        if (!('then' in accepted || 'candidates' in accepted.message)) {
+          this.#last = accepted;
+          this.#frames.remember(at, accepted.length);
+        }
+        return accepted;
+      }
+      problem ??= `${describeSchema(frame.schema)} is not registered`;
+    }
+    if (this.#hasCaughtUp) return problem!;
     // The producer may have registered its schema a moment ago, through another broker.
     this.#hasCaughtUp = true;
     this.#memberships.clear();
     return this.context.catchUp();
   }
 
-  #acceptSchema(
-    name: SchemaName,
-    schema: StoredSchema,
-    at: number,
-    nameLength: number,
-    length: number,
-  ): Accepted | string | Wait {
+  #acceptSchema(frame: Frame, schema: StoredSchema, bytes: Buffer): Accepted | string | Wait {
+    const name = frame.schema;
     const isByTopic = this.settings.strategy === 'TopicNameStrategy';
     const misplaced = isByTopic ? this.#checkSubject(name, schema, '') : null;
     if (misplaced !== null) return misplaced;
-    if (!this.#needsCodec) return { schema: null, codec: null, indexes: FIRST_MESSAGE, length: nameLength };
+    if (!this.#needsCodec)
+      return { schema: null, codec: null, message: FIRST_MESSAGE, length: frame.prefixLength };
     const parsed = this.#parsed.get(schema) ?? this.context.registry.parsedIfCached(schema);
     if (parsed === null) return this.#parse(schema);
     if (typeof parsed === 'string') return `${describeSchema(name)} cannot be used: ${parsed}`;
     const budget = new Budget(INLINE_STEPS, 'preparing the schema');
     try {
-      const { end, indexes } =
-        schema.schemaType === 'PROTOBUF'
-          ? readMessageIndexes(this.#cursor.bytes, at + nameLength, at + length)
-          : { indexes: FIRST_MESSAGE, end: at + nameLength };
-      const codec = parsed.codec(indexes, budget);
-      const accepted = { schema: parsed, codec, indexes, length: end - at };
+      const { message, payload } = contentOf(bytes, frame, schema.schemaType);
+      const codec = parsed.codec(message, budget);
+      const accepted = { schema: parsed, codec, message, length: bytes.length - payload.length };
       if (isByTopic) return accepted;
-      const key = `${schema.context} ${schema.id} ${indexes}`;
+      const key = `${schema.context} ${schema.id} ${JSON.stringify(message)}`;
       const named = codec ?? this.#names.get(key);
       if (named === undefined) return this.#findName(key, accepted);
       if (typeof named === 'string') return `${describeSchema(name)}: ${named}`;
@@ -236,13 +234,12 @@ export class BatchCheck {
 
   #checkPayload(accepted: Accepted, start: number, end: number): string | null | Wait {
     if (accepted.codec === null) return this.#defer(accepted, start, end);
-    const allowed = payloadBudget(end - start);
-    const budget = allowed.steps <= COLD_STEPS ? allowed : new Budget(COLD_STEPS);
+    const budget = new Budget(COLD_STEPS);
     try {
       return accepted.codec.validate(this.#cursor.bytes, start, end, budget);
     } catch (error) {
       if (!(error instanceof LimitError)) throw error;
-      if (error.limit !== 'budget' || budget === allowed) return error.message;
+      if (error.limit !== 'budget') return error.message;
       return this.#defer(accepted, start, end);
     } finally {
       this.#steps += budget.steps - Math.max(0, budget.remaining);
@@ -253,7 +250,8 @@ export class BatchCheck {
     this.#deferred ??= { accepted, payloads: [], batchIndexes: [], sizeBytes: 0 };
     const deferred = this.#deferred;
     const { accepted: first, batchIndexes, payloads, sizeBytes } = deferred;
-    const isSameType = first.schema === accepted.schema && `${first.indexes}` === `${accepted.indexes}`;
+    const isSameType =
+      first.schema === accepted.schema && JSON.stringify(first.message) === JSON.stringify(accepted.message);
     if (!isSameType || payloads.length >= DEFERRED_COUNT_MAX || sizeBytes >= DEFERRED_SIZE_BYTES_MAX)
       return this.#checkDeferred(deferred);
     payloads.push(this.#cursor.bytes.subarray(start, end));
@@ -262,19 +260,29 @@ export class BatchCheck {
     return null;
   }
 
-  async #checkDeferred({ accepted: { indexes, schema }, batchIndexes, payloads }: Deferred): Wait {
+  async #checkDeferred({ accepted: { message, schema }, batchIndexes, payloads }: Deferred): Wait {
     this.#deferred = null;
-    const ends: number[] = [];
-    for (const { length } of payloads) ends.push((ends.at(-1) ?? 0) + length);
-    const task = { kind: 'validate', indexes, bytes: Buffer.concat(payloads), ends } as const;
-    const problems = await this.context.registry.runTask(schema, task).catch(problemOf);
-    for (const [at, batchIndex] of batchIndexes.entries())
-      this.#report(batchIndex, typeof problems === 'string' ? problems : problems[at]!);
+    while (payloads.length > 0) {
+      const ends: number[] = [];
+      for (const { length } of payloads) ends.push((ends.at(-1) ?? 0) + length);
+      const task = { kind: 'validate', message, bytes: Buffer.concat(payloads), ends } as const;
+      const problems = await this.context.registry
+        .runTask(schema, task, this.topicName)
+        .catch((error) => payloads.map(() => problemOf(error)));
+      for (const problem of problems) this.#report(batchIndexes.shift()!, problem);
+      payloads.splice(0, problems.length);
+      if (payloads.length > 0 && this.invalidCount > 0 && this.settings.level !== 'count') {
+        // The batch is rejected in any case, and its remaining records are costly.
+        this.#isAtEnd = true;
+        this.#isCurrentDone = true;
+        return;
+      }
+    }
   }
 
-  async #findName(key: string, { indexes, schema }: Accepted): Wait {
+  async #findName(key: string, { message, schema }: Accepted): Wait {
     if (this.#names.size >= REMEMBERED_MAX) this.#names.clear();
-    const found = this.context.registry.runTask(schema, { kind: 'name', indexes });
+    const found = this.context.registry.runTask(schema, { kind: 'name', message }, this.topicName);
     this.#names.set(key, await found.then((recordName) => ({ recordName }), problemOf));
   }
 }

@@ -1,33 +1,22 @@
 /**
- * Finds where a key or value names its schema: in the last header `__key_schema_id` or `__value_schema_id`, or else in
- * its first bytes. Either holds byte 0 and an id, or byte 1 and a GUID. The records have been validated.
+ * Reads the frames of records within a validated batch. Consecutive records nearly always have the same frame, which
+ * is recognized by its bytes, without an object for each record.
  */
-import type { RecordPart } from '../../../config/schema-validation';
 import {
-  GUID_FRAME_BYTES,
-  ID_FRAME_BYTES,
-  KEY_SCHEMA_HEADER,
-  MAGIC_GUID,
-  MAGIC_ID,
-  VALUE_SCHEMA_HEADER,
+  FRAMING_HEADERS,
+  type Frame,
+  type Headers,
+  readFrames,
+  type SchemaName,
+  type Side,
 } from '../../../schema/framing';
 
-const HEADER_NAMES = { key: Buffer.from(KEY_SCHEMA_HEADER), value: Buffer.from(VALUE_SCHEMA_HEADER) };
-
-/** The length of the magic byte with its id or GUID; 0 if the bytes do not begin with them. */
-export function referenceLength(bytes: Buffer, at: number, length: number): number {
-  if (bytes[at] === MAGIC_ID) return length >= ID_FRAME_BYTES ? ID_FRAME_BYTES : 0;
-  return bytes[at] === MAGIC_GUID && length >= GUID_FRAME_BYTES ? GUID_FRAME_BYTES : 0;
-}
+const namesOf = (side: Side) =>
+  Object.values(FRAMING_HEADERS[side]).map((key) => ({ key, bytes: Buffer.from(key) }));
+const HEADER_NAMES = { key: namesOf('key'), value: namesOf('value') };
 
 /** Faster than `Buffer.compare` for a few bytes. */
-export function isSameBytes(
-  one: Buffer,
-  oneAt: number,
-  other: Buffer,
-  otherAt: number,
-  length: number,
-): boolean {
+function isSameBytes(one: Buffer, oneAt: number, other: Buffer, otherAt: number, length: number): boolean {
   for (let at = 0; at < length; at++) if (one[oneAt + at] !== other[otherAt + at]) return false;
   return true;
 }
@@ -50,42 +39,93 @@ function afterVarint(bytes: Buffer, from: number): number {
   return at;
 }
 
-/** The value of the schema header among `count` headers, as a position and a length; null if there is none. */
-export function findSchemaHeader(
+/** Where the last header of each name has its value. A length of -1 stands for none. */
+const newPositions = (side: Side) => HEADER_NAMES[side].map(() => ({ at: 0, length: -1 }));
+
+/** Compares the framing of one record with that of an earlier one in the same bytes. */
+export class FrameComparer {
+  readonly #names: (typeof HEADER_NAMES)[Side];
+  readonly #current: ReturnType<typeof newPositions>;
+  #hasHeaders = false;
+  /** null if the remembered record has no framing headers. */
+  #remembered: ReturnType<typeof newPositions> | null = null;
+  #prefixAt = 0;
+  #prefixLength = Number.POSITIVE_INFINITY;
+
+  constructor(
+    private readonly bytes: Buffer,
+    side: Side,
+  ) {
+    this.#names = HEADER_NAMES[side];
+    this.#current = newPositions(side);
+  }
+
+  /** Moves to the record that has these `count` headers. */
+  scanHeaders(from: number, count: number): void {
+    const { bytes } = this;
+    if (this.#hasHeaders) for (const position of this.#current) position.length = -1;
+    this.#hasHeaders = false;
+    for (let left = count, at = from; left > 0; left--) {
+      const nameLength = varintAt(bytes, at);
+      const nameAt = afterVarint(bytes, at);
+      const length = varintAt(bytes, nameAt + nameLength);
+      at = afterVarint(bytes, nameAt + nameLength);
+      for (let index = 0; index < this.#names.length; index++) {
+        const name = this.#names[index]!.bytes;
+        if (nameLength !== name.length || !isSameBytes(bytes, nameAt, name, 0, nameLength)) continue;
+        this.#current[index]!.at = at;
+        this.#current[index]!.length = length;
+        this.#hasHeaders = true;
+        break;
+      }
+      if (length > 0) at += length;
+    }
+  }
+
+  /** The framing headers of the current record. */
+  headers(): Headers {
+    if (!this.#hasHeaders) return [];
+    return this.#current.flatMap(({ at, length }, index) =>
+      length < 0 ? [] : { key: this.#names[index]!.key, value: this.bytes.subarray(at, at + length) },
+    );
+  }
+
+  /** Remembers the current record's headers, and the first bytes of its key or value. */
+  remember(at: number, prefixLength: number): void {
+    this.#remembered = this.#hasHeaders ? this.#current.map((position) => ({ ...position })) : null;
+    this.#prefixAt = at;
+    this.#prefixLength = prefixLength;
+  }
+
+  /** Whether the current record, whose key or value is at this position, is framed like the remembered one. */
+  isSame(at: number, length: number): boolean {
+    const { bytes } = this;
+    if (length < this.#prefixLength || !isSameBytes(bytes, at, bytes, this.#prefixAt, this.#prefixLength))
+      return false;
+    if (this.#remembered === null) return !this.#hasHeaders;
+    for (let index = 0; index < this.#current.length; index++) {
+      const one = this.#current[index]!;
+      const other = this.#remembered[index]!;
+      if (one.length !== other.length || !isSameBytes(bytes, one.at, bytes, other.at, one.length))
+        return false;
+    }
+    return true;
+  }
+}
+
+/**
+ * The schema that the keys or values of all `count` records name; true if they are all null, and false if they name
+ * several or none. This is several times faster than a `RecordCursor`.
+ */
+export function findSharedSchema(
   bytes: Buffer,
   from: number,
   count: number,
-  part: RecordPart,
-): { readonly at: number; readonly length: number } | null {
-  const name = HEADER_NAMES[part];
-  let foundAt = 0;
-  let foundLength = -1;
-  for (let left = count, at = from; left > 0; left--) {
-    const nameLength = varintAt(bytes, at);
-    at = afterVarint(bytes, at);
-    const isFound = nameLength === name.length && isSameBytes(bytes, at, name, 0, nameLength);
-    const length = varintAt(bytes, at + nameLength);
-    at = afterVarint(bytes, at + nameLength);
-    if (isFound) {
-      foundAt = at;
-      foundLength = length;
-    }
-    if (length > 0) at += length;
-  }
-  return foundLength < 0 ? null : { at: foundAt, length: foundLength };
-}
-
-export const ALL_NULL = -1;
-export const NOT_SHARED = -2;
-
-/**
- * The position of the reference that all of `count` records have, apart from null ones. This is for batches with headers
- * or GUIDs, and is several times faster than a `RecordCursor`.
- */
-export function findSharedReference(bytes: Buffer, from: number, count: number, part: RecordPart): number {
-  const isKey = part === 'key';
-  let sharedAt = ALL_NULL;
-  let sharedLength = 0;
+  side: Side,
+): SchemaName | boolean {
+  const isKey = side === 'key';
+  const comparer = new FrameComparer(bytes, side);
+  let shared: Frame | undefined;
   for (let left = count, at = from; left > 0; left--) {
     const size = varintAt(bytes, at);
     at = afterVarint(bytes, at);
@@ -99,24 +139,15 @@ export function findSharedReference(bytes: Buffer, from: number, count: number, 
     const valueAt = afterVarint(bytes, at);
     const headersAt = valueLength > 0 ? valueAt + valueLength : valueAt;
     at = end;
-    let referenceAt = isKey ? keyAt : valueAt;
-    let length = isKey ? keyLength : valueLength;
+    const start = isKey ? keyAt : valueAt;
+    const length = isKey ? keyLength : valueLength;
     if (length < 0) continue;
-    // Without headers, only their count is left.
-    if (end - headersAt > 1) {
-      const header = findSchemaHeader(bytes, afterVarint(bytes, headersAt), varintAt(bytes, headersAt), part);
-      if (header !== null) {
-        referenceAt = header.at;
-        length = header.length;
-      }
-    }
-    if (sharedAt === ALL_NULL) {
-      sharedAt = referenceAt;
-      sharedLength = referenceLength(bytes, referenceAt, length);
-      if (sharedLength === 0) return NOT_SHARED;
-    } else if (length < sharedLength || !isSameBytes(bytes, referenceAt, bytes, sharedAt, sharedLength)) {
-      return NOT_SHARED;
-    }
+    comparer.scanHeaders(afterVarint(bytes, headersAt), varintAt(bytes, headersAt));
+    if (shared === undefined) {
+      [shared] = readFrames(bytes.subarray(start, start + length), comparer.headers(), side, true);
+      if (shared === undefined) return false;
+      comparer.remember(start, shared.prefixLength);
+    } else if (!comparer.isSame(start, length)) return false;
   }
-  return sharedAt;
+  return shared?.schema ?? true;
 }

@@ -1,17 +1,10 @@
 /** Decides whether a schema is registered under the subject that a topic expects. */
 import type { PartValidation } from '../../../config/schema-validation';
-import { readSchemaGuid, readSchemaId } from '../../../schema/framing';
+import type { SchemaName } from '../../../schema/framing';
 import { qualify } from '../state/names';
 import { resolveAlias } from '../state/scopes';
 import type { StoredSchema } from '../state/types';
 import type { RegistryView } from '../state/view';
-
-/** An id or a GUID. */
-export type SchemaName = number | string;
-
-/** @param at  Where a whole reference begins. */
-export const schemaNameAt = (bytes: Buffer, at: number): SchemaName =>
-  readSchemaId(bytes, at) ?? readSchemaGuid(bytes, at)!;
 
 export const describeSchema = (name: SchemaName): string =>
   typeof name === 'number' ? `schema id ${name}` : `schema GUID ${name}`;

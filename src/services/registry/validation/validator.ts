@@ -4,7 +4,6 @@ import {
   type BatchContents,
   decompressSteps,
   HEADER_SIZE_BYTES,
-  MIXED_IDS,
   NO_ID,
   recordCountOf,
 } from '../../../../protocol/batch';
@@ -12,14 +11,15 @@ import type { PartValidation, RecordPart } from '../../../config/schema-validati
 import type { Host } from '../../../host/host';
 import type { CheckedBatch, SchemaChecker, SchemaRejection } from '../../../partition/schema-check';
 import { COLD_STEPS } from '../../../schema/budget';
+import type { SchemaName } from '../../../schema/framing';
 import type { Logger } from '../../../telemetry/logger';
 import type { SchemaValidationCounts } from '../../../telemetry/schema-validation';
 import type { Registry } from '../registry';
 import { RegistryError } from '../state/errors';
 import type { RegistryView } from '../state/view';
 import { BatchCheck, type CheckContext, type CheckRegistry } from './batch-check';
-import { ALL_NULL, findSharedReference, NOT_SHARED } from './references';
-import { isUnderSubject, type SchemaName, schemaNameAt, schemasNamed, subjectOf } from './subjects';
+import { findSharedSchema } from './references';
+import { isUnderSubject, schemasNamed, subjectOf } from './subjects';
 
 export interface ValidatorOptions {
   readonly registry: CheckRegistry & Pick<Registry, 'catchUp'>;
@@ -39,15 +39,15 @@ type Done = (rejection: SchemaRejection | null) => void;
 
 /** The schema that all keys or all values name; true if they are all null, and false if they name several or none. */
 function sharedName(records: Buffer, { ids, plain }: BatchContents, part: RecordPart): SchemaName | boolean {
-  if (ids[part] !== MIXED_IDS) return ids[part] === NO_ID || ids[part];
-  const bytes = plain ?? records;
-  const at = findSharedReference(
-    bytes,
+  if (ids[part] === NO_ID) return true;
+  // 0 is also the first half of an id of eight bytes.
+  if (ids[part] > 0) return ids[part];
+  return findSharedSchema(
+    plain ?? records,
     plain === null ? HEADER_SIZE_BYTES : 0,
     recordCountOf(records, 0),
     part,
   );
-  return at === ALL_NULL || (at !== NOT_SHARED && schemaNameAt(bytes, at));
 }
 
 export class SchemaValidator implements SchemaChecker {

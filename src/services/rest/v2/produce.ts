@@ -116,7 +116,7 @@ interface Defaults {
 async function encodeAll(
   elements: readonly Buffer[],
   defaults: Defaults,
-  { context: { runTask }, turns }: Call,
+  { context: { runTask }, params, turns }: Call,
 ): Promise<readonly Write[]> {
   const { format, schemas } = defaults;
   const writes: Write[] = [];
@@ -137,6 +137,7 @@ async function encodeAll(
       }
       return encode(
         { format, schema: schemas[side], data, sizeBytes: element.length, path: fields.pathOf(side) },
+        params.topic!,
         runTask,
       );
     };

@@ -96,7 +96,7 @@ class Window {
       : null;
     const format = type ?? formatOf(schema!.parsed.type);
     const datum = { format, schema, data: fields.data('data'), sizeBytes, path: fields.pathOf('data') };
-    const bytes = await encode(datum, this.call.context.runTask);
+    const bytes = await encode(datum, this.call.params.topic_name!, this.call.context.runTask);
     const ofSchema = schema && {
       subject: schema.subject,
       schema_id: schema.id,

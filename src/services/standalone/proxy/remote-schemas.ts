@@ -51,6 +51,11 @@ export class RemoteSchemas implements RestSchemas {
     return parsed && { id: -1, parsed };
   }
 
+  async subjectsOf(schema: number | string, subject: string): Promise<readonly string[]> {
+    const versions = await this.#client.versionsWith(schema, subject).catch(rethrow);
+    return versions.map((version) => version.subject);
+  }
+
   async #load(key: string, fetch: () => Promise<SchemaContent>, subject?: string): Promise<LoadedSchema> {
     const known = this.#loaded.get(key) ?? this.#loading.get(key);
     if (known !== undefined) return known;

@@ -290,15 +290,35 @@ describe('the thread for costly schemas', () => {
   test('runs jobs in order, and rejects those beyond its limit', async () => {
     const { run } = workerOf(join(dist, 'schema-thread.js'), { jobsMax: 2 });
     const accepted = [run(job), run({ ...job, source: { text: '"long"', references: [] } })];
-    await expect(run(job)).rejects.toThrow('The limit of 2 costly schemas');
+    await expect(run(job)).rejects.toThrow('The limit of 2 jobs');
     expect(await Promise.all(accepted)).toMatchObject([{ printed: '"int"' }, { printed: '"long"' }]);
+  });
+
+  test('lets topics take turns, and has room for a topic although another has filled the queue', async () => {
+    const { run } = workerOf(join(dist, 'schema-thread.js'), { jobsMax: 5 });
+    let order = '';
+    await Promise.all(
+      [...'aaabbc'].map(async (topic) => {
+        await run(job, topic);
+        order += topic;
+      }),
+    );
+    expect(order).toBe('abcaba');
+  });
+
+  test('reports a lack of memory as retriable', async () => {
+    const file = folder.write('greedy.js', 'for (let list = null; ; ) globalThis.list = list = { list };');
+    await expect(workerOf(file, { heapMbMax: 16 }).run(job)).rejects.toMatchObject({
+      errorCode: 50001,
+      message: expect.stringContaining('has used up its 16 MiB'),
+    });
   });
 
   test('ends a job at its timeout, and reports a thread that fails', async () => {
     const silent = workerOf(folder.write('silent.js', 'setInterval(() => {}, 1000)'), { timeoutMs: 1 });
-    expect(await silent.run(job)).toEqual({
-      kind: 'over-budget',
-      message: 'the schema exceeds the limit of 1 ms',
+    await expect(silent.run(job)).rejects.toMatchObject({
+      errorCode: 50001,
+      message: 'The schema thread did not finish within 1 ms; try again',
     });
     await expect(workerOf(join(dist, 'missing.js')).run(job)).rejects.toThrow('has failed');
   });
