@@ -36,6 +36,16 @@ export interface ConnectionContext extends ServerContext {
   connectionClosed(connection: Connection): void;
 }
 
+/** How far the broker has closed the connection. The state only moves down this list, and may skip steps. */
+type State =
+  | 'open'
+  /** Nothing more is read. The requests that were read still get their responses. */
+  | 'ending'
+  /** A request was invalid, or its failure closes the connection. Earlier requests get responses; later ones are dropped. */
+  | 'rejecting'
+  /** The stream has ended, or belongs to another broker. Running requests only release their memory. */
+  | 'closed';
+
 /** The result of a `PendingResponse`. */
 interface Settled {
   readonly slot: Slot;
@@ -86,10 +96,7 @@ export class Connection
   /** Results that the next flush encodes: they arrive inside a commit, where no other request may start. */
   #settled: readonly Settled[] = NOTHING;
   #isFlushPlanned = false;
-  #isClosed = false;
-  #isEnding = false;
-  /** A failed acks-0 produce or an invalid request closed the connection: later requests are dropped. */
-  #isCut = false;
+  #state: State = 'open';
   #isCloseLogged = false;
   /** The last Produce had acks 0. Such a client closes as soon as it has sent its records, and never retries them. */
   #sendsWithoutAcks = false;
@@ -154,6 +161,10 @@ export class Connection
     return this.#outbox.unsentSinceMs;
   }
 
+  get #dropsRequests(): boolean {
+    return this.#state === 'rejecting' || this.#state === 'closed';
+  }
+
   readBuffer(): Uint8Array {
     if (this.#successor !== null) return this.#successor.readBuffer();
     try {
@@ -169,7 +180,7 @@ export class Connection
       this.#successor.onData(sizeBytes);
       return;
     }
-    if (this.#isClosed || this.#isCut || this.#inbox.invalidFrame !== null) return;
+    if (this.#dropsRequests || this.#inbox.invalidFrame !== null) return;
     try {
       this.touch();
       this.#awaitsTls = false;
@@ -209,7 +220,7 @@ export class Connection
       return true;
     }
     this.#inbox.close();
-    this.#isClosed = true;
+    this.#state = 'closed';
     this.#context.connectionClosed(this);
     this.#successor = acceptPeer(this.#stream, hello, this.info);
     return true;
@@ -225,7 +236,7 @@ export class Connection
 
   onClose(error: Error | null): void {
     this.#successor?.onClose(error);
-    if (this.#isClosed) return;
+    if (this.#state === 'closed') return;
     if ((error as { readonly code?: unknown } | null)?.code === 'TLS_HANDSHAKE')
       this.#logClose(error!.message);
     if (!this.#sendsWithoutAcks || this.#inbox.count === 0) return this.#close();
@@ -238,8 +249,8 @@ export class Connection
   }
 
   #close(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
+    if (this.#state === 'closed') return;
+    this.#state = 'closed';
     this.#drainTimer?.cancel();
     this.#pause?.cancel();
     if (this.#isWaitingForRoom) this.#stopWaiting();
@@ -263,8 +274,8 @@ export class Connection
 
   /** Closes the connection after the responses to the requests that were read. */
   end(): void {
-    if (this.#isClosed || this.#isEnding) return;
-    this.#isEnding = true;
+    if (this.#state !== 'open') return;
+    this.#state = 'ending';
     this.#stream.pauseReading();
     this.#pause?.cancel();
     this.begin();
@@ -282,12 +293,12 @@ export class Connection
   }
 
   proceed(): void {
-    if (this.#isClosed) return;
+    if (this.#state === 'closed') return;
     try {
       this.#startRequests();
       if (this.#drainTimer !== null && this.#inbox.count === 0) return this.#close();
       if (this.#isPaused) this.resumeIfRoom();
-      if (this.#isEnding) this.#endIfDone();
+      if (this.#state === 'ending') this.#endIfDone();
     } catch (error) {
       this.#fail(error);
     }
@@ -312,7 +323,7 @@ export class Connection
       this.#isPending = !this.isAuthenticated;
       this.#context.unauthenticated.update(this);
     }
-    if (inbox.invalidFrame === null || inbox.count > 0 || this.#isCut || this.#isClosed) return;
+    if (inbox.invalidFrame === null || inbox.count > 0 || this.#dropsRequests) return;
     if (!isServed || this.#pause?.isOn || this.#isOrdering) return;
     this.#logClose(inbox.invalidFrame);
     this.#reject(slotOf(null, 0));
@@ -411,14 +422,14 @@ export class Connection
   #finishToken(slot: Slot, { failure, rejection, token }: TokenResponse, failureDelayMs: number): void {
     if (rejection !== undefined)
       this.#context.logger.warn(`Rejected the token from ${this.info.remoteAddress}: ${logText(rejection)}`);
-    if (this.#isClosed) return;
+    if (this.#state === 'closed') return;
     if (failure === null) {
       const size = Buffer.alloc(4);
       size.writeInt32BE(token.length);
       return this.#queueResponse(slot, [size, token]);
     }
     this.#logClose(failure);
-    this.#cut(slot);
+    this.#closeAfter(slot);
     this.#context.host.monotonic.after(failureDelayMs, () => this.#queueResponse(slot, []));
   }
 
@@ -431,7 +442,7 @@ export class Connection
   /** Must not throw: an error in the callbacks of a response would be unhandled. */
   #finish(slot: Slot, response: unknown, throttleTimeMs: number): void {
     const request = slot.request!;
-    if (this.#isClosed) {
+    if (this.#state === 'closed') {
       this.#inbox.release(slot);
       return this.notify(request.sent);
     }
@@ -448,8 +459,9 @@ export class Connection
       this.#logError(error);
     }
     this.#inbox.release(slot);
-    if (buffers === null || request.closes === true) this.#cut(slot);
-    else if (slot.apiKey === SASL_AUTHENTICATE_KEY && this.info.session.sasl?.hasFailed) this.#cut(slot);
+    if (buffers === null || request.closes === true) this.#closeAfter(slot);
+    else if (slot.apiKey === SASL_AUTHENTICATE_KEY && this.info.session.sasl?.hasFailed)
+      this.#closeAfter(slot);
     slot.readyUs = elapsedUs(slot, this.lastActiveMs);
     this.#queueResponse(slot, buffers ?? []);
   }
@@ -474,7 +486,7 @@ export class Connection
   }
 
   #throttle(throttleTimeMs: number): void {
-    if (throttleTimeMs === 0 || this.#isEnding || this.#isClosed) return;
+    if (throttleTimeMs === 0 || this.#state !== 'open') return;
     this.#pause ??= new Pause(this.#context.host.monotonic, () => this.begin());
     this.#pause.extend(throttleTimeMs, this.lastActiveMs);
     if (!this.#isPaused) this.#stream.pauseReading();
@@ -482,9 +494,9 @@ export class Connection
   }
 
   /** Closes the connection after this slot. Waiting requests are dropped, and nothing more is read. */
-  #cut(slot: Slot): void {
+  #closeAfter(slot: Slot): void {
     slot.closesAfter = true;
-    this.#isCut = true;
+    if (this.#state !== 'closed') this.#state = 'rejecting';
     this.#stream.pauseReading();
     this.#inbox.clear();
   }
@@ -513,7 +525,8 @@ export class Connection
     }
     const { count, invalidFrame } = this.#inbox;
     if (this.#drainTimer !== null && count === 0) return this.#close();
-    const hasMore = count > 0 || invalidFrame !== null || this.#isPending || this.#isPaused || this.#isEnding;
+    const hasMore =
+      count > 0 || invalidFrame !== null || this.#isPending || this.#isPaused || this.#state === 'ending';
     if (hasMore && !this.#outbox.isEnded) this.proceed();
   };
 
@@ -527,7 +540,7 @@ export class Connection
   }
 
   #pauseIfFull(): void {
-    if (this.#isPaused || this.#isClosed) return;
+    if (this.#isPaused || this.#state === 'closed') return;
     const inbox = this.#inbox;
     const isHeldClient = this.isHeld && (inbox.count > 0 || inbox.pendingSizeBytes > HELLO_SIZE_BYTES_MAX);
     if (!inbox.isFull && !isHeldClient && this.#acquireRoom()) return;
@@ -536,7 +549,7 @@ export class Connection
   }
 
   resumeIfRoom(): void {
-    if (!this.#isPaused || this.#isClosed || this.#isEnding || this.#isCut) return;
+    if (!this.#isPaused || this.#state !== 'open') return;
     if (this.isHeld || this.#pause?.isOn || this.#inbox.isHalfFull || this.#inbox.invalidFrame !== null)
       return;
     if (!this.#acquireRoom()) return;
@@ -571,13 +584,13 @@ export class Connection
   }
 
   #endIfDone(): void {
-    if (!this.#isClosed && this.isIdle && this.#outbox.unsentSizeBytes === 0) this.#stream.end();
+    if (this.isIdle && this.#outbox.unsentSizeBytes === 0) this.#stream.end();
   }
 
   /** Closes the connection in place of this request, after the responses to the earlier ones. */
   #reject(slot: Slot): void {
     this.#inbox.release(slot);
-    this.#cut(slot);
+    this.#closeAfter(slot);
     this.#outbox.add(slot);
     this.#queueResponse(slot, []);
   }
