@@ -1,4 +1,4 @@
-import { assert, assertionFailed } from '../src/assert';
+import { assert } from '../src/assert';
 
 /** Sizes of the memory that readers use. */
 export const FRAME_MEMORY = {
@@ -28,12 +28,12 @@ export class Memory {
   }
 
   retain(): void {
-    if (this.owners <= 0) assertionFailed('released memory cannot be retained');
+    assert(this.owners > 0, 'released memory cannot be retained');
     this.owners += 1;
   }
 
   release(): void {
-    if (this.owners <= 0) assertionFailed('memory is released once per owner');
+    assert(this.owners > 0, 'memory is released once per owner');
     this.owners -= 1;
     if (this.owners === 0) this.pool.giveBack(this.bytes);
   }

@@ -2,7 +2,7 @@
  * Splits a byte stream into frames: int32 size, then that many bytes. The stream reads directly into the
  * reader's memory (`StreamHandler.readBuffer`), so most frames are never copied.
  */
-import { assert, assertionFailed } from '../src/assert';
+import { assert } from '../src/assert';
 import { FrameSizeError } from './errors';
 import type { FramePool, Memory } from './frame-pool';
 import { FRAME_MEMORY } from './frame-pool';
@@ -44,12 +44,12 @@ export class Frame {
   ) {}
 
   retain(): void {
-    if (this.owners <= 0) assertionFailed('a released frame cannot be retained');
+    assert(this.owners > 0, 'a released frame cannot be retained');
     this.owners += 1;
   }
 
   release(): void {
-    if (this.owners <= 0) assertionFailed('a frame is released once per owner');
+    assert(this.owners > 0, 'a frame is released once per owner');
     this.owners -= 1;
     if (this.owners === 0) this.memory?.release();
   }

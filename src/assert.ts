@@ -7,8 +7,3 @@ import { AssertionError } from 'node:assert/strict';
 export function assert(condition: unknown, message = 'an invariant does not hold'): asserts condition {
   if (!condition) throw new AssertionError({ message, stackStartFn: assert });
 }
-
-/** For functions of a few lines that each request calls several times, where `assert` would double the calls. */
-export function assertionFailed(message: string): never {
-  throw new AssertionError({ message, stackStartFn: assertionFailed });
-}

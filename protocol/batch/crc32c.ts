@@ -4,7 +4,7 @@
  * Uses native code, or the crc-32 package on platforms without a native build; both are loaded on first use. Short
  * ranges are summed in place, because the view that a library needs would cost more than the sum.
  */
-import { assertionFailed } from '../../src/assert';
+import { assert } from '../../src/assert';
 
 type Checksum = (bytes: Uint8Array, seed: number) => number;
 
@@ -51,7 +51,7 @@ function loadNative(): Checksum {
  * @returns An unsigned 32-bit number.
  */
 export function crc32c(bytes: Uint8Array, from = 0, to = bytes.length, seed = 0): number {
-  if (!(from >= 0 && from <= to && to <= bytes.length)) assertionFailed('the range lies within the bytes');
+  assert(from >= 0 && from <= to && to <= bytes.length, 'the range lies within the bytes');
   if (to - from >= NATIVE_SIZE_BYTES_MIN) {
     const range =
       from === 0 && to === bytes.length

@@ -9,7 +9,8 @@
  * A case is named after its request and its number of connections. `guarded` has idempotent producers, an authorizer
  * and a quota; in `spread` each connection has its own partition.
  * Exits with 1 if a figure is above its budget, or if `calls` is so far below it that the budget must be
- * lowered. `--update` lowers budgets and never raises one.
+ * lowered. `--update` lowers budgets. `--raise REASON` raises those that are exceeded, and stores the reason
+ * with them: readable code matters more than a few calls.
  * `--functions N` lists the N most called functions.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -29,6 +30,7 @@ const HEADROOM_MAX = 1.2;
 
 type Figure = keyof typeof HEADROOM;
 type Cost = Record<Figure, number>;
+type Budget = Cost & { readonly raisedBecause?: string };
 const FIGURES = Object.keys(HEADROOM) as Figure[];
 
 const sum = (calls: readonly FunctionCalls[]): number => calls.reduce((total, { count }) => total + count, 0);
@@ -93,36 +95,59 @@ function describe({ url, functionName, startOffset }: FunctionCalls): string {
 function violations(name: string, cost: Cost, budget: Cost | undefined): string[] {
   if (budget === undefined) return [`${name} has no budget: run with --update`];
   const found = FIGURES.filter((figure) => cost[figure] > budget[figure]).map(
-    (figure) => `${name}: ${cost[figure]} ${figure} for each request exceed the budget of ${budget[figure]}`,
+    (figure) =>
+      `${name}: ${cost[figure]} ${figure} for each request exceed the budget of ${budget[figure]}: make it cheaper, or run with --raise REASON`,
   );
   if (cost.calls * HEADROOM_MAX < budget.calls)
     found.push(`${name} has become cheaper: lower its budget with --update`);
   return found;
 }
 
+const lowered = (budget: Budget | undefined, cost: Cost): Budget => ({
+  ...budget,
+  ...mapFigures((figure) =>
+    Math.min(budget?.[figure] ?? Number.POSITIVE_INFINITY, cost[figure] * HEADROOM[figure]),
+  ),
+});
+
+function raised(budget: Budget, cost: Cost, raisedBecause: string): Budget {
+  const isExceeded = (figure: Figure): boolean => cost[figure] > budget[figure];
+  if (!FIGURES.some(isExceeded)) return budget;
+  const figures = mapFigures((figure) =>
+    isExceeded(figure) ? cost[figure] * HEADROOM[figure] : budget[figure],
+  );
+  return { ...figures, raisedBecause };
+}
+
 async function main(): Promise<void> {
   const { values } = parseArgs({
-    options: { only: { type: 'string' }, functions: { type: 'string' }, update: { type: 'boolean' } },
+    options: {
+      only: { type: 'string' },
+      functions: { type: 'string' },
+      update: { type: 'boolean' },
+      raise: { type: 'string' },
+    },
   });
+  if (values.raise?.trim() === '') throw new Error('--raise needs a reason');
   const names = values.only?.split(',') ?? cases.map(({ name }) => name);
   const unknown = names.find((name) => !cases.some((one) => one.name === name));
   if (unknown !== undefined)
     throw new Error(`--only: ${unknown} is not one of ${cases.map(({ name }) => name).join(', ')}`);
   const chosen = cases.filter(({ name }) => names.includes(name));
-  const budgets = JSON.parse(readFileSync(BUDGETS_FILE, 'utf8')) as Record<string, Cost | undefined>;
+  const budgets = JSON.parse(readFileSync(BUDGETS_FILE, 'utf8')) as Record<string, Budget | undefined>;
   const failures: string[] = [];
   console.log(`${'per request'.padEnd(20)}${FIGURES.map((figure) => figure.padStart(16)).join('')}`);
   for (const one of chosen) {
     const broker = await CountedBroker.start(one.settings);
     const cost = await measure(broker, one, Number(values.functions ?? 0)).finally(() => broker.stop());
-    const old = budgets[one.name];
-    if (values.update)
-      budgets[one.name] = mapFigures((figure) =>
-        Math.min(old?.[figure] ?? Number.POSITIVE_INFINITY, cost[figure] * HEADROOM[figure]),
-      );
-    failures.push(...violations(one.name, cost, budgets[one.name]));
+    let budget = budgets[one.name];
+    if (values.update) budget = lowered(budget, cost);
+    if (values.raise !== undefined && budget !== undefined) budget = raised(budget, cost, values.raise);
+    budgets[one.name] = budget;
+    failures.push(...violations(one.name, cost, budget));
   }
-  if (values.update) writeFileSync(BUDGETS_FILE, `${JSON.stringify(budgets, null, 2)}\n`);
+  if (values.update || values.raise !== undefined)
+    writeFileSync(BUDGETS_FILE, `${JSON.stringify(budgets, null, 2)}\n`);
   for (const failure of failures) console.log(failure);
   if (failures.length > 0) process.exitCode = 1;
 }
