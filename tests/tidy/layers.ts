@@ -434,8 +434,6 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   snappy: ['protocol/batch/'],
   'lz4-napi': ['protocol/batch/'],
   '@bokuweb/zstd-wasm': ['protocol/batch/'],
-  // Key stores of Java, and names in certificates.
-  'jks-js': ['src/security/tls/'],
   '@aws-sdk/client-s3': ['src/data-dir/s3/s3.ts'],
   jose: ['src/security/sasl/jwt.ts'],
   asn1js: ['src/security/tls/asn1.ts'],

@@ -235,7 +235,7 @@ function pkcs12Scheme([name, keySizeBytes]: Cipher): Scheme {
   };
 }
 
-/** Salt, key and checksum. jks-js can decrypt this too, but loses Ed25519 and RSA-PSS keys. */
+/** A key in a JKS store consists of a salt, the encrypted key and a checksum. */
 function jksScheme(_parameters: Asn1 | undefined, password: string, encrypted: Buffer): Buffer {
   const plain = Buffer.from(encrypted.subarray(20, -20));
   let mask = encrypted.subarray(0, 20);

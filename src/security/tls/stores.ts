@@ -6,6 +6,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { decodeText } from '../../text/encoding';
 import { childrenOf, contentOf, parseAsn1 } from './asn1';
+import { readJks } from './jks';
 import {
   checkIterations,
   decrypt,
@@ -154,25 +155,16 @@ function decryptKey(der: Buffer, password: string): KeyObject {
 function fromJks(store: Buffer, passwords: Passwords, withKeys: boolean): Contents {
   // As in Java, certificates can be read without a password; the checksum is not verified then.
   if (passwords.store && !hasValidJksChecksum(store, passwords.store)) throw new Error(WRONG_PASSWORD);
-  const { parseJks } = require('jks-js') as typeof import('jks-js');
-  // JCEKS has the layout of JKS, except for entries with secret keys, which are serialised Java objects.
-  const asJks = Buffer.from(store);
-  asJks.writeUInt32BE(JKS_MAGIC);
   const entries = orFail(
     'it is damaged, or is a JCEKS store with a secret key: convert it to PKCS12 with keytool -importkeystore',
-    () => parseJks(asJks, ''),
+    () => readJks(store),
   );
-  const ofKeys = entries.flatMap((entry) => ('chain' in entry ? [entry] : []));
+  const ofKeys = entries.filter(({ encryptedKey }) => encryptedKey !== null);
   const password = passwords.key ?? passwords.store ?? '';
-  const certificate = ({ value }: { readonly value: Buffer }): X509Certificate => certificateOf(value);
   return {
-    keys: (withKeys ? ofKeys : []).map(({ protectedPrivateKey }) =>
-      decryptKey(protectedPrivateKey, password),
-    ),
-    certificates: ofKeys.flatMap(({ chain }) => chain.map(certificate)),
-    trusted: entries.flatMap((entry) =>
-      ('cert' in entry ? [entry.cert] : entry.chain.slice(0, 1)).map(certificate),
-    ),
+    keys: (withKeys ? ofKeys : []).map(({ encryptedKey }) => decryptKey(encryptedKey!, password)),
+    certificates: ofKeys.flatMap(({ certificates }) => certificates.map(certificateOf)),
+    trusted: entries.flatMap(({ certificates }) => certificates.slice(0, 1).map(certificateOf)),
   };
 }
 
