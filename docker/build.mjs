@@ -20,7 +20,9 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
-import { buildFeatures } from './features.mjs';
+import { buildFeatures, LOADERS } from './features.mjs';
+import { billOfMaterials, librariesOf, licensesOf, PACKAGE_FOLDER } from './libraries.mjs';
+import { checkClasses, contentsOf } from './processes.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const require = module.createRequire(import.meta.url);
@@ -28,9 +30,9 @@ const require = module.createRequire(import.meta.url);
 /** Each bundle with its source. They are separate so that, for instance, a health check does not load the broker. */
 const BUNDLES = {
   pyralog: 'src/main.ts',
-  start: 'src/cli/start/start.ts',
-  index: 'src/embedded.ts',
-  'commands/commands': 'src/cli/commands/commands.ts',
+  start: LOADERS.start,
+  index: LOADERS.index,
+  'commands/commands': LOADERS.commands,
   'kafka-tools/tools': 'src/cli/kafka-tools/tools.ts',
   codecs: 'protocol/batch/codecs-thread.ts',
   'schema-thread': 'src/services/in-broker/schema-thread.ts',
@@ -39,9 +41,6 @@ const BUNDLES = {
 const GLOBALS = 'src/host/node/globals.ts';
 
 const CACHE_TIMEOUT_MS = 30_000;
-
-/** Matches the start of a path, up to the folder of the package that the file belongs to. */
-const PACKAGE_FOLDER = /^(?:.*[/\\])?node_modules[/\\](?:@[^/\\]+[/\\])?[^/\\]+/;
 
 const common = {
   absWorkingDir: root,
@@ -85,32 +84,6 @@ const inlinePino = {
   },
 };
 
-/** The distinct copyright notices at the top of source files. @bufbuild/protobuf has these and no license file. */
-function noticesOf(inputs) {
-  const notices = inputs.flatMap(
-    (input) => /^\/\/ Copyright.*\n(?:\/\/.*\n)*/.exec(readFileSync(join(root, input), 'utf8'))?.[0] ?? [],
-  );
-  return [...new Set(notices.map((notice) => notice.replace(/^\/\/ ?/gm, '')))].sort().join('\n');
-}
-
-/** The licenses of the packages that the given source files belong to. */
-function licensesOf(inputs) {
-  const folders = new Set(inputs.flatMap((input) => PACKAGE_FOLDER.exec(input)?.[0] ?? []));
-  const texts = [...folders].sort().map((folder) => {
-    const read = (name) => readFileSync(join(root, folder, name), 'utf8');
-    const { license, name, version } = JSON.parse(read('package.json'));
-    const file = readdirSync(join(root, folder)).find((each) => /^licen[cs]e/i.test(each));
-    // Some parts of the AWS SDK lack the file that its other parts have.
-    if (file === undefined && name.startsWith('@aws-sdk/'))
-      return `${name} ${version}\n\n${license}; see @aws-sdk/client-s3\n`;
-    const text =
-      file === undefined ? noticesOf(inputs.filter((input) => input.startsWith(folder))) : read(file);
-    if (text === '') throw new Error(`${name} has no license file or notice, so it cannot be bundled`);
-    return `${name} ${version}\n\n${text.trim()}\n`;
-  });
-  return texts.join('\n\n');
-}
-
 /**
  * jose is an ES module, which neither Jest nor Node before 20.19 can `require`, so the package has a CommonJS copy.
  * The banner supplies the globals that test environments such as jsdom lack.
@@ -126,6 +99,7 @@ const { TextDecoder, TextEncoder } = require('node:util');`;
     ...common,
     packages: 'bundle',
     write: false,
+    metafile: true,
     stdin: {
       contents: "export { decodeProtectedHeader, errors, jwtVerify, UnsecuredJWT } from 'jose';",
       resolveDir: root,
@@ -173,14 +147,21 @@ async function buildCode(outdir) {
   const external = ['bundle:*', ...Object.keys(require('../package.json').dependencies)];
   const features = await buildFeatures({ ...options, external, plugins: [linkJose] });
   const plugins = [linkJose, features.plugin, linkBundles, inlinePino];
-  const results = [await build({ ...options, entryPoints: BUNDLES, plugins }), ...features.results];
-  for (const { path, contents } of [...results, await bundleJose(outdir)].flatMap((one) => one.outputFiles)) {
+  const results = [
+    await build({ ...options, entryPoints: BUNDLES, plugins }),
+    ...features.results,
+    await bundleJose(outdir),
+  ];
+  const bundles = contentsOf(root, results);
+  checkClasses(bundles);
+  for (const { path, contents } of results.flatMap((one) => one.outputFiles)) {
     const toRoot = dirname(path) === outdir ? '.' : '..';
     const text = Buffer.from(contents).toString().replaceAll('require("bundle:', `require("${toRoot}/`);
     writeIfChanged(path, Buffer.from(text));
   }
-  const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs));
-  writeIfChanged(join(outdir, 'licenses.txt'), Buffer.from(licensesOf(inputs)));
+  const libraries = librariesOf(root, [...bundles.values()].flatMap(Object.keys));
+  writeIfChanged(join(outdir, 'licenses.txt'), Buffer.from(licensesOf(libraries)));
+  writeIfChanged(join(outdir, 'sbom.cdx.json'), Buffer.from(billOfMaterials(root, libraries)));
 }
 
 async function buildTypes(outdir) {

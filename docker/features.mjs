@@ -1,23 +1,35 @@
-// Optional features are bundles that the others load with `import()`. A feature borrows the modules that its loader has,
-// so that their classes and state exist once, and contains all others. The loader gets it from `require('bundle:FILE')`,
-// which the package and the single executable each resolve in their own way.
+// Optional features are bundles that the others load with `import()`. A feature contains the modules that only it needs.
+// It borrows the others from its loader, so that their classes and state exist once; the loader runs them only when it
+// lends them. The loader gets a feature from `require('bundle:FILE')`, which the package and the single executable each
+// resolve in their own way.
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { buildPage } from './page.mjs';
+import { PROCESSES } from './processes.mjs';
 
 const FORMATS = {
   avro: 'src/schema/avro/index.ts',
   protobuf: 'src/schema/protobuf/index.ts',
   'json-schema': 'src/schema/json-schema/index.ts',
 };
-const APIS = 'src/services/in-broker/apis.ts';
-const STANDALONE = 'src/services/standalone/standalone.ts';
-const CONSOLE = 'src/services/console/server/console.ts';
-const KAFKA_DIR = 'src/migration/kafka-dir/bundle/kafka-dir.ts';
-const MIRROR = 'src/migration/mirror/mirror.ts';
+const OPTIONS = {
+  apis: 'src/services/in-broker/apis.ts',
+  standalone: 'src/services/standalone/standalone.ts',
+  console: 'src/services/console/server/console.ts',
+  'kafka-dir': 'src/migration/kafka-dir/bundle/kafka-dir.ts',
+  mirror: 'src/migration/mirror/mirror.ts',
+};
 const S3 = 'src/data-dir/s3/s3.ts';
-const BROKER = 'src/cli/start/start.ts';
+/** The bundles that load the options. */
+export const LOADERS = {
+  start: 'src/cli/start/start.ts',
+  index: 'src/embedded.ts',
+  commands: 'src/cli/commands/commands.ts',
+};
+
+/** Limits the source that the broker's bundle holds only to lend it, because every start reads that bundle. */
+const LENT_SIZE_BYTES_MAX = 192 * 1024;
 
 /** Where an import of a project file leads, relative to the root; null for other imports. */
 function sourceOf(root, { path, resolveDir }) {
@@ -51,7 +63,7 @@ const linkFeatures = (root, features) => ({
         const members = names === null ? `m${at}` : `{ ${[...names].map((one) => `${one}: m${at}.${one}`)} }`;
         return `'${file}': ${members}`;
       });
-      const imports = files.map(([file], at) => `import * as m${at} from './${file}';`);
+      const imports = files.map(([file], at) => `import * as m${at} from './${file.replace(/\.ts$/, '')}';`);
       const contents = `${imports.join('\n')}\nmodule.exports = require('bundle:${name}.js')({ ${lent} });`;
       return { contents, resolveDir: root };
     });
@@ -103,23 +115,45 @@ async function buildFeature(name, entry, isBorrowed, options) {
   return { name, borrowed: borrowedBy(text), result };
 }
 
-/** The source files of the broker, without those of features. */
-async function modulesOfBroker(root) {
-  const empty = [APIS, CONSOLE, STANDALONE, KAFKA_DIR, MIRROR, ...Object.values(FORMATS)].map((entry) => [
-    entry,
-    { name: '', borrowed: [] },
-  ]);
+/** The source files that two bundles of one process need. A schema format counts as a part of its loader. */
+async function sharedModules({ absWorkingDir, outdir }) {
+  const entryPoints = { ...LOADERS, ...OPTIONS };
   const { metafile } = await build({
-    absWorkingDir: root,
-    entryPoints: [BROKER],
+    absWorkingDir,
+    entryPoints,
+    outdir,
     bundle: true,
+    // Only the import graph is needed, and with splitting each file is printed once.
+    splitting: true,
+    format: 'esm',
     platform: 'node',
     packages: 'external',
     write: false,
     metafile: true,
-    plugins: [linkFeatures(root, new Map(empty))],
+    logLevel: 'error',
   });
-  return new Set(Object.keys(metafile.inputs));
+  const separate = [...Object.values(OPTIONS), S3];
+  const modulesOf = (name) => {
+    const files = new Set([entryPoints[name]]);
+    for (const file of files)
+      for (const { external, path } of metafile.inputs[file].imports)
+        if (!external && !separate.includes(path)) files.add(path);
+    return files;
+  };
+  const shared = new Set();
+  for (const names of Object.values(PROCESSES)) {
+    const seen = new Set();
+    for (const name of names.filter((each) => each in entryPoints))
+      for (const file of modulesOf(name)) (seen.has(file) ? shared : seen).add(file);
+  }
+  const ofBroker = modulesOf('start');
+  const lent = [...shared].filter((file) => !ofBroker.has(file));
+  const sizeBytes = lent.reduce((sum, file) => sum + metafile.inputs[file].bytes, 0);
+  if (sizeBytes > LENT_SIZE_BYTES_MAX)
+    throw new Error(
+      `Optional features share ${sizeBytes} bytes of source, and the limit is ${LENT_SIZE_BYTES_MAX}: ${lent.join(', ')}`,
+    );
+  return shared;
 }
 
 /** See features.d.mts. */
@@ -132,14 +166,9 @@ export async function buildFeatures(shared) {
     const isBorrowed = (file) => !file.startsWith(`${dirname(entry)}/`);
     features.set(entry, await buildFeature(name, entry, isBorrowed, options));
   };
-  const [ofBroker] = await Promise.all([modulesOfBroker(root), ...Object.entries(FORMATS).map(buildFormat)]);
-  features.set(APIS, await buildFeature('apis', APIS, (file) => ofBroker.has(file), options));
-  features.set(
-    STANDALONE,
-    await buildFeature('standalone', STANDALONE, (file) => ofBroker.has(file), options),
-  );
-  features.set(CONSOLE, await buildFeature('console', CONSOLE, (file) => ofBroker.has(file), options));
-  features.set(MIRROR, await buildFeature('mirror', MIRROR, (file) => ofBroker.has(file), options));
+  const [borrowed] = await Promise.all([sharedModules(shared), ...Object.entries(FORMATS).map(buildFormat)]);
+  for (const [name, entry] of Object.entries(OPTIONS))
+    features.set(entry, await buildFeature(name, entry, (file) => borrowed.has(file), options));
   features.set(
     S3,
     await buildFeature('s3', S3, () => false, {
@@ -150,7 +179,6 @@ export async function buildFeatures(shared) {
       mainFields: ['module', 'main'],
     }),
   );
-  features.set(KAFKA_DIR, await buildFeature('kafka-dir', KAFKA_DIR, (file) => ofBroker.has(file), options));
   const results = [...features.values()].map(({ result }) => result);
   return { plugin, results: [...results, await buildPage(shared)] };
 }

@@ -20,3 +20,29 @@ jobs:
       - uses: ./.github/actions/toolchains
       - uses: mamba-org/setup-micromamba@v2 # For the kubernetes step.
       - run: .ci/run --all
+
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      # The libraries inside the bundles are development dependencies.
+      - run: npm audit --package-lock-only --include=dev --include=optional
+
+  stock-jest:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: npm run test:stock

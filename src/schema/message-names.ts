@@ -1,5 +1,6 @@
 /** The messages of a Protobuf schema, for users who choose one by its name. */
 import { DEPTH_MAX } from './budget';
+import { PayloadError } from './errors';
 import type { PayloadCodec } from './format';
 
 /** The message indexes by full name. @param codecOf  Throws a PayloadError for indexes that name no message. */
@@ -13,8 +14,7 @@ export function messagesOf(
       try {
         messages.set(codecOf(indexes).recordName!, indexes);
       } catch (error) {
-        // The class may be that of another bundle.
-        if ((error as Error).name === 'PayloadError') return;
+        if (error instanceof PayloadError) return;
         throw error;
       }
       visit(indexes);

@@ -1,5 +1,9 @@
 /** The errors of the console's API. */
 import { BrokerConnectionError, ResponseError } from '../../../client/errors';
+import { RejectedRequestError } from '../../../http/api';
+import { LimitError, PayloadError, SchemaError } from '../../../schema/errors';
+import { JsonSyntaxError } from '../../../schema/json';
+import { RegistryError } from '../../registry/state/errors';
 import type { Failure } from './api';
 
 type Code = Failure['error']['code'];
@@ -39,12 +43,11 @@ export function codeOf(error: unknown): Code | null {
     if (/ALREADY_EXISTS$|^NON_EMPTY_GROUP$|^UNKNOWN_MEMBER_ID$/.test(error.code)) return 'conflict';
     return error.isRetriable ? 'unavailable' : 'invalid';
   }
-  // The classes of these errors are in other bundles.
-  const { errorCode = 0, name, status } = error as { errorCode?: number; name?: string; status?: number };
-  if (name === 'RegistryError')
-    return errorCode >= 50_000 ? 'unavailable' : errorCode === 40_301 ? 'forbidden' : 'invalid';
-  if (name === 'RejectedRequestError') return status === 503 ? 'busy' : 'invalid';
-  return /^(?:Payload|Schema|Limit|JsonSyntax)Error$/.test(name ?? '') ? 'invalid' : null;
+  if (error instanceof RegistryError)
+    return error.errorCode >= 50_000 ? 'unavailable' : error.errorCode === 40_301 ? 'forbidden' : 'invalid';
+  if (error instanceof RejectedRequestError) return error.status === 503 ? 'busy' : 'invalid';
+  const ofInput = [PayloadError, SchemaError, LimitError, JsonSyntaxError];
+  return ofInput.some((type) => error instanceof type) ? 'invalid' : null;
 }
 
 /** For `catch`: an expected error leaves a part of a view unknown. */
