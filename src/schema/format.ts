@@ -27,8 +27,8 @@ export interface SchemaFormat {
 
 /**
  * `resolved` inlines Avro references, and `resolved_normalized` also normalizes the result. For Protobuf, `serialized`
- * is a base64 descriptor, and `ignore_extensions` omits extensions and custom options. The other formats print `plain`
- * for these.
+ * is a base64 descriptor, and `ignore_extensions` omits extensions and custom options. `shifted_indexes` lists the
+ * messages whose index counts a map entry, which normalizing removes. The other formats print `plain` for these.
  */
 export type PrintStyle =
   | 'plain'
@@ -36,6 +36,7 @@ export type PrintStyle =
   | 'resolved'
   | 'resolved_normalized'
   | 'serialized'
+  | 'shifted_indexes'
   | 'ignore_extensions';
 
 export interface Incompatibility {

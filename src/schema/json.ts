@@ -46,6 +46,16 @@ export interface JsonOptions {
 const NUMBER_LENGTH_MAX = 1000;
 const STEPS_PER_VALUE = 12;
 const BYTES_PER_STEP = 8;
+const QUOTE = 0x22;
+const COMMA = 0x2c;
+const COLON = 0x3a;
+const OPEN_ARRAY = 0x5b;
+const CLOSE_ARRAY = 0x5d;
+const OPEN_OBJECT = 0x7b;
+const CLOSE_OBJECT = 0x7d;
+/** There are about 1,400 such numbers, and an object for each occurrence would be many times the size of its text. */
+const SHARED_NUMBER_LENGTH_MAX = 3;
+const sharedNumbers = new Map<string, JsonNumber>();
 
 /** Narrows the parser for hand-written files to standard JSON, and charges each value to a budget. */
 class StandardParser extends JsonParser {
@@ -61,7 +71,7 @@ class StandardParser extends JsonParser {
 
   override peek(): number | undefined {
     const { source } = this;
-    const isAfterComma = source[this.at - 1] === 0x2c;
+    const isAfterComma = source[this.at - 1] === COMMA;
     let byte = source[this.at];
     while (byte !== undefined && byte < 0x30) {
       if (byte === 0x0a) this.line++;
@@ -69,7 +79,8 @@ class StandardParser extends JsonParser {
       else if (byte !== 0x2f || !this.allowsComments || !this.#skipComment()) break;
       byte = source[this.at];
     }
-    if (isAfterComma && (byte === 0x5d || byte === 0x7d)) throw this.unexpected('a value after the comma');
+    if (isAfterComma && (byte === CLOSE_ARRAY || byte === CLOSE_OBJECT))
+      throw this.unexpected('a value after the comma');
     return byte;
   }
 
@@ -91,31 +102,71 @@ class StandardParser extends JsonParser {
     return true;
   }
 
-  override value(depth = 0): JsonNode {
+  /** Builds the value directly. A tree of nodes would take several times its memory. */
+  read(depth = 0): JsonValue {
     this.budget.spend(STEPS_PER_VALUE);
     checkDepth(depth, 'the JSON', this.options.depthMax ?? 4 * DEPTH_MAX);
-    const node = (this.options.allowsNonFinite ? this.#nonFinite() : null) ?? super.value(depth);
-    if (node.kind === 'number' && node.end - node.start > NUMBER_LENGTH_MAX)
-      throw new InputError(this.line, `a number exceeds the limit of ${NUMBER_LENGTH_MAX} characters`);
-    return node;
+    const byte = this.peek();
+    if (byte === OPEN_OBJECT) return this.#object(depth);
+    if (byte === OPEN_ARRAY) return this.#array(depth);
+    return (this.options.allowsNonFinite ? this.#nonFinite() : null) ?? this.#scalar();
   }
 
-  #nonFinite(): JsonNode | null {
+  #object(depth: number): JsonObject {
+    this.at++;
+    const members = new Map<string, JsonValue>();
+    while (this.peek() !== CLOSE_OBJECT) {
+      if (this.peek() !== QUOTE) throw this.unexpected('a field name in double quotes');
+      const key = stringOfNode(this.value());
+      if (this.peek() !== COLON) throw this.unexpected(':');
+      this.at++;
+      this.budget.spend(lookUpSteps(key, members.size));
+      members.set(key, this.read(depth + 1));
+      this.#skipComma(CLOSE_OBJECT);
+    }
+    this.at++;
+    return members;
+  }
+
+  #array(depth: number): JsonArray {
+    this.at++;
+    const items: JsonValue[] = [];
+    while (this.peek() !== CLOSE_ARRAY) {
+      items.push(this.read(depth + 1));
+      this.#skipComma(CLOSE_ARRAY);
+    }
+    this.at++;
+    // An array that has grown has room for at least 17 items, and its copy has none to spare.
+    return items.length < 16 ? items.slice() : items;
+  }
+
+  #skipComma(close: number): void {
+    const { line } = this;
+    const next = this.peek();
+    if (next === COMMA) this.at++;
+    else if (next !== close) throw this.unexpected(`, or ${String.fromCharCode(close)}`, line);
+  }
+
+  #scalar(): JsonValue {
+    const node = this.value();
+    const { end, kind, source, start } = node;
+    if (kind === 'string') return stringOfNode(node);
+    if (kind !== 'number') return kind === 'null' ? null : source[start] === 0x74;
+    if (end - start > NUMBER_LENGTH_MAX)
+      throw new InputError(this.line, `a number exceeds the limit of ${NUMBER_LENGTH_MAX} characters`);
+    const text = source.toString('latin1', start, end);
+    if (text.length > SHARED_NUMBER_LENGTH_MAX) return new JsonNumber(text);
+    if (!sharedNumbers.has(text)) sharedNumbers.set(text, new JsonNumber(text));
+    return sharedNumbers.get(text)!;
+  }
+
+  #nonFinite(): string | null {
     const byte = this.peek();
     if (byte !== 0x4e && byte !== 0x49 && byte !== 0x2b && byte !== 0x2d) return null;
     const word = /^(?:NaN|[+-]?Infinity)/.exec(this.source.toString('latin1', this.at, this.at + 9))?.[0];
     if (word === undefined) return null;
     this.at += word.length;
-    const source = Buffer.from(`"${word.replace('+', '')}"`);
-    return {
-      kind: 'string',
-      source,
-      start: 0,
-      end: source.length,
-      children: [],
-      isPlain: false,
-      isVerbatim: true,
-    };
+    return word.replace('+', '');
   }
 }
 
@@ -128,11 +179,11 @@ export function parseJson(text: string | Buffer, budget: Budget, options: JsonOp
   const parser = new StandardParser(bytes, budget, options);
   try {
     parser.allowsComments = options.allowsComments ?? false;
-    const node = parser.value();
+    const value = parser.read();
     parser.allowsComments = false;
     if (!options.allowsTrailingText && parser.peek() !== undefined)
       throw parser.unexpected('the end of the input');
-    return valueOfNode(node, budget);
+    return value;
   } catch (error) {
     throw error instanceof InputError ? new JsonSyntaxError(error.message) : error;
   }
@@ -141,22 +192,6 @@ export function parseJson(text: string | Buffer, budget: Budget, options: JsonOp
 function stringOfNode({ end, isVerbatim, source, start }: JsonNode): string {
   if (isVerbatim) return source.toString('latin1', start + 1, end - 1);
   return JSON.parse(source.toString('utf8', start, end)) as string;
-}
-
-function valueOfNode(node: JsonNode, budget: Budget): JsonValue {
-  const { children, end, kind, source, start } = node;
-  if (kind === 'string') return stringOfNode(node);
-  if (kind === 'number') return new JsonNumber(source.toString('latin1', start, end));
-  if (kind === 'null') return null;
-  if (kind === 'boolean') return source[start] === 0x74;
-  if (kind === 'array') return children.map((child) => valueOfNode(child, budget));
-  const members = new Map<string, JsonValue>();
-  for (let at = 0; at < children.length; at += 2) {
-    const key = stringOfNode(children[at]!);
-    budget.spend(lookUpSteps(key, members.size));
-    members.set(key, valueOfNode(children[at + 1]!, budget));
-  }
-  return members;
 }
 
 /** A string literal as Jackson writes it: unlike `JSON.stringify`, with capital hex digits in escapes. */

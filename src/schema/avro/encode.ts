@@ -59,8 +59,7 @@ class Encoder {
     for (const { defaultValue, name, type } of fields) {
       const member = value.get(name);
       if (member !== undefined) this.#child(name, type, member, notation, depth);
-      else if (defaultValue !== undefined && notation !== 'wire')
-        this.#child(name, type, defaultValue, 'default', depth);
+      else if (defaultValue !== undefined) this.#child(name, type, defaultValue, 'default', depth);
       else throw within(new Mismatch('the field is missing'), name);
     }
   }

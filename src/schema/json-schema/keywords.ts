@@ -273,8 +273,7 @@ class KeywordReader {
 
   #pattern(source: string, path: string): Pattern {
     const pattern = this.context.pattern(source);
-    if (pattern.syntaxError !== null)
-      this.context.invalid(path, `is not a valid regular expression: ${pattern.syntaxError}`);
+    if (pattern.problem !== null) this.context.invalid(path, pattern.problem);
     return pattern;
   }
 }

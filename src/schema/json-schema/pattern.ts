@@ -4,7 +4,8 @@
  * charging their worst case would reject ordinary payloads.
  */
 import { findWithin, PatternTooExpensiveError, StepBudget } from '../../text/regex/backtracking';
-import { CODE_POINT_MAX, ofRanges } from '../../text/regex/char-set';
+import { type CharSet, CODE_POINT_MAX, ofRanges } from '../../text/regex/char-set';
+import { propertyClass } from '../../text/regex/java-classes';
 import {
   type ParsedPattern,
   PatternError,
@@ -25,31 +26,22 @@ const TRANSIENT_STATES_MAX = 100_000;
 /** One step of the backtracking matcher, in steps of a budget. */
 const BACKTRACKING_STEPS = 2;
 
-const CATEGORIES: Readonly<Record<string, string>> = {
-  Letter: 'L',
-  Uppercase_Letter: 'Lu',
-  Lowercase_Letter: 'Ll',
-  Mark: 'M',
-  Number: 'N',
-  Decimal_Number: 'Nd',
-  Punctuation: 'P',
-  Symbol: 'S',
-  Separator: 'Z',
-};
-
-/** JSON Schema specifies ECMAScript's patterns, which have other names for some Unicode properties. */
-const withJavaProperties = (source: string): string =>
-  source.replace(
-    /\\([pP])\{(Script=)?(\w{1,30})\}|\\./gs,
-    (all, letter?: string, script?: string, name = '') => {
-      if (script !== undefined) return `\\${letter}{script=${name}}`;
-      return Object.hasOwn(CATEGORIES, name) ? `\\${letter}{${CATEGORIES[name]}}` : all;
-    },
-  );
+/** JSON Schema specifies ECMAScript's patterns, which have more Unicode properties than Java's, and other names. */
+function classOfProperty(name: string, ignoresCase: boolean): CharSet | null {
+  const ofJava = propertyClass(name, ignoresCase);
+  if (ofJava !== null) return ofJava;
+  const unprefixed = name.replace(/^Is(?=[A-Z])/, '');
+  try {
+    new RegExp(`\\p{${unprefixed}}`, 'u');
+    return { kind: 'property', type: 'binary', name: unprefixed };
+  } catch {
+    return null;
+  }
+}
 
 export class Pattern {
-  /** Why Java would reject the pattern; null if it is valid. */
-  readonly syntaxError: string | null = null;
+  /** Why a new schema may not have the pattern, as the predicate of a sentence; null if it may. */
+  readonly problem: string | null = null;
   /** A string says why the pattern cannot be matched. */
   readonly #parsed: ParsedPattern | string;
   /** null: the pattern backtracks. Built on first use. */
@@ -61,11 +53,13 @@ export class Pattern {
   ) {
     budget.spend(100 + PARSE_STEPS_PER_CHARACTER * source.length);
     try {
-      this.#parsed = parseJavaPattern(withJavaProperties(source));
+      this.#parsed = parseJavaPattern(source, classOfProperty);
     } catch (error) {
       if (!(error instanceof PatternError)) throw error;
       this.#parsed = error.message;
-      if (!(error instanceof UnsupportedPatternError)) this.syntaxError = error.message;
+      const kind =
+        error instanceof UnsupportedPatternError ? 'cannot be matched' : 'is not a valid regular expression';
+      this.problem = `${kind}: ${error.message}`;
     }
   }
 

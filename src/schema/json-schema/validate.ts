@@ -25,6 +25,7 @@ import { clip, typeOf, valueKey } from './values';
 /** One level of a value passes through several schemas: a property, a `oneOf`, a `$ref`. */
 const SCHEMA_DEPTH_MAX = 6 * DEPTH_MAX;
 const FAILURE_STEPS = 4;
+const INDEXED_BRANCHES_MIN = 8;
 
 type Key = string | number;
 
@@ -75,6 +76,30 @@ function sizeProblem(
 ): string | null {
   if (min !== undefined && size < min) return `must have at least ${min} ${unit}, but has ${size}`;
   return max !== undefined && size > max ? `must have at most ${max} ${unit}, but has ${size}` : null;
+}
+
+interface UnionIndex {
+  readonly byConstant: Map<string, SchemaNode[]>;
+  readonly others: SchemaNode[];
+}
+
+const unionIndexes = new WeakMap<readonly SchemaNode[], UnionIndex>();
+
+function indexOfUnion(branches: readonly SchemaNode[], budget: Budget): UnionIndex {
+  const known = unionIndexes.get(branches);
+  if (known !== undefined) return known;
+  const index: UnionIndex = { byConstant: new Map(), others: [] };
+  for (const branch of branches) {
+    const keys = branch.constKey === undefined ? branch.enumKeys : [branch.constKey];
+    if (keys === undefined) index.others.push(branch);
+    for (const key of keys ?? []) {
+      budget.spend(3 + lookUpSteps(key, index.byConstant.size));
+      if (!index.byConstant.has(key)) index.byConstant.set(key, []);
+      index.byConstant.get(key)!.push(branch);
+    }
+  }
+  unionIndexes.set(branches, index);
+  return index;
 }
 
 class Validation {
@@ -304,6 +329,16 @@ class Validation {
     return outermost?.dynamicAnchors.get(dynamicAnchor) ?? target;
   }
 
+  /** An enum whose values have titles is a union of constants, of which only the equal ones can match. */
+  #candidates(branches: readonly SchemaNode[], value: JsonValue): readonly SchemaNode[] {
+    if (branches.length < INDEXED_BRANCHES_MIN) return branches;
+    const { byConstant, others } = indexOfUnion(branches, this.budget);
+    if (byConstant.size === 0) return branches;
+    const key = valueKey(value, this.budget);
+    this.budget.spend(lookUpSteps(key, byConstant.size) + (others.length >> 3));
+    return byConstant.get(key)?.concat(others) ?? branches;
+  }
+
   #checkUnion(
     keyword: 'anyOf' | 'oneOf',
     branches: readonly SchemaNode[],
@@ -312,7 +347,7 @@ class Validation {
   ): Failure | null {
     let matchCount = 0;
     let best: Failure | null = null;
-    for (const branch of branches) {
+    for (const branch of this.#candidates(branches, value)) {
       const failure = this.check(branch, value, evaluated);
       if (failure !== null) {
         if (best === null || failure.progress > best.progress) best = failure;

@@ -22,6 +22,7 @@ import {
   SCALARS,
   type Scope,
   type Service,
+  scopesOf,
   standardOption,
   word,
 } from './model';
@@ -42,6 +43,17 @@ export function printFile(
   const lines = new Printer(isNormalized, omitsExtensions, options, budget).file(file);
   for (const line of lines) budget.spend(1 + Math.floor(line.length / CHARACTERS_PER_STEP));
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** Each message that follows a map entry, with its index. A descriptor has such entries, and a text usually has none. */
+export function printShiftedIndexes(file: ProtoFile): string {
+  const lines = scopesOf(file).flatMap(({ messages }) => {
+    const firstEntry = messages.findIndex(isMapEntry);
+    return messages.flatMap((message, index) =>
+      firstEntry >= 0 && index > firstEntry && !isMapEntry(message) ? `${message.fullName} ${index}` : [],
+    );
+  });
+  return lines.sort().join('\n');
 }
 
 const isGroup = (field: Field): boolean => field.form === 'group';

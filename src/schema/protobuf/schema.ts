@@ -16,7 +16,7 @@ import { Codecs } from './codec';
 import { checkCanRead } from './compatibility';
 import { encodeOptions } from './encode-options';
 import { type LinkedFile, link } from './linker';
-import { printFile } from './printer';
+import { printFile, printShiftedIndexes } from './printer';
 import { findTags } from './tags';
 import { toDescriptor } from './to-descriptor';
 import { checkImports, validate } from './validation';
@@ -29,6 +29,7 @@ export class ProtobufSchema implements ParsedSchema {
 
   print(style: PrintStyle, budget: Budget): string {
     const { linked } = this;
+    if (style === 'shifted_indexes') return printShiftedIndexes(linked.file);
     if (style !== 'serialized') return printFile(linked, style, budget);
     const encoded = encodeOptions(linked, budget);
     const descriptor = toDescriptor(linked.file, (options) => encoded.get(options), budget);

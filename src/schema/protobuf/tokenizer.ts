@@ -8,6 +8,7 @@ const IDENTIFIER = /[A-Za-z_]\w*/y;
 const STORED_IDENTIFIER = /[A-Za-z_][\w-]*/y;
 const NUMBER = /0[xX][\da-fA-F]+|0[0-7]+|(?:(?:0|[1-9]\d*)(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?/y;
 const WORD_REST = /[\w.]*/y;
+const LINE_REST = /[^\r\n]*/y;
 const BYTE_ORDER_MARK = '\xef\xbb\xbf';
 const STEPS_PER_TOKEN = 20;
 const BYTES_PER_STEP = 4;
@@ -95,7 +96,8 @@ export class Tokenizer {
   error(message: string): SchemaError {
     let [line, lineStart] = [1, 0];
     for (let at = 0; at < this.#start; at++) {
-      if (this.#source[at] !== '\n') continue;
+      const character = this.#source[at];
+      if (character !== '\n' && (character !== '\r' || this.#source[at + 1] === '\n')) continue;
       line++;
       lineStart = at + 1;
     }
@@ -108,8 +110,7 @@ export class Tokenizer {
       const code = source.charCodeAt(this.#end);
       if (code === 0x20 || (code >= 0x09 && code <= 0x0d)) this.#end++;
       else if (code !== 0x2f) return;
-      else if (source[this.#end + 1] === '/')
-        this.#end = source.indexOf('\n', this.#end) + 1 || source.length;
+      else if (source[this.#end + 1] === '/') this.#match(LINE_REST);
       else if (source[this.#end + 1] === '*') {
         this.#start = this.#end;
         this.#end = source.indexOf('*/', this.#start + 2) + 2;

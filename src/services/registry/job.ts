@@ -105,11 +105,7 @@ export async function runSchemaJob(
   const budget = new Budget(stepsMax, 'the schema');
   try {
     const format = await formatOf(job.type);
-    const schema = format.parse(job.source, {
-      isNew: job.isNew,
-      requiresImports: job.requiresImports,
-      budget,
-    });
+    const schema = parseSubmitted(format, job, budget);
     const printed = job.style && schema.print(job.style, budget);
     const digests = job.digestStyles.map((style) =>
       digestOf(style === job.style ? printed! : schema.print(style, budget)),
@@ -125,6 +121,25 @@ export async function runSchemaJob(
       return { kind: error.limit === 'budget' ? 'over-budget' : 'invalid', message: error.message };
     if (error instanceof SchemaError) return { kind: 'invalid', message: error.message };
     throw error;
+  }
+}
+
+/** If only a rule for new schemas is broken, the error says how to register the schema nevertheless. */
+function parseSubmitted(
+  format: SchemaFormat,
+  { isNew, requiresImports, source }: SchemaJob,
+  budget: Budget,
+): ParsedSchema {
+  try {
+    return format.parse(source, { isNew, requiresImports, budget });
+  } catch (error) {
+    if (!isNew || !(error instanceof SchemaError)) throw error;
+    try {
+      format.parse(source, { isNew: false, requiresImports, budget }).print('normalized', budget);
+    } catch (lenientError) {
+      throw lenientError instanceof SchemaError ? error : lenientError;
+    }
+    throw new SchemaError(`${error.message} (the config validateNewSchemas=false turns this check off)`);
   }
 }
 

@@ -9,6 +9,7 @@ import {
   withoutVersionProperty,
 } from './state/content';
 import { RegistryError } from './state/errors';
+import { digestOf } from './state/guid';
 import type { SchemaContent, StoredSchema, SubjectVersion } from './state/types';
 import type { RegistryView } from './state/view';
 import type { Work } from './work';
@@ -19,6 +20,8 @@ interface Forms {
   readonly normalized: string;
   /** Normalized, with Avro references inlined. */
   readonly resolved: string;
+  /** Only for Protobuf. Records name their message by index, so two forms are equal only if these are too. */
+  readonly shiftedIndexes: string | undefined;
 }
 
 /** A client's schema, parsed and printed. */
@@ -36,14 +39,28 @@ export interface Search {
   readonly normalize: boolean;
 }
 
-const stylesOf = ({ schemaType, references }: SchemaContent): readonly PrintStyle[] =>
-  schemaType === 'AVRO' && references.length > 0
+function stylesOf({ schemaType, references }: SchemaContent): readonly PrintStyle[] {
+  if (schemaType === 'PROTOBUF') return ['plain', 'normalized', 'shifted_indexes'];
+  return schemaType === 'AVRO' && references.length > 0
     ? ['plain', 'normalized', 'resolved_normalized']
     : ['plain', 'normalized'];
-
-function formsOf([plain, normalized, resolved]: readonly string[]): Forms {
-  return { plain: plain!, normalized: normalized!, resolved: resolved ?? normalized! };
 }
+
+function formsOf(content: SchemaContent, digests: readonly string[]): Forms {
+  const digest = (style: PrintStyle): string | undefined => digests[stylesOf(content).indexOf(style)];
+  return {
+    plain: digest('plain')!,
+    normalized: digest('normalized')!,
+    resolved: digest('resolved_normalized') ?? digest('normalized')!,
+    shiftedIndexes: digest('shifted_indexes'),
+  };
+}
+
+const NONE_SHIFTED = digestOf('');
+
+/** Some clients that normalize count map entries and others do not, so then no index may depend on them. */
+const keepsIndexes = (stored: Forms, sent: Forms, normalize: boolean): boolean =>
+  stored.shiftedIndexes === sent.shiftedIndexes && (!normalize || sent.shiftedIndexes === NONE_SHIFTED);
 
 interface PrepareOptions {
   readonly isNew: boolean;
@@ -67,7 +84,7 @@ export async function prepare(
     digestStyles: stylesOf(content),
     check: null,
   });
-  const forms = formsOf(digests);
+  const forms = formsOf(content, digests);
   return {
     content: { ...content, schema: printed! },
     source,
@@ -113,7 +130,9 @@ export class Matcher {
       if (!hasSameMetadata(content, version)) continue;
       const stored = await this.#formsOf(state, work, schema);
       if (stored === null) continue;
-      const ignoresOrder = schemaType === 'AVRO' || (schemaType === 'PROTOBUF' && search.isLookUp);
+      const ignoresOrder =
+        schemaType === 'AVRO' ||
+        (schemaType === 'PROTOBUF' && search.isLookUp && keepsIndexes(stored, forms, search.normalize));
       if (stored.plain === forms.plain || (ignoresOrder && stored.normalized === forms.normalized))
         return version;
       if (schemaType === 'AVRO' && stored.resolved === forms.resolved) return version;
@@ -123,7 +142,8 @@ export class Matcher {
 
   /** Saves parsing a schema that was just registered. */
   remember(schema: StoredSchema, { forms }: Candidate): void {
-    this.#forms.set(schema, forms);
+    // Otherwise the stored text may have lost its map entries by being normalized.
+    if ((forms.shiftedIndexes ?? NONE_SHIFTED) === NONE_SHIFTED) this.#forms.set(schema, forms);
   }
 
   async #formsOf(state: RegistryView, work: Work, schema: StoredSchema): Promise<Forms | null> {
@@ -145,7 +165,7 @@ export class Matcher {
       digestStyles,
       check: null,
     });
-    const forms = result.kind === 'done' ? formsOf(result.digests) : null;
+    const forms = result.kind === 'done' ? formsOf(schema, result.digests) : null;
     this.#forms.set(schema, forms);
     return forms;
   }

@@ -1,4 +1,5 @@
 /** The steps of a look-up and of a registration that come before the write. */
+import { isOversized } from '../../schema/text-size';
 import { findIncompatibilities } from './compatibility';
 import { type Candidate, findExact, type Matcher, prepare } from './matching';
 import type { RegisterOptions, SchemaInput } from './schemas';
@@ -129,7 +130,8 @@ export class Submission {
     }
     const messages = isImport ? [] : await this.#check(candidate, this.#live);
     if (messages.length > 0) {
-      const message = `The schema is incompatible with an earlier schema of subject "${subject}", details: [${messages.join(', ')}]`;
+      // Users' tests match Confluent's wording.
+      const message = `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${messages.join(', ')}]`;
       throw new RegistryError(RegistryErrorCode.INCOMPATIBLE_SCHEMA, message);
     }
     if (!isImport && version > 0 && version !== next)
@@ -183,6 +185,7 @@ export class Submission {
   /** Within one submission, contents that are not empty differ only in metadata and rules. */
   async #prepare(content: SchemaContent, isNew: boolean): Promise<Candidate> {
     const { state, work } = this.services;
+    if (this.#printed === null && isOversized(content.schema, RECORD_SIZE_BYTES_MAX)) throw schemaTooLarge();
     if (this.#printed === null || isNew) {
       const source = resolveSource(state, contextOf(this.subject), content, isNew);
       this.#printed = await prepare(work, content, source, {
@@ -191,6 +194,8 @@ export class Submission {
         normalize: this.#normalize,
       });
     }
+    if (isNew && isEmpty(this.#printed.content))
+      throw invalidSchema('the schema has only comments; check that its line ends were kept');
     return { ...this.#printed, content: { ...content, schema: this.#printed.content.schema } };
   }
 

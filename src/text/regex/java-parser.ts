@@ -69,9 +69,9 @@ const anchors: Readonly<Record<string, Anchor>> = {
 };
 
 /** @throws PatternError */
-export function parseJavaPattern(source: string): ParsedPattern {
+export function parseJavaPattern(source: string, classOfProperty = propertyClass): ParsedPattern {
   if (source.length > LENGTH_MAX) throw new PatternError(`it is longer than ${LENGTH_MAX} characters`);
-  return new Parser(withoutQuotations(source)).parse();
+  return new Parser(withoutQuotations(source), classOfProperty).parse();
 }
 
 /** Like Java, replaces `\Q...\E` with escapes before parsing. */
@@ -94,7 +94,10 @@ class Parser {
   #groupCount = 0;
   readonly #groupsByName = new Map<string, number>();
 
-  constructor(source: string) {
+  constructor(
+    source: string,
+    private readonly classOfProperty: typeof propertyClass,
+  ) {
     this.#source = source;
   }
 
@@ -279,7 +282,7 @@ class Parser {
     }
     const property = this.#take(/([pP])(?:\{([^}]*)\}|([A-Z]))/y);
     if (property !== null) {
-      const set = propertyClass(property[2] ?? property[3]!, this.#has('i'));
+      const set = this.classOfProperty(property[2] ?? property[3]!, this.#has('i'));
       if (set === null) throw unsupported(`the character property \\${property[0]}`);
       return property[1] === 'P' ? complement(set) : set;
     }

@@ -60,7 +60,7 @@ test.each([
 
 test('a stream gives the same objects wherever it is cut', () => {
   const objects = ['{"a":"}\\"\\\\"}', '{}', '{"é":[{}]}'];
-  const bytes = Buffer.from(` ${objects[0]}\r\n${objects[1]}${objects[2]}\n`);
+  const bytes = Buffer.from(`\ufeff ${objects[0]}\r\n\ufeff${objects[1]}${objects[2]}\n`);
   for (let cut = 0; cut <= bytes.length; cut++) {
     const stream = new ObjectStream(20);
     const found = [...stream.add(bytes.subarray(0, cut)), ...stream.add(bytes.subarray(cut))];

@@ -164,6 +164,28 @@ describe('schema ids', () => {
     }
   });
 
+  test.each<[string, (id: number) => Partial<NewRecord>]>([
+    ['a prefix', (id) => ({ value: Buffer.of(0, 0, 0, 0, 0, 0, 0, 0, id) })],
+    [
+      'a header',
+      (id) => ({
+        value: Buffer.of(2),
+        headers: [{ key: 'apicurio.value.globalId', value: Buffer.of(0, 0, 0, 0, 0, 0, 0, id) }],
+      }),
+    ],
+  ])('a known id of Apicurio in %s needs no turn, and another one beside it is found', async (_, record) => {
+    const setup = new Setup();
+    await setup.register('t-value');
+    await setup.local.registry.catchUp();
+    expect([await setup.check(ID, [record(1), null, record(1)]), setup.turnCount]).toEqual([null, 0]);
+    expect(await setup.errors(ID, [record(1), record(2)])).toEqual([
+      '1 value: schema id 2 is not registered',
+    ]);
+    expect(await setup.errors(ID, [record(1), Buffer.of(2)])).toEqual([
+      expect.stringMatching(/^1 .*no schema id/),
+    ]);
+  });
+
   test('a soft-deleted version passes, and a permanently deleted one does not', async () => {
     const setup = new Setup();
     await setup.register('t-value');
@@ -293,6 +315,16 @@ describe('payloads', () => {
       '0 value: field tags[17000]: expected integer, found string',
     ]);
     expect(setup.local.tasks).toEqual(['validate', 'validate+schema']);
+  });
+
+  test('costly payloads take several turns on the thread, which end with the first invalid one', async () => {
+    const setup = new Setup();
+    await setup.register('t-value');
+    const [valid, invalid] = [1, 'a'].map((last) => json(1, { tags: [...Array(70_000).fill(1), last] }));
+    expect(await setup.errors(PAYLOAD, [valid!, invalid!, invalid!])).toEqual([
+      expect.stringMatching(/^1 value/),
+    ]);
+    expect(setup.local.tasks).toEqual(['validate', 'validate+schema', 'validate']);
   });
 
   test('a schema that is too costly for the event loop is sent to the thread once, and payloads together', async () => {
