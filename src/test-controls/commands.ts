@@ -26,6 +26,7 @@ const topic = value('text', 'Topic');
 const group = value('text', 'Group id');
 const node = value('number', 'Its node.id');
 const faultId = value('number', 'The id that `fault` returned');
+const dryRun = value('flag', 'List the partitions with records that are affected, and change nothing');
 const timeout = value(
   'duration',
   'Real time to wait: milliseconds, or a duration such as 5s; by default 30s',
@@ -69,9 +70,9 @@ export const words: Readonly<Record<string, TestCommand>> = {
   'apply-retention': {
     describe: 'Apply retention now',
     first: '[topic]',
-    values: { topic },
+    values: { topic, dryRun },
   },
-  compact: { describe: 'Compact a topic now', first: 'topic', values: { topic } },
+  compact: { describe: 'Compact a topic now', first: 'topic', values: { topic, dryRun } },
   fault: { describe: 'Inject a fault', values: ruleValues },
   faults: { describe: 'List the injected faults and their counters', values: {} },
   'remove-fault': {
@@ -102,7 +103,7 @@ export const words: Readonly<Record<string, TestCommand>> = {
   'start-node': { describe: 'Start a stopped node on its port and data', first: 'node', values: { node } },
   snapshot: { describe: 'Save a snapshot of the data', first: 'name', values: { name: state } },
   snapshots: { describe: 'List the snapshots', values: {} },
-  restore: { describe: 'Restore a snapshot', first: 'name', values: { name: state } },
+  restore: { describe: 'Restore a snapshot', first: 'name', values: { name: state, dryRun } },
   record: { describe: 'Start recording client requests', values: {} },
   recorded: { describe: 'Stop recording, and print the recording', values: {} },
   replay: {
@@ -123,5 +124,5 @@ export const words: Readonly<Record<string, TestCommand>> = {
       disk: value('flag', 'Disk usage by topic'),
     },
   },
-  reset: { describe: 'Delete all data and faults, and return to real time', values: {} },
+  reset: { describe: 'Delete all data and faults, and return to real time', values: { dryRun } },
 };

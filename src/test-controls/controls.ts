@@ -4,7 +4,8 @@
  * only forward commands to it.
  */
 import type { RunningBroker } from '../broker/broker';
-import { type ExplainSubject, explain } from '../client/admin/explain';
+import { comparePartitions, type LogRange, partitionKey } from '../client/admin/offsets';
+import { type ExplainSubject, explain } from '../client/status/explain';
 import type { BrokerConfig } from '../config/broker-config';
 import type { Handler } from '../handlers/handler';
 import type { Host } from '../host/host';
@@ -315,6 +316,23 @@ export class TestControls implements Controlled {
     });
   }
 
+  /** The partitions of one topic, or of all, that have records on a running broker. */
+  logsWithRecords(only?: string): readonly LogRange[] {
+    this.#knownTopic(only);
+    const logs = runningOf(this.#brokers.brokers)
+      .flatMap(({ upkeep }) => upkeep.replicas())
+      .map(({ highWatermark, index, startOffset, topicName }) => ({
+        topic: topicName,
+        partition: index,
+        startOffset,
+        endOffset: highWatermark,
+      }))
+      .filter(({ endOffset, startOffset, topic }) => topic === (only ?? topic) && startOffset < endOffset)
+      // Of the replicas of a partition, the map keeps the one that is furthest ahead.
+      .sort((left, right) => comparePartitions(left, right) || left.endOffset - right.endOffset);
+    return [...new Map(logs.map((log) => [partitionKey(log), log])).values()];
+  }
+
   /** Applies time and size retention without waiting for the next check. */
   applyRetention(topic?: string): Promise<void> {
     return this.#next(async () => {
@@ -370,14 +388,19 @@ export class TestControls implements Controlled {
     return this.#brokers.storages[0]!.names();
   }
 
+  /** @throws TestControlError  if there is no such snapshot. */
+  async checkSnapshot(name: string): Promise<void> {
+    const names = await this.snapshots();
+    if (!names.includes(name))
+      throw new TestControlError(
+        `restore: there is no state ${JSON.stringify(name)}${names.length === 0 ? '' : `, only ${names.join(', ')}`}`,
+      );
+  }
+
   /** Restores the saved data and clock offset. Clients see a broker restart. */
   restore(name: string): Promise<void> {
     return this.#next(async () => {
-      const names = await this.snapshots();
-      if (!names.includes(name))
-        throw new TestControlError(
-          `restore: there is no state ${JSON.stringify(name)}${names.length === 0 ? '' : `, only ${names.join(', ')}`}`,
-        );
+      await this.checkSnapshot(name);
       await this.#exchange(name);
     });
   }

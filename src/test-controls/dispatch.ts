@@ -102,6 +102,22 @@ const commands: Readonly<
   ),
 };
 
+/** What the commands that delete records would do. */
+const dryRunMessages: Readonly<Record<string, string>> = {
+  'apply-retention': 'Retention would be applied to these partitions',
+  compact: 'These partitions would be compacted',
+  restore: 'The snapshot would replace all data, including these partitions',
+  reset: 'All data would be deleted, including these partitions',
+};
+
+async function dryRun(controls: TestControls, command: string, { name, topic }: Values): Promise<Result> {
+  if (command === 'restore') await controls.checkSnapshot(name as string);
+  const partitions = controls.logsWithRecords(topic as string | undefined);
+  const obstacle = command === 'compact' ? controls.compactionWarning(topic as string) : null;
+  const message = `Dry run: nothing was changed. ${obstacle ?? dryRunMessages[command]}`;
+  return { message, partitions: obstacle === null ? partitions : [] };
+}
+
 /** @throws TestControlError, FaultRuleError, WaitTimeoutError */
 export async function say(controls: TestControls, command: string, args: unknown): Promise<Result> {
   if (!Object.hasOwn(words, command))
@@ -109,10 +125,9 @@ export async function say(controls: TestControls, command: string, args: unknown
   if (typeof args !== 'object' || args === null || Array.isArray(args))
     throw new TestControlError(`${command}: expected an object with its arguments`);
   // A fault rule does its own validation.
-  return commands[command]!(
-    controls,
-    command === 'fault' ? (args as Values) : checked(command, args as Values),
-  );
+  if (command === 'fault') return commands.fault!(controls, args as Values);
+  const values = checked(command, args as Values);
+  return values.dryRun ? dryRun(controls, command, values) : commands[command]!(controls, values);
 }
 
 /** A number where text is expected, such as the topic 2024, becomes text. */

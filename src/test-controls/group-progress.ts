@@ -3,14 +3,14 @@ import { ErrorCode } from '../../protocol';
 import { findGroup, type GroupDescription } from '../client/admin/group-descriptions';
 import { type GroupOffset, groupOffsets } from '../client/admin/lag';
 import {
-  endOffsets,
+  logRanges,
+  offsetsByKey,
   partitionKey,
   partitionName,
-  startOffsets,
   type TopicPartition,
 } from '../client/admin/offsets';
 import type { Cluster } from '../client/cluster';
-import { Reader } from '../client/consume/reader';
+import { firstRecordFinder, measureLags } from '../client/status/unread';
 import { counted } from '../text/counted';
 
 /** `state` describes what was seen, whether or not the condition holds. */
@@ -19,8 +19,6 @@ export interface Observation {
   readonly state: string;
 }
 
-/** A longer distance to the end is not searched for transaction markers. */
-const MARKERS_MAX = 1_000;
 const PARTITIONS_SHOWN = 10;
 
 export const noGroup = (group: string): Observation => ({
@@ -96,43 +94,19 @@ async function describeLags(
   partitions: readonly TopicPartition[],
   offsets: readonly GroupOffset[],
 ): Promise<readonly string[]> {
-  const starts = await startOffsets(cluster, partitions);
-  const ends = await endOffsets(cluster, partitions);
-  const stored = new Map(offsets.map((offset) => [partitionKey(offset), offset]));
-  const texts: string[] = [];
-  for (const partition of partitions) {
-    const key = partitionKey(partition);
-    const own = stored.get(key);
-    const endOffset = ends.get(key)!;
+  const stored = offsetsByKey(offsets);
+  const unset = partitions
+    .filter((one) => !stored.has(partitionKey(one)))
+    .map((one) => ({ ...one, offset: 0 }));
+  const logs = await logRanges(cluster, partitions);
+  const lags = await measureLags(logs, [...offsets, ...unset], firstRecordFinder(cluster));
+  return [...lags].flatMap(([key, unread]) => {
+    const { endOffset, lag } = unread;
+    const offset = stored.get(key);
     // The group would skip the next records, or reset its position.
-    if (own !== undefined && own.offset > endOffset) {
-      texts.push(`${partitionName(partition)} has offset ${own.offset}, beyond its end ${endOffset}`);
-      continue;
-    }
-    const offset = Math.max(own?.offset ?? 0, starts.get(key)!);
-    // A share group acknowledges records out of order, so only the broker knows its lag.
-    const lag = (own !== undefined && 'lag' in own ? own.lag : null) ?? endOffset - offset;
-    if (lag <= 0 || !(await hasRecords(cluster, partition, offset, endOffset))) continue;
-    const position = own === undefined ? 'no offset' : `offset ${own.offset}`;
-    texts.push(`${partitionName(partition)} has lag ${lag} (${position}, end ${endOffset})`);
-  }
-  return texts;
-}
-
-/** Many clients commit the offset after their last record, which leaves the marker of its transaction as lag. */
-async function hasRecords(
-  cluster: Cluster,
-  partition: TopicPartition,
-  offset: number,
-  endOffset: number,
-): Promise<boolean> {
-  if (endOffset - offset > MARKERS_MAX) return true;
-  const position = { ...partition, offset, endOffset };
-  const options = { isolation: 'read_uncommitted', waitMs: 0, partitionSizeBytesMax: 4_096 } as const;
-  const reader = new Reader(cluster, [position], options);
-  while (!reader.isAtEnd) {
-    const before = position.offset;
-    if ((await reader.poll()).length > 0 || position.offset === before) return true;
-  }
-  return false;
+    if (offset !== undefined && offset > endOffset)
+      return `${partitionName(unread)} has offset ${offset}, beyond its end ${endOffset}`;
+    const position = offset === undefined ? 'no offset' : `offset ${offset}`;
+    return lag === 0 ? [] : `${partitionName(unread)} has lag ${lag} (${position}, end ${endOffset})`;
+  });
 }

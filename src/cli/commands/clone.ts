@@ -1,10 +1,11 @@
 /** `pyralog clone`: copies topics of any Kafka broker into a folder that `--seed` loads. */
 import type { Argv } from 'yargs';
+import { POINT_HELP } from '../../client/admin/points';
 import type { RegistryClient } from '../../client/registry/registry-client';
 import { isRegistrySetting } from '../../client/registry/registry-settings';
 import { printable } from '../../text/printable';
 import { tell } from './output';
-import { offsetsAt, POINT_HELP, parsePoint } from './points';
+import { offsetsWithin, parsePoint } from './points';
 import { namesRegistry, type RegistryArguments, withRegistry, withRegistryOptions } from './registry-options';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
 
@@ -78,8 +79,8 @@ async function clone(
         : cluster.retryingOn(name, async (topic) => {
             const indexes = topic.partitions.map(({ index }) => index);
             return {
-              from: await offsetsAt(cluster, topic, from, indexes),
-              until: await offsetsAt(cluster, topic, until, indexes),
+              from: await offsetsWithin(cluster, topic, from, indexes),
+              until: await offsetsWithin(cluster, topic, until, indexes),
             };
           }),
     registry,

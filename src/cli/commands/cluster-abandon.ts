@@ -2,7 +2,9 @@
 import type { Argv } from 'yargs';
 import { ElectLeadersRequest, ElectLeadersResponse, ErrorCode } from '../../../protocol';
 import { check } from '../../client/errors';
+import { dryRunOption, tellDryRun } from './dry-run';
 import { parsePartitions, type Session, withSessionOptions } from './session';
+import { chosenPartitions } from './topic';
 
 const UNCLEAN = 1;
 
@@ -13,14 +15,33 @@ export const abandonCommand = (command: Argv) =>
       alias: 'p',
       type: 'string',
       describe: 'Only these partitions, for example 0,2,5-7; by default all without a leader',
-    });
+    })
+    .option('dry-run', dryRunOption);
 
-export async function abandon(session: Session, topic: string, chosen: string | undefined): Promise<void> {
+export async function abandon(
+  session: Session,
+  topic: string,
+  chosen: string | undefined,
+  isDryRun = false,
+): Promise<void> {
   const { cluster } = session;
   const { timeoutMs } = cluster;
   // Unlike `cluster.topic`, this does not wait for leaders, which these partitions lack.
   const described = (await cluster.describe([topic])).topics[0]!;
   check(described.errorCode, `Topic ${topic}`);
+  if (isDryRun) {
+    const leaderless = chosenPartitions(described, '--partitions', chosen).filter(
+      (index) => described.partitions[index]!.leaderId < 0,
+    );
+    await session.show({ topic, leaderless }, async () => {
+      for (const index of leaderless)
+        await session.line(
+          `${topic}-${index} has no leader. If all its replicas have lost their disks, it would start again at offset 0`,
+        );
+      if (leaderless.length === 0) await session.line('No partition would be restarted');
+    });
+    return tellDryRun();
+  }
   const partitions =
     parsePartitions('--partitions', chosen) ?? described.partitions.map(({ index }) => index);
   const response = await (await cluster.any()).send(

@@ -67,7 +67,7 @@ export function clusterCommand(command: Argv): Argv {
       'abandon <topic>',
       'Restart, empty, the partitions whose disks are all lost',
       abandonCommand,
-      (argv) => inSession(argv, (session) => abandon(session, argv.topic, argv.partitions)),
+      (argv) => inSession(argv, (session) => abandon(session, argv.topic, argv.partitions, argv.dryRun)),
     )
     .command(
       'backup <dir> <to>',

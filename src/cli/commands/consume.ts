@@ -1,5 +1,6 @@
 /** `pyralog consume TOPIC...`: prints records, with a group or without one. */
 import type { Argv } from 'yargs';
+import { POINT_HELP } from '../../client/admin/points';
 import type { ReadRecord } from '../../client/consume/reader';
 import { recordJson } from '../../client/consume/record-lines';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
@@ -9,7 +10,7 @@ import { printable } from '../../text/printable';
 import { consumeRecords, Ending } from './consume-records';
 import { type OnUndecodable, RecordDecoder } from './decode-records';
 import { ArgumentError, tell, write } from './output';
-import { POINT_HELP, parsePoint } from './points';
+import { parsePoint } from './points';
 import { FORMAT_HELP, recordFormat } from './record-format';
 import { namesRegistry, type RegistryArguments, withRegistry, withRegistryOptions } from './registry-options';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';

@@ -1,6 +1,6 @@
 /** `pyralog explain`: says why a group, a topic or a transaction is in its state, or what uses the disks. */
 import type { Argv } from 'yargs';
-import { type ExplainSubject, explain } from '../../client/admin/explain';
+import { type ExplainSubject, explain } from '../../client/status/explain';
 import { ArgumentError } from './output';
 import { inSession, type SessionArguments, withSessionOptions } from './session';
 

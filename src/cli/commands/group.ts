@@ -1,12 +1,23 @@
 /** `pyralog group …` */
 import type { Argv } from 'yargs';
-import { findGroup } from '../../client/admin/group-descriptions';
-import { commitOffsets, deleteGroup, listGroups } from '../../client/admin/groups';
-import { describeGroupLag, type GroupLag, groupOffsets } from '../../client/admin/lag';
-import { moveShareGroup } from '../../client/admin/share-groups';
-import type { Cluster, Topic } from '../../client/cluster';
-import { ArgumentError } from './output';
-import { offsetsAt, POINT_HELP, parsePoint } from './points';
+import { ErrorCode } from '../../../protocol';
+import { deleteGroup, listGroups } from '../../client/admin/groups';
+import {
+  logRanges,
+  offsetsByKey,
+  partitionKey,
+  partitionName,
+  type TopicPartition,
+} from '../../client/admin/offsets';
+import { POINT_HELP } from '../../client/admin/points';
+import { applyOffsetReset, planOffsetReset, readGroupState } from '../../client/admin/reset-offsets';
+import type { Cluster } from '../../client/cluster';
+import { ResponseError } from '../../client/errors';
+import { describeGroupLag, type GroupLag } from '../../client/status/group-lag';
+import { counted } from '../../text/counted';
+import { dryRunOption, tellDryRun } from './dry-run';
+import { ArgumentError, tell } from './output';
+import { parseTarget } from './points';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
 import { chosenPartitions } from './topic';
 
@@ -30,8 +41,10 @@ export function groupCommand(command: Argv): Argv {
       'delete <name...>',
       'Delete empty groups and their offsets',
       (own) =>
-        own.positional('name', { type: 'string', array: true, demandOption: true, describe: 'Groups' }),
-      (argv) => inSession(argv, (session) => remove(session, argv.name)),
+        own
+          .positional('name', { type: 'string', array: true, demandOption: true, describe: 'Groups' })
+          .option('dry-run', dryRunOption),
+      (argv) => inSession(argv, (session) => (argv.dryRun ? previewRemoval : remove)(session, argv.name)),
     )
     .command(
       'seek <name>',
@@ -50,11 +63,7 @@ export function groupCommand(command: Argv): Argv {
             describe: 'TOPIC or TOPIC:0,2,5-7; may be repeated',
             defaultDescription: 'every partition with a committed offset',
           })
-          .option('dry-run', {
-            type: 'boolean',
-            default: false,
-            describe: 'Show the new offsets without committing them',
-          })
+          .option('dry-run', dryRunOption)
           .conflicts('to', 'to-group'),
       (argv) => inSession(argv, (session) => seek(session, argv)),
     )
@@ -87,16 +96,18 @@ async function describe(session: Session, names: readonly string[]): Promise<voi
     }
   }
   const described = groups.map(toOutput);
-  await session.show(described, async () => {
-    for (const [at, { group, state, protocol, members, places }] of described.entries()) {
+  // `places` is the earlier name of `partitions`.
+  const json = described.map((one) => ({ ...one, places: one.partitions }));
+  await session.show(json, async () => {
+    for (const [at, { group, state, protocol, members, partitions }] of described.entries()) {
       if (at > 0) await session.line('');
       const lag = groups[at]!.totalLag;
       const assignor = protocol === '' ? '' : `  assignor ${protocol}`;
       await session.line(`${group}  state ${state}  members ${members}${assignor}  lag ${lag}`);
-      if (places.length === 0) continue;
+      if (partitions.length === 0) continue;
       await session.table(
         ['TOPIC', 'PARTITION', 'COMMITTED', 'END', 'LAG', 'MEMBER', 'CLIENT', 'HOST'],
-        places.map((topicPartition) => [
+        partitions.map((topicPartition) => [
           topicPartition.topic,
           topicPartition.partition,
           topicPartition.committed,
@@ -107,6 +118,8 @@ async function describe(session: Session, names: readonly string[]): Promise<voi
           topicPartition.host,
         ]),
       );
+      for (const one of partitions)
+        if (one.note !== null && one.committed !== null) tell(`${partitionName(one)}: ${one.note}\n`);
     }
   });
 }
@@ -117,12 +130,13 @@ const toOutput = ({ assignor, group, members, partitions, state }: GroupLag) => 
   state,
   protocol: assignor,
   members: members.length,
-  places: partitions.map(({ endOffset, lag, members, offset, partition, topic }) => ({
+  partitions: partitions.map(({ endOffset, lag, members, note, offset, partition, topic }) => ({
     topic,
     partition,
     committed: offset,
     end: endOffset,
     lag,
+    note,
     member: joinDistinct(members.map(({ memberId }) => memberId)),
     clientId: joinDistinct(members.map(({ clientId }) => clientId)),
     host: joinDistinct(members.map(({ host }) => host.replace(/^\//, ''))),
@@ -144,10 +158,23 @@ async function remove(session: Session, names: readonly string[]): Promise<void>
   });
 }
 
-interface Move {
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
+async function previewRemoval(session: Session, names: readonly string[]): Promise<void> {
+  const rows: { group: string; result: string; offsets: number }[] = [];
+  for (const group of names) {
+    try {
+      const { exists, obstacle, offsets } = await readGroupState(session.cluster, group);
+      if (!exists) throw new ResponseError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${group}`);
+      if (obstacle !== null) throw new ResponseError(ErrorCode.NON_EMPTY_GROUP, `Group ${group}`, obstacle);
+      rows.push({ group, result: 'would be deleted', offsets: offsets.length });
+    } catch (error) {
+      session.failed(error);
+    }
+  }
+  await session.show(rows, async () => {
+    for (const { group, offsets, result } of rows)
+      await session.line(`${group} ${result}, with ${counted(offsets, 'offset')}`);
+  });
+  tellDryRun();
 }
 
 async function seek(
@@ -157,41 +184,33 @@ async function seek(
     readonly to: string | undefined;
     readonly toGroup: string | undefined;
     readonly topic: readonly string[];
-    readonly dryRun: boolean;
+    readonly dryRun: boolean | undefined;
   },
 ): Promise<void> {
   const { cluster } = session;
   if (argv.to === undefined && argv.toGroup === undefined)
     throw new ArgumentError('Missing target: --to POINT or --to-group GROUP');
-  const group = await findGroup(cluster, argv.name);
-  const known = await groupOffsets(cluster, argv.name, group);
-  const source =
-    argv.toGroup === undefined
-      ? known
-      : await groupOffsets(cluster, argv.toGroup, await findGroup(cluster, argv.toGroup));
-  const chosen = await chosenTopics(cluster, argv.topic, source);
+  const point = argv.to === undefined ? null : parseTarget(argv.to);
+  const state = await readGroupState(cluster, argv.name);
+  const source = argv.toGroup === undefined ? state : await readGroupState(cluster, argv.toGroup);
+  const chosen = argv.topic.length === 0 ? source.offsets : await partitionsNamed(cluster, argv.topic);
   if (chosen.length === 0)
-    throw new ArgumentError(
-      `Group ${argv.toGroup ?? argv.name} has no committed offsets: specify topics with --topic`,
-    );
-  const moves: Move[] = [];
-  for (const { topic, indexes } of chosen) {
-    const offsets =
-      argv.to === undefined
-        ? new Map(source.filter((one) => one.topic === topic.name).map((one) => [one.partition, one.offset]))
-        : await offsetsAt(cluster, topic, parsePoint('--to', argv.to, Date.now()), indexes);
-    for (const partition of indexes) {
-      const offset = offsets.get(partition);
-      if (offset !== undefined) moves.push({ topic: topic.name, partition, offset });
-    }
-  }
-  if (!argv.dryRun)
-    await (group?.type === 'share' ? moveShareGroup : commitOffsets)(cluster, argv.name, moves);
-  const before = new Map(known.map(({ topic, partition, offset }) => [`${topic} ${partition}`, offset]));
-  const rows = moves.map(({ topic, partition, offset }) => ({
+    throw new ArgumentError(`Group ${source.group} has no committed offsets: specify topics with --topic`);
+  const offsets = offsetsByKey(source.offsets);
+  const logs = await logRanges(
+    cluster,
+    chosen.filter((one) => point !== null || offsets.has(partitionKey(one))),
+  );
+  if (logs.length === 0)
+    throw new ArgumentError(`Group ${source.group} has no committed offsets in these partitions`);
+  const plan = await planOffsetReset(cluster, state, logs, point ?? { kind: 'offsets', offsets });
+  if (!argv.dryRun) await applyOffsetReset(cluster, plan);
+  else if (state.obstacle !== null) tell(`Warning: ${state.obstacle}\n`);
+  for (const warning of plan.warnings) tell(`Warning: ${warning}\n`);
+  const rows = plan.moves.map(({ before, offset, partition, topic }) => ({
     topic,
     partition,
-    before: before.get(`${topic} ${partition}`) ?? null,
+    before,
     after: offset,
   }));
   await session.show(rows, () =>
@@ -200,28 +219,19 @@ async function seek(
       rows.map((row) => [row.topic, row.partition, row.before, row.after]),
     ),
   );
+  if (argv.dryRun) tellDryRun();
 }
 
-async function chosenTopics(
+/** Resolves arguments such as `orders` and `orders:0,2`. */
+async function partitionsNamed(
   cluster: Cluster,
   args: readonly string[],
-  known: readonly Omit<Move, 'offset'>[],
-): Promise<readonly { readonly topic: Topic; readonly indexes: readonly number[] }[]> {
-  if (args.length > 0) {
-    return Promise.all(
-      args.map(async (word) => {
-        const colon = word.indexOf(':');
-        const topic = await cluster.topic(colon < 0 ? word : word.slice(0, colon));
-        const text = colon < 0 ? undefined : word.slice(colon + 1);
-        return { topic, indexes: chosenPartitions(topic, '--topic', text) };
-      }),
-    );
-  }
-  const names = [...new Set(known.map(({ topic }) => topic))];
-  return Promise.all(
-    names.map(async (name) => ({
-      topic: await cluster.topic(name),
-      indexes: known.filter(({ topic }) => topic === name).map(({ partition }) => partition),
-    })),
-  );
+): Promise<readonly TopicPartition[]> {
+  const lists = args.map(async (word) => {
+    const colon = word.indexOf(':');
+    const topic = await cluster.topic(colon < 0 ? word : word.slice(0, colon));
+    const indexes = chosenPartitions(topic, '--topic', colon < 0 ? undefined : word.slice(colon + 1));
+    return indexes.map((partition) => ({ topic: topic.name, partition }));
+  });
+  return (await Promise.all(lists)).flat();
 }

@@ -8,11 +8,11 @@ import {
   recordFields,
   recordOf,
   subjectOf,
-  wrongUnitOf,
 } from '../../client/produce/record-json';
 import { InputError, Utf8Stream } from '../../text/encoding';
 import { type JsonItem, JsonStream } from '../../text/json-stream';
 import { jsonBytesOf } from '../../text/json-syntax';
+import { wrongUnitOf } from '../../text/time';
 import { LineSplitter } from './lines';
 import { ArgumentError } from './output';
 import { unescaped } from './record-format';

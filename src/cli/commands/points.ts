@@ -1,56 +1,40 @@
 /** Log positions as arguments: `start`, `end`, an offset, a record count from either end, or a time. */
 
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/admin/offsets';
-import { type Point, pointOf } from '../../client/admin/points';
+import { logRanges } from '../../client/admin/offsets';
+import { locate, type Point, pointOf } from '../../client/admin/points';
 import type { Cluster, Topic } from '../../client/cluster';
-import { ArgumentError } from './output';
+import { ArgumentError, tell } from './output';
 
-export const POINT_HELP =
-  'start, end, an offset, +N from the start, -N from the end, or @TIME: Unix seconds or milliseconds, an ISO time, or @-15m';
-
-/** @throws ArgumentError  with the name of `option` and the expected forms. */
+/** @throws ArgumentError  with the name of `option` and the cause. */
 export function parsePoint(option: string, text: string, nowMs: number): Point {
-  const point = pointOf(text.trim(), nowMs);
-  const number =
-    point === null ? Number.NaN : Object.values(point).find((value) => typeof value === 'number');
-  if (point !== null && Number.isSafeInteger(number)) return point;
-  throw new ArgumentError(`${option} ${text}: expected ${POINT_HELP}`);
+  const point = pointOf(text, nowMs);
+  if ('problem' in point) throw new ArgumentError(`${option} ${text}: ${point.problem}`);
+  return point;
 }
 
-/** The offset of `point` in each partition. Always within the log, except for an explicit offset. */
-export async function offsetsAt(
+/** Parses `--to` of a command that changes something, and tells how a time was read. @throws ArgumentError */
+export function parseTarget(text: string): Point {
+  const point = parsePoint('--to', text, Date.now());
+  if (point.kind === 'time') tell(`--to ${text} is ${new Date(point.timestampMs).toISOString()}\n`);
+  return point;
+}
+
+/** The offset of `point` in each partition, kept within its log. */
+export async function offsetsWithin(
   cluster: Cluster,
-  topic: Topic,
+  { name: topic }: Topic,
   point: Point,
-  partitions: readonly number[],
+  indexes: readonly number[],
 ): Promise<ReadonlyMap<number, number>> {
-  switch (point.kind) {
-    case 'offset':
-      return new Map(partitions.map((index) => [index, point.offset]));
-    case 'start': {
-      const starts = await listOffsets(cluster, topic, earliestTimestamp, partitions);
-      if (point.plus === 0) return starts;
-      const ends = await listOffsets(cluster, topic, latestTimestamp, partitions);
-      return map(starts, (start, index) => Math.min(start + point.plus, ends.get(index)!));
-    }
-    case 'end': {
-      const ends = await listOffsets(cluster, topic, latestTimestamp, partitions);
-      if (point.minus === 0) return ends;
-      const starts = await listOffsets(cluster, topic, earliestTimestamp, partitions);
-      return map(ends, (end, index) => Math.max(end - point.minus, starts.get(index)!));
-    }
-    case 'time': {
-      const found = await listOffsets(cluster, topic, point.timestampMs, partitions);
-      // No record is at or after that time, so use the end offset.
-      const ends = await listOffsets(cluster, topic, latestTimestamp, partitions);
-      return map(found, (offset, index) => (offset < 0 ? ends.get(index)! : offset));
-    }
-  }
+  const logs = await logRanges(
+    cluster,
+    indexes.map((partition) => ({ topic, partition })),
+  );
+  return new Map((await locate(cluster, logs, point)).map(({ offset, partition }) => [partition, offset]));
 }
 
-function map(
-  offsets: ReadonlyMap<number, number>,
-  change: (offset: number, index: number) => number,
-): ReadonlyMap<number, number> {
-  return new Map([...offsets].map(([index, offset]) => [index, change(offset, index)]));
-}
+/** Where a consumer starts. An explicit offset stays as it is, so that the fetch reports one that is after the end. */
+export const offsetsAt: typeof offsetsWithin = async (cluster, topic, point, indexes) =>
+  point.kind === 'offset'
+    ? new Map(indexes.map((index) => [index, point.offset]))
+    : offsetsWithin(cluster, topic, point, indexes);

@@ -5,6 +5,7 @@ import { CompressionCode } from '../../../protocol/batch';
 import { Producer, RecordTooLargeError, type Written } from '../../client/produce/producer';
 import { dataSizeOf } from '../../client/produce/record-json';
 import { isRegistrySetting } from '../../client/registry/registry-settings';
+import { parseTimestamp } from '../../text/time';
 import {
   type Encoders,
   encodeRecords,
@@ -37,7 +38,7 @@ interface ProduceArguments extends SessionArguments, RegistryArguments, SchemaAr
   readonly acks: string;
   readonly compression: (typeof codecs)[number];
   readonly nullOnEmpty: boolean;
-  readonly timestamp: number | undefined;
+  readonly timestamp: string | undefined;
   readonly autoCreate: boolean;
 }
 
@@ -96,7 +97,10 @@ export function produceCommand(command: Argv): Argv {
       default: false,
       describe: 'Send an empty key or value as null (a tombstone)',
     })
-    .option('timestamp', { type: 'number', describe: 'Timestamp of every record, in Unix milliseconds' })
+    .option('timestamp', {
+      type: 'string',
+      describe: 'Timestamp of every record: Unix milliseconds, or a time with its zone',
+    })
     .option('encode', {
       type: 'boolean',
       describe: 'Encode JSON keys and values with the schemas of their subjects; --no-encode turns that off',
@@ -130,9 +134,20 @@ async function encodersOf(argv: ProduceArguments): Promise<Encoders> {
   return encoders;
 }
 
+/** Any whole number is taken, because tests need unlikely timestamps too; `InputRecords` warns of them. */
+function timestampOf(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  const timestamp =
+    text.trim() !== '' && Number.isSafeInteger(Number(text)) ? Number(text) : parseTimestamp(text);
+  if (typeof timestamp === 'number') return timestamp;
+  throw new ArgumentError(`--timestamp ${text}: expected a time, but ${timestamp.problem}`);
+}
+
 async function produce(session: Session, argv: ProduceArguments, encoders: Encoders | null): Promise<void> {
   const encoded = (['key', 'value'] as const).filter((side) => encoders?.[side]);
-  const input = new InputRecords({ ...argv, encoded }, (message) => tell(`Warning: ${message}\n`));
+  const input = new InputRecords({ ...argv, timestamp: timestampOf(argv.timestamp), encoded }, (message) =>
+    tell(`Warning: ${message}\n`),
+  );
   if (argv.partition !== undefined && !(Number.isInteger(argv.partition) && argv.partition >= 0))
     throw new ArgumentError(`--partition ${argv.partition}: expected a number of at least 0`);
   const producer = new Producer(session.cluster, {

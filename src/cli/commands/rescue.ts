@@ -6,6 +6,7 @@ import { carryOut, surveyDirectory } from '../../data-dir/recover';
 import type { RecoveryOutcome } from '../../data-dir/recovery-plan';
 import type { SurveyedStep } from '../../data-dir/recovery-survey';
 import { type Bucket, parseAddress } from '../../data-dir/s3/bucket';
+import { dryRunOption } from './dry-run';
 import { ArgumentError, errorText, tableText, tell, write } from './output';
 
 async function telling(work: () => Promise<unknown>): Promise<void> {
@@ -148,7 +149,8 @@ export const recoverCommand = (command: Argv) =>
       type: 'boolean',
       default: false,
       describe: 'Recover; without this option, only print what may be lost',
-    });
+    })
+    .option('dry-run', dryRunOption);
 
 const outcomeMessages: Readonly<Record<Exclude<RecoveryOutcome, 'moved'>, string>> = {
   kept: 'goes on from this copy; what only the lost nodes had is lost',
@@ -187,6 +189,7 @@ export const runRecover = (argv: {
   readonly metadataFrom?: string | undefined;
   readonly prefer?: string | undefined;
   readonly yes: boolean;
+  readonly dryRun?: boolean | undefined;
 }): Promise<void> =>
   telling(async () => {
     if (argv.lost === undefined && argv.metadataFrom === undefined)
@@ -199,16 +202,17 @@ export const runRecover = (argv: {
     const both = lost.find((id) => preferred.includes(id) || id === metadataFrom);
     if (both !== undefined)
       throw new ArgumentError(`Node ${both} is named as lost, so its copies cannot be kept`);
+    const isConfirmed = argv.yes && !argv.dryRun;
     const recover = async (steps: readonly SurveyedStep[]): Promise<unknown> => {
       if (steps.length === 0) {
         // The metadata of this node may be out of date, so its logs are marked all the same.
-        if (argv.yes && lost.length > 0) await carryOut(argv.dir, steps, lost);
+        if (isConfirmed && lost.length > 0) await carryOut(argv.dir, steps, lost);
         return write(
           'Every log of this node still has a majority, or has been recovered: there is nothing to recover\n',
         );
       }
       await write(tableText(['PARTITION', 'END HERE', 'WHAT HAPPENS'], recoveryRows(steps)));
-      if (!argv.yes)
+      if (!isConfirmed)
         return write(
           'Acknowledged records, topics and settings may be lost. Nothing was changed: --yes does it\n',
         );

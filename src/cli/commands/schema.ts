@@ -12,6 +12,7 @@ import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import type { Incompatibility, ParsedSchema, SchemaType } from '../../schema/format';
 import { decodeText } from '../../text/encoding';
 import { printable } from '../../text/printable';
+import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError, errorText, jsonText, tableText, tell, write } from './output';
 import {
   commandBudget,
@@ -144,7 +145,8 @@ export function schemaCommand(command: Argv): Argv {
             type: 'boolean',
             default: false,
             describe: 'Delete permanently: records that use the schema can no longer be decoded',
-          }),
+          })
+          .option('dry-run', dryRunOption),
       run(remove),
     )
     .demandCommand(1, 'Missing subcommand, for example: pyralog schema list') as Argv;
@@ -393,9 +395,9 @@ function compatibility(
 
 async function remove(
   { client }: RegistrySchemas,
-  argv: With<{ subject: string; number?: string; permanent: boolean }>,
+  argv: With<{ subject: string; number?: string; permanent: boolean; dryRun?: boolean }>,
 ): Promise<unknown> {
-  const { permanent, subject } = argv;
+  const { dryRun, permanent, subject } = argv;
   let version = argv.number === undefined ? null : parseVersion('Version', argv.number);
   // After the soft deletion, `latest` would be another version.
   if (version === 'latest') version = (await client.version(subject, version)).version;
@@ -403,10 +405,16 @@ async function remove(
     version === null
       ? client.deleteSubject(subject, query)
       : [await client.deleteVersion(subject, version, query)];
-  if (permanent) await unless(ALREADY_DELETED, send({}));
-  const versions = await send({ permanent });
+  const find = async (query: { deleted: boolean }): Promise<readonly number[]> =>
+    version === null
+      ? client.versions(subject, query)
+      : [(await client.version(subject, version, query)).version];
+  if (permanent && !dryRun) await unless(ALREADY_DELETED, send({}));
+  const versions = await (dryRun ? find({ deleted: permanent }) : send({ permanent }));
+  if (dryRun) tellDryRun();
+  const verb = permanent ? 'permanently delete' : 'soft-delete';
   const what = `${versions.length === 1 ? 'version' : 'versions'} ${versions.join(', ')}`;
   return show(argv, { subject, versions, permanent }, [
-    `${subject}: ${permanent ? 'permanently deleted' : 'soft-deleted'} ${what}`,
+    `${subject}: ${dryRun ? `would ${verb}` : `${verb}d`} ${what}`,
   ]);
 }

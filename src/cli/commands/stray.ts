@@ -9,6 +9,7 @@ import {
   type StrayLog,
   selectStrays,
 } from '../../data-dir/strays';
+import { dryRunOption, tellDryRun } from './dry-run';
 import { errorText, jsonText, tableText, tell, write } from './output';
 
 const inDirectory = (command: Argv) =>
@@ -49,19 +50,23 @@ export function strayCommand(command: Argv): Argv {
             alias: 'p',
             type: 'number',
             describe: 'Partition to restore into; by default the number of the log',
-          }),
-      ({ dir, log, partition, topic }) => run(dir, (opened) => restore(opened, log, topic, partition)),
+          })
+          .option('dry-run', dryRunOption),
+      ({ dir, dryRun, log, partition, topic }) =>
+        run(dir, (opened) => restore(opened, log, topic, partition, dryRun)),
     )
     .command(
       'drop <dir> <log>',
       'Delete the records for good',
       (own) =>
-        ofLogs(own).option('yes', {
-          type: 'boolean',
-          default: false,
-          describe: 'Delete; without this option, only list what would be deleted',
-        }),
-      ({ dir, log, yes }) => run(dir, (opened) => drop(opened, log, yes)),
+        ofLogs(own)
+          .option('yes', {
+            type: 'boolean',
+            default: false,
+            describe: 'Delete; without this option, only list what would be deleted',
+          })
+          .option('dry-run', dryRunOption),
+      ({ dir, dryRun, log, yes }) => run(dir, (opened) => drop(opened, log, yes && !dryRun)),
     )
     .demandCommand(1, 'Missing subcommand: list, restore or drop') as Argv;
 }
@@ -98,15 +103,17 @@ async function restore(
   selector: string,
   topicName: string,
   partition: number | undefined,
+  isDryRun = false,
 ): Promise<void> {
   const restorations = await planRestoration(opened, selectStrays(opened, selector), {
     topicName,
     partition,
   });
-  await restoreStrays(offlineHost(opened.directory), restorations);
+  if (isDryRun) tellDryRun();
+  else await restoreStrays(offlineHost(opened.directory), restorations);
   for (const { stray, target } of restorations)
     await write(
-      `${topicName}-${target.partition} has offsets ${stray.startOffset} to ${stray.endOffset - 1} again\n`,
+      `${topicName}-${target.partition} ${isDryRun ? 'would have' : 'has'} offsets ${stray.startOffset} to ${stray.endOffset - 1} again\n`,
     );
 }
 

@@ -1,21 +1,30 @@
 /** `pyralog topic …` */
 import type { Argv } from 'yargs';
 import type { ConfigChange } from '../../client/admin/configs';
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/admin/offsets';
+import {
+  availableOffsets,
+  earliestTimestamp,
+  latestTimestamp,
+  listOffsets,
+  logRanges,
+} from '../../client/admin/offsets';
+import { POINT_HELP } from '../../client/admin/points';
 import {
   alterTopic,
   createPartitions,
   createTopics,
-  deleteRecords,
   deleteTopics,
   describeTopicConfig,
   type Result,
   type Setting,
 } from '../../client/admin/topics';
+import { applyTrim, checkTrim, planTrim } from '../../client/admin/trim';
 import type { Cluster, Topic } from '../../client/cluster';
 import { check } from '../../client/errors';
+import { counted } from '../../text/counted';
+import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError } from './output';
-import { offsetsAt, POINT_HELP, parsePoint } from './points';
+import { parseTarget } from './points';
 import { setReplicationFactor } from './replication-factor';
 import {
   inSession,
@@ -85,11 +94,8 @@ export function topicCommand(command: Argv): Argv {
     .command(
       'delete <name...>',
       'Delete topics with all their records',
-      (own) => names(own),
-      (argv) =>
-        inSession(argv, async (session) =>
-          report(session, await deleteTopics(session.cluster, argv.name), 'deleted'),
-        ),
+      (own) => names(own).option('dry-run', dryRunOption),
+      (argv) => inSession(argv, (session) => remove(session, argv.name, argv.dryRun)),
     )
     .command(
       'alter <name...>',
@@ -127,7 +133,8 @@ export function topicCommand(command: Argv): Argv {
             alias: 'p',
             type: 'string',
             describe: 'Only these partitions, for example 0,2,5-7',
-          }),
+          })
+          .option('dry-run', dryRunOption),
       (argv) => inSession(argv, (session) => trim(session, argv)),
     )
     .demandCommand(1, 'Missing subcommand, for example: pyralog topic list') as Argv;
@@ -315,23 +322,62 @@ async function trim(
     readonly name: string;
     readonly to: string;
     readonly partitions: string | undefined;
+    readonly dryRun: boolean | undefined;
   },
 ): Promise<void> {
   const { cluster } = session;
-  const point = parsePoint('--to', argv.to, Date.now());
+  const point = parseTarget(argv.to);
   const topic = await cluster.topic(argv.name);
   const indexes = chosenPartitions(topic, '--partitions', argv.partitions);
-  const trimmed = await deleteRecords(cluster, topic, await offsetsAt(cluster, topic, point, indexes));
+  const plan = await planTrim(cluster, topic, point, indexes);
+  const trimmed = await (argv.dryRun ? checkTrim : applyTrim)(cluster, topic, plan);
   for (const { error } of trimmed) if (error !== null) session.failed(error);
   const rows = trimmed
     .filter(({ error }) => error === null)
-    .map(({ partition, startOffset }) => ({ topic: topic.name, partition, startOffset }));
+    .map(({ endOffset, partition, previousStartOffset, startOffset }) => ({
+      topic: topic.name,
+      partition,
+      startOffset,
+      endOffset,
+      deleted: startOffset - previousStartOffset,
+    }));
   await session.show(rows, () =>
     session.table(
-      ['TOPIC', 'PARTITION', 'START'],
-      rows.map((row) => [row.topic, row.partition, row.startOffset]),
+      ['TOPIC', 'PARTITION', 'START', 'END', 'DELETED'],
+      rows.map((row) => [row.topic, row.partition, row.startOffset, row.endOffset, row.deleted]),
     ),
   );
+  if (argv.dryRun) tellDryRun();
+}
+
+async function remove(session: Session, topics: readonly string[], isDryRun = false): Promise<void> {
+  const { cluster } = session;
+  if (!isDryRun) return report(session, await deleteTopics(cluster, topics), 'deleted');
+  const rows: { topic: string; result: string; partitions: number; records: number | null }[] = [];
+  for (const { errorCode, name: topic, partitions } of (await cluster.describe(topics)).topics) {
+    try {
+      check(errorCode, `Topic ${topic}`);
+      const all = partitions.map(({ index }) => ({ topic, partition: index }));
+      const logs = await logRanges(cluster, all, availableOffsets);
+      const span = logs.reduce((sum, log) => sum + log.endOffset - log.startOffset, 0);
+      rows.push({
+        topic,
+        result: 'would be deleted',
+        partitions: all.length,
+        records: logs.length < all.length ? null : span,
+      });
+    } catch (error) {
+      session.failed(error);
+    }
+  }
+  await session.show(rows, async () => {
+    for (const { partitions, records, result, topic } of rows) {
+      const contents =
+        records === null ? 'an unknown number of records' : `up to ${counted(records, 'record')}`;
+      await session.line(`${topic} ${result}, with ${contents} in ${counted(partitions, 'partition')}`);
+    }
+  });
+  tellDryRun();
 }
 
 /** @throws ArgumentError  for a partition that does not exist. */

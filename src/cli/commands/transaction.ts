@@ -11,6 +11,7 @@ import {
   writeAbortMarker,
 } from '../../client/admin/transactions';
 import { TransactionSession } from '../../client/produce/transaction-session';
+import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError } from './output';
 import { inSession, type Session, withSessionOptions } from './session';
 
@@ -59,8 +60,8 @@ export function transactionCommand(command: Argv): Argv {
     .command(
       'abort <id...>',
       'Abort open transactions and fence their producers',
-      (own) => withIds(own),
-      (argv) => inSession(argv, (session) => abort(session, argv.id)),
+      (own) => withIds(own).option('dry-run', dryRunOption),
+      (argv) => inSession(argv, (session) => abort(session, argv.id, argv.dryRun)),
     )
     .command(
       'producers <topic>',
@@ -84,8 +85,12 @@ export function transactionCommand(command: Argv): Argv {
             type: 'boolean',
             default: false,
             describe: 'Abort the transactions that are found',
-          }),
-      (argv) => inSession(argv, (session) => hanging(session, argv.topic ?? null, argv.idle, argv.abort)),
+          })
+          .option('dry-run', dryRunOption),
+      (argv) =>
+        inSession(argv, (session) =>
+          hanging(session, argv.topic ?? null, argv.idle, argv.abort && !argv.dryRun),
+        ),
     )
     .demandCommand(1, 'Specify a subcommand, for example: pyralog transaction list') as Argv;
 }
@@ -143,20 +148,23 @@ async function describe(session: Session, ids: readonly string[]): Promise<void>
 const timeText = (timeMs: number | null): string | null =>
   timeMs === null || timeMs < 0 ? null : (new Date(timeMs).toJSON() ?? String(timeMs));
 
-async function abort(session: Session, ids: readonly string[]): Promise<void> {
+async function abort(session: Session, ids: readonly string[], isDryRun = false): Promise<void> {
   const { cluster } = session;
   const results = await each(session, ids, async (transactionalId) => {
-    const { state, timeoutMs } = await describeTransaction(cluster, transactionalId);
+    const { partitions, state, timeoutMs } = await describeTransaction(cluster, transactionalId);
     if (state !== 'Ongoing')
       throw new ArgumentError(
         `Transactional id ${transactionalId} has no open transaction: its state is ${state}`,
       );
+    if (isDryRun)
+      return { transactionalId, result: `would be aborted in ${partitions.map(partitionName).join(', ')}` };
     await TransactionSession.open(cluster, transactionalId, timeoutMs);
     return { transactionalId, result: 'aborted' };
   });
   await session.show(results, async () => {
-    for (const { transactionalId } of results) await session.line(`${transactionalId} aborted`);
+    for (const { result, transactionalId } of results) await session.line(`${transactionalId} ${result}`);
   });
+  if (isDryRun) tellDryRun();
 }
 
 const producersOf = async ({ cluster }: Session, topic: string | null): Promise<readonly ProducerState[]> =>

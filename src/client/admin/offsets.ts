@@ -18,6 +18,14 @@ export type Offsets = ReadonlyMap<string, number>;
 
 export const partitionKey = ({ partition, topic }: TopicPartition): string => `${topic} ${partition}`;
 
+export const offsetsByKey = (list: readonly (TopicPartition & { readonly offset: number })[]): Offsets =>
+  new Map(list.map((one) => [partitionKey(one), one.offset]));
+
+export interface LogRange extends TopicPartition {
+  readonly startOffset: number;
+  readonly endOffset: number;
+}
+
 /** As Kafka prints it: `orders-3`. */
 export const partitionName = ({ partition, topic }: TopicPartition): string => `${topic}-${partition}`;
 
@@ -77,7 +85,7 @@ export async function listOffsets(
 }
 
 /**
- * `listOffsets` for partitions of several topics.
+ * `listOffsets` for partitions of several topics. Waits within the timeout for the leaders of these partitions.
  *
  * @throws ResponseError  if a partition does not exist or has no leader
  */
@@ -87,9 +95,9 @@ export async function offsetsForTimestamp(
   timestamp: number,
 ): Promise<Offsets> {
   const offsets = new Map<string, number>();
-  for (const name of new Set(partitions.map(({ topic }) => topic))) {
-    const topic = await cluster.topic(name);
-    const indexes = partitions.filter((one) => one.topic === name).map(({ partition }) => partition);
+  const lookUp = async (name: string, indexes: readonly number[]): Promise<void> => {
+    const topic = (await cluster.describe([name])).topics[0]!;
+    check(topic.errorCode, `Topic ${name}`);
     const missing = indexes.filter((index) => topic.partitions[index] === undefined);
     if (missing.length > 0)
       throw new ResponseError(
@@ -97,8 +105,15 @@ export async function offsetsForTimestamp(
         `Topic ${name}`,
         `The partitions "${missing.map((index) => `${name}-${index}`).join(',')}" do not exist`,
       );
+    for (const index of indexes)
+      if (topic.partitions[index]!.leaderId < 0)
+        check(ErrorCode.LEADER_NOT_AVAILABLE, `Topic ${name}, partition ${index}`);
     for (const [partition, offset] of await listOffsets(cluster, topic, timestamp, indexes))
       offsets.set(partitionKey({ topic: name, partition }), offset);
+  };
+  for (const [name, list] of byTopic(partitions)) {
+    const indexes = [...new Set(list.map(({ partition }) => partition))];
+    await cluster.retrying(() => lookUp(name, indexes));
   }
   return offsets;
 }
@@ -109,10 +124,11 @@ export const startOffsets = (cluster: Cluster, partitions: readonly TopicPartiti
 export const endOffsets = (cluster: Cluster, partitions: readonly TopicPartition[]): Promise<Offsets> =>
   offsetsForTimestamp(cluster, partitions, latestTimestamp);
 
-/** Like `endOffsets`, but omits partitions that do not exist or have no leader. */
-export async function availableEndOffsets(
+/** Like `offsetsForTimestamp`, but omits partitions that do not exist or have no leader. */
+export async function availableOffsets(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
+  timestamp: number,
 ): Promise<Offsets> {
   const offsets = new Map<string, number>();
   if (partitions.length === 0) return offsets;
@@ -124,8 +140,30 @@ export async function availableEndOffsets(
     const indexes = topic.partitions
       .filter(({ index, leaderId }) => leaderId >= 0 && wanted.has(keyOf(index)))
       .map(({ index }) => index);
-    for (const [index, offset] of await listOffsets(cluster, topic, latestTimestamp, indexes))
+    for (const [index, offset] of await listOffsets(cluster, topic, timestamp, indexes))
       offsets.set(keyOf(index), offset);
   }
   return offsets;
+}
+
+export const availableEndOffsets = (
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+): Promise<Offsets> => availableOffsets(cluster, partitions, latestTimestamp);
+
+/** Both ends of each log, in the given order. Leaves out the partitions that `lookUp` omits. */
+export async function logRanges(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+  lookUp = offsetsForTimestamp,
+): Promise<LogRange[]> {
+  const starts = await lookUp(cluster, partitions, earliestTimestamp);
+  const ends = await lookUp(cluster, partitions, latestTimestamp);
+  return partitions.flatMap(({ partition, topic }) => {
+    const key = partitionKey({ topic, partition });
+    const [startOffset, endOffset] = [starts.get(key), ends.get(key)];
+    return startOffset === undefined || endOffset === undefined
+      ? []
+      : { topic, partition, startOffset, endOffset };
+  });
 }

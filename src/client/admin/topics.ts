@@ -175,7 +175,9 @@ export async function deleteRecords(
       cluster.timeoutMs,
     );
     for (const { partitionIndex, lowWatermark, errorCode } of response.topics[0]?.partitions ?? []) {
-      const about = `Topic ${topic.name}, partition ${partitionIndex}, offset ${offsets.get(partitionIndex)}`;
+      const offset =
+        errorCode === ErrorCode.OFFSET_OUT_OF_RANGE ? `, offset ${offsets.get(partitionIndex)}` : '';
+      const about = `Topic ${topic.name}, partition ${partitionIndex}${offset}`;
       const { error } = resultOf('', about, errorCode);
       trimmed.push({ partition: partitionIndex, startOffset: lowWatermark, error });
     }

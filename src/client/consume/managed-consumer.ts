@@ -10,11 +10,14 @@ import {
   earliestTimestamp,
   endOffsets,
   latestTimestamp,
+  logRanges,
+  offsetsByKey,
   offsetsForTimestamp,
   partitionKey,
   partitionName,
   type TopicPartition,
 } from '../admin/offsets';
+import { locate } from '../admin/points';
 import { type Cluster, pause } from '../cluster';
 import { check, ResponseError } from '../errors';
 import { GroupMember } from './group-member';
@@ -399,19 +402,20 @@ async function namesMatching(compile: () => Pattern, names: readonly string[]): 
 }
 
 /** The offsets for a timestamp or one of the two ends. A partition without such a record has its end offset. */
-export function offsetsAt(
+export async function offsetsAt(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
-  timestamp: number,
+  timestampMs: number,
 ): Promise<readonly PartitionOffset[]> {
-  return cluster.retrying(async () => {
-    // The ends come first, so that a record that arrives in between is not skipped.
-    const ends = timestamp >= 0 ? await endOffsets(cluster, partitions) : null;
-    const offsets = await offsetsForTimestamp(cluster, partitions, timestamp);
-    return partitions.map(({ partition, topic }) => {
-      const key = partitionKey({ topic, partition });
-      const offset = offsets.get(key)!;
-      return { topic, partition, offset: offset < 0 ? ends!.get(key)! : offset };
-    });
-  });
+  const offsets =
+    timestampMs < 0
+      ? await offsetsForTimestamp(cluster, partitions, timestampMs)
+      : offsetsByKey(
+          await locate(cluster, await logRanges(cluster, partitions), { kind: 'time', timestampMs }),
+        );
+  return partitions.map(({ partition, topic }) => ({
+    topic,
+    partition,
+    offset: offsets.get(partitionKey({ topic, partition }))!,
+  }));
 }

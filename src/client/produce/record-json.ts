@@ -4,6 +4,7 @@ import type { NewHeader } from '../../../protocol/batch';
 import { NOT_UTF8 } from '../../text/encoding';
 import { type JsonNode, jsonBytesOf, membersOf, stringBytesOf } from '../../text/json-syntax';
 import { printable } from '../../text/printable';
+import { parseTimestamp, wrongUnitOf } from '../../text/time';
 import type { ProducedRecord } from './producer';
 
 export type Fields = ReadonlyMap<string, JsonNode>;
@@ -135,21 +136,19 @@ function bytesIn(fields: Fields, names: readonly string[]): Buffer | null {
   return Buffer.from(digits, 'base64');
 }
 
-const isoTime = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:?\d\d)$/;
-/** In each of these units, the years 2001 to 2286. As milliseconds they would be in 1970, or in the far future. */
-const otherUnits = Object.entries({ seconds: 1e9, microseconds: 1e15, nanoseconds: 1e18 });
-
 /** @param isCopy  The record comes from a topic, so its timestamp is what a broker had, however unlikely. */
 function timestampIn(fields: Fields, isCopy: boolean, warn: Warn): number | null {
   const name = oneOf(fields, ['timestamp', 'ts']);
   if (name === undefined) return null;
   const node = fields.get(name)!;
-  const text = node.kind === 'string' ? stringBytesOf(node).toString() : '';
-  const day = isoTime.exec(text)?.[1];
-  // Date.parse would turn February 30 into March 2.
-  const isTime = day !== undefined && new Date(day).getUTCDate() === Number(day.slice(-2));
-  const timestamp = isTime ? Date.parse(text) : numberOf(node);
-  const unit = isTime ? null : wrongUnitOf(timestamp);
+  const expected = 'Unix milliseconds, or a time with its zone';
+  const timestamp = numberOf(node);
+  if (node.kind === 'string' && Number.isNaN(timestamp)) {
+    const parsed = parseTimestamp(stringBytesOf(node).toString());
+    if (typeof parsed === 'number') return parsed;
+    throw new Error(`${name}: expected ${expected}, but ${parsed.problem}`);
+  }
+  const unit = wrongUnitOf(timestamp);
   if (unit !== null) {
     const problem = `${name}: ${timestamp} looks like ${unit}, but timestamps are Unix milliseconds`;
     if (!isCopy || !Number.isSafeInteger(timestamp))
@@ -157,13 +156,7 @@ function timestampIn(fields: Fields, isCopy: boolean, warn: Warn): number | null
     warn('timestamp', `${problem}; it is stored unchanged`);
   }
   if (Number.isSafeInteger(timestamp)) return timestamp;
-  throw unexpected(name, 'Unix milliseconds, or a time with its zone such as "2026-05-01T12:00:00Z"', node);
-}
-
-/** The unit that a timestamp seems to have; null if it can be milliseconds. */
-export function wrongUnitOf(timestamp: number): string | null {
-  for (const [unit, least] of otherUnits) if (timestamp >= least && timestamp < least * 10) return unit;
-  return null;
+  throw unexpected(name, expected, node);
 }
 
 function headersIn(fields: Fields): readonly NewHeader[] {

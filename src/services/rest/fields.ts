@@ -1,6 +1,5 @@
 /** Reads the JSON of requests. As in REST Proxy, an unknown or missing field is 422, and a wrong type is 400. */
 import { isUtf8 } from 'node:buffer';
-import { wrongUnitOf } from '../../client/produce/record-json';
 import { Budget } from '../../schema/budget';
 import {
   isJsonArray,
@@ -11,12 +10,12 @@ import {
   parseJson,
 } from '../../schema/json';
 import { decodeBase64, JSON_STEPS_MAX } from '../../schema/record-tasks';
+import { parseTimestamp } from '../../text/time';
 import { badRequest, RestError, RestErrorCode } from './errors';
 
 export const INT32_MAX = 2 ** 31 - 1;
 /** The protocol's strings have a 16-bit length. */
 const NAME_SIZE_BYTES_MAX = 32_767;
-const ISO_TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d)$/;
 
 /** @throws RestError, JsonSyntaxError, LimitError */
 export function parseBody(bytes: Buffer): JsonValue {
@@ -53,16 +52,10 @@ export function integerOf(text: string, what: string, min: number, max: number):
 
 /** Milliseconds since 1970, or ISO 8601 with a time zone. */
 export function timestampOf(text: string, what: string): number {
-  const day = ISO_TIME.exec(text)?.[1];
-  const timestamp = /^\d+$/.test(text) ? Number(text) : day === undefined ? Number.NaN : Date.parse(text);
-  // Seconds would mean January 1970, and retention would delete such a record at once.
-  const unit = day === undefined ? wrongUnitOf(timestamp) : null;
-  if (unit !== null)
-    throw badRequest(`${what} must be a time in milliseconds or in ISO 8601, but ${text} looks like ${unit}`);
-  // Date.parse turns 30 February into a day of March.
-  const isValid = !Number.isNaN(new Date(timestamp).getTime()) && timestamp >= 0;
-  if (isValid && (day === undefined || new Date(day).toISOString().startsWith(day))) return timestamp;
-  throw badRequest(`${what} must be a time since 1970, in milliseconds or in ISO 8601 with a time zone`);
+  const timestamp = parseTimestamp(text);
+  if (typeof timestamp === 'number' && timestamp >= 0) return timestamp;
+  const problem = typeof timestamp === 'number' ? 'it is before 1970' : timestamp.problem;
+  throw badRequest(`${what} must be a time in Unix milliseconds or in ISO 8601, but ${problem}`);
 }
 
 export function choiceOf<T extends string>(

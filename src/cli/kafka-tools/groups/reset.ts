@@ -2,15 +2,16 @@
 
 import { readFile } from 'node:fs/promises';
 import { describeConsumerGroup } from '../../../client/admin/group-descriptions';
-import { commitOffsets, committedOffsets } from '../../../client/admin/groups';
+import { committedOffsets } from '../../../client/admin/groups';
 import {
   endOffsets,
-  type Offsets,
-  offsetsForTimestamp,
+  logRanges,
+  offsetsByKey,
   partitionKey,
-  startOffsets,
   type TopicPartition,
 } from '../../../client/admin/offsets';
+import { locate, type Target } from '../../../client/admin/points';
+import { applyOffsetReset } from '../../../client/admin/reset-offsets';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
 import { illegal, JavaError } from '../java/errors';
@@ -38,7 +39,7 @@ export async function resetOffsets(cluster: Cluster, options: GroupsArgs, termin
     if (state === 'Empty' || state === 'Dead') {
       const partitions = await scopeOf(cluster, group, options);
       const moves = await planOf(cluster, group, partitions, options, terminal);
-      if (options.has('execute')) await commitOffsets(cluster, group, moves);
+      if (options.has('execute')) await applyOffsetReset(cluster, { group, isShareGroup: false, moves });
       plans.push([group, moves]);
       continue;
     }
@@ -99,8 +100,7 @@ export async function planOf(
   terminal: Terminal,
   readPositions: (cluster: Cluster, group: string) => Promise<readonly Move[]> = committedOffsets,
 ): Promise<readonly Move[]> {
-  const moves = (offsets: Offsets): readonly Move[] =>
-    partitions.map((partition) => ({ ...partition, offset: offsets.get(partitionKey(partition))! }));
+  const movesTo = (target: Target) => locateWithWarnings(cluster, partitions, target, terminal);
   if (options.has('to-offset')) {
     const offset = options.whole('to-offset', 64)!;
     return within(
@@ -109,10 +109,10 @@ export async function planOf(
       terminal,
     );
   }
-  if (options.has('to-earliest')) return moves(await startOffsets(cluster, partitions));
-  if (options.has('to-latest')) return moves(await endOffsets(cluster, partitions));
+  if (options.has('to-earliest')) return movesTo({ kind: 'start', plus: 0 });
+  if (options.has('to-latest')) return movesTo({ kind: 'end', minus: 0 });
   if (options.has('shift-by')) {
-    const current = byKey(await readPositions(cluster, group));
+    const current = offsetsByKey(await readPositions(cluster, group));
     const shifted = partitions.map((partition) => {
       const offset = current.get(partitionKey(partition));
       if (offset === undefined)
@@ -126,22 +126,20 @@ export async function planOf(
   if (options.has('to-datetime') || options.has('by-duration')) {
     const time = options.text('to-datetime');
     const timestamp = time === null ? Date.now() - durationOf(options.text('by-duration')!) : timeOf(time);
-    return moves(await offsetsAt(cluster, partitions, timestamp, terminal));
+    return movesTo({ kind: 'time', timestampMs: timestamp });
   }
   if (options.has('from-file')) return fromFile(cluster, group, options, terminal);
   if (options.has('to-current')) {
-    const current = byKey(await readPositions(cluster, group));
+    const current = offsetsByKey(await readPositions(cluster, group));
     const without = partitions.filter((partition) => !current.has(partitionKey(partition)));
-    return moves(new Map([...current, ...(await endOffsets(cluster, without))]));
+    const offsets = new Map([...current, ...(await endOffsets(cluster, without))]);
+    return partitions.map((partition) => ({ ...partition, offset: offsets.get(partitionKey(partition))! }));
   }
   const all = Object.keys(scenarios).map((name) => `[${name}]`);
   throw new UsageError(
     `Option '[reset-offsets]' requires one of the following scenarios: [${all.join(', ')}]`,
   );
 }
-
-const byKey = (positions: readonly Move[]): Offsets =>
-  new Map(positions.map((one) => [partitionKey(one), one.offset]));
 
 async function scopeOf(
   cluster: Cluster,
@@ -170,38 +168,28 @@ export async function partitionsNamed(
 }
 
 /** Clamps offsets to the start and end of the log. */
-async function within(
-  cluster: Cluster,
-  moves: readonly Move[],
-  terminal: Terminal,
-): Promise<readonly Move[]> {
-  const [starts, ends] = [await startOffsets(cluster, moves), await endOffsets(cluster, moves)];
-  return moves.map((move) => {
-    const [start, end] = [starts.get(partitionKey(move))!, ends.get(partitionKey(move))!];
-    const offset = Math.min(Math.max(move.offset, start), end);
-    if (offset === move.offset) return move;
-    const what = move.offset > end ? 'higher than latest' : 'lower than earliest';
-    const message = `New offset (${move.offset}) is ${what} offset for topic partition ${move.topic}-${move.partition}. Value will be set to ${offset}.`;
-    terminal.tell(logLine('WARN', message, 'org.apache.kafka.tools.GroupOffsetsResetter'));
-    return { ...move, offset };
-  });
-}
+const within = (cluster: Cluster, moves: readonly Move[], terminal: Terminal): Promise<readonly Move[]> =>
+  locateWithWarnings(cluster, moves, { kind: 'offsets', offsets: offsetsByKey(moves) }, terminal);
 
-/** Falls back to the end offset if no record is that recent. */
-async function offsetsAt(
+/** Prints the warnings in Kafka's words. */
+async function locateWithWarnings(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
-  timestamp: number,
+  target: Target,
   terminal: Terminal,
-): Promise<Offsets> {
-  const found = new Map(await offsetsForTimestamp(cluster, partitions, timestamp));
-  const late = partitions.filter((partition) => found.get(partitionKey(partition))! < 0);
-  for (const { partition, topic } of late)
-    await terminal.print(
-      `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`,
-    );
-  for (const [key, offset] of await endOffsets(cluster, late)) found.set(key, offset);
-  return found;
+): Promise<readonly Move[]> {
+  const moves = await locate(cluster, await logRanges(cluster, partitions), target);
+  for (const { isAfterLastRecord, offset, outsideOffset, partition, topic } of moves) {
+    if (isAfterLastRecord)
+      await terminal.print(
+        `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`,
+      );
+    if (outsideOffset === null) continue;
+    const what = outsideOffset > offset ? 'higher than latest' : 'lower than earliest';
+    const message = `New offset (${outsideOffset}) is ${what} offset for topic partition ${topic}-${partition}. Value will be set to ${offset}.`;
+    terminal.tell(logLine('WARN', message, 'org.apache.kafka.tools.GroupOffsetsResetter'));
+  }
+  return moves;
 }
 
 async function fromFile(

@@ -1,4 +1,6 @@
 /** Times and durations as Java reads them. */
+
+import { parseTimestamp } from '../../../text/time';
 import { illegal, JavaError } from './errors';
 
 const refused = (message: string): JavaError =>
@@ -8,19 +10,13 @@ const refused = (message: string): JavaError =>
 export function timeOf(text: string): number {
   if (!text.includes('T'))
     throw refused("Error parsing timestamp. It does not contain a 'T' according to ISO8601 format");
-  const match = /^(\d+-\d+-\d+T\d+:\d+:\d+)\.(\d+)(Z|[+-]\d\d(?::?\d\d)?)?$/.exec(text);
+  const match = /^(\d{4}-\d+-\d+T\d+:\d+:\d+)\.(\d+)(Z|[+-]\d\d(?::?\d\d)?)?$/.exec(text);
   const [, seconds = '', fraction = '', zone = 'Z'] = match ?? [];
-  const parts = seconds.split(/[-T:]/).map(Number) as [number, number, number, number, number, number];
-  const [year, month, day, hour, minute, second] = parts;
-  const utcMs = Date.UTC(year, month - 1, day, hour, minute, second, Number(fraction));
-  const offset = /^([+-])(\d\d):?(\d\d)?$/.exec(zone);
-  const offsetMinutes =
-    offset === null ? 0 : Number(`${offset[1]}1`) * (Number(offset[2]) * 60 + Number(offset[3] ?? 0));
-  const isReal =
-    new Date(Date.UTC(year, month - 1, day)).getUTCDate() === day && hour < 24 && minute < 60 && second < 60;
-  if (match === null || !isReal)
+  const timeMs = parseTimestamp(`${seconds}${zone}`);
+  if (typeof timeMs !== 'number' || seconds.includes('T24'))
     throw refused(`Unparseable date: "${text}${/Z|[+-]\d\d(:?\d\d)?$/.test(text) ? '' : 'Z'}"`);
-  return utcMs - offsetMinutes * 60_000;
+  // Java reads the fraction as a count of milliseconds: .5 is 5 ms.
+  return timeMs + Number(fraction);
 }
 
 const DURATION =

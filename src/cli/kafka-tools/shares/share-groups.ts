@@ -1,12 +1,8 @@
 /** `kafka-share-groups`: administers share groups. */
 
 import { deleteGroup } from '../../../client/admin/groups';
-import {
-  deleteShareOffsets,
-  moveShareGroup,
-  shareOffsets,
-  sharePartitions,
-} from '../../../client/admin/share-groups';
+import { applyOffsetReset } from '../../../client/admin/reset-offsets';
+import { deleteShareOffsets, shareOffsets, sharePartitions } from '../../../client/admin/share-groups';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
 import { filterOf, printError } from '../groups/options';
@@ -95,7 +91,7 @@ async function resetOffsets(cluster: Cluster, options: ShareArgs, terminal: Term
     ? await sharePartitions(cluster, group)
     : await partitionsNamed(cluster, options.texts('topic'));
   const moves = await planOf(cluster, group, partitions, options as ParsedOptions, terminal, shareOffsets);
-  if (options.has('execute')) await moveShareGroup(cluster, group, moves);
+  if (options.has('execute')) await applyOffsetReset(cluster, { group, isShareGroup: true, moves });
   const plans = [[group, moves]] as const;
   await terminal.print(options.has('export') ? csvOf(plans, options as ParsedOptions) : planTable(plans));
 }

@@ -1,7 +1,8 @@
 /** `kafka-streams-groups --reset-offsets`: makes an application reprocess or skip input. */
 import { ErrorCode } from '../../../../protocol';
-import { commitOffsets, committedOffsets } from '../../../client/admin/groups';
+import { committedOffsets } from '../../../client/admin/groups';
 import { partitionKey, type TopicPartition } from '../../../client/admin/offsets';
+import { applyOffsetReset } from '../../../client/admin/reset-offsets';
 import { deleteTopics } from '../../../client/admin/topics';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
@@ -33,7 +34,7 @@ export async function resetOffsets(
     const moves = await planOf(cluster, group, partitions, options, terminal);
     plans.push([group, moves]);
     if (!options.has('execute')) continue;
-    await commitOffsets(cluster, group, moves);
+    await applyOffsetReset(cluster, { group, isShareGroup: false, moves });
     await deleteInternal(cluster, group, options, terminal);
   }
   await terminal.print(options.has('export') ? csvOf(plans, options) : tableOf(plans));

@@ -483,6 +483,8 @@ export interface ResetResult extends Change {
   timestampMs: number | null;
   /** Why it cannot be executed now, such as active members. */
   obstacle: string | null;
+  /** One for each partition whose log does not have the requested offset. */
+  warnings: readonly string[];
 }
 
 // Events

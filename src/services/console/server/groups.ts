@@ -1,20 +1,20 @@
 /** Describes groups of all types, and moves their offsets. */
 import { findGroup, type GroupDescription } from '../../../client/admin/group-descriptions';
-import { commitOffsets, deleteGroup } from '../../../client/admin/groups';
+import { deleteGroup } from '../../../client/admin/groups';
 import { groupOffsets } from '../../../client/admin/lag';
 import { comparePartitions, partitionKey, type TopicPartition } from '../../../client/admin/offsets';
 import { gatherEvents } from '../../../client/admin/reports';
-import { moveShareGroup } from '../../../client/admin/share-groups';
+import { applyOffsetReset, planOffsetReset, readGroupState } from '../../../client/admin/reset-offsets';
+import { measureLags } from '../../../client/status/unread';
 import { nodeIdOfInProcessHost } from '../../../config/in-process-listener';
 import { commandLine, optionWith } from '../../../text/command-line';
-import { counted } from '../../../text/counted';
 import type { Change, GroupDetail, GroupPartition, ResetResult } from './api';
 import { type Context, connectionOptions, seesTopic } from './context';
 import { groupDenials, resetDenial } from './denials';
 import { ConsoleError, invalid } from './errors';
 import { ageOf, FirstUnread } from './first-unread';
 import type { Input } from './input';
-import { logRanges, offsetsOf, partitionsOf } from './ranges';
+import { logRanges, partitionsOf } from './ranges';
 
 async function existingGroup(group: string, { cluster }: Context): Promise<GroupDescription> {
   const description = await findGroup(cluster, group);
@@ -92,40 +92,25 @@ async function partitionLags(
       });
     return rows.get(key)!;
   };
-  for (const stored of await groupOffsets(context.cluster, description.group, description))
+  const offsets = await groupOffsets(context.cluster, description.group, description);
+  for (const stored of offsets)
     Object.assign(rowOf(stored), { offset: stored.offset, lag: 'lag' in stored ? stored.lag : null });
   for (const { assigned, memberId } of members) {
     for (const { partitions, topic } of assigned)
       for (const partition of partitions) rowOf({ topic, partition }).memberIds.push(memberId);
   }
   const firstUnread = new FirstUnread(context);
-  for (const log of await logRanges(context, [...rows.values()])) {
-    const row = rowOf(log);
-    const { endOffset, startOffset } = log;
-    row.endOffset = endOffset;
-    if (row.offset === null) {
-      row.note = 'Nothing is committed yet';
-      if (startOffset === endOffset) Object.assign(row, { lag: 0, lagMs: 0 });
-      continue;
-    }
-    const from = Math.max(row.offset, startOffset);
-    row.note =
-      row.offset < startOffset
-        ? `The records below offset ${startOffset} were deleted before the group read them`
-        : row.offset > endOffset
-          ? 'The committed offset is beyond the end'
-          : null;
-    // A share group acknowledges records out of order, so only the broker knows its lag.
-    row.lag ??= Math.max(0, endOffset - from);
-    const unread = row.lag > 0 ? await firstUnread.find({ ...log, startOffset: from }) : null;
-    if (unread === 'none')
-      Object.assign(row, { lag: 0, note: 'Only transaction markers or aborted records are left' });
-    else if (unread !== null) {
-      row.nextOffset = unread.offset;
-      row.lagMs = ageOf(unread.timestamp, context);
-      if (unread.kind === 'open') row.note = 'The next record belongs to an open transaction';
-    }
-    if (row.lag === 0) row.lagMs = 0;
+  const logs = await logRanges(context, [...rows.values()]);
+  const lags = await measureLags(logs, offsets, async (unread) => {
+    // The record itself would keep its whole batch in memory.
+    const record = await firstUnread.find(unread);
+    return record === null || record === 'none'
+      ? record
+      : { kind: record.kind, offset: record.offset, timestamp: record.timestamp };
+  });
+  for (const [key, { endOffset, first, lag, note }] of lags) {
+    const lagMs = lag === 0 ? 0 : first && ageOf(first.timestamp, context);
+    Object.assign(rows.get(key)!, { endOffset, lag, lagMs, note, nextOffset: first?.offset ?? null });
   }
   return [...rows.values()].sort(comparePartitions);
 }
@@ -134,41 +119,44 @@ export async function resetOffsets(input: Input, context: Context): Promise<Rese
   const { cluster } = context;
   const group = input.name('group');
   const point = input.point('to', context.nowMs);
-  const description = await existingGroup(group, context);
-  const current = await groupOffsets(cluster, group, description);
+  const state = await readGroupState(cluster, group);
+  if (!state.exists) throw new ConsoleError('not-found', `There is no group ${group}`);
   const [topic, indexes] = [input.has('topic') ? input.name('topic') : null, input.partitions()];
   if (topic === null && indexes !== null) throw invalid('partitions: they need a topic');
-  const selected = topic === null ? current : await partitionsOf(context, topic, indexes);
+  const selected = topic === null ? state.offsets : await partitionsOf(context, topic, indexes);
   const problems: string[] = [];
   const logs = await logRanges(context, selected, problems);
-  const targets = await offsetsOf(context, logs, point);
-  const before = new Map(current.map((one) => [partitionKey(one), one.offset]));
-  const partitions = logs.map((log, at) => ({
-    topic: log.topic,
-    partition: log.partition,
-    from: before.get(partitionKey(log)) ?? null,
-    to: targets[at]!,
-    endOffset: log.endOffset,
+  const plan = await planOffsetReset(cluster, state, logs, point);
+  const partitions = plan.moves.map(({ before, endOffset, offset, partition, topic }) => ({
+    topic,
+    partition,
+    from: before,
+    to: offset,
+    endOffset,
   }));
   if (selected.length === 0) problems.push('The group has no offsets; choose a topic');
-  if (description.members.length > 0)
-    problems.unshift(`The group has ${counted(description.members.length, 'member')}; stop them first`);
   const denial = resetDenial(context, group, logs, input.flag('execute'));
-  const obstacle = denial ?? problems[0] ?? null;
+  const obstacle = denial ?? state.obstacle ?? problems[0] ?? null;
   const selection =
     topic === null ? [] : optionWith('--topic', indexes === null ? topic : `${topic}:${indexes.join()}`);
-  const options = [`--to=${input.name('to')}`, ...selection];
+  const timestampMs = point.kind === 'time' ? point.timestampMs : null;
+  // The command must mean the same later, and in another time zone.
+  const to =
+    timestampMs === null
+      ? input.name('to')
+      : timestampMs < 0
+        ? 'start'
+        : `@${new Date(timestampMs).toISOString()}`;
+  const options = [`--to=${to}`, ...selection];
   if (input.flag('execute')) {
     // Checked here, because a commit would move the offsets of the permitted topics and refuse only the others.
     if (denial !== null) throw new ConsoleError('forbidden', denial);
     if (obstacle !== null) throw new ConsoleError('conflict', obstacle);
-    const offsets = partitions.map(({ to, ...rest }) => ({ ...rest, offset: to }));
-    await (description.type === 'share' ? moveShareGroup : commitOffsets)(cluster, group, offsets);
+    await applyOffsetReset(cluster, plan);
     context.changed(`run ${commandLine('group seek', [group], options)}`, { group });
   }
-  const timestampMs = point.kind === 'time' ? point.timestampMs : null;
   const command = commandLine('group seek', [group], [...options, ...connectionOptions(context)]);
-  return { command, partitions, timestampMs, obstacle };
+  return { command, partitions, timestampMs, obstacle, warnings: plan.warnings };
 }
 
 export async function removeGroup(input: Input, context: Context): Promise<Change> {

@@ -12,17 +12,6 @@ export const isIndex = (value: unknown, max = INT32_MAX): value is number =>
 export const isName = (value: unknown): value is string =>
   typeof value === 'string' && Buffer.byteLength(value) <= NAME_SIZE_BYTES_MAX;
 
-const TIME =
-  /^(?:\d+(?:\.\d+)?|-.+|(\d{4}-\d\d-\d\d)(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:?\d\d)?)?)$/;
-
-/** Like `pointOf`, but only for ISO dates that exist: JavaScript reads `Dec 26` as a day of 2001. */
-export function strictPointOf(text: string, nowMs: number): Point | null {
-  const point = pointOf(text, nowMs);
-  if (point?.kind !== 'time') return point;
-  const [found, day] = TIME.exec(text.slice(text.indexOf('@') + 1)) ?? [];
-  return found !== undefined && (day === undefined || new Date(day).toJSON()?.startsWith(day)) ? point : null;
-}
-
 export class Input {
   readonly fields: Readonly<Record<string, unknown>>;
 
@@ -88,12 +77,8 @@ export class Input {
 
   point(field: string, nowMs: number, otherwise?: string): Point {
     const text = this.has(field) || otherwise === undefined ? this.name(field) : otherwise;
-    const point = strictPointOf(text.trim(), nowMs);
-    const isBeforeEpoch = point?.kind === 'time' && point.timestampMs < 0;
-    if (point !== null && Object.values(point).some(Number.isSafeInteger))
-      return isBeforeEpoch ? { kind: 'start', plus: 0 } : point;
-    throw invalid(
-      `${field}: expected start, end, an offset, +N, -N, or a time such as @-15m or @2026-05-01 12:00`,
-    );
+    const point = pointOf(text, nowMs);
+    if ('problem' in point) throw invalid(`${field}: ${point.problem}`);
+    return point;
   }
 }

@@ -1,8 +1,8 @@
 /** Tests records against a query. */
 import { MATCH_STEPS_MAX } from '../../../text/regex/re2';
+import { parseTime } from '../../../text/time';
 import { compare, comparesNumbers, formsOf, holds, literalPattern } from './comparisons';
 import { invalid } from './errors';
-import { strictPointOf } from './input';
 import { contentOf, jsonAt } from './json-path';
 import { prefilterOf } from './prefilter';
 import type { Term } from './query';
@@ -65,17 +65,9 @@ export class Matcher {
   #testOf(term: Term, nowMs: number): (candidate: Candidate) => boolean {
     const { field, operator, path, text } = term;
     if (field === 'offset' || field === 'partition' || field === 'time') {
-      const point = strictPointOf(field === 'time' ? `@${text.replace(/^@/, '')}` : text, nowMs);
-      const bound =
-        point?.kind === 'time' && field === 'time'
-          ? point.timestampMs
-          : point?.kind === 'offset'
-            ? point.offset
-            : null;
-      if (bound === null)
-        throw invalid(
-          `query: ${field} needs ${field === 'time' ? 'a time such as -15m or 2026-05-01T12:00Z' : 'a whole number'}`,
-        );
+      if (field !== 'time' && !/^\d+$/.test(text)) throw invalid(`query: ${field} needs a whole number`);
+      const bound = field === 'time' ? parseTime(text.replace(/^@/, ''), nowMs) : Number(text);
+      if (typeof bound !== 'number') throw invalid(`query: time needs a time, but ${bound.problem}`);
       return (candidate) => holds(operator, candidate[field === 'time' ? 'timestamp' : field] - bound);
     }
     const test = this.#bytesTest(term);

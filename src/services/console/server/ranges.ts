@@ -1,14 +1,14 @@
 /** Ranges of offsets: what a page, a search or a download still has to read. */
 import { ErrorCode, ListOffsetsRequest, ListOffsetsResponse } from '../../../../protocol';
 import {
+  logRanges as availableRanges,
   byTopic,
-  earliestTimestamp,
-  latestTimestamp,
   partitionKey,
   partitionName,
   type TopicPartition,
 } from '../../../client/admin/offsets';
 import type { Point } from '../../../client/admin/points';
+import { locate } from '../../../client/admin/points';
 import { BrokerConnectionError, check } from '../../../client/errors';
 import { Operation, Resource } from '../../../security/authorizer/actions';
 import type { Context } from './context';
@@ -19,9 +19,6 @@ export interface Range extends TopicPartition {
   startOffset: number;
   endOffset: number;
 }
-
-/** As Unix seconds, this is in 2001. */
-const TIME_LIKE_OFFSET_MIN = 1e9;
 
 const exchange = { request: ListOffsetsRequest, response: ListOffsetsResponse };
 
@@ -95,39 +92,21 @@ export async function logRanges(
   partitions: readonly TopicPartition[],
   problems: string[] = [],
 ): Promise<Range[]> {
-  const starts = await offsetsAt(context, partitions, earliestTimestamp);
-  const ends = await offsetsAt(context, partitions, latestTimestamp);
-  return partitions.flatMap(({ partition, topic }) => {
-    const key = partitionKey({ topic, partition });
-    const [startOffset, endOffset] = [starts.get(key), ends.get(key)];
-    if (startOffset !== undefined && endOffset !== undefined)
-      return { topic, partition, startOffset, endOffset };
-    problems.push(`${partitionName({ topic, partition })} has no available leader`);
-    return [];
-  });
+  const logs = await availableRanges(context.cluster, partitions, (_, all, timestamp) =>
+    offsetsAt(context, all, timestamp),
+  );
+  const available = new Set(logs.map(partitionKey));
+  for (const one of partitions)
+    if (!available.has(partitionKey(one))) problems.push(`${partitionName(one)} has no available leader`);
+  return logs;
 }
 
 /** The offset of a position in each log, kept within the log. */
-export async function offsetsOf(context: Context, logs: readonly Range[], point: Point): Promise<number[]> {
-  if (
-    point.kind === 'offset' &&
-    point.offset >= TIME_LIKE_OFFSET_MIN &&
-    logs.every((log) => point.offset > log.endOffset)
-  )
-    throw invalid(`There is no offset ${point.offset}; for a time, write @${point.offset}`);
-  const times = point.kind === 'time' ? await offsetsAt(context, logs, point.timestampMs) : null;
-  return logs.map((log) => {
-    const { endOffset, startOffset } = log;
-    const within = (offset: number): number => Math.max(startOffset, Math.min(offset, endOffset));
-    if (point.kind === 'offset') return within(point.offset);
-    if (point.kind === 'start') return within(startOffset + point.plus);
-    if (point.kind === 'end') return within(endOffset - point.minus);
-    const found = times!.get(partitionKey(log));
-    if (found === undefined)
-      throw new ConsoleError('unavailable', `${partitionName(log)} has no available leader`);
-    return found < 0 ? endOffset : within(found);
-  });
-}
+export const offsetsOf = async (
+  { cluster }: Context,
+  logs: readonly Range[],
+  point: Point,
+): Promise<number[]> => (await locate(cluster, logs, point)).map(({ offset }) => offset);
 
 /** A cursor is not signed: it holds only positions, and reading them is authorized again. */
 export const cursorOf = (ranges: readonly Range[], totalSpan = 0, topicId = ''): string =>

@@ -1,5 +1,5 @@
 /** The routes of `api.ts` that need a principal. */
-import { type ExplainSubject, explain } from '../../../client/admin/explain';
+import { type ExplainSubject, explain } from '../../../client/status/explain';
 import type { Calls, Streams } from './api';
 import { download, readRecord, readRecords, tail } from './browse';
 import type { Context } from './context';

@@ -2,13 +2,8 @@
 
 import { DescribeConfigsRequest, DescribeConfigsResponse, ErrorCode } from '../../../../protocol';
 import { gatherReports, joined } from '../../../client/admin/reports';
-import {
-  alterTopic,
-  createPartitions,
-  createTopic,
-  deleteRecords,
-  deleteTopics,
-} from '../../../client/admin/topics';
+import { alterTopic, createPartitions, createTopic, deleteTopics } from '../../../client/admin/topics';
+import { applyTrim, planTrim } from '../../../client/admin/trim';
 import { check, ResponseError } from '../../../client/errors';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Operation } from '../../../security/authorizer/actions';
@@ -198,11 +193,8 @@ export async function changeTopic(input: Input, context: Context): Promise<Chang
 
 export async function emptyTopic(input: Input, context: Context): Promise<Change> {
   const topic = await context.cluster.topic(input.name('topic'));
-  const results = await deleteRecords(
-    context.cluster,
-    topic,
-    new Map(topic.partitions.map(({ index }) => [index, -1])),
-  );
+  const plan = await planTrim(context.cluster, topic, { kind: 'end', minus: 0 });
+  const results = await applyTrim(context.cluster, topic, plan);
   const change = results.some(({ error }) => error === null)
     ? changed(context, topic.name, 'trim', '--to', 'end')
     : null;

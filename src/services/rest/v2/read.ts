@@ -162,7 +162,7 @@ async function startOf(call: Call, cluster: Cluster): Promise<readonly Partition
   if (cursor !== null) return withNewPartitions(call, parseCursor(topic, cursor, new Set(indexes)), indexes);
   const partitions = indexes.map((partition) => ({ topic, partition }));
   // The unescaped plus sign of a time zone arrives as a space.
-  const time = query.text('timestamp')?.replace(' ', '+');
+  const time = query.text('timestamp')?.replace(/(?<=:\d\d(?:\.\d{1,9})?) (?=\d\d(?::?\d\d)?$)/, '+');
   if (time !== undefined) return offsetsAt(cluster, partitions, timestampOf(time, 'timestamp'));
   const text = query.text('offset') ?? (accepted === EVENT_STREAM ? 'latest' : 'earliest');
   if (text === 'earliest') return offsetsAt(cluster, partitions, earliestTimestamp);

@@ -5,8 +5,8 @@ import {
   type MemberDescription,
 } from '../../../client/admin/group-descriptions';
 import { type ListedGroup, listGroups } from '../../../client/admin/groups';
-import { describeGroupLag, type GroupLag } from '../../../client/admin/lag';
 import type { TopicPartition } from '../../../client/admin/offsets';
+import { describeGroupLag, type GroupLag } from '../../../client/status/group-lag';
 import { notFound } from '../errors';
 import { type RestRoute, respond } from '../routing/route';
 import { type ClusterCall, clusterRoute, found, link, listResponse, resource, type Scope } from './resources';
@@ -135,7 +135,9 @@ const assignmentsOf = async (call: ClusterCall): Promise<readonly TopicPartition
 /** The largest comes first. */
 async function lagsOf({ cluster, params }: ClusterCall): Promise<readonly Lag[]> {
   const { partitions } = await cluster.retrying(() => describeGroupLag(cluster, params.consumer_group_id!));
-  const lags = partitions.filter(({ lag }) => lag !== null).sort((left, right) => right.lag! - left.lag!);
+  const lags = partitions
+    .filter(({ lag, offset }) => lag !== null && offset !== null)
+    .sort((left, right) => right.lag! - left.lag!);
   if (lags.length === 0) throw notFound(`A committed offset of group ${params.consumer_group_id}`);
   return lags;
 }

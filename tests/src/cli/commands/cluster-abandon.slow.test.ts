@@ -35,6 +35,7 @@ test('cluster abandon without --partitions restarts the partitions whose only di
   await using _empty = await start(1);
   await waitUntil('one partition to have no leader', async () => (await leaderless()) === 1);
 
+  expect(await run(clusterCommand, 'abandon t --dry-run')).toMatch(/^t-[01] has no leader.*\n! Dry run/);
   expect(await run(clusterCommand, 'abandon t')).toMatch(/^t-[01] starts again at offset 0\n$/);
   await waitUntil('the partition to have a leader again', async () => (await leaderless()) === 0);
 });

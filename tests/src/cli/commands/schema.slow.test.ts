@@ -94,6 +94,9 @@ test('a subject is added to, checked, compared, listed and deleted', async () =>
   const { guid } = JSON.parse(await run('schema get a/b --json'));
   expect(await run(`schema get --id ${guid}`)).toBe(await run('schema get --id 2'));
   expect(await run('schema list')).toBe('SUBJECT  VERSION  ID  TYPE\na/b            2   2  AVRO\n');
+  expect(await run('schema delete a/b --permanent --dry-run')).toContain(
+    'would permanently delete versions 1, 2\n',
+  );
   expect(await run('schema delete a/b latest --permanent')).toBe('a/b: permanently deleted version 2\n');
   expect(await run('schema delete a/b')).toBe('a/b: soft-deleted version 1\n');
   expect(JSON.parse(await run('schema list --deleted --json'))).toMatchObject([

@@ -22,7 +22,7 @@ test.each([
   ['@-90s', `time ${nowMs - 90_000}`],
   ['@-1.5h', `time ${nowMs - 5_400_000}`],
   ['middle', '--offset middle: expected start, end, an offset'],
-  ['@soon', '--offset @soon: expected start, end, an offset'],
+  ['@soon', '--offset @soon: expected a time, but it is not in a known form'],
   ['1.5', '--offset 1.5: expected'],
   ['99999999999999999999', '--offset 99999999999999999999: expected'],
   ['@99999999999999999999', '--offset @99999999999999999999: expected'],

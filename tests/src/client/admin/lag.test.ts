@@ -1,9 +1,10 @@
 // End offsets and consumer lag, against a scripted broker.
 
 import { ErrorCode } from '../../../../protocol';
-import { describeGroupLag, partitionLags, partitionLagsFromStart } from '../../../../src/client/admin/lag';
+import { partitionLags, partitionLagsFromStart } from '../../../../src/client/admin/lag';
 import { earliestTimestamp } from '../../../../src/client/admin/offsets';
 import { Cluster } from '../../../../src/client/cluster';
+import { describeGroupLag } from '../../../../src/client/status/group-lag';
 import { type Script, scriptedBroker } from '../../../support/scripted-broker';
 
 const open: { close(): Promise<void> }[] = [];

@@ -35,7 +35,9 @@ async function post(name: string, request: object, abort: AbortSignal | null): P
   const response = await fetch(`console/api/${name}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'x-pyralog-console': sentToken ?? 'anonymous' },
-    body: JSON.stringify(withUtcTimes(request, dateTime(Date.now()).slice(0, 10))),
+    body: JSON.stringify(
+      withUtcTimes(request, dateTime(Date.now()).slice(0, 10), (message) => new ApiError('invalid', message)),
+    ),
     signal: abort,
   });
   if (response.ok) return response;

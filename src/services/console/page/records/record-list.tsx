@@ -1,7 +1,7 @@
 /** A list of records with its panel and its status line, for a topic, a search and the history of a key. */
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
-import { bytes, counted, dateTime, integer } from '../core/format';
+import { bytes, counted, dateTime, integer, isoTime } from '../core/format';
 import { go, linkHere, parameter, replace } from '../core/router';
 import { nowMs, sessionError } from '../core/session';
 import { Bar } from '../ui/chart';
@@ -90,7 +90,9 @@ function End({ feed, empty }: { feed: Feed; empty: ComponentChildren }) {
   // Backwards, a time is exclusive, and other records may share its millisecond.
   const query = parameter('q');
   const older =
-    query === '' ? { at: `@${last.timestampMs + 1}` } : { q: `${query} time<=${last.timestampMs}` };
+    query === ''
+      ? { at: `@${isoTime(last.timestampMs + 1)}` }
+      : { q: `${query} time<=${isoTime(last.timestampMs)}` };
   return (
     <p class="none">
       Live records have replaced the older rows.{' '}

@@ -92,6 +92,12 @@ export function ResetDialog({ detail: { group, partitions } }: { detail: GroupDe
         {error !== null && <Notice tone="bad">{error.message}</Notice>}
         {data === null && error === null && request.to !== '' && <Loading />}
         {data?.obstacle && <Notice>{data.obstacle}</Notice>}
+        {data?.warnings[0] && (
+          <Notice>
+            {data.warnings[0]}
+            {data.warnings.length > 1 && `. The offset is outside ${data.warnings.length} partitions in all`}.
+          </Notice>
+        )}
         {data && (
           <div class="card">
             <Table

@@ -76,6 +76,7 @@ test('typed times are local, unless they name a zone', () => {
   expect(withUtcTimes(request, '2026-05-02')).toEqual({
     ...request,
     position: `@${utc(1, 12)}`,
+    to: '@2026-05-01T12:00:00.000Z',
     from: `@${utc(2, 9)}`,
     query: `time>${utc(1, 0)} "x time>9:00" -time<=${utc(1, 12)} time>-15m`,
   });

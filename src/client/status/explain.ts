@@ -2,14 +2,15 @@
 import { ErrorCode } from '../../../protocol';
 import type { EventQuery } from '../../telemetry/reports';
 import { counted } from '../../text/counted';
+import { findGroup } from '../admin/group-descriptions';
+import { committedOffsets } from '../admin/groups';
+import { partitionKey, partitionName } from '../admin/offsets';
+import { gatherEvents, gatherReports, joined } from '../admin/reports';
+import { sharePartitions } from '../admin/share-groups';
+import { describeTransaction } from '../admin/transactions';
 import type { Cluster } from '../cluster';
 import { check, ResponseError } from '../errors';
-import { findGroup } from './group-descriptions';
-import { committedOffsets } from './groups';
-import { partitionName } from './offsets';
-import { gatherEvents, gatherReports, joined } from './reports';
-import { sharePartitions } from './share-groups';
-import { describeTransaction } from './transactions';
+import { firstRecordFinder, measureLags } from './unread';
 
 export type ExplainSubject =
   | { readonly group: string }
@@ -88,6 +89,11 @@ async function groupLines(cluster: Cluster, group: string): Promise<string[]> {
   const gone = (await cluster.describe(topics)).topics.filter(
     ({ errorCode }) => errorCode !== ErrorCode.NONE,
   );
+  const ranges = positions.flatMap(({ partition, topic }) => {
+    const report = logs.get(partitionName({ topic, partition }));
+    return report === undefined ? [] : { topic, partition, startOffset: report[2], endOffset: report[3] };
+  });
+  const lags = await measureLags(ranges, positions, firstRecordFinder(cluster));
   for (const position of positions) {
     const { offset, topic } = position;
     const name = partitionName(position);
@@ -98,8 +104,12 @@ async function groupLines(cluster: Cluster, group: string): Promise<string[]> {
     else {
       const reader = read.has(name) ? '' : ', and no member reads it';
       const held = end > offset && lastStableOffset === offset ? ', at an open transaction' : '';
-      const state = end === offset ? 'at the end' : `${end - offset} behind${reader}${held}`;
-      lines.push(`${name}: committed ${offset} of ${end}, ${state}`);
+      const { lag, note } = lags.get(partitionKey(position))!;
+      const state =
+        end === offset ? 'at the end' : lag === 0 ? 'nothing to read' : `${lag} behind${reader}${held}`;
+      lines.push(
+        `${name}: committed ${offset} of ${end}, ${state}${note === null || held !== '' ? '' : `. ${note}`}`,
+      );
     }
   }
   return lines;

@@ -1,0 +1,72 @@
+/** Moves the offsets of a group in two steps, so that the plan can be shown without applying it. */
+import { counted } from '../../text/counted';
+import type { Cluster } from '../cluster';
+import { findGroup } from './group-descriptions';
+import { commitOffsets, type OffsetToCommit } from './groups';
+import { type GroupOffset, groupOffsets } from './lag';
+import { type LogRange, offsetsByKey, partitionKey, partitionName } from './offsets';
+import { type Located, locate, type Target } from './points';
+import { moveShareGroup } from './share-groups';
+
+export interface GroupState {
+  readonly group: string;
+  readonly exists: boolean;
+  readonly isShareGroup: boolean;
+  readonly offsets: readonly GroupOffset[];
+  /** Why the group cannot be reset or deleted now. */
+  readonly obstacle: string | null;
+}
+
+/** @throws ResponseError, BrokerConnectionError */
+export async function readGroupState(cluster: Cluster, group: string): Promise<GroupState> {
+  const description = await findGroup(cluster, group);
+  const offsets = await groupOffsets(cluster, group, description);
+  const memberCount = description?.members.length ?? 0;
+  return {
+    group,
+    exists: offsets.length > 0 || (description !== null && description.state !== 'Dead'),
+    isShareGroup: description?.type === 'share',
+    offsets,
+    obstacle: memberCount === 0 ? null : `The group has ${counted(memberCount, 'member')}; stop them first`,
+  };
+}
+
+export interface OffsetResetPlan {
+  readonly group: string;
+  readonly isShareGroup: boolean;
+  /** `before` is null where the group has no offset yet. */
+  readonly moves: readonly (Located & { readonly before: number | null })[];
+  readonly warnings: readonly string[];
+}
+
+/**
+ * An offset outside a log becomes the nearer end of that log, with a warning. A consumer would otherwise apply its
+ * `auto.offset.reset`, which may lead to the other end.
+ *
+ * @throws ResponseError, BrokerConnectionError
+ */
+export async function planOffsetReset(
+  cluster: Cluster,
+  { group, isShareGroup, offsets }: GroupState,
+  logs: readonly LogRange[],
+  target: Target,
+): Promise<OffsetResetPlan> {
+  const current = offsetsByKey(offsets);
+  const moves = (await locate(cluster, logs, target)).map((move) => ({
+    ...move,
+    before: current.get(partitionKey(move)) ?? null,
+  }));
+  const warnings = moves.flatMap((move) => {
+    const { offset, outsideOffset } = move;
+    if (outsideOffset === null) return [];
+    const where = outsideOffset > offset ? 'after the end' : 'before the start';
+    return `Offset ${outsideOffset} is ${where} of ${partitionName(move)}, so the new offset is ${offset}`;
+  });
+  return { group, isShareGroup, moves, warnings };
+}
+
+/** Creates the group if it does not exist. @throws ResponseError, for instance if the group has members */
+export const applyOffsetReset = (
+  cluster: Cluster,
+  plan: Pick<OffsetResetPlan, 'group' | 'isShareGroup'> & { readonly moves: readonly OffsetToCommit[] },
+): Promise<void> => (plan.isShareGroup ? moveShareGroup : commitOffsets)(cluster, plan.group, plan.moves);
