@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { clusterCommand } from '../../../../src/cli/commands/cluster';
 import { readPlainStart } from '../../../../src/cli/start/arguments';
 import { readConfigs } from '../../../../src/cli/start/configs';
 import { containerSettings } from '../../../../src/cli/start/container-env';
@@ -11,6 +12,7 @@ import { withDirectory } from '../../../../src/data-dir/directory';
 import { carryOut, surveyDirectory } from '../../../../src/data-dir/recover';
 import { verifyReport } from '../../../../src/data-dir/verify';
 import { Broker, type BrokerOptions } from '../../../../src/embedded';
+import { runCommand } from '../../../support/admin-broker';
 import { lineLogger } from '../../../support/fixtures';
 
 let work: string;
@@ -179,4 +181,12 @@ test("the report on a node's backup has the id of its cluster", async () => {
 test('a recovered node that is started alone keeps the id of its cluster', async () => {
   cpSync(at('recovered'), at('recovered-alone'), { recursive: true });
   expect(await run('recovered-alone', { config: { 'node.id': 1 } })).toBe(clusterIds.three);
+});
+
+test('cluster recover --dry-run changes nothing, even with --yes', async () => {
+  copy('node-backup', 'rehearsed');
+  const args = ['recover', at('rehearsed'), '--lost', '0,2'];
+  const output = await runCommand(clusterCommand, [...args, '--yes', '--dry-run']);
+  expect(output).toContain('Nothing was changed');
+  expect(await runCommand(clusterCommand, args)).toBe(output);
 });
