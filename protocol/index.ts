@@ -204,7 +204,6 @@ export { type Api, apiByKey, apis, isServedVersion } from './messages/api-keys';
 export { RecentText } from './recent';
 export {
   type ClientMetric,
-  ClientMetricsFormatError,
   decodeClientMetrics,
 } from './records/client-metrics';
 export {
@@ -219,7 +218,6 @@ export {
   ControlRecordType,
   decodeControlKey,
   decodeEndTxnMarker,
-  EndTxnMarker,
   encodeControlKey,
   encodeEndTxnMarker,
 } from './records/control';
@@ -233,22 +231,11 @@ export {
   groupRecords,
 } from './records/group';
 export {
-  BrokerRegistrationChangeRecord,
-  ConfigRecord,
   decodeMetadataRecord,
   encodeMetadataRecord,
-  FeatureLevelRecord,
   type MetadataRecord,
   type MetadataRecordName,
   metadataRecords,
-  NoOpRecord,
-  PartitionChangeRecord,
-  PartitionRecord,
-  ProducerIdsRecord,
-  RegisterBrokerRecord,
-  RemoveTopicRecord,
-  TopicRecord,
-  UnregisterBrokerRecord,
 } from './records/metadata';
 export {
   decodeShareStateRecord,
@@ -268,10 +255,8 @@ export {
   type AnyField,
   type AnyType,
   array,
-  between,
   bool,
   bytes,
-  clientInt64,
   type Fields,
   float64,
   type InputOf,
@@ -290,7 +275,6 @@ export {
   type UnknownTaggedField,
   uint16,
   uint32,
-  until,
   uuid,
   uvarint,
   type ValueOf,

@@ -3,8 +3,6 @@ export {
   allReplicas,
   bootstrapMembership,
   isJoint,
-  isMember,
-  isVoter,
   type MembershipTarget,
   membershipAt,
   sameReplica,

@@ -22,11 +22,6 @@ export function isVoter(membership: Membership, id: ReplicaId): boolean {
   return includesReplica(membership.voters, id) || includesReplica(membership.outgoing, id);
 }
 
-/** Is this replica a voter or a learner? */
-export function isMember(membership: Membership, id: ReplicaId): boolean {
-  return isVoter(membership, id) || includesReplica(membership.learners, id);
-}
-
 /** Voters and learners, each once. */
 export function allReplicas(membership: Membership): ReplicaId[] {
   const all: ReplicaId[] = [];

@@ -21,7 +21,7 @@ export {
   readEndMarker,
   thinBatch,
 } from './record-build';
-export { MIXED_IDS, NO_ID } from './record-survey';
+export { NO_ID } from './record-survey';
 export {
   firstRecordAtOrAfter,
   headersOf,

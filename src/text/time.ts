@@ -67,7 +67,7 @@ const MONTHS = 'january february march april may june july august september octo
 );
 const WEEKDAYS = 'sunday monday tuesday wednesday thursday friday saturday'.split(' ');
 /** The names of RFC 2822, in hours east of UTC. CST is left out, because it also stands for China Standard Time. */
-const ZONES = new Map(
+const ZONES: ReadonlyMap<string, number> = new Map(
   Object.entries({
     z: 0,
     ut: 0,

@@ -209,6 +209,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   ],
   // Inspection, backup and recovery of the data directory of a stopped broker.
   'data-dir': [
+    'text',
     'protocol',
     'protocol/batch',
     'storage',
@@ -225,6 +226,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // Import from and export to the log directories of Apache Kafka; a bundle of its own.
   'migration/kafka-dir': [
     ...ground,
+    'text',
     'host/node',
     'quotas',
     'security',
@@ -355,7 +357,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'src/services/rest': ['.', 'consumer', 'routing', 'v2', 'v3', 'api'],
   'src/http': ['.', 'security'],
   'src/services/admin': ['metrics', '.'],
-  'src/client': ['.', 'admin', 'produce', 'consume', 'registry', 'perf'],
+  'src/client': ['.', 'admin', 'produce', 'consume', 'status', 'registry', 'perf'],
   'src/services/registry': ['state', '.', 'routing', 'apicurio', 'api', 'validation', 'replicated'],
   'src/services/console/page': ['core', 'ui', 'records', 'views', '.'],
   'src/share': ['partition', '.'],

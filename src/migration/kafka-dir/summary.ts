@@ -1,5 +1,5 @@
 import type { MetadataRecord } from '../../metadata/records';
-import { counted } from './errors';
+import { counted } from '../../text/counted';
 
 const NOUNS = {
   acl: 'ACL',

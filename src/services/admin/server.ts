@@ -6,6 +6,7 @@ import type { RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
 import { hostPolicyOf } from '../../http/host-check';
 import { listenAtAll, portOf } from '../../http/listen';
+import { nextTurn } from '../../http/next-turn';
 import type { HttpResponse } from '../../http/response';
 import type { Logger } from '../../telemetry/logger';
 import { type AccessPolicy, adminTokenOf, checkPermissions } from './auth';
@@ -202,10 +203,6 @@ export async function sendPieces(body: Iterable<string>, response: Writable): Pr
     // The stream may drain within the same turn.
     await nextTurn();
   }
-}
-
-function nextTurn(): Promise<void> {
-  return new Promise((turn) => setImmediate(turn));
 }
 
 function drainedOrClosed(response: Writable): Promise<void> {

@@ -13,8 +13,6 @@ export interface Transition {
   readonly batches: readonly StateBatch[];
 }
 
-export const NO_CHANGE: Transition = { ranges: [], batches: [] };
-
 const stored: Readonly<Record<RecordState, number>> = {
   available: DeliveryState.available,
   // After a failure, no member holds it.

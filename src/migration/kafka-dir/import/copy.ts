@@ -10,7 +10,8 @@ import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../..
 import { encodeMetadataRecord, type MetadataRecord } from '../../../metadata/records';
 import { METADATA_TOPIC_ID } from '../../../metadata/topic-names';
 import type { MachineRecord } from '../../../replicated/machine';
-import { concerning, counted, KafkaDirectoryError, someOf } from '../errors';
+import { counted } from '../../../text/counted';
+import { concerning, KafkaDirectoryError, someOf } from '../errors';
 import { ExpiringTopics } from '../expiry';
 import { replayGroups } from '../groups';
 import { partitionName } from '../log-directory';

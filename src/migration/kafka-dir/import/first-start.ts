@@ -7,7 +7,8 @@ import {
   allowsEveryoneWithoutAcls,
   hasAuthorizer,
 } from '../../../data-dir/zookeeper-acls';
-import { counted, KafkaDirectoryError } from '../errors';
+import { counted } from '../../../text/counted';
+import { KafkaDirectoryError } from '../errors';
 import type { Reporter } from '../reporter';
 import { carryOut, randomAt } from './import';
 import { planImport } from './plan';

@@ -4,7 +4,8 @@ import type { BrokerConfig } from '../../../config/broker-config';
 import type { Random } from '../../../host/host';
 import type { MetadataRecord } from '../../../metadata/records';
 import { checkTopicName } from '../../../metadata/topic-names';
-import { counted, KafkaDirectoryError, someOf } from '../errors';
+import { counted } from '../../../text/counted';
+import { KafkaDirectoryError, someOf } from '../errors';
 import { KraftMetadata, type KraftPartition } from '../kraft-metadata';
 import {
   type LogDirectory,
