@@ -187,6 +187,8 @@ export interface SegmentInfo {
   readonly maxTimestamp: number;
   /** Largest timestamp of its first batch; -1 without batches. */
   readonly firstTimestamp: number;
+  /** It accepts no more entries. */
+  readonly isSealed?: boolean;
 }
 
 /** One entry of another replica's log, and that replica's state up to it. */

@@ -33,7 +33,7 @@ import {
 import { Snapshots } from '../metadata/log/snapshot';
 import { readStoredSettings } from '../metadata/log/stored-settings';
 import { readUnappliedNodes } from '../metadata/log/unapplied-nodes';
-import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
+import { isInternalTopicName, METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import type { QuorumImage } from '../metadata/types';
 import { PartitionRegistry } from '../partition/hosted/partitions';
 import { ProducerMemory } from '../partition/producers/producer-memory';
@@ -226,6 +226,7 @@ export class BrokerParts {
       host,
       replicas: () => this.#registry.all(),
       settings: () => cleanerSettingsOf(config),
+      isReplayed: isInternalTopicName,
       logger: levels.named('cleaner'),
       replicasPerTurn,
     });

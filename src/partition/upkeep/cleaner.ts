@@ -7,8 +7,15 @@ import type { CompactionResult } from '../../../storage';
 import { CompactionEndedError, DiskError, OffsetOutOfRangeError } from '../../../storage';
 import type { Host, Timer } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
+import { proposeLogStart } from '../replica/commands';
 import type { PartitionReplica } from '../replica/partition';
-import { type CleanerSettings, type CleaningPlan, type CleaningPolicy, planCleaning } from './cleaning';
+import {
+  type CleanerSettings,
+  type CleaningPlan,
+  type CleaningPolicy,
+  isEarlyRollDue,
+  planCleaning,
+} from './cleaning';
 
 export interface CleanerOptions {
   readonly host: Pick<Host, 'brokerTime' | 'endOfTurn'>;
@@ -18,6 +25,8 @@ export interface CleanerOptions {
   readonly replicasPerTurn?: number | undefined;
   /** The current settings. */
   settings(): CleanerSettings;
+  /** Whether a coordinator replays the logs of this topic at every start: see `isEarlyRollDue`. */
+  readonly isReplayed?: (topicName: string) => boolean;
   readonly logger: Logger;
 }
 
@@ -49,6 +58,8 @@ export class Cleaner {
   /** A scan or a compaction is running. */
   #isAtWork = false;
   #pause: Timer | null = null;
+  /** Elapsed broker time. */
+  #nextRollMs = 0;
   #isClosed = false;
 
   constructor(options: CleanerOptions) {
@@ -78,15 +89,41 @@ export class Cleaner {
     const intervalMs = Math.max(1, this.#options.settings().backoffMs);
     const hasWorkIn = (aheadMs: number): boolean => {
       const atMs = brokerTime.nowMs() + aheadMs;
-      return [...this.#options.replicas()].some((replica) => this.#planOf(replica, atMs) !== null);
+      return [...this.#options.replicas()].some(
+        (replica) => this.#isRollDue(replica) || this.#planOf(replica, atMs) !== null,
+      );
     };
     this.#pause = brokerTime.after(intervalMs, () => this.#look(), { intervalMs, hasWorkIn });
+  }
+
+  #isRollDue(replica: PartitionReplica): boolean {
+    const { log, topicName } = replica;
+    if (!this.#isCleanable(replica) || this.#options.isReplayed?.(topicName) !== true) return false;
+    return isEarlyRollDue(log) && (replica.isLeader || log.segments.at(-1)?.isSealed !== true);
+  }
+
+  /**
+   * Each replica ends its own segment, and the next entry begins a new one. If the log is idle until the next call,
+   * the leader appends an entry that changes nothing.
+   */
+  #roll(replica: PartitionReplica): void {
+    if (replica.log.segments.at(-1)?.isSealed === true) proposeLogStart(replica, replica.startOffset);
+    else replica.log.roll();
+  }
+
+  /** Rolls at most once for each backoff, because compacting the ended segments takes a checkpoint. */
+  #rollEarly(): void {
+    const elapsedMs = this.#options.host.brokerTime.elapsedMs();
+    if (this.#isClosed || elapsedMs < this.#nextRollMs) return;
+    this.#nextRollMs = elapsedMs + this.#options.settings().backoffMs;
+    for (const replica of this.#options.replicas()) if (this.#isRollDue(replica)) this.#roll(replica);
   }
 
   #look(): void {
     this.#pause?.cancel();
     this.#isAtWork = true;
     this.#isWantedAgain = false;
+    this.#rollEarly();
     this.#lookOn(this.#options.replicas()[Symbol.iterator](), null);
   }
 
@@ -118,11 +155,14 @@ export class Cleaner {
     for (const done of waiting) done();
   }
 
+  #isCleanable(replica: PartitionReplica): boolean {
+    if (!replica.config.cleanupPolicies.compact || replica.checkReplica(-1) !== ErrorCode.NONE) return false;
+    return !replica.isQuarantined && !replica.isBeingCopied && !this.#uncleanable.has(replica);
+  }
+
   #planOf(replica: PartitionReplica, nowMs: number): CleaningPlan | null {
+    if (!this.#isCleanable(replica) || this.#resting.has(replica)) return null;
     const { config, log } = replica;
-    if (!config.cleanupPolicies.compact || replica.checkReplica(-1) !== ErrorCode.NONE) return null;
-    if (replica.isQuarantined || replica.isBeingCopied) return null;
-    if (this.#uncleanable.has(replica) || this.#resting.has(replica)) return null;
     const { segments, startOffset, cleanedOffset } = log;
     if (segments.length < 2) return null;
     const replicatedIndex = replica.membership.member?.replicatedIndex ?? 0;

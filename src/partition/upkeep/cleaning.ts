@@ -55,6 +55,22 @@ export function planCleaning(info: CleaningInfo, policy: CleaningPolicy, nowMs: 
   return isOverdue || ratio > policy.minCleanableRatio ? { firstDirtyOffset, endOffset, ratio } : null;
 }
 
+/** About 2,500 committed offsets, whose replay takes some 10 ms. */
+const REPLAYED_SIZE_BYTES_MIN = 256 << 10;
+
+/**
+ * Whether the last segment of a coordinator's log should end before it reaches `segment.bytes`. A coordinator
+ * replays its whole log, and compaction skips the last segment. Ending that segment when it outgrows all others
+ * keeps the log within about twice its live records, at a constant cost of compaction for each byte written.
+ */
+export function isEarlyRollDue(log: {
+  readonly segments: readonly SegmentInfo[];
+  readonly sizeBytes: number;
+}): boolean {
+  const lastSizeBytes = log.segments.at(-1)?.sizeBytes ?? 0;
+  return lastSizeBytes > Math.max(REPLAYED_SIZE_BYTES_MIN, log.sizeBytes - lastSizeBytes);
+}
+
 export interface CleanerSettings {
   readonly isEnabled: boolean;
   /** The pause when no log is dirty enough. */
