@@ -4,6 +4,7 @@ export * from './disk/disk';
 export { MemoryDisk } from './disk/disk-memory';
 export { nodeDisk } from './disk/disk-node';
 export * from './errors';
+export { type Chunk, checksumOfChunks, joinChunks, ListEncoder, sizeOfChunks } from './format/chunks';
 export {
   decodeJoinedCluster,
   type JoinedCluster,
@@ -39,4 +40,5 @@ export { added, NOTHING } from './lists';
 export type { LeaderEpoch } from './log/leader-epochs';
 export { openLogStore } from './open/log-store';
 export { isRecycledFile } from './segments/recycled-files';
+export { isChunkFile } from './store/chunk-file';
 export * from './types';

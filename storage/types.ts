@@ -3,9 +3,11 @@
  *
  * Offsets and indexes are safe integers. `startOffset` is inclusive, `endOffset` exclusive.
  */
+
 import type { Codecs } from '../protocol/batch';
 import type { DiskError } from './disk/disk';
 import type { FullDiskUse } from './disk/space-watch';
+import type { Chunk } from './format/chunks';
 
 /** The kind of an entry, stored as one byte. A store with an unknown kind is not opened. */
 export const EntryKind = { batch: 0, noop: 1, membership: 2, logStart: 3, producerExpiry: 4 } as const;
@@ -191,6 +193,14 @@ export interface SegmentInfo {
   readonly isSealed?: boolean;
 }
 
+/** The state of a partition as of the entry at `index`. */
+export interface SavedAt {
+  readonly index: number;
+  readonly bytes: Buffer;
+  /** The same bytes in pieces. A checkpoint uses these if they are present, and writes only the new ones. */
+  readonly chunks?: readonly Chunk[];
+}
+
 /** One entry of another replica's log, and that replica's state up to it. */
 export interface LogEdge {
   readonly index: number;
@@ -352,7 +362,7 @@ export interface StoredLog {
   /** State of the partition as of `index`. The next open replays only later entries. */
   saveState(index: number, bytes: Buffer): void;
   /** The newest state saved at or below `lastIndex`, as recovered. */
-  readonly savedState: { readonly index: number; readonly bytes: Buffer } | null;
+  readonly savedState: SavedAt | null;
   /** Why this log is not served beyond its undamaged prefix, or null. Damaged entries are never removed. */
   readonly quarantine: { readonly reason: string; readonly offset: number } | null;
 }
@@ -410,8 +420,13 @@ export interface LogStoreOptions {
   readonly snapshotSliceSizeBytes?: number;
   /** Largest read of a data file; a larger fetch takes several reads. Defaults to 2 MiB. */
   readonly readPieceSizeBytes?: number;
-  /** Called when a segment rolls and for a checkpoint. Returns the state to save, or null for nothing new. */
-  snapshotState(log: StoredLog): { readonly index: number; readonly bytes: Buffer } | null;
+  /** A manifest with this many bytes of large chunks keeps them in a second file. Defaults to 128 KiB. */
+  readonly splitManifestSizeBytesMin?: number;
+  /**
+   * Called when a segment rolls and for a checkpoint. Returns the state of a committed entry, which replaces all
+   * saved states, or null for nothing new.
+   */
+  snapshotState(log: StoredLog): SavedAt | null;
   /** One line for the operator, for instance about a recovery, damage or a full disk. */
   onNotice(level: 'info' | 'warn' | 'error', message: string): void;
 }

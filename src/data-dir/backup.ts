@@ -18,6 +18,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
+import { isChunkFile } from '../../storage';
 import { DirectoryLockedError, lockDirectory } from '../host/node/directory-lock';
 import { type OpenedDirectory, withDirectory } from './directory';
 import { RescueError } from './errors';
@@ -119,7 +120,9 @@ async function copyJournal(from: string, to: string): Promise<boolean> {
   const manifest = await manifestNow();
   if (manifest !== null) await writeFile(join(to, 'manifest'), manifest);
   for (const name of ['identity', 'cluster', 'journals']) await copy(from, to, name);
-  for (const name of await readdir(from)) if (/^journal-\d+$/.test(name)) await copy(from, to, name);
+  for (const name of await readdir(to)) if (isChunkFile(name)) await rm(join(to, name));
+  for (const name of await readdir(from))
+    if (/^journal-\d+$/.test(name) || isChunkFile(name)) await copy(from, to, name);
   const after = await manifestNow();
   return after === null || manifest?.equals(after) === true;
 }

@@ -46,6 +46,11 @@ export class FieldWriter {
 
   bytes(value: Uint8Array): void {
     this.uint32(value.length);
+    this.raw(value);
+  }
+
+  /** Writes no length. */
+  raw(value: Uint8Array): void {
     this.#reserve(value.length).set(value, this.#at);
     this.#at += value.length;
   }

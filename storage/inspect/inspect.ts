@@ -15,7 +15,8 @@ import { journalPath } from '../journal/journal';
 import type { Log } from '../log/log';
 import { type Recovered, recover } from '../open/recovery';
 import { type FoundWrite, Replay } from '../open/replay';
-import { decodeManifest, MANIFEST_PATH, type Manifest } from '../store/manifest';
+import { decodeManifestFile, MANIFEST_PATH, type Manifest } from '../store/manifest';
+import { loadManifest } from '../store/manifest-files';
 import type { StoreIdentity } from '../types';
 import { type Damage, type FindPosition, MISSING } from './damage';
 
@@ -90,8 +91,7 @@ class Inspector {
   start(): void {
     this.#read(IDENTITY_PATH, 'the cluster id and node id', decodeIdentity, (identity) => {
       this.#identity = identity;
-      const whatGoes = 'the list of logs and their start offsets';
-      this.#read(MANIFEST_PATH, whatGoes, decodeManifest, (manifest) => {
+      this.#readManifest((manifest) => {
         const isEmpty = manifest === null || manifest.logs.length === 0;
         if (identity === null && isEmpty) return this.#checkStore(manifest);
         const count = 'the number of journal files, which a broker needs to start';
@@ -100,6 +100,24 @@ class Inspector {
           if (identity === null || manifest === null) return this.#finish(manifest, null, false);
           this.#readClean(identity, manifest, journalCount ?? 0);
         });
+      });
+    });
+  }
+
+  /** If the manifest or its chunk file is damaged, reports that and passes null to `done`. */
+  #readManifest(done: (manifest: Manifest | null) => void, failedSequence = -1): void {
+    const lost = 'the list of logs and their start offsets';
+    this.#read(MANIFEST_PATH, lost, decodeManifestFile, (found) => {
+      if (found === null) return done(null);
+      loadManifest(this.#disk, found, (result) => {
+        if ('logs' in result) return done(result);
+        const damage = result instanceof RangeError ? new DamagedStoreError(MANIFEST_PATH, 0, CUT) : result;
+        if (!(damage instanceof DamagedStoreError)) return this.#fail(damage);
+        // A running broker may have replaced both files meanwhile.
+        if (found.head.sequence !== failedSequence) return this.#readManifest(done, found.head.sequence);
+        const { file, position, reason } = damage;
+        this.#damages.push({ file, position, reason, log: null, lost });
+        done(null);
       });
     });
   }

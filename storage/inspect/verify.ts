@@ -4,6 +4,7 @@ import type { Disk } from '../disk/disk';
 import { RESERVE_PATH } from '../disk/reserve';
 import type { Log } from '../log/log';
 import { isRecycledFile } from '../segments/recycled-files';
+import { isChunkFile } from '../store/chunk-file';
 import { MANIFEST_PATH } from '../store/manifest';
 import { EntryKind, type LogKey } from '../types';
 import { type Damage, MISSING } from './damage';
@@ -192,7 +193,7 @@ export function strayFiles(inspection: Inspection, done: (stray: StrayFiles) => 
   names('', (root) => {
     for (const name of root) {
       if (isRecycledFile(name)) orphans.push(name);
-      else if (!ROOT_NAMES.has(name) && !ROOT_PATTERN.test(name)) foreign.push(name);
+      else if (!isStoreName(name)) foreign.push(name);
     }
     names('logs', (directories) => {
       let at = 0;
@@ -220,4 +221,4 @@ function listed(disk: Disk, path: string, then: (names: readonly string[]) => vo
 
 /** Whether the store uses this name at the top of its directory. */
 export const isStoreName = (name: string): boolean =>
-  ROOT_NAMES.has(name) || ROOT_PATTERN.test(name) || isRecycledFile(name);
+  ROOT_NAMES.has(name) || ROOT_PATTERN.test(name) || isRecycledFile(name) || isChunkFile(name);

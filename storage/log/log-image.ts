@@ -1,11 +1,6 @@
-import type { HardState, LogConfig, LogKey } from '../types';
+import type { HardState, LogConfig, LogKey, SavedAt } from '../types';
 import type { LeaderEpoch } from './leader-epochs';
 import type { SegmentBounds } from './segment';
-
-export interface SavedState {
-  readonly index: number;
-  readonly bytes: Buffer;
-}
 
 /** Damage: nothing from `offset` on is served. */
 export interface Quarantine {
@@ -27,6 +22,6 @@ export interface LogImage {
   readonly endOffset: number;
   readonly epochs: readonly LeaderEpoch[];
   readonly segments: readonly SegmentBounds[];
-  readonly states: readonly SavedState[];
+  readonly states: readonly SavedAt[];
   readonly quarantine: Quarantine | null;
 }

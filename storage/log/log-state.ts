@@ -2,7 +2,10 @@
  * Per-log state of other parts of the store. Each record is owned by the part named above it: only that part
  * writes it.
  */
+
+import type { ListEncoder } from '../format/chunks';
 import { type GrowingList, NOTHING } from '../lists';
+import type { Segment } from './segment';
 import type { TailEntry } from './tail-entry';
 
 /** Belongs to the group commit. */
@@ -91,6 +94,13 @@ export class CheckpointState<Log> {
   savedIndex = 0;
   /** The same for the manifest being built. */
   capturedIndex = 0;
+  /** Remembers the encoded segments of a long log. */
+  segmentEncoder: ListEncoder<Segment> | null = null;
+
+  /** A segment before the last one was replaced or may have changed. */
+  segmentsChanged(): void {
+    this.segmentEncoder = null;
+  }
 
   /** The manifest on disk has a state at `index`. */
   restore(index: number): void {
@@ -111,5 +121,6 @@ export class CheckpointState<Log> {
   cut(stateIndex: number): void {
     this.savedIndex = Math.min(this.savedIndex, stateIndex);
     this.capturedIndex = 0;
+    this.segmentsChanged();
   }
 }

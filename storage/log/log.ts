@@ -32,11 +32,12 @@ import {
   type LogRebuild,
   type ReadRequest,
   type ReadResult,
+  type SavedAt,
   type StoredLog,
 } from '../types';
 import { epochAtIndex, type LeaderEpoch, trimEpochs, truncateEpochs, withEpoch } from './leader-epochs';
 import { type CutPoint, type LogChanges, NO_CHANGES, type Removed } from './log-changes';
-import type { LogImage, Quarantine, SavedState } from './log-image';
+import type { LogImage, Quarantine } from './log-image';
 import { BypassState, CheckpointState, type JournalState, LogFiles, NO_BYPASS } from './log-state';
 import type { Numbers } from './numbers';
 import { Segment } from './segment';
@@ -130,7 +131,7 @@ class WritableLog implements StoredLog {
   tail: GrowingList<TailEntry> = NOTHING;
   tailHead = 0;
   /** At most two, ascending: a truncation may remove the newer one. */
-  states: readonly SavedState[] = NOTHING;
+  states: readonly SavedAt[] = NOTHING;
   quarantine: Quarantine | null = null;
   /** A write or fsync of its files failed: the log rejects all appends. */
   failure: DiskError | null = null;
@@ -172,7 +173,7 @@ class WritableLog implements StoredLog {
     return Math.max(this.durableIndex, this.cachedIndex);
   }
 
-  get savedState(): SavedState | null {
+  get savedState(): SavedAt | null {
     return this.states.at(-1) ?? null;
   }
 
@@ -408,6 +409,7 @@ class WritableLog implements StoredLog {
     const from = this.segments.indexOf(old[0]!);
     assert(from >= 0 && this.segments[from + old.length - 1] === old[old.length - 1]);
     this.segments = this.segments.toSpliced(from, old.length, segment);
+    this.checkpoint.segmentsChanged();
     this.sizeBytes += segment.sizeBytes - sizeBytesOf(old);
   }
 
@@ -424,6 +426,7 @@ class WritableLog implements StoredLog {
 
   endCompaction(): void {
     this.compaction = null;
+    this.checkpoint.segmentsChanged();
   }
 
   /** Compaction has seen every key below `offset`. */
@@ -478,6 +481,12 @@ class WritableLog implements StoredLog {
     assert(index <= this.lastIndex);
     const before = this.states.findLast((state) => state.index < index);
     this.states = before === undefined ? [{ index, bytes }] : [before, { index, bytes }];
+  }
+
+  /** No truncation removes a committed entry, so no older state is kept. */
+  saveCommittedState(state: SavedAt): void {
+    assert(state.index <= this.lastIndex);
+    this.states = [state];
   }
 
   truncateSuffix(index: number, done: (error: Error | null) => void = raise): void {

@@ -6,13 +6,14 @@ import { decodeJournalCount, JOURNAL_COUNT_PATH, writeJournalCount } from '../fo
 import { readSmallFile, removeSmallFile, replaceSmallFile } from '../format/small-file';
 import { journalPath } from '../journal/journal';
 import {
-  decodeManifest,
+  decodeManifestFile,
   encodeManifest,
   MANIFEST_NEW_PATH,
   MANIFEST_PATH,
   type Manifest,
   NO_LOGS,
 } from '../store/manifest';
+import { loadManifest } from '../store/manifest-files';
 import { Store } from '../store/store';
 import type { LogStore, LogStoreOptions, StoreIdentity } from '../types';
 import { removeOrphans } from './orphans';
@@ -74,7 +75,7 @@ class Opening {
     readSmallFile(this.#disk, MANIFEST_PATH, (error, bytes) => {
       if (error?.code === 'ENOENT') return this.#initialise();
       if (error !== null) return this.#fail(error);
-      const manifest = this.#try(() => decodeManifest(bytes));
+      const manifest = this.#try(() => decodeManifestFile(bytes).head);
       if (manifest === null) return;
       if (manifest.sequence === 0) return this.#initialise();
       this.#fail(new DamagedStoreError(IDENTITY_PATH, 0, 'the file is missing'));
@@ -115,10 +116,13 @@ class Opening {
   }
 
   #readManifest(identity: StoreIdentity): void {
-    this.#readNeeded(MANIFEST_PATH, decodeManifest, (manifest) => {
-      this.#readNeeded(JOURNAL_COUNT_PATH, decodeJournalCount, (journalCount) =>
-        this.#readCleanMark(identity, manifest, journalCount),
-      );
+    this.#readNeeded(MANIFEST_PATH, decodeManifestFile, (file) => {
+      loadManifest(this.#disk, file, (manifest) => {
+        if (!('logs' in manifest)) return this.#fail(manifest);
+        this.#readNeeded(JOURNAL_COUNT_PATH, decodeJournalCount, (journalCount) =>
+          this.#readCleanMark(identity, manifest, journalCount),
+        );
+      });
     });
   }
 
@@ -177,6 +181,7 @@ class Opening {
       isNew: this.#isNew,
       wasClean,
       manifestSequence: manifest.sequence,
+      isManifestSplit: manifest.isSplit,
       nextLogNumber: replay.numbers.nextLogNumber,
       nextSegmentGeneration:
         replay.numbers.nextSegmentGeneration +

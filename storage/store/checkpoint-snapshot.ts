@@ -2,23 +2,25 @@
  * A point-in-time snapshot of all logs for a manifest. Encoding ten thousand logs takes a tenth of a second,
  * so they are encoded in slices. A log that is about to change before its turn is encoded first.
  */
-import { FieldWriter } from '../format/fields';
+import { ChunkWriter } from '../format/chunks';
 import type { Log } from '../log/log';
 import { encodeLog } from './manifest';
 
 /** Most logs need less. */
 const LOG_SIZE_BYTES = 256;
+/** A byte of a large chunk is at most checksummed, which costs about this much less than encoding one. */
+const CHUNK_DISCOUNT = 32;
 
 export class CheckpointSnapshot {
   readonly #logs: readonly Log[];
   /** Null when the snapshot is not wanted any more. */
-  #fields: FieldWriter | null;
+  #fields: ChunkWriter | null;
   /** All logs before this position are encoded. */
   #next = 0;
 
   constructor(logs: readonly Log[]) {
     this.#logs = logs;
-    this.#fields = new FieldWriter(LOG_SIZE_BYTES * (logs.length + 1));
+    this.#fields = new ChunkWriter(LOG_SIZE_BYTES * (logs.length + 1));
     this.#fields.uint32(logs.length);
     for (const log of logs) log.checkpoint.snapshot = this;
   }
@@ -28,8 +30,8 @@ export class CheckpointSnapshot {
   }
 
   /** The logs section of a manifest. Valid only when the snapshot is complete. */
-  get bytes(): Buffer {
-    return this.#fields!.view();
+  get fields(): ChunkWriter {
+    return this.#fields!;
   }
 
   /**
@@ -40,8 +42,9 @@ export class CheckpointSnapshot {
    */
   takeSome(sizeBytes: number, prepare: (log: Log) => void): void {
     const fields = this.#fields!;
-    const endBytes = fields.sizeBytes + sizeBytes;
-    for (; !this.isWhole && fields.sizeBytes < endBytes; this.#next++) {
+    const takenBytes = (): number => fields.sizeBytes + fields.sharedSizeBytes / CHUNK_DISCOUNT;
+    const endBytes = takenBytes() + sizeBytes;
+    for (; !this.isWhole && takenBytes() < endBytes; this.#next++) {
       const log = this.#logs[this.#next]!;
       if (log.checkpoint.snapshot !== this) continue;
       prepare(log);

@@ -3,9 +3,8 @@
  * memory matches the journal exactly. All data that it refers to is written to the segments and synced. Then
  * the snapshot is written as the manifest, and the journal before it is no longer needed.
  */
-import type { Disk, DiskError } from '../disk/disk';
+import type { DiskError } from '../disk/disk';
 import type { SpaceWatch } from '../disk/space-watch';
-import { replaceSmallFile } from '../format/small-file';
 import type { Checkpoints } from '../journal/group-commit';
 import type { Journal, JournalPosition } from '../journal/journal';
 import type { Log, LogCheckpoints } from '../log/log';
@@ -13,7 +12,7 @@ import type { Numbers } from '../log/numbers';
 import type { LazyWriter } from '../segments/lazy-writer';
 import type { LogStoreOptions } from '../types';
 import { CheckpointSnapshot } from './checkpoint-snapshot';
-import { encodeManifest, MANIFEST_NEW_PATH, MANIFEST_PATH } from './manifest';
+import type { ManifestWriter } from './manifest-files';
 
 /** Recovery replays at most this many journal files' worth of entries. */
 const REPLAYED_FILES = 16;
@@ -35,6 +34,7 @@ const PAUSE_MS = 1;
 export interface CheckpointerParts {
   readonly journal: Journal;
   readonly lazyWriter: LazyWriter;
+  readonly manifests: ManifestWriter;
   readonly numbers: Numbers;
   readonly space: SpaceWatch;
 }
@@ -56,7 +56,6 @@ interface Capture {
 }
 
 export class Checkpointer implements Checkpoints, LogCheckpoints {
-  readonly #disk: Disk;
   readonly #parts: CheckpointerParts;
   readonly #options: LogStoreOptions;
   readonly #owner: CheckpointOwner;
@@ -78,13 +77,11 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   readonly #freeing = new Set<Log>();
 
   constructor(
-    disk: Disk,
     parts: CheckpointerParts,
     options: LogStoreOptions,
     manifestSequence: number,
     owner: CheckpointOwner,
   ) {
-    this.#disk = disk;
     this.#parts = parts;
     this.#options = options;
     this.#manifestSequence = manifestSequence;
@@ -136,7 +133,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
 
   requestState(log: Log): void {
     const state = this.#options.snapshotState(log);
-    if (state !== null) log.saveState(state.index, state.bytes);
+    if (state !== null) log.saveCommittedState(state);
   }
 
   /** Large batches do not fill the journal, but still have to be replayed. */
@@ -169,7 +166,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     this.#sizeBytesSince = 0;
     for (const log of this.#toFree) this.#freeing.add(log);
     this.#toFree.clear();
-    this.#covered.push(...this.#waiting.splice(0));
+    this.#covered = this.#covered.concat(this.#waiting.splice(0));
     // Their segments wait for a state in the manifest: it is saved now, because they may change before their
     // turn.
     for (const log of logs) if (log.compaction !== null || this.#freeing.has(log)) this.requestState(log);
@@ -210,10 +207,10 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   }
 
   #writeManifest(place: JournalPosition): void {
-    const { journal, space } = this.#parts;
+    const { journal, manifests } = this.#parts;
     const { snapshot, nextLogNumber, nextSegmentGeneration } = this.#capture!;
     const sequence = this.#manifestSequence + 1;
-    const bytes = encodeManifest(
+    manifests.write(
       {
         sequence,
         place,
@@ -222,19 +219,9 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
         nextLogNumber,
         nextSegmentGeneration,
       },
-      snapshot.bytes,
+      snapshot.fields,
+      (error) => (error === null ? this.#finish(sequence, place) : this.#owner.failed(error)),
     );
-    const paths = { path: MANIFEST_PATH, temporaryPath: MANIFEST_NEW_PATH };
-    const ended = (error: DiskError | null): void => {
-      if (error === null) return this.#finish(sequence, place);
-      if (error.code !== 'ENOSPC') return this.#owner.failed(error);
-      space.full(error, () => this.#writeManifest(place));
-    };
-    // One sync covers the directories of all new logs. A copy of the store may lack `logs` if it was empty.
-    this.#disk.syncDirectory('logs', (error) => {
-      if (error === null || error.code === 'ENOENT') replaceSmallFile(this.#disk, paths, bytes, ended);
-      else ended(error);
-    });
   }
 
   #finish(sequence: number, position: JournalPosition): void {

@@ -21,6 +21,7 @@ import type { Removals } from '../segments/removals';
 import type { SegmentWriter } from '../segments/segment-writer';
 import type { LogStoreOptions } from '../types';
 import type { Checkpointer } from './checkpoint';
+import type { ManifestWriter } from './manifest-files';
 import type { Rewrites } from './rewrites';
 
 /** Time limit for writing to the segments during a clean shutdown. */
@@ -37,6 +38,7 @@ export interface ClosingParts {
   readonly files: FilePool;
   readonly journal: Journal;
   readonly lazyWriter: LazyWriter;
+  readonly manifests: ManifestWriter;
   readonly removals: Removals;
   readonly rewrites: Rewrites;
   readonly space: SpaceWatch;
@@ -143,7 +145,8 @@ export class Closing {
   }
 
   #finish(error: Error | null): void {
-    const { ahead, buffers, commit, extents, files, journal, removals, space } = this.#parts;
+    const { ahead, buffers, checkpointer, commit, extents, files, journal, manifests, removals, space } =
+      this.#parts;
     this.#isOver = true;
     this.#timer?.cancel();
     this.#spaceTimer?.cancel();
@@ -152,7 +155,13 @@ export class Closing {
     extents.stop();
     ahead.stop();
     buffers.stop();
-    const closeFiles = (): void => files.closeAll(() => journal.close(() => done(error)));
+    const closeManifest = (): void => {
+      if (error !== null || checkpointer.isRunning) return done(error);
+      manifests.makeWhole((failure) =>
+        done(failure === null ? null : new StorageFailedError(failure.message)),
+      );
+    };
+    const closeFiles = (): void => files.closeAll(() => journal.close(closeManifest));
     removals.stop(() => space.stop(closeFiles));
   }
 }

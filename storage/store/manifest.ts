@@ -6,38 +6,84 @@
  *   place: uint32 journal file, uint32 generation, int64 position, int64 sequence of the journal write
  *   uint32 boot, uint32 next journal generation, uint32 next log number, uint32 next segment generation
  *   uint32 logs, then each log (`encodeLog`), uint32 CRC-32C of all before
+ *
+ * Version 2 is a split manifest, whose logs lack their large chunks: see `SplitLogs`.
  */
 import { crc32c } from '../../protocol/batch';
 import { DamagedStoreError, NewerFormatError } from '../errors';
+import { type ChunkWriter, ListEncoder, sizeOfChunks } from '../format/chunks';
 import { FieldReader, FieldWriter } from '../format/fields';
 import type { JournalPosition } from '../journal/journal';
+import type { LeaderEpoch } from '../log/leader-epochs';
 import type { Log } from '../log/log';
 import type { LogImage } from '../log/log-image';
-import { decodeSegment, encodeSegment } from '../log/segment';
+import { decodeSegment, encodeSegment, type Segment } from '../log/segment';
 
 export const MANIFEST_PATH = 'manifest';
 export const MANIFEST_NEW_PATH = 'manifest.new';
-export const MANIFEST_VERSION = 1;
+const WHOLE_VERSION = 1;
+const SPLIT_VERSION = 2;
 const MAGIC = 0x464d_5950;
+/** Segments or epochs in one chunk. */
+const RUN_LENGTH = 32;
 
-export interface Manifest {
+export interface ManifestHead {
   readonly sequence: number;
   readonly place: JournalPosition;
   readonly boot: number;
   readonly nextJournalGeneration: number;
   readonly nextLogNumber: number;
   readonly nextSegmentGeneration: number;
+}
+
+export interface Manifest extends ManifestHead {
+  readonly isSplit: boolean;
   readonly logs: readonly LogImage[];
+}
+
+/** Consecutive records of a chunk file, whose chunks belong before the byte `at` of `SplitLogs.fields`. */
+export interface ChunkRange {
+  readonly at: number;
+  readonly position: number;
+  readonly sizeBytes: number;
+}
+
+/** A logs section whose large chunks are in a chunk file. */
+export interface SplitLogs {
+  readonly fileNumber: number;
+  readonly fields: Buffer;
+  readonly ranges: readonly ChunkRange[];
+}
+
+export interface ManifestFile {
+  readonly head: ManifestHead;
+  readonly logs: Buffer | SplitLogs;
 }
 
 /** The logs section of a manifest without logs. */
 export const NO_LOGS = Buffer.alloc(4);
 
 /** @param logs  The number of logs, then each log as written by `encodeLog`. */
-export function encodeManifest(head: Omit<Manifest, 'logs'>, logs: Buffer): Buffer {
-  const fields = new FieldWriter(logs.length + 128);
+export const encodeManifest = (head: ManifestHead, logs: Buffer): Buffer =>
+  encodeFile(WHOLE_VERSION, head, logs);
+
+export function encodeSplitManifest(head: ManifestHead, logs: SplitLogs): Buffer {
+  const fields = new FieldWriter();
+  fields.int64(logs.fileNumber);
+  fields.bytes(logs.fields);
+  fields.uint32(logs.ranges.length);
+  for (const { at, position, sizeBytes } of logs.ranges) {
+    fields.uint32(at);
+    fields.int64(position);
+    fields.uint32(sizeBytes);
+  }
+  return encodeFile(SPLIT_VERSION, head, fields.view());
+}
+
+function encodeFile(version: number, head: ManifestHead, logs: Buffer): Buffer {
+  const fields = new FieldWriter();
   fields.uint32(MAGIC);
-  fields.uint32(MANIFEST_VERSION);
+  fields.uint32(version);
   fields.uint32(0);
   fields.int64(head.sequence);
   fields.uint32(head.place.number);
@@ -58,18 +104,18 @@ export function encodeManifest(head: Omit<Manifest, 'logs'>, logs: Buffer): Buff
 }
 
 /** Throws NewerFormatError or DamagedStoreError. */
-export function decodeManifest(bytes: Buffer): Manifest {
+export function decodeManifestFile(bytes: Buffer): ManifestFile {
   if (bytes.length < 16 || bytes.readUInt32LE(0) !== MAGIC) {
     throw new DamagedStoreError(MANIFEST_PATH, 0, 'it does not have a manifest header');
   }
   const version = bytes.readUInt32LE(4);
-  if (version > MANIFEST_VERSION) throw new NewerFormatError(MANIFEST_PATH, version, MANIFEST_VERSION);
+  if (version > SPLIT_VERSION) throw new NewerFormatError(MANIFEST_PATH, version, SPLIT_VERSION);
   const sizeBytes = bytes.readUInt32LE(8);
   if (sizeBytes !== bytes.length || crc32c(bytes, 0, sizeBytes - 4) !== bytes.readUInt32LE(sizeBytes - 4)) {
     throw new DamagedStoreError(MANIFEST_PATH, 0, 'it fails its checksum');
   }
   const fields = new FieldReader(bytes, 12);
-  return {
+  const head = {
     sequence: fields.int64(),
     place: {
       number: fields.uint32(),
@@ -81,12 +127,50 @@ export function decodeManifest(bytes: Buffer): Manifest {
     nextJournalGeneration: fields.uint32(),
     nextLogNumber: fields.uint32(),
     nextSegmentGeneration: fields.uint32(),
-    logs: many(fields, decodeLog),
+  };
+  if (version !== SPLIT_VERSION) return { head, logs: bytes.subarray(fields.at, -4) };
+  const decodeRange = () => ({ at: fields.uint32(), position: fields.int64(), sizeBytes: fields.uint32() });
+  return {
+    head,
+    logs: { fileNumber: fields.int64(), fields: fields.bytes(), ranges: many(fields, decodeRange) },
   };
 }
 
+export const decodeLogs = (logs: Buffer): LogImage[] => many(new FieldReader(logs), decodeLog);
+
+type Encode<Item> = (fields: FieldWriter, item: Item) => void;
+
+function listEncoder<Item extends object>(encode: Encode<Item>): ListEncoder<Item> {
+  return new ListEncoder(RUN_LENGTH, (items) => {
+    const fields = new FieldWriter();
+    for (const item of items) encode(fields, item);
+    // A long-lived buffer must not come from Node's pool, all of which it would keep alive.
+    return Buffer.alloc(fields.sizeBytes, fields.view());
+  });
+}
+
+function encodeList<Item extends object>(
+  fields: ChunkWriter,
+  items: readonly Item[],
+  encode: Encode<Item>,
+  encoder: ListEncoder<Item> | null,
+): void {
+  fields.uint32(items.length);
+  const { chunks, rest } = encoder?.encode(items) ?? { chunks: [], rest: items };
+  for (const chunk of chunks) fields.chunk(chunk);
+  for (const item of rest) encode(fields, item);
+}
+
+function encodeEpoch(fields: FieldWriter, { epoch, startOffset, startIndex }: LeaderEpoch): void {
+  fields.int32(epoch);
+  fields.int64(startOffset);
+  fields.int64(startIndex);
+}
+
+const epochEncoder = listEncoder(encodeEpoch);
+
 /** Encodes the log's current in-memory state. */
-export function encodeLog(fields: FieldWriter, log: Log): void {
+export function encodeLog(fields: ChunkWriter, log: Log): void {
   fields.string(log.key.topicId);
   fields.uint32(log.key.partition);
   fields.uint32(log.number);
@@ -99,18 +183,15 @@ export function encodeLog(fields: FieldWriter, log: Log): void {
   fields.int64(log.firstIndex);
   fields.int32(log.previousTerm);
   fields.int64(log.endOffset);
-  fields.uint32(log.epochs.length);
-  for (const epoch of log.epochs) {
-    fields.int32(epoch.epoch);
-    fields.int64(epoch.startOffset);
-    fields.int64(epoch.startIndex);
-  }
-  fields.uint32(log.segments.length);
-  for (const segment of log.segments) encodeSegment(fields, segment);
+  encodeList(fields, log.epochs, encodeEpoch, epochEncoder);
+  if (log.segments.length > RUN_LENGTH) log.checkpoint.segmentEncoder ??= listEncoder<Segment>(encodeSegment);
+  encodeList<Segment>(fields, log.segments, encodeSegment, log.checkpoint.segmentEncoder);
   fields.uint32(log.states.length);
   for (const state of log.states) {
     fields.int64(state.index);
-    fields.bytes(state.bytes);
+    const chunks = state.chunks ?? [state.bytes];
+    fields.uint32(sizeOfChunks(chunks));
+    for (const chunk of chunks) fields.chunk(chunk);
   }
   fields.uint8(log.quarantine === null ? 0 : 1);
   if (log.quarantine === null) return;

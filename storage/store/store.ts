@@ -27,6 +27,7 @@ import type { LogConfig, LogKey, LogStore, LogStoreOptions, StoredLog, StoreIden
 import { Checkpointer } from './checkpoint';
 import { Closing } from './closing';
 import { Faults } from './faults';
+import { ManifestWriter } from './manifest-files';
 import { Rewrites } from './rewrites';
 
 const SLAB_SIZE_BYTES_MAX = 4 << 20;
@@ -42,6 +43,7 @@ export interface StoreStart {
   readonly isNew: boolean;
   readonly wasClean: boolean;
   readonly manifestSequence: number;
+  readonly isManifestSplit: boolean;
   readonly nextLogNumber: number;
   readonly nextSegmentGeneration: number;
   readonly journal: Pick<JournalOptions, 'salt' | 'boot' | 'place' | 'nextGeneration' | 'files'>;
@@ -102,8 +104,9 @@ export class Store implements LogStore {
     const lazyWriter = new LazyWriter(writer, memory, () => this.#commit.formIfIdle());
     const removals = new Removals(disk, files, recycled, directories);
     const { manifestSequence } = start;
-    const checkpointParts = { journal, lazyWriter, numbers, space };
-    const checkpointer = new Checkpointer(disk, checkpointParts, options, manifestSequence, {
+    const manifests = new ManifestWriter(disk, space, start, options.splitManifestSizeBytesMin);
+    const checkpointParts = { journal, lazyWriter, manifests, numbers, space };
+    const checkpointer = new Checkpointer(checkpointParts, options, manifestSequence, {
       liveLogs,
       failed: (error) => this.#commit.fail(error),
       written: () => this.#manifestWritten(),
@@ -133,7 +136,10 @@ export class Store implements LogStore {
     this.numbers = numbers;
     this.rewrites = rewrites;
     this.#checkpointer = checkpointer;
-    this.#closing = new Closing({ ...closed, ahead, disk, timers, checkpointer, commit, rewrites }, liveLogs);
+    this.#closing = new Closing(
+      { ...closed, ahead, disk, manifests, timers, checkpointer, commit, rewrites },
+      liveLogs,
+    );
     this.#commit = commit;
     this.#faults = new Faults({ checkpointer, commit, journal, lazyWriter }, options, liveLogs);
     this.#lazyWriter = lazyWriter;

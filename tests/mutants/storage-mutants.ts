@@ -128,9 +128,25 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     name: 'records a checkpoint before the directories of new partitions are synced',
     rule: 'directories are synced',
-    file: 'storage/store/checkpoint.ts',
+    file: 'storage/store/manifest-files.ts',
     find: "this.#disk.syncDirectory('logs', (error) => {",
     replace: '((done: (error: DiskError | null) => void) => done(null))((error) => {',
+    simulation,
+  },
+  {
+    name: 'does not sync the chunks of a manifest',
+    rule: 'files become durable in order',
+    file: 'storage/store/chunk-file.ts',
+    find: 'return file.sync(done);',
+    replace: 'return done(null);',
+    simulation,
+  },
+  {
+    name: 'does not sync the name of a new chunk file',
+    rule: 'directories are synced',
+    file: 'storage/store/chunk-file.ts',
+    find: "disk.syncDirectory('', ended)",
+    replace: 'ended(null)',
     simulation,
   },
   {

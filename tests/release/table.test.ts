@@ -30,7 +30,7 @@ describe('the current row', () => {
     expect(current).toMatchObject({ journalFormat: JOURNAL_VERSION, metadataLevel: METADATA_VERSION_LEVEL });
   });
 
-  test('has the format version of all other files', () => {
+  test('has the highest format version of all other files', () => {
     // Read from the source, so that the constant of a new kind of file is checked too.
     const constants = listFiles(['storage'], ['.ts']).flatMap((path) =>
       [...read(path).matchAll(/\bconst (?!JOURNAL_VERSION)\w*VERSION = (\d+)/g)].map(([, value]) => ({
@@ -39,7 +39,9 @@ describe('the current row', () => {
       })),
     );
     expect(constants.map(({ path }) => path)).toContain('storage/store/manifest.ts');
-    expect(constants.filter(({ value }) => value !== current.fileFormat)).toEqual([]);
+    expect(constants.filter(({ value }) => value !== 1)).toEqual([
+      { path: 'storage/store/manifest.ts', value: current.fileFormat },
+    ]);
   });
 });
 

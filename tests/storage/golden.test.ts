@@ -2,6 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import path from 'node:path';
 import { crc32c } from '../../protocol/batch';
 import { MemoryDisk } from '../../storage/disk/disk-memory';
+import type { Store } from '../../storage/store/store';
 import { EntryKind, type LogStore } from '../../storage/types';
 import {
   batchEntry,
@@ -161,6 +162,38 @@ describe.each(['crashed', 'closed'])('%s', (name) => {
       const isPadded = file.endsWith('.data') && bytes.subarray(expected.length).every((byte) => byte === 0);
       expect([file, isPadded || bytes.length === expected.length]).toEqual([file, true]);
     }
+  });
+});
+
+describe('a split manifest', () => {
+  const name = '../split-manifest';
+  const states = ['a', 'b', 'c'].map((fill) => Buffer.alloc(3_000, fill));
+
+  /** Each checkpoint appends the state of one more log to the chunk file. */
+  function makeSplit(): MemoryDisk {
+    const { disk, queue } = memoryDisk();
+    const store = openStore(disk, queue, { journal: JOURNAL, splitManifestSizeBytesMin: 1 }).store as Store;
+    for (const [partition, state] of states.entries()) {
+      const log = store.create({ topicId: TOPIC, partition }, LOG_CONFIG);
+      log.append([batchEntry(log)]);
+      log.saveState(1, state);
+      store.flush();
+      queue.settle();
+      store.rewrites.checkpointThen(() => {});
+      queue.pass(20);
+    }
+    return disk;
+  }
+  if (process.env.UPDATE === 'split-manifest') save(name, makeSplit());
+
+  test('is read completely', () => {
+    const queue = new Queue();
+    const { store } = openStore(load(name, queue), queue, { journal: JOURNAL });
+    expect([...store.logs()].map((log) => log.savedState?.bytes)).toEqual(states);
+  });
+
+  test.each(['manifest', 'manifest-chunks-1'])('still has the same bytes in %s', (file) => {
+    expect(makeSplit().contents(file)).toEqual(readFileSync(path.join(ROOT, name, file)));
   });
 });
 

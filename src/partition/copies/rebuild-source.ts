@@ -177,7 +177,7 @@ function planOf(replica: CopiedReplica, { node }: RaftMember): Plan {
   const state = encodeSavedState({
     highWatermark: nextOffset,
     memberships,
-    producers: { encode: () => producers.encodeBelow(nextOffset) },
+    producers: { chunks: () => [producers.encodeBelow(nextOffset)] },
   });
   return {
     beginning,

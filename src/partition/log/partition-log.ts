@@ -10,7 +10,7 @@
 import { ErrorCode } from '../../../protocol';
 import { isControl } from '../../../protocol/batch';
 import type { MembershipAt, RaftEntryKind } from '../../../raft';
-import type { LogEntry, StoredLog } from '../../../storage';
+import type { LogEntry, SavedAt, StoredLog } from '../../../storage';
 import { added, DiskFullError, EntryKind, NOTHING } from '../../../storage';
 import { assert } from '../../assert';
 import type { DeadlineWheel } from '../deadlines';
@@ -22,19 +22,13 @@ import { CommittedSizes } from './committed-sizes';
 import { Awaiting, PendingEntry, pendingOf } from './pending';
 import { type FetchPark, Watchers } from './purgatory';
 import { decodeLogStart, noteAppended, type RecoveredState } from './recovery';
-import { encodeSavedState } from './saved-state';
+import { savedAt } from './saved-state';
 
 const NO_BYTES = Buffer.alloc(0);
 
 /** Everything before this entry is deleted. */
 const isWholeLogDeleted = ({ baseOffset, bytes, kind }: LogEntry): boolean =>
   kind === EntryKind.logStart && decodeLogStart(bytes) >= baseOffset;
-
-/** A saved state, and the index of the last entry that it includes. */
-export interface SavedAt {
-  readonly index: number;
-  readonly bytes: Buffer;
-}
 
 /** The driver, as logs use it. */
 export interface LogDriver {
@@ -451,7 +445,7 @@ export class PartitionLog implements AckOwner {
       memberships: memberships.filter((at) => at.index <= index),
       producers: this.#producers,
     };
-    return { index, bytes: encodeSavedState(state) };
+    return savedAt(index, state);
   }
 
   /** The state changed without a new entry: it must be saved again. */

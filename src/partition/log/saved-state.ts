@@ -9,10 +9,13 @@
  */
 import type { MembershipAt } from '../../../raft';
 import { decodeMembershipHistory, encodeMembershipHistory } from '../../../raft';
+import { type Chunk, joinChunks, type SavedAt, sizeOfChunks } from '../../../storage';
 import { ProducerState } from '../producers/producer-state';
 
 const VERSION = 1;
 const HEADER_SIZE_BYTES = 13;
+/** A smaller state takes less memory as one buffer. */
+const CHUNKED_SIZE_BYTES_MIN = 2_048;
 
 export interface SavedState {
   readonly highWatermark: number;
@@ -26,17 +29,30 @@ export class SavedStateFormatError extends Error {
   readonly code = 'SAVED_STATE_FORMAT';
 }
 
-export function encodeSavedState({
-  highWatermark,
-  memberships,
-  producers,
-}: Omit<SavedState, 'producers'> & { readonly producers: Pick<ProducerState, 'encode'> }): Buffer {
+type StateToSave = Omit<SavedState, 'producers'> & { readonly producers: Pick<ProducerState, 'chunks'> };
+
+export const encodeSavedState = (state: StateToSave): Buffer => joinChunks(chunksOf(state));
+
+/** The state for a checkpoint. A large one shares its memory with the producers, and is copied only on demand. */
+export function savedAt(index: number, state: StateToSave): SavedAt {
+  const chunks = chunksOf(state);
+  if (sizeOfChunks(chunks) < CHUNKED_SIZE_BYTES_MIN) return { index, bytes: joinChunks(chunks) };
+  return {
+    index,
+    chunks,
+    get bytes() {
+      return joinChunks(chunks);
+    },
+  };
+}
+
+function chunksOf({ highWatermark, memberships, producers }: StateToSave): Chunk[] {
   const membershipBytes = encodeMembershipHistory(memberships);
   const header = Buffer.alloc(HEADER_SIZE_BYTES);
   header.writeUInt8(VERSION, 0);
   header.writeDoubleBE(highWatermark, 1);
   header.writeUInt32BE(membershipBytes.byteLength, 9);
-  return Buffer.concat([header, membershipBytes, producers.encode()]);
+  return [Buffer.concat([header, membershipBytes]), ...producers.chunks()];
 }
 
 /** @throws SavedStateFormatError, MembershipFormatError, SnapshotFormatError */

@@ -3,7 +3,7 @@
  * of everything before it at the end. Newer versions are refused.
  */
 import { crc32c, readInt64, writeInt64 } from '../../../protocol/batch';
-import type { AbortedTransaction } from '../../../storage';
+import { type AbortedTransaction, type Chunk, checksumOfChunks, ListEncoder } from '../../../storage';
 import type { ProducerEntry, RememberedBatch } from './producer-entry';
 
 export interface ProducerSnapshot<Entries> {
@@ -28,23 +28,31 @@ const ABORTED_SIZE_BYTES = 4 * 8;
 const CRC_SIZE_BYTES = 4;
 
 /** The output of `writeEntry` for `count` producers, with one byte for each character. */
-type Pages = readonly { readonly count: number; readonly entries: string }[];
+type Pages = readonly { readonly count: number; readonly latin1: string }[];
 
-export function encodeSnapshot(snapshot: ProducerSnapshot<Pages>): Buffer {
+/** Its chunks have 8 KiB. */
+const abortedEncoder = new ListEncoder(256, encodeAborted);
+
+/** Producers and aborted transactions that have not changed are the same chunks as in the previous snapshot. */
+export function encodeSnapshot(snapshot: ProducerSnapshot<Pages>): Chunk[] {
   const { entries: pages, aborted } = snapshot;
   const count = pages.reduce((sum, page) => sum + page.count, 0);
-  const bytes = Buffer.alloc(
-    HEADER_SIZE_BYTES +
-      pages.reduce((sum, page) => sum + page.entries.length, 0) +
-      aborted.length * ABORTED_SIZE_BYTES +
-      CRC_SIZE_BYTES,
-  );
-  bytes.writeUInt16BE(VERSION, 0);
-  writeInt64(bytes, 2, snapshot.startOffset);
-  bytes.writeUInt32BE(count, 10);
-  bytes.writeUInt32BE(aborted.length, 14);
-  let at = HEADER_SIZE_BYTES;
-  for (const page of pages) at += bytes.write(page.entries, at, 'latin1');
+  const header = Buffer.alloc(HEADER_SIZE_BYTES);
+  header.writeUInt16BE(VERSION, 0);
+  writeInt64(header, 2, snapshot.startOffset);
+  header.writeUInt32BE(count, 10);
+  header.writeUInt32BE(aborted.length, 14);
+  const runs = abortedEncoder.encode(aborted);
+  const chunks = [header, ...pages, ...runs.chunks, encodeAborted(runs.rest)];
+  const checksum = Buffer.alloc(CRC_SIZE_BYTES);
+  checksum.writeUInt32BE(checksumOfChunks(chunks));
+  chunks.push(checksum);
+  return chunks;
+}
+
+function encodeAborted(aborted: readonly AbortedTransaction[]): Buffer {
+  const bytes = Buffer.alloc(aborted.length * ABORTED_SIZE_BYTES);
+  let at = 0;
   for (const transaction of aborted) {
     writeInt64(bytes, at, transaction.producerId);
     writeInt64(bytes, at + 8, transaction.firstOffset);
@@ -52,7 +60,6 @@ export function encodeSnapshot(snapshot: ProducerSnapshot<Pages>): Buffer {
     writeInt64(bytes, at + 24, transaction.lastStableOffset);
     at += ABORTED_SIZE_BYTES;
   }
-  bytes.writeUInt32BE(crc32c(bytes, 0, at), at);
   return bytes;
 }
 

@@ -7,7 +7,14 @@
  * Everything is keyed by log entry index, because some entries span no offsets.
  */
 
-import { type AbortedTransaction, added, type LastOfProducer, NOTHING } from '../../../storage';
+import {
+  type AbortedTransaction,
+  added,
+  type Chunk,
+  joinChunks,
+  type LastOfProducer,
+  NOTHING,
+} from '../../../storage';
 import { assert } from '../../assert';
 import type { ProducerDescription } from '../types';
 import type { BatchInfo, ProducerEntry, ProducerResult } from './producer-entry';
@@ -75,6 +82,11 @@ export class ProducerState {
 
   /** The applied view, with version and checksum. */
   encode(): Buffer {
+    return joinChunks(this.chunks());
+  }
+
+  /** The bytes of `encode`, without a copy. */
+  chunks(): Chunk[] {
     const snapshot = {
       startOffset: this.startOffset,
       entries: this.applied.pages(),
@@ -89,11 +101,12 @@ export class ProducerState {
    * cannot reconstruct.
    */
   encodeBelow(offset: number): Buffer {
-    return encodeSnapshot({
+    const chunks = encodeSnapshot({
       startOffset: this.startOffset,
       entries: this.applied.filter(({ batches }) => (batches.at(-1)?.lastOffset ?? -1) < offset).pages(),
       aborted: this.transactions.allAborted().filter(({ firstOffset }) => firstOffset < offset),
     });
+    return joinChunks(chunks);
   }
 
   /** True when there is nothing that a snapshot would have to keep. */

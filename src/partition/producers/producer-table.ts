@@ -8,8 +8,8 @@ import { entryEnd, entryIdAt, expiryTimestampAt, readEntry, writeEntry } from '.
 
 /** Immutable and never empty. */
 interface Page {
-  /** One byte for each character. Unlike a buffer, a string has little overhead and counts as heap. */
-  readonly entries: string;
+  /** The entries, with one byte for each character. Unlike a buffer, a string has little overhead and counts as heap. */
+  readonly latin1: string;
   readonly count: number;
   readonly firstId: number;
   /** The range of `expiryTimestampAt` over the entries. */
@@ -28,7 +28,7 @@ const scratch = Buffer.alloc(2 * PAGE_SIZE_BYTES_MAX);
 
 /** Copies a page to the start of `scratch`, and returns its end. */
 const load = (page: Page | undefined): number =>
-  page === undefined ? 0 : scratch.write(page.entries, 'latin1');
+  page === undefined ? 0 : scratch.write(page.latin1, 'latin1');
 
 /** Divides sorted entries into pages. A page ends with the entry that reaches `sizeBytes`. */
 function pagesOf(bytes: Buffer, end: number, sizeBytes = end): Page[] {
@@ -42,8 +42,8 @@ function pagesOf(bytes: Buffer, end: number, sizeBytes = end): Page[] {
       oldestMs = Math.min(oldestMs, timestamp);
       newestMs = Math.max(newestMs, timestamp);
     }
-    const entries = bytes.toString('latin1', start, at);
-    pages.push({ entries, count, firstId: entryIdAt(bytes, start), oldestMs, newestMs });
+    const latin1 = bytes.toString('latin1', start, at);
+    pages.push({ latin1, count, firstId: entryIdAt(bytes, start), oldestMs, newestMs });
   }
   return pages;
 }
@@ -88,7 +88,7 @@ export class ProducerTable {
     return this.#pages.length === 0 && this.#unpacked === null;
   }
 
-  /** Estimated memory use. The pages count twice, because a checkpoint copies them. */
+  /** Estimated memory use. The pages count twice, because the saved state may hold an older version of each. */
   get sizeBytes(): number {
     const unpackedBytes = (this.#unpacked?.size ?? 0) * UNPACKED_PRODUCER_BYTES;
     return 2 * this.#packedBytes + this.#pages.length * PAGE_OVERHEAD_BYTES + unpackedBytes;
@@ -167,7 +167,7 @@ export class ProducerTable {
   }
 
   /** All entries, for a snapshot. */
-  pages(): readonly Pick<Page, 'count' | 'entries'>[] {
+  pages(): readonly Pick<Page, 'count' | 'latin1'>[] {
     this.pack();
     return this.#pages;
   }
@@ -203,20 +203,20 @@ export class ProducerTable {
     const at = seek(entry.producerId, oldEnd);
     const restAt = at < oldEnd && entryIdAt(scratch, at) === entry.producerId ? entryEnd(scratch, at) : at;
     let end = writeEntry(scratch, at, entry);
-    if (restAt < oldEnd) end += scratch.write(page!.entries.slice(restAt), end, 'latin1');
+    if (restAt < oldEnd) end += scratch.write(page!.latin1.slice(restAt), end, 'latin1');
     this.#pages.splice(index, 1, ...pagesOf(scratch, end, end > PAGE_SIZE_BYTES_MAX ? end / 2 : end));
     this.#packedBytes += end - oldEnd;
   }
 
   /** Merges the page with the last one if both are small. */
   #append(page: Page): void {
-    this.#packedBytes += page.entries.length;
+    this.#packedBytes += page.latin1.length;
     const last = this.#pages.at(-1);
-    if (last === undefined || last.entries.length + page.entries.length > PAGE_SIZE_BYTES_MAX / 2) {
+    if (last === undefined || last.latin1.length + page.latin1.length > PAGE_SIZE_BYTES_MAX / 2) {
       this.#pages.push(page);
       return;
     }
-    const end = scratch.write(last.entries + page.entries, 'latin1');
+    const end = scratch.write(last.latin1 + page.latin1, 'latin1');
     this.#pages[this.#pages.length - 1] = pagesOf(scratch, end)[0]!;
   }
 }

@@ -12,10 +12,10 @@ import {
   membershipAt,
   type ReplicaId,
 } from '../../../raft';
-import { NOTHING } from '../../../storage';
+import { NOTHING, type SavedAt } from '../../../storage';
 import type { Assignment, RaftNode, ReplicaContext } from '../context';
 import { isDamage } from '../errors';
-import type { PartitionLog, SavedAt } from '../log/partition-log';
+import type { PartitionLog } from '../log/partition-log';
 import type { RecoveredState } from '../log/recovery';
 import type { PartitionListener, ReplicaInfo } from '../types';
 import { caughtUpNodes, InSyncReplicas, isKept, replicaInfo } from './in-sync';

@@ -1,12 +1,12 @@
 import { ErrorCode } from '../../../protocol';
 import type { HardState, ReplicaId } from '../../../raft';
-import type { AbortedTransaction, LogEdge, LogRebuild, LogStore, StoredLog } from '../../../storage';
+import type { AbortedTransaction, LogEdge, LogRebuild, LogStore, SavedAt, StoredLog } from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
 import { PartitionTraffic } from '../../telemetry/counters';
 import type { Logger } from '../../telemetry/logger';
 import type { RebuildSource } from '../copies/rebuild-source';
 import { RepairRequest } from '../copies/repair';
-import { PartitionLog, type SavedAt } from '../log/partition-log';
+import { PartitionLog } from '../log/partition-log';
 import type { Watchers } from '../log/purgatory';
 import { recoverState } from '../log/recovery';
 import { replayCommitted } from '../log/replay';

@@ -138,6 +138,7 @@ export class StorageWorld {
         reserve: { sizeBytes: load.reserveSizeBytes, delayMs: 1 },
         // One log in each slice, so that others may change between them.
         snapshotSliceSizeBytes: 1,
+        splitManifestSizeBytesMin: 1,
         // Most reads take several pieces, so that the log may change between them.
         readPieceSizeBytes: 4096,
         // Low limits: most batches take the path of large ones.
@@ -447,7 +448,9 @@ export function keyText(key: LogKey): string {
 
 /** A state that differs for every entry. */
 export function stateBytes(model: ModelLog, index: number): Buffer {
-  return Buffer.from(`${keyText(model.key)} at ${index}/${model.termAt(index)}`);
+  const text = `${keyText(model.key)} at ${index}/${model.termAt(index)}`;
+  // Every second state is large enough for the chunk file, so that manifests are split at some times only.
+  return Buffer.from(index % 2 === 0 ? text.repeat(120) : text);
 }
 
 export function isEverythingStored(world: StorageWorld): boolean {

@@ -9,7 +9,12 @@ import {
   stampOf,
   writeJournalHeader,
 } from '../../../storage/format/journal-format';
-import { decodeManifest, encodeManifest, NO_LOGS } from '../../../storage/store/manifest';
+import {
+  decodeManifestFile,
+  encodeManifest,
+  encodeSplitManifest,
+  NO_LOGS,
+} from '../../../storage/store/manifest';
 
 const HEADER = {
   flags: 1,
@@ -63,13 +68,18 @@ const HEAD = {
 };
 
 test('a manifest and an identity give back what they were made of', () => {
-  expect(decodeManifest(encodeManifest(HEAD, NO_LOGS))).toEqual({ ...HEAD, logs: [] });
+  expect(decodeManifestFile(encodeManifest(HEAD, NO_LOGS))).toEqual({ head: HEAD, logs: NO_LOGS });
   const identity = { clusterId: 'c', nodeId: 12, incarnation: 'i' };
   expect(decodeIdentity(encodeIdentity(identity))).toEqual(identity);
 });
 
 test.each([
-  ['manifest', encodeManifest(HEAD, NO_LOGS), decodeManifest],
+  ['manifest', encodeManifest(HEAD, NO_LOGS), decodeManifestFile],
+  [
+    'split manifest',
+    encodeSplitManifest(HEAD, { fileNumber: 1, fields: NO_LOGS, ranges: [] }),
+    decodeManifestFile,
+  ],
   ['journals', encodeJournalCount(3), decodeJournalCount],
   ['identity', encodeIdentity({ clusterId: 'c', nodeId: 12, incarnation: 'i' }), decodeIdentity],
 ] as [string, Buffer, (bytes: Buffer) => unknown][])(
@@ -82,7 +92,7 @@ test.each([
       expect(() => decode(Buffer.from(bytes.subarray(0, size)))).toThrow(DamagedStoreError);
     }
     const newer = Buffer.from(bytes);
-    newer.writeUInt32LE(2, 4);
+    newer.writeUInt32LE(decode === decodeManifestFile ? 3 : 2, 4);
     expect(() => decode(newer)).toThrow(NewerFormatError);
   },
 );

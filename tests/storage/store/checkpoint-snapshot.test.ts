@@ -1,5 +1,5 @@
 import { readSmallFile } from '../../../storage/format/small-file';
-import { decodeManifest, MANIFEST_PATH } from '../../../storage/store/manifest';
+import { decodeLogs, decodeManifestFile, MANIFEST_PATH } from '../../../storage/store/manifest';
 import type { Store } from '../../../storage/store/store';
 import { batchEntry, LOG_CONFIG, memoryDisk, openStore, TOPIC } from '../store-fixture';
 
@@ -35,7 +35,7 @@ test('a manifest has each log as it was when the snapshot began', () => {
   expect(isDone).toBe(true);
   let told: string[] = [];
   readSmallFile(disk, MANIFEST_PATH, (_error, bytes) => {
-    told = decodeManifest(bytes).logs.map(
+    told = decodeLogs(decodeManifestFile(bytes).logs as Buffer).map(
       ({ key, startOffset, endOffset, hardState }) =>
         `${key.partition}: offsets ${startOffset} to ${endOffset}, term ${hardState.term}`,
     );
