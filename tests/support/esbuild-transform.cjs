@@ -1,8 +1,9 @@
 // Jest compiles each TypeScript file with esbuild when it loads it, so a test never runs stale output. `npm run mutants`
-// names a file and a text that is to be replaced in it, as the global `mutant`.
+// names a file and a text that is to be replaced in it, as the global `mutant`. `npm run mutants:generated` names a
+// folder whose files replace those of the project, as the global `instrumented`.
 const { createHash } = require('node:crypto');
-const { readFileSync } = require('node:fs');
-const { join } = require('node:path');
+const { existsSync, readFileSync } = require('node:fs');
+const { join, relative } = require('node:path');
 const { transformSync } = require('esbuild');
 
 const ownText = readFileSync(__filename);
@@ -28,7 +29,9 @@ const footer = `if (module.exports.__esModule) module.exports = (${(live) => {
 const hasMutableExport = (source) => /^export (let|var) /m.test(source);
 
 function mutated(source, path, { config }) {
-  const { mutant } = config.globals;
+  const { instrumented, mutant } = config.globals;
+  const replacement = instrumented && join(instrumented, relative(config.rootDir, path));
+  if (replacement && existsSync(replacement)) return readFileSync(replacement, 'utf8');
   if (mutant === undefined || path !== join(config.rootDir, mutant.file)) return source;
   return source.replace(mutant.find, () => mutant.replace);
 }
