@@ -49,12 +49,15 @@ export async function readGroups(
       return [];
     });
   // Two brokers list a group while its coordinator changes.
-  const states = [...new Map(listed.map(({ group, state }) => [group, state]))];
+  const names = [...new Set(listed.map(({ group }) => group))];
+  const active = new Set(
+    listed.filter(({ state }) => !['', 'Empty', 'Dead'].includes(state)).map(({ group }) => group),
+  );
   const groups: SourceGroup[] = [];
-  for (let from = 0; from < states.length; from += GROUPS_AT_ONCE) {
-    const reads = states.slice(from, from + GROUPS_AT_ONCE).map(async ([group, state]) => ({
+  for (let from = 0; from < names.length; from += GROUPS_AT_ONCE) {
+    const reads = names.slice(from, from + GROUPS_AT_ONCE).map(async (group) => ({
       group,
-      hasMembers: !['', 'Empty', 'Dead'].includes(state),
+      hasMembers: active.has(group),
       offsets: (await offsetsOf(group))
         .filter(({ topic }) => selectsTopic(topic))
         .map(({ metadata, offset, partition, topic }) => ({ topic, partition, offset, metadata })),

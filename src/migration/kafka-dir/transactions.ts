@@ -26,9 +26,8 @@ export class TransactionOutcomes {
   producerIdMax = -1;
   /** Of the coordinators that have written markers. A partition rejects markers of a lower epoch. */
   coordinatorEpochMax = 0;
-  /** Producers whose transactions got a marker here. */
+  /** Producers whose transactions got an abort marker here. */
   readonly aborted = new Set<number>();
-  readonly committed = new Set<number>();
 
   constructor(nowMs: number) {
     this.#nowMs = nowMs;
@@ -79,7 +78,7 @@ export class TransactionOutcomes {
       this.coordinatorEpochMax = Math.max(this.coordinatorEpochMax, coordinatorEpoch);
       if (transactionStartOffset < 0) continue;
       const isCommit = this.isCommitted(producerId, partition);
-      (isCommit ? this.committed : this.aborted).add(producerId);
+      if (!isCommit) this.aborted.add(producerId);
       const marker = buildEndMarker({
         isCommit,
         producerId,

@@ -31,9 +31,7 @@ export interface OffsetView {
 export function offsetToCommit({ endOffset, here, lastSource, source }: OffsetView): number | null {
   const clamped = Math.min(source, endOffset);
   if (here === undefined || here <= clamped) return clamped;
-  return source < here && lastSource !== undefined && source < lastSource && here <= lastSource
-    ? clamped
-    : null;
+  return source < here && lastSource !== undefined && here <= lastSource ? clamped : null;
 }
 
 const GROUPS_AT_ONCE = 16;

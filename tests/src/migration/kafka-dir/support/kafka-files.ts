@@ -139,7 +139,12 @@ export const committed = (group: string, topic: string, offset: number | bigint,
     { offset, leaderEpoch: 7, metadata: 'note', commitTimestamp: timestamp },
   );
 
-const transactionState = (transactionalId: string, producerId: number, transactionStatus: number) =>
+export const transactionState = (
+  transactionalId: string,
+  producerId: number,
+  transactionStatus: number,
+  more = {},
+) =>
   encodeTransactionRecord(
     'TransactionLog',
     { transactionalId },
@@ -151,10 +156,11 @@ const transactionState = (transactionalId: string, producerId: number, transacti
       transactionPartitions: ['txn', '__consumer_offsets'].map((topic) => ({ topic, partitionIds: [0] })),
       transactionLastUpdateTimestampMs: timestamp,
       transactionStartTimestampMs: timestamp,
+      ...more,
     },
   );
 
-const acl = (number: number) =>
+export const acl = (number: number) =>
   encodeMetadataRecord('AccessControlEntryRecord', {
     id: topicIdOf(`acl${number}`),
     resourceType: 2,

@@ -1,0 +1,257 @@
+// Imports, and exports of their results, observed through the files and without a broker.
+import { chmodSync, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { encodeMetadataRecord } from '../../../../protocol';
+import { IMPORT_FOLDER, importedStore, ZOOKEEPER_IMPORT } from '../../../../src/data-dir/location';
+import { checkedBatches } from '../../../../src/migration/common/batches';
+import { exportKafka, importKafka } from '../../../../src/migration/kafka-dir/bundle/kafka-dir';
+import { maybeResumeCommit } from '../../../../src/migration/kafka-dir/import/staging';
+import { KraftMetadata } from '../../../../src/migration/kafka-dir/kraft-metadata';
+import { readLogDirectory } from '../../../../src/migration/kafka-dir/log-directory';
+import { logOf, logText } from '../common/source';
+import {
+  batch,
+  checkpoint,
+  committed,
+  type Files,
+  kraftNode,
+  partition,
+  recordBatch,
+  sampleBroker,
+  topicRecords,
+  zooKeeperNode,
+} from './support/kafka-files';
+import { create, warn, warnings } from './support/work';
+
+let progress: number[][] = [];
+const reporter = { warn, progress: (...sizes: number[]) => void progress.push(sizes) };
+const setting = (resourceType: number, resourceName: string, name: string, value: string): Buffer =>
+  encodeMetadataRecord('ConfigRecord', { resourceType, resourceName, name, value });
+const node = (nodeId = 1, replicas = [nodeId]): Files => ({
+  ...kraftNode(topicRecords('t', {}, replicas), nodeId),
+  ...partition('t', 0, { 0: [batch([0])] }),
+});
+const offsets = (...records: Parameters<typeof recordBatch>[1]): Files =>
+  partition('__consumer_offsets', 0, { 0: [recordBatch(0, records)] });
+
+function expectWarnings(...patterns: RegExp[]): void {
+  expect(warnings.splice(0).sort()).toEqual(patterns.map((pattern) => expect.stringMatching(pattern)));
+}
+
+async function imported(files: Files): Promise<string> {
+  const directory = create(files);
+  await importKafka({ directories: [directory] }, reporter);
+  return directory;
+}
+
+async function exported(...directories: string[]) {
+  progress = [];
+  const result = await exportKafka({ directories, to: join(create(), 'new', 'parent', 'kafka') }, reporter);
+  const { clusterId, metadata, partitions } = await readLogDirectory(result.directory);
+  const csv = readFileSync(join(result.directory, 'group-offsets.csv'), 'utf8');
+  return { ...result, clusterId, csv, partitions, metadata: await KraftMetadata.read(metadata!, warn) };
+}
+
+test('a broker keeps its records, offsets and settings, and both directions report what they change', async () => {
+  const source = create(
+    sampleBroker([
+      setting(4, '', 'log.retention.ms', '999999999'),
+      setting(4, '1', 'message.max.bytes', '9999'),
+      setting(2, 'txn', 'write.caching', 'true'),
+    ]),
+  );
+  chmodSync(source, 0o750);
+  const dataDirectory = join(create(), 'new', 'parent', 'data');
+  progress = [];
+  const { nodes, summary } = await importKafka({ directories: [source], dataDirectory, nodeId: 4 }, reporter);
+  const COUNTS =
+    /ported 4 topics with 4 partitions \(\d\.\d kB\), 1 group, 1 ACL, 1 SCRAM credential, 1 quota\.$/;
+  expect([nodes, summary]).toMatchObject([
+    [{ nodeId: 4, directory: dataDirectory }],
+    expect.stringMatching(COUNTS),
+  ]);
+  const total = Object.entries(sampleBroker()).reduce(
+    (sum, [name, { length }]) => sum + (/^(?!__cluster).*\.log$/.test(name) ? length : 0),
+    0,
+  );
+  expect([progress[0], progress.at(-1), existsSync(join(dataDirectory, ZOOKEEPER_IMPORT))]).toEqual([
+    [0, total],
+    [total, total],
+    false,
+  ]);
+  expectWarnings(
+    /^Aborted 2 transactions/,
+    /of empty-0, which ends at 40/,
+    /of compacted-0, which ends at 30/,
+    /^Kafka had 1 ACL,/,
+    /message.format.version/,
+  );
+
+  const result = await exported(dataDirectory);
+  expect(result).toMatchObject({
+    nodeId: 4,
+    summary: expect.stringMatching(COUNTS),
+    csv: 'g,compacted,0,30\ng,empty,0,40\ng,plain,0,11\ng,txn,0,5\n',
+    metadata: { nextProducerId: 5_000 },
+  });
+  expectWarnings(/: message.max.bytes, write.caching$/);
+  expect([progress[0]![0], progress.at(-1)![0]! / progress.at(-1)![1]!]).toEqual([0, expect.closeTo(1, 0)]);
+  expect([dataDirectory, result.directory].map((path) => statSync(path).mode & 0o707)).toEqual([
+    0o700, 0o700,
+  ]);
+  const logs = result.partitions
+    .slice(1)
+    .map(({ segments, startOffset }) =>
+      [
+        startOffset,
+        ...segments.map(
+          ({ baseOffset, path }) => `${baseOffset}[${logText(checkedBatches(readFileSync(path)))}]`,
+        ),
+      ].join(' '),
+    );
+  expect(logs.slice(1)).toEqual([
+    '40 40[]',
+    '10 9[9:_1011] 12[12:12]',
+    '0 0[0:0/1 1:1/2 2:COMMIT/1 3:ABORT/2 4:4/3 5:5/4 6:6/5 7:7 8:ABORT/3 9:COMMIT/4 10:ABORT/5]',
+  ]);
+  const { configs, security, topics } = result.metadata;
+  expect(
+    [...topics.values()].map(({ name, partitions }) => `${name} ${partitions.get(0)!.leaderEpoch}`).sort(),
+  ).toEqual(['__consumer_offsets 9', 'compacted 9', 'empty 9', 'plain 9', 'txn 9']);
+  expect(
+    [...configs.values()]
+      .filter(({ name }) => !name.startsWith('__'))
+      .map(({ name, values }) => `${name} ${[...values]}`)
+      .sort(),
+  ).toEqual([' log.retention.ms,999999999', 'compacted cleanup.policy,compact', 'plain retention.ms,-1']);
+  expect([
+    security.size,
+    readFileSync(join(result.directory, 'log-start-offset-checkpoint'), 'utf8'),
+  ]).toEqual([3, checkpoint('empty 0 40', 'plain 0 10')]);
+  expect(readdirSync(result.directory).filter((name) => /lock|unfinished/.test(name))).toEqual([]);
+});
+
+test('with ZooKeeper, producer ids get a margin, and gaps and lost records are reported', async () => {
+  const directory = await imported({
+    'meta.properties': 'broker.id=1',
+    'replication-offset-checkpoint': checkpoint('t 0 4', 'u 0 1'),
+    ...partition('t', 0, {
+      0: [batch([0], { producerId: 7, producerEpoch: 0, baseSequence: 0 }), batch([2])],
+    }),
+    ...partition('u', 0, { 0: [batch([0])] }),
+    ...offsets(committed('a,"b"', 't', 3), committed('g', 'z', 1), committed('g', 'y', 1), {
+      key: Buffer.from([0x7f, 0]),
+      value: Buffer.alloc(2),
+    }),
+  });
+  expectWarnings(
+    /t-0 ends at offset 3, .* up to 4/,
+    /t-0 lacks 1 offset/,
+    /^Skipping 1 record of unknown/,
+    /group offsets of y, z\./,
+    /in ZooKeeper/,
+  );
+  expect(existsSync(join(importedStore(directory), ZOOKEEPER_IMPORT))).toBe(true);
+  expect(await exported(directory)).toMatchObject({
+    clusterId: expect.stringMatching(/^[\w-]{22}$/),
+    csv: '"a,""b""",t,0,3\n',
+    metadata: { nextProducerId: 1_000_008 },
+  });
+  expectWarnings();
+});
+
+test.each([
+  ['-1', 0, 0],
+  ['3600000', 0, 2],
+  ['3600000', Date.now(), 0],
+  ['3600000', -1, 0],
+])(
+  'a dynamic retention of %s ms applies to the first segment in both directions: case %#',
+  async (retentionMs, timestamp, count) => {
+    const files = {
+      ...kraftNode([...topicRecords('t'), setting(4, '', 'log.retention.ms', retentionMs)]),
+      ...partition('t', 0, { 0: logOf('0:a', {}, timestamp), 1: [batch([1])] }),
+    };
+    await exported(await imported(files));
+    expectWarnings(...Array(count).fill(/default retention of 1 hours/));
+  },
+);
+
+test('an export needs a replica of every partition, and warns without a majority', async () => {
+  const records = [...topicRecords('t', {}, [2, 3]), ...topicRecords('u', {}, [3])];
+  const [two, three] = [
+    create(node(), kraftNode(records, 2)),
+    create(node(), kraftNode(records, 3), partition('u', 0, { 5: [] })),
+  ];
+  expect((await importKafka({ directories: [two, three] }, reporter)).summary).toBe(
+    'Imported 2 topics with 2 partitions (70 B).',
+  );
+  expect([(await exported(two, three, two)).nodeId, warnings]).toEqual([1, []]);
+  await exported(three);
+  expectWarnings(/no majority of t-0, so/);
+  await expect(exported(two)).rejects.toThrow('there is no replica of u-0');
+  await expect(exported(two, await imported({ 'meta.properties': 'broker.id=1' }))).rejects.toThrow(
+    'belongs to cluster',
+  );
+  await expect(importKafka({ directories: [two], dataDirectory: create() }, reporter)).rejects.toThrow(
+    'is already imported',
+  );
+});
+
+test('an export goes only into an empty directory outside of the data', async () => {
+  const directory = await imported(node());
+  const into = (to: string, from = directory) => exportKafka({ directories: [from], to }, reporter);
+  await expect(into(join(directory, 'below'))).rejects.toThrow('the export cannot go there');
+  await expect(into(create(), create(node()))).rejects.toThrow("It has Kafka's data");
+  await expect(into(join(create({ file: '' }), 'file'))).rejects.toThrow('is a file');
+  for (const files of [{ own: '' }, node()])
+    await expect(into(create(files))).rejects.toThrow('is not empty');
+  expect(readdirSync((await into(create({ 'lost+found/x': '' }))).directory)).toContain('lost+found');
+});
+
+test('an import goes only into an empty directory outside of the data, and names absent brokers', async () => {
+  const source = create(node(1, [1, 2]));
+  const into = (dataDirectory: string, from = source) =>
+    importKafka({ directories: [from], dataDirectory }, reporter);
+  await into(create({ 'lost+found/x': '' }));
+  expectWarnings(/directories of broker 2 were not named/);
+  await expect(into(join(source, 'below'))).rejects.toThrow('Kafka would not start');
+  await expect(into(create(), join(source, 'missing'))).rejects.toThrow('does not exist');
+  await expect(into(join(create({ file: '' }), 'file'))).rejects.toThrow('is a file');
+  for (const name of ['own', 'identity']) {
+    const target = create({ [name]: '' });
+    await expect(into(target)).rejects.toThrow('is not empty');
+    expect(readdirSync(target)).toEqual([name]);
+  }
+});
+
+test.each<[RegExp, Files]>([
+  [/impossible leader epoch 1073741824$/, { 't-0/leader-epoch-checkpoint': checkpoint(`${2 ** 30} 0`) }],
+  [
+    /producer id 4503599627370496 is above/,
+    partition('t', 0, { 0: [batch([0], { producerId: 2 ** 52, producerEpoch: 0, baseSequence: 0 })] }),
+  ],
+  [/already has Pyralog's data/, { identity: '' }],
+])('an import fails with %s', async (message, files) => {
+  await expect(imported({ ...node(), ...files })).rejects.toThrow(message);
+});
+
+test.each([
+  ['same', true, true],
+  ['other', true, false],
+  ['same', false, false],
+])(
+  'a prepared store of the %s import, beside a committed one (%s), is committed: %s',
+  async (id, isCommitted, expected) => {
+    const prepared = (importId: string, suffix: string) =>
+      create(zooKeeperNode(1), {
+        [`${IMPORT_FOLDER}/import.json`]: JSON.stringify({ importId, ends: {} }),
+        [`${importedStore('.')}${suffix}/identity`]: '',
+      });
+    const directories = [prepared('same', isCommitted ? '' : '.unfinished'), prepared(id, '.unfinished')];
+    expect([await maybeResumeCommit(directories), existsSync(importedStore(directories[1]!))]).toEqual([
+      expected,
+      expected,
+    ]);
+  },
+);
