@@ -150,12 +150,6 @@ export class Registry implements Schemas {
     return found?.isDeleted ? null : found;
   }
 
-  async subjectsOf({ context, id }: StoredSchema): Promise<readonly string[]> {
-    await this.catchUp();
-    const live = this.state.versionsById(context, id).filter(({ isDeleted }) => !isDeleted);
-    return [...new Set(live.map(({ subject }) => subject))].sort();
-  }
-
   newWork(): Work {
     return new Work(this.runOnWorker, this.loader);
   }

@@ -36,8 +36,6 @@ export interface Schemas {
   byGuid(guid: string): Promise<StoredSchema | null>;
   /** Omits soft-deleted versions. */
   version(subject: string, version: number | 'latest'): Promise<SubjectVersion | null>;
-  /** The subjects that have a live version with this id, sorted. */
-  subjectsOf(schema: StoredSchema): Promise<readonly string[]>;
   /** The live version of the subject that has this content. */
   lookUp(subject: string, input: SchemaInput, options?: RegisterOptions): Promise<SubjectVersion | null>;
   /** Returns the existing version if the subject has this content. */

@@ -32,7 +32,7 @@ export class RegistryState implements RegistryView {
   #schemaCount = 0;
   /** Redpanda's sequence number in the last record that had one and counted. */
   #sequence = -1;
-  #spellings = new KeySpellings();
+  readonly #spellings = new KeySpellings();
   readonly #subjects = new Map<string, SubjectVersion[]>();
   readonly #ids = new Map<string, Ids>();
   readonly #byGuid = new Map<string, StoredSchema[]>();
@@ -65,20 +65,6 @@ export class RegistryState implements RegistryView {
 
   get spellings(): Pick<KeySpellings, 'of' | 'leftovers'> {
     return this.#spellings;
-  }
-
-  /** Returns to the state of an empty log. */
-  reset(): void {
-    this.#revision++;
-    this.#skippedRecords = 0;
-    this.#sizeBytes = 0;
-    this.#schemaCount = 0;
-    this.#sortedSubjects = null;
-    this.#sortedContexts = null;
-    this.#sequence = -1;
-    this.#spellings = new KeySpellings();
-    const indexes = [this.#ids, this.#byGuid, this.#referrers];
-    for (const map of [this.#subjects, this.#contexts, this.#configs, this.#modes, ...indexes]) map.clear();
   }
 
   /**
