@@ -95,6 +95,7 @@ const COMMANDS = {
       about: 'the same while replicas move',
     },
     shares: { file: 'tests/sim/shares-sim.ts', options: SEEDS, about: 'the same with share groups' },
+    pressure: { file: 'tests/sim/pressure-sim.ts', options: SEEDS, about: 'the same while memory is short' },
     operator: {
       file: 'tests/sim/operator-sim.ts',
       options: SEEDS,

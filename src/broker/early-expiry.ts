@@ -1,13 +1,16 @@
 /**
  * Keeps room in the memory budget by expiring idle state early. Producers go first: one that returns simply
- * continues, whereas the owner of an expired transactional id has to initialize it again.
+ * continues, whereas the owner of an expired transactional id has to initialize it again. Only a leader can expire
+ * anything, so a broker that needs more room sends requests to the leaders of the partitions that it follows.
  */
+import type { Peers } from '../cluster/types';
 import {
   EXPIRY_END_SHARE,
   EXPIRY_START_SHARE,
   type MemoryBudget,
   type MemoryTable,
 } from '../config/memory-limits';
+import { inOrder } from '../coordinator/in-order';
 import type { LocalTransactionCoordinator } from '../coordinator/transaction/coordinator';
 import type { Host, Timer } from '../host/host';
 import type { ProducerExpiry } from '../partition/upkeep/producer-expiry';
@@ -17,8 +20,28 @@ export interface EarlyExpiryOptions {
   readonly host: Pick<Host, 'brokerTime' | 'endOfTurn' | 'monotonic'>;
   readonly logger: Logger;
   readonly memory: MemoryBudget;
+  /** null: a single broker. */
+  readonly peers: Peers | null;
+  /** The current replicas of this broker. */
+  replicas(): Iterable<{ readonly leaderId: number }>;
   readonly producers: ProducerExpiry;
   readonly transactions: Pick<LocalTransactionCoordinator, 'expireEarly' | 'hasIdleIn' | 'idleMsMin'>;
+}
+
+type Counted = (count: number) => void;
+
+/** A table whose entries can expire early. */
+interface Expirable {
+  readonly table: MemoryTable;
+  readonly entriesName: string;
+  /** Other tables cannot displace its entries while they take no more of the budget than this. */
+  readonly protectedShare: number;
+  readonly owner: { readonly idleMsMin: number; hasIdleIn(aheadMs: number): boolean };
+  expire(
+    isChosen: (partition: { readonly replicas: readonly number[] }) => boolean,
+    isNeeded: () => boolean,
+    done: Counted,
+  ): void;
 }
 
 /** The periodic check notices replicated growth, and entries that have become idle. */
@@ -26,13 +49,15 @@ const CHECK_INTERVAL_MS = 30_000;
 /** After a run that could not free enough, requests start no other for this long. */
 const BACKOFF_MS = 1_000;
 const LOG_INTERVAL_MS = 60_000;
-/** Other tables cannot displace transactional ids that take less of the budget than this. */
-const TRANSACTIONS_PROTECTED_SHARE = 0.1;
+const LEADER_TIMEOUT_MS = 3_000;
+
+/** The request is empty, and the response is the number of expired entries as text. Releases up to 0.2 lack it. */
+const requestTopicOf = ({ table }: Expirable): string => `memory.expire-${table.name}`;
+const always = (): boolean => true;
 
 export class EarlyExpiry {
   readonly #options: EarlyExpiryOptions;
-  readonly #producers: MemoryTable;
-  readonly #transactions: MemoryTable;
+  readonly #expirables: readonly Expirable[];
   readonly #nextLogMs = new Map<MemoryTable, number>();
   #timer: Timer | null = null;
   #nextRunMs = Number.NEGATIVE_INFINITY;
@@ -40,16 +65,40 @@ export class EarlyExpiry {
   #isClosed = false;
 
   constructor(options: EarlyExpiryOptions) {
+    const { memory, producers, transactions } = options;
     this.#options = options;
-    this.#producers = options.memory.table('max.producer.memory.bytes');
-    this.#transactions = options.memory.table('max.transaction.memory.bytes');
+    this.#expirables = [
+      {
+        table: memory.table('max.producer.memory.bytes'),
+        entriesName: 'producers',
+        protectedShare: 0,
+        owner: producers,
+        expire: (isChosen, isNeeded, done) => producers.expireEarly(isChosen, isNeeded, done),
+      },
+      {
+        table: memory.table('max.transaction.memory.bytes'),
+        entriesName: 'transactional ids',
+        protectedShare: 0.1,
+        owner: transactions,
+        expire: (isChosen, _isNeeded, done) => transactions.expireEarly(isChosen, done),
+      },
+    ];
   }
 
   start(): void {
-    const { host, memory } = this.#options;
+    const { host, memory, peers } = this.#options;
     memory.onPressure = () => {
       if (host.monotonic.nowMs() >= this.#nextRunMs) this.#run();
     };
+    for (const one of this.#expirables) {
+      peers?.onRequest(requestTopicOf(one), ({ nodeId }, _body, respond) =>
+        one.expire(
+          ({ replicas }) => replicas.includes(nodeId),
+          always,
+          (count) => respond(Buffer.from(`${count}`)),
+        ),
+      );
+    }
     this.#check();
   }
 
@@ -60,24 +109,18 @@ export class EarlyExpiry {
 
   #check(): void {
     const { host, producers, transactions } = this.#options;
+    const tooLarge = () => this.#expirables.filter((one) => this.#exceeds(one, EXPIRY_START_SHARE));
     const hasWorkIn = (aheadMs: number): boolean =>
-      producers.hasArrivals ||
-      (this.#hasExcessProducers(EXPIRY_START_SHARE) && producers.hasIdleIn(aheadMs)) ||
-      (this.#hasExcessIds(EXPIRY_START_SHARE) && transactions.hasIdleIn(aheadMs));
+      producers.hasArrivals || tooLarge().some(({ owner }) => owner.hasIdleIn(aheadMs));
     const intervalMs = Math.min(CHECK_INTERVAL_MS, producers.idleMsMin, transactions.idleMsMin);
     this.#timer = host.brokerTime.after(intervalMs, () => this.#check(), { intervalMs, hasWorkIn });
     producers.noteArrivals();
-    if (this.#hasExcessProducers(EXPIRY_START_SHARE) || this.#hasExcessIds(EXPIRY_START_SHARE)) this.#run();
+    if (tooLarge().length > 0) this.#run();
   }
 
-  #hasExcessProducers(share: number): boolean {
-    return this.#producers.usedBytes > 0 && this.#producers.bytesAbove(share) > 0;
-  }
-
-  #hasExcessIds(share: number): boolean {
-    const table = this.#transactions;
-    if (table.usedBytes === 0) return false;
-    if (table.isShared && table.usedBytes <= this.#options.memory.bytes * TRANSACTIONS_PROTECTED_SHARE)
+  #exceeds({ protectedShare, table }: Expirable, share: number): boolean {
+    const { isShared, usedBytes } = table;
+    if (usedBytes === 0 || (isShared && usedBytes <= this.#options.memory.bytes * protectedShare))
       return false;
     return table.bytesAbove(share) > 0;
   }
@@ -85,48 +128,66 @@ export class EarlyExpiry {
   #run(): void {
     if (this.#isRunning) return;
     this.#isRunning = true;
-    const { host, memory, producers, transactions } = this.#options;
-    const hasProducers = (): boolean => this.#hasExcessProducers(EXPIRY_END_SHARE);
-    const hasIds = (): boolean => this.#hasExcessIds(EXPIRY_END_SHARE);
-    const expireProducers = (done: (count: number) => void) => producers.expireEarly(hasProducers, done);
-    const expireIds = (done: (count: number) => void) => transactions.expireEarly(done);
-    this.#repeat(hasProducers, expireProducers, (producerCount) => {
-      this.#report(this.#producers, producerCount, 'producers', producers.idleMsMin);
-      this.#repeat(hasIds, expireIds, (idCount) => {
-        this.#report(this.#transactions, idCount, 'transactional ids', transactions.idleMsMin);
-        if (hasProducers() || hasIds()) this.#nextRunMs = host.monotonic.nowMs() + BACKOFF_MS;
-        memory.refusedBytes = 0;
-        this.#isRunning = false;
+    const { host, memory } = this.#options;
+    const shrinkFrom = (at: number): void => {
+      const next = this.#expirables[at];
+      if (next !== undefined) return this.#shrink(next, 0, () => shrinkFrom(at + 1));
+      if (this.#expirables.some((one) => this.#exceeds(one, EXPIRY_END_SHARE)))
+        this.#nextRunMs = host.monotonic.nowMs() + BACKOFF_MS;
+      memory.refusedBytes = 0;
+      this.#isRunning = false;
+    };
+    shrinkFrom(0);
+  }
+
+  /** Expires entries in steps, each in a new turn, for as long as that is needed and has an effect. */
+  #shrink(expirable: Expirable, total: number, done: () => void): void {
+    const isNeeded = (): boolean => this.#exceeds(expirable, EXPIRY_END_SHARE);
+    const next = (count: number): void => {
+      expirable.table.expiredEarlyCount += count;
+      if (count > 0) return this.#shrink(expirable, total + count, done);
+      if (total > 0) this.#log(expirable, total);
+      done();
+    };
+    this.#options.host.endOfTurn(() => {
+      if (this.#isClosed) return;
+      if (!isNeeded()) return next(0);
+      expirable.expire(always, isNeeded, (count) => {
+        if (count === 0 && isNeeded()) this.#requestFromLeaders(expirable, next);
+        else next(count);
       });
     });
   }
 
-  /** Calls `expire`, each time in a new turn, for as long as it is needed and has an effect. */
-  #repeat(
-    isNeeded: () => boolean,
-    expire: (done: (count: number) => void) => void,
-    done: (total: number) => void,
-    total = 0,
-  ): void {
-    this.#options.host.endOfTurn(() => {
-      if (this.#isClosed) return;
-      if (!isNeeded()) return done(total);
-      expire((count) => (count === 0 ? done(total) : this.#repeat(isNeeded, expire, done, total + count)));
-    });
+  #requestFromLeaders(expirable: Expirable, done: Counted): void {
+    const { peers, replicas } = this.#options;
+    if (peers === null || this.#isClosed) return done(0);
+    const leaderIds = new Set(Array.from(replicas(), ({ leaderId }) => leaderId));
+    inOrder(
+      [...leaderIds].filter((nodeId) => nodeId !== peers.self.nodeId && peers.peer(nodeId)?.isHeard === true),
+      (nodeId, counted: Counted) =>
+        peers.request(
+          nodeId,
+          requestTopicOf(expirable),
+          Buffer.alloc(0),
+          LEADER_TIMEOUT_MS,
+          (_error, response) => counted(Number(response?.toString()) || 0),
+        ),
+      (counts) => done(counts.reduce((sum, count) => sum + count, 0)),
+    );
   }
 
-  #report(table: MemoryTable, count: number, entries: string, idleMsMin: number): void {
+  #log({ entriesName, owner, table }: Expirable, count: number): void {
     const { host, logger, memory } = this.#options;
-    table.expiredEarlyCount += count;
     const nowMs = host.monotonic.nowMs();
-    if (count === 0 || nowMs < (this.#nextLogMs.get(table) ?? nowMs)) return;
+    if (nowMs < (this.#nextLogMs.get(table) ?? nowMs)) return;
     this.#nextLogMs.set(table, nowMs + LOG_INTERVAL_MS);
     const limit = table.isShared
       ? `The memory budget of ${memory.bytes} bytes`
       : `${table.key} (${table.bytes})`;
     logger.warn(
-      `${limit} was nearly used up, so the longest idle ${entries} expired early: ${count} now, ` +
-        `${table.expiredEarlyCount} since the start. All had been idle for at least ${idleMsMin} ms.`,
+      `${limit} was nearly used up, so the longest idle ${entriesName} expired early: ${count} now, ` +
+        `${table.expiredEarlyCount} since the start. All had been idle for at least ${owner.idleMsMin} ms.`,
     );
   }
 }

@@ -259,6 +259,8 @@ export class BrokerParts {
       host,
       logger: levels.named('broker'),
       memory,
+      peers: this.peers,
+      replicas: () => this.#registry.all(),
       producers: this.#producerExpiry,
       transactions: this.#coordinators.transactions,
     });

@@ -10,6 +10,13 @@ const CLOSURE_BYTES = 128;
 /** Two bytes for each character: one character outside Latin-1 widens the whole string. */
 export const stringBytes = (text: string): number => 24 + 2 * text.length;
 
+/** The size of a string that was decoded from bytes. It takes time in proportion to the length. */
+export const flatStringBytes = (text: string): number =>
+  20 + (/[\u0100-\uffff]/.test(text) ? 2 : 1) * text.length;
+
+/** An entry of a large map takes 28 bytes, and the map doubles when it is full. */
+export const MAP_SLOT_BYTES = 48;
+
 /** Implemented by classes with private fields, which `estimateBytes` cannot see. */
 export interface Retaining {
   /** The values that the object retains. They replace its properties in the estimate. */

@@ -33,6 +33,7 @@ const NEW_CLIENTS_RESERVE = 0.1;
 const RESERVE_PER_NEW_CLIENT = 0.005;
 const NEW_CLIENTS_MAX = 1_000;
 
+const WARNING_SHARE = 0.8;
 /** Early expiry begins above the first share of a limit, and ends at the second. */
 export const EXPIRY_START_SHARE = 0.9;
 export const EXPIRY_END_SHARE = 0.85;
@@ -52,10 +53,24 @@ export interface MemoryBudgetOptions {
   readonly logger: { warn(message: string): void };
 }
 
-/** The client that requests growth. */
+/** The context of a request for growth. Its address and the pattern of its client id identify an application. */
 export interface MemoryClient {
-  /** The same for all connections of one application. It is called only at the limit. */
-  applicationName(): string;
+  readonly header: { readonly clientId: string | null };
+  readonly connection: { readonly remoteAddress: string };
+}
+
+export interface MemoryReport {
+  readonly usedBytes: number;
+  readonly limitBytes: number;
+  readonly tables: readonly {
+    readonly name: string;
+    readonly usedBytes: number;
+    readonly limitBytes: number;
+    readonly refusals: number;
+    readonly expiredEarly: number;
+  }[];
+  /** One sentence for each limit that is nearly reached. */
+  readonly warnings: readonly string[];
 }
 
 /** The tables of one broker. */
@@ -96,6 +111,40 @@ export class MemoryBudget {
     let bytes = 0;
     for (const table of this.tables) if (table.key !== REQUESTS_KEY) bytes += table.usedBytes;
     return bytes;
+  }
+
+  get largest(): MemoryTable {
+    return this.tables
+      .filter(({ key }) => key !== REQUESTS_KEY)
+      .reduce((one, other) => (other.usedBytes > one.usedBytes ? other : one));
+  }
+
+  report(): MemoryReport {
+    const warningsOf = (
+      limit: string,
+      { bytes, usedBytes }: MemoryBudget | MemoryTable,
+      detail = '',
+    ): string[] =>
+      usedBytes > 0 && usedBytes >= WARNING_SHARE * bytes
+        ? [
+            `${limit} is ${Math.floor((100 * usedBytes) / Math.max(bytes, 1))}% used (${usedBytes} of ${bytes} bytes)${detail}.`,
+          ]
+        : [];
+    return {
+      usedBytes: this.usedBytes,
+      limitBytes: this.bytes,
+      tables: this.tables.map((table) => ({
+        name: table.name,
+        usedBytes: table.usedBytes,
+        limitBytes: table.bytes,
+        refusals: table.refusedCount,
+        expiredEarly: table.expiredEarlyCount,
+      })),
+      warnings: [
+        ...warningsOf('The memory budget', this, `; the largest table is "${this.largest.name}"`),
+        ...this.tables.flatMap((table) => (table.isShared ? [] : warningsOf(table.key, table))),
+      ],
+    };
   }
 }
 
@@ -181,7 +230,7 @@ export class MemoryTable {
 
   #maybeTakeReserve(client: MemoryClient, addedBytes: number, bytesMax: number): boolean {
     this.#reserveByClient ??= new Map();
-    const name = client.applicationName();
+    const name = `${client.connection.remoteAddress} ${namePatternOf(client.header.clientId ?? '')}`;
     const takenBytes = (this.#reserveByClient.get(name) ?? 0) + addedBytes;
     if (takenBytes > bytesMax || this.#reserveByClient.size >= NEW_CLIENTS_MAX) return false;
     this.#reserveByClient.set(name, takenBytes);
@@ -192,10 +241,7 @@ export class MemoryTable {
     this.refusedCount++;
     let message = `Memory limit reached: ${this.key} is ${this.bytes}, about ${this.usedBytes} bytes are in use, and the request needs ${addedBytes} more.`;
     if (this.isShared) {
-      const { bytes, tables } = this.#budget;
-      const largest = tables
-        .filter(({ key }) => key !== REQUESTS_KEY)
-        .reduce((one, other) => (other.usedBytes > one.usedBytes ? other : one));
+      const { bytes, largest } = this.#budget;
       message += ` All tables share ${bytes} bytes; the largest is "${largest.name}" with ${largest.usedBytes}.`;
     }
     const nowMs = this.#options.host.monotonic.nowMs();

@@ -226,6 +226,7 @@ class Produce {
         timeoutMs: Math.max(this.#request.timeoutMs, timeoutMsMin),
         apiVersion: this.#context.header.apiVersion,
         origin: 'client',
+        client: this.#context,
         allowsGaps: this.#context.connection.session.principal === thisBroker,
         verification: joined?.verification,
       },

@@ -35,7 +35,16 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
     const canMissGroup = context.header.apiVersion >= 9;
     const response = new PendingResponse<Response>();
     context.broker.groups.commitOffsets(
-      { groupId, generationId, memberId, groupInstanceId, retentionTimeMs, canMissGroup, topics },
+      {
+        groupId,
+        generationId,
+        memberId,
+        groupInstanceId,
+        retentionTimeMs,
+        canMissGroup,
+        topics,
+        client: context,
+      },
       response.respond((committed) => {
         const codes: ErrorCode[] = [];
         for (const { partitions } of committed.topics)

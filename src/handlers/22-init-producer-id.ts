@@ -46,7 +46,7 @@ export const initProducerId: Handler<InitProducerIdRequest, Response> = {
     return {
       response: delayed((respond) => {
         transactions.initProducer(
-          { transactionalId, timeoutMs, present },
+          { transactionalId, timeoutMs, present, client: context },
           respond(({ errorCode, ...producer }) => ({
             throttleTimeMs: 0,
             errorCode: fencedAs(errorCode, knowsFenced),

@@ -52,6 +52,7 @@ export const txnOffsetCommit: Handler<TxnOffsetCommitRequest, Response> = {
               generationId: request.generationIdOrMemberEpoch,
               retentionTimeMs: -1,
               canMissGroup: hasTopicIds,
+              client: context,
               transaction: { producerId, producerEpoch, verification },
               topics,
             };
@@ -93,6 +94,7 @@ function join(
     producerEpoch,
     baseSequence: -1,
     bumpsEpoch: client === 'adds',
+    client: context,
   };
   joinPartitions(context.broker, transactionalId, client, [{ partition, writer }], ([joined]) =>
     done(joined!),

@@ -68,11 +68,7 @@ export const listTransactions: Handler<ListTransactionsRequest, Response> = {
         errorCode,
         unknownStateFilters:
           errorCode === ErrorCode.NONE ? stateFilters.filter((name) => !stateNames.has(name)) : [],
-        transactionStates: listed.map(({ producerId, state, transactionalId }) => ({
-          transactionalId,
-          producerId,
-          transactionState: state,
-        })),
+        transactionStates: listed,
       };
     };
     return {

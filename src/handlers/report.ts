@@ -1,5 +1,6 @@
 /** Makes the reports of `telemetry/reports.ts`, with the permissions of the client. */
 import type { DiskSpace } from '../../storage';
+import type { GroupView } from '../coordinator/group/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import { principalText } from '../security/principal';
 import { PartitionTraffic } from '../telemetry/counters';
@@ -17,6 +18,9 @@ const EVENTS_DEFAULT = 200;
 const EVENTS_MAX = 1_000;
 /** Shared equally by the groups of one report; each has at least one. */
 const UNREAD_PARTITIONS_MAX = 20_000;
+/** What a group and an offset take in a report, including the copies that the console makes. */
+const REPORTED_GROUP_BYTES = 1_500;
+const REPORTED_OFFSET_BYTES = 150;
 
 type Reporters = {
   readonly [Name in keyof Reports]: (
@@ -39,6 +43,7 @@ const reporters: Reporters = {
   events: reportEvents,
   clients: ({ topic }, context) => (seesCluster(context) ? reportClients(topic, context) : null),
   status: (_query, context) => (seesCluster(context) ? reportStatus(context) : null),
+  memory: (_query, context) => (seesCluster(context) ? context.broker.memory.report() : null),
   partitions: reportPartitions,
   groups: reportGroups,
   transactions: reportTransactions,
@@ -162,6 +167,11 @@ function reportPartitions({ topic }: { topic?: string }, context: RequestContext
   ]);
 }
 
+function* activeFirst(groups: RequestContext['broker']['groups']): Generator<GroupView> {
+  for (const view of groups.views()) if (view.memberCount > 0) yield view;
+  for (const view of groups.views()) if (view.memberCount === 0) yield view;
+}
+
 function reportGroups(
   query: { topic?: string },
   { broker, permissions }: RequestContext,
@@ -172,8 +182,15 @@ function reportGroups(
     [];
   const partitions: [topicId: string, index: number][] = [];
   const known = new Map<string, number>();
-  for (const { groupId: group, memberCount: members, offsets, state, type } of broker.groups.views()) {
-    if (!permissions.sees(Operation.describe, Resource.group, group)) continue;
+  let leftBytes = broker.memory.table('max.request.memory.bytes').bytes;
+  let omittedGroups = 0;
+  for (const view of activeFirst(broker.groups)) {
+    if (!permissions.sees(Operation.describe, Resource.group, view.groupId)) continue;
+    if (leftBytes < 0) {
+      reports.at(-1)!.omittedGroups = ++omittedGroups;
+      continue;
+    }
+    const { groupId: group, memberCount: members, offsets, state, type } = view;
     const topics = [...offsets.keys()].filter(
       (topic) =>
         (query.topic ?? topic) === topic && permissions.sees(Operation.describe, Resource.topic, topic),
@@ -191,9 +208,11 @@ function reportGroups(
       hasMoreUnread: false,
     };
     reports.push(report);
+    leftBytes -= REPORTED_GROUP_BYTES + 4 * group.length;
     for (const topic of topics) {
       const id = topicsByName.get(topic)?.id;
       if (id === undefined) continue;
+      leftBytes -= REPORTED_OFFSET_BYTES * offsets.get(topic)!.size;
       for (const [partition, { offset }] of offsets.get(topic)!) {
         const key = `${id} ${partition}`;
         if (!known.has(key)) known.set(key, partitions.push([id, partition]) - 1);

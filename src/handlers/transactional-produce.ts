@@ -74,6 +74,7 @@ export function joinBatches(
         producerEpoch: producerEpochOf(one.records!, 0),
         baseSequence: baseSequenceOf(one.records!, 0),
         bumpsEpoch: client === 'adds',
+        client: context,
       };
       joining.push({ data: one, partition, writer });
     }

@@ -6,6 +6,7 @@
  * Offsets are safe integers; `startOffset` is inclusive, `endOffset` exclusive. Error codes are Kafka's.
  */
 import type { ErrorCode } from '../../protocol';
+import type { MemoryClient } from '../config/memory-limits';
 import type { PartitionTraffic } from '../telemetry/counters';
 
 /**
@@ -42,6 +43,8 @@ export interface AppendRequest {
   readonly verification?: Verification | null | undefined;
   /** For a transaction marker: since version 2, each transaction has its own producer epoch (KIP-890). */
   readonly transactionVersion?: number | undefined;
+  /** See `MemoryTable.check`. */
+  readonly client?: MemoryClient | undefined;
 }
 
 /** Receives the progress of one append. Each method is called exactly once, in either order. */
@@ -84,6 +87,8 @@ export interface TransactionalWriter {
    * Each of its transactions has an epoch of its own (transaction version 2), and so begins with sequence 0.
    */
   readonly bumpsEpoch: boolean;
+  /** See `MemoryTable.check`. */
+  readonly client?: MemoryClient | undefined;
 }
 
 /**

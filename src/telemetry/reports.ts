@@ -2,6 +2,8 @@
  * What only one broker knows, as JSON in Pyralog's tagged fields of DescribeCluster. A broker reports on itself, and
  * only what the client may see. Brokers of several versions share these types: add fields, and change none.
  */
+
+import type { MemoryReport } from '../config/memory-limits';
 import type { BrokerEvent, EventKind } from './events';
 
 /** The id of the console's own clients, which reports leave out. */
@@ -9,9 +11,10 @@ export const CONSOLE_CLIENT_ID = 'pyralog-console';
 
 export interface Reports {
   events: { query: EventQuery; report: BrokerEvent[] };
-  /** null without Describe on the cluster, as is `status`. */
+  /** null without Describe on the cluster, as are `status` and `memory`. */
   clients: { query: { topic?: string }; report: ConnectionsReport[] | null };
   status: { query: object; report: StatusReport | null };
+  memory: { query: object; report: MemoryReport | null };
   /** The partitions that the broker leads. */
   partitions: { query: { topic?: string }; report: PartitionReport[] };
   /** The groups that the broker coordinates; with `topic`, only their lag in that topic. */
@@ -102,4 +105,6 @@ export interface GroupReport {
   unread: [topic: string, partition: number, offset: number, endOffset: number][];
   /** The end of a partition is unknown, or `unread` was cut to bound the size of the report. */
   hasMoreUnread: boolean;
+  /** Only in the last entry: the number of further groups that did not fit into the report. */
+  omittedGroups?: number;
 }

@@ -14,6 +14,8 @@ export interface SimulatedBroker {
   /** Its log, warnings and errors only. */
   readonly lines: string[];
   connect(from?: string): Promise<MemoryClient>;
+  /** Replaces the permanent connection with one from this address. */
+  reconnect(from: string): Promise<void>;
   /** Sends a request on a permanent connection, and waits for the answer. */
   request<Request extends Fields, Response extends Fields>(
     request: Message<Request>,
@@ -78,6 +80,9 @@ export async function startOn(
     broker: running,
     lines,
     connect,
+    async reconnect(from) {
+      client = await connect(from);
+    },
     async request(request, response, version, body) {
       if (client === null || client.isClosed) client = await connect();
       const { frames } = client;

@@ -2,12 +2,14 @@
 
 import type { Argv } from 'yargs';
 import { addressText } from '../../../protocol';
+import { requestReport } from '../../client/admin/reports';
 import { Cluster, parseBootstrap } from '../../client/cluster';
 import type { Address } from '../../client/connection';
 import { AuthenticationError } from '../../client/errors';
+import type { MemoryReport } from '../../config/memory-limits';
 import type { PartitionProblem } from '../../metadata/availability';
 import { printable } from '../../text/printable';
-import { jsonText, tell, write } from './output';
+import { jsonText, tableText, tell, write } from './output';
 import { problemRows, problemsOf } from './partition-problems';
 import { protectionOf, type SecurityArguments, withSecurityOptions } from './security-options';
 import { BOOTSTRAP_VARIABLE } from './session';
@@ -17,6 +19,7 @@ interface HealthArguments extends SecurityArguments {
   readonly host: string | undefined;
   readonly port: number | undefined;
   readonly timeout: number;
+  readonly memory: boolean;
   readonly json: boolean;
 }
 
@@ -32,6 +35,11 @@ export function healthCommand(command: Argv): Argv {
     .option('port', { type: 'number', describe: 'Client port of the broker', defaultDescription: '9092' })
     .conflicts('bootstrap', ['host', 'port'])
     .option('timeout', { type: 'number', default: 2_000, describe: 'Request timeout in milliseconds' })
+    .option('memory', {
+      type: 'boolean',
+      default: false,
+      describe: 'Print the use and limit of each table in memory',
+    })
     .option('json', { type: 'boolean', default: false, describe: 'Print JSON' }) as Argv;
 }
 
@@ -45,7 +53,8 @@ function addressOf({ bootstrap, host, port }: HealthArguments): Address | null {
 
 /**
  * Healthy: the broker responds to ApiVersions and Metadata, and every partition in its metadata has a leader. Other
- * problems of partitions are reported, but do not fail the check: a restart of this broker would not solve them.
+ * problems of partitions, and memory that is nearly used up, are reported but do not fail the check: a restart of this
+ * broker would not solve them.
  */
 export async function runHealth(argv: HealthArguments): Promise<void> {
   const { json, timeout: timeoutMs } = argv;
@@ -66,6 +75,7 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
   let problem: string | null = null;
   let leaderless = 0;
   let partitionProblems: readonly PartitionProblem[] = [];
+  let memory: MemoryReport | null = null;
   let respondedMs: number | null = null;
   try {
     const protection = await protectionOf(argv);
@@ -73,6 +83,7 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
     const view = await cluster.describe(null);
     respondedMs = performance.now();
     partitionProblems = await problemsOf(cluster, view);
+    memory = (await requestReport(cluster, null, 'memory', {})) ?? null;
     for (const { partitions } of view.topics)
       leaderless += partitions.filter(({ leaderId }) => leaderId < 0).length;
     if (leaderless > 0) problem = `${leaderless} partitions have no leader`;
@@ -84,10 +95,28 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
   }
   const answerMs = Math.round((respondedMs ?? performance.now()) - startMs);
   if (json)
-    await write(jsonText({ healthy: problem === null, host, port, answerMs, problem, partitionProblems }));
+    await write(
+      jsonText({ healthy: problem === null, host, port, answerMs, problem, partitionProblems, memory }),
+    );
   else if (problem === null) await write(`${at} is healthy, responded in ${answerMs} ms\n`);
   else tell(`pyralog: ${at}: ${problem}\n`);
   for (const [topic, partitions, effect, message] of json ? [] : problemRows(partitionProblems))
     tell(`${printable(`${topic} [${partitions}]: ${effect}: ${message}`)}\n`);
+  if (!json && respondedMs !== null) await printMemory(memory, argv.memory);
   process.exitCode = problem === null ? 0 : 1;
+}
+
+async function printMemory(memory: MemoryReport | null, withTables: boolean): Promise<void> {
+  for (const warning of memory?.warnings ?? []) tell(`warning: ${printable(warning)}\n`);
+  if (!withTables) return;
+  if (memory === null)
+    return tell('The memory report needs Describe on the cluster, and a Pyralog broker newer than 0.2.0.\n');
+  const rows = memory.tables.map((one) => [
+    one.name,
+    one.usedBytes,
+    one.limitBytes,
+    one.refusals,
+    one.expiredEarly,
+  ]);
+  await write(tableText(['TABLE', 'USED BYTES', 'LIMIT BYTES', 'REFUSALS', 'EXPIRED EARLY'], rows));
 }

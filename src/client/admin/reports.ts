@@ -17,16 +17,20 @@ export interface Gathered<Report> {
   readonly missingBrokers: number[];
 }
 
-/** undefined if the broker does not respond, or does not know this report. */
+/**
+ * undefined if the broker does not respond, or does not know this report.
+ *
+ * @param nodeId  null: the broker that `Cluster.any` returns.
+ */
 export async function requestReport<Name extends keyof Reports>(
   cluster: Cluster,
-  nodeId: number,
+  nodeId: number | null,
   name: Name,
   query: Reports[Name]['query'],
 ): Promise<Reports[Name]['report'] | undefined> {
   const reportQuery = Buffer.from(JSON.stringify({ ...query, name }));
   try {
-    const connection = await cluster.broker(nodeId);
+    const connection = await (nodeId === null ? cluster.any() : cluster.broker(nodeId));
     const { report } = await connection.send(exchange, {
       includeClusterAuthorizedOperations: false,
       reportQuery,

@@ -47,9 +47,10 @@ import type {
   GroupView,
   ListedGroups,
 } from './types';
+import { LazyView } from './view';
 
 export interface GroupOperationsOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'idFloors' | 'issuedIds' | 'monotonic' | 'random'>;
+  readonly host: Pick<Host, 'brokerTime' | 'endOfTurn' | 'idFloors' | 'issuedIds' | 'monotonic' | 'random'>;
   readonly config: BrokerConfig;
   readonly memory: MemoryBudget;
   readonly logger: Logger;
@@ -67,8 +68,6 @@ const loading: Rejection = {
   errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   message: 'The coordinator is still loading the groups of this partition.',
 };
-
-const noOffsets: ReadonlyMap<string, ReadonlyMap<number, { readonly offset: number }>> = new Map();
 
 /** Operations on groups change them before they return: see `Step`. */
 const alreadyApplied = (): void => {};
@@ -152,8 +151,8 @@ export class GroupOperations implements CommonGroups {
     for (const { runtime } of this.#shards) {
       if (!runtime.isReady) continue;
       const { groups, offsets } = runtime.machine;
-      for (const { groupId, type, state, memberCount } of groups.values()) {
-        yield { groupId, type, state, memberCount, offsets: offsets.group(groupId) ?? noOffsets };
+      for (const group of groups.values()) {
+        yield new LazyView(group, offsets);
       }
     }
   }
@@ -167,7 +166,11 @@ export class GroupOperations implements CommonGroups {
     this.operate(
       request.groupId,
       (shard, nowMs) =>
-        this.memory.check(commitGrowthBytes(shard, request), shard.groups.has(request.groupId)) === null
+        this.memory.check(
+          commitGrowthBytes(shard, request),
+          shard.groups.has(request.groupId),
+          request.client,
+        ) === null
           ? commitOffsets(shard.context, shard, request, nowMs)
           : { records: [], response: refusedCommit(request, ErrorCode.INVALID_COMMIT_OFFSET_SIZE) },
       done,
@@ -293,7 +296,7 @@ export class GroupOperations implements CommonGroups {
         if (shard !== undefined) this.step(shard.runtime, operation, () => {});
       },
     };
-    return new GroupShard(context, this.#kinds);
+    return new GroupShard(context, this.#kinds, this.memory.unpackedBytesPerShard);
   }
 
   #lead({ partitionIndex, runtime }: CoordinatorShard<GroupShard>): void {
@@ -383,7 +386,7 @@ export class GroupOperations implements CommonGroups {
     const { brokerTime } = this.#options.host;
     const { offsetsRetentionMs, retentionCheckIntervalMs } = this.settings;
     return this.#shards.repeat(retentionCheckIntervalMs, {
-      run: ({ runtime }) => sweepExpired(runtime, offsetsRetentionMs),
+      run: ({ runtime }) => sweepExpired(runtime, offsetsRetentionMs, this.#options.host.endOfTurn),
       hasWorkIn: ({ runtime }, aheadMs) =>
         hasExpired(runtime.machine, offsetsRetentionMs, brokerTime.nowMs() + aheadMs),
     });

@@ -8,7 +8,19 @@ import type { GroupShard } from './shard';
 const REFRESH_BYTES = 32 * 1024;
 const REFRESH_BYTES_PER_MS = 10_000;
 
+/** With the default of 50 shards, their unpacked offsets take up to a twentieth of the budget. */
+const UNPACKED_SHARE = 0.001;
+
+export const memoryClientOf = (member: {
+  readonly clientHost: string;
+  readonly clientId: string;
+}): MemoryClient => ({
+  header: member,
+  connection: { remoteAddress: member.clientHost },
+});
+
 export class GroupMemory {
+  readonly #budget: MemoryBudget;
   readonly #table: MemoryTable;
   readonly #clock: MonotonicClock;
   readonly #shards: CoordinatorShards<GroupShard>;
@@ -16,8 +28,13 @@ export class GroupMemory {
 
   constructor(budget: MemoryBudget, clock: MonotonicClock, shards: CoordinatorShards<GroupShard>) {
     this.#table = budget.table('max.group.memory.bytes', () => shards.sum(({ sizeBytes }) => sizeBytes));
+    this.#budget = budget;
     this.#clock = clock;
     this.#shards = shards;
+  }
+
+  get unpackedBytesPerShard(): number {
+    return this.#budget.bytes * UNPACKED_SHARE;
   }
 
   /** See `MemoryTable.check`. */

@@ -1,13 +1,12 @@
 /** Commits, reads and deletes the offsets of groups. */
 
 import { ErrorCode, zeroUuid } from '../../../protocol';
-import { stringBytes } from '../../config/memory-estimate';
 import type { MachineRecord, Outcome } from '../../replicated/machine';
 import { coordinatorErrorOf } from '../errors';
-import { Multimap } from '../multimap';
 import type { GroupContext } from './context';
 import type { Group } from './group';
 import { type CommittedOffset, offsetRecord, offsetTombstone } from './offset-records';
+import { copyOf, type OffsetStore } from './offset-store';
 import type { PendingOffsets } from './pending-offsets';
 import type {
   CommitOffsets,
@@ -17,110 +16,6 @@ import type {
   FetchedOffsets,
   FetchOffsets,
 } from './types';
-
-export type TopicOffsets = ReadonlyMap<number, CommittedOffset>;
-export type GroupOffsets = ReadonlyMap<string, TopicOffsets>;
-
-/** Estimated size of a nested map, including its key in the parent map. */
-const mapBytes = (key: string): number => 240 + stringBytes(key);
-const offsetBytes = (metadata: string | undefined): number =>
-  metadata === undefined ? 0 : 160 + stringBytes(metadata);
-
-/** Committed offsets by group, topic and partition. Contains no empty maps. */
-export class OffsetStore {
-  readonly #groups = new Map<string, Map<string, Map<number, CommittedOffset>>>();
-  readonly #groupIdsByTopic = new Multimap();
-  #sizeBytes = 0;
-
-  /** Estimated memory use. */
-  get sizeBytes(): number {
-    return this.#sizeBytes;
-  }
-
-  group(groupId: string): GroupOffsets | undefined {
-    return this.#groups.get(groupId);
-  }
-
-  groups(): Iterable<readonly [string, GroupOffsets]> {
-    return this.#groups;
-  }
-
-  /** The groups that have committed an offset for this topic. */
-  groupIdsOf(topic: string): Iterable<string> {
-    return this.#groupIdsByTopic.get(topic);
-  }
-
-  put(groupId: string, topic: string, partition: number, committed: CommittedOffset): void {
-    let topics = this.#groups.get(groupId);
-    if (topics === undefined) {
-      topics = new Map();
-      this.#groups.set(groupId, topics);
-      this.#sizeBytes += mapBytes(groupId);
-    }
-    let partitions = topics.get(topic);
-    if (partitions === undefined) {
-      partitions = new Map();
-      topics.set(topic, partitions);
-      this.#groupIdsByTopic.add(topic, groupId);
-      this.#sizeBytes += mapBytes(topic);
-    }
-    this.#sizeBytes += offsetBytes(committed.metadata) - offsetBytes(partitions.get(partition)?.metadata);
-    partitions.set(partition, sharingId(committed, partitions));
-  }
-
-  remove(groupId: string, topic: string, partition: number): void {
-    const topics = this.#groups.get(groupId);
-    const partitions = topics?.get(topic);
-    if (topics === undefined || partitions === undefined) return;
-    this.#sizeBytes -= offsetBytes(partitions.get(partition)?.metadata);
-    partitions.delete(partition);
-    if (partitions.size > 0) return;
-    topics.delete(topic);
-    this.#groupIdsByTopic.delete(topic, groupId);
-    this.#sizeBytes -= mapBytes(topic);
-    if (topics.size === 0 && this.#groups.delete(groupId)) this.#sizeBytes -= mapBytes(groupId);
-  }
-
-  clear(): void {
-    this.#groups.clear();
-    this.#groupIdsByTopic.clear();
-    this.#sizeBytes = 0;
-  }
-
-  /** Upper bound on how much a commit grows the store. 0 if it replaces offsets with as much metadata. */
-  growthBytes({ groupId, topics }: CommitOffsets): number {
-    const known = this.#groups.get(groupId);
-    let bytes = known === undefined ? mapBytes(groupId) : 0;
-    for (const { name, partitions } of topics) {
-      const offsets = known?.get(name);
-      if (offsets === undefined) bytes += mapBytes(name);
-      for (const { committedMetadata, partitionIndex } of partitions)
-        bytes += Math.max(
-          0,
-          offsetBytes(committedMetadata ?? '') - offsetBytes(offsets?.get(partitionIndex)?.metadata),
-        );
-    }
-    return bytes;
-  }
-}
-
-/** Records have separate copies of the topic id; the partitions of a topic share one. */
-function sharingId(committed: CommittedOffset, others: TopicOffsets): CommittedOffset {
-  const [other] = others.values();
-  return other?.topicId === committed.topicId
-    ? copyOf(committed, other.topicId, committed.recordOffset)
-    : committed;
-}
-
-/** Field by field, because a spread takes several times as long. */
-function copyOf(
-  from: Omit<CommittedOffset, 'recordOffset'>,
-  topicId: string,
-  recordOffset: number,
-): CommittedOffset {
-  const { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs } = from;
-  return { topicId, offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, recordOffset };
-}
 
 /** State of the operations below. `group` creates a group for offsets that are committed without members. */
 export interface OffsetState {

@@ -5,7 +5,8 @@ import type { Machine, MachineRecord } from '../../replicated/machine';
 import type { GroupContext } from './context';
 import { groupEpochOf } from './epoch-floor';
 import type { Group, GroupKind, GroupTable } from './group';
-import { type OffsetState, OffsetStore } from './offsets';
+import { OffsetStore } from './offset-store';
+import type { OffsetState } from './offsets';
 import { PendingOffsets } from './pending-offsets';
 import { GroupSizes } from './sizes';
 import type { GroupType } from './types';
@@ -22,7 +23,7 @@ const DECODED_FACTOR = 8;
 export class GroupShard implements Machine, OffsetState, GroupTable {
   readonly isMoreThanItsLog = true;
   readonly groups = new Map<string, Group>();
-  readonly offsets = new OffsetStore();
+  readonly offsets: OffsetStore;
   readonly pendingOffsets = new PendingOffsets();
   readonly sizes = new GroupSizes();
   readonly context: GroupContext;
@@ -32,7 +33,9 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
   readonly #byType: ReadonlyMap<GroupType, GroupKind>;
   readonly #byRecord: ReadonlyMap<GroupRecordName, GroupKind>;
 
-  constructor(context: GroupContext, { all, simpleGroup }: GroupKinds) {
+  /** @param unpackedBytesMax  See `OffsetStore`. */
+  constructor(context: GroupContext, { all, simpleGroup }: GroupKinds, unpackedBytesMax = 0) {
+    this.offsets = new OffsetStore(unpackedBytesMax);
     this.context = context;
     this.#simpleGroup = simpleGroup;
     this.#byType = new Map(all.map((kind) => [kind.type, kind]));

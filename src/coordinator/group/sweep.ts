@@ -1,4 +1,6 @@
 /** Writes tombstones for many groups, in operations of bounded size. */
+
+import type { Host } from '../../host/host';
 import type { MachineRecord, Runtime } from '../../replicated/machine';
 import { type DeletedTopicName, expireGroup, tombstonesOf } from './expiry';
 import type { GroupShard } from './shard';
@@ -9,20 +11,27 @@ export interface SweepLimits {
   readonly recordsMax: number;
 }
 
-const LIMITS: SweepLimits = { groupsMax: 500, recordsMax: 1_000 };
+/** All shards visit their groups in the same turn of the event loop. */
+const LIMITS: SweepLimits = { groupsMax: 25, recordsMax: 1_000 };
 
 /** Whether `sweepExpired` would delete anything at this time. */
 export const hasExpired = (shard: GroupShard, retentionMs: number, nowMs: number): boolean =>
   [...shard.groups.keys()].some((groupId) => expireGroup(shard, groupId, retentionMs, nowMs).length > 0);
 
 /** Deletes expired offsets of all groups. */
-export function sweepExpired(runtime: Runtime<GroupShard>, retentionMs: number, limits = LIMITS): void {
-  sweepFrom(runtime, retentionMs, limits, [...runtime.machine.groups.keys()], 0);
+export function sweepExpired(
+  runtime: Runtime<GroupShard>,
+  retentionMs: number,
+  endOfTurn: Host['endOfTurn'],
+  limits = LIMITS,
+): void {
+  sweepFrom(runtime, retentionMs, endOfTurn, limits, [...runtime.machine.groups.keys()], 0);
 }
 
 function sweepFrom(
   runtime: Runtime<GroupShard>,
   retentionMs: number,
+  endOfTurn: Host['endOfTurn'],
   limits: SweepLimits,
   groupIds: readonly string[],
   from: number,
@@ -41,7 +50,8 @@ function sweepFrom(
       return { records, response: null };
     },
     ({ refused }) => {
-      if (refused === null && at < groupIds.length) sweepFrom(runtime, retentionMs, limits, groupIds, at);
+      if (refused === null && at < groupIds.length)
+        endOfTurn(() => sweepFrom(runtime, retentionMs, endOfTurn, limits, groupIds, at));
     },
   );
 }

@@ -24,6 +24,7 @@
  * settings of one group, and what the group knows of its topics).
  */
 import type { ErrorCode } from '../../../protocol';
+import type { MemoryClient } from '../../config/memory-limits';
 import type { RecordsTransaction, RespondWhen, TransactionEnd } from '../../replicated/machine';
 
 /** As in ListGroups responses. */
@@ -78,6 +79,8 @@ export interface CommitOffsets {
       readonly isOutdated?: boolean;
     }[];
   }[];
+  /** See `MemoryTable.check`. */
+  readonly client?: MemoryClient | undefined;
 }
 
 /** One result per topic and partition, in order. An error of the request is in every result. */

@@ -2,7 +2,7 @@
 
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
-import type { MemoryBudget, MemoryTable } from '../../config/memory-limits';
+import type { MemoryBudget, MemoryClient, MemoryTable } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
 import type { Outcome, Rejection, RespondWhen } from '../../replicated/machine';
 import type { MachineLog } from '../../replicated/runtime';
@@ -43,7 +43,10 @@ import type {
 } from './types';
 
 /** The leader epoch of the partition is the coordinator epoch in markers. */
-export type TransactionLog = MachineLog & { readonly leaderEpoch: number };
+export type TransactionLog = MachineLog & {
+  readonly leaderEpoch: number;
+  readonly replicas: readonly number[];
+};
 
 export interface LocalTransactionCoordinatorOptions {
   readonly host: Pick<Host, 'brokerTime' | 'idFloors' | 'issuedIds' | 'monotonic'>;
@@ -147,7 +150,8 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     }
     this.#decide(
       transactionalId,
-      (transaction, context) => initProducer(transaction, request, context),
+      (transaction, context) =>
+        this.#withinMemory(transaction, initProducer(transaction, request, context), request.client),
       ({ errorCode, transaction }) => {
         if (errorCode !== ErrorCode.NONE) return done(refusedProducer(errorCode));
         // The previous producer is being fenced. No client gets the epoch that does so.
@@ -161,7 +165,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     if (request.transactionalId === '') return done(ErrorCode.INVALID_REQUEST);
     this.#decide(
       request.transactionalId,
-      (transaction, context) => addPartitions(transaction, request, context),
+      (transaction, context) => this.#withinMemory(transaction, addPartitions(transaction, request, context)),
       ({ errorCode }) => done(errorCode),
       request.respondWhen,
     );
@@ -238,9 +242,10 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     );
   }
 
-  /** Deletes some of the longest idle ids, and reports their number. */
-  expireEarly(done: (count: number) => void): void {
-    expireEarly(this.#runtimes(), this.#options.host.brokerTime.nowMs() - this.idleMsMin, done);
+  /** Deletes some of the longest idle ids of the chosen partitions, and reports their number. */
+  expireEarly(isChosen: (log: TransactionLog) => boolean, done: (count: number) => void): void {
+    const runtimes = [...this.#shards].filter(({ log }) => isChosen(log)).map(({ runtime }) => runtime);
+    expireEarly(runtimes, this.#options.host.brokerTime.nowMs() - this.idleMsMin, done);
   }
 
   #runtimes(): Led['runtime'][] {
@@ -351,8 +356,6 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
           return { records: [], response: { errorCode: decision.errorCode, transaction: present } };
         }
         const { next } = decision;
-        if (!this.#hasRoom(present, next))
-          return { records: [], response: { errorCode: ErrorCode.POLICY_VIOLATION, transaction: present } };
         return {
           records: [transactionRecord(next, transactionVersion)],
           response: { errorCode: ErrorCode.NONE, transaction: next },
@@ -385,10 +388,12 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     return true;
   }
 
-  #hasRoom(present: Transaction | undefined, next: Transaction): boolean {
-    const addedBytes = transactionBytes(next) - transactionBytes(present);
-    // A transaction can always end.
-    return isPrepared(next) || this.#memory.check(addedBytes, present !== undefined) === null;
+  /** Refuses a step for which there is no memory. */
+  #withinMemory(present: Transaction | undefined, decision: Decision, client?: MemoryClient): Decision {
+    if (decision.kind !== 'step') return decision;
+    const addedBytes = transactionBytes(decision.next) - transactionBytes(present);
+    const isRefused = this.#memory.check(addedBytes, present !== undefined, client) !== null;
+    return isRefused ? { kind: 'answer', errorCode: ErrorCode.POLICY_VIOLATION } : decision;
   }
 
   #newEnding(): Ending {

@@ -47,7 +47,7 @@ export function listTransactions(
       (producerIds.length === 0 || idSet.has(producerId)) &&
       (states.length === 0 || stateSet.has(state)) &&
       (durationMs < 0 || nowMs - startMs > durationMs);
-    if (isListed) listed.push({ transactionalId, producerId, state });
+    if (isListed) listed.push({ transactionalId, producerId, transactionState: state });
   }
   return listed;
 }

@@ -2,6 +2,8 @@
  * The transactional ids of one shard. Nearly all of them have no transaction in progress. Those are packed, and wait
  * for their expiry in one queue for each application, so that an application with many ids displaces only its own.
  */
+
+import { flatStringBytes, MAP_SLOT_BYTES } from '../../config/memory-estimate';
 import { namePatternOf } from '../../config/memory-limits';
 import { NO_PARTITIONS, type Transaction } from './transaction';
 import type { TransactionState } from './types';
@@ -10,17 +12,16 @@ const FINISHED_STATES: readonly TransactionState[] = ['Empty', 'CompleteCommit',
 /** Ids with further patterns share one queue. So do ids with random names, however many there are. */
 const PATTERNS_MAX = 64;
 const QUEUE_BYTES = 400;
-/** The packed value, the header of the id, and their slots in a map that is half full. */
-const FINISHED_BYTES = 72 + 20 + 56;
+/** The packed value and its entry in a queue. */
+const FINISHED_BYTES = 72 + MAP_SLOT_BYTES;
 const IN_PROGRESS_BYTES = 500;
 
 const isFinished = ({ state }: Transaction): boolean => FINISHED_STATES.includes(state);
-const idBytes = (id: string): number => (/[\u0100-\uffff]/.test(id) ? 2 : 1) * id.length;
 
 /** Estimated memory use; 0 for undefined. */
 export function transactionBytes(transaction: Transaction | undefined): number {
   if (transaction === undefined) return 0;
-  if (isFinished(transaction)) return FINISHED_BYTES + idBytes(transaction.transactionalId);
+  if (isFinished(transaction)) return FINISHED_BYTES + flatStringBytes(transaction.transactionalId);
   let bytes = IN_PROGRESS_BYTES + 2 * transaction.transactionalId.length;
   for (const [topic, indexes] of transaction.partitions) bytes += 250 + 2 * topic.length + 40 * indexes.size;
   return bytes;
@@ -88,7 +89,7 @@ export class IdleQueue {
 
   /** Returns the bytes that it has freed. */
   delete(id: string): number {
-    const bytes = this.#packed.delete(id) ? FINISHED_BYTES + idBytes(id) : 0;
+    const bytes = this.#packed.delete(id) ? FINISHED_BYTES + flatStringBytes(id) : 0;
     this.#sizeBytes -= bytes;
     return bytes;
   }

@@ -10,6 +10,7 @@
  * Handlers check authorization and the existence of partitions.
  */
 import type { ErrorCode } from '../../../protocol';
+import type { MemoryClient } from '../../config/memory-limits';
 import type { RespondWhen } from '../../replicated/machine';
 
 /** As in the responses to DescribeTransactions and ListTransactions. */
@@ -36,6 +37,8 @@ export interface InitTransactionalProducer {
   readonly timeoutMs: number;
   /** The client's current id and epoch (KIP-360); null: a new producer, which fences the previous one. */
   readonly present: ProducerIdentity | null;
+  /** See `MemoryTable.check`. */
+  readonly client?: MemoryClient | undefined;
 }
 
 /** Both -1 on error. */
@@ -85,7 +88,7 @@ export interface ListedTransactions {
   readonly transactions: readonly {
     readonly transactionalId: string;
     readonly producerId: number;
-    readonly state: TransactionState;
+    readonly transactionState: TransactionState;
   }[];
 }
 

@@ -152,7 +152,9 @@ export class ProducerState {
 
   /** Records a batch appended at `index`: after `check` on a leader, unchecked on a follower. */
   append(index: number, info: BatchInfo): void {
-    if (info.maxTimestamp < this.arrivedTimestamp) this.arrivedTimestamp = info.maxTimestamp;
+    // A producer with an open transaction cannot expire, and afterwards it has the timestamp of its marker.
+    const isOpen = info.isTransactional && info.marker === null;
+    if (!isOpen && info.maxTimestamp < this.arrivedTimestamp) this.arrivedTimestamp = info.maxTimestamp;
     this.push({ index, info });
   }
 

@@ -13,6 +13,7 @@ import {
   validateSmallBatch,
 } from '../../../protocol/batch';
 import { EntryKind } from '../../../storage';
+import type { MemoryClient } from '../../config/memory-limits';
 import type { TopicConfig } from '../../config/topic-config';
 import type { PartitionTraffic } from '../../telemetry/counters';
 import type { ReplicaContext } from '../context';
@@ -233,7 +234,8 @@ export class Appends {
         acks.expectDuplicate(awaitingOf(request.acks), first, timeoutMs, listener);
         return;
       }
-      const full = request.origin === 'coordinator' ? null : this.admitProducer(info.producerId);
+      const full =
+        request.origin === 'coordinator' ? null : this.admitProducer(info.producerId, request.client);
       if (full !== null) {
         listener.done(this.#refused(ErrorCode.POLICY_VIOLATION, full));
         return;
@@ -258,9 +260,9 @@ export class Appends {
   }
 
   /** See `Partition.admitProducer`. */
-  admitProducer(producerId: number): string | null {
+  admitProducer(producerId: number, client?: MemoryClient): string | null {
     if (this.#log.producers.epochOf(producerId) >= 0) return null;
-    return this.#context.producerMemory?.admit(PRODUCER_BYTES, false) ?? null;
+    return this.#context.producerMemory?.admit(PRODUCER_BYTES, false, client) ?? null;
   }
 
   get producerSizeBytes(): number {
@@ -316,7 +318,7 @@ export class Appends {
     if (!this.#log.producers.hasOpenTransaction(writer.producerId)) {
       // A transaction that aborts stays in memory for as long as its records are in the log.
       const full =
-        this.admitProducer(writer.producerId) ??
+        this.admitProducer(writer.producerId, writer.client) ??
         this.#context.producerMemory?.admit(ABORTED_TRANSACTION_BYTES, true);
       if (full) return { errorCode: ErrorCode.POLICY_VIOLATION, verification: null };
     }

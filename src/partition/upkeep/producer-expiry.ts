@@ -84,18 +84,25 @@ export class ProducerExpiry {
     );
   }
 
-  /** Packs all producers. If `isNeeded` still holds then, it expires those that have been idle longest. */
-  expireEarly(isNeeded: () => boolean, done: (count: number) => void): void {
+  /** Packs all producers. If `isNeeded` still holds then, it expires the longest idle ones of the chosen partitions. */
+  expireEarly(
+    isChosen: (replica: PartitionReplica) => boolean,
+    isNeeded: () => boolean,
+    done: (count: number) => void,
+  ): void {
     const nowMs = this.#options.host.brokerTime.nowMs();
     let oldestMs = Number.POSITIVE_INFINITY;
     const inspect = (replica: PartitionReplica): null => {
       replica.appends.expireVerifications(nowMs - this.idleMsMin);
-      if (hasExpiredProducers(replica, this.#safeCutoffOf(replica)))
+      if (isChosen(replica) && hasExpiredProducers(replica, this.#safeCutoffOf(replica)))
         oldestMs = Math.min(oldestMs, replica.producers.oldestTimestamp());
       return null;
     };
     const expireUpTo = (cutoffMs: number, next: typeof done): void =>
-      this.#sweep((replica) => Math.min(cutoffMs, this.#safeCutoffOf(replica)), next);
+      this.#sweep(
+        (replica) => (isChosen(replica) ? Math.min(cutoffMs, this.#safeCutoffOf(replica)) : null),
+        next,
+      );
     this.#sweep(inspect, () => {
       if (oldestMs === Number.POSITIVE_INFINITY || !isNeeded()) return done(0);
       expireUpTo(oldestMs + Math.ceil(Math.abs(nowMs - oldestMs) * ROUND_SHARE), (count) => {

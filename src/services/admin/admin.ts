@@ -11,6 +11,7 @@ import { EXPOSITION_CONTENT_TYPE, expositionOf, type Family } from './metrics/ex
 import { groupFamilies } from './metrics/group-metrics';
 import { linkFamilies } from './metrics/link-metrics';
 import { linuxFamilies } from './metrics/linux-metrics';
+import { memoryFamilies } from './metrics/memory-metrics';
 import { metadataLogFamilies } from './metrics/metadata-log-metrics';
 import type { ProcessWatch } from './metrics/process-metrics';
 import { quotaFamilies } from './metrics/quota-metrics';
@@ -103,6 +104,7 @@ function* families(source: AdminSource): Generator<Family> {
     yield* registryFamilies(broker.services);
     yield* validationFamilies(broker.services);
     yield* strayFamilies(broker.services);
+    yield* memoryFamilies(broker.services);
     yield* linkFamilies(broker.services.counters.links);
   }
   yield* source.process.families();

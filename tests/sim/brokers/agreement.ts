@@ -69,3 +69,18 @@ export function disagreement(nodes: readonly SimulatedNode[]): string | null {
   }
   return null;
 }
+
+/** Replicas that have applied the same entries must have the same producers. Returns null if they do. */
+export function producerDisagreement(nodes: readonly SimulatedNode[]): string | null {
+  const seen = new Map<string, string>();
+  for (const replica of nodes.flatMap(({ broker }) => broker!.upkeep.replicas())) {
+    const { appliedState } = replica.membership;
+    if (appliedState === null) continue;
+    const position = `${replica.name} at index ${appliedState.index}`;
+    const producers = JSON.stringify([...replica.producers.describe()]);
+    const others = seen.get(position) ?? producers;
+    if (others !== producers) return `${position} has the producers ${producers} and ${others}`;
+    seen.set(position, producers);
+  }
+  return null;
+}

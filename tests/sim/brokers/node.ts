@@ -1,6 +1,7 @@
 /** A machine with a broker, which is started again whenever its process has ended. */
 import { type RunningBroker, startBroker } from '../../../src/broker/broker';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
+import type { MemoryBudget } from '../../../src/config/memory-limits';
 import type { Logger } from '../../../src/telemetry/logger';
 import { SimulatedMachine } from '../host';
 import { check, Violation } from '../violation';
@@ -17,6 +18,8 @@ export class SimulatedNode {
   #diskFaults = 0;
   #hasMetDiskFault = false;
   starts = 0;
+  /** The budget of each of its processes that was short of memory. */
+  readonly fullBudgets: MemoryBudget[] = [];
   #life = 0;
   /** Ends waits for a process that has died. */
   #onDeath: () => void = () => {};
@@ -72,6 +75,11 @@ export class SimulatedNode {
       (broker) => {
         if (life !== this.#life) return;
         this.broker = broker;
+        if (this.#scene.plan.fullNodeIds?.includes(this.plan.nodeId)) {
+          const { memory } = broker.services;
+          memory.table('max.transaction.memory.bytes', () => 0.95 * memory.bytes);
+          this.fullBudgets.push(memory);
+        }
         this.note(() => `serves after ${(this.#scene.world.scheduler.nowMs - startedMs).toFixed(1)} ms`);
       },
       (error: Error) => {

@@ -82,6 +82,8 @@ export interface Plan {
   readonly replicasPerTurn: number | undefined;
   /** Numbers of replicas to which partitions are reassigned; absent: the cluster keeps its shape. */
   readonly movedFactors?: readonly number[];
+  /** The nodes whose memory budget is always nearly used up (pressure.ts). */
+  readonly fullNodeIds?: readonly number[];
 }
 
 const PORT = 9092;

@@ -79,11 +79,13 @@ export abstract class Producer extends SimulatedClient {
     });
   }
 
-  protected batch(target: Target, producer: ProducerIdentity): Batch {
+  protected batch(target: Target, producer: ProducerIdentity, ageMs = 0): Batch {
     const { random } = this;
     const count = random.pick([1, 1, 2, 5]);
     const fillSizeBytes = random.chance(0.01) ? 120_000 : random.chance(0.2) ? 4_000 : random.below(40);
-    const timestamp = 1_767_225_600_000;
+    const { plan, world } = this.scene;
+    // Early expiry can tell producers apart only by their timestamps.
+    const timestamp = 1_767_225_600_000 + (plan.fullNodeIds ? Math.floor(world.scheduler.nowMs) - ageMs : 0);
     const values = Array.from({ length: count }, () => `${this.name}.${++this.#valueCount}`);
     for (const value of values) this.scene.ledger.written(value, target);
     const records = values.map((value, at) => ({

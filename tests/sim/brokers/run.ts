@@ -2,10 +2,12 @@
  * One seed: brokers made by `startBroker` on simulated machines, clients that speak the protocol, a storm of
  * faults, then calm. In calm every open operation must end within a bound, and all guarantees are checked.
  */
+
+import type { MemoryLimitKey } from '../../../src/config/memory-limits';
 import { createWorld } from '../host';
 import { check, Violation } from '../violation';
 import { Administrator } from './administrator';
-import { disagreement } from './agreement';
+import { disagreement, producerDisagreement } from './agreement';
 import { CHANGING_SEED_MIN, drawChangingPlan } from './changing-plan';
 import type { SimulatedClient } from './client';
 import { ConsumerMember } from './consumer-member';
@@ -17,6 +19,7 @@ import { Mover } from './mover';
 import { SimulatedNode } from './node';
 import { drawPlan, type Plan } from './plan';
 import type { Share } from './positions';
+import { ShortLivedProducer } from './pressure';
 import { IdempotentProducer, PlainProducer } from './producer';
 import { Reader } from './reader';
 import { Scene } from './scene';
@@ -46,6 +49,8 @@ export interface RunCounts extends FaultCounts {
   readonly deliveries: number;
   readonly starts: number;
   readonly elections: number;
+  readonly expiredProducers: number;
+  readonly expiredIds: number;
   readonly simulatedMs: number;
 }
 
@@ -164,6 +169,8 @@ class Run {
         await this.#within(auditor.findLeaders(name, nodeId), () => `node ${nodeId} knows who leads ${name}`);
     }
     await this.#within(this.#agreed(), () => `all brokers have the same metadata: ${disagreement(nodes)}`);
+    const difference = plan.fullNodeIds === undefined ? null : producerDisagreement(nodes);
+    check(difference === null, () => `agreement: ${difference}`);
     scene.ledger.close();
     scene.transactions.close();
     scene.phase = 'over';
@@ -223,6 +230,7 @@ class Run {
       players.push([administrator.name, () => administrator.playHastily(name)]);
     }
     if (plan.movedFactors !== undefined) add(1, () => new Mover(scene, 'mover'));
+    if (plan.fullNodeIds !== undefined) add(8, (number) => new ShortLivedProducer(scene, `brief-${number}`));
     return players;
   }
 
@@ -246,6 +254,10 @@ export async function runBrokers(options: RunOptions): Promise<RunReport> {
   const messages = scene.world.network.deliveries;
   const completions = nodes.reduce((sum, node) => sum + node.machine.disk.statistics.completions, 0);
   const faults = Object.values(storm.counts).reduce((sum, count) => sum + count, 0);
+  const expiredCount = (key: MemoryLimitKey): number =>
+    nodes
+      .flatMap((node) => node.fullBudgets)
+      .reduce((sum, budget) => sum + budget.table(key).expiredEarlyCount, 0);
   return {
     plan: scene.plan,
     counts: {
@@ -259,6 +271,8 @@ export async function runBrokers(options: RunOptions): Promise<RunReport> {
       deliveries: scene.deliveries,
       starts: nodes.reduce((sum, node) => sum + node.starts, 0),
       elections: run.inside.elections,
+      expiredProducers: expiredCount('max.producer.memory.bytes'),
+      expiredIds: expiredCount('max.transaction.memory.bytes'),
       simulatedMs: Math.round(scheduler.nowMs),
     },
     traceHash: scheduler.traceHash,

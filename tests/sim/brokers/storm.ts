@@ -10,6 +10,9 @@ const HOUR_MS = 3_600_000;
 /** With this many replicas a partition survives the loss of one. */
 const REPLICAS_MIN = 3;
 
+/** Between two faults of a kind. The last pause must end well within the calm. */
+const PAUSE_MS_MAX = 20_000;
+
 export class Storm {
   readonly counts = Object.fromEntries(FAULTS.map((kind) => [kind, 0])) as FaultCounts;
   readonly #scene: Scene;
@@ -43,7 +46,7 @@ export class Storm {
     const everyMs = plan.faultEveryMs[kind];
     if (everyMs === 0) return;
     for (;;) {
-      await this.#scene.rest(everyMs);
+      await this.#scene.pause(Math.min(this.#scene.world.random.exponential(everyMs), PAUSE_MS_MAX));
       if (this.#scene.phase !== 'storm') return;
       this.counts[kind]++;
       await this.#strike(kind, this.#scene.world.random.pick(this.#nodes));

@@ -1,6 +1,7 @@
 /** Each limit of docs/reference/limits.md, on a simulated broker. `npm run bench -- scaling` compares them with the real heap. */
 import { apiByKey, type CreateTopicsResponse } from '../../../protocol';
 import { buildBatch } from '../../../protocol/batch';
+import type { MemoryLimitKey } from '../../../src/config/memory-limits';
 import { newTopic, ruleOf } from '../../support/acls';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 
@@ -221,4 +222,30 @@ test('a repeated name is described each time, unless the copies exceed max.reque
   expect(await send(3, 12, { topics, includeTopicAuthorizedOperations: false })).toMatchObject({
     topics: [{ name: 't' }],
   });
+});
+
+test.each<[string, number, (id: string, at: number) => Promise<number>]>([
+  ['producer', 30_000, (_id, at) => produce(at, 0)],
+  ['transaction', 30_000, initProducer],
+  ['group', 300_000, (id) => commit(id)],
+])(
+  'a client that has reached max.%s.memory.bytes does not keep another one out',
+  async (name, bytes, add) => {
+    const key = `max.${name}.memory.bytes`;
+    await setLimit(key, bytes);
+    broker.broker.services.memory.table(key as MemoryLimitKey, () => 0.99 * bytes);
+    expect((await fill(add)).errorCode).not.toBe(0);
+    await broker.reconnect('192.0.2.99');
+    expect(await add('other', 1_000)).toBe(0);
+  },
+);
+
+test('descriptions of more producers or groups than fit into max.request.memory.bytes say so', async () => {
+  for (let at = 0; at < 10; at++) expect([await produce(at, 0), await commit(`g${at}`)]).toEqual([0, 0]);
+  await heartbeat('active', 0);
+  await setLimit('max.request.memory.bytes', 1_000);
+  expect(await errorOf(61, 0, { topics: [{ name: 't', partitionIndexes: [0] }] })).toBe(POLICY_VIOLATION);
+  const query = { includeClusterAuthorizedOperations: false, reportQuery: Buffer.from('{"name":"groups"}') };
+  const { report } = (await send(60, 2, query)) as { report: Buffer };
+  expect(JSON.parse(report.toString())).toMatchObject([{ group: 'active', omittedGroups: 10 }]);
 });

@@ -19,7 +19,8 @@ function newBudget(settings: Record<string, string> = {}) {
   const fill = (key: MemoryLimitKey, mayUseReserve = false, name?: string): number => {
     let bytes = 0;
     const table = budget.table(key, () => bytes);
-    const client = name === undefined ? undefined : { applicationName: () => name };
+    const client =
+      name === undefined ? undefined : { header: { clientId: null }, connection: { remoteAddress: name } };
     while (bytes < 10_000 && table.check(1, mayUseReserve, client) === null) bytes++;
     return bytes;
   };
@@ -65,4 +66,16 @@ test.each([
 test('the pattern of a name omits counters and UUIDs', () => {
   const names = ['orders-sink-3-1207', 'app-9f1c22ab-beef-4c1d-8e2f-0a1b2c3d4e5f-1', 'job-a'];
   expect(names.map(namePatternOf)).toEqual(['orders-sink-#-#', 'app-#-#-#-#-#-#', 'job-a']);
+});
+
+test('the report warns from 80% of the budget, and of an explicit limit', () => {
+  const { budget } = newBudget({ [TOPICS]: '100' });
+  budget.table(GROUPS, () => 720);
+  budget.table(TOPICS, () => 79);
+  expect(budget.report().warnings).toEqual([]);
+  budget.table(TOPICS, () => 1);
+  expect(budget.report().warnings).toEqual([
+    'The memory budget is 80% used (800 of 1000 bytes); the largest table is "groups".',
+    'max.topic.memory.bytes is 80% used (80 of 100 bytes).',
+  ]);
 });

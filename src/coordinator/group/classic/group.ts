@@ -19,6 +19,9 @@ const CONSUMER = 'consumer';
 
 const NO_TOPICS: ReadonlySet<string> = new Set();
 
+/** Empty groups share this map, which is never modified. */
+const NO_MEMBERS: ReadonlyMap<string, ClassicMember> = new Map();
+
 const statesBefore: Readonly<Record<ClassicGroupState, readonly ClassicGroupState[]>> = {
   Empty: ['PreparingRebalance'],
   PreparingRebalance: ['Stable', 'CompletingRebalance', 'Empty'],
@@ -44,7 +47,7 @@ export class ClassicGroup implements Group {
   protocolName: string | null = null;
   generationId = 0;
   leaderId: string | null = null;
-  readonly members = new Map<string, ClassicMember>();
+  members = NO_MEMBERS as Map<string, ClassicMember>;
   /** Member ids that were assigned but not used yet, each with its timeout; null: none. */
   #pending: Map<string, Deadline> | null = null;
   parkedJoinCount = 0;
@@ -93,7 +96,8 @@ export class ClassicGroup implements Group {
   }
 
   retained(): readonly unknown[] {
-    return [...Object.values(this), this.#pending];
+    const shared: readonly unknown[] = [NO_MEMBERS, NO_TOPICS, this.type, this.state, this.previousState];
+    return [...Object.values(this), this.#pending].map((value) => (shared.includes(value) ? null : value));
   }
 
   isLeader(memberId: string): boolean {
@@ -110,7 +114,10 @@ export class ClassicGroup implements Group {
   add(member: ClassicMember, protocolType: string): void {
     const { memberId, groupInstanceId } = member;
     assert(groupInstanceId === null || this.staticMember(groupInstanceId) === undefined);
-    if (this.members.size === 0) this.protocolType = protocolType;
+    if (this.members.size === 0) {
+      this.protocolType = protocolType;
+      this.members = new Map();
+    }
     this.leaderId ??= memberId;
     this.members.set(memberId, member);
     if (member.parkedJoin !== null) this.parkedJoinCount++;
@@ -121,6 +128,7 @@ export class ClassicGroup implements Group {
     const { memberId } = member;
     assert(member.parkedJoin === null && member.parkedSync === null);
     if (!this.members.delete(memberId)) return;
+    if (this.members.size === 0) this.members = NO_MEMBERS as Map<string, ClassicMember>;
     if (this.leaderId === memberId) this.leaderId = this.members.keys().next().value ?? null;
   }
 

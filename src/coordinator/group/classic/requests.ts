@@ -7,6 +7,7 @@ import { coordinatorErrorOf } from '../../errors';
 import { inOrder } from '../../in-order';
 import { nothingToWrite, type Step } from '../context';
 import type { GroupOperations } from '../coordinator';
+import { memoryClientOf } from '../memory';
 import type { GroupShard } from '../shard';
 import type { ParkedRequest } from '../types';
 import { ClassicGroup, joinError, syncError } from './group';
@@ -158,12 +159,14 @@ export class LocalClassicGroups implements ClassicGroups {
   /** Runs an operation that keeps `payload` in the group without a replay. Returns null if that does not fit. */
   #withinMemory(
     { groups, sizes }: GroupShard,
-    { groupId, memberId }: JoinGroup | SyncGroup,
+    request: JoinGroup | SyncGroup,
     payload: unknown,
     operation: () => Step,
   ): Step | null {
+    const { groupId, memberId } = request;
+    const client = 'clientHost' in request ? memoryClientOf(request) : undefined;
     const bytes = estimateBytes(payload);
-    if (this.#all.memory.check(bytes, groups.get(groupId)?.members.has(memberId) === true) !== null)
+    if (this.#all.memory.check(bytes, groups.get(groupId)?.members.has(memberId) === true, client) !== null)
       return null;
     const step = operation();
     // An assignment enters the group only when its record is committed.

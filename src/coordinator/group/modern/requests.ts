@@ -5,6 +5,7 @@ import { inOrder } from '../../in-order';
 import type { Change } from '../context';
 import type { GroupOperations } from '../coordinator';
 import type { GroupTable } from '../group';
+import { memoryClientOf } from '../memory';
 import { GroupError } from './group-error';
 
 interface Heartbeat {
@@ -12,6 +13,7 @@ interface Heartbeat {
   readonly memberId: string;
   readonly memberEpoch: number;
   readonly clientId: string;
+  readonly clientHost: string;
 }
 
 /** The heartbeat fields that a group stores. Each is null or absent unless it has changed. */
@@ -64,7 +66,8 @@ export class GroupRequests<Request extends Heartbeat, Response, Description> {
         const { groupId, memberId } = request;
         const bytes = payloadBytes(request);
         const isMember = bytes > 0 && shard.groups.get(groupId)?.members.has(memberId) === true;
-        const full = this.#operations.memory.check(bytes, isMember);
+        const full =
+          bytes > 0 ? this.#operations.memory.check(bytes, isMember, memoryClientOf(request)) : null;
         const change =
           full === null
             ? protocol.heartbeat(shard, request, nowMs)

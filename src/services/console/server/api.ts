@@ -631,6 +631,16 @@ export interface BrokerSummary {
     diskTotalBytes: number;
     diskFreeBytes: number;
   } | null;
+  /** null as `status` is, and for a broker of an earlier release. */
+  memory: {
+    tables: readonly {
+      name: string;
+      usedBytes: number;
+      limitBytes: number;
+      refusals: number;
+      expiredEarly: number;
+    }[];
+  } | null;
 }
 
 export interface Problem {

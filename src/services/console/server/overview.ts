@@ -1,9 +1,9 @@
 /** The cluster as a whole: its brokers, its clients, and what is wrong now. */
 
-import { gatherEvents, gatherReports, joined } from '../../../client/admin/reports';
+import { type Gathered, gatherEvents, gatherReports, joined } from '../../../client/admin/reports';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { mergeClients } from '../../../telemetry/merge-clients';
-import type { GroupReport } from '../../../telemetry/reports';
+import type { GroupReport, Reports } from '../../../telemetry/reports';
 import { counted } from '../../../text/counted';
 import type { BrokerSummary, Calls, Overview, Problem } from './api';
 import { advertisedAddress, type Context, clientListenerOf, seesCluster, seesTopic } from './context';
@@ -30,9 +30,10 @@ export async function listClients(_input: Input, context: Context): Promise<Call
 export async function overview(_input: Input, context: Context): Promise<Overview> {
   const { broker, cluster, nowMs, samples } = context;
   const { config, host, metadata } = broker.services;
-  const [statuses, groupReports] = await Promise.all([
+  const [statuses, groupReports, memory] = await Promise.all([
     gatherReports(cluster, 'status', {}),
     gatherReports(cluster, 'groups', {}),
+    gatherReports(cluster, 'memory', {}),
   ]);
   const listener = clientListenerOf(context);
   const brokers = new Map<number, BrokerSummary>();
@@ -50,6 +51,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
       leaders: 0,
       replicas: 0,
       status,
+      memory: memory.reports.get(nodeId) ?? null,
     });
   }
   const topics = [...metadata.image.topicsByName.values()].filter(({ name }) => seesTopic(context, name));
@@ -69,6 +71,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
   }
   const own = topics.filter(({ isInternal, name }) => !isInternal && name !== SCHEMAS_TOPIC_NAME);
   const groups = joined(groupReports);
+  const omittedGroups = groups.reduce((sum, group) => sum + (group.omittedGroups ?? 0), 0);
   const { problems: transactionProblems, transactions } = await openTransactions(
     [...statuses.reports.keys()],
     context,
@@ -79,6 +82,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
   const problems = [
     ...brokerProblems([...brokers.values()]),
     ...(seesCluster(context) ? await partitionProblems(context) : []),
+    ...memoryProblems(memory, omittedGroups),
     ...transactionProblems,
     ...(await recentProblems(groups, context)),
   ];
@@ -95,7 +99,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
     },
     topics: own.length,
     partitions: own.reduce((sum, { partitions }) => sum + partitions.length, 0),
-    groups: groups.length,
+    groups: groups.length + omittedGroups,
     brokers: [...brokers.values()],
     problems: problems.sort((left, right) => left.level.localeCompare(right.level)).slice(0, LISTED_MAX),
     moves,
@@ -123,6 +127,20 @@ const brokerProblems = (brokers: readonly BrokerSummary[]): Problem[] =>
       },
     ];
   });
+
+function memoryProblems(
+  { reports }: Gathered<Reports['memory']['report']>,
+  omittedGroups: number,
+): Problem[] {
+  const messages = [...reports].flatMap(([nodeId, report]) =>
+    (report?.warnings ?? []).map((warning) => `Broker ${nodeId}: ${warning}`),
+  );
+  if (omittedGroups > 0)
+    messages.push(
+      `The list of groups omits ${counted(omittedGroups, 'group')} to fit into max.request.memory.bytes.`,
+    );
+  return messages.map((message) => ({ level: 'warn', message }));
+}
 
 async function partitionProblems(context: Context): Promise<Problem[]> {
   const { availability } = context.broker.services;

@@ -57,7 +57,7 @@ test('one sweep deletes all expired groups, a few at a time', () => {
   for (let at = 0; at < 11; at++) commit(`g${at}`, 't', 1 + (at % 2));
   commit('open', 't', 1, 7);
   world.pass(100);
-  sweepExpired(runtime, 0, limits);
+  sweepExpired(runtime, 0, world.machine.host.endOfTurn, limits);
   world.pass(1_000);
   expect(left()).toEqual(['open t:0?']);
   expect([...runtime.machine.groups.keys()]).toEqual(['open']);
@@ -69,7 +69,7 @@ test('a group with more offsets than one operation deletes loses the rest, and i
   world.pass(100);
   const seen: string[] = [];
   for (let sweep = 0; sweep < 3; sweep++) {
-    sweepExpired(runtime, 0, limits);
+    sweepExpired(runtime, 0, world.machine.host.endOfTurn, limits);
     world.pass(1_000);
     seen.push([...left(), ...runtime.machine.groups.keys()].join(' '));
   }

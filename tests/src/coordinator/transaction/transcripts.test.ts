@@ -151,7 +151,9 @@ class Transcript {
     const states = options.get('states')?.split(',') ?? [];
     const durationMs = Number(options.get('longer') ?? -1);
     this.world.coordinator.list({ states, producerIds: [], durationMs }, ({ errorCode, transactions }) => {
-      const listed = transactions.map(({ state, transactionalId }) => `${transactionalId} ${state}`);
+      const listed = transactions.map(
+        ({ transactionState: state, transactionalId }) => `${transactionalId} ${state}`,
+      );
       this.world.lines.push([errorName(errorCode), ...listed].join(', '));
     });
   }

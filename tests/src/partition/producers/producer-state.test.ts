@@ -348,3 +348,14 @@ test('after any appends, commits, truncations and expiries the state equals a re
     }
   }
 });
+
+test('the cutoff of early expiry stays below recent batches, except those that an open transaction protects', () => {
+  const log = new Log();
+  log.append(data({ id: 1, sequence: 0, timestamp: 500 }));
+  log.state.noteArrivals(10, 100);
+  log.append(data({ id: 2, sequence: 0, timestamp: 700 }));
+  log.append(data({ id: 3, sequence: 0, timestamp: 1, isTransactional: true }));
+  expect([log.state.cutoffSparing(9), log.state.cutoffSparing(10)]).toEqual([499, 699]);
+  log.state.applyTo(log.index);
+  expect(ProducerState.decode(log.state.encode()).cutoffSparing(1_000)).toBe(Number.NEGATIVE_INFINITY);
+});

@@ -81,6 +81,50 @@ const BROKER_COLUMNS: readonly Column<BrokerSummary>[] = [
   },
 ];
 
+type MemoryRow = NonNullable<BrokerSummary['memory']>['tables'][number] & { nodeId: number };
+
+const MEMORY_COLUMNS: readonly Column<MemoryRow>[] = [
+  { title: 'Broker', width: 76, cell: (row) => row.nodeId },
+  { title: 'Table', cell: (row) => row.name.replace('_', ' ') },
+  { title: 'Used', width: 100, isNumber: true, cell: (row) => bytes(row.usedBytes) },
+  {
+    title: 'Limit',
+    hint: 'Its setting, or what the other tables leave of the shared budget',
+    width: 190,
+    isNumber: true,
+    cell: ({ limitBytes, usedBytes }) => (
+      <>
+        {bytes(limitBytes)} <Bar share={usedBytes / Math.max(limitBytes, usedBytes, 1)} />
+      </>
+    ),
+  },
+  { title: 'Refusals', width: 90, isNumber: true, isOptional: true, cell: (row) => integer(row.refusals) },
+  {
+    title: 'Expired early',
+    width: 120,
+    isNumber: true,
+    isOptional: true,
+    cell: (row) => integer(row.expiredEarly),
+  },
+];
+
+function Memory({ brokers }: { brokers: readonly BrokerSummary[] }) {
+  const rows = brokers.flatMap(({ memory, nodeId }) =>
+    (memory?.tables ?? []).map((table) => ({ ...table, nodeId })),
+  );
+  if (rows.length === 0) return null;
+  return (
+    <Card title="Memory">
+      <Table
+        label="Memory"
+        rows={rows}
+        columns={MEMORY_COLUMNS}
+        keyOf={(row) => `${row.nodeId}:${row.name}`}
+      />
+    </Card>
+  );
+}
+
 const MOVE_COLUMNS: readonly Column<Data['moves'][number]>[] = [
   { title: 'Topic', cell: (row) => <TopicLink topic={row.topic} /> },
   { title: 'Partition', width: 90, cell: (row) => row.partition },
@@ -206,6 +250,7 @@ function Details({ data }: { data: Data }) {
           <Addresses connect={connect} />
         </Card>
       </div>
+      <Memory brokers={brokers} />
     </Scroller>
   );
 }

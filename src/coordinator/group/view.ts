@@ -1,0 +1,24 @@
+import type { Group } from './group';
+import type { GroupOffsets, OffsetStore } from './offset-store';
+import type { GroupView } from './types';
+
+/** Unpacks the offsets of its group only if they are read. */
+export class LazyView implements GroupView {
+  readonly groupId: string;
+  readonly type: Group['type'];
+  readonly state: string;
+  readonly memberCount: number;
+  readonly #store: OffsetStore;
+
+  constructor(group: Group, store: OffsetStore) {
+    this.groupId = group.groupId;
+    this.type = group.type;
+    this.state = group.state;
+    this.memberCount = group.memberCount;
+    this.#store = store;
+  }
+
+  get offsets(): GroupOffsets {
+    return this.#store.group(this.groupId) ?? new Map();
+  }
+}
