@@ -5,29 +5,17 @@
  * is incomplete.
  */
 import { constants } from 'node:fs';
-import {
-  chmod,
-  copyFile,
-  mkdir,
-  open,
-  readdir,
-  readFile,
-  rename,
-  rm,
-  stat,
-  writeFile,
-} from 'node:fs/promises';
-import { dirname, join, resolve, sep } from 'node:path';
+import { copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { join, resolve, sep } from 'node:path';
 import { isChunkFile } from '../../storage';
-import { DirectoryLockedError, lockDirectory } from '../host/node/directory-lock';
 import { type OpenedDirectory, withDirectory } from './directory';
 import { RescueError } from './errors';
 import { storeDirectory } from './location';
+import { buildDirectory, modeOfCopy, unfinishedPath } from './staging';
 import { type VerifyReport, verifyReport } from './verify';
 
 const ATTEMPTS_MAX = 20;
-/** The names that an interrupted backup of this or an earlier release leaves in its unfinished directory. */
-const OWN_NAMES = /^(copy|lock|logs|manifest|identity|cluster|journals|journal-\d+)$/;
+const EARLIER_NAMES = /^(logs|manifest|identity|cluster|journals|journal-\d+)$/;
 /** File times are coarse: a file that changed this recently may change again without a new mtime. */
 const SETTLED_MS = 2_000;
 
@@ -39,50 +27,18 @@ const ifThere = <T>(work: Promise<T>): Promise<T | null> =>
 export async function backUp(from: string, to: string): Promise<VerifyReport> {
   if ((await ifThere(stat(join(storeDirectory(from), 'identity')))) === null)
     throw new RescueError(`${from} is not a data directory`);
-  const unfinished = `${resolve(to)}.unfinished`;
-  if ((await ifThere(stat(to))) !== null) throw new RescueError(`${to} already exists`);
+  const unfinished = unfinishedPath(to);
   if (`${resolve(from)}${sep}`.startsWith(`${unfinished}${sep}`))
     throw new RescueError(`${unfinished} is needed for the copy, and is the directory to be copied`);
   if (resolve(to).startsWith(`${resolve(from)}${sep}`))
     throw new RescueError(`${to} is inside ${from}; choose a directory outside of it`);
-  await mkdir(unfinished, { recursive: true });
-  // The lock distinguishes a running backup from an interrupted one.
-  const lock = await lockDirectory(unfinished).catch((error: Error) => {
-    if (error instanceof DirectoryLockedError)
-      throw new RescueError(`Another backup is writing ${unfinished}`);
-    throw error;
-  });
-  try {
-    const foreign = (await readdir(unfinished)).find((name) => !OWN_NAMES.test(name));
-    if (foreign !== undefined)
-      throw new RescueError(
-        `${unfinished} already exists and contains ${foreign}, which no backup has written`,
-      );
-    return await copyThrough(storeDirectory(from), unfinished, to);
-  } finally {
-    lock.release();
-  }
-}
-
-async function copyThrough(from: string, unfinished: string, to: string): Promise<VerifyReport> {
-  const staging = join(unfinished, 'copy');
-  try {
-    await rm(staging, { recursive: true, force: true });
-    await mkdir(join(staging, 'logs'), { recursive: true });
-    // The directory holds credentials, so the copy is no more accessible than the original.
-    await chmod(staging, ((await stat(from)).mode & 0o777) | 0o700);
-    const report = await copyUntilWhole(from, staging);
-    for (const name of [...(await readdir(staging, { recursive: true })), ''])
-      await ifThere(sync(join(staging, name)));
-    await rename(staging, to);
-    await sync(dirname(unfinished));
-    return report;
-  } finally {
-    await rm(unfinished, { recursive: true, force: true });
-  }
+  const store = storeDirectory(from);
+  const options = { command: 'backup', mode: await modeOfCopy(store), earlierNames: EARLIER_NAMES };
+  return buildDirectory(to, options, (staged) => copyUntilWhole(store, staged));
 }
 
 async function copyUntilWhole(from: string, to: string): Promise<VerifyReport> {
+  await mkdir(join(to, 'logs'));
   const copied = new Map<string, number>();
   // Most bytes are copied here, so that little time passes between the journal and the last segment.
   await copySegments(from, to, copied);
@@ -143,8 +99,3 @@ async function copySegments(from: string, to: string, copied: Map<string, number
 
 const copy = (from: string, to: string, name: string): Promise<unknown> =>
   ifThere(copyFile(join(from, name), join(to, name), constants.COPYFILE_FICLONE));
-
-async function sync(path: string): Promise<void> {
-  const file = await open(path, 'r');
-  await file.sync().finally(() => file.close());
-}

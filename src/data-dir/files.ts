@@ -8,6 +8,12 @@ export async function syncDirectory(path: string): Promise<void> {
   await directory.sync().finally(() => directory.close());
 }
 
+export async function syncFile(path: string): Promise<void> {
+  // Windows syncs only files that are open for writing. Other systems can sync a read-only file too.
+  const file = await open(path, 'r+').catch(() => open(path, 'r'));
+  await file.sync().finally(() => file.close());
+}
+
 /** The contents are durable when this resolves; the name only after `syncDirectory`. */
 export async function writeDurably(path: string, contents: string | Buffer): Promise<void> {
   const file = await open(path, 'w');

@@ -161,8 +161,8 @@ async function checkNodes(start: PlannedStart, count: number): Promise<readonly 
 async function aroundNewDirectory(start: PlannedStart): Promise<readonly ForeignData[]> {
   const { directory } = start;
   if (directory.endsWith('.unfinished') && namesIn(directory).includes('copy')) {
-    const what = `${directory} is an incomplete backup`;
-    return [{ what, advice: 'Run pyralog cluster backup again.', isHidden: true }];
+    const what = `${directory} is an incomplete backup, restore or clone`;
+    return [{ what, advice: 'Run that command again.', isHidden: true }];
   }
   if (namesIn(directory).includes(IMPORT_STAGING)) {
     const what = `${directory} is an incomplete import`;

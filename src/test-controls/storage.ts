@@ -1,11 +1,13 @@
 /** The storage of brokers under test, and its snapshots. */
 
 import { constants } from 'node:fs';
-import { copyFile, link, mkdir, readdir, rename, rm, rmdir, writeFile } from 'node:fs/promises';
+import { copyFile, link, mkdir, readdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isStoreName, type MemoryDisk } from '../../storage';
 import type { RunningBroker } from '../broker/broker';
+import { publish, resetDirectory, syncTree } from '../data-dir/staging';
 import { ID_FLOORS_PATH, type IdFloors } from '../host/id-floors';
+import { isLockName } from '../host/node/directory-lock';
 
 export interface NodeStorage {
   names(): Promise<readonly string[]>;
@@ -89,18 +91,19 @@ export class DirectoryStorage implements NodeStorage {
   async save(name: string): Promise<void> {
     const unfinished = join(this.directory, STATES, '.new');
     const finished = join(this.directory, STATES, name);
-    await rm(unfinished, { recursive: true, force: true });
+    await resetDirectory(unfinished);
     await copyData(this.directory, unfinished);
+    await syncTree(unfinished);
     if ((await this.names()).includes(name)) await rm(finished, { recursive: true });
     // Fails if the user has other files under that name.
-    await rename(unfinished, finished);
+    await publish(unfinished, finished);
   }
 
   async saveFloors(floors: IdFloors): Promise<void> {
     const path = join(this.directory, ID_FLOORS_PATH);
     await mkdir(join(this.directory, STATES), { recursive: true });
     await writeFile(`${path}.new`, JSON.stringify(floors), { flush: true });
-    await rename(`${path}.new`, path);
+    await publish(`${path}.new`, path);
   }
 
   async put(name: string | null): Promise<void> {
@@ -125,7 +128,7 @@ const namesIn = (path: string): Promise<readonly string[]> =>
 /** The broker's files at the top of the directory, and the segment files of each log directory. */
 async function ownFiles(directory: string) {
   const files = (await namesIn(directory)).filter(
-    (name) => name === 'meta.properties' || (isStoreName(name) && name !== LOGS && name !== 'lock'),
+    (name) => name === 'meta.properties' || (isStoreName(name) && name !== LOGS && !isLockName(name)),
   );
   const logs = new Map<string, readonly string[]>();
   for (const name of await namesIn(join(directory, LOGS))) {
@@ -154,7 +157,9 @@ async function copyData(from: string, to: string): Promise<void> {
     const newest = segments.map(generationOf).reduce(larger, '');
     for (const segment of segments) {
       const path = join(log, segment);
-      await (generationOf(segment) === newest ? copy(path) : link(join(from, path), join(to, path)));
+      if (generationOf(segment) === newest) await copy(path);
+      // Some file systems, such as exFAT, have no hard links.
+      else await link(join(from, path), join(to, path)).catch(() => copy(path));
     }
   }
 }

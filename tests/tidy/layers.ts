@@ -125,6 +125,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // Virtual time and fault injection. Wraps the host and the handlers, which know nothing of it.
   'test-controls': [
     ...ground,
+    'data-dir',
     'text',
     'security',
     'client',

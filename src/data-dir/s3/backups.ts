@@ -6,13 +6,13 @@
  *     backups/TIME.json    the files of one backup, with their chunks
  */
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { mkdir, mkdtemp, open, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import { backUp } from '../backup';
 import { withDirectory } from '../directory';
 import { RescueError } from '../errors';
-import { inParallel, syncDirectory } from '../files';
+import { inParallel } from '../files';
+import { buildDirectory } from '../staging';
 import { verifyReport } from '../verify';
 import type { Bucket } from './bucket';
 
@@ -160,17 +160,14 @@ async function prune(
 
 /** `to` appears once it is complete, verified and synced. @param wantedId  null: the latest. */
 export async function restoreBackup(bucket: Bucket, to: string, wantedId: string | null) {
-  if (existsSync(to)) throw new RescueError(`${to} already exists`);
   const ids = await listBackups(bucket);
   const id = wantedId ?? ids.at(-1);
   if (id === undefined) throw new RescueError('This address has no finished backup');
   if (!ids.includes(id))
     throw new RescueError(`There is no backup ${id}; the latest are: ${ids.slice(-10).join(', ') || 'none'}`);
   const { files, folders } = await readIndex(bucket, id);
-  await mkdir(dirname(resolve(to)), { recursive: true });
   // Only the owner can read it: the directory holds credentials.
-  const unfinished = await mkdtemp(`${resolve(to)}.unfinished-`);
-  try {
+  return buildDirectory(to, { command: 'restore', mode: 0o700 }, async (unfinished) => {
     for (const folder of folders) await mkdir(join(unfinished, folder));
     await inParallel(files, TRANSFERS_AT_ONCE, async ({ chunks, path }) => {
       const handle = await open(join(unfinished, path), 'ax');
@@ -183,7 +180,6 @@ export async function restoreBackup(bucket: Bucket, to: string, wantedId: string
             );
           await handle.appendFile(bytes);
         }
-        await handle.sync();
       } finally {
         await handle.close();
       }
@@ -191,11 +187,6 @@ export async function restoreBackup(bucket: Bucket, to: string, wantedId: string
     const { damages, isWhole, logs } = await withDirectory(unfinished, verifyReport);
     if (!isWhole)
       throw new RescueError(`Backup ${id} is incomplete: ${damages[0]!.log ?? 'its journal'} is damaged`);
-    for (const folder of [...folders, '']) await syncDirectory(join(unfinished, folder));
-    await rename(unfinished, to);
-    await syncDirectory(dirname(unfinished));
     return { id, logs };
-  } finally {
-    await rm(unfinished, { recursive: true, force: true });
-  }
+  });
 }

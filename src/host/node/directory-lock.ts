@@ -24,6 +24,8 @@ export interface DirectoryLock {
   release(): void;
 }
 
+export const isLockName = (name: string): boolean => name === 'lock';
+
 /** Longest path of a Unix socket on any system: 104 on macOS, with the final zero. */
 const socketPathLengthMax = 103;
 

@@ -1,7 +1,4 @@
-/** Copies topics into a folder. It reads as a consumer without a group, and writes nothing to the source. */
-import { existsSync } from 'node:fs';
-import { mkdir, rename, rm } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { join } from 'node:path';
 import {
   baseOffsetOf,
   isControl,
@@ -16,7 +13,8 @@ import { earliestTimestamp, latestTimestamp } from '../../client/admin/offsets';
 import type { Cluster, Topic } from '../../client/cluster';
 import { BatchKinds } from '../../client/consume/fetch-batches';
 import type { RegistryClient } from '../../client/registry/registry-client';
-import { syncDirectory, writeDurably } from '../../data-dir/files';
+import { writeDurably } from '../../data-dir/files';
+import { buildDirectory } from '../../data-dir/staging';
 import { isInternalTopicName } from '../../metadata/topic-names';
 import { Continuation, type TransactionOwner } from '../common/batches';
 import { CopyError } from '../common/errors';
@@ -54,30 +52,16 @@ export interface CloneCounts {
   readonly schemas: number;
 }
 
-/** `folder` appears once it is complete and synced. @throws CopyError, and errors of the client and the file system */
+/** `folder` appears once it is complete and synced. @throws CopyError, RescueError, and errors of the client and the file system */
 export async function saveClone(
   source: Cluster,
   folder: string,
   options: CloneOptions,
 ): Promise<CloneCounts> {
-  if (existsSync(folder)) throw new CopyError(`${folder} already exists`);
   const topics = await selectedTopics(source, options.topics);
-  const unfinished = `${resolve(folder)}.unfinished`;
-  if (existsSync(unfinished))
-    throw new CopyError(
-      `${unfinished} is left from an interrupted clone, or another one is running: delete it first`,
-    );
-  await mkdir(dirname(unfinished), { recursive: true });
-  await mkdir(unfinished);
-  try {
-    const counts = await new CloneWriter(source, unfinished, options).write(topics);
-    await syncDirectory(unfinished);
-    await rename(unfinished, folder);
-    await syncDirectory(dirname(unfinished));
-    return counts;
-  } finally {
-    await rm(unfinished, { recursive: true, force: true });
-  }
+  return buildDirectory(folder, { command: 'clone' }, (staged) =>
+    new CloneWriter(source, staged, options).write(topics),
+  );
 }
 
 async function selectedTopics(source: Cluster, patterns: readonly string[]): Promise<readonly Topic[]> {

@@ -1,6 +1,6 @@
 /** Writes the data of a stopped cluster as the log directory of one Kafka node that is broker and controller. */
-import { mkdir, readdir, rm, stat } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { mkdir, rm } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { encodeGroupRecord } from '../../../../protocol';
 import { batchPositions, maxTimestampOf, producerIdOf } from '../../../../protocol/batch';
 import { readClusterId } from '../../../../storage';
@@ -8,7 +8,7 @@ import { type BrokerConfig, defaultBrokerConfig, withDynamicSettings } from '../
 import { ResourceType } from '../../../config/config-entry';
 import { type OpenedDirectory, withDirectory } from '../../../data-dir/directory';
 import { inParallel, syncDirectory, writeDurably } from '../../../data-dir/files';
-import { lockDirectory } from '../../../host/node/directory-lock';
+import { claimDirectory, contentsOf, modeOfCopy, removeTree } from '../../../data-dir/staging';
 import { type ClusterImage, resourceKey } from '../../../metadata/image';
 import {
   CONSUMER_OFFSETS_TOPIC_NAME,
@@ -101,9 +101,7 @@ async function exportOpened(
   const nodeId = options.nodeId ?? (opened.length === 1 ? opened[0]!.inspection.identity!.nodeId : 1);
   const directory = resolve(options.to);
   const copy = new ExportCopy(directory, tasks, kafkaConfig(image), reporter);
-  // The copy has credentials, so it is no more accessible than the original.
-  const mode = ((await stat(options.directories[0]!)).mode & 0o777) | 0o700;
-  await inNewDirectory(directory, mode, async () => {
+  await inNewDirectory(directory, await modeOfCopy(options.directories[0]!), async () => {
     await checkSpace(directory, copy.totalSizeBytes);
     await copy.run();
     const epochs = new Map(tasks.map(({ name, replica }) => [name, replica.log.hardState.term + 1]));
@@ -189,24 +187,21 @@ function tasksOf(image: MetadataImage, cluster: StoredCluster, { warn }: Reporte
   return tasks;
 }
 
-/** After a failure the directory is empty again. */
+/** The directory may be a mount point, so it is filled in place. After a failure it is empty again. */
 async function inNewDirectory(directory: string, mode: number, work: () => Promise<void>): Promise<void> {
-  await mkdir(dirname(directory), { recursive: true });
-  await mkdir(directory, { recursive: true, mode });
-  const lock = await lockDirectory(directory);
-  const contents = async (): Promise<string[]> =>
-    (await readdir(directory)).filter((name) => name !== 'lock' && name !== 'lost+found');
   const clear = async (): Promise<void> => {
-    for (const name of await contents())
-      if (name !== UNFINISHED) await rm(join(directory, name), { recursive: true });
+    for (const name of await contentsOf(directory))
+      if (name !== UNFINISHED) await removeTree(join(directory, name));
   };
-  try {
-    const names = await contents();
+  const prepare = async (names: readonly string[]): Promise<void> => {
     // Kafka may have used a directory that has its identity.
     if (names.length > 0 && (!names.includes(UNFINISHED) || names.includes(META_PROPERTIES)))
       throw new KafkaDirectoryError(`${directory} is not empty. An export needs a new directory`);
     await clear();
     await writeDurably(join(directory, UNFINISHED), '');
+  };
+  const lock = await claimDirectory(directory, prepare, mode);
+  try {
     try {
       await work();
     } catch (error) {
@@ -216,7 +211,6 @@ async function inNewDirectory(directory: string, mode: number, work: () => Promi
       await rm(join(directory, UNFINISHED));
     }
     await syncDirectory(directory);
-    await syncDirectory(dirname(directory));
   } finally {
     lock.release();
   }

@@ -3,12 +3,19 @@
  * was killed begins again.
  */
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readdir, rename, rmdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { isStoreName } from '../../../../storage';
 import { syncDirectory } from '../../../data-dir/files';
 import { IMPORT_FOLDER, IMPORT_STAGING, importedStore, ZOOKEEPER_IMPORT } from '../../../data-dir/location';
-import { type DirectoryLock, lockDirectory } from '../../../host/node/directory-lock';
+import {
+  claimDirectory,
+  modeOfCopy,
+  publish,
+  removeTree,
+  resetDirectory,
+  unfinishedPath,
+} from '../../../data-dir/staging';
 import { KafkaDirectoryError } from '../errors';
 import type { LogDirectory } from '../log-directory';
 import { isWithin } from '../paths';
@@ -24,13 +31,10 @@ export interface Staging {
   close(): Promise<void>;
 }
 
-const unfinishedStore = (directory: string): string => `${importedStore(directory)}.unfinished`;
-const remove = (path: string): Promise<void> => rm(path, { recursive: true, force: true });
+const unfinishedStore = (directory: string): string => unfinishedPath(importedStore(directory));
 
-async function commitBeside(directory: string): Promise<void> {
-  await rename(unfinishedStore(directory), importedStore(directory));
-  await syncDirectory(join(directory, IMPORT_FOLDER));
-}
+const commitBeside = (directory: string): Promise<void> =>
+  publish(unfinishedStore(directory), importedStore(directory));
 
 /** Kafka's files are out of date once Pyralog has run beside them. @throws KafkaDirectoryError */
 export function checkNotImported(directory: string): void {
@@ -47,14 +51,11 @@ export async function stageBeside(directory: string, sources: readonly LogDirect
   const others = sources.filter((other) => other !== source && other.nodeId === source.nodeId);
   const folder = join(source.path, IMPORT_FOLDER);
   const path = unfinishedStore(source.path);
-  await mkdir(folder, { recursive: true });
-  const lock = await lockDirectory(folder);
-  await releasingOnError(lock, async () => {
+  const lock = await claimDirectory(folder, async () => {
     if (existsSync(join(source.path, 'identity')))
       throw new KafkaDirectoryError(`${source.path} already has Pyralog's data. Import with --data-dir`);
     checkNotImported(source.path);
-    await remove(path);
-    await mkdir(path);
+    await resetDirectory(path);
   });
   let isPrepared = false;
   return {
@@ -66,7 +67,7 @@ export async function stageBeside(directory: string, sources: readonly LogDirect
     },
     commit: () => commitBeside(source.path),
     async close() {
-      if (!isPrepared) await remove(path).catch(() => {});
+      if (!isPrepared) await removeTree(path).catch(() => {});
       lock.release();
       // Succeeds only if the import has failed, and so leaves the directory as it was.
       await rmdir(folder).catch(() => {});
@@ -98,23 +99,17 @@ export async function stageIn(directory: string, sources: readonly LogDirectory[
     );
   }
   const path = join(directory, IMPORT_STAGING);
-  await mkdir(dirname(directory), { recursive: true });
-  // The copy has credentials, so it is no more accessible than the original.
-  await mkdir(directory, { recursive: true, mode: ((await stat(sources[0]!.path)).mode & 0o777) | 0o700 });
-  const lock = await lockDirectory(directory);
-  await releasingOnError(lock, async () => {
-    const names = (await readdir(directory)).filter((name) => name !== 'lock' && name !== 'lost+found');
+  const removeLeftovers = async (names: readonly string[]): Promise<void> => {
     const isInterrupted = names.includes(IMPORT_STAGING) && !names.includes('identity');
     const leftovers = isInterrupted
       ? names.filter((name) => isStoreName(name) || name === ZOOKEEPER_IMPORT)
       : [];
     if (names.length > leftovers.length + Number(isInterrupted))
       throw new KafkaDirectoryError(`${directory} is not empty. An import needs a new data directory`);
-    for (const name of leftovers) await remove(join(directory, name));
-    await remove(path);
-    await mkdir(path);
-    await syncDirectory(directory);
-  });
+    for (const name of leftovers) await removeTree(join(directory, name));
+    await resetDirectory(path);
+  };
+  const lock = await claimDirectory(directory, removeLeftovers, await modeOfCopy(sources[0]!.path));
   let isPrepared = false;
   return {
     path,
@@ -123,22 +118,15 @@ export async function stageIn(directory: string, sources: readonly LogDirectory[
       for (const name of await readdir(path))
         if (name !== 'identity') await rename(join(path, name), join(directory, name));
       await syncDirectory(directory);
-      await syncDirectory(dirname(directory));
     },
     async commit() {
-      await rename(join(path, 'identity'), join(directory, 'identity'));
+      await publish(join(path, 'identity'), join(directory, 'identity'));
       await rmdir(path);
       await syncDirectory(directory);
     },
     async close() {
-      if (!isPrepared) await remove(path).catch(() => {});
+      if (!isPrepared) await removeTree(path).catch(() => {});
       lock.release();
     },
   };
 }
-
-const releasingOnError = (lock: DirectoryLock, work: () => Promise<void>): Promise<void> =>
-  work().catch((error: unknown) => {
-    lock.release();
-    throw error;
-  });
