@@ -4,10 +4,20 @@
  * postject for that.
  */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type BuildOptions, build, type Plugin, transform } from 'esbuild';
+import { addonPath } from '../src/host/node/file-lock-addon';
 import { buildFeatures } from './features.mjs';
 
 const isWindows = process.platform === 'win32';
@@ -62,6 +72,13 @@ function embed(files: Map<string, string>): Plugin {
         if (isWindows) return left(name);
         files.set(name, path);
         return { contents: `module.exports = require(${helper}).embeddedAddon('${name}');`, resolveDir: '.' };
+      });
+      onLoad({ filter: /file-lock-addon\.ts$/ }, () => {
+        const path = existsSync(addonPath()) ? addonPath() : 'fs-native-extensions.node';
+        return {
+          contents: `export const loadAddon = () => require(${JSON.stringify(path)});`,
+          resolveDir: '.',
+        };
       });
       onLoad({ filter: /zstd-library\.ts$/ }, () => {
         files.set('zstd.wasm', join(zstdFolder, 'zstd.wasm'));

@@ -125,6 +125,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // Virtual time and fault injection. Wraps the host and the handlers, which know nothing of it.
   'test-controls': [
     ...ground,
+    'host/node',
     'data-dir',
     'text',
     'security',
@@ -390,7 +391,7 @@ export const worldFiles = {
     'protocol/batch/embedded-files.ts',
   ],
   network: ['src/host/node/', 'src/client/connection.ts'],
-  lock: ['src/host/node/directory-lock.ts'],
+  lock: ['src/host/node/directory-lock.ts', 'src/host/node/socket-lock.ts'],
   main: [
     'src/main.ts',
     'src/cli/commands/',
@@ -437,6 +438,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   snappy: ['protocol/batch/'],
   'lz4-napi': ['protocol/batch/'],
   '@bokuweb/zstd-wasm': ['protocol/batch/'],
+  'fs-native-extensions': ['src/host/node/file-lock-addon.ts'],
   '@aws-sdk/client-s3': ['src/data-dir/s3/s3.ts'],
   jose: ['src/security/sasl/jwt.ts'],
   asn1js: ['src/security/tls/asn1.ts'],

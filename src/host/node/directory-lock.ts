@@ -1,21 +1,28 @@
 /**
- * Locks a data directory: the owner listens on a Unix socket in it (a named pipe on Windows). A
- * refused connection means that the former owner is gone. A pid file would not do: in a
- * container every broker has pid 1.
+ * Locks a data directory. The locks are inside it, so the spelling of its path does not matter. An owner takes both kinds,
+ * and needs at least one: the file lock works on file systems without sockets, and the socket works without native code.
+ * Releases before 0.3.0 know only the socket.
  */
-import { createHash, randomBytes } from 'node:crypto';
-import { unlinkSync } from 'node:fs';
-import { connect, createServer, type Server } from 'node:net';
+import { createHash } from 'node:crypto';
+import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
+import { lockFile } from './file-lock';
+import type { LockAttempt } from './lock-attempt';
+import { lockSocket, probe, SOCKET_PATH_SIZE_BYTES_MAX } from './socket-lock';
 
 export class DirectoryLockedError extends Error {
   override readonly name = 'DirectoryLockedError';
   readonly code = 'DIRECTORY_LOCKED';
 
-  constructor(readonly directory: string) {
+  constructor(
+    readonly directory: string,
+    doubt?: Extract<LockAttempt, { outcome: 'unknown' }>,
+  ) {
     super(
-      `Data directory ${directory} is in use by another running broker: stop it or name another directory.`,
+      doubt === undefined
+        ? `Data directory ${directory} is in use by another running broker: stop it or name another directory.`
+        : `Data directory ${directory} may be in use by another running broker: its lock cannot be checked (${doubt.error.code}). If none is running, delete ${doubt.path}.`,
     );
   }
 }
@@ -24,82 +31,74 @@ export interface DirectoryLock {
   release(): void;
 }
 
-export const isLockName = (name: string): boolean => name === 'lock';
+/** A socket with a tilde exists while a stale one is replaced. */
+export const isLockName = (name: string): boolean => /^lock(?:\.file|~*)$/.test(name);
 
-/** Longest path of a Unix socket on any system: 104 on macOS, with the final zero. */
-const socketPathLengthMax = 103;
+const isWindows = process.platform === 'win32';
 
-/** `directory` must exist. @throws DirectoryLockedError, or the system's error when no socket can be made. */
+/** `directory` must exist. @throws DirectoryLockedError, or the system's error if neither kind of lock works. */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
-  const path = socketPath(resolve(directory));
-  const owner = randomBytes(16);
-  for (let attempt = 0; ; attempt++) {
-    const server = await listen(path, owner);
-    if (server !== null) {
-      // Two brokers may both have replaced a stale socket; the one that responds at the path is the owner.
-      if ((await request(path))?.equals(owner) === true) {
-        server.unref();
-        return { release: () => void server.close() };
-      }
-      server.close();
-      throw new DirectoryLockedError(directory);
-    }
-    if ((await request(path)) !== null || attempt === 2) throw new DirectoryLockedError(directory);
-    unlinkIfThere(path);
+  const held: DirectoryLock[] = [];
+  const release = (): void => {
+    while (held.length > 0) held.pop()!.release();
+  };
+  const keep = (attempt: LockAttempt): LockAttempt => {
+    if (attempt.outcome === 'taken') throw new DirectoryLockedError(directory);
+    if (attempt.outcome === 'unknown') throw new DirectoryLockedError(directory, attempt);
+    if (attempt.outcome === 'acquired') held.push(attempt);
+    return attempt;
+  };
+  const real = realPathOf(resolve(directory));
+  try {
+    keep(lockFile(join(real, 'lock.file')));
+    const ownSocket = isWindows ? socketNamedAfter(real) : socketIn(real);
+    const socket = keep(await lockSocket(ownSocket));
+    if (socket.outcome === 'unavailable' && held.length === 0) throw socket.error;
+
+    const spellings = [real, resolve(directory)];
+    for (const path of new Set(spellings.flatMap(earlierSockets)))
+      if (path !== ownSocket) keep(await lockSocket(path));
+    for (const spelling of spellings)
+      if (await hasTruncatedSocket(spelling)) throw new DirectoryLockedError(directory);
+    return { release };
+  } catch (error) {
+    release();
+    throw error;
   }
 }
 
-function socketPath(directory: string): string {
-  const digest = createHash('sha256').update(directory).digest('hex').slice(0, 32);
-  if (process.platform === 'win32') return `\\\\.\\pipe\\pyralog-${digest}`;
-  const inside = join(directory, 'lock');
-  if (inside.length <= socketPathLengthMax) return inside;
-  const fromHere = relative(process.cwd(), inside);
-  return fromHere.length <= socketPathLengthMax ? fromHere : join(tmpdir(), `pyralog-${digest}.lock`);
+/** Only the native function corrects the case of letters, but it fails on some virtual drives of Windows. */
+function realPathOf(directory: string): string {
+  try {
+    return realpathSync.native(directory);
+  } catch {
+    return realpathSync(directory);
+  }
 }
 
-/** null when the path is taken. */
-function listen(path: string, owner: Buffer): Promise<Server | null> {
-  return new Promise((resolve, reject) => {
-    const server = createServer((socket) => {
-      socket.on('error', () => {});
-      socket.end(owner);
-    });
-    server.once('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'EADDRINUSE') resolve(null);
-      else reject(error);
-    });
-    server.listen(path, () => resolve(server));
-  });
+const socketIn = (directory: string): string => join(directory, 'lock');
+
+function socketNamedAfter(directory: string): string {
+  const digest = createHash('sha256').update(directory).digest('hex').slice(0, 32);
+  return isWindows ? `\\\\.\\pipe\\pyralog-${digest}` : join(tmpdir(), `pyralog-${digest}.lock`);
+}
+
+/** The sockets outside a directory on which a release before 0.3.0 may listen. */
+function earlierSockets(directory: string): readonly string[] {
+  if (!isWindows)
+    return socketIn(directory).length > SOCKET_PATH_SIZE_BYTES_MAX ? [socketNamedAfter(directory)] : [];
+  const drives = [directory[0]!.toUpperCase(), directory[0]!.toLowerCase()];
+  return drives.map((drive) => socketNamedAfter(drive + directory.slice(1)));
 }
 
 /**
- * An owner that accepts the connection but does not respond within this many ticks is alive: busy or
- * suspended. A pause of this process counts as one tick, because it also probes its own socket.
+ * Those releases compared the limit with characters instead of bytes, and Node before 24 truncates a longer address. This
+ * release does not listen there, because neighbouring directories can have the same truncated address.
  */
-const responseTicksMax = 10;
-const tickMs = 100;
-
-/** The response of the owner at `path`, empty on timeout; null if there is no owner. */
-function request(path: string): Promise<Buffer | null> {
-  return new Promise((resolve) => {
-    const chunks: Buffer[] = [];
-    const socket = connect(path);
-    socket.on('data', (chunk) => chunks.push(chunk));
-    let ticks = 0;
-    const timer = setInterval(() => ++ticks === responseTicksMax && socket.destroy(), tickMs);
-    socket.on('close', () => {
-      clearInterval(timer);
-      resolve(Buffer.concat(chunks));
-    });
-    socket.on('error', () => resolve(null));
-  });
-}
-
-function unlinkIfThere(path: string): void {
-  try {
-    unlinkSync(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-  }
+async function hasTruncatedSocket(directory: string): Promise<boolean> {
+  const path = socketIn(directory);
+  const truncatedAboveBytes = process.platform === 'linux' ? 108 : 104;
+  if (isWindows || path.length > SOCKET_PATH_SIZE_BYTES_MAX || Buffer.byteLength(path) <= truncatedAboveBytes)
+    return false;
+  return (await probe(path).catch(() => 'missing')) === 'alive';
 }

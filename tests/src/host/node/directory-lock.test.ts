@@ -1,32 +1,105 @@
-import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
+import { buildSync } from 'esbuild';
 import { DirectoryLockedError, lockDirectory } from '../../../../src/host/node/directory-lock';
+import { lockSocket, probe } from '../../../../src/host/node/socket-lock';
 
 let directory: string;
+const children: ChildProcess[] = [];
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'pyralog-lock-'));
 });
-afterEach(() => rmSync(directory, { recursive: true, force: true }));
-
-test('a second owner is refused by name; after release the directory is free', async () => {
-  const lock = await lockDirectory(directory);
-  await expect(lockDirectory(directory)).rejects.toThrow(new DirectoryLockedError(directory).message);
-  lock.release();
-  (await lockDirectory(directory)).release();
+afterEach(() => {
+  for (const child of children.splice(0)) child.kill('SIGKILL');
+  rmSync(directory, { recursive: true, force: true });
 });
 
-// After kill -9 the socket file remains, but refuses connections.
-test('the lock of a killed owner is taken over', async () => {
-  const script = `require('node:net').createServer().listen(${JSON.stringify(join(directory, 'lock'))}, () => console.log('up'))`;
-  const owner = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
-  await new Promise((up) => owner.stdout.once('data', up));
-  await expect(lockDirectory(directory)).rejects.toThrow(DirectoryLockedError);
-  const exited = new Promise((exit) => owner.once('exit', exit));
-  owner.kill('SIGKILL');
-  await exited;
-  (await lockDirectory(directory)).release();
+const [bundle] = buildSync({
+  entryPoints: ['src/host/node/directory-lock.ts'],
+  bundle: true,
+  platform: 'node',
+  packages: 'external',
+  globalName: 'locks',
+  format: 'iife',
+  write: false,
+}).outputFiles;
+
+/** Each imitates a system that lacks something. */
+const SYSTEMS = {
+  'both locks': '',
+  'no native code': "process.dlopen = () => { throw new Error('no binary'); };",
+  'no sockets': `require('node:net').Server.prototype.listen = function () {
+    this.emit('error', Object.assign(new Error('no sockets'), { code: 'ENOTSUP' }));
+  };`,
+};
+
+/** Tries to lock `path` in another process, which lives until it is killed. */
+async function lockElsewhere(path: string, system: string) {
+  const script = `${system}\n${bundle!.text}
+    locks.lockDirectory(process.argv[1]).then(() => 'acquired', (error) => error.code).then(console.log);
+    process.stdin.resume();`;
+  const child = spawn(process.execPath, ['-e', script, path], { stdio: ['pipe', 'pipe', 'inherit'] });
+  children.push(child);
+  const outcome = String(await once(child.stdout, 'data')).trim();
+  return { outcome, kill: () => Promise.all([once(child, 'exit'), child.kill('SIGKILL')]) };
+}
+
+function subdirectory(name: string): string {
+  mkdirSync(join(directory, name));
+  return join(directory, name);
+}
+
+test.each(['d', 'д', '📁'])(
+  'a path of any length in %s has one lock under all its names, and none after release',
+  async (letter) => {
+    for (let length = 1; Buffer.byteLength(letter) * length <= 130; length++) {
+      const [path, link] = [subdirectory(letter.repeat(length)), join(directory, 'link')];
+      symlinkSync(path, link);
+      const names = [path, link, relative('.', path), `${path}/./`];
+      const lock = await lockDirectory(names[length % names.length]!);
+      for (const name of names)
+        await expect(lockDirectory(name)).rejects.toThrow(new DirectoryLockedError(name).message);
+      // An owner without native code sees only the socket.
+      for (const name of [path, link])
+        expect(await lockSocket(join(name, 'lock'))).toEqual({ outcome: 'taken' });
+      lock.release();
+      expect(readdirSync(path)).toEqual([]);
+      for (const name of [link, path]) rmSync(name, { recursive: true });
+      expect(readdirSync(directory)).toEqual([]);
+    }
+  },
+);
+
+test.each(Object.entries(SYSTEMS))(
+  'a process with %s excludes this one until it is killed, and is excluded by it',
+  async (_, system) => {
+    const path = subdirectory('д'.repeat(100));
+    const owner = await lockElsewhere(path, system);
+    expect(owner.outcome).toBe('acquired');
+    await expect(lockDirectory(path)).rejects.toThrow(DirectoryLockedError);
+    await owner.kill();
+    const lock = await lockDirectory(path);
+    expect((await lockElsewhere(path, system)).outcome).toBe('DIRECTORY_LOCKED');
+    lock.release();
+    expect(readdirSync(path)).toEqual([]);
+  },
+);
+
+test('a directory is not used if neither lock works', async () => {
+  expect((await lockElsewhere(directory, Object.values(SYSTEMS).join('\n'))).outcome).toBe('ENOTSUP');
+});
+
+test('an owner counts as alive if its socket cannot be checked', async () => {
+  await (await lockElsewhere(directory, '')).kill();
+  const denied = `require('node:net').Socket.prototype.connect = function () {
+    return this.destroy(Object.assign(new Error('denied'), { code: 'EACCES' }));
+  };`;
+  expect((await lockElsewhere(directory, denied)).outcome).toBe('DIRECTORY_LOCKED');
 });
 
 test('of many that start at once, one owns the directory', async () => {
@@ -36,16 +109,36 @@ test('of many that start at once, one owns the directory', async () => {
   owners[0]!.value.release();
 });
 
-test('a directory whose path is longer than a socket name may be', async () => {
-  const deep = join(directory, 'd'.repeat(120));
-  const lock = await lockDirectory(deep);
-  await expect(lockDirectory(deep)).rejects.toThrow('is in use by another running broker');
-  lock.release();
+test('of many that take over a stale socket, one owns it, even after an interrupted takeover', async () => {
+  await (await lockElsewhere(directory, SYSTEMS['no native code'])).kill();
+  writeFileSync(join(directory, 'lock~'), '');
+  const attempts = await Promise.all(Array.from({ length: 8 }, () => lockSocket(join(directory, 'lock'))));
+  const owners = attempts.filter((attempt) => attempt.outcome === 'acquired');
+  expect(owners).toHaveLength(1);
+  owners[0]!.release();
+  expect(readdirSync(directory)).toEqual([]);
 });
 
-test('a process that stands still while it takes the lock does not take itself for another owner', async () => {
-  const locking = lockDirectory(directory);
-  setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_100));
-  await expect(locking).resolves.toBeDefined();
-  (await locking).release();
+test('releasing twice does not affect the next owner', async () => {
+  const first = await lockDirectory(directory);
+  first.release();
+  const second = await lockDirectory(directory);
+  first.release();
+  expect(readdirSync(directory)).toEqual(['lock', 'lock.file']);
+  second.release();
 });
+
+test.each(['short', 'long'])(
+  'an earlier release and this one notice each other on a %s path',
+  async (kind) => {
+    const path = kind === 'short' ? directory : subdirectory('d'.repeat(120));
+    const digest = createHash('sha256').update(path).digest('hex').slice(0, 32);
+    const address = kind === 'short' ? join(path, 'lock') : join(tmpdir(), `pyralog-${digest}.lock`);
+    const earlier = createServer((socket) => socket.destroy()).listen(address);
+    await once(earlier, 'listening');
+    await expect(lockDirectory(path).finally(() => earlier.close())).rejects.toThrow(DirectoryLockedError);
+    const lock = await lockDirectory(path);
+    expect(await probe(address)).toBe('alive');
+    lock.release();
+  },
+);

@@ -1,0 +1,68 @@
+/**
+ * The operating system's lock on a file. It belongs to the open file, not to the process, so it also excludes a second
+ * broker in this process, and it ends when the process does.
+ */
+import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
+import { type FileLockAddon, loadAddon } from './file-lock-addon';
+import { codeOf, giveToDirectoryOwner, inodeOf, type LockAttempt, removeOwn, TAKEN } from './lock-attempt';
+
+/** The errors by which Linux, macOS and Windows say that a file is locked. */
+const CONFLICTS: readonly string[] = ['EAGAIN', 'EACCES', 'EBUSY'];
+const ATTEMPTS_MAX = 5;
+
+/** Node has it since 20.3. fs-native-extensions 1.6 needs version 10, which Node 20 lacks. */
+const NODE_API_VERSION = 9;
+
+/** The binary needs that Node-API, Node's libuv, and glibc on Linux. Without them it may crash instead of throwing. */
+function usableAddon(): FileLockAddon {
+  const { bun, deno, napi } = process.versions;
+  const isMusl = process.platform === 'linux' && readFileSync('/proc/self/maps').includes('/ld-musl-');
+  if (Number(napi) < NODE_API_VERSION || bun !== undefined || deno !== undefined || isMusl)
+    throw new Error('file locks are not supported in this runtime');
+  return loadAddon();
+}
+
+let loadedAddon: FileLockAddon | undefined;
+
+/** Creates the file, and removes it on release. @throws the system's error if it cannot be created. */
+export function lockFile(path: string): LockAttempt {
+  try {
+    loadedAddon ??= usableAddon();
+  } catch (error) {
+    return { outcome: 'unavailable', error: error as Error };
+  }
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const result = tryOnce(loadedAddon, path);
+    if (result !== null) return result;
+  }
+  return TAKEN;
+}
+
+/** null if the previous owner removed the file after it was opened, so that its lock would not exclude another broker. */
+function tryOnce(addon: FileLockAddon, path: string): LockAttempt | null {
+  const isNew = inodeOf(path) === null;
+  let descriptor: number;
+  try {
+    descriptor = openSync(path, constants.O_RDWR | constants.O_CREAT | (constants.O_NOFOLLOW ?? 0));
+  } catch (error) {
+    if (isNew || codeOf(error) === 'EROFS') throw error;
+    return { outcome: 'unknown', path, error: error as Error };
+  }
+  if (isNew) giveToDirectoryOwner(path);
+  try {
+    addon.tryLock(descriptor, 0, 0, true);
+  } catch (error) {
+    closeSync(descriptor);
+    return CONFLICTS.includes(codeOf(error)) ? TAKEN : { outcome: 'unavailable', error: error as Error };
+  }
+  const inode = fstatSync(descriptor, { bigint: true }).ino;
+  if (inodeOf(path) !== inode) {
+    closeSync(descriptor);
+    return null;
+  }
+  const release = (): void => {
+    removeOwn(path, inode);
+    closeSync(descriptor);
+  };
+  return { outcome: 'acquired', release };
+}

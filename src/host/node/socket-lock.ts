@@ -1,0 +1,99 @@
+/**
+ * A lock whose owner listens on a Unix socket, or on a named pipe on Windows. A refused connection means that the former
+ * owner is gone. A pid file would not do: in a container every broker has pid 1.
+ */
+import { randomBytes } from 'node:crypto';
+import { lstatSync, rmSync, symlinkSync, unlinkSync } from 'node:fs';
+import { connect, createServer, type Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { codeOf, giveToDirectoryOwner, inodeOf, type LockAttempt, removeOwn, TAKEN } from './lock-attempt';
+
+/** The longest path of a Unix socket on any system: macOS allows 104 bytes with the final zero. */
+export const SOCKET_PATH_SIZE_BYTES_MAX = 103;
+
+/** The errors of a connection to a file on which nothing listens. */
+const STALE: readonly string[] = ['ECONNREFUSED', 'ENOTSOCK'];
+const ATTEMPTS_MAX = 3;
+const isWindows = process.platform === 'win32';
+
+/** @param path  Absolute, and of any length. */
+export async function lockSocket(path: string): Promise<LockAttempt> {
+  try {
+    return await withAddress(path, (address) => acquire(path, address));
+  } catch (error) {
+    const mayHaveOwner = !isWindows && lstatSync(path, { throwIfNoEntry: false })?.isSocket() === true;
+    return mayHaveOwner
+      ? { outcome: 'unknown', path, error: error as Error }
+      : { outcome: 'unavailable', error: error as Error };
+  }
+}
+
+/** A socket whose path is too long is reached through a temporary link to its directory. */
+async function withAddress<T>(path: string, use: (address: string) => Promise<T>): Promise<T> {
+  const fits = (address: string): boolean => Buffer.byteLength(address) <= SOCKET_PATH_SIZE_BYTES_MAX;
+  if (fits(path)) return use(path);
+  const name = `pyralog-${randomBytes(8).toString('hex')}`;
+  const link = join(fits(join(tmpdir(), name, basename(path))) ? tmpdir() : '/tmp', name);
+  symlinkSync(dirname(path), link);
+  return use(join(link, basename(path))).finally(() => unlinkSync(link));
+}
+
+async function acquire(path: string, address: string): Promise<LockAttempt> {
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const server = await listen(address).catch((error: unknown) => {
+      // A file system without sockets may have created an ordinary file instead.
+      if (!isWindows && lstatSync(path, { throwIfNoEntry: false })?.isFile()) unlinkSync(path);
+      throw error;
+    });
+    if (server !== null) return owning(path, server);
+    // A pipe ends with its owner.
+    if (isWindows || (await probe(address)) === 'alive') return TAKEN;
+    // Without this second lock, one of two new owners could remove the socket that the other has just created.
+    const takeover = await lockSocket(`${path}~`);
+    if (takeover.outcome !== 'acquired') return takeover;
+    try {
+      if ((await probe(address)) === 'stale') rmSync(path, { force: true });
+    } finally {
+      takeover.release();
+    }
+  }
+  return TAKEN;
+}
+
+function owning(path: string, server: Server): LockAttempt {
+  server.unref();
+  giveToDirectoryOwner(path);
+  // Closing the server removes its address, but that leads nowhere once a temporary link is gone.
+  const inode = isWindows || server.address() === path ? null : inodeOf(path);
+  const release = (): void => {
+    if (inode !== null) removeOwn(path, inode);
+    server.close();
+  };
+  return { outcome: 'acquired', release };
+}
+
+/** null if the address is taken. */
+function listen(address: string): Promise<Server | null> {
+  return new Promise((resolve, reject) => {
+    const server = createServer((socket) => socket.destroy());
+    server.on('error', (error) => (codeOf(error) === 'EADDRINUSE' ? resolve(null) : reject(error)));
+    // Otherwise the workers of `node:cluster` would share one socket.
+    server.listen({ path: address, exclusive: true }, () => resolve(server));
+  });
+}
+
+/** The system accepts the connection, so a busy or suspended owner is alive too. Rejects if it cannot tell. */
+export function probe(address: string): Promise<'alive' | 'stale' | 'missing'> {
+  return new Promise((resolve, reject) => {
+    const socket = connect(address, () => {
+      socket.destroy();
+      resolve('alive');
+    });
+    socket.on('error', (error) => {
+      if (STALE.includes(codeOf(error))) resolve('stale');
+      else if (codeOf(error) === 'ENOENT') resolve('missing');
+      else reject(error);
+    });
+  });
+}
