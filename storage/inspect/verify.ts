@@ -174,6 +174,7 @@ const ROOT_NAMES: ReadonlySet<string> = new Set([
   'clean',
   'logs',
   'lock',
+  'lock.file',
   RESERVE_PATH,
 ]);
 const ROOT_PATTERN =
