@@ -71,6 +71,12 @@ const COMMANDS = {
       options: '--records N --partitions N',
       about: 'throughput of a mirror against MirrorMaker 2, and its lag',
     },
+    capacity: {
+      file: 'tests/bench/capacity.ts',
+      build: true,
+      options: '--memory N --kafka-heap N --only KIND,KIND --brokers NAME,NAME',
+      about: 'producers, transactional ids and groups that fit into a container, against Kafka',
+    },
     floor: { file: 'tests/bench/floor/server.ts', about: 'starts the minimal broker that --floor measures' },
     image: { file: 'compat-tests/containers/figures.ts', about: 'size, start time and memory of the image' },
     tools: {
@@ -217,6 +223,13 @@ const COMMANDS = {
   soak: {
     mixed: { file: 'tests/soak/soak.ts', about: 'an hour of mixed load; then counts every record' },
     overload: { file: 'tests/soak/overload.ts', about: 'more clients than a broker can serve' },
+    year: {
+      file: 'tests/soak/year/run.ts',
+      build: true,
+      options:
+        '--short --memory MIB,MIB --image NAME --days N --jobs-per-day N --subtasks N --checkpoint-seconds N --busy-hours N --busy-checkpoint-seconds N --rows N --updates N --step-minutes N',
+      about: 'a year of CI jobs and a CDC pipeline in a small container, in virtual time',
+    },
   },
   compat: {
     clients: {

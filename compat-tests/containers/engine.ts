@@ -6,7 +6,7 @@ import { isInstalled, run, runOk } from '../process';
 export const IMAGE = 'localhost/pyralog-compat:7.9.0';
 
 /** Both take the same words. podman builds images without a service. */
-const engine = (): string => (isInstalled('podman') ? 'podman' : 'docker');
+export const engine = (): string => (isInstalled('podman') ? 'podman' : 'docker');
 
 /** Compose is a program of its own or a plugin of Docker. */
 export const composeArgs = (): readonly [string, ...string[]] =>

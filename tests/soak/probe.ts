@@ -3,8 +3,9 @@
  * cost of the process to its parent over the IPC channel. `reset` starts a new measurement, `look` reads
  * without side effects, `settle` collects garbage first.
  */
-import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { constants, createHistogram, PerformanceObserver, type RecordableHistogram } from 'node:perf_hooks';
+import { threadCpuMs } from './thread-cpu';
 
 export type ProbeRequest = 'reset' | 'look' | 'settle';
 
@@ -41,7 +42,6 @@ const TICK_MS = 10;
  */
 const REST_MS = 300;
 
-const text = Buffer.alloc(100);
 const collect = (globalThis as { gc?: () => void }).gc!;
 /** Delay of ticks. Nanoseconds. */
 let late: RecordableHistogram = createHistogram();
@@ -75,14 +75,6 @@ setInterval(() => {
   tickAtMs = nowMs;
   tickCpuMs = nowCpuMs;
 }, TICK_MS).unref();
-
-/** Processor time of the thread of the event loop, including the kernel. Linux only. */
-function threadCpuMs(): number {
-  const file = openSync(`/proc/self/task/${process.pid}/schedstat`, 'r');
-  const size = readSync(file, text, 0, text.length, 0);
-  closeSync(file);
-  return Number(text.toString('latin1', 0, size).split(' ', 1)[0]) / 1e6;
-}
 
 function record(histogram: RecordableHistogram, ms: number): void {
   histogram.record(Math.max(1, Math.round(ms * 1e6)));

@@ -1,0 +1,186 @@
+/**
+ * Compares how many producers, transactional ids and groups Pyralog and Apache Kafka hold in a container of the same size,
+ * both with default settings. A new broker is filled with each kind until it refuses an entry, forgets one, stops
+ * responding or is killed. Fails if Pyralog holds fewer than Kafka, or does not survive. Needs Linux, Java, Maven, and
+ * Docker or podman. The container has 512 MiB by default, and Kafka's heap is half of it.
+ */
+import { mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { jarFolder } from '../../compat-tests/jvm';
+import { runOk } from '../../compat-tests/process';
+import { sampleValues } from '../../src/config/sample-values';
+import { fetchKafka, formatKafka, randomId } from '../differential/peer';
+import { Client, range } from '../soak/year/client';
+import { ContainerProcess, NODE_IMAGE } from '../soak/year/container';
+import { freePorts } from '../support/ports';
+
+const text = { type: 'string' } as const;
+const { values } = parseArgs({ options: { memory: text, 'kafka-heap': text, only: text, brokers: text } });
+const memoryMib = Number(values.memory ?? 512);
+const TOPIC = 'events';
+const PARTITIONS = range(100);
+const CONNECTIONS = 100;
+const ENTRIES_PER_ROUND = 10_000;
+const ENTRIES_MAX = 20_000_000;
+
+interface Kind {
+  /** The number of entries that one call of `add` creates. */
+  readonly entries: number;
+  /** Returns a check of whether the broker still has the entry. */
+  add(client: Client, name: string): Promise<() => Promise<boolean>>;
+}
+
+const KINDS: Readonly<Record<string, Kind>> = {
+  // A producer counts once for each partition that it has written to.
+  producers: {
+    entries: PARTITIONS.length,
+    async add(client) {
+      const producer = await client.newProducer();
+      const records = [{ timestamp: Date.now(), key: null, value: null }];
+      const offset = await client.produce(producer, TOPIC, PARTITIONS, records);
+      return async () => (await client.produce(producer, TOPIC, [0], records)) === offset;
+    },
+  },
+  ids: {
+    entries: 1,
+    async add(client, name) {
+      await client.newProducer(name);
+      return () => client.hasTransactionalId(name);
+    },
+  },
+  groups: {
+    entries: 1,
+    async add(client, name) {
+      await client.commit(name, TOPIC, 1);
+      return async () => (await client.committed(name, TOPIC)) === 1;
+    },
+  },
+};
+
+async function start(broker: string, folder: string): Promise<ContainerProcess> {
+  const [port, controllerPort] = await freePorts(2);
+  const common = { image: NODE_IMAGE, memoryMib, folder };
+  const run = async (command: readonly string[], mounts: readonly string[] = []) => {
+    const server = new ContainerProcess({ ...common, command, mounts });
+    await server.listening(port!);
+    return server;
+  };
+  if (broker === 'pyralog')
+    return run([
+      'node',
+      'dist/pyralog.js',
+      'start',
+      '--host=127.0.0.1',
+      `--port=${port}`,
+      '--admin-port=-1',
+      `--data-dir=${folder}`,
+    ]);
+  await fetchKafka();
+  const controller = `127.0.0.1:${controllerPort}`;
+  const file = join(folder, 'server.properties');
+  const settings = [
+    'process.roles=broker,controller',
+    'node.id=1',
+    `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://${controller}`,
+    'controller.listener.names=CONTROLLER',
+    `controller.quorum.bootstrap.servers=${controller}`,
+    `log.dirs=${folder}/data`,
+    ...[...sampleValues].map((entry) => entry.join('=')),
+  ];
+  writeFileSync(file, settings.join('\n'));
+  await formatKafka([file], randomId(), [controller]);
+  const java = realpathSync((await runOk('which', ['java'], { timeoutMs: 10_000 })).trim());
+  // Debian keeps the configuration of a JDK outside of it.
+  const javaConfig = readdirSync('/etc').flatMap((name) => (name.startsWith('java') ? [`/etc/${name}`] : []));
+  const flags = [
+    `-Xmx${values['kafka-heap'] ?? memoryMib / 2}M`,
+    '-XX:+UseG1GC',
+    '-XX:+ExitOnOutOfMemoryError',
+    '-Dlog4j2.configurationFile=compat-tests/java/log4j2.properties',
+  ];
+  const jars = jarFolder('java');
+  return run(
+    [java, ...flags, '-cp', join(jars, '*'), 'kafka.Kafka', file],
+    [dirname(dirname(java)), ...javaConfig, jars],
+  );
+}
+
+/** Counts only complete rounds, after which a sample of every earlier round was still there. */
+async function fill(port: number, kind: Kind): Promise<{ count: number; reason: string }> {
+  const clients = await Promise.all(range(CONNECTIONS).map((index) => Client.open(port, `client-${index}`)));
+  await clients[0]!.createTopic(TOPIC, PARTITIONS.length);
+  await clients[0]!.awaitCoordinators();
+  const samples: (() => Promise<boolean>)[] = [];
+  let count = 0;
+  try {
+    for (; count < ENTRIES_MAX; count += ENTRIES_PER_ROUND) {
+      let next = count;
+      const work = async (client: Client): Promise<void> => {
+        while (next < count + ENTRIES_PER_ROUND) {
+          const number = next;
+          next += kind.entries;
+          const check = await kind.add(client, `orders-pipeline-${String(number).padStart(8, '0')}`);
+          if (number === count) samples.push(check);
+        }
+      };
+      await Promise.all(clients.map(work));
+      for (const check of samples) if (!(await check())) return { count, reason: 'an entry has expired' };
+    }
+    return { count, reason: 'the benchmark adds no more' };
+  } catch (error) {
+    return { count, reason: (error as Error).message };
+  } finally {
+    for (const client of clients) client.close();
+  }
+}
+
+async function measure(broker: string, name: string): Promise<number> {
+  const folder = mkdtempSync(join(tmpdir(), 'pyralog-capacity-'));
+  try {
+    const server = await start(broker, folder);
+    const { count, reason } = await fill(server.port, KINDS[name]!);
+    const survives = await Client.open(server.port, 'probe').then(
+      (client) => {
+        client.close();
+        return true;
+      },
+      () => false,
+    );
+    await server.kill();
+    const end = server.log().includes('OutOfMemoryError')
+      ? 'out of heap'
+      : survives
+        ? 'still serving'
+        : 'no longer serving';
+    console.log(
+      `${broker} in ${memoryMib} MiB holds ${count.toLocaleString('en-US')} ${name} (${reason}; ${end})`,
+    );
+    if (count === 0 || (broker === 'pyralog' && !survives)) throw new Error(server.describe());
+    return count;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function chosen(option: string | undefined, all: readonly string[]): readonly string[] {
+  const names = option?.split(',') ?? all;
+  for (const name of names)
+    if (!all.includes(name)) throw new Error(`"${name}" is not one of ${all.join(', ')}`);
+  return names;
+}
+
+async function main(): Promise<void> {
+  for (const name of chosen(values.only, Object.keys(KINDS))) {
+    const counts = new Map<string, number>();
+    for (const broker of chosen(values.brokers, ['kafka', 'pyralog']))
+      counts.set(broker, await measure(broker, name));
+    if (counts.size < 2 || counts.get('pyralog')! >= counts.get('kafka')!) continue;
+    console.log(`FAILED: Pyralog holds fewer ${name} than Kafka.`);
+    process.exitCode = 1;
+  }
+}
+
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
+void main();

@@ -1,0 +1,36 @@
+import { type Measure, problemsOf, type Sample } from './checks';
+
+const steady: Record<Measure, number> = {
+  heapBytes: 2e7,
+  externalBytes: 4e7,
+  descriptors: 300,
+  files: 900,
+  diskBytes: 3e7,
+  restartReadBytes: 1e7,
+  restartCpuMs: 900,
+  recoveryCpuMs: 1500,
+  peakRssBytes: 15e7,
+  stallMs: 30,
+};
+const options = { days: 100, memoryMib: 256, checksCpuTime: true };
+const run = (change: (day: number) => Partial<Sample>): Sample[] =>
+  [25, 50, 60, 75, 100].map((day) => ({ day, ...steady, ...change(day) }));
+
+test('a run passes if it returns to its level after the busy period', () => {
+  expect(
+    problemsOf(
+      run((day) => (day === 60 ? { heapBytes: 9e7, files: 5000 } : {})),
+      options,
+    ),
+  ).toEqual([]);
+});
+
+test.each(Object.entries(steady))('steady growth of %s fails', (name, value) => {
+  const samples = run((day) => ({ [name]: (value * day) / 50 }));
+  expect(problemsOf(samples, options)).toEqual([expect.stringContaining(name.replace('Bytes', ''))]);
+  expect(problemsOf(samples, { ...options, checksCpuTime: false })).toHaveLength(name.endsWith('Ms') ? 0 : 1);
+});
+
+test('a run without samples fails every check', () => {
+  expect(problemsOf([], options)).toHaveLength(Object.keys(steady).length);
+});
