@@ -18,7 +18,7 @@ export const metadataLoading: Rejection = {
 };
 
 /** Small, so that files are deleted soon after a snapshot. */
-const SEGMENT_SIZE_BYTES = 8 * 1024 * 1024;
+const SEGMENT_SIZE_BYTES = 1024 * 1024;
 
 /** The metadata log keeps all records since its newest snapshot, whatever the defaults for topics are. */
 export function metadataLogConfig(config: BrokerConfig): TopicConfig {

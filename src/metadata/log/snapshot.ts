@@ -45,6 +45,9 @@ export function* snapshotRecords({
   }
 }
 
+/** A start replays this many outdated records in a short time. */
+const OUTDATED_RECORDS_MAX = 5000;
+
 export interface SnapshotsOptions {
   readonly runtime: Runtime<MetadataMachine>;
   readonly log: PartitionReplica;
@@ -57,6 +60,8 @@ export class Snapshots {
   /** Size of the log after the last snapshot, with segments before its start that still exist. */
   #settledSizeBytes: number;
   #snapshotSizeBytes = 0;
+  /** The number of records in the log at which the outdated ones are counted next. */
+  #recountAt = OUTDATED_RECORDS_MAX;
   #isUnderWay = false;
 
   constructor(options: SnapshotsOptions) {
@@ -66,14 +71,28 @@ export class Snapshots {
     this.#settledSizeBytes = startOffset > 0 ? sizeBytes : 0;
   }
 
-  /** Writes a snapshot after `sizeBytesMax` new bytes, and at least as many as the last snapshot had. */
+  /** Unlike the count of new bytes, this does not begin again with each process. */
+  #isMostlyOutdated(): boolean {
+    const { log, runtime } = this.#options;
+    const recordCount = log.endOffset - log.startOffset;
+    if (recordCount < this.#recountAt) return false;
+    let liveCount = 0;
+    for (const _record of snapshotRecords(runtime.machine)) liveCount++;
+    this.#recountAt = 2 * liveCount + OUTDATED_RECORDS_MAX;
+    return recordCount >= 2 * liveCount;
+  }
+
+  /**
+   * Writes a snapshot after `sizeBytesMax` new bytes, and at least as many as the last snapshot had; or earlier if most
+   * records are outdated.
+   */
   onGrown(): void {
     const { log, runtime, sizeBytesMax } = this.#options;
     const { sizeBytes } = log.log;
     this.#settledSizeBytes = Math.min(this.#settledSizeBytes, sizeBytes);
     const newSizeBytes = sizeBytes - this.#settledSizeBytes;
-    if (newSizeBytes < Math.max(sizeBytesMax, this.#snapshotSizeBytes)) return;
     if (this.#isUnderWay || !runtime.isReady) return;
+    if (newSizeBytes < Math.max(sizeBytesMax, this.#snapshotSizeBytes) && !this.#isMostlyOutdated()) return;
     this.#isUnderWay = true;
     let startOffset = 0;
     runtime.operate(
@@ -89,6 +108,7 @@ export class Snapshots {
         if (refused !== null) {
           // Too large for one batch, or another broker leads: retried when the log has doubled.
           this.#snapshotSizeBytes = sizeBytes;
+          this.#recountAt = Math.max(this.#recountAt, 2 * (log.endOffset - log.startOffset));
           this.#done();
           return;
         }

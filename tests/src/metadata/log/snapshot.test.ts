@@ -109,3 +109,28 @@ test('a snapshot that the log refuses is tried again when the log has doubled', 
   expect(first! + 1).toBe(2 * dueAfter);
   expect(second).toBeGreaterThan(first!);
 });
+
+test.each([1, 7, 100])(
+  'outdated records stay bounded with a new process after every %d batches',
+  (interval) => {
+    const world = new PartitionWorld();
+    const log = world.create();
+    const runtime = runtimeOn(new MetadataMachine('c', () => {}), log, world.machine.host, () => 1 << 20);
+    const records = Array(500).fill({ key: null, value: encodeMetadataRecord(brokerRecord(1)) });
+    let snapshots: Snapshots | undefined;
+    const starts = new Set<number>();
+    for (let step = 0; step < 25; step++) {
+      if (step % interval === 0) snapshots = new Snapshots({ runtime, log, sizeBytesMax: 20 << 20 });
+      runtime.operate(
+        () => ({ records, response: null }),
+        () => {},
+      );
+      world.pass(5);
+      snapshots!.onGrown();
+      world.pass(20);
+      expect(log.endOffset - log.startOffset).toBeLessThan(5500);
+      starts.add(log.startOffset);
+    }
+    expect(starts.size).toBe(3);
+  },
+);
