@@ -23,6 +23,7 @@ export class AgingBroker {
   readonly #preload: string;
   readonly #data: string;
   #process: BrokerProcess | null = null;
+  readonly #clients = new Map<string, Promise<Client>>();
   #adminPort = 0;
   #readingPort = 0;
   #aheadMs = 0;
@@ -81,12 +82,21 @@ export class AgingBroker {
   /** Fails if the broker has logged an error. */
   async end(how: 'stop' | 'kill'): Promise<void> {
     await this.#process![how]();
+    this.#clients.clear();
     const error = /^.*"level":(?:[56]0|"error"|"fatal").*$/m.exec(this.#process!.log());
     if (error !== null) throw new Error(`The broker logged an error: ${error[0]}`);
   }
 
   describe(): string {
     return this.#process?.describe() ?? '';
+  }
+
+  /** A connection that stays open until the broker ends. */
+  client(clientId: string, index = 0): Promise<Client> {
+    const key = `${clientId} ${index}`;
+    const opened = this.#clients.get(key) ?? Client.open(this.#process!.port, clientId);
+    this.#clients.set(key, opened);
+    return opened;
   }
 
   async withClient<T>(clientId: string, work: (client: Client) => Promise<T>): Promise<T> {

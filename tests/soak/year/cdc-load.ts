@@ -8,11 +8,15 @@ import { type Client, type Producer, range } from './client';
 
 export const CDC_TOPIC = 'changes';
 const ABORT_INTERVAL = 20;
+/** Checkpoints overlap so that they share fsyncs, which would otherwise take most of a run. */
+const PENDING_MAX = 15;
 
 type Change = readonly [key: string, value: string | null];
 
 interface Transaction {
   readonly producer: Producer;
+  readonly isCommit: boolean;
+  readonly offset: number;
   readonly changes: readonly Change[];
 }
 
@@ -46,21 +50,24 @@ export class Subtask {
     this.#name = `orders-pipeline-${partition}`;
   }
 
-  run(checkpoints: number): Promise<void> {
-    return this.broker.withClient(this.#name, async (client) => {
-      for (let count = 0; count < checkpoints; count++) {
-        const transaction = await this.#begin(client);
-        if (this.checkpointCount % ABORT_INTERVAL === 0)
-          await client.endTransaction(transaction.producer, false);
-        else await this.#commit(client, transaction);
-      }
-      await this.#consume(client);
-    });
+  async run(checkpoints: number): Promise<void> {
+    const checkpoint = async (index: number): Promise<Transaction> => {
+      const client = await this.broker.client(this.#name, index);
+      const transaction = await this.#begin(client, (this.checkpointCount + 1) % ABORT_INTERVAL !== 0);
+      await client.endTransaction(transaction.producer, transaction.isCommit);
+      return transaction;
+    };
+    for (let left = checkpoints; left > 0; left -= PENDING_MAX) {
+      const ended = await Promise.all(range(Math.min(left, PENDING_MAX)).map(checkpoint));
+      for (const transaction of ended.sort((one, other) => one.offset - other.offset))
+        this.#ended(transaction);
+    }
+    await this.#consume(await this.broker.client(this.#name));
   }
 
   /** Leaves a transaction open. Returns the recovery, which repeats the previous commit and then commits this one. */
   async interrupt(): Promise<() => Promise<void>> {
-    const open = await this.broker.withClient(this.#name, (client) => this.#begin(client));
+    const open = await this.broker.withClient(this.#name, (client) => this.#begin(client, true));
     return () =>
       this.broker.withClient(this.#name, async (client) => {
         if (this.#lastCommitted !== null) {
@@ -71,7 +78,8 @@ export class Subtask {
             `The group ${this.#name} has lost its offset`,
           );
         }
-        await this.#commit(client, open);
+        await client.endTransaction(open.producer, true);
+        this.#ended(open);
         await this.#consume(client);
       });
   }
@@ -85,7 +93,7 @@ export class Subtask {
     assert.deepEqual(table, this.#table, `${CDC_TOPIC}-${this.partition} does not have the committed rows`);
   }
 
-  async #begin(client: Client): Promise<Transaction> {
+  async #begin(client: Client, isCommit: boolean): Promise<Transaction> {
     const { rows, updates } = this.rates;
     const checkpoint = this.checkpointCount++;
     const row = (index: number): Change => {
@@ -95,11 +103,13 @@ export class Subtask {
         index === 0 ? null : `{"id":${id},"checkpoint":${checkpoint},"note":"${'.'.repeat(150)}"}`,
       ];
     };
+    // Updates leave out the rows that overlapping checkpoints delete.
     const changes = [
       row(0),
-      row(rows),
-      ...range(updates).map((index) => row(1 + ((checkpoint * updates + index) % rows))),
+      row(PENDING_MAX + rows),
+      ...range(updates).map((index) => row(PENDING_MAX + ((checkpoint * updates + index) % rows))),
     ];
+    if (isCommit) this.#firstRow++;
     const timestamp = this.broker.nowMs;
     const records = changes.map(([key, value]) => ({
       timestamp,
@@ -107,14 +117,13 @@ export class Subtask {
       value: value === null ? null : Buffer.from(value),
     }));
     const producer = await client.newProducer(`${this.#name}-${checkpoint}`);
-    await client.produce(producer, CDC_TOPIC, [this.partition], records);
-    return { producer, changes };
+    const offset = await client.produce(producer, CDC_TOPIC, [this.partition], records);
+    return { producer, isCommit, offset, changes };
   }
 
-  async #commit(client: Client, { changes, producer }: Transaction): Promise<void> {
-    await client.endTransaction(producer, true);
+  #ended({ changes, isCommit, producer }: Transaction): void {
+    if (!isCommit) return;
     this.#lastCommitted = producer;
-    this.#firstRow++;
     for (const change of changes) {
       apply(this.#table, change);
       this.#unread.push(change);

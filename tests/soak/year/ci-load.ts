@@ -9,6 +9,7 @@ import { type Client, range } from './client';
 const SHARED_TOPIC = 'ci-results';
 const SHARED_PARTITIONS = range(12);
 const PARTITIONS = range(3);
+const RUNNERS = 12;
 const RECORDS = range(20);
 
 const valuesOf = (job: string): string[] => RECORDS.map((index) => `${job} ${index} `.padEnd(200, '.'));
@@ -30,13 +31,25 @@ export class CiLoad {
   }
 
   async runUntil(day: number): Promise<void> {
-    while (this.jobCount < Math.floor(day * this.jobsPerDay)) {
-      const job = `job-${this.jobCount++}`;
-      await this.broker.withClient(job, (client) => this.#run(client, job));
+    const dueCount = Math.floor(day * this.jobsPerDay);
+    while (this.jobCount < dueCount) {
+      const numbers = range(Math.min(dueCount - this.jobCount, RUNNERS)).map(() => this.jobCount++);
+      const offsets = await Promise.all(
+        numbers.map((number) =>
+          this.broker.withClient(`job-${number}`, (client) => this.#run(client, number)),
+        ),
+      );
+      assert.deepEqual(
+        new Set(offsets),
+        new Set(numbers),
+        `${SHARED_TOPIC} does not have one record of each job`,
+      );
     }
   }
 
-  async #run(client: Client, job: string): Promise<void> {
+  /** Returns the offset of the job's record in the shared topic. */
+  async #run(client: Client, number: number): Promise<number> {
+    const job = `job-${number}`;
     await client.createTopic(job, PARTITIONS.length);
     const producer = await client.newProducer();
     const records = valuesOf(job).map((value) => ({
@@ -46,24 +59,24 @@ export class CiLoad {
     }));
     await client.produce(producer, job, PARTITIONS, records);
     const offset = await client.produce(producer, SHARED_TOPIC, SHARED_PARTITIONS, records.slice(0, 1));
-    assert.equal(offset, this.jobCount - 1, `${SHARED_TOPIC} does not have one record of each job`);
     const member = await client.join(job);
     await Promise.all([
       client.commit(job, job, RECORDS.length, member),
       client.commit(job, SHARED_TOPIC, offset, member),
     ]);
     // Every fourth job is cancelled, and its member times out.
-    if (this.jobCount % 4 !== 0) await client.leave(job, member);
+    if (number % 4 !== 0) await client.leave(job, member);
     this.#kept.push(job);
-    if (this.#kept.length <= this.jobsPerDay) return;
+    if (this.#kept.length <= this.jobsPerDay) return offset;
     const oldest = this.#kept.shift()!;
     await verifyJob(client, oldest);
     await client.deleteTopic(oldest);
+    return offset;
   }
 
   verify(): Promise<void> {
     return this.broker.withClient('ci', async (client) => {
-      for (const job of this.#kept) await verifyJob(client, job);
+      await Promise.all(this.#kept.map((job) => verifyJob(client, job)));
     });
   }
 }

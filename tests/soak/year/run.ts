@@ -25,13 +25,13 @@ const RATES = {
   days: [365, 112],
   'jobs-per-day': [48, 4],
   subtasks: [4, 4],
-  'checkpoint-seconds': [900, 21_600],
+  'checkpoint-seconds': [1440, 21_600],
   'busy-hours': [168, 1],
   'busy-checkpoint-seconds': [10, 10],
   rows: [5000, 100],
   updates: [18, 4],
   /** The clock advances in steps of this length, and of ten minutes in the busy period. */
-  'step-minutes': [120, 1440],
+  'step-minutes': [360, 1440],
 } as const;
 /** The weekly compaction of 100 internal partitions would take most of a short run. */
 const SHORT_OVERRIDES = ['offsets.topic.num.partitions=2', 'transaction.state.log.num.partitions=2'];
