@@ -10,7 +10,7 @@ const texts = `
 add.partitions.to.txn.retry.backoff.max.ms Maximum backoff between attempts to add partitions to a transaction.
 add.partitions.to.txn.retry.backoff.ms Initial backoff between attempts to add partitions to a transaction.
 admin.allowed.hosts Public DNS names that requests to the admin port may have in their Host header; * allows all.
-admin.host Address of the admin port; empty for all interfaces. With TLS, SASL or an authorizer it defaults to localhost, unless admin.token is set.
+admin.host Address of the admin port; empty for all interfaces. With TLS, SASL, an authorizer or only loopback listeners it defaults to localhost, unless admin.token is set.
 admin.port HTTP port for health checks and metrics; -1 turns it off.
 admin.token Bearer token that the admin port requires in the Authorization header, except for its probes.
 advertised.direct.networks IPv4 ranges of clients that are told the address at which their connection arrived, in place of this broker's advertised listener; a range after ! is excluded.
@@ -311,7 +311,7 @@ replication.quota.window.size.seconds Length of a sample of the rate of replicat
 request.timeout.ms Timeout of requests between nodes.
 rest.advertised.url Start of the URLs in responses of the HTTP API. By default, the scheme and the Host header of the request.
 rest.consumer.instance.timeout.ms Idle time after which a consumer instance of the HTTP API is deleted.
-rest.consumers.max Maximum consumer instances of the HTTP API on this broker, and again reads without a group.
+rest.consumers.max Maximum number of HTTP consumer instances on this broker; a quarter more are reserved for principals that have few. Reads without a group have a separate limit of the same size.
 rest.host Address of the HTTP API's port; empty for all interfaces. By default, that of the client listeners.
 rest.port Port of the HTTP API for producing and consuming; -1 turns it off.
 rest.security.listener Listener whose TLS settings and users the HTTP API uses; by default the best protected one.

@@ -53,6 +53,8 @@ export interface BrokerServices {
   readonly config: BrokerConfig;
   readonly host: Host;
   readonly memory: MemoryBudget;
+  /** Set by the first HTTP port that needs it, and opaque to the broker. */
+  httpMemory?: object;
   readonly metadata: Metadata;
   readonly partitions: Partitions;
   /** The problems of all partitions of the cluster, null for a healthy one; `refresh` asks the other brokers first. */

@@ -1,20 +1,10 @@
-/** One request of a public API and its response, within the memory that all requests of the port share. */
+/** One request and its response. Every HTTP port reads bodies and sends responses through this class. */
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import { type ApiRequest, type ApiResponse, RejectedRequestError } from './api';
+import type { ApiRequest, ApiResponse } from './api';
+import { RejectedRequestError } from './errors';
+import { type MemoryAccount, TEXT_FACTOR } from './memory';
 
-export interface ApiLimits {
-  readonly connectionsMax: number;
-  /** In progress. A request whose client has disconnected frees its connection at once, but counts here until it ends. */
-  readonly requestsMax: number;
-  /** For all request bodies that are being read or handled, and again for all responses that wait for their reader. */
-  readonly bufferedBytesMax: number;
-  /** For receiving a body that is read whole. */
-  readonly bodyTimeoutMs: number;
-  /** A connection without traffic is closed after this time, also during a request. */
-  readonly idleTimeoutMs: number;
-}
-
-/** Bodies up to this size need no share of `bufferedBytesMax`, so that large ones cannot starve them. */
+/** A body of this size arrives in one read from the socket. */
 export const SMALL_BODY_BYTES = 64 * 1024;
 /** Encoding this much as UTF-8 takes about a millisecond. */
 const PIECE_LENGTH_MAX = 256 * 1024;
@@ -23,55 +13,31 @@ const EMPTY = Buffer.alloc(0);
 export const hasBody = (headers: IncomingHttpHeaders): boolean =>
   headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
 
-export class ApiMemory {
-  requestCount = 0;
-  requestBytes = 0;
-  #unsentBytes = 0;
-  /** Oldest first. */
-  readonly #unsent = new Map<Exchange, number>();
-
-  constructor(readonly limits: ApiLimits) {}
-
-  /** Above the limit, disconnects the clients that have left a response unread for the longest time. */
-  addUnsent(exchange: Exchange, sizeBytes: number): void {
-    this.removeUnsent(exchange);
-    this.#unsent.set(exchange, sizeBytes);
-    this.#unsentBytes += sizeBytes;
-    for (const oldest of this.#unsent.keys()) {
-      if (this.#unsentBytes <= this.limits.bufferedBytesMax || oldest === exchange) break;
-      this.removeUnsent(oldest);
-      oldest.disconnect();
-    }
-  }
-
-  removeUnsent(exchange: Exchange): void {
-    this.#unsentBytes -= this.#unsent.get(exchange) ?? 0;
-    this.#unsent.delete(exchange);
-  }
-}
-
 export class Exchange implements ApiRequest {
   readonly method: string;
   readonly target: string;
   readonly headers: IncomingHttpHeaders;
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
-  readonly #memory: ApiMemory;
+  readonly #bodyTimeoutMs: number;
   #abort: AbortController | null = null;
   #isClosed = false;
-  #reservedBytes = 0;
 
-  constructor(request: IncomingMessage, response: ServerResponse, memory: ApiMemory) {
+  constructor(
+    request: IncomingMessage,
+    response: ServerResponse,
+    readonly memory: MemoryAccount,
+    bodyTimeoutMs: number,
+  ) {
     this.method = request.method ?? '';
     this.target = request.url ?? '/';
     this.headers = request.headers;
     this.#request = request;
     this.#response = response;
-    this.#memory = memory;
-    memory.requestCount++;
+    this.#bodyTimeoutMs = bodyTimeoutMs;
     response.on('close', () => {
       this.#isClosed = true;
-      memory.removeUnsent(this);
+      memory.cancel();
       this.#abort?.abort();
     });
   }
@@ -83,69 +49,69 @@ export class Exchange implements ApiRequest {
     return this.#abort.signal;
   }
 
-  async body(sizeBytesMax: number): Promise<Buffer> {
+  async body(routeBytesMax: number, denial: Error | null = null): Promise<Buffer> {
+    if (!hasBody(this.headers)) return EMPTY;
+    const { memory } = this;
     const declared = Number(this.headers['content-length'] ?? 0);
-    if (declared === 0 && this.headers['transfer-encoding'] === undefined) return EMPTY;
+    const allowedBytes = denial === null ? Math.floor(memory.bytesMax / TEXT_FACTOR) : SMALL_BODY_BYTES;
+    const sizeBytesMax = Math.min(routeBytesMax, allowedBytes);
+    const cause = sizeBytesMax < routeBytesMax ? ", which follows from the server's memory" : '';
     const tooLarge = (): Error =>
-      new RejectedRequestError(413, `The request body exceeds the limit of ${sizeBytesMax} bytes`);
+      denial ??
+      new RejectedRequestError(413, `The request body exceeds the limit of ${sizeBytesMax} bytes${cause}`);
     if (declared > sizeBytesMax) throw tooLarge();
-    const { bodyTimeoutMs } = this.#memory.limits;
-    const request = this.#request;
-    return new Promise((resolve, reject) => {
-      let body = EMPTY;
-      let sizeBytes = 0;
-      const settle = (error: Error | null): void => {
-        clearTimeout(timer);
-        request.off('data', onData).off('end', onEnd).off('close', onClose);
-        if (error === null) resolve(body.subarray(0, sizeBytes));
-        else reject(error);
-      };
-      const onData = (chunk: Buffer): void => {
-        const end = sizeBytes + chunk.length;
-        if (end > sizeBytesMax) return settle(tooLarge());
-        // One growing buffer: a list of one-byte chunks would take a hundred times the body's size.
-        if (end > body.length) {
-          const capacity = Math.min(Math.max(end, 2 * body.length), declared || sizeBytesMax);
-          if (!this.#maybeReserve(capacity)) return settle(this.#overloaded());
-          body = Buffer.concat([body.subarray(0, sizeBytes)], capacity);
-        }
-        sizeBytes += chunk.copy(body, sizeBytes);
-      };
-      const onEnd = (): void => settle(null);
-      const onClose = (): void => settle(incomplete());
-      // Otherwise a client that sends slowly would keep its share of the memory.
-      const timer = setTimeout(() => {
-        settle(new RejectedRequestError(408, `The request body did not arrive within ${bodyTimeoutMs} ms`));
-      }, bodyTimeoutMs);
-      if (request.destroyed) onClose();
-      else request.on('data', onData).on('end', onEnd).on('close', onClose);
-    });
+    let body = EMPTY;
+    let sizeBytes = 0;
+    for await (const chunk of this.chunks(this.#bodyTimeoutMs)) {
+      const end = sizeBytes + chunk.length;
+      if (end > sizeBytesMax) throw tooLarge();
+      await memory.reserve('body', TEXT_FACTOR * (declared || end));
+      // One growing buffer: a list of one-byte chunks would take a hundred times the body's size.
+      if (end > body.length)
+        body = Buffer.concat([body.subarray(0, sizeBytes)], declared || Math.min(2 * end, sizeBytesMax));
+      sizeBytes += chunk.copy(body, sizeBytes);
+    }
+    return body.subarray(0, sizeBytes);
   }
 
-  async *chunks(): AsyncIterable<Buffer> {
+  async *chunks(timeoutMs?: number): AsyncIterable<Buffer> {
+    const request = this.#request;
+    let isLate = false;
+    let resume = (): void => {};
+    const wake = (): void => resume();
+    const expire = (): void => {
+      isLate = true;
+      wake();
+    };
+    // Otherwise a client that sends slowly would keep its share of the memory.
+    const timer = timeoutMs === undefined ? undefined : setTimeout(expire, timeoutMs);
+    request.on('readable', wake).on('close', wake);
     try {
-      yield* this.#request.iterator({ destroyOnReturn: false });
-    } catch {
-      throw incomplete();
+      while (!request.complete || request.readableLength > 0) {
+        const chunk: Buffer | null = request.read();
+        if (chunk !== null) {
+          yield chunk;
+          continue;
+        }
+        if (request.destroyed) throw incomplete();
+        if (isLate)
+          throw new RejectedRequestError(408, `The request body did not arrive within ${timeoutMs} ms`);
+        this.memory.isWaitingForClient = true;
+        await new Promise<void>((resolve) => {
+          resume = resolve;
+        });
+        this.memory.isWaitingForClient = false;
+      }
+    } finally {
+      clearTimeout(timer);
+      request.off('readable', wake).off('close', wake);
     }
   }
 
-  reserve(sizeBytes: number): void {
-    if (!this.#maybeReserve(sizeBytes)) throw this.#overloaded();
-  }
-
-  /** @throws RejectedRequestError */
-  checkRequestCount(): void {
-    const { limits, requestCount } = this.#memory;
-    if (requestCount <= limits.requestsMax) return;
-    const message = `The limit of ${limits.requestsMax} requests in progress is reached; retry later`;
-    throw new RejectedRequestError(503, message);
-  }
-
-  /** Returns the request's memory. Called once. */
-  release(): void {
-    this.#memory.requestCount--;
-    this.#maybeReserve(0);
+  /** Calls back when the response has been sent or the client has disconnected. */
+  whenClosed(callback: () => void): void {
+    if (this.#isClosed) callback();
+    else this.#response.once('close', callback);
   }
 
   disconnect(): void {
@@ -188,48 +154,31 @@ export class Exchange implements ApiRequest {
   #end(text: string): void {
     const request = this.#request;
     const response = this.#response;
-    request.resume();
+    // Discards the rest. `resume` has no effect in the tick in which a listener for `readable` was removed.
+    request.on('data', () => {}).resume();
     if (request.complete || !hasBody(this.headers)) response.end(text);
     else {
       // Ending the response may close the connection, and a client that is still sending would see only a reset.
       response.write(text);
       // Bounds the time for which an unwanted body is discarded.
-      const timer = setTimeout(() => this.disconnect(), this.#memory.limits.bodyTimeoutMs).unref();
+      const timer = setTimeout(() => this.disconnect(), this.#bodyTimeoutMs).unref();
       request.once('end', () => response.end());
       response.once('close', () => clearTimeout(timer));
     }
-    const unsentBytes = this.#isClosed ? 0 : response.writableLength;
-    if (unsentBytes > SMALL_BODY_BYTES) this.#memory.addUnsent(this, unsentBytes);
+    if (!this.#isClosed) this.memory.setUnsent(response.writableLength);
   }
 
   #drained(heldBytes: number): Promise<void> {
     const response = this.#response;
-    this.#memory.addUnsent(this, response.writableLength + heldBytes);
+    this.memory.setUnsent(response.writableLength + heldBytes);
     return new Promise((resolve) => {
       const settle = (): void => {
         response.off('drain', settle).off('close', settle);
-        this.#memory.removeUnsent(this);
+        this.memory.setUnsent(0);
         resolve();
       };
       response.on('drain', settle).on('close', settle);
     });
-  }
-
-  #maybeReserve(sizeBytes: number): boolean {
-    const memory = this.#memory;
-    const added = Math.max(sizeBytes - SMALL_BODY_BYTES, 0) - this.#reservedBytes;
-    if (added > 0 && memory.requestBytes + added > memory.limits.bufferedBytesMax) return false;
-    memory.requestBytes += added;
-    this.#reservedBytes += added;
-    return true;
-  }
-
-  #overloaded(): Error {
-    const { bufferedBytesMax } = this.#memory.limits;
-    return new RejectedRequestError(
-      503,
-      `The bodies of concurrent requests exceed the limit of ${bufferedBytesMax} bytes; retry later`,
-    );
   }
 }
 

@@ -1,15 +1,28 @@
-/** The port of a public API: the schema registry or the HTTP API. */
+/** Serves an HTTP port within its limits on connections, requests and memory. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Logger } from '../telemetry/logger';
-import { type Api, type CachedResponse, RejectedRequestError } from './api';
-import { type ApiLimits, ApiMemory, Exchange, hasBody } from './api-exchange';
+import type { Api, ApiResponse, CachedResponse } from './api';
+import { Exchange, hasBody } from './api-exchange';
+import { Connections } from './connections';
+import { RejectedRequestError } from './errors';
 import { listenAtAll, portOf } from './listen';
+import type { HttpMemory } from './memory';
+import { Shares } from './shares';
 
 export type ApiListener<Client> = (
   request: IncomingMessage,
   response: ServerResponse,
   client: Client,
 ) => void;
+
+export interface ApiLimits {
+  /** In progress; see `Shares`. A request whose client has disconnected counts until its handler ends. */
+  readonly requestsMax: number;
+  /** For receiving a body that is read whole. */
+  readonly bodyTimeoutMs: number;
+  /** A connection without traffic is closed after this time, also during a request. */
+  readonly idleTimeoutMs: number;
+}
 
 export interface ApiServerOptions<Client> {
   /** Names the port in errors and logs. */
@@ -20,6 +33,9 @@ export interface ApiServerOptions<Client> {
   readonly logger: Pick<Logger, 'error'>;
   /** Returns a server that calls the listener for each request that it has authenticated. */
   createServer(listener: ApiListener<Client>): Server;
+  memory(): HttpMemory;
+  /** Whose share the request uses. null: it is a probe, which is always served. */
+  principalOf(client: Client, request: IncomingMessage): string | null;
   readonly limits?: Partial<ApiLimits>;
 }
 
@@ -29,24 +45,46 @@ export interface ApiServer {
   close(): Promise<void>;
 }
 
-export const defaultApiLimits: ApiLimits = {
-  connectionsMax: 2048,
-  requestsMax: 3072,
-  bufferedBytesMax: 64 * 1024 * 1024,
+const REQUESTS_MAX = 2048;
+/** What a request holds without a reservation: its headers, a chunk of its body, and its objects. */
+const REQUEST_BYTES = 52 * 1024;
+/** More than the requests with their reserve, so that some connections are always idle. */
+const CONNECTIONS_PER_REQUEST = 1.5;
+
+const limitsOf = (memory: HttpMemory): ApiLimits => ({
+  requestsMax: Math.min(Math.floor(memory.requestBytesMax() / REQUEST_BYTES), REQUESTS_MAX),
   bodyTimeoutMs: 60_000,
   idleTimeoutMs: 360_000,
-};
+});
 
 /** Above the 60 s of common load balancers, so that they close an idle connection first. */
 const KEEP_ALIVE_MS = 75_000;
-/** Node parses pipelined requests as fast as they arrive. */
-const PIPELINED_REQUESTS_MAX = 128;
 
 /** @throws AdminListenError */
 export async function startApiServer<Client>(options: ApiServerOptions<Client>): Promise<ApiServer> {
-  const limits = { ...defaultApiLimits, ...options.limits };
-  const memory = new ApiMemory(limits);
-  const waiting = new WeakMap<object, number>();
+  const limits = { ...limitsOf(options.memory()), ...options.limits };
+  const requests = new Shares(() => limits.requestsMax);
+  const connections = new Connections(Math.ceil(CONNECTIONS_PER_REQUEST * limits.requestsMax));
+  const admit = async (request: IncomingMessage, response: ServerResponse, client: Client): Promise<void> => {
+    // Its response may have closed already, and would never release the share.
+    if (request.socket.destroyed) return;
+    const principal = options.principalOf(client, request);
+    const hasShare = principal !== null && requests.maybeTake(principal);
+    if (hasShare) connections.protect(request, response);
+    const memory = options.memory().open(principal ?? '', () => response.destroy());
+    const exchange = new Exchange(request, response, memory, limits.bodyTimeoutMs);
+    await serve(options, exchange, response, () => {
+      if (hasShare || principal === null) return options.api.handle(exchange, client);
+      throw new RejectedRequestError(
+        503,
+        `The limit of ${limits.requestsMax} requests in progress is reached; retry later`,
+      );
+    });
+    exchange.whenClosed(() => {
+      memory.close();
+      if (hasShare) requests.release(principal);
+    });
+  };
   const sendWithOthers = cachedSender();
   const listener: ApiListener<Client> = (request, response, client) => {
     const start = (mayWait = false): void => {
@@ -55,27 +93,19 @@ export async function startApiServer<Client>(options: ApiServerOptions<Client>):
         method === 'GET' && !hasBody(headers)
           ? options.api.findCached?.(url!, headers.accept, client)
           : undefined;
-      if (cached === undefined)
-        void serve(options, new Exchange(request, response, memory), response, client);
+      if (cached === undefined) void admit(request, response, client);
       else if (mayWait) sendWithOthers(response, cached);
       else sendCached(response, cached);
     };
     // Node drops unsent responses when the client closes its side, which TLS can report with the request itself.
     if (response.socket !== null) return start(!('encrypted' in response.socket));
     // A pipelined request waits for the responses before it, so that a connection has one response in memory.
-    const { socket } = request;
-    const count = (waiting.get(socket) ?? 0) + 1;
-    if (count > PIPELINED_REQUESTS_MAX) return void socket.destroy();
-    waiting.set(socket, count);
-    response.once('socket', () => {
-      waiting.set(socket, waiting.get(socket)! - 1);
-      // Node has not finished attaching the socket when it emits the event.
-      queueMicrotask(start);
-    });
+    // Node has not finished attaching the socket when it emits the event.
+    response.once('socket', () => queueMicrotask(start));
   };
   const create = (): Server => {
     const server = options.createServer(listener);
-    server.maxConnections = limits.connectionsMax;
+    connections.watch(server);
     server.keepAliveTimeout = KEEP_ALIVE_MS;
     server.timeout = limits.idleTimeoutMs;
     // A streamed body may last for ever. Other bodies have `bodyTimeoutMs`, and headers Node's `headersTimeout`.
@@ -119,11 +149,10 @@ async function serve<Client>(
   { api, logger, name }: ApiServerOptions<Client>,
   exchange: Exchange,
   response: ServerResponse,
-  client: Client,
+  handle: () => ApiResponse | Promise<ApiResponse>,
 ): Promise<void> {
   try {
-    exchange.checkRequestCount();
-    await exchange.send(await api.handle(exchange, client));
+    await exchange.send(await handle());
   } catch (error) {
     const isRejection = error instanceof RejectedRequestError;
     if (!isRejection) {
@@ -133,8 +162,6 @@ async function serve<Client>(
     }
     const reported = isRejection ? error : { status: 500, message: 'Internal error; see the server log' };
     if (response.headersSent) exchange.disconnect();
-    else await exchange.send(api.errorResponse(reported)).catch(() => exchange.disconnect());
-  } finally {
-    exchange.release();
+    else await exchange.send(api.errorResponse(reported, exchange.target)).catch(() => exchange.disconnect());
   }
 }

@@ -1,5 +1,6 @@
-/** What the schema registry and the HTTP API implement, and api-server.ts serves. */
+/** What each HTTP port implements, and api-server.ts serves. */
 import type { IncomingHttpHeaders } from 'node:http';
+import type { MemoryAccount } from './memory';
 import type { RequestError } from './response';
 
 export interface ApiRequest {
@@ -9,12 +10,18 @@ export interface ApiRequest {
   readonly headers: IncomingHttpHeaders;
   /** Aborts when the client disconnects or the response has been sent. */
   readonly signal: AbortSignal;
-  /** Reads the whole body. A body that is never read is discarded. @throws RejectedRequestError */
-  body(sizeBytesMax: number): Promise<Buffer>;
+  /** Closed when the handler has ended and the response has been sent. */
+  readonly memory: MemoryAccount;
+  /**
+   * Reads the whole body, and reserves the memory for its text. A body that is never read is discarded.
+   *
+   * @param denial  Set if the caller is known to lack a permission. A small body is still read, so that the handler
+   *   can name what is denied in the format of its API. A larger one is rejected with this error.
+   * @throws RejectedRequestError
+   */
+  body(sizeBytesMax: number, denial?: Error | null): Promise<Buffer>;
   /** Reads the body as it arrives, also while the response is being sent. The client waits for a slow reader. */
   chunks(): AsyncIterable<Buffer>;
-  /** Declares how many bytes of `chunks` the handler now holds. @throws RejectedRequestError */
-  reserve(sizeBytes: number): void;
 }
 
 export interface ApiResponse {
@@ -42,17 +49,11 @@ export interface Api<Client> {
   /** Tried first for a GET request without a body. A hit needs no share of the port's limits, and costs half as much. */
   findCached?(target: string, accept: string | undefined, client: Client): CachedResponse | undefined;
   /** Renders the server's own errors in the format of the API. */
-  errorResponse(error: RequestError): ApiResponse;
+  errorResponse(error: RequestError, target?: string): ApiResponse;
 }
 
-/** The body is too large (413), too slow (408) or incomplete (400), or the server has no memory for it (503). */
-export class RejectedRequestError extends Error {
-  override readonly name = 'RejectedRequestError';
-
-  constructor(
-    readonly status: number,
-    message: string,
-  ) {
-    super(message);
-  }
+/** Calls back when the client has disconnected or the response has been sent, which may be at once. */
+export function whenEnded({ signal }: Pick<ApiRequest, 'signal'>, callback: () => void): void {
+  if (signal.aborted) callback();
+  else signal.addEventListener('abort', callback);
 }

@@ -18,6 +18,30 @@ export interface HostPolicy {
 const NOT_PUBLIC =
   /^(?:[^.]*|\[.*\]|\d+(?:\.\d+){3}|.*\.(?:localhost|localdomain|local|internal|svc|home\.arpa))$/;
 
+/** Names that no other machine can claim. */
+export const ADDRESS_OR_LOCALHOST = /^(?:\[[\da-f:.]+\]|\d+(?:\.\d+){3}|(?:[\w.-]+\.)?localhost)$/;
+const PROXY_HEADER = /^(?:forwarded|via|x-real-ip|x-forwarded-.*)$/;
+
+export const isLoopback = (address: string): boolean =>
+  /^(?:(?:::ffff:)?127\.[\d.]+|::1|localhost)$/.test(address);
+
+/** A socket that accepts both families reports an IPv4 address in the form of IPv6. */
+export const unmapped = (address = ''): string => address.replace(/^::ffff:(?=\d+\.)/, '');
+
+export const hostNameOf = ({ host = '' }: IncomingHttpHeaders): string =>
+  host.toLowerCase().replace(/\.?(?::\d*)?$/, '');
+
+/** A proxy on this machine that adds no header still passes on the name under which it is published. */
+export function showsProxy(headers: IncomingHttpHeaders, address: string, { isStrict }: HostPolicy): boolean {
+  if (Object.keys(headers).some((header) => PROXY_HEADER.test(header))) return true;
+  const name = hostNameOf(headers);
+  return (
+    isLoopback(address) &&
+    !(isStrict ? ADDRESS_OR_LOCALHOST : NOT_PUBLIC).test(name) &&
+    name !== hostname().toLowerCase()
+  );
+}
+
 export function hostPolicyOf(
   config: BrokerConfig,
   allowedKey = 'admin.allowed.hosts',
@@ -38,7 +62,7 @@ export function isHostAllowed(
   isFromLoopback: boolean,
   { isStrict, names }: HostPolicy,
 ): boolean {
-  const name = (headers.host ?? '').toLowerCase().replace(/\.?(?::\d*)?$/, '');
+  const name = hostNameOf(headers);
   const matches = (known: string): boolean =>
     known.startsWith('*') ? name.endsWith(known.slice(1)) : name === known;
   if (NOT_PUBLIC.test(name) || names.some(matches)) return true;

@@ -1,4 +1,6 @@
 /** Bounds the work that one schema or payload may cause. One step is about 50 ns of CPU time. */
+
+import { printedLengthOf } from '../text/json-size';
 import { LimitError } from './errors';
 
 /** About 10 ms: what may run on the event loop. */
@@ -17,12 +19,29 @@ export class Budget {
   constructor(
     readonly steps: number,
     private readonly work = 'the operation',
+    /** For a payload that is decoded to JSON. */
+    readonly textLengthMax = 128 * 1024 * 1024,
   ) {
     this.#remaining = steps;
   }
 
   get remaining(): number {
     return this.#remaining;
+  }
+
+  /** @throws LimitError */
+  checkTextLength(length: number): void {
+    if (length > this.textLengthMax)
+      throw new LimitError(
+        'size',
+        `the payload as JSON exceeds the limit of ${this.textLengthMax} characters`,
+      );
+  }
+
+  /** As `JSON.stringify`, but checks the length first: escapes can make it six times as long. @throws LimitError */
+  quote(text: string): string {
+    if (6 * text.length > this.textLengthMax) this.checkTextLength(printedLengthOf(text, this.textLengthMax));
+    return JSON.stringify(text);
   }
 
   /** @throws LimitError */

@@ -1,5 +1,6 @@
 /** The work on keys and values, as tasks that survive `structuredClone`, so that costly ones can run on a thread. */
 import { isUtf8 } from 'node:buffer';
+import { measureJson } from '../text/json-size';
 import { Budget, COLD_STEPS, payloadBudget } from './budget';
 import { LimitError, PayloadError } from './errors';
 import type { MessageSelector, PayloadCodec } from './format';
@@ -19,7 +20,7 @@ export type RecordTask = { readonly message: MessageSelector } & (
   /** `bytes` holds one payload after the other, and `ends` says where each ends. */
   | { readonly kind: 'validate'; readonly bytes: Uint8Array; readonly ends: readonly number[] }
   | ({ readonly kind: 'encode' } & Conversion)
-  | ({ readonly kind: 'decode' } & Conversion)
+  | ({ readonly kind: 'decode'; readonly lengthMax?: number } & Conversion)
 );
 
 export interface TaskResults {
@@ -35,6 +36,8 @@ export interface TaskResults {
 export const JSON_STEPS_MAX = 3_000_000;
 /** About 50 ms. After that, a task begins no further payload, so that other topics get their turn. */
 const THREAD_TURN_STEPS = 1_000_000;
+/** `JSON.parse` cannot be interrupted, and a value takes as much memory as this many characters of a response. */
+const CHARACTERS_PER_VALUE = 10;
 /** Of the conversions that Node does natively. */
 const BYTES_PER_STEP = { binary: 16, string: 4, json: 2 } as const;
 
@@ -74,7 +77,10 @@ export function decodeValue(
   budget.spend(bytes.length / BYTES_PER_STEP[encoding]);
   if (encoding === 'binary') return `"${bytes.toString('base64')}"`;
   const text = isUtf8(bytes) ? bytes.toString() : fail('it is not valid UTF-8');
-  if (encoding === 'string') return JSON.stringify(text);
+  if (encoding === 'string') return budget.quote(text);
+  const valuesMax = Math.floor(budget.textLengthMax / CHARACTERS_PER_VALUE);
+  if (bytes.length > valuesMax && measureJson(bytes, valuesMax).values > valuesMax)
+    throw new LimitError('size', `the payload exceeds the limit of ${valuesMax} JSON values`);
   try {
     JSON.parse(text);
   } catch {
@@ -129,10 +135,27 @@ export function runTask(
   const bytes = bufferOf(task.bytes);
   if (task.kind === 'validate') return validateSome(codec!, bytes, task.ends, schemaSteps);
   const budget = payloadBudget(bytes.length, schemaSteps);
-  if (task.kind === 'decode') return decodeValue(task.encoding, codec, bytes, budget);
+  if (task.kind === 'decode') return decodeWithin(task.lengthMax, task.encoding, codec, bytes, budget);
   const value = parsePayloadJson(bytes, new Budget(JSON_STEPS_MAX, 'parsing one JSON value'));
   // A view would be sent with all the memory behind it.
   return new Uint8Array(encodeValue(task.encoding, codec, value, budget));
+}
+
+function decodeWithin(
+  lengthMax: number | undefined,
+  encoding: Encoding,
+  codec: PayloadCodec | null,
+  bytes: Buffer,
+  allowed: Budget,
+): string {
+  // The steps of decoding are roughly proportional to the memory of its intermediate values.
+  const budget =
+    lengthMax === undefined
+      ? allowed
+      : new Budget(Math.min(allowed.steps, 2 * lengthMax), 'the payload', lengthMax);
+  const text = decodeValue(encoding, codec, bytes, budget);
+  budget.checkTextLength(text.length);
+  return text;
 }
 
 function validateSome(

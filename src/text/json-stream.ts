@@ -29,6 +29,9 @@ export class JsonStream {
   /** After an error the stream skips to the next line that begins an object, or ends if there is no such way. */
   #state: 'reading' | 'skipping' | 'ended' = 'reading';
 
+  /** @param valuesMax  For the values, nested ones included, that one call of `add` parses. */
+  constructor(private readonly valuesMax = Number.POSITIVE_INFINITY) {}
+
   /** Tells an empty array from input that is only blanks and comments. */
   get hadArray(): boolean {
     return this.#hadArray;
@@ -66,7 +69,7 @@ export class JsonStream {
 
   /** Returns the bytes that it did not consume. @throws InputError  within an array. */
   #read(bytes: Buffer, isLast: boolean, items: (JsonItem | InputError)[]): Buffer {
-    const parser = new JsonParser(bytes, isLast, this.#line);
+    const parser = new JsonParser(bytes, isLast, this.#line, this.valuesMax);
     let consumed = 0;
     try {
       for (;;) {

@@ -42,12 +42,14 @@ export class JsonParser {
   at = 0;
   /** Counts line ends, comments and trailing commas. */
   #extras = 0;
+  #valueCount = 0;
 
   /** @param isLast  No bytes follow these. */
   constructor(
     private readonly bytes: Buffer,
     private readonly isLast: boolean,
     public line = 1,
+    private readonly valuesMax = Number.POSITIVE_INFINITY,
   ) {}
 
   /** Skips blanks and comments, and returns the next byte. @throws InputError, INCOMPLETE */
@@ -91,6 +93,8 @@ export class JsonParser {
 
   /** @throws InputError, INCOMPLETE */
   value(depth = 0): JsonNode {
+    if (++this.#valueCount > this.valuesMax)
+      throw new InputError(this.line, `the JSON exceeds the limit of ${this.valuesMax} values`);
     const byte = this.peek();
     if (byte === QUOTE) return this.#string();
     if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) return this.#container(byte === OPEN_OBJECT, depth);

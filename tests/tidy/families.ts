@@ -94,7 +94,10 @@ export function checkTestsReachTheirModule(sources: ReadonlyMap<string, Source>)
       const other = moduleOf(file);
       return (
         other !== null &&
-        (other === module || module.startsWith(`${other}-`) || module.startsWith(`${other}.`))
+        (other === module ||
+          (module === 'services' && other.startsWith('services/')) ||
+          module.startsWith(`${other}-`) ||
+          module.startsWith(`${other}.`))
       );
     };
     const found = reachable(sources, [path]);

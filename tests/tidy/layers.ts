@@ -137,7 +137,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'broker',
   ],
   // The transport of all HTTP ports: exchange, routing, CORS and authentication.
-  http: [...ground, 'host/node', 'security'],
+  http: [...ground, 'host/node', 'security', 'text'],
   // The admin port: health, metrics and the routes of the test controls.
   'services/admin': [
     'http',

@@ -37,6 +37,8 @@ export interface Position {
   readonly endOffset: number | null;
 }
 
+type Decompressor = Pick<Codecs, 'decompress' | 'hereSizeBytesMax'>;
+
 export interface ReaderOptions {
   readonly isolation: 'read_uncommitted' | 'read_committed';
   /** Longest wait of a poll for the first record. */
@@ -47,7 +49,9 @@ export interface ReaderOptions {
   readonly sizeBytesMax?: number;
   readonly limits?: ReadLimits;
   /** Decompresses large batches without blocking the event loop. */
-  readonly codecs?: Codecs;
+  readonly codecs?: Decompressor;
+  /** Receives the size of the batches that a poll has fetched. An exception fails the poll. */
+  onFetched?(sizeBytes: number): void;
 }
 
 /** For a process that must survive whatever a producer has written. */
@@ -77,6 +81,8 @@ const RETRY_PAUSE_MS = 100;
 /** Limits for one poll; the record that reaches one of them is returned. */
 const POLL_RECORDS_MAX = 10_000;
 const POLL_SIZE_BYTES_MAX = 1024 * 1024;
+/** The objects of a header, which may have only two bytes in its batch. */
+const HEADER_BYTES = 200;
 
 /** The response for one partition, still compressed: decompressed batches may be a thousand times larger. */
 interface Fetched {
@@ -123,6 +129,7 @@ export class Reader {
         this.#cluster.forget();
         throw error;
       }
+      this.#options.onFetched?.(this.#fetched.reduce((sum, one) => sum + one.records.length, 0));
     }
     const records: ReadRecord[] = [];
     const { codecs, limits = NO_LIMITS } = this.#options;
@@ -237,7 +244,7 @@ function takeRecord(
   fetched: Fetched,
   into: ReadRecord[],
   limits: ReadLimits,
-  codecs: Codecs | undefined,
+  codecs: Decompressor | undefined,
 ): number | null | 'large' {
   const { position, records, kinds } = fetched;
   const { topic, partition, endOffset } = position;
@@ -273,7 +280,7 @@ function takeRecord(
       position.offset = offset + 1;
       // Records that compaction has removed from the batch's end are passed with the last one.
       if (cursor.remainingSizeBytes === 0) position.offset = Math.max(offset + 1, nextOffsetOf(records, at));
-      return cursor.endAt - cursor.startAt;
+      return cursor.endAt - cursor.startAt + headerCount * HEADER_BYTES;
     }
     position.offset = Math.max(position.offset, nextOffsetOf(records, at));
     fetched.at = end;
@@ -302,7 +309,11 @@ function openBatch({ at, records }: Fetched, sizeBytesMax: number): RecordCursor
   return cursor;
 }
 
-async function openLargeBatch(fetched: Fetched, limits: ReadLimits, codecs: Codecs): Promise<RecordCursor> {
+async function openLargeBatch(
+  fetched: Fetched,
+  limits: ReadLimits,
+  codecs: Decompressor,
+): Promise<RecordCursor> {
   const { at, records } = fetched;
   // The codecs take over the whole ArrayBuffer.
   const own = Buffer.from(

@@ -40,9 +40,17 @@ export type CorsDecision =
 
 const PROCEED: CorsDecision = { kind: 'proceed', headers: {} };
 
+/** A page of another origin has caused the request, and CORS does not apply to it. */
+export const isForeignWithoutOrigin = ({ origin, 'sec-fetch-site': site }: IncomingHttpHeaders): boolean =>
+  origin === undefined && (site === 'cross-site' || site === 'same-site');
+
 export function checkOrigin(method: string, headers: IncomingHttpHeaders, policy: CorsPolicy): CorsDecision {
   const { origin } = headers;
-  if (origin === undefined) return PROCEED;
+  if (origin === undefined) {
+    // An image or a `no-cors` request has no Origin. A link may be followed.
+    const isEmbedded = isForeignWithoutOrigin(headers) && headers['sec-fetch-dest'] !== 'document';
+    return isEmbedded && !policy.origins.includes('*') ? { kind: 'reject' } : PROCEED;
+  }
   const preflightMethod = method === 'OPTIONS' ? headers['access-control-request-method'] : undefined;
   const isNamed = policy.origins.some((allowed) => matchesOrigin(allowed, origin.toLowerCase()));
   const isAllowed =

@@ -5,8 +5,9 @@ import { anonymous, type Caller, type Principal } from '../../security/principal
 import { shown } from '../../security/sasl/exchange';
 import { distinguishedName } from '../../security/tls/distinguished-name';
 import type { CurrentTls } from '../../security/tls/tls-listeners';
+import { logEvent } from '../../telemetry/events';
 import type { Logger } from '../../telemetry/logger';
-import { type HostPolicy, isHostAllowed } from '../host-check';
+import { type HostPolicy, isHostAllowed, isLoopback, unmapped } from '../host-check';
 import type { Authenticator, Verification } from './authenticator';
 import { type CorsPolicy, checkOrigin } from './cors';
 import { requireTls } from './tls';
@@ -15,6 +16,8 @@ import { requireTls } from './tls';
 export interface HttpClient {
   readonly caller: Caller;
   readonly permissions: Permissions;
+  /** For streams: whether the user has since been removed, the password changed or the token expired. */
+  readonly isRevoked?: (() => Promise<boolean>) | undefined;
 }
 
 export type AdmittedListener = (
@@ -42,8 +45,6 @@ export interface HttpSecurityOptions {
   permissionsOf(caller: Caller): Permissions;
   nowMs(): number;
 }
-
-const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;
 
 export class HttpSecurity {
   readonly scheme: 'http' | 'https';
@@ -87,13 +88,13 @@ export class HttpSecurity {
 
   #admit(request: IncomingMessage, response: ServerResponse, listener: AdmittedListener): void {
     const { authenticator, isPublicPath, permissionsOf } = this.#options;
-    const clientAddress = request.socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '');
+    const clientAddress = unmapped(request.socket.remoteAddress);
     // The client has disconnected. Without its address, ACLs that deny a host could not be applied.
-    if (clientAddress === undefined) return void response.destroy();
+    if (clientAddress === '') return void response.destroy();
     if (!this.#passesBrowserChecks(request, response, clientAddress)) return;
-    const admit = (principal: Principal): void => {
+    const admit = (principal: Principal, isRevoked?: HttpClient['isRevoked']): void => {
       const caller = { principal, clientAddress };
-      listener(request, response, { caller, permissions: permissionsOf(caller) });
+      listener(request, response, { caller, permissions: permissionsOf(caller), isRevoked });
     };
     if (authenticator === null || isPublicPath?.(request.url!.split('?', 1)[0]!)) {
       const owner = this.#owners.get(request.socket);
@@ -103,9 +104,13 @@ export class HttpSecurity {
     }
     const { authorization } = request.headers;
     if (authorization === undefined) return void this.#challenge(response, 'Authentication is required');
+    const isRevoked = async (): Promise<boolean> => {
+      const again = await authenticator.authenticate(authorization, clientAddress);
+      return 'failure' in again || 'forbidden' in again;
+    };
     const settle = (result: Verification): void => {
       if (request.socket.destroyed) return;
-      if ('user' in result) admit({ type: 'User', name: result.user });
+      if ('user' in result) admit({ type: 'User', name: result.user }, isRevoked);
       else this.#reject(result, response, clientAddress);
     };
     const result = authenticator.authenticate(authorization, clientAddress);
@@ -122,7 +127,7 @@ export class HttpSecurity {
     const { authenticator, cors, hosts, keys, tls } = this.#options;
     // A page that has rebound its domain has neither credentials for it nor a server certificate that matches it.
     const needsHostCheck = hosts.isStrict || (authenticator === null && tls === null);
-    if (needsHostCheck && !isHostAllowed(headers, LOOPBACK.test(address), hosts)) {
+    if (needsHostCheck && !isHostAllowed(headers, isLoopback(address), hosts)) {
       sendError(response, 40301, `The name in the Host header is not allowed; add it to ${keys.hosts}`);
       return false;
     }
@@ -172,7 +177,10 @@ export class HttpSecurity {
   }
 
   #logFailure(address: string, reason: string): void {
-    this.#options.logger.info(
+    logEvent(
+      this.#options.logger,
+      'info',
+      { kind: 'authentication-failed' },
       `Failed authentication with ${address} on the ${this.#options.name} port: ${reason}`,
     );
   }

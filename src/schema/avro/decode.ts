@@ -17,7 +17,6 @@ import {
 } from './types';
 import { checkCount } from './validate';
 
-const TEXT_LENGTH_MAX = 128 * 1024 * 1024;
 /** A byte holds 2.4 decimal digits. */
 const DECIMAL_BYTES_MAX = Math.ceil(DIGITS_MAX / 2.4);
 
@@ -59,8 +58,7 @@ class Decoder {
   #charge(text: string): string {
     this.budget.spend(4 + (text.length >> 3));
     this.#length += text.length;
-    if (this.#length > TEXT_LENGTH_MAX)
-      throw new LimitError('size', `the payload as JSON exceeds the limit of ${TEXT_LENGTH_MAX} characters`);
+    this.budget.checkTextLength(this.#length);
     return text;
   }
 
@@ -74,7 +72,7 @@ class Decoder {
     const logical = this.isReadable ? type.logical : null;
     switch (type.kind) {
       case 'string':
-        return JSON.stringify(this.#string());
+        return this.budget.quote(this.#string());
       case 'int':
       case 'long': {
         const value = type.kind === 'int' ? reader.int() : reader.long();
@@ -96,7 +94,7 @@ class Decoder {
       case 'bytes':
       case 'fixed': {
         const start = type.kind === 'fixed' ? reader.skip(type.size) : reader.skipBytes();
-        if (logical === null) return JSON.stringify(reader.bytes.toString('latin1', start, reader.at));
+        if (logical === null) return this.budget.quote(reader.bytes.toString('latin1', start, reader.at));
         this.budget.spend(20 + 2 * Math.min(reader.at - start, DECIMAL_BYTES_MAX));
         return logicalJson(logical, reader.bytes.subarray(start, reader.at));
       }
@@ -131,7 +129,7 @@ class Decoder {
       for (; count > 0; count--, index++) {
         const key = kind === 'map' ? this.#string() : null;
         const separator = index === 0 ? brackets[0]! : ',';
-        this.#add(key === null ? separator : `${separator}${JSON.stringify(key)}:`);
+        this.#add(key === null ? separator : `${separator}${this.budget.quote(key)}:`);
         try {
           this.value(element, depth + 1);
         } catch (error) {

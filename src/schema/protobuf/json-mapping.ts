@@ -9,6 +9,7 @@ import {
   type Registry,
   ScalarType,
 } from '@bufbuild/protobuf';
+import { printedLengthOf } from '../../text/json-size';
 import { type Budget, checkDepth, DEPTH_MAX } from '../budget';
 import { PayloadError } from '../errors';
 import type { JsonStyle } from '../format';
@@ -202,6 +203,7 @@ export function printLibraryJson(
       scalar === FLOAT && typeof item === 'number' ? shortestFloat(Math.fround(item)) : item,
     decimal: style === 'readable' ? decimalToText : null,
   });
+  budget.checkTextLength(printedLengthOf(converted, budget.textLengthMax));
   return hasNegativeZero(converted) ? printWithSigns(converted) : JSON.stringify(converted);
 }
 

@@ -2,23 +2,38 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { BrokerConfig } from '../../config/broker-config';
-import { type HostPolicy, isHostAllowed } from '../../http/host-check';
+import { isDirectClient } from '../../config/direct-networks';
+import { type HostPolicy, hostPolicyOf, isHostAllowed, isLoopback, showsProxy } from '../../http/host-check';
 import { type HttpResponse, jsonError, textResponse } from '../../http/response';
 import type { TestEndpoint } from './test-controls';
 
 /**
  * The bind address of the admin port; '' for all interfaces. Metrics contain topic and group names, which clients of a
- * secured broker need a permission to see, so without a token such a broker binds to localhost.
+ * secured broker need a permission to see, so without a token such a broker binds to localhost. So does a broker that
+ * accepts Kafka clients only from its own machine.
  */
 export function adminHostOf(config: BrokerConfig): string {
   const host = config.value('admin.host');
   if (config.isSet('admin.host') || adminTokenOf(config) !== null) return host ?? '';
-  const listeners = config.listeners.length > 0 ? config.listeners : [config.cluster!.links];
-  const isSecured =
-    (config.value('authorizer.class.name')?.trim() ?? '') !== '' ||
-    listeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT');
-  return isSecured ? 'localhost' : '';
+  return isRestricted(config) ? 'localhost' : '';
 }
+
+/** Whether the broker keeps some of those who can reach its machine from listing its topics. */
+function isRestricted(config: BrokerConfig): boolean {
+  const listeners = config.listeners.length > 0 ? config.listeners : [config.cluster!.links];
+  return (
+    (config.value('authorizer.class.name')?.trim() ?? '') !== '' ||
+    listeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT') ||
+    (config.listeners.length > 0 && config.listeners.every(({ host }) => isLoopback(host)))
+  );
+}
+
+export const accessPolicyOf = (config: BrokerConfig): Omit<AccessPolicy, 'tests'> => ({
+  token: adminTokenOf(config),
+  hosts: hostPolicyOf(config),
+  proxies: config.value('console.trusted.proxies'),
+  isRestricted: isRestricted(config),
+});
 
 export const adminTokenOf = (config: Pick<BrokerConfig, 'value'>): string | null =>
   config.value('admin.token')?.trim() || null;
@@ -30,6 +45,10 @@ export interface AccessPolicy {
   /** The value of admin.token; null if it is not set. */
   readonly token: string | null;
   readonly hosts: HostPolicy;
+  /** The value of console.trusted.proxies. */
+  readonly proxies: string | null;
+  /** A forwarded request needs the token. */
+  readonly isRestricted: boolean;
   /** null without --test-controls. */
   readonly tests: Pick<TestEndpoint, 'isOpenToAll'> | null;
 }
@@ -42,30 +61,45 @@ export interface Requester {
 /** Returns the response that denies the request, or null to allow it. */
 type Check = (requester: Requester, policy: AccessPolicy) => HttpResponse | null;
 
-const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;
+type ProxyPolicy = Pick<AccessPolicy, 'hosts' | 'proxies'>;
+
+/** A declared proxy need not show itself in the headers. */
+const isForwarded = ({ headers, remoteAddress }: Requester, { hosts, proxies }: ProxyPolicy): boolean =>
+  isDirectClient(proxies, remoteAddress) || showsProxy(headers, remoteAddress, hosts);
+
+/** A forwarded request never counts as local, even if the proxy runs on this machine. */
+export const isLocal = (requester: Requester, policy: ProxyPolicy): boolean =>
+  isLoopback(requester.remoteAddress) && !isForwarded(requester, policy);
+
+function checkWithoutToken(requester: Requester, policy: AccessPolicy): HttpResponse | null {
+  // A web page does not know the token, so only a port without one needs the Host check.
+  if (!isHostAllowed(requester.headers, isLoopback(requester.remoteAddress), policy.hosts))
+    return textResponse(403, 'the name in the Host header is not allowed; add it to admin.allowed.hosts\n');
+  return policy.isRestricted && isForwarded(requester, policy)
+    ? textResponse(403, 'a request through a proxy needs a token; set admin.token on the broker\n')
+    : null;
+}
 
 const checks: Readonly<Record<Permission, Check>> = {
-  'admin-token': ({ headers, remoteAddress }, { hosts, token }) => {
-    // A web page does not know the token, so only a port without one needs the Host check.
-    if (token === null)
-      return isHostAllowed(headers, LOOPBACK.test(remoteAddress), hosts)
-        ? null
-        : textResponse(403, 'the name in the Host header is not allowed; add it to admin.allowed.hosts\n');
-    if (hasBearerToken(headers.authorization, token)) return null;
+  'admin-token': (requester, policy) => {
+    if (policy.token === null) return checkWithoutToken(requester, policy);
+    if (hasBearerToken(requester.headers.authorization, policy.token)) return null;
     return {
       status: 401,
       headers: { 'www-authenticate': 'Bearer' },
       body: ['admin.token is missing or wrong\n'],
     };
   },
-  'test-controls': ({ headers, remoteAddress }, { tests }) => {
+  'test-controls': (requester, policy) => {
+    const { tests } = policy;
     if (tests === null)
       return jsonError({ status: 404, message: 'this broker was started without --test-controls' });
     // A web page can send requests to localhost too. Browsers add an Origin header; other clients do not.
-    if (headers.origin !== undefined)
+    if (requester.headers.origin !== undefined)
       return jsonError({ status: 403, message: 'web pages may not control the broker' });
-    if (tests.isOpenToAll || LOOPBACK.test(remoteAddress)) return null;
-    const message = 'only clients on this machine are accepted; --test-controls all accepts others too';
+    if (tests.isOpenToAll || isLocal(requester, policy)) return null;
+    const message =
+      'only clients on this machine are accepted, and none through a proxy; --test-controls all accepts others too';
     return jsonError({ status: 403, message });
   },
 };

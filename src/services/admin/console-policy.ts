@@ -1,13 +1,24 @@
 /** Whether a broker serves its console, and to whom. The console must not be more open than the Kafka listeners. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
 import type { ListenerConfig } from '../../config/listeners';
 import type { BrokerServices } from '../../handlers/handler';
+import type { ApiRequest, ApiResponse } from '../../http/api';
+import { isLoopback } from '../../http/host-check';
+import type { RequestError } from '../../http/response';
 import { adminTokenOf } from './auth';
+
+/** The two ends of a connection to the admin port. */
+export interface Peer {
+  readonly remoteAddress: string;
+  readonly localAddress: string;
+}
 
 /** The part that is loaded at the first request. */
 export interface ConsoleServer {
-  /** Never rejects. */
-  serve(request: IncomingMessage, response: ServerResponse): Promise<void>;
+  handle(request: ApiRequest, peer: Peer): Promise<ApiResponse>;
+  errorResponse(error: RequestError, target: string): ApiResponse;
+  /** null unless a user has logged in. */
+  principalOf(headers: IncomingHttpHeaders): string | null;
 }
 
 export type ConsolePolicy =
@@ -23,7 +34,6 @@ export type ConsolePolicy =
       readonly listenerHosts: readonly string[] | null;
     };
 
-const LOOPBACK_HOST = /^(?:localhost|127\.[\d.]+|::1)$/;
 const WILDCARD_HOST = /^[0.:]*$/;
 
 export function consolePolicyOf({
@@ -65,7 +75,7 @@ export function consolePolicyOf({
   }
   const localReason = listeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
     ? 'The broker uses TLS or SASL, and the admin port has no TLS'
-    : listeners.every(({ host }) => LOOPBACK_HOST.test(host))
+    : listeners.every(({ host }) => isLoopback(host))
       ? 'The broker accepts Kafka clients only from its own machine'
       : null;
   const hosts = listeners.map(({ host }) => host);

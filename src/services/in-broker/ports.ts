@@ -5,7 +5,9 @@ import type { BrokerConfig } from '../../config/broker-config';
 import type { Api } from '../../http/api';
 import { startApiServer } from '../../http/api-server';
 import type { HttpClient } from '../../http/security/http-security';
+import { principalText } from '../../security/principal';
 import { httpSecurityOf } from '../admin/api-security';
+import { httpMemoryOf } from '../admin/memory';
 import { openRegistryApi } from './registry-api';
 
 export interface OpenPort {
@@ -59,6 +61,8 @@ export async function openPort(
       at: { host, port },
       api,
       logger,
+      memory: () => httpMemoryOf(broker.services),
+      principalOf: ({ caller }) => principalText(caller.principal),
       createServer: (listener) => security.createServer(listener),
     });
     url = `${security.scheme}://${addressText({ host: ANY_ADDRESS.includes(host) ? 'localhost' : host, port: server.port })}`;

@@ -1,16 +1,23 @@
 /** Serves the routes of a schema registry on an HTTP port. */
 import type { RunningBroker } from '../../broker/broker';
-import type { Api } from '../../http/api';
+import type { Api, ApiRequest } from '../../http/api';
+import { VALUE_BYTES } from '../../http/memory';
 import type { HttpClient } from '../../http/security/http-security';
 import type { RegistryAccess } from '../registry/access';
 import { createApiHandler } from '../registry/api/handler';
 import { BODY_SIZE_BYTES_MAX, errorResponse } from '../registry/api/http';
+import { VALUES_MAX } from '../registry/body-job';
 import type { Registry } from '../registry/registry';
 import { LookUpCache } from './look-up-cache';
 import { registryOf } from './registry';
 import { subjectAccessOf } from './subject-access';
 
-const NO_BODY = Buffer.alloc(0);
+async function readBody(request: ApiRequest, denial: Error | null): Promise<Buffer> {
+  const body = await request.body(BODY_SIZE_BYTES_MAX, denial);
+  // An estimate, since counting the values of a large body is left to the thread.
+  await request.memory.reserve('values', VALUE_BYTES * Math.min(body.length >> 3, VALUES_MAX));
+  return body;
+}
 
 /** Needs no broker: the registry may have any store. */
 export function registryApi(registry: Registry, clusterId: () => string): Api<HttpClient> {
@@ -20,12 +27,9 @@ export function registryApi(registry: Registry, clusterId: () => string): Api<Ht
     handle(request, client) {
       const { headers, method, target } = request;
       const access = subjectAccessOf(client.permissions, client.caller.principal);
-      const run = (body: Buffer, checked: RegistryAccess) =>
-        handler({ method, target, headers, body, access: checked });
-      if (method === 'POST' || method === 'PUT')
-        return request.body(BODY_SIZE_BYTES_MAX).then((body) => run(body, access));
-      if (method !== 'GET') return run(NO_BODY, access);
-      return lookUps.fill(target, headers.accept, access, (recorded) => run(NO_BODY, recorded));
+      const body = (denial: Error | null) => readBody(request, denial);
+      const run = (checked: RegistryAccess) => handler({ method, target, headers, body, access: checked });
+      return method === 'GET' ? lookUps.fill(target, headers.accept, access, run) : run(access);
     },
     findCached: (target, accept, { permissions }) =>
       lookUps.find(target, accept, subjectAccessOf(permissions)),

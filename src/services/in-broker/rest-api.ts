@@ -5,8 +5,9 @@ import { integerValue } from '../../config/keys';
 import { everyRight } from '../../security/authorizer/permissions';
 import { RefusedSettingError } from '../../security/refused-setting';
 import { clientFor } from '../admin/client';
+import { httpMemoryOf } from '../admin/memory';
 import { createRestApi, type RestApi } from '../rest/api';
-import { defaultRestSettings, type RestSettings } from '../rest/context';
+import { defaultRestSettings, type RestContext, type RestSettings } from '../rest/context';
 import { registryOf } from './registry';
 import { restPeersOf } from './rest-peers';
 import { restSchemasOf } from './rest-schemas';
@@ -19,6 +20,8 @@ export function openRest(broker: RunningBroker, url: () => string): RestApi {
   const { config, host, logger } = services;
   const listener = listeners.find(({ name }) => name !== config.interBrokerListenerName) ?? listeners[0];
   const tasks = openTaskRunner();
+  const permissionsOf: RestContext['permissionsOf'] = ({ clientAddress: remoteAddress, principal }) =>
+    services.authorizer?.permissionsOf({ principal, remoteAddress, request: 'HTTP (rest)' }) ?? everyRight;
   const api = createRestApi({
     runTask: tasks.run,
     codecs: host.codecs,
@@ -27,14 +30,9 @@ export function openRest(broker: RunningBroker, url: () => string): RestApi {
       return url().startsWith('https:') ? 'https' : 'http';
     },
     clientFor: (caller, options) => clientFor(broker, caller, { ...options, takesTurns: true }),
-    schemasFor({ clientAddress: remoteAddress, principal }) {
-      const permissions = services.authorizer?.permissionsOf({
-        principal,
-        remoteAddress,
-        request: 'HTTP (rest)',
-      });
-      return restSchemasOf(registryOf(services), subjectAccessOf(permissions ?? everyRight));
-    },
+    memory: httpMemoryOf(services),
+    permissionsOf,
+    schemasFor: (caller) => restSchemasOf(registryOf(services), subjectAccessOf(permissionsOf(caller))),
     peers: peers && restPeersOf(peers),
     addressOf: (nodeId) =>
       listener === undefined

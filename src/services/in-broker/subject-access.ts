@@ -30,6 +30,7 @@ export function subjectAccessOf(permissions: Permissions, principal?: Principal)
   return {
     principal: principal && principalText(principal),
     may: (action, subject) => decide('may', action, subject),
+    mayAny: (action) => permissions.mayAny(operations[action][0], Resource.topic),
     sees: (action, subject) => decide('sees', action, subject),
   };
 }

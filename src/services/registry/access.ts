@@ -20,6 +20,8 @@ export interface RegistryAccess {
   may(action: RegistryAction, subject: string | null): boolean;
   /** The same decision without logging, for filtering lists. */
   sees(action: RegistryAction, subject: string | null): boolean;
+  /** Whether the action is allowed on any subject. It is assumed if this is absent. */
+  mayAny?(action: RegistryAction): boolean;
 }
 
 export const FULL_ACCESS: RegistryAccess = { may: () => true, sees: () => true };

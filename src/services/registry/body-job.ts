@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { DEPTH_MAX } from '../../schema/budget';
 import { bufferOf } from '../../schema/record-tasks';
+import { measureJson } from '../../text/json-size';
 import { RegistryError, RegistryErrorCode } from './state/errors';
 
 export interface BodyJob {
@@ -11,8 +12,7 @@ export interface BodyJob {
 }
 
 /** Outside of strings. The time that parsing takes depends on this number far more than on the size. */
-const VALUES_MAX = 5000;
-const [QUOTE, BACKSLASH, COMMA, OPEN_ARRAY, OPEN_OBJECT, CLOSE_ARRAY, CLOSE_OBJECT] = Buffer.from('"\\,[{]}');
+export const VALUES_MAX = 5000;
 
 const badRequest = (problem: string): RegistryError =>
   new RegistryError(RegistryErrorCode.BAD_REQUEST, `The request body ${problem}`);
@@ -21,16 +21,9 @@ const tooLarge = (limit: string): RegistryError =>
   new RegistryError(RegistryErrorCode.BODY_TOO_LARGE, `The request body exceeds the limit of ${limit}`);
 
 function checkSize(body: Buffer): void {
-  let [count, depth] = [0, 0];
-  for (let at = 0; at < body.length; at++) {
-    const byte = body[at];
-    const opens = byte === OPEN_ARRAY || byte === OPEN_OBJECT;
-    if (byte === QUOTE) {
-      for (at++; at < body.length && body[at] !== QUOTE; at++) if (body[at] === BACKSLASH) at++;
-    } else if (byte === CLOSE_ARRAY || byte === CLOSE_OBJECT) depth--;
-    else if (opens && ++depth > DEPTH_MAX) throw tooLarge(`${DEPTH_MAX} levels of JSON`);
-    else if ((opens || byte === COMMA) && ++count > VALUES_MAX) throw tooLarge(`${VALUES_MAX} JSON values`);
-  }
+  const { depth, values } = measureJson(body, VALUES_MAX);
+  if (depth > DEPTH_MAX) throw tooLarge(`${DEPTH_MAX} levels of JSON`);
+  if (values > VALUES_MAX) throw tooLarge(`${VALUES_MAX} JSON values`);
 }
 
 /** Windows tools write a byte order mark, and some of them UTF-16. Confluent reads both. */

@@ -1,9 +1,11 @@
 /** All that the HTTP API needs from its surroundings: a broker, or a process that is only a proxy. */
 import type { Codecs } from '../../../protocol/batch';
 import type { Cluster, ClusterOptions } from '../../client/cluster';
+import type { HttpMemory } from '../../http/memory';
 import type { SchemaType } from '../../schema/format';
 import type { LoadedSchema } from '../../schema/loaded-schema';
 import type { RecordTask, TaskResults } from '../../schema/record-tasks';
+import type { Permissions } from '../../security/authorizer/permissions';
 import type { Caller } from '../../security/principal';
 
 /** Runs a task on a thread. Rejects with PayloadError, SchemaError, or an error with an `errorCode` if the thread fails. */
@@ -57,10 +59,8 @@ export interface RestSettings {
   readonly isV3Enabled: boolean;
   /** For a request, and for each object of a streamed one. */
   readonly bodySizeBytesMax: number;
-  /** For the records of one read. The first record is returned whatever its size. */
+  /** For the records of one read. The first record may be larger. */
   readonly readSizeBytesMax: number;
-  /** For all reads in progress together. Above it, each ends with the records that it has. */
-  readonly readsSizeBytesMax: number;
   /** For consumer instances, and again for reads and event streams without a group. */
   readonly consumersMax: number;
   /** An instance that gets no request for this long is deleted. */
@@ -81,7 +81,6 @@ export const defaultRestSettings: RestSettings = {
   isV3Enabled: true,
   bodySizeBytesMax: 8 * 1024 * 1024,
   readSizeBytesMax: 4 * 1024 * 1024,
-  readsSizeBytesMax: 64 * 1024 * 1024,
   consumersMax: 256,
   instanceTimeoutMs: 300_000,
   readTimeoutMs: 1_000,
@@ -96,6 +95,9 @@ export interface RestContext {
   readonly scheme: 'http' | 'https';
   /** Returns a new client with the caller's ACLs and quotas, which the API closes. */
   clientFor(caller: Caller, options: Pick<ClusterOptions, 'clientId' | 'timeoutMs'>): Cluster;
+  /** Without an authorizer in this process, all permissions. */
+  permissionsOf(caller: Caller): Permissions;
+  readonly memory: HttpMemory;
   /** null: there is no registry. */
   schemasFor(caller: Caller): RestSchemas | null;
   /** For keys and values that are too costly for the event loop. */

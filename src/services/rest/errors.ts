@@ -3,7 +3,7 @@
 import { ConsumerStateError } from '../../client/consume/managed-consumer';
 import { ReadLimitError } from '../../client/consume/reader';
 import { AuthenticationError, BrokerConnectionError, ResponseError } from '../../client/errors';
-import { RejectedRequestError } from '../../http/api';
+import { RejectedRequestError } from '../../http/errors';
 import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
 import { JsonSyntaxError } from '../../schema/json';
 import { type Caller, principalText } from '../../security/principal';

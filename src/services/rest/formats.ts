@@ -1,6 +1,7 @@
 /** Converts keys, values and headers between their bytes and the JSON of requests and responses. */
 import type { NewHeader } from '../../../protocol/batch';
 import type { ReadRecord } from '../../client/consume/reader';
+import { type MemoryAccount, TEXT_FACTOR } from '../../http/memory';
 import { payloadBudget } from '../../schema/budget';
 import { LimitError, PayloadError } from '../../schema/errors';
 import type { SchemaType } from '../../schema/format';
@@ -23,6 +24,7 @@ import {
   encodeValue,
   parsePayloadJson,
 } from '../../schema/record-tasks';
+import { printedLengthOf } from '../../text/json-size';
 import type { RestSchema, RestSchemas, TaskRunner } from './context';
 import { badRequest, RestError, RestErrorCode } from './errors';
 import { base64Of, Fields, nameOf, RawJson } from './fields';
@@ -148,8 +150,19 @@ export interface RecordShape {
   readonly hasTimestamp: boolean;
 }
 
+/** The field names and numbers of a record, and the lines of its event. */
+const ENVELOPE_LENGTH = 128;
+
+const unreadable = ({ offset, partition, topic }: ReadRecord, part: string, reason: string): RestError =>
+  new RestError(
+    RestErrorCode.UNDECODABLE_RECORD,
+    `Cannot read the ${part} at topic ${topic}, partition ${partition}, offset ${offset} as ${reason}`,
+  );
+
 /** Prints the records of one response. */
 export class RecordPrinter {
+  /** Of all records so far. */
+  #length = 0;
   readonly #known = new Map<string, RestSchema>();
   readonly #subjects = new Map<string, readonly string[]>();
 
@@ -158,13 +171,16 @@ export class RecordPrinter {
     /** Called only for a format with a schema, so that the others do not open the registry. */
     private readonly schemas: () => RestSchemas | null,
     private readonly runTask: TaskRunner,
+    private readonly memory: MemoryAccount,
   ) {}
 
-  /** Returns JSON on one line. @throws RestError */
+  /** Returns JSON on one line, and charges it to the memory. @throws RestError, RejectedRequestError */
   async print(record: ReadRecord): Promise<string> {
     const { headers, offset, partition, timestamp, topic } = record;
     const key = await this.#decode(record, 'key');
+    this.#charge(key.length);
     const value = await this.#decode(record, 'value');
+    this.#charge(value.length + topic.length + ENVELOPE_LENGTH);
     // A join makes one flat string. Concatenation would leave the copying to the turn that sends the whole page.
     const parts = [
       `{"topic":${JSON.stringify(topic)},"key":${key},"value":${value}`,
@@ -172,6 +188,16 @@ export class RecordPrinter {
     ];
     if (this.shape.hasTimestamp) parts.push(`,"timestamp":${timestamp}`);
     if (this.shape.hasHeaders) {
+      const length = headers.reduce(
+        (sum, one) =>
+          sum +
+          24 +
+          printedLengthOf(one.key, this.memory.textLengthMax) +
+          Math.ceil((one.value?.length ?? 0) / 3) * 4,
+        0,
+      );
+      if (length > this.memory.textLengthMax) throw unreadable(record, 'headers', `JSON: ${this.#tooLong()}`);
+      this.#charge(length);
       const printed = headers.map((header) => ({
         name: header.key,
         value: header.value?.toString('base64') ?? null,
@@ -182,20 +208,28 @@ export class RecordPrinter {
     return parts.join('');
   }
 
+  #charge(length: number): void {
+    this.#length += length;
+    this.memory.charge('text', TEXT_FACTOR * this.#length);
+  }
+
+  #tooLong(): string {
+    return `the size exceeds the limit of ${this.memory.textLengthMax} bytes, which follows from the server's memory`;
+  }
+
   async #decode(record: ReadRecord, side: Side): Promise<string> {
     const bytes = record[side];
     const format = this.shape[side];
     if (bytes === null) return 'null';
     const encoding = encodingOf(format);
     try {
+      if (bytes.length > this.memory.textLengthMax) throw new PayloadError(this.#tooLong());
       return await (encoding === 'schema'
         ? this.#decodeFramed(record, side)
         : this.#convert(encoding, null, { message: FIRST_MESSAGE, payload: bytes }, record.topic));
     } catch (error) {
       if (!(error instanceof PayloadError || error instanceof LimitError)) throw error;
-      const where = `topic ${record.topic}, partition ${record.partition}, offset ${record.offset}`;
-      const message = `Cannot read the ${side} at ${where} as ${format}: ${error.message}`;
-      throw new RestError(RestErrorCode.UNDECODABLE_RECORD, message);
+      throw unreadable(record, side, `${format}: ${error.message}`);
     }
   }
 
@@ -230,7 +264,11 @@ export class RecordPrinter {
   ): string | Promise<string> {
     return (
       convertInline(schema, message, (codec, budget) => decodeValue(encoding, codec, bytes, budget)) ??
-      this.runTask(schema, { kind: 'decode', encoding, message, bytes }, topic).catch(throwThreadError)
+      this.runTask(
+        schema,
+        { kind: 'decode', encoding, message, bytes, lengthMax: this.memory.textLengthMax },
+        topic,
+      ).catch(throwThreadError)
     );
   }
 

@@ -2,6 +2,8 @@
  * Finds the records in a large or endless body without parsing it, so that each can be parsed on its own. Only
  * strings and nesting are tracked here; the parser finds all other errors.
  */
+
+import { type MemoryAccount, RECORD_BYTES, VALUE_BYTES } from '../../http/memory';
 import { badRequest, RestError, RestErrorCode } from './errors';
 import type { Pacer } from './pacer';
 
@@ -9,6 +11,7 @@ const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CL
   Buffer.from('"\\,:{}[]');
 /** Scanning this much takes about a millisecond while the code is cold. */
 const SLICE_BYTES = 16 * 1024;
+const CHARGED_TOGETHER = 64;
 const EMPTY = Buffer.alloc(0);
 
 const isBlank = (byte: number): boolean => byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09;
@@ -39,6 +42,7 @@ export async function splitArray(
   name: string,
   countMax: number,
   pacer: Pacer,
+  memory: MemoryAccount,
 ): Promise<{ readonly elements: readonly Buffer[]; readonly rest: Buffer }> {
   const quotedName = Buffer.from(`"${name}"`);
   const nesting = new Nesting();
@@ -63,6 +67,8 @@ export async function splitArray(
       if (byte === COMMA || elements.length > 0 || !element.every(isBlank)) elements.push(element);
       if (elements.length > countMax)
         throw new RestError(RestErrorCode.TOO_LARGE, `A request may have at most ${countMax} ${name}`);
+      if (elements.length % CHARGED_TOGETHER === 0)
+        await memory.reserve('records', RECORD_BYTES * elements.length);
       elementStart = byte === COMMA ? at + 1 : -1;
       if (byte !== COMMA) rest = Buffer.concat([body.subarray(0, arrayStart), body.subarray(at)]);
     }
@@ -92,6 +98,7 @@ export async function splitContainer(
   bytes: Buffer,
   countMax: number,
   pacer: Pacer,
+  memory: MemoryAccount,
 ): Promise<readonly Member[]> {
   const isObject = bytes[0] === OPEN_OBJECT;
   const invalid = (): RestError => badRequest('The request body is not valid JSON');
@@ -118,6 +125,8 @@ export async function splitContainer(
     if (isObject && name === null) throw invalid();
     if (members.push({ name, value: part }) > countMax)
       throw badRequest(`An object or array outside of keys and values may have at most ${countMax} members`);
+    if (members.length % CHARGED_TOGETHER === 0)
+      await memory.reserve('members', 2 * VALUE_BYTES * members.length);
     if (isEnd) return members;
     name = null;
   }
@@ -135,10 +144,14 @@ export class ObjectStream {
   /** How much of a byte order mark has arrived. Each of several concatenated files may have one. */
   #markLength = 0;
 
-  constructor(private readonly objectSizeBytesMax: number) {}
+  /** @param denial  The error for a larger object, if the limit is due to a missing permission. */
+  constructor(
+    private readonly objectSizeBytesMax: number,
+    private readonly denial: Error | null = null,
+  ) {}
 
   get heldBytes(): number {
-    return this.#buffer.length;
+    return this.#sizeBytes;
   }
 
   /** Yields the objects that the chunk completes. After an exception the stream cannot continue. */
@@ -178,7 +191,9 @@ export class ObjectStream {
     const { objectSizeBytesMax: limit } = this;
     const end = this.#sizeBytes + part.length;
     if (end > limit)
-      throw new RestError(RestErrorCode.TOO_LARGE, `A record exceeds the limit of ${limit} bytes`);
+      throw (
+        this.denial ?? new RestError(RestErrorCode.TOO_LARGE, `A record exceeds the limit of ${limit} bytes`)
+      );
     if (end > this.#buffer.length) {
       const capacity = Math.min(Math.max(end, 2 * this.#buffer.length), limit);
       this.#buffer = Buffer.concat([this.#buffer.subarray(0, this.#sizeBytes)], capacity);

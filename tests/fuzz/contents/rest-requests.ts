@@ -3,6 +3,8 @@
 import { startBroker } from '../../../src/broker/broker';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { nodeHost } from '../../../src/host/node/host';
+import { HttpMemory } from '../../../src/http/memory';
+import { everyRight } from '../../../src/security/authorizer/permissions';
 import { anonymous } from '../../../src/security/principal';
 import { clientFor } from '../../../src/services/admin/client';
 import { restSchemasOf } from '../../../src/services/in-broker/rest-schemas';
@@ -101,6 +103,8 @@ function mutated(random: SeededRandom, value: object): string {
   return JSON.stringify(marked).replace('"@@"', () => mutated(random, member));
 }
 
+const memory = new HttpMemory(() => 2 ** 28);
+
 async function send(api: RestApi, { body, chunkSizeBytes, contentType, line }: Input) {
   const bytes = Buffer.from(body);
   const abort = new AbortController();
@@ -113,7 +117,7 @@ async function send(api: RestApi, { body, chunkSizeBytes, contentType, line }: I
     async *chunks() {
       for (let at = 0; at < bytes.length; at += chunkSizeBytes) yield bytes.subarray(at, at + chunkSizeBytes);
     },
-    reserve() {},
+    memory: memory.open('fuzzer'),
   };
   const response = await api.handle(request, {
     caller: { principal: anonymous, clientAddress: '127.0.0.1' },
@@ -121,6 +125,7 @@ async function send(api: RestApi, { body, chunkSizeBytes, contentType, line }: I
   let text = '';
   for await (const piece of response.body) text += piece;
   abort.abort();
+  request.memory.close();
   const values = text.split('\r\n').flatMap((json) => (json === '' ? [] : [JSON.parse(json)]));
   return { status: Number(String(values[0]?.error_code ?? response.status).slice(0, 3)), text };
 }
@@ -146,6 +151,8 @@ export async function createTarget(): Promise<FuzzTarget<Input>> {
     runTask: registry.runTask,
     codecs: broker.services.host.codecs,
     peers: null,
+    memory,
+    permissionsOf: () => everyRight,
     nowMs: Date.now,
     onError(error) {
       throw error;

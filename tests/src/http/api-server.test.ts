@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { createServer, get as httpGet } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import type { Api, ApiRequest, ApiResponse } from '../../../src/http/api';
-import type { ApiLimits } from '../../../src/http/api-exchange';
-import { type ApiServer, startApiServer } from '../../../src/http/api-server';
+import { type ApiLimits, type ApiServer, startApiServer } from '../../../src/http/api-server';
 import { mediaTypeOf, negotiate } from '../../../src/http/media-types';
+import { HttpMemory } from '../../../src/http/memory';
 import { splitTarget } from '../../../src/http/route-table';
 import { waitUntil } from '../../support/wait';
 
@@ -39,6 +39,7 @@ test.each([
 describe('the server', () => {
   let server: ApiServer;
   let sockets: Socket[];
+  let memory: HttpMemory;
   let errors: string[];
   const text = (status: number, body: string): ApiResponse => ({ status, headers: {}, body: [body] });
 
@@ -47,7 +48,12 @@ describe('the server', () => {
       ? { headers: ['content-length', '3'], bytes: target === '/last' ? 'end' : 'hit' }
       : undefined;
 
-  async function start(handle: Api<null>['handle'], limits: Partial<ApiLimits> = {}): Promise<void> {
+  async function start(
+    handle: Api<null>['handle'],
+    limits: Partial<ApiLimits> = {},
+    bytesMax = 2 ** 27,
+  ): Promise<void> {
+    memory = new HttpMemory(() => bytesMax);
     sockets = [];
     errors = [];
     server = await startApiServer<null>({
@@ -57,6 +63,8 @@ describe('the server', () => {
       logger: { error: (_fields: unknown, message?: string) => void errors.push(message!) },
       createServer: (listener) => createServer((request, response) => listener(request, response, null)),
       limits,
+      memory: () => memory,
+      principalOf: (_client, { url }) => (url === '/probe' ? null : url === '/bob' ? 'bob' : 'alice'),
     });
   }
   afterEach(async () => {
@@ -107,16 +115,17 @@ describe('the server', () => {
         await once(request.signal, 'abort');
         return text(200, '');
       },
-      { bufferedBytesMax: 100_000 },
+      { requestsMax: 10 },
+      600_000,
     );
     const large = post('content-length: 150000', 'x'.repeat(150_000));
     const first = send(large);
     await waitUntil('the first body is read', () => held.length === 1);
-    expect(await receive(send(large), 'retry later')).toContain('HTTP/1.1 503');
+    send(large);
+    await waitUntil('the second body waits', () => memory.hasWaiters);
     expect(await receive(send(post('content-length: 1', 'x')), 'small')).toContain('200 OK');
     first.destroy();
     await waitUntil('the disconnect is noticed', () => held[0]!.signal.aborted);
-    send(large);
     await waitUntil('another body is read', () => held.length === 2);
   });
 
@@ -136,6 +145,61 @@ describe('the server', () => {
     expect(await receive(send(get('/quick')), 'retry later')).toMatch(/^HTTP\/1.1 503.*limit of 2 requests/s);
     held[0]!.end();
     expect(await receive(send(get('/quick')), 'done')).toContain('200 OK');
+  });
+
+  test('silent connections and the requests of one principal leave room for probes and for others', async () => {
+    const held: ApiRequest[] = [];
+    await start(
+      async (request) => {
+        if (request.target === '/') {
+          held.push(request);
+          await once(request.signal, 'abort');
+        }
+        return text(200, 'done');
+      },
+      { requestsMax: 4 },
+    );
+    for (let count = 0; count < 4; count++) send(get('/'));
+    await waitUntil('the requests have started', () => held.length === 4);
+    const silent = Array.from({ length: 20 }, () => send('').resume());
+    await waitUntil(
+      'the connections above the limit are closed',
+      () => silent.filter(({ closed }) => closed).length === 18,
+    );
+    expect(await receive(send(get('/')), 'retry later')).toContain('HTTP/1.1 503');
+    for (const path of ['/probe', '/bob']) expect(await receive(send(get(path)), 'done')).toContain('200 OK');
+    expect(held.filter(({ signal }) => signal.aborted)).toEqual([]);
+  });
+
+  test('too many pipelined requests close their connection', async () => {
+    await start(({ signal }) => once(signal, 'abort').then(() => text(200, '')));
+    expect(await send(get('/').repeat(130)).toArray()).toEqual([]);
+  });
+
+  test('the connection serves the next request after a chunked body that was too large', async () => {
+    await start(echo(4));
+    const socket = send(post('transfer-encoding: chunked'));
+    await once(socket, 'connect');
+    socket.write(
+      `${`10000\r\n${'a'.repeat(65_536)}\r\n`.repeat(8)}0\r\n\r\n${post('content-length: 1', 'b')}`,
+    );
+    expect(await receive(socket, '<b>')).toContain('HTTP/1.1 413');
+  });
+
+  // Each piece is above the stream's high-water mark, but the network takes it at once.
+  test('sends one piece per turn of the event loop, even to a fast reader', async () => {
+    let turn = 0;
+    const turns = new Set<number>();
+    function* pieces(): Generator<string> {
+      for (let piece = 0; piece < 30; piece++) {
+        turns.add(turn);
+        setImmediate(() => turn++);
+        yield piece === 29 ? 'last' : 'x'.repeat(40_000);
+      }
+    }
+    await start(() => ({ status: 200, headers: {}, body: pieces() }));
+    await receive(send(get('/')), 'last');
+    expect(turns.size).toBe(30);
   });
 
   test('a long text is sent in slices that keep surrogate pairs whole', async () => {
@@ -177,9 +241,7 @@ describe('the server', () => {
         ended.push(name);
       }
     }
-    await start(({ target }) => ({ status: 200, headers: {}, body: endless(target) }), {
-      bufferedBytesMax: 1.5 * piece.length,
-    });
+    await start(({ target }) => ({ status: 200, headers: {}, body: endless(target) }), {}, 3 * piece.length);
     send(get('/a'));
     send(get('/b'));
     await waitUntil('a stream has ended', () => ended.length > 0);

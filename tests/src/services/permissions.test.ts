@@ -1,11 +1,6 @@
-/**
- * The permission matrix. Each route succeeds with exactly its permissions. It fails with all permissions but one of
- * those, without credentials, from a denied host, and in a read-only console if it writes.
- */
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Broker } from '../../../src/embedded';
 import { routes as adminRoutes } from '../../../src/services/admin/router';
-import { portsOf, type Reply, RouteClient, securedWith } from './support/route-client';
+import { from, portsOf, type Reply, RouteClient, securedWith } from './support/route-client';
 import {
   CLUSTER,
   CONSOLE,
@@ -15,6 +10,7 @@ import {
   SCHEMA,
   samples,
   tableRoutes,
+  USE_INSTANCE,
 } from './support/route-samples';
 
 const DENIED_HOST = '127.0.0.9';
@@ -52,9 +48,9 @@ function allExcept(required: string): string[] {
     return [operation, ...(IMPLIED_BY[operation!] ?? [])].map((each) => `${each} ${resource}`);
   });
   const all = Object.keys(NAMES).flatMap((resource) => OPERATIONS.map((one) => `${one} ${resource}`));
-  return [...all, 'ALL TOPIC other', 'ALL GROUP other'].filter(
-    (one) => !excluded.includes(one) && !required.includes(one),
-  );
+  // Read on any topic is enough for a consumer instance.
+  const others = required === USE_INSTANCE ? ['ALL GROUP other'] : ['ALL TOPIC other', 'ALL GROUP other'];
+  return [...all.filter((one) => !excluded.includes(one)), ...others];
 }
 
 /** There is one user for each set of permissions. */
@@ -76,14 +72,6 @@ function aclOf(user: string, text: string, permission = 'ALLOW', host = '*') {
     operation,
     permission,
   };
-}
-
-/** The requests go to 127.0.0.1, but the sockets that the broker accepts meanwhile report another address. */
-async function from<T>(address: string, work: () => Promise<T>): Promise<T> {
-  const relabel = (message: unknown): void =>
-    void Object.defineProperty((message as { socket: object }).socket, 'remoteAddress', { value: address });
-  subscribe('net.server.socket', relabel);
-  return work().finally(() => unsubscribe('net.server.socket', relabel));
 }
 
 let broker: Broker;

@@ -1,6 +1,6 @@
 /** The checks that keep other web sites and other machines away from the console. */
 import type { IncomingHttpHeaders } from 'node:http';
-import type { HostPolicy } from '../../../http/host-check';
+import { ADDRESS_OR_LOCALHOST, type HostPolicy, hostNameOf } from '../../../http/host-check';
 
 export const TOKEN_HEADER = 'x-pyralog-console';
 
@@ -14,16 +14,11 @@ export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   'referrer-policy': 'same-origin',
 };
 
-const ALWAYS_ALLOWED = /^(?:\[[\da-f:.]+\]|\d+(?:\.\d+){3}|(?:[\w.-]+\.)?localhost)$/;
-
-export const hostNameOf = ({ host = '' }: IncomingHttpHeaders): string =>
-  host.toLowerCase().replace(/\.?(?::\d*)?$/, '');
-
 /** Stricter than the rest of the admin port: another machine of the network can claim `name` or `name.local`. */
 export function hostProblem(headers: IncomingHttpHeaders, { names }: HostPolicy): string | null {
   const isAllowed = (name: string): boolean =>
     name !== '' &&
-    (ALWAYS_ALLOWED.test(name) ||
+    (ADDRESS_OR_LOCALHOST.test(name) ||
       names.some((known) => (known.startsWith('*') ? name.endsWith(known.slice(1)) : name === known)));
   const problemIn = (header: string): string =>
     `The name in the ${header} header is not allowed; add it to admin.allowed.hosts`;

@@ -13,6 +13,8 @@ import {
   recordCountOf,
 } from '../../../../protocol/batch';
 import { recordJson } from '../../../client/consume/record-lines';
+import { heapBytesOf } from '../../../http/json';
+import { TEXT_FACTOR } from '../../../http/memory';
 import type { RecordDetail, RecordPage, RecordRow, TailLine } from './api';
 import type { Context } from './context';
 import { DETAIL, Decoder } from './decoder';
@@ -44,6 +46,8 @@ const TAIL_STATES_BYTES = 1024 * 1024;
 const TAIL_INTERVAL_MS = 200;
 const TAIL_RECORDS_MAX = 200;
 const TAIL_IDLE_ROUNDS = 15;
+/** A byte can become six characters of two bytes each. */
+const DOWNLOAD_FACTOR = 12;
 const DOWNLOAD_PIECE_LENGTH = 64 * 1024;
 
 interface PageOptions {
@@ -69,6 +73,7 @@ async function readPage(
   /** For each range, the first record that did not get into the page. */
   const firstLeft = new Map<Range, { offset: number; hiddenBefore: number }>();
   const rests = new Map<Range, { rest: Range; meter: Meter }>();
+  let pageBytes = 0;
   for (const range of ranges) {
     const [rest, meter] = [{ ...range }, new Meter()];
     rests.set(range, { rest, meter });
@@ -98,9 +103,12 @@ async function readPage(
           break;
         }
         page.splice(at, 0, { rank, row: await decoder.row(record), range, hiddenBefore: meter.hidden });
+        pageBytes += heapBytesOf(page[at]!.row);
         const dropped = page.length > limit ? page.pop()! : null;
+        if (dropped !== null) pageBytes -= heapBytesOf(dropped.row);
         if (dropped !== null)
           firstLeft.set(dropped.range, { offset: dropped.row.offset, hiddenBefore: dropped.hiddenBefore });
+        await context.memory.reserve('records', pageBytes);
       }
     } catch (error) {
       if (codeOf(error) === null || codeOf(error) === 'forbidden' || codeOf(error) === 'busy') throw error;
@@ -167,6 +175,9 @@ export async function readRecords(input: Input, context: Context): Promise<Recor
 export async function readRecord(input: Input, context: Context): Promise<RecordDetail> {
   const record = await recordAt(input, context);
   const { batch, offset } = record;
+  const { memory } = context;
+  // The size of a decoded record is unknown, and the view cuts what is longer.
+  await memory.reserve('text', TEXT_FACTOR * Math.min(memory.textLengthMax, 4 * DETAIL.length));
   const id = producerIdOf(batch, 0);
   const baseSequence = baseSequenceOf(batch, 0);
   const sequence = baseSequence < 0 ? -1 : (baseSequence + offset - baseOffsetOf(batch, 0)) % 2 ** 31;
@@ -221,7 +232,7 @@ export async function* tail(input: Input, context: Context): AsyncGenerator<Tail
     for (const end of endsOf(logs)) positions.set(end.partition, end);
     if (hasNews)
       yield {
-        records: records.reverse(),
+        records: records.splice(0).reverse(),
         skipped: spanOf(ranges),
         cursor: cursorOf([...positions.values()], 0, topicId),
       };
@@ -242,6 +253,8 @@ export async function* download(input: Input, context: Context): AsyncGenerator<
   if (problems.length > 0) throw new ConsoleError('unavailable', problems[0]!);
   const starts = await offsetsOf(context, logs, input.point('from', context.nowMs, 'start'));
   const ends = await offsetsOf(context, logs, input.point('to', context.nowMs, 'end'));
+  const { memory } = context;
+  const sizeBytesMax = Math.min(TEXT_SIZE_BYTES_MAX, Math.floor(memory.bytesMax / (DOWNLOAD_FACTOR + 2)));
   let piece = '';
   for (const [at, log] of logs.entries()) {
     const range = { ...log, startOffset: starts[at]!, endOffset: ends[at]! };
@@ -258,10 +271,11 @@ export async function* download(input: Input, context: Context): AsyncGenerator<
       if (record.kind !== 'record' || !(await filter.matches(record))) continue;
       if (record.headerCount > HEADERS_MAX)
         throw invalid(`The record at offset ${record.offset} has more than ${HEADERS_MAX} headers`);
-      if (record.sizeBytes > TEXT_SIZE_BYTES_MAX)
+      if (record.sizeBytes > sizeBytesMax)
         throw invalid(
-          `The record at offset ${record.offset} exceeds the limit of ${TEXT_SIZE_BYTES_MAX} bytes for a download; use pyralog consume --json`,
+          `The record at offset ${record.offset} exceeds the limit of ${sizeBytesMax} bytes for a download; use pyralog consume --json`,
         );
+      await memory.reserve('text', DOWNLOAD_FACTOR * record.sizeBytes);
       piece += recordJson(record);
       if (piece.length < DOWNLOAD_PIECE_LENGTH) continue;
       yield piece;

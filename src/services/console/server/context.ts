@@ -2,6 +2,7 @@
 import { addressText } from '../../../../protocol';
 import type { RunningBroker } from '../../../broker/broker';
 import type { Cluster } from '../../../client/cluster';
+import type { MemoryAccount } from '../../../http/memory';
 import { CLUSTER_NAME, Operation, Resource } from '../../../security/authorizer/actions';
 import type { Permissions } from '../../../security/authorizer/permissions';
 import type { EventSubject } from '../../../telemetry/events';
@@ -28,8 +29,7 @@ export interface Context {
   isSliceOver(): boolean;
   /** Lets Kafka requests run. Rejects if the page has left or the login has ended. */
   pause(delayMs?: number): Promise<void>;
-  /** Takes one of the few slots for large batches, until the request ends or pauses with a delay. @throws ConsoleError */
-  reserveLargeBatch(): void;
+  readonly memory: MemoryAccount;
   /** Logs a change with its principal. */
   changed(what: string, subject?: Pick<EventSubject, 'group' | 'topic'>): void;
 }

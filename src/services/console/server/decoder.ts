@@ -136,7 +136,10 @@ export class Decoder {
     const { source, type } = schema.parsed;
     const { message, payload } = contentOf(bytes, frame, type);
     const codec = codecOf(schema, message);
-    const text = codec.decode(payload, 'readable', new Budget(PAYLOAD_STEPS, 'decoding'));
+    const budget = new Budget(PAYLOAD_STEPS, 'decoding', this.context.memory.textLengthMax);
+    budget.checkTextLength(payload.length);
+    const text = codec.decode(payload, 'readable', budget);
+    budget.checkTextLength(text.length);
     if (type === 'AVRO' && !this.#connectSchemas.has(schema))
       this.#connectSchemas.set(schema, connectSchemaOf(source.text));
     return {

@@ -1,6 +1,6 @@
 /** The errors of the console's API. */
 import { BrokerConnectionError, ResponseError } from '../../../client/errors';
-import { RejectedRequestError } from '../../../http/api';
+import { RejectedRequestError } from '../../../http/errors';
 import { LimitError, PayloadError, SchemaError } from '../../../schema/errors';
 import { JsonSyntaxError } from '../../../schema/json';
 import { RegistryError } from '../../registry/state/errors';

@@ -2,7 +2,8 @@
 import { CompressionCode } from '../../../../protocol/batch';
 import { bytesJson } from '../../../client/consume/record-lines';
 import { type ProducedRecord, Producer } from '../../../client/produce/producer';
-import { fieldsOf, recordOf } from '../../../client/produce/record-json';
+import { dataSizeOf, fieldsOf, recordOf } from '../../../client/produce/record-json';
+import { RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
 import { Budget } from '../../../schema/budget';
 import { FIRST_MESSAGE, frame, isFramingHeader } from '../../../schema/framing';
 import { findMessage, messagesOf } from '../../../schema/message-names';
@@ -19,7 +20,10 @@ import { Input } from './input';
 import { HEADERS_MAX } from './stored-record';
 
 const LINES_SIZE_BYTES_MAX = 8 * 1024 * 1024;
-const CHUNK_SIZE_BYTES = 64 * 1024;
+const CHUNK_SIZE_BYTES = 16 * 1024;
+const CHUNK_FACTOR = 100;
+/** Of one record: as many as a megabyte can hold. */
+const VALUES_MAX = 512 * 1024;
 const COMMAND_LENGTH_MAX = 10_000;
 const LISTED_MAX = 1_000;
 
@@ -88,9 +92,16 @@ async function typedRecord(input: Input, topic: string, context: Context): Promi
 async function uploadedRecords(lines: Buffer, context: Context): Promise<ProducedRecord[]> {
   if (lines.length > LINES_SIZE_BYTES_MAX)
     throw invalid(`lines: they exceed the limit of ${LINES_SIZE_BYTES_MAX} bytes`);
-  const stream = new JsonStream();
+  const { memory } = context;
+  const stream = new JsonStream(Math.min(memory.valuesMax, VALUES_MAX));
+  let recordsBytes = 0;
   const records: ProducedRecord[] = [];
   for (let at = 0; at < lines.length; at += CHUNK_SIZE_BYTES) {
+    // Room for what the densest chunk adds.
+    await memory.reserve(
+      'records',
+      recordsBytes + CHUNK_FACTOR * Math.min(CHUNK_SIZE_BYTES, lines.length - at),
+    );
     for (const item of stream.add(
       lines.subarray(at, at + CHUNK_SIZE_BYTES),
       at + CHUNK_SIZE_BYTES >= lines.length,
@@ -105,6 +116,7 @@ async function uploadedRecords(lines: Buffer, context: Context): Promise<Produce
       }
       if ((records.at(-1)!.headers?.length ?? 0) > HEADERS_MAX)
         throw invalid(`line ${item.line}: there are more than ${HEADERS_MAX} headers`);
+      recordsBytes += RECORD_BYTES + VALUE_BYTES * (records.at(-1)!.headers?.length ?? 0);
     }
     await context.pause();
   }
@@ -115,7 +127,7 @@ async function uploadedRecords(lines: Buffer, context: Context): Promise<Produce
 /** A record that is too long for a command line is taken from a file, as an upload is. */
 function produceCommand(topic: string, typed: ProducedRecord | null, context: Context): string {
   const command = commandLine('produce', [topic], ['--json', ...connectionOptions(context)]);
-  if (typed === null) return `${command} < FILE`;
+  if (typed === null || dataSizeOf(typed) > COMMAND_LENGTH_MAX) return `${command} < FILE`;
   const line = JSON.stringify({
     partition: typed.partition ?? undefined,
     ...bytesJson('key', typed.key ?? null),

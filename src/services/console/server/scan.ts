@@ -15,9 +15,11 @@ import {
 import { partitionName } from '../../../client/admin/offsets';
 import { type Batch, fetchClassified } from '../../../client/consume/fetch-batches';
 import { check } from '../../../client/errors';
+import { chargedCodecs } from '../../../http/charged-codecs';
+import { RejectedRequestError } from '../../../http/errors';
+import { VALUE_BYTES } from '../../../http/memory';
 import type { Context } from './context';
 import { ConsoleError } from './errors';
-import { LARGE_BATCH_SIZE_BYTES } from './large-batches';
 import { outcomesIn } from './outcomes';
 import { leaderOf, type Range } from './ranges';
 import { StoredRecord } from './stored-record';
@@ -26,6 +28,7 @@ const FETCH_SIZE_BYTES = 512 * 1024;
 const DECOMPRESSED_SIZE_BYTES_MAX = 64 * 1024 * 1024;
 /** Of one batch at a time; a batch with more is walked again for the rest. */
 const HELD_RECORDS_MAX = 20_000;
+const UNCHARGED_RECORDS_MAX = 100;
 const WALKED_BYTES_PER_CLOCK_CHECK = 32 * 1024;
 const TESTED_BYTES_PER_CLOCK_CHECK = 2048;
 
@@ -67,7 +70,11 @@ export async function* scan(
   while (range.startOffset < range.endOffset && !isExhausted()) {
     if (isLent && previous !== undefined) context.buffers.recycle(previous.bytes);
     const from = isBackward ? Math.max(range.startOffset, range.endOffset - span) : range.startOffset;
-    const { batches, logStartOffset } = await fetchRange(context, range, from, sizeBytes);
+    previous = undefined;
+    context.memory.release('fetch', 'batch', 'members');
+    const { batches, logStartOffset } = await context.memory.retrying(() =>
+      fetchRange(context, range, from, sizeBytes),
+    );
     previous = batches[0];
     await context.pause();
     if (logStartOffset > from) {
@@ -109,8 +116,15 @@ async function* scanBatch(
   const isShown = showHidden || kind === 'record' || kind === 'open';
   if (!isShown) meter.hidden += count;
   else meter.records += Math.min(count, bytes.readInt32BE(HEADER_SIZE_BYTES - 4));
-  const plain = isShown && compressionOf(bytes, 0) !== 0 ? await decompressed(context, bytes, range) : null;
+  const plain =
+    isShown && compressionOf(bytes, 0) !== 0
+      ? await context.memory.retrying(() => decompressed(context, bytes, range))
+      : null;
   meter.bytes += plain?.length ?? bytes.length;
+  const heldMax = Math.min(HELD_RECORDS_MAX, 2 * Math.floor(context.memory.valuesMax / 32));
+  const heldCount = Math.min(count, heldMax);
+  if (isShown && heldCount > UNCHARGED_RECORDS_MAX)
+    await context.memory.reserve('members', heldCount * VALUE_BYTES);
   for (let isPartial = isShown; isPartial; ) {
     const isCandidate = prefilter === undefined ? () => true : prefilter(plain ?? bytes);
     if (isCandidate === null) break;
@@ -132,10 +146,10 @@ async function* scanBatch(
         testedBytes = 0;
         if (context.isSliceOver()) await context.pause();
       }
-      if (!isHeld || held.push(record) < HELD_RECORDS_MAX) continue;
+      if (!isHeld || held.push(record) < heldMax) continue;
       isPartial = true;
       if (!isBackward) break;
-      held = held.slice(HELD_RECORDS_MAX / 2);
+      held = held.slice(heldMax / 2);
     }
     for (const record of isBackward ? held.reverse() : held) {
       if (isBackward) range.endOffset = record.offset;
@@ -172,7 +186,9 @@ function nextCandidate(walk: Walk): 'found' | 'check' | 'end' {
 
 /** A large batch is decompressed on another thread. */
 async function decompressed(context: Context, batch: Buffer, range: Range): Promise<Buffer> {
-  const { codecs } = context.broker.services.host;
+  const { memory } = context;
+  const codecs = chargedCodecs(context.broker.services.host.codecs, memory);
+  memory.charge('batch', codecs.hereSizeBytesMax);
   try {
     const cursor = new RecordCursor();
     cursor.open(batch, 0, Number.POSITIVE_INFINITY, codecs.hereSizeBytesMax);
@@ -180,22 +196,16 @@ async function decompressed(context: Context, batch: Buffer, range: Range): Prom
   } catch {
     // The thread reports the error again if it is not about the size.
   }
-  const upTo = (sizeBytesMax: number): Promise<Buffer | Error> =>
-    new Promise((resolve) =>
-      codecs.decompress(
-        compressionOf(batch, 0) as CompressionCode,
-        // The thread takes this copy over.
-        Buffer.from(new Uint8Array(batch.subarray(HEADER_SIZE_BYTES)).buffer),
-        sizeBytesMax,
-        (error, bytes) => resolve(error ?? bytes),
-      ),
-    );
-  // The size is unknown until the batch is decompressed.
-  const small = await upTo(LARGE_BATCH_SIZE_BYTES);
-  if (Buffer.isBuffer(small)) return small;
-  context.reserveLargeBatch();
-  const large = await upTo(DECOMPRESSED_SIZE_BYTES_MAX);
+  const large = await new Promise<Buffer | Error>((resolve) =>
+    codecs.decompress(
+      compressionOf(batch, 0) as CompressionCode,
+      batch.subarray(HEADER_SIZE_BYTES),
+      Math.min(DECOMPRESSED_SIZE_BYTES_MAX, memory.batchSizeBytesMax),
+      (error, bytes) => resolve(error ?? bytes),
+    ),
+  );
   if (Buffer.isBuffer(large)) return large;
+  if (large instanceof RejectedRequestError) throw large;
   const offsets = `offsets ${baseOffsetOf(batch, 0)} to ${nextOffsetOf(batch, 0) - 1}`;
   throw new ConsoleError(
     'invalid',
@@ -219,7 +229,7 @@ async function fetchRange(
     throw new ConsoleError('busy', `${about}: the quota of ${context.principal} is used up`);
   const { batches, errorCode, logStartOffset, records } = data;
   if (logStartOffset <= fetchOffset) check(errorCode, about);
-  if (records.length > LARGE_BATCH_SIZE_BYTES) context.reserveLargeBatch();
+  context.memory.charge('fetch', records.length + batches.length * VALUE_BYTES);
   if (!batches.some(({ kind }) => kind === 'open')) return { batches, logStartOffset };
   // A transaction that has ended behind an open one may have its marker beyond this response.
   const outcomeOf = await outcomesIn(

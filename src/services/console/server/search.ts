@@ -2,6 +2,7 @@
 
 import { baseOffsetOf, recordCountOf } from '../../../../protocol/batch';
 import { partitionOf } from '../../../client/produce/partitioner';
+import { heapBytesOf } from '../../../http/json';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Operation } from '../../../security/authorizer/actions';
 import { counted } from '../../../text/counted';
@@ -240,6 +241,7 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
   });
   yield { ...line(), ...search.firstLine };
   let turnStart = 0;
+  let rowsBytes = 0;
   let progressMs = monotonic.nowMs() + PROGRESS_INTERVAL_MS;
   const isExhausted = (): boolean =>
     meter.bytes >= turnStart + TURN_BYTES || (meter.bytes > turnStart && monotonic.nowMs() >= progressMs);
@@ -261,7 +263,10 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
       for await (const record of scan(context, range, options, meter)) {
         const match = filter.matches(record);
         if (match === true || (match !== false && (await match))) {
+          if (rows.length === 0) rowsBytes = 0;
           rows.push(await search.row(record));
+          rowsBytes += heapBytesOf(rows.at(-1));
+          await context.memory.reserve('records', rowsBytes);
           if (--left > leftAfterTurn) continue;
           // The next turn counts the rest of this batch again.
           const rest = record.offset - Math.max(baseOffsetOf(record.batch, 0), range.startOffset);

@@ -8,6 +8,8 @@ export const HEADERS_MAX = 10_000;
 /** The most of one record that is turned into text at once: the names of its headers, or a line of a download. */
 export const TEXT_SIZE_BYTES_MAX = 4 * 1024 * 1024;
 
+const CACHED_HEADERS_MAX = 8;
+
 export class StoredRecord implements PlainRecord {
   readonly topic: string;
   readonly partition: number;
@@ -69,12 +71,16 @@ export class StoredRecord implements PlainRecord {
 
   /** The first `HEADERS_MAX`, or as many as have `TEXT_SIZE_BYTES_MAX` of names. */
   get headers(): PlainRecord['headers'] {
-    this.#headers ??= headersOf({
-      bytes: this.#bytes,
-      headersAt: this.#headersAt,
-      headerCount: this.#decodedHeaderCount(),
-    } as RecordCursor);
-    return this.#headers;
+    const headers =
+      this.#headers ??
+      headersOf({
+        bytes: this.#bytes,
+        headersAt: this.#headersAt,
+        headerCount: this.#decodedHeaderCount(),
+      } as RecordCursor);
+    // A scan holds thousands of records, and a header of two bytes becomes an object.
+    if (this.headerCount <= CACHED_HEADERS_MAX) this.#headers = headers;
+    return headers;
   }
 
   #decodedHeaderCount(): number {

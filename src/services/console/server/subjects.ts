@@ -1,4 +1,6 @@
 /** The subjects of the schema registry, with the permissions that its own port applies. */
+
+import { measureJson } from '../../../text/json-size';
 import { configInScope } from '../../registry/state/scopes';
 import type { Calls, SubjectDetail } from './api';
 import type { Context } from './context';
@@ -57,13 +59,20 @@ export async function describeSubject(input: Input, context: Context): Promise<S
   if (!access.may('read', subject))
     throw new ConsoleError('forbidden', `${context.principal} may not read subject ${subject}`);
   const versions: SubjectDetail['versions'] = [];
+  let length = 0;
   for (const { schema: stored, version } of versionsOf(subject)) {
     const { id, references, schema, schemaType: type } = stored;
+    const { depth, values } = measureJson(Buffer.from(schema));
+    const indentedLength = schema.length + values * (4 * Math.min(depth, INDENT_DEPTH_MAX) + 3);
+    const isIndented = type !== 'PROTOBUF' && length + indentedLength <= context.memory.textLengthMax;
+    // Other texts are the registry's own strings, and need no memory.
+    if (isIndented) length += indentedLength;
+    await context.memory.reserve('text', 2 * length);
     versions.push({
       version,
       id,
       type,
-      schema: type === 'PROTOBUF' ? schema : indented(schema),
+      schema: isIndented ? indented(schema) : schema,
       references: [...references],
     });
     if (context.isSliceOver()) await context.pause();

@@ -1,4 +1,4 @@
-/** The registry's API as values: a listener authenticates, reads the body and sends the response. */
+/** The registry's API as values: a listener authenticates, reads the body on demand and sends the response. */
 import type { ApiRequest, ApiResponse } from '../routing/messages';
 
 export type { ApiRequest, ApiResponse };

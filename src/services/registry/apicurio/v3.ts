@@ -1,7 +1,7 @@
 /** The calls that Apicurio's serializers and converters make to `/apis/registry/v3`. */
 import { version } from '../../../version';
 import { readBody, readText } from '../routing/body';
-import { type Call, type Route, route } from '../routing/call';
+import { type Call, forbidden, type Route, route } from '../routing/call';
 import { subjectNotFound } from '../state/errors';
 import { readString, requireObject, requireString } from '../state/fields';
 import type { StoredSchema, SubjectVersion } from '../state/types';
@@ -26,7 +26,9 @@ function metadataOf(artifact: artifacts.Artifact, found: SubjectVersion) {
 }
 
 async function createArtifact(call: Call): Promise<unknown> {
-  const body = await readBody(call);
+  // The subject is named in the body.
+  const isDenied = call.access.mayAny?.('register') === false;
+  const body = await readBody(call, isDenied ? forbidden(call.access, 'register', 'any subject') : null);
   const artifact = artifacts.artifactOf(
     call,
     'register',

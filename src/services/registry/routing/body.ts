@@ -9,7 +9,12 @@ const INLINE_SIZE_BYTES_MAX = 192 * 1024;
 /** The schema in a larger body is parsed in another turn of the event loop. */
 const SAME_TURN_SIZE_BYTES_MAX = 16 * 1024;
 
-async function decode({ registry, request: { body } }: Call, isJson: boolean): Promise<unknown> {
+async function decode(
+  { registry, request }: Call,
+  isJson: boolean,
+  denial: Error | null = null,
+): Promise<unknown> {
+  const body = await request.body(denial);
   if (body.length <= INLINE_SIZE_BYTES_MAX) {
     const value = decodeBody({ body, isJson });
     if (body.length > SAME_TURN_SIZE_BYTES_MAX) await registry.loader.nextTurn();
@@ -25,8 +30,8 @@ async function decode({ registry, request: { body } }: Call, isJson: boolean): P
 
 export const readText = (call: Call): Promise<string> => decode(call, false) as Promise<string>;
 
-export async function readBody(call: Call): Promise<JsonFields> {
-  const value = await decode(call, true);
+export async function readBody(call: Call, denial: Error | null = null): Promise<JsonFields> {
+  const value = await decode(call, true, denial);
   if (value === null) throw new RegistryError(RegistryErrorCode.INVALID_REQUEST, 'The request needs a body');
   return requireObject(value, 'The request body');
 }

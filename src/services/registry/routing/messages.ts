@@ -7,7 +7,8 @@ export interface ApiRequest {
   readonly target: string;
   /** With lower-case names, as in Node's `IncomingMessage`. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
-  readonly body: Buffer;
+  /** Handlers call it after they have checked their permissions. See `body` in http/api.ts. */
+  body(denial: Error | null): Promise<Buffer>;
   readonly access: RegistryAccess;
 }
 

@@ -3,6 +3,7 @@
 import type { Api, ApiRequest, ApiResponse } from '../../../http/api';
 import { mediaTypeOf, negotiate } from '../../../http/media-types';
 import { RouteTable, splitTarget } from '../../../http/route-table';
+import { Shares } from '../../../http/shares';
 import { SchemaLoader } from '../../../schema/formats/loader';
 import type { Caller } from '../../../security/principal';
 import { ClientPool } from '../client-pool';
@@ -27,6 +28,7 @@ import { topicRoutes } from '../v3/topics';
 
 export interface RestClient {
   readonly caller: Caller;
+  readonly isRevoked?: (() => Promise<boolean>) | undefined;
   /** Replaces the context's scheme and advertised URL, for an API that has several listeners. */
   readonly listener?: { readonly scheme: string; readonly advertisedUrl: string | null };
 }
@@ -61,7 +63,7 @@ export function createRestApi(context: RestContext): RestApi {
     ...(isV3Enabled ? v3Routes : []),
   ]);
   const turns = new Turns();
-  const pages = { context, turns, heldLength: 0 };
+  const pages = { context, turns };
   const services: RestServices = {
     pages,
     turns,
@@ -70,6 +72,7 @@ export function createRestApi(context: RestContext): RestApi {
     clients: new ClientPool(context),
     consumers: new Consumers(context, pages),
     readers: new Set(),
+    readerShares: new Shares(() => context.settings.consumersMax),
   };
   return {
     handle: (request, client) =>
@@ -89,7 +92,7 @@ async function dispatch(
   table: RouteTable<RestRoute>,
   services: RestServices,
   request: ApiRequest,
-  { caller, listener }: RestClient,
+  { caller, isRevoked, listener }: RestClient,
 ): Promise<ApiResponse> {
   const { path, query } = splitTarget(request.target);
   const match = table.match(request.method, path);
@@ -126,6 +129,11 @@ async function dispatch(
     ...services,
     request,
     caller,
+    permissions: context.permissionsOf(caller),
+    async checkCredentials() {
+      if (await isRevoked?.())
+        throw new RestError(RestErrorCode.UNAUTHENTICATED, 'The credentials are no longer valid');
+    },
     params,
     queryText: query,
     query: queryFields(query),

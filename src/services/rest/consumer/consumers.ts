@@ -3,7 +3,8 @@
  * principal that created it.
  */
 import { randomOctets } from '../../../client/random';
-import type { Caller } from '../../../security/principal';
+import { Shares } from '../../../http/shares';
+import { type Caller, principalText } from '../../../security/principal';
 import type { RestContext } from '../context';
 import { RestError, RestErrorCode, restErrorOf } from '../errors';
 import {
@@ -14,6 +15,7 @@ import {
   type InstanceResponse,
   isOperation,
   JOIN_WAIT_MS,
+  type Requester,
 } from './instance';
 import { type PageResources, READ_TIMEOUT_MS_MAX } from './page';
 
@@ -29,6 +31,8 @@ type PeerResponse =
   | { readonly kind: 'done'; readonly hasText: boolean; readonly contentType: string | undefined };
 
 const FIND_TIMEOUT_MS = 5_000;
+/** The memory of a subscription or assignment, for each byte of its JSON. */
+const STATE_FACTOR = 8;
 const KNOWN_OWNERS_MAX = 1_024;
 
 const toMessage = (head: PeerRequest | PeerResponse, body: Buffer | string = ''): Buffer =>
@@ -44,6 +48,9 @@ export const instanceKey = ({ principal }: Caller, group: string, name: string):
 
 interface Entry {
   readonly instance: Instance;
+  readonly principal: string;
+  /** For its largest subscription or assignment. */
+  stateBytes: number;
   readonly timer: NodeJS.Timeout;
   /** The ids of forwarded requests whose clients are still waiting. */
   readonly forwarded: Set<string>;
@@ -52,6 +59,8 @@ interface Entry {
 export class Consumers {
   readonly #context: RestContext;
   readonly #entries = new Map<string, Entry>();
+  readonly #instances = new Shares(() => this.#context.settings.consumersMax);
+  readonly #stateBytes = new Shares(() => this.#context.memory.sharedBytesMax);
   readonly #closing = new Set<Promise<void>>();
   /** Node ids by instance key; oldest first. */
   readonly #owners = new Map<string, number>();
@@ -81,7 +90,8 @@ export class Consumers {
     );
     if (this.#isClosed) throw new RestError(RestErrorCode.UNAVAILABLE, 'The server is shutting down');
     if (this.#entries.has(key)) throw exists;
-    if (this.#entries.size >= consumersMax) {
+    const principal = principalText(caller.principal);
+    if (!this.#instances.maybeTake(principal)) {
       const message = `There are already ${consumersMax} consumer instances (rest.consumers.max); delete unused ones`;
       throw new RestError(RestErrorCode.TOO_MANY_REQUESTS, message);
     }
@@ -90,7 +100,7 @@ export class Consumers {
     // Clients often vanish without deleting their instances. Each request restarts the timer when it ends.
     const timer = setTimeout(expire, instanceTimeoutMs).unref();
     // Added first, so that two brokers cannot both succeed.
-    this.#entries.set(key, { instance, timer, forwarded: new Set() });
+    this.#entries.set(key, { instance, principal, stateBytes: 0, timer, forwarded: new Set() });
     if (isNameUnique || (await this.#findOwner(key).catch(() => null)) === null) return;
     await this.#delete(key);
     throw exists;
@@ -102,9 +112,16 @@ export class Consumers {
     request: InstanceRequest,
     body: Buffer,
     signal: AbortSignal,
+    requester: Requester,
   ): Promise<InstanceResponse> {
     if (this.#entries.has(key))
-      return this.#runHere(key, { ...request, body, isForwarded: false, isCancelled: () => signal.aborted });
+      return this.#runHere(key, {
+        ...request,
+        ...requester,
+        body,
+        isForwarded: false,
+        isCancelled: () => signal.aborted,
+      });
     const known = this.#owners.get(key);
     let response = known === undefined ? null : await this.#forward(known, key, request, body, signal);
     if (response === null) {
@@ -127,6 +144,8 @@ export class Consumers {
   async #runHere(key: string, input: InstanceInput): Promise<InstanceResponse> {
     const entry = this.#entries.get(key)!;
     if (input.operation === 'delete') return this.#delete(key).then(() => ({ text: null }));
+    if (input.operation === 'assign' || input.operation === 'subscribe')
+      this.#growState(entry, STATE_FACTOR * input.body.length);
     try {
       return await entry.instance.run(input.operation, input);
     } finally {
@@ -134,10 +153,21 @@ export class Consumers {
     }
   }
 
+  #growState(entry: Entry, bytes: number): void {
+    if (bytes <= entry.stateBytes) return;
+    if (!this.#stateBytes.maybeTake(entry.principal, bytes - entry.stateBytes)) {
+      const message = `The subscriptions and assignments of all instances exceed the limit of ${this.#stateBytes.limit()} bytes of memory; delete unused instances`;
+      throw new RestError(RestErrorCode.TOO_MANY_REQUESTS, message);
+    }
+    entry.stateBytes = bytes;
+  }
+
   async #delete(key: string): Promise<void> {
     const entry = this.#entries.get(key);
     if (entry === undefined) return;
     this.#entries.delete(key);
+    this.#instances.release(entry.principal);
+    this.#stateBytes.release(entry.principal, entry.stateBytes);
     clearTimeout(entry.timer);
     const closing = entry.instance.consumer.close();
     this.#closing.add(closing);
@@ -231,12 +261,22 @@ export class Consumers {
         'The broker that has the instance runs an older version',
       );
     forwarded.add(id);
+    const memory = this.#context.memory.open(this.#entries.get(key)!.principal);
     try {
-      const input = { ...request, body, isForwarded: true, isCancelled: () => !forwarded.has(id) };
+      // The broker that has received the request checks its credentials.
+      const requester = { memory, checkCredentials: async () => {} };
+      const input = {
+        ...request,
+        ...requester,
+        body,
+        isForwarded: true,
+        isCancelled: () => !forwarded.has(id),
+      };
       const { contentType, text } = await this.#runHere(key, input);
       return toMessage({ kind: 'done', hasText: text !== null, contentType }, text ?? '');
     } finally {
       forwarded.delete(id);
+      memory.close();
     }
   }
 }

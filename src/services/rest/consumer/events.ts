@@ -12,9 +12,11 @@ export const KEEP_ALIVE_MS = 10_000;
  * @param next  Returns the next events; empty if there were none for a while.
  */
 export function eventStream(signal: AbortSignal, first: string, next: () => Promise<string>): ApiResponse {
+  // Taken out of a list, so that the first page does not stay in memory for as long as the stream lasts.
+  const pending = [first];
   async function* events(): AsyncGenerator<string> {
     try {
-      yield first || ':\n\n';
+      yield pending.pop() || ':\n\n';
       while (!signal.aborted) yield (await next()) || ':\n\n';
     } catch (error) {
       yield `event: error\ndata: ${JSON.stringify(restErrorOf(error))}\n\n`;

@@ -3,10 +3,12 @@
 import { comparePartitions, partitionKey, type TopicPartition } from '../../../client/admin/offsets';
 import { ManagedConsumer, type PartitionOffset } from '../../../client/consume/managed-consumer';
 import { negotiate } from '../../../http/media-types';
+import type { MemoryAccount } from '../../../http/memory';
 import type { Caller } from '../../../security/principal';
 import { compileJavaPattern, type Pattern } from '../../../text/regex/re2';
 import { newClient } from '../client-pool';
 import type { RestContext, RestSettings } from '../context';
+import { readDenial } from '../denials';
 import { badRequest, RestError, RestErrorCode } from '../errors';
 import {
   choiceOf,
@@ -18,15 +20,7 @@ import {
   recordCountMaxOf,
   requiredBody,
 } from '../fields';
-import {
-  FORMATS,
-  type Format,
-  JSON_TYPE,
-  mediaTypeFor,
-  RecordPrinter,
-  V2_FORMATS,
-  V2_JSON,
-} from '../formats';
+import { FORMATS, type Format, JSON_TYPE, mediaTypeFor, V2_FORMATS, V2_JSON } from '../formats';
 import { KEEP_ALIVE_MS } from './events';
 import {
   ISOLATION_LEVELS,
@@ -45,9 +39,18 @@ export interface InstanceRequest {
   readonly operation: Operation | 'delete';
   readonly query: string;
   readonly accept: string;
+  /** Absent in a request from a broker of an older version. */
+  readonly clientAddress?: string;
 }
 
-export interface InstanceInput extends InstanceRequest {
+/** The part of a request that stays on its broker. */
+export interface Requester {
+  readonly memory: MemoryAccount;
+  /** @throws RestError */
+  checkCredentials(): Promise<void>;
+}
+
+export interface InstanceInput extends InstanceRequest, Requester {
   readonly body: Buffer;
   readonly isForwarded: boolean;
   isCancelled(): boolean;
@@ -114,8 +117,8 @@ export class Instance {
   constructor(
     private readonly context: RestContext,
     private readonly resources: PageResources,
-    private readonly caller: Caller,
-    group: string,
+    readonly caller: Caller,
+    readonly group: string,
     readonly config: InstanceConfig,
   ) {
     const { isAutoCommit, metadataAgeMsMax, offsetReset } = config;
@@ -133,6 +136,16 @@ export class Instance {
       return (await operations[operation](this, input)) ?? { text: null };
     } finally {
       this.requestCount--;
+    }
+  }
+
+  /** The brokers see the address that created the instance, so they cannot apply the host ACLs of another one. */
+  checkAddress({ clientAddress }: InstanceInput, type: 'group' | 'topic', names: readonly string[]): void {
+    if (clientAddress === undefined || clientAddress === this.caller.clientAddress) return;
+    const permissions = this.context.permissionsOf({ ...this.caller, clientAddress });
+    for (const name of new Set(names)) {
+      const denial = readDenial(permissions, type, name);
+      if (denial !== null) throw denial;
     }
   }
 
@@ -162,7 +175,9 @@ export class Instance {
     const { readSizeBytesMax } = context.settings;
     const options = {
       resources: this.resources,
-      printer: new RecordPrinter(shape, () => context.schemasFor(this.caller), context.runTask),
+      memory: input.memory,
+      caller: this.caller,
+      shape,
       isolation: config.isolation,
       sizeBytesMin: config.sizeBytesMin,
       sizeBytesMax: positive(query, 'max_bytes') ?? readSizeBytesMax,
@@ -178,9 +193,15 @@ export class Instance {
       if (snapshot === null) break;
       deadlineMs = Math.min(deadlineMs + performance.now() - startMs, lastDeadlineMs);
       const isCancelled = (): boolean => snapshot.isStale() || input.isCancelled();
+      this.checkAddress(
+        input,
+        'topic',
+        snapshot.positions.map(({ topic }) => topic),
+      );
       const from = rotated(snapshot.positions, this.#readCount++);
       try {
         const page = await readPage(consumer.fetcher, from, { ...options, deadlineMs, isCancelled });
+        await input.checkCredentials();
         if (!isCancelled()) {
           consumer.advance(page.positions);
           return page.records;
@@ -274,10 +295,17 @@ const operations = {
     return consumer.seek(offsetsOf(body) ?? [], times ?? []);
   },
 
-  async commit({ consumer }: Instance, input: InstanceInput) {
+  async commit(instance: Instance, input: InstanceInput) {
+    const { consumer, group } = instance;
     const body = optionalBody(input.body, ['offsets']);
     // The client names the last record that it has processed.
     const offsets = body && offsetsOf(body)?.map((one) => ({ ...one, offset: one.offset + 1 }));
+    instance.checkAddress(input, 'group', [group]);
+    instance.checkAddress(
+      input,
+      'topic',
+      (offsets ?? consumer.assignment).map(({ topic }) => topic),
+    );
     await consumer.commit(offsets ?? null);
     return json([]);
   },

@@ -5,22 +5,27 @@ import type { Cluster } from '../../../client/cluster';
 import { pause } from '../../../client/cluster';
 import type { PartitionOffset } from '../../../client/consume/managed-consumer';
 import { Reader, type ReaderOptions, type ReadLimits, type ReadRecord } from '../../../client/consume/reader';
+import { dataSizeOf } from '../../../client/produce/record-json';
+import { chargedCodecs } from '../../../http/charged-codecs';
+import { type MemoryAccount, RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
+import type { Caller } from '../../../security/principal';
 import type { RestContext } from '../context';
 import { RestError, RestErrorCode } from '../errors';
-import type { RecordPrinter } from '../formats';
+import { RecordPrinter, type RecordShape } from '../formats';
 import { Pacer, type Turns } from '../pacer';
 
 /** What the reads of one API share. */
 export interface PageResources {
-  readonly context: Pick<RestContext, 'codecs' | 'settings'>;
+  readonly context: Pick<RestContext, 'codecs' | 'runTask' | 'schemasFor'>;
   readonly turns: Turns;
-  /** Of the printed records of all pages that are not complete yet. */
-  heldLength: number;
 }
 
 export interface PageOptions {
   readonly resources: PageResources;
-  readonly printer: RecordPrinter;
+  /** Holds the page until the next read or the end of the request. */
+  readonly memory: MemoryAccount;
+  readonly caller: Caller;
+  readonly shape: RecordShape;
   readonly isolation: ReaderOptions['isolation'];
   /** On the clock of `performance.now`. */
   readonly deadlineMs: number;
@@ -67,16 +72,47 @@ export async function readPage(
   from: readonly PartitionOffset[],
   options: PageOptions,
 ): Promise<Page> {
+  const { memory } = options;
+  memory.release('text');
+  try {
+    return await memory.retrying(() => collect(cluster, from, options));
+  } finally {
+    memory.release(...FETCHED);
+  }
+}
+
+const FETCHED = ['fetch', 'batch', 'records'] as const;
+
+/** Records of a large batch are views of it, and it is charged by itself. */
+function bytesOf(records: readonly ReadRecord[]): number {
+  const dataBytes = records.reduce((sum, record) => sum + dataSizeOf(record), 0);
+  const objectBytes = records.reduce(
+    (sum, { headers }) => sum + RECORD_BYTES + VALUE_BYTES * headers.length,
+    0,
+  );
+  return Math.min(dataBytes, FETCH_SIZE_BYTES_MAX) + objectBytes;
+}
+
+async function collect(
+  cluster: Cluster,
+  from: readonly PartitionOffset[],
+  options: PageOptions,
+): Promise<Page> {
+  const { memory } = options;
   const page = new PageBuilder(from, options);
   const reader = new Reader(
     cluster,
     from.map((position) => ({ ...position, endOffset: null })),
     {
       isolation: options.isolation,
-      limits: READ_LIMITS,
-      codecs: options.resources.context.codecs,
+      limits: {
+        ...READ_LIMITS,
+        batchSizeBytesMax: Math.min(READ_LIMITS.batchSizeBytesMax, memory.batchSizeBytesMax),
+      },
+      codecs: chargedCodecs(options.resources.context.codecs, memory),
+      onFetched: (sizeBytes) => memory.charge('fetch', sizeBytes),
       waitMs: 0,
-      sizeBytesMax: Math.min(options.sizeBytesMax, FETCH_SIZE_BYTES_MAX),
+      sizeBytesMax: Math.min(options.sizeBytesMax, FETCH_SIZE_BYTES_MAX, Math.floor(memory.bytesMax / 64)),
     },
   );
   let { deadlineMs } = options;
@@ -88,15 +124,16 @@ export async function readPage(
       const waitMs = hasEnough ? 0 : Math.min(remainingMs, FETCH_WAIT_MS_MAX);
       if (from.length === 0) await pause(waitMs);
       const records = await reader.poll(waitMs);
+      if (records.length === 0) memory.release(...FETCHED);
+      memory.charge('records', bytesOf(records));
       if (options.isCancelled() || !(await page.maybeAddAll(records))) break;
       // The reader also passes transaction markers and aborted records.
       for (const position of reader.positions) page.moveTo(position);
+      if (memory.isContended && page.records.length > 0) break;
       if (remainingMs === 0 || (hasEnough && records.length === 0)) break;
     }
   } catch (error) {
     if (page.records.length === 0) throw error;
-  } finally {
-    options.resources.heldLength -= page.length;
   }
   return { records: page.records, positions: [...page.positions.values()] };
 }
@@ -109,12 +146,17 @@ class PageBuilder {
   length = 0;
   /** Its slices include the time that fetching takes. */
   readonly #pacer: Pacer;
+  readonly #printer: RecordPrinter;
 
   constructor(
     from: readonly PartitionOffset[],
     private readonly options: PageOptions,
   ) {
-    this.#pacer = new Pacer(options.resources.turns);
+    const { caller, memory, resources, shape } = options;
+    const { context, turns } = resources;
+    this.#pacer = new Pacer(turns);
+    // For each page, so that a stream follows changes of the caller's permissions.
+    this.#printer = new RecordPrinter(shape, () => context.schemasFor(caller), context.runTask, memory);
     for (const position of from) this.moveTo(position);
   }
 
@@ -124,16 +166,15 @@ class PageBuilder {
 
   /** false: the page is full. */
   async maybeAddAll(records: readonly ReadRecord[]): Promise<boolean> {
-    const { countMax, lengthMax, printer, recordLengthMax, resources, sizeBytesMax } = this.options;
+    const { countMax, lengthMax, recordLengthMax, sizeBytesMax } = this.options;
     for (const record of records) {
       if (this.#pacer.isDue) await this.#pacer.pause();
       const { key, offset, partition, topic, value } = record;
       const isFirst = this.records.length === 0;
       this.sizeBytes += (key?.length ?? 0) + (value?.length ?? 0);
       if (!isFirst && this.sizeBytes > sizeBytesMax) return false;
-      const json = await printer.print(record);
+      const json = await this.#printer.print(record);
       this.length += json.length;
-      resources.heldLength += json.length;
       if (!isFirst && this.length > lengthMax) return false;
       if (json.length > recordLengthMax) {
         const where = `topic ${topic}, partition ${partition}, offset ${offset}`;
@@ -142,11 +183,7 @@ class PageBuilder {
       }
       this.records.push({ json, partition, offset });
       this.moveTo({ topic, partition, offset: offset + 1 });
-      if (
-        this.records.length === countMax ||
-        resources.heldLength > resources.context.settings.readsSizeBytesMax
-      )
-        return false;
+      if (this.records.length === countMax) return false;
     }
     return true;
   }

@@ -1,8 +1,11 @@
 /** What a route of the HTTP API declares and receives. */
 import type { Cluster } from '../../../client/cluster';
 import type { ApiRequest, ApiResponse } from '../../../http/api';
+import { jsonPieces, reserveValues } from '../../../http/json';
 import type { PathParams, RoutePattern } from '../../../http/route-table';
+import type { Shares } from '../../../http/shares';
 import type { SchemaLoader } from '../../../schema/formats/loader';
+import type { Permissions } from '../../../security/authorizer/permissions';
 import type { Caller } from '../../../security/principal';
 import type { ClientPool } from '../client-pool';
 import type { Consumers } from '../consumer/consumers';
@@ -20,11 +23,15 @@ export interface RestServices {
   readonly loader: SchemaLoader;
   /** The reads and event streams without a group that are in progress. */
   readonly readers: Set<Cluster>;
+  readonly readerShares: Shares;
 }
 
 export interface Call extends RestServices {
   readonly request: ApiRequest;
   readonly caller: Caller;
+  readonly permissions: Permissions;
+  /** For streams, which may outlast their user's password or token. @throws RestError */
+  checkCredentials(): Promise<void>;
   readonly params: PathParams;
   /** As sent. */
   readonly queryText: string;
@@ -48,7 +55,11 @@ export interface RestRoute extends RoutePattern {
 /** For bodies without records. */
 const CONTROL_BODY_SIZE_BYTES_MAX = 256 * 1024;
 
-export const controlBody = ({ request }: Call): Promise<Buffer> => request.body(CONTROL_BODY_SIZE_BYTES_MAX);
+export async function controlBody({ request }: Call, denial: Error | null = null): Promise<Buffer> {
+  const body = await request.body(CONTROL_BODY_SIZE_BYTES_MAX, denial);
+  await reserveValues(request.memory, body);
+  return body;
+}
 
 export const responseOf = (status: number, contentType: string, body: ApiResponse['body']): ApiResponse => ({
   status,
@@ -57,7 +68,7 @@ export const responseOf = (status: number, contentType: string, body: ApiRespons
 });
 
 export const respond = ({ accepted }: Call, value: unknown, status = 200): ApiResponse =>
-  responseOf(status, accepted, [JSON.stringify(value)]);
+  responseOf(status, accepted, jsonPieces(value));
 
 export const NO_CONTENT: ApiResponse = Object.freeze({ status: 204, headers: {}, body: [] });
 

@@ -3,6 +3,8 @@ import type { NewRecord } from '../../../../protocol/batch';
 import type { Acknowledgement, BatchingProducer } from '../../../client/produce/batching-producer';
 import { partitionOf } from '../../../client/produce/partitioner';
 import { SMALL_BODY_BYTES } from '../../../http/api-exchange';
+import { VALUE_BYTES } from '../../../http/memory';
+import { writeDenial } from '../denials';
 import { RestError } from '../errors';
 import { Fields, withoutBom } from '../fields';
 import { splitArray } from '../json-split';
@@ -20,8 +22,6 @@ export interface Write {
 /** The response to more records is begun in a turn of its own. */
 const RESULTS_IN_SAME_TURN_MAX = 4_096;
 const RECORDS_MAX = 50_000;
-/** The objects that a record needs until it is acknowledged. */
-const RECORD_OVERHEAD_BYTES = 512;
 
 /**
  * Reads a body whose member `name` lists records. In `rest` that list is empty.
@@ -29,18 +29,20 @@ const RECORD_OVERHEAD_BYTES = 512;
  * @param errorCode  For a missing body.
  */
 export async function readRecordList(
-  { context, request, turns }: Call,
+  { context, params, permissions, request, turns }: Call,
   name: string,
   known: readonly string[],
   errorCode: number,
 ): Promise<{ readonly elements: readonly Buffer[]; readonly rest: Fields }> {
-  const body = await request.body(context.settings.bodySizeBytesMax);
+  const body = await request.body(
+    context.settings.bodySizeBytesMax,
+    writeDenial(permissions, params.topic ?? params.topic_name!),
+  );
   const pacer = new Pacer(turns);
   // Receiving a large body has used up this turn.
   if (body.length > SMALL_BODY_BYTES) await pacer.pause();
-  const { elements, rest } = await splitArray(withoutBom(body), name, RECORDS_MAX, pacer);
-  request.reserve(2 * body.length + RECORD_OVERHEAD_BYTES * elements.length);
-  const value = rest.length === 0 ? null : await parseInTurns(rest, [], pacer);
+  const { elements, rest } = await splitArray(withoutBom(body), name, RECORDS_MAX, pacer, request.memory);
+  const value = rest.length === 0 ? null : await parseInTurns(rest, [], pacer, request.memory);
   if (value === null) throw new RestError(errorCode, 'The request needs a body');
   return { elements, rest: new Fields(value, '', known) };
 }
@@ -89,3 +91,7 @@ export async function writeAll(
   if (writes.length > RESULTS_IN_SAME_TURN_MAX) await pacer.pause();
   return results;
 }
+
+/** What a record needs beyond the memory of its JSON: the objects of its headers, and the defaults of its schema. */
+export const encodedBytesOf = ({ headers = [], key, value }: NewRecord, jsonBytes: number): number =>
+  VALUE_BYTES * headers.length + Math.max((key?.length ?? 0) + (value?.length ?? 0) - jsonBytes, 0);

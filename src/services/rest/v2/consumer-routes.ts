@@ -1,6 +1,7 @@
 /** v2: the routes of consumer instances. */
 
 import type { ApiResponse } from '../../../http/api';
+import { isForeignWithoutOrigin } from '../../../http/security/cors';
 import { instanceKey, uniqueId } from '../consumer/consumers';
 import { EVENT_STREAM, eventStream } from '../consumer/events';
 import {
@@ -9,7 +10,8 @@ import {
   type InstanceResponse,
   instanceConfigOf,
 } from '../consumer/instance';
-import { badRequest } from '../errors';
+import { instanceDenial } from '../denials';
+import { badRequest, RestError, RestErrorCode } from '../errors';
 import { Fields, optionalBody } from '../fields';
 import { JSON_TYPE, mediaTypeFor, V2_FORMATS, V2_JSON } from '../formats';
 import { type Call, controlBody, NO_CONTENT, type RestRoute, respond, responseOf } from '../routing/route';
@@ -39,13 +41,19 @@ function run(
   operation: InstanceRequest['operation'],
   body: Buffer = NO_BODY,
 ): Promise<InstanceResponse> {
-  const { caller, consumers, params, queryText, request } = call;
+  const { caller, checkCredentials, consumers, params, queryText, request } = call;
   const key = instanceKey(caller, params.group!, params.instance!);
   return consumers.run(
     key,
-    { operation, query: queryText, accept: request.headers.accept ?? '' },
+    {
+      operation,
+      query: queryText,
+      accept: request.headers.accept ?? '',
+      clientAddress: caller.clientAddress,
+    },
     body,
     request.signal,
+    { memory: request.memory, checkCredentials },
   );
 }
 
@@ -69,12 +77,20 @@ const route = (
 async function read(call: Call): Promise<ApiResponse> {
   // The records would be consumed without being sent.
   if (call.request.method === 'HEAD') return { status: 405, headers: { allow: 'GET' }, body: [] };
+  if (isForeignWithoutOrigin(call.request.headers))
+    throw new RestError(
+      RestErrorCode.FORBIDDEN,
+      'A link or an element of another web page may not move a consumer',
+    );
   if (call.accepted !== EVENT_STREAM) return responseFor(call, await run(call, 'read'));
   const { text } = await run(call, 'firstEvents');
-  return eventStream(call.request.signal, text ?? '', async () => (await run(call, 'nextEvents')).text ?? '');
+  return eventStream(call.request.signal, text ?? '', async () => {
+    await call.checkCredentials();
+    return (await run(call, 'nextEvents')).text ?? '';
+  });
 }
 
-export const consumerRoutes: readonly RestRoute[] = [
+const routes: readonly RestRoute[] = [
   { method: 'POST', path: '/consumers/:group', consumes, produces, handle: create },
   route('DELETE', '', 'delete'),
   route('POST', '/subscription', 'subscribe'),
@@ -95,3 +111,11 @@ export const consumerRoutes: readonly RestRoute[] = [
     handle: read,
   },
 ];
+
+export const consumerRoutes: readonly RestRoute[] = routes.map((one) => ({
+  ...one,
+  handle(call) {
+    const denial = instanceDenial(call.permissions, call.params.group!);
+    return denial === null ? one.handle(call) : Promise.reject(denial);
+  },
+}));

@@ -19,7 +19,7 @@ import {
 import { parseInTurns } from '../large-json';
 import { Pacer } from '../pacer';
 import { type Call, listPieces, type RestRoute, responseOf } from '../routing/route';
-import { readRecordList, type Write, writeAll } from '../routing/writes';
+import { encodedBytesOf, readRecordList, type Write, writeAll } from '../routing/writes';
 import { resolveSchema } from '../schema-choice';
 import { partitionNotFound } from '../topic-info';
 
@@ -116,15 +116,16 @@ interface Defaults {
 async function encodeAll(
   elements: readonly Buffer[],
   defaults: Defaults,
-  { context: { runTask }, params, turns }: Call,
+  { context: { runTask }, params, request, turns }: Call,
 ): Promise<readonly Write[]> {
   const { format, schemas } = defaults;
   const writes: Write[] = [];
+  let encodedBytes = 0;
   const pacer = new Pacer(turns);
   for (const [index, element] of elements.entries()) {
     if (pacer.isDue) await pacer.pause();
     const fields = new Fields(
-      await parseInTurns(element, DATA_PATHS, pacer),
+      await parseInTurns(element, DATA_PATHS, pacer, request.memory),
       `records[${index}]`,
       RECORD_FIELDS,
     );
@@ -149,6 +150,8 @@ async function encodeAll(
       timestamp,
     };
     writes.push({ record, partition: fields.integer('partition') ?? defaults.partition });
+    encodedBytes += encodedBytesOf(record, element.length);
+    if (encodedBytes > 0) await request.memory.reserve('batch', encodedBytes);
   }
   return writes;
 }

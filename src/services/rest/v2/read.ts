@@ -3,7 +3,8 @@
 import { earliestTimestamp, latestTimestamp } from '../../../client/admin/offsets';
 import type { Cluster } from '../../../client/cluster';
 import { offsetsAt, type PartitionOffset } from '../../../client/consume/managed-consumer';
-import type { ApiResponse } from '../../../http/api';
+import { type ApiResponse, whenEnded } from '../../../http/api';
+import { principalText } from '../../../security/principal';
 import { newClient } from '../client-pool';
 import { EVENT_STREAM, eventStream, KEEP_ALIVE_MS } from '../consumer/events';
 import {
@@ -15,9 +16,10 @@ import {
   readPage,
   rotated,
 } from '../consumer/page';
+import { readDenial } from '../denials';
 import { badRequest, RestError, RestErrorCode } from '../errors';
 import { integerOf, recordCountMaxOf, timestampOf } from '../fields';
-import { FORMATS, JSON_TYPE, mediaTypeFor, RecordPrinter, V2_FORMATS, V2_JSON } from '../formats';
+import { FORMATS, JSON_TYPE, mediaTypeFor, V2_FORMATS, V2_JSON } from '../formats';
 import { type Call, type RestRoute, responseOf } from '../routing/route';
 import { describeTopic, findPartition, partitionNotFound } from '../topic-info';
 
@@ -46,9 +48,11 @@ async function read(call: Call): Promise<ApiResponse> {
   const { signal } = request;
   const options = pageOptionsOf(call);
   const timeoutMs = query.integer('timeout', 0, READ_TIMEOUT_MS_MAX) ?? context.settings.readTimeoutMs;
+  const denial = readDenial(call.permissions, 'topic', call.params.topic!);
+  if (denial !== null) throw denial;
   const cluster = openReader(call);
   const next = (from: readonly PartitionOffset[], waitMs: number): Promise<Page> =>
-    readPage(cluster, from, { ...options(), deadlineMs: performance.now() + waitMs }).catch((error) => {
+    readPage(cluster, from, { ...options, deadlineMs: performance.now() + waitMs }).catch((error) => {
       if (error?.code !== 'OFFSET_OUT_OF_RANGE') throw error;
       throw new RestError(RestErrorCode.KAFKA_BAD_REQUEST, error.message);
     });
@@ -72,6 +76,7 @@ async function read(call: Call): Promise<ApiResponse> {
       describedMs = performance.now();
     }
     const page = await next(positions, waitMs);
+    await call.checkCredentials();
     const events = eventsOf(positions, page);
     positions = rotated(page.positions, 1);
     return events;
@@ -89,7 +94,7 @@ function pageOptionsOf({
   pages,
   query,
   request,
-}: Call): () => Omit<PageOptions, 'deadlineMs'> {
+}: Call): Omit<PageOptions, 'deadlineMs'> {
   const { isolation, readSizeBytesMax } = context.settings;
   const value = query.choice('format', FORMATS) ?? formatAccepted(accepted) ?? 'binary';
   const shape = {
@@ -98,7 +103,10 @@ function pageOptionsOf({
     hasHeaders: true,
     hasTimestamp: true,
   };
-  const fixed = {
+  return {
+    memory: request.memory,
+    caller,
+    shape,
     resources: pages,
     isolation: query.choice('isolation_level', ISOLATION_LEVELS) ?? isolation,
     sizeBytesMin: 0,
@@ -108,28 +116,23 @@ function pageOptionsOf({
     countMax: recordCountMaxOf(query),
     isCancelled: () => request.signal.aborted,
   };
-  // For each read, so that a stream follows changes of the caller's permissions.
-  return () => ({
-    ...fixed,
-    printer: new RecordPrinter(shape, () => context.schemasFor(caller), context.runTask),
-  });
 }
 
 /** Returns a client that lasts as long as the request. */
-function openReader({ caller, context, readers, request }: Call): Cluster {
+function openReader({ caller, context, readerShares, readers, request }: Call): Cluster {
   const { consumersMax } = context.settings;
-  if (readers.size >= consumersMax) {
+  const principal = principalText(caller.principal);
+  if (!readerShares.maybeTake(principal)) {
     const message = `There are already ${consumersMax} reads without a group in progress (rest.consumers.max)`;
     throw new RestError(RestErrorCode.TOO_MANY_REQUESTS, message);
   }
   const cluster = newClient(context, caller);
-  const close = (): void => {
+  readers.add(cluster);
+  whenEnded(request, () => {
+    readerShares.release(principal);
     readers.delete(cluster);
     cluster.destroy();
-  };
-  readers.add(cluster);
-  if (request.signal.aborted) close();
-  else request.signal.addEventListener('abort', close);
+  });
   return cluster;
 }
 

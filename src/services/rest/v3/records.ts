@@ -2,7 +2,10 @@
 
 import type { Acknowledgement } from '../../../client/produce/batching-producer';
 import type { ApiResponse } from '../../../http/api';
+import { SMALL_BODY_BYTES } from '../../../http/api-exchange';
+import { TEXT_FACTOR } from '../../../http/memory';
 import type { RestSchemaVersion } from '../context';
+import { writeDenial } from '../denials';
 import { badRequest, RestError, RestErrorCode, restErrorFor, restErrorOf } from '../errors';
 import { Fields, INT32_MAX } from '../fields';
 import { encode, FORMATS, formatOf, headersOf, JSON_TYPE, type Side, schemaTypeOf } from '../formats';
@@ -10,7 +13,7 @@ import { ObjectStream } from '../json-split';
 import { parseInTurns } from '../large-json';
 import { Pacer } from '../pacer';
 import { type Call, type RestRoute, respond, responseOf } from '../routing/route';
-import { readRecordList, type Write, writeAll } from '../routing/writes';
+import { encodedBytesOf, readRecordList, type Write, writeAll } from '../routing/writes';
 import { resolveSchema, type SchemaChoice, STRATEGIES } from '../schema-choice';
 import { CLUSTER_PATH, checkClusterId } from './resources';
 
@@ -38,13 +41,18 @@ class Window {
   readonly #schemas = new Map<string, Promise<RestSchemaVersion>>();
   readonly #writes: (Encoded | RestError)[] = [];
   readonly #pacer: Pacer;
+  #encodedBytes = 0;
 
   constructor(private readonly call: Call) {
     this.#pacer = new Pacer(call.turns);
   }
 
   async parse(json: Buffer, path: string, known: readonly string[]): Promise<Fields> {
-    return new Fields(await parseInTurns(json, DATA_PATHS, this.#pacer), path, known);
+    return new Fields(
+      await parseInTurns(json, DATA_PATHS, this.#pacer, this.call.request.memory),
+      path,
+      known,
+    );
   }
 
   /** An exception of `parse` is the record's result. */
@@ -58,6 +66,9 @@ class Window {
       const key = await this.#encode(fields, 'key', sizeBytes);
       const value = await this.#encode(fields, 'value', sizeBytes);
       const record = { key: key?.bytes ?? null, value: value?.bytes ?? null, headers, timestamp };
+      const encodedBytes = this.#encodedBytes + encodedBytesOf(record, sizeBytes);
+      if (encodedBytes > 0) await this.call.request.memory.reserve('batch', encodedBytes);
+      this.#encodedBytes = encodedBytes;
       this.#writes.push({ record, partition, info: { key: key?.info, value: value?.info } });
     } catch (error) {
       this.#writes.push(restErrorOf(error));
@@ -144,7 +155,10 @@ const lineOf = (result: object): string =>
 /** The next chunk is read when the client has taken the results of this one. */
 async function* resultLines(call: Call): AsyncGenerator<string> {
   const { context, request } = call;
-  const stream = new ObjectStream(context.settings.bodySizeBytesMax);
+  const { memory } = request;
+  const denial = writeDenial(call.permissions, call.params.topic_name!);
+  const sizeBytesMax = denial === null ? Math.floor(memory.bytesMax / TEXT_FACTOR) : SMALL_BODY_BYTES;
+  const stream = new ObjectStream(Math.min(context.settings.bodySizeBytesMax, sizeBytesMax), denial);
   const objects: Buffer[] = [];
   const flush = async (): Promise<string> => {
     const window = new Window(call);
@@ -154,10 +168,13 @@ async function* resultLines(call: Call): AsyncGenerator<string> {
   };
   try {
     for await (const chunk of request.chunks()) {
+      await call.checkCredentials();
+      await memory.reserve('body', TEXT_FACTOR * (stream.heldBytes + chunk.length));
       for (const object of stream.add(chunk))
         if (objects.push(object) === WINDOW_RECORDS) yield await flush();
       if (objects.length > 0) yield await flush();
-      request.reserve(stream.heldBytes);
+      memory.release('members', 'values', 'batch');
+      if (stream.heldBytes <= chunk.length) memory.release('body');
     }
     stream.end();
   } catch (error) {

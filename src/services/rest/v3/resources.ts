@@ -2,6 +2,7 @@
 
 import type { Cluster, ClusterView } from '../../../client/cluster';
 import type { ApiResponse } from '../../../http/api';
+import { administrationDenial } from '../denials';
 import { notFound, RestErrorCode } from '../errors';
 import { type Fields, requiredBody } from '../fields';
 import { JSON_TYPE } from '../formats';
@@ -31,7 +32,9 @@ export function clusterRoute(
     consumes: hasBody ? [JSON_TYPE] : [],
     produces: [JSON_TYPE],
     async handle(call) {
-      const body = hasBody ? await controlBody(call) : Buffer.alloc(0);
+      const body = hasBody
+        ? await controlBody(call, administrationDenial(call.permissions))
+        : Buffer.alloc(0);
       return call.clients.use(call.caller, async ({ cluster }) =>
         handle({ ...call, cluster, clusterId: await checkClusterId(call, cluster), body }),
       );

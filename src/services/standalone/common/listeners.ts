@@ -2,9 +2,11 @@
 import { hostname } from 'node:os';
 import { addressText } from '../../../../protocol';
 import { listElements } from '../../../config/keys';
+import { nodeMemoryPlan } from '../../../host/node/heap';
 import { ownersFiles } from '../../../host/node/owners-files';
 import type { Api } from '../../../http/api';
 import { type ApiServer, startApiServer } from '../../../http/api-server';
+import { HttpMemory, requestBytesMaxOf } from '../../../http/memory';
 import { Authenticator } from '../../../http/security/authenticator';
 import { corsPolicyOf } from '../../../http/security/cors';
 import {
@@ -13,6 +15,7 @@ import {
   type HttpSecurityOptions,
 } from '../../../http/security/http-security';
 import { everyRight } from '../../../security/authorizer/permissions';
+import { principalText } from '../../../security/principal';
 import type { Logger } from '../../../telemetry/logger';
 import { PasswordFile } from './password-file';
 import { clientCertificatesOf, ServerTls, takeTlsValues } from './server-tls';
@@ -33,7 +36,14 @@ const FAILURE_DELAY_MS = 100;
 const HOSTS_KEY = 'http.allowed.hosts';
 const ORIGINS_KEY = 'access.control.allow.origin';
 
+/** A service has no tables and no logs, so its requests may use more of the process than a broker's. */
+function serviceMemory(): HttpMemory {
+  const { heapBytes, httpBytes } = nodeMemoryPlan();
+  return new HttpMemory(() => requestBytesMaxOf(heapBytes / 4, 2 * httpBytes));
+}
+
 export class Listeners {
+  readonly memory = serviceMemory();
   /** The name under which others reach this process. */
   readonly hostName: string;
   /** After `open`, with the ports that were bound. */
@@ -94,6 +104,8 @@ export class Listeners {
         at,
         api: apiOf(at.scheme),
         logger,
+        memory: () => this.memory,
+        principalOf: ({ caller }) => principalText(caller.principal),
         createServer: (listener) => security.createServer(listener),
       });
       this.#opened.push([server, security]);

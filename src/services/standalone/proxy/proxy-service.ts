@@ -2,6 +2,7 @@
 import { nodeCodecs } from '../../../../protocol/batch';
 import { RegistryClient } from '../../../client/registry/registry-client';
 import { listElements } from '../../../config/keys';
+import { everyRight } from '../../../security/authorizer/permissions';
 import type { Logger } from '../../../telemetry/logger';
 import { openTaskRunner } from '../../in-broker/task-runner';
 import { createRestApi, type RestApi } from '../../rest/api';
@@ -44,6 +45,8 @@ export async function createProxyService(settings: Settings, logger: Logger): Pr
     runTask: tasks.run,
     codecs: nodeCodecs(),
     peers: null,
+    memory: listeners.memory,
+    permissionsOf: () => everyRight,
     nowMs: Date.now,
     onError: (error) => logger.error({ error: (error as Error).stack }, 'Unexpected error in the HTTP API'),
   });
@@ -51,7 +54,7 @@ export async function createProxyService(settings: Settings, logger: Logger): Pr
     // Without an advertised listener, URLs in responses have the request's Host, which the client can certainly reach.
     const advertisedUrl = advertised.find((url) => url.startsWith(`${scheme}:`)) ?? advertised[0] ?? null;
     const listener = { scheme, advertisedUrl };
-    return { ...api, handle: (request, { caller }) => api.handle(request, { caller, listener }) };
+    return { ...api, handle: (request, client) => api.handle(request, { ...client, listener }) };
   };
   return {
     get urls() {

@@ -37,10 +37,9 @@ export function withForwarding<Client>(local: Api<Client>, options: ForwardingOp
     if ('status' in outcome) return outcome;
     // The writer may have died, and its session not expired yet. A second writer is safe: see schemas-log.ts.
     if (!outcome.mayHaveArrived && options.isEligible) {
-      const { headers, method, signal, target } = request;
-      const again = { headers, method, signal, target, body: async () => body };
+      const { headers, memory, method, signal, target } = request;
       return local.handle(
-        { ...again, chunks: () => request.chunks(), reserve: (size) => request.reserve(size) },
+        { headers, memory, method, signal, target, body: async () => body, chunks: () => request.chunks() },
         client,
       );
     }

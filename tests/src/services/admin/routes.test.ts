@@ -40,7 +40,13 @@ async function send({ port }: AdminServer, line: string, body: string | Buffer =
   const headers = { 'content-length': Buffer.byteLength(body), ...sent };
   const outgoing = request({ host: '127.0.0.1', port, method, path, headers, agent: false }).end(body);
   const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
-  const { date: _date, connection: _connection, 'transfer-encoding': _encoding, ...rest } = response.headers;
+  const {
+    date: _date,
+    connection: _connection,
+    'transfer-encoding': _encoding,
+    'content-length': _length,
+    ...rest
+  } = response.headers;
   return { status: response.statusCode, headers: rest, body: await text(response) };
 }
 
@@ -144,17 +150,22 @@ test('a body that is not JSON gets 400', async () => {
   });
 });
 
-const tooLarge = { status: 413, body: json(413, { error: 'more than 134217728 bytes' }).body };
+const tooLarge = {
+  status: 413,
+  body: json(413, {
+    error: "The request body exceeds the limit of 3670016 bytes, which follows from the server's memory",
+  }).body,
+};
 
 test('a Content-Length above the limit of its route gets 413 before the body arrives', async () => {
-  const headers = { ...withToken, 'content-length': 128 * 1024 * 1024 + 1 };
+  const headers = { ...withToken, 'content-length': 3_670_017 };
   expect(await send(full, 'POST /test/time', '{', headers)).toMatchObject(tooLarge);
 });
 
 test('a chunked body above the limit of its route gets 413', async () => {
   const options = { port: full.port, host: '127.0.0.1', method: 'POST', path: '/test/time', agent: false };
   const outgoing = request({ ...options, headers: withToken });
-  outgoing.write(Buffer.alloc(128 * 1024 * 1024 + 1));
+  outgoing.write(Buffer.alloc(3_670_017));
   const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
   expect({ status: response.statusCode, body: await text(response) }).toEqual(tooLarge);
   outgoing.destroy();

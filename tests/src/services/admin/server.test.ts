@@ -1,8 +1,8 @@
 // The admin port over real HTTP.
-import { createServer, request as httpRequest } from 'node:http';
+import { request as httpRequest } from 'node:http';
 import { connect } from 'node:net';
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
-import { type AdminServer, sendPieces, startAdmin } from '../../../../src/services/admin/server';
+import { type AdminServer, startAdmin } from '../../../../src/services/admin/server';
 import { lineLogger } from '../../../support/fixtures';
 
 const optionsWith = (settings = {}) => ({
@@ -61,64 +61,6 @@ test('a port in use is an error with the address', async () => {
     code: 'EADDRINUSE',
     message: `Port in use: cannot listen on 127.0.0.1:${port} (admin)`,
   });
-});
-
-// Each piece is above the stream's high-water mark, but the network takes it at once.
-test('sends one piece per turn of the event loop, even to a fast reader', async () => {
-  let turn = 0;
-  let isOver = false;
-  const count = (): void => {
-    turn++;
-    if (!isOver) setImmediate(count);
-  };
-  setImmediate(count);
-  const turns: number[] = [];
-  const pieces = function* (): Generator<string> {
-    for (let piece = 0; piece < 30; piece++) {
-      turns.push(turn);
-      yield 'x'.repeat(40_000);
-    }
-  };
-  const server = createServer((_request, response) => {
-    void sendPieces(pieces(), response).then(() => response.end());
-  });
-  await new Promise<void>((bound) => server.listen(0, '127.0.0.1', () => bound()));
-  const { port } = server.address() as { readonly port: number };
-  const sizeBytes = await new Promise<number>((done) => {
-    httpRequest({ host: '127.0.0.1', port, agent: false }, (response) => {
-      let sum = 0;
-      response.on('data', (chunk: Buffer) => {
-        sum += chunk.length;
-      });
-      response.on('end', () => done(sum));
-    }).end();
-  });
-  isOver = true;
-  await new Promise((closed) => server.close(closed));
-  expect([sizeBytes, new Set(turns).size]).toEqual([1_200_000, 30]);
-});
-
-test('stops making pieces when the reader disconnects', async () => {
-  let made = 0;
-  const endless = function* (): Generator<string> {
-    for (;;) {
-      made++;
-      yield 'x'.repeat(40_000);
-    }
-  };
-  const server = createServer((_request, response) => {
-    over = sendPieces(endless(), response);
-  });
-  let over: Promise<void> | null = null;
-  await new Promise<void>((bound) => server.listen(0, '127.0.0.1', () => bound()));
-  const { port } = server.address() as { readonly port: number };
-  const socket = connect(port, '127.0.0.1');
-  socket.write('GET / HTTP/1.1\r\nhost: x\r\n\r\n');
-  await new Promise((some) => socket.once('data', some));
-  socket.destroy();
-  await over;
-  expect(made).toBeGreaterThan(0);
-  await new Promise((closed) => server.close(closed));
 });
 
 test('close also closes open connections', async () => {

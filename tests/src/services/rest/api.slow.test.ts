@@ -246,11 +246,16 @@ describe('costly records', () => {
     });
   });
 
-  test('a read ends early while all reads together hold too much', async () => {
-    await produceValues('held', 1, 2, 3);
-    const small = await startRestServer(brokers[0]!, registry, { hasPeers: false, readsSizeBytesMax: 150 });
+  test('a read ends early when its memory is used up', async () => {
+    await produceValues('held', ...[1, 2, 3].map((digit) => String(digit).repeat(100_000)));
+    const small = await startRestServer(brokers[0]!, registry, {
+      hasPeers: false,
+      requestBytesMax: 1_600_000,
+    });
     const values = async () =>
-      valuesOf((await small.call('GET /topics/held/records?format=json&timeout=30000')).records);
+      (await small.call('GET /topics/held/records?format=json&timeout=30000')).records.map(
+        ({ offset }: { offset: number }) => offset + 1,
+      );
     expect([await values(), await values()]).toEqual([
       [1, 2],
       [1, 2],

@@ -1,6 +1,7 @@
 // The parts of the HTTP API that need no broker.
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { HttpMemory } from '../../../../src/http/memory';
 import { nextTurn } from '../../../../src/http/next-turn';
 import { restRoutes } from '../../../../src/services/rest/api';
 import { base64Of, integerOf, parseBody, RawJson, timestampOf } from '../../../../src/services/rest/fields';
@@ -8,6 +9,7 @@ import { ObjectStream, splitArray } from '../../../../src/services/rest/json-spl
 import { parseInTurns } from '../../../../src/services/rest/large-json';
 import { Pacer, Turns } from '../../../../src/services/rest/pacer';
 
+const memory = new HttpMemory(() => 2 ** 29).open('test');
 const turns = new Turns();
 
 interface Operation {
@@ -47,7 +49,7 @@ test.each([
   ['{"a":{"records":[1]},"records2":[1]}', [], '{"a":{"records":[1]},"records2":[1]}'],
   ['{"records":[1,]}', ['1', ''], '{"records":[]}'],
 ])('%s has the records %j', async (body, elements, rest) => {
-  const split = await splitArray(Buffer.from(body), 'records', 3, new Pacer(turns));
+  const split = await splitArray(Buffer.from(body), 'records', 3, new Pacer(turns), memory);
   expect([split.elements.map(String), String(split.rest)]).toEqual([elements, rest]);
 });
 
@@ -55,7 +57,9 @@ test.each([
   ['{"records":[1,2,3,4]}', 'at most 3 records'],
   ['{"records":[1],"records":[2]}', 'occurs twice'],
 ])('%s is rejected: %s', async (body, message) => {
-  await expect(splitArray(Buffer.from(body), 'records', 3, new Pacer(turns))).rejects.toThrow(message);
+  await expect(splitArray(Buffer.from(body), 'records', 3, new Pacer(turns), memory)).rejects.toThrow(
+    message,
+  );
 });
 
 test('a stream gives the same objects wherever it is cut', () => {
@@ -102,7 +106,7 @@ describe('parsing in turns', () => {
   /** `_` stands for white space and `~` for text, each too long to parse at once. */
   const expand = (text: string): Buffer =>
     Buffer.from(text.replaceAll('_', ' '.repeat(17_000)).replaceAll('~', 'x'.repeat(17_000)));
-  const parse = async (text: string) => parseInTurns(expand(text), ['.data'], new Pacer(turns));
+  const parse = async (text: string) => parseInTurns(expand(text), ['.data'], new Pacer(turns), memory);
 
   test.each(['_{_}', '[_]', '{"a:,":[1,"~\\"]",{"b":null}_],_"c" : 1.50}', '{"data":_null}'])(
     '%s gives what the plain parser gives',

@@ -2,6 +2,8 @@
 import { type ClientRequest, createServer, type IncomingMessage, request } from 'node:http';
 import type { RunningBroker } from '../../../../src/broker/broker';
 import { startApiServer } from '../../../../src/http/api-server';
+import { HttpMemory } from '../../../../src/http/memory';
+import { everyRight } from '../../../../src/security/authorizer/permissions';
 import { clientFor } from '../../../../src/services/admin/client';
 import { restPeersOf } from '../../../../src/services/in-broker/rest-peers';
 import { restSchemasOf } from '../../../../src/services/in-broker/rest-schemas';
@@ -24,12 +26,19 @@ export type RestServer = Awaited<ReturnType<typeof startRestServer>>;
 export async function startRestServer(
   broker: RunningBroker,
   registry: Registry,
-  { hasPeers = true, ...settings }: Partial<RestSettings> & { readonly hasPeers?: boolean } = {},
+  {
+    hasPeers = true,
+    requestBytesMax = 2 ** 29,
+    ...settings
+  }: Partial<RestSettings> & { readonly hasPeers?: boolean; readonly requestBytesMax?: number } = {},
 ) {
   const errors: unknown[] = [];
+  const memory = new HttpMemory(() => requestBytesMax);
   const api = createRestApi({
     settings: { ...defaultRestSettings, ...settings },
     scheme: 'http',
+    memory,
+    permissionsOf: () => everyRight,
     clientFor: (caller, options) => clientFor(broker, caller, { ...options, takesTurns: true }),
     schemasFor({ principal }) {
       const may = (_action: string, subject: string | null) =>
@@ -47,6 +56,8 @@ export async function startRestServer(
     at: { host: '127.0.0.1', port: 0 },
     api,
     logger: { error: (fields: unknown) => void errors.push(fields) },
+    memory: () => memory,
+    principalOf: ({ caller }) => caller.principal.name,
     createServer: (listener) =>
       createServer((incoming, response) => {
         const principal = { type: 'User', name: String(incoming.headers.user ?? 'admin') };

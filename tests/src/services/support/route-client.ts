@@ -1,4 +1,5 @@
 /** Sends the requests of route-samples.ts to a broker on this machine. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Agent, request } from 'node:http';
 import type { Broker } from '../../../../src/embedded';
 import { CONSOLE, type Request } from './route-samples';
@@ -111,4 +112,12 @@ export class RouteClient {
   close(): void {
     this.#agent.destroy();
   }
+}
+
+/** The requests go to 127.0.0.1, but the sockets that the broker accepts meanwhile report another address. */
+export async function from<T>(address: string, work: () => Promise<T>): Promise<T> {
+  const relabel = (message: unknown): void =>
+    void Object.defineProperty((message as { socket: object }).socket, 'remoteAddress', { value: address });
+  subscribe('net.server.socket', relabel);
+  return work().finally(() => unsubscribe('net.server.socket', relabel));
 }

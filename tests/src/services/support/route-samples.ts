@@ -178,7 +178,7 @@ export const createInstance: Request = {
 };
 const assign: Request = { route: `rest POST ${INSTANCE}/assignments`, body: partitions };
 const seek: Request = { route: `rest POST ${INSTANCE}/positions`, body: { offsets: [address] } };
-const USE_INSTANCE = '';
+export const USE_INSTANCE = 'DESCRIBE GROUP|READ TOPIC';
 
 const v2Samples = [
   rows('rest {GET /,POST /,GET /brokers}', ''),
@@ -196,7 +196,7 @@ const v2Samples = [
   rows(`rest POST ${INSTANCE}/subscription`, USE_INSTANCE, { body: { topics: [] }, after: [createInstance] }),
   rows(assign.route, USE_INSTANCE, { body: assign.body, after: [createInstance] }),
   rows(seek.route, USE_INSTANCE, { body: seek.body, after: [createInstance, assign] }),
-  rows(`rest POST ${INSTANCE}/positions/{beginning,end}`, 'DESCRIBE TOPIC', {
+  rows(`rest POST ${INSTANCE}/positions/{beginning,end}`, `${USE_INSTANCE}, DESCRIBE TOPIC`, {
     body: partitions,
     after: [createInstance, assign],
   }),

@@ -125,7 +125,7 @@ export class TestRegistry {
       method: method!,
       target: target!,
       headers,
-      body: bytes,
+      body: async () => bytes,
       access: this.access,
     });
     return { status: response.status, headers: response.headers, text: [...response.body].join('') };
