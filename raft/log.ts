@@ -1,5 +1,5 @@
 import { assert } from '../src/assert';
-import { added, NOTHING } from './lists';
+import { added, type GrowingList, NOTHING } from '../src/lists';
 import type { Entry, StableLog } from './types';
 
 /**
@@ -26,7 +26,7 @@ export class RaftLog<E extends Entry> {
   #runTerms: readonly number[] = NOTHING;
   /** Term of the entry before `firstIndex`; undefined when not known. */
   #baseTerm: number | undefined;
-  #tail: readonly E[] = NOTHING;
+  #tail: GrowingList<E> = NOTHING;
   #tailFirstIndex: number;
   #tailSizeBytes = 0;
   readonly #tailSizeBytesMax: number;

@@ -1,8 +1,8 @@
 import { assert } from '../src/assert';
+import { added, NOTHING } from '../src/lists';
 import { goOnAlone, isIndispensable } from './alone';
 import { fence } from './conflict';
 import { awaitsOnlyResponses, contactLost, contactMade, isQuorumConnected, needsTime } from './contact';
-import { added, NOTHING } from './lists';
 import { RaftLog } from './log';
 import { enterJoint, isJoint, isValidTarget, type MembershipTarget, sameReplica } from './membership';
 import { encodeMembership } from './membership-codec';

@@ -5,7 +5,7 @@
  * - replicate: it matches up to `matchIndex`; appends are pipelined within a window.
  * - snapshot: it needs entries below the start of the log; nothing is sent until the host reports.
  */
-import { added, NOTHING } from './lists';
+import { added, type GrowingList, NOTHING } from '../src/lists';
 import type { ReplicaId } from './types';
 
 export interface Progress {
@@ -20,7 +20,7 @@ export interface Progress {
   /** probe: an append awaits its response. */
   probeSent: boolean;
   /** replicate: last index of each append that awaits its response, ascending. */
-  inflight: readonly number[];
+  inflight: GrowingList<number>;
   /** Largest commit index sent along with entries that reach it. */
   commitSent: number;
   /** The host is reading entries for this replica; nothing is sent meanwhile. */

@@ -1,6 +1,6 @@
 /** The state of one replica, the logic that all roles share, and term changes. */
 import { assert } from '../src/assert';
-import { added, NOTHING } from './lists';
+import { added, type GrowingList, NOTHING } from '../src/lists';
 import type { RaftLog } from './log';
 import { allReplicas, includesReplica, isVoter, sameReplica } from './membership';
 import { decodeMembership } from './membership-codec';
@@ -69,7 +69,7 @@ export interface Raft<E extends Entry> {
   electionTimeoutTicks: number;
 
   /** Candidates: votes by replica. With a mere count, a duplicated response would count twice. */
-  votes: readonly { readonly id: ReplicaId; readonly granted: boolean }[];
+  votes: GrowingList<{ readonly id: ReplicaId; readonly granted: boolean }>;
   /** Candidates: vote requests are not sent yet, because the old leader's unsolicited vote is enough. */
   hasVotesToRequest: boolean;
   /** Followers: the last pre-vote that was deferred because we had a leader. */
@@ -82,7 +82,7 @@ export interface Raft<E extends Entry> {
   /** Bytes proposed and not committed in this leadership; `uncommittedMarks` has them by last index. */
   uncommittedSizeBytes: number;
   unmarkedSizeBytes: number;
-  uncommittedMarks: readonly { readonly index: number; readonly sizeBytes: number }[];
+  uncommittedMarks: GrowingList<{ readonly index: number; readonly sizeBytes: number }>;
   /**
    * The target of a leadership transfer. Proposals are rejected, since new entries would make it lose the
    * election. Kept after this leader steps down, until another leader is known.
@@ -93,16 +93,16 @@ export interface Raft<E extends Entry> {
   /** See `Node.deferCommit`. */
   defersCommit: boolean;
   readSequence: number;
-  pendingReads: readonly PendingRead[];
+  pendingReads: GrowingList<PendingRead>;
 
-  messages: readonly Message<E>[];
+  messages: GrowingList<Message<E>>;
   /** Messages that wait until the hard state or the entries they promise are durable. */
-  messagesAfterAppend: readonly HeldMessage<E>[];
+  messagesAfterAppend: GrowingList<HeldMessage<E>>;
   hardStateChanged: boolean;
   leadershipChanged: boolean;
-  readStates: readonly ReadState[];
-  entryReads: readonly EntryRead[];
-  snapshotsWanted: readonly ReplicaId[];
+  readStates: GrowingList<ReadState>;
+  entryReads: GrowingList<EntryRead>;
+  snapshotsWanted: GrowingList<ReplicaId>;
   handedCommitIndex: number;
 }
 

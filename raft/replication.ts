@@ -1,6 +1,6 @@
 /** The leader's replication messages and commit rule. */
 import { assert } from '../src/assert';
-import { added, NOTHING } from './lists';
+import { added, NOTHING } from '../src/lists';
 import { isJoint, isVoter, leaveJoint, sameReplica } from './membership';
 import { encodeMembership } from './membership-codec';
 import { becomeSnapshot, isPaused, type Progress, sentTo } from './progress';

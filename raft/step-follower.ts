@@ -1,6 +1,6 @@
 import { assert } from '../src/assert';
+import { NOTHING } from '../src/lists';
 import { conflictOf, fence } from './conflict';
-import { NOTHING } from './lists';
 import { sameReplica } from './membership';
 import {
   appendEntry,

@@ -1,6 +1,6 @@
 import { assert } from '../src/assert';
+import { NOTHING } from '../src/lists';
 import { fence } from './conflict';
-import { NOTHING } from './lists';
 import { allReplicas, isVoter, sameReplica } from './membership';
 import { accepted, becomeProbe, becomeReplicate, isPaused, type Progress, rejected } from './progress';
 import { jointVote } from './quorum';

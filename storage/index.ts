@@ -36,7 +36,6 @@ export {
   verifyLog,
 } from './inspect/verify';
 export { LogWalk, type Walked, type WalkedDamage, type WalkedEntry } from './inspect/walk';
-export { added, NOTHING } from './lists';
 export type { LeaderEpoch } from './log/leader-epochs';
 export { openLogStore } from './open/log-store';
 export { isRecycledFile } from './segments/recycled-files';

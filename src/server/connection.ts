@@ -8,11 +8,11 @@
  */
 
 import { type Frame, type ProduceRequest, peekApi } from '../../protocol';
-import { added, NOTHING } from '../../storage';
 import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
 import { PendingResponse } from '../handlers/pending-response';
 import type { Stream, StreamHandler, Timer } from '../host/host';
+import { added, type GrowingList, NOTHING } from '../lists';
 import { isAuthenticated, type SaslDialogue, type TokenResponse } from '../security/listeners/session';
 import type { ConnectionDetails } from '../telemetry/counters';
 import { logEvent } from '../telemetry/events';
@@ -94,7 +94,7 @@ export class Connection
   /** Nothing is read and no request starts. null: the client was never above its quota. */
   #pause: Pause | null = null;
   /** Results that the next flush encodes: they arrive inside a commit, where no other request may start. */
-  #settled: readonly Settled[] = NOTHING;
+  #settled: GrowingList<Settled> = NOTHING;
   #isFlushPlanned = false;
   #state: State = 'open';
   #isCloseLogged = false;

@@ -13,13 +13,13 @@
  * What is appended meanwhile goes into the next write.
  */
 import { assert } from '../../src/assert';
+import { added, type GrowingList, NOTHING } from '../../src/lists';
 import type { Arena } from '../disk/arena';
 import { type BlockingLimit, blockingLimit } from '../disk/blocking';
 import type { DiskError } from '../disk/disk';
 import type { FullDiskUse, SpaceWatch } from '../disk/space-watch';
 import { DiskFullError, StorageFailedError } from '../errors';
 import { JournalFlag } from '../format/journal-format';
-import { added, NOTHING } from '../lists';
 import type { Log, LogCommit } from '../log/log';
 import type { Removed } from '../log/log-changes';
 import type { LazyMemory } from '../segments/lazy-memory';
@@ -477,7 +477,7 @@ export class GroupCommit implements LogCommit {
     this.#gathering.stored(recordCount);
     checkpoints.stored(pendingSizeBytes, recordCount);
     this.pendingSizeBytes -= pendingSizeBytes;
-    let counted: readonly Log[] = NOTHING;
+    let counted: GrowingList<Log> = NOTHING;
     for (const { index, log } of parts) {
       if (log.isDeleted || log.failure !== null) continue;
       const { durableIndex } = log;

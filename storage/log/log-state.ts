@@ -3,8 +3,8 @@
  * writes it.
  */
 
+import { type GrowingList, NOTHING } from '../../src/lists';
 import type { ListEncoder } from '../format/chunks';
-import { type GrowingList, NOTHING } from '../lists';
 import type { Segment } from './segment';
 import type { TailEntry } from './tail-entry';
 

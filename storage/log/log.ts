@@ -14,10 +14,10 @@
  * half is the `StoredLog` of a store in use: it also tells the store what the journal has to record.
  */
 import { assert } from '../../src/assert';
+import { added, type GrowingList, NOTHING } from '../../src/lists';
 import type { DiskError } from '../disk/disk';
 import type { FullDiskUse } from '../disk/space-watch';
 import { ROW_SIZE_BYTES, rowBaseOffset, rowPosition } from '../format/rows';
-import { added, type GrowingList, NOTHING } from '../lists';
 import {
   type CompactionRequest,
   type CompactionResult,

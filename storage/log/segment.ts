@@ -5,10 +5,10 @@
  * files are valid; their size says nothing.
  */
 
+import { added, type GrowingList, NOTHING } from '../../src/lists';
 import type { Slab } from '../disk/arena';
 import type { FieldReader, FieldWriter } from '../format/fields';
 import { ROW_SIZE_BYTES, rowBaseOffset, rowIndex, rowPosition, slotsOf } from '../format/rows';
-import { added, type GrowingList, NOTHING } from '../lists';
 import { EntryKind, type LogEntry } from '../types';
 import { CheckedRanges } from './checked-ranges';
 import type { RowMemory } from './row-memory';

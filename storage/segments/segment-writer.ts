@@ -3,13 +3,13 @@
  * before they are acknowledged if they bypass the journal.
  */
 import { assert } from '../../src/assert';
+import { NOTHING } from '../../src/lists';
 import type { Arena } from '../disk/arena';
 import type { Disk, DiskError } from '../disk/disk';
 import type { FilePool, Use } from '../disk/file-pool';
 import type { LogDirectories } from '../disk/log-directories';
 import type { SpaceWatch } from '../disk/space-watch';
 import { ROW_SIZE_BYTES, slotsOf, writeOverflow, writeRow } from '../format/rows';
-import { NOTHING } from '../lists';
 import type { Log } from '../log/log';
 import { RowMemory } from '../log/row-memory';
 import type { Segment } from '../log/segment';

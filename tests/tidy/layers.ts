@@ -20,6 +20,8 @@ const ground: readonly string[] = [
 export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // The check of invariants. Every module may import it.
   assert: [],
+  // Short lists without spare capacity. Every module may import it.
+  lists: [],
   // Record batches: the bytes that clients, brokers and disks share. Knows no message and no broker.
   'protocol/batch': [],
   // Bytes and values; knows no broker.
@@ -512,7 +514,7 @@ export function checkLayers(source: Source): readonly Problem[] {
     else if (other === module) {
       if (libraries.includes(module) && target === module)
         report(line, `inside ${module}, import the file and not the entry point`);
-    } else if (other !== 'assert' && !allowed.includes(other))
+    } else if (other !== 'assert' && other !== 'lists' && !allowed.includes(other))
       report(line, `${module} may not import from ${other}`);
     else if (libraries.includes(other) && target !== other && target !== `${other}/index`) {
       report(

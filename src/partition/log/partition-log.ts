@@ -11,8 +11,9 @@ import { ErrorCode } from '../../../protocol';
 import { isControl } from '../../../protocol/batch';
 import type { MembershipAt, RaftEntryKind } from '../../../raft';
 import type { LogEntry, SavedAt, StoredLog } from '../../../storage';
-import { added, DiskFullError, EntryKind, NOTHING } from '../../../storage';
+import { DiskFullError, EntryKind } from '../../../storage';
 import { assert } from '../../assert';
+import { added, type GrowingList, NOTHING } from '../../lists';
 import type { DeadlineWheel } from '../deadlines';
 import { isStorageRefusal } from '../errors';
 import { ProducerState } from '../producers/producer-state';
@@ -60,7 +61,7 @@ export class PartitionLog implements AckOwner {
   #isRefused = false;
   #isLost = false;
   /** Entries in Raft's log that the disk has rejected so far. */
-  #held: readonly LogEntry[] = NOTHING;
+  #held: GrowingList<LogEntry> = NOTHING;
   #highWatermark: number;
   #appliedIndex = 0;
   readonly #sizes = new CommittedSizes();

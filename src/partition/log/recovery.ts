@@ -3,8 +3,9 @@
 import type { MembershipAt } from '../../../raft';
 import { noteMembership } from '../../../raft';
 import type { LogEntry, StoredLog } from '../../../storage';
-import { EntryKind, NOTHING } from '../../../storage';
+import { EntryKind } from '../../../storage';
 import { assert } from '../../assert';
+import { NOTHING } from '../../lists';
 import { infoOf } from '../producers/producer-entry';
 import { decodeProducerExpiry } from '../producers/producer-snapshot';
 import { ProducerState } from '../producers/producer-state';

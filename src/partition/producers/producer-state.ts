@@ -7,15 +7,9 @@
  * Everything is keyed by log entry index, because some entries span no offsets.
  */
 
-import {
-  type AbortedTransaction,
-  added,
-  type Chunk,
-  joinChunks,
-  type LastOfProducer,
-  NOTHING,
-} from '../../../storage';
+import { type AbortedTransaction, type Chunk, joinChunks, type LastOfProducer } from '../../../storage';
 import { assert } from '../../assert';
+import { added, type GrowingList, NOTHING } from '../../lists';
 import type { ProducerDescription } from '../types';
 import type { BatchInfo, ProducerEntry, ProducerResult } from './producer-entry';
 import { checkInfo, copyEntry, newEntry, noteInfo } from './producer-entry';
@@ -50,11 +44,11 @@ export class ProducerState {
   private applied = NONE_APPLIED;
   private appended = NONE_APPENDED as Map<number, Appended>;
   private transactions = NO_TRANSACTIONS as TransactionIndex;
-  private pending: readonly Pending[] = NOTHING;
+  private pending: GrowingList<Pending> = NOTHING;
   /** Pending items before this position have been applied; they are removed in bulk from time to time. */
   private pendingFrom = 0;
   /** The cutoffs of the pending expiries, in order. They hide applied producers from the appended view. */
-  private pendingCutoffs: readonly number[] = NOTHING;
+  private pendingCutoffs: GrowingList<number> = NOTHING;
   private startOffset = 0;
   /** The lowest timestamp of the batches since `noteArrivals`. */
   private arrivedTimestamp = Number.POSITIVE_INFINITY;

@@ -2,7 +2,8 @@
  * The committed producers of one partition. Nearly all of them are idle, so they are kept as the bytes of their
  * snapshot entries, in pages that are sorted by producer id. Only those that wrote last are objects.
  */
-import { NOTHING } from '../../../storage';
+
+import { NOTHING } from '../../lists';
 import { newEntry, type ProducerEntry } from './producer-entry';
 import { entryEnd, entryIdAt, expiryTimestampAt, readEntry, writeEntry } from './producer-snapshot';
 

@@ -3,8 +3,9 @@
  * aborted ones, which they must skip.
  */
 
-import { type AbortedTransaction, added, NOTHING } from '../../../storage';
+import type { AbortedTransaction } from '../../../storage';
 import { assert } from '../../assert';
+import { added, type GrowingList, NOTHING } from '../../lists';
 
 /** Most partitions never have a transaction, so they share this empty map, which is never modified. */
 const NONE_OPEN: ReadonlyMap<number, number> = new Map();
@@ -13,7 +14,7 @@ export class TransactionIndex {
   /** First offset to producer id, in ascending order of offsets because transactions begin in that order. */
   private open = NONE_OPEN as Map<number, number>;
   /** In ascending order of `lastOffset`. */
-  private aborted: readonly AbortedTransaction[] = NOTHING;
+  private aborted: GrowingList<AbortedTransaction> = NOTHING;
 
   begin(producerId: number, firstOffset: number): void {
     assert(!this.open.has(firstOffset));

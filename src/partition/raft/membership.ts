@@ -12,7 +12,8 @@ import {
   membershipAt,
   type ReplicaId,
 } from '../../../raft';
-import { NOTHING, type SavedAt } from '../../../storage';
+import type { SavedAt } from '../../../storage';
+import { NOTHING } from '../../lists';
 import type { Assignment, RaftNode, ReplicaContext } from '../context';
 import { isDamage } from '../errors';
 import type { PartitionLog } from '../log/partition-log';
