@@ -15,7 +15,8 @@ import {
   recordsOf,
 } from '../../protocol/batch';
 import { EntryKind, lostText, type Walked, type WalkedDamage, type WalkedEntry } from '../../storage';
-import { bytesText, type Decoded, decodedRecord, kindName, payloadText, plain } from './decode';
+import { bytesJson } from '../text/bytes-json';
+import { bytesText, type Decoded, decodedRecord, kindName, payloadText } from './decode';
 import { type InspectedLog, logName, type OpenedDirectory, walked } from './directory';
 import { damageLine } from './verify';
 
@@ -242,11 +243,4 @@ function recordJson(named: Named, record: PlainRecord, decoded: Decoded | null):
     ...bytesJson('value', value),
     headers: headers.map((header) => ({ name: header.key, ...bytesJson('value', header.value) })),
   });
-}
-
-/** As in the output of `consume --json`. */
-function bytesJson(name: string, bytes: Buffer | null): Readonly<Record<string, unknown>> {
-  const text = bytesText(bytes);
-  if (!text.startsWith('base64:')) return { [name]: bytes === null ? null : bytes.toString('utf8') };
-  return { [`${name}Base64`]: plain(bytes) };
 }

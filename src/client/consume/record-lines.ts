@@ -1,4 +1,6 @@
 /** Prints records as the lines that `record-json.ts` reads. */
+
+import { bytesJson } from '../../text/bytes-json';
 import { printableJson } from '../../text/printable';
 import type { ReadRecord } from './reader';
 
@@ -21,11 +23,4 @@ export function recordJson(record: PrintedRecord): string {
     members({ headers: headers.map(({ key, value }) => ({ name: key, ...bytesJson('value', value) })) }),
   ];
   return `{${printableJson(json.join(','))}}\n`;
-}
-
-export function bytesJson(name: string, bytes: Buffer | null): Record<string, string | null> {
-  if (bytes === null) return { [name]: null };
-  const text = bytes.toString('utf8');
-  const isText = !text.includes('\ufffd') || Buffer.from(text).equals(bytes);
-  return isText ? { [name]: text } : { [`${name}Base64`]: bytes.toString('base64') };
 }

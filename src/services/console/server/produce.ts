@@ -1,6 +1,5 @@
 /** Writes records that the user has typed or uploaded. */
 import { CompressionCode } from '../../../../protocol/batch';
-import { bytesJson } from '../../../client/consume/record-lines';
 import { type ProducedRecord, Producer } from '../../../client/produce/producer';
 import { dataSizeOf, fieldsOf, recordOf } from '../../../client/produce/record-json';
 import { RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
@@ -8,6 +7,7 @@ import { Budget } from '../../../schema/budget';
 import { FIRST_MESSAGE, frame, isFramingHeader } from '../../../schema/framing';
 import { findMessage, messagesOf } from '../../../schema/message-names';
 import { Operation, Resource } from '../../../security/authorizer/actions';
+import { bytesJson } from '../../../text/bytes-json';
 import { commandLine, shellWords } from '../../../text/command-line';
 import { counted } from '../../../text/counted';
 import { InputError } from '../../../text/encoding';
