@@ -5,16 +5,16 @@
 
 declare const mayGrow: unique symbol;
 
-/** Only this module creates the type, which exists only for the compiler. */
-type OpaqueList<T> = readonly T[] & { readonly [mayGrow]: true };
+/** An opaque type: only this module creates it, and its property exists only for the compiler. */
+type ReadonlyList<T> = readonly T[] & { readonly [mayGrow]: true };
 
 /**
  * A list that `added` may change in place, so an older reference may see later additions. An ordinary readonly array is
  * not one; a mutable array, such as the result of `slice`, is.
  */
-export type GrowingList<T> = OpaqueList<T> | T[];
+export type GrowingList<T> = ReadonlyList<T> | T[];
 
-export const NOTHING = [] as unknown as OpaqueList<never>;
+export const NOTHING: ReadonlyList<never> = [] as never;
 
 /** Appends `item`. The caller keeps only the result. */
 export function added<T>(list: GrowingList<T>, item: T): GrowingList<T> {

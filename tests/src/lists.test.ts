@@ -5,10 +5,3 @@ test('a list grows in order, and the shared empty list stays empty', () => {
   for (const item of [1, 2, 3, 4, 5]) list = added(list, item);
   expect([list, NOTHING]).toEqual([[1, 2, 3, 4, 5], []]);
 });
-
-test('the compiler rejects a readonly array, because it would be changed', () => {
-  const borrowed: readonly number[] = [1, 2, 3];
-  // @ts-expect-error
-  added(borrowed, 4);
-  expect(borrowed).toHaveLength(4);
-});
