@@ -36,7 +36,7 @@ export {
   verifyLog,
 } from './inspect/verify';
 export { LogWalk, type Walked, type WalkedDamage, type WalkedEntry } from './inspect/walk';
-export type { LeaderEpoch } from './log/leader-epochs';
+export { epochAfter, epochAtOffset, type LeaderEpoch } from './log/leader-epochs';
 export { openLogStore } from './open/log-store';
 export { isRecycledFile } from './segments/recycled-files';
 export { isChunkFile } from './store/chunk-file';

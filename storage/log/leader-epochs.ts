@@ -1,4 +1,4 @@
-/** The terms that have entries, ascending, and where each begins. There are few of them. */
+/** The terms that have entries, ascending, and where each begins. */
 export interface LeaderEpoch {
   readonly epoch: number;
   readonly startOffset: number;
@@ -25,7 +25,7 @@ export function truncateEpochs(epochs: LeaderEpoch[], index: number): void {
 
 /** Removes epochs that end below `firstIndex`; the first one that is left begins there. */
 export function trimEpochs(epochs: LeaderEpoch[], firstIndex: number, firstOffset: number): void {
-  while (epochs.length > 1 && epochs[1]!.startIndex <= firstIndex) epochs.shift();
+  epochs.splice(0, countUpTo(epochs, 'startIndex', firstIndex) - 1);
   const first = epochs[0];
   if (first !== undefined && first.startIndex < firstIndex) {
     epochs[0] = { epoch: first.epoch, startOffset: firstOffset, startIndex: firstIndex };
@@ -43,17 +43,23 @@ export function epochAtIndex(epochs: readonly LeaderEpoch[], index: number): num
 export const epochAtOffset = (epochs: readonly LeaderEpoch[], offset: number): number | undefined =>
   lastFrom(epochs, 'startOffset', offset)?.epoch;
 
-function lastFrom(
+/** The first epoch that is higher than `epoch`. */
+export const epochAfter = (epochs: readonly LeaderEpoch[], epoch: number): LeaderEpoch | undefined =>
+  epochs[countUpTo(epochs, 'epoch', epoch)];
+
+const lastFrom = (
   epochs: readonly LeaderEpoch[],
-  start: 'startIndex' | 'startOffset',
+  start: keyof LeaderEpoch,
   value: number,
-): LeaderEpoch | undefined {
+): LeaderEpoch | undefined => epochs[countUpTo(epochs, start, value) - 1];
+
+function countUpTo(epochs: readonly LeaderEpoch[], field: keyof LeaderEpoch, value: number): number {
   let low = 0;
   let high = epochs.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (epochs[middle]![start] <= value) low = middle + 1;
+    if (epochs[middle]![field] <= value) low = middle + 1;
     else high = middle;
   }
-  return epochs[low - 1];
+  return low;
 }

@@ -53,8 +53,21 @@ export class LogFiles {
   /** The lazy writer has the log in its queues. */
   isInLazyQueue = false;
   isInLargeQueue = false;
+  /** Segments of the checked list that begin before this index are saved. A segment that changes lowers it. */
+  unsavedFromIndex = 0;
+  #checkedSegments: readonly Segment[] = NOTHING;
   #isBusy = false;
   #waiting: readonly (() => void)[] = NOTHING;
+
+  /** The segments whose files lack rows or a sync, ascending. */
+  unsavedOf(segments: readonly Segment[]): Segment[] {
+    if (segments !== this.#checkedSegments) this.unsavedFromIndex = 0;
+    this.#checkedSegments = segments;
+    const from = segments.findLastIndex(({ firstIndex }) => firstIndex < this.unsavedFromIndex) + 1;
+    const unsaved = segments.slice(from).filter((segment) => segment.isUnsaved);
+    this.unsavedFromIndex = (unsaved[0] ?? segments.at(-1))?.firstIndex ?? 0;
+    return unsaved;
+  }
 
   get isBusy(): boolean {
     return this.#isBusy;

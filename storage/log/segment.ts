@@ -69,7 +69,7 @@ class WritableSegment implements SegmentBounds {
   readonly firstIndex: number;
   readonly baseOffset: number;
   /** The log, or another owner of the directory with the files. */
-  readonly home: { readonly directory: string };
+  readonly home: { readonly directory: string; readonly files?: { unsavedFromIndex: number } };
   nextIndex: number;
   nextOffset: number;
   sizeBytes = 0;
@@ -196,6 +196,12 @@ class WritableSegment implements SegmentBounds {
     return this.isUnsynced || this.hasUnsyncedNames || this.backlogSlots > 0;
   }
 
+  /** Called by every change that makes the segment unsaved. */
+  #noteUnsaved(): void {
+    const { files } = this.home;
+    if (files !== undefined) files.unsavedFromIndex = Math.min(files.unsavedFromIndex, this.firstIndex);
+  }
+
   #restore(bounds: SegmentBounds): void {
     this.nextIndex = bounds.nextIndex;
     this.nextOffset = bounds.nextOffset;
@@ -241,6 +247,7 @@ class WritableSegment implements SegmentBounds {
 
   created(): void {
     this.isCreated = this.hasUnsyncedNames = true;
+    this.#noteUnsaved();
   }
 
   namesSynced(): void {
@@ -293,11 +300,13 @@ class WritableSegment implements SegmentBounds {
 
   addUnsyncedData(sizeBytes: number): void {
     this.isUnsynced = true;
+    this.#noteUnsaved();
     this.unsyncedSizeBytes += sizeBytes;
   }
 
   addUnsyncedRows(): void {
     this.isUnsynced = this.hasUnsyncedRows = true;
+    this.#noteUnsaved();
   }
 
   /** A sync of the data file begins: it covers what was written so far. */
@@ -366,6 +375,7 @@ class WritableSegment implements SegmentBounds {
    */
   takeBacklog(slots: number): number {
     const at = (this.backlogTo - this.backlogFrom) * ROW_SIZE_BYTES;
+    if (at === 0) this.#noteUnsaved();
     this.backlogTo += slots;
     return at;
   }

@@ -1,6 +1,6 @@
 /**
- * Finds batches by timestamp. A search skips segments by their largest timestamp, and within a segment the blocks
- * of rows that an earlier search has summarized.
+ * Finds batches by timestamp. A search skips groups of segments by their largest timestamp, and within a segment
+ * the blocks of rows that an earlier search has summarized.
  */
 
 import {
@@ -23,7 +23,7 @@ type Found = (error: Error | null, offset: number) => void;
 type Visit = (baseOffset: number, nextOffset: number, maxTimestamp: number) => boolean;
 
 interface Search {
-  /** Whether the batches of a segment or of a block of rows must be visited. */
+  /** Whether the batches of some segments or of a block of rows must be visited. */
   enters(range: TimeRange): boolean;
   /** The search needs no row of the segment before this one. */
   firstSlot(segment: Segment): number;
@@ -34,6 +34,13 @@ interface Search {
 }
 
 const BLOCK_SLOTS = 4 * WINDOW_SLOTS;
+const GROUP_SIZE = 8;
+
+/**
+ * For a log's list of segments, which is replaced whenever it changes: summaries of 8 segments, of 64, and so on.
+ * They leave out the last segment, which still grows.
+ */
+const levelsBySegments = new WeakMap<readonly Segment[], readonly (readonly TimeRange[])[]>();
 
 /**
  * Finds the first batch whose largest timestamp is at least `timestamp`. It must end after `fromOffset` and
@@ -95,11 +102,13 @@ export function findBatchOfMaxTimestamp(log: Log, rows: RowFiles, endOffset: num
 /** Visits the batches in order. It continues from a callback only after a read, so the stack stays flat. */
 function searchSegments(log: Log, rows: RowFiles, search: Search): void {
   const { segments } = log;
+  const levels = levelsOf(segments);
   /** @param resumedSlot  Where the search of the first segment continues; null if it has not begun. */
   const searchFrom = (first: number, resumedSlot: number | null): void => {
     for (let at = first; at < segments.length; at++) {
-      const segment = segments[at]!;
       const resumed = at === first ? resumedSlot : null;
+      if (resumed === null) at = skipGroups(levels, at, search);
+      const segment = segments[at]!;
       if (resumed === null && (segment.sizeBytes === 0 || !search.enters(segment))) continue;
       const slot = skipBlocks(segment, resumed ?? search.firstSlot(segment), search);
       if (slot < segment.writtenSlots) return readBlock(at, slot);
@@ -121,6 +130,43 @@ function searchSegments(log: Log, rows: RowFiles, search: Search): void {
     });
   };
   searchFrom(0, null);
+}
+
+function levelsOf(segments: readonly Segment[]): readonly (readonly TimeRange[])[] {
+  const known = segments.length > GROUP_SIZE ? levelsBySegments.get(segments) : [];
+  if (known !== undefined) return known;
+  const levels: TimeRange[][] = [];
+  for (let below: TimeRange[] = segments.slice(0, -1); below.length >= GROUP_SIZE; below = levels.at(-1)!) {
+    const level: TimeRange[] = [];
+    for (let end = GROUP_SIZE; end <= below.length; end += GROUP_SIZE)
+      level.push(joined(below.slice(end - GROUP_SIZE, end)));
+    levels.push(level);
+  }
+  levelsBySegments.set(segments, levels);
+  return levels;
+}
+
+function joined(ranges: readonly TimeRange[]): TimeRange {
+  const { maxTimestamp, maxTimestampOffset } = ranges.reduce((best, each) =>
+    each.maxTimestamp > best.maxTimestamp ? each : best,
+  );
+  return {
+    baseOffset: ranges[0]!.baseOffset,
+    nextOffset: ranges.at(-1)!.nextOffset,
+    maxTimestamp,
+    maxTimestampOffset,
+  };
+}
+
+/** The first segment from `from` on that is in no group which the search can skip. */
+function skipGroups(levels: readonly (readonly TimeRange[])[], from: number, search: Search): number {
+  let at = from;
+  for (let level = levels.length; level > 0; level--) {
+    const count = GROUP_SIZE ** level;
+    const groups = levels[level - 1]!;
+    while (at % count === 0 && at / count < groups.length && !search.enters(groups[at / count]!)) at += count;
+  }
+  return at;
 }
 
 /** The first slot from `from` on that the search must read. The summary of a truncated block is not used. */

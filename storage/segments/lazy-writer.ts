@@ -187,7 +187,7 @@ export class LazyWriter {
     log.files.begin();
     this.#writer.write(log, this.#memory.durableSequence, () => {
       this.#written();
-      const segments = log.segments.filter((each) => (isForSync ? each.isUnsaved : isDue(each)));
+      const segments = log.files.unsavedOf(log.segments).filter((each) => isForSync || isDue(each));
       this.#finishSegments(log, segments, isForSync, () => this.#finish(log, true));
     });
   }

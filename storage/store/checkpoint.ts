@@ -191,7 +191,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     this.#phase = 'syncing';
     const logs = this.#owner
       .liveLogs()
-      .filter((log) => log.tailCount > 0 || log.segments.some((segment) => segment.isUnsaved));
+      .filter((log) => log.tailCount > 0 || log.files.unsavedOf(log.segments).length > 0);
     this.#parts.lazyWriter.sync(logs, () => {
       this.#syncedPosition = position;
       this.#writeIfReady();

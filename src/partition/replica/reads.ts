@@ -8,7 +8,7 @@ import {
   nextOffsetOf,
   recordOfMaxTimestamp,
 } from '../../../protocol/batch';
-import type { StoredLog } from '../../../storage';
+import { epochAfter, epochAtOffset, type StoredLog } from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
 import { storageErrorCode } from '../errors';
 import type { ProducerState } from '../producers/producer-state';
@@ -172,15 +172,11 @@ export function endOffsetForEpoch(side: ReadSide, epoch: number): { epoch: numbe
   if (epoch === 0 || epoch === side.leaderEpoch) return { epoch, endOffset: side.endOffset };
   if (epoch > side.leaderEpoch) return undefinedEnd;
   const { epochs } = side.log;
-  let nextStart = side.endOffset;
-  for (let i = epochs.length - 1; i >= 0; i--) {
-    const at = epochs[i]!;
-    const startOffset = Math.max(at.startOffset, side.startOffset);
-    if (at.epoch <= epoch && startOffset < nextStart) return { epoch: at.epoch, endOffset: nextStart };
-    nextStart = Math.min(nextStart, startOffset);
-  }
-  // Older than the whole log: Kafka returns the requested epoch and the start of the log.
-  return { epoch, endOffset: nextStart };
+  const nextStart = epochAfter(epochs, epoch)?.startOffset ?? side.endOffset;
+  const endOffset = Math.min(Math.max(nextStart, side.startOffset), side.endOffset);
+  const lastWithRecords = endOffset > side.startOffset ? epochAtOffset(epochs, endOffset - 1) : undefined;
+  // For an epoch older than the whole log, Kafka returns the requested epoch and the start of the log.
+  return { epoch: lastWithRecords ?? epoch, endOffset };
 }
 
 function offsetOutcome(errorCode: ErrorCode, offset = -1, timestamp = -1, leaderEpoch = -1): OffsetOutcome {
@@ -277,8 +273,5 @@ function recordIn(
 
 function epochAtStart(side: ReadSide): number {
   const { epochs } = side.log;
-  for (let i = epochs.length - 1; i >= 0; i--) {
-    if (epochs[i]!.startOffset <= side.startOffset) return epochs[i]!.epoch;
-  }
-  return epochs[0]?.epoch ?? -1;
+  return epochAtOffset(epochs, side.startOffset) ?? epochs[0]?.epoch ?? -1;
 }

@@ -42,19 +42,20 @@ function reopenedLog(timestamps: readonly number[], config = LOG_CONFIG) {
 
 const ascending = (count: number): number[] => Array.from({ length: count }, (_, at) => at);
 
-test('the stack does not grow with the number of segments', () => {
-  const { log, ofMax } = reopenedLog(ascending(200), { ...LOG_CONFIG, segmentSizeBytesMax: 1 });
-  const depths: number[] = [];
+test('a lookup among many segments visits few of them', () => {
+  const { byTimestamp, log, ofMax } = reopenedLog(ascending(200), { ...LOG_CONFIG, segmentSizeBytesMax: 1 });
+  ofMax();
+  const visited = new Set<number>();
   for (const segment of log.segments) {
     const { maxTimestamp } = segment;
     const get = (): number => {
-      depths.push(new Error().stack!.split('\n').length);
+      visited.add(maxTimestamp);
       return maxTimestamp;
     };
-    if (maxTimestamp % 99 === 0) Object.defineProperty(segment, 'maxTimestamp', { get });
+    Object.defineProperty(segment, 'maxTimestamp', { get });
   }
-  expect(ofMax()).toBe(199);
-  expect(new Set(depths).size).toBe(1);
+  expect([ofMax(), byTimestamp(150)]).toEqual([199, 150]);
+  expect(visited.size).toBeLessThan(20);
 });
 
 test('only the first lookup after a restart reads the rows from the beginning', () => {
@@ -68,24 +69,27 @@ test('only the first lookup after a restart reads the rows from the beginning', 
   expect(rowCalls).not.toContain(secondBlock);
 });
 
-test('lookups agree with a linear search while the log shrinks at both ends', () => {
-  // Unordered, with duplicates, and with the peak in the middle.
-  const timestamps = ascending(6_000).map((at) => ((at * 7_919) % 500) + Math.min(at, 6_000 - at));
-  const { byTimestamp, log, ofMax, queue } = reopenedLog(timestamps, {
-    ...LOG_CONFIG,
-    segmentSizeBytesMax: 300_000,
-  });
-  for (let round = 0; round < 24; round++) {
-    const start = log.startOffset;
-    for (const end of [log.endOffset, start + 1 + ((round * 977) % (log.endOffset - start))]) {
-      const firstFrom = (wanted: number): number =>
-        timestamps.findIndex((timestamp, at) => at >= start && at < end && timestamp >= wanted);
-      const wanted = (round * 1_237) % 3_600;
-      expect(byTimestamp(wanted, end)).toBe(firstFrom(wanted));
-      expect(ofMax(end)).toBe(firstFrom(Math.max(...timestamps.slice(start, end))));
+test.each([300_000, 3_000])(
+  'lookups in segments of %i bytes agree with a linear search while the log shrinks',
+  (segmentSizeBytesMax) => {
+    // Unordered, with duplicates, and with the peak in the middle.
+    const timestamps = ascending(6_000).map((at) => ((at * 7_919) % 500) + Math.min(at, 6_000 - at));
+    const { byTimestamp, log, ofMax, queue } = reopenedLog(timestamps, {
+      ...LOG_CONFIG,
+      segmentSizeBytesMax,
+    });
+    for (let round = 0; round < 24; round++) {
+      const start = log.startOffset;
+      for (const end of [log.endOffset, start + 1 + ((round * 977) % (log.endOffset - start))]) {
+        const firstFrom = (wanted: number): number =>
+          timestamps.findIndex((timestamp, at) => at >= start && at < end && timestamp >= wanted);
+        const wanted = (round * 1_237) % 3_600;
+        expect(byTimestamp(wanted, end)).toBe(firstFrom(wanted));
+        expect(ofMax(end)).toBe(firstFrom(Math.max(...timestamps.slice(start, end))));
+      }
+      log.advanceStart(start + 70);
+      log.truncateSuffix(log.lastIndex - 150);
+      queue.settle();
     }
-    log.advanceStart(start + 70);
-    log.truncateSuffix(log.lastIndex - 150);
-    queue.settle();
-  }
-});
+  },
+);
