@@ -56,6 +56,8 @@ export interface Machine {
   endTransaction?(producerId: number, isCommit: boolean): void;
   /** Called after the last record of each batch, with the offset after it: the state is consistent again. */
   endBatch?(endOffset: number): void;
+  /** Called after `endBatch` if the batch is already committed: no state before it will be asked for. */
+  skipEarlierStates?(): void;
   /**
    * Everything below `endOffset` is committed and applied. Called before the responses that wait for it;
    * while loading, only after all committed records have been replayed.

@@ -317,6 +317,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
   #replay(batch: Buffer, nextOffset: number): Error | null {
     try {
       replayBatch(this.machine, batch, nextOffset);
+      this.machine.skipEarlierStates?.();
       return null;
     } catch (error) {
       return error as Error;

@@ -25,8 +25,8 @@ export interface ImageDelta {
 interface ImageVersion {
   readonly image: ClusterImage;
   /** Ids of topics. */
-  readonly touched: ReadonlySet<string>;
-  readonly configured: ReadonlySet<number>;
+  readonly touched: Set<string>;
+  readonly configured: Set<number>;
 }
 
 export class MetadataMachine implements Machine, ControllerState {
@@ -113,6 +113,17 @@ export class MetadataMachine implements Machine, ControllerState {
     this.#edit = null;
     this.#touched = new Set();
     this.#configured = new Set();
+  }
+
+  /** Without this, loading a long log would keep the image of every batch in memory. */
+  skipEarlierStates(): void {
+    const [first, ...later] = this.#versions;
+    if (first === undefined) return;
+    for (const { configured, touched } of later) {
+      for (const topicId of touched) first.touched.add(topicId);
+      for (const type of configured) first.configured.add(type);
+    }
+    this.#versions = [{ ...first, image: this.image }];
   }
 
   committed(endOffset: number): void {

@@ -222,3 +222,18 @@ test('readers see the newest image that is committed, whatever has been applied 
     expect([step, machine.committedImage.endOffset]).toEqual([step, expected]);
   }
 });
+
+test('a load keeps only its last image, and reports the changes of all batches', () => {
+  const deltas: string[][] = [];
+  const machine = new MetadataMachine('cluster', (_image, { changed }) =>
+    deltas.push(changed.map(({ name }) => name)),
+  );
+  for (const [at, name] of ['a', 'b', 'c'].entries()) {
+    const records = encoded(topicRecords(name, topicIdOf(at + 1), 1, [1]));
+    replayBatch(machine, encodeMachineBatch({ records }, 0), 2 * (at + 1));
+    machine.skipEarlierStates();
+  }
+  machine.committed(4);
+  machine.committed(6);
+  expect(deltas).toEqual([['a', 'b', 'c']]);
+});
