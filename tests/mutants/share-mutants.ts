@@ -131,8 +131,8 @@ export const SHARE_MUTANTS: readonly Mutant[] = [
     name: 'the last snapshot of a share partition is deleted',
     rule: 'a saved state covers what is freed',
     file: 'src/coordinator/share-state/pruning.ts',
-    find: 'Math.min(offset, snapshotOffset)',
-    replace: 'Math.min(offset, snapshotOffset + 1)',
+    find: 'oldest?.snapshotOffset ?? log.highWatermark',
+    replace: '(oldest?.snapshotOffset ?? log.highWatermark) + 1',
     simulation,
   },
   {

@@ -60,4 +60,6 @@ export interface GroupKind {
    * of them.
    */
   forget?(group: Group, topicIds: ReadonlySet<string>): readonly MachineRecord[];
+  /** The topics that `forget` would remove, and the only record that changes them. */
+  readonly topics?: { readonly record: GroupRecordName; idsOf(group: Group): Iterable<string> };
 }

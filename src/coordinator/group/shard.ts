@@ -2,6 +2,7 @@
 
 import { decodeGroupRecord, ErrorCode, type GroupRecordName, zeroUuid } from '../../../protocol';
 import type { Machine, MachineRecord } from '../../replicated/machine';
+import { Multimap } from '../multimap';
 import type { GroupContext } from './context';
 import { groupEpochOf } from './epoch-floor';
 import type { Group, GroupKind, GroupTable } from './group';
@@ -27,8 +28,8 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
   readonly pendingOffsets = new PendingOffsets();
   readonly sizes = new GroupSizes();
   readonly context: GroupContext;
-  /** The groups whose kind keeps state about topics apart from offsets. */
-  readonly #withTopicState = new Set<Group>();
+  /** See `GroupKind.topics`. */
+  readonly #groupIdsByTopicId = new Multimap();
   readonly #simpleGroup: GroupKinds['simpleGroup'];
   readonly #byType: ReadonlyMap<GroupType, GroupKind>;
   readonly #byRecord: ReadonlyMap<GroupRecordName, GroupKind>;
@@ -67,9 +68,13 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
         return;
       }
       default: {
-        this.#byRecord.get(record.name)?.replay(this, record);
-        this.context.issuedIds?.note('groupEpoch', groupEpochOf(record));
         const groupId = 'groupId' in record.key ? record.key.groupId : record.key.group;
+        const kind = this.#byRecord.get(record.name);
+        const changesTopics = kind?.topics?.record === record.name;
+        if (changesTopics) this.#indexTopics('delete', this.groups.get(groupId));
+        kind?.replay(this, record);
+        if (changesTopics) this.#indexTopics('add', this.groups.get(groupId));
+        this.context.issuedIds?.note('groupEpoch', groupEpochOf(record));
         this.sizes.changed(this.groups.get(groupId), DECODED_FACTOR * (key.length + (value?.length ?? 0)));
       }
     }
@@ -89,7 +94,7 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
   reset(): void {
     const groups = [...this.groups.values()];
     this.groups.clear();
-    this.#withTopicState.clear();
+    this.#groupIdsByTopicId.clear();
     this.sizes.clear();
     this.offsets.clear();
     this.pendingOffsets.clear();
@@ -111,9 +116,15 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
    */
   forget(topicIds: ReadonlySet<string>, recordsMax: number): readonly MachineRecord[] {
     const records: MachineRecord[] = [];
-    for (const group of this.#withTopicState) {
-      if (records.length >= recordsMax) break;
-      records.push(...(this.#byType.get(group.type)?.forget?.(group, topicIds) ?? []));
+    const visited = new Set<string>();
+    for (const topicId of topicIds) {
+      for (const groupId of this.#groupIdsByTopicId.get(topicId)) {
+        if (records.length >= recordsMax) return records;
+        if (visited.has(groupId)) continue;
+        visited.add(groupId);
+        const group = this.groups.get(groupId)!;
+        records.push(...(this.#byType.get(group.type)?.forget?.(group, topicIds) ?? []));
+      }
     }
     return records;
   }
@@ -122,7 +133,6 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
     this.remove(group.groupId);
     this.groups.set(group.groupId, group);
     this.sizes.add(group);
-    if (this.#byType.get(group.type)?.forget !== undefined) this.#withTopicState.add(group);
   }
 
   remove(groupId: string): void {
@@ -130,7 +140,7 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
     if (group === undefined) return;
     this.groups.delete(groupId);
     this.sizes.remove(group);
-    this.#withTopicState.delete(group);
+    this.#indexTopics('delete', group);
     this.#stop(group);
   }
 
@@ -169,6 +179,12 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
     };
     if (producerId < 0) this.offsets.put(group, topic, partition, committed);
     else this.pendingOffsets.put(producerId, { groupId: group, topic, partition, committed });
+  }
+
+  #indexTopics(change: 'add' | 'delete', group: Group | undefined): void {
+    if (group === undefined) return;
+    for (const topicId of this.#byType.get(group.type)?.topics?.idsOf(group) ?? [])
+      this.#groupIdsByTopicId[change](topicId, group.groupId);
   }
 
   #stop(group: Group): void {

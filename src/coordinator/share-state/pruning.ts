@@ -1,18 +1,27 @@
 /** Keeps `__share_group_state` small by deleting the records that precede the latest snapshots of all states. */
-import type { Runtime } from '../../replicated/machine';
+import type { MachineRecord, Runtime } from '../../replicated/machine';
 import type { PrunedLog } from '../../replicated/runtime';
-import { type ShareStateShard, snapshotRecord } from './shard';
+import { type KeptState, type ShareStateShard, snapshotRecord, tombstone } from './shard';
 
-/** Limit of snapshots per operation. */
+/** Limit of records per operation. */
 const RECORDS_MAX = 500;
 const DELETE_TIMEOUT_MS = 30_000;
 
-/** The states for which `snapshotResting` would write a snapshot at this time. */
-export function restingStates(shard: ShareStateShard, restingMs: number, nowMs: number) {
-  const states = [...shard.all()];
+/** The first `countMax` states for which `snapshotResting` would write a snapshot at this time. */
+export function restingStates(
+  shard: ShareStateShard,
+  restingMs: number,
+  nowMs: number,
+  countMax = 1,
+): KeptState[] {
   // If the log has only snapshots of idle states, there is nothing to prune.
-  if (states.every(({ createdMs, writtenMs }) => createdMs !== writtenMs)) return [];
-  return states.filter(({ writtenMs }) => nowMs - writtenMs >= restingMs);
+  if (shard.isResting) return [];
+  const states: KeptState[] = [];
+  for (const state of shard.all()) {
+    if (states.length === countMax || nowMs - state.writtenMs < restingMs) break;
+    states.push(state);
+  }
+  return states;
 }
 
 /** Idle states would prevent the log from being pruned, so they get a new snapshot periodically. */
@@ -24,7 +33,7 @@ export function snapshotResting(
   let isMore = false;
   runtime.operate(
     (shard, nowMs) => {
-      const states = restingStates(shard, restingMs, nowMs);
+      const states = restingStates(shard, restingMs, nowMs, recordsMax + 1);
       isMore = states.length > recordsMax;
       const records = states
         .slice(0, recordsMax)
@@ -48,7 +57,25 @@ export function prune(
 }
 
 export function firstNeededOffset(shard: ShareStateShard, log: Pick<PrunedLog, 'highWatermark'>): number {
-  let offset = log.highWatermark;
-  for (const { snapshotOffset } of shard.all()) offset = Math.min(offset, snapshotOffset);
-  return offset;
+  const [oldest] = shard.all();
+  return Math.min(log.highWatermark, oldest?.snapshotOffset ?? log.highWatermark);
+}
+
+/** Deletes the states of deleted topics, in operations of bounded size. */
+export function forgetTopics(
+  runtime: Runtime<ShareStateShard>,
+  topicIds: ReadonlySet<string>,
+  recordsMax = RECORDS_MAX,
+): void {
+  runtime.operate(
+    (shard) => {
+      const records: MachineRecord[] = [];
+      for (const { place } of shard.ofTopics(topicIds))
+        if (records.push(tombstone(place)) === recordsMax) break;
+      return { records, response: records.length === recordsMax };
+    },
+    ({ response: isMore }) => {
+      if (isMore === true) forgetTopics(runtime, topicIds, recordsMax);
+    },
+  );
 }

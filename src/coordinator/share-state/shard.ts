@@ -2,6 +2,7 @@
 import type { ShareStateRecord } from '../../../protocol';
 import { decodeShareStateRecord, encodeShareStateRecord } from '../../../protocol';
 import type { Machine, MachineRecord } from '../../replicated/machine';
+import { Multimap } from '../multimap';
 import { addBatch, combined, cutBefore } from './batches';
 import { NO_START, type SharePartitionId, type StateBatch, type StateCalls } from './types';
 
@@ -39,9 +40,15 @@ export const stateBytes = ({ groupId }: SharePartitionId): number => 800 + 4 * g
 const bytesOf = (state: KeptState | undefined): number =>
   state === undefined ? 0 : stateBytes(state.place) + BATCH_BYTES * state.batches.length;
 
+/** A snapshot that only repeats an idle state keeps the time of creation. */
+const isChanged = (state: KeptState | undefined): boolean =>
+  state !== undefined && state.createdMs === state.writtenMs;
+
 export class ShareStateShard implements Machine {
   readonly prunesItsLog = true;
   readonly #states = new Map<string, OwnState>();
+  readonly #keysByTopicId = new Multimap();
+  #changedCount = 0;
   #sizeBytes = 0;
 
   /** Estimated memory use. */
@@ -53,29 +60,51 @@ export class ShareStateShard implements Machine {
     return this.#states.get(keyOf(sharePartition));
   }
 
+  /** Whether the latest snapshot of every state only repeats an earlier one. */
+  get isResting(): boolean {
+    return this.#changedCount === 0;
+  }
+
+  *ofTopics(topicIds: Iterable<string>): Generator<KeptState> {
+    for (const topicId of topicIds)
+      for (const key of this.#keysByTopicId.get(topicId)) yield this.#states.get(key)!;
+  }
+
+  /** In the order of their latest snapshots. */
   all(): Iterable<KeptState> {
     return this.#states.values();
   }
 
   reset(): void {
     this.#states.clear();
+    this.#keysByTopicId.clear();
+    this.#changedCount = 0;
     this.#sizeBytes = 0;
   }
 
   replay({ key, value }: MachineRecord, offset: number): void {
     const record = key === null ? null : decodeShareStateRecord(key, value);
     if (record === null) return;
-    this.#sizeBytes -= bytesOf(this.get(record.key));
+    const before = this.get(record.key);
+    this.#sizeBytes -= bytesOf(before);
     this.#apply(record, offset);
-    this.#sizeBytes += bytesOf(this.get(record.key));
+    const after = this.get(record.key);
+    this.#sizeBytes += bytesOf(after);
+    this.#changedCount += Number(isChanged(after)) - Number(isChanged(before));
+  }
+
+  #remove(key: string, topicId: string): void {
+    this.#states.delete(key);
+    this.#keysByTopicId.delete(topicId, key);
   }
 
   /** As in Kafka, an update without a preceding snapshot is treated as a snapshot. */
   #apply(record: ShareStateRecord, offset: number): void {
     const place: SharePartitionId = record.key;
-    const known = this.#states.get(keyOf(place));
+    const key = keyOf(place);
+    const known = this.#states.get(key);
     if (record.value === null) {
-      if (record.name === 'ShareSnapshot') this.#states.delete(keyOf(place));
+      if (record.name === 'ShareSnapshot') this.#remove(key, place.topicId);
       return;
     }
     if (record.name === 'ShareUpdate' && known !== undefined) {
@@ -92,7 +121,9 @@ export class ShareStateShard implements Machine {
     const { leaderEpoch, snapshotEpoch } = record.value;
     const startOffset = Number(record.value.startOffset);
     const isSnapshot = record.name === 'ShareSnapshot';
-    this.#states.set(keyOf(place), {
+    this.#remove(key, place.topicId);
+    this.#keysByTopicId.add(place.topicId, key);
+    this.#states.set(key, {
       place,
       snapshotEpoch,
       stateEpoch: isSnapshot ? record.value.stateEpoch : 0,

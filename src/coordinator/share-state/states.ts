@@ -11,7 +11,7 @@ import type { PrunedLog } from '../../replicated/runtime';
 import type { Logger } from '../../telemetry/logger';
 import { coordinatorErrorOf } from '../errors';
 import { CoordinatorShards } from '../shards';
-import { firstNeededOffset, prune, restingStates, snapshotResting } from './pruning';
+import { firstNeededOffset, forgetTopics, prune, restingStates, snapshotResting } from './pruning';
 import { BATCH_BYTES, changeRecord, ShareStateShard, snapshotRecord, stateBytes, tombstone } from './shard';
 import {
   NO_START,
@@ -109,16 +109,7 @@ export class LocalShareStates implements ShareStates {
 
   /** Deletes the share states of deleted topics. */
   forgetTopics(topicIds: ReadonlySet<string>): void {
-    for (const { runtime } of this.#shards) {
-      if (!runtime.isReady) continue;
-      const places = [...runtime.machine.all()].filter(({ place }) => topicIds.has(place.topicId));
-      if (places.length === 0) continue;
-      const records = places.map(({ place }) => tombstone(place));
-      runtime.operate(
-        () => ({ records, response: null }),
-        () => {},
-      );
-    }
+    for (const { runtime } of this.#shards) if (runtime.isReady) forgetTopics(runtime, topicIds);
   }
 
   stopWaiting(): void {

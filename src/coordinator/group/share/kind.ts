@@ -22,6 +22,14 @@ export const shareKind: GroupKind = {
   lead(table, group) {
     if (group instanceof ShareGroup) timeouts.scheduleTimeouts(table, group);
   },
+  topics: {
+    record: 'ShareGroupStatePartitionMetadata',
+    idsOf(group) {
+      if (!(group instanceof ShareGroup)) return [];
+      const { deleting, initialized, initializing } = group.topics;
+      return [...deleting.keys(), ...initialized.keys(), ...initializing.keys()];
+    },
+  },
   forget(group, topicIds) {
     const topics = group instanceof ShareGroup ? forgetting(group.topics, topicIds) : null;
     return topics === null ? [] : [topicsRecord(group.groupId, topics)];
