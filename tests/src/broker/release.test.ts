@@ -259,8 +259,12 @@ async function describeNewerContents(broker: SimulatedBroker): Promise<string> {
 
 function expectAsRecorded(path: string, text: string): void {
   if (process.env.UPDATE === '1') writeFileSync(`${path}.txt`, text);
-  expect(text).toBe(readFileSync(`${path}.txt`, 'utf8'));
+  expect(withSortedProducers(text)).toBe(withSortedProducers(readFileSync(`${path}.txt`, 'utf8')));
 }
+
+/** The protocol does not define the order of a partition's producers, and it differs between releases. */
+const withSortedProducers = (text: string): string =>
+  text.replace(/(?:^ {2}\{"producerId".*\n)+/gm, (lines) => lines.split(/^/m).sort().join(''));
 
 /** The stored settings of mirrors, and the feature levels on both sides of ApiVersions. */
 async function describeMirrors(broker: SimulatedBroker): Promise<string> {
