@@ -24,7 +24,7 @@ function usableAddon(): FileLockAddon {
 
 let loadedAddon: FileLockAddon | undefined;
 
-/** Creates the file, and removes it on release. @throws the system's error if it cannot be created. */
+/** Creates the file, and removes it on release. */
 export function lockFile(path: string): LockAttempt {
   try {
     loadedAddon ??= usableAddon();
@@ -45,7 +45,7 @@ function tryOnce(addon: FileLockAddon, path: string): LockAttempt | null {
   try {
     descriptor = openSync(path, constants.O_RDWR | constants.O_CREAT | (constants.O_NOFOLLOW ?? 0));
   } catch (error) {
-    if (isNew || codeOf(error) === 'EROFS') throw error;
+    if (isNew || codeOf(error) === 'EROFS') return { outcome: 'unavailable', error: error as Error };
     return { outcome: 'unknown', path, error: error as Error };
   }
   if (isNew) giveToDirectoryOwner(path);

@@ -33,6 +33,11 @@ const [bundle] = buildSync({
 const SYSTEMS = {
   'both locks': '',
   'no native code': "process.dlopen = () => { throw new Error('no binary'); };",
+  'no space for the lock file': `const { openSync } = require('node:fs');
+    require('node:fs').openSync = (path, ...rest) => {
+      if (!String(path).endsWith('lock.file') || require('node:fs').existsSync(path)) return openSync(path, ...rest);
+      throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
+    };`,
   'no sockets': `require('node:net').Server.prototype.listen = function () {
     this.emit('error', Object.assign(new Error('no sockets'), { code: 'ENOTSUP' }));
   };`,
