@@ -22,17 +22,16 @@ function usableAddon(): FileLockAddon {
   return loadAddon();
 }
 
-let loadedAddon: FileLockAddon | undefined;
-
 /** Creates the file, and removes it on release. */
 export function lockFile(path: string): LockAttempt {
+  let addon: FileLockAddon;
   try {
-    loadedAddon ??= usableAddon();
+    addon = usableAddon();
   } catch (error) {
     return { outcome: 'unavailable', error: error as Error };
   }
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const result = tryOnce(loadedAddon, path);
+    const result = tryOnce(addon, path);
     if (result !== null) return result;
   }
   return TAKEN;
