@@ -26,7 +26,7 @@ const headerNamesOf = (side: Side) => ({
 /** All headers that affect how a key or value is read. */
 export const FRAMING_HEADERS = { key: headerNamesOf('key'), value: headerNamesOf('value') } as const;
 
-/** Headers take precedence over a prefix, so whoever encodes a key or value again must drop these. */
+/** Headers take precedence over a prefix, so a producer that encodes a key or value again must drop these. */
 export const isFramingHeader = (name: string, side: Side): boolean =>
   Object.values(FRAMING_HEADERS[side]).includes(name);
 
@@ -41,6 +41,14 @@ const PLAUSIBLE_ID_MAX = 2 ** 24 - 1;
 const TAG_MIN = 8;
 /** Of field 1 with a length. */
 const NAME_TAG = 0x0a;
+
+/** A quick test of undecoded records. If it is false, none of them names a schema in a header. */
+export const mayHaveFramingHeader = (records: Buffer): boolean =>
+  records.includes('_schema_id') || records.includes('apicurio.');
+
+/** A quick test of the key or value at this position. If it is false, its first bytes name no schema. */
+export const mayHavePrefix = (bytes: Buffer, at: number, length: number): boolean =>
+  length >= PREFIX_BYTES.id && (bytes[at] === MAGIC_ID || bytes[at] === MAGIC_GUID);
 
 /** One way to read a key or value. */
 export interface Frame {

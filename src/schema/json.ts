@@ -53,9 +53,10 @@ const OPEN_ARRAY = 0x5b;
 const CLOSE_ARRAY = 0x5d;
 const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
-/** There are about 1,400 such numbers, and an object for each occurrence would be many times the size of its text. */
-const SHARED_NUMBER_LENGTH_MAX = 3;
-const sharedNumbers = new Map<string, JsonNumber>();
+/** An object for each occurrence of a small number would be many times the size of its text. */
+const SMALL_NUMBERS: ReadonlyMap<string, JsonNumber> = new Map(
+  Array.from({ length: 109 }, (_, at) => String(at - 9)).map((text) => [text, new JsonNumber(text)]),
+);
 
 /** Narrows the parser for hand-written files to standard JSON, and charges each value to a budget. */
 class StandardParser extends JsonParser {
@@ -155,9 +156,7 @@ class StandardParser extends JsonParser {
     if (end - start > NUMBER_LENGTH_MAX)
       throw new InputError(this.line, `a number exceeds the limit of ${NUMBER_LENGTH_MAX} characters`);
     const text = source.toString('latin1', start, end);
-    if (text.length > SHARED_NUMBER_LENGTH_MAX) return new JsonNumber(text);
-    if (!sharedNumbers.has(text)) sharedNumbers.set(text, new JsonNumber(text));
-    return sharedNumbers.get(text)!;
+    return SMALL_NUMBERS.get(text) ?? new JsonNumber(text);
   }
 
   #nonFinite(): string | null {

@@ -12,6 +12,8 @@ import type {
 
 /** All that the event loop can spare, because each payload of a costlier schema needs a trip to the thread. */
 export const PARSE_STEPS_MAX = 120_000;
+/** Roughly what a parsed schema occupies for each step that parsing took. */
+export const PARSED_BYTES_PER_STEP = 3;
 
 export const isOverBudget = (error: unknown): boolean =>
   error instanceof LimitError && error.limit === 'budget';

@@ -12,6 +12,7 @@ export function isOversized(text: string, lengthMax: number): boolean {
   const allowed = TOLERANCE * lengthMax;
   if (text.length <= allowed) return false;
   if (/^[A-Za-z\d][A-Za-z\d+/]{63}/.test(text)) return text.length > DESCRIPTOR_TOLERANCE * lengthMax;
+  const comment = new RegExp(COMMENT);
   let length = 0;
   let quote: number | null = null;
   for (let at = 0; at < text.length && length <= allowed; at++) {
@@ -22,8 +23,8 @@ export function isOversized(text: string, lengthMax: number): boolean {
     } else if (code <= SPACE!) continue;
     else if (code === DOUBLE_QUOTE || code === SINGLE_QUOTE) quote = code;
     else if (code === SLASH) {
-      COMMENT.lastIndex = at;
-      if (COMMENT.test(text)) at = COMMENT.lastIndex - 1;
+      comment.lastIndex = at;
+      if (comment.test(text)) at = comment.lastIndex - 1;
     }
     length++;
   }

@@ -166,6 +166,15 @@ test.each(framings)(
   },
 );
 
+test.each(framings)(
+  "the console's search finds %s by its decoded text",
+  async (topic, _format, _bytes, _headers, json) => {
+    const query = Object.keys(json)[0] ?? '{}';
+    const lines = await consoleOf(broker).stream('search', { topics: [topic], query });
+    expect(lines.flatMap((line) => line.records)).toHaveLength(2);
+  },
+);
+
 test('the clone misses no schema', () => {
   expect(cloneOutput).not.toContain('does not have');
   const seeds = readFileSync(join(directory, 'framed', 'schemas.jsonl'), 'utf8')

@@ -1,10 +1,10 @@
 /** Decodes the keys and values of `consume` that name a schema. */
 import type { ReadRecord } from '../../client/consume/reader';
+import { decodeFrames } from '../../client/registry/framed-records';
 import { RegistryError } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
 import type { JsonStyle, ParsedSchema } from '../../schema/format';
-import { decodeFrames } from '../../schema/framed-records';
 import { contentOf, type Frame, readFrames, type SchemaName, type Side } from '../../schema/framing';
 import type { ShownRecord } from './record-format';
 import { commandBudget } from './registry-options';

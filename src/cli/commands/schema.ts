@@ -10,6 +10,7 @@ import {
 } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import type { Incompatibility, ParsedSchema, SchemaType } from '../../schema/format';
+import { parseJson } from '../../schema/json';
 import { decodeText } from '../../text/encoding';
 import { printable } from '../../text/printable';
 import { dryRunOption, tellDryRun } from './dry-run';
@@ -275,7 +276,17 @@ async function contentOf(client: RegistryClient, path: string, argv: FileArgumen
       throw new ArgumentError(`Cannot tell the schema type of ${path}: add --type ${types.join(' or ')}`);
     schemaType = latest === null ? 'JSON' : typeOf(latest);
   }
+  if (schemaType === 'JSON') checkWholeJson(path, schema);
   return { schema, schemaType, references };
+}
+
+/** A registry ignores what follows the first value, so one brace too many would drop the rest of the schema. */
+function checkWholeJson(path: string, text: string): void {
+  try {
+    parseJson(text, commandBudget('parsing the schema'), { allowsNonFinite: true });
+  } catch (error) {
+    throw new ArgumentError(`${path}: ${(error as Error).message}`);
+  }
 }
 
 async function add(

@@ -1,7 +1,7 @@
 /** Finds the schemas that records name, and fetches them as seed data. */
 import { headersOf, isControl, RecordCursor } from '../../../protocol/batch';
+import { likelihoodOf, type Origin } from '../../client/registry/framed-records';
 import { type RegistryClient, subjectOfReference } from '../../client/registry/registry-client';
-import { likelihoodOf, type Origin } from '../../schema/framed-records';
 import { type Frame, type Headers, readFrames, type SchemaName } from '../../schema/framing';
 
 /** Binary keys or values can begin like an id. More distinct ones than this are not ids. */

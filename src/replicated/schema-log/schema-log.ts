@@ -63,6 +63,8 @@ export class SchemaLog {
   readonly otherRegistries: SchemaLogOptions['otherRegistries'];
   /** null until something on this broker uses the registry. */
   registry: OpenRegistry | null = null;
+  /** Converts and validates costly records. The HTTP API also uses it without a registry. */
+  recordThread: { close(): void } | null = null;
   readonly #partitions: SchemaLogOptions['partitions'];
   readonly #turns: Turns;
   #isClosed = false;
@@ -113,6 +115,7 @@ export class SchemaLog {
   close(): void {
     this.#isClosed = true;
     this.registry?.close();
+    this.recordThread?.close();
     this.#turns.close();
   }
 

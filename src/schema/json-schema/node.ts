@@ -113,6 +113,12 @@ export interface Reference {
   dynamicAnchor: string | null;
 }
 
+/** The branches of a union, by the `valueKey` of each constant that they allow. */
+export interface UnionIndex {
+  readonly byConstant: Map<string, SchemaNode[]>;
+  readonly others: SchemaNode[];
+}
+
 const NO_REFERENCES: readonly Reference[] = [];
 
 /** A group of rules is undefined if the schema has none of its keywords. */
@@ -129,6 +135,8 @@ export class SchemaNode {
   allOf: readonly SchemaNode[] | undefined;
   anyOf: readonly SchemaNode[] | undefined;
   oneOf: readonly SchemaNode[] | undefined;
+  /** Built by the first validation, for long unions. */
+  unionIndexes: { anyOf?: UnionIndex; oneOf?: UnionIndex } | undefined;
   not: SchemaNode | undefined;
   condition: Condition | undefined;
 

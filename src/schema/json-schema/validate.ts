@@ -17,6 +17,7 @@ import {
   type StringRules,
   schemasOfProperty,
   TRUE_SCHEMA,
+  type UnionIndex,
 } from './node';
 import { compareNumbers, isIntegral, isMultipleOf } from './numbers';
 import { formatTest } from './string-formats';
@@ -78,16 +79,7 @@ function sizeProblem(
   return max !== undefined && size > max ? `must have at most ${max} ${unit}, but has ${size}` : null;
 }
 
-interface UnionIndex {
-  readonly byConstant: Map<string, SchemaNode[]>;
-  readonly others: SchemaNode[];
-}
-
-const unionIndexes = new WeakMap<readonly SchemaNode[], UnionIndex>();
-
 function indexOfUnion(branches: readonly SchemaNode[], budget: Budget): UnionIndex {
-  const known = unionIndexes.get(branches);
-  if (known !== undefined) return known;
   const index: UnionIndex = { byConstant: new Map(), others: [] };
   for (const branch of branches) {
     const keys = branch.constKey === undefined ? branch.enumKeys : [branch.constKey];
@@ -98,7 +90,6 @@ function indexOfUnion(branches: readonly SchemaNode[], budget: Budget): UnionInd
       index.byConstant.get(key)!.push(branch);
     }
   }
-  unionIndexes.set(branches, index);
   return index;
 }
 
@@ -311,8 +302,8 @@ class Validation {
       if (failure !== null) return failure;
     }
     const failure =
-      (anyOf && this.#checkUnion('anyOf', anyOf, value, evaluated)) ??
-      (oneOf && this.#checkUnion('oneOf', oneOf, value, evaluated));
+      (anyOf && this.#checkUnion('anyOf', node, value, evaluated)) ??
+      (oneOf && this.#checkUnion('oneOf', node, value, evaluated));
     if (failure) return failure;
     if (not !== undefined && this.check(not, value, null) === null)
       return this.#fail('must not match the schema of not');
@@ -330,9 +321,12 @@ class Validation {
   }
 
   /** An enum whose values have titles is a union of constants, of which only the equal ones can match. */
-  #candidates(branches: readonly SchemaNode[], value: JsonValue): readonly SchemaNode[] {
+  #candidates(node: SchemaNode, keyword: 'anyOf' | 'oneOf', value: JsonValue): readonly SchemaNode[] {
+    const branches = node[keyword]!;
     if (branches.length < INDEXED_BRANCHES_MIN) return branches;
-    const { byConstant, others } = indexOfUnion(branches, this.budget);
+    node.unionIndexes ??= {};
+    node.unionIndexes[keyword] ??= indexOfUnion(branches, this.budget);
+    const { byConstant, others } = node.unionIndexes[keyword];
     if (byConstant.size === 0) return branches;
     const key = valueKey(value, this.budget);
     this.budget.spend(lookUpSteps(key, byConstant.size) + (others.length >> 3));
@@ -341,13 +335,13 @@ class Validation {
 
   #checkUnion(
     keyword: 'anyOf' | 'oneOf',
-    branches: readonly SchemaNode[],
+    node: SchemaNode,
     value: JsonValue,
     evaluated: Evaluated,
   ): Failure | null {
     let matchCount = 0;
     let best: Failure | null = null;
-    for (const branch of this.#candidates(branches, value)) {
+    for (const branch of this.#candidates(node, keyword, value)) {
       const failure = this.check(branch, value, evaluated);
       if (failure !== null) {
         if (best === null || failure.progress > best.progress) best = failure;

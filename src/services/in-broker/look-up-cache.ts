@@ -8,7 +8,6 @@ import type { Schemas } from '../registry/schemas';
 
 const BY_ID = /^\/schemas\/ids\/\d+(?:\?|$)/;
 const NEEDS_CURRENT_STATE = /(?:fetchMaxId|includeSubjects)=(?!false)/;
-const SIZE_BYTES_MAX = 32 * 1024 * 1024;
 const ENTRY_SIZE_BYTES = 400;
 const DECISION_SIZE_BYTES = 64;
 
@@ -39,11 +38,15 @@ const keyOf = (target: string, accept: string | undefined): string =>
 /** For GET requests. A response is reused for a caller whose current permissions lead to the same decisions. */
 export class LookUpCache {
   readonly #registry: Pick<Schemas, 'state'>;
-  #responses = new BoundedCache<string, Entry>(SIZE_BYTES_MAX);
+  #responses: BoundedCache<string, Entry>;
   #state: Schemas['state'] | null = null;
   #revision = -1;
 
-  constructor(registry: Pick<Schemas, 'state'>) {
+  constructor(
+    registry: Pick<Schemas, 'state'>,
+    private readonly sizeBytesMax: number,
+  ) {
+    this.#responses = new BoundedCache(sizeBytesMax);
     this.#registry = registry;
   }
 
@@ -83,7 +86,7 @@ export class LookUpCache {
   #current(): BoundedCache<string, Entry> {
     const { state } = this.#registry;
     if (state !== this.#state || state.revision !== this.#revision) {
-      this.#responses = new BoundedCache(SIZE_BYTES_MAX);
+      this.#responses = new BoundedCache(this.sizeBytesMax);
       this.#state = state;
       this.#revision = state.revision;
     }

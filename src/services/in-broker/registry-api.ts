@@ -22,7 +22,7 @@ async function readBody(request: ApiRequest, denial: Error | null): Promise<Buff
 /** Needs no broker: the registry may have any store. */
 export function registryApi(registry: Registry, clusterId: () => string): Api<HttpClient> {
   const handler = createApiHandler(registry, { clusterId });
-  const lookUps = new LookUpCache(registry);
+  const lookUps = new LookUpCache(registry, registry.cacheBytes);
   return {
     handle(request, client) {
       const { headers, method, target } = request;

@@ -10,24 +10,26 @@ import { ReplicatedStore } from '../registry/replicated/store';
 import type { RegistrySettings } from '../registry/settings';
 import type { CompatibilityLevel } from '../registry/state/types';
 import { SchemaWorker } from './schema-worker';
-import { openTaskRunner } from './task-runner';
+import { taskRunnerOf } from './task-runner';
 
 export class BrokerRegistry extends Registry implements OpenRegistry {
   readonly #store: ReplicatedStore;
-  readonly #threads: readonly { close(): void }[];
+  readonly #worker: SchemaWorker;
 
   constructor(services: StoreServices) {
-    const [store, worker, tasks] = [new ReplicatedStore(services), new SchemaWorker(), openTaskRunner()];
+    const { config } = services;
+    const [store, worker] = [new ReplicatedStore(services), new SchemaWorker(config.memory)];
     super({
       store,
-      settings: settingsOf(services.config),
+      settings: settingsOf(config),
+      cacheBytes: config.memory.cacheBytes,
       runOnWorker: worker.run,
-      runTask: tasks.run,
+      runTask: taskRunnerOf(services),
       loader: new SchemaLoader(nextTurn),
       nowMs: () => services.host.monotonic.nowMs(),
     });
     this.#store = store;
-    this.#threads = [worker, tasks];
+    this.#worker = worker;
   }
 
   /** The same registry for seed data, which gets the same ids after a test's `reset` as before. */
@@ -43,6 +45,7 @@ export class BrokerRegistry extends Registry implements OpenRegistry {
     return new Registry({
       store,
       settings: this.settings,
+      cacheBytes: this.cacheBytes,
       runOnWorker: this.runOnWorker,
       runTask: this.runTask,
       loader: this.loader,
@@ -56,7 +59,7 @@ export class BrokerRegistry extends Registry implements OpenRegistry {
 
   close(): void {
     this.#store.close();
-    for (const thread of this.#threads) thread.close();
+    this.#worker.close();
   }
 }
 

@@ -12,18 +12,17 @@ import { registryOf } from './registry';
 import { restPeersOf } from './rest-peers';
 import { restSchemasOf } from './rest-schemas';
 import { subjectAccessOf } from './subject-access';
-import { openTaskRunner } from './task-runner';
+import { taskRunnerOf } from './task-runner';
 
 /** @param url  The URL of the port, once it is open. */
 export function openRest(broker: RunningBroker, url: () => string): RestApi {
   const { listeners, peers, services } = broker;
   const { config, host, logger } = services;
   const listener = listeners.find(({ name }) => name !== config.interBrokerListenerName) ?? listeners[0];
-  const tasks = openTaskRunner();
   const permissionsOf: RestContext['permissionsOf'] = ({ clientAddress: remoteAddress, principal }) =>
     services.authorizer?.permissionsOf({ principal, remoteAddress, request: 'HTTP (rest)' }) ?? everyRight;
-  const api = createRestApi({
-    runTask: tasks.run,
+  return createRestApi({
+    runTask: taskRunnerOf(services),
     codecs: host.codecs,
     settings: settingsOf(config),
     get scheme() {
@@ -46,7 +45,6 @@ export function openRest(broker: RunningBroker, url: () => string): RestApi {
     onError: (error) =>
       logger.error({ error: (error as Error).stack }, 'A request from another broker to the HTTP API failed'),
   });
-  return { ...api, close: () => api.close().finally(tasks.close) };
 }
 
 /** @throws RefusedSettingError */

@@ -1,5 +1,5 @@
 /** The program of the threads that run costly schema jobs and record tasks, one at a time. */
-import { parentPort } from 'node:worker_threads';
+import { parentPort, resourceLimits } from 'node:worker_threads';
 import { BACKGROUND_STEPS } from '../../schema/budget';
 import { type Job, runJob } from '../registry/job';
 import { TaskHost, type TaskRequest } from './task-host';
@@ -16,4 +16,4 @@ function serve(tasks: TaskHost): void {
   );
 }
 
-serve(new TaskHost());
+serve(new TaskHost(resourceLimits.maxOldGenerationSizeMb! * 2 ** 20));

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { embeddedFile } from '../../../protocol/batch';
+import type { MemoryPlan } from '../../host/memory-plan';
 import type { JobResult, Job as RegistryJob } from '../registry/job';
 import { RegistryError, RegistryErrorCode } from '../registry/state/errors';
 import type { ThreadRequest } from './schema-thread';
@@ -17,7 +18,16 @@ export interface WorkerLimits {
   readonly idleMs: number;
 }
 
-const DEFAULT_LIMITS: WorkerLimits = { jobsMax: 256, timeoutMs: 30_000, heapMbMax: 512, idleMs: 10_000 };
+const DEFAULT_LIMITS = { jobsMax: 256, timeoutMs: 30_000, idleMs: 10_000 };
+
+/** An ordinary record or schema of 1 MiB needs this much. Threads run only while there is costly work. */
+const HEAP_MB_MIN = 48;
+/** V8's default would be as large as the smallest heap. */
+const YOUNG_SHARE = 1 / 8;
+
+/** The heap of each of the two threads: the one for schemas and the one for records. */
+const threadHeapMbOf = ({ schemaThreadsBytes }: MemoryPlan): number =>
+  Math.max(HEAP_MB_MIN, Math.floor(schemaThreadsBytes / 2 / 2 ** 20));
 
 interface Queued<Job, Result> {
   readonly job: Job;
@@ -38,9 +48,9 @@ export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobR
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(file = join(__dirname, PROGRAM), limits: Partial<WorkerLimits> = {}) {
+  constructor(memory: MemoryPlan, limits: Partial<WorkerLimits> = {}, file = join(__dirname, PROGRAM)) {
     this.#file = file;
-    this.#limits = { ...DEFAULT_LIMITS, ...limits };
+    this.#limits = { ...DEFAULT_LIMITS, heapMbMax: threadHeapMbOf(memory), ...limits };
   }
 
   /** See `JobRunner`. Topics take turns, and the jobs of each run in order. */
@@ -92,7 +102,10 @@ export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobR
     const thread = new Worker(embedded?.toString() ?? this.#file, {
       eval: embedded !== null,
       execArgv: [],
-      resourceLimits: { maxOldGenerationSizeMb: heapMbMax },
+      resourceLimits: {
+        maxOldGenerationSizeMb: heapMbMax,
+        maxYoungGenerationSizeMb: heapMbMax * YOUNG_SHARE,
+      },
     });
     thread.on('message', (result: Result) => {
       if (this.#thread === thread) this.#finish(({ resolve }) => resolve(result));

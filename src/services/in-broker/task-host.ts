@@ -5,6 +5,8 @@ import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
 import type { ParsedSchema, SchemaSource, SchemaType } from '../../schema/format';
 import { loadFormat } from '../../schema/formats';
 import { JsonSyntaxError } from '../../schema/json';
+import { estimateParsedBytes } from '../../schema/json-memory';
+import { PARSED_BYTES_PER_STEP } from '../../schema/loaded-schema';
 import { type RecordTask, runTask } from '../../schema/record-tasks';
 import { BoundedCache } from '../registry/cache';
 
@@ -22,14 +24,28 @@ type Failure = { readonly kind: 'invalid-schema' | 'invalid-payload'; readonly m
 export type TaskResponse =
   | { readonly kind: 'done'; readonly result: unknown }
   | { readonly kind: 'unknown-schema' }
+  | { readonly kind: 'no-memory'; readonly message: string }
   | Failure;
 
-/** In steps of parsing, which are roughly proportional to the memory of the result. */
-const CACHE_STEPS_MAX = 16_000_000;
+/** Of the thread's heap. */
+const CACHE_SHARE = 1 / 6;
+const PAYLOAD_SHARE = 2 / 3;
+const MIB = 2 ** 20;
 const ENTRY_STEPS = 1000;
 
+/** The heap for the largest JSON value that the task parses. */
+function jsonMemoryOf(task: RecordTask, type: SchemaType | undefined): number {
+  if (task.kind === 'name' || (task.kind !== 'encode' && type !== 'JSON')) return 0;
+  const ends = task.kind === 'validate' ? task.ends : [task.bytes.length];
+  return Math.max(...ends.map((end, at) => estimateParsedBytes(task.bytes.subarray(ends[at - 1] ?? 0, end))));
+}
+
 export class TaskHost {
-  readonly #schemas = new BoundedCache<number, Parsed | Failure>(CACHE_STEPS_MAX);
+  readonly #schemas: BoundedCache<number, Parsed | Failure>;
+
+  constructor(private readonly heapBytes: number) {
+    this.#schemas = new BoundedCache(CACHE_SHARE * heapBytes);
+  }
 
   async serve({ schema, schemaKey, task }: TaskRequest): Promise<TaskResponse> {
     let parsed = schemaKey === null ? null : this.#schemas.get(schemaKey);
@@ -38,6 +54,12 @@ export class TaskHost {
       parsed = await this.#parse(schemaKey!, schema);
     }
     if (parsed !== null && 'message' in parsed) return parsed;
+    // V8 ends the whole process, and not only the thread, if one large allocation exceeds the heap.
+    const neededBytes = jsonMemoryOf(task, parsed?.schema.type) / PAYLOAD_SHARE;
+    if (neededBytes > this.heapBytes) {
+      const message = `The schema thread has ${this.heapBytes / MIB} MiB of memory, but needs about ${Math.ceil(neededBytes / MIB)} MiB for this JSON; give the server more memory`;
+      return { kind: 'no-memory', message };
+    }
     try {
       const codec =
         parsed?.schema.codec(task.message, new Budget(BACKGROUND_STEPS, 'preparing the schema')) ?? null;
@@ -61,7 +83,11 @@ export class TaskHost {
       parsed = { kind: 'invalid-schema', message: error.message };
     }
     // Even the largest schema must stay, or each of its records would parse it again.
-    this.#schemas.set(key, parsed, Math.min(steps, CACHE_STEPS_MAX / 2));
+    this.#schemas.set(
+      key,
+      parsed,
+      Math.min(PARSED_BYTES_PER_STEP * steps, (CACHE_SHARE * this.heapBytes) / 2),
+    );
     return parsed;
   }
 }

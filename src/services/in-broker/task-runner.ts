@@ -1,9 +1,12 @@
 /** Sends record tasks to a thread. */
 
+import type { BrokerServices } from '../../handlers/handler';
+import type { MemoryPlan } from '../../host/memory-plan';
 import { PayloadError, SchemaError } from '../../schema/errors';
 import type { LoadedSchema } from '../../schema/loaded-schema';
 import type { RecordTask } from '../../schema/record-tasks';
 import type { TaskRunner } from '../registry/job';
+import { RegistryError, RegistryErrorCode } from '../registry/state/errors';
 import { SchemaWorker } from './schema-worker';
 import type { TaskRequest, TaskResponse } from './task-host';
 
@@ -20,6 +23,7 @@ export function taskRunnerOver(
       response = await send({ ...request, schema: { type: schema!.type, source: schema!.source } }, topic);
     if ('result' in response) return response.result as never;
     const { kind, message } = response as Extract<typeof response, { message: string }>;
+    if (kind === 'no-memory') throw new RegistryError(RegistryErrorCode.STORE_ERROR, message);
     throw kind === 'invalid-schema' ? new SchemaError(message) : new PayloadError(message);
   };
 }
@@ -31,8 +35,17 @@ const withOwnBytes = (task: RecordTask): RecordTask =>
     : task;
 
 /** Records have a thread of their own, so that they do not wait for the compatibility checks of registrations. */
-export function openTaskRunner(): { readonly run: TaskRunner; close(): void } {
+export function openTaskRunner(memory: MemoryPlan): { readonly run: TaskRunner; close(): void } {
   // A request or a produced batch has one task at a time, so their own limits bound the queue's memory.
-  const worker = new SchemaWorker<TaskRequest, TaskResponse>(undefined, { jobsMax: 4096, idleMs: 60_000 });
+  const worker = new SchemaWorker<TaskRequest, TaskResponse>(memory, { jobsMax: 4096, idleMs: 60_000 });
   return { run: taskRunnerOver(worker.run), close: () => worker.close() };
+}
+
+/** Validation and the HTTP API of one broker use the same thread. The broker closes it. */
+export function taskRunnerOf({
+  config,
+  schemaLog,
+}: Pick<BrokerServices, 'config' | 'schemaLog'>): TaskRunner {
+  schemaLog.recordThread ??= openTaskRunner(config.memory);
+  return (schemaLog.recordThread as ReturnType<typeof openTaskRunner>).run;
 }

@@ -2,7 +2,7 @@
 import { LimitError, SchemaError } from '../../schema/errors';
 import type { PrintStyle, SchemaSource, SchemaType } from '../../schema/format';
 import type { SchemaLoader } from '../../schema/formats/loader';
-import type { LoadedSchema } from '../../schema/loaded-schema';
+import { type LoadedSchema, PARSED_BYTES_PER_STEP } from '../../schema/loaded-schema';
 import type { TaggedEntity } from '../../schema/tags';
 import { BoundedCache } from './cache';
 import type { JobRunner, TaskRunner } from './job';
@@ -35,14 +35,13 @@ export interface RegistryOptions {
   readonly runOnWorker: JobRunner;
   readonly runTask: TaskRunner;
   readonly loader: SchemaLoader;
+  /** The most that each cache may occupy. */
+  readonly cacheBytes: number;
   /** A monotonic clock. */
   nowMs(): number;
 }
 
-/** In steps of parsing, which are roughly proportional to the memory of the result. */
-const PARSED_CACHE_STEPS_MAX = 4_000_000;
 const PARSED_ENTRY_STEPS = 1000;
-const PRINTED_CACHE_LENGTH_MAX = 8 * 1024 * 1024;
 /** Applying a longer schema to the state and sending it in a response each get a turn of the event loop. */
 const LONG_SCHEMA_LENGTH = 64 * 1024;
 /** A registration is checked again when another broker changed its subject meanwhile. */
@@ -66,14 +65,18 @@ export class Registry implements Schemas {
   readonly runTask: TaskRunner;
   readonly loader: SchemaLoader;
   readonly nowMs: () => number;
+  readonly cacheBytes: number;
   readonly #matcher = new Matcher();
-  readonly #parsed = new BoundedCache<StoredSchema, LoadedSchema | RegistryError>(PARSED_CACHE_STEPS_MAX);
-  readonly #printed = new BoundedCache<StoredSchema, Printed>(PRINTED_CACHE_LENGTH_MAX);
+  readonly #parsed: BoundedCache<StoredSchema, LoadedSchema | RegistryError>;
+  readonly #printed: BoundedCache<StoredSchema, Printed>;
   readonly #parsing = new Map<StoredSchema, Promise<LoadedSchema | RegistryError>>();
   /** By subject: the end of the last registration that is waiting or running. */
   readonly #queues = new Map<string, Promise<unknown>>();
 
-  constructor({ store, settings, runOnWorker, runTask, loader, nowMs }: RegistryOptions) {
+  constructor({ store, settings, runOnWorker, runTask, loader, nowMs, cacheBytes }: RegistryOptions) {
+    this.cacheBytes = cacheBytes;
+    this.#parsed = new BoundedCache(cacheBytes);
+    this.#printed = new BoundedCache(cacheBytes);
     this.loader = loader;
     this.runTask = runTask;
     this.nowMs = nowMs;
@@ -274,15 +277,15 @@ export class Registry implements Schemas {
 
   async #parse(schema: StoredSchema): Promise<LoadedSchema | RegistryError> {
     let parsed: LoadedSchema | RegistryError;
-    let weight = PARSED_ENTRY_STEPS;
+    let steps = PARSED_ENTRY_STEPS;
     try {
       parsed = await this.loader.load(schema.schemaType, this.sourceOf(schema));
-      weight += parsed.steps;
+      steps += parsed.steps;
     } catch (error) {
       if (!(error instanceof SchemaError || error instanceof LimitError)) throw error;
       parsed = invalidSchema(error.message);
     }
-    this.#parsed.set(schema, parsed, weight);
+    this.#parsed.set(schema, parsed, PARSED_BYTES_PER_STEP * steps);
     return parsed;
   }
 

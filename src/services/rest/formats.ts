@@ -1,11 +1,11 @@
 /** Converts keys, values and headers between their bytes and the JSON of requests and responses. */
 import type { NewHeader } from '../../../protocol/batch';
 import type { ReadRecord } from '../../client/consume/reader';
+import { decodeFrames } from '../../client/registry/framed-records';
 import { type MemoryAccount, TEXT_FACTOR } from '../../http/memory';
 import { payloadBudget } from '../../schema/budget';
 import { LimitError, PayloadError } from '../../schema/errors';
 import type { SchemaType } from '../../schema/format';
-import { decodeFrames } from '../../schema/framed-records';
 import {
   type Content,
   contentOf,

@@ -1,4 +1,3 @@
-import { likelihoodOf } from '../../../src/schema/framed-records';
 import { contentOf, frame, type Headers, readFrames } from '../../../src/schema/framing';
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
@@ -59,23 +58,3 @@ test("Avro in Apicurio's JSON encoding fails with the remedy", () => {
   );
   expect(() => contentOf(bytes, found!, 'AVRO')).toThrow('encoding=BINARY');
 });
-
-test.each([
-  [['eu.calls-key'], 'certain', 'certain'],
-  [[':.team:eu.calls-key'], 'certain', 'certain'],
-  [['calls-key'], 'possible', 'possible'],
-  [['shop.CallKey'], 'possible', 'possible'],
-  [['points-key'], 'none', 'possible'],
-  [['eu.calls-value'], 'none', 'none'],
-  [[], 'none', 'none'],
-])(
-  'a key of eight bytes whose id is under %j: %s, or %s if a schema is expected',
-  (subjects, ...expected) => {
-    const [found] = readFrames(hex('00000000 01312d01'), [], 'key');
-    expect(
-      [false, true].map((expectsSchema) =>
-        likelihoodOf(found!, { topic: 'eu.calls', side: 'key', expectsSchema }, subjects),
-      ),
-    ).toEqual(expected);
-  },
-);

@@ -89,7 +89,7 @@ const shapes: Readonly<Record<string, Shape>> = {
   },
 };
 
-const host = new TaskHost();
+const host = new TaskHost(48 * 2 ** 20);
 const run = taskRunnerOver((request) => host.serve(request));
 const load = async (type: SchemaType, text: string) =>
   new LoadedSchema(type, { text, references: [] }, await loadFormat(type));

@@ -1,10 +1,10 @@
 /** Turns stored records into what the page shows, with the schemas that the user may read. */
 import { isUtf8 } from 'node:buffer';
 import { producerIdOf } from '../../../../protocol/batch';
+import { decodeFrames } from '../../../client/registry/framed-records';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Budget, INLINE_STEPS } from '../../../schema/budget';
 import type { MessageSelector, PayloadCodec } from '../../../schema/format';
-import { decodeFrames } from '../../../schema/framed-records';
 import { contentOf, type Frame, readFrames, type SchemaName, type Side } from '../../../schema/framing';
 import type { RestSchema, RestSchemas } from '../../rest/context';
 import type { Payload, RecordRow } from './api';

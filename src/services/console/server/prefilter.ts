@@ -1,5 +1,6 @@
 /** Drops most records that cannot match a query, before any object is made for them. */
 import type { RecordCursor } from '../../../../protocol/batch';
+import { mayHaveFramingHeader, mayHavePrefix } from '../../../schema/framing';
 import { binaryFormsOf, comparesNumbers, formsOf, holds, literalPattern, NUMBER } from './comparisons';
 import { shortNumberAt } from './json-path';
 import type { Term } from './query';
@@ -70,7 +71,7 @@ export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOp
   const find = literal ? textFinder(literal) : byNumber;
   if (find === undefined && keyTest === undefined) return undefined;
   return (records) => {
-    if (records.length > PREFILTERED_SIZE_BYTES_MAX || (hasSchemas && records.includes('_schema_id')))
+    if (records.length > PREFILTERED_SIZE_BYTES_MAX || (hasSchemas && mayHaveFramingHeader(records)))
       return () => true;
     const text = find === undefined ? '' : records.toString('latin1');
     let hit = find?.(text, records, 0) ?? 0;
@@ -79,7 +80,7 @@ export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOp
       const { keyAt, keyLength, valueAt, valueLength } = cursor;
       if (
         hasSchemas &&
-        ((valueLength > 4 && records[valueAt] === 0) || (keyLength > 4 && records[keyAt] === 0))
+        (mayHavePrefix(records, valueAt, valueLength) || mayHavePrefix(records, keyAt, keyLength))
       )
         return true;
       if (find !== undefined && hit < start) hit = find(text, records, start);

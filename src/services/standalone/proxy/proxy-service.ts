@@ -2,6 +2,7 @@
 import { nodeCodecs } from '../../../../protocol/batch';
 import { RegistryClient } from '../../../client/registry/registry-client';
 import { listElements } from '../../../config/keys';
+import { nodeMemoryPlan } from '../../../host/node/heap';
 import { everyRight } from '../../../security/authorizer/permissions';
 import type { Logger } from '../../../telemetry/logger';
 import { openTaskRunner } from '../../in-broker/task-runner';
@@ -32,10 +33,11 @@ export async function createProxyService(settings: Settings, logger: Logger): Pr
   const restSettings = restSettingsOf(settings);
   const advertised = advertisedUrlsOf(settings);
   const registry = new RegistryClient(await registryOptionsOf(settings));
-  const schemas = new RemoteSchemas(registry);
+  const memory = nodeMemoryPlan();
+  const schemas = new RemoteSchemas(registry, memory.cacheBytes);
   const listeners = new Listeners('rest', 8082, settings, logger);
   const probe = connect({ clientId: 'pyralog-rest', timeoutMs: restSettings.brokerTimeoutMs });
-  const tasks = openTaskRunner();
+  const tasks = openTaskRunner(memory);
   // One API for all listeners, so that a consumer instance can be reached through each of them.
   const api = createRestApi({
     settings: restSettings,

@@ -12,27 +12,28 @@ import { INLINE_STEPS } from '../../../schema/budget';
 import { LimitError, SchemaError } from '../../../schema/errors';
 import type { SchemaType } from '../../../schema/format';
 import { SchemaLoader } from '../../../schema/formats/loader';
-import type { LoadedSchema } from '../../../schema/loaded-schema';
+import { type LoadedSchema, PARSED_BYTES_PER_STEP } from '../../../schema/loaded-schema';
 import { BoundedCache } from '../../registry/cache';
 import { invalidSchema } from '../../registry/state/errors';
 import { contextOf, DEFAULT_CONTEXT } from '../../registry/state/names';
 import type { RestSchema, RestSchemas, RestSchemaVersion } from '../../rest/context';
 
-/** In characters of keys and schemas, and steps of parsing. */
-const CACHE_WEIGHT_MAX = 8 * 1024 * 1024;
-const ENTRY_WEIGHT = 1_000;
+const ENTRY_BYTES = 1_000;
 
 /** As in Confluent's clients, what an id or a registration resolves to is cached, whereas a version is not. */
 export class RemoteSchemas implements RestSchemas {
   readonly #client: RegistryClient;
   readonly #schemas: RegistrySchemas;
   readonly #loader = new SchemaLoader(nextTurn);
-  readonly #loaded = new BoundedCache<string, LoadedSchema>(CACHE_WEIGHT_MAX);
+  readonly #loaded: BoundedCache<string, LoadedSchema>;
   readonly #loading = new Map<string, Promise<LoadedSchema>>();
-  readonly #versions = new BoundedCache<string, number>(CACHE_WEIGHT_MAX);
-  readonly #registered = new BoundedCache<string, number>(CACHE_WEIGHT_MAX);
+  readonly #versions: BoundedCache<string, number>;
+  readonly #registered: BoundedCache<string, number>;
 
-  constructor(client: RegistryClient) {
+  constructor(client: RegistryClient, cacheBytes: number) {
+    this.#loaded = new BoundedCache(cacheBytes);
+    this.#versions = new BoundedCache(cacheBytes);
+    this.#registered = new BoundedCache(cacheBytes);
     this.#client = client;
     this.#schemas = new RegistrySchemas(client, INLINE_STEPS);
   }
@@ -63,7 +64,7 @@ export class RemoteSchemas implements RestSchemas {
       const type = content.schemaType ?? 'AVRO';
       const source = await this.#schemas.sourceOf(content, subject);
       const loaded = await this.#loader.load(type, source);
-      this.#loaded.set(key, loaded, ENTRY_WEIGHT + source.text.length + loaded.steps);
+      this.#loaded.set(key, loaded, ENTRY_BYTES + source.text.length + PARSED_BYTES_PER_STEP * loaded.steps);
       return loaded;
     });
     this.#loading.set(key, loading);
@@ -86,7 +87,7 @@ export class RemoteSchemas implements RestSchemas {
       this.#client.request<Holder[]>('GET', path, { subject }, null, Array.isArray),
     );
     const version = holders?.findLast((holder) => holder?.subject === subject)?.version ?? null;
-    if (version !== null) this.#versions.set(key, version, ENTRY_WEIGHT);
+    if (version !== null) this.#versions.set(key, version, ENTRY_BYTES);
     return version;
   }
 
@@ -95,7 +96,7 @@ export class RemoteSchemas implements RestSchemas {
     let id = this.#registered.get(key);
     if (id === undefined) {
       ({ id } = await this.#client.register(subject, { schema: text, schemaType: type }).catch(rethrow));
-      this.#registered.set(key, id, ENTRY_WEIGHT + key.length);
+      this.#registered.set(key, id, ENTRY_BYTES + key.length);
     }
     const [schema, version] = await Promise.all([this.byId(id, subject), this.versionOf(subject, id)]);
     if (schema !== null && version !== null) return { ...schema, subject, version };

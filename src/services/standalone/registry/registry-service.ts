@@ -1,7 +1,7 @@
 /** The schema registry alone, in place of Confluent's. */
 
 import { MemoryBudget } from '../../../config/memory-limits';
-import { heapLimitBytes } from '../../../host/node/heap';
+import { heapLimitBytes, nodeMemoryPlan } from '../../../host/node/heap';
 import { nextTurn } from '../../../http/next-turn';
 import { SchemaLoader } from '../../../schema/formats/loader';
 import type { Logger } from '../../../telemetry/logger';
@@ -68,12 +68,14 @@ export async function createRegistryService(settings: Settings, logger: Logger):
     checkMayWrite,
     logger,
   );
-  const [worker, tasks] = [new SchemaWorker(), openTaskRunner()];
+  const memory = nodeMemoryPlan();
+  const [worker, tasks] = [new SchemaWorker(memory), openTaskRunner(memory)];
   const registry = new Registry({
     store,
     settings: registrySettings,
     runOnWorker: worker.run,
     runTask: tasks.run,
+    cacheBytes: memory.cacheBytes,
     loader: new SchemaLoader(nextTurn),
     nowMs: () => performance.now(),
   });

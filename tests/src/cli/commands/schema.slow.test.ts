@@ -232,3 +232,11 @@ test('a response of the registry is not taken for a schema, and a missing subjec
   );
   expect(await run('produce unframed -r URL', '1\n')).toContain('Subject unframed-value does not exist');
 });
+
+test('a JSON Schema with one brace too many is refused', async () => {
+  save('brace.json', '{"properties":{"id":{}}},\n"required":["id"]}');
+  expect(await run('schema add brace @brace.json --type JSON')).toMatch(
+    /brace.json: line 1: .*the end of the input/,
+  );
+  expect(await run('schema list')).not.toContain('brace');
+});

@@ -34,7 +34,7 @@ test('a cached response goes only to callers who would get the same one', async 
 
 test('only successful look-ups by id are kept, and only until the state changes', async () => {
   const registry = { state: new RegistryState() };
-  const cache = new LookUpCache(registry);
+  const cache = new LookUpCache(registry, 32 * 2 ** 20);
   let count = 0;
   const get = async (target: string, accept?: string, status = 200, padding = ''): Promise<string> => {
     const handle = async () => ({ status, headers: {}, body: [`${++count}${padding}`] });

@@ -22,7 +22,8 @@ import { Cluster } from '../../../../src/client/cluster';
 import { Producer } from '../../../../src/client/produce/producer';
 import { backUp } from '../../../../src/data-dir/backup';
 import type { Broker, BrokerOptions } from '../../../../src/embedded';
-import { SchemaWorker } from '../../../../src/services/in-broker/schema-worker';
+import { planMemory } from '../../../../src/host/memory-plan';
+import { SchemaWorker, type WorkerLimits } from '../../../../src/services/in-broker/schema-worker';
 import { costlySchema } from '../../../support/costly-schema';
 import { makePackageFolder, type PackageFolder } from '../../../support/package-folder';
 import { waitUntil } from '../../../support/wait';
@@ -276,8 +277,9 @@ describe('the thread for costly schemas', () => {
     digestStyles: [],
     check: null,
   } as const;
-  const workerOf = (...options: ConstructorParameters<typeof SchemaWorker>): SchemaWorker => {
-    const worker = new SchemaWorker(...options);
+  const container = planMemory({ totalBytes: 2 ** 28, heapLimitBytes: 2 ** 28, isHeapLimitSet: false });
+  const workerOf = (file: string, limits: Partial<WorkerLimits> = {}): SchemaWorker => {
+    const worker = new SchemaWorker(container, limits, file);
     open.push(async () => worker.close());
     return worker;
   };
@@ -308,9 +310,9 @@ describe('the thread for costly schemas', () => {
 
   test('reports a lack of memory as retriable', async () => {
     const file = folder.write('greedy.js', 'for (let list = null; ; ) globalThis.list = list = { list };');
-    await expect(workerOf(file, { heapMbMax: 16 }).run(job)).rejects.toMatchObject({
+    await expect(workerOf(file).run(job)).rejects.toMatchObject({
       errorCode: 50001,
-      message: expect.stringContaining('has used up its 16 MiB'),
+      message: expect.stringContaining('has used up its 48 MiB'),
     });
   });
 

@@ -93,7 +93,7 @@ export class TestRegistry {
 
   constructor(log: SchemasRecord[] = [], settings: Partial<RegistrySettings> = {}) {
     this.store = new MemoryStore(log);
-    const host = new TaskHost();
+    const host = new TaskHost(48 * 2 ** 20);
     this.registry = new Registry({
       runTask: taskRunnerOver(async (request) => {
         this.tasks.push(request.task.kind + (request.schema ? '+schema' : ''));
@@ -102,6 +102,7 @@ export class TestRegistry {
       store: this.store,
       loader: new SchemaLoader(async () => {}),
       nowMs: () => 0,
+      cacheBytes: 2 ** 24,
       settings: { ...DEFAULT_SETTINGS, ...settings },
       runOnWorker: (job) => {
         this.workerJobs++;

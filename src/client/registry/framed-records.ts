@@ -1,5 +1,5 @@
 /** Decodes a key or value by its frames, and tells frames from other bytes that begin like one. */
-import type { Frame, SchemaName, Side } from './framing';
+import type { Frame, SchemaName, Side } from '../../schema/framing';
 
 /** Where a key or value is stored. */
 export interface Origin {
