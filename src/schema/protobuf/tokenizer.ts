@@ -88,6 +88,13 @@ export class Tokenizer {
   }
 
   unexpected(what: string): SchemaError {
+    if (this.text.charCodeAt(0) >= 0x80) {
+      // The token is only the first byte of a character, which may be invisible, as a no-break space is.
+      const code = fromByteString(this.#source.slice(this.#start, this.#start + 4)).codePointAt(0)!;
+      return this.error(
+        `expected ${what}, but found the character U+${code.toString(16).toUpperCase().padStart(4, '0')}`,
+      );
+    }
     const found =
       this.kind === 'end' ? 'the end of the file' : JSON.stringify(fromByteString(this.text.slice(0, 40)));
     return this.error(`expected ${what}, but found ${found}`);

@@ -45,18 +45,22 @@ const newPositions = (side: Side) => HEADER_NAMES[side].map(() => ({ at: 0, leng
 /** Compares the framing of one record with that of an earlier one in the same bytes. */
 export class FrameComparer {
   readonly #names: (typeof HEADER_NAMES)[Side];
+  /** A bit for the length of each name, modulo 32, which rules out most other headers. */
+  readonly #lengthBits: number;
   readonly #current: ReturnType<typeof newPositions>;
   #hasHeaders = false;
   /** null if the remembered record has no framing headers. */
   #remembered: ReturnType<typeof newPositions> | null = null;
   #prefixAt = 0;
-  #prefixLength = Number.POSITIVE_INFINITY;
+  /** -1 until a record is remembered. */
+  #prefixLength = -1;
 
   constructor(
     private readonly bytes: Buffer,
     side: Side,
   ) {
     this.#names = HEADER_NAMES[side];
+    this.#lengthBits = this.#names.reduce((bits, name) => bits | (1 << name.bytes.length), 0);
     this.#current = newPositions(side);
   }
 
@@ -70,15 +74,19 @@ export class FrameComparer {
       const nameAt = afterVarint(bytes, at);
       const length = varintAt(bytes, nameAt + nameLength);
       at = afterVarint(bytes, nameAt + nameLength);
-      for (let index = 0; index < this.#names.length; index++) {
-        const name = this.#names[index]!.bytes;
-        if (nameLength !== name.length || !isSameBytes(bytes, nameAt, name, 0, nameLength)) continue;
-        this.#current[index]!.at = at;
-        this.#current[index]!.length = length;
-        this.#hasHeaders = true;
-        break;
-      }
+      if ((this.#lengthBits >> nameLength) & 1) this.#noteHeader(nameAt, nameLength, at, length);
       if (length > 0) at += length;
+    }
+  }
+
+  #noteHeader(nameAt: number, nameLength: number, at: number, length: number): void {
+    for (let index = 0; index < this.#names.length; index++) {
+      const name = this.#names[index]!.bytes;
+      if (nameLength !== name.length || !isSameBytes(this.bytes, nameAt, name, 0, nameLength)) continue;
+      this.#current[index]!.at = at;
+      this.#current[index]!.length = length;
+      this.#hasHeaders = true;
+      return;
     }
   }
 
@@ -100,6 +108,7 @@ export class FrameComparer {
   /** Whether the current record, whose key or value is at this position, is framed like the remembered one. */
   isSame(at: number, length: number): boolean {
     const { bytes } = this;
+    if (this.#prefixLength < 0) return false;
     if (length < this.#prefixLength || !isSameBytes(bytes, at, bytes, this.#prefixAt, this.#prefixLength))
       return false;
     if (this.#remembered === null) return !this.#hasHeaders;

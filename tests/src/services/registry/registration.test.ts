@@ -56,6 +56,9 @@ describe('a .proto file with comments', () => {
     await expect(register('PROTOBUF', [...lines, '}'].join(end))).rejects.toThrow('line 5');
   });
 
+  test('is refused with the code of a no-break space', () =>
+    expect(register('PROTOBUF', lines.join('\n\u00a0'))).rejects.toThrow('U+00A0'));
+
   test('is refused without line ends', () =>
     expect(register('PROTOBUF', lines.join(' '))).rejects.toThrow('only comments'));
 });
