@@ -7,6 +7,7 @@ export type Chunk = Buffer | { readonly latin1: string };
 
 /** A reference to a smaller chunk would save too little. */
 const SHARED_SIZE_BYTES_MIN = 256;
+const CHECKSUM_SIZE_BYTES = 64 << 10;
 
 export const sizeOfChunk = (chunk: Chunk): number => ('latin1' in chunk ? chunk.latin1.length : chunk.length);
 
@@ -26,14 +27,20 @@ export function joinChunks(chunks: readonly Chunk[]): Buffer {
 
 /** The CRC-32C of the joined chunks. */
 export function checksumOfChunks(chunks: readonly Chunk[]): number {
-  let scratch = Buffer.alloc(0);
+  // Each call of the checksum function has a fixed cost, so it gets many chunks at once.
+  let scratch = Buffer.allocUnsafe(Math.min(sizeOfChunks(chunks), CHECKSUM_SIZE_BYTES));
   let checksum = 0;
+  let end = 0;
   for (const chunk of chunks) {
     const sizeBytes = sizeOfChunk(chunk);
-    if (scratch.length < sizeBytes) scratch = Buffer.allocUnsafe(2 * sizeBytes);
-    checksum = crc32c(scratch, 0, copyChunk(chunk, scratch, 0), checksum);
+    if (end + sizeBytes > scratch.length) {
+      checksum = crc32c(scratch, 0, end, checksum);
+      end = 0;
+      if (sizeBytes > scratch.length) scratch = Buffer.allocUnsafe(sizeBytes);
+    }
+    end = copyChunk(chunk, scratch, end);
   }
-  return checksum;
+  return crc32c(scratch, 0, end, checksum);
 }
 
 /** Writes fields, and notes where large chunks belong among them without copying those. */

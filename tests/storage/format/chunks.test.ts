@@ -1,4 +1,5 @@
-import { ListEncoder } from '../../../storage/format/chunks';
+import { crc32c } from '../../../protocol/batch';
+import { checksumOfChunks, joinChunks, ListEncoder } from '../../../storage/format/chunks';
 
 test('a list is encoded completely after any removals and additions, mostly from earlier chunks', () => {
   const textOf = (items: readonly { id: number }[]): string => items.map(({ id }) => `${id},`).join('');
@@ -18,4 +19,12 @@ test('a list is encoded completely after any removals and additions, mostly from
     if (round > 0) expect(encodedCount).toBeLessThanOrEqual(20);
     items.splice((round * 37) % 100, round % 6);
   }
+});
+
+test('chunks of any sizes have the checksum of their joined bytes', () => {
+  const chunks = [0, 5, 40_000, 40_000, 200_000, 1].map((size, at) =>
+    at % 2 === 0 ? { latin1: 'é'.repeat(size) } : Buffer.alloc(size, at),
+  );
+  for (let count = 0; count <= chunks.length; count++)
+    expect(checksumOfChunks(chunks.slice(0, count))).toBe(crc32c(joinChunks(chunks.slice(0, count))));
 });
