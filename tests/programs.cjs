@@ -35,6 +35,11 @@ const COMMANDS = {
       about: 'an embedded broker',
     },
     security: { file: 'tests/bench/security/run.ts', build: true, about: 'the cost of TLS, SASL and ACLs' },
+    age: {
+      file: 'tests/bench/age/run.ts',
+      options: '--only WORD,WORD --size N',
+      about: 'growth of each API, periodic task and start with the stored state',
+    },
     scaling: {
       file: 'tests/bench/scaling/run.ts',
       build: true,

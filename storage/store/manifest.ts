@@ -25,7 +25,7 @@ const WHOLE_VERSION = 1;
 const SPLIT_VERSION = 2;
 const MAGIC = 0x464d_5950;
 /** Segments or epochs in one chunk. */
-const RUN_LENGTH = 32;
+export const RUN_LENGTH = 32;
 
 export interface ManifestHead {
   readonly sequence: number;

@@ -6,7 +6,7 @@ import type { Target } from './target';
 type Fixed = Readonly<Record<string, unknown>>;
 
 export interface Setup {
-  readonly target: Target;
+  readonly target: Pick<Target, 'send'>;
   /** An id that no earlier request has used. */
   readonly id: string;
   /** The large array. */
@@ -67,7 +67,7 @@ export const streamsJoin = (groupId: string, subtopologies: readonly object[]) =
   shutdownApplication: false,
 });
 
-async function producerOf({ id, target }: Setup) {
+export async function producerOf({ id, target }: Setup) {
   const { producerEpoch, producerId } = (await target.send<InitProducerIdResponse>(
     'InitProducerId',
     4,
@@ -76,7 +76,7 @@ async function producerOf({ id, target }: Setup) {
   return { transactionalId: id, producerId, producerEpoch };
 }
 
-async function classicMember({ id, target }: Setup): Promise<Fixed> {
+export async function classicMember({ id, target }: Setup): Promise<Fixed> {
   const { generationId, memberId } = (await target.send<JoinGroupResponse>('JoinGroup', 3, classicJoin(id)))!;
   return { groupId: id, generationId, memberId };
 }

@@ -16,7 +16,7 @@ export const AUTHORIZER = [
   'allow.everyone.if.no.acl.found=true',
 ];
 
-const SETTINGS = [
+export const SETTINGS = [
   // Delegation tokens need an authenticated client.
   'sasl.enabled.mechanisms=PLAIN',
   'listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="secret";',
