@@ -5,7 +5,8 @@
 
 import { type GrowingList, NOTHING } from '../../src/lists';
 import type { ListEncoder } from '../format/chunks';
-import type { Segment } from './segment';
+import type { LeaderEpoch } from './leader-epochs';
+import type { Segment, TimeRange } from './segment';
 import type { TailEntry } from './tail-entry';
 
 /** Belongs to the group commit. */
@@ -55,6 +56,8 @@ export class LogFiles {
   isInLargeQueue = false;
   /** Segments of the checked list that begin before this index are saved. A segment that changes lowers it. */
   unsavedFromIndex = 0;
+  /** Belongs to lookups by timestamp. Its key is the list of segments, which is replaced whenever it changes. */
+  timeLevels: WeakMap<readonly Segment[], readonly (readonly TimeRange[])[]> | null = null;
   #checkedSegments: readonly Segment[] = NOTHING;
   #isBusy = false;
   #waiting: readonly (() => void)[] = NOTHING;
@@ -107,7 +110,8 @@ export class CheckpointState<Log> {
   savedIndex = 0;
   /** The same for the manifest being built. */
   capturedIndex = 0;
-  /** Remembers the encoded segments of a long log. */
+  /** These remember the encoded epochs and segments of a long log. */
+  epochEncoder: ListEncoder<LeaderEpoch> | null = null;
   segmentEncoder: ListEncoder<Segment> | null = null;
 
   /** A segment before the last one was replaced or may have changed. */

@@ -37,12 +37,6 @@ const BLOCK_SLOTS = 4 * WINDOW_SLOTS;
 const GROUP_SIZE = 8;
 
 /**
- * For a log's list of segments, which is replaced whenever it changes: summaries of 8 segments, of 64, and so on.
- * They leave out the last segment, which still grows.
- */
-const levelsBySegments = new WeakMap<readonly Segment[], readonly (readonly TimeRange[])[]>();
-
-/**
  * Finds the first batch whose largest timestamp is at least `timestamp`. It must end after `fromOffset` and
  * the start of the log, and not after `endOffset`.
  */
@@ -102,7 +96,7 @@ export function findBatchOfMaxTimestamp(log: Log, rows: RowFiles, endOffset: num
 /** Visits the batches in order. It continues from a callback only after a read, so the stack stays flat. */
 function searchSegments(log: Log, rows: RowFiles, search: Search): void {
   const { segments } = log;
-  const levels = levelsOf(segments);
+  const levels = levelsOf(log);
   /** @param resumedSlot  Where the search of the first segment continues; null if it has not begun. */
   const searchFrom = (first: number, resumedSlot: number | null): void => {
     for (let at = first; at < segments.length; at++) {
@@ -132,8 +126,11 @@ function searchSegments(log: Log, rows: RowFiles, search: Search): void {
   searchFrom(0, null);
 }
 
-function levelsOf(segments: readonly Segment[]): readonly (readonly TimeRange[])[] {
-  const known = segments.length > GROUP_SIZE ? levelsBySegments.get(segments) : [];
+/** Summaries of 8 segments, of 64, and so on. They leave out the last segment, which still grows. */
+function levelsOf({ files, segments }: Log): readonly (readonly TimeRange[])[] {
+  if (segments.length <= GROUP_SIZE) return [];
+  files.timeLevels ??= new WeakMap();
+  const known = files.timeLevels.get(segments);
   if (known !== undefined) return known;
   const levels: TimeRange[][] = [];
   for (let below: TimeRange[] = segments.slice(0, -1); below.length >= GROUP_SIZE; below = levels.at(-1)!) {
@@ -142,7 +139,7 @@ function levelsOf(segments: readonly Segment[]): readonly (readonly TimeRange[])
       level.push(joined(below.slice(end - GROUP_SIZE, end)));
     levels.push(level);
   }
-  levelsBySegments.set(segments, levels);
+  files.timeLevels.set(segments, levels);
   return levels;
 }
 

@@ -167,8 +167,6 @@ function encodeEpoch(fields: FieldWriter, { epoch, startOffset, startIndex }: Le
   fields.int64(startIndex);
 }
 
-const epochEncoder = listEncoder(encodeEpoch);
-
 /** Encodes the log's current in-memory state. */
 export function encodeLog(fields: ChunkWriter, log: Log): void {
   fields.string(log.key.topicId);
@@ -183,7 +181,8 @@ export function encodeLog(fields: ChunkWriter, log: Log): void {
   fields.int64(log.firstIndex);
   fields.int32(log.previousTerm);
   fields.int64(log.endOffset);
-  encodeList(fields, log.epochs, encodeEpoch, epochEncoder);
+  if (log.epochs.length > RUN_LENGTH) log.checkpoint.epochEncoder ??= listEncoder(encodeEpoch);
+  encodeList(fields, log.epochs, encodeEpoch, log.checkpoint.epochEncoder);
   if (log.segments.length > RUN_LENGTH) log.checkpoint.segmentEncoder ??= listEncoder<Segment>(encodeSegment);
   encodeList<Segment>(fields, log.segments, encodeSegment, log.checkpoint.segmentEncoder);
   fields.uint32(log.states.length);

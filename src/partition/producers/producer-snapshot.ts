@@ -31,10 +31,13 @@ const CRC_SIZE_BYTES = 4;
 type Pages = readonly { readonly count: number; readonly latin1: string }[];
 
 /** Its chunks have 8 KiB. */
-const abortedEncoder = new ListEncoder(256, encodeAborted);
+export const newAbortedEncoder = (): ListEncoder<AbortedTransaction> => new ListEncoder(256, encodeAborted);
 
 /** Producers and aborted transactions that have not changed are the same chunks as in the previous snapshot. */
-export function encodeSnapshot(snapshot: ProducerSnapshot<Pages>): Chunk[] {
+export function encodeSnapshot(
+  snapshot: ProducerSnapshot<Pages>,
+  abortedEncoder: ListEncoder<AbortedTransaction> | null = null,
+): Chunk[] {
   const { entries: pages, aborted } = snapshot;
   const count = pages.reduce((sum, page) => sum + page.count, 0);
   const header = Buffer.alloc(HEADER_SIZE_BYTES);
@@ -42,7 +45,7 @@ export function encodeSnapshot(snapshot: ProducerSnapshot<Pages>): Chunk[] {
   writeInt64(header, 2, snapshot.startOffset);
   header.writeUInt32BE(count, 10);
   header.writeUInt32BE(aborted.length, 14);
-  const runs = abortedEncoder.encode(aborted);
+  const runs = abortedEncoder?.encode(aborted) ?? { chunks: [], rest: aborted };
   const chunks = [header, ...pages, ...runs.chunks, encodeAborted(runs.rest)];
   const checksum = Buffer.alloc(CRC_SIZE_BYTES);
   checksum.writeUInt32BE(checksumOfChunks(chunks));

@@ -7,14 +7,20 @@
  * Everything is keyed by log entry index, because some entries span no offsets.
  */
 
-import { type AbortedTransaction, type Chunk, joinChunks, type LastOfProducer } from '../../../storage';
+import {
+  type AbortedTransaction,
+  type Chunk,
+  joinChunks,
+  type LastOfProducer,
+  type ListEncoder,
+} from '../../../storage';
 import { assert } from '../../assert';
 import { added, type GrowingList, NOTHING } from '../../lists';
 import type { ProducerDescription } from '../types';
 import type { BatchInfo, ProducerEntry, ProducerResult } from './producer-entry';
 import { checkInfo, copyEntry, newEntry, noteInfo } from './producer-entry';
 import { ABORTED_TRANSACTION_BYTES } from './producer-memory';
-import { decodeSnapshot, encodeSnapshot } from './producer-snapshot';
+import { decodeSnapshot, encodeSnapshot, newAbortedEncoder } from './producer-snapshot';
 import { ProducerTable, UNPACKED_PRODUCER_BYTES } from './producer-table';
 import { RecentBatches } from './recent-batches';
 import { TransactionIndex } from './transaction-index';
@@ -50,6 +56,7 @@ export class ProducerState {
   /** The cutoffs of the pending expiries, in order. They hide applied producers from the appended view. */
   private pendingCutoffs: GrowingList<number> = NOTHING;
   private startOffset = 0;
+  #abortedEncoder: ListEncoder<AbortedTransaction> | null = null;
   /** The lowest timestamp of the batches since `noteArrivals`. */
   private arrivedTimestamp = Number.POSITIVE_INFINITY;
   private recent: RecentBatches | null = null;
@@ -86,7 +93,8 @@ export class ProducerState {
       entries: this.applied.pages(),
       aborted: this.transactions.allAborted(),
     };
-    return encodeSnapshot(snapshot);
+    if (snapshot.aborted.length > 0) this.#abortedEncoder ??= newAbortedEncoder();
+    return encodeSnapshot(snapshot, this.#abortedEncoder);
   }
 
   /**
