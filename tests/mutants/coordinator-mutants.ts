@@ -107,6 +107,22 @@ export const COORDINATOR_MUTANTS: readonly Mutant[] = [
     simulation: transactionSweep,
   },
   {
+    name: 'a flood of transactional ids displaces those of other applications',
+    rule: 'clients keep to their quotas',
+    file: 'src/coordinator/transaction/sweep.ts',
+    find: 'candidate.queue.sizeBytes < largestBytes / 2',
+    replace: 'largestBytes < 0',
+    simulation: 'tests/src/broker/early-expiry.test.ts',
+  },
+  {
+    name: 'early expiry forgets a producer whose batch has just arrived',
+    rule: 'producers write each batch once',
+    file: 'src/partition/producers/producer-state.ts',
+    find: 'Math.min(recent, this.arrivedTimestamp,',
+    replace: 'Math.min(this.arrivedTimestamp,',
+    simulation: 'tests/src/broker/early-expiry.test.ts',
+  },
+  {
     name: 'an extended deadline still expires at its first time',
     rule: 'progress after every fault',
     file: 'src/coordinator/deadlines.ts',

@@ -10,7 +10,7 @@ import type { TransactionState } from './types';
 
 const FINISHED_STATES: readonly TransactionState[] = ['Empty', 'CompleteCommit', 'CompleteAbort'];
 /** Ids with further patterns share one queue. So do ids with random names, however many there are. */
-const PATTERNS_MAX = 64;
+const PATTERNS_MAX = 32;
 const QUEUE_BYTES = 400;
 /** The packed value and its entry in a queue. */
 const FINISHED_BYTES = 72 + MAP_SLOT_BYTES;

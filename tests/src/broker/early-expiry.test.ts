@@ -4,12 +4,14 @@ import {
   ErrorCode,
   type InitProducerIdResponse,
   type ListTransactionsResponse,
-  type ProduceResponse,
+  ProduceRequest,
+  ProduceResponse,
 } from '../../../protocol';
 import { buildBatch } from '../../../protocol/batch';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import { newTopic } from '../../support/acls';
 import { elapse } from '../../support/memory-client';
+import { MovingCluster } from '../../support/moving-cluster';
 import { type SimulatedBroker, startOn } from '../../support/simulated-broker';
 
 const IDLE_MS = 60_000;
@@ -108,15 +110,21 @@ test('an application with a new transactional id for each checkpoint displaces o
   expect(await listIds()).toEqual(kept);
 });
 
-test('a flood of ids is refused while they are recent, and expires before the idle ids of others', async () => {
-  await init('billing');
-  await pass(2 * IDLE_MS);
-  const count = await flood((at) => init(`flood-${at}`));
-  expect(await listIds()).toHaveLength(1 + count);
-  await pass(2 * IDLE_MS);
-  expect((await init('flood-1000')).errorCode).toBe(ErrorCode.NONE);
-  expect(await listIds()).toContain('billing');
-});
+test.each<[string, (at: number) => string]>([
+  ['numbered', (at) => `flood-${at}`],
+  ['random', (at) => `${at}`.replace(/\d/g, (digit) => 'ghijklmnop'[Number(digit)]!)],
+])(
+  'a flood of %s ids is refused while they are recent, and expires before the ids of others',
+  async (_kind, idOf) => {
+    await init('billing');
+    await pass(2 * IDLE_MS);
+    const count = await flood((at) => init(idOf(at)));
+    expect(await listIds()).toHaveLength(1 + count);
+    await pass(2 * IDLE_MS);
+    expect((await init(idOf(1_000))).errorCode).toBe(ErrorCode.NONE);
+    expect(await listIds()).toContain('billing');
+  },
+);
 
 test('a producer expires early only when its batch arrived long ago, whatever its timestamp', async () => {
   const timestamp = nowMs() - 3_600_000;
@@ -146,4 +154,37 @@ test('idle producers make room for another table, and go before transactional id
   }
   expect(expiredCount('producers')).toBeGreaterThan(0);
   expect(await listIds()).toHaveLength(50);
+});
+
+test('a follower without room has the leader expire the producers of the partitions that it holds', async () => {
+  const cluster = await MovingCluster.with(
+    [
+      [1, 3],
+      [1, 2],
+    ],
+    {
+      nodeIds: [1, 2, 3],
+      config: { 'producer.id.expiration.min.ms': '1000' },
+    },
+  );
+  await cluster.write('first');
+  const records = buildBatch({
+    producerId: 7,
+    producerEpoch: 0,
+    baseSequence: 0,
+    records: [{ timestamp: nowMs(), key: null, value: null }],
+  });
+  const topicData = [{ name: 't', partitionData: [0, 1].map((index) => ({ index, records })) }];
+  await cluster.request(1, ProduceRequest, ProduceResponse, 9, { acks: -1, timeoutMs: 9_000, topicData });
+  const withProducer = (): string[] =>
+    cluster.running
+      .flatMap((node) => node.broker!.upkeep.replicas())
+      .flatMap(({ name, producers }) => (producers.isEmpty ? [] : name))
+      .sort();
+  await cluster.pass(3_000);
+  expect(withProducer()).toEqual(['t-0', 't-0', 't-1', 't-1']);
+  const { memory } = cluster.broker(3).services;
+  memory.table('max.group.memory.bytes', () => memory.bytes);
+  await cluster.pass(3_000);
+  expect(withProducer()).toEqual(['t-1', 't-1']);
 });

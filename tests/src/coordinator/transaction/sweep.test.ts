@@ -21,6 +21,8 @@ test('one sweep deletes all unused transactional ids, a few at a time', () => {
       },
       ({ refused }) => expect(refused).toBeNull(),
     );
+  // The wall clock has gone back since this id was used. It must not hide the ids behind it.
+  begin('unused-99', { updatedMs: Number.MAX_SAFE_INTEGER });
   for (let at = 0; at < 10; at++) {
     begin(`unused-${at}`, { state: at % 2 === 0 ? 'Empty' : 'CompleteAbort' });
     if (at % 4 === 0) begin(`open-${at}`, { state: 'Ongoing' });
@@ -30,5 +32,5 @@ test('one sweep deletes all unused transactional ids, a few at a time', () => {
   expireTransactionalIds(runtime, 1_000, 400);
   world.pass(500);
   const ids = Array.from(runtime.machine.transactions.values(), ({ transactionalId }) => transactionalId);
-  expect(ids.sort()).toEqual(['new-1', 'new-5', 'new-9', 'open-0', 'open-4', 'open-8']);
+  expect(ids.sort()).toEqual(['new-1', 'new-5', 'new-9', 'open-0', 'open-4', 'open-8', 'unused-99']);
 });
