@@ -49,7 +49,7 @@ export type TransactionLog = MachineLog & {
 };
 
 export interface LocalTransactionCoordinatorOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'idFloors' | 'issuedIds' | 'monotonic'>;
+  readonly host: Pick<Host, 'brokerTime' | 'endOfTurn' | 'idFloors' | 'issuedIds' | 'monotonic'>;
   readonly config: BrokerConfig;
   readonly memory: MemoryBudget;
   readonly logger: Logger;
@@ -223,10 +223,18 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     else if (runtimes.some(({ isLoading }) => isLoading)) errorCode = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     const nowMs = this.#options.host.brokerTime.nowMs();
     const here = errorCode === ErrorCode.NONE ? runtimes.filter(({ isReady }) => isReady) : [];
-    done({
-      errorCode,
-      transactions: here.flatMap(({ machine }) => listTransactions(machine, filter, nowMs)),
-    });
+    const lists: ListedTransactions['transactions'][] = [];
+    const listMore = (): void => {
+      for (let bytes = 0; lists.length < here.length; ) {
+        if (bytes > LISTED_BYTES_PER_TURN) return this.#options.host.endOfTurn(listMore);
+        const { isReady, machine } = here[lists.length]!;
+        if (!isReady) return done({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, transactions: [] });
+        lists.push(listTransactions(machine, filter, nowMs));
+        bytes += machine.transactions.sizeBytes;
+      }
+      done({ errorCode, transactions: ([] as ListedTransactions['transactions']).concat(...lists) });
+    };
+    listMore();
   }
 
   /** No id expires early that has been used within this time. */
@@ -504,6 +512,8 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   }
 }
 
+/** ListTransactions lets other requests run after shards of this size. */
+const LISTED_BYTES_PER_TURN = 256 << 10;
 /** Backoff before a rejected record is proposed again. */
 const LOG_PAUSE_MS = 500;
 

@@ -249,3 +249,11 @@ test('descriptions of more producers or groups than fit into max.request.memory.
   const { report } = (await send(60, 2, query)) as { report: Buffer };
   expect(JSON.parse(report.toString())).toMatchObject([{ group: 'active', omittedGroups: 10 }]);
 });
+
+test('a list of transactional ids that takes several turns is complete', async () => {
+  broker = await startSimulatedBroker({ 'transaction.state.log.num.partitions': '3' });
+  await send(10, 6, { keyType: 1, coordinatorKeys: ['x'] });
+  for (let at = 0; at < 30; at++) expect(await initProducer(`${at}`.padStart(30_000, 'x'))).toBe(0);
+  const listed = await send(66, 0, { stateFilters: [], producerIdFilters: [] });
+  expect(listed).toHaveProperty('transactionStates.length', 30);
+});
