@@ -7,6 +7,8 @@ import { AUTHORIZER, outcomeOf, Target, times } from './target';
 const LIMIT_BYTES = 16 * 2 ** 20;
 /** Existing clients may exceed a limit by a quarter, and compiled code and caches take some memory too. */
 const LIVE_BYTES_MAX = 1.5 * LIMIT_BYTES;
+/** Batches that are not in segment files yet take heap too, but belong to no table. */
+const SMALL_TAIL = 'journal.lazy.bytes=1048576';
 const PARTITIONS = 200;
 const PIPELINED_MIN = 10;
 const REQUESTS_MAX = 100_000;
@@ -145,7 +147,7 @@ const tables: readonly Table[] = [
 ];
 
 async function fill({ accepted = 'NONE', api, body, limit, title, version }: Table): Promise<string[]> {
-  const target = await Target.start(256, [...AUTHORIZER, `${limit}=${LIMIT_BYTES}`]);
+  const target = await Target.start(256, [...AUTHORIZER, SMALL_TAIL, `${limit}=${LIMIT_BYTES}`]);
   try {
     const created = await target.send<CreateTopicsResponse>(
       'CreateTopics',
