@@ -4,7 +4,7 @@ export * from './disk/disk';
 export { MemoryDisk } from './disk/disk-memory';
 export { nodeDisk } from './disk/disk-node';
 export * from './errors';
-export { type Chunk, checksumOfChunks, joinChunks, ListEncoder, sizeOfChunks } from './format/chunks';
+export { checksumOfChunks, joinChunks, ListEncoder, sizeOfChunks } from './format/chunks';
 export {
   decodeJoinedCluster,
   type JoinedCluster,

@@ -7,7 +7,6 @@
 import type { Codecs } from '../protocol/batch';
 import type { DiskError } from './disk/disk';
 import type { FullDiskUse } from './disk/space-watch';
-import type { Chunk } from './format/chunks';
 
 /** The kind of an entry, stored as one byte. A store with an unknown kind is not opened. */
 export const EntryKind = { batch: 0, noop: 1, membership: 2, logStart: 3, producerExpiry: 4 } as const;
@@ -192,6 +191,9 @@ export interface SegmentInfo {
   /** It accepts no more entries. */
   readonly isSealed?: boolean;
 }
+
+/** Bytes that never change: a buffer, or a string with one character for each byte. */
+export type Chunk = Buffer | { readonly latin1: string };
 
 /** The state of a partition as of the entry at `index`. */
 export interface SavedAt {

@@ -1,9 +1,7 @@
 /** Large state is a list of immutable chunks, so that a checkpoint recognizes by identity what it has written before. */
 import { crc32c } from '../../protocol/batch';
+import type { Chunk } from '../types';
 import { FieldWriter } from './fields';
-
-/** Bytes that never change: a buffer, or a string with one character for each byte. */
-export type Chunk = Buffer | { readonly latin1: string };
 
 /** A reference to a smaller chunk would save too little. */
 const SHARED_SIZE_BYTES_MIN = 256;

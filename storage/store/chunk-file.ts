@@ -5,7 +5,8 @@
 import { crc32c } from '../../protocol/batch';
 import type { Disk, DiskError, DiskFile, Done } from '../disk/disk';
 import { DamagedStoreError } from '../errors';
-import { type Chunk, type ChunkWriter, copyChunk, sizeOfChunk } from '../format/chunks';
+import { type ChunkWriter, copyChunk, sizeOfChunk } from '../format/chunks';
+import type { Chunk } from '../types';
 import type { ChunkRange, SplitLogs } from './manifest';
 
 const HEADER_SIZE_BYTES = 8;
