@@ -1,8 +1,8 @@
 /**
  * Compares how many producers, transactional ids and groups Pyralog and Apache Kafka hold in a container of the same size,
  * both with default settings. A new broker is filled with each kind until it refuses an entry, forgets one, stops
- * responding or is killed. Fails if Pyralog holds fewer than Kafka, or does not survive. Needs Linux, Java, Maven, and
- * Docker or podman. The container has 512 MiB by default, and Kafka's heap is half of it.
+ * responding or is killed. Fails if Pyralog holds fewer than Kafka, is killed, or cannot restart when it is full.
+ * Needs Linux, Java, Maven, and Docker or podman. The container has 512 MiB by default, and Kafka's heap is half of it.
  */
 import { mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,11 +25,13 @@ const CONNECTIONS = 100;
 const ENTRIES_PER_ROUND = 10_000;
 const ENTRIES_MAX = 20_000_000;
 
+/** Whether the broker still has an entry. */
+type Check = (client: Client) => Promise<boolean>;
+
 interface Kind {
   /** The number of entries that one call of `add` creates. */
   readonly entries: number;
-  /** Returns a check of whether the broker still has the entry. */
-  add(client: Client, name: string): Promise<() => Promise<boolean>>;
+  add(client: Client, name: string): Promise<Check>;
 }
 
 const KINDS: Readonly<Record<string, Kind>> = {
@@ -40,21 +42,21 @@ const KINDS: Readonly<Record<string, Kind>> = {
       const producer = await client.newProducer();
       const records = [{ timestamp: Date.now(), key: null, value: null }];
       const offset = await client.produce(producer, TOPIC, PARTITIONS, records);
-      return async () => (await client.produce(producer, TOPIC, [0], records)) === offset;
+      return async (other) => (await other.produce(producer, TOPIC, [0], records)) === offset;
     },
   },
   ids: {
     entries: 1,
     async add(client, name) {
       await client.newProducer(name);
-      return () => client.hasTransactionalId(name);
+      return (other) => other.hasTransactionalId(name);
     },
   },
   groups: {
     entries: 1,
     async add(client, name) {
       await client.commit(name, TOPIC, 1);
-      return async () => (await client.committed(name, TOPIC)) === 1;
+      return async (other) => (await other.committed(name, TOPIC)) === 1;
     },
   },
 };
@@ -108,11 +110,10 @@ async function start(broker: string, folder: string): Promise<ContainerProcess> 
 }
 
 /** Counts only complete rounds, after which a sample of every earlier round was still there. */
-async function fill(port: number, kind: Kind): Promise<{ count: number; reason: string }> {
+async function fill(port: number, kind: Kind, samples: Check[]): Promise<{ count: number; reason: string }> {
   const clients = await Promise.all(range(CONNECTIONS).map((index) => Client.open(port, `client-${index}`)));
   await clients[0]!.createTopic(TOPIC, PARTITIONS.length);
   await clients[0]!.awaitCoordinators();
-  const samples: (() => Promise<boolean>)[] = [];
   let count = 0;
   try {
     for (; count < ENTRIES_MAX; count += ENTRIES_PER_ROUND) {
@@ -126,7 +127,8 @@ async function fill(port: number, kind: Kind): Promise<{ count: number; reason: 
         }
       };
       await Promise.all(clients.map(work));
-      for (const check of samples) if (!(await check())) return { count, reason: 'an entry has expired' };
+      for (const check of samples)
+        if (!(await check(clients[0]!))) return { count, reason: 'an entry has expired' };
     }
     return { count, reason: 'the benchmark adds no more' };
   } catch (error) {
@@ -136,11 +138,26 @@ async function fill(port: number, kind: Kind): Promise<{ count: number; reason: 
   }
 }
 
+/** A full broker that was killed must load its state in the same container. */
+async function checkRestart(folder: string, check: Check): Promise<void> {
+  const server = await start('pyralog', folder);
+  try {
+    const client = await Client.open(server.port, 'probe');
+    await client.awaitCoordinators();
+    if (!(await check(client))) throw new Error('An entry is missing.');
+  } catch (cause) {
+    throw new Error(`The restart failed.\n${server.describe()}`, { cause });
+  } finally {
+    await server.kill();
+  }
+}
+
 async function measure(broker: string, name: string): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-capacity-'));
   try {
     const server = await start(broker, folder);
-    const { count, reason } = await fill(server.port, KINDS[name]!);
+    const samples: Check[] = [];
+    const { count, reason } = await fill(server.port, KINDS[name]!, samples);
     const survives = await Client.open(server.port, 'probe').then(
       (client) => {
         client.close();
@@ -158,6 +175,7 @@ async function measure(broker: string, name: string): Promise<number> {
       `${broker} in ${memoryMib} MiB holds ${count.toLocaleString('en-US')} ${name} (${reason}; ${end})`,
     );
     if (count === 0 || (broker === 'pyralog' && !survives)) throw new Error(server.describe());
+    if (broker === 'pyralog') await checkRestart(folder, samples[count / ENTRIES_PER_ROUND - 1]!);
     return count;
   } finally {
     rmSync(folder, { recursive: true, force: true });
