@@ -79,6 +79,11 @@ export interface JournalConfig {
    */
   readonly lazySizeBytesMax: number;
   /**
+   * Limit for the memory that a start after a crash needs for the journal. A checkpoint begins at half of it, and at the
+   * limit writes wait for that checkpoint. Defaults to none.
+   */
+  readonly replaySizeBytesMax?: number;
+  /**
    * Bytes of large batches kept in memory for readers, because they are not in the page cache. Freed after
    * two minutes without a large batch. If negative or omitted: `lazySizeBytesMax`, at most 16 MiB.
    */

@@ -377,6 +377,7 @@ function buildConfig(
         ? lazySizeBytes
         : Math.min(lazySizeBytes, safeLazySizeBytes),
       recentSizeBytesMax: orPlanned('journal.recent.bytes', memory.recentBatchesBytes),
+      replaySizeBytesMax: memory.replayBytes,
       recycledSizeBytesMax: integer('journal.spare.bytes'),
       unsentSizeBytesMax: integer('fetch.unsent.bytes'),
       // A stalled disk must not stop the heartbeats to other brokers.

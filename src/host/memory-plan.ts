@@ -43,6 +43,8 @@ export interface MemoryPlan extends Readonly<Record<Part, number>> {
   readonly fetchedBytes: number;
   /** The backlog of a link to another broker. It refers to batches that other parts count. */
   readonly linkBacklogBytes: number;
+  /** The journal that a start reads after a crash. It borrows the memory of the buffers, which are still empty then. */
+  readonly replayBytes: number;
   /** The most that one cache may take of `heapBytes`. */
   readonly cacheBytes: number;
 }
@@ -73,6 +75,7 @@ export function planMemory(memory: ProcessMemory, brokers = 1): MemoryPlan {
     decompressedBatchBytes: bounded(Math.min(leftBytes, memory.totalBytes / brokers / 4), 2 ** 31 - 1),
     fetchedBytes: bounded(parts.unsentResponsesBytes / 2, 64 * MIB),
     linkBacklogBytes: bounded(Math.max(usableBytes / 6, 32 * MIB), 256 * MIB),
+    replayBytes: bounded(usableBytes / 5, 2048 * MIB),
     cacheBytes: bounded(heapBytes / 50, 64 * MIB),
   };
 }

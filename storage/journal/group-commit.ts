@@ -61,10 +61,12 @@ export interface Checkpoints {
    * A snapshot was taken and the writes before it are not all stored: no other write may begin until then.
    */
   readonly isCaptured: boolean;
+  /** The journal must not grow until the running checkpoint has ended. */
+  readonly holdsWrites: boolean;
   /** Called when memory matches the journal, once the writes already formed are stored. */
   capture(isAtOnce: boolean): void;
-  /** Called when `recordCount` journal records, with `sizeBytes` of entries, have become durable. */
-  stored(sizeBytes: number, recordCount: number): void;
+  /** Called when a write has become durable. */
+  stored(write: JournalWrite): void;
   /** Nothing is in flight; the journal ends at `place`. */
   idle(position: JournalPosition): void;
   /** Data that the snapshot refers to left memory before it reached its segment. */
@@ -232,7 +234,8 @@ export class GroupCommit implements LogCommit {
     const isClosing = this.#closing !== null;
     if ((!this.hasPending && !checkpoints.isWanted) || this.failure !== null) return;
     // On a full disk, the segments may be waiting for the records in this write.
-    if (memory.isFull && !isClosing && space.error === null) return lazyWriter.kick();
+    if ((memory.isFull || checkpoints.holdsWrites) && !isClosing && space.error === null)
+      return lazyWriter.kick();
     const isWhole = checkpoints.isWanted || isClosing;
     if (isWhole) this.#writeCache.handOverAll();
     const writes = this.#formWrites(isWhole, space.error !== null, this.#placed);
@@ -249,7 +252,7 @@ export class GroupCommit implements LogCommit {
   #formBeside(): void {
     const { checkpoints, memory, removals, space } = this.#parts;
     if (this.failure !== null || checkpoints.isWanted || checkpoints.isCaptured) return;
-    if (removals.isWaiting || memory.isFull || space.error !== null) return;
+    if (removals.isWaiting || memory.isFull || checkpoints.holdsWrites || space.error !== null) return;
     if (!this.#isSmall(BESIDE_SIZE_BYTES_MAX / 2)) return;
     const [write] = this.#formWrites(false, false, () => false);
     this.#gathering.formed();
@@ -471,11 +474,12 @@ export class GroupCommit implements LogCommit {
   }
 
   /** Called when `write` and all its bypassing entries are on stable storage. */
-  #stored({ parts, pendingSizeBytes, recordCount, sequence }: JournalWrite): void {
+  #stored(write: JournalWrite): void {
+    const { parts, pendingSizeBytes, recordCount, sequence } = write;
     const { checkpoints, lazyWriter, memory, writer } = this.#parts;
     memory.stored(sequence);
     this.#gathering.stored(recordCount);
-    checkpoints.stored(pendingSizeBytes, recordCount);
+    checkpoints.stored(write);
     this.pendingSizeBytes -= pendingSizeBytes;
     let counted: GrowingList<Log> = NOTHING;
     for (const { index, log } of parts) {

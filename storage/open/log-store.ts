@@ -206,7 +206,7 @@ class Opening {
       const logs = `${replay.logs.size} logs, ${quarantined} of them damaged`;
       this.#options.onNotice('info', `replayed ${found.writeCount} journal writes: ${logs}`);
     }
-    store.begin(() => {
+    store.begin(found.sizeBytes, () => {
       if (!this.#isNew) removeOrphans(this.#disk, store, boot);
       this.#done(null, store);
     });

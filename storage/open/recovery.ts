@@ -44,6 +44,8 @@ export interface Recovered {
   readonly nextGeneration: number;
   readonly files: readonly ScannedFile[];
   readonly writeCount: number;
+  /** Of all writes that were read. */
+  readonly sizeBytes: number;
 }
 
 export type RecoveredDone = (error: Error | null, recovered: Recovered) => void;
@@ -87,6 +89,7 @@ class Recovery {
   #boot: number;
   #nextGeneration: number;
   #writeCount = 0;
+  #sizeBytes = 0;
   /** The last write, not applied yet, because it may be incomplete if no other follows. */
   #last: FoundWrite | null = null;
   /**
@@ -233,6 +236,7 @@ class Recovery {
     };
     this.#files[number]!.lastSequence = header.sequence;
     this.#writeCount++;
+    this.#sizeBytes += header.sizeBytes;
     this.#next();
   }
 
@@ -440,6 +444,7 @@ class Recovery {
         nextGeneration: this.#nextGeneration,
         files: this.#files,
         writeCount: this.#writeCount,
+        sizeBytes: this.#sizeBytes,
       });
     };
     close(0);

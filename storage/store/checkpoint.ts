@@ -7,6 +7,7 @@ import type { DiskError } from '../disk/disk';
 import type { SpaceWatch } from '../disk/space-watch';
 import type { Checkpoints } from '../journal/group-commit';
 import type { Journal, JournalPosition } from '../journal/journal';
+import type { JournalWrite } from '../journal/journal-write';
 import type { Log, LogCheckpoints } from '../log/log';
 import type { Numbers } from '../log/numbers';
 import type { LazyWriter } from '../segments/lazy-writer';
@@ -30,6 +31,10 @@ const RECORDS_PER_CHECK = 64;
 const SLICE_SIZE_BYTES = 32 << 10;
 /** Pause between two slices of a snapshot, in which the event loop does other work. */
 const PAUSE_MS = 1;
+/** Recovery keeps every write since the manifest in memory, and objects of about this size for each entry. */
+const REPLAYED_ENTRY_BYTES = 400;
+/** Writes that are held continue within this time if the checkpoint is aborted or the disk fills up. */
+const HOLD_CHECK_MS = 50;
 
 export interface CheckpointerParts {
   readonly journal: Journal;
@@ -46,6 +51,8 @@ export interface CheckpointOwner {
   failed(error: DiskError): void;
   /** A manifest is on disk. */
   written(): void;
+  /** Writes that were held may be able to continue. Returns false if the store writes no more. */
+  resume(): boolean;
 }
 
 /** The snapshot being taken or made durable, with the counters at the time it was taken. */
@@ -63,6 +70,11 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   #isWanted = false;
   /** Bytes of entries that became durable since the last snapshot. */
   #sizeBytesSince = 0;
+  /** The memory that a recovery would need now, and the part of it that the running checkpoint covers. */
+  #replayBytes = 0;
+  #coveredReplayBytes = 0;
+  readonly #replayBytesMax: number;
+  holdsWrites = false;
   #recordsSinceCheck = 0;
   #nextCountMs: number;
   #capture: Capture | null = null;
@@ -86,6 +98,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     this.#options = options;
     this.#manifestSequence = manifestSequence;
     this.#owner = owner;
+    this.#replayBytesMax = options.journal.replaySizeBytesMax ?? Number.POSITIVE_INFINITY;
     this.#nextCountMs = options.timers.nowMs() + COUNT_INTERVAL_MS;
   }
 
@@ -136,9 +149,27 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     if (state !== null) log.saveCommittedState(state);
   }
 
-  /** Large batches do not fill the journal, but still have to be replayed. */
-  stored(sizeBytes: number, recordCount: number): void {
-    this.#sizeBytesSince += sizeBytes;
+  /** What this start has replayed stays in the journal until the next checkpoint. */
+  replayed(sizeBytes: number): void {
+    this.#replayBytes = sizeBytes;
+    for (const log of this.#owner.liveLogs()) this.#replayBytes += log.tailCount * REPLAYED_ENTRY_BYTES;
+  }
+
+  #limitReplay(): void {
+    if (!this.isRunning) this.#isWanted = true;
+    if (this.holdsWrites || !this.isEnding || this.#replayBytes < this.#replayBytesMax) return;
+    this.holdsWrites = true;
+    const check = (): void => {
+      if (this.#owner.resume() && this.holdsWrites) this.#options.timers.after(HOLD_CHECK_MS, check);
+    };
+    this.#options.timers.after(HOLD_CHECK_MS, check);
+  }
+
+  stored({ memory, pendingSizeBytes, recordCount }: JournalWrite): void {
+    this.#replayBytes += memory.length + recordCount * REPLAYED_ENTRY_BYTES;
+    if (2 * this.#replayBytes >= this.#replayBytesMax) this.#limitReplay();
+    // Large batches do not fill the journal, but still have to be replayed.
+    this.#sizeBytesSince += pendingSizeBytes;
     if (this.#sizeBytesSince >= REPLAYED_FILES * this.#options.journal.fileSizeBytes) this.#isWanted = true;
     this.#recordsSinceCheck += recordCount;
     if (this.#recordsSinceCheck >= RECORDS_PER_CHECK) this.#countEntries();
@@ -189,6 +220,8 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   idle(position: JournalPosition): void {
     if (this.#phase !== 'captured') return;
     this.#phase = 'syncing';
+    this.#coveredReplayBytes = this.#replayBytes;
+    this.#limitReplay();
     const logs = this.#owner
       .liveLogs()
       .filter((log) => log.tailCount > 0 || log.files.unsavedOf(log.segments).length > 0);
@@ -228,6 +261,8 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     this.#manifestSequence = sequence;
     this.#capture = null;
     this.#phase = 'idle';
+    this.#replayBytes -= this.#coveredReplayBytes;
+    this.holdsWrites = false;
     this.#parts.space.healed();
     this.#parts.journal.release(position.sequence);
     for (const log of this.#owner.liveLogs()) log.checkpoint.written();
@@ -259,6 +294,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
 
   #drop(): void {
     this.#parts.lazyWriter.abandonSync();
+    this.holdsWrites = false;
     this.#phase = 'idle';
     this.#syncedPosition = null;
     this.#capture?.snapshot.drop();

@@ -109,6 +109,10 @@ export class Store implements LogStore {
     const checkpointer = new Checkpointer(checkpointParts, options, manifestSequence, {
       liveLogs,
       failed: (error) => this.#commit.fail(error),
+      resume: () => {
+        this.#commit.formIfIdle();
+        return !this.rewrites.isClosing;
+      },
       written: () => this.#manifestWritten(),
     });
     const sizeBytesMax = Math.min(journal.writeSizeBytesMax, slabSizeBytes);
@@ -243,7 +247,8 @@ export class Store implements LogStore {
   }
 
   /** Called once all logs are restored. Makes this process's first journal write. */
-  begin(done: () => void): void {
+  begin(replayedSizeBytes: number, done: () => void): void {
+    this.#checkpointer.replayed(replayedSizeBytes);
     this.#memory.begin();
     this.#commit.begin(done);
     this.#space.begin();

@@ -133,6 +133,8 @@ export class StorageWorld {
           fileSizeBytes: load.journalFileSizeBytes,
           bypassSizeBytesMin: load.bypassSizeBytesMin,
           lazySizeBytesMax: load.lazySizeBytesMax,
+          // With the largest files, memory bounds the journal before their number does.
+          replaySizeBytesMax: load.journalFileSizeBytes > 100_000 ? 100_000 : Number.POSITIVE_INFINITY,
           recycledSizeBytesMax: 1 << 20,
         },
         reserve: { sizeBytes: load.reserveSizeBytes, delayMs: 1 },

@@ -22,12 +22,14 @@ test('the parts of all brokers fit into the container together', () => {
         cacheBytes,
         fetchedBytes,
         linkBacklogBytes: _counted,
+        replayBytes,
         ...parts
       } = planMemory(container(mib), brokers);
       const sum = Object.values(parts).reduce((all, bytes) => all + bytes);
       expect(RUNTIME_BYTES + brokers * sum).toBeLessThanOrEqual(mib * MIB);
       expect(brokers * parts.heapBytes).toBeLessThanOrEqual(container(mib).heapLimitBytes);
       expect(fetchedBytes).toBeLessThan(parts.unsentResponsesBytes);
+      expect(replayBytes).toBeLessThan(sum - parts.heapBytes);
       expect(cacheBytes).toBeLessThan(parts.heapBytes / 20);
     }
   }

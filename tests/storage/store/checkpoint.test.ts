@@ -3,6 +3,7 @@ import type { LogStore } from '../../../storage/types';
 import {
   batchEntry,
   closeStore,
+  JOURNAL,
   LOG_CONFIG,
   memoryDisk,
   openStore,
@@ -95,4 +96,47 @@ test('a checkpoint succeeds in a copy that lacks the empty directory of logs', (
   const store = open(disk, queue);
   store.create(KEY, LOG_CONFIG);
   expect(() => closeStore(store, queue)).not.toThrow();
+});
+
+describe('the memory that a recovery needs', () => {
+  const journal = { ...JOURNAL, replaySizeBytesMax: 200_000 };
+  const snapshotState = (log: { lastIndex: number }) => ({
+    index: log.lastIndex,
+    bytes: Buffer.from('state'),
+  });
+
+  test.each([
+    ['small entries', 20, 10, 250],
+    ['large entries', 1, 20_000, 6],
+    ['writes that are mostly padding', 1, 10, 25],
+  ])('is bounded with %s, also over repeated crashes', (_name, count, valueSizeBytes, entriesMax) => {
+    let { disk, queue } = memoryDisk();
+    for (let crashes = 0; crashes < 12; crashes++) {
+      const { store } = openStore(disk, queue, { journal, snapshotState });
+      const log = store.log(KEY) ?? store.create(KEY, LOG_CONFIG);
+      expect(log.lastIndex - (log.savedState?.index ?? 0)).toBeLessThan(entriesMax);
+      for (let write = 0; write < 3; write++) {
+        for (let number = 0; number < count; number++) log.append([batchEntry(log, { valueSizeBytes })]);
+        store.flush();
+        queue.pass(5);
+      }
+      queue.clear();
+      disk = disk.copy();
+    }
+  });
+
+  test('makes writes wait for a slow checkpoint', () => {
+    const { disk, queue } = memoryDisk();
+    const { store } = openStore(disk, queue, { journal, snapshotState });
+    append(store, queue, 1);
+    const rename = disk.rename.bind(disk);
+    const slow: (() => void)[] = [];
+    disk.rename = (...args) => void slow.push(() => rename(...args));
+    for (let write = 0; write < 50; write++) append(store, queue, 20);
+    expect(store.log(KEY)!.durableIndex).toBeLessThan(500);
+    disk.rename = rename;
+    for (const run of slow) run();
+    queue.settle();
+    expect(store.log(KEY)!.durableIndex).toBe(1001);
+  });
 });

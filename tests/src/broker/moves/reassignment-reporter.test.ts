@@ -136,13 +136,15 @@ describe('a move', () => {
         new Promise((resolve) =>
           cluster
             .node(4)
-            .machine.host.disk.list(`logs/${cluster.topic.id}-0`, (_error, names) => resolve(names)),
+            .machine.host.disk.list(`logs/${cluster.topic.id}-0`, (error, names) =>
+              resolve(error?.code ?? names),
+            ),
         ),
       );
     expect(await files()).toHaveLength(2);
     await cluster.until(cluster.launch(4));
     await cluster.pass(500);
-    expect(await files()).toEqual([]);
+    expect(await files()).toBe('ENOENT');
   });
 });
 
