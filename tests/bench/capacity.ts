@@ -1,7 +1,7 @@
 /**
  * Compares how many producers, transactional ids and groups Pyralog and Apache Kafka hold in a container of the same size,
  * both with default settings. A new broker is filled with each kind until it refuses an entry, forgets one, stops
- * responding or is killed. Fails if Pyralog holds fewer than Kafka, is killed, or cannot restart when it is full.
+ * responding or is killed. Fails if Pyralog holds fewer than Kafka, is killed, or cannot restart and carry traffic when it is full.
  * Needs Linux, Java, Maven, and Docker or podman. The container has 512 MiB by default, and Kafka's heap is half of it.
  */
 import { mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,6 +23,7 @@ const TOPIC = 'events';
 const PARTITIONS = range(100);
 const CONNECTIONS = 100;
 const ENTRIES_PER_ROUND = 10_000;
+const TRANSFER_BYTES = 10_000_000;
 const ENTRIES_MAX = 20_000_000;
 
 /** Whether the broker still has an entry. */
@@ -138,17 +139,41 @@ async function fill(port: number, kind: Kind, samples: Check[]): Promise<{ count
   }
 }
 
-/** A full broker that was killed must load its state in the same container. */
+/** Fills the buffers too: 40 connections write 400 MB in large and in small batches, and read them back. */
+async function transfer(port: number): Promise<void> {
+  const producer = { transactionalId: null, producerId: -1, producerEpoch: -1 };
+  const work = async (partition: number): Promise<void> => {
+    const client = await Client.open(port, 'transfer');
+    const sizeBytes = partition % 2 === 0 ? 1_000_000 : 50_000;
+    const records = [{ timestamp: Date.now(), key: null, value: Buffer.alloc(sizeBytes) }];
+    const offset = await client.produce(producer, TOPIC, [partition], records);
+    for (let sent = sizeBytes; sent < TRANSFER_BYTES; sent += sizeBytes)
+      await client.produce(producer, TOPIC, [partition], records);
+    let readBytes = 0;
+    await client.read(TOPIC, partition, offset, ({ value }) => {
+      readBytes += value!.length;
+    });
+    if (readBytes !== TRANSFER_BYTES)
+      throw new Error(`${readBytes} of ${TRANSFER_BYTES} bytes were read back.`);
+    client.close();
+  };
+  await Promise.all(range(40).map(work));
+}
+
+/** A full broker must start after a kill, carry traffic and stop, all in the same container. */
 async function checkRestart(folder: string, check: Check): Promise<void> {
-  const server = await start('pyralog', folder);
-  try {
-    const client = await Client.open(server.port, 'probe');
-    await client.awaitCoordinators();
-    if (!(await check(client))) throw new Error('An entry is missing.');
-  } catch (cause) {
-    throw new Error(`The restart failed.\n${server.describe()}`, { cause });
-  } finally {
-    await server.kill();
+  for (const end of ['kill', 'stop'] as const) {
+    const server = await start('pyralog', folder);
+    try {
+      const client = await Client.open(server.port, 'probe');
+      await client.awaitCoordinators();
+      if (end === 'kill' && !(await check(client))) throw new Error('An entry is missing.');
+      await transfer(server.port);
+      await server[end]();
+    } catch (cause) {
+      await server.kill();
+      throw new Error(`The full broker failed after a restart.\n${server.describe()}`, { cause });
+    }
   }
 }
 
