@@ -42,7 +42,7 @@ export function compare(left: string, right: string): number {
   if (left === right) return 0;
   const order = Number(left) - Number(right);
   // Rounding can make long numbers equal, but never reverses them.
-  if (order !== 0 || left.length <= 15) return order;
+  if (order !== 0 || Math.max(left.length, right.length) <= 15) return order;
   const [, leftWhole, leftFraction = ''] = DECIMAL.exec(left) ?? [];
   const [, rightWhole, rightFraction = ''] = DECIMAL.exec(right) ?? [];
   if (leftWhole === undefined || rightWhole === undefined) return 0;

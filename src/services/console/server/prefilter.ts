@@ -51,10 +51,12 @@ function numberFinder(term: Term): Finder | null {
     return null;
   const member = new RegExp(`"${literalPattern(name).source}"[\\0- ]*:[\\0- ]*`, 'g');
   const bound = Number(term.text);
+  const mayBeRounded = term.text.length > 15;
   return (text, records, from) => {
     for (member.lastIndex = from; member.test(text); ) {
       const number = shortNumberAt(records, member.lastIndex, records.length);
-      if (Number.isNaN(number) || holds(operator, number - bound)) return member.lastIndex;
+      if (Number.isNaN(number) || holds(operator, number - bound) || (mayBeRounded && number === bound))
+        return member.lastIndex;
     }
     return text.length;
   };

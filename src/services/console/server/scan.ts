@@ -21,7 +21,7 @@ import { VALUE_BYTES } from '../../../http/memory';
 import type { Context } from './context';
 import { ConsoleError } from './errors';
 import { outcomesIn } from './outcomes';
-import { leaderOf, type Range } from './ranges';
+import { leaderOf, logRanges, type Range } from './ranges';
 import { StoredRecord } from './stored-record';
 
 const FETCH_SIZE_BYTES = 512 * 1024;
@@ -228,7 +228,13 @@ async function fetchRange(
   if (data === 'throttled')
     throw new ConsoleError('busy', `${about}: the quota of ${context.principal} is used up`);
   const { batches, errorCode, logStartOffset, records } = data;
-  if (logStartOffset <= fetchOffset) check(errorCode, about);
+  if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+    // Retention may have passed the range, and a response with an error does not tell where the log starts.
+    const [log] = await logRanges(context, [{ topic, partition }]);
+    if (log !== undefined && log.startOffset > fetchOffset)
+      return { batches: [], logStartOffset: log.startOffset };
+  }
+  check(errorCode, about);
   context.memory.charge('fetch', records.length + batches.length * VALUE_BYTES);
   if (!batches.some(({ kind }) => kind === 'open')) return { batches, logStartOffset };
   // A transaction that has ended behind an open one may have its marker beyond this response.
