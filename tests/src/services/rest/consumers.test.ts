@@ -1,0 +1,369 @@
+// The clients and consumer instances of the HTTP API, below its routes.
+import { ErrorCode } from '../../../../protocol';
+import { type RunningBroker, startBroker } from '../../../../src/broker/broker';
+import type { Cluster } from '../../../../src/client/cluster';
+import { BrokerConnectionError, ResponseError } from '../../../../src/client/errors';
+import { Producer } from '../../../../src/client/produce/producer';
+import { defaultBrokerConfig } from '../../../../src/config/broker-config';
+import { nodeHost } from '../../../../src/host/node/host';
+import { HttpMemory } from '../../../../src/http/memory';
+import { everyRight } from '../../../../src/security/authorizer/permissions';
+import { clientFor } from '../../../../src/services/admin/client';
+import { ClientPool } from '../../../../src/services/rest/client-pool';
+import { Consumers, instanceKey } from '../../../../src/services/rest/consumer/consumers';
+import { eventStream } from '../../../../src/services/rest/consumer/events';
+import {
+  Instance,
+  type InstanceRequest,
+  instanceConfigOf,
+} from '../../../../src/services/rest/consumer/instance';
+import {
+  defaultRestSettings,
+  type RestContext,
+  type RestSettings,
+} from '../../../../src/services/rest/context';
+import { badRequest, restErrorOf } from '../../../../src/services/rest/errors';
+import { queryFields, withoutBom } from '../../../../src/services/rest/fields';
+import { withRegistry } from '../../../../src/services/rest/formats';
+import { ObjectStream } from '../../../../src/services/rest/json-split';
+import { Turns } from '../../../../src/services/rest/pacer';
+import { listPieces } from '../../../../src/services/rest/routing/route';
+import { encodedBytesOf } from '../../../../src/services/rest/routing/writes';
+import { MemoryDisk } from '../../../../storage';
+import { lineLogger } from '../../../support/fixtures';
+import { waitUntil } from '../../../support/wait';
+import { TestRegistry } from '../registry/support/memory-store';
+
+let broker: RunningBroker;
+const callerOf = (name = 'a', clientAddress = '127.0.0.1', type = 'User') => ({
+  principal: { type, name },
+  clientAddress,
+});
+const CONFIG = instanceConfigOf(
+  queryFields('format=json&auto.offset.reset=earliest&auto.commit.enable=false'),
+  { ...defaultRestSettings, readTimeoutMs: 0 },
+);
+const assignment = (topic: string) => JSON.stringify({ partitions: [{ topic, partition: 0 }] });
+
+async function write(topic: string, ...values: string[]): Promise<void> {
+  const cluster = clientFor(broker, callerOf(), { clientId: 'test', timeoutMs: 30_000 });
+  const producer = new Producer(cluster, {
+    topic,
+    acks: -1,
+    compression: 0,
+    partition: 0,
+    allowAutoTopicCreation: true,
+  });
+  await producer.start();
+  for (const value of values)
+    await producer.write([{ timestamp: Date.now(), key: null, value: Buffer.from(JSON.stringify(value)) }]);
+  cluster.destroy();
+}
+
+beforeAll(async () => {
+  const config = defaultBrokerConfig({
+    listeners: 'PLAINTEXT://127.0.0.1:0',
+    'offsets.topic.num.partitions': '1',
+    'journal.file.bytes': '4194304',
+  });
+  broker = await startBroker({
+    host: nodeHost(new MemoryDisk((run) => void setImmediate(run))),
+    logger: lineLogger(),
+    config,
+  });
+  await write('t', 'a', 'b');
+});
+afterAll(() => broker.stop());
+
+const contextOf = (settings: Partial<RestSettings> = {}, more: Partial<RestContext> = {}): RestContext => ({
+  settings: { ...defaultRestSettings, ...settings },
+  scheme: 'http',
+  memory: new HttpMemory(() => 2 ** 29),
+  permissionsOf: () => everyRight,
+  clientFor: (caller, options) => clientFor(broker, caller, options),
+  schemasFor: () => null,
+  peers: null,
+  runTask: new TestRegistry().registry.runTask,
+  codecs: broker.services.host.codecs,
+  nowMs: Date.now,
+  onError() {},
+  ...more,
+});
+
+describe('the pool of clients', () => {
+  let pool: ClientPool;
+  beforeEach(() => {
+    pool = new ClientPool(contextOf());
+  });
+  afterEach(() => pool.close());
+  const clientOf = (...caller: Parameters<typeof callerOf>) =>
+    pool.use(callerOf(...caller), async ({ cluster }) => cluster);
+  const isOpen = (cluster: Cluster) =>
+    cluster.describe([]).then(
+      () => true,
+      () => false,
+    );
+
+  test('shares a client only within one principal and address', async () => {
+    const first = await clientOf();
+    const others = [
+      await clientOf(),
+      await clientOf('b'),
+      await clientOf('a', '127.0.0.2'),
+      await clientOf('a', undefined, 'Group'),
+    ];
+    expect(others.map((other) => other === first)).toEqual([true, false, false, false]);
+  });
+
+  test('closes the idle client that was used longest ago when it has more than 128, and all at its end', async () => {
+    await pool.use(callerOf('busy'), async ({ cluster: busy }) => {
+      const clients = [busy, await clientOf('again'), await clientOf('oldest'), await clientOf('next')];
+      await clientOf('again');
+      for (let count = 4; count <= 128; count++) await clientOf(`u${count}`);
+      expect(await Promise.all(clients.map(isOpen))).toEqual([true, true, false, true]);
+      expect(await isOpen(await clientOf('oldest'))).toBe(true);
+      pool.close();
+      expect([await isOpen(busy), await isOpen(await clientOf('late'))]).toEqual([false, false]);
+    });
+  });
+});
+
+test('a read moves its consumer exactly if it returns the records, whenever its client leaves', async () => {
+  const context = contextOf();
+  const instance = new Instance(context, { context, turns: new Turns() }, callerOf(), 'g', CONFIG);
+  const input = {
+    operation: 'read' as const,
+    query: '',
+    accept: '',
+    isForwarded: false,
+    body: Buffer.from(assignment('t')),
+    memory: context.memory.open('a'),
+    isCancelled: () => false,
+    checkCredentials: async () => {},
+  };
+  await instance.run('assign', input);
+  const outcomes = new Set<string>();
+  for (let checksMax = 0; checksMax < 8; checksMax++) {
+    await instance.run('seekToBeginning', input);
+    let checks = 0;
+    const { length } = await instance.read({ ...input, isCancelled: () => ++checks > checksMax }, 30_000);
+    outcomes.add(
+      `${checks > checksMax ? 'left' : 'stayed'} ${length} ${(await instance.read(input, 0)).length}`,
+    );
+  }
+  expect([...outcomes]).toEqual(['left 0 2', 'stayed 2 0']);
+  await instance.consumer.close();
+});
+
+describe('the instances of three brokers', () => {
+  let nodes: Consumers[];
+  let contexts: RestContext[];
+  let handlers: ((body: Buffer) => Promise<Buffer | null>)[];
+  /** The kinds of the requests between the brokers. */
+  let sent: string[];
+
+  function start(settings: Partial<RestSettings> = {}, more: Partial<RestContext> = {}): void {
+    [handlers, sent] = [[], []];
+    contexts = [0, 1, 2].map((own) =>
+      contextOf(settings, {
+        ...more,
+        peers: {
+          nodeIds: () => [0, 1, 2].filter((id) => id !== own),
+          onRequest: (handler) => void handlers.push(handler),
+          request(nodeId, body) {
+            sent.push(JSON.parse(String(body).split('\n')[0]!).kind);
+            return handlers[nodeId]!(body);
+          },
+        },
+      }),
+    );
+    nodes = contexts.map((context) => new Consumers(context, { context, turns: new Turns() }));
+  }
+  beforeEach(() => start());
+  afterEach(() => Promise.all(nodes.map((node) => node.close())));
+
+  const create = (node: number, config = CONFIG, isNameUnique = false) =>
+    nodes[node]!.create(callerOf(), 'g', 'i', config, isNameUnique).catch(({ errorCode }) => errorCode);
+  function run(
+    node: number,
+    operation: InstanceRequest['operation'],
+    body = '',
+    { query = '', signal = new AbortController().signal } = {},
+  ) {
+    const memory = contexts[node]!.memory.open('a');
+    return nodes[node]!.run(
+      instanceKey(callerOf(), 'g', 'i'),
+      { operation, query, accept: '' },
+      Buffer.from(body),
+      signal,
+      { memory, checkCredentials: async () => {} },
+    )
+      .then(
+        ({ text }) => text && JSON.parse(text),
+        (error) => restErrorOf(error).errorCode,
+      )
+      .finally(() => memory.close());
+  }
+
+  test('have one name, and are searched for only when their owner is unknown or has changed', async () => {
+    await create(2, CONFIG, true);
+    expect([
+      await run(0, 'assign', assignment('t')),
+      await run(0, 'assign', '{}'),
+      await run(0, 'future' as never),
+    ]).toEqual([null, 422, 503]);
+    expect(sent.splice(0).filter((kind) => kind === 'find')).toHaveLength(2);
+    expect([
+      await create(1),
+      (await run(1, 'read')).length,
+      await run(1, 'delete'),
+      await run(0, 'read'),
+    ]).toEqual([40902, 2, null, 40403]);
+    await create(1);
+    sent.length = 0;
+    expect([await run(0, 'assignment'), sent]).toEqual([{ partitions: [] }, ['find', 'find', 'run']]);
+    await nodes[1]!.close();
+    expect([await run(0, 'read'), await create(1)]).toEqual([40403, 503]);
+  });
+
+  test.each([
+    ['fails', () => Promise.reject(new Error('timeout')), 503],
+    ['has no HTTP API', async () => null, 40403],
+  ])('are reached although another broker %s', async (_title, handler, missing) => {
+    handlers[1] = handler;
+    expect([await run(0, 'read'), await create(2), await run(0, 'subscription')]).toEqual([
+      missing,
+      undefined,
+      { topics: [] },
+    ]);
+    handlers[2] = handler;
+    expect([await run(0, 'read'), sent.includes('cancel')]).toEqual([missing, missing === 503]);
+  });
+
+  test('keep their records when a forwarded read is cancelled', async () => {
+    await create(2);
+    await run(0, 'assign', assignment('t'));
+    const client = new AbortController();
+    const read = run(0, 'read', '', { signal: client.signal });
+    client.abort();
+    expect([
+      await read,
+      await run(0, 'read', '', { signal: client.signal }),
+      (await run(0, 'read')).length,
+    ]).toEqual([[], null, 2]);
+  });
+
+  test('send at most a megabyte through another broker, and release its memory', async () => {
+    await write('large', ...Array(3).fill('x'.repeat(400_000)));
+    await create(2, { ...CONFIG, sizeBytesMin: 1_200_006 });
+    await run(2, 'assign', assignment('large'));
+    const counts = [];
+    for (const node of [0, 2]) {
+      await run(2, 'seekToBeginning', assignment('large'));
+      counts.push((await run(node, 'read', '', { query: 'timeout=60000' })).length);
+    }
+    expect([counts, contexts[2]!.memory.usedBytes]).toEqual([[2, 3], 0]);
+  });
+
+  test('run their reads one at a time, and accept 32 requests', async () => {
+    await create(0);
+    await run(0, 'assign', assignment('t'));
+    const results = await Promise.all(Array.from({ length: 33 }, () => run(0, 'read')));
+    expect(results.flat().map((result) => result.value ?? result)).toEqual(['a', 'b', 429]);
+  });
+
+  test('expire only between requests', async () => {
+    await write('idle');
+    start({ instanceTimeoutMs: 20 });
+    await create(0, CONFIG, true);
+    expect(
+      await Promise.all([run(0, 'assign', assignment('idle')), run(0, 'read', '', { query: 'timeout=60' })]),
+    ).toEqual([null, []]);
+    await waitUntil('the name to be free', async () => (await create(0)) === undefined);
+  });
+
+  test('are charged for their largest assignment or subscription until they are deleted', async () => {
+    start({}, { memory: new HttpMemory(() => 160_000) });
+    const results = [];
+    for (const [operation, body] of [
+      ['assign', assignment('t')],
+      ['subscribe', '{"topics":[]}'],
+    ] as const) {
+      await create(0);
+      for (const length of [6_000, 100, 7_000, 10_001])
+        results.push(await run(0, operation, body.padEnd(length)));
+      await run(0, 'delete');
+    }
+    expect(results).toEqual([null, null, null, 429, null, null, null, 429]);
+  });
+});
+
+test.each([
+  [false, 'event: error\ndata: {"error_code":400,"message":"end"}\n\n'],
+  [true, ''],
+])(
+  'an event stream fills pauses with comments, and ends with its error unless its client has left: %s',
+  async (leaves, last) => {
+    const client = new AbortController();
+    const pages = ['', 'a'];
+    const { body } = eventStream(
+      client.signal,
+      '',
+      async () => pages.shift() ?? Promise.reject(badRequest('end')),
+    );
+    let text = '';
+    for await (const piece of body) {
+      text += piece;
+      if (leaves && piece === 'a') client.abort();
+    }
+    expect(text).toBe(`:\n\n:\n\na${last}`);
+  },
+);
+
+test.each([
+  [new ResponseError(ErrorCode.GROUP_ID_NOT_FOUND, 'g'), 404],
+  [new ResponseError(ErrorCode.UNKNOWN_SERVER_ERROR, 't'), 50002],
+  [new ResponseError(ErrorCode.NOT_ENOUGH_REPLICAS, 't'), 50003],
+  [new BrokerConnectionError('UNSUPPORTED', 'old'), 50002],
+  [new BrokerConnectionError('CLOSED', 'closed'), 50003],
+])('%s becomes error %i', (error, errorCode) => {
+  expect(restErrorOf(error).errorCode).toBe(errorCode);
+});
+
+test.each([
+  [40101, 40301],
+  [50001, 50003],
+  [40901, 42207],
+  [undefined, undefined],
+])("the registry's error %s becomes %s", async (errorCode, expected) => {
+  await expect(withRegistry({} as never, () => Promise.reject({ errorCode }))).rejects.toMatchObject({
+    errorCode: expected,
+  });
+});
+
+test('an unexpected error is thrown again, and a missing registry is named', async () => {
+  expect(() => restErrorOf(new TypeError('bug'))).toThrow('bug');
+  await expect(withRegistry(null, async () => {})).rejects.toThrow('needs a schema registry');
+});
+
+test('only a whole byte order mark is skipped', () => {
+  expect(
+    ['efbbbf', '00bbbf', 'ef00bf', 'efbb00'].map((hex) => withoutBom(Buffer.from(hex, 'hex')).length),
+  ).toEqual([0, 3, 3, 3]);
+  for (const hex of ['ef20', 'ef7b'])
+    expect(() => [...new ObjectStream(9).add(Buffer.from(hex, 'hex'))]).toThrow('sequence of JSON objects');
+  expect([...new ObjectStream(9).add(Buffer.from('\ufeff{}\t\r\n \ufeff{}'))].join()).toBe('{},{}');
+});
+
+test('a long list is printed in pieces of 64 KiB', () => {
+  expect(
+    [...listPieces('', Array(3).fill('x'.repeat(32_765)), (item) => item, '')].map(({ length }) => length),
+  ).toEqual([65_536, 32_769]);
+});
+
+test('a record is charged for what its encoding adds to its JSON', () => {
+  const [empty, data] = [{ timestamp: 0, key: null, value: null }, Buffer.alloc(30)];
+  expect([encodedBytesOf(empty, 10), encodedBytesOf({ ...empty, key: data, value: data }, 10)]).toEqual([
+    0, 50,
+  ]);
+});
