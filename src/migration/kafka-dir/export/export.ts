@@ -180,7 +180,7 @@ function tasksOf(image: MetadataImage, cluster: StoredCluster, { warn }: Reporte
   }
   if (missing.length > 0)
     throw new KafkaDirectoryError(
-      `there is no replica of ${someOf(missing)}. Name the directories of all nodes`,
+      `there is no replica of ${someOf(missing)}. Name the directories of all nodes. After an import, start the brokers once to create the empty partitions`,
     );
   if (doubtful.length > 0)
     warn(`The directories have no majority of ${someOf(doubtful)}, so the latest records may be missing`);

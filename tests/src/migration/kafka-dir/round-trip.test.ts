@@ -1,8 +1,23 @@
 // Imports, and exports of their results, observed through the files and without a broker.
-import { chmodSync, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  chmodSync,
+  existsSync,
+  fstatSync,
+  readdirSync,
+  readFileSync,
+  type Stats,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { encodeMetadataRecord } from '../../../../protocol';
-import { IMPORT_FOLDER, importedStore, ZOOKEEPER_IMPORT } from '../../../../src/data-dir/location';
+import {
+  IMPORT_FOLDER,
+  IMPORT_STAGING,
+  importedStore,
+  ZOOKEEPER_IMPORT,
+} from '../../../../src/data-dir/location';
 import { checkedBatches } from '../../../../src/migration/common/batches';
 import { exportKafka, importKafka } from '../../../../src/migration/kafka-dir/bundle/kafka-dir';
 import { maybeResumeCommit } from '../../../../src/migration/kafka-dir/import/staging';
@@ -10,6 +25,7 @@ import { KraftMetadata } from '../../../../src/migration/kafka-dir/kraft-metadat
 import { readLogDirectory } from '../../../../src/migration/kafka-dir/log-directory';
 import { logOf, logText } from '../common/source';
 import {
+  acl,
   batch,
   checkpoint,
   committed,
@@ -18,6 +34,7 @@ import {
   partition,
   recordBatch,
   sampleBroker,
+  topicIdOf,
   topicRecords,
   zooKeeperNode,
 } from './support/kafka-files';
@@ -198,6 +215,11 @@ test('an export needs a replica of every partition, and warns without a majority
   );
 });
 
+test('an export straight after an import says how to get the empty partitions', async () => {
+  const directory = await imported({ ...node(), ...partition('t', 0, { 0: [] }) });
+  await expect(exported(directory)).rejects.toThrow('start the brokers once');
+});
+
 test('an export goes only into an empty directory outside of the data', async () => {
   const directory = await imported(node());
   const into = (to: string, from = directory) => exportKafka({ directories: [from], to }, reporter);
@@ -255,3 +277,96 @@ test.each([
     ]);
   },
 );
+
+test('every file and directory of an export is synced, as are the directories that make an import visible', async () => {
+  const handle = await open(__filename);
+  const prototype: FileHandle = Object.getPrototypeOf(handle);
+  await handle.close();
+  const { sync } = prototype;
+  const synced = new Set<string>();
+  // A directory that has changed since its sync has another time.
+  const versionOf = ({ ino, mtimeMs, size }: Stats): string => `${ino} ${mtimeMs} ${size}`;
+  const spy = jest.spyOn(prototype, 'sync').mockImplementation(function (this: FileHandle) {
+    synced.add(versionOf(fstatSync(this.fd)));
+    return sync.call(this);
+  });
+  try {
+    const source = await imported(sampleBroker());
+    const { directory } = await exported(source);
+    const below = readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) =>
+      join(directory, name),
+    );
+    const paths = [source, join(source, IMPORT_FOLDER, 'import.json'), dirname(directory), ...below];
+    expect(paths.filter((path) => !synced.has(versionOf(statSync(path))))).toEqual([]);
+  } finally {
+    spy.mockRestore();
+  }
+});
+
+test('the leftovers of an interrupted run are replaced, unless the directory has been used', async () => {
+  const exportTo = async (files: Files) =>
+    exportKafka({ directories: [source], to: create({ 'export.unfinished': '' }, files) }, reporter);
+  const importTo = (files: Files) =>
+    importKafka(
+      { directories: [create(node())], dataDirectory: create({ [`${IMPORT_STAGING}/x`]: '' }, files) },
+      reporter,
+    );
+  const source = (await importTo({ 'logs/x/y': '', [ZOOKEEPER_IMPORT]: '' })).nodes[0]!.directory;
+  expect(
+    [IMPORT_STAGING, ZOOKEEPER_IMPORT, 'logs/x', 'x'].filter((name) => existsSync(join(source, name))),
+  ).toEqual([]);
+  expect(readdirSync((await exportTo({ 'old-0/x': '' })).directory)).not.toContain('old-0');
+  await expect(exportTo(node())).rejects.toThrow('is not empty');
+  for (const name of ['identity', 'own'])
+    await expect(importTo({ [name]: '' })).rejects.toThrow('is not empty');
+});
+
+test('an export keeps tokens, and warns of what Kafka cannot use', async () => {
+  const rule = {
+    id: topicIdOf('acl'),
+    resourceType: 2,
+    resourceName: 't',
+    patternType: 3,
+    principal: 'User:a',
+    host: '10.0.0.0/8',
+    operation: 3,
+    permissionType: 3,
+  };
+  const token = {
+    tokenId: 't',
+    owner: 'User:a',
+    requester: 'User:a',
+    renewers: [],
+    issueTimestamp: 1,
+    maxTimestamp: 2,
+    expirationTimestamp: 2,
+  };
+  const records = [
+    ...topicRecords('__share_group_state'),
+    acl(1),
+    encodeMetadataRecord('AccessControlEntryRecord', rule),
+    encodeMetadataRecord('DelegationTokenRecord', token),
+  ];
+  const { summary } = await exported(
+    await imported({ ...kraftNode(records), ...partition('__share_group_state', 0, {}) }),
+  );
+  expect(summary).toBe('Exported 0 topics with 0 partitions (0 B), 0 groups, 2 ACLs, 1 delegation token.');
+  expectWarnings(/^Kafka had 2 ACLs/, /address ranges/, /share groups are not exported/);
+});
+
+test('an export of a damaged log fails, and leaves nothing', async () => {
+  const directory = await imported({
+    ...node(),
+    ...partition('t', 0, { 0: [recordBatch(0, [Buffer.from('needle')])] }),
+  });
+  for (const name of readdirSync(importedStore(directory), { recursive: true, encoding: 'utf8' })) {
+    const path = join(importedStore(directory), name);
+    if (name.endsWith('.data'))
+      writeFileSync(path, readFileSync(path, 'latin1').replace('needle', 'damage'), 'latin1');
+  }
+  const to = create();
+  await expect(exportKafka({ directories: [directory], to }, reporter)).rejects.toThrow(
+    'is damaged at offset 0',
+  );
+  expect(readdirSync(to)).toEqual([]);
+});
