@@ -14,6 +14,7 @@ import { REGISTRY_MUTANTS } from './registry-mutants';
 import { REPLICA_MUTANTS } from './replica-mutants';
 import { ROLLBACK_MUTANTS } from './rollback-mutants';
 import { SECURITY_MUTANTS } from './security-mutants';
+import { SERVICE_MUTANTS } from './service-mutants';
 import { SHARE_MUTANTS } from './share-mutants';
 import { STORAGE_MUTANTS } from './storage-mutants';
 import { STREAMS_MUTANTS } from './streams-mutants';
@@ -47,6 +48,7 @@ export const CANDIDATES: readonly Candidate[] = [
     ...QUOTA_MUTANTS,
     ...TOKEN_MUTANTS,
     ...SECURITY_MUTANTS,
+    ...SERVICE_MUTANTS,
   ].map((mutant) => ({
     mutant,
     seedsMax: 1,

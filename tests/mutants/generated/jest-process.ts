@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import type { Job, JobResult } from './worker';
 
 /** Failed tests leave brokers and timers behind, so the process is replaced now and then. */
-const JOBS_MAX = 30;
+const JOBS_MAX = 60;
 export const TIMED_OUT = 'the tests do not end';
 
 /** Runs jobs in worker.ts, one at a time. */

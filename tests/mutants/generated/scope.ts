@@ -15,16 +15,16 @@ const folder = (name: string, ...tests: string[]): Area => ({
   tests: [`tests/src/${name}`, ...tests],
 });
 
-const PERMISSIONS = 'tests/src/services/permissions.test.ts';
+const OF_ALL_PORTS = ['tests/src/services/permissions.test.ts', 'tests/src/services/admission.test.ts'];
 
 export const AREAS: readonly Area[] = [
   folder('migration/mirror'),
   folder('migration/clone', 'tests/src/migration/mirror'),
   folder('migration/common', 'tests/src/migration/mirror', 'tests/src/migration/clone'),
   folder('migration/kafka-dir'),
-  folder('services/registry', 'tests/src/services/in-broker', PERMISSIONS),
-  folder('services/rest', PERMISSIONS),
-  folder('services/console/server', PERMISSIONS),
+  folder('services/registry', 'tests/src/services/in-broker', ...OF_ALL_PORTS),
+  folder('services/rest', ...OF_ALL_PORTS),
+  folder('services/console/server', ...OF_ALL_PORTS),
   {
     name: 'rollback detection',
     sources: [

@@ -28,10 +28,11 @@ function select({ file, setup, tests }: FileCoverage, positions: readonly number
 async function confirmedFailure(
   jest: Pick<JestProcess, 'run'>,
   mutantId: string,
-  { durationMs, file, tests }: Selection,
+  { durationMs, file, tests: selected }: Selection,
 ): Promise<{ failure: string | null; isConclusive: boolean }> {
-  const first = await jest.run({ file, tests, mutantId }, timeoutFor(durationMs));
+  const first = await jest.run({ file, tests: selected, mutantId }, timeoutFor(durationMs));
   if (first.failure === null) return { failure: null, isConclusive: true };
+  const tests = selected.filter((at) => at <= (first.failedAt ?? at));
   const startedMs = performance.now();
   const control = await jest.run({ file, tests, mutantId: null }, 3 * timeoutFor(durationMs));
   if (control.failure !== null) return { failure: null, isConclusive: false };

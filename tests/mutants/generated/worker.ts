@@ -18,6 +18,8 @@ export interface TestCoverage {
 export interface JobResult {
   /** The title of the first test that failed, or what else went wrong. */
   readonly failure: string | null;
+  /** The position of that test. */
+  readonly failedAt?: number | undefined;
   /** Jest's report of the failures. */
   readonly report?: string;
   /** Loading the file and its `beforeAll` hooks. */
@@ -47,6 +49,7 @@ async function run(job: Job): Promise<JobResult> {
   const inSetup = probes.triggered;
   const tests: TestCoverage[] = [];
   let failure: string | null = null;
+  let failedAt: number | undefined;
   const handleTestEvent = ({ hook, name, test }: TestEvent): void => {
     if (name === 'hook_start' && hook!.type === 'beforeAll') probes.triggered = inSetup;
     if (name === 'test_start') {
@@ -55,8 +58,10 @@ async function run(job: Job): Promise<JobResult> {
       tests.push({ durationMs: 0, triggered: [] });
     }
     if (name !== 'test_done') return;
-    if (test.errors.length > 0) failure ??= test.name;
-    else tests[tests.length - 1] = { durationMs: test.duration, triggered: [...probes.triggered] };
+    if (test.errors.length > 0) {
+      failure ??= test.name;
+      failedAt ??= tests.length - 1;
+    } else tests[tests.length - 1] = { durationMs: test.duration, triggered: [...probes.triggered] };
   };
   Object.assign(globalThis, {
     prepareEnvironment(environment: Environment) {
@@ -76,7 +81,7 @@ async function run(job: Job): Promise<JobResult> {
   };
   const { results } = await runCLI(options, ['.']);
   if (!results.success) failure ??= 'the file fails outside its tests';
-  if (job.tests !== null) return { failure };
+  if (job.tests !== null) return { failure, failedAt };
   const durationMs = tests.reduce((rest, test) => rest - test.durationMs, performance.now() - startedMs);
   const report = results.testResults[0]?.failureMessage ?? '';
   return { failure, report, tests, setup: { durationMs, triggered: [...inSetup] } };

@@ -1,7 +1,10 @@
 import { Generations } from '../../../src/broker/generations';
+import { guardMetadataLog } from '../../../src/broker/restored-controller';
+import { METADATA_TOPIC_ID } from '../../../src/metadata/topic-names';
 import { readGenerations, writeGenerations } from '../../../storage';
 import { createWorld, SimulatedMachine } from '../../sim/host';
-import { lineLogger } from '../../support/fixtures';
+import { lineLogger, topicConfig } from '../../support/fixtures';
+import { PartitionCluster } from '../../support/partition-cluster';
 import { PeerNetwork } from '../../support/simulated-peers';
 
 type Stored = Parameters<typeof writeGenerations>[1];
@@ -264,3 +267,55 @@ test('a closed node begins no generation, and ignores objections', () => {
   pass();
   expect([one.stored.generation, one.rollbacks]).toEqual([1, 0]);
 });
+
+test.each([
+  [[1], true, true],
+  [[1], false, false],
+  [[1, 2], true, false],
+])(
+  'a metadata log with the voters %j whose leader has lost entries (%s) is fenced: %s',
+  (voterIds, hasLost, isFenced) => {
+    const cluster = new PartitionCluster();
+    Object.assign(one, cluster.node(1).replicaId, { metadataIndex: hasLost ? 4 : 5 });
+    for (const generation of [2, 1]) one.restart(generation);
+    const replicas = [1, 2];
+    const voters = voterIds.map((id) => cluster.node(id).replicaId);
+    const { partitions, peers } = cluster.node(2);
+    partitions!.create(
+      {
+        topicId: METADATA_TOPIC_ID,
+        topicName: 'metadata',
+        index: 0,
+        replicas,
+        config: topicConfig(),
+        voters,
+      },
+      () => {},
+    );
+    peers!.listener = guardMetadataLog(partitions!, witness.generations);
+    cluster.create(0, { replicas: [1, 2] });
+    cluster.elected();
+    const { membership } = partitions!.get(METADATA_TOPIC_ID, 0)!;
+    expect(membership.isFenced).toBe(false);
+    for (const id of replicas) {
+      cluster.node(id).partitions!.create(
+        {
+          topicId: METADATA_TOPIC_ID,
+          topicName: 'metadata',
+          index: 0,
+          replicas,
+          config: topicConfig(),
+          voters,
+        },
+        () => {},
+      );
+      cluster.node(id).partitions!.setTarget(
+        METADATA_TOPIC_ID,
+        0,
+        replicas.map((each) => cluster.node(each).replicaId),
+      );
+    }
+    cluster.pass(500);
+    expect(membership.isFenced).toBe(isFenced);
+  },
+);

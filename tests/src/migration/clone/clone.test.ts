@@ -99,7 +99,7 @@ describe('saveClone', () => {
 
   test.each<[RegExp, () => unknown]>([
     [/has no topic \*/, () => {}],
-    [/already exists/, () => mkdirSync(folder, { recursive: true })],
+    [/already exists/, () => [source.add('t'), mkdirSync(join(folder, 'own'), { recursive: true })]],
     [/Not today/, () => source.add('t', undefined, { configsError: ErrorCode.TOPIC_AUTHORIZATION_FAILED })],
     [/^t-0 ends at offset 2, but/, () => source.add('t', { log: '0:a', end: 2 })],
   ])('fails with %s', async (message, prepare) => {

@@ -144,6 +144,19 @@ test.each([
   expect(log.filter(({ value }) => value === null)).toHaveLength(4 - expected.split(' ').length);
 });
 
+test('the deletion of a subject covers only the versions up to its own', () => {
+  const state = stateOf(stored('a', 1, 1), stored('a', 2, 2), other('DELETE_SUBJECT', 'a', { version: 1 }));
+  expect([1, 2].map((id) => state.versionsById('.', id)[0]!.isDeleted)).toEqual([true, false]);
+});
+
+test.each([
+  ['a', 0],
+  ['b', 1],
+])('a second text for an id under subject %s is skipped, and needs %i tombstones', (subject, count) => {
+  const state = stateOf(stored('a', 1, 1), stored(subject, 1, 1, { schema: 'other' }));
+  expect([state.skippedRecords, [...state.spellings.leftovers()].length]).toEqual([1, count]);
+});
+
 test('repairs take at most half of a batch, and continue in the next write', async () => {
   const deleted = Array.from({ length: 12 }, (_, at) =>
     stored('s'.repeat(50_000), at + 1, 1, { deleted: true }),

@@ -240,6 +240,38 @@ describe('on one broker, a mirror', () => {
     expect(source.count('Fetch')).toBeLessThan(9);
   });
 
+  test('fetches at most two responses ahead of a stalled disk, and meanwhile polls the other partitions briefly', async () => {
+    const busy = source.add('t');
+    source.add('idle');
+    await define();
+    const fetches: string[] = [];
+    let end = 0;
+    source.onFetch = ({ maxWaitMs, topics }) => {
+      fetches.push(`${topics.length} ${maxWaitMs}`);
+      if (end < 4) busy.log += ` ${end++}:a`;
+    };
+    cluster.node(1).machine.disk.faults.stuckUntilMs = cluster.world.scheduler.nowMs + 600;
+    await round();
+    expect([...fetches.slice(0, 4), fetches.at(-1)]).toEqual(['2 500', '2 500', '1 20', '1 20', '2 500']);
+    expect(await copied()).toBe('0..4 0:a 1:a 2:a 3:a');
+  });
+
+  test('ignores a response for a partition that it has given up or never requested', async () => {
+    const partition = source.add('t', { log: '0:a' });
+    await define();
+    const partitions = [
+      { partitionIndex: 7, errorCode: 0, highWatermark: 0, abortedTransactions: null, records: null },
+    ];
+    source.onFetch = () => ({ responses: [{ topicId: source.topics.get('t')!.topicId, partitions }] });
+    await source.pass(300);
+    expect((await status()).partitions[0]!.status!.state).toBe('copying');
+    await source.run(beginPromotion(here, 'old'));
+    source.onFetch = () => undefined;
+    partition.log = '0:a 1:b';
+    await source.pass(400);
+    expect([await copied(), (await status()).state]).toEqual(['0..1 0:a', 'promoted']);
+  });
+
   test('remembers a stopped partition until its topic is deleted here', async () => {
     const partition = source.add('t', { log: '0:a' });
     await define();

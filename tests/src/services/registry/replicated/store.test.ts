@@ -1,5 +1,12 @@
 // Stores on simulated brokers. `npm run sim -- registry` adds random faults.
-import { JoinGroupRequest, JoinGroupResponse } from '../../../../../protocol';
+import {
+  DeleteTopicsRequest,
+  DeleteTopicsResponse,
+  JoinGroupRequest,
+  JoinGroupResponse,
+  ProduceRequest,
+  ProduceResponse,
+} from '../../../../../protocol';
 import { buildBatch, buildEndMarker } from '../../../../../protocol/batch';
 import { LogState } from '../../../../../src/services/registry/replicated/log-state';
 import { ReplicatedStore } from '../../../../../src/services/registry/replicated/store';
@@ -145,6 +152,29 @@ test("another program's topic is corrected only when the registry is on", async 
   expect(topic()!.configs.size).toBe(0);
   await restartWithRegistry();
   expect([topic()!.configs.get('cleanup.policy'), logged('has taken over')]).toEqual(['compact', 1]);
+});
+
+test('a store reports unreadable records once, and forgets a topic that is deleted', async () => {
+  await start([3]);
+  await createTopic('_schemas');
+  const store = storeOn(3);
+  const records = buildBatch({ records: [{ timestamp: 1, key: Buffer.from('x'), value: null }] });
+  const topicData = [{ name: '_schemas', partitionData: [{ index: 0, records }] }];
+  await cluster.pass(100);
+  await cluster.request(3, ProduceRequest, ProduceResponse, 9, {
+    transactionalId: null,
+    acks: -1,
+    timeoutMs: 1_000,
+    topicData,
+  });
+  for (let count = 0; count < 2; count++) await cluster.until(store.catchUp());
+  expect([store.metrics().skippedRecords, logged('are unreadable')]).toEqual([1, 1]);
+  await cluster.request(3, DeleteTopicsRequest, DeleteTopicsResponse, 4, {
+    topicNames: ['_schemas'],
+    timeoutMs: 1_000,
+  });
+  await cluster.pass(10_000);
+  expect(store.metrics()).toMatchObject({ offset: 0, isUp: true });
 });
 
 test('a topic with two partitions is reported once, and left as it is', async () => {
