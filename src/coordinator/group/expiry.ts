@@ -50,11 +50,12 @@ export function deleteGroup(
     return { records: [], response: { groupId, errorCode: wrong } };
   }
   const records: MachineRecord[] = [];
-  for (const [topic, partitions] of offsets.group(groupId) ?? []) {
+  const known = offsets.group(groupId);
+  for (const [topic, partitions] of known ?? []) {
     for (const partition of partitions.keys()) records.push(offsetTombstone(groupId, topic, partition));
   }
   for (const { topic, partition } of pendingOffsets.all(groupId)) {
-    if (offsets.group(groupId)?.get(topic)?.has(partition) === true) continue;
+    if (known?.get(topic)?.has(partition) === true) continue;
     records.push(offsetTombstone(groupId, topic, partition));
   }
   records.push(...group.tombstones());

@@ -34,7 +34,8 @@ export function commitOffsets(
   const { groupId, retentionTimeMs, transaction } = request;
   const wrong = checkCommit(context, state.groups.get(groupId), request);
   if (wrong !== ErrorCode.NONE) return { records: [], response: refusedCommit(request, wrong) };
-  const expireTimestampMs = retentionTimeMs === -1 ? -1 : nowMs + retentionTimeMs;
+  const expireTimestampMs =
+    retentionTimeMs === -1 ? -1 : Math.min(nowMs + retentionTimeMs, Number.MAX_SAFE_INTEGER);
   const records: MachineRecord[] = [];
   const kept: { topic: string; partition: number; committed: Omit<CommittedOffset, 'recordOffset'> }[] = [];
   const topics = request.topics.map(({ name, topicId, partitions }) => ({

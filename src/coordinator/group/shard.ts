@@ -1,6 +1,13 @@
 /** The groups of one partition of `__consumer_offsets`. */
 
-import { decodeGroupRecord, ErrorCode, type GroupRecordName, zeroUuid } from '../../../protocol';
+import {
+  decodeGroupRecord,
+  ErrorCode,
+  type GroupRecordName,
+  type Int64,
+  saturate,
+  zeroUuid,
+} from '../../../protocol';
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import { Multimap } from '../multimap';
 import type { GroupContext } from './context';
@@ -151,11 +158,11 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
       partition,
     }: { readonly group: string; readonly topic: string; readonly partition: number },
     value: {
-      readonly offset: number;
+      readonly offset: Int64;
       readonly leaderEpoch: number;
       readonly metadata: string;
-      readonly commitTimestamp: number;
-      readonly expireTimestamp: number;
+      readonly commitTimestamp: Int64;
+      readonly expireTimestamp: Int64;
       readonly topicId: string;
     } | null,
     recordOffset: number,
@@ -166,15 +173,15 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
       this.pendingOffsets.remove({ groupId: group, topic, partition });
       return;
     }
-    const { topicId, offset, leaderEpoch, metadata } = value;
+    const { topicId, leaderEpoch, metadata } = value;
     this.simpleGroup(group);
     const committed = {
       topicId,
-      offset,
+      offset: saturate(value.offset),
       leaderEpoch,
       metadata,
-      commitTimestampMs: value.commitTimestamp,
-      expireTimestampMs: value.expireTimestamp,
+      commitTimestampMs: saturate(value.commitTimestamp),
+      expireTimestampMs: saturate(value.expireTimestamp),
       recordOffset,
     };
     if (producerId < 0) this.offsets.put(group, topic, partition, committed);

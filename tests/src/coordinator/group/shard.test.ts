@@ -1,4 +1,4 @@
-import { encodeConsumerProtocolSubscription, zeroUuid } from '../../../../protocol';
+import { encodeConsumerProtocolSubscription, encodeGroupRecord, zeroUuid } from '../../../../protocol';
 import { groupKinds } from '../../../../src/coordinator/group/all/coordinator';
 import { ClassicGroup } from '../../../../src/coordinator/group/classic/group';
 import { ClassicMember } from '../../../../src/coordinator/group/classic/member';
@@ -145,4 +145,43 @@ test.each([
   shard.replay(offsetRecord('g', 't', 0, { ...committed, offset: 40 }), 6, 2);
   for (const producerId of ends) shard.endTransaction(producerId, true);
   expect(shard.offsets.group('g')!.get('t')!.get(0)).toMatchObject({ offset: 40 });
+});
+
+// Kafka stores any int64 that a client sends, and an import copies it.
+test.each(['offset', 'commitTimestamp', 'expireTimestamp'])(
+  'a stored %s beyond 53 bits does not keep the other groups from loading',
+  (field) => {
+    const shard = new GroupShard(groupContext(), groupKinds);
+    const value = {
+      offset: 1,
+      metadata: '',
+      commitTimestamp: 1,
+      expireTimestamp: 1,
+      [field]: 2n ** 63n - 1n,
+    };
+    for (const [at, group] of groupIds.entries())
+      shard.replay(encodeGroupRecord('OffsetCommit', { group, topic: 't', partition: 0 }, value, 1), at, -1);
+    expect(Object.values(shard.offsets.group('g')!.get('t')!.get(0)!)).toContain(Number.MAX_SAFE_INTEGER);
+  },
+);
+
+test('an offset can be committed with the longest retention time', () => {
+  const shard = new GroupShard(groupContext(), groupKinds);
+  const partitions = [
+    { partitionIndex: 0, committedOffset: 7, committedLeaderEpoch: -1, committedMetadata: '' },
+  ];
+  const request = {
+    groupId: 'g',
+    generationId: -1,
+    memberId: '',
+    groupInstanceId: null,
+    retentionTimeMs: Number.MAX_SAFE_INTEGER,
+    canMissGroup: false,
+    topics: [{ name: 't', topicId: zeroUuid, partitions }],
+  };
+  shard.replay(commitOffsets(shard.context, shard, request, 1_000).records[0]!, 0, -1);
+  expect(shard.offsets.group('g')!.get('t')!.get(0)).toMatchObject({
+    offset: 7,
+    expireTimestampMs: Number.MAX_SAFE_INTEGER,
+  });
 });
