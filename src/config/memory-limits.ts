@@ -32,6 +32,8 @@ const EXISTING_CLIENTS_RESERVE = 0.25;
 const NEW_CLIENTS_RESERVE = 0.1;
 const RESERVE_PER_NEW_CLIENT = 0.005;
 const NEW_CLIENTS_MAX = 1_000;
+/** A limit may also be exceeded by this share until entries are packed. */
+const PACKABLE_SHARE_MAX = 0.2;
 
 const WARNING_SHARE = 0.8;
 /** Early expiry begins above the first share of a limit, and ends at the second. */
@@ -208,18 +210,19 @@ export class MemoryTable {
    *
    * @param mayUseReserve  The growth belongs to an entry that exists.
    * @param client  If it is known, it may add a few new entries above the limit.
+   * @param packableBytes  The part of the use that `onPressure` will free without expiring anything.
    */
-  check(addedBytes: number, mayUseReserve = false, client?: MemoryClient): string | null {
+  check(addedBytes: number, mayUseReserve = false, client?: MemoryClient, packableBytes = 0): string | null {
     if (addedBytes <= 0) return null;
     const { isShared } = this;
     const budget = this.#budget;
     const { bytes, usedBytes } = isShared ? budget : this;
-    const neededBytes = usedBytes + addedBytes;
-    if (neededBytes <= bytes * EXPIRY_START_SHARE) {
+    if (usedBytes + addedBytes <= bytes * EXPIRY_START_SHARE) {
       this.#reserveByClient = null;
       return null;
     }
     if (this.key !== REQUESTS_KEY) budget.onPressure?.();
+    const neededBytes = usedBytes + addedBytes - Math.min(packableBytes, bytes * PACKABLE_SHARE_MAX);
     if (neededBytes <= bytes * (mayUseReserve ? 1 + EXISTING_CLIENTS_RESERVE : 1)) return null;
     if (isShared && this.usedBytes + addedBytes <= this.#guaranteedBytes) return null;
     const hasReserve = client !== undefined && neededBytes <= bytes * (1 + NEW_CLIENTS_RESERVE);

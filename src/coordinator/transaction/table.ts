@@ -9,8 +9,9 @@ import { NO_PARTITIONS, type Transaction } from './transaction';
 import type { TransactionState } from './types';
 
 const FINISHED_STATES: readonly TransactionState[] = ['Empty', 'CompleteCommit', 'CompleteAbort'];
-/** Ids with further patterns share one queue. So do ids with random names, however many there are. */
 const PATTERNS_MAX = 32;
+/** Random names use up the patterns. Further ids are grouped by their length, which varies little in one application. */
+const lengthKeyOf = (id: string): number => id.length % 64;
 const QUEUE_BYTES = 400;
 /** The packed value and its entry in a queue. */
 const FINISHED_BYTES = 72 + MAP_SLOT_BYTES;
@@ -122,8 +123,8 @@ export class IdleQueue {
 
 export class TransactionTable {
   readonly #inProgress = new Map<string, Transaction>();
-  /** By the pattern of their ids; null for the shared queue. None is empty. */
-  readonly #queues = new Map<string | null, IdleQueue>();
+  /** By the pattern of their ids, or by `lengthKeyOf`. None is empty. */
+  readonly #queues = new Map<string | number, IdleQueue>();
   #entryBytes = 0;
 
   /** Estimated memory use. */
@@ -135,7 +136,7 @@ export class TransactionTable {
     return (
       this.#inProgress.get(id) ??
       this.#queues.get(namePatternOf(id))?.get(id) ??
-      this.#queues.get(null)?.get(id)
+      this.#queues.get(lengthKeyOf(id))?.get(id)
     );
   }
 
@@ -148,7 +149,7 @@ export class TransactionTable {
       return;
     }
     const pattern = namePatternOf(id);
-    const key = this.#queues.has(pattern) || this.#queues.size < PATTERNS_MAX ? pattern : null;
+    const key = this.#queues.has(pattern) || this.#queues.size < PATTERNS_MAX ? pattern : lengthKeyOf(id);
     if (!this.#queues.has(key)) this.#queues.set(key, new IdleQueue());
     this.#queues.get(key)!.add(transaction);
   }
@@ -156,7 +157,7 @@ export class TransactionTable {
   delete(id: string): void {
     this.#entryBytes -= transactionBytes(this.#inProgress.get(id));
     if (this.#inProgress.delete(id)) return;
-    for (const key of [namePatternOf(id), null]) {
+    for (const key of [namePatternOf(id), lengthKeyOf(id)]) {
       const queue = this.#queues.get(key);
       this.#entryBytes -= queue?.delete(id) ?? 0;
       if (queue?.sizeBytes === 0) this.#queues.delete(key);

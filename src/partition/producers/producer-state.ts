@@ -19,7 +19,7 @@ import { added, type GrowingList, NOTHING } from '../../lists';
 import type { ProducerDescription } from '../types';
 import type { BatchInfo, ProducerEntry, ProducerResult } from './producer-entry';
 import { checkInfo, copyEntry, newEntry, noteInfo } from './producer-entry';
-import { ABORTED_TRANSACTION_BYTES } from './producer-memory';
+import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES } from './producer-memory';
 import { decodeSnapshot, encodeSnapshot, newAbortedEncoder } from './producer-snapshot';
 import { ProducerTable, UNPACKED_PRODUCER_BYTES } from './producer-table';
 import { RecentBatches } from './recent-batches';
@@ -120,6 +120,11 @@ export class ProducerState {
   get sizeBytes(): number {
     const abortedBytes = this.transactions.allAborted().length * ABORTED_TRANSACTION_BYTES;
     return this.applied.sizeBytes + this.appended.size * UNPACKED_PRODUCER_BYTES + abortedBytes;
+  }
+
+  /** About how much less `sizeBytes` will be once everything is committed and packed. */
+  get packableBytes(): number {
+    return (this.applied.unpackedCount + this.appended.size) * (UNPACKED_PRODUCER_BYTES - PRODUCER_BYTES);
   }
 
   private lastOf(producerId: number): ProducerEntry | null {
@@ -225,10 +230,17 @@ export class ProducerState {
     this.arrivedTimestamp = Number.POSITIVE_INFINITY;
   }
 
+  /** Treats the batches that may have arrived after `elapsedMs` as if they had just arrived. */
+  renewArrivals(elapsedMs: number): void {
+    if (this.recent === null) return;
+    this.arrivedTimestamp = Math.min(this.arrivedTimestamp, this.recent.lowestTimestampSince(elapsedMs));
+  }
+
   /** The highest cutoff that expires no producer whose last batch may have arrived after `elapsedMs`. */
   cutoffSparing(elapsedMs: number): number {
     const recent = this.recent?.lowestTimestampSince(elapsedMs) ?? Number.POSITIVE_INFINITY;
-    return Math.min(recent, this.arrivedTimestamp, Number.MAX_SAFE_INTEGER) - 1;
+    const lowest = Math.min(recent, this.arrivedTimestamp, Number.MAX_SAFE_INTEGER);
+    return Number.isSafeInteger(lowest) ? lowest - 1 : Number.NEGATIVE_INFINITY;
   }
 
   /** Everything up to `index` is committed: it moves to the applied view. */

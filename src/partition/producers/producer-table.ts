@@ -89,9 +89,13 @@ export class ProducerTable {
     return this.#pages.length === 0 && this.#unpacked === null;
   }
 
+  get unpackedCount(): number {
+    return this.#unpacked?.size ?? 0;
+  }
+
   /** Estimated memory use. The pages count twice, because the saved state may hold an older version of each. */
   get sizeBytes(): number {
-    const unpackedBytes = (this.#unpacked?.size ?? 0) * UNPACKED_PRODUCER_BYTES;
+    const unpackedBytes = this.unpackedCount * UNPACKED_PRODUCER_BYTES;
     return 2 * this.#packedBytes + this.#pages.length * PAGE_OVERHEAD_BYTES + unpackedBytes;
   }
 

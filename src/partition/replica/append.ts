@@ -235,7 +235,9 @@ export class Appends {
         return;
       }
       const full =
-        request.origin === 'coordinator' ? null : this.admitProducer(info.producerId, request.client);
+        request.origin === 'coordinator'
+          ? null
+          : this.admitProducer(info.producerId, request.client, hasWrittenBefore(info));
       if (full !== null) {
         listener.done(this.#refused(ErrorCode.POLICY_VIOLATION, full));
         return;
@@ -260,9 +262,9 @@ export class Appends {
   }
 
   /** See `Partition.admitProducer`. */
-  admitProducer(producerId: number, client?: MemoryClient): string | null {
+  admitProducer(producerId: number, client?: MemoryClient, mayUseReserve = false): string | null {
     if (this.#log.producers.epochOf(producerId) >= 0) return null;
-    return this.#context.producerMemory?.admit(PRODUCER_BYTES, false, client) ?? null;
+    return this.#context.producerMemory?.admit(PRODUCER_BYTES, mayUseReserve, client) ?? null;
   }
 
   get producerSizeBytes(): number {
@@ -318,7 +320,7 @@ export class Appends {
     if (!this.#log.producers.hasOpenTransaction(writer.producerId)) {
       // A transaction that aborts stays in memory for as long as its records are in the log.
       const full =
-        this.admitProducer(writer.producerId, writer.client) ??
+        this.admitProducer(writer.producerId, writer.client, hasWrittenBefore(writer)) ??
         this.#context.producerMemory?.admit(ABORTED_TRANSACTION_BYTES, true);
       if (full) return { errorCode: ErrorCode.POLICY_VIOLATION, verification: null };
     }
@@ -336,6 +338,12 @@ export class Appends {
     if (this.#refusal(-1) !== ErrorCode.NONE) return 0;
     const { maxMessageSizeBytes } = this.#side.config;
     return this.#sizeRefusal(maxMessageSizeBytes) === ErrorCode.NONE ? maxMessageSizeBytes : 0;
+  }
+
+  /** False while the partition cannot answer a retry. A follower knows only whether there is a leader. */
+  get isAvailable(): boolean {
+    const { leaderId } = this.#membership;
+    return leaderId === this.#context.self.nodeId ? this.#refusal(-1) === ErrorCode.NONE : leaderId >= 0;
   }
 
   /** NONE, or why this replica accepts no append now. */
@@ -444,3 +452,7 @@ function awaitingOf(acks: -1 | 0 | 1): Awaiting {
   if (acks === 0) return Awaiting.nothing;
   return acks === 1 ? Awaiting.majority : Awaiting.committed;
 }
+
+/** Such a producer is an existing client, even if its state has expired early to make room for others. */
+const hasWrittenBefore = (batch: Pick<BatchInfo, 'baseSequence' | 'producerEpoch'>): boolean =>
+  batch.baseSequence > 0 || batch.producerEpoch > 0;

@@ -73,7 +73,11 @@ export class ProducerExpiry {
   noteArrivals(): void {
     const { host, memory, replicas } = this.#options;
     const [elapsedMs, { idleMsMin }] = [host.brokerTime.elapsedMs(), this];
-    for (const { producers } of replicas()) producers.noteArrivals(elapsedMs, idleMsMin);
+    for (const { appends, producers } of replicas()) {
+      // A producer may be retrying throughout an outage, which began up to `idleMsMin` before this call.
+      if (!appends.isAvailable) producers.renewArrivals(elapsedMs - 2 * idleMsMin);
+      producers.noteArrivals(elapsedMs, idleMsMin);
+    }
     memory.measure();
   }
 

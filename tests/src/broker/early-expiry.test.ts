@@ -35,11 +35,11 @@ const expiredCount = (name: string): number =>
 
 const pass = (ms: number): Promise<void> => elapse(broker.world, ms, 100);
 
-async function produce(producerId: number, timestamp = nowMs()) {
+async function produce(producerId: number, timestamp = nowMs(), baseSequence = 0) {
   const records = buildBatch({
     producerId,
     producerEpoch: 0,
-    baseSequence: 0,
+    baseSequence,
     records: [{ timestamp, key: null, value: null }],
   });
   const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }];
@@ -126,6 +126,36 @@ test.each<[string, (at: number) => string]>([
   },
 );
 
+test('an id that is used while ids with random names arrive does not expire with them', async () => {
+  const idOf = (at: number): string =>
+    `${1_000 + at}`.replace(/\d/g, (digit) => 'ghijklmnop'[Number(digit)]!);
+  await init('billing');
+  for (let at = 0; at < 300; at++) {
+    expect((await init(idOf(at))).errorCode).toBe(ErrorCode.NONE);
+    if (at === 40) await init('billing');
+    if (at % 50 === 0) await pass(IDLE_MS);
+  }
+  const ids = await listIds();
+  expect(ids).not.toContain(idOf(41));
+  expect(ids).toContain('billing');
+});
+
+test('a producer that a flood has displaced continues while new ones are refused', async () => {
+  await produce(5_000);
+  await pass(2 * IDLE_MS);
+  await flood((at) => produce(at));
+  expect(expiredCount('producers')).toBe(1);
+  expect((await produce(5_000, nowMs(), 1)).errorCode).toBe(ErrorCode.NONE);
+});
+
+test('a burst of producers that fit once they are packed is not refused', async () => {
+  for (let at = 0; at < 125; at++) await init(`sink-${at}`);
+  for (let at = 0; at < 30; at++) await produce(1_000 + at);
+  await pass(1_100);
+  expect((await init('sink-125')).errorCode).toBe(ErrorCode.NONE);
+  for (let at = 0; at < 40; at++) expect((await produce(2_000 + at)).errorCode).toBe(ErrorCode.NONE);
+});
+
 test('a producer expires early only when its batch arrived long ago, whatever its timestamp', async () => {
   const timestamp = nowMs() - 3_600_000;
   const first = await produce(5_000, timestamp);
@@ -187,4 +217,37 @@ test('a follower without room has the leader expire the producers of the partiti
   memory.table('max.group.memory.bytes', () => memory.bytes);
   await cluster.pass(3_000);
   expect(withProducer()).toEqual(['t-1', 't-1']);
+});
+
+// Kafka Connect retries without a time limit.
+test('a producer is not idle while its partition cannot take a retry', async () => {
+  const config = { 'producer.id.expiration.min.ms': '3000' };
+  const cluster = await MovingCluster.with([[1, 2, 3]], { nodeIds: [1, 2, 3], config });
+  await cluster.write('first');
+  const records = buildBatch({
+    producerId: 7,
+    producerEpoch: 0,
+    baseSequence: 0,
+    records: [{ timestamp: nowMs(), key: null, value: Buffer.from('once') }],
+  });
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }];
+  const request = { acks: -1, timeoutMs: 9_000, topicData };
+  await cluster.request(cluster.leaders[0]!, ProduceRequest, ProduceResponse, 9, request);
+  for (const { broker } of cluster.running) {
+    const { memory } = broker!.services;
+    memory.table('max.group.memory.bytes', () => 0.95 * memory.bytes);
+  }
+  cluster.cut(1, [2, 3]);
+  cluster.cut(2, [3]);
+  await cluster.pass(12_000);
+  cluster.world.network.heal();
+  await cluster.write('second');
+  const leaderId = cluster.leaders[0]!;
+  for (let count = 0; count < 15; count++) {
+    cluster.broker(leaderId).services.memory.onPressure!();
+    await cluster.pass(100);
+  }
+  await cluster.request(leaderId, ProduceRequest, ProduceResponse, 9, request);
+  expect(await cluster.read()).toBe('first once second');
+  await cluster.eventually(() => cluster.replicaOn(leaderId)!.producers.isEmpty, 15_000);
 });
