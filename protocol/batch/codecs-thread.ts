@@ -4,6 +4,7 @@ import { HEADER_SIZE_BYTES } from './batch';
 import type { ProducedBatch } from './codecs';
 import { type CompressionCode, compress, decompress } from './compression/compression';
 import { CompressionError, type CompressionErrorCode } from './compression/error';
+import { garbageLimiter } from './garbage';
 import { validateBatch } from './validate';
 import type { BatchResult } from './verdict';
 
@@ -57,7 +58,10 @@ function work(task: CodecTask): CodecResponse {
   }
 }
 
+const limitGarbage = garbageLimiter('all');
+
 parentPort?.on('message', (task: CodecTask) => {
   const response = work(task);
   parentPort!.postMessage(response, response.bytes === null ? [] : [response.bytes.buffer as ArrayBuffer]);
+  limitGarbage();
 });

@@ -11,6 +11,7 @@ export { nodeCodecs } from './codecs-node';
 export { CompressionCode, compressionCodeOf } from './compression/compression';
 export { crc32c } from './crc32c';
 export { embeddedFile } from './embedded-files';
+export { garbageLimiter } from './garbage';
 export {
   type BatchShape,
   buildBatch,

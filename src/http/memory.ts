@@ -3,6 +3,8 @@
  * there is no room. Requests that wait while they hold memory could block each other, so one request at a time is
  * exempt from the shared limit, and can always finish.
  */
+
+import { garbageLimiter } from '../../protocol/batch';
 import { RejectedRequestError } from './errors';
 import { Shares } from './shares';
 
@@ -14,6 +16,8 @@ const REQUEST_BYTES_MIN = 14 * 1024 * 1024;
 export const VALUE_BYTES = 200;
 /** The objects that a record needs besides its bytes. */
 export const RECORD_BYTES = 512;
+/** A fetch returns at least one batch, which by default may have about this size. */
+export const FETCH_BYTES = 1_000_000;
 /** A text exists as bytes, as a string of up to two bytes for each character, and as a converted copy. */
 export const TEXT_FACTOR = 4;
 
@@ -44,6 +48,7 @@ export class HttpMemory {
   readonly #waiters = new Set<Waiter>();
   /** The responses that were built without a reservation and wait for their readers, oldest first. */
   readonly #unsent = new Map<MemoryAccount, number>();
+  readonly #limitGarbage = garbageLimiter('buffers');
   #unsentBytes = 0;
   #exempt: MemoryAccount | null = null;
   /** Advances only while requests wait. */
@@ -80,6 +85,7 @@ export class HttpMemory {
     const held = this.#holders.get(account);
     const heldBytes = held?.bytes ?? 0;
     if (bytes === heldBytes) return true;
+    this.#limitGarbage();
     if (this.#exempt === account) {
       if (bytes < heldBytes && this.#shares.maybeTake(account.principal, bytes)) this.#exempt = null;
     } else if (!this.#shares.maybeTake(account.principal, bytes - heldBytes)) {

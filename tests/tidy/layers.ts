@@ -429,7 +429,8 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   // Only for what it computes: random numbers come from the host.
   'node:crypto': ['src/security/'],
   // A library is loaded a second time.
-  'node:vm': ['protocol/batch/compression/zstd-library.ts'],
+  'node:v8': ['protocol/batch/garbage.ts'],
+  'node:vm': ['protocol/batch/garbage.ts', 'protocol/batch/compression/zstd-library.ts'],
   'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts'],
   'node:zlib': ['protocol/batch/'],
   'node:sea': ['protocol/batch/embedded-files.ts'],

@@ -13,7 +13,8 @@ import { registryOf } from './registry';
 import { subjectAccessOf } from './subject-access';
 
 async function readBody(request: ApiRequest, denial: Error | null): Promise<Buffer> {
-  const body = await request.body(BODY_SIZE_BYTES_MAX, denial);
+  // A large body is copied to the schema thread twice: to decode it, and to parse its schema.
+  const body = await request.body(Math.min(BODY_SIZE_BYTES_MAX, request.memory.textLengthMax), denial);
   // An estimate, since counting the values of a large body is left to the thread.
   await request.memory.reserve('values', VALUE_BYTES * Math.min(body.length >> 3, VALUES_MAX));
   return body;

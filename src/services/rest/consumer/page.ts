@@ -7,7 +7,7 @@ import type { PartitionOffset } from '../../../client/consume/managed-consumer';
 import { Reader, type ReaderOptions, type ReadLimits, type ReadRecord } from '../../../client/consume/reader';
 import { dataSizeOf } from '../../../client/produce/record-json';
 import { chargedCodecs } from '../../../http/charged-codecs';
-import { type MemoryAccount, RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
+import { FETCH_BYTES, type MemoryAccount, RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
 import type { Caller } from '../../../security/principal';
 import type { RestContext } from '../context';
 import { RestError, RestErrorCode } from '../errors';
@@ -116,12 +116,14 @@ async function collect(
     },
   );
   let { deadlineMs } = options;
+  // A long poll holds no memory, so the first fetch, which may meet a backlog, does not wait.
+  memory.charge('fetch', FETCH_BYTES);
   try {
-    for (;;) {
+    for (let isFirst = true; ; isFirst = false) {
       const hasEnough = page.records.length > 0 && page.sizeBytes >= options.sizeBytesMin;
       if (hasEnough) deadlineMs = Math.min(deadlineMs, performance.now() + COLLECT_MS);
       const remainingMs = Math.max(0, Math.ceil(deadlineMs - performance.now()));
-      const waitMs = hasEnough ? 0 : Math.min(remainingMs, FETCH_WAIT_MS_MAX);
+      const waitMs = hasEnough || isFirst ? 0 : Math.min(remainingMs, FETCH_WAIT_MS_MAX);
       if (from.length === 0) await pause(waitMs);
       const records = await reader.poll(waitMs);
       if (records.length === 0) memory.release(...FETCHED);
