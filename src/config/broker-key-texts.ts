@@ -20,7 +20,7 @@ alter.config.policy.class.name Class that may veto changes of settings.
 alter.log.dirs.replication.quota.window.num Number of samples kept for the rate of moves between log directories.
 alter.log.dirs.replication.quota.window.size.seconds Length of a sample of the rate of moves between log directories.
 as.version Offers only the API versions and features of a Kafka release from 2.8 to 4.4.
-authentication.pending.bytes Memory of all connections that have not authenticated; above it the oldest are closed.
+authentication.pending.bytes Memory of all connections that have not authenticated; above it the oldest are closed. The default is lower with little memory.
 authentication.timeout.ms Time in which a connection must complete its TLS handshake and SASL authentication.
 authorizer.class.name Turns on ACLs when set to Kafka's StandardAuthorizer; empty for no authorization.
 auto.create.topics.enable Whether a topic is created when a client requests its metadata.
@@ -41,7 +41,7 @@ cluster.move.rate Bytes per second that a broker sends to new replicas on top of
 cluster.replace.after.ms With cluster.balance, how long a broker may be down before its replicas are rebuilt on other brokers; -1 for never.
 cluster.silence.limit.ms Time without traffic after which another broker is considered dead. Recent stalls raise it: up to 5 s by default, or up to four times an explicit value.
 cluster.tls.optional Accepts other brokers both with and without TLS, while a cluster migrates between the two.
-cluster.unsent.bytes Maximum bytes queued for another broker; above it, the link is closed and reopened.
+cluster.unsent.bytes Maximum bytes queued for another broker; above it, the link is closed and reopened. The default is lower with little memory.
 config.providers Names of the providers that resolve variables in settings.
 connection.failed.authentication.delay.ms Delay before a connection that failed authentication is closed.
 connections.max.idle.ms Idle time after which a connection is closed; negative for never.
@@ -80,7 +80,7 @@ early.start.listeners Listeners that accept connections before authorization is 
 errors.deadletterqueue.auto.create.topics.enable Whether the dead-letter topic of a share group is created when it is first needed.
 errors.deadletterqueue.topic.name.prefix Prefix that the name of a dead-letter topic must have. Empty: any name.
 fetch.max.bytes Maximum size of a fetch response, whatever the client requests.
-fetch.unsent.bytes Maximum bytes of fetched records waiting to be sent; above it, a response has 256 KiB or one batch.
+fetch.unsent.bytes Maximum bytes of fetched records waiting to be sent; above it, a response has 256 KiB or one batch. The default is lower with little memory.
 fetch.purgatory.purge.interval.requests Requests after which waiting fetches are swept.
 follower.fetch.last.tiered.offset.enable Whether a new follower begins where tiered data ends.
 group.consumer.assignment.interval.ms Minimum time between two assignments of a consumer group.
@@ -167,8 +167,8 @@ internal.metadata.max.batch.size.in.bytes Largest metadata batch in tests of Kaf
 java.security.auth.login.config JAAS file with the SASL users, like the Java system property of the same name.
 journal.bypass.bytes Pending bytes of one partition from which its batches skip the journal and go straight to their segment.
 journal.file.bytes Size of a journal file; at most 1/32 of the volume, but at least 1 MiB.
-journal.lazy.bytes Maximum bytes that are in the journal and not yet in their segments. More than 16 MiB are used only if more than 256 partitions have such bytes: 64 KiB for each. Unless it is set, a lower journal.file.bytes lowers it too, down to 16 MiB.
-journal.recent.bytes Maximum bytes of large batches that are kept in memory for fetches; -1: a sixteenth of the memory, at most 64 MiB.
+journal.lazy.bytes Maximum bytes that are in the journal and not yet in their segments. More than 16 MiB are used only if more than 256 partitions have such bytes: 64 KiB for each. Unless it is set, a lower journal.file.bytes lowers it too, down to 16 MiB. The default is lower with little memory.
+journal.recent.bytes Maximum bytes of large batches that are kept in memory for fetches; -1: a share of the memory, at most 64 MiB.
 journal.spare.bytes Maximum size of deleted segment files that are kept for reuse; at most a quarter of the free space.
 kafka.metrics.polling.interval.secs Interval between polls of metric reporters.
 kafka.metrics.reporters Classes that report metrics.
@@ -176,7 +176,7 @@ leader.imbalance.check.interval.seconds Interval between checks for leaders that
 listener.security.protocol.map Security protocol of each listener name.
 listeners Addresses to listen on, as NAME://host:port.
 log.cleaner.backoff.ms How long the cleaner waits when there is nothing to compact.
-log.cleaner.dedupe.buffer.size Memory for the keys of logs under compaction.
+log.cleaner.dedupe.buffer.size Memory for the keys of logs under compaction. The default is lower with little memory.
 log.cleaner.enable Whether compacted topics are compacted.
 log.cleaner.io.buffer.load.factor How full the memory for keys may become.
 log.cleaner.io.buffer.size Memory for reads and writes of compaction.
@@ -201,7 +201,7 @@ log.total.retention.bytes Maximum total size of a broker's logs; above it, the o
 max.connections Maximum number of connections; further clients wait.
 max.connections.per.ip Maximum number of connections from one address at a time.
 max.connections.per.ip.overrides Limits for individual addresses or host names, as address:count.
-max.decompressed.batch.bytes Maximum decompressed size of a batch; -1: a quarter of the memory, from 128 MiB to 2 GiB.
+max.decompressed.batch.bytes Maximum decompressed size of a batch; -1: a share of the memory, at most 2 GiB.
 max.decompressed.message.bytes Maximum decompressed size of a record in a compressed batch.
 max.describe.configs.entries Maximum number of settings that one DescribeConfigs request may cover.
 max.group.memory.bytes Memory limit for groups, their members and their offsets; -1: what the other tables leave of the memory budget.
@@ -253,7 +253,7 @@ producer.id.expiration.ms Idle time after which a producer id expires.
 producer.purgatory.purge.interval.requests Requests after which waiting produces are swept.
 queued.max.request.bytes Maximum total size of requests in progress; -1 uses queued.request.bytes.
 queued.max.requests Requests of one connection that are read ahead.
-queued.request.bytes Maximum total size of requests in progress; above it, sockets are not read.
+queued.request.bytes Maximum total size of requests in progress; above it, sockets are not read. The default is lower with little memory.
 quota.window.num Number of samples kept for the rates of clients.
 quota.window.size.seconds Length of a sample of the rates of clients.
 registry.compatibility.level Compatibility level of subjects for which the registry's /config sets none.
@@ -386,12 +386,12 @@ share.coordinator.write.timeout.ms How long a write of share state may take.
 share.fetch.purgatory.purge.interval.requests Requests after which waiting share fetches are swept.
 socket.connection.setup.timeout.max.ms Maximum time for a connection between nodes to stand.
 socket.connection.setup.timeout.ms First time for a connection between nodes to stand.
-socket.incomplete.request.bytes Memory of large requests that are still arriving, on all connections; above it further ones wait.
+socket.incomplete.request.bytes Memory of large requests that are still arriving, on all connections; above it further ones wait. The default is lower with little memory.
 socket.listen.backlog.size Connections that may wait to be accepted.
 socket.receive.buffer.bytes Receive buffer of client connections; -1 leaves it to the system.
 socket.request.max.bytes Maximum size of a request.
 socket.send.buffer.bytes Send buffer of client connections; -1 leaves it to the system.
-socket.unsent.response.bytes Memory of unsent responses on all connections; above it the slowest readers are closed.
+socket.unsent.response.bytes Memory of unsent responses on all connections; above it the slowest readers are closed. The default is lower with little memory.
 ssl.allow.dn.changes Whether a new certificate may have another distinguished name.
 ssl.allow.san.changes Whether a new certificate may have other alternative names.
 ssl.cipher.suites Enabled cipher suites.
@@ -418,7 +418,7 @@ ssl.truststore.type Form of that file.
 super.users Users who may do everything, separated by semicolons: User:admin;User:broker.
 telemetry.client.bytes Memory for the metrics that one client has pushed.
 telemetry.max.bytes Maximum size of a client's metrics report.
-telemetry.total.bytes Memory for the metrics that all clients have pushed.
+telemetry.total.bytes Memory for the metrics that all clients have pushed. The default is lower with little memory.
 transaction.abort.timed.out.transaction.cleanup.interval.ms Interval between checks for timed-out transactions.
 transaction.max.timeout.ms Maximum transaction timeout that a producer may request.
 transaction.partition.verification.enable Whether transactional batches are checked against their coordinator.

@@ -76,7 +76,7 @@ export const ownKeys = [
   ['socket.incomplete.request.bytes', 'LONG', '268435456', '[1048576,...]', 'read-only'],
   ['socket.unsent.response.bytes', 'LONG', '268435456', '[1048576,...]', 'read-only'],
   ['queued.request.bytes', 'LONG', '134217728', '[1048576,...]', 'read-only'],
-  // Decompressed size of a batch that a client sends. -1: a quarter of the memory, at least 128 MiB.
+  // Decompressed size of a batch that a client sends. -1: see host/memory-plan.ts.
   ['max.decompressed.batch.bytes', 'INT', '-1', '[-1,...]', 'cluster-wide'],
   ['max.incremental.fetch.session.partitions', 'INT', '500000', '[0,...]', 'read-only'],
   ['max.describe.configs.entries', 'INT', '1000000', '[1000,...]', 'read-only'],
@@ -97,7 +97,7 @@ export const ownKeys = [
   ['journal.file.bytes', 'INT', '67108864', '[1048576,...]', 'read-only'],
   ['journal.bypass.bytes', 'INT', '102400', '[4096,...]', 'read-only'],
   ['journal.lazy.bytes', 'INT', '33554432', '[1048576,...]', 'read-only'],
-  // Large batches that are kept in memory for fetches. -1: a sixteenth of the memory, at most 64 MiB.
+  // Large batches that are kept in memory for fetches. -1: see host/memory-plan.ts.
   ['journal.recent.bytes', 'LONG', '-1', '[-1,...]', 'read-only'],
   // Records that were read for consumers but not yet sent. Above this limit, fetch responses are shortened.
   ['fetch.unsent.bytes', 'LONG', '67108864', '[1048576,...]', 'read-only'],

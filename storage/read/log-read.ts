@@ -315,7 +315,14 @@ export class LogFileReader implements LogReader {
     request: ReadRequest,
     done: LogDone<ReadResult>,
     aheadSizeBytes = 0,
+    hasWaited = false,
   ): void {
+    if (this.#buffers.isExhausted && !hasWaited) {
+      if (!request.atLeastOne) return done(null, EMPTY);
+      return this.#buffers.whenRoom(() =>
+        this.#readData(log, segment, from, slackSizeBytes, request, done, 0, true),
+      );
+    }
     const end = from.end ?? readableSizeBytes(log, segment);
     const left = end - from.position;
     const wantedSizeBytes = Math.min(
