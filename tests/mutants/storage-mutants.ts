@@ -147,7 +147,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     file: 'storage/store/chunk-file.ts',
     find: "disk.syncDirectory('', ended)",
     replace: 'ended(null)',
-    simulation,
+    simulation: 'tests/sim/storage/split-manifest.slow.test.ts',
   },
   {
     name: 'does not sync the directory of a new partition',

@@ -7,31 +7,17 @@ import {
   LOG_CONFIG,
   openStore,
   payloadEntry,
-  Queue,
   TOPIC,
 } from '../../storage/store-fixture';
 import { SimulatedDisk } from '../disk/disk';
 import { SeededRandom } from '../random';
-import { Scheduler } from '../scheduler';
+import { DiskQueue } from './disk-queue';
 
 const KEY = { topicId: TOPIC, partition: 0 };
 const SEEDS = 1_000;
 const journal = { fileSizeBytes: 32_768, bypassSizeBytesMin: 3_000, lazySizeBytesMax: 4_096 };
 /** Value sizes. 0: a membership entry; 10: stays in memory; 2,500: flushed to the segment; 4,000: bypasses the journal. */
 const SIZES = [0, 10, 2_500, 4_000, 4_000];
-
-/** Runs the operations of a simulated disk. */
-class DiskQueue extends Queue {
-  readonly scheduler = new Scheduler();
-
-  override step(count: number): void {
-    for (let left = count; left > 0 && this.scheduler.step(); ) left--;
-  }
-
-  override settle(): void {
-    this.step(Number.POSITIVE_INFINITY);
-  }
-}
 
 function run(seed: number): void {
   const random = new SeededRandom(seed);
