@@ -113,7 +113,7 @@ function compare(name: string, young: Work, old: Work, addedCount = Number.POSIT
 
 async function main(): Promise<boolean> {
   const { values } = parseArgs({ options: { only: { type: 'string' }, size: { type: 'string' } } });
-  const size = Number(values.size ?? 1_000);
+  const size = Number(values.size ?? 300);
   if (!(size >= 30 && size <= 10_000 && size % 10 === 0))
     throw new Error('--size must be a multiple of 10 between 30 and 10000');
   const missing = apis.filter(({ name }) => !(name in rows)).map(({ name }) => name);

@@ -28,6 +28,8 @@ const CONFIG = {
   listeners: 'SASL_PLAINTEXT://127.0.0.1:9092',
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:alice',
+  // The elections that add epochs take a long simulated time.
+  'connections.max.idle.ms': '86400000',
   'registry.port': '0',
   'journal.file.bytes': String(4 << 20),
   'transaction.partition.verification.enable': 'false',
