@@ -14,7 +14,7 @@ const largest: Readonly<Record<string, number>> = {
 const fractions: readonly string[] = ['probability'];
 
 /**
- * Checks what yargs does not: repeated options and invalid numbers. null: no error.
+ * Checks what yargs does not: repeated options, and invalid numbers and booleans. null: no error.
  *
  * @param argv  The values that yargs parsed from `args`.
  */
@@ -24,6 +24,8 @@ export function valueError(
   argv: Readonly<Record<string, unknown>>,
 ): string | null {
   for (const option of commandAt(outline, args).command.options) {
+    const misread = option.type === 'boolean' ? args.find((word) => isMisreadFlag(option, word)) : undefined;
+    if (misread !== undefined) return `${misread}: expected true or false`;
     const value = argv[option.name];
     const [written, text] = asGiven(option, args);
     if (written === null || option.type === 'boolean') continue;
@@ -42,6 +44,15 @@ export function valueError(
       return `${written} ${text}: expected a number up to ${most}`;
   }
   return null;
+}
+
+/** yargs reads every value but `true` as false, so `--dry-run=1` would start a real run. It also accepts `--dryRun`. */
+function isMisreadFlag({ aliases, name }: OptionOutline, word: string): boolean {
+  const [, written = '', value = ''] = /^--?([^=]+)=(.*)$/s.exec(word) ?? [];
+  const spelling = written.replace(/(?<=[a-z])[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  return (
+    [name, ...aliases].includes(spelling) && value !== 'true' && !/^(?:false|no?|off|none|0|)$/i.test(value)
+  );
 }
 
 /** Rewrites a yargs message, which uses its own option names and has no suggestions. */

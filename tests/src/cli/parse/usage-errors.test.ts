@@ -43,6 +43,20 @@ test.each<[string, Record<string, unknown>, string | null]>([
 });
 
 test.each([
+  ['--dry-run=1', false],
+  ['--dry-run=True', false],
+  ['--dry-run=client', false],
+  ['--dryRun=yes', false],
+  ['--dry-run', true],
+  ['--dry-run=true', true],
+  ['--dry-run=false', true],
+  ['--dry-run=0', true],
+])('the flag %s is accepted: %s', (word, isAccepted) => {
+  const trim = outlineOf('trim', '', (own) => own.option('dry-run', { type: 'boolean' }));
+  expect(valueError(trim, [word, 'orders'], {})).toBe(isAccepted ? null : `${word}: expected true or false`);
+});
+
+test.each([
   [
     'Unknown argument: patitions',
     create('--patitions 3'),
