@@ -14,11 +14,9 @@ export async function concerning<T>(subject: string, work: () => Promise<T>): Pr
   }
 }
 
-function isExpected({ code, name }: NodeJS.ErrnoException): boolean {
-  // Node's codes that begin with `ERR_` report wrong arguments.
-  if (typeof code === 'string') return !code.startsWith('ERR_');
-  return name === 'RecordFormatError' || name === 'CompressionError';
-}
+/** Node's codes that begin with `ERR_` report wrong arguments. */
+const isExpected = ({ code }: NodeJS.ErrnoException): boolean =>
+  typeof code === 'string' && !code.startsWith('ERR_');
 
 /** The first few names, for a message. */
 export function someOf(names: readonly string[]): string {

@@ -7,6 +7,8 @@ import {
   recordCountOf,
   stampCrc,
 } from '../../../../protocol/batch';
+import { CompressionError } from '../../../../protocol/batch/compression/error';
+import { RecordFormatError } from '../../../../protocol/batch/records';
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { IMPORT_FOLDER } from '../../../../src/data-dir/location';
 import { checkedBatches } from '../../../../src/migration/common/batches';
@@ -328,8 +330,8 @@ test.each<[string, Record<string, string>, number, number, boolean]>([
 
 test.each([
   [{ code: 'EIO' }, 't-0: cause'],
-  [{ name: 'RecordFormatError' }, 't-0: cause'],
-  [{ name: 'CompressionError' }, 't-0: cause'],
+  [new RecordFormatError('INVALID_RECORD', 'cause'), 't-0: cause'],
+  [new CompressionError('TOO_LARGE', 'cause'), 't-0: cause'],
   [{ code: 'ERR_ASSERTION' }, 'cause'],
   [{}, 'cause'],
 ])('the error %j is reported as "%s"', async (fields, message) => {
