@@ -24,7 +24,6 @@ type Failure = { readonly kind: 'invalid-schema' | 'invalid-payload'; readonly m
 export type TaskResponse =
   | { readonly kind: 'done'; readonly result: unknown }
   | { readonly kind: 'unknown-schema' }
-  | { readonly kind: 'no-memory'; readonly message: string }
   | Failure;
 
 /** Of the thread's heap. */
@@ -33,11 +32,13 @@ const PAYLOAD_SHARE = 2 / 3;
 const MIB = 2 ** 20;
 const ENTRY_STEPS = 1000;
 
-/** The heap for the largest JSON value that the task parses. */
-function jsonMemoryOf(task: RecordTask, type: SchemaType | undefined): number {
-  if (task.kind === 'name' || (task.kind !== 'encode' && type !== 'JSON')) return 0;
+/** The heap for each JSON value that the task parses. */
+function jsonMemoryOf(task: RecordTask, type: SchemaType | undefined): readonly number[] {
+  if (task.kind === 'name' || (task.kind !== 'encode' && type !== 'JSON')) return [];
   const ends = task.kind === 'validate' ? task.ends : [task.bytes.length];
-  return Math.max(...ends.map((end, at) => estimateParsedBytes(task.bytes.subarray(ends[at - 1] ?? 0, end))));
+  return ends.map(
+    (end, at) => estimateParsedBytes(task.bytes.subarray(ends[at - 1] ?? 0, end)) / PAYLOAD_SHARE,
+  );
 }
 
 export class TaskHost {
@@ -55,15 +56,21 @@ export class TaskHost {
     }
     if (parsed !== null && 'message' in parsed) return parsed;
     // V8 ends the whole process, and not only the thread, if one large allocation exceeds the heap.
-    const neededBytes = jsonMemoryOf(task, parsed?.schema.type) / PAYLOAD_SHARE;
-    if (neededBytes > this.heapBytes) {
-      const message = `The schema thread has ${this.heapBytes / MIB} MiB of memory, but needs about ${Math.ceil(neededBytes / MIB)} MiB for this JSON; give the server more memory`;
-      return { kind: 'no-memory', message };
+    const neededBytes = jsonMemoryOf(task, parsed?.schema.type);
+    const tooLargeAt = neededBytes.findIndex((bytes) => bytes > this.heapBytes);
+    if (tooLargeAt === 0) {
+      // This does not depend on the load, so a retry would fail again and hold up the records after it.
+      const message = `the schema thread has ${this.heapBytes / MIB} MiB of memory, but needs about ${Math.ceil(neededBytes[0]! / MIB)} MiB for this JSON; give the server more memory`;
+      return task.kind === 'validate'
+        ? { kind: 'done', result: [message] }
+        : { kind: 'invalid-payload', message };
     }
+    const fitting =
+      task.kind === 'validate' && tooLargeAt > 0 ? { ...task, ends: task.ends.slice(0, tooLargeAt) } : task;
     try {
       const codec =
         parsed?.schema.codec(task.message, new Budget(BACKGROUND_STEPS, 'preparing the schema')) ?? null;
-      return { kind: 'done', result: runTask(codec, task, parsed?.steps ?? 0) };
+      return { kind: 'done', result: runTask(codec, fitting, parsed?.steps ?? 0) };
     } catch (error) {
       if (![PayloadError, JsonSyntaxError, LimitError].some((type) => error instanceof type)) throw error;
       return { kind: 'invalid-payload', message: (error as Error).message };

@@ -6,7 +6,6 @@ import { PayloadError, SchemaError } from '../../schema/errors';
 import type { LoadedSchema } from '../../schema/loaded-schema';
 import type { RecordTask } from '../../schema/record-tasks';
 import type { TaskRunner } from '../registry/job';
-import { RegistryError, RegistryErrorCode } from '../registry/state/errors';
 import { SchemaWorker } from './schema-worker';
 import type { TaskRequest, TaskResponse } from './task-host';
 
@@ -23,7 +22,6 @@ export function taskRunnerOver(
       response = await send({ ...request, schema: { type: schema!.type, source: schema!.source } }, topic);
     if ('result' in response) return response.result as never;
     const { kind, message } = response as Extract<typeof response, { message: string }>;
-    if (kind === 'no-memory') throw new RegistryError(RegistryErrorCode.STORE_ERROR, message);
     throw kind === 'invalid-schema' ? new SchemaError(message) : new PayloadError(message);
   };
 }

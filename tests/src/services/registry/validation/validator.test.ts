@@ -327,15 +327,15 @@ describe('payloads', () => {
     expect(setup.local.tasks).toEqual(['validate', 'validate+schema', 'validate']);
   });
 
-  test("JSON that would exhaust the thread's heap gets a retriable error, and 1 MB of ordinary JSON passes", async () => {
+  test("JSON that can never fit into the thread's heap is refused, and 1 MB of ordinary JSON passes", async () => {
     const setup = new Setup();
     await setup.register('t-value');
     for (const value of [Array(1_200_000).fill(1), Array(200_000).fill({}), 'a'.repeat(9_000_000)]) {
-      const batch = [json(1, value)];
-      expect(await setup.check(PAYLOAD, batch, CompressionCode.gzip)).toMatchObject({
-        errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
-        errorMessage: expect.stringContaining('has 48 MiB of memory'),
-      });
+      // The first record goes to the thread in the same task, and must not be blamed.
+      const batch = [json(1, { tags: Array(17_000).fill(1) }), json(1, value)];
+      expect(await setup.errors(PAYLOAD, batch, CompressionCode.gzip)).toEqual([
+        expect.stringMatching(/^1 value: .*has 48 MiB of memory/),
+      ]);
     }
     expect(
       await setup.check(PAYLOAD, [json(1, Array(25_000).fill({ sku: 'A-1234', count: 1, price: 19.5 }))]),
