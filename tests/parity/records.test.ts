@@ -8,6 +8,7 @@ import { cloneCommand, runClone } from '../../src/cli/commands/clone';
 import { consumeCommand, runConsume } from '../../src/cli/commands/consume';
 import { produceCommand, runProduce } from '../../src/cli/commands/produce';
 import { Broker } from '../../src/embedded';
+import { TOKEN_HEADER } from '../../src/services/console/server/access';
 import { runCommand } from '../support/admin-broker';
 import { ConsoleClient } from '../support/console-client';
 
@@ -196,12 +197,22 @@ test('no reader takes a binary key for a frame', async () => {
   expect([cloned.includes(' 0 schemas'), cloned.includes('does not have')]).toEqual([true, false]);
 });
 
-describe('text that is encoded with a schema is stored as it was meant, or refused', () => {
+describe('text is stored as it was meant, or refused', () => {
   type Encode = (text: string) => Buffer;
   const value = { name: 'Müller' };
   const writers: Readonly<Record<string, (encode: Encode) => Promise<unknown>>> = {
     produce: (encode) => produce(encode(JSON.stringify(value))),
     'produce --json': (encode) => produce(encode(JSON.stringify({ value })), '--json'),
+    console: (encode) =>
+      consolePost(
+        encode(
+          JSON.stringify({ topic: 'people', value: { schema: { id: 1 }, text: JSON.stringify(value) } }),
+        ),
+      ),
+    'console without a schema': (encode) =>
+      consolePost(encode(JSON.stringify({ topic: 'people', value: { text: JSON.stringify(value) } }))),
+    'console upload': (encode) =>
+      consolePost(encode(JSON.stringify({ topic: 'people', lines: JSON.stringify({ value }) }))),
     'HTTP v2': (encode) =>
       http(
         `${broker.restUrl}/topics/people`,
@@ -216,6 +227,17 @@ describe('text that is encoded with a schema is stored as it was meant, or refus
       );
     },
   };
+
+  async function consolePost(body: Buffer): Promise<string> {
+    const headers = { 'content-type': 'application/json', [TOKEN_HEADER]: '-' };
+    return (
+      await fetch(`http://127.0.0.1:${broker.adminPort}/console/api/produce`, {
+        method: 'POST',
+        headers,
+        body,
+      })
+    ).text();
+  }
 
   function produce(input: Buffer, ...options: string[]): Promise<string> {
     const stdin = jest.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from([input]) as never);

@@ -1,6 +1,5 @@
 /** The entry point of the bundle with the schema registry and the HTTP API. Load it with `import()`. */
 
-import { parseJson } from '../../schema/json';
 import { openPort } from './ports';
 import { registryOf } from './registry';
 import { restSchemasOf } from './rest-schemas';
@@ -8,4 +7,4 @@ import { createSchemaChecker } from './schema-checker';
 import { seedSchemas } from './schema-seeds';
 import { subjectAccessOf } from './subject-access';
 
-export { createSchemaChecker, openPort, parseJson, registryOf, restSchemasOf, seedSchemas, subjectAccessOf };
+export { createSchemaChecker, openPort, registryOf, restSchemasOf, seedSchemas, subjectAccessOf };

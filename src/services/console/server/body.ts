@@ -54,7 +54,7 @@ export async function readInput(
 
 function parse(body: Buffer): Input {
   try {
-    return new Input(JSON.parse(body.toString() || '{}'));
+    return new Input(JSON.parse(new TextDecoder().decode(body) || '{}'));
   } catch {
     throw invalid('The request must be a JSON object');
   }

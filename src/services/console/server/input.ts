@@ -28,13 +28,15 @@ export class Input {
   text(field: string): string {
     const value = this.fields[field];
     if (typeof value !== 'string') throw invalid(`${field}: expected a string`);
+    // UTF-8 would have U+FFFD in its place.
+    if (/\p{Surrogate}/u.test(value)) throw invalid(`${field}: it contains half of a surrogate pair`);
     return value;
   }
 
   name(field: string): string {
     const value = this.fields[field];
     if (!isName(value)) throw invalid(`${field}: expected a string of at most ${NAME_SIZE_BYTES_MAX} bytes`);
-    return value;
+    return this.text(field);
   }
 
   /** Leaves out the fields that are absent. */

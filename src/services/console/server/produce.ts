@@ -5,6 +5,7 @@ import { dataSizeOf, fieldsOf, recordOf } from '../../../client/produce/record-j
 import { RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
 import { Budget } from '../../../schema/budget';
 import { FIRST_MESSAGE, frame, isFramingHeader } from '../../../schema/framing';
+import { parseJson } from '../../../schema/json';
 import { findMessage, messagesOf } from '../../../schema/message-names';
 import { Operation, Resource } from '../../../security/authorizer/actions';
 import { bytesJson } from '../../../text/bytes-json';
@@ -50,8 +51,7 @@ async function bytesOf(
     : schemas.version(named.name('subject'), 'latest'));
   if (schema === null) throw new ConsoleError('not-found', `${what}: there is no such schema`);
   const budget = new Budget(PAYLOAD_STEPS, `encoding the ${what}`);
-  // The codecs recognize the values of their own bundle's parser only.
-  const json = (await context.loadApis()).parseJson(input.text('text'), budget);
+  const json = parseJson(input.text('text'), budget);
   const isProtobuf = schema.parsed.type === 'PROTOBUF';
   const indexes =
     isProtobuf && named.has('message')
