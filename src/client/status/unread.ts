@@ -34,19 +34,28 @@ export async function measureLags<R extends FirstRecord>(
   findFirst: FindFirst<R>,
 ): Promise<ReadonlyMap<string, Unread<R>>> {
   const stored = new Map(offsets.map((one) => [partitionKey(one), one]));
-  const all = logs.map(
-    (log): Unread<R> => ({ ...log, ...distanceIn(log, stored.get(partitionKey(log))), first: null }),
-  );
+  const all = logs.map((log) => unreadIn<R>(log, stored.get(partitionKey(log))));
   // The look-ups have a budget, and the smallest lags are the likeliest to be only markers.
   for (const unread of all.filter(({ lag }) => lag).sort((left, right) => left.lag! - right.lag!)) {
     const { endOffset, partition, startOffset, topic } = unread;
-    const first = await findFirst({ topic, partition, startOffset, endOffset });
-    if (first === 'none')
-      Object.assign(unread, { lag: 0, note: 'Only transaction markers or aborted records are left' });
-    else unread.first = first;
-    if (unread.first?.kind === 'open') unread.note = 'The next record belongs to an open transaction';
+    applyFirstRecord(unread, await findFirst({ topic, partition, startOffset, endOffset }));
   }
   return new Map(all.map((unread) => [partitionKey(unread), unread]));
+}
+
+/** The first step of `measureLags`, which needs no records. */
+export const unreadIn = <R>(log: LogRange, stored: StoredOffset | undefined): Unread<R> => ({
+  ...log,
+  ...distanceIn(log, stored),
+  first: null,
+});
+
+/** The second step of `measureLags`. */
+export function applyFirstRecord<R extends FirstRecord>(unread: Unread<R>, first: R | 'none' | null): void {
+  if (first === 'none')
+    Object.assign(unread, { lag: 0, note: 'Only transaction markers or aborted records are left' });
+  else unread.first = first;
+  if (unread.first?.kind === 'open') unread.note = 'The next record belongs to an open transaction';
 }
 
 function distanceIn({ endOffset, startOffset }: LogRange, stored: StoredOffset | undefined) {
@@ -61,10 +70,10 @@ function distanceIn({ endOffset, startOffset }: LogRange, stored: StoredOffset |
 }
 
 /** For all look-ups of one group. Each response has at least one whole batch. */
-const BUDGET_BYTES = 32 * 1024 * 1024;
-const PARTITION_BUDGET_BYTES = 1024 * 1024;
+export const BUDGET_BYTES = 32 * 1024 * 1024;
+export const PARTITION_BUDGET_BYTES = 1024 * 1024;
 /** After this many look-ups that did not lower a lag, the larger lags are taken as they are. */
-const MISSES_MAX = 200;
+export const MISSES_MAX = 200;
 const FETCH_SIZE_BYTES = 4_096;
 
 /** A `FindFirst` for one call of `measureLags`. It reads only the headers of batches, and needs Read on the topics. */

@@ -387,7 +387,7 @@ export interface TopicDetail extends Gathered {
   /** null without Describe on the cluster. */
   writers: TopicClient[] | null;
   readers: TopicClient[] | null;
-  groups: { group: string; lag: number | null }[];
+  groups: Pick<GroupSummary, 'group' | 'lag' | 'isLagEstimate'>[];
 }
 
 export interface TopicClient extends Traffic {
@@ -417,6 +417,8 @@ export interface GroupSummary {
   lagMs: number | null;
   /** Some partitions with lag were not read, so `lagMs` is a lower bound. */
   isLagMsPartial: boolean;
+  /** Some partitions were not checked, so `lag` may differ from that on the group's page. */
+  isLagEstimate: boolean;
 }
 
 export type GroupDenials = Record<'reset' | 'delete', Denial>;

@@ -1,4 +1,5 @@
 /** Finds the record at which a group stands in a partition. */
+import { BUDGET_BYTES, MISSES_MAX, PARTITION_BUDGET_BYTES } from '../../../client/status/unread';
 import { Operation } from '../../../security/authorizer/actions';
 import { type Context, seesTopic } from './context';
 import { unlessExpected } from './errors';
@@ -6,19 +7,21 @@ import type { Range } from './ranges';
 import { Meter, scan } from './scan';
 import type { StoredRecord } from './stored-record';
 
-/** For one view. Each costs a request to a broker, which returns at least one whole batch. */
-const LOOK_UPS_MAX = 200;
-const VIEW_BUDGET_BYTES = 32 * 1024 * 1024;
-const PARTITION_BUDGET_BYTES = 1024 * 1024;
-
+/** For one view, with the budget that `group describe` has. */
 export class FirstUnread {
   readonly #meter = new Meter();
   #lookUps = 0;
+  #misses = 0;
 
-  constructor(private readonly context: Context) {}
+  constructor(
+    private readonly context: Context,
+    private readonly lookUpsMax = Number.POSITIVE_INFINITY,
+  ) {}
 
   get isExhausted(): boolean {
-    return this.#lookUps >= LOOK_UPS_MAX || this.#meter.bytes >= VIEW_BUDGET_BYTES;
+    return (
+      this.#lookUps >= this.lookUpsMax || this.#misses >= MISSES_MAX || this.#meter.bytes >= BUDGET_BYTES
+    );
   }
 
   /** `none`: the range has only markers and aborted records. null: unknown, as without Read on the topic. */
@@ -34,8 +37,9 @@ export class FirstUnread {
       isExhausted: () => this.#meter.bytes > bytesMax,
     };
     const next = await scan(this.context, range, options, this.#meter).next().catch(unlessExpected);
-    if (next === null) return null;
-    return next.done !== true ? next.value : range.startOffset < range.endOffset ? null : 'none';
+    if (next?.done && range.startOffset >= range.endOffset) return 'none';
+    this.#misses++;
+    return next?.value ?? null;
   }
 }
 

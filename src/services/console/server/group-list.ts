@@ -1,7 +1,8 @@
 /** Lists the groups of all types, with their lag in records and in time. */
-import { partitionKey } from '../../../client/admin/offsets';
+import { partitionKey, type TopicPartition } from '../../../client/admin/offsets';
 import { gatherReports, joined } from '../../../client/admin/reports';
 import { sharePartitions } from '../../../client/admin/share-groups';
+import { applyFirstRecord, type Unread, unreadIn } from '../../../client/status/unread';
 import { Operation } from '../../../security/authorizer/actions';
 import type { GroupReport } from '../../../telemetry/reports';
 import type { Calls, GroupSummary } from './api';
@@ -9,7 +10,7 @@ import { type Context, seesTopic } from './context';
 import { unlessExpected } from './errors';
 import { ageOf, FirstUnread } from './first-unread';
 import type { Input } from './input';
-import { logRanges, type Range } from './ranges';
+import { logRanges } from './ranges';
 
 /** Each costs a request to its coordinator. */
 const SHARE_GROUPS_MAX = 200;
@@ -17,11 +18,13 @@ const SHARE_GROUPS_MAX = 200;
 const SAMPLED_GROUPS_MAX = 200;
 /** Up to this many positions, every request reads their records again. */
 const UNCACHED_POSITIONS_MAX = 50;
+/** For one request. */
+const LOOK_UPS_MAX = 200;
 
 type GroupList = Calls['groups']['response'];
 
 /** What one group has not read in one partition. */
-interface Position extends Range {
+interface Position extends Unread {
   readonly summary: GroupSummary;
   /** 0 for the partition in which the group has the largest lag. */
   readonly rank: number;
@@ -42,23 +45,42 @@ export async function groupSummaries(context: Context, query: { topic?: string }
   const reports = [...new Map(joined(gathered).map((report) => [report.group, report])).values()];
   for (const report of reports.filter(({ type }) => type === 'share').slice(0, SHARE_GROUPS_MAX))
     await addShareOffsets(report, query.topic, context);
+  const partitions = reports.flatMap(({ unread }) =>
+    unread.map(([topic, partition]) => ({ topic, partition })),
+  );
+  await context.pause();
+  const logs = byKey(await logRanges(context, [...byKey(partitions).values()]));
   const groups: GroupSummary[] = [];
   const positions: Position[] = [];
   for (const { unread, hasMoreUnread, ...report } of reports) {
-    const summary = { ...report, lagMs: null, isLagMsPartial: hasMoreUnread };
+    const summary = { ...report, lagMs: null, isLagMsPartial: hasMoreUnread, isLagEstimate: hasMoreUnread };
     groups.push(summary);
-    for (const [rank, [topic, partition, startOffset, endOffset]] of unread.entries())
-      positions.push({ summary, rank, topic, partition, startOffset, endOffset });
+    for (const [rank, [topic, partition, offset, end]] of unread.entries()) {
+      const log = logs.get(partitionKey({ topic, partition }));
+      if (log === undefined) {
+        Object.assign(summary, { isLagMsPartial: true, isLagEstimate: true });
+        continue;
+      }
+      const lag = report.type === 'share' ? end - offset : null;
+      positions.push({ summary, rank, ...unreadIn(log, { topic, partition, offset, lag }) });
+      // The measured lag replaces the reported one.
+      summary.lag! -= end - offset;
+    }
   }
-  await context.pause();
-  await skipDeletedRecords(positions, context);
-  const open = positions.filter(({ endOffset, startOffset }) => startOffset < endOffset);
-  await readFirstRecords(open, context);
+  await readFirstRecords(
+    positions.filter(({ lag }) => lag),
+    context,
+  );
+  for (const { lag, summary } of positions) summary.lag! += lag!;
   for (const summary of groups) if (summary.lag === 0 && !summary.isLagMsPartial) summary.lagMs = 0;
   groups.sort((left, right) => (left.group < right.group ? -1 : 1));
   return { groups, missingBrokers: gathered.missingBrokers };
 }
 
+const byKey = <T extends TopicPartition>(list: readonly T[]): Map<string, T> =>
+  new Map(list.map((one) => [partitionKey(one), one]));
+
+/** Only the broker knows the lag of a share group, so each unread range gets that lag as its length. */
 async function addShareOffsets(
   report: GroupReport,
   only: string | undefined,
@@ -70,25 +92,7 @@ async function addShareOffsets(
   for (const { lag, offset, partition, topic } of partitions) {
     if (lag === null) continue;
     report.lag = (report.lag ?? 0) + lag;
-    if (lag > 0 && offset >= 0) report.unread.push([topic, partition, offset, Number.MAX_SAFE_INTEGER]);
-  }
-}
-
-/** A share group acknowledges records out of order, so only the broker knows its lag. */
-function reduceLag({ summary }: Position, offsets: number): void {
-  if (summary.type !== 'share') summary.lag! -= offsets;
-}
-
-async function skipDeletedRecords(positions: readonly Position[], context: Context): Promise<void> {
-  const partitions = [...new Map(positions.map((one) => [partitionKey(one), one])).values()];
-  const logs = new Map((await logRanges(context, partitions)).map((log) => [partitionKey(log), log]));
-  for (const position of positions) {
-    const log = logs.get(partitionKey(position));
-    if (log === undefined) continue;
-    if (position.summary.type === 'share') position.endOffset = log.endOffset;
-    const startOffset = Math.min(Math.max(position.startOffset, log.startOffset), position.endOffset);
-    reduceLag(position, startOffset - position.startOffset);
-    position.startOffset = startOffset;
+    if (lag > 0 && offset >= 0) report.unread.push([topic, partition, offset, offset + lag]);
   }
 }
 
@@ -97,17 +101,17 @@ async function readFirstRecords(positions: readonly Position[], context: Context
   const { broker, samples } = context;
   const { topicsByName } = broker.services.metadata.image;
   const usesCache = positions.length > UNCACHED_POSITIONS_MAX;
-  const firstUnread = new FirstUnread(context);
-  const onlyMarkers = new Set<string>();
+  const firstUnread = new FirstUnread(context, LOOK_UPS_MAX);
   const timestampAt = async (position: Position): Promise<number | 'none' | null> => {
     const { endOffset, partition, startOffset, topic } = position;
     if (!seesTopic(context, topic, Operation.read)) return null;
     const key = `${topicsByName.get(topic)?.id} ${partition} ${startOffset}`;
-    if (onlyMarkers.has(`${key} ${endOffset}`)) return 'none';
-    const known = usesCache ? samples.timestamps.get(key) : undefined;
+    const rangeKey = `${key} ${endOffset}`;
+    const known = usesCache ? (samples.timestamps.get(key) ?? samples.timestamps.get(rangeKey)) : undefined;
     if (known !== undefined) return known;
     const record = await firstUnread.find({ topic, partition, startOffset, endOffset });
-    if (record === 'none') onlyMarkers.add(`${key} ${endOffset}`);
+    if (record === null) position.summary.isLagEstimate = true;
+    if (usesCache && record === 'none') samples.timestamps.set(rangeKey, record);
     if (record === null || record === 'none') return record;
     // An open transaction may still be aborted.
     if (usesCache && record.kind === 'record') samples.timestamps.set(key, record.timestamp);
@@ -119,7 +123,7 @@ async function readFirstRecords(positions: readonly Position[], context: Context
     const { summary } = position;
     const timestamp = await timestampAt(position);
     const ageMs = typeof timestamp === 'number' ? ageOf(timestamp, context) : null;
-    if (timestamp === 'none') reduceLag(position, position.endOffset - position.startOffset);
+    if (timestamp === 'none') applyFirstRecord(position, timestamp);
     else if (ageMs === null) summary.isLagMsPartial = true;
     else summary.lagMs = Math.max(summary.lagMs ?? 0, ageMs);
   }

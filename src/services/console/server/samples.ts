@@ -14,10 +14,10 @@ type Totals = StatusReport['totals'];
 const TIMESTAMP_LIFETIME_MS = 300_000;
 const TIMESTAMPS_MAX = 50_000;
 
-/** The timestamps of the records at which groups stand, for lists that one request cannot complete. */
+/** The timestamps of first unread records, for lists that one request cannot complete. `none`: no record is left. */
 class Timestamps {
   /** Oldest first. */
-  readonly #entries = new Map<string, { readonly timestampMs: number; readonly readAtMs: number }>();
+  readonly #entries = new Map<string, { readonly timestampMs: number | 'none'; readonly readAtMs: number }>();
   #realMs = 0;
 
   expire(realMs: number): void {
@@ -28,11 +28,11 @@ class Timestamps {
     }
   }
 
-  get(key: string): number | undefined {
+  get(key: string): number | 'none' | undefined {
     return this.#entries.get(key)?.timestampMs;
   }
 
-  set(key: string, timestampMs: number): void {
+  set(key: string, timestampMs: number | 'none'): void {
     this.#entries.set(key, { timestampMs, readAtMs: this.#realMs });
   }
 }

@@ -109,7 +109,9 @@ export async function describeTopic(input: Input, context: Context): Promise<Top
     configs: seesTopic(context, topic, Operation.describeConfigs) ? await configsOf(topic, context) : null,
     writers: clientsThat('writes'),
     readers: clientsThat('reads'),
-    groups: groups.filter(({ topics }) => topics.includes(topic)).map(({ group, lag }) => ({ group, lag })),
+    groups: groups
+      .filter(({ topics }) => topics.includes(topic))
+      .map(({ group, isLagEstimate, lag }) => ({ group, lag, isLagEstimate })),
     missingBrokers: gathered.missingBrokers,
   };
 }

@@ -16,6 +16,9 @@ export function GroupState({ state }: { state: string }) {
   );
 }
 
+export const lagText = ({ isLagEstimate, lag }: Pick<GroupSummary, 'isLagEstimate' | 'lag'>): string =>
+  `${isLagEstimate && lag !== null ? '≈ ' : ''}${integer(lag)}`;
+
 const COLUMNS: readonly Column<GroupSummary>[] = [
   { title: 'Group', sortBy: (row) => row.group, cell: (row) => <b>{row.group || '""'}</b> },
   { title: 'State', width: 168, sortBy: (row) => row.state, cell: (row) => <GroupState state={row.state} /> },
@@ -23,7 +26,7 @@ const COLUMNS: readonly Column<GroupSummary>[] = [
   { title: 'Topics', isOptional: true, cell: (row) => row.topics.slice(0, 20).join(', ') },
   numberColumn('Members', 96, (row) => row.members),
   numberColumn('Lag', 120, (row) => row.lag, {
-    cell: ({ lag }) => (lag ? <b>{integer(lag)}</b> : integer(lag)),
+    cell: (row) => (row.lag ? <b>{lagText(row)}</b> : lagText(row)),
   }),
   numberColumn('Behind', 128, (row) => row.lagMs, {
     hint: 'The age of the oldest unread record',

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { TopicClient, TopicDetail } from '../../server/api';
 import { call } from '../core/api';
-import { bytes, integer, NONE, sum } from '../core/format';
+import { bytes, NONE, sum } from '../core/format';
 import { link } from '../core/router';
 import { useCall } from '../core/use-call';
 import { ProduceDialog } from '../records/produce';
@@ -12,6 +12,7 @@ import { Ago, Card, ClientLink, GroupLink, Header, Scroller } from '../ui/layout
 import { Await } from '../ui/states';
 import { type Column, Table } from '../ui/table';
 import { Events, Explanation } from '../ui/timeline';
+import { lagText } from './groups';
 import { KeyHistory, TopicRecords } from './topic-records';
 import { TopicSettings } from './topic-settings';
 
@@ -131,7 +132,7 @@ function ClientCard({ title, clients }: { title: string; clients: readonly Topic
 function Clients({ detail: { writers, readers, groups } }: { detail: TopicDetail }) {
   const columns: Column<TopicDetail['groups'][number]>[] = [
     { title: 'Group', cell: (row) => <GroupLink group={row.group} /> },
-    { title: 'Lag', width: 140, isNumber: true, cell: (row) => integer(row.lag) },
+    { title: 'Lag', width: 140, isNumber: true, cell: lagText },
   ];
   return (
     <Scroller label="Clients of the topic">

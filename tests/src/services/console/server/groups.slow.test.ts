@@ -55,7 +55,9 @@ test('the list and the page agree on the lag in records and time, also after rec
   expect(await lags()).toEqual(Array(2).fill([2, 2]));
   await api.call('topic/empty', { topic: 'aged' });
   expect(await lags()).toEqual(Array(2).fill([0, 0]));
-  expect((await api.call('topic', { topic: 'aged' })).groups).toEqual([{ group: 'slow', lag: 0 }]);
+  expect((await api.call('topic', { topic: 'aged' })).groups).toEqual([
+    { group: 'slow', lag: 0, isLagEstimate: false },
+  ]);
   await api.call('group/delete', { group: 'slow' });
   expect(await listed('slow')).toBeUndefined();
 });

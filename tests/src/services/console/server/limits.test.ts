@@ -220,7 +220,7 @@ test('a download is sent in pieces', async () => {
   expect([pieces.length, pieces.join('').split('\n').length]).toEqual([2, 101]);
 });
 
-test('the first unread record is unknown after a megabyte of aborted ones, or after 200 look-ups', async () => {
+test('the first unread record is unknown after a megabyte of aborted ones, or after 200 look-ups that lowered no lag', async () => {
   const unread = new FirstUnread(observed().context);
   const find = (startOffset: number, endOffset: number) =>
     unread.find({ topic: 'aborted', partition: 0, startOffset, endOffset });
@@ -229,7 +229,10 @@ test('the first unread record is unknown after a megabyte of aborted ones, or af
     { offset: 4 },
     null,
   ]);
-  for (let count = 3; count < 200; count++) expect(await find(5, 5)).toBe('none');
+  for (let count = 3; count < 200; count++) {
+    expect(await find(5, 5)).toBe('none');
+    await run(find(4, 5));
+  }
   expect(await find(5, 5)).toBeNull();
 });
 
