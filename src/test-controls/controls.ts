@@ -317,15 +317,17 @@ export class TestControls implements Controlled {
   }
 
   /** The partitions of one topic, or of all, that have records on a running broker. */
-  logsWithRecords(only?: string): readonly LogRange[] {
+  logsWithRecords(only?: string): readonly (LogRange & { readonly sizeBytes: number })[] {
     this.#knownTopic(only);
-    const logs = runningOf(this.#brokers.brokers)
+    const logs = this.#brokers.brokers
+      .filter(isRunning)
       .flatMap(({ upkeep }) => upkeep.replicas())
-      .map(({ highWatermark, index, startOffset, topicName }) => ({
+      .map(({ highWatermark, index, sizeBytes, startOffset, topicName }) => ({
         topic: topicName,
         partition: index,
         startOffset,
         endOffset: highWatermark,
+        sizeBytes,
       }))
       .filter(({ endOffset, startOffset, topic }) => topic === (only ?? topic) && startOffset < endOffset)
       // Of the replicas of a partition, the map keeps the one that is furthest ahead.
@@ -451,8 +453,9 @@ export class TestControls implements Controlled {
   }
 
   #knownTopic(topic: string | undefined): void {
+    if (topic === undefined) return;
     const { services } = runningOf(this.#brokers.brokers)[0]!;
-    if (topic !== undefined && !services.metadata.image.topicsByName.has(topic))
+    if (!services.metadata.image.topicsByName.has(topic))
       throw new TestControlError(`there is no topic ${JSON.stringify(topic)}`);
   }
 

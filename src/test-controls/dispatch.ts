@@ -1,5 +1,6 @@
 /** Dispatches a test command and its arguments to the controls, and returns a result for JSON. */
 
+import { partitionKey } from '../client/admin/offsets';
 import { counted } from '../text/counted';
 import { nearest } from '../text/suggest';
 import { type Kind, words } from './commands';
@@ -118,6 +119,32 @@ async function dryRun(controls: TestControls, command: string, { name, topic }: 
   return { message, partitions: obstacle === null ? partitions : [] };
 }
 
+type Logs = ReturnType<TestControls['logsWithRecords']>;
+
+/** The partitions that differ. Compaction keeps the offsets of a log, so only its size shows what was removed. */
+function changesBetween(before: Logs, after: Logs): readonly Result[] {
+  const byKey = (logs: Logs) => new Map(logs.map((log) => [partitionKey(log), log]));
+  const [earlier, later] = [byKey(before), byKey(after)];
+  const empty = { startOffset: 0, endOffset: 0, sizeBytes: 0 };
+  return [...byKey([...before, ...after])].flatMap(([key, { partition, topic }]) => {
+    const [from, to] = [earlier.get(key) ?? empty, later.get(key) ?? empty];
+    if (
+      from.startOffset === to.startOffset &&
+      from.endOffset === to.endOffset &&
+      from.sizeBytes === to.sizeBytes
+    )
+      return [];
+    return {
+      topic,
+      partition,
+      offsetsBefore: from.endOffset - from.startOffset,
+      offsetsAfter: to.endOffset - to.startOffset,
+      bytesBefore: from.sizeBytes,
+      bytesAfter: to.sizeBytes,
+    };
+  });
+}
+
 /** @throws TestControlError, FaultRuleError, WaitTimeoutError */
 export async function say(controls: TestControls, command: string, args: unknown): Promise<Result> {
   if (!Object.hasOwn(words, command))
@@ -127,7 +154,16 @@ export async function say(controls: TestControls, command: string, args: unknown
   // A fault rule does its own validation.
   if (command === 'fault') return commands.fault!(controls, args as Values);
   const values = checked(command, args as Values);
-  return values.dryRun ? dryRun(controls, command, values) : commands[command]!(controls, values);
+  if (values.dryRun) return dryRun(controls, command, values);
+  if (!Object.hasOwn(dryRunMessages, command)) return commands[command]!(controls, values);
+  // The command itself checks its topic, after the commands before it have finished.
+  const logs = (): Logs =>
+    controls.logsWithRecords().filter(({ topic }) => topic === (values.topic ?? topic));
+  const before = logs();
+  return {
+    ...(await commands[command]!(controls, values)),
+    changedPartitions: changesBetween(before, logs()),
+  };
 }
 
 /** A number where text is expected, such as the topic 2024, becomes text. */

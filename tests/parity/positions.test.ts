@@ -8,6 +8,7 @@ import { runNamed } from '../../src/cli/kafka-tools/tools';
 import { commitOffsets, committedOffsets } from '../../src/client/admin/groups';
 import { logRanges } from '../../src/client/admin/offsets';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
+import { Producer } from '../../src/client/produce/producer';
 import { TransactionSession } from '../../src/client/produce/transaction-session';
 import { Broker } from '../../src/embedded';
 import { readManifest } from '../../src/migration/clone/manifest';
@@ -277,9 +278,12 @@ describe('--dry-run', () => {
     ['group seek g --to @2025-02-13', /is 2025-02-13T00:00:00.000Z.*t +0 +11 +13\n/s],
     ['group delete g', /g would be deleted, with 1 offset/],
     ['group delete missing', /GROUP_ID_NOT_FOUND.*exit 1/s],
+    ['consume t -g g -e -f %o,', /^11,12,13,14,.*Dry run/s],
+    ['topic alter t --set retention.ms=soon', /INVALID_CONFIG.*exit 1/s],
+    ['topic alter t -r 1', /checks only settings.*exit 1/s],
     ['cluster abandon t', /No partition would be restarted/],
-    ['test reset', /\nt +0 +10 +15\n/],
-    ['test apply-retention t', /\nt +0 +10 +15\n/],
+    ['test reset', /\nt +0 +10 +15 /],
+    ['test apply-retention t', /\nt +0 +10 +15 /],
     ['test compact t', /does not include compact/],
     ['test restore missing', /there is no state.*exit 1/s],
   ])('%s changes nothing', async (line, output) => {
@@ -292,6 +296,11 @@ describe('--dry-run', () => {
     expect(await cliJson('topic trim trimmed --to @1739361600 --dry-run')).toEqual(rows);
     expect(await cliJson('topic trim trimmed --to @1739361600')).toEqual(rows);
     expect(await logOf('trimmed')).toMatchObject({ startOffset: 12 });
+  });
+
+  test('a setting keeps its value', async () => {
+    expect(await cli('topic alter t --set retention.ms=1 --dry-run')).toContain('t would be altered');
+    expect((await cliJson('topic describe t'))[0].configs['retention.ms']).toBe('-1');
   });
 
   test('a transaction stays open', async () => {
@@ -352,4 +361,60 @@ describe('lag', () => {
       .find((line) => line.startsWith(group));
     expect(Number(row!.split(/ +/)[5])).toBe(kafkaLag);
   });
+
+  test('of more partitions with only a marker left than one list reads', async () => {
+    const topic = 'wide';
+    const offsets = Array.from({ length: 210 }, (_, partition) => ({ topic, partition, offset: 1 }));
+    await cliJson(`topic create wide -p ${offsets.length}`);
+    const transaction = await TransactionSession.open(cluster, topic, 60_000);
+    const producer = new Producer(cluster, {
+      topic,
+      acks: -1,
+      compression: 0,
+      partition: null,
+      allowAutoTopicCreation: false,
+      transaction,
+    });
+    await producer.start();
+    await producer.write(
+      offsets.map(({ partition }) => ({ partition, timestamp: Date.now(), key: null, value: null })),
+    );
+    await transaction.commit();
+    await waitUntil('the markers', async () =>
+      (await logRanges(cluster, offsets)).every((log) => log.endOffset === 2),
+    );
+    await commitOffsets(cluster, 'wide', offsets);
+    const listed = async () => (await api.call('topic', { topic })).groups;
+    expect(await listed()).toEqual([{ group: 'wide', lag: 10, isLagEstimate: true }]);
+    expect(await listed()).toEqual([{ group: 'wide', lag: 0, isLagEstimate: false }]);
+    await expectOfAll(forLags, 'wide', 0);
+    await cliJson('topic delete wide');
+  });
+});
+
+// This is the last test, because it resets the broker.
+test('commands that delete print what they have changed', async () => {
+  const changedBy = async (line: string) => (await cliJson(`test ${line}`)).changedPartitions;
+  const change = (offsetsBefore: number, offsetsAfter: number, topic = 't') =>
+    expect.objectContaining({ topic, offsetsBefore, offsetsAfter });
+  await api.call('produce', {
+    topic: 'compacted',
+    lines: `{"key":"k","value":"${'v'.repeat(100)}"}\n`.repeat(10),
+  });
+  const [{ bytesAfter, bytesBefore }] = await changedBy('compact compacted');
+  expect(bytesBefore - bytesAfter).toBeGreaterThan(800);
+  expect(await changedBy('compact compacted')).toEqual([]);
+  expect(await cli('topic delete compacted')).toBe(
+    'compacted deleted, with up to 10 records in 1 partition\n',
+  );
+  expect(await cli('group delete g')).toBe('g deleted, with 1 offset\n');
+  expect(await cli('test apply-retention t')).toContain('no changed partitions');
+  await cliJson('test snapshot full');
+  await cliJson('topic alter t --set retention.ms=1');
+  expect(await changedBy('apply-retention t')).toEqual([change(5, 0)]);
+  expect(await changedBy('restore full')).toContainEqual(change(0, 5));
+  expect(await changedBy('reset')).toContainEqual(change(4, 0, 'ended'));
+  await cliJson(`test stop-node ${(await api.call('session', {})).nodeId}`);
+  expect(await cli('test reset --dry-run')).toContain('All data would be deleted');
+  expect(await cli('test reset')).toContain('Reset the data');
 });

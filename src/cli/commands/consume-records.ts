@@ -1,9 +1,9 @@
 /** Consumes topics indefinitely, standalone or as a group member, across broker restarts. */
 
 import { committedOffsets } from '../../client/admin/groups';
-import { latestTimestamp, listOffsets } from '../../client/admin/offsets';
+import { latestTimestamp, listOffsets, offsetsByKey, partitionKey } from '../../client/admin/offsets';
 import type { Point } from '../../client/admin/points';
-import { type Cluster, pause, type Topic } from '../../client/cluster';
+import { type Cluster, pause } from '../../client/cluster';
 import { GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/consume/group-member';
 import { type Position, Reader, type ReadRecord } from '../../client/consume/reader';
 import { OutageRetry } from './outage-retry';
@@ -21,6 +21,8 @@ export interface Consuming {
   readonly endsAtEnd: boolean;
   readonly isolation: 'read_committed' | 'read_uncommitted';
   readonly group: string | null;
+  /** Starts at the group's offsets without joining it, because that would take partitions from its members. */
+  readonly isDryRun?: boolean;
   /** Whether to commit offsets; true by default. */
   readonly commits?: boolean;
   /** Whether the broker may auto-create a missing topic; false by default. */
@@ -99,26 +101,18 @@ export async function consumeRecords(
   show: Show,
   ending: Ending,
 ): Promise<void> {
-  if (what.group === null) await consumeAlone(cluster, what, show, ending);
+  if (what.group === null || what.isDryRun) await consumeAlone(cluster, what, show, ending);
   else await consumeInGroup(cluster, what, what.group, show, ending);
 }
 
 async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, ending: Ending): Promise<void> {
-  const { createsTopics, endsAtEnd, isolation, partitions, point, topics } = what;
-  const positions: Position[] = [];
+  const { createsTopics, endsAtEnd, group, isolation, partitions, point, topics } = what;
+  const chosen = [];
   for (const name of topics) {
-    await cluster.topic(name, createsTopics);
-    const begin = async (topic: Topic): Promise<readonly Position[]> => {
-      const indexes = chosenPartitions(topic, '--partitions', partitions);
-      const offsets = await offsetsAt(cluster, topic, point, indexes);
-      const ends = endsAtEnd ? await listOffsets(cluster, topic, latestTimestamp, indexes) : null;
-      return indexes.map((partition) => {
-        const endOffset = ends?.get(partition) ?? null;
-        return { topic: name, partition, offset: offsets.get(partition)!, endOffset };
-      });
-    };
-    positions.push(...(await cluster.retryingOn(name, begin)));
+    const topic = await cluster.topic(name, createsTopics);
+    chosen.push({ topic: name, partitions: chosenPartitions(topic, '--partitions', partitions) });
   }
+  const positions = await positionsOf(cluster, group, chosen, point, endsAtEnd);
   await cluster.describe(topics);
   ending.begin();
   const reader = new Reader(cluster, positions, { isolation, waitMs: ending.pollMs });
@@ -223,17 +217,12 @@ async function readGeneration(
 
 async function positionsOf(
   cluster: Cluster,
-  group: string,
+  group: string | null,
   assigned: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
   point: Point,
   endsAtEnd: boolean,
 ): Promise<readonly Position[]> {
-  const committed = new Map(
-    (await committedOffsets(cluster, group)).map(({ topic, partition, offset }) => [
-      `${topic} ${partition}`,
-      offset,
-    ]),
-  );
+  const committed = offsetsByKey(group === null ? [] : await committedOffsets(cluster, group));
   const positions: Position[] = [];
   for (const { topic: name, partitions } of assigned) {
     const [defaults, ends] = await cluster.retryingOn(name, async (topic) => [
@@ -241,7 +230,7 @@ async function positionsOf(
       endsAtEnd ? await listOffsets(cluster, topic, latestTimestamp, partitions) : null,
     ]);
     for (const partition of partitions) {
-      const offset = committed.get(`${name} ${partition}`) ?? defaults.get(partition)!;
+      const offset = committed.get(partitionKey({ topic: name, partition })) ?? defaults.get(partition)!;
       positions.push({ topic: name, partition, offset, endOffset: ends?.get(partition) ?? null });
     }
   }

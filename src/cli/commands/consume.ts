@@ -9,6 +9,7 @@ import type { JsonStyle } from '../../schema/format';
 import { printable } from '../../text/printable';
 import { consumeRecords, Ending } from './consume-records';
 import { type OnUndecodable, RecordDecoder } from './decode-records';
+import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError, tell, write } from './output';
 import { parsePoint } from './points';
 import { FORMAT_HELP, recordFormat } from './record-format';
@@ -25,6 +26,7 @@ interface ConsumeArguments extends SessionArguments, RegistryArguments {
   readonly partitions: string | undefined;
   readonly exitAtEnd: boolean;
   readonly group: string | undefined;
+  readonly dryRun: boolean | undefined;
   readonly format: string;
   readonly isolation: 'read_committed' | 'read_uncommitted';
 }
@@ -55,6 +57,10 @@ export function consumeCommand(command: Argv): Argv {
       describe: 'Only these partitions, for example 0,2,5-7',
     })
     .option('group', { alias: 'g', type: 'string', describe: 'Join this consumer group and commit offsets' })
+    .option('dry-run', {
+      ...dryRunOption,
+      describe: 'Read from the offsets of --group without joining or committing',
+    })
     .conflicts('group', 'partitions')
     .option('format', { alias: 'f', type: 'string', default: '%v\\n', describe: FORMAT_HELP })
     .option('decode', {
@@ -108,7 +114,7 @@ async function consume(
     throw new ArgumentError(`--num ${argv.num}: expected a number of at least 0`);
   const ending = new Ending(argv.num);
   const { exitAtEnd: endsAtEnd, group = null, isolation, partitions, topic: topics } = argv;
-  const what = { topics, partitions, point, endsAtEnd, isolation, group };
+  const what = { topics, partitions, point, endsAtEnd, isolation, group, isDryRun: argv.dryRun === true };
   const decoder = schemas && new RecordDecoder(schemas, argv.jsonStyle ?? 'readable', reportUndecodable());
   const show = async (records: readonly ReadRecord[]): Promise<boolean> => {
     if (decoder === null) return printAll(records, print);
@@ -118,6 +124,7 @@ async function consume(
   };
   try {
     await consumeRecords(session.cluster, what, show, ending);
+    if (what.isDryRun) tellDryRun();
   } finally {
     ending.close();
   }

@@ -15,7 +15,7 @@ import type { Cluster } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { describeGroupLag, type GroupLag } from '../../client/status/group-lag';
 import { counted } from '../../text/counted';
-import { dryRunOption, tellDryRun } from './dry-run';
+import { dryRunOption, tellDryRun, unknownCount } from './dry-run';
 import { ArgumentError, tell } from './output';
 import { parseTarget } from './points';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
@@ -44,7 +44,7 @@ export function groupCommand(command: Argv): Argv {
         own
           .positional('name', { type: 'string', array: true, demandOption: true, describe: 'Groups' })
           .option('dry-run', dryRunOption),
-      (argv) => inSession(argv, (session) => (argv.dryRun ? previewRemoval : remove)(session, argv.name)),
+      (argv) => inSession(argv, (session) => remove(session, argv.name, argv.dryRun)),
     )
     .command(
       'seek <name>',
@@ -146,35 +146,39 @@ const toOutput = ({ assignor, group, members, partitions, state }: GroupLag) => 
 const joinDistinct = (values: readonly string[]): string | null =>
   values.length === 0 ? null : [...new Set(values)].join(', ');
 
-async function remove(session: Session, names: readonly string[]): Promise<void> {
-  const deleted: { group: string; result: string }[] = [];
-  for (const name of names) {
-    const { error } = await deleteGroup(session.cluster, name);
-    if (error !== null) session.failed(error);
-    else deleted.push({ group: name, result: 'deleted' });
-  }
-  await session.show(deleted, async () => {
-    for (const { group, result } of deleted) await session.line(`${group} ${result}`);
-  });
+/** Returns the number of offsets that the group had, or null if that is unknown. */
+async function removeOne(cluster: Cluster, group: string): Promise<number | null> {
+  const state = await readGroupState(cluster, group).catch(unknownCount);
+  const { error } = await deleteGroup(cluster, group);
+  if (error !== null) throw error;
+  return state?.offsets.length ?? null;
 }
 
-async function previewRemoval(session: Session, names: readonly string[]): Promise<void> {
-  const rows: { group: string; result: string; offsets: number }[] = [];
+/** Like `removeOne`, but changes nothing. */
+async function checkRemoval(cluster: Cluster, group: string): Promise<number> {
+  const { exists, obstacle, offsets } = await readGroupState(cluster, group);
+  if (!exists) throw new ResponseError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${group}`);
+  if (obstacle !== null) throw new ResponseError(ErrorCode.NON_EMPTY_GROUP, `Group ${group}`, obstacle);
+  return offsets.length;
+}
+
+async function remove(session: Session, names: readonly string[], isDryRun = false): Promise<void> {
+  const rows: { group: string; result: string; offsets: number | null }[] = [];
   for (const group of names) {
     try {
-      const { exists, obstacle, offsets } = await readGroupState(session.cluster, group);
-      if (!exists) throw new ResponseError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${group}`);
-      if (obstacle !== null) throw new ResponseError(ErrorCode.NON_EMPTY_GROUP, `Group ${group}`, obstacle);
-      rows.push({ group, result: 'would be deleted', offsets: offsets.length });
+      const offsets = await (isDryRun ? checkRemoval : removeOne)(session.cluster, group);
+      rows.push({ group, result: isDryRun ? 'would be deleted' : 'deleted', offsets });
     } catch (error) {
       session.failed(error);
     }
   }
   await session.show(rows, async () => {
-    for (const { group, offsets, result } of rows)
-      await session.line(`${group} ${result}, with ${counted(offsets, 'offset')}`);
+    for (const { group, offsets, result } of rows) {
+      const contents = offsets === null ? 'an unknown number of offsets' : counted(offsets, 'offset');
+      await session.line(`${group} ${result}, with ${contents}`);
+    }
   });
-  tellDryRun();
+  if (isDryRun) tellDryRun();
 }
 
 async function seek(

@@ -6,7 +6,7 @@ import { carryOut, surveyDirectory } from '../../data-dir/recover';
 import type { RecoveryOutcome } from '../../data-dir/recovery-plan';
 import type { SurveyedStep } from '../../data-dir/recovery-survey';
 import { type Bucket, parseAddress } from '../../data-dir/s3/bucket';
-import { dryRunOption } from './dry-run';
+import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError, errorText, tableText, tell, write } from './output';
 
 async function telling(work: () => Promise<unknown>): Promise<void> {
@@ -63,6 +63,10 @@ export const backupCommand = (command: Argv) =>
       describe: 'Keep only this many backups in the bucket',
       defaultDescription: 'all',
     })
+    .option('dry-run', {
+      ...dryRunOption,
+      describe: 'List the backups that --keep would delete, and change nothing',
+    })
     .option('staging', {
       type: 'string',
       describe: 'Where the copy is made before its upload',
@@ -79,12 +83,15 @@ interface BackupArguments extends BucketArguments {
   readonly dir: string;
   readonly to: string;
   readonly keep?: number | undefined;
+  readonly dryRun?: boolean | undefined;
   readonly staging?: string | undefined;
 }
 
 export const runBackup = (argv: BackupArguments): Promise<void> =>
   telling(async () => {
     const { dir, keep, staging, to } = argv;
+    if (argv.dryRun && keep === undefined)
+      throw new ArgumentError('--dry-run needs --keep, without which a backup deletes nothing');
     if (!to.startsWith('s3:')) {
       if (/^[a-z][\w+.-]+:\/\//i.test(to))
         throw new ArgumentError('Expected a directory, or an address that begins with s3://');
@@ -94,7 +101,12 @@ export const runBackup = (argv: BackupArguments): Promise<void> =>
     }
     if (keep !== undefined && !(Number.isInteger(keep) && keep >= 1))
       throw new ArgumentError(`--keep ${keep}: expected a whole number of at least 1`);
-    const { uploadBackup } = await import('../../data-dir/s3/backups');
+    const { expiredBackups, listBackups, uploadBackup } = await import('../../data-dir/s3/backups');
+    if (argv.dryRun) {
+      const expired = expiredBackups(await withBucket(to, argv, listBackups), keep!);
+      await write(`Backups that would be deleted: ${expired.join(', ') || 'none'}\n`);
+      return tellDryRun();
+    }
     const options = { staging: staging ?? tmpdir(), keptCount: keep ?? null, nowMs: Date.now() };
     const { deletedCount, id, logs, uploadedSizeBytes } = await withBucket(to, argv, (bucket) =>
       uploadBackup(dir, bucket, options),

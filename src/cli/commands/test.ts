@@ -177,7 +177,7 @@ function tableOf(name: string, rows: readonly unknown[]): string {
     typeof row === 'object' && row !== null ? (row as Readonly<Record<string, unknown>>) : { [name]: row },
   );
   const columns = [...new Set(objects.flatMap((row) => Object.keys(row)))];
-  if (columns.length === 0) return `no ${name}\n`;
+  if (columns.length === 0) return `no ${dashed(name).replaceAll('-', ' ')}\n`;
   const heads = columns.map((column) => dashed(column).replaceAll('-', ' ').toUpperCase());
   return tableText(
     heads,

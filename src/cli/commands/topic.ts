@@ -1,6 +1,7 @@
 /** `pyralog topic …` */
 import type { Argv } from 'yargs';
-import type { ConfigChange } from '../../client/admin/configs';
+import { ErrorCode } from '../../../protocol';
+import { alterConfigs, type ConfigChange, ResourceType } from '../../client/admin/configs';
 import {
   availableOffsets,
   earliestTimestamp,
@@ -20,9 +21,9 @@ import {
 } from '../../client/admin/topics';
 import { applyTrim, checkTrim, planTrim } from '../../client/admin/trim';
 import type { Cluster, Topic } from '../../client/cluster';
-import { check } from '../../client/errors';
+import { check, ResponseError } from '../../client/errors';
 import { counted } from '../../text/counted';
-import { dryRunOption, tellDryRun } from './dry-run';
+import { dryRunOption, tellDryRun, unknownCount } from './dry-run';
 import { ArgumentError } from './output';
 import { parseTarget } from './points';
 import { setReplicationFactor } from './replication-factor';
@@ -101,11 +102,13 @@ export function topicCommand(command: Argv): Argv {
       'alter <name...>',
       'Change topic settings or the replication factor',
       (own) =>
-        withChanges(names(own)).option('replicas', {
-          alias: ['r', 'replication-factor'],
-          type: 'number',
-          describe: 'New replication factor; waits until the replicas are copied',
-        }),
+        withChanges(names(own))
+          .option('replicas', {
+            alias: ['r', 'replication-factor'],
+            type: 'number',
+            describe: 'New replication factor; waits until the replicas are copied',
+          })
+          .option('dry-run', dryRunOption),
       (argv) => inSession(argv, (session) => alter(session, argv)),
     )
     .command(
@@ -284,6 +287,7 @@ async function alter(
     readonly append: readonly string[];
     readonly subtract: readonly string[];
     readonly replicas: number | undefined;
+    readonly dryRun: boolean | undefined;
   },
 ): Promise<void> {
   const pairs = (operation: 'set' | 'append' | 'subtract'): readonly ConfigChange[] =>
@@ -297,6 +301,16 @@ async function alter(
     );
   if (replicas !== undefined && !(Number.isInteger(replicas) && replicas >= 1))
     throw new ArgumentError(`--replication-factor ${replicas}: expected a whole number from 1`);
+  if (argv.dryRun) {
+    if (replicas !== undefined)
+      throw new ArgumentError(
+        '--dry-run checks only settings; a change of --replication-factor deletes no records',
+      );
+    await eachTopic(session, argv.name, 'would be altered', (name) =>
+      alterConfigs(session.cluster, { type: ResourceType.topic, name }, changes, true),
+    );
+    return tellDryRun();
+  }
   await eachTopic(session, argv.name, 'altered', async (name) => {
     if (changes.length > 0) await alterTopic(session.cluster, name, changes);
     if (replicas !== undefined) await setReplicationFactor(session, name, replicas);
@@ -350,26 +364,38 @@ async function trim(
   if (argv.dryRun) tellDryRun();
 }
 
-async function remove(session: Session, topics: readonly string[], isDryRun = false): Promise<void> {
+/** An upper bound, because markers and the gaps of compaction have offsets too. null: a leader is unavailable. */
+async function countRecords(cluster: Cluster, { name: topic, partitions }: Topic): Promise<number | null> {
+  const all = partitions.map(({ index }) => ({ topic, partition: index }));
+  const logs = await logRanges(cluster, all, availableOffsets).catch(unknownCount);
+  return logs?.length === all.length
+    ? logs.reduce((sum, log) => sum + log.endOffset - log.startOffset, 0)
+    : null;
+}
+
+async function remove(session: Session, names: readonly string[], isDryRun = false): Promise<void> {
   const { cluster } = session;
-  if (!isDryRun) return report(session, await deleteTopics(cluster, topics), 'deleted');
-  const rows: { topic: string; result: string; partitions: number; records: number | null }[] = [];
-  for (const { errorCode, name: topic, partitions } of (await cluster.describe(topics)).topics) {
-    try {
-      check(errorCode, `Topic ${topic}`);
-      const all = partitions.map(({ index }) => ({ topic, partition: index }));
-      const logs = await logRanges(cluster, all, availableOffsets);
-      const span = logs.reduce((sum, log) => sum + log.endOffset - log.startOffset, 0);
-      rows.push({
-        topic,
-        result: 'would be deleted',
-        partitions: all.length,
-        records: logs.length < all.length ? null : span,
-      });
-    } catch (error) {
-      session.failed(error);
-    }
-  }
+  const { topics } = await cluster.describe(names);
+  const counts = new Map<string, { partitions: number; records: number | null }>();
+  for (const topic of topics)
+    counts.set(topic.name, {
+      partitions: topic.partitions.length,
+      records: await countRecords(cluster, topic),
+    });
+  const results: readonly Result[] = isDryRun
+    ? topics.map(({ errorCode, name }) => ({
+        name,
+        error: errorCode === ErrorCode.NONE ? null : new ResponseError(errorCode, `Topic ${name}`),
+      }))
+    : await deleteTopics(cluster, names);
+  for (const { error } of results) if (error !== null) session.failed(error);
+  const rows = results
+    .filter(({ error }) => error === null)
+    .map(({ name }) => ({
+      topic: name,
+      result: isDryRun ? 'would be deleted' : 'deleted',
+      ...counts.get(name)!,
+    }));
   await session.show(rows, async () => {
     for (const { partitions, records, result, topic } of rows) {
       const contents =
@@ -377,7 +403,7 @@ async function remove(session: Session, topics: readonly string[], isDryRun = fa
       await session.line(`${topic} ${result}, with ${contents} in ${counted(partitions, 'partition')}`);
     }
   });
-  tellDryRun();
+  if (isDryRun) tellDryRun();
 }
 
 /** @throws ArgumentError  for a partition that does not exist. */

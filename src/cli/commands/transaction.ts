@@ -89,7 +89,7 @@ export function transactionCommand(command: Argv): Argv {
           .option('dry-run', dryRunOption),
       (argv) =>
         inSession(argv, (session) =>
-          hanging(session, argv.topic ?? null, argv.idle, argv.abort && !argv.dryRun),
+          hanging(session, argv.topic ?? null, argv.idle, argv.abort, argv.dryRun),
         ),
     )
     .demandCommand(1, 'Specify a subcommand, for example: pyralog transaction list') as Argv;
@@ -211,6 +211,7 @@ async function hanging(
   topic: string | null,
   idleMs: number,
   aborts: boolean,
+  isDryRun = false,
 ): Promise<void> {
   const { cluster } = session;
   if (idleMs < 0) throw new ArgumentError(`--idle ${idleMs}: expected 0 or more milliseconds`);
@@ -224,6 +225,7 @@ async function hanging(
   const stillOpen = new Set(suspects.length === 0 ? [] : (await producersOf(session, topic)).map(keyOf));
   const found = suspects.filter((one) => stillOpen.has(keyOf(one)));
   if (!aborts) return printProducers(session, found);
+  if (isDryRun) return printProducers(session, found, 'would be aborted').then(tellDryRun);
   const aborted = await each(session, found, (one) => writeAbortMarker(cluster, one).then(() => one));
   return printProducers(session, aborted, 'aborted');
 }

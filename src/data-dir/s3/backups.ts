@@ -39,6 +39,10 @@ export async function listBackups(bucket: Bucket): Promise<string[]> {
   return [...(await bucket.list('backups/')).keys()].flatMap((name) => ID.exec(name)?.[1] ?? []).sort();
 }
 
+/** Which of the earlier backups the next one deletes. The new backup is one of those that are kept. */
+export const expiredBackups = (earlier: readonly string[], keptCount: number): readonly string[] =>
+  earlier.slice(0, Math.max(0, earlier.length + 1 - keptCount));
+
 async function readIndex(bucket: Bucket, id: string): Promise<Index> {
   const text = (await bucket.get(`backups/${id}.json`)).toString();
   try {
@@ -149,10 +153,10 @@ async function prune(
   stored: ReadonlyMap<string, number>,
 ): Promise<number> {
   const unused = new Set([...stored.keys()].filter((name) => HASH.test(name)));
-  for (const id of ids.slice(-keptCount))
+  const old = expiredBackups(ids.slice(0, -1), keptCount);
+  for (const id of ids.slice(old.length))
     for (const { chunks } of (await readIndex(bucket, id)).files)
       for (const hash of chunks) unused.delete(hash);
-  const old = ids.slice(0, -keptCount);
   for (const id of old) await bucket.delete(`backups/${id}.json`);
   await inParallel([...unused], TRANSFERS_AT_ONCE, (hash) => bucket.delete(`chunks/${hash}`));
   return old.length;

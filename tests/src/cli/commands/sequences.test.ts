@@ -58,7 +58,7 @@ test('`group` lists, describes, moves and deletes a share group', async () => {
   expect(await group('describe workers')).toMatchObject([{ places: [{ committed: 0, lag: 1 }] }]);
   expect(await group('seek workers --to end')).toMatchObject([{ before: 0, after: 1 }]);
   expect(await group('seek readers --to-group workers')).toMatchObject([{ before: null, after: 1 }]);
-  expect(await group('delete workers')).toEqual([{ group: 'workers', result: 'deleted' }]);
+  expect(await group('delete workers')).toEqual([{ group: 'workers', result: 'deleted', offsets: 1 }]);
 });
 
 test('`test` sends each command to the admin port, with a token that is not ASCII', async () => {

@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
@@ -33,9 +36,38 @@ test('an address has a bucket and an optional prefix', () => {
   );
 });
 
+const declare = (all: Argv): Argv =>
+  all.command('backup <dir> <to>', '', backupCommand, (argv) => runBackup(argv as never));
+
+test('a dry run names the backups that --keep would delete, and only lists the bucket', async () => {
+  const ids = ['20250101T000000000Z', '20250102T000000000Z'];
+  const methods = new Set<string | undefined>();
+  const server = createServer((request, response) => {
+    methods.add(request.method);
+    const contents = ids.map((id) => `<Contents><Key>backups/${id}.json</Key><Size>1</Size></Contents>`);
+    response.end(`<ListBucketResult>${contents.join('')}</ListBucketResult>`);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const endpoint = `--endpoint=http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const env = jest.replaceProperty(process, 'env', {
+    AWS_ACCESS_KEY_ID: 'id',
+    AWS_SECRET_ACCESS_KEY: 'secret',
+    AWS_EC2_METADATA_DISABLED: 'true',
+  });
+  const run = (...args: string[]) =>
+    runCommand(declare, ['backup', 'data', 's3://b', '--dry-run', endpoint, ...args]);
+  try {
+    for (const [at, expired] of [ids.join(', '), ids[0], 'none', 'none'].entries())
+      expect(await run(`--keep=${at + 1}`)).toContain(`would be deleted: ${expired}\n`);
+    expect(await run()).toContain('--dry-run needs --keep');
+    expect([...methods]).toEqual(['GET']);
+  } finally {
+    env.restore();
+    server.close();
+  }
+});
+
 test('an address with another scheme does not become a local folder', async () => {
-  const declare = (all: Argv): Argv =>
-    all.command('backup <dir> <to>', '', backupCommand, (argv) => runBackup(argv as never));
   expect(await runCommand(declare, ['backup', 'data', 's3a://backups/node'])).toContain(
     'an address that begins with s3://',
   );
