@@ -17,7 +17,7 @@ export const VALUE_BYTES = 200;
 /** The objects that a record needs besides its bytes. */
 export const RECORD_BYTES = 512;
 /** A fetch returns at least one batch, which by default may have about this size. */
-export const FETCH_BYTES = 1_000_000;
+const FETCH_BYTES = 1_000_000;
 /** A text exists as bytes, as a string of up to two bytes for each character, and as a converted copy. */
 export const TEXT_FACTOR = 4;
 
@@ -182,6 +182,11 @@ export class MemoryAccount {
 
   get bytesMax(): number {
     return this.#memory.requestBytesMax();
+  }
+
+  /** To charge before a fetch. */
+  get fetchBytes(): number {
+    return Math.min(FETCH_BYTES, Math.floor(this.bytesMax / 14));
   }
 
   /** For a decompressed batch. It leaves room for the text of one record. */

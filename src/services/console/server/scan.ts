@@ -17,7 +17,7 @@ import { type Batch, fetchClassified } from '../../../client/consume/fetch-batch
 import { check } from '../../../client/errors';
 import { chargedCodecs } from '../../../http/charged-codecs';
 import { RejectedRequestError } from '../../../http/errors';
-import { FETCH_BYTES, VALUE_BYTES } from '../../../http/memory';
+import { VALUE_BYTES } from '../../../http/memory';
 import type { Context } from './context';
 import { ConsoleError } from './errors';
 import { outcomesIn } from './outcomes';
@@ -224,7 +224,7 @@ async function fetchRange(
   const leaderId = leaderOf(context, range);
   if (leaderId < 0) check(ErrorCode.LEADER_NOT_AVAILABLE, about);
   const connection = await context.cluster.broker(leaderId);
-  context.memory.charge('fetch', FETCH_BYTES);
+  context.memory.charge('fetch', context.memory.fetchBytes);
   const data = await fetchClassified(connection, { topic, partition, offset: fetchOffset }, maxBytes);
   if (data === 'throttled')
     throw new ConsoleError('busy', `${about}: the quota of ${context.principal} is used up`);

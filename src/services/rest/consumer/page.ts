@@ -7,7 +7,7 @@ import type { PartitionOffset } from '../../../client/consume/managed-consumer';
 import { Reader, type ReaderOptions, type ReadLimits, type ReadRecord } from '../../../client/consume/reader';
 import { dataSizeOf } from '../../../client/produce/record-json';
 import { chargedCodecs } from '../../../http/charged-codecs';
-import { FETCH_BYTES, type MemoryAccount, RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
+import { type MemoryAccount, RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
 import type { Caller } from '../../../security/principal';
 import type { RestContext } from '../context';
 import { RestError, RestErrorCode } from '../errors';
@@ -117,7 +117,7 @@ async function collect(
   );
   let { deadlineMs } = options;
   // A long poll holds no memory, so the first fetch, which may meet a backlog, does not wait.
-  memory.charge('fetch', FETCH_BYTES);
+  memory.charge('fetch', memory.fetchBytes);
   try {
     for (let isFirst = true; ; isFirst = false) {
       const hasEnough = page.records.length > 0 && page.sizeBytes >= options.sizeBytesMin;

@@ -250,7 +250,7 @@ describe('costly records', () => {
     await produceValues('held', ...[1, 2, 3].map((digit) => String(digit).repeat(100_000)));
     const small = await startRestServer(brokers[0]!, registry, {
       hasPeers: false,
-      requestBytesMax: 2_300_000,
+      requestBytesMax: 1_600_000,
     });
     const values = async () =>
       (await small.call('GET /topics/held/records?format=json&timeout=30000')).records.map(
