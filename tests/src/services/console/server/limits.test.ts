@@ -308,13 +308,14 @@ test('a filter finds an event behind a thousand newer ones of other kinds', asyn
 });
 
 // The first 32 KiB of a request are not counted, and neither is the response that a scan has finished with.
+// A fetch counts as at least a megabyte.
 test.each<[string, object, number, number]>([
-  ['records', { topic: 'even' }, 250, 700],
-  ['records', { topic: 'dense', limit: 1 }, 600, 2_000],
+  ['records', { topic: 'even' }, 1_150, 1_300],
+  ['records', { topic: 'dense', limit: 1 }, 1_100, 2_000],
   ['record', { topic: 'even', partition: 0, offset: 0 }, 15_000, 17_000],
-  ['search', { topics: ['even'], query: 'x' }, 250, 700],
-  ['search', { topics: ['even'], query: 'missing' }, 85, 100],
-  ['download', { topic: 'uneven', to: '1' }, 2_500, 3_000],
+  ['search', { topics: ['even'], query: 'x' }, 1_150, 1_300],
+  ['search', { topics: ['even'], query: 'missing' }, 960, 975],
+  ['download', { topic: 'uneven', to: '1' }, 3_200, 3_500],
   ['produce', { topic: 'inflating', lines: '{"headers":[{"name":"h"}]}'.repeat(1_300) }, 2_000, 2_200],
 ])('%s is charged for the memory that it holds: case %#', async (route, body, kilobytesMin, kilobytesMax) => {
   const memory = new HttpMemory(() => 2 ** 29);
