@@ -74,6 +74,8 @@ function sortedById(bytes: Buffer): Buffer {
 export class ProducerTable {
   #pages: Page[] = [];
   #packedBytes = 0;
+  /** The lowest `oldestMs` of the pages; null if it must be computed again. */
+  #oldestMs: number | null = null;
   /** These take precedence over their entries in the pages. */
   #unpacked: Map<number, ProducerEntry> | null = null;
 
@@ -128,9 +130,8 @@ export class ProducerTable {
   /** The lowest cutoff at which a producer expires; infinite if none can. */
   oldestMs(): number {
     this.pack();
-    let oldestMs = Number.POSITIVE_INFINITY;
-    for (const page of this.#pages) oldestMs = Math.min(oldestMs, page.oldestMs);
-    return oldestMs;
+    this.#oldestMs ??= oldestOf(this.#pages);
+    return this.#oldestMs;
   }
 
   /** Removes the producers without an open transaction whose last batch is not newer. Returns their number. */
@@ -138,6 +139,7 @@ export class ProducerTable {
     this.pack();
     const pages = this.#pages;
     this.#pages = [];
+    this.#oldestMs = null;
     this.#packedBytes = 0;
     let count = 0;
     for (const page of pages) {
@@ -209,7 +211,11 @@ export class ProducerTable {
     const restAt = at < oldEnd && entryIdAt(scratch, at) === entry.producerId ? entryEnd(scratch, at) : at;
     let end = writeEntry(scratch, at, entry);
     if (restAt < oldEnd) end += scratch.write(page!.latin1.slice(restAt), end, 'latin1');
-    this.#pages.splice(index, 1, ...pagesOf(scratch, end, end > PAGE_SIZE_BYTES_MAX ? end / 2 : end));
+    const written = pagesOf(scratch, end, end > PAGE_SIZE_BYTES_MAX ? end / 2 : end);
+    this.#pages.splice(index, 1, ...written);
+    const oldestMs = oldestOf(written);
+    if (this.#oldestMs !== null && oldestMs <= this.#oldestMs) this.#oldestMs = oldestMs;
+    else if (page?.oldestMs === this.#oldestMs) this.#oldestMs = null;
     this.#packedBytes += end - oldEnd;
   }
 
@@ -225,6 +231,9 @@ export class ProducerTable {
     this.#pages[this.#pages.length - 1] = pagesOf(scratch, end)[0]!;
   }
 }
+
+const oldestOf = (pages: readonly Page[]): number =>
+  pages.reduce((oldestMs, page) => Math.min(oldestMs, page.oldestMs), Number.POSITIVE_INFINITY);
 
 function entriesOf(page: Page): ProducerEntry[] {
   const entries: ProducerEntry[] = [];
