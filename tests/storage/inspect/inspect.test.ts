@@ -191,7 +191,9 @@ test('a directory of a newer format, or that is not a data directory, is refused
     return () => inspect(disk, () => queue.settle());
   };
   for (const file of ['identity', 'manifest', 'journals']) {
-    expect(newer(file)).toThrow(`${file} has format version 9, this program supports versions up to 2`);
+    expect(newer(file)).toThrow(
+      `${file} has format version 9, this program supports versions up to ${file === 'manifest' ? 2 : 1}`,
+    );
   }
   const { disk, queue } = copyOf('crashed');
   const at = writeAt(3);
