@@ -41,6 +41,8 @@ const otherUnits = Object.entries({ seconds: 1e9, microseconds: 1e15, nanosecond
 /** From `2025` to `20250212120000`. */
 const COMPACT_DATE =
   /^(?:19|20)\d\d(?:(?:0[1-9]|1[0-2])(?:(?:0[1-9]|[12]\d|3[01])(?:(?:[01]\d|2[0-3])(?:[0-5]\d){0,2})?)?)?$/;
+/** `12022025` and `021220251200`, with day and month in either order. */
+const COMPACT_DATE_YEAR_LAST = /^[0-3]\d[0-3]\d20\d\d(?:\d{4})?$/;
 const COMPACT_DATE_NAME = 'a date without separators';
 
 /** What a timestamp seems to be instead of Unix milliseconds; null if it can be milliseconds. */
@@ -53,7 +55,8 @@ export function wrongUnitOf(timestamp: number): string | null {
 function unixTimeOf(text: string, nowMs: number): ParsedTime {
   const value = Number(text);
   // Ten digits are also how Unix seconds look, so they count as a date only while they would be in the future.
-  if (COMPACT_DATE.test(text) && (text.length !== 10 || value * 1_000 > nowMs + DAY_MS))
+  const hasYearFirst = COMPACT_DATE.test(text) && (text.length !== 10 || value * 1_000 > nowMs + DAY_MS);
+  if (hasYearFirst || COMPACT_DATE_YEAR_LAST.test(text))
     return { problem: `it looks like ${COMPACT_DATE_NAME}; write it as in ${EXAMPLE}` };
   if (value < 1e10) return Math.floor(Number(`${text}e3`));
   if (value >= 1e11 && value < 1e13) return Math.floor(value);

@@ -45,7 +45,10 @@ test.each([
 test.each([
   ['17393616000', 'number of digits'],
   ['17393616000000', 'number of digits'],
-  ...['2025', '202502', '20250212', '2025021212', '202502121200'].map((text) => [text, 'without separators']),
+  ...['2025', '202502', '20250212', '2025021212', '202502121200', '12022025', '120220251200'].map((text) => [
+    text,
+    'without separators',
+  ]),
   ['-15', 'needs a unit'],
   ['-1M', 'has the units'],
   ['-999999y', 'too long'],
