@@ -405,9 +405,9 @@ test('commands that delete print what they have changed', async () => {
   expect(bytesBefore - bytesAfter).toBeGreaterThan(800);
   expect(await changedBy('compact compacted')).toEqual([]);
   expect(await cli('topic delete compacted')).toBe(
-    'compacted deleted, with up to 10 records in 1 partition\n',
+    'compacted deleted\n! compacted had up to 10 records in 1 partition\n',
   );
-  expect(await cli('group delete g')).toBe('g deleted, with 1 offset\n');
+  expect(await cli('group delete g')).toBe('g deleted\n! g had 1 offset\n');
   expect(await cli('test apply-retention t')).toContain('no changed partitions');
   await cliJson('test snapshot full');
   await cliJson('topic alter t --set retention.ms=1');

@@ -15,7 +15,7 @@ import type { Cluster } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { describeGroupLag, type GroupLag } from '../../client/status/group-lag';
 import { counted } from '../../text/counted';
-import { dryRunOption, tellDryRun, unknownCount } from './dry-run';
+import { dryRunOption, printDeletion, tellDryRun, unknownCount } from './dry-run';
 import { ArgumentError, tell } from './output';
 import { parseTarget } from './points';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
@@ -173,9 +173,9 @@ async function remove(session: Session, names: readonly string[], isDryRun = fal
     }
   }
   await session.show(rows, async () => {
-    for (const { group, offsets, result } of rows) {
+    for (const { group, offsets } of rows) {
       const contents = offsets === null ? 'an unknown number of offsets' : counted(offsets, 'offset');
-      await session.line(`${group} ${result}, with ${contents}`);
+      await printDeletion(session, group, contents, isDryRun);
     }
   });
   if (isDryRun) tellDryRun();

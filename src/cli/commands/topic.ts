@@ -23,8 +23,8 @@ import { applyTrim, checkTrim, planTrim } from '../../client/admin/trim';
 import type { Cluster, Topic } from '../../client/cluster';
 import { check, ResponseError } from '../../client/errors';
 import { counted } from '../../text/counted';
-import { dryRunOption, tellDryRun, unknownCount } from './dry-run';
-import { ArgumentError } from './output';
+import { dryRunOption, printDeletion, tellDryRun, unknownCount } from './dry-run';
+import { ArgumentError, tell } from './output';
 import { parseTarget } from './points';
 import { setReplicationFactor } from './replication-factor';
 import {
@@ -355,12 +355,17 @@ async function trim(
       endOffset,
       deleted: startOffset - previousStartOffset,
     }));
-  await session.show(rows, () =>
-    session.table(
-      ['TOPIC', 'PARTITION', 'START', 'END', 'DELETED'],
-      rows.map((row) => [row.topic, row.partition, row.startOffset, row.endOffset, row.deleted]),
-    ),
-  );
+  await session.show(rows, async () => {
+    // Scripts match the three columns of a real run, so its count goes to standard error.
+    const columns = ['TOPIC', 'PARTITION', 'START', ...(argv.dryRun ? ['END', 'DELETED'] : [])];
+    const cells = rows.map((row) => [row.topic, row.partition, row.startOffset, row.endOffset, row.deleted]);
+    await session.table(
+      columns,
+      cells.map((row) => row.slice(0, columns.length)),
+    );
+    const deleted = rows.reduce((sum, row) => sum + row.deleted, 0);
+    if (!argv.dryRun && rows.length > 0) tell(`Deleted ${counted(deleted, 'offset')} of ${topic.name}\n`);
+  });
   if (argv.dryRun) tellDryRun();
 }
 
@@ -397,10 +402,10 @@ async function remove(session: Session, names: readonly string[], isDryRun = fal
       ...counts.get(name)!,
     }));
   await session.show(rows, async () => {
-    for (const { partitions, records, result, topic } of rows) {
+    for (const { partitions, records, topic } of rows) {
       const contents =
         records === null ? 'an unknown number of records' : `up to ${counted(records, 'record')}`;
-      await session.line(`${topic} ${result}, with ${contents} in ${counted(partitions, 'partition')}`);
+      await printDeletion(session, topic, `${contents} in ${counted(partitions, 'partition')}`, isDryRun);
     }
   });
   if (isDryRun) tellDryRun();
