@@ -14,7 +14,7 @@ import {
 } from '../../../protocol/batch';
 
 /** As in Kafka: an idempotent producer has at most five requests in flight. */
-const REMEMBERED_BATCHES_MAX = 5;
+export const REMEMBERED_BATCHES_MAX = 5;
 const SEQUENCE_MAX = 0x7fff_ffff;
 const EPOCH_MAX = 0x7fff;
 

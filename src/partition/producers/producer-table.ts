@@ -4,7 +4,7 @@
  */
 
 import { NOTHING } from '../../lists';
-import { newEntry, type ProducerEntry } from './producer-entry';
+import { newEntry, type ProducerEntry, REMEMBERED_BATCHES_MAX } from './producer-entry';
 import { entryEnd, entryIdAt, expiryTimestampAt, readEntry, writeEntry } from './producer-snapshot';
 
 /** Immutable and never empty. */
@@ -21,6 +21,8 @@ interface Page {
 const PAGE_SIZE_BYTES_MAX = 2_048;
 const PAGE_OVERHEAD_BYTES = 130;
 const UNPACKED_COUNT_MAX = 32;
+/** For producers that keep writing: packing and unpacking one costs several times as much as checking its batch. */
+const UNPACKED_BUSY_COUNT_MAX = 256;
 /** A producer as objects, with five batches. */
 export const UNPACKED_PRODUCER_BYTES = 750;
 
@@ -114,8 +116,9 @@ export class ProducerTable {
   edit(producerId: number): ProducerEntry {
     let entry = this.#unpacked?.get(producerId);
     if (entry !== undefined) return entry;
-    if (this.#unpacked?.size === UNPACKED_COUNT_MAX) this.pack();
     entry = this.get(producerId) ?? newEntry(producerId);
+    const isBusy = entry.batches.length === REMEMBERED_BATCHES_MAX;
+    if (this.unpackedCount >= (isBusy ? UNPACKED_BUSY_COUNT_MAX : UNPACKED_COUNT_MAX)) this.pack();
     this.#unpacked ??= new Map();
     this.#unpacked.set(producerId, entry);
     return entry;

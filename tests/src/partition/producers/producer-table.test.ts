@@ -53,3 +53,32 @@ test.each([1, 2, 3])('the table behaves as a map while its pages split and merge
     expect(JSON.stringify([...table])).toBe(JSON.stringify([...kept]));
   }
 });
+
+test.each([
+  { producers: 200, batches: 1, unpackedMax: 32 },
+  { producers: 200, batches: 8, unpackedMax: 200 },
+  { producers: 600, batches: 8, unpackedMax: 256 },
+])(
+  'of $producers producers with $batches batches each, up to $unpackedMax are objects',
+  ({ batches, producers, unpackedMax }) => {
+    const table = new ProducerTable();
+    let highest = 0;
+    for (let at = 0; at < producers * batches; at++) {
+      const producerId = at % producers;
+      const sequence = Math.floor(at / producers);
+      noteInfo(table.edit(producerId), {
+        producerId,
+        producerEpoch: 0,
+        baseSequence: sequence,
+        lastSequence: sequence,
+        firstOffset: at,
+        lastOffset: at,
+        maxTimestamp: at,
+        isTransactional: false,
+        marker: null,
+      });
+      highest = Math.max(highest, table.unpackedCount);
+    }
+    expect(highest).toBe(unpackedMax);
+  },
+);
