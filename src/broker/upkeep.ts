@@ -32,6 +32,10 @@ export class Upkeep {
     return [...this.#options.replicas()];
   }
 
+  get isCompacting(): boolean {
+    return this.#options.cleaner.isAtWork;
+  }
+
   #of(topic: string | null): PartitionReplica[] {
     return this.replicas().filter(({ topicName }) => topic === null || topicName === topic);
   }

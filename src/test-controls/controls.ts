@@ -50,7 +50,7 @@ const STILL_TURNS = 3;
 const TIMERS_PER_TURN = 200;
 /** Clients may keep a broker busy forever, so time advances anyway after this long. */
 const BUSY_MS_MAX = 100;
-/** Timeout for pending disk operations to complete. */
+/** Timeout for pending disk operations or a compaction to complete. */
 const QUIET_MS_MAX = 10_000;
 /** Later dates have no RFC 3339 form, and many clients cannot represent them. */
 const LATEST_TIME_MS = Date.UTC(10_000, 0) - 1;
@@ -472,10 +472,19 @@ export class TestControls implements Controlled {
         if (this.#isBusy || count % TIMERS_PER_TURN === 0) await this.#still();
       }
       clock.moveTo(untilMs);
+      await this.#compacted();
       await this.#still();
     } finally {
       clock.moved();
     }
+  }
+
+  /** Compaction pauses in real time between its steps, in which the broker seems idle. */
+  async #compacted(): Promise<void> {
+    const { monotonic } = this.#host;
+    const latestMs = monotonic.nowMs() + QUIET_MS_MAX;
+    while (this.#brokers.brokers.some(({ upkeep }) => upkeep.isCompacting) && monotonic.nowMs() < latestMs)
+      await new Promise<void>((resolve) => monotonic.after(2, resolve));
   }
 
   async #still(): Promise<void> {

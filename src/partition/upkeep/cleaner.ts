@@ -66,6 +66,10 @@ export class Cleaner {
     this.#options = options;
   }
 
+  get isAtWork(): boolean {
+    return this.#isAtWork && !this.#isClosed;
+  }
+
   start(): void {
     if (this.#options.settings().isEnabled) this.#rest();
   }

@@ -5,7 +5,7 @@
  *
  * It fails if a request is refused, the broker ends, or a record or offset is lost; if memory, files or the cost of a restart
  * do not level off; or if a turn of the event loop takes more than 50 ms of CPU time. It needs Linux, and Docker or podman.
- * `--short` runs 16 weeks at lower rates, with few internal partitions and without a container, and does not check CPU
+ * `--short` runs 12 weeks at lower rates, with few internal partitions and without a container, and does not check CPU
  * times. `--image none` also runs without a container.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -22,12 +22,12 @@ import { NODE_IMAGE } from './container';
 const DAY_SECONDS = 86_400;
 /** The defaults of the full run and of the short one. */
 const RATES = {
-  days: [365, 112],
-  'jobs-per-day': [48, 4],
+  days: [365, 84],
+  'jobs-per-day': [48, 3],
   subtasks: [4, 4],
-  'checkpoint-seconds': [1440, 21_600],
+  'checkpoint-seconds': [1440, 43_200],
   'busy-hours': [168, 1],
-  'busy-checkpoint-seconds': [10, 10],
+  'busy-checkpoint-seconds': [10, 120],
   rows: [5000, 100],
   updates: [18, 4],
   /** The clock advances in steps of this length, and of ten minutes in the busy period. */

@@ -133,6 +133,29 @@ test('wrong words are named', () => {
   );
 });
 
+test('advance returns when the compaction that became due has ended', async () => {
+  const admin = kafka.admin();
+  await admin.connect();
+  const configEntries = [
+    { name: 'cleanup.policy', value: 'compact' },
+    { name: 'segment.ms', value: '1000' },
+  ];
+  await admin.createTopics({ topics: [{ topic: 'keys', configEntries }] });
+  // The limit makes compaction pause in real time.
+  const limit = [{ name: 'log.cleaner.io.max.bytes.per.second', value: '300' }];
+  await admin.alterConfigs({
+    validateOnly: false,
+    resources: [{ type: ConfigResourceTypes.BROKER, name: '1', configEntries: limit }],
+  });
+  await admin.disconnect();
+  for (const values of [['0', '1'], ['2']]) {
+    const messages = values.map((value) => ({ key: 'a', value }));
+    await producing((producer) => producer.send({ topic: 'keys', messages }));
+    await broker.test.advance('1h');
+  }
+  expect(await readAll('keys')).toEqual(['a=1', 'a=2']);
+});
+
 test('retention and compaction now', async () => {
   const admin = kafka.admin();
   await admin.connect();
