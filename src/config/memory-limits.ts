@@ -32,7 +32,7 @@ const EXISTING_CLIENTS_RESERVE = 0.25;
 const NEW_CLIENTS_RESERVE = 0.1;
 const RESERVE_PER_NEW_CLIENT = 0.005;
 const NEW_CLIENTS_MAX = 1_000;
-/** A limit may also be exceeded by this share until entries are packed. */
+/** A limit may also be exceeded by this share of itself or of the budget until entries are packed. */
 const PACKABLE_SHARE_MAX = 0.2;
 
 const WARNING_SHARE = 0.8;
@@ -222,7 +222,8 @@ export class MemoryTable {
       return null;
     }
     if (this.key !== REQUESTS_KEY) budget.onPressure?.();
-    const neededBytes = usedBytes + addedBytes - Math.min(packableBytes, bytes * PACKABLE_SHARE_MAX);
+    const neededBytes =
+      usedBytes + addedBytes - Math.min(packableBytes, Math.max(bytes, budget.bytes) * PACKABLE_SHARE_MAX);
     if (neededBytes <= bytes * (mayUseReserve ? 1 + EXISTING_CLIENTS_RESERVE : 1)) return null;
     if (isShared && this.usedBytes + addedBytes <= this.#guaranteedBytes) return null;
     const hasReserve = client !== undefined && neededBytes <= bytes * (1 + NEW_CLIENTS_RESERVE);

@@ -9,7 +9,7 @@ export const ABORTED_TRANSACTION_BYTES = 80;
 /** Measuring visits every partition. In between, admitted growth is added, and other growth is missed. */
 const MEASURE_INTERVAL_MS = 1_000;
 /**
- * A new producer takes several times its admitted size until it is packed. Measuring after this share of the budget
+ * A new producer takes several times its admitted size until it is packed. Measuring after this share of the limit
  * starts the packing before a burst of them reaches the limit.
  */
 const UNMEASURED_SHARE_MAX = 0.002;
@@ -50,7 +50,8 @@ export class ProducerMemory {
 
   /** Counts the growth and returns null, or returns why it does not fit. See `MemoryTable.check`. */
   admit(bytes: number, mayUseReserve: boolean, client?: MemoryClient): string | null {
-    if (this.#admittedBytes > this.#budget.bytes * UNMEASURED_SHARE_MAX) this.measure();
+    const limitBytes = this.table.isShared ? this.#budget.bytes : this.table.bytes;
+    if (this.#admittedBytes > limitBytes * UNMEASURED_SHARE_MAX) this.measure();
     const message = this.table.check(bytes, mayUseReserve, client, this.#packableBytes);
     if (message === null) this.#admittedBytes += bytes;
     return message;

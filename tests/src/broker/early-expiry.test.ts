@@ -156,6 +156,32 @@ test('a burst of producers that fit once they are packed is not refused', async 
   for (let at = 0; at < 40; at++) expect((await produce(2_000 + at)).errorCode).toBe(ErrorCode.NONE);
 });
 
+test('producers that write to many partitions can fill a small limit of their own', async () => {
+  const limitBytes = 60_000;
+  broker.machine.crash('process');
+  broker.machine.host.heapLimitBytes = () => 2 ** 30;
+  broker = await startOn(broker.world, broker.machine, {
+    ...settings,
+    'max.producer.memory.bytes': `${limitBytes}`,
+  });
+  await send(19, 7, { topics: [{ ...newTopic('wide'), numPartitions: 40 }] });
+  const table = broker.broker.services.memory.table('max.producer.memory.bytes');
+  await flood(async (producerId) => {
+    // The table is measured again after this pause, with the producers that are not packed yet.
+    if (producerId === 5) await pass(1_100);
+    const record = { timestamp: nowMs(), key: null, value: null };
+    const records = buildBatch({ producerId, producerEpoch: 0, baseSequence: 0, records: [record] });
+    const topicData = [
+      { name: 'wide', partitionData: Array.from({ length: 40 }, (_, index) => ({ index, records })) },
+    ];
+    const { responses } = await send<ProduceResponse>(0, 9, { acks: -1, timeoutMs: 9_000, topicData });
+    return responses[0]!.partitionResponses.at(-1)!;
+  });
+  await pass(IDLE_MS / 2);
+  expect(table.usedBytes / limitBytes).toBeGreaterThan(0.95);
+  expect(table.usedBytes / limitBytes).toBeLessThan(1.1);
+});
+
 test('a producer expires early only when its batch arrived long ago, whatever its timestamp', async () => {
   const timestamp = nowMs() - 3_600_000;
   const first = await produce(5_000, timestamp);
