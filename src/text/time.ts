@@ -111,7 +111,10 @@ function dateTimeOf(text: string, needsZone: boolean): ParsedTime {
     (word) => /[a-z]/.test(word) && indexIn(MONTHS, word) < 0 && indexIn(WEEKDAYS, word) < 0,
   );
   const dayMs = dayOf(words.filter((word) => word !== zone));
-  if (unknown.length > 0) return UNKNOWN_FORM;
+  // Elsewhere than after the time of day or at the end, the word is a week, a foreign month or a typing error.
+  const afterClock = clock === null ? '' : ordered.slice(clock.index + clock[0].length).trimStart();
+  const isMisplaced = zone !== undefined && !afterClock.startsWith(zone) && !ordered.endsWith(zone);
+  if (unknown.length > 0 || isMisplaced) return UNKNOWN_FORM;
   if (typeof dayMs !== 'number') return dayMs;
   const clockMs = clock === null ? 0 : timeOfDay(clock);
   if (clockMs === null) return { problem: `${clock![0].replace(/^[t:\s]/, '')} is not a time of day` };

@@ -59,6 +59,9 @@ test.each([
   ['2025-02-12 13:00 pm', 'not a time of day'],
   ['2025-02-12T12:00+25:00', 'out of range'],
   ['2025-02-12 12:00 CST', 'CST is unknown or ambiguous'],
+  ...['2025-W05-3', '2025-W52', '2025-Q2', '2025 Okt 05', '2025-Fbe-12'].flatMap((day) =>
+    ['', ' 12:00', 'T12:00+01:00'].map((clock) => [day + clock, 'not in a known form']),
+  ),
   ['Thu, 12 Feb 2025', 'day of the week'],
   ['+999999-01-01', 'too large'],
   ...['', '12:00', 'release 2025', '2025-02-12T12', '2025-043', '1.7e12'].map((text) => [text, '']),
