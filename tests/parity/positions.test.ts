@@ -266,6 +266,10 @@ test('an offset after the end moves a group to the end with a warning, and trims
   expect(await logOf('t')).toMatchObject({ startOffset: START });
 });
 
+test('a copy from a group without offsets does not suggest --topic, which cannot help', async () => {
+  expect(await cli('group seek g --to-group missing')).toContain('has no committed offsets to copy');
+});
+
 test('a time without its @ is not taken for an offset', () =>
   expectOfAll(clamping, '1739361600', expect.stringContaining('write @1739361600')));
 

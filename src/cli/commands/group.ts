@@ -198,8 +198,10 @@ async function seek(
   const state = await readGroupState(cluster, argv.name);
   const source = argv.toGroup === undefined ? state : await readGroupState(cluster, argv.toGroup);
   const chosen = argv.topic.length === 0 ? source.offsets : await partitionsNamed(cluster, argv.topic);
-  if (chosen.length === 0)
-    throw new ArgumentError(`Group ${source.group} has no committed offsets: specify topics with --topic`);
+  if (chosen.length === 0) {
+    const detail = point === null ? ' to copy' : ': specify topics with --topic';
+    throw new ArgumentError(`Group ${source.group} has no committed offsets${detail}`);
+  }
   const offsets = offsetsByKey(source.offsets);
   const logs = await logRanges(
     cluster,
