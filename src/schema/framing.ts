@@ -26,9 +26,18 @@ const headerNamesOf = (side: Side) => ({
 /** All headers that affect how a key or value is read. */
 export const FRAMING_HEADERS = { key: headerNamesOf('key'), value: headerNamesOf('value') } as const;
 
-/** Headers take precedence over a prefix, so a producer that encodes a key or value again must drop these. */
-export const isFramingHeader = (name: string, side: Side): boolean =>
-  Object.values(FRAMING_HEADERS[side]).includes(name);
+const SIDE_BY_HEADER: ReadonlyMap<string, Side> = new Map(
+  (['key', 'value'] as const).flatMap((side) =>
+    Object.values(FRAMING_HEADERS[side]).map((name) => [name, side] as const),
+  ),
+);
+
+/** Headers take precedence over a prefix, so a producer must drop those of each side that it encodes with a schema. */
+export const withoutFramingHeaders = (headers: Headers, isEncoded: (side: Side) => boolean): Headers =>
+  headers.filter(({ key }) => {
+    const side = SIDE_BY_HEADER.get(key);
+    return side === undefined || !isEncoded(side);
+  });
 
 const MAGIC_ID = 0;
 const MAGIC_GUID = 1;

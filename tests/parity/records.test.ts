@@ -99,6 +99,11 @@ const cli = (target: Broker, ...args: string[]): Promise<string> =>
 const consoleOf = (target: Broker) => new ConsoleClient(target.adminPort!);
 const base64Of = (hex: string): string => Buffer.from(hex.replaceAll(' ', ''), 'hex').toString('base64');
 
+function produce(topic: string, input: Buffer, ...options: string[]): Promise<string> {
+  const stdin = jest.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from([input]) as never);
+  return cli(broker, 'produce', topic, ...options).finally(() => stdin.mockRestore());
+}
+
 async function http(url: string, body?: string | Buffer, type = 'application/json') {
   const response = await fetch(
     url,
@@ -185,15 +190,51 @@ test('the clone misses no schema', () => {
   expect(seeds).toHaveLength(2 * framings.length + 1);
 });
 
+test('the command that loads a clone with schemas turns the registry on', () => {
+  expect(cloneOutput).toMatch(/pyralog start --seed .* --registry-port 8081\n/);
+});
+
+test('produce does not announce unencoded values when it refuses to write them', async () => {
+  const output = await produce('plain', Buffer.from('1'));
+  expect(output).toContain('The registry has no subject plain-value');
+  expect(output).not.toContain('as they are');
+});
+
+test('every writer that encodes a value drops its copied schema headers, and no others', async () => {
+  const { id } = await register('copies-value', 'avro');
+  const kept = ['trace', '__key_schema_id'];
+  const names = ['__value_schema_id', 'apicurio.value.globalId', ...kept];
+  const copied = base64Of('00 00000001');
+  const headers = names.map((name) => ({ name, value: copied }));
+  const line = { value: ADA, headers: names.map((name) => ({ name, valueBase64: copied })) };
+  await produce('copies', Buffer.from(JSON.stringify(line)), '--json');
+  await http(
+    `${broker.restUrl}/topics/copies`,
+    JSON.stringify({ value_schema_id: id, records: [{ value: ADA, headers }] }),
+    'application/vnd.kafka.avro.v2+json',
+  );
+  const [cluster] = (await http(`${broker.restUrl}/v3/clusters`)).data;
+  const v3Url = `${broker.restUrl}/v3/clusters/${cluster.cluster_id}/topics/copies/records`;
+  await http(v3Url, JSON.stringify({ value: { data: ADA }, headers }));
+  await http(v3Url, JSON.stringify({ value: { type: 'BINARY', data: base64Of(AVRO) }, headers }));
+  expect(await http(`${broker.restUrl}/topics/copies/records?format=avro`)).toMatchObject({
+    records: [kept, kept, kept, names].map((list) => ({
+      value: ADA,
+      headers: list.map((name) => ({ name })),
+    })),
+  });
+});
+
 test('no reader takes a binary key for a frame', async () => {
   const sizes = PLAIN_KEYS.map((key) => `${key.replaceAll(' ', '').length / 2} `).join('');
   expect(await cli(broker, 'consume', 'plain', '-e', '--format', '%K ')).toBe(sizes);
   const { records } = await consoleOf(broker).call('records', { topic: 'plain' });
   expect(records.map(({ key }) => key!.problem ?? key!.schemaId ?? null)).toEqual(PLAIN_KEYS.map(() => null));
-  expect((await http(`${broker.restUrl}/topics/plain/records?format=avro`)).message).toContain(
-    'does not begin with a schema id',
+  expect((await http(`${broker.restUrl}/topics/plain/records?format=avro`)).message).toMatch(
+    /does not begin with a schema id.*key_format/,
   );
-  const cloned = await cli(broker, 'clone', 'plain', '--to', join(directory, 'plain'));
+  const cloned = await cli(broker, 'clone', 'plain', '--to', join(directory, 'plain keys'));
+  expect(cloned).toContain(`pyralog start --seed '${join(directory, 'plain keys')}'\n`);
   expect([cloned.includes(' 0 schemas'), cloned.includes('does not have')]).toEqual([true, false]);
 });
 
@@ -201,8 +242,8 @@ describe('text is stored as it was meant, or refused', () => {
   type Encode = (text: string) => Buffer;
   const value = { name: 'Müller' };
   const writers: Readonly<Record<string, (encode: Encode) => Promise<unknown>>> = {
-    produce: (encode) => produce(encode(JSON.stringify(value))),
-    'produce --json': (encode) => produce(encode(JSON.stringify({ value })), '--json'),
+    produce: (encode) => produce('people', encode(JSON.stringify(value))),
+    'produce --json': (encode) => produce('people', encode(JSON.stringify({ value })), '--json'),
     console: (encode) =>
       consolePost(
         encode(
@@ -237,11 +278,6 @@ describe('text is stored as it was meant, or refused', () => {
         body,
       })
     ).text();
-  }
-
-  function produce(input: Buffer, ...options: string[]): Promise<string> {
-    const stdin = jest.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from([input]) as never);
-    return cli(broker, 'produce', 'people', ...options).finally(() => stdin.mockRestore());
   }
 
   const stored = async () =>

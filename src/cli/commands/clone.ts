@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import { POINT_HELP } from '../../client/admin/points';
 import type { RegistryClient } from '../../client/registry/registry-client';
 import { isRegistrySetting } from '../../client/registry/registry-settings';
+import { commandLine, optionWith } from '../../text/command-line';
 import { printable } from '../../text/printable';
 import { tell } from './output';
 import { offsetsWithin, parsePoint } from './points';
@@ -92,6 +93,8 @@ async function clone(
       ([name, count]) => `${count} ${count === 1 ? name.slice(0, -1) : name}`,
     );
     await line(`Cloned ${parts.join(', ')}${registry === null ? ' (no --registry was named)' : ''}`);
-    await line(`${argv.to} holds the source's data as it is. Load it with: pyralog start --seed ${argv.to}`);
+    const registryOption = counts.schemas > 0 ? ['--registry-port', 8081] : [];
+    const start = commandLine('start', [], [...optionWith('--seed', argv.to), ...registryOption]);
+    await line(`${argv.to} holds the source's data as it is. Load it with: ${start}`);
   });
 }

@@ -6,11 +6,11 @@ import { RegistryError } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import { LimitError, PayloadError } from '../../schema/errors';
 import type { ParsedSchema } from '../../schema/format';
-import { FIRST_MESSAGE, frame, isFramingHeader, type Side } from '../../schema/framing';
+import { FIRST_MESSAGE, frame, type Side, withoutFramingHeaders } from '../../schema/framing';
 import { JsonSyntaxError, type JsonValue, parseJson } from '../../schema/json';
 import { findMessage, messagesOf } from '../../schema/message-names';
 import type { InputRecord } from './input-records';
-import { ArgumentError, tell } from './output';
+import { ArgumentError } from './output';
 import { commandBudget, parseVersion } from './registry-options';
 
 const sides = ['key', 'value'] as const;
@@ -68,10 +68,7 @@ async function loadEncoder(
     if (error instanceof RegistryError && error.errorCode === 40401 && !selects(argv, side)) return null;
     throw error;
   });
-  if (found === null) {
-    if (side === 'value') tell(`Subject ${subject} does not exist, so values are written as they are\n`);
-    return null;
-  }
+  if (found === null) return null;
   const schema = await schemas.parse(found, subject);
   const message = argv[`${side}Message`];
   if (message !== undefined && schema.type !== 'PROTOBUF')
@@ -109,8 +106,6 @@ function messageIndexes(schema: ParsedSchema, option: string, wanted: string): r
 
 /** @throws ArgumentError  with the number of the line, after the records before it. */
 export function* encodeRecords(records: Iterable<InputRecord>, encoders: Encoders): Generator<InputRecord> {
-  const isStale = (name: string): boolean =>
-    sides.some((side) => encoders[side] !== null && isFramingHeader(name, side));
   for (const record of records) {
     const [key = null, value = null] = sides.map((side) => {
       const json = record[side];
@@ -129,7 +124,7 @@ export function* encodeRecords(records: Iterable<InputRecord>, encoders: Encoder
       ...record,
       key,
       value,
-      headers: (record.headers ?? []).filter((header) => !isStale(header.key)),
+      headers: withoutFramingHeaders(record.headers ?? [], (side) => encoders[side] !== null),
     };
   }
 }

@@ -131,6 +131,8 @@ async function encodersOf(argv: ProduceArguments): Promise<Encoders> {
     throw new ArgumentError(
       `The registry has no subject ${topic}-value: add it with pyralog schema add, or name another with --value-subject`,
     );
+  if (encoders.value === null)
+    tell(`Subject ${topic}-value does not exist, so values are written as they are\n`);
   return encoders;
 }
 

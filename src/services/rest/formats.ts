@@ -153,6 +153,9 @@ export interface RecordShape {
 /** The field names and numbers of a record, and the lines of its event. */
 const ENVELOPE_LENGTH = 128;
 
+const KEY_FORMAT_HINT =
+  '. To read keys in another format, set key_format, or key.format of a consumer instance';
+
 const unreadable = ({ offset, partition, topic }: ReadRecord, part: string, reason: string): RestError =>
   new RestError(
     RestErrorCode.UNDECODABLE_RECORD,
@@ -229,7 +232,8 @@ export class RecordPrinter {
         : this.#convert(encoding, null, { message: FIRST_MESSAGE, payload: bytes }, record.topic));
     } catch (error) {
       if (!(error instanceof PayloadError || error instanceof LimitError)) throw error;
-      throw unreadable(record, side, `${format}: ${error.message}`);
+      const hint = side === 'key' && format !== 'binary' ? KEY_FORMAT_HINT : '';
+      throw unreadable(record, side, `${format}: ${error.message}${hint}`);
     }
   }
 

@@ -4,7 +4,7 @@ import { type ProducedRecord, Producer } from '../../../client/produce/producer'
 import { dataSizeOf, fieldsOf, recordOf } from '../../../client/produce/record-json';
 import { RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
 import { Budget } from '../../../schema/budget';
-import { FIRST_MESSAGE, frame, isFramingHeader } from '../../../schema/framing';
+import { FIRST_MESSAGE, frame, withoutFramingHeaders } from '../../../schema/framing';
 import { parseJson } from '../../../schema/json';
 import { findMessage, messagesOf } from '../../../schema/message-names';
 import { Operation, Resource } from '../../../security/authorizer/actions';
@@ -85,7 +85,7 @@ async function typedRecord(input: Input, topic: string, context: Context): Promi
     partition: input.has('partition') ? input.integer('partition') : null,
     key: await bytesOf(input.fields.key, 'key', topic, context),
     value: await bytesOf(input.fields.value, 'value', topic, context),
-    headers: headers.filter(({ key }) => !encoded.some((side) => isFramingHeader(key, side))),
+    headers: withoutFramingHeaders(headers, (side) => encoded.includes(side)),
   };
 }
 

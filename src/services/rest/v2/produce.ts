@@ -2,6 +2,7 @@
 
 import type { Acknowledgement } from '../../../client/produce/batching-producer';
 import type { ApiResponse } from '../../../http/api';
+import { withoutFramingHeaders } from '../../../schema/framing';
 import type { RestSchema } from '../context';
 import { badRequest, RestError, RestErrorCode, restErrorFor, restErrorOf } from '../errors';
 import { Fields } from '../fields';
@@ -146,7 +147,7 @@ async function encodeAll(
     const record = {
       key: await bytesOf('key'),
       value: await bytesOf('value'),
-      headers: await headersOf(fields, pacer),
+      headers: withoutFramingHeaders(await headersOf(fields, pacer), (side) => schemas[side] !== null),
       timestamp,
     };
     writes.push({ record, partition: fields.integer('partition') ?? defaults.partition });

@@ -4,6 +4,7 @@ import type { Acknowledgement } from '../../../client/produce/batching-producer'
 import type { ApiResponse } from '../../../http/api';
 import { SMALL_BODY_BYTES } from '../../../http/api-exchange';
 import { TEXT_FACTOR } from '../../../http/memory';
+import { withoutFramingHeaders } from '../../../schema/framing';
 import type { RestSchemaVersion } from '../context';
 import { writeDenial } from '../denials';
 import { badRequest, RestError, RestErrorCode, restErrorFor, restErrorOf } from '../errors';
@@ -65,7 +66,12 @@ class Window {
       const headers = await headersOf(fields, this.#pacer);
       const key = await this.#encode(fields, 'key', sizeBytes);
       const value = await this.#encode(fields, 'value', sizeBytes);
-      const record = { key: key?.bytes ?? null, value: value?.bytes ?? null, headers, timestamp };
+      const record = {
+        key: key?.bytes ?? null,
+        value: value?.bytes ?? null,
+        headers: withoutFramingHeaders(headers, (side) => (side === 'key' ? key : value)?.hasSchema === true),
+        timestamp,
+      };
       const encodedBytes = this.#encodedBytes + encodedBytesOf(record, sizeBytes);
       if (encodedBytes > 0) await this.call.request.memory.reserve('batch', encodedBytes);
       this.#encodedBytes = encodedBytes;
@@ -113,7 +119,7 @@ class Window {
       schema_id: schema.id,
       schema_version: schema.version,
     };
-    return { bytes, info: { type: format.toUpperCase(), ...ofSchema, size: bytes?.length ?? 0 } };
+    return { bytes, hasSchema, info: { type: format.toUpperCase(), ...ofSchema, size: bytes?.length ?? 0 } };
   }
 
   #choiceOf(fields: Fields, side: Side, type: SchemaChoice['type']): SchemaChoice {
