@@ -46,7 +46,7 @@ interface Expirable {
 
 /** The periodic check notices replicated growth, and entries that have become idle. */
 const CHECK_INTERVAL_MS = 30_000;
-/** After a run that could not free enough, requests start no other for this long. */
+/** After a run that could not free enough, requests start no other for the same limit for this long. */
 const BACKOFF_MS = 1_000;
 const LOG_INTERVAL_MS = 60_000;
 const LEADER_TIMEOUT_MS = 3_000;
@@ -61,6 +61,8 @@ export class EarlyExpiry {
   readonly #nextLogMs = new Map<MemoryTable, number>();
   #timer: Timer | null = null;
   #nextRunMs = Number.NEGATIVE_INFINITY;
+  /** The tables in which the last run could not free enough. */
+  #exhausted: readonly Expirable[] = [];
   #isRunning = false;
   #isClosed = false;
 
@@ -87,8 +89,10 @@ export class EarlyExpiry {
 
   start(): void {
     const { host, memory, peers } = this.#options;
+    const hasNewPressure = (one: Expirable): boolean =>
+      !this.#exhausted.includes(one) && this.#exceeds(one, EXPIRY_START_SHARE);
     memory.onPressure = () => {
-      if (host.monotonic.nowMs() >= this.#nextRunMs) this.#run();
+      if (host.monotonic.nowMs() >= this.#nextRunMs || this.#expirables.some(hasNewPressure)) this.#run();
     };
     for (const one of this.#expirables) {
       peers?.onRequest(requestTopicOf(one), ({ nodeId }, _body, respond) =>
@@ -132,8 +136,8 @@ export class EarlyExpiry {
     const shrinkFrom = (at: number): void => {
       const next = this.#expirables[at];
       if (next !== undefined) return this.#shrink(next, 0, () => shrinkFrom(at + 1));
-      if (this.#expirables.some((one) => this.#exceeds(one, EXPIRY_END_SHARE)))
-        this.#nextRunMs = host.monotonic.nowMs() + BACKOFF_MS;
+      this.#exhausted = this.#expirables.filter((one) => this.#exceeds(one, EXPIRY_END_SHARE));
+      if (this.#exhausted.length > 0) this.#nextRunMs = host.monotonic.nowMs() + BACKOFF_MS;
       memory.refusedBytes = 0;
       this.#isRunning = false;
     };

@@ -81,6 +81,13 @@ async function restart(): Promise<void> {
   await start(broker.machine, broker.world);
 }
 
+/** The budget is then far larger than the limits. */
+async function restartWithLimits(limits: Record<string, string>): Promise<void> {
+  broker.machine.crash('process');
+  broker.machine.host.heapLimitBytes = () => 2 ** 30;
+  broker = await startOn(broker.world, broker.machine, { ...settings, ...limits });
+}
+
 beforeEach(async () => {
   const world = createWorld(1);
   await start(new SimulatedMachine(world), world);
@@ -158,12 +165,7 @@ test('a burst of producers that fit once they are packed is not refused', async 
 
 test('producers that write to many partitions can fill a small limit of their own', async () => {
   const limitBytes = 60_000;
-  broker.machine.crash('process');
-  broker.machine.host.heapLimitBytes = () => 2 ** 30;
-  broker = await startOn(broker.world, broker.machine, {
-    ...settings,
-    'max.producer.memory.bytes': `${limitBytes}`,
-  });
+  await restartWithLimits({ 'max.producer.memory.bytes': `${limitBytes}` });
   await send(19, 7, { topics: [{ ...newTopic('wide'), numPartitions: 40 }] });
   const table = broker.broker.services.memory.table('max.producer.memory.bytes');
   await flood(async (producerId) => {
@@ -180,6 +182,14 @@ test('producers that write to many partitions can fill a small limit of their ow
   await pass(IDLE_MS / 2);
   expect(table.usedBytes / limitBytes).toBeGreaterThan(0.95);
   expect(table.usedBytes / limitBytes).toBeLessThan(1.1);
+});
+
+test('a full table with a limit of its own does not delay the expiry in another', async () => {
+  await restartWithLimits({ 'max.producer.memory.bytes': '2000', 'max.transaction.memory.bytes': '5000' });
+  await flood((at) => init(`sink-${at}`));
+  await pass(2 * IDLE_MS);
+  await flood((at) => produce(1_000 + at));
+  for (let at = 100; at < 120; at++) expect((await init(`sink-${at}`)).errorCode).toBe(ErrorCode.NONE);
 });
 
 test('a producer expires early only when its batch arrived long ago, whatever its timestamp', async () => {
