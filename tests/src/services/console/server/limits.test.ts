@@ -1,4 +1,8 @@
 // How much a request of the console reads, holds and shows, and when it gives way to other work.
+import { readRouteInput } from '../../../../../src/services/console/server/body';
+import { openTransactions } from '../../../../../src/services/console/server/transactions';
+import { frame } from '../../../../../src/schema/framing';
+import type { ApiRequest } from '../../../../../src/http/api';
 
 import { type BatchShape, buildBatch, type NewRecord, RecordCursor } from '../../../../../protocol/batch';
 import { HttpMemory } from '../../../../../src/http/memory';
@@ -372,4 +376,93 @@ test('a schema is indented only while the text fits into the memory of the reque
     calls.subject(new Input({ subject: 'long' }), simulated.contextOf('admin', 8_000)),
   );
   expect(versions.map(({ schema }) => schema.includes('\n'))).toEqual([true, false]);
+});
+
+test.each([
+  ['produce', 16_384, 'Write'],
+  ['search', 4_096, 'Read'],
+  ['tail', 2_048, 'Read'],
+  ['topics', 256, undefined],
+])('%s takes a body of %i KiB, which needs the permission %s', async (route, kibibytes, permission) => {
+  const limits: unknown[] = [];
+  const body = async (sizeBytesMax: number, denial?: Error | null): Promise<Buffer> => {
+    limits.push(sizeBytesMax / 1_024, denial?.message.match(/Read|Write/)?.[0]);
+    return Buffer.alloc(0);
+  };
+  for (const context of [simulated.contextOf('nobody'), simulated.contextOf()])
+    expect(
+      (await readRouteInput(route, { body, memory: context.memory } as ApiRequest, context)).fields,
+    ).toEqual({});
+  expect(limits).toEqual([kibibytes, permission, kibibytes, undefined]);
+});
+
+test.each([
+  [16 << 10, 'invalid JSON'],
+  [(8 << 20) + 1, 'exceed the limit'],
+])('an upload of %i bytes that ends within a record is rejected: %s', async (length, message) => {
+  const input = new Input({ topic: 'inflating', lines: '{"key":"k"}{'.padEnd(length) });
+  await expect(run(calls.produce(input, simulated.contextOf()))).rejects.toThrow(message);
+});
+
+test('a request decodes at most 200 schemas, however many unknown ids it has met', async () => {
+  for (const id of numbers(1_000, 1_201)) {
+    const content = { schemaType: 'AVRO', schema: '"string"', references: [], metadata: null, ruleSet: null };
+    await command(
+      'registry',
+      'register',
+      JSON.stringify({ subject: 'many-value', content, id, version: null, isImport: true, basis: null }),
+    );
+  }
+  const ids = [...numbers(5_000, 5_201), 1_000, ...numbers(1_000, 1_201)];
+  await command('create', 'many', '[[1]]');
+  await run(
+    simulated.append('many-0', [
+      buildBatch({
+        records: ids.map((id) => ({
+          timestamp: 1,
+          key: null,
+          value: frame(id, null, Buffer.from('\x0aabcde')),
+        })),
+      }),
+    ]),
+  );
+  const { records } = await run(
+    calls.records(new Input({ topic: 'many', order: 'oldest', limit: 500 }), simulated.contextOf()),
+  );
+  expect(records.slice(200).flatMap(({ value }) => value!.problem ?? [])).toEqual([
+    'there is no schema 5200',
+    'these records name more than 200 schemas',
+  ]);
+});
+
+test('the search for an earlier state passes other keys, and ends when it has found all', async () => {
+  const change = (key: string, op: string) => ({
+    timestamp: 1,
+    key: Buffer.from(key),
+    value: Buffer.from(`{"op":"${op}","source":{"db":"d"},"after":{}}`),
+  });
+  await command('create', 'cdc', '[[1]]');
+  await run(
+    simulated.append('cdc-0', [
+      batchOf(0, 2_000, 1),
+      buildBatch({
+        baseOffset: 2_000,
+        records: [change('a', 'c'), change('b', 'c'), change('b', 'c'), change('a', 'u')],
+      }),
+    ]),
+  );
+  const { context, counts } = observed({ isSliceOver: true });
+  const { records } = await run(calls.records(new Input({ topic: 'cdc', limit: 1 }), context));
+  expect([records[0]!.change!.comparedWith, counts.pauses < 20]).toEqual(['previous-record', true]);
+});
+
+test('clients are listed by their ids', async () => {
+  for (const clientId of ['m', 'z', 'b']) await run(simulated.clientNamed(clientId).describe([]));
+  const { clients } = await run(calls.clients(new Input({}), simulated.contextOf()));
+  expect(clients.map(({ clientId }) => clientId)).toEqual(['b', 'm', 'z']);
+});
+
+test('transactions of a broker that cannot be reached are reported as unknown', async () => {
+  const { problems } = await run(openTransactions([1, 7], simulated.contextOf()));
+  expect(problems).toEqual([{ level: 'warn', message: 'The open transactions of broker 7 are unknown.' }]);
 });

@@ -100,6 +100,10 @@ export class SimulatedConsole {
     });
   }
 
+  clientNamed(clientId: string): Cluster {
+    return this.#client(callerOf('admin'), clientId);
+  }
+
   contextOf(user = 'admin', requestBytesMax = 2 ** 29): Context {
     const { authorizer, host } = this.services;
     const [caller, buffers] = [callerOf(user), new ResponseBuffers()];
