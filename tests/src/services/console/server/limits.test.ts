@@ -1,18 +1,18 @@
 // How much a request of the console reads, holds and shows, and when it gives way to other work.
-import { readRouteInput } from '../../../../../src/services/console/server/body';
-import { openTransactions } from '../../../../../src/services/console/server/transactions';
-import { frame } from '../../../../../src/schema/framing';
-import type { ApiRequest } from '../../../../../src/http/api';
 
 import { type BatchShape, buildBatch, type NewRecord, RecordCursor } from '../../../../../protocol/batch';
+import type { ApiRequest } from '../../../../../src/http/api';
 import { HttpMemory } from '../../../../../src/http/memory';
+import { frame } from '../../../../../src/schema/framing';
 import type { SearchLine } from '../../../../../src/services/console/server/api';
+import { readRouteInput } from '../../../../../src/services/console/server/body';
 import { DETAIL, Decoder, LIST } from '../../../../../src/services/console/server/decoder';
 import { FirstUnread } from '../../../../../src/services/console/server/first-unread';
 import { Input } from '../../../../../src/services/console/server/input';
 import { calls, streams } from '../../../../../src/services/console/server/routes';
 import { Meter, type ScanOptions, scan } from '../../../../../src/services/console/server/scan';
 import { StoredRecord } from '../../../../../src/services/console/server/stored-record';
+import { openTransactions } from '../../../../../src/services/console/server/transactions';
 import { logOf } from '../../../migration/common/source';
 import { SimulatedConsole } from './simulated-console';
 
