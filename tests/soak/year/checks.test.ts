@@ -14,15 +14,16 @@ const steady: Record<Measure, number> = {
 };
 const options = { days: 100, memoryMib: 256, checksCpuTime: true };
 const run = (change: (day: number) => Partial<Sample>): Sample[] =>
-  [25, 50, 60, 75, 100].map((day) => ({ day, ...steady, ...change(day) }));
+  [25, 50, 75, 100, 107].map((day) => ({ day, ...steady, ...change(day) }));
 
-test('a run passes if it returns to its level after the busy period', () => {
-  expect(
+test('the busy period may take more memory and files, but must not stall', () => {
+  const problems = (busy: Partial<Sample>) =>
     problemsOf(
-      run((day) => (day === 60 ? { heapBytes: 9e7, files: 5000 } : {})),
+      run((day) => (day > 100 ? busy : {})),
       options,
-    ),
-  ).toEqual([]);
+    );
+  expect(problems({ heapBytes: 9e7, files: 5000 })).toEqual([]);
+  expect(problems({ stallMs: 51 })).toHaveLength(1);
 });
 
 test.each(Object.entries(steady))('steady growth of %s fails', (name, value) => {

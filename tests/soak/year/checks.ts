@@ -30,7 +30,10 @@ export const formatMeasure = (name: string, value: number): string =>
     ? `${name.slice(0, -'Bytes'.length)}MiB ${(value / MIB).toFixed(1)}`
     : `${name} ${Math.round(value)}`;
 
-/** Compares the last quarter of the run with its first half, between which the busy period lies. */
+/**
+ * Compares the last quarter of the steady load with its first half. The busy period after it counts only for the peak
+ * memory and the stalls: a compacted log keeps the size of a burst until as many bytes have been written again.
+ */
 export function problemsOf(
   samples: readonly Sample[],
   { checksCpuTime, days, memoryMib }: CheckOptions,
@@ -42,16 +45,16 @@ export function problemsOf(
         sample.day >= fromDay && sample.day <= toDay ? (sample[name] ?? []) : [],
       ),
     );
-  const check = (name: Measure, fromDay: number, limit: number): void => {
+  const check = (name: Measure, fromDay: number, limit: number, toDay = days): void => {
     if (name.endsWith('Ms') && !checksCpuTime) return;
-    const value = maximum(name, fromDay, days);
+    const value = maximum(name, fromDay, toDay);
     if (!Number.isFinite(value + limit)) problems.push(`${name} was not measured.`);
     else if (value > limit)
       problems.push(`${formatMeasure(name, value)} is above the limit of ${formatMeasure(name, limit)}.`);
   };
   for (const [name, [factor, noise]] of Object.entries(TOLERANCES))
     check(name as Measure, 0.75 * days, factor * maximum(name as Measure, 0, days / 2) + noise);
-  check('peakRssBytes', 0, memoryMib * MIB);
-  check('stallMs', 0, STALL_MS_MAX);
+  check('peakRssBytes', 0, memoryMib * MIB, Number.POSITIVE_INFINITY);
+  check('stallMs', 0, STALL_MS_MAX, Number.POSITIVE_INFINITY);
   return problems;
 }

@@ -1,6 +1,6 @@
 /**
  * A year of a shared CI broker and of a CDC pipeline in virtual time, on one broker with default settings, in a container of
- * 256 MiB and then of 512 MiB. In the middle lies a busy week with a checkpoint every 10 s. The broker is killed and
+ * 256 MiB and then of 512 MiB. Then follows a busy week with a checkpoint every 10 s. The broker is killed and
  * restarted at growing intervals, so that a leak has half a year to show.
  *
  * It fails if a request is refused, the broker ends, or a record or offset is lost; if memory, files or the cost of a restart
@@ -53,7 +53,7 @@ class Year {
     this.#subtasks = range(rates.subtasks).map((partition) => new Subtask(broker, partition, rates));
   }
 
-  /** @param restarts  The times of restarts before the busy period, as fractions of the run. */
+  /** @param restarts  The times of restarts before the busy period, as fractions of the year. */
   async run(restarts: readonly number[]): Promise<void> {
     const { broker, rates } = this;
     await broker.start();
@@ -62,25 +62,23 @@ class Year {
     await broker.withClient('cdc', (client) =>
       client.createTopic(CDC_TOPIC, rates.subtasks, { 'cleanup.policy': 'compact' }),
     );
-    const ordinaryUntil = (fraction: number): Promise<void> =>
-      this.#period(
-        Math.floor(fraction * rates.days) * DAY_SECONDS,
-        60 * rates['step-minutes'],
-        rates['checkpoint-seconds'],
-      );
-    for (const fraction of restarts) await ordinaryUntil(fraction);
-    await this.#period(
-      this.#seconds + 3600 * rates['busy-hours'],
-      BUSY_STEP_SECONDS,
-      rates['busy-checkpoint-seconds'],
-    );
-    await ordinaryUntil(1);
+    const ordinaryUntil = (seconds: number): Promise<void> =>
+      this.#period(seconds, 60 * rates['step-minutes'], rates['checkpoint-seconds']);
+    for (const fraction of restarts) {
+      await ordinaryUntil(Math.floor(fraction * rates.days) * DAY_SECONDS);
+      await this.#restarts();
+    }
+    const busySeconds = 3600 * rates['busy-hours'];
+    await this.#period(this.#seconds + busySeconds, BUSY_STEP_SECONDS, rates['busy-checkpoint-seconds']);
+    await this.#restarts();
+    // The state of a busy week expires during the next two.
+    await ordinaryUntil(this.#seconds + 2 * busySeconds);
     await broker.end('stop');
     const ids = this.#subtasks.reduce((sum, { checkpointCount }) => sum + checkpointCount, 0);
     console.log(`${this.#ci.jobCount} jobs and ${ids} transactional ids were served, and nothing was lost.`);
   }
 
-  /** Runs the load with a sample every week, and ends with restarts. */
+  /** Runs the load with a sample every week. */
   async #period(endSeconds: number, stepSeconds: number, checkpointSeconds: number): Promise<void> {
     while (this.#seconds < endSeconds) {
       const from = this.#seconds;
@@ -94,6 +92,9 @@ class Year {
       ]);
       if (due(7 * DAY_SECONDS) > 0 || to === endSeconds) await this.#sample();
     }
+  }
+
+  async #restarts(): Promise<void> {
     const recovery = await this.#restart('kill');
     const restart = await this.#restart('stop');
     this.#record({
@@ -171,7 +172,7 @@ async function main(): Promise<void> {
       overrides: isShort ? SHORT_OVERRIDES : [],
     });
     const year = new Year(broker, rates);
-    await year.run(isShort ? [1 / 2] : [1 / 16, 1 / 8, 1 / 4, 1 / 2]).catch((error: Error) => {
+    await year.run(isShort ? [1 / 2, 1] : [1 / 16, 1 / 8, 1 / 4, 1 / 2, 1]).catch((error: Error) => {
       console.log(`FAILED: ${error.stack}\n${broker.describe()}\nThe data is in ${folder}.`);
       process.exit(1);
     });
