@@ -276,6 +276,7 @@ test('a time without its @ is not taken for an offset', () =>
 describe('--dry-run', () => {
   test.each([
     ['topic trim t --to end', /t +0 +15 +15 +5\n/],
+    ['topic trim t --to @2205-02-12', /2205-02-12T00:00:00.000Z, which is in the future/],
     ['topic trim compacted --to end', /POLICY_VIOLATION.*exit 1/s],
     ['topic delete t', /t would be deleted, with up to 5 records in 1 partition/],
     ['topic delete missing', /UNKNOWN_TOPIC.*exit 1/s],

@@ -14,8 +14,11 @@ export function parsePoint(option: string, text: string, nowMs: number): Point {
 
 /** Parses `--to` of a command that changes something, and tells how a time was read. @throws ArgumentError */
 export function parseTarget(text: string): Point {
-  const point = parsePoint('--to', text, Date.now());
-  if (point.kind === 'time') tell(`--to ${text} is ${new Date(point.timestampMs).toISOString()}\n`);
+  const nowMs = Date.now();
+  const point = parsePoint('--to', text, nowMs);
+  if (point.kind !== 'time') return point;
+  const remark = point.timestampMs > nowMs ? ', which is in the future' : '';
+  tell(`--to ${text} is ${new Date(point.timestampMs).toISOString()}${remark}\n`);
   return point;
 }
 
