@@ -36,6 +36,7 @@ step gate sim-partition 300 seeds 'npm run -s sim -- partition --seeds 20'
 step gate sim-links 300 seeds 'npm run -s sim -- links --seeds 20'
 step gate sim-transactions 300 seeds 'npm run -s sim -- transactions --seeds 20'
 step gate age 600 one 'npm run -s bench -- age --size 30'
+step gate year 900 one 'npm run -s soak -- year --short'
 step gate bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
 step gate cost 600 one 'npm run -s bench -- cost'
 
