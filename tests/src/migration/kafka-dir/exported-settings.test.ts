@@ -1,9 +1,11 @@
 import { ResourceType } from '../../../../src/config/config-entry';
-import { mirrorTopicKeys } from '../../../../src/config/mirror-config';
+import { MIRROR_RESOURCE_TYPE, mirrorTopicKeys } from '../../../../src/config/mirror-config';
 import { schemaValidationKeys } from '../../../../src/config/schema-validation';
 import { ownTopicKeys } from '../../../../src/config/topic-keys';
 import { emptyImage } from '../../../../src/metadata/image';
+import type { TopicImage } from '../../../../src/metadata/types';
 import { kraftRecords } from '../../../../src/migration/kafka-dir/export/kraft-records';
+import { topicIdOf } from './support/kafka-files';
 
 test.each([
   ['log.retention.ms', '', true],
@@ -24,4 +26,34 @@ test.each([
   );
   expect(Buffer.concat(records.flat()).includes(key)).toBe(isExported);
   expect(warnings.join().includes(key)).toBe(!isExported);
+});
+
+test.each([
+  [MIRROR_RESOURCE_TYPE, 'm', ['key'], /^Skipping the mirror m\. Its topics become ordinary ones$/],
+  [MIRROR_RESOURCE_TYPE, 'm', [], /^$/],
+  [ResourceType.group, '', ['key'], /^Skipping the settings .*: key$/],
+])('a resource of type %i named "%s" with %j is not exported', (type, name, keys, expected) => {
+  const empty = emptyImage('c');
+  const resources = empty.resources.edit();
+  resources.set('resource', { type, name, configs: new Map(keys.map((key) => [key, '1'])) });
+  const image = { ...empty, resources: resources.done() };
+  const warn = jest.fn();
+  // The metadata version is the only record.
+  expect(kraftRecords({ image, nextProducerId: 0, nodeId: 1, topics: [] }, warn)).toHaveLength(1);
+  expect(warn.mock.calls.join()).toMatch(expected);
+});
+
+test.each([
+  ['t', 1],
+  ['__consumer_offsets', 0],
+])("%s loses all of Pyralog's settings with %i warnings", (name, count) => {
+  const configs = new Map([...ownTopicKeys].map((key) => [key, '1']));
+  const topics = [
+    { topic: { name, id: topicIdOf(name), configs } as unknown as TopicImage, leaderEpochs: [] },
+  ];
+  const warn = jest.fn();
+  expect(
+    kraftRecords({ image: emptyImage('c'), nextProducerId: 0, nodeId: 1, topics }, warn).at(-1),
+  ).toHaveLength(1);
+  expect(warn).toHaveBeenCalledTimes(count);
 });

@@ -188,6 +188,7 @@ test.each<[RegExp, Files[][]]>([
     ],
   ],
   [/Its folder is missing/, [[kraftNode(t)]]],
+  [/no complete copy of t-0/, [[kraftNode([...t, change({ replicas: [], isr: [] })]), folder()]]],
   [/cannot be named/, [[zooKeeperNode(1), folder('..')]]],
   [
     /do not have one topic id/,
