@@ -92,6 +92,13 @@ describe('saveClone', () => {
     );
   });
 
+  test('rejects an internal topic, and a topic that is created again meanwhile', async () => {
+    source.add('t', { log: '0:a' });
+    await expect(save({ topics: ['t', '__consumer_offsets'] })).rejects.toThrow('is an internal topic');
+    source.onFetch = () => void source.add('t', { log: '0:a' });
+    await expect(save()).rejects.toThrow('t was created again while it was cloned');
+  });
+
   test('does not warn of a compacted topic without a range', async () => {
     source.add('t', { log: '1:a', start: 1 }, { configs: { 'cleanup.policy': 'compact' } });
     expect([(await save()).records, warnings]).toEqual([1, []]);
@@ -141,6 +148,10 @@ describe('readManifest', () => {
   ])('rejects %s replaced by %s', (part, replacement) => {
     expect(read(valid)).toEqual(JSON.parse(valid));
     expect(() => read(valid.replace(part, replacement))).toThrow('has a missing or invalid field');
+  });
+
+  test('says that a folder without a manifest is not a finished clone', () => {
+    expect(() => readManifest(create())).toThrow('is not a finished clone: it has no clone.json');
   });
 
   test.each([

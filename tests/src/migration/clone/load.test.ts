@@ -1,3 +1,4 @@
+import { stampCrc } from '../../../../protocol/batch';
 import { type RunningBroker, startBroker } from '../../../../src/broker/broker';
 import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
 import { deleteRecords } from '../../../../src/client/admin/topics';
@@ -140,6 +141,41 @@ test('invalid settings and too few partitions are errors, which keep an existing
     '2 partitions in the clone, but 1 here',
   );
   expect(topicHere()).toBeDefined();
+});
+
+test.each([
+  [0, 0, 'the batch at offset 0 has impossible offsets'],
+  [2, 0, 'the batch at offset 2 has impossible offsets'],
+  [-1, 1, /its files have \d+ bytes, but \d+ were cloned/],
+])(
+  'a segment with damage in batch %i and %i missing bytes is rejected: %s',
+  async (index, missing, message) => {
+    const batches = logOf('0:a 1:b 2:c');
+    // The record count exceeds the offsets of the batch, but the checksum is valid.
+    if (index >= 0) stampCrc(batches[index]!.fill(9, 60, 61), 0);
+    const bytes = Buffer.concat(batches);
+    const partitions = [{ startOffset: 0, endOffset: 3, sizeBytes: bytes.length + missing }];
+    const folder = create({
+      'clone.json': JSON.stringify({ version: 1, topics: [{ name, configs: {}, partitions }], groups: [] }),
+      [`${name}-0/${segmentName(0)}`]: bytes,
+    });
+    await expect(loadClone(client, folder, false, warn)).rejects.toThrow(message);
+    expect(topicHere()).toBeUndefined();
+  },
+);
+
+test.each(['0..1 0:x', '0..2 0:xy'])(
+  'the log %s gets no group offsets from another clone',
+  async (before) => {
+    await load(before);
+    await commitOffsets(client, name, [{ topic: name, partition: 0, offset: -1 }]);
+    expect(await load('0..2 0:a 1:b')).toEqual({ topics: 0, records: 0, offsets: 0 });
+  },
+);
+
+test('a load leaves no producer state', async () => {
+  await load('0..2 0:a/1 1:COMMIT/1');
+  expect([...broker.services.partitions.get(topicHere()!.id, 0)!.describeProducers()]).toEqual([]);
 });
 
 test('the topic of the registry is compacted', async () => {

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { buildBatch } from '../../../../protocol/batch';
 import { RegistryClient } from '../../../../src/client/registry/registry-client';
 import { Broker } from '../../../../src/embedded';
@@ -57,4 +60,54 @@ test.each<[string, 'key' | 'value', Buffer[], number[], RegExp]>([
   );
   expect(await schemas.seeds()).toMatchObject(ids.map((id) => ({ id, schema: `{"title":"${id}"}` })));
   expect(warnings.join()).toMatch(warning);
+});
+
+describe("with another vendor's registry, in which every id is version 1 of one subject", () => {
+  const paths: string[] = [];
+  let fields: object;
+  const server = createServer(({ url }, response) => {
+    const path = url!.split('?')[0]!;
+    const version = { subject: 's', version: 1 };
+    paths.push(path);
+    response.end(
+      JSON.stringify(path.endsWith('/versions') ? [version] : { ...version, id: 1, schema: '{}', ...fields }),
+    );
+  });
+  beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
+  afterAll(() => server.close().closeAllConnections());
+
+  function seedsOf(record: object, more = {}) {
+    const urls = [new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`)];
+    const client = new RegistryClient({ urls, authorization: null, tls: null, timeoutMs: 30_000 });
+    const schemas = new NamedSchemas(client, () => {});
+    fields = more;
+    paths.length = 0;
+    schemas.scan('t', buildBatch({ records: [{ timestamp: 0, key: null, value: null, ...record }] }));
+    return schemas.seeds();
+  }
+
+  const rules = { metadata: { properties: { a: 'b' } }, ruleSet: { domainRules: [] } };
+  const cycle = { references: [{ name: 'self', subject: 's', version: 1 }] };
+  test.each([
+    [{ metadata: null, ruleSet: null }, {}],
+    [rules, rules],
+    [cycle, cycle],
+  ])('a version with %j is fetched once, and saved with %j', async (more, saved) => {
+    const seeds = await seedsOf({ value: framed(1)[0] }, more);
+    expect(seeds).toEqual([{ id: 1, subject: 's', version: 1, schema: '{}', references: [], ...saved }]);
+    expect(paths).toEqual(['/schemas/ids/1/versions', '/subjects/s/versions/1']);
+  });
+
+  test.each(['key', 'value'])(
+    'a header names the schema of an empty %s, but not of a null one',
+    async (side) => {
+      const headers = [{ key: `__${side}_schema_id`, value: frame(1, null, Buffer.alloc(0)) }];
+      expect(await seedsOf({ headers, [side]: Buffer.alloc(0) })).toHaveLength(1);
+      expect(await seedsOf({ headers })).toEqual([]);
+    },
+  );
+
+  test.each(['key', 'value'])('a %s of eight bytes gets a schema that the registry has', async (side) => {
+    expect(await seedsOf({ [side]: frame(1, null, Buffer.from('abc')) })).toHaveLength(1);
+  });
 });

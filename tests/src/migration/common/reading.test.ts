@@ -219,6 +219,9 @@ test.each<[string, string, BatchShape, number, string]>([
   ['0:ab', '0:ab', { deleteHorizonMs: 5 }, 1, 'compacted'],
   ['0:ab', '1:___', {}, 1, 'compacted'],
   ['0:ab', '0:a_', {}, 1, 'compacted'],
+  ['0:a_c_', '0:_b_d', {}, 1, 'compacted'],
+  ['0:a_cd', '0:_bcx', {}, 1, 'different'],
+  ['0:abcd', '0:___x', {}, 1, 'different'],
   ['0:ab', '0:ab', { leaderEpoch: 4 }, 1, 'equal'],
 ])('%s and %s with %j and timestamp %i are %s, in either order', (one, other, shape, timestamp, expected) => {
   const [left, right] = [logOf(one)[0]!, logOf(other, shape, timestamp)[0]!];
@@ -259,4 +262,23 @@ test.each([
   const next = new Continuation(0);
   for (const batch of logOf(text)) next.add(batch);
   expect([next.hasHoles, next.endOffset]).toEqual([expected, 3]);
+});
+
+test('a gap may span 2^43 offsets, but no more', () => {
+  const next = new Continuation(5);
+  expect(() => next.skipTo(2 ** 43 + 6)).toThrow('after the last one, 5');
+  next.skipTo(2 ** 43 + 5);
+  expect(next.endOffset).toBe(2 ** 43 + 5);
+});
+
+test('skipped settings are sorted, and those of a mirror are neither copied nor reported', () => {
+  const described = ['z', 'mirror.name', 'a'].map((name) => ({ name, value: 'x', configSource: 1 }));
+  expect(sourceSettingsOf(described)).toEqual({ copied: new Map(), skipped: ['a', 'z'] });
+});
+
+test('a reader by default reads beyond the stable offset, and accepts a compacted end after three empty fetches', async () => {
+  source.add('t', { log: '', end: 4, stable: 0 });
+  const reader = new PartitionReader(source.client, { topic: 't', partition: 0 });
+  expect(await source.run(reader.offsetAt(-1))).toBe(4);
+  expect([(await source.run(reader.read(0, 4).next())).done, source.count('Fetch')]).toEqual([true, 3]);
 });

@@ -13,6 +13,7 @@ import {
   type OffsetFetchRequest,
   peekApi,
   requestHeaderVersion,
+  type SaslAuthenticateRequest,
 } from '../../../../protocol';
 import {
   type BatchShape,
@@ -114,7 +115,7 @@ export interface SourceGroup {
 }
 
 const PORT = 9092;
-const VERSIONS = { 1: 13, 2: 7, 3: 12, 9: 7, 10: 3, 16: 5, 32: 4 };
+const VERSIONS = { 1: 13, 2: 7, 3: 12, 9: 7, 10: 3, 16: 5, 17: 1, 32: 4, 36: 1 };
 const endOf = ({ end, log, start = 0 }: SourcePartition): number =>
   end ?? Math.max(start, ...logOf(log).map((batch) => nextOffsetOf(batch, 0)));
 
@@ -136,6 +137,8 @@ export class Source {
   brokers: string[];
   /** Runs before each Fetch response, and may replace fields of it. */
   onFetch: (request: FetchRequest) => object | undefined = () => undefined;
+  /** The time until a response, by API. */
+  delaysMs: Record<string, number> = { Fetch: 100 };
   readonly requests: { name: string; version: number; atMs: number }[] = [];
   readonly streams = new Set<Stream>();
   readonly client: Cluster;
@@ -219,10 +222,11 @@ export class Source {
     const { request, response } = apiByKey(apiKey)!;
     const header = decodeRequestHeader(frame, requestHeaderVersion(request, version));
     const body = decode(request, version, frame, header.bodyOffset) as never;
+    const api = request.name.replace('Request', '');
     this.requests.push({ name: request.name, version, atMs: this.world.scheduler.nowMs });
-    this.#machine.host.monotonic.after(apiKey === 1 ? 100 : 0, () => {
+    this.#machine.host.monotonic.after(this.delaysMs[api] ?? 0, () => {
       if (!this.streams.has(stream)) return;
-      const result = this.#handlers[request.name.replace('Request', '')]!(body) as never;
+      const result = this.#handlers[api]!(body) as never;
       stream.write(encodeResponse(response, version, header.correlationId, result), () => {});
     });
   }
@@ -249,6 +253,13 @@ export class Source {
         minVersion: 0,
         maxVersion,
       })),
+    }),
+    SaslHandshake: () => ({ errorCode: 0, mechanisms: [] }),
+    // Every login fails, with the client's first message as the reason.
+    SaslAuthenticate: ({ authBytes }: SaslAuthenticateRequest) => ({
+      errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
+      errorMessage: `<${String(authBytes).replaceAll('\0', ' ')}>`,
+      authBytes,
     }),
     FindCoordinator: () => ({ nodeId: 1, host: this.host, port: PORT }),
     Metadata: ({ topics }: MetadataRequest) => ({

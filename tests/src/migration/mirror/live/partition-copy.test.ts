@@ -311,3 +311,87 @@ test('retries slow down until a success, and a problem is logged once, after fiv
   }
   expect(run.lines).toEqual(['warn t-0 is not being copied: f', 'info t-0 is being copied again']);
 });
+
+describe('with clocks that only the test moves', () => {
+  function start() {
+    const run = new Copying({ ...COMPACTED, 'delete.retention.ms': '60000' });
+    const clock = { ms: 0, nowMs: () => clock.ms };
+    const host = { brokerTime: clock, monotonic: clock } as never;
+    const copy = new PartitionCopy(run.copy.replica, host, lineLogger(run.lines), null);
+    copy.follow(run.copy.leader!);
+    return { clock, copy, run };
+  }
+
+  test.each([
+    [60_000, 'copying'],
+    [60_001, 'stopped'],
+  ])('a hole after %i ms leaves the copy %s', async (ms, state) => {
+    const { clock, copy } = start();
+    expect(copy.followed.ms).toBe(0);
+    copy.take((await copy.position())!, fetched('0:a', 1));
+    clock.ms = ms;
+    expect(copy.status.ageMs).toBe(ms);
+    copy.take((await copy.position())!, fetched('2:c', 3));
+    expect(copy.status.state).toBe(state);
+  });
+
+  test.each([
+    [4_999, 0],
+    [5_000, 1],
+  ])('a problem that lasts %i ms is logged %i times', (ms, count) => {
+    const { clock, copy, run } = start();
+    copy.retry('lost');
+    clock.ms = ms;
+    copy.retry('lost');
+    expect(run.lines).toHaveLength(count);
+  });
+});
+
+test('a new copy waits for the writes of an earlier one', async () => {
+  const run = new Copying();
+  run.copy.take(await run.position(), fetched('0:a', 1));
+  const next = new PartitionCopy(run.copy.replica, run.machine.host, lineLogger(), null);
+  expect([next.isBusy, await next.seal()]).toEqual([true, null]);
+  await run.settle(run.copy.written);
+  expect(next.isBusy).toBe(false);
+});
+
+test('a new start offset is written once, and a seal waits for it', async () => {
+  const run = new Copying();
+  await run.take('0:ab', 2);
+  const position = await run.position();
+  const writes = [1, 1].map((logStartOffset) => {
+    run.copy.take(position, { ...fetched('', 2), logStartOffset });
+    return run.copy.written;
+  });
+  expect([writes[0] === writes[1], await run.settle(run.copy.seal()), run.log]).toEqual([
+    true,
+    null,
+    '1..2 0:ab',
+  ]);
+});
+
+test('a batch that ends with the copy, but lies before the start of the source, stops the copy', async () => {
+  const run = new Copying();
+  await run.take('0:ab', 2);
+  run.follow();
+  run.copy.takeBounds(await run.position(), 2, 3);
+  await run.take('0:ab 2:c', 3);
+  expect(run.copy.stopReason).toContain('written again');
+});
+
+test('only batches with a producer id need room in the producer table', async () => {
+  const run = new Copying();
+  const admissions = jest.spyOn(run.copy.replica, 'admitProducer');
+  await run.take('0:a 1:b/0 2:COMMIT/0 3:c/7', 4);
+  expect(admissions.mock.calls).toEqual([[0], [7]]);
+});
+
+test('a copy does not continue in a later term of the same leader', () => {
+  const { cluster, copy } = new Copying({}, 2);
+  cluster.network.isolate(1);
+  cluster.until(() => !copy.replica.isLeader);
+  cluster.network.heal();
+  cluster.until(() => copy.replica.isLeader);
+  expect(copy.isCurrent).toBe(false);
+});

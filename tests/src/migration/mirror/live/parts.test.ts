@@ -65,6 +65,8 @@ test.each([
   ['0000 00000002 aa', '0000 00000002 aa'],
   ['00000001aa00 00000002 bb', '00000001aa00 00000002 bb'],
   ['7f000000 aa', '7f000000 aa'],
+  ['01fffffc aa', ''],
+  ['01fffffd aa', '01fffffd aa'],
 ])('a socket passes on the reads %s as %s', (reads, expected) => {
   const socket = new HostSocket();
   const chunks: Buffer[] = [];
@@ -87,3 +89,59 @@ test.each([
   socket.onClose(error && Object.assign(new Error(), error));
   expect(events).toEqual([expected]);
 });
+
+test('timers keep no timer that has run, was cancelled or was closed', () => {
+  const runs: (() => void)[] = [];
+  const cancelled: number[] = [];
+  const timers = new Timers({
+    nowMs: () => 0,
+    after(delayMs, run) {
+      runs.push(run);
+      return { cancel: () => void cancelled.push(delayMs) };
+    },
+  });
+  const [, second] = [1, 2, 3].map((delayMs) => timers.after(delayMs, () => {}));
+  runs[0]!();
+  second!.cancel();
+  timers.close();
+  timers.close();
+  expect(cancelled).toEqual([2, 3]);
+});
+
+test.each<[string, (socket: HostSocket) => void, string[]]>([
+  ['destroy', (socket) => socket.destroy(), ['a,b', 'destroyed']],
+  ['destroySoon', (socket) => socket.destroySoon(), ['a,b', 'destroyed']],
+  ['the end of its stream', (socket) => socket.onClose(null), ['a,b']],
+])('a socket writes the parts of a request together, and nothing after %s', async (_title, end, expected) => {
+  const events: string[] = [];
+  const stream = {
+    write: (parts: Buffer[]) => events.push(parts.join()),
+    destroy: () => events.push('destroyed'),
+  };
+  const network = { connect: (_options, _handler, done) => done(null, stream as never) } as Parameters<
+    typeof HostSocket.open
+  >[0];
+  const socket = await HostSocket.open(network, { host: 'source', port: 1 }, null, 1);
+  socket.write(Buffer.from('a'));
+  socket.write(Buffer.from('b'), () => {});
+  end(socket);
+  socket.write(Buffer.from('c'), () => {});
+  expect(events).toEqual(expected);
+});
+
+test.each([
+  ['5/5 6/9', [1, 1]],
+  ['1/5 4/9 5/9 8/12 9/12', [0, 0, 1, 1, 3]],
+  ['1/5 5/5 5/5 6/7 7/8', [0, 2, 3, 3, 4]],
+  ['5/5 4/4', [1, 2]],
+])(
+  'with the ends %s of copy and source at times 1, 2 and so on, the followed times are %j',
+  (ends, expected) => {
+    const followed = new FollowedTime(0);
+    const times = ends.split(' ').map((pair, at) => {
+      followed.note(at + 1, ...(pair.split('/').map(Number) as [number, number]));
+      return followed.ms;
+    });
+    expect(times).toEqual(expected);
+  },
+);
