@@ -61,7 +61,7 @@ export async function scriptedBroker(scripts: Readonly<Record<number, Script>>):
     for (let at = 0; at < Math.min(6, bytes.length); at++) socket.write(bytes.subarray(at, at + 1));
     socket.write(bytes.subarray(6));
   };
-  const server: Server = createServer((socket) => {
+  const server: Server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
     socket.on('error', () => {});
