@@ -33,6 +33,14 @@ class Cli {
     return stdout;
   }
 
+  /** Runs a command that deletes, which reports the `amount` in one line of standard error. */
+  async deletes(args: readonly string[], amount: string): Promise<string> {
+    const { code, stdout, stderr } = await this.run(args);
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, new RegExp(`^.* ${amount}.*\n$`));
+    return stdout;
+  }
+
   async json<T>(...args: readonly string[]): Promise<T> {
     return JSON.parse(await this.ok([...args, '--json'])) as T;
   }
@@ -66,7 +74,7 @@ async function topics(cli: Cli, { report }: SuiteContext): Promise<void> {
     assert.deepEqual(topic!.configs['cleanup.policy'], 'compact');
     assert.equal(topic!.configs['retention.ms'], undefined);
     assert.match(await cli.refused('topic', 'alter', name, '--set', 'retention.ms=long'), /INVALID_CONFIG/);
-    assert.equal(await cli.ok(['topic', 'delete', name]), `${name} deleted\n`);
+    assert.equal(await cli.deletes(['topic', 'delete', name], '0 records'), `${name} deleted\n`);
     assert.match(await cli.refused('topic', 'describe', name), /UNKNOWN_TOPIC_OR_PARTITION/);
   });
 }
@@ -90,9 +98,12 @@ async function records(cli: Cli, { report }: SuiteContext): Promise<void> {
     ]);
     assert.equal(await cli.ok(['consume', name, '-o', '-2', '-e', '-f', '%o,']), '5,6,');
     assert.equal(await cli.ok(['consume', name, '-o', '@-10m', '-n', '1', '-f', '%o']), '0');
-    assert.match(await cli.ok(['topic', 'trim', name, '--to', '4']), new RegExp(`^${name} +0 +4$`, 'm'));
+    assert.match(
+      await cli.deletes(['topic', 'trim', name, '--to', '4'], '4 offsets'),
+      new RegExp(`^${name} +0 +4$`, 'm'),
+    );
     assert.equal(await cli.ok(['consume', name, '-e', '-n', '1', '-f', '%o']), '4');
-    await cli.ok(['topic', 'delete', name]);
+    await cli.deletes(['topic', 'delete', name], 'in 1 partition');
   });
   await report.case('records: 20,000 lines through pipes, in order', async () => {
     const many = freshTopic('cli-many');
@@ -100,7 +111,7 @@ async function records(cli: Cli, { report }: SuiteContext): Promise<void> {
     const text = Array.from({ length: 20_000 }, (_, at) => `line ${at} ${'x'.repeat(at % 200)}\n`).join('');
     await cli.ok(['produce', many, '-z', 'lz4'], text);
     assert.ok((await cli.ok(['consume', many, '-e'])) === text, 'what came back is what was sent');
-    await cli.ok(['topic', 'delete', many]);
+    await cli.deletes(['topic', 'delete', many], '20000 records');
   });
 }
 
@@ -126,8 +137,8 @@ async function groups(cli: Cli, { report }: SuiteContext): Promise<void> {
       described!.places.reduce((sum, { lag }) => sum + lag, 0),
       3,
     );
-    assert.equal(await cli.ok(['group', 'delete', name]), `${name} deleted\n`);
+    assert.equal(await cli.deletes(['group', 'delete', name], '2 offsets'), `${name} deleted\n`);
     assert.match(await cli.refused('group', 'describe', name), /GROUP_ID_NOT_FOUND/);
-    await cli.ok(['topic', 'delete', name]);
+    await cli.deletes(['topic', 'delete', name], 'in 2 partitions');
   });
 }
