@@ -73,7 +73,7 @@ describe.each([false, true])('when the thread fails; it seeks a record name: %s'
     [new PayloadError('reason'), 'INVALID_RECORD', /(value|id 1): reason$/],
     [new RegistryError(50002, 'reason'), 'NOT_ENOUGH_REPLICAS', /unavailable: reason$/],
     [new TypeError('reason'), 'UNKNOWN_SERVER_ERROR', /of t failed: reason$/],
-  ] as const)('%s becomes %s', async (error, name, message) => {
+  ] as const)('%p becomes %s', async (error, name, message) => {
     const { rejection } = await check(
       'payload',
       [withId(1)],
