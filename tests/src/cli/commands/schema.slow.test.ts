@@ -230,6 +230,10 @@ test('a response of the registry is not taken for a schema, and a missing subjec
   expect(await run('schema check misspelled @int.avsc --require-subject')).toMatch(
     /has no versions.*\nexit 1\n$/,
   );
+  expect(await run('produce unframed -r URL', '1\n')).toMatch(
+    /^! pyralog: The registry has no subject unframed-value.*\nexit 1\n$/,
+  );
+  await run('schema add unframed-key @int.avsc');
   expect(await run('produce unframed -r URL', '1\n')).toContain('Subject unframed-value does not exist');
 });
 
