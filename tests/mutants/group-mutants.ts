@@ -1,7 +1,7 @@
 import type { Mutant } from './mutant';
 
 /** One coordinator, with consumers of both protocols. */
-const simulation = 'tests/src/coordinator/group/consumer/chaos.test.ts';
+const simulation = 'tests/src/coordinator/group/consumer/chaos.slow.test.ts';
 /** Whole clusters: answers are lost, and coordinators move. */
 const brokers = 'tests/sim/brokers-sim.ts';
 const transcripts = 'tests/src/coordinator/group/consumer/transcripts.test.ts';

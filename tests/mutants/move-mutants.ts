@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant';
 
-const cluster = 'tests/src/broker/moves/reassignment-reporter.test.ts';
+const cluster = 'tests/src/broker/moves/reassignment-reporter.slow.test.ts';
 const controller = 'tests/src/metadata/controller/reassignments.test.ts';
 const node = 'tests/raft/node.test.ts';
 

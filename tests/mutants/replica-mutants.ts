@@ -2,7 +2,7 @@ import type { Mutant } from './mutant';
 
 const acks = 'tests/src/partition/log/acks-property.test.ts';
 const append = 'tests/src/partition/replica/append.test.ts';
-const cleaner = 'tests/src/partition/upkeep/cleaner-faults.test.ts';
+const cleaner = 'tests/src/partition/upkeep/cleaner-faults.slow.test.ts';
 const cleanerTurns = 'tests/src/partition/upkeep/cleaner-turns.test.ts';
 const cleaning = 'tests/src/partition/upkeep/cleaning.test.ts';
 const clients = 'tests/src/partition/replicated/clients.test.ts';

@@ -40,7 +40,7 @@ export const SECURITY_MUTANTS: readonly Mutant[] = [
     file: 'src/security/listeners/sasl-session.ts',
     find: 'new: apiKey === HANDSHAKE_KEY || apiKey === API_VERSIONS_KEY,',
     replace: 'new: true,',
-    simulation: 'tests/fuzz/unauthenticated.test.ts',
+    simulation: 'tests/fuzz/unauthenticated.slow.test.ts',
   },
   {
     name: 'a certificate of a stranger passes where none is required',

@@ -1,7 +1,7 @@
 import type { Mutant } from './mutant';
 
 /** One coordinator, with the threads of an application. */
-const simulation = 'tests/src/coordinator/group/streams/chaos.test.ts';
+const simulation = 'tests/src/coordinator/group/streams/chaos.slow.test.ts';
 const transcripts = 'tests/src/coordinator/group/streams/transcripts.test.ts';
 const assignor = 'tests/src/coordinator/group/streams/sticky.test.ts';
 
