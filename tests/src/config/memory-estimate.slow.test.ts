@@ -85,11 +85,12 @@ beforeAll(() => {
   for (let count = 0; count < 10; count++) collect();
 });
 
+// Each table takes several megabytes, because a measurement of the heap varies by a few hundred kilobytes.
 test.each<[string, number, number, (count: number) => Table]>([
-  ['a producer', 140, 20_000, producers],
-  ['a transactional id', 170, 10_000, transactionalIds],
-  ['an empty group with one offset', 580, 5_000, groups],
-  ['an empty group with ten offsets', 950, 2_500, (count) => groups(count, 10)],
+  ['a producer', 140, 80_000, producers],
+  ['a transactional id', 170, 40_000, transactionalIds],
+  ['an empty group with one offset', 580, 20_000, groups],
+  ['an empty group with ten offsets', 950, 10_000, (count) => groups(count, 10)],
 ])('%s counts what it takes, which is less than %i bytes', (_entry, bytesMax, count, fill) => {
   // The heap is measured around the release of the table, so that compiled code and caches do not count.
   const held = new Map<string, Table>();
