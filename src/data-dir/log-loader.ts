@@ -22,6 +22,7 @@ import {
   type LogStore,
 } from '../../storage';
 import { encodeSavedState } from '../partition/log/saved-state';
+import { highestIssuedId } from '../partition/producers/issued-ids';
 import { infoOf } from '../partition/producers/producer-entry';
 import { encodeProducerExpiry } from '../partition/producers/producer-snapshot';
 import { ProducerState } from '../partition/producers/producer-state';
@@ -44,7 +45,7 @@ export interface LoadedLog {
 
 export class LogLoader {
   readonly producers = new ProducerState();
-  /** The highest producer id seen; -1 if none. */
+  /** The highest producer id that a broker can have issued; -1 if none. */
   producerIdMax = -1;
   /** Offsets between batches that no batch has. */
   gapCount = 0;
@@ -92,7 +93,7 @@ export class LogLoader {
       this.#push(EntryKind.batch, term, baseOffset, nextOffset, bytes);
       const info = infoOf(batches, at);
       if (info === null) continue;
-      this.producerIdMax = Math.max(this.producerIdMax, info.producerId);
+      this.producerIdMax = highestIssuedId(this.producerIdMax, info.producerId);
       this.producers.append(this.#index, info);
       this.producers.applyTo(this.#index);
     }

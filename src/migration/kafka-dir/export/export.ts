@@ -19,6 +19,7 @@ import { uuidToBase64 } from '../../../metadata/topic-id';
 import { isInternalTopicName, METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../../../metadata/topic-names';
 import { originOf } from '../../../metadata/transitions';
 import type { MetadataImage, TopicImage } from '../../../metadata/types';
+import { highestIssuedId } from '../../../partition/producers/issued-ids';
 import { infoOf } from '../../../partition/producers/producer-entry';
 import { ProducerState } from '../../../partition/producers/producer-state';
 import type { MachineRecord } from '../../../replicated/machine';
@@ -36,7 +37,7 @@ import { securityCounts } from '../summary';
 import { TransactionOutcomes } from '../transactions';
 import { withoutRecordsBelow } from './deleted-records';
 import { kraftRecords, securityRecords } from './kraft-records';
-import { StoredCluster, type StoredReplica } from './stored-cluster';
+import { type ExportedReplica, StoredCluster } from './stored-cluster';
 
 export interface ExportOptions {
   /** The data directories of the nodes. */
@@ -58,7 +59,7 @@ interface Task {
   readonly topic: TopicImage;
   readonly index: number;
   readonly name: string;
-  readonly replica: StoredReplica;
+  readonly replica: ExportedReplica;
 }
 
 /** Marks a directory whose contents the next export may delete. */
@@ -168,11 +169,9 @@ function tasksOf(image: MetadataImage, cluster: StoredCluster, { warn }: Reporte
       continue;
     }
     for (const partition of topic.partitions) {
-      const { index, replicas: nodeIds } = partition;
+      const { index } = partition;
       const name = partitionName(topic.name, index);
-      const replicas = cluster
-        .replicasOf(topic.id, index)
-        .filter(({ opened }) => nodeIds.includes(opened.inspection.identity!.nodeId));
+      const replicas = cluster.assignedReplicas(topic.id, partition);
       if (replicas.length === 0) missing.push(name);
       else tasks.push({ topic, index, name, replica: replicas[0]! });
       if (replicas.length * 2 <= originOf(partition).length) doubtful.push(name);
@@ -180,7 +179,7 @@ function tasksOf(image: MetadataImage, cluster: StoredCluster, { warn }: Reporte
   }
   if (missing.length > 0)
     throw new KafkaDirectoryError(
-      `there is no replica of ${someOf(missing)}. Name the directories of all nodes. After an import, start the brokers once to create the empty partitions`,
+      `there is no replica of ${someOf(missing)}. Name the directories of all nodes`,
     );
   if (doubtful.length > 0)
     warn(`The directories have no majority of ${someOf(doubtful)}, so the latest records may be missing`);
@@ -215,9 +214,6 @@ async function inNewDirectory(directory: string, mode: number, work: () => Promi
     lock.release();
   }
 }
-
-/** A client can put any id into a batch. No broker issues ids this high, and Kafka's next one must not overflow. */
-const ISSUED_PRODUCER_ID_MAX = 2 ** 52;
 
 class ExportCopy {
   readonly totalSizeBytes: number;
@@ -297,9 +293,7 @@ class ExportCopy {
         if (startsSegment) segmentCount++;
         for (const at of batchPositions(batches)) {
           if (segmentCount === 1) timestamp = Math.max(timestamp, maxTimestampOf(batches, at));
-          const producerId = producerIdOf(batches, at);
-          if (producerId < ISSUED_PRODUCER_ID_MAX)
-            this.producerIdMax = Math.max(this.producerIdMax, producerId);
+          this.producerIdMax = highestIssuedId(this.producerIdMax, producerIdOf(batches, at));
           const info = infoOf(batches, at);
           if (info?.isTransactional !== true) continue;
           producers.append(++count, info);

@@ -5,12 +5,28 @@ import { type InspectedLog, type OpenedDirectory, walked } from '../../../data-d
 import { MetadataMachine } from '../../../metadata/log/machine';
 import { markedName } from '../../../metadata/strays';
 import { METADATA_TOPIC_ID } from '../../../metadata/topic-names';
+import type { PartitionImage } from '../../../metadata/types';
 import { decodeLogStart } from '../../../partition/log/recovery';
 import { replayBatch } from '../../../replicated/records';
 import { concerning, KafkaDirectoryError } from '../errors';
 import type { BatchChunk } from '../segments';
 
-export class StoredReplica {
+export interface ExportedReplica {
+  readonly log: Pick<InspectedLog, 'endOffset' | 'lastTerm' | 'sizeBytes' | 'startOffset'> & {
+    readonly hardState: { readonly term: number };
+  };
+  readonly startOffset: number;
+  chunks(): AsyncIterable<BatchChunk>;
+}
+
+/** A replica whose log the broker would create at its next start. */
+const emptyReplica = (term: number): ExportedReplica => ({
+  log: { startOffset: 0, endOffset: 0, lastTerm: 0, sizeBytes: 0, hardState: { term } },
+  startOffset: 0,
+  async *chunks() {},
+});
+
+export class StoredReplica implements ExportedReplica {
   readonly log: InspectedLog;
   /** Final when all chunks are read: the broker may have stopped before it applied a deletion of records. */
   startOffset: number;
@@ -47,6 +63,7 @@ export class StoredReplica {
 export class StoredCluster {
   /** By topic id and partition, the most recent first. */
   readonly #replicas = new Map<string, StoredReplica[]>();
+  readonly #incarnations = new Set<string>();
 
   /** @throws KafkaDirectoryError */
   constructor(directories: readonly OpenedDirectory[]) {
@@ -54,6 +71,7 @@ export class StoredCluster {
       const { identity, isWhole, logs } = opened.inspection;
       if (identity === null || !isWhole)
         throw new KafkaDirectoryError(`${opened.directory} is damaged: see pyralog log verify`);
+      this.#incarnations.add(identity.incarnation);
       for (const log of logs) {
         if (markedName(log.hardState) !== null) continue;
         const key = `${log.key.topicId} ${log.key.partition}`;
@@ -67,6 +85,20 @@ export class StoredCluster {
 
   replicasOf(topicId: string, partition: number): readonly StoredReplica[] {
     return this.#replicas.get(`${topicId} ${partition}`) ?? [];
+  }
+
+  /** The replicas on the nodes that the partition is assigned to, the most recent first. */
+  assignedReplicas(topicId: string, partition: PartitionImage): readonly ExportedReplica[] {
+    const { epochFloor, index, replicas, voters } = partition;
+    const stored = this.replicasOf(topicId, index);
+    // A directory that was replaced has another incarnation, so a lost log does not pass for an empty one.
+    const isUncreated =
+      stored.length === 0 &&
+      voters.length > 0 &&
+      voters.every(({ incarnation }) => this.#incarnations.has(incarnation));
+    return isUncreated
+      ? voters.map(() => emptyReplica(epochFloor))
+      : stored.filter(({ opened }) => replicas.includes(opened.inspection.identity!.nodeId));
   }
 
   metadata(): Promise<Pick<MetadataMachine, 'image' | 'nextProducerId'>> {

@@ -9,6 +9,7 @@ import { LogLoader } from '../../../data-dir/log-loader';
 import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../../metadata/internal-topics';
 import { encodeMetadataRecord, type MetadataRecord } from '../../../metadata/records';
 import { METADATA_TOPIC_ID } from '../../../metadata/topic-names';
+import { ISSUED_PRODUCER_IDS_END } from '../../../partition/producers/issued-ids';
 import type { MachineRecord } from '../../../replicated/machine';
 import { counted } from '../../../text/counted';
 import { concerning, KafkaDirectoryError, someOf } from '../errors';
@@ -230,8 +231,10 @@ export class ImportCopy {
       plan.nextProducerId,
       usedMax + 1 + (plan.usesZooKeeper ? PRODUCER_ID_MARGIN : 0),
     );
-    if (nextProducerId > 2 ** 52)
-      throw new KafkaDirectoryError(`producer id ${nextProducerId - 1} is above the limit of ${2 ** 52}`);
+    if (nextProducerId > ISSUED_PRODUCER_IDS_END)
+      throw new KafkaDirectoryError(
+        `producer id ${nextProducerId - 1} is above the limit of ${ISSUED_PRODUCER_IDS_END}`,
+      );
     const units: (readonly MetadataRecord[])[] = [
       [{ kind: 'producer-ids', brokerId: -1, brokerEpoch: -1, nextProducerId }],
       ...plan.records.map((record) => [record]),

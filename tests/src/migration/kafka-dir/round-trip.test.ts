@@ -215,9 +215,34 @@ test('an export needs a replica of every partition, and warns without a majority
   );
 });
 
-test('an export straight after an import says how to get the empty partitions', async () => {
-  const directory = await imported({ ...node(), ...partition('t', 0, { 0: [] }) });
-  await expect(exported(directory)).rejects.toThrow('start the brokers once');
+test('an export straight after an import has the empty partitions, if all their nodes are named', async () => {
+  const names = ['t', '__consumer_offsets', '__transaction_state'];
+  const directories = [1, 2].map((nodeId) =>
+    create(
+      kraftNode(
+        names.flatMap((name) => topicRecords(name, {}, [1, 2])),
+        nodeId,
+      ),
+      ...names.map((name) => partition(name, 0, { 0: [] })),
+    ),
+  );
+  await importKafka({ directories }, reporter);
+  const { directory, metadata } = await exported(...directories);
+  expect(metadata.topics.get(topicIdOf('t'))!.partitions.get(0)!.leaderEpoch).toBeGreaterThan(8);
+  const { summary } = await importKafka({ directories: [directory] }, reporter);
+  expect([summary, warnings]).toEqual(['Imported 1 topic with 1 partition (0 B).', []]);
+  await expect(exported(directories[0]!)).rejects.toThrow('there is no replica of');
+});
+
+test('producer ids that a client has chosen itself pass through imports and exports', async () => {
+  const batches = [2 ** 52, 2 ** 52 + 8081, 2 ** 53 - 1].map((producerId, offset) =>
+    batch([offset], { producerId, producerEpoch: 0, baseSequence: 0 }),
+  );
+  const { directory } = await exported(await imported({ ...node(), ...partition('t', 0, { 0: batches }) }));
+  await importKafka({ directories: [directory] }, reporter);
+  const { metadata, partitions } = await exported(directory);
+  expect(partitions[0]!.segments[0]!.sizeBytes).toBe(Buffer.concat(batches).length);
+  expect(metadata.nextProducerId).toBeLessThan(2 ** 52);
 });
 
 test('an export goes only into an empty directory outside of the data', async () => {
@@ -250,8 +275,8 @@ test('an import goes only into an empty directory outside of the data, and names
 test.each<[RegExp, Files]>([
   [/impossible leader epoch 1073741824$/, { 't-0/leader-epoch-checkpoint': checkpoint(`${2 ** 30} 0`) }],
   [
-    /producer id 4503599627370496 is above/,
-    partition('t', 0, { 0: [batch([0], { producerId: 2 ** 52, producerEpoch: 0, baseSequence: 0 })] }),
+    /producer id \d+ is above/,
+    kraftNode([encodeMetadataRecord('ProducerIdsRecord', { brokerId: 1, nextProducerId: 2 ** 52 + 1 })]),
   ],
   [/already has Pyralog's data/, { identity: '' }],
 ])('an import fails with %s', async (message, files) => {
