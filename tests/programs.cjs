@@ -107,6 +107,11 @@ const COMMANDS = {
     },
     shares: { file: 'tests/sim/shares-sim.ts', options: SEEDS, about: 'the same with share groups' },
     pressure: { file: 'tests/sim/pressure-sim.ts', options: SEEDS, about: 'the same while memory is short' },
+    liveness: {
+      file: 'tests/sim/liveness-sim.ts',
+      options: SEEDS,
+      about: 'progress while a minority has lasting faults',
+    },
     operator: {
       file: 'tests/sim/operator-sim.ts',
       options: SEEDS,

@@ -9,6 +9,8 @@ import type { Lifetime, Scheduler } from './scheduler';
 export interface NetworkFaults {
   /** Mean travel time of a piece of a stream. Milliseconds. */
   latencyMs: number;
+  /** A fixed time that is added to each travel time. Milliseconds. */
+  delayMs: number;
   /** Probability that a write arrives in several reads. */
   fragmentRate: number;
   /** Probability per write that the connection is reset instead. */
@@ -29,7 +31,9 @@ interface Binding {
 }
 
 export class SimulatedNetwork {
-  readonly faults: NetworkFaults = { latencyMs: 0.1, fragmentRate: 0.2, resetRate: 0 };
+  readonly faults: NetworkFaults = { latencyMs: 0.1, delayMs: 0, fragmentRate: 0.2, resetRate: 0 };
+  /** How long the machine with this address needs to look up a host, also before each connection. Milliseconds. */
+  readonly lookupMs = new Map<string, number>();
   readonly #bindings = new Map<string, Binding>();
   /** Pieces of streams that arrived. */
   deliveries = 0;
@@ -49,7 +53,9 @@ export class SimulatedNetwork {
     return {
       // No name under .invalid exists (RFC 2606).
       lookup: (name, done) =>
-        this.scheduler.after(0, lifetime, () => done(name.endsWith('.invalid') ? [] : [name])),
+        this.scheduler.after(this.lookupMs.get(address) ?? 0, lifetime, () =>
+          done(name.endsWith('.invalid') ? [] : [name]),
+        ),
       listen: ({ host, port }, accept, done) => {
         const boundPort = port === 0 ? ++this.#portLast : port;
         const name = `${address}:${boundPort}`;
@@ -130,9 +136,15 @@ export class SimulatedNetwork {
     const name = `${at.address}:${at.port}`;
     const fail = (code: string): void =>
       done(Object.assign(new Error(`connect ${name}: ${code}`), { code }), null);
-    this.scheduler.after(this.latencyMs(), lifetime, () => {
+    const timeoutMs = at.timeoutMs ?? CONNECT_TIMEOUT_MS;
+    const setupMs = (this.lookupMs.get(from) ?? 0) + this.faults.delayMs;
+    if (setupMs > timeoutMs) {
+      this.scheduler.after(timeoutMs, lifetime, () => fail('ETIMEDOUT'));
+      return;
+    }
+    this.scheduler.after(setupMs + this.latencyMs(), lifetime, () => {
       if (this.isCut(from, at.address) || this.isCut(at.address, from)) {
-        this.scheduler.after(at.timeoutMs ?? CONNECT_TIMEOUT_MS, lifetime, () => fail('ETIMEDOUT'));
+        this.scheduler.after(timeoutMs - setupMs, lifetime, () => fail('ETIMEDOUT'));
         return;
       }
       const binding = this.#bindings.get(name);
@@ -173,7 +185,7 @@ export class SimulatedNetwork {
   }
 
   latencyMs(): number {
-    return this.random.exponential(this.faults.latencyMs);
+    return this.faults.delayMs + this.random.exponential(this.faults.latencyMs);
   }
 }
 

@@ -89,11 +89,10 @@ export interface Plan {
 const PORT = 9092;
 const PEER_PORT = 9093;
 /** Larger clusters have nodes without a vote on metadata. */
-const VOTERS_MAX = 3;
+export const VOTERS_MAX = 3;
 const ONLY_AMONG_SEVERAL: ReadonlySet<FaultKind> = new Set<FaultKind>(['deafness', 'isolation', 'wipe']);
 
-export function drawPlan(seed: number, random: SeededRandom): Plan {
-  const nodeCount = random.pick([1, 3, 3, 5]);
+export function drawPlan(seed: number, random: SeededRandom, nodeCount = random.pick([1, 3, 3, 5])): Plan {
   const replicas = Math.min(3, nodeCount);
   const nodes = Array.from({ length: nodeCount }, (_, at) => ({
     nodeId: at + 1,

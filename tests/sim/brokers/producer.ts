@@ -20,7 +20,7 @@ import type { PartitionLedger } from './ledger';
 const IN_FLIGHT_MAX = 5;
 const PRODUCE_TIMEOUT_MS = 1_500;
 /** From this version on topics have ids: a topic created again under its old name is another one. */
-const TOPIC_ID_VERSION = 13;
+export const TOPIC_ID_VERSION = 13;
 
 export interface Target {
   readonly topicName: string;
@@ -40,6 +40,7 @@ export interface Sending {
   readonly versionMin: number;
   readonly versionMax?: number;
   readonly transactionalId?: string | null;
+  readonly timeoutMs?: number;
 }
 
 interface Batch {
@@ -79,10 +80,11 @@ export abstract class Producer extends SimulatedClient {
     });
   }
 
-  protected batch(target: Target, producer: ProducerIdentity, ageMs = 0): Batch {
+  protected batch(target: Target, producer: ProducerIdentity, ageMs = 0, sizeBytes?: number): Batch {
     const { random } = this;
     const count = random.pick([1, 1, 2, 5]);
-    const fillSizeBytes = random.chance(0.01) ? 120_000 : random.chance(0.2) ? 4_000 : random.below(40);
+    const fillSizeBytes =
+      sizeBytes ?? (random.chance(0.01) ? 120_000 : random.chance(0.2) ? 4_000 : random.below(40));
     const { plan, world } = this.scene;
     // Early expiry can tell producers apart only by their timestamps.
     const timestamp = 1_767_225_600_000 + (plan.fullNodeIds ? Math.floor(world.scheduler.nowMs) - ageMs : 0);
@@ -113,13 +115,15 @@ export abstract class Producer extends SimulatedClient {
     target: Target,
     bytes: Buffer,
     acks: number,
-    { transactionalId = null, ...versions }: Sending = { versionMin: TOPIC_ID_VERSION },
+    { transactionalId = null, timeoutMs = PRODUCE_TIMEOUT_MS, ...versions }: Sending = {
+      versionMin: TOPIC_ID_VERSION,
+    },
   ): Promise<Outcome> {
     const { topicName: name, topicId, index } = target;
     const body = {
       transactionalId,
       acks,
-      timeoutMs: PRODUCE_TIMEOUT_MS,
+      timeoutMs,
       topicData: [{ name, topicId, partitionData: [{ index, records: bytes }] }],
     };
     try {
@@ -128,7 +132,7 @@ export abstract class Producer extends SimulatedClient {
         connection.tell(ProduceRequest, this.versionOf(ProduceRequest, TOPIC_ID_VERSION), body);
         return LOST;
       }
-      const requesting = { ...versions, waitMs: PRODUCE_TIMEOUT_MS };
+      const requesting = { ...versions, waitMs: timeoutMs };
       const { responses } = await this.sendOn(connection, exchange, body, requesting);
       return responses[0]!.partitionResponses[0]!;
     } catch (error) {

@@ -22,6 +22,7 @@ import type { Share } from './positions';
 import { ShortLivedProducer } from './pressure';
 import { IdempotentProducer, PlainProducer } from './producer';
 import { Reader } from './reader';
+import { compareReplicas } from './replicas';
 import { Scene } from './scene';
 import { ShareGroup } from './share-group';
 import { ShareMember } from './share-member';
@@ -35,6 +36,8 @@ export interface RunOptions {
   readonly isTracing?: boolean;
   /** Replaces parts of the drawn plan, to make a failing run smaller. */
   readonly plan?: Partial<Plan>;
+  /** Runs when the clients of the storm have finished, before the final checks. */
+  readonly afterStorm?: (scene: Scene, nodes: readonly SimulatedNode[]) => Promise<void>;
 }
 
 export interface RunCounts extends FaultCounts {
@@ -85,10 +88,12 @@ class Run {
   readonly storm: Storm;
   readonly inside = new InsideCheck();
   readonly #shareGroups: readonly ShareGroup[];
+  readonly #afterStorm: RunOptions['afterStorm'];
   #failure: unknown = null;
   #isDone = false;
 
-  constructor({ seed, isTracing = false, plan: changes }: RunOptions) {
+  constructor({ seed, isTracing = false, plan: changes, afterStorm }: RunOptions) {
+    this.#afterStorm = afterStorm;
     const world = createWorld(seed);
     world.scheduler.tracesBytes = true;
     // A plan with nodes of its own is complete: moves drawn for other nodes would not fit it.
@@ -128,6 +133,7 @@ class Run {
     process.off('unhandledRejection', note);
     const failure = this.#failure;
     if (failure === null) return null;
+    for (const line of describeReplicas(this.nodes)) this.scene.note(() => line);
     if (failure instanceof Violation || !(failure instanceof Error)) return String(failure);
     return failure.stack ?? failure.message;
   }
@@ -155,6 +161,7 @@ class Run {
     storm.calm();
     const began = Promise.all([faults, ...players]);
     await this.#within(began, () => `what ${[...busy].join(', ')} began ends`);
+    await this.#afterStorm?.(scene, nodes);
     if (plan.movedFactors !== undefined)
       await this.#within(this.#agreed(), () => `all moves end: ${disagreement(nodes)}`);
     const auditor = new Reader(scene, 'auditor');
@@ -171,6 +178,10 @@ class Run {
     await this.#within(this.#agreed(), () => `all brokers have the same metadata: ${disagreement(nodes)}`);
     const difference = plan.fullNodeIds === undefined ? null : producerDisagreement(nodes);
     check(difference === null, () => `agreement: ${difference}`);
+    await compareReplicas(
+      nodes.map(({ broker }) => broker!),
+      (durationMs) => scene.pause(durationMs),
+    );
     scene.ledger.close();
     scene.transactions.close();
     scene.phase = 'over';
@@ -237,7 +248,6 @@ class Run {
   async #within(promise: Promise<unknown>, what: () => string): Promise<void> {
     let isOver = false;
     const late = this.scene.pause(CALM_MS_MAX).then(() => {
-      if (!isOver) for (const line of describeReplicas(this.nodes)) this.scene.note(() => line);
       check(isOver, () => `progress: not within ${CALM_MS_MAX} ms of calm: ${what()}`);
     });
     await Promise.race([promise, late]);

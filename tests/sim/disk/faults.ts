@@ -45,6 +45,10 @@ export interface DiskFaults {
   slowRate: number;
   /** Nothing completes before this moment. */
   stuckUntilMs: number;
+  /** Nothing completes while this is set. */
+  isStalled: boolean;
+  /** A fixed time that is added to each sync and direct write. Milliseconds. */
+  syncMs: number;
   /** Mean latency of a read; the other operations scale with it. Milliseconds. */
   latencyMs: number;
   /** Space of the whole disk in bytes; writes beyond it fail with ENOSPC. May change at any time. */
@@ -64,6 +68,8 @@ export function noDiskFaults(): DiskFaults {
     syncErrorRate: 0,
     slowRate: 0,
     stuckUntilMs: 0,
+    isStalled: false,
+    syncMs: 0,
     latencyMs: 0.1,
     spaceSizeBytes: Number.POSITIVE_INFINITY,
     failNext: [],

@@ -42,6 +42,8 @@ export interface OperationParts {
   readonly statistics: DiskStatistics;
 }
 
+const STALL_POLL_MS = 200;
+
 export class DiskOperations {
   readonly #scheduler: Scheduler;
   readonly #random: SeededRandom;
@@ -71,7 +73,11 @@ export class DiskOperations {
       },
     };
     this.#inFlight.add(pending);
-    this.#scheduler.after(this.#latencyMs(operation), this.#lifetime, () => {
+    const complete = (): void => {
+      if (this.#faults.isStalled) {
+        this.#scheduler.after(STALL_POLL_MS, this.#lifetime, complete);
+        return;
+      }
       this.#statistics.completions++;
       this.#inFlight.delete(pending);
       const failure = this.#drawFailure(operation, path);
@@ -81,7 +87,10 @@ export class DiskOperations {
         this.#scheduler.traceText(result);
         done(new DiskError(result, operation, path, 'simulated'), undefined as T);
       } else done(null, result);
-    });
+    };
+    const isSync = pending.isDirectWrite || operation === 'sync' || operation === 'syncDirectory';
+    const latencyMs = this.#latencyMs(operation) + (isSync ? this.#faults.syncMs : 0);
+    this.#scheduler.after(latencyMs, this.#lifetime, complete);
   }
 
   /** No operation is in flight. */

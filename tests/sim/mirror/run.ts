@@ -28,6 +28,7 @@ import { Ledger } from '../brokers/ledger';
 import { SimulatedNode } from '../brokers/node';
 import { drawPlan, type Plan } from '../brokers/plan';
 import { IdempotentProducer, PlainProducer } from '../brokers/producer';
+import { compareReplicas } from '../brokers/replicas';
 import { Scene } from '../brokers/scene';
 import { Storm } from '../brokers/storm';
 import { TransactionalWriter } from '../brokers/transactional';
@@ -134,6 +135,11 @@ class Run {
       await this.#writeAsNewProducer(partition);
     }
     if (!isForced) await this.#until('the groups are compared', () => this.#compareGroups());
+    for (const { nodes, scene } of sides)
+      await compareReplicas(
+        nodes.map(({ broker }) => broker!),
+        (durationMs) => scene.pause(durationMs),
+      );
     for (const { scene } of sides) scene.phase = 'over';
   }
 

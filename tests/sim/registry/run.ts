@@ -9,6 +9,7 @@ import { RegistryError } from '../../../src/services/registry/state/errors';
 import { Ledger } from '../brokers/ledger';
 import { SimulatedNode } from '../brokers/node';
 import { drawPlan, FAULTS, type FaultKind, type Plan } from '../brokers/plan';
+import { compareReplicas } from '../brokers/replicas';
 import { Scene } from '../brokers/scene';
 import { Storm } from '../brokers/storm';
 import { createWorld } from '../host';
@@ -116,6 +117,10 @@ class Run {
     await this.#surely('after-restart');
     for (const node of nodes)
       await this.#until(`node ${node.plan.nodeId} reads again`, () => this.#read(node));
+    await compareReplicas(
+      nodes.map(({ broker }) => broker!),
+      (durationMs) => scene.pause(durationMs),
+    );
     scene.phase = 'over';
   }
 

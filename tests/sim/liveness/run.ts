@@ -1,0 +1,228 @@
+/** One seed of the liveness simulation: a short storm, then faults that last while the majority must keep working. */
+import { defaultRaftConfig } from '../../../src/partition/context';
+import { Administrator } from '../brokers/administrator';
+import type { SimulatedNode } from '../brokers/node';
+import { drawPlan, FAULTS, type Plan } from '../brokers/plan';
+import type { Target } from '../brokers/producer';
+import { Reader } from '../brokers/reader';
+import { runBrokers } from '../brokers/run';
+import type { Scene } from '../brokers/scene';
+import { SeededRandom } from '../random';
+import type { SeedReport } from '../seed-program';
+import { check } from '../violation';
+import { type LastingFault, LastingFaults } from './faults';
+import { PROGRESS_MS_MAX, Probe } from './probe';
+
+const STORM_MS = 200;
+const PREFERRED_LEADER_CHECK_MS = 3_000;
+const ROUND_MS = 2_500;
+const RECOVERY_MS_MAX = 30_000;
+const POLL_MS = 50;
+/** A batch of this size goes straight into its segment, so a full disk is noticed at once. */
+const LARGE_SIZE_BYTES = 150_000;
+/** Each node is the preferred leader of one partition of these topics. */
+const BUSY = 'busy';
+/** Written only in the last round, so that a faulty replica does not fall behind and looks fit to lead. */
+const QUIET = 'quiet';
+
+function drawLivenessPlan(seed: number): Plan {
+  const random = new SeededRandom(seed);
+  const plan = drawPlan(seed, random, random.pick([3, 3, 5]));
+  const faultEveryMs = { ...plan.faultEveryMs };
+  for (const kind of FAULTS) faultEveryMs[kind] *= STORM_MS / plan.stormMs;
+  return {
+    ...plan,
+    topics: plan.topics.slice(0, 1),
+    stormMs: STORM_MS,
+    restMs: 30,
+    faultEveryMs,
+    fleetingNames: [],
+    hastyNames: [],
+    transactionalProducers: [],
+    groups: [],
+    consumerGroups: [],
+    applications: [],
+    copiers: [],
+    brokerSettings: {
+      ...plan.brokerSettings,
+      'leader.imbalance.check.interval.seconds': `${PREFERRED_LEADER_CHECK_MS / 1000}`,
+    },
+  };
+}
+
+const isReady = ({ broker }: SimulatedNode): boolean => broker?.notReadyReason() === null;
+
+class LastingPhase {
+  readonly faults: LastingFaults;
+  readonly #scene: Scene;
+  readonly #nodes: readonly SimulatedNode[];
+  /** The topics that are written in each round. */
+  readonly #topics: string[];
+  #probeCount = 0;
+
+  constructor(scene: Scene, nodes: readonly SimulatedNode[]) {
+    this.#scene = scene;
+    this.#nodes = nodes;
+    this.#topics = [BUSY, ...scene.plan.topics.map(({ name }) => name)];
+    this.faults = new LastingFaults(scene, nodes);
+  }
+
+  /** Waits for the repairs after the storm, because a replica on a wiped disk is not part of a majority. */
+  async prepare(): Promise<void> {
+    const scene = this.#scene;
+    await this.#recovered();
+    const administrator = new Administrator(scene, 'preparer');
+    const { configs } = scene.plan.topics[0]!;
+    for (const name of [BUSY, QUIET])
+      await administrator.create({ name, partitions: this.#nodes.length, replicas: 3, configs });
+    await scene.pause(500 + scene.world.random.below(1_000));
+  }
+
+  async checkProgress(): Promise<void> {
+    const scene = this.#scene;
+    // These clients stay connected throughout, even if their broker stops being ready.
+    const lasting = this.#newProbes();
+    const rounds = [lasting[0]!.write(this.#targets(BUSY)[0]!, LARGE_SIZE_BYTES), this.#write(lasting)];
+    const later = (delayMs: number, run: () => Promise<void>): void =>
+      void rounds.push(scene.pause(delayMs).then(run));
+    const endMs = PROGRESS_MS_MAX + PREFERRED_LEADER_CHECK_MS;
+    for (let atMs = 0; atMs + ROUND_MS <= endMs; atMs += ROUND_MS)
+      later(atMs + scene.world.random.below(ROUND_MS), () => this.#write(this.#newProbes()));
+    later(PROGRESS_MS_MAX, () => this.#createTopics());
+    for (let atMs = PROGRESS_MS_MAX; atMs <= endMs; atMs += 10 * POLL_MS)
+      later(atMs, async () => this.#checkReadiness());
+    await Promise.all(rounds);
+    this.#topics.push(QUIET);
+    await this.#write([...lasting, ...this.#newProbes()]);
+    for (const node of this.faults.nodesWith('stalledDisk')) await this.#checkMemory(node);
+  }
+
+  async checkRecovery(): Promise<void> {
+    await this.#recovered();
+    await this.#write(this.#newProbes().slice(0, 1));
+    const reader = new Reader(this.#scene, 'liveness-auditor');
+    for (const name of this.#topics) await reader.readAll(name);
+  }
+
+  /** A new client at each broker that is ready. */
+  #newProbes(): Probe[] {
+    const readyIds = (): number[] => this.#nodes.filter(isReady).map(({ plan }) => plan.nodeId);
+    return readyIds().map(
+      (nodeId) => new Probe(this.#scene, `probe-${++this.#probeCount}-from-${nodeId}`, nodeId, readyIds),
+    );
+  }
+
+  /** The partitions of a topic that have a healthy majority. */
+  #targets(topicName: string): Target[] {
+    const topic = this.#nodes
+      .map(({ broker }) => broker?.services.metadata.image.topicsByName.get(topicName))
+      .find((known) => known !== undefined);
+    check(topic !== undefined, () => `topics: no broker knows ${topicName}`);
+    return topic.partitions
+      .filter(
+        ({ replicas }) => 2 * replicas.filter((id) => this.faults.isHealthy(id)).length > replicas.length,
+      )
+      .map(({ index }) => {
+        const location = { topicId: topic.id, index };
+        return { topicName, ...location, ledger: this.#scene.ledger.partition(topicName, location) };
+      });
+  }
+
+  async #write(probes: readonly Probe[]): Promise<void> {
+    const targets = this.#topics.flatMap((name) => this.#targets(name));
+    await Promise.all(probes.flatMap((probe) => targets.map((target) => probe.write(target))));
+  }
+
+  async #createTopics(): Promise<void> {
+    await Promise.all(
+      this.#newProbes().map(async (probe) => {
+        const name = `of-${probe.name}`;
+        await probe.createTopic(name);
+        this.#topics.push(name);
+      }),
+    );
+  }
+
+  /** Neither end of a broken link is more at fault than the other, so either may be the one that withdraws. */
+  #checkReadiness(): void {
+    const { network } = this.#scene.world;
+    const ready = this.#nodes.filter(isReady);
+    for (const node of this.#nodes) {
+      const { address, nodeId } = node.plan;
+      const isCutOff = ready.some(
+        ({ plan }) => network.isCut(address, plan.address) || network.isCut(plan.address, address),
+      );
+      check(
+        isReady(node) || isCutOff || !this.faults.isHealthy(nodeId),
+        () =>
+          `ready: the healthy node ${nodeId} is not ready: ${node.broker?.notReadyReason() ?? 'starting'}`,
+      );
+    }
+    for (const node of this.faults.nodesWith('isolation'))
+      check(!isReady(node), () => `ready: the isolated node ${node.plan.nodeId} is ready`);
+  }
+
+  /** Once the replication windows are full, further writes must add nothing to what waits for the stalled disk. */
+  async #checkMemory({ broker, plan }: SimulatedNode): Promise<void> {
+    const probe = this.#newProbes()[0]!;
+    const waitingAfter = async (writes: number): Promise<number> => {
+      for (let count = 0; count < writes; count++)
+        await Promise.all(this.#targets(BUSY).map((target) => probe.write(target)));
+      await this.#scene.pause(POLL_MS);
+      const replicas = broker?.upkeep.replicas().filter(({ topicName }) => topicName === BUSY) ?? [];
+      return replicas.reduce((sum, { log }) => sum + log.lastIndex - log.durableIndex, 0);
+    };
+    const before = await waitingAfter(defaultRaftConfig.inflightMessagesMax);
+    const after = await waitingAfter(4);
+    check(
+      after <= before,
+      () =>
+        `bounded: the entries that wait for the disk of node ${plan.nodeId} grow from ${before} to ${after}`,
+    );
+  }
+
+  async #recovered(): Promise<void> {
+    const { scheduler } = this.#scene.world;
+    const deadlineMs = scheduler.nowMs + RECOVERY_MS_MAX;
+    for (const node of this.#nodes) {
+      while (!isReady(node) || (await node.broker!.replicasBehind()).length > 0) {
+        check(
+          scheduler.nowMs < deadlineMs,
+          () =>
+            `progress: node ${node.plan.nodeId} does not recover: ${node.broker === null ? 'starting' : (node.broker.notReadyReason() ?? 'replicas are behind')}`,
+        );
+        await this.#scene.pause(POLL_MS);
+      }
+    }
+  }
+}
+
+/** @param only  Replaces the lasting faults that the seed draws. */
+export async function runLiveness(seed: number, isTracing = false, only?: LastingFault): Promise<SeedReport> {
+  const lasting: Record<string, number> = {};
+  const names: string[] = [];
+  const afterStorm = async (scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> => {
+    const phase = new LastingPhase(scene, nodes);
+    await phase.prepare();
+    phase.faults.begin(only);
+    for (const { kind, node } of phase.faults.present) {
+      lasting[kind] = (lasting[kind] ?? 0) + 1;
+      names.push(`${kind} on node ${node.plan.nodeId} of ${nodes.length}`);
+    }
+    await phase.checkProgress();
+    phase.faults.end();
+    await phase.checkRecovery();
+  };
+  const { counts, failure, lines, traceHash } = await runBrokers({
+    seed,
+    isTracing,
+    plan: drawLivenessPlan(seed),
+    afterStorm,
+  });
+  return {
+    counts: { ...lasting, acknowledged: counts.acknowledged, elections: counts.elections },
+    failure: failure === null ? null : `${failure} (${names.join(', ') || 'before the lasting faults'})`,
+    lines,
+    traceHash,
+  };
+}
