@@ -76,6 +76,7 @@ export class BrokerCluster {
     this.links = new PeerLinks({
       host: { ...host, network: linkNetwork(host, cluster, security) },
       hasCredentials: security.logins.links !== null,
+      hasSoleFounder: (cluster.voters.length || cluster.bootstrapServers.length) === 1,
       records: security.logins.interBroker === null ? null : recordTraffic,
       logger,
       self: {

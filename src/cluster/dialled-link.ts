@@ -18,7 +18,8 @@ export interface DialledLinkOptions {
   /** Default: that of the host. */
   readonly connect?: Network['connect'];
   readonly at: Address & { readonly timeoutMs: number };
-  readonly hello: Hello;
+  /** Called when the connection is established. Returns the hello to send. */
+  onConnected(link: DialledLink): Hello;
   /** With more unsent bytes the link breaks: the peer does not keep up. */
   readonly unsentSizeBytesMax: number;
   readonly traffic: LinkTraffic;
@@ -28,10 +29,16 @@ export interface DialledLinkOptions {
 }
 
 export class DialledLink implements StreamHandler {
-  readonly number: number;
+  /** See `Hello.link`; -1 until the hello is sent. */
+  number = -1;
+  /** The duration of the look-up, the TCP and TLS handshakes, and the authentication. */
+  connectMs = 0;
+  /** The time from the hello to its response. */
+  roundTripMs = 0;
   /** `greeting`: connected, but the hello has no response yet. */
   state: 'dialling' | 'greeting' | 'open' | 'closed' = 'dialling';
   readonly #options: DialledLinkOptions;
+  readonly #startMs: number;
   readonly #writer = new FrameWriter();
   readonly #response = Buffer.alloc(RESPONSE_SIZE_BYTES_MAX);
   #responseSizeBytes = 0;
@@ -49,7 +56,7 @@ export class DialledLink implements StreamHandler {
 
   constructor(options: DialledLinkOptions) {
     this.#options = options;
-    this.number = options.hello.link;
+    this.#startMs = options.host.monotonic.nowMs();
     const done = (error: Error | null, stream: Stream | null): void => this.#connected(error, stream);
     if (options.connect === undefined) options.host.network.connect(options.at, this, done);
     else options.connect(options.at, this, done);
@@ -63,13 +70,20 @@ export class DialledLink implements StreamHandler {
     return this.#writingSizeBytes + this.#writer.sizeBytes;
   }
 
+  get #ageMs(): number {
+    return this.#options.host.monotonic.nowMs() - this.#startMs;
+  }
+
   #connected(error: Error | null, stream: Stream | null): void {
     if (this.state === 'closed') stream?.destroy();
     else if (stream === null) this.#end(error);
     else {
       this.state = 'greeting';
       this.#stream = stream;
-      stream.write([encodeHello(this.#options.hello)], () => {});
+      this.connectMs = this.#ageMs;
+      const hello = this.#options.onConnected(this);
+      this.number = hello.link;
+      stream.write([encodeHello(hello)], () => {});
     }
   }
 
@@ -89,6 +103,7 @@ export class DialledLink implements StreamHandler {
       if (this.#responseSizeBytes < end) return;
       const decoded = decodeHelloResponse(response.subarray(4, end));
       this.#responseSizeBytes = 0;
+      this.roundTripMs = this.#ageMs - this.connectMs;
       if (decoded.refused === null) this.state = 'open';
       this.#options.onResponse(this, decoded);
     } catch (error) {

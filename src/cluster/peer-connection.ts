@@ -12,6 +12,7 @@ import type { Host, Network, Stream, StreamHandler, Timer } from '../host/host';
 import type { LinkTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
 import { AcceptedLink, type AcceptedLinkEvents } from './accepted-link';
+import { DIAL_TIMEOUT_MS_MAX, type FailedDials, longerTimeoutMs, retryDelayMs } from './dial-backoff';
 import { DialledLink } from './dialled-link';
 import type { Hello, HelloResponse } from './hello';
 import { FrameKind } from './link-frames';
@@ -54,6 +55,7 @@ export interface PeerConnectionContext {
   /** See `PeerLinksOptions`. */
   readonly hasCredentials: boolean;
   readonly records: RecordTraffic | null;
+  readonly hasSoleFounder: boolean;
   hello(link: number): Hello;
   /** See `PeerLinks.accept`. */
   accept(stream: Stream, hello: Buffer): StreamHandler;
@@ -64,15 +66,9 @@ export interface PeerConnectionContext {
   onRequest(from: PeerIdentity, topic: string, body: Buffer, respond: (body: Buffer) => void): boolean;
 }
 
-/** Delays between dial attempts, in milliseconds. */
-const retryMs = {
-  first: 50,
-  /** A node that returns with an empty disk must be dialled before it founds a cluster of its own. */
-  last: 100,
-  /** After a refusal or a failed handshake. */
-  lastObstructed: 1_000,
-} as const;
 const DIAL_TIMEOUT_MS_MIN = 500;
+/** The longest round trip that a new link waits for, unless the silence limit calls for more. */
+const ROUND_TRIP_MS_MAX = 2_000;
 
 export class PeerConnection implements PeerState, AcceptedLinkEvents {
   readonly nodeId: number;
@@ -101,7 +97,18 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   #isPresumedGone = false;
   /** Another node has declared it down, and nothing has arrived from it since. */
   #isDoubted = false;
+  /** Ticks that do not count as silence, because the peer cannot have responded to a new link yet. */
+  #graceTicks = 0;
+  /** Since `#out` began to connect, or sent its hello. */
   #dialTicks = 0;
+  /** The dial timeout that earlier attempts call for. */
+  #backoffMs = 0;
+  #roundTripMs = 0;
+  /**
+   * Attempts that are still connecting although the next one has begun; the first to connect is used. So a long
+   * timeout does not delay the contact when a broken network heals.
+   */
+  readonly #overdue = new Set<DialledLink>();
   /** Both links are open, and each side hears the other. */
   #isComplete = false;
   /** `onPeerUp` was called more recently than `onPeerDown`. */
@@ -109,8 +116,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   /** Its address refuses connections: the process is gone. */
   #isRefused = false;
   #failures = 0;
-  /** Something listens at its address, and the last attempt failed there. */
-  #isObstructed = false;
+  #outcome: FailedDials['outcome'] = 'absent';
   #retry: Timer | null = null;
   /** The last logged connection problem, so that each is logged once. */
   #obstacle: string | null = null;
@@ -183,6 +189,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (this.#in !== null || this.#out?.state === 'open')
       this.#noteObstacle(`Closing the links with ${this.#name}: ${reason}`);
     this.#route?.stop()?.close();
+    this.#closeOverdue();
     this.#out?.break(null);
     this.#in?.onClose(null);
   }
@@ -220,7 +227,9 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   setAddress(address: Address, source: AddressSource): void {
     const before = this.#address.current;
     this.#address.learn(address, source);
-    if (!isSameAddress(before, this.#address.current)) this.#dialAgain();
+    if (isSameAddress(before, this.#address.current)) return;
+    this.#failures = 0;
+    this.#dialAgain();
   }
 
   // Sending.
@@ -274,7 +283,15 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (this.#isPresumedGone) this.#silenceLimit.misjudged(this.#silentTicks);
     else if (this.isHeard) this.#silenceLimit.heard(this.#silentTicks, this.#context.host.monotonic.nowMs());
     this.#isPresumedGone = this.#isDoubted = false;
-    this.#silentTicks = 0;
+    this.#silentTicks = this.#graceTicks = 0;
+  }
+
+  /** The peer is heard on a new link, and needs up to `graceMs` before its heartbeats arrive. */
+  #onGreeted(graceMs: number): void {
+    this.onHeard();
+    // A peer that is up may lead partitions, so its failure must not go unnoticed for longer than necessary.
+    const allowedMs = this.#isUp ? this.#roundTripMs : graceMs;
+    this.#graceTicks = Math.floor(allowedMs / this.#context.limits.heartbeatIntervalMs);
   }
 
   /** See `Peers.doubt`. */
@@ -334,7 +351,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (this.#identity?.bootId === hello.bootId && this.#dialBack === 'pending') this.#dialBack = 'missed';
     this.#meet(hello, null);
     this.#in?.close();
-    this.onHeard();
+    this.#onGreeted(ROUND_TRIP_MS_MAX);
     this.#remoteAddress = stream.remoteAddress;
     this.#in = new AcceptedLink(stream, hello, self, limits.frameSizeBytesMax, this);
     this.#break();
@@ -351,6 +368,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   takeOffer(stream: Stream, hello: Hello): StreamHandler | null {
     if (!this.wantsOffer || hello.bootId !== this.#in?.hello.bootId) return null;
     this.#out?.close();
+    this.#closeOverdue();
     this.#dialTicks = 0;
     const at = { host: stream.remoteAddress, port: stream.remotePort, timeoutMs: 0 };
     this.#out = this.#newLink(at, (_at, _handler, done) => done(null, stream));
@@ -367,11 +385,23 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   #dialAgain(): void {
     if (this.#out?.state === 'open') return;
-    this.#out?.close();
+    this.#retireAttempt();
     this.#retry?.cancel();
     this.#retry = null;
-    this.#failures = 0;
     this.#dial();
+  }
+
+  /** Makes way for another attempt, which gets more time. */
+  #retireAttempt(): void {
+    if (this.#out === null) return;
+    if (this.#out.state === 'dialling') this.#overdue.add(this.#out);
+    else this.#out.close();
+    this.#backoffMs = longerTimeoutMs(this.#dialTimeoutMs);
+  }
+
+  #closeOverdue(): void {
+    for (const link of this.#overdue) link.close();
+    this.#overdue.clear();
   }
 
   #dial(): void {
@@ -390,7 +420,13 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   }
 
   get #dialTimeoutMs(): number {
-    return this.#dialTicksMax * this.#context.limits.heartbeatIntervalMs;
+    return Math.max(this.#backoffMs, this.#dialTicksMax * this.#context.limits.heartbeatIntervalMs);
+  }
+
+  #isOverdue({ state }: DialledLink): boolean {
+    if (this.#dialTicks <= this.#dialTicksMax) return false;
+    const waitedMs = this.#dialTicks * this.#context.limits.heartbeatIntervalMs;
+    return state === 'dialling' || waitedMs > Math.min(this.#backoffMs, ROUND_TRIP_MS_MAX);
   }
 
   #newLink(at: Address & { readonly timeoutMs: number }, connect?: Network['connect']): DialledLink {
@@ -399,12 +435,25 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
       host,
       at,
       ...(connect === undefined ? {} : { connect }),
-      hello: this.#context.hello(++this.#linkLast),
+      onConnected: (link) => this.#onConnected(link),
       unsentSizeBytesMax: limits.unsentSizeBytesMax,
       traffic: this.#context.traffic,
       onResponse: (link, response) => this.#onResponse(link, response),
       onClosed: (link, error) => this.#onDialledClosed(link, error),
     });
+  }
+
+  #onConnected(link: DialledLink): Hello {
+    if (link === this.#route?.attempt) this.#route.onConnected();
+    if (this.#overdue.delete(link)) {
+      this.#out?.close();
+      this.#out = link;
+    }
+    if (link === this.#out) {
+      this.#closeOverdue();
+      this.#dialTicks = 0;
+    }
+    return this.#context.hello(++this.#linkLast);
   }
 
   #onResponse(link: DialledLink, response: HelloResponse): void {
@@ -425,7 +474,10 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     this.#address.reached();
     if (this.#dialBack === 'pending') this.#dialBack = 'reached';
     this.#isRefused = this.#hasWithheld = false;
-    this.onHeard();
+    this.#roundTripMs = link.roundTripMs;
+    this.#backoffMs = Math.min(DIAL_TIMEOUT_MS_MAX, Math.ceil(2 * (link.connectMs + link.roundTripMs)));
+    // The peer's link is likely to take as long as this one.
+    this.#onGreeted(this.#backoffMs);
     if (link.address.isInterBroker === true) this.#noteMoved(link);
     else this.#route?.start();
     if (response.refused === null && response.wantsOffer === true) this.#makeOffer(link.address);
@@ -454,9 +506,24 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   #onDialledClosed(link: DialledLink, error: Error | null): void {
     if (link === this.#route?.attempt) return this.#route.fail(error?.message ?? 'the connection was closed');
-    if (link !== this.#out) return;
+    if (link !== this.#out) {
+      if (this.#overdue.delete(link)) this.#noteDialError(error);
+      return;
+    }
+    if (codeOf(error) === 'ETIMEDOUT') {
+      this.#retireAttempt();
+      this.#onAttemptEnded('overdue', error);
+    } else this.#onAttemptEnded(ABSENCE_CODES.includes(codeOf(error)) ? 'absent' : 'obstructed', error);
+  }
+
+  #noteDialError(error: Error | null): void {
+    if (codeOf(error) !== 'ECONNREFUSED' && isFault(error))
+      this.#noteObstacle(`The link to ${this.#name} fails: ${error.message}`);
+  }
+
+  #onAttemptEnded(outcome: FailedDials['outcome'], error: Error | null): void {
     this.#out = null;
-    this.#isObstructed = !isAbsence(error) && this.#dialTicks <= this.#dialTicksMax;
+    this.#outcome = outcome;
     const attempt = this.#route?.stop();
     if (attempt?.state === 'greeting') {
       // The peer closes the old link as soon as it accepts the new one.
@@ -466,9 +533,8 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
       return;
     }
     attempt?.close();
-    this.#isRefused = (error as { code?: string } | null)?.code === 'ECONNREFUSED';
-    if (!this.#isRefused && isFault(error))
-      this.#noteObstacle(`The link to ${this.#name} fails: ${error.message}`);
+    this.#isRefused = codeOf(error) === 'ECONNREFUSED';
+    this.#noteDialError(error);
     this.#break();
     // While the process still has a link to this node it is alive, even if it refuses new connections.
     if (this.#isRefused && this.#in === null) this.#lose('it refuses connections');
@@ -488,9 +554,13 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
       return;
     }
     const { monotonic, random } = this.#context.host;
-    const delayMsMax = this.#isObstructed ? retryMs.lastObstructed : retryMs.last;
-    const delayMs = Math.min(delayMsMax, retryMs.first * 2 ** (this.#failures - 2));
-    this.#retry = monotonic.after(delayMs / 2 + random.below(delayMs / 2), () => {
+    const failed = {
+      count: this.#failures - 1,
+      outcome: this.#outcome,
+      host: this.#address.current?.host ?? '',
+      mayFoundAlone: this.#context.hasSoleFounder && this.#address.isConfigured,
+    };
+    this.#retry = monotonic.after(retryDelayMs(failed, random), () => {
       this.#retry = null;
       if (this.#out === null) this.#dial();
     });
@@ -506,11 +576,13 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   /** Called once in each heartbeat interval. */
   tick(nowMs: number): void {
     if (this.isHeard) this.#silenceLimit.tick(this.#silentTicks, nowMs);
-    this.#silentTicks++;
+    if (this.#graceTicks > 0) this.#graceTicks--;
+    else this.#silentTicks++;
     this.#route?.tick();
-    if (this.#out !== null && this.#out.state !== 'open' && ++this.#dialTicks > this.#dialTicksMax) {
-      this.#out.close();
-      this.#onDialledClosed(this.#out, null);
+    this.#dialTicks++;
+    if (this.#out !== null && this.#out.state !== 'open' && this.#isOverdue(this.#out)) {
+      this.#retireAttempt();
+      this.#onAttemptEnded('overdue', null);
     }
     if (this.#silentTicks === this.#ticksMax) this.#giveUp();
     else this.#sendHeartbeat();
@@ -526,6 +598,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (this.#identity?.bootId === bootId) return;
     if (this.#identity !== null) this.#lose('another process took its place', link);
     this.#isPresumedGone = false;
+    this.#failures = 0;
     this.#dialBack = 'pending';
     this.#silenceLimit.restart();
     this.#identity = { nodeId, incarnation, bootId };
@@ -537,7 +610,8 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (this.#route !== null) this.#sendHeartbeat();
     this.#isComplete = true;
     this.#failures = 0;
-    this.#obstacle = null;
+    this.#retry?.cancel();
+    this.#retry = this.#obstacle = null;
     if (!this.#isUp) this.#context.logger.info(`In contact with ${this.#name}`);
     this.#isUp = true;
     this.#context.listener.onPeerUp(this.identity);
@@ -553,6 +627,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   /** Treats the process as gone. `kept` is the link to its successor. */
   #lose(reason: string, kept: DialledLink | null = null): void {
     this.#silentTicks = Math.max(this.#silentTicks, this.#ticksMax);
+    this.#graceTicks = 0;
     this.#in?.close();
     this.#in = null;
     const link = this.#out;
@@ -578,6 +653,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   close(): void {
     this.#isClosed = true;
     this.#retry?.cancel();
+    this.#closeOverdue();
     this.#offer?.withdraw();
     this.#route?.stop()?.close();
     this.#out?.finish();
@@ -615,20 +691,13 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   }
 }
 
-const ABSENCE_CODES: readonly unknown[] = [
-  'ECONNREFUSED',
-  'ETIMEDOUT',
-  'EHOSTUNREACH',
-  'ENOTFOUND',
-  'EAI_AGAIN',
-];
-
 /** No process is at the address. */
-const isAbsence = (error: Error | null): boolean =>
-  ABSENCE_CODES.includes((error as { code?: string } | null)?.code);
+const ABSENCE_CODES: readonly string[] = ['ECONNREFUSED', 'EHOSTUNREACH', 'ENOTFOUND', 'EAI_AGAIN'];
+
+const codeOf = (error: Error | null): string => (error as { code?: string } | null)?.code ?? '';
 
 /** True for errors worth logging: all but a connection that ended. */
 function isFault(error: Error | null): error is Error {
-  const code = (error as { code?: string } | null)?.code ?? '';
+  const code = codeOf(error);
   return error !== null && code !== 'ECONNRESET' && code !== 'EPIPE';
 }

@@ -46,6 +46,8 @@ export interface PeerLinksOptions {
   readonly hasCredentials?: boolean;
   /** Sent only to the inter-broker listener: see `setRecordTarget`. Left out: every link carries everything. */
   readonly records?: RecordTraffic | null;
+  /** The only configured node may found a cluster by itself: see `FailedDials`. */
+  readonly hasSoleFounder?: boolean;
   /** Replaces the supported versions in tests of upgrades. */
   readonly formats?: readonly [number, number];
 }
@@ -89,6 +91,7 @@ export class PeerLinks implements Peers {
       ownStalls: new OwnStalls(limits),
       hasCredentials: options.hasCredentials ?? false,
       records: options.records ?? null,
+      hasSoleFounder: options.hasSoleFounder ?? false,
       hello: (link) => this.#hello(link),
       accept: (stream, hello) => this.accept(stream, hello),
       whyRefused: (hello) => this.#whyRefused(hello),
@@ -176,6 +179,7 @@ export class PeerLinks implements Peers {
     const discovery = new PeerDiscovery({
       host: this.#options.host,
       at: { host, port },
+      mayFoundAlone: this.#context.hasSoleFounder,
       hello: () => this.#hello(0),
       onFound: (nodeId) => {
         this.#seekers.delete(discovery);

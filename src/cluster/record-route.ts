@@ -3,6 +3,7 @@
  * better (docs/operate/security/broker-security.md). Until it has moved, the link carries no records.
  */
 import { addressText } from '../../protocol';
+import { longerTimeoutMs } from './dial-backoff';
 import type { DialledLink } from './dialled-link';
 import type { Address } from './peer-address';
 
@@ -22,6 +23,7 @@ export interface RecordRouteOptions {
   onUnreachable(reasons: string): void;
 }
 
+/** Of the first round of attempts; it doubles with each round that fails. */
 const ATTEMPT_TIMEOUT_MS = 3_000;
 const RETRY_MS = 1_000;
 /** A new contact waits this long for the move, so that partitions see one new contact instead of two. */
@@ -39,6 +41,7 @@ export class RecordRoute {
   #failures: string[] = [];
   /** Until the attempt times out, or until the next one. */
   #remainingMs = 0;
+  #timeoutMs = ATTEMPT_TIMEOUT_MS;
   #deferralMs = 0;
 
   constructor(options: RecordRouteOptions) {
@@ -73,8 +76,11 @@ export class RecordRoute {
   setTarget(target: RecordTarget): void {
     if (JSON.stringify(target) === JSON.stringify(this.target)) return;
     this.target = target;
+    this.#timeoutMs = ATTEMPT_TIMEOUT_MS;
     this.#index = this.#deferralMs = 0;
     this.#failures = [];
+    // See `onConnected`: closing it now would leave no link at all.
+    if (this.#attempt?.state === 'greeting') return;
     this.#attempt?.close();
     this.#attempt = null;
     this.#dial();
@@ -86,7 +92,12 @@ export class RecordRoute {
     this.#remainingMs -= this.#options.tickMs;
     if (this.#remainingMs > 0) return;
     if (this.#attempt === null) this.#dial();
-    else this.fail(`no response within ${ATTEMPT_TIMEOUT_MS} ms`);
+    else this.fail(`no response within ${this.#timeoutMs} ms`);
+  }
+
+  /** The peer closes the old link when it gets the attempt's hello, so the response must have time to arrive. */
+  onConnected(): void {
+    this.#remainingMs = this.#timeoutMs;
   }
 
   /** Ends the attempt in progress. */
@@ -101,6 +112,7 @@ export class RecordRoute {
       return;
     }
     this.#remainingMs = RETRY_MS;
+    this.#timeoutMs = longerTimeoutMs(this.#timeoutMs);
     this.#deferralMs = 0;
     this.#options.onUnreachable(this.#failures.splice(0).sort().join('; '));
   }
@@ -108,8 +120,8 @@ export class RecordRoute {
   #dial(): void {
     const addresses = this.#addresses();
     if (addresses.length === 0) return;
-    this.#remainingMs = ATTEMPT_TIMEOUT_MS;
-    this.#attempt = this.#options.dial(addresses[this.#index % addresses.length]!, ATTEMPT_TIMEOUT_MS);
+    this.#remainingMs = this.#timeoutMs;
+    this.#attempt = this.#options.dial(addresses[this.#index % addresses.length]!, this.#timeoutMs);
   }
 
   #addresses(): readonly Address[] {

@@ -14,6 +14,7 @@ import { nodeMemoryPlan } from './heap';
 import { createMixedServer } from './mixed-server';
 import { ownersFiles } from './owners-files';
 import { checkTls, connectSecurely, createSecureServer, type Handshake } from './secure-server';
+import { sharedLookup } from './shared-lookup';
 import { type ClusterServices, NodeStream, socketReadingInto } from './stream';
 import { nodeTurns } from './turns';
 import { web } from './web';
@@ -96,6 +97,7 @@ function nodeRandom(): Random {
 function nodeNetwork(onAccepted: () => void): Network {
   let nextStreamId = 1;
   const clusterServices: ClusterServices = { smallReads: 0 };
+  const lookupOnce = sharedLookup(lookup);
   return {
     checkTls,
     lookup(name, done) {
@@ -142,7 +144,7 @@ function nodeNetwork(onAccepted: () => void): Network {
       });
     },
     connect({ host, port, timeoutMs, tls = null }, handler, done) {
-      const options = { host, port, ...socketOptions };
+      const options = { host, port, lookup: lookupOnce, ...socketOptions };
       const connected = (): void => {
         clearTimeout(late);
         socket.off('error', failed);

@@ -192,3 +192,28 @@ describe('with SASL at the controller listener', () => {
     expect(linesOf(cluster, 1, 'Closing the link of User:alice')).toHaveLength(1);
   });
 });
+
+test.each([
+  ['the controller listener', saslController],
+  ['the inter-broker listener', weakController],
+])(
+  'with SASL on %s, look-ups of 2 s and a round trip of 300 ms, a cluster forms and fails over',
+  async (_, config) => {
+    const cluster = new ClusterWorld({ nodeIds: [1, 2, 3, 4], config });
+    const { network } = cluster.world;
+    network.faults.delayMs = 150;
+    for (const nodeId of [1, 2, 3, 4]) network.lookupMs.set(`10.0.0.${nodeId}`, 2_000);
+    await cluster.start();
+    const isLinked = (nodeId: number): boolean =>
+      [...cluster.broker(nodeId).peers!.peers()].filter((peer) => peer.hearsUs && !peer.withholdsRecords)
+        .length === 3;
+    await cluster.untilTrue(() => [1, 2, 3, 4].every(isLinked), 30_000);
+    await cluster.pass(2_000);
+    expect(nodeIds.flatMap((nodeId) => linesOf(cluster, nodeId, 'Lost node'))).toEqual([]);
+    const { metadata } = cluster.broker(4).services;
+    const { controllerId } = metadata;
+    cluster.crash(controllerId);
+    await cluster.untilTrue(() => ![-1, controllerId].includes(metadata.controllerId));
+    await cluster.until(cluster.launch(controllerId));
+  },
+);
