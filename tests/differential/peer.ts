@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fetchJars, jarFolder, kafkaVersion, virtualMachine } from '../../compat-tests/jvm';
+import { fastStart, fetchJars, jarFolder, kafkaVersion, virtualMachine } from '../../compat-tests/jvm';
 import { isInstalled, runOk } from '../../compat-tests/process';
 import { BrokerProcess } from '../support/broker-process';
 import { freePorts } from '../support/ports';
@@ -115,9 +115,8 @@ export async function startKafka(
     nodeCount,
   );
   await formatKafka(files, randomId(), controllers);
-  // A single long-running broker profits from the optimising compiler; three short-lived ones do not.
-  const size = nodeCount === 1 ? ['-Xms512M', '-Xmx512M'] : ['-Xmx256M', '-XX:TieredStopAtLevel=1'];
-  const nodes = files.map((file, at) => kafkaNode([...size, '-XX:+UseSerialGC'], file, addresses[at]!.port));
+  const flags = [nodeCount === 1 ? '-Xmx512M' : '-Xmx256M', ...fastStart('java')];
+  const nodes = files.map((file, at) => kafkaNode(flags, file, addresses[at]!.port));
   return startAll(nodes, addresses, dialect);
 }
 

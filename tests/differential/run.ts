@@ -112,7 +112,7 @@ async function main(): Promise<number> {
   const scenarios = readScenarios(options.only);
   const allowed = parseAllowed(readFileSync(join(process.cwd(), HERE, 'allowed.txt'), 'utf8'));
   const report = new Report(allowed, options.isShown);
-  if (options.program === null && !options.isKafkaOnly) await runOk('npm', ['run', '--silent', 'build']);
+  if (options.program === null && !options.isKafkaOnly) await runOk('npm', ['run', '--silent', 'build:code']);
   try {
     for (const alike of byBrokers(scenarios)) {
       const { config, nodeCount } = alike[0]!;
