@@ -43,6 +43,8 @@ const COMPACT_DATE =
   /^(?:19|20)\d\d(?:(?:0[1-9]|1[0-2])(?:(?:0[1-9]|[12]\d|3[01])(?:(?:[01]\d|2[0-3])(?:[0-5]\d){0,2})?)?)?$/;
 /** `12022025` and `021220251200`, with day and month in either order. */
 const COMPACT_DATE_YEAR_LAST = /^[0-3]\d[0-3]\d20\d\d(?:\d{4})?$/;
+/** `250212`, `120225` and `021225`. As Unix seconds they would be in the first days of 1970. */
+const COMPACT_DATE_SHORT = /^(?:\d\d(?:0[1-9]|1[0-2])|(?:0[1-9]|1[0-2])(?:[12]\d|3[01]))\d\d$/;
 const COMPACT_DATE_NAME = 'a date without separators';
 
 /** What a timestamp seems to be instead of Unix milliseconds; null if it can be milliseconds. */
@@ -56,7 +58,7 @@ function unixTimeOf(text: string, nowMs: number): ParsedTime {
   const value = Number(text);
   // Ten digits are also how Unix seconds look, so they count as a date only while they would be in the future.
   const hasYearFirst = COMPACT_DATE.test(text) && (text.length !== 10 || value * 1_000 > nowMs + DAY_MS);
-  if (hasYearFirst || COMPACT_DATE_YEAR_LAST.test(text))
+  if (hasYearFirst || COMPACT_DATE_YEAR_LAST.test(text) || COMPACT_DATE_SHORT.test(text))
     return { problem: `it looks like ${COMPACT_DATE_NAME}; write it as in ${EXAMPLE}` };
   if (value < 1e10) return Math.floor(Number(`${text}e3`));
   if (value >= 1e11 && value < 1e13) return Math.floor(value);

@@ -62,6 +62,10 @@ export class InputRecords {
   constructor(options: InputOptions, warn: (message: string) => void) {
     this.#options = options;
     this.#warn = warn;
+    // Node has already replaced the invalid bytes of an argument, so they cannot be sent as they were.
+    const garbled = [options.key, ...options.header].find((text) => text?.includes('\ufffd'));
+    if (garbled !== undefined)
+      throw new ArgumentError(`The argument ${garbled} is not valid UTF-8: use a UTF-8 locale`);
     this.#headers = options.header.map((word) => {
       const at = word.search(/[=:]/);
       if (at <= 0) throw new ArgumentError(`--header ${word}: expected name=value`);

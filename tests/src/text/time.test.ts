@@ -49,6 +49,7 @@ test.each([
     text,
     'without separators',
   ]),
+  ...['261226', '250212', '122526'].map((text) => [text, 'without separators']),
   ['-15', 'needs a unit'],
   ['-1M', 'has the units'],
   ['-999999y', 'too long'],

@@ -123,3 +123,10 @@ test.each([
 ])('among records %s is refused with its line', (line, reason) => {
   expect(() => read(['{"value":"v"}', line], { json: true })).toThrow(new RegExp(`^Line 2: ${reason}`));
 });
+
+test('a key or header whose argument was not UTF-8 is refused', () => {
+  const garbled = Buffer.from('café', 'latin1').toString();
+  expect(() => read(['a'], { key: garbled })).toThrow('not valid UTF-8');
+  expect(() => read(['a'], { header: ['a=b', `place=${garbled}`] })).toThrow('not valid UTF-8');
+  expect(read(['a'], { key: 'café' })).toMatchObject([{ key: Buffer.from('café') }]);
+});
