@@ -15,7 +15,8 @@ step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
 
 # The clients mostly wait, so they run beside steps whose results do not depend on timing.
 step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go java prometheus'
-overlap clients bench
+overlap clients sim-moves
+step gate check 600 one 'npm run -s check'
 step gate package 300 one '.ci/package'
 step gate oracle 900 suites 'npm run -s oracle'
 step gate fuzz 300 one 'npm run -s fuzz -- frames --oracle --count 200000 --seed $SEED'
@@ -24,6 +25,10 @@ step gate fuzz-contents 300 one 'npm run -s fuzz -- contents --count 2000 --seed
 step gate mutants 900 mutants 'npm run -s mutants -- --count 8 --rotate $SEED'
 step gate sim-brokers 900 seeds 'npm run -s sim -- brokers --seeds 60'
 step gate sim-moves 600 seeds 'npm run -s sim -- moves --seeds 10'
+
+# The differential test mostly waits too.
+step gate differential 1800 suites 'npm run -s differential -- --seed 2'
+overlap differential bench
 step gate sim-shares 600 seeds 'npm run -s sim -- shares --seeds 10'
 step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 24'
 step gate sim-controls 600 seeds 'npm run -s sim -- controls --seeds 7'
@@ -40,14 +45,13 @@ step gate year 900 one 'npm run -s soak -- year --short'
 step gate bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
 step gate cost 600 one 'npm run -s bench -- cost'
 
-# The upgrade mostly waits too.
+# So does the upgrade.
 step gate upgrade 1800 suites 'npm run -s chaos -- upgrade'
 overlap upgrade chaos-storage
 step gate import 900 suites 'npm run -s compat -- moving import-4.4'
 step gate console 600 suites 'npm run -s compat -- console --quick'
 step gate fsync 120 one 'npm run -s chaos -- fsync'
 step gate chaos-storage 600 suites 'npm run -s chaos -- storage --rounds 2 --seed 1'
-step gate differential 1800 suites 'npm run -s differential -- --seed 2'
 
 step all workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && shellcheck -x .ci/*'
 step all node-20 1800 suites 'npm run -s test:nodes -- 20'
