@@ -12,6 +12,7 @@ import {
   applyMembership,
   becomeFollower,
   hardStateOf,
+  maybeWaitForDisk,
   progressOf,
   type Raft,
   releaseMessages,
@@ -177,6 +178,7 @@ export class Node<E extends Entry> {
       tickLeader(raft);
       return;
     }
+    if (maybeWaitForDisk(raft)) return;
     raft.electionElapsedTicks++;
     if (raft.electionElapsedTicks >= raft.electionTimeoutTicks) campaign(raft, null);
     else if (raft.hasVotesToRequest && raft.electionElapsedTicks > 1) requestVotes(raft, true);
@@ -527,7 +529,9 @@ function newRaft<E extends Entry>(options: NodeOptions<E>): Raft<E> {
     electionElapsedTicks: 0,
     heartbeatElapsedTicks: 0,
     electionTimeoutTicks: 0,
+    leaderlessTerms: 0,
     votes: NOTHING,
+    timedOutVotes: NOTHING,
     hasVotesToRequest: false,
     deferredPreVote: null,
     progress: NOTHING,

@@ -22,6 +22,10 @@ import type {
 } from './types';
 import { RaftEntryKind as Kind } from './types';
 
+const TIMEOUT_DOUBLINGS_MAX = 4;
+/** Only a stalled disk holds back this many messages. The oldest are then dropped, as a network may drop them. */
+const HELD_MESSAGES_MAX = 256;
+
 /** A message that promises durable state, and what must be durable before it is sent. */
 export interface HeldMessage<E extends Entry> {
   readonly message: Message<E>;
@@ -67,9 +71,13 @@ export interface Raft<E extends Entry> {
   electionElapsedTicks: number;
   heartbeatElapsedTicks: number;
   electionTimeoutTicks: number;
+  /** How often this replica has entered a new term since it last knew a leader. */
+  leaderlessTerms: number;
 
   /** Candidates: votes by replica. With a mere count, a duplicated response would count twice. */
   votes: GrowingList<{ readonly id: ReplicaId; readonly granted: boolean }>;
+  /** Pre-candidates: the votes of their election in this term, which has timed out but can still be won. */
+  timedOutVotes: Raft<E>['votes'];
   /** Candidates: vote requests are not sent yet, because the old leader's unsolicited vote is enough. */
   hasVotesToRequest: boolean;
   /** Followers: the last pre-vote that was deferred because we had a leader. */
@@ -142,7 +150,8 @@ export function sendAfterAppend<E extends Entry>(raft: Raft<E>, message: Message
 }
 
 function hold<E extends Entry>(raft: Raft<E>, held: HeldMessage<E>): void {
-  raft.messagesAfterAppend = added(raft.messagesAfterAppend, held);
+  const earlier = raft.messagesAfterAppend;
+  raft.messagesAfterAppend = added(earlier.length < HELD_MESSAGES_MAX ? earlier : earlier.slice(1), held);
 }
 
 /** Sends at once. For pre-votes: they name a term that no replica has entered, and promise nothing. */
@@ -174,9 +183,25 @@ function release<E extends Entry>(raft: Raft<E>, message: Message<E>): void {
   sendUnbound(raft, message);
 }
 
+/** Each election that ends without a leader doubles the timeout of the next one. */
 export function resetElectionTimer<E extends Entry>(raft: Raft<E>): void {
   raft.electionElapsedTicks = 0;
-  raft.electionTimeoutTicks = raft.config.electionTicks + raft.host.random(raft.config.electionTicks);
+  const { config, leaderlessTerms } = raft;
+  const doublings = leaderlessTerms > 1 ? Math.min(leaderlessTerms - 1, TIMEOUT_DOUBLINGS_MAX) : 0;
+  const ticks = config.electionTicks << doublings;
+  raft.electionTimeoutTicks = ticks + raft.host.random(ticks);
+}
+
+/**
+ * Spends one tick of an election that waits for this replica's disk. The tick extends the timeout instead of counting
+ * toward it, because the other voters may be as slow, and may have to finish another write first.
+ */
+export function maybeWaitForDisk<E extends Entry>(raft: Raft<E>): boolean {
+  if (raft.leader !== null || raft.durableVoteRank >= voteRank(raft.term, raft.votedFor !== null))
+    return false;
+  if (raft.electionTimeoutTicks < (2 * raft.config.electionTicks) << TIMEOUT_DOUBLINGS_MAX)
+    raft.electionTimeoutTicks += 2;
+  return true;
 }
 
 /** Becomes a follower in `term`, which may be the current one. */
@@ -205,6 +230,7 @@ function abdicate<E extends Entry>(raft: Raft<E>): void {
 export function enterTerm<E extends Entry>(raft: Raft<E>, term: number): void {
   if (term === raft.term) return;
   raft.term = term;
+  raft.leaderlessTerms++;
   raft.votedFor = null;
   raft.hardStateChanged = true;
   // Messages that promise something for an older term are useless.
@@ -214,6 +240,8 @@ export function enterTerm<E extends Entry>(raft: Raft<E>, term: number): void {
 export function setRole<E extends Entry>(raft: Raft<E>, role: Role, leader: ReplicaId | null): void {
   raft.role = role;
   raft.leader = leader;
+  if (leader !== null) raft.leaderlessTerms = 0;
+  if (role !== 'pre-candidate') raft.timedOutVotes = NOTHING;
   raft.transferTarget = null;
   raft.leadershipChanged = true;
   chooseTail(raft);

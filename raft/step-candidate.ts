@@ -49,6 +49,7 @@ export function mayCampaign<E extends Entry>(raft: Raft<E>): boolean {
 
 /** Changes neither term nor vote, so that a campaign that cannot win has no effect (thesis 9.6). */
 function becomePreCandidate<E extends Entry>(raft: Raft<E>): void {
+  if (raft.role === 'candidate') raft.timedOutVotes = raft.votes;
   setRole(raft, 'pre-candidate', null);
   raft.votes = NOTHING;
   const { lastIndex, lastTerm } = raft.log;
@@ -101,11 +102,19 @@ export function countOwnVote<E extends Entry>(raft: Raft<E>): void {
 /** Counts a response; pre-candidates count pre-votes only, candidates votes only. */
 export function stepCandidate<E extends Entry>(raft: Raft<E>, message: PreVoteResponse | VoteResponse): void {
   if (message.kind === 'vote-response') {
+    if (message.granted && raft.timedOutVotes.length > 0) resumeElection(raft);
     if (raft.role === 'candidate') recordVote(raft, message.from, message.granted);
   } else if (raft.role === 'pre-candidate') {
     if (message.granted && message.term !== raft.term + 1) return;
     recordVote(raft, message.from, message.granted);
   }
+}
+
+/** A vote has arrived late. It still counts, because the pre-vote since then has changed neither term nor vote. */
+function resumeElection<E extends Entry>(raft: Raft<E>): void {
+  raft.votes = raft.timedOutVotes;
+  setRole(raft, 'candidate', null);
+  resetElectionTimer(raft);
 }
 
 function recordVote<E extends Entry>(raft: Raft<E>, id: ReplicaId, granted: boolean): void {
@@ -196,7 +205,8 @@ export function respondToVote<E extends Entry>(raft: Raft<E>, message: PreVote |
     // A grant carries the requested term; a rejection carries ours, so that the candidate can catch up.
     const term = granted ? message.term : raft.term;
     const response = { kind: 'pre-vote-response', ...result, term } as const;
-    if (granted) sendUnbound(raft, response);
+    // A grant must not overtake a vote that waits for the disk: it would end the election that the vote decides.
+    if (granted) sendAfterAppend(raft, response, 0);
     else send(raft, response);
     if (granted) yieldTo(raft, message);
     else if (isFree) hastenElection(raft, message);

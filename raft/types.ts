@@ -65,7 +65,7 @@ export interface StableLog {
 
 /** Limits and times. The host defines the tick; heartbeats must be much more frequent than elections. */
 export interface RaftConfig {
-  /** A follower campaigns after a silence of n to 2n ticks, at random. */
+  /** A follower campaigns after a silence of n to 2n ticks, at random. Failed elections raise n up to sixteenfold. */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   /** Soft limit of one append message; its first entry is sent whatever its size. */

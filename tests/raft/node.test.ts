@@ -329,3 +329,68 @@ test('a permit makes an only voter of a replica that every quorum needs, up to i
   expect(votersAfter({ ...two, outgoing: [other] }, 3)).toBe(2);
   expect(votersAfter(bootstrapMembership([self, other, third]), 3)).toBe(3);
 });
+
+describe('slow elections', () => {
+  const storeVote = (node: Node<Entry>, votedFor = 1): void =>
+    node.hardStateStored({ term: node.term, votedFor, votedForIncarnation: '1' });
+
+  function beginElection(node: Node<Entry>): Node<Entry> {
+    node.campaign();
+    step(node, { kind: 'pre-vote-response', term: node.term + 1, granted: true });
+    return node;
+  }
+
+  function ticksUntilTimeout(node: Node<Entry>): number | null {
+    for (let ticks = 1; ticks <= 1_000; ticks++) {
+      node.tick();
+      if (node.role === 'pre-candidate') return ticks;
+    }
+    return null;
+  }
+
+  function failElection(node: Node<Entry>): number | null {
+    storeVote(beginElection(node));
+    return ticksUntilTimeout(node);
+  }
+
+  test('the timeout doubles with each failed election, and is normal again once there is a leader', () => {
+    const node = new Node(options(1, [0], 1));
+    expect(Array.from({ length: 6 }, () => failElection(node))).toEqual([10, 20, 40, 80, 160, 160]);
+    step(node, { kind: 'heartbeat', term: node.term, commitIndex: 0, readSequence: 0 });
+    expect([ticksUntilTimeout(node), failElection(node)]).toEqual([10, 10]);
+  });
+
+  test.each([
+    [30, 70],
+    [1_000, 320],
+  ])('a vote that is durable after %i ticks starts a timeout of %i', (diskTicks, timeoutTicks) => {
+    const node = beginElection(new Node(options(1, [0], 1)));
+    for (let tick = 0; tick < diskTicks; tick++) node.tick();
+    storeVote(node);
+    expect(ticksUntilTimeout(node)).toBe(timeoutTicks);
+  });
+
+  test('a late vote wins the election, but not a second time', () => {
+    const node = new Node(options(1, [0], 1));
+    failElection(node);
+    node.campaign();
+    step(node, { kind: 'vote-response', term: 2, granted: true });
+    expect([node.role, node.term]).toEqual(['leader', 2]);
+    node.stepDown();
+    node.campaign();
+    step(node, { kind: 'vote-response', from: third, term: 2, granted: true });
+    expect(node.role).toBe('pre-candidate');
+  });
+
+  test.each([
+    [1, 'vote-response', 2],
+    [1_000, 'pre-vote-response', 256],
+  ])('responses to %i pre-votes wait behind a vote, up to a limit', (count, firstKind, length) => {
+    const node = new Node(options(1, [0], 1));
+    step(node, { kind: 'vote', term: 2, lastIndex: 1, lastTerm: 0, transfer: false });
+    for (let at = 0; at < count; at++) step(node, { kind: 'pre-vote', term: 3, lastIndex: 1, lastTerm: 0 });
+    storeVote(node, 2);
+    const { messages } = node.ready()!;
+    expect([messages[0]!.kind, messages.length]).toEqual([firstKind, length]);
+  });
+});
