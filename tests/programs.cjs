@@ -164,6 +164,12 @@ const COMMANDS = {
       build: true,
       about: 'kills, pauses, disconnects and wipes brokers',
     },
+    lasting: {
+      file: 'tests/chaos/lasting.ts',
+      build: true,
+      options: '--seconds N --seed N --only FAULT,FAULT',
+      about: 'lasting faults of links and disks, in network namespaces',
+    },
     storage: {
       file: 'tests/chaos/storage.ts',
       build: true,

@@ -136,11 +136,20 @@ async function read(
 }
 
 /** The numbers in the log at present, by partition. */
-export async function readBack({ bootstrap, ledger, topic }: LoadOptions): Promise<number[][]> {
+export async function readBack(options: LoadOptions): Promise<number[][]> {
+  const found: number[][] = options.ledger.acknowledged.map(() => []);
+  await readEach(options, (partition, number) => found[partition]!.push(number));
+  return found;
+}
+
+/** Passes each number in the log to `take`, in the order of its partition. */
+export async function readEach(
+  { bootstrap, ledger, topic }: LoadOptions,
+  take: (partition: number, number: number) => void,
+): Promise<void> {
   const cluster = clusterAt(bootstrap);
   const ends = await persist(async () => listOffsets(cluster, await cluster.topic(topic), latestTimestamp));
-  const found: number[][] = ledger.acknowledged.map(() => []);
-  const positions = found.map((_, partition) => ({
+  const positions = ledger.acknowledged.map((_, partition) => ({
     topic,
     partition,
     offset: 0,
@@ -149,7 +158,6 @@ export async function readBack({ bootstrap, ledger, topic }: LoadOptions): Promi
   const reader = new Reader(cluster, positions, { isolation: 'read_uncommitted', waitMs: POLL_WAIT_MS });
   while (!reader.isAtEnd)
     for (const { partition, value } of await persist(() => reader.poll()))
-      found[partition]!.push(ledger.numberOf(partition, value));
+      take(partition, ledger.numberOf(partition, value));
   await cluster.close();
-  return found;
 }

@@ -21,6 +21,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 enum { WRITE = 1, DIRECT = 2, SYNC = 3, CREATE = 4, REMOVE = 5, RENAME = 6, SYNC_DIRECTORY = 7 };
@@ -40,7 +41,15 @@ struct control {
   volatile int32_t is_full;
   /* One write in this many is cut short; 0: none. */
   volatile int32_t short_write_every;
-  volatile int32_t counted[3];
+  /* Every write and sync fails with EIO. */
+  volatile int32_t is_failed;
+  /* No write or sync returns. */
+  volatile int32_t is_stalled;
+  /* Added to every sync and direct write. */
+  volatile int32_t sync_ms;
+  /* statfs reports no free space. */
+  volatile int32_t reports_full;
+  volatile int32_t counted[7];
 };
 
 enum { DESCRIPTORS = 1 << 16 };
@@ -123,9 +132,32 @@ int close(int fd) {
   return REAL(close)(fd);
 }
 
+int statfs64(const char *path, struct statfs64 *space) {
+  int result = REAL(statfs64)(path, space);
+  if (result != 0 || !control->reports_full || !is_ours(path)) return result;
+  control->counted[6]++;
+  space->f_bavail = space->f_bfree = 0;
+  return 0;
+}
+
+/* Waits for a stalled or slow disk. Returns -1 with errno if the disk has failed. */
+static int reach_disk(int is_sync) {
+  if (control->is_stalled) control->counted[4]++;
+  while (control->is_stalled) usleep(50000);
+  if (is_sync && control->sync_ms > 0) {
+    control->counted[5]++;
+    usleep(1000 * control->sync_ms);
+  }
+  if (!control->is_failed) return 0;
+  control->counted[3]++;
+  errno = EIO;
+  return -1;
+}
+
 /* Records the bytes that a write of `size` replaces. Returns how many bytes may be written, or -1 with errno. */
 static int64_t before_write(int fd, int64_t position, int64_t size) {
   if (fd < 0 || fd >= DESCRIPTORS || !files[fd].is_tracked) return size;
+  if (reach_disk(files[fd].is_direct) < 0) return -1;
   struct stat facts;
   fstat(fd, &facts);
   if (control->is_full && position + size > facts.st_size) {
@@ -192,6 +224,7 @@ ssize_t pwritev(int fd, const struct iovec *parts, int count, off_t position) {
 
 static int synced(int fd, int (*sync)(int)) {
   if (fd < 0 || fd >= DESCRIPTORS || !files[fd].is_tracked) return sync(fd);
+  if (reach_disk(1) < 0) return -1;
   if (control->failing_syncs > 0 && !files[fd].is_directory) {
     __atomic_sub_fetch(&control->failing_syncs, 1, __ATOMIC_SEQ_CST);
     control->counted[0]++;

@@ -9,9 +9,9 @@ const LOOK_AGAIN_MS = 50;
 
 export class Health {
   readonly #clusters: readonly Cluster[];
-  readonly #fleet: Fleet;
+  readonly #fleet: Pick<Fleet, 'nodeIds'>;
 
-  constructor(fleet: Fleet) {
+  constructor(fleet: Pick<Fleet, 'nodeIds' | 'address'>) {
     this.#fleet = fleet;
     this.#clusters = fleet.nodeIds.map((nodeId) => clusterAt(fleet.address(nodeId)));
   }

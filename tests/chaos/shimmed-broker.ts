@@ -1,31 +1,17 @@
 /** A broker process behind disk-shim.c, which can simulate a power cut and disk errors. */
-import { execFileSync } from 'node:child_process';
-import {
-  closeSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readSync,
-  realpathSync,
-  rmSync,
-  writeSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SeededRandom } from '../sim/random';
 import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
 import { freePort } from '../support/ports';
+import { DiskShim } from './disk-shim';
 import { cutPower, type PowerCut } from './power-cut';
-
-/** Fields of `struct control`, in order. */
-const FIELDS = ['failingSyncs', 'isFull', 'shortWriteEvery'] as const;
-type Field = (typeof FIELDS)[number];
-const CONTROL_SIZE_BYTES = 4096;
 
 export class ShimmedBroker {
   readonly folder: string;
   readonly #locations: { readonly data: string; readonly notes: string; readonly backup: string };
-  readonly #control: number;
+  readonly disk: DiskShim;
   readonly #args: readonly string[];
   readonly #hasShim: boolean;
   #port = 0;
@@ -44,10 +30,7 @@ export class ShimmedBroker {
     this.#locations = { data: volume ?? at('data'), notes: at('notes'), backup: at('backup') };
     mkdirSync(this.#locations.data, { recursive: true });
     mkdirSync(this.#locations.backup);
-    this.#control = openSync(at('control'), 'w+');
-    writeSync(this.#control, Buffer.alloc(CONTROL_SIZE_BYTES));
-    const source = join(process.cwd(), 'tests/chaos/disk-shim.c');
-    execFileSync('gcc', ['-shared', '-fPIC', '-O1', '-o', at('shim.so'), source, '-ldl', '-lpthread']);
+    this.disk = new DiskShim(this.folder);
   }
 
   get address(): { readonly host: string; readonly port: number } {
@@ -58,41 +41,19 @@ export class ShimmedBroker {
     if (this.#port === 0) this.#port = await freePort();
     const { data, notes, backup } = this.#locations;
     const args = ['--port', String(this.#port), '--data-dir', data];
-    const shim = {
-      // File operations through io_uring would bypass the shim.
-      UV_USE_IO_URING: '0',
-      LD_PRELOAD: join(this.folder, 'shim.so'),
-      SHIM_DIR: data,
-      SHIM_LOG: notes,
-      SHIM_BACKUP: backup,
-      SHIM_CONTROL: join(this.folder, 'control'),
-    };
     this.#process = await startBrokerProcess({
       args: [...args, '--admin-port', '-1', ...this.#args],
-      env: this.#hasShim ? shim : {},
+      env: this.#hasShim ? this.disk.environment(data, notes, backup) : {},
       logFile: join(this.folder, 'log'),
       port: this.#port,
     });
-  }
-
-  set(field: Field, value: number): void {
-    const bytes = Buffer.alloc(4);
-    bytes.writeInt32LE(value);
-    writeSync(this.#control, bytes, 0, 4, 4 * FIELDS.indexOf(field));
-  }
-
-  /** How often the fault has occurred. */
-  count(field: Field): number {
-    const bytes = Buffer.alloc(4);
-    readSync(this.#control, bytes, 0, 4, 4 * (FIELDS.length + FIELDS.indexOf(field)));
-    return bytes.readInt32LE();
   }
 
   /** Simulates a power cut: kills the process and undoes what was not synced. */
   async cutPower(): Promise<PowerCut> {
     await this.end('SIGKILL');
     if (!this.#hasShim) return { writes: 0, names: 0 };
-    for (const field of FIELDS) this.set(field, 0);
+    this.disk.repair();
     // A generator of its own: the number of unsynced writes depends on timing, and must not shift later choices.
     const survival = new SeededRandom(this.random.below(2 ** 31));
     const survivalRate = this.random.chance(0.5) ? 0 : 0.5;
@@ -105,7 +66,7 @@ export class ShimmedBroker {
 
   async remove(): Promise<void> {
     await this.end('SIGKILL');
-    closeSync(this.#control);
+    this.disk.close();
     if (process.env.KEEP === undefined) rmSync(this.folder, { recursive: true, force: true });
   }
 }

@@ -96,10 +96,10 @@ const SCENARIOS: readonly Scenario[] = [
     name: 'short writes',
     words: SMALL,
     play: async (broker, load, rounds) => {
-      broker.set('shortWriteEvery', 3);
-      await waitUntil('a short write', () => broker.count('shortWriteEvery') > 0);
+      broker.disk.set('shortWriteEvery', 3);
+      await waitUntil('a short write', () => broker.disk.count('shortWriteEvery') > 0);
       await pause(2_000);
-      const count = broker.count('shortWriteEvery');
+      const count = broker.disk.count('shortWriteEvery');
       return `${count} short writes, ${await restartAfterPowerCuts(broker, load, Math.ceil(rounds / 3))}`;
     },
   },
@@ -110,12 +110,12 @@ const SCENARIOS: readonly Scenario[] = [
       let failed = 0;
       for (let round = 0; round < rounds; round++) {
         await runLoad(load, broker.random.between(200, 1_000));
-        const before = broker.count('failingSyncs');
-        broker.set('failingSyncs', 1);
-        await waitUntil('a failed sync', () => broker.count('failingSyncs') > before);
+        const before = broker.disk.count('failingSyncs');
+        broker.disk.set('failingSyncs', 1);
+        await waitUntil('a failed sync', () => broker.disk.count('failingSyncs') > before);
         // Time in which a faulty broker would acknowledge records that are not on the disk.
         await pause(1_500);
-        failed += broker.count('failingSyncs') - before;
+        failed += broker.disk.count('failingSyncs') - before;
         await broker.cutPower();
         await broker.start();
       }
@@ -131,12 +131,12 @@ const SCENARIOS: readonly Scenario[] = [
       for (let round = 0; round < rounds; round++) {
         await runLoad(load, broker.random.between(200, 1_000));
         writesMs.push(await timeOfWritesMs(load));
-        const before = broker.count('isFull');
-        broker.set('isFull', 1);
-        await waitUntil('a write to the full disk', () => broker.count('isFull') > before);
+        const before = broker.disk.count('isFull');
+        broker.disk.set('isFull', 1);
+        await waitUntil('a write to the full disk', () => broker.disk.count('isFull') > before);
         await pause(1_000);
         const freedMs = performance.now();
-        broker.set('isFull', 0);
+        broker.disk.set('isFull', 0);
         recoveriesMs.push(await untilAcknowledged(load, freedMs, 10_000));
       }
       const args = `full ${rounds} times, writes resumed after ${recoveriesMs.map(Math.round).join(', ')} ms`;
