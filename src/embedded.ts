@@ -43,6 +43,8 @@ export interface SchemaSeed {
   /** Defaults to the next id. With an id, compatibility is not checked. */
   readonly id?: number | undefined;
   readonly version?: number | undefined;
+  /** The version is soft-deleted. Needs `id` and `version`. */
+  readonly deleted?: boolean | undefined;
   readonly references?:
     | readonly { readonly name: string; readonly subject: string; readonly version: number }[]
     | undefined;

@@ -35,6 +35,8 @@ export interface SubjectVersion extends SchemaContent {
   readonly guid?: string;
   readonly metadata?: object | null;
   readonly ruleSet?: object | null;
+  /** Older registries do not report it. */
+  readonly deleted?: boolean;
 }
 
 export type Version = number | 'latest';

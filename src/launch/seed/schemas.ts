@@ -29,6 +29,7 @@ export function schemaSeedOf(fields: Fields, where: string): SchemaSeed {
     'references',
     'metadata',
     'ruleSet',
+    'deleted',
   ]);
   const [schema, references] = [fields.get('schema'), fields.get('references')];
   if (schema?.kind !== 'string' && schema?.kind !== 'object' && schema?.kind !== 'array')
@@ -49,7 +50,17 @@ export function schemaSeedOf(fields: Fields, where: string): SchemaSeed {
     references: references?.children.map(referenceOf),
     metadata: objectIn(fields, 'metadata') as SchemaSeed['metadata'],
     ruleSet: objectIn(fields, 'ruleSet') as SchemaSeed['ruleSet'],
+    isDeleted: isDeletedIn(fields),
   };
+}
+
+function isDeletedIn(fields: Fields): boolean {
+  const node = fields.get('deleted');
+  const value = node === undefined ? false : plainValueOf(node);
+  if (typeof value !== 'boolean') throw unexpected('deleted', 'true or false', node);
+  // Without them, the next start could not recognize the version, and would add another.
+  if (value) for (const field of ['id', 'version']) positiveIn(fields, field);
+  return value;
 }
 
 function referenceOf(node: JsonNode): NonNullable<SchemaSeed['references']>[number] {

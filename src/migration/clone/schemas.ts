@@ -1,7 +1,11 @@
 /** Finds the schemas that records name, and fetches them as seed data. */
 import { headersOf, isControl, RecordCursor } from '../../../protocol/batch';
 import { likelihoodOf, type Origin } from '../../client/registry/framed-records';
-import { type RegistryClient, subjectOfReference } from '../../client/registry/registry-client';
+import {
+  type RegistryClient,
+  RegistryError,
+  subjectOfReference,
+} from '../../client/registry/registry-client';
 import { type Frame, type Headers, readFrames, type SchemaName } from '../../schema/framing';
 
 /** Binary keys or values can begin like an id. More distinct ones than this are not ids. */
@@ -63,6 +67,7 @@ export class NamedSchemas {
       const key = `${version} ${subject}`;
       if (fetched.has(key)) return;
       const {
+        deleted,
         id,
         metadata,
         references = [],
@@ -84,6 +89,7 @@ export class NamedSchemas {
         references,
         metadata: metadata ?? undefined,
         ruleSet: ruleSet ?? undefined,
+        deleted: (deleted ?? (await this.#isHidden(subject, version))) || undefined,
       };
       fetched.set(key, seed);
     };
@@ -92,6 +98,14 @@ export class NamedSchemas {
     ))
       await visit(subject, version);
     return [...fetched.values()];
+  }
+
+  /** A registry returns a soft-deleted version only on request. */
+  #isHidden(subject: string, version: number): Promise<boolean> {
+    return this.registry.version(subject, version).then(
+      () => false,
+      (error: unknown) => (error instanceof RegistryError && error.status === 404) || Promise.reject(error),
+    );
   }
 
   async #versionsOf(part: Part): Promise<Versions> {

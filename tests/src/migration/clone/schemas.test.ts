@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buildBatch } from '../../../../protocol/batch';
 import { RegistryClient } from '../../../../src/client/registry/registry-client';
-import { Broker } from '../../../../src/embedded';
+import { Broker, type SchemaSeed } from '../../../../src/embedded';
 import { NamedSchemas } from '../../../../src/migration/clone/schemas';
 import { frame } from '../../../../src/schema/framing';
 
@@ -62,6 +62,32 @@ test.each<[string, 'key' | 'value', Buffer[], number[], RegExp]>([
   expect(warnings.join()).toMatch(warning);
 });
 
+test('seeded versions keep their ids, GUIDs, metadata and deletions, also when they are seeded again', async () => {
+  const owned = (owner: string) => ({ metadata: { properties: { owner } } });
+  const references = [{ name: 'gone', subject: 'u-value', version: 4 }];
+  const versions = [owned('shop'), owned('billing'), {}, owned('gone'), { references }];
+  await registry.request('PUT', '/mode/u-value', {}, { mode: 'IMPORT' }, () => true);
+  const schemas = new NamedSchemas(registry, () => {});
+  for (const [at, fields] of versions.entries()) {
+    const version = { schemaType: 'JSON' as const, schema: '{}', id: 2_001 + at, version: 1 + at, ...fields };
+    await registry.register('u-value', version);
+    schemas.scan('u', buildBatch({ records: [{ timestamp: 0, key: null, value: framed(version.id)[0]! }] }));
+  }
+  for (const version of [5, 4]) await registry.deleteVersion('u-value', version);
+  const listOf = ({ registryUrl }: Broker) =>
+    Promise.all(
+      ['latest', ...versions.map((_, at) => `${1 + at}?deleted=true`)].map(async (path) => ({
+        ...((await (await fetch(`${registryUrl}/subjects/u-value/versions/${path}`)).json()) as object),
+        ts: null,
+      })),
+    );
+  const expected = await listOf(broker);
+  expect(expected).toMatchObject([3, 1, 2, 3, 4, 5].map((version) => ({ version, deleted: version > 3 })));
+  const seed = (await schemas.seeds()) as SchemaSeed[];
+  const seeded = await Broker.start({ registry: true, seed: [...seed, ...seed] });
+  expect(await listOf(seeded).finally(() => seeded.stop())).toEqual(expected);
+});
+
 describe("with another vendor's registry, in which every id is version 1 of one subject", () => {
   const paths: string[] = [];
   let fields: object;
@@ -69,8 +95,13 @@ describe("with another vendor's registry, in which every id is version 1 of one 
     const path = url!.split('?')[0]!;
     const version = { subject: 's', version: 1 };
     paths.push(path);
+    if (!url!.includes('deleted=true')) response.statusCode = 404;
     response.end(
-      JSON.stringify(path.endsWith('/versions') ? [version] : { ...version, id: 1, schema: '{}', ...fields }),
+      JSON.stringify(
+        path.endsWith('/versions')
+          ? [version]
+          : { ...version, id: 1, schema: '{}', deleted: false, ...fields },
+      ),
     );
   });
   beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
@@ -96,6 +127,10 @@ describe("with another vendor's registry, in which every id is version 1 of one 
     const seeds = await seedsOf({ value: framed(1)[0] }, more);
     expect(seeds).toEqual([{ id: 1, subject: 's', version: 1, schema: '{}', references: [], ...saved }]);
     expect(paths).toEqual(['/schemas/ids/1/versions', '/subjects/s/versions/1']);
+  });
+
+  test('a version that is returned only on request is saved as deleted', async () => {
+    expect(await seedsOf({ value: framed(1)[0] }, { deleted: undefined })).toMatchObject([{ deleted: true }]);
   });
 
   test.each(['key', 'value'])(
