@@ -6,6 +6,7 @@ import { EntryKind, type Inspection, inspectDirectory, LogWalk, nodeDisk, type W
 import { lockDirectory } from '../host/node/directory-lock';
 import { monotonicMs, nodeHost } from '../host/node/host';
 import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
+import { removingIfInterrupted } from './interruption';
 import { storeDirectory } from './location';
 import type { OfflineHost } from './offline-store';
 
@@ -43,7 +44,7 @@ export async function withDirectory<T>(
       else reject(new NoDirectoryError(`${directory} is not a directory that can be read: ${error.code}`));
     });
   });
-  const lock = await lockDirectory(directory);
+  const lock = removingIfInterrupted(await lockDirectory(directory), { paths: () => [], directory: null });
   try {
     const inspection = await new Promise<Inspection>((resolve, reject) => {
       inspectDirectory(disk, (error, found) => (error === null ? resolve(found) : reject(error)));

@@ -137,6 +137,15 @@ export class LogLoader {
     await this.#onAll((rebuild) => promised((done) => rebuild.finish(edge, done)));
   }
 
+  /** Removes what was written, so that another loader can write the log. */
+  discard(): void {
+    for (const rebuild of this.#rebuilds) rebuild.abort();
+    for (const store of this.#log.stores) {
+      store.delete(this.#log.key);
+      store.flush();
+    }
+  }
+
   #expireProducers(): void {
     const cutoffMs = this.#log.producerCutoffMs;
     if (!this.producers.hasExpired(cutoffMs)) return;

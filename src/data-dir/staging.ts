@@ -13,6 +13,7 @@ import {
 } from '../host/node/directory-lock';
 import { RescueError } from './errors';
 import { inParallel, syncDirectory, syncFile } from './files';
+import { removingIfInterrupted } from './interruption';
 
 const SYNCS_AT_ONCE = 4;
 /** The folder inside `TARGET.unfinished` that becomes the target. The lock is beside it, and so is not renamed. */
@@ -26,9 +27,11 @@ export const removeTree = (path: string): Promise<void> => rm(path, { recursive:
 export const modeOfCopy = async (original: string): Promise<number> =>
   ((await stat(original)).mode & 0o777) | 0o700;
 
-/** The names in a directory, without those of its lock and of the file system. */
+/** False for the names of a directory's lock and of the file system. */
+export const isContent = (name: string): boolean => !isLockName(name) && name !== 'lost+found';
+
 export const contentsOf = async (directory: string): Promise<string[]> =>
-  (await readdir(directory)).filter((name) => !isLockName(name) && name !== 'lost+found');
+  (await readdir(directory)).filter(isContent);
 
 /** Creates a directory and its missing parents, durably. Only the directory itself gets `mode`. */
 async function createDirectory(directory: string, mode?: number): Promise<void> {
@@ -98,7 +101,7 @@ export async function buildDirectory<T>(
 ): Promise<T> {
   if (existsSync(target)) throw new RescueError(`${target} already exists`);
   const unfinished = unfinishedPath(target);
-  const lock = await claimDirectory(unfinished, async (names) => {
+  const claimed = await claimDirectory(unfinished, async (names) => {
     const foreign = names.find((name) => name !== COPY && !earlierNames?.test(name));
     if (foreign !== undefined)
       throw new RescueError(
@@ -111,6 +114,7 @@ export async function buildDirectory<T>(
       : error;
   });
   const staged = join(unfinished, COPY);
+  const lock = removingIfInterrupted(claimed, { paths: () => [staged], directory: unfinished });
   try {
     await mkdir(staged, { mode });
     const result = await write(staged);

@@ -6,7 +6,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { BrokerConfig } from '../config/broker-config';
-import { IMPORT_FOLDER, IMPORT_STAGING, storeDirectory, ZOOKEEPER_IMPORT } from '../data-dir/location';
+import { IMPORT_STAGING, storeDirectory, ZOOKEEPER_IMPORT } from '../data-dir/location';
 import { ACLS_IN_ZOOKEEPER, allowsEveryoneWithoutAcls } from '../data-dir/zookeeper-acls';
 import { DataDirectoryError } from './directory-broker';
 import {
@@ -205,14 +205,9 @@ function kafkaData(directory: string, command: string | null): readonly ForeignD
 async function kafkaDataBeside(directory: string): Promise<readonly ForeignData[]> {
   if (storeDirectory(directory) === directory) return kafkaData(directory, null);
   if (!hasKafkaData(directory)) return [];
-  const [first, ...more] = await (
-    await import('../migration/kafka-dir/bundle/kafka-dir')
-  ).partitionsWrittenSince(directory);
-  if (first === undefined) return [];
-  const others = more.length === 0 ? '' : ` and ${more.length} more`;
-  const what = `Apache Kafka has written to ${first}${others} in ${directory} since Pyralog imported it`;
-  const advice = `To import it again and lose what Pyralog has received, delete ${join(directory, IMPORT_FOLDER)}`;
-  return [{ what, advice, isHidden: true }];
+  const { outdatedImport } = await import('../migration/kafka-dir/bundle/kafka-dir');
+  const outdated = await outdatedImport(directory);
+  return outdated === null ? [] : [{ ...outdated, isHidden: true }];
 }
 
 async function dataOf(start: PlannedStart, node: StoredNode, isHidden: boolean): Promise<ForeignData> {

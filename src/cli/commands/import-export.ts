@@ -59,12 +59,23 @@ export const exportCommand = (command: Argv) =>
     .option('node-id', {
       type: 'number',
       describe: 'Id of the Kafka node; by default the id of the only node here, or else 1',
+    })
+    .option('ignore-foreign-data', {
+      type: 'boolean',
+      describe: 'Export imported data even if Kafka has changed the directory since the import',
     });
 
-export const runExport = (argv: Arguments & { readonly to: string }): Promise<void> =>
+export const runExport = (
+  argv: Arguments & { readonly to: string; readonly ignoreForeignData?: boolean | undefined },
+): Promise<void> =>
   run('Exporting', argv, async ({ exportKafka }, reporter) => {
     if (argv.to === '') throw new ArgumentError('--to needs a directory');
-    const options = { directories: argv.dir, to: argv.to, nodeId: argv.nodeId };
+    const options = {
+      directories: argv.dir,
+      to: argv.to,
+      nodeId: argv.nodeId,
+      ignoresForeignData: argv.ignoreForeignData,
+    };
     const { directory, nodeId, summary } = await exportKafka(options, reporter);
     return [
       summary,

@@ -15,7 +15,7 @@ export async function concerning<T>(subject: string, work: () => Promise<T>): Pr
 }
 
 /** Node's codes that begin with `ERR_` report wrong arguments. */
-const isExpected = ({ code }: NodeJS.ErrnoException): boolean =>
+export const isExpected = ({ code }: NodeJS.ErrnoException): boolean =>
   typeof code === 'string' && !code.startsWith('ERR_');
 
 /** The first few names, for a message. */

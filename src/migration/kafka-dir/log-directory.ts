@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseProperties } from '../../config/properties';
 import { inParallel } from '../../data-dir/files';
 import { METADATA_TOPIC_NAME } from '../../metadata/topic-names';
-import { concerning, KafkaDirectoryError } from './errors';
+import { concerning, isExpected, KafkaDirectoryError } from './errors';
 import { textIfThere } from './files';
 import { listSegments, type SegmentFile } from './segments';
 
@@ -55,10 +55,14 @@ export const partitionName = (topic: string, index: number): string => `${topic}
 /** -1 if the replica knows none. */
 export const lastEpochOf = ({ epochs }: PartitionFolder): number => epochs.at(-1)?.epoch ?? -1;
 
-/** @throws KafkaDirectoryError, and errors of the file system */
+/**
+ * @param onDamaged  Gets the partition folders that cannot be surveyed, which are then left out instead of failing.
+ * @throws KafkaDirectoryError, and errors of the file system
+ */
 export async function readLogDirectory(
   path: string,
   warn: (message: string) => void = () => {},
+  onDamaged?: (name: string, error: Error) => void,
 ): Promise<LogDirectory> {
   const names = await readdir(path);
   const identity = await readIdentity(path);
@@ -74,7 +78,7 @@ export async function readLogDirectory(
   const highWatermarks = await readHints(HIGH_WATERMARKS);
   const cleaned = await readHints('cleaner-offset-checkpoint');
   const folders: PartitionFolder[] = [];
-  await inParallel(names, FOLDERS_AT_ONCE, async (name) => {
+  const survey = async (name: string): Promise<void> => {
     const [, topic, index] = PARTITION_FOLDER.exec(name) ?? [];
     const folder = join(path, name);
     if (topic === undefined || (topic === METADATA_TOPIC_NAME && index !== '0')) return;
@@ -94,7 +98,13 @@ export async function readLogDirectory(
       wasClosed: names.includes('.kafka_cleanshutdown') && recoveryPoints.has(name),
       wasCompacted: cleaned.has(name),
     });
-  });
+  };
+  await inParallel(names, FOLDERS_AT_ONCE, (name) =>
+    survey(name).catch((error: Error) => {
+      if (onDamaged === undefined || !isExpected(error)) throw error;
+      onDamaged(name, error);
+    }),
+  );
   folders.sort((left, right) => (left.path < right.path ? -1 : 1));
   return {
     path,
@@ -136,7 +146,7 @@ async function readCheckpoint(path: string, entry: RegExp): Promise<readonly Reg
 }
 
 /** By folder name. */
-async function readOffsets(path: string): Promise<ReadonlyMap<string, number>> {
+export async function readOffsets(path: string): Promise<ReadonlyMap<string, number>> {
   const entries = await readCheckpoint(path, /^(\S+) (\d+) (-?\d{1,15})$/);
   return new Map(entries.map(([, topic, index, offset]) => [`${topic}-${index}`, Number(offset)]));
 }

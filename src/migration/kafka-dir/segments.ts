@@ -7,6 +7,7 @@ import {
   batchPositions,
   HEADER_SIZE_BYTES,
   isCrcValid,
+  LOG_OVERHEAD_BYTES,
   lastOffsetDeltaOf,
   magicOf,
   nextOffsetOf,
@@ -30,6 +31,8 @@ export interface ReadOptions {
   /** Accepts an unfinished write at the end of the log, and reports it. Without this it counts as damage. */
   readonly onTornTail?: ((message: string) => void) | undefined;
   readonly chunkSizeBytes?: number | undefined;
+  /** Records below it are deleted, so their batches may be damaged or have an old format. */
+  readonly startOffset?: number | undefined;
 }
 
 const SEGMENT = /^(\d{20})\.log(\.swap)?$/;
@@ -73,13 +76,13 @@ export async function endOffsetOf(segments: readonly SegmentFile[], options?: Re
   let endOffset = segments.at(-1)?.baseOffset ?? 0;
   for await (const { batches } of readBatches(segments.slice(-1), options))
     for (const at of batchPositions(batches)) endOffset = nextOffsetOf(batches, at);
-  return endOffset;
+  return Math.max(endOffset, options?.startOffset ?? 0);
 }
 
 /** @throws KafkaDirectoryError, and errors of the file system */
 export async function* readBatches(
   segments: readonly SegmentFile[],
-  { chunkSizeBytes = CHUNK_SIZE_BYTES, onTornTail }: ReadOptions = {},
+  { chunkSizeBytes = CHUNK_SIZE_BYTES, onTornTail, startOffset = 0 }: ReadOptions = {},
 ): AsyncGenerator<BatchChunk> {
   const buffers: Buffer[] = [Buffer.alloc(0), Buffer.alloc(0)];
   for (const [number, segment] of segments.entries()) {
@@ -88,12 +91,16 @@ export async function* readBatches(
     const file = await open(segment.path, 'r');
     const reader = new SegmentReader(file, segment, next?.baseOffset ?? OFFSET_MAX, buffers, chunkSizeBytes);
     try {
-      yield* reader.chunks(next === undefined ? onTornTail : undefined);
+      yield* reader.chunks(startOffset, next === undefined ? onTornTail : undefined);
     } finally {
       await reader.close();
     }
   }
 }
+
+/** The checksum does not cover the format version, so it reveals a batch in which only that byte is damaged. */
+const hasCurrentFormat = (bytes: Buffer, at: number, end: number): boolean =>
+  end - at >= HEADER_SIZE_BYTES && end <= bytes.length && isCrcValid(bytes, at);
 
 class SegmentReader {
   readonly #file: FileHandle;
@@ -121,10 +128,11 @@ class SegmentReader {
     this.#nextOffset = segment.baseOffset;
   }
 
-  async *chunks(onTornTail: ReadOptions['onTornTail']): AsyncGenerator<BatchChunk> {
+  async *chunks(startOffset: number, onTornTail: ReadOptions['onTornTail']): AsyncGenerator<BatchChunk> {
     const { sizeBytes } = this.#segment;
-    this.#readAhead(0, this.#chunkSizeBytes);
-    for (let position = 0; position < sizeBytes; ) {
+    const first = startOffset > this.#segment.baseOffset ? await this.#skipDeleted(startOffset) : 0;
+    this.#readAhead(first, this.#chunkSizeBytes);
+    for (let position = first; position < sizeBytes; ) {
       const bytes = await this.#reading!;
       let end = 0;
       for (let next = batchEnd(bytes, 0); next > 0; next = batchEnd(bytes, end)) end = next;
@@ -136,7 +144,7 @@ class SegmentReader {
       }
       if (position + end < sizeBytes) this.#readAhead(position + end, this.#chunkSizeBytes);
       const validEnd = this.#check(bytes.subarray(0, end), position);
-      if (validEnd > 0) yield { batches: bytes.subarray(0, validEnd), startsSegment: position === 0 };
+      if (validEnd > 0) yield { batches: bytes.subarray(0, validEnd), startsSegment: position === first };
       position += validEnd;
       if (validEnd < end) return await this.#stopAt(position, 'fails its checksum', onTornTail);
     }
@@ -145,6 +153,32 @@ class SegmentReader {
   async close(): Promise<void> {
     await this.#reading?.catch(() => {});
     await this.#file.close();
+  }
+
+  /** Returns a position before which all records are deleted. It reads only the fields that all formats share. */
+  async #skipDeleted(startOffset: number): Promise<number> {
+    const { sizeBytes } = this.#segment;
+    let first = 0;
+    let offsetMin = this.#nextOffset;
+    for (let position = 0; position + MAGIC_AT < sizeBytes; ) {
+      this.#readAhead(position, this.#chunkSizeBytes);
+      const bytes = await this.#reading!;
+      let at = 0;
+      while (at + MAGIC_AT < bytes.length) {
+        const offset = baseOffsetOf(bytes, at);
+        const end = at + sizeBytesOf(bytes, at);
+        const isWhole = end > at + LOG_OVERHEAD_BYTES && position + end <= sizeBytes;
+        if (!isWhole || offset < offsetMin || offset > startOffset) return first;
+        // The old formats have the offset of their last record there, and the current one that of its first.
+        const isDeleted = offset < startOffset && magicOf(bytes, at) < 2 && !hasCurrentFormat(bytes, at, end);
+        first = position + (isDeleted ? end : at);
+        this.#nextOffset = offset;
+        offsetMin = offset + 1;
+        at = end;
+      }
+      position += at;
+    }
+    return first;
   }
 
   #readAhead(position: number, wantedSizeBytes: number): void {

@@ -1,7 +1,8 @@
 import type { MetadataRecord } from '../../metadata/records';
 import { counted } from '../../text/counted';
 
-const NOUNS = {
+/** By the kind of metadata record. */
+export const SECURITY_NOUNS: Readonly<Record<string, string>> = {
   acl: 'ACL',
   'scram-credential': 'SCRAM credential',
   quota: 'quota',
@@ -10,7 +11,7 @@ const NOUNS = {
 
 /** For the last line of an import or export: `2 ACLs`, `1 quota`. */
 export const securityCounts = (records: readonly MetadataRecord[]): readonly string[] =>
-  Object.entries(NOUNS).flatMap(([kind, noun]) => {
+  Object.entries(SECURITY_NOUNS).flatMap(([kind, noun]) => {
     const { length } = records.filter((record) => record.kind === kind);
     return length === 0 ? [] : [counted(length, noun)];
   });

@@ -2,7 +2,7 @@
 import { exportKafka } from '../export/export';
 import { planFirstStart } from '../import/first-start';
 import { importKafka } from '../import/import';
-import { partitionsWrittenSince } from '../import/receipt';
+import { outdatedImport } from '../import/later-changes';
 import { progressReporter } from '../reporter';
 
-export { exportKafka, importKafka, partitionsWrittenSince, planFirstStart, progressReporter };
+export { exportKafka, importKafka, outdatedImport, planFirstStart, progressReporter };

@@ -1,4 +1,5 @@
 /** Writes the data of a stopped cluster as the log directory of one Kafka node that is broker and controller. */
+import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { encodeGroupRecord } from '../../../../protocol';
@@ -8,7 +9,8 @@ import { type BrokerConfig, defaultBrokerConfig, withDynamicSettings } from '../
 import { ResourceType } from '../../../config/config-entry';
 import { type OpenedDirectory, withDirectory } from '../../../data-dir/directory';
 import { inParallel, syncDirectory, writeDurably } from '../../../data-dir/files';
-import { claimDirectory, contentsOf, modeOfCopy, removeTree } from '../../../data-dir/staging';
+import { removingIfInterrupted } from '../../../data-dir/interruption';
+import { claimDirectory, isContent, modeOfCopy, removeTree } from '../../../data-dir/staging';
 import { type ClusterImage, resourceKey } from '../../../metadata/image';
 import {
   CONSUMER_OFFSETS_TOPIC_NAME,
@@ -28,6 +30,7 @@ import { concerning, KafkaDirectoryError, someOf } from '../errors';
 import { ExpiringTopics } from '../expiry';
 import { checkSpace, sizeText } from '../files';
 import { type GroupOffset, replayGroups } from '../groups';
+import { outdatedImport } from '../import/later-changes';
 import { META_PROPERTIES, PARTITION_METADATA, partitionName, START_OFFSETS } from '../log-directory';
 import { checkSource, checkTarget, isWithin } from '../paths';
 import { batchesOf } from '../record-batches';
@@ -46,6 +49,8 @@ export interface ExportOptions {
   readonly to: string;
   /** Of the Kafka node. Defaults to the id of the only node here, or else to 1. */
   readonly nodeId?: number | undefined;
+  /** Exports imported data even if Kafka has changed its own since. */
+  readonly ignoresForeignData?: boolean | undefined;
 }
 
 export interface Exported {
@@ -80,6 +85,11 @@ export async function exportKafka(options: ExportOptions, reporter: Reporter): P
         `${path} has Pyralog's data, so the export cannot go there. Choose a directory outside of it, and exchange them afterwards`,
       );
     }
+    const outdated = await outdatedImport(path);
+    if (outdated === null) continue;
+    const problem = `${outdated.what}, and an export does not have those changes`;
+    if (options.ignoresForeignData === true) reporter.warn(problem);
+    else throw new KafkaDirectoryError(`${problem}. To export without them, add --ignore-foreign-data`);
   }
   await checkTarget(options.to);
   const openFrom = (opened: readonly OpenedDirectory[]): Promise<Exported> =>
@@ -188,9 +198,12 @@ function tasksOf(image: MetadataImage, cluster: StoredCluster, { warn }: Reporte
 
 /** The directory may be a mount point, so it is filled in place. After a failure it is empty again. */
 async function inNewDirectory(directory: string, mode: number, work: () => Promise<void>): Promise<void> {
+  const written = (): string[] =>
+    readdirSync(directory)
+      .filter((name) => isContent(name) && name !== UNFINISHED)
+      .map((name) => join(directory, name));
   const clear = async (): Promise<void> => {
-    for (const name of await contentsOf(directory))
-      if (name !== UNFINISHED) await removeTree(join(directory, name));
+    for (const path of written()) await removeTree(path);
   };
   const prepare = async (names: readonly string[]): Promise<void> => {
     // Kafka may have used a directory that has its identity.
@@ -199,7 +212,11 @@ async function inNewDirectory(directory: string, mode: number, work: () => Promi
     await clear();
     await writeDurably(join(directory, UNFINISHED), '');
   };
-  const lock = await claimDirectory(directory, prepare, mode);
+  const isNew = !existsSync(directory);
+  const lock = removingIfInterrupted(await claimDirectory(directory, prepare, mode), {
+    paths: () => [...written(), join(directory, UNFINISHED)],
+    directory: isNew ? directory : null,
+  });
   try {
     try {
       await work();

@@ -1,10 +1,10 @@
 /**
- * Infers which topics were compacted, for a cluster whose settings are in ZooKeeper. Compacting another topic would
- * delete records, so each rule needs evidence in the files.
+ * Infers which topics were compacted, for a cluster whose settings are in ZooKeeper. A compacted topic rejects records
+ * without a key, so each rule needs evidence in the files.
  */
 import { batchPositions, isControl, recordsOf } from '../../../../protocol/batch';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
-import { concerning } from '../errors';
+import { isExpected } from '../errors';
 import type { PartitionFolder } from '../log-directory';
 import { readBatches } from '../segments';
 
@@ -96,18 +96,18 @@ async function isStillCleaned(sources: readonly PartitionFolder[]): Promise<bool
   return isCleaned;
 }
 
-/** Until `visit` returns false. */
-const visitRecords = (
-  { path }: PartitionFolder,
+/** Until `visit` returns false or a batch is damaged. The copy reports the damage, and tries another replica. */
+async function visitRecords(
+  { startOffset }: PartitionFolder,
   segments: PartitionFolder['segments'],
   visit: (record: { readonly key: Buffer | null; readonly value: Buffer | null }) => boolean,
-): Promise<void> =>
-  concerning(path, async () => {
-    for await (const { batches } of readBatches(segments, {
-      onTornTail: () => {},
-      chunkSizeBytes: 64 << 10,
-    })) {
+): Promise<void> {
+  try {
+    for await (const { batches } of readBatches(segments, { startOffset, chunkSizeBytes: 64 << 10 })) {
       for (const at of batchPositions(batches))
         for (const record of isControl(batches, at) ? [] : recordsOf(batches, at)) if (!visit(record)) return;
     }
-  });
+  } catch (error) {
+    if (!isExpected(error as Error)) throw error;
+  }
+}

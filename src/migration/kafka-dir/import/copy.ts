@@ -15,12 +15,14 @@ import { counted } from '../../../text/counted';
 import { concerning, KafkaDirectoryError, someOf } from '../errors';
 import { ExpiringTopics } from '../expiry';
 import { replayGroups } from '../groups';
-import { partitionName } from '../log-directory';
+import { type PartitionFolder, partitionName } from '../log-directory';
 import { batchesOf } from '../record-batches';
 import { TransactionOutcomes } from '../transactions';
+import { type ImportedLog, offsetsDigest } from './imported-state';
+import { readIntactReplica } from './intact-replica';
 import type { ImportPlan } from './plan';
 import type { PlannedPartition, PlannedTopic } from './planned-topic';
-import { SourceLog } from './source-log';
+import { DamagedReplicaError, liveSizeBytes, type SourceLog } from './source-log';
 
 export interface CopyOptions {
   readonly plan: ImportPlan;
@@ -49,6 +51,8 @@ const LEADER_EPOCH_MAX = 2 ** 30;
 
 export class ImportCopy {
   readonly groups = new Set<string>();
+  /** What was read from Kafka, by partition name. */
+  readonly logs = new Map<string, ImportedLog>();
   readonly #options: CopyOptions;
   readonly #outcomes: TransactionOutcomes;
   /** By partition name. */
@@ -83,20 +87,25 @@ export class ImportCopy {
       ({ topic }) =>
         topic.name !== TRANSACTION_STATE_TOPIC_NAME && topic.name !== CONSUMER_OFFSETS_TOPIC_NAME,
     );
-    const each = (some: readonly Task[], work: (task: Task) => Promise<unknown>): Promise<void> =>
+    const readEach = (
+      some: readonly Task[],
+      read: (task: Task, source: SourceLog, untried: readonly PartitionFolder[]) => Promise<unknown>,
+    ): Promise<void> =>
       inParallel(some, PARTITIONS_AT_ONCE, (task) =>
-        concerning(task.partition.source.path, () => work(task)),
+        readIntactReplica(task.partition, this.#options, (source, untried) => read(task, source, untried)),
       );
     try {
       const states = new Map<Task, readonly MachineRecord[]>();
-      await each(ofTransactions, async (task) =>
-        states.set(task, await this.#outcomes.replay(this.#source(task).chunks())),
+      await readEach(ofTransactions, async (task, source) =>
+        states.set(task, await this.#outcomes.replay(source.chunks())),
       );
-      await each(others, (task) => this.#copyPartition(task));
-      await each(ofGroups, (task) => this.#copyGroups(task));
+      await readEach(others, (task, source, untried) => this.#copyPartition(task, source, untried));
+      await readEach(ofGroups, (task, source) => this.#copyGroups(task, source));
       // The term of these logs is the epoch of their coordinator.
-      await each(ofTransactions, (task) =>
-        this.#writeState(task, states.get(task)!, this.#outcomes.coordinatorEpochMax),
+      await inParallel(ofTransactions, PARTITIONS_AT_ONCE, (task) =>
+        concerning(task.partition.source.path, () =>
+          this.#writeState(task, states.get(task)!, this.#outcomes.coordinatorEpochMax),
+        ),
       );
       await this.#writeMetadata();
       await Promise.all(this.#unfinished);
@@ -104,10 +113,6 @@ export class ImportCopy {
       await Promise.allSettled(this.#unfinished);
     }
     this.#report();
-  }
-
-  #source({ partition }: Task): SourceLog {
-    return new SourceLog(partition.source, this.#options);
   }
 
   #loader(key: LogKey, nodeIds: readonly number[], startOffset: number): LogLoader {
@@ -121,16 +126,25 @@ export class ImportCopy {
     });
   }
 
-  async #copyPartition(task: Task): Promise<void> {
+  async #copyPartition(task: Task, source: SourceLog, untried: readonly PartitionFolder[]): Promise<void> {
     const { partition, topic } = task;
     const { index, leaderEpoch, replicas } = partition;
-    const loader = this.#loader(
-      { topicId: topic.id, partition: index },
-      replicas,
-      partition.source.startOffset,
-    );
-    const source = this.#source(task);
-    for await (const { batches, startsSegment } of source.chunks()) await loader.add(batches, startsSegment);
+    const { path, startOffset } = source.folder;
+    const { cleanupPolicies } = resolveTopicConfig(topic.configs, this.#config);
+    const loader = this.#loader({ topicId: topic.id, partition: index }, replicas, startOffset);
+    try {
+      for await (const { batches, startsSegment } of source.chunks())
+        await loader.add(batches, startsSegment);
+      const mayLackSegment = loader.gapCount > 0 && !cleanupPolicies.compact;
+      const hasMore = (other: PartitionFolder): boolean =>
+        other.highWatermark >= partition.highWatermark && liveSizeBytes(other) > liveSizeBytes(source.folder);
+      if (mayLackSegment && untried.some(hasMore))
+        throw new DamagedReplicaError(`it lacks ${counted(loader.gapCount, 'offset')} between its records`);
+    } catch (error) {
+      if (error instanceof DamagedReplicaError) loader.discard();
+      throw error;
+    }
+    this.logs.set(partitionName(topic.name, index), { startOffset, endOffset: source.endOffset });
     const markers = this.#outcomes.markers(
       { topic: topic.name, partition: index },
       loader.producers.describe(),
@@ -142,28 +156,32 @@ export class ImportCopy {
     await loader.add(Buffer.concat(markers));
     this.#producerIdMax = Math.max(this.#producerIdMax, loader.producerIdMax);
     await this.#finish(task, loader, source.endOffset + markers.length, leaderEpoch);
-    const { cleanupPolicies } = resolveTopicConfig(topic.configs, this.#config);
     if (loader.gapCount > 0 && !cleanupPolicies.compact) {
       this.#options.warn(
-        `${partition.source.path} lacks ${counted(loader.gapCount, 'offset')} between its records. Either it was compacted once, or a segment file is missing`,
+        `${path} lacks ${counted(loader.gapCount, 'offset')} between its records. Either it was compacted once, or a segment file is missing`,
       );
     }
     if (source.endOffset < partition.highWatermark) {
       this.#options.warn(
-        `${partition.source.path} ends at offset ${source.endOffset}, and Kafka had committed records up to ${partition.highWatermark}. No replica has the rest`,
+        `${path} ends at offset ${source.endOffset}, and Kafka had committed records up to ${partition.highWatermark}. No replica has the rest`,
       );
     }
     this.#expiring.note(topic.name, topic.configs, source.firstSegmentTimestamp);
   }
 
-  async #copyGroups(task: Task): Promise<void> {
+  async #copyGroups(task: Task, source: SourceLog): Promise<void> {
     const { warn } = this.#options;
     const name = { topic: task.topic.name, partition: task.partition.index };
-    const { offsets, others, unknownCount } = await replayGroups(this.#source(task).chunks(), (producerId) =>
+    const { offsets, others, unknownCount } = await replayGroups(source.chunks(), (producerId) =>
       this.#outcomes.isCommitted(producerId, name),
     );
-    if (unknownCount > 0)
-      warn(`Skipping ${counted(unknownCount, 'record')} of unknown types in ${task.partition.source.path}`);
+    const { path, startOffset } = source.folder;
+    this.logs.set(partitionName(name.topic, name.partition), {
+      startOffset,
+      endOffset: source.endOffset,
+      offsetsDigest: offsetsDigest(offsets),
+    });
+    if (unknownCount > 0) warn(`Skipping ${counted(unknownCount, 'record')} of unknown types in ${path}`);
     const records = offsets.flatMap(({ committed, group, partition, topic }) => {
       const endOffset = this.#ends.get(partitionName(topic, partition))?.endOffset;
       if (endOffset === undefined) {

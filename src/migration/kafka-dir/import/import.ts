@@ -80,10 +80,10 @@ export async function importKafka(options: ImportOptions, reporter: Reporter): P
 /** The settings are not known here, so the first start checks that they are safe without ZooKeeper's ACLs. */
 const withZooKeeperMark = (staging: Staging): Staging => ({
   ...staging,
-  async prepare(importId) {
+  async prepare(importId, imported) {
     await writeDurably(join(staging.path, ZOOKEEPER_IMPORT), '');
     await syncDirectory(staging.path);
-    await staging.prepare(importId);
+    await staging.prepare(importId, imported);
   },
 });
 
@@ -106,16 +106,17 @@ export async function carryOut(
       doneSizeBytes += sizeBytes;
       reporter.progress(doneSizeBytes, totalSizeBytes);
     };
-    const groupCount = await withStores(plan, stagings, random, async (stores) => {
+    const { groups, logs } = await withStores(plan, stagings, random, async (stores) => {
       const copy = new ImportCopy({ plan, stores, config, nowMs: Date.now(), warn: reporter.warn, onRead });
       await copy.run();
-      return copy.groups.size;
+      return copy;
     });
     await checkUnchanged(plan);
     const importId = randomUuid(random);
-    for (const staging of stagings) await staging.prepare(importId);
+    const imported = { logs: Object.fromEntries(logs), metadata: plan.metadataDigests };
+    for (const staging of stagings) await staging.prepare(importId, imported);
     for (const staging of stagings) await staging.commit();
-    return summaryOf(plan, groupCount, totalSizeBytes);
+    return summaryOf(plan, groups.size, totalSizeBytes);
   } catch (error) {
     const { cause, code, message } = error as NodeJS.ErrnoException;
     if (code !== 'ENOSPC' && (cause as NodeJS.ErrnoException | undefined)?.code !== 'ENOSPC') throw error;
@@ -190,7 +191,8 @@ async function withStores<T>(
 /** Finds a Kafka that was started meanwhile. */
 async function checkUnchanged({ sources }: ImportPlan): Promise<void> {
   for (const source of sources) {
-    if (JSON.stringify(await readLogDirectory(source.path)) !== JSON.stringify(source))
+    const now = await readLogDirectory(source.path, undefined, () => {});
+    if (JSON.stringify(now) !== JSON.stringify(source))
       throw new KafkaDirectoryError(`${source.path} has changed during the import: stop Kafka first`);
   }
 }

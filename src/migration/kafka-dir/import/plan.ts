@@ -1,5 +1,5 @@
 /** Decides what an import copies, and from which replicas. Reads Kafka's directories and changes nothing. */
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import type { BrokerConfig } from '../../../config/broker-config';
 import type { Random } from '../../../host/host';
 import type { MetadataRecord } from '../../../metadata/records';
@@ -15,6 +15,7 @@ import {
   readLogDirectory,
 } from '../log-directory';
 import { checkStopped } from '../running';
+import { metadataDigests } from './imported-state';
 import {
   highWatermarkOf,
   mostComplete,
@@ -50,6 +51,8 @@ export interface ImportPlan {
   readonly topics: readonly PlannedTopic[];
   /** ACLs, users, quotas, tokens, and settings other than those of topics. */
   readonly records: readonly MetadataRecord[];
+  /** See `ImportedState`. */
+  readonly metadataDigests: Readonly<Record<string, string>>;
   readonly nextProducerId: number;
   readonly usesZooKeeper: boolean;
   /** Kafka's brokers that have replicas and whose directories were not named. */
@@ -90,6 +93,7 @@ export async function planImport(options: PlanOptions): Promise<ImportPlan> {
     nodes,
     topics: merged === null ? topics : topics.map(onOneBroker),
     records: metadata === null ? [] : clusterRecords(metadata, newIds, { config, random, warn }),
+    metadataDigests: metadata === null ? {} : metadataDigests(metadata),
     nextProducerId: metadata?.nextProducerId ?? 0,
     usesZooKeeper: metadata === null,
     absentIds,
@@ -101,9 +105,15 @@ async function readSources(
   warn: PlanOptions['warn'],
 ): Promise<readonly LogDirectory[]> {
   const sources: LogDirectory[] = [];
+  const damaged: { readonly name: string; readonly error: Error }[] = [];
   for (const path of new Set(paths.map((each) => resolve(each)))) {
     await checkStopped(path);
-    sources.push(await readLogDirectory(path, warn));
+    sources.push(await readLogDirectory(path, warn, (name, error) => damaged.push({ name, error })));
+  }
+  for (const { error, name } of damaged) {
+    if (!sources.some(({ partitions }) => partitions.some(({ path }) => basename(path) === name)))
+      throw error;
+    warn(`${error.message}. Skipping that replica`);
   }
   const [first, ...others] = sources.filter(({ clusterId }) => clusterId !== null);
   const foreign = others.find(({ clusterId }) => clusterId !== first!.clusterId);
@@ -129,13 +139,10 @@ async function newestMetadata(
   sources: readonly LogDirectory[],
   warn: PlanOptions['warn'],
 ): Promise<KraftMetadata | null> {
-  let newest: KraftMetadata | null = null;
-  for (const { metadata: folder } of sources) {
-    if (folder === null) continue;
-    const metadata = await KraftMetadata.read(folder, warn);
-    if (newest === null || (metadata.epoch - newest.epoch || metadata.endOffset - newest.endOffset) > 0)
-      newest = metadata;
-  }
+  const newest = await newestReadable(
+    sources.flatMap(({ metadata }) => metadata ?? []),
+    warn,
+  );
   if (newest?.isMigrating) {
     throw new KafkaDirectoryError(
       "the cluster is being migrated from ZooKeeper: finish the migration first. If it is finished, name the controllers' directories too; if it was reverted, remove __cluster_metadata-0",
@@ -147,6 +154,33 @@ async function newestMetadata(
     `${sources[0]!.path} has no records in __cluster_metadata-0, which has the topics and their settings. ` +
       'Name the metadata.log.dir too: pyralog import DIR METADATA_DIR',
   );
+}
+
+/** A majority of the controllers has each committed record, so the logs of any half of them include it. */
+async function newestReadable(
+  folders: readonly PartitionFolder[],
+  warn: PlanOptions['warn'],
+): Promise<KraftMetadata | null> {
+  let newest: KraftMetadata | null = null;
+  const readIds = new Set<number>();
+  const errors: Error[] = [];
+  for (const folder of folders) {
+    try {
+      const metadata = await KraftMetadata.read(folder, warn);
+      readIds.add(folder.nodeId);
+      if (newest === null || (metadata.epoch - newest.epoch || metadata.endOffset - newest.endOffset) > 0)
+        newest = metadata;
+    } catch (error) {
+      if (!(error instanceof KafkaDirectoryError)) throw error;
+      errors.push(error);
+    }
+  }
+  const voterIds = newest?.controllerIds.length ? newest.controllerIds : folders.map(({ nodeId }) => nodeId);
+  for (const error of errors) {
+    if (voterIds.filter((id) => readIds.has(id)).length * 2 < voterIds.length) throw error;
+    warn(`${error.message}. Using the metadata log of another node`);
+  }
+  return newest;
 }
 
 async function kraftTopics(
@@ -189,6 +223,7 @@ async function kraftTopics(
       partitions.push({
         index,
         source,
+        alternatives: copies.filter((copy) => copy !== source),
         replicas: partition.replicas,
         leaderEpoch,
         highWatermark: highWatermarkOf(copies),

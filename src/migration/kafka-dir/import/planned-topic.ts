@@ -1,5 +1,5 @@
 /** A topic that is to be imported, and the choice among the replicas of a partition. */
-import { concerning } from '../errors';
+import { isExpected } from '../errors';
 import { type PartitionFolder, partitionName } from '../log-directory';
 import { endOffsetOf } from '../segments';
 
@@ -7,6 +7,8 @@ export interface PlannedPartition {
   readonly index: number;
   /** All replicas here are copies of this one. */
   readonly source: PartitionFolder;
+  /** They replace `source` if that is damaged. */
+  readonly alternatives: readonly PartitionFolder[];
   readonly replicas: readonly number[];
   /** No client has seen a higher one. */
   readonly leaderEpoch: number;
@@ -34,16 +36,22 @@ export function replicasByName(folders: readonly PartitionFolder[]): Map<string,
 export const highWatermarkOf = (replicas: readonly PartitionFolder[]): number =>
   Math.max(...replicas.map(({ highWatermark }) => highWatermark));
 
-/** As in a Raft election: the replica whose last batch has the newest leader epoch, and the longest of those. */
+/**
+ * As in a Raft election: the replica whose last batch has the newest leader epoch, and the longest of those. A replica
+ * whose end cannot be read may be the longest, so it is chosen, and `readIntactReplica` decides what can replace it.
+ */
 export async function mostComplete(replicas: readonly PartitionFolder[]): Promise<PartitionFolder> {
   if (replicas.length === 1) return replicas[0]!;
   const ends = [];
   for (const replica of replicas) {
-    const { epochs, path, recoveryPoint, segments, wasClosed } = replica;
+    const { epochs, recoveryPoint, segments, wasClosed } = replica;
     // The torn tail of the chosen replica is reported when it is copied.
     const endOffset = wasClosed
       ? recoveryPoint
-      : await concerning(path, () => endOffsetOf(segments, { onTornTail: () => {} }));
+      : await endOffsetOf(segments, { startOffset: replica.startOffset, onTornTail: () => {} }).catch(
+          (error: Error) => (isExpected(error) ? null : Promise.reject(error)),
+        );
+    if (endOffset === null) return replica;
     const epoch = epochs.findLast(({ startOffset }) => startOffset < endOffset)?.epoch ?? -1;
     ends.push({ replica, epoch, endOffset });
   }

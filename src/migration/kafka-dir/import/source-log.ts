@@ -1,5 +1,5 @@
 import { batchPositions, maxTimestampOf, nextOffsetOf } from '../../../../protocol/batch';
-import { KafkaDirectoryError } from '../errors';
+import { isExpected, KafkaDirectoryError } from '../errors';
 import type { PartitionFolder } from '../log-directory';
 import { type BatchChunk, readBatches } from '../segments';
 
@@ -12,28 +12,48 @@ export interface SourceListener {
 export const liveSegments = ({ segments, startOffset }: PartitionFolder): PartitionFolder['segments'] =>
   segments.filter((_, at) => (segments[at + 1]?.baseOffset ?? Infinity) > startOffset);
 
+export const liveSizeBytes = (folder: PartitionFolder): number =>
+  liveSegments(folder).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+
+/** A replica cannot be read, or lacks records. Another replica may be intact. */
+export class DamagedReplicaError extends KafkaDirectoryError {}
+
 /** One pass over a replica of Kafka. */
 export class SourceLog {
   /** Known when all chunks are read. Compaction may have removed the last records below it. */
   endOffset: number;
   /** Retention deletes the first segment by its largest timestamp. Infinity if there is none. */
   firstSegmentTimestamp = Infinity;
-  readonly #folder: PartitionFolder;
+  readonly folder: PartitionFolder;
+  readonly #endOffsetMin: number;
   readonly #listener: SourceListener;
 
-  constructor(folder: PartitionFolder, listener: SourceListener) {
-    this.#folder = folder;
+  /** @param endOffsetMin  A log that ends earlier counts as damaged. */
+  constructor(folder: PartitionFolder, listener: SourceListener, endOffsetMin = 0) {
+    this.folder = folder;
+    this.#endOffsetMin = endOffsetMin;
     this.#listener = listener;
     this.endOffset = Math.max(folder.startOffset, folder.segments.at(-1)?.baseOffset ?? 0);
   }
 
-  /** @throws KafkaDirectoryError, and errors of the file system */
+  /** @throws DamagedReplicaError */
   async *chunks(): AsyncGenerator<BatchChunk> {
-    const { path, recoveryPoint } = this.#folder;
+    try {
+      yield* this.#read();
+    } catch (error) {
+      if (!isExpected(error as Error)) throw error;
+      throw new DamagedReplicaError((error as Error).message, { cause: error });
+    }
+  }
+
+  async *#read(): AsyncGenerator<BatchChunk> {
+    const { path, recoveryPoint, startOffset } = this.folder;
     const tornTails: string[] = [];
+    let skippedSizeBytes = liveSizeBytes(this.folder);
     let segmentCount = 0;
     let timestamp = -1;
-    for await (const chunk of readBatches(liveSegments(this.#folder), {
+    for await (const chunk of readBatches(liveSegments(this.folder), {
+      startOffset,
       onTornTail: (message) => tornTails.push(message),
     })) {
       const { batches, startsSegment } = chunk;
@@ -44,11 +64,18 @@ export class SourceLog {
       }
       yield chunk;
       this.#listener.onRead(batches.length);
+      skippedSizeBytes -= batches.length;
     }
+    this.#listener.onRead(skippedSizeBytes);
     if (timestamp >= 0) this.firstSegmentTimestamp = timestamp;
     if (this.endOffset < recoveryPoint) {
       throw new KafkaDirectoryError(
         `the log is damaged or truncated at offset ${this.endOffset}: Kafka had synced it up to offset ${recoveryPoint}`,
+      );
+    }
+    if (this.endOffset < this.#endOffsetMin) {
+      throw new KafkaDirectoryError(
+        `the log ends at offset ${this.endOffset}, and Kafka had committed records up to ${this.#endOffsetMin}`,
       );
     }
     for (const message of tornTails) this.#listener.warn(`${path}: ${message}`);

@@ -7,6 +7,7 @@ import { readdir, rename, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isStoreName } from '../../../../storage';
 import { syncDirectory } from '../../../data-dir/files';
+import { removingIfInterrupted } from '../../../data-dir/interruption';
 import { IMPORT_FOLDER, IMPORT_STAGING, importedStore, ZOOKEEPER_IMPORT } from '../../../data-dir/location';
 import {
   claimDirectory,
@@ -19,13 +20,14 @@ import {
 import { KafkaDirectoryError } from '../errors';
 import type { LogDirectory } from '../log-directory';
 import { isWithin } from '../paths';
+import type { ImportedState } from './imported-state';
 import { readReceipt, writeReceipt } from './receipt';
 
 export interface Staging {
   /** An empty directory for the store. */
   readonly path: string;
   /** Called for all nodes before the first `commit`. */
-  prepare(importId: string): Promise<void>;
+  prepare(importId: string, imported: ImportedState): Promise<void>;
   commit(): Promise<void>;
   /** Removes the files of an import that was not prepared, and releases the lock. */
   close(): Promise<void>;
@@ -51,17 +53,18 @@ export async function stageBeside(directory: string, sources: readonly LogDirect
   const others = sources.filter((other) => other !== source && other.nodeId === source.nodeId);
   const folder = join(source.path, IMPORT_FOLDER);
   const path = unfinishedStore(source.path);
-  const lock = await claimDirectory(folder, async () => {
+  const claimed = await claimDirectory(folder, async () => {
     if (existsSync(join(source.path, 'identity')))
       throw new KafkaDirectoryError(`${source.path} already has Pyralog's data. Import with --data-dir`);
     checkNotImported(source.path);
     await resetDirectory(path);
   });
   let isPrepared = false;
+  const lock = removingIfInterrupted(claimed, { paths: () => (isPrepared ? [] : [path]), directory: folder });
   return {
     path,
-    async prepare(importId) {
-      await writeReceipt(source, others, importId);
+    async prepare(importId, imported) {
+      await writeReceipt(source, others, importId, imported);
       await syncDirectory(source.path);
       isPrepared = true;
     },
@@ -109,8 +112,13 @@ export async function stageIn(directory: string, sources: readonly LogDirectory[
     for (const name of leftovers) await removeTree(join(directory, name));
     await resetDirectory(path);
   };
-  const lock = await claimDirectory(directory, removeLeftovers, await modeOfCopy(sources[0]!.path));
+  const isNew = !existsSync(directory);
+  const claimed = await claimDirectory(directory, removeLeftovers, await modeOfCopy(sources[0]!.path));
   let isPrepared = false;
+  const lock = removingIfInterrupted(claimed, {
+    paths: () => (isPrepared ? [] : [path]),
+    directory: isNew ? directory : null,
+  });
   return {
     path,
     async prepare() {

@@ -15,6 +15,10 @@ import { internalConfigs, type SettingsContext } from './settings';
 
 /** A replica records an epoch only when it leads or appends in it, so clients may have seen later ones. */
 const EPOCH_MARGIN = 100;
+/** The largest int64. Kafka Connect and registries see the policy that they require, and the cleaner removes nothing. */
+const UNLIMITED_LAG_MS = '9223372036854775807';
+const HOW_TO_CONFIRM =
+  'Compaction is inferred from the files, and removes nothing until you confirm it: pyralog topic alter TOPIC --delete min.compaction.lag.ms.';
 
 export async function zooKeeperTopics(
   folders: readonly PartitionFolder[],
@@ -43,6 +47,7 @@ export async function zooKeeperTopics(
       partitions.push({
         index,
         source,
+        alternatives: copies.filter((copy) => copy !== source),
         replicas: nodeIds,
         leaderEpoch,
         highWatermark: highWatermarkOf(copies),
@@ -64,7 +69,9 @@ export async function zooKeeperTopics(
   );
   warn(
     'Topic settings, ACLs, SCRAM users and quotas are in ZooKeeper, and are not imported. Topics keep their records for ever until you set retention.ms. ' +
-      (compacted.size === 0 ? 'No topic is compacted.' : `Compacted: ${[...compacted].sort().join(', ')}.`),
+      (compacted.size === 0
+        ? 'No topic is compacted.'
+        : `${HOW_TO_CONFIRM} Compacted: ${[...compacted].sort().join(', ')}.`),
   );
   return topics.map((topic) => {
     const { name } = topic;
@@ -74,6 +81,7 @@ export async function zooKeeperTopics(
       ['retention.ms', '-1'],
       ['retention.bytes', '-1'],
     ]);
+    if (compacted.has(name)) configs.set('min.compaction.lag.ms', UNLIMITED_LAG_MS);
     return { ...topic, configs };
   });
 }

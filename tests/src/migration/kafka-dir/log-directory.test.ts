@@ -15,11 +15,8 @@ import { checkedBatches } from '../../../../src/migration/common/batches';
 import { concerning, someOf } from '../../../../src/migration/kafka-dir/errors';
 import { ExpiringTopics } from '../../../../src/migration/kafka-dir/expiry';
 import { withoutRecordsBelow } from '../../../../src/migration/kafka-dir/export/deleted-records';
-import {
-  partitionsWrittenSince,
-  readReceipt,
-  writeReceipt,
-} from '../../../../src/migration/kafka-dir/import/receipt';
+import { changesSinceImport } from '../../../../src/migration/kafka-dir/import/later-changes';
+import { readReceipt } from '../../../../src/migration/kafka-dir/import/receipt';
 import { SourceLog } from '../../../../src/migration/kafka-dir/import/source-log';
 import { lastEpochOf, readLogDirectory } from '../../../../src/migration/kafka-dir/log-directory';
 import { checkSource } from '../../../../src/migration/kafka-dir/paths';
@@ -242,14 +239,19 @@ test.each<[string, Files, string[]]>([
     { ...partition('u', 0, { 0: logOf('0:a') }), 'meta.properties': 'broker.id=1' },
     [],
   ],
-])('the receipt of an import tells whether %s is a write', async (_title, files, expected) => {
+])('a receipt of release 0.2.0 tells whether %s is a write', async (_title, files, expected) => {
   const [own, other] = [
     await read({ [`${IMPORT_FOLDER}/x`]: '' }),
     await read(partition('t', 0, { 0: logOf('0:a'), 5: logOf('5:ab') })),
   ];
-  await writeReceipt(own, [other], 'id');
+  const receipt = {
+    importId: 'id',
+    ends: { 't-0': [5, logOf('5:ab')[0]!.length] },
+    otherPaths: [other.path],
+  };
+  writeFiles(own.path, { [`${IMPORT_FOLDER}/import.json`]: JSON.stringify(receipt) });
   writeFiles(other.path, files);
-  expect(await partitionsWrittenSince(own.path)).toEqual(expected);
+  expect(await changesSinceImport(own.path)).toEqual(expected.map((name) => `written to ${name}`));
 });
 
 test.each([
@@ -259,7 +261,7 @@ test.each([
   ['{"importId":"i","ends":{}}', true],
 ])("the receipt %s is complete: %s, and Kafka's files may be gone", async (text, isComplete) => {
   const directory = create({ [`${IMPORT_FOLDER}/import.json`]: text });
-  expect([(await readReceipt(directory)) !== null, await partitionsWrittenSince(directory)]).toEqual([
+  expect([(await readReceipt(directory)) !== null, await changesSinceImport(directory)]).toEqual([
     isComplete,
     [],
   ]);

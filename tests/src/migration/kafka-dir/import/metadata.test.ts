@@ -425,7 +425,9 @@ describe('with ZooKeeper, compaction is inferred', () => {
     ],
     ['from at most 1,000 records', [cleaned, topic('t', ...Array(1_000).fill('k=1'), 'x')], 't'],
   ])('%s', async (_title, parts, expected) => {
-    await plan([[zooKeeperNode(1), ...parts]]);
+    const { topics } = await plan([[zooKeeperNode(1), ...parts]]);
+    const held = topics.filter(({ configs }) => Number(configs.get('min.compaction.lag.ms')) === 2 ** 63);
+    expect(held.map(({ name }) => name).sort()).toEqual(expected?.split(', ') ?? []);
     expect(/Compacted: (.*)\.$/.exec(warnings[0]!)?.[1]).toBe(expected);
   });
 });

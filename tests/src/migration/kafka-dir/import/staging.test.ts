@@ -13,6 +13,7 @@ import { watchSyncs } from '../support/file-system';
 import { type Files, writeFiles, zooKeeperNode } from '../support/kafka-files';
 import { create } from '../support/work';
 
+const NOTHING = { logs: {}, metadata: {} };
 const sourceOf = (nodeId: number, files: Files = {}) =>
   readLogDirectory(create(zooKeeperNode(nodeId), files));
 
@@ -29,7 +30,7 @@ test.each([
       ? stageBeside(source.path, [source])
       : stageIn(create(), [source]));
     expect(readdirSync(staging.path)).toEqual([]);
-    if (isPrepared) await staging.prepare('id');
+    if (isPrepared) await staging.prepare('id', NOTHING);
     await staging.close();
     const parent = join(staging.path, '..');
     expect([existsSync(staging.path), existsSync(parent)]).toEqual([
@@ -50,9 +51,14 @@ test('the receipt is durable before the commit, and names only the other directo
   const { path } = sources[1]!;
   const staging = await stageBeside(path, sources);
   const syncs = watchSyncs(join(path, IMPORT_FOLDER));
-  await staging.prepare('id');
+  await staging.prepare('id', NOTHING);
   await staging.close();
-  expect(await readReceipt(path)).toEqual({ importId: 'id', ends: {}, otherPaths: [sources[2]!.path] });
+  expect(await readReceipt(path)).toEqual({
+    importId: 'id',
+    ends: {},
+    otherPaths: [sources[2]!.path],
+    state: { ...NOTHING, folders: {} },
+  });
   expect(syncs).toEqual([['import.json', 'pyralog.unfinished']]);
 });
 
@@ -61,7 +67,7 @@ test('a data directory gets its identity only after all else is durable', async 
   const staging = await stageIn(directory, [await sourceOf(1)]);
   writeFiles(staging.path, { identity: '', 'logs/x': '' });
   const syncs = watchSyncs(directory);
-  await staging.prepare('id');
+  await staging.prepare('id', NOTHING);
   await staging.commit();
   await staging.close();
   expect(syncs).toEqual([
