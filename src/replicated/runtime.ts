@@ -298,6 +298,8 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
       },
       (error, nextOffset) => {
         this.#isLoading = false;
+        // The runtime was closed during the load.
+        if (this.#hasFailed) return;
         if (this.#isStale || this.#isOvertaken) return this.onReplaced();
         failure ??= error;
         if (failure === null) this.#replayedTo(nextOffset);

@@ -4,6 +4,7 @@ import type { FullDiskUse, LogKey, LogStore } from '../../../storage';
 import type { PeerListener, Peers } from '../../cluster/types';
 import type { TopicConfig } from '../../config/topic-config';
 import type { Host } from '../../host/host';
+import { TurnQueue } from '../../host/turn-queue';
 import type { Logger } from '../../telemetry/logger';
 import { type Assignment, defaultRaftConfig, fullPace, noPeers, type Pace, replicaPeersOf } from '../context';
 import { EntryReads, paced } from '../copies/entry-reads';
@@ -12,6 +13,7 @@ import { RebuildTarget, rebuildTopic } from '../copies/rebuild-target';
 import { respondToRepairs } from '../copies/repair';
 import { DeadlineWheel } from '../deadlines';
 import { parkFetch } from '../log/purgatory';
+import { REPLAYED_BYTES_PER_TURN } from '../log/replay';
 import type { ProducerMemory } from '../producers/producer-memory';
 import { EarlyMessages } from '../raft/early-messages';
 import { Liveness } from '../raft/liveness';
@@ -131,6 +133,7 @@ export class PartitionRegistry implements Partitions {
       entryReads: { take: paced(options.pace ?? fullPace, new EntryReads(peers.whenRoom)) },
       confirmTarget: options.confirmTarget ?? ((_partition, done) => done(true)),
       rebuilds,
+      replays: new TurnQueue(host, REPLAYED_BYTES_PER_TURN),
       wake: (member) => this.#liveness.wake(member),
       onLeadershipChanged: (replica) => {
         const { member } = replica.membership;

@@ -1,12 +1,16 @@
 import { baseOffsetOf, batchEnd, nextOffsetOf } from '../../../protocol/batch';
 import type { StoredLog } from '../../../storage';
+import type { TurnQueue } from '../../host/turn-queue';
 
 /** The replay of one read blocks the event loop, so reads are small. */
-const READ_SIZE_BYTES = 256 << 10;
+const READ_SIZE_BYTES = 32 << 10;
+/** For all partitions together. */
+export const REPLAYED_BYTES_PER_TURN = 256 << 10;
 
 /** See `MachinePartition.replayCommitted`. */
 export function replayCommitted(
   replica: { readonly log: StoredLog; readonly startOffset: number; readonly highWatermark: number },
+  queue: TurnQueue,
   fromOffset: number,
   visit: (batch: Buffer, baseOffset: number, nextOffset: number) => void,
   done: (error: Error | null, nextOffset: number) => void,
@@ -34,16 +38,19 @@ export function replayCommitted(
         atLeastOne: true,
       };
       replica.log.read(request, (error, result) => {
-        isReading = false;
-        failure = error;
-        if (error === null) {
-          const before = offset;
-          for (const buffer of result.buffers) visitBuffer(buffer);
-          result.release();
-          // Compaction has removed everything in this range.
-          if (offset === before) offset = request.endOffset;
-        }
-        if (!isLooping) loop();
+        const sizeBytes = error === null ? result.buffers.reduce((sum, { length }) => sum + length, 0) : 0;
+        queue.run(sizeBytes, () => {
+          isReading = false;
+          failure = error;
+          if (error === null) {
+            const before = offset;
+            for (const buffer of result.buffers) visitBuffer(buffer);
+            result.release();
+            // Compaction has removed everything in this range.
+            if (offset === before) offset = request.endOffset;
+          }
+          if (!isLooping) loop();
+        });
       });
     }
     isLooping = false;

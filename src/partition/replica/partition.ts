@@ -2,6 +2,7 @@ import { ErrorCode } from '../../../protocol';
 import type { HardState, ReplicaId } from '../../../raft';
 import type { AbortedTransaction, LogEdge, LogRebuild, LogStore, SavedAt, StoredLog } from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
+import type { TurnQueue } from '../../host/turn-queue';
 import { PartitionTraffic } from '../../telemetry/counters';
 import type { Logger } from '../../telemetry/logger';
 import type { RebuildSource } from '../copies/rebuild-source';
@@ -41,6 +42,7 @@ import { decodeVerbatim, isVerbatim, mirroredOutcome, type VerbatimWrite, writeV
 export interface PartitionContext extends AppendContext {
   readonly driver: PartitionDriver;
   readonly rebuilds: Pick<RebuildSource, 'want'>;
+  readonly replays: TurnQueue;
   readonly store: LogStore;
   readonly logger: Logger;
   /** Leader, epoch, in-sync replicas or members of a partition changed, as far as this broker knows. */
@@ -566,7 +568,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     visit: (batch: Buffer, baseOffset: number, nextOffset: number) => void,
     done: (error: Error | null, nextOffset: number) => void,
   ): void {
-    replayCommitted(this, fromOffset, visit, done);
+    replayCommitted(this, this.#context.replays, fromOffset, visit, done);
   }
 
   checkLeader(currentLeaderEpoch: number): ErrorCode {

@@ -71,6 +71,22 @@ test('a replay visits every committed batch once, from any offset', () => {
   expect(visited).toEqual(Array.from({ length: 200 }, (_, i) => 200 + 2 * i));
 });
 
+test('concurrent replays share one limit for each turn, also of batches that are in memory', () => {
+  const world = new PartitionWorld();
+  const partition = world.create();
+  partition.propose(textBatch(`a=${'x'.repeat(30_000)}`), () => {});
+  world.until(() => partition.highWatermark === 1);
+  let visitedCount = 0;
+  for (let count = 0; count < 50; count++)
+    partition.replayCommitted(
+      0,
+      () => visitedCount++,
+      () => {},
+    );
+  expect(visitedCount).toBe(9);
+  world.until(() => visitedCount === 50);
+});
+
 test('a listener that is added after the election hears at once that this replica leads', () => {
   const world = new PartitionWorld();
   world.create();
