@@ -75,11 +75,56 @@ function refused(path: string, expected: string): EncodeError {
   return new EncodeError(path, expected);
 }
 
+/**
+ * A long list of structures that is encoded piece by piece, so that the work can span turns of the event loop and its
+ * elements need not all be objects at once. It can be the value of that field in a message of the same version.
+ */
+export class EncodedArray<Element> {
+  readonly #alone: Message;
+  readonly #version: number;
+  readonly #pieces: Buffer[] = [];
+  #length = 0;
+
+  /** @param alone  The result of `arrayFieldOf`. */
+  constructor(alone: Message, version: number) {
+    this.#alone = alone;
+    this.#version = version;
+  }
+
+  get #isFlexible(): boolean {
+    return this.#version >= this.#alone.flexibleFrom;
+  }
+
+  /** @throws EncodeError */
+  add(elements: readonly Element[]): void {
+    const bytes = encodeToBuffer(this.#alone, this.#version, { elements });
+    // The elements follow their number. A flexible message ends with its number of tagged fields.
+    this.#pieces.push(
+      this.#isFlexible ? bytes.subarray(types.uvarintSize(elements.length + 1), -1) : bytes.subarray(4),
+    );
+    this.#length += elements.length;
+  }
+
+  parts(): Buffer[] {
+    const head = Buffer.allocUnsafe(5);
+    const end = this.#isFlexible
+      ? types.writeUvarint(head, 0, this.#length + 1)
+      : types.writeInt32(head, 0, this.#length);
+    return [head.subarray(0, end), ...this.#pieces.filter(({ length }) => length > 0)];
+  }
+}
+
+/** A message with only this field of another. Keep it, because it holds its compiled code. */
+export function arrayFieldOf<F extends Fields>(message: Message<F>, name: keyof F): Message {
+  return { ...message, fields: { elements: message.fields[name]! }, plans: [] };
+}
+
 /** The names that compiled code may use. */
 const environment = {
   ...types,
   Buffer,
   BufferView,
+  EncodedArray,
   RecentText,
   RecentUuid,
   none: [],

@@ -45,6 +45,22 @@ function isCopyable(layout: Layout): boolean {
 const mayRepeat = (context: Context, { element }: Layout & { kind: 'array' }): boolean =>
   context.repeats === true && element.kind === 'struct' && isCopyable(element);
 
+/** Generates the branch for an `EncodedArray`, which only an outermost list of structures can be. */
+function unlessEncoded(
+  context: Context,
+  layout: Layout & { kind: 'array' },
+  value: string,
+  statement: string,
+  elements: () => void,
+): void {
+  if (context.repeats === true || context.copyAll || layout.element.kind !== 'struct') return elements();
+  context.source.open(`if (${value} instanceof EncodedArray) {`);
+  context.source.line(statement);
+  context.source.otherwise();
+  elements();
+  context.source.close('}');
+}
+
 export function sizeSource(layout: StructLayout, name: string): string {
   const source = new Source();
   sizeStruct({ source, sum: 's', copyAll: false, checks: true }, layout, 'value', name);
@@ -152,7 +168,7 @@ function sizeValue(context: Context, layout: Layout, value: string, path: string
     case 'array':
       sizeMaybe(context, layout.nullable, layout.compact ? '1' : '4', value, () => {
         if (mayRepeat(context, layout)) sizeRepeated(context, layout, value, path);
-        else sizeArray(context, layout, value, path);
+        else unlessEncoded(context, layout, value, '', () => sizeArray(context, layout, value, path));
       });
       return;
     case 'string':
@@ -368,7 +384,10 @@ function writeValue(context: Context, layout: Layout, value: string, inTag = fal
     case 'array':
       writeMaybe(source, layout, 4, value, () => {
         if (mayRepeat(context, layout)) writeRepeated(context, layout, value);
-        else writeArray(context, layout, value);
+        else
+          unlessEncoded(context, layout, value, `splits.push(p, ${value}.parts());`, () =>
+            writeArray(context, layout, value),
+          );
       });
       return;
     case 'string':

@@ -12,7 +12,16 @@
  */
 
 export { addressText, hostForClient } from './address';
-export { decode, decodedEnd, encode, encodeRequest, encodeResponse, encodeToBuffer } from './codec';
+export {
+  arrayFieldOf,
+  decode,
+  decodedEnd,
+  EncodedArray,
+  encode,
+  encodeRequest,
+  encodeResponse,
+  encodeToBuffer,
+} from './codec';
 export {
   ErrorCode,
   type ErrorDescription,

@@ -1,20 +1,25 @@
 import {
+  arrayFieldOf,
   asProducerId,
+  EncodedArray,
   ErrorCode,
   type InputOf,
   type ListTransactionsRequest,
-  type ListTransactionsResponse,
+  ListTransactionsResponse,
   saturate,
 } from '../../protocol';
 import type { Host } from '../host/host';
 import { Operation, Resource } from '../security/authorizer/actions';
 import { PatternTooExpensiveError } from '../text/regex/backtracking';
 import { compileExtendedPattern, MATCH_STEPS_MAX, matchForOneTurn, matchSteps } from '../text/regex/re2';
-import { asIs, delayed } from './delayed';
-import type { BrokerServices, Handler } from './handler';
+import { endOfTurn } from './delayed';
+import type { Handler } from './handler';
 
-type Response = InputOf<typeof ListTransactionsResponse>;
-type Listed = Parameters<Parameters<BrokerServices['transactions']['list']>[1]>[0];
+type Body = InputOf<typeof ListTransactionsResponse>;
+type Listed = Body['transactionStates'][number];
+type Response = Omit<Body, 'transactionStates'> & { transactionStates: Listed[] | EncodedArray<Listed> };
+
+const STATES_FIELD = arrayFieldOf(ListTransactionsResponse, 'transactionStates');
 
 /** All state names of Kafka, including those that transactions of this broker never have. */
 const stateNames: ReadonlySet<string> = new Set([
@@ -49,27 +54,27 @@ export const listTransactions: Handler<ListTransactionsRequest, Response> = {
     const { broker, permissions } = context;
     let isCancelled = false;
     const listMatching = async (): Promise<Response> => {
-      const { errorCode, transactions } = await delayed<Listed>((respond) =>
-        broker.transactions.list(filter, respond(asIs)),
-      );
-      let listed = transactions;
-      if (transactionalIdPattern) {
+      const failed = (errorCode: ErrorCode) => listTransactions.errorResponse(request, errorCode, context);
+      const transactionStates = new EncodedArray<Listed>(STATES_FIELD, context.header.apiVersion);
+      let pageCount = 0;
+      for (const { errorCode, transactions } of broker.transactions.list(filter)) {
+        if (pageCount++ > 0) await endOfTurn(broker.host);
+        if (isCancelled) return failed(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         // Whether the pattern is too expensive must not depend on ids that are hidden from the client.
-        const ids = transactions
-          .map(({ transactionalId }) => transactionalId)
-          .filter((id) => permissions.sees(Operation.describe, Resource.transactionalId, id));
-        const matched = await matching(transactionalIdPattern, ids, broker.host, () => isCancelled);
-        if (matched === null)
-          return listTransactions.errorResponse(request, ErrorCode.INVALID_REGULAR_EXPRESSION, context);
-        listed = transactions.filter(({ transactionalId }) => matched.has(transactionalId));
+        let listed = transactions.filter(({ transactionalId }) =>
+          permissions.sees(Operation.describe, Resource.transactionalId, transactionalId),
+        );
+        if (transactionalIdPattern) {
+          const ids = listed.map(({ transactionalId }) => transactionalId);
+          const matched = await matching(transactionalIdPattern, ids, broker.host, () => isCancelled);
+          if (matched === null) return failed(ErrorCode.INVALID_REGULAR_EXPRESSION);
+          listed = listed.filter(({ transactionalId }) => matched.has(transactionalId));
+        }
+        if (errorCode !== ErrorCode.NONE) return failed(errorCode);
+        transactionStates.add(listed);
       }
-      return {
-        throttleTimeMs: 0,
-        errorCode,
-        unknownStateFilters:
-          errorCode === ErrorCode.NONE ? stateFilters.filter((name) => !stateNames.has(name)) : [],
-        transactionStates: listed,
-      };
+      const unknownStateFilters = stateFilters.filter((name) => !stateNames.has(name));
+      return { errorCode: ErrorCode.NONE, unknownStateFilters, transactionStates };
     };
     return {
       response: listMatching(),
@@ -108,7 +113,7 @@ async function matching(
   };
   for (let next = matchFrom(0); next !== null; next = matchFrom(next)) {
     if (next === ids.length) return matched;
-    await delayed<void>((respond) => host.endOfTurn(respond(() => {})));
+    await endOfTurn(host);
     if (isCancelled()) break;
   }
   return null;

@@ -3,6 +3,7 @@
  * so an exception in it must fail its own request only. Handlers get no bare `resolve` (tests/tidy/bans.ts).
  */
 import assert from 'node:assert/strict';
+import type { Host } from '../host/host';
 
 /** Makes a callback whose result is the response. */
 export type Respond<Response> = <Args extends unknown[]>(
@@ -29,6 +30,10 @@ export function delayed<Response>(
     start((build) => protect((...args) => resolve(build(...args))), protect);
   });
 }
+
+/** Lets other requests run before a long response is continued. */
+export const endOfTurn = (host: Pick<Host, 'endOfTurn'>): Promise<void> =>
+  delayed((respond) => host.endOfTurn(respond(() => {})));
 
 /** For a service whose result needs no conversion. */
 export const asIs = <Result>(result: Result): Result => result;

@@ -93,9 +93,9 @@ export const SECURITY_MUTANTS: readonly Mutant[] = [
   {
     name: 'groups are listed to clients that may not see them',
     rule: 'rights are asked first',
-    file: 'src/handlers/access/table.ts',
-    find: 'const groups = response.groups.filter(({ groupId }) => permissions.sees(describe, Resource.group, groupId));',
-    replace: 'const { groups } = response;',
+    file: 'src/handlers/16-list-groups.ts',
+    find: '.filter(isVisible)',
+    replace: '',
     simulation: permissions,
   },
   {

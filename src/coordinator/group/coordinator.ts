@@ -4,6 +4,7 @@ import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { MemoryBudget } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
+import { TurnQueue } from '../../host/turn-queue';
 import type { MetadataImage } from '../../metadata/types';
 import type {
   MachineRecord,
@@ -48,6 +49,8 @@ import type {
   ListedGroups,
 } from './types';
 import { LazyView } from './view';
+
+const LISTED_GROUPS_PER_TURN = 5_000;
 
 export interface GroupOperationsOptions {
   readonly host: Pick<Host, 'brokerTime' | 'endOfTurn' | 'idFloors' | 'issuedIds' | 'monotonic' | 'random'>;
@@ -262,10 +265,11 @@ export class GroupOperations implements CommonGroups {
           groupType: type,
         })),
     });
+    const turns = new TurnQueue(this.#options.host, LISTED_GROUPS_PER_TURN);
     inOrder(
       [...this.#shards],
       ({ runtime }, ready: (result: OperationResult<ListedGroups['groups']>) => void) =>
-        runtime.operate(listed, ready),
+        turns.run(runtime.machine.groups.size, () => runtime.operate(listed, ready)),
       (results) => {
         const failed = results.find(
           ({ refused }) => refused !== null && refused.errorCode !== ErrorCode.NOT_COORDINATOR,
@@ -273,7 +277,10 @@ export class GroupOperations implements CommonGroups {
         if (failed?.refused) {
           done({ errorCode: coordinatorErrorOf(failed.refused.errorCode as ErrorCode), groups: [] });
         } else {
-          done({ errorCode: ErrorCode.NONE, groups: results.flatMap(({ response }) => response ?? []) });
+          done({
+            errorCode: ErrorCode.NONE,
+            groups: ([] as ListedGroups['groups']).concat(...results.map(({ response }) => response ?? [])),
+          });
         }
       },
     );

@@ -216,25 +216,10 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     );
   }
 
-  list(filter: TransactionFilter, done: (response: ListedTransactions) => void): void {
-    const runtimes = this.#runtimes();
-    let errorCode: ErrorCode = ErrorCode.NONE;
-    if (this.#isStopping) errorCode = ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    else if (runtimes.some(({ isLoading }) => isLoading)) errorCode = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
-    const nowMs = this.#options.host.brokerTime.nowMs();
-    const here = errorCode === ErrorCode.NONE ? runtimes.filter(({ isReady }) => isReady) : [];
-    const lists: ListedTransactions['transactions'][] = [];
-    const listMore = (): void => {
-      for (let bytes = 0; lists.length < here.length; ) {
-        if (bytes > LISTED_BYTES_PER_TURN) return this.#options.host.endOfTurn(listMore);
-        const { isReady, machine } = here[lists.length]!;
-        if (!isReady) return done({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, transactions: [] });
-        lists.push(listTransactions(machine, filter, nowMs));
-        bytes += machine.transactions.sizeBytes;
-      }
-      done({ errorCode, transactions: ([] as ListedTransactions['transactions']).concat(...lists) });
-    };
-    listMore();
+  list(filter: TransactionFilter): Iterable<ListedTransactions> {
+    if (this.#isStopping) return [{ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, transactions: [] }];
+    const led = this.#runtimes().filter(({ isLoading, isReady }) => isLoading || isReady);
+    return listTransactions(led, filter, this.#options.host.brokerTime.nowMs());
   }
 
   /** No id expires early that has been used within this time. */
@@ -512,8 +497,6 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   }
 }
 
-/** ListTransactions lets other requests run after shards of this size. */
-const LISTED_BYTES_PER_TURN = 256 << 10;
 /** Backoff before a rejected record is proposed again. */
 const LOG_PAUSE_MS = 500;
 

@@ -1,6 +1,8 @@
 /** Responses to DescribeTransactions and ListTransactions (KIP-664). */
 import { ErrorCode } from '../../../protocol';
+import type { Runtime } from '../../replicated/machine';
 import type { TransactionShard } from './shard';
+import { transactionBytes } from './table';
 import type { DescribedTransaction, ListedTransactions, TransactionFilter } from './types';
 
 /** @param shard  null: the transactions are not known here. */
@@ -35,19 +37,31 @@ export function describeTransaction(
   };
 }
 
-export function listTransactions(
-  { transactions }: TransactionShard,
+/** A page covers this much of the tables: about 1,500 ordinary ids. */
+const PAGE_BYTES = 256 << 10;
+
+export function* listTransactions(
+  runtimes: readonly Pick<Runtime<TransactionShard>, 'isReady' | 'machine'>[],
   { durationMs, producerIds, states }: TransactionFilter,
   nowMs: number,
-): ListedTransactions['transactions'] {
+): Generator<ListedTransactions, void> {
   const [idSet, stateSet] = [new Set(producerIds), new Set(states)];
   const listed: ListedTransactions['transactions'][number][] = [];
-  for (const { producerId, startMs, state, transactionalId } of transactions.values(states)) {
-    const isListed =
-      (producerIds.length === 0 || idSet.has(producerId)) &&
-      (states.length === 0 || stateSet.has(state)) &&
-      (durationMs < 0 || nowMs - startMs > durationMs);
-    if (isListed) listed.push({ transactionalId, producerId, transactionState: state });
+  let bytes = 0;
+  for (const { isReady, machine } of runtimes) {
+    if (!isReady) return yield { errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, transactions: [] };
+    for (const transaction of machine.transactions.values(states)) {
+      const { producerId, startMs, state, transactionalId } = transaction;
+      const isListed =
+        (producerIds.length === 0 || idSet.has(producerId)) &&
+        (states.length === 0 || stateSet.has(state)) &&
+        (durationMs < 0 || nowMs - startMs > durationMs);
+      if (isListed) listed.push({ transactionalId, producerId, transactionState: state });
+      bytes += transactionBytes(transaction);
+      if (bytes < PAGE_BYTES) continue;
+      bytes = 0;
+      yield { errorCode: ErrorCode.NONE, transactions: listed.splice(0) };
+    }
   }
-  return listed;
+  yield { errorCode: ErrorCode.NONE, transactions: listed };
 }

@@ -63,6 +63,10 @@ function unpack(transactionalId: string, packed: string): Transaction {
   };
 }
 
+function* unpackAll(ids: readonly string[], packed: readonly string[]): Generator<Transaction> {
+  for (let at = 0; at < ids.length; at++) yield unpack(ids[at]!, packed[at]!);
+}
+
 /** Finished ids in the order of their last use. */
 export class IdleQueue {
   #packed = new Map<string, string>();
@@ -95,14 +99,16 @@ export class IdleQueue {
     return bytes;
   }
 
-  *values(): Generator<Transaction> {
-    for (const [id, packed] of this.#packed) yield unpack(id, packed);
+  /** Later changes do not affect the result. */
+  values(): Iterable<Transaction> {
+    return unpackAll([...this.#packed.keys()], [...this.#packed.values()]);
   }
 
   /** The ids that have not been used after `cutoffMs`, oldest first. */
   *idleAt(cutoffMs: number): Generator<Transaction> {
     if (!this.#isSorted) this.#sort();
-    for (const transaction of this.values()) {
+    for (const [id, packed] of this.#packed) {
+      const transaction = unpack(id, packed);
       if (transaction.updatedMs > cutoffMs) return;
       yield transaction;
     }
@@ -184,10 +190,15 @@ export class TransactionTable {
     for (const queue of this.#queues.values()) yield* queue.idleAt(cutoffMs);
   }
 
-  /** @param states  If there are any, ids in other states may be left out. */
+  /**
+   * The ids at the start of the iteration, whatever changes during it.
+   *
+   * @param states  If there are any, ids in other states may be left out.
+   */
   *values(states: readonly string[] = []): Generator<Transaction> {
-    yield* this.#inProgress.values();
-    if (states.length > 0 && !FINISHED_STATES.some((state) => states.includes(state))) return;
-    for (const queue of this.#queues.values()) yield* queue.values();
+    const hasFinished = states.length === 0 || FINISHED_STATES.some((state) => states.includes(state));
+    const finished = hasFinished ? Array.from(this.#queues.values(), (queue) => queue.values()) : [];
+    yield* [...this.#inProgress.values()];
+    for (const transactions of finished) yield* transactions;
   }
 }

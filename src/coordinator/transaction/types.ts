@@ -106,6 +106,9 @@ export interface TransactionCoordinator {
     transactionalIds: readonly string[],
     done: (transactions: readonly DescribedTransaction[]) => void,
   ): void;
-  /** Transactional ids of this coordinator. */
-  list(filter: TransactionFilter, done: (response: ListedTransactions) => void): void;
+  /**
+   * Transactional ids of this coordinator, in pages that the caller may take in different turns of the event loop. A page
+   * with an error is the last one, and voids the others.
+   */
+  list(filter: TransactionFilter): Iterable<ListedTransactions>;
 }

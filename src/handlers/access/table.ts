@@ -2,14 +2,7 @@
  * The permissions that each API requires, as in Kafka. All checks are here, except in handlers that must
  * first resolve their resources (Fetch and topic listings). An API without an entry is denied.
  */
-import {
-  ErrorCode,
-  type FindCoordinatorRequest,
-  type InputOf,
-  type ListGroupsResponse,
-  type ListTransactionsResponse,
-  type OffsetDeleteRequest,
-} from '../../../protocol';
+import { ErrorCode, type FindCoordinatorRequest, type OffsetDeleteRequest } from '../../../protocol';
 import { ResourceType } from '../../config/config-entry';
 import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
 import type { Handler } from '../handler';
@@ -18,7 +11,6 @@ import { each } from './each';
 import { inWords } from './error-messages';
 import {
   all,
-  answering,
   checking,
   errorFor,
   type Guard,
@@ -72,19 +64,6 @@ const findCoordinator: Guard = (handler) => {
     handle: (request, context) => (context.header.apiVersion >= 4 ? several : one).handle(request, context),
   };
 };
-
-const listGroups = answering((response: InputOf<typeof ListGroupsResponse>, { permissions }) => {
-  if (permissions.sees(describe, Resource.cluster, CLUSTER_NAME)) return response;
-  const groups = response.groups.filter(({ groupId }) => permissions.sees(describe, Resource.group, groupId));
-  return { ...response, groups };
-});
-
-const listTransactions = answering((response: InputOf<typeof ListTransactionsResponse>, { permissions }) => ({
-  ...response,
-  transactionStates: response.transactionStates.filter(({ transactionalId }) =>
-    permissions.sees(describe, Resource.transactionalId, transactionalId),
-  ),
-}));
 
 /** Administrators end hanging transactions, coordinators all others. */
 const writeTxnMarkers = checking((_request, context) =>
@@ -146,7 +125,7 @@ export const guards: Readonly<Record<number, Guard>> = {
   13: onGroup(read),
   14: onGroup(read),
   15: eachGroup('groups', 'groups', describe),
-  16: listGroups,
+  16: open,
   17: open,
   18: open,
   19: createTopicsGuard,
@@ -191,7 +170,7 @@ export const guards: Readonly<Record<number, Guard>> = {
   81: onCluster(alter),
   94: onCluster(alter),
   65: describeTransactionsGuard,
-  66: listTransactions,
+  66: open,
   68: consumerGroupHeartbeatGuard,
   69: consumerGroupDescribeGuard,
   71: open,

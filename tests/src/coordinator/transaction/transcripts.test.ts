@@ -150,12 +150,16 @@ class Transcript {
   #list({ options }: Command): void {
     const states = options.get('states')?.split(',') ?? [];
     const durationMs = Number(options.get('longer') ?? -1);
-    this.world.coordinator.list({ states, producerIds: [], durationMs }, ({ errorCode, transactions }) => {
+    for (const { errorCode, transactions } of this.world.coordinator.list({
+      states,
+      producerIds: [],
+      durationMs,
+    })) {
       const listed = transactions.map(
         ({ transactionState: state, transactionalId }) => `${transactionalId} ${state}`,
       );
       this.world.lines.push([errorName(errorCode), ...listed].join(', '));
-    });
+    }
   }
 }
 
