@@ -28,8 +28,6 @@ import { CompactTransactions } from './transactions';
 const SLICE_MS = 4;
 /** Largest range of offsets of a segment, which Kafka's tools expect too. */
 const OFFSETS_MAX = 0x7fff_ffff;
-/** Amount of output that is collected for one write. */
-const WRITE_SIZE_BYTES = 1 << 20;
 
 export class Compaction implements CompactionOfLog {
   readonly log: Log;
@@ -208,12 +206,9 @@ export class Compaction implements CompactionOfLog {
   #writeJoined(joined: readonly Segment[], index: number): void {
     const last = joined[joined.length - 1]!;
     this.#read(index, last.nextIndex, (entries, nextIndex) => {
-      if (entries.length === 0) return this.#write(() => this.#endJoined(joined));
-      this.#run(this.#filterEntries(entries), () => {
-        const next = (): void => this.#writeJoined(joined, nextIndex);
-        if (this.#output!.pendingSizeBytes < WRITE_SIZE_BYTES) next();
-        else this.#write(next);
-      });
+      if (entries.length === 0) return this.#endJoined(joined);
+      // A kept batch is a view that holds the memory of its whole read, so it is written before the next one.
+      this.#run(this.#filterEntries(entries), () => this.#write(() => this.#writeJoined(joined, nextIndex)));
     });
   }
 

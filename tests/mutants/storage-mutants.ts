@@ -604,8 +604,8 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     name: 'does not write what is pending at the end of a compacted segment',
     rule: 'compaction keeps what readers need',
     file: 'storage/compact/compaction.ts',
-    find: '      if (entries.length === 0) return this.#write(() => this.#endJoined(joined));',
-    replace: '      if (entries.length === 0) return this.#endJoined(joined);',
+    find: 'this.#write(() => this.#writeJoined(joined, nextIndex))',
+    replace: 'this.#writeJoined(joined, nextIndex)',
     simulation,
   },
   {

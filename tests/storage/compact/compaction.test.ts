@@ -442,3 +442,28 @@ test('closing the store ends a compaction and removes its files', () => {
   expect(bench.files()).toBe(2);
   expect(bench.show().split('\n')[0]).toBe('0-0 0@1000:a=1');
 });
+
+test('a few kept batches do not hold the memory of all the reads that they came from', () => {
+  const bench = new Bench();
+  for (let at = 0; at < 20; at++) {
+    bench.records(`kept-${at}=1`);
+    bench.records(`replaced=${'.'.repeat(3_500)}`);
+  }
+  bench.log.roll();
+  bench.records('last=1');
+  bench.reopen();
+  const heldCounts: number[] = [];
+  const open = bench.disk.open.bind(bench.disk);
+  bench.disk.open = (path, options, opened) =>
+    open(path, options, (error, file) => {
+      if (error !== null) return opened(error, file);
+      const write = file.write.bind(file);
+      file.write = (position, buffers, done) => {
+        heldCounts.push(new Set(buffers.map(({ buffer }) => buffer)).size);
+        write(position, buffers, done);
+      };
+      opened(null, file);
+    });
+  expect(bench.compact().keyCount).toBe(21);
+  expect(Math.max(...heldCounts)).toBe(1);
+});
