@@ -4,6 +4,7 @@ export * from './disk/disk';
 export { MemoryDisk } from './disk/disk-memory';
 export { nodeDisk } from './disk/disk-node';
 export * from './errors';
+export { ChunkChecksum } from './format/chunk-checksum';
 export { checksumOfChunks, joinChunks, ListEncoder, sizeOfChunks } from './format/chunks';
 export {
   decodeJoinedCluster,

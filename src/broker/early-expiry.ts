@@ -88,7 +88,12 @@ export class EarlyExpiry {
   }
 
   start(): void {
-    const { host, memory, peers } = this.#options;
+    const { host, memory, peers, producers } = this.#options;
+    producers.onExpiredEarly = (count) => {
+      const expirable = this.#expirables.find(({ owner }) => owner === producers)!;
+      expirable.table.expiredEarlyCount += count;
+      this.#log(expirable, count);
+    };
     const hasNewPressure = (one: Expirable): boolean =>
       !this.#exhausted.includes(one) && this.#exceeds(one, EXPIRY_START_SHARE);
     memory.onPressure = () => {

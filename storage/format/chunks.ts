@@ -23,10 +23,10 @@ export function joinChunks(chunks: readonly Chunk[]): Buffer {
   return bytes;
 }
 
-/** The CRC-32C of the joined chunks. */
-export function checksumOfChunks(chunks: readonly Chunk[]): number {
+/** The CRC-32C of the joined chunks. `memory` is overwritten, and saves an allocation. */
+export function checksumOfChunks(chunks: readonly Chunk[], memory?: Buffer): number {
   // Each call of the checksum function has a fixed cost, so it gets many chunks at once.
-  let scratch = Buffer.allocUnsafe(Math.min(sizeOfChunks(chunks), CHECKSUM_SIZE_BYTES));
+  let scratch = memory ?? Buffer.allocUnsafe(Math.min(sizeOfChunks(chunks), CHECKSUM_SIZE_BYTES));
   let checksum = 0;
   let end = 0;
   for (const chunk of chunks) {

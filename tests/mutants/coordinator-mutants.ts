@@ -118,8 +118,8 @@ export const COORDINATOR_MUTANTS: readonly Mutant[] = [
     name: 'early expiry forgets a producer whose batch has just arrived',
     rule: 'producers write each batch once',
     file: 'src/partition/producers/producer-state.ts',
-    find: 'Math.min(recent, this.arrivedTimestamp,',
-    replace: 'Math.min(this.arrivedTimestamp,',
+    find: 'Math.min(lowestOf(this.recent), lowestOf(overdue),',
+    replace: 'Math.min(',
     simulation: 'tests/src/broker/early-expiry.test.ts',
   },
   {

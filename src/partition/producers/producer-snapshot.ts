@@ -3,7 +3,13 @@
  * of everything before it at the end. Newer versions are refused.
  */
 import { crc32c, readInt64, writeInt64 } from '../../../protocol/batch';
-import { type AbortedTransaction, type Chunk, checksumOfChunks, ListEncoder } from '../../../storage';
+import {
+  type AbortedTransaction,
+  type Chunk,
+  type ChunkChecksum,
+  checksumOfChunks,
+  ListEncoder,
+} from '../../../storage';
 import type { ProducerEntry, RememberedBatch } from './producer-entry';
 
 export interface ProducerSnapshot<Entries> {
@@ -37,6 +43,7 @@ export const newAbortedEncoder = (): ListEncoder<AbortedTransaction> => new List
 export function encodeSnapshot(
   snapshot: ProducerSnapshot<Pages>,
   abortedEncoder: ListEncoder<AbortedTransaction> | null = null,
+  checksums: ChunkChecksum | null = null,
 ): Chunk[] {
   const { entries: pages, aborted } = snapshot;
   const count = pages.reduce((sum, page) => sum + page.count, 0);
@@ -48,7 +55,7 @@ export function encodeSnapshot(
   const runs = abortedEncoder?.encode(aborted) ?? { chunks: [], rest: aborted };
   const chunks = [header, ...pages, ...runs.chunks, encodeAborted(runs.rest)];
   const checksum = Buffer.alloc(CRC_SIZE_BYTES);
-  checksum.writeUInt32BE(checksumOfChunks(chunks));
+  checksum.writeUInt32BE(checksums?.of(chunks) ?? checksumOfChunks(chunks));
   chunks.push(checksum);
   return chunks;
 }

@@ -10,6 +10,7 @@
 import {
   type AbortedTransaction,
   type Chunk,
+  ChunkChecksum,
   joinChunks,
   type LastOfProducer,
   type ListEncoder,
@@ -41,6 +42,9 @@ const NONE_APPLIED: Readonly<ProducerTable> = new ProducerTable();
 const NONE_APPENDED: ReadonlyMap<number, Appended> = new Map();
 const NO_TRANSACTIONS: Readonly<TransactionIndex> = new TransactionIndex();
 
+/** A smaller state is checksummed whole in each snapshot. */
+const LARGE_STATE_BYTES = 256 << 10;
+
 const expiresAt = (entry: ProducerEntry | null, cutoffMs: number): boolean =>
   entry !== null && entry.transactionFirstOffset < 0 && entry.lastTimestamp <= cutoffMs;
 
@@ -57,9 +61,11 @@ export class ProducerState {
   private pendingCutoffs: GrowingList<number> = NOTHING;
   private startOffset = 0;
   #abortedEncoder: ListEncoder<AbortedTransaction> | null = null;
-  /** The lowest timestamp of the batches since `noteArrivals`. */
-  private arrivedTimestamp = Number.POSITIVE_INFINITY;
+  #checksums: ChunkChecksum | null = null;
   private recent: RecentBatches | null = null;
+  /** The recent batches that were dated no later than `overdueMs`, and so were due for regular expiry on arrival. */
+  private overdue: RecentBatches | null = null;
+  private overdueMs = Number.NEGATIVE_INFINITY;
 
   /** Restores the output of `encode`. @throws SnapshotFormatError */
   static decode(bytes: Buffer): ProducerState {
@@ -69,7 +75,8 @@ export class ProducerState {
     if (snapshot.entries.length > 0) {
       state.applied = ProducerTable.from(snapshot.entries);
       // A snapshot does not say when its batches arrived, so any of them may still be retried.
-      state.arrivedTimestamp = Number.NEGATIVE_INFINITY;
+      state.recent = new RecentBatches();
+      state.recent.add(Number.NEGATIVE_INFINITY);
     }
     const open = state.applied
       .withOpenTransaction()
@@ -94,7 +101,8 @@ export class ProducerState {
       aborted: this.transactions.allAborted(),
     };
     if (snapshot.aborted.length > 0) this.#abortedEncoder ??= newAbortedEncoder();
-    return encodeSnapshot(snapshot, this.#abortedEncoder);
+    this.#checksums = this.sizeBytes < LARGE_STATE_BYTES ? null : (this.#checksums ?? new ChunkChecksum());
+    return encodeSnapshot(snapshot, this.#abortedEncoder, this.#checksums);
   }
 
   /**
@@ -161,7 +169,13 @@ export class ProducerState {
   append(index: number, info: BatchInfo): void {
     // A producer with an open transaction cannot expire, and afterwards it has the timestamp of its marker.
     const isOpen = info.isTransactional && info.marker === null;
-    if (!isOpen && info.maxTimestamp < this.arrivedTimestamp) this.arrivedTimestamp = info.maxTimestamp;
+    if (!isOpen && info.maxTimestamp > this.overdueMs) {
+      this.recent ??= new RecentBatches();
+      this.recent.add(info.maxTimestamp);
+    } else if (!isOpen) {
+      this.overdue ??= new RecentBatches();
+      this.overdue.add(info.maxTimestamp);
+    }
     this.push({ index, info });
   }
 
@@ -219,27 +233,30 @@ export class ProducerState {
   }
 
   get hasArrivals(): boolean {
-    return this.arrivedTimestamp !== Number.POSITIVE_INFINITY;
+    return this.recent?.hasArrivals === true || this.overdue?.hasArrivals === true;
   }
 
-  /** Records that the batches since the last call arrived by `elapsedMs`, and remembers that for `windowMs`. */
-  noteArrivals(elapsedMs: number, windowMs: number): void {
-    if (!this.hasArrivals) return;
-    this.recent ??= new RecentBatches();
-    this.recent.add(this.arrivedTimestamp, elapsedMs, windowMs);
-    this.arrivedTimestamp = Number.POSITIVE_INFINITY;
+  /** See `RecentBatches.note`. `regularCutoffMs` is the current cutoff of regular expiry. */
+  noteArrivals(elapsedMs: number, windowMs: number, regularCutoffMs = Number.NEGATIVE_INFINITY): void {
+    this.recent?.note(elapsedMs, windowMs);
+    this.overdue?.note(elapsedMs, windowMs);
+    this.overdueMs = Math.max(this.overdueMs, regularCutoffMs);
   }
 
   /** Treats the batches that may have arrived after `elapsedMs` as if they had just arrived. */
   renewArrivals(elapsedMs: number): void {
-    if (this.recent === null) return;
-    this.arrivedTimestamp = Math.min(this.arrivedTimestamp, this.recent.lowestTimestampSince(elapsedMs));
+    for (const batches of [this.recent, this.overdue]) batches?.add(batches.lowestTimestampSince(elapsedMs));
   }
 
-  /** The highest cutoff that expires no producer whose last batch may have arrived after `elapsedMs`. */
-  cutoffSparing(elapsedMs: number): number {
-    const recent = this.recent?.lowestTimestampSince(elapsedMs) ?? Number.POSITIVE_INFINITY;
-    const lowest = Math.min(recent, this.arrivedTimestamp, Number.MAX_SAFE_INTEGER);
+  /**
+   * The highest cutoff that expires no producer whose last batch may have arrived after `elapsedMs`, except those that
+   * expire at `regularCutoffMs` anyway.
+   */
+  cutoffSparing(elapsedMs: number, regularCutoffMs = Number.NEGATIVE_INFINITY): number {
+    const lowestOf = (batches: RecentBatches | null): number =>
+      batches?.lowestTimestampSince(elapsedMs) ?? Number.POSITIVE_INFINITY;
+    const overdue = regularCutoffMs >= this.overdueMs ? null : this.overdue;
+    const lowest = Math.min(lowestOf(this.recent), lowestOf(overdue), Number.MAX_SAFE_INTEGER);
     return Number.isSafeInteger(lowest) ? lowest - 1 : Number.NEGATIVE_INFINITY;
   }
 

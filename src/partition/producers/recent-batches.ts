@@ -16,8 +16,22 @@ const PERIODS_PER_WINDOW = 4;
 export class RecentBatches {
   #periods: Period[] = [];
 
-  /** Records batches that arrived until now, and forgets those that are older than `windowMs`. */
-  add(lowestTimestamp: number, elapsedMs: number, windowMs: number): void {
+  /** The lowest timestamp of the batches since `note`. */
+  #arrivedTimestamp = Number.POSITIVE_INFINITY;
+
+  get hasArrivals(): boolean {
+    return this.#arrivedTimestamp !== Number.POSITIVE_INFINITY;
+  }
+
+  add(timestamp: number): void {
+    if (timestamp < this.#arrivedTimestamp) this.#arrivedTimestamp = timestamp;
+  }
+
+  /** Records that the batches since the last call arrived by `elapsedMs`, and forgets those that are older than `windowMs`. */
+  note(elapsedMs: number, windowMs: number): void {
+    if (!this.hasArrivals) return;
+    const lowestTimestamp = this.#arrivedTimestamp;
+    this.#arrivedTimestamp = Number.POSITIVE_INFINITY;
     const last = this.#periods.at(-1);
     if (last !== undefined && elapsedMs - last.startMs <= windowMs / PERIODS_PER_WINDOW) {
       last.endMs = elapsedMs;
@@ -31,7 +45,7 @@ export class RecentBatches {
 
   /** The lowest timestamp of the batches that may have arrived after `elapsedMs`; infinite if there are none. */
   lowestTimestampSince(elapsedMs: number): number {
-    let lowest = Number.POSITIVE_INFINITY;
+    let lowest = this.#arrivedTimestamp;
     for (const { endMs, lowestTimestamp } of this.#periods)
       if (endMs > elapsedMs) lowest = Math.min(lowest, lowestTimestamp);
     return lowest;

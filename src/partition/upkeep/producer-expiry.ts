@@ -1,6 +1,7 @@
 /** Expires the idle producers of the partitions that this broker leads: after their time, or early to free memory. */
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
+import { EXPIRY_START_SHARE } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
 import type { ProducerMemory } from '../producers/producer-memory';
 import { expireProducers, hasExpiredProducers } from '../replica/commands';
@@ -25,6 +26,8 @@ const COMMIT_WAIT_MS = 1_000;
 const ROUND_SHARE = 1 / 16;
 
 export class ProducerExpiry {
+  /** Reports the producers that a regular sweep has expired in partitions where it went beyond its own cutoff. */
+  onExpiredEarly: (count: number) => void = () => {};
   readonly #options: ProducerExpiryOptions;
   #timer: Timer | null = null;
   #isClosed = false;
@@ -37,22 +40,43 @@ export class ProducerExpiry {
   start(): void {
     const { config, host, replicas } = this.#options;
     const intervalMs = config.int('producer.id.expiration.check.interval.ms');
-    const cutoffIn = (aheadMs: number): number =>
-      host.brokerTime.nowMs() + aheadMs - config.producerIdExpirationMs;
     const sweep = (): void => {
-      const cutoffMs = cutoffIn(0);
-      const cutoffOf = (replica: PartitionReplica): number => {
-        replica.appends.expireVerifications(cutoffMs);
-        return cutoffMs;
-      };
-      this.#sweep(cutoffOf, () => {});
+      this.#expireRegularly();
       this.start();
     };
     const hasWorkIn = (aheadMs: number): boolean => {
-      const cutoffMs = cutoffIn(aheadMs);
+      const cutoffMs = this.#regularCutoffIn(aheadMs);
       return [...replicas()].some((replica) => hasExpiredProducers(replica, cutoffMs));
     };
     this.#timer = host.brokerTime.after(intervalMs, sweep, { intervalMs, hasWorkIn });
+  }
+
+  #regularCutoffIn(aheadMs: number): number {
+    const { config, host } = this.#options;
+    return host.brokerTime.nowMs() + aheadMs - config.producerIdExpirationMs;
+  }
+
+  /**
+   * A producer that keeps writing timestamps below the regular cutoff shields its partition from early expiry. This sweep
+   * expires that producer anyway, so if memory is short, the idle producers behind it go with it.
+   */
+  #expireRegularly(): void {
+    const isShort = this.#options.memory.table.bytesAbove(EXPIRY_START_SHARE) > 0;
+    const countsBefore = new Map<PartitionReplica, number>();
+    const cutoffOf = (replica: PartitionReplica): number => {
+      const regularMs = this.#regularCutoffIn(0);
+      replica.appends.expireVerifications(regularMs);
+      if (!isShort || this.#safeCutoffOf(replica) >= regularMs) return regularMs;
+      const earlyMs = this.#safeCutoffOf(replica, 0, regularMs);
+      if (earlyMs > regularMs) countsBefore.set(replica, replica.producers.expiredCount);
+      return Math.max(earlyMs, regularMs);
+    };
+    this.#sweep(cutoffOf, () => {
+      let count = 0;
+      for (const [{ producers }, before] of countsBefore)
+        count += Math.max(0, producers.expiredCount - before);
+      if (count > 0) this.onExpiredEarly(count);
+    });
   }
 
   close(): void {
@@ -73,10 +97,11 @@ export class ProducerExpiry {
   noteArrivals(): void {
     const { host, memory, replicas } = this.#options;
     const [elapsedMs, { idleMsMin }] = [host.brokerTime.elapsedMs(), this];
+    const regularCutoffMs = this.#regularCutoffIn(0);
     for (const { appends, producers } of replicas()) {
       // A producer may be retrying throughout an outage, which began up to `idleMsMin` before this call.
       if (!appends.isAvailable) producers.renewArrivals(elapsedMs - 2 * idleMsMin);
-      producers.noteArrivals(elapsedMs, idleMsMin);
+      producers.noteArrivals(elapsedMs, idleMsMin, regularCutoffMs);
     }
     memory.measure();
   }
@@ -117,8 +142,11 @@ export class ProducerExpiry {
     });
   }
 
-  #safeCutoffOf({ producers }: PartitionReplica, aheadMs = 0): number {
-    return producers.cutoffSparing(this.#options.host.brokerTime.elapsedMs() + aheadMs - this.idleMsMin);
+  #safeCutoffOf({ producers }: PartitionReplica, aheadMs = 0, regularCutoffMs?: number): number {
+    return producers.cutoffSparing(
+      this.#options.host.brokerTime.elapsedMs() + aheadMs - this.idleMsMin,
+      regularCutoffMs,
+    );
   }
 
   /**

@@ -155,6 +155,27 @@ test('a producer that a flood has displaced continues while new ones are refused
   expect((await produce(5_000, nowMs(), 1)).errorCode).toBe(ErrorCode.NONE);
 });
 
+test('a producer that backfills old records shields idle producers only until the next regular expiry', async () => {
+  await restartWithLimits({
+    'max.producer.memory.bytes': '5000',
+    'producer.id.expiration.check.interval.ms': `${2.25 * IDLE_MS}`,
+  });
+  await pass(0.6 * IDLE_MS);
+  await produce(9_000, 0);
+  await produce(8_000);
+  await flood((at) => produce(at));
+  for (let sequence = 1; sequence <= 3; sequence++) {
+    await pass(IDLE_MS / 2);
+    expect((await produce(9_000, 0, sequence)).errorCode).toBe(ErrorCode.NONE);
+  }
+  const recent = await produce(8_000, nowMs(), 1);
+  expect(expiredCount('producers')).toBe(0);
+  await pass(IDLE_MS / 4);
+  expect(expiredCount('producers')).toBeGreaterThan(20);
+  expect((await produce(7_000)).errorCode).toBe(ErrorCode.NONE);
+  expect(await produce(8_000, nowMs(), 1)).toEqual(recent);
+});
+
 test('a burst of producers that fit once they are packed is not refused', async () => {
   for (let at = 0; at < 125; at++) await init(`sink-${at}`);
   for (let at = 0; at < 30; at++) await produce(1_000 + at);
