@@ -14,6 +14,7 @@ import {
   type CleaningPlan,
   type CleaningPolicy,
   isEarlyRollDue,
+  isStale,
   planCleaning,
 } from './cleaning';
 
@@ -51,6 +52,8 @@ export class Cleaner {
   readonly #resting = new Set<PartitionReplica>();
   /** Replicas whose saved state still has aborted transactions that compaction has removed. */
   readonly #withOldState = new WeakSet<PartitionReplica>();
+  /** When the last compaction of each replica began, or when it was first seen, in elapsed broker time. */
+  readonly #cleanedMs = new WeakMap<PartitionReplica, number>();
   /** Replicas to clean regardless of their settings, each with its callback. */
   readonly #wanted = new Map<PartitionReplica, () => void>();
   /** Some were added since the last scan began. */
@@ -92,18 +95,31 @@ export class Cleaner {
     const { brokerTime } = this.#options.host;
     const intervalMs = Math.max(1, this.#options.settings().backoffMs);
     const hasWorkIn = (aheadMs: number): boolean => {
-      const atMs = brokerTime.nowMs() + aheadMs;
+      const nowMs = brokerTime.nowMs();
       return [...this.#options.replicas()].some(
-        (replica) => this.#isRollDue(replica) || this.#planOf(replica, atMs) !== null,
+        (replica) => this.#isRollDue(replica, aheadMs) || this.#planOf(replica, nowMs, aheadMs) !== null,
       );
     };
     this.#pause = brokerTime.after(intervalMs, () => this.#look(), { intervalMs, hasWorkIn });
   }
 
-  #isRollDue(replica: PartitionReplica): boolean {
+  #isStale(replica: PartitionReplica, aheadMs: number): boolean {
+    const elapsedMs = this.#options.host.brokerTime.elapsedMs();
+    if (!this.#cleanedMs.has(replica)) this.#cleanedMs.set(replica, elapsedMs);
+    return isStale(
+      replica.log.sizeBytes,
+      elapsedMs + aheadMs - this.#cleanedMs.get(replica)!,
+      replica.config,
+    );
+  }
+
+  #isRollDue(replica: PartitionReplica, aheadMs = 0): boolean {
     const { log, topicName } = replica;
     if (!this.#isCleanable(replica) || this.#options.isReplayed?.(topicName) !== true) return false;
-    return isEarlyRollDue(log) && (replica.isLeader || log.segments.at(-1)?.isSealed !== true);
+    return (
+      isEarlyRollDue(log, this.#isStale(replica, aheadMs)) &&
+      (replica.isLeader || log.segments.at(-1)?.isSealed !== true)
+    );
   }
 
   /**
@@ -164,7 +180,7 @@ export class Cleaner {
     return !replica.isQuarantined && !replica.isBeingCopied && !this.#uncleanable.has(replica);
   }
 
-  #planOf(replica: PartitionReplica, nowMs: number): CleaningPlan | null {
+  #planOf(replica: PartitionReplica, nowMs: number, aheadMs = 0): CleaningPlan | null {
     if (!this.#isCleanable(replica) || this.#resting.has(replica)) return null;
     const { config, log } = replica;
     const { segments, startOffset, cleanedOffset } = log;
@@ -172,14 +188,21 @@ export class Cleaner {
     const replicatedIndex = replica.membership.member?.replicatedIndex ?? 0;
     const replicated = segments.findLast(({ nextIndex }) => nextIndex - 1 <= replicatedIndex);
     const lastStableOffset = Math.min(replica.lastStableOffset, replicated?.nextOffset ?? 0);
-    const info = { segments, startOffset, cleanedOffset, lastStableOffset };
-    return planCleaning(info, this.#wanted.has(replica) ? ALL_THERE_IS : config, nowMs);
+    const info = {
+      segments,
+      startOffset,
+      cleanedOffset,
+      lastStableOffset,
+      isStale: this.#isStale(replica, aheadMs),
+    };
+    return planCleaning(info, this.#wanted.has(replica) ? ALL_THERE_IS : config, nowMs + aheadMs);
   }
 
   #clean({ replica, plan }: Candidate, nowMs: number): void {
     const { log, config, producers } = replica;
     const isStateNew = this.#withOldState.has(replica);
     const { firstDirtyOffset, endOffset } = plan;
+    this.#cleanedMs.set(replica, this.#options.host.brokerTime.elapsedMs());
     log.compact(
       {
         firstDirtyOffset,

@@ -8,6 +8,8 @@ export interface CleaningInfo {
   readonly startOffset: number;
   readonly cleanedOffset: number;
   readonly lastStableOffset: number;
+  /** See `isStale`. */
+  readonly isStale?: boolean;
 }
 
 export interface CleaningPolicy {
@@ -51,8 +53,31 @@ export function planCleaning(info: CleaningInfo, policy: CleaningPolicy, nowMs: 
   }
   if (dirtyBytes === 0) return null;
   const ratio = dirtyBytes / (dirtyBytes + cleanBytes);
-  const isOverdue = oldestMs < nowMs - policy.maxCompactionLagMs;
+  const isOverdue = info.isStale === true || oldestMs < nowMs - policy.maxCompactionLagMs;
   return isOverdue || ratio > policy.minCleanableRatio ? { firstDirtyOffset, endOffset, ratio } : null;
+}
+
+const DAY_MS = 86_400_000;
+/** Limits the work on stale logs to about 1.5 KB a second for each partition. */
+const STALE_BYTES_PER_DAY = 128 << 20;
+const DEFAULT_CLEANABLE_RATIO = 0.5;
+
+/**
+ * Whether a log is compacted although its dirty ratio is low. The ratio misses that a small tombstone frees a large
+ * record, and that tombstones, markers and empty batches in the clean part expire. By the ratio alone, a log keeps the
+ * size of a burst until as many bytes have been written again. A raised ratio is a request for less work, and holds.
+ *
+ * @param uncleanedMs  The time since the last compaction of the log, or since this broker opened it.
+ */
+export function isStale(
+  sizeBytes: number,
+  uncleanedMs: number,
+  { minCleanableRatio }: Pick<CleaningPolicy, 'minCleanableRatio'>,
+): boolean {
+  return (
+    minCleanableRatio <= DEFAULT_CLEANABLE_RATIO &&
+    uncleanedMs > DAY_MS * Math.max(1, sizeBytes / STALE_BYTES_PER_DAY)
+  );
 }
 
 /** About 2,500 committed offsets, whose replay takes some 10 ms. */
@@ -62,12 +87,17 @@ const REPLAYED_SIZE_BYTES_MIN = 256 << 10;
  * Whether the last segment of a coordinator's log should end before it reaches `segment.bytes`. A coordinator
  * replays its whole log, and compaction skips the last segment. Ending that segment when it outgrows all others
  * keeps the log within about twice its live records, at a constant cost of compaction for each byte written.
+ * The last segment of a stale log ends too, since it may hold the tombstones of all the rest.
  */
-export function isEarlyRollDue(log: {
-  readonly segments: readonly SegmentInfo[];
-  readonly sizeBytes: number;
-}): boolean {
+export function isEarlyRollDue(
+  log: {
+    readonly segments: readonly SegmentInfo[];
+    readonly sizeBytes: number;
+  },
+  isLogStale = false,
+): boolean {
   const lastSizeBytes = log.segments.at(-1)?.sizeBytes ?? 0;
+  if (isLogStale) return lastSizeBytes > 0 && log.sizeBytes > REPLAYED_SIZE_BYTES_MIN;
   return lastSizeBytes > Math.max(REPLAYED_SIZE_BYTES_MIN, log.sizeBytes - lastSizeBytes);
 }
 

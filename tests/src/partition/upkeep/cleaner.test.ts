@@ -84,6 +84,25 @@ test('a compacted topic keeps the last record of each key, also after a restart'
   expect(later.filter((text) => text.endsWith(':null'))).toEqual([]);
 }, 30_000);
 
+test.each([
+  ['0.5', false],
+  ['0.6', true],
+])(
+  'with a ratio of %s, a small tombstone leaves a large record for more than a day: %s',
+  async (ratio, isLeft) => {
+    broker = await startSimulatedBroker();
+    await createTopic(broker, 't', {
+      configs: { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': ratio },
+    });
+    for (const text of [`a=${'.'.repeat(5_000)}`, 'a', 'b=1']) {
+      await produce('t', text);
+      expect(await clean('t', 0)).toContain('0:filler');
+    }
+    broker.machine.brokerTime.advance(86_400_000);
+    expect((await clean('t', 2)).includes('0:filler')).toBe(isLeft);
+  },
+);
+
 test('topics are compacted only with log.cleaner.enable and the cleanup policy compact', async () => {
   broker = await startSimulatedBroker({ 'log.cleaner.enable': 'false' });
   await createTopic(broker, 'off', { configs: SMALL });

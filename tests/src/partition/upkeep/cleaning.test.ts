@@ -2,6 +2,8 @@ import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import {
   type CleaningPolicy,
   cleanerSettingsOf,
+  isEarlyRollDue,
+  isStale,
   planCleaning,
 } from '../../../../src/partition/upkeep/cleaning';
 
@@ -45,6 +47,28 @@ test('a log is compacted when its dirty part is above min.cleanable.dirty.ratio'
   expect(plan('5 6 5', {}, { cleaned: 10 })).toBe('10-20 0.55');
   expect(plan('5 5 5', { minCleanableRatio: 0.4 }, { cleaned: 10 })).toBe('10-20 0.50');
   expect(plan('5 5 5', { minCleanableRatio: 0 }, { cleaned: 20 })).toBe('clean');
+});
+
+test.each([
+  [0, 1],
+  [128, 1],
+  [1280, 10],
+])('a log of %i MiB is stale after %i days', (mib, days) => {
+  const after = (extraMs: number) =>
+    isStale(mib * 2 ** 20, days * 86_400_000 + extraMs, { minCleanableRatio: 0.5 });
+  expect([after(0), after(1)]).toEqual([false, true]);
+});
+
+test('a small last segment rolls early only if it has records and its log is large and stale', () => {
+  const last = { baseOffset: 0, nextOffset: 1, nextIndex: 1, firstTimestamp: 0, maxTimestamp: 0 };
+  const isDue = (sizeBytes: number, lastBytes: number, isLogStale: boolean) =>
+    isEarlyRollDue({ sizeBytes, segments: [{ ...last, sizeBytes: lastBytes }] }, isLogStale);
+  expect(isDue(1e6, 100, true)).toBe(true);
+  expect([isDue(1e6, 100, false), isDue(1e6, 0, true), isDue(256 << 10, 100, true)]).toEqual([
+    false,
+    false,
+    false,
+  ]);
 });
 
 test('a segment that was compacted in part counts as clean and as dirty', () => {
