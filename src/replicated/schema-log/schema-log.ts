@@ -63,8 +63,8 @@ export class SchemaLog {
   readonly otherRegistries: SchemaLogOptions['otherRegistries'];
   /** null until something on this broker uses the registry. */
   registry: OpenRegistry | null = null;
-  /** Converts and validates costly records. The HTTP API also uses it without a registry. */
-  recordThread: { close(): void } | null = null;
+  /** For costly schemas and records. The HTTP API also uses them without a registry. */
+  threads: { close(): void } | null = null;
   readonly #partitions: SchemaLogOptions['partitions'];
   readonly #turns: Turns;
   #isClosed = false;
@@ -115,7 +115,7 @@ export class SchemaLog {
   close(): void {
     this.#isClosed = true;
     this.registry?.close();
-    this.recordThread?.close();
+    this.threads?.close();
     this.#turns.close();
   }
 

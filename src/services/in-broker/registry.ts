@@ -9,27 +9,24 @@ import type { StoreServices } from '../registry/replicated/log-client';
 import { ReplicatedStore } from '../registry/replicated/store';
 import type { RegistrySettings } from '../registry/settings';
 import type { CompatibilityLevel } from '../registry/state/types';
-import { SchemaWorker } from './schema-worker';
-import { taskRunnerOf } from './task-runner';
+import { schemaThreadsOf } from './task-runner';
 
 export class BrokerRegistry extends Registry implements OpenRegistry {
   readonly #store: ReplicatedStore;
-  readonly #worker: SchemaWorker;
 
   constructor(services: StoreServices) {
     const { config } = services;
-    const [store, worker] = [new ReplicatedStore(services), new SchemaWorker(config.memory)];
+    const [store, threads] = [new ReplicatedStore(services), schemaThreadsOf(services)];
     super({
       store,
       settings: settingsOf(config),
       cacheBytes: config.memory.cacheBytes,
-      runOnWorker: worker.run,
-      runTask: taskRunnerOf(services),
+      runOnWorker: threads.runJob,
+      runTask: threads.runTask,
       loader: new SchemaLoader(nextTurn),
       nowMs: () => services.host.monotonic.nowMs(),
     });
     this.#store = store;
-    this.#worker = worker;
   }
 
   /** The same registry for seed data, which gets the same ids after a test's `reset` as before. */
@@ -59,7 +56,6 @@ export class BrokerRegistry extends Registry implements OpenRegistry {
 
   close(): void {
     this.#store.close();
-    this.#worker.close();
   }
 }
 

@@ -12,7 +12,7 @@ import { registryOf } from './registry';
 import { restPeersOf } from './rest-peers';
 import { restSchemasOf } from './rest-schemas';
 import { subjectAccessOf } from './subject-access';
-import { taskRunnerOf } from './task-runner';
+import { schemaThreadsOf } from './task-runner';
 
 /** @param url  The URL of the port, once it is open. */
 export function openRest(broker: RunningBroker, url: () => string): RestApi {
@@ -22,7 +22,7 @@ export function openRest(broker: RunningBroker, url: () => string): RestApi {
   const permissionsOf: RestContext['permissionsOf'] = ({ clientAddress: remoteAddress, principal }) =>
     services.authorizer?.permissionsOf({ principal, remoteAddress, request: 'HTTP (rest)' }) ?? everyRight;
   return createRestApi({
-    runTask: taskRunnerOf(services),
+    runTask: schemaThreadsOf(services).runTask,
     codecs: host.codecs,
     settings: settingsOf(config),
     get scheme() {

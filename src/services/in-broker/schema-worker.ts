@@ -25,9 +25,15 @@ const HEAP_MB_MIN = 48;
 /** V8's default would be as large as the smallest heap. */
 const YOUNG_SHARE = 1 / 8;
 
-/** The heap of each of the two threads: the one for schemas and the one for records. */
-const threadHeapMbOf = ({ schemaThreadsBytes }: MemoryPlan): number =>
-  Math.max(HEAP_MB_MIN, Math.floor(schemaThreadsBytes / 2 / 2 ** 20));
+/** Whether schemas and records can each have a thread. Otherwise they share one. */
+export const hasRoomForTwoThreads = ({ schemaThreadsBytes }: MemoryPlan): boolean =>
+  schemaThreadsBytes >= 2 * HEAP_MB_MIN * 2 ** 20;
+
+const threadHeapMbOf = (memory: MemoryPlan): number =>
+  Math.max(
+    HEAP_MB_MIN,
+    Math.floor(memory.schemaThreadsBytes / (hasRoomForTwoThreads(memory) ? 2 : 1) / 2 ** 20),
+  );
 
 interface Queued<Job, Result> {
   readonly job: Job;

@@ -1,12 +1,13 @@
-/** Sends record tasks to a thread. */
+/** Sends schema jobs and record tasks to their threads. */
 
 import type { BrokerServices } from '../../handlers/handler';
 import type { MemoryPlan } from '../../host/memory-plan';
 import { PayloadError, SchemaError } from '../../schema/errors';
 import type { LoadedSchema } from '../../schema/loaded-schema';
 import type { RecordTask } from '../../schema/record-tasks';
-import type { TaskRunner } from '../registry/job';
-import { SchemaWorker } from './schema-worker';
+import type { JobResult, JobRunner, TaskRunner } from '../registry/job';
+import type { ThreadRequest } from './schema-thread';
+import { hasRoomForTwoThreads, SchemaWorker } from './schema-worker';
 import type { TaskRequest, TaskResponse } from './task-host';
 
 export function taskRunnerOver(
@@ -32,18 +33,39 @@ const withOwnBytes = (task: RecordTask): RecordTask =>
     ? { ...task, bytes: new Uint8Array(task.bytes) }
     : task;
 
-/** Records have a thread of their own, so that they do not wait for the compatibility checks of registrations. */
-export function openTaskRunner(memory: MemoryPlan): { readonly run: TaskRunner; close(): void } {
-  // A request or a produced batch has one task at a time, so their own limits bound the queue's memory.
-  const worker = new SchemaWorker<TaskRequest, TaskResponse>(memory, { jobsMax: 4096, idleMs: 60_000 });
-  return { run: taskRunnerOver(worker.run), close: () => worker.close() };
+export interface SchemaThreads {
+  readonly runJob: JobRunner;
+  readonly runTask: TaskRunner;
+  close(): void;
 }
 
-/** Validation and the HTTP API of one broker use the same thread. The broker closes it. */
-export function taskRunnerOf({
+/** The queue of the registry's jobs. No topic has this name. */
+const JOBS_QUEUE = '/';
+
+/**
+ * If the memory allows it, records have a thread of their own, so that they do not wait for the compatibility checks of
+ * registrations. Otherwise the registry takes turns with the topics.
+ */
+export function openSchemaThreads(memory: MemoryPlan, file?: string): SchemaThreads {
+  const Worker = SchemaWorker<ThreadRequest, JobResult | TaskResponse>;
+  // A request or a produced batch has one task at a time, so their own limits bound the queue's memory.
+  const records = new Worker(memory, { jobsMax: 4096, idleMs: 60_000 }, file);
+  const schemas = hasRoomForTwoThreads(memory) ? new Worker(memory, {}, file) : records;
+  return {
+    runJob: (job) => schemas.run(job, JOBS_QUEUE) as Promise<JobResult>,
+    runTask: taskRunnerOver((request, topic) => records.run(request, topic) as Promise<TaskResponse>),
+    close() {
+      records.close();
+      schemas.close();
+    },
+  };
+}
+
+/** The registry, validation and the HTTP API of one broker use the same threads. The broker closes them. */
+export function schemaThreadsOf({
   config,
   schemaLog,
-}: Pick<BrokerServices, 'config' | 'schemaLog'>): TaskRunner {
-  schemaLog.recordThread ??= openTaskRunner(config.memory);
-  return (schemaLog.recordThread as ReturnType<typeof openTaskRunner>).run;
+}: Pick<BrokerServices, 'config' | 'schemaLog'>): SchemaThreads {
+  schemaLog.threads ??= openSchemaThreads(config.memory);
+  return schemaLog.threads as SchemaThreads;
 }

@@ -5,7 +5,7 @@ import { listElements } from '../../../config/keys';
 import { nodeMemoryPlan } from '../../../host/node/heap';
 import { everyRight } from '../../../security/authorizer/permissions';
 import type { Logger } from '../../../telemetry/logger';
-import { openTaskRunner } from '../../in-broker/task-runner';
+import { openSchemaThreads } from '../../in-broker/task-runner';
 import { createRestApi, type RestApi } from '../../rest/api';
 import { defaultRestSettings as defaults, type RestSettings } from '../../rest/context';
 import { awaitKafka, clusterFactoryOf } from '../common/kafka-connection';
@@ -37,14 +37,14 @@ export async function createProxyService(settings: Settings, logger: Logger): Pr
   const schemas = new RemoteSchemas(registry, memory.cacheBytes);
   const listeners = new Listeners('rest', 8082, settings, logger);
   const probe = connect({ clientId: 'pyralog-rest', timeoutMs: restSettings.brokerTimeoutMs });
-  const tasks = openTaskRunner(memory);
+  const threads = openSchemaThreads(memory);
   // One API for all listeners, so that a consumer instance can be reached through each of them.
   const api = createRestApi({
     settings: restSettings,
     scheme: listeners.endpoints[0]!.scheme,
     clientFor: (_caller, options) => connect(options),
     schemasFor: () => schemas,
-    runTask: tasks.run,
+    runTask: threads.runTask,
     codecs: nodeCodecs(),
     peers: null,
     memory: listeners.memory,
@@ -71,7 +71,7 @@ export async function createProxyService(settings: Settings, logger: Logger): Pr
       probe.destroy();
       await listeners.close();
       await api.close();
-      tasks.close();
+      threads.close();
       registry.close();
     },
   };

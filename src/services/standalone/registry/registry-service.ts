@@ -6,8 +6,7 @@ import { nextTurn } from '../../../http/next-turn';
 import { SchemaLoader } from '../../../schema/formats/loader';
 import type { Logger } from '../../../telemetry/logger';
 import { registryApi } from '../../in-broker/registry-api';
-import { SchemaWorker } from '../../in-broker/schema-worker';
-import { openTaskRunner } from '../../in-broker/task-runner';
+import { openSchemaThreads } from '../../in-broker/task-runner';
 import { Registry } from '../../registry/registry';
 import { RegistryError, RegistryErrorCode } from '../../registry/state/errors';
 import type { RegistryLimits } from '../../registry/state/limits';
@@ -69,12 +68,12 @@ export async function createRegistryService(settings: Settings, logger: Logger):
     logger,
   );
   const memory = nodeMemoryPlan();
-  const [worker, tasks] = [new SchemaWorker(memory), openTaskRunner(memory)];
+  const threads = openSchemaThreads(memory);
   const registry = new Registry({
     store,
     settings: registrySettings,
-    runOnWorker: worker.run,
-    runTask: tasks.run,
+    runOnWorker: threads.runJob,
+    runTask: threads.runTask,
     cacheBytes: memory.cacheBytes,
     loader: new SchemaLoader(nextTurn),
     nowMs: () => performance.now(),
@@ -101,8 +100,7 @@ export async function createRegistryService(settings: Settings, logger: Logger):
     async stop() {
       await listeners.close();
       store.close();
-      worker.close();
-      tasks.close();
+      threads.close();
       await election.stop();
     },
   };

@@ -24,6 +24,7 @@ import { backUp } from '../../../../src/data-dir/backup';
 import type { Broker, BrokerOptions } from '../../../../src/embedded';
 import { planMemory } from '../../../../src/host/memory-plan';
 import { SchemaWorker, type WorkerLimits } from '../../../../src/services/in-broker/schema-worker';
+import { openSchemaThreads } from '../../../../src/services/in-broker/task-runner';
 import { costlySchema } from '../../../support/costly-schema';
 import { makePackageFolder, type PackageFolder } from '../../../support/package-folder';
 import { waitUntil } from '../../../support/wait';
@@ -306,6 +307,28 @@ describe('the thread for costly schemas', () => {
       }),
     );
     expect(order).toBe('abcaba');
+  });
+
+  test.each([
+    [256, 1],
+    [1024, 1],
+    [2048, 2],
+  ])('in %i MiB, schemas and records run on %i thread(s)', async (mib, count) => {
+    const file = folder.write(
+      'naming.js',
+      `const { parentPort, threadId } = require('node:worker_threads');
+      parentPort.on('message', () => parentPort.postMessage({ result: threadId }));`,
+    );
+    const threads = openSchemaThreads(
+      planMemory({ totalBytes: mib * 2 ** 20, heapLimitBytes: 2 ** 32, isHeapLimitSet: false }),
+      file,
+    );
+    open.push(async () => threads.close());
+    const ids = [
+      ...Object.values((await threads.runJob(job))!),
+      await threads.runTask(null, {} as never, 't'),
+    ];
+    expect(new Set(ids).size).toBe(count);
   });
 
   test('reports a lack of memory as retriable', async () => {
