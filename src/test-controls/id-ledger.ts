@@ -3,6 +3,8 @@ import { type IdFloors, type IssuedIds, NO_FLOORS, type TransactionalProducer } 
 
 /** Above this limit, the least recently used transactional id is forgotten, and its producer must start again. */
 const TRANSACTIONAL_IDS_MAX = 10_000;
+/** Finding the first key of a map skips all deleted ones, so ids are forgotten this many at a time. */
+const FORGOTTEN_AT_ONCE = 1_000;
 
 export class IdLedger implements IssuedIds {
   readonly #highest = { ...NO_FLOORS };
@@ -24,8 +26,11 @@ export class IdLedger implements IssuedIds {
     if (this.#survivors.has(transactionalId)) return;
     this.#producers.delete(transactionalId);
     this.#producers.set(transactionalId, producer);
-    if (this.#producers.size > TRANSACTIONAL_IDS_MAX)
-      this.#producers.delete(this.#producers.keys().next().value!);
+    if (this.#producers.size < TRANSACTIONAL_IDS_MAX + FORGOTTEN_AT_ONCE) return;
+    for (const id of this.#producers.keys()) {
+      if (this.#producers.size === TRANSACTIONAL_IDS_MAX) break;
+      this.#producers.delete(id);
+    }
   }
 
   survivor(transactionalId: string): TransactionalProducer | undefined {
