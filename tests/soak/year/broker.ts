@@ -16,6 +16,7 @@ export interface AgingBrokerOptions {
   /** null: an ordinary process, which is told the limit. */
   readonly image: string | null;
   readonly overrides: readonly string[];
+  readonly isProfiled: boolean;
 }
 
 export class AgingBroker {
@@ -44,19 +45,26 @@ export class AgingBroker {
     return Date.now() + this.#aheadMs;
   }
 
+  get isRunning(): boolean {
+    return this.#process?.isRunning ?? false;
+  }
+
   /** Resolves when all groups and transactions are loaded. */
   async start(): Promise<void> {
-    const { folder, image, memoryMib } = this.#options;
-    this.#readingPort = (await freePorts(1))[0]!;
+    const { folder, image, isProfiled, memoryMib } = this.#options;
+    const [kafkaPort, readingPort] = (await freePorts(2)) as [number, number];
+    this.#readingPort = readingPort;
     const settings: PreloadSettings = {
       port: this.#readingPort,
+      kafkaPort,
+      isProfiled,
       aheadMs: this.#aheadMs,
       memoryBytes: image === null ? memoryMib * 2 ** 20 : null,
     };
     const node = [image === null ? process.execPath : 'node', '--expose-gc', '--require', this.#preload];
     const args = [
       '--host=127.0.0.1',
-      '--port=0',
+      `--port=${kafkaPort}`,
       '--admin-port=0',
       `--data-dir=${this.#data}`,
       '--test-controls',

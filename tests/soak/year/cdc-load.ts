@@ -50,6 +50,10 @@ export class Subtask {
     this.#name = `orders-pipeline-${partition}`;
   }
 
+  get lastId(): string | null {
+    return this.#lastCommitted?.transactionalId ?? null;
+  }
+
   async run(checkpoints: number): Promise<void> {
     const checkpoint = async (index: number): Promise<Transaction> => {
       const client = await this.broker.client(this.#name, index);

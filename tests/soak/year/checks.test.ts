@@ -3,6 +3,7 @@ import { type Measure, problemsOf, type Sample } from './checks';
 const steady: Record<Measure, number> = {
   heapBytes: 2e7,
   externalBytes: 4e7,
+  rssBytes: 12e7,
   descriptors: 300,
   files: 900,
   diskBytes: 3e7,
@@ -14,16 +15,23 @@ const steady: Record<Measure, number> = {
 };
 const options = { days: 100, memoryMib: 256, checksCpuTime: true };
 const run = (change: (day: number) => Partial<Sample>): Sample[] =>
-  [25, 50, 75, 100, 107].map((day) => ({ day, ...steady, ...change(day) }));
+  [25, 50, 57, 75, 100].map((day) => ({ day, ...steady, ...change(day) }));
 
 test('the busy period may take more memory and files, but must not stall', () => {
   const problems = (busy: Partial<Sample>) =>
     problemsOf(
-      run((day) => (day > 100 ? busy : {})),
+      run((day) => (day === 57 ? busy : {})),
       options,
     );
   expect(problems({ heapBytes: 9e7, files: 5000 })).toEqual([]);
   expect(problems({ stallMs: 51 })).toHaveLength(1);
+});
+
+test('what the busy period leaves behind fails, with the days on which it was seen', () => {
+  const samples = run((day) => (day > 50 ? { diskBytes: 9e7 } : {}));
+  expect(problemsOf(samples, options)).toEqual([
+    'diskMiB 85.8 is above the limit of diskMiB 36.8 (days: 75, 100).',
+  ]);
 });
 
 test.each(Object.entries(steady))('steady growth of %s fails', (name, value) => {

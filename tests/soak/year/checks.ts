@@ -2,11 +2,14 @@
 
 const MIB = 2 ** 20;
 const STALL_MS_MAX = 50;
+/** The busy week, and seven more in which its state expires and is compacted away. */
+const BUSY_AND_RECOVERY_DAYS = 56;
 
 /** How far each measure may exceed its earlier maximum: a factor, and an amount for noise. Steady growth doubles it. */
 const TOLERANCES = {
   heapBytes: [1.1, MIB],
   externalBytes: [1.25, 16 * MIB],
+  rssBytes: [1.25, 16 * MIB],
   descriptors: [1.25, 50],
   files: [1.25, 50],
   diskBytes: [1.25, MIB],
@@ -31,30 +34,34 @@ export const formatMeasure = (name: string, value: number): string =>
     : `${name} ${Math.round(value)}`;
 
 /**
- * Compares the last quarter of the steady load with its first half. The busy period after it counts only for the peak
- * memory and the stalls: a compacted log keeps the size of a burst until as many bytes have been written again.
+ * Compares the time after the busy period with the first half of the run, which precedes it. The busy period and the
+ * recovery from it count only for the peak memory and the stalls.
  */
 export function problemsOf(
   samples: readonly Sample[],
   { checksCpuTime, days, memoryMib }: CheckOptions,
 ): string[] {
   const problems: string[] = [];
-  const maximum = (name: Measure, fromDay: number, toDay: number): number =>
-    Math.max(
-      ...samples.flatMap((sample) =>
-        sample.day >= fromDay && sample.day <= toDay ? (sample[name] ?? []) : [],
-      ),
-    );
-  const check = (name: Measure, fromDay: number, limit: number, toDay = days): void => {
+  const check = (name: Measure, fromDay: number, limit: number): void => {
     if (name.endsWith('Ms') && !checksCpuTime) return;
-    const value = maximum(name, fromDay, toDay);
-    if (!Number.isFinite(value + limit)) problems.push(`${name} was not measured.`);
-    else if (value > limit)
-      problems.push(`${formatMeasure(name, value)} is above the limit of ${formatMeasure(name, limit)}.`);
+    const measured = samples.filter((sample) => sample.day >= fromDay && name in sample);
+    const above = measured.filter((sample) => sample[name]! > limit);
+    if (measured.length === 0 || !Number.isFinite(limit)) problems.push(`${name} was not measured.`);
+    else if (above.length > 0) {
+      const when = [...new Set(above.map(({ day }) => Math.round(day)))].join(', ');
+      problems.push(
+        `${formatMeasure(name, maximumOf(name, above))} is above the limit of ${formatMeasure(name, limit)} (days: ${when}).`,
+      );
+    }
   };
+  const before = samples.filter(({ day }) => day <= days / 2);
+  const recoveredDay = days / 2 + Math.min(BUSY_AND_RECOVERY_DAYS, days / 4);
   for (const [name, [factor, noise]] of Object.entries(TOLERANCES))
-    check(name as Measure, 0.75 * days, factor * maximum(name as Measure, 0, days / 2) + noise);
-  check('peakRssBytes', 0, memoryMib * MIB, Number.POSITIVE_INFINITY);
-  check('stallMs', 0, STALL_MS_MAX, Number.POSITIVE_INFINITY);
+    check(name as Measure, Math.floor(recoveredDay), factor * maximumOf(name as Measure, before) + noise);
+  check('peakRssBytes', 0, memoryMib * MIB);
+  check('stallMs', 0, STALL_MS_MAX);
   return problems;
 }
+
+const maximumOf = (name: Measure, samples: readonly Sample[]): number =>
+  Math.max(...samples.flatMap((sample) => sample[name] ?? []));

@@ -155,6 +155,15 @@ export class Client {
     return found.length > 0;
   }
 
+  async listTransactionalIds(): Promise<string[]> {
+    const [result] = await this.#send(
+      api(kafka.ListTransactionsRequest, kafka.ListTransactionsResponse, 0),
+      { stateFilters: [], producerIdFilters: [] },
+      (all) => [all],
+    );
+    return result!.transactionStates.map(({ transactionalId }) => transactionalId);
+  }
+
   /** Reads the committed records from `offset` on, until no transaction is open. Returns the end offset. */
   async read(
     topic: string,

@@ -3,11 +3,15 @@
  * reading to each client that connects to its port.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { type AddressInfo, createServer, Server } from 'node:net';
 import { threadCpuMs } from '../thread-cpu';
+import { profileTimeUs, StallProfile } from './stall-profile';
 
 export interface PreloadSettings {
   readonly port: number;
+  /** Stalls count from the moment at which the broker listens on this port. */
+  readonly kafkaPort: number;
+  readonly isProfiled: boolean;
   readonly aheadMs: number;
   /** Outside a container: the limit that the broker is told. */
   readonly memoryBytes: number | null;
@@ -17,6 +21,7 @@ export interface Reading {
   /** After a full collection. */
   readonly heapBytes: number;
   readonly externalBytes: number;
+  readonly rssBytes: number;
   readonly peakRssBytes: number;
   readonly descriptors: number;
   /** Since the start of the process. */
@@ -24,24 +29,44 @@ export interface Reading {
   readonly readBytes: number;
   /** The longest turn of the event loop since the previous reading, in CPU time. */
   readonly stallMs: number;
+  /** The calls of that turn, if the broker is profiled. */
+  readonly stallCalls: string | undefined;
 }
 
 /** A turn appears longer by at most this. */
 const TICK_MS = 4;
 
-const { aheadMs, memoryBytes, port } = JSON.parse(process.env.SOAK_SETTINGS!) as PreloadSettings;
+const { aheadMs, isProfiled, kafkaPort, memoryBytes, port } = JSON.parse(
+  process.env.SOAK_SETTINGS!,
+) as PreloadSettings;
 const realNow = Date.now;
 Date.now = () => realNow() + aheadMs;
 if (memoryBytes !== null) process.constrainedMemory = () => memoryBytes;
 
-let stallMs = 0;
+const profile = isProfiled ? new StallProfile() : null;
+let stall = { cpuMs: 0, fromUs: 0, toUs: 0 };
 let tickCpuMs = 0;
+let tickUs = 0;
 
 function tick(): void {
-  const cpuMs = threadCpuMs();
-  stallMs = Math.max(stallMs, cpuMs - tickCpuMs);
+  const [cpuMs, nowUs] = [threadCpuMs(), profileTimeUs()];
+  if (cpuMs - tickCpuMs > stall.cpuMs) stall = { cpuMs: cpuMs - tickCpuMs, fromUs: tickUs, toUs: nowUs };
   tickCpuMs = cpuMs;
+  tickUs = nowUs;
 }
+
+function forgetStalls(): void {
+  tick();
+  stall.cpuMs = 0;
+}
+
+const { listen } = Server.prototype;
+Server.prototype.listen = function (this: Server, ...args: unknown[]) {
+  this.prependOnceListener('listening', () => {
+    if ((this.address() as AddressInfo).port === kafkaPort) forgetStalls();
+  });
+  return Reflect.apply(listen, this, args);
+};
 
 const procNumber = (file: string, name: string): number =>
   Number(new RegExp(`${name}:\\s+(\\d+)`).exec(readFileSync(`/proc/self/${file}`, 'latin1'))![1]);
@@ -49,20 +74,22 @@ const procNumber = (file: string, name: string): number =>
 function read(): Reading {
   tick();
   const { system, user } = process.cpuUsage();
+  const stallCalls = profile?.take(stall.fromUs, stall.toUs);
   globalThis.gc!();
-  const { external, heapUsed } = process.memoryUsage();
+  const { external, heapUsed, rss } = process.memoryUsage();
   const reading = {
     heapBytes: heapUsed,
     externalBytes: external,
+    rssBytes: rss,
     peakRssBytes: 1024 * procNumber('status', 'VmHWM'),
     descriptors: readdirSync('/proc/self/fd').length,
     cpuMs: (system + user) / 1000,
     readBytes: procNumber('io', 'rchar'),
-    stallMs,
+    stallMs: stall.cpuMs,
+    stallCalls,
   };
   // The forced collection is not the broker's stall.
-  tick();
-  stallMs = 0;
+  forgetStalls();
   return reading;
 }
 

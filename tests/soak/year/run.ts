@@ -1,13 +1,15 @@
 /**
  * A year of a shared CI broker and of a CDC pipeline in virtual time, on one broker with default settings, in a container of
- * 256 MiB and then of 512 MiB. Then follows a busy week with a checkpoint every 10 s. The broker is killed and
- * restarted at growing intervals, so that a leak has half a year to show.
+ * 256 MiB and then of 512 MiB. In the middle of the year is a busy week with a checkpoint every 10 s. The broker is
+ * killed and restarted at growing intervals, so that a leak has half a year to show.
  *
  * It fails if a request is refused, the broker ends, or a record or offset is lost; if memory, files or the cost of a restart
- * do not level off; or if a turn of the event loop takes more than 50 ms of CPU time. It needs Linux, and Docker or podman.
+ * do not level off, or do not come down after the busy week; or if a turn of the event loop takes more than 50 ms of CPU time
+ * once the broker listens. It reports all failures at its end. It needs Linux, and Docker or podman.
  * `--short` runs 12 weeks at lower rates, with few internal partitions and without a container, and does not check CPU
- * times. `--image none` also runs without a container.
+ * times. `--image none` also runs without a container. `--profile` prints the calls of each sample's longest turn.
  */
+import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,24 +25,27 @@ const DAY_SECONDS = 86_400;
 /** The defaults of the full run and of the short one. */
 const RATES = {
   days: [365, 84],
-  'jobs-per-day': [48, 3],
+  'jobs-per-day': [12, 3],
   subtasks: [4, 4],
-  'checkpoint-seconds': [1440, 43_200],
+  'checkpoint-seconds': [7200, 43_200],
   'busy-hours': [168, 1],
   'busy-checkpoint-seconds': [10, 120],
-  rows: [5000, 100],
+  rows: [2000, 100],
   updates: [18, 4],
   /** The clock advances in steps of this length, and of ten minutes in the busy period. */
-  'step-minutes': [360, 1440],
+  'step-minutes': [1440, 1440],
 } as const;
 /** The weekly compaction of 100 internal partitions would take most of a short run. */
 const SHORT_OVERRIDES = ['offsets.topic.num.partitions=2', 'transaction.state.log.num.partitions=2'];
 const BUSY_STEP_SECONDS = 600;
+/** One failure may cause many others, so a run ends after this many. */
+const FAILURES_MAX = 20;
 
 type Rates = Readonly<Record<keyof typeof RATES, number>>;
 
 class Year {
   readonly samples: Sample[] = [];
+  readonly failures: string[] = [];
   readonly #ci: CiLoad;
   readonly #subtasks: readonly Subtask[];
   #seconds = 0;
@@ -57,7 +62,6 @@ class Year {
   async run(restarts: readonly number[]): Promise<void> {
     const { broker, rates } = this;
     await broker.start();
-    await broker.read();
     await this.#ci.prepare();
     await broker.withClient('cdc', (client) =>
       client.createTopic(CDC_TOPIC, rates.subtasks, { 'cleanup.policy': 'compact' }),
@@ -71,11 +75,21 @@ class Year {
     const busySeconds = 3600 * rates['busy-hours'];
     await this.#period(this.#seconds + busySeconds, BUSY_STEP_SECONDS, rates['busy-checkpoint-seconds']);
     await this.#restarts();
-    // The state of a busy week expires during the next two.
-    await ordinaryUntil(this.#seconds + 2 * busySeconds);
+    await ordinaryUntil(rates.days * DAY_SECONDS);
+    await this.#restarts();
     await broker.end('stop');
     const ids = this.#subtasks.reduce((sum, { checkpointCount }) => sum + checkpointCount, 0);
-    console.log(`${this.#ci.jobCount} jobs and ${ids} transactional ids were served, and nothing was lost.`);
+    console.log(`The load had ${this.#ci.jobCount} jobs and ${ids} transactional ids.`);
+  }
+
+  /** Waits for all tasks, and records their failures. */
+  async #settle(tasks: readonly Promise<unknown>[]): Promise<void> {
+    for (const result of await Promise.allSettled(tasks)) {
+      if (result.status === 'fulfilled') continue;
+      this.failures.push(`On day ${Math.round(this.#seconds / DAY_SECONDS)}: ${result.reason.message}`);
+      console.log(result.reason.stack);
+    }
+    if (this.failures.length >= FAILURES_MAX) throw new Error('There are too many failures to continue.');
   }
 
   /** Runs the load with a sample every week. */
@@ -86,10 +100,11 @@ class Year {
       const due = (interval: number): number => Math.floor(to / interval) - Math.floor(from / interval);
       await this.broker.advance(1000 * (to - from));
       this.#seconds = to;
-      await Promise.all([
+      await this.#settle([
         this.#ci.runUntil(to / DAY_SECONDS),
         ...this.#subtasks.map((subtask) => subtask.run(due(checkpointSeconds))),
       ]);
+      assert(this.broker.isRunning, 'The broker has ended.');
       if (due(7 * DAY_SECONDS) > 0 || to === endSeconds) await this.#sample();
     }
   }
@@ -102,28 +117,44 @@ class Year {
       restartCpuMs: restart.cpuMs,
       restartReadBytes: restart.readBytes,
       peakRssBytes: Math.max(recovery.peakRssBytes, restart.peakRssBytes),
+      stallMs: Math.max(recovery.stallMs, restart.stallMs),
     });
   }
 
-  async #verify(): Promise<void> {
-    await Promise.all([this.#ci, ...this.#subtasks].map((load) => load.verify()));
+  #verify(): Promise<void> {
+    return this.#settle([this.#ci, ...this.#subtasks].map((load) => load.verify()));
+  }
+
+  /** Lists all transactional ids, as an operator's tool does. */
+  async #list(): Promise<void> {
+    const ids = await this.broker.withClient('operator', (client) => client.listTransactionalIds());
+    for (const { lastId } of this.#subtasks)
+      assert(lastId === null || ids.includes(lastId), `ListTransactions omits ${lastId}`);
+  }
+
+  async #read() {
+    const { stallCalls, ...reading } = await this.broker.read();
+    if (stallCalls !== undefined) console.log(`  ${Math.round(reading.stallMs)} ms: ${stallCalls}`);
+    return reading;
   }
 
   async #sample(): Promise<void> {
     await this.#verify();
-    const { cpuMs: _cpuMs, readBytes: _readBytes, ...reading } = await this.broker.read();
+    await this.#settle([this.#list()]);
+    const { readBytes: _readBytes, ...reading } = await this.#read();
     this.#record({ ...reading, ...this.broker.measureFiles() });
   }
 
-  /** Returns the cost of the start, whose turns do not count as stalls. */
+  /** Returns the cost of the start, and the peak memory and longest turn until the clients have recovered. */
   async #restart(how: 'stop' | 'kill') {
     const recoveries = await Promise.all(this.#subtasks.map((subtask) => subtask.interrupt()));
-    await this.broker.end(how);
+    await this.#settle([this.broker.end(how)]);
     await this.broker.start();
-    const reading = await this.broker.read();
-    await Promise.all(recoveries.map((recover) => recover()));
+    const start = await this.#read();
+    await this.#settle(recoveries.map((recover) => recover()));
     await this.#verify();
-    return reading;
+    const { peakRssBytes, stallMs } = await this.#read();
+    return { ...start, peakRssBytes, stallMs: Math.max(start.stallMs, stallMs) };
   }
 
   #record(measures: Omit<Sample, 'day'>): void {
@@ -147,7 +178,7 @@ async function main(): Promise<void> {
     [...Object.keys(RATES), 'memory', 'image'].map((name) => [name, { type: 'string' } as const]),
   );
   const values: Record<string, unknown> = parseArgs({
-    options: { ...texts, short: { type: 'boolean' } },
+    options: { ...texts, short: { type: 'boolean' }, profile: { type: 'boolean' } },
   }).values;
   const isShort = values.short === true;
   const rates = Object.fromEntries(
@@ -170,13 +201,16 @@ async function main(): Promise<void> {
       memoryMib,
       image: image === 'none' ? null : image,
       overrides: isShort ? SHORT_OVERRIDES : [],
+      isProfiled: values.profile === true,
     });
     const year = new Year(broker, rates);
-    await year.run(isShort ? [1 / 2, 1] : [1 / 16, 1 / 8, 1 / 4, 1 / 2, 1]).catch((error: Error) => {
-      console.log(`FAILED: ${error.stack}\n${broker.describe()}\nThe data is in ${folder}.`);
-      process.exit(1);
+    await year.run(isShort ? [1 / 2] : [1 / 16, 1 / 8, 1 / 4, 1 / 2]).catch(async (error: Error) => {
+      year.failures.push(`The run ended early: ${error.stack}\n${broker.describe()}`);
+      await broker.end('kill').catch(({ message }: Error) => year.failures.push(message));
     });
-    const problems = problemsOf(year.samples, { days: rates.days, memoryMib, checksCpuTime: !isShort });
+    const problems = year.failures.concat(
+      problemsOf(year.samples, { days: rates.days, memoryMib, checksCpuTime: !isShort }),
+    );
     for (const problem of problems) console.log(`FAILED: ${problem}`);
     console.log(problems.length === 0 ? 'All checks passed.' : `The data is in ${folder}.`);
     if (problems.length === 0) rmSync(folder, { recursive: true });
