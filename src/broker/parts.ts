@@ -43,6 +43,7 @@ import { cleanerSettingsOf } from '../partition/upkeep/cleaning';
 import { Housekeeping } from '../partition/upkeep/housekeeping';
 import { ProducerExpiry } from '../partition/upkeep/producer-expiry';
 import { Scrubber } from '../partition/upkeep/scrubber';
+import { BackgroundVerification } from '../partition/verify/background';
 import { LogRuntime } from '../replicated/runtime';
 import { SchemaLog } from '../replicated/schema-log/schema-log';
 import type { AclSet, Authorizer } from '../security/authorizer/authorizer';
@@ -78,6 +79,7 @@ import { ServedPartitions } from './served-partitions';
 import { StrayLogs } from './stray-logs';
 import { TokenSweep } from './token-sweep';
 import { Upkeep } from './upkeep';
+import { replicaVerifier } from './verification';
 
 export interface BrokerPartsOptions {
   readonly host: Host;
@@ -132,6 +134,7 @@ export class BrokerParts {
   readonly #tokenSweep: TokenSweep;
   /** null: a single broker, without other copies to repair from. */
   readonly #scrubber: Scrubber | null;
+  readonly #verification: BackgroundVerification | null;
   readonly #coordinators: Coordinators;
   readonly #mirrors = new LazyMirrors(
     () => this.#options.loadMirrors(),
@@ -291,6 +294,16 @@ export class BrokerParts {
     });
     this.services = this.#newServices(memory);
     this.services.counters.strayLogs = strays.all;
+    this.#verification =
+      this.#cluster &&
+      new BackgroundVerification({
+        host,
+        verifier: this.services.verifier,
+        logger: levels.named('cluster'),
+        counters: this.services.counters.verification,
+        intervalMs: config.int('cluster.verify.interval.ms'),
+        replicas: () => this.#registry.all(),
+      });
     this.inProcessClients = new InProcessClients(this.services, this.#cluster);
     this.remoteHighWatermarks =
       this.#cluster === null
@@ -378,6 +391,7 @@ export class BrokerParts {
     this.#tokenSweep.start();
     this.#cleaner.start();
     this.#scrubber?.start();
+    this.#verification?.start();
     this.#mirrors.update();
   }
 
@@ -562,6 +576,8 @@ export class BrokerParts {
     this.#tokenSweep.close();
     this.#cleaner.close();
     this.#scrubber?.close();
+    this.#verification?.close();
+    this.services.verifier.close();
     this.#mirrors.close();
     this.services.schemaLog.close();
     this.#metadata?.close();
@@ -676,6 +692,13 @@ export class BrokerParts {
       shareStates,
       shares,
       mirrors: this.#mirrors,
+      verifier: replicaVerifier({
+        host,
+        nodeId: config.nodeId,
+        peers: this.peers,
+        registry: this.#registry,
+        image: () => metadata().image,
+      }),
       schemaLog: new SchemaLog({
         clock: host.monotonic,
         partitions: this.#registry,

@@ -7,6 +7,7 @@ import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { BrokerImage, EndpointImage } from '../metadata/types';
 import { decodeRebuildStep } from '../partition/copies/rebuild-codec';
 import { rebuildTopic } from '../partition/copies/rebuild-target';
+import { checksumsTopic } from '../partition/verify/verifier';
 import type { Logger } from '../telemetry/logger';
 
 /** Forwarded clients, schemas, and what Kafka's coordinators send over the inter-broker listener. */
@@ -17,7 +18,7 @@ export const recordTraffic: RecordTraffic = {
   includesBody: (topic, body) =>
     topic === rebuildTopic
       ? decodeRebuildStep(body).step.key.topicId !== METADATA_TOPIC_ID
-      : recordTopics.test(topic),
+      : recordTopics.test(topic) || (topic === checksumsTopic && !body.includes(METADATA_TOPIC_ID)),
 };
 
 export const endpointNamed = ({ endpoints }: BrokerImage, name: string): EndpointImage | undefined =>

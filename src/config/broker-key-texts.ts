@@ -42,6 +42,7 @@ cluster.replace.after.ms With cluster.balance, how long a broker may be down bef
 cluster.silence.limit.ms Time without traffic after which another broker is considered dead. Recent stalls raise it: up to 5 s by default, or up to four times an explicit value.
 cluster.tls.optional Accepts other brokers both with and without TLS, while a cluster migrates between the two.
 cluster.unsent.bytes Maximum bytes queued for another broker; above it, the link is closed and reopened. The default is lower with little memory.
+cluster.verify.interval.ms Pause before each background pass that compares the replicas of the partitions that this broker leads; -1 for none.
 config.providers Names of the providers that resolve variables in settings.
 connection.failed.authentication.delay.ms Delay before a connection that failed authentication is closed.
 connections.max.idle.ms Idle time after which a connection is closed; negative for never.

@@ -115,6 +115,8 @@ export const ownKeys = [
   [DRAINED_BROKERS, 'LIST', '', '', 'cluster-wide'],
   // Bytes per second that a broker sends to new replicas while clients write to it. -1: no limit.
   ['cluster.move.rate', 'LONG', '67108864', '[-1,...]', 'cluster-wide'],
+  // The pause between two background comparisons of all replicas. -1: none.
+  ['cluster.verify.interval.ms', 'INT', '3600000', '[-1,...]', 'read-only'],
   // For use while a cluster migrates to or from TLS.
   ['cluster.tls.optional', 'BOOLEAN', 'false', '', 'read-only'],
   // Sum over all partitions of a broker. Above it the oldest closed segments are deleted. -1: no limit.

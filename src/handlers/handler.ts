@@ -11,6 +11,7 @@ import type { Host, Stream, StreamHandler } from '../host/host';
 import type { PartitionProblem } from '../metadata/availability';
 import type { Metadata } from '../metadata/types';
 import type { Lease, Partitions } from '../partition/types';
+import type { ReplicaVerifier } from '../partition/verify/verifier';
 import type { ClientQuotas } from '../quotas/client-quotas';
 import type { SchemaLog } from '../replicated/schema-log/schema-log';
 import type { Authorizer } from '../security/authorizer/authorizer';
@@ -68,6 +69,7 @@ export interface BrokerServices {
   readonly shareStates: ShareStates;
   readonly shares: SharePartitions;
   readonly schemaLog: SchemaLog;
+  readonly verifier: ReplicaVerifier;
   /** What this broker reports about a mirror, as the names and values of read-only settings. */
   readonly mirrors?: { statusOf(name: string): Iterable<readonly [string, string]> };
   readonly fetchSessions: FetchSessions;

@@ -11,6 +11,7 @@ import { delayed } from './delayed';
 import type { RequestContext } from './handler';
 import { reportClients } from './report-clients';
 import { explainDisk, explainShares, explainTopic, ledReplicas, reportTransactions } from './report-replicas';
+import { reportVerifiedTopics, reportVerifyStep } from './report-verification';
 
 /** Any client may send a query, and it is parsed on the event loop. The longest group id has half this size. */
 const QUERY_SIZE_BYTES_MAX = 65_536;
@@ -47,6 +48,8 @@ const reporters: Reporters = {
   partitions: reportPartitions,
   groups: reportGroups,
   transactions: reportTransactions,
+  'verify-topics': reportVerifiedTopics,
+  'verify-step': reportVerifyStep,
   'explain-topic': ({ topic }, context) => explainTopic(topic ?? '', context),
   'explain-shares': ({ group }, context) => explainShares(group ?? '', context),
   'explain-disk': async (_query, context) =>
@@ -65,8 +68,9 @@ export async function report(text: Buffer, context: RequestContext): Promise<Buf
 function queryOf(text: Buffer): { readonly name: keyof Reports } | null {
   if (text.length > QUERY_SIZE_BYTES_MAX || text.toString('latin1', 0, 1) !== '{') return null;
   try {
-    const { name, kinds, limit, partition, startOffset, endOffset, ...names } = JSON.parse(text.toString());
-    const numbers = { limit, partition, startOffset, endOffset };
+    const { name, kinds, limit, partition, startOffset, endOffset, fromIndex, endIndex, ...names } =
+      JSON.parse(text.toString());
+    const numbers = { limit, partition, startOffset, endOffset, fromIndex, endIndex };
     const isValid =
       typeof name === 'string' &&
       Object.hasOwn(reporters, name) &&

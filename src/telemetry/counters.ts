@@ -192,6 +192,7 @@ export class BrokerCounters {
   inSyncExpansions = 0;
   /** Partitions that were restarted by requests to this broker. */
   uncleanElections = 0;
+  readonly verification = new VerificationCounters();
   /** Logs that are set aside. */
   strayLogs: Iterable<{ readonly sizeBytes: number }> = [];
   /** Traffic of deleted replicas. Without it, the broker's totals would drop whenever a topic is deleted. */
@@ -232,4 +233,10 @@ export class BrokerCounters {
     const ofApi = this.errors[apiKey];
     ofApi.set(errorCode, (ofApi.get(errorCode) ?? 0) + 1);
   }
+}
+
+/** The comparison of replicas in the background. */
+export class VerificationCounters {
+  readonly results = { equal: 0, different: 0, incomplete: 0 };
+  divergentPartitions = 0;
 }

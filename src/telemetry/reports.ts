@@ -30,6 +30,39 @@ export interface Reports {
     report: [topic: string, partition: number, lines: string[]][];
   };
   'explain-disk': { query: object; report: string[] };
+  /** All topics and the metadata log. null without Alter on the cluster, as is `verify-step`. */
+  'verify-topics': {
+    query: object;
+    report: (readonly [name: string, id: string, partitions: number])[] | null;
+  };
+  'verify-step': { query: { topicId: string; partition: number } & VerifyRange; report: VerifyStep | null };
+}
+
+export interface VerifyRange {
+  fromIndex: number;
+  /** Exclusive. If omitted, the range ends after the entries that are committed now. */
+  endIndex?: number | undefined;
+}
+
+/** The result of comparing the beginning of a range between all replicas. */
+export interface VerifyStep {
+  /** 0: the partition does not exist. */
+  replicaCount: number;
+  /** Summed over the replicas. */
+  sizeBytes: number;
+  findings: VerifyFinding[];
+  /** null after the end of the range, after a difference, and if no replica could be read. */
+  rest: VerifyRange | null;
+}
+
+export interface VerifyFinding {
+  /** Only `unavailable` is worth a retry. `unsupported`: the node runs an older release. */
+  kind: 'different' | 'damaged' | 'unavailable' | 'unsupported';
+  nodeIds: number[];
+  message: string;
+  /** For `different`: the first such offset, and the nodes grouped by what they have there. */
+  offset?: number;
+  groups?: number[][];
 }
 
 export interface EventQuery {

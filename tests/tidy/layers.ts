@@ -339,7 +339,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   raft: ['.'],
   'src/security': ['.', 'tls', 'sasl', 'authorizer', 'listeners'],
-  'src/partition': ['.', 'producers', 'log', 'raft', 'copies', 'replica', 'upkeep', 'hosted'],
+  'src/partition': ['.', 'producers', 'log', 'raft', 'copies', 'replica', 'upkeep', 'verify', 'hosted'],
   'src/metadata': ['.', 'controller', 'log'],
   // A kind of group is a folder above what all groups have in common; `group/all` puts the kinds together.
   'src/coordinator': [

@@ -4,6 +4,7 @@ import { upgradeFeatures } from '../../client/admin/membership';
 import { abandon, abandonCommand } from './cluster-abandon';
 import { add, balance, drain, remove } from './cluster-changes';
 import { status } from './cluster-status';
+import { verify, verifyCommand } from './cluster-verify';
 import { backupCommand, recoverCommand, restoreCommand, runBackup, runRecover, runRestore } from './rescue';
 import { inSession, type Session, withSessionOptions } from './session';
 
@@ -22,6 +23,9 @@ export function clusterCommand(command: Argv): Argv {
       'Show nodes, their replicas, and reassignments in progress',
       withSessionOptions,
       (argv) => inSession(argv, status),
+    )
+    .command('verify [topics..]', 'Compare the contents of all replicas by checksum', verifyCommand, (argv) =>
+      inSession(argv, (session) => verify(session, argv.topics ?? [])),
     )
     .command(
       'add <node>',

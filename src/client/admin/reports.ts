@@ -3,6 +3,7 @@ import { DescribeClusterRequest, DescribeClusterResponse } from '../../../protoc
 import type { BrokerEvent } from '../../telemetry/events';
 import type { EventQuery, Reports } from '../../telemetry/reports';
 import type { Cluster } from '../cluster';
+import type { ClientConnection } from '../connection';
 import { BrokerConnectionError } from '../errors';
 
 const exchange = { request: DescribeClusterRequest, response: DescribeClusterResponse };
@@ -17,6 +18,22 @@ export interface Gathered<Report> {
   readonly missingBrokers: number[];
 }
 
+/** undefined if the broker does not know this report. @throws BrokerConnectionError */
+export async function sendReportQuery<Name extends keyof Reports>(
+  connection: ClientConnection,
+  name: Name,
+  query: Reports[Name]['query'],
+  waitMs = 0,
+): Promise<Reports[Name]['report'] | undefined> {
+  const reportQuery = Buffer.from(JSON.stringify({ ...query, name }));
+  const { report } = await connection.send(
+    exchange,
+    { includeClusterAuthorizedOperations: false, reportQuery },
+    waitMs,
+  );
+  return report ? JSON.parse(report.toString()) : undefined;
+}
+
 /**
  * undefined if the broker does not respond, or does not know this report.
  *
@@ -28,14 +45,9 @@ export async function requestReport<Name extends keyof Reports>(
   name: Name,
   query: Reports[Name]['query'],
 ): Promise<Reports[Name]['report'] | undefined> {
-  const reportQuery = Buffer.from(JSON.stringify({ ...query, name }));
   try {
     const connection = await (nodeId === null ? cluster.any() : cluster.broker(nodeId));
-    const { report } = await connection.send(exchange, {
-      includeClusterAuthorizedOperations: false,
-      reportQuery,
-    });
-    return report ? JSON.parse(report.toString()) : undefined;
+    return await sendReportQuery(connection, name, query);
   } catch (error) {
     if (error instanceof BrokerConnectionError) return undefined;
     throw error;

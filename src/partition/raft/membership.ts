@@ -221,6 +221,11 @@ export class RaftMembership implements MemberOwner {
     return this.node === null ? [] : replicaInfo(this.node, this.#log.endOffset, this.#log.acks);
   }
 
+  /** The entries up to here are committed and in the log. Also known without a member. */
+  get appliedIndex(): number {
+    return this.#log.appliedIndex;
+  }
+
   /** The applied state, and the index that it belongs to; null while it is not complete. */
   get appliedState(): SavedAt | null {
     return this.node === null ? null : this.#log.appliedState(this.node.memberships);

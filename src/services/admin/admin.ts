@@ -23,6 +23,7 @@ import { Survey } from './metrics/survey';
 import { topicFamilies } from './metrics/topic-metrics';
 import { trafficFamilies } from './metrics/traffic-metrics';
 import { validationFamilies } from './metrics/validation-metrics';
+import { verificationFamilies } from './metrics/verification-metrics';
 
 export interface AdminSource {
   /** The brokers of this process, all of one cluster; empty until they serve clients. */
@@ -104,6 +105,7 @@ function* families(source: AdminSource): Generator<Family> {
     yield* registryFamilies(broker.services);
     yield* validationFamilies(broker.services);
     yield* strayFamilies(broker.services);
+    yield* verificationFamilies(broker.services.counters.verification);
     yield* memoryFamilies(broker.services);
     yield* linkFamilies(broker.services.counters.links);
   }

@@ -68,6 +68,15 @@ test('status and health name partitions with one copy until topic alter has adde
   await waitUntil('all copies to be in sync', async () => (await status()).problems.length === 0);
 });
 
+test('verify compares all partitions, or those of the named topics', async () => {
+  expect(await cluster('verify')).toMatch(/^4 partitions with equal replicas\n[1-9]\d+ bytes verified\n$/);
+  expect(JSON.parse(await cluster('verify t --json'))).toMatchObject({
+    partitions: { equal: 3 },
+    problems: [],
+  });
+  expect(await cluster('verify t missing')).toMatch(/Topic missing: .*\nexit 1\n$/);
+});
+
 test.each([
   ['t -r 5', '5 replicas need 5 brokers that are not drained, and there are 4'],
   ['t -r 0', '--replication-factor 0: expected a whole number from 1'],

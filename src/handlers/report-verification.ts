@@ -1,0 +1,31 @@
+/** The reports for `pyralog cluster verify`. They name every topic and read every disk, so they need Alter on the cluster. */
+import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
+import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
+import type { Reports, VerifyStep } from '../telemetry/reports';
+import { asIs, delayed } from './delayed';
+import type { RequestContext } from './handler';
+
+const mayVerify = ({ permissions }: RequestContext): boolean =>
+  permissions.may(Operation.alter, Resource.cluster, CLUSTER_NAME);
+
+export function reportVerifiedTopics(
+  _query: object,
+  context: RequestContext,
+): Reports['verify-topics']['report'] {
+  if (!mayVerify(context)) return null;
+  const topics = context.broker.metadata.image.topicsById.values();
+  return [
+    [METADATA_TOPIC_NAME, METADATA_TOPIC_ID, 1],
+    ...Array.from(topics, ({ id, name, partitions }) => [name, id, partitions.length] as const),
+  ];
+}
+
+export function reportVerifyStep(
+  { topicId, partition, fromIndex = 1, endIndex }: Reports['verify-step']['query'],
+  context: RequestContext,
+): Promise<VerifyStep> | null {
+  if (!mayVerify(context)) return null;
+  return delayed((respond) =>
+    context.broker.verifier.step({ topicId, partition }, { fromIndex, endIndex }, respond(asIs<VerifyStep>)),
+  );
+}
