@@ -117,6 +117,11 @@ const COMMANDS = {
       options: SEEDS,
       about: 'clusters whose disks are wiped, rolled back, cloned and recovered',
     },
+    copies: {
+      file: 'tests/sim/copies-sim.ts',
+      options: SEEDS,
+      about: 'backups, restores, exports, imports and mirrors in random order, against a model',
+    },
     controls: {
       file: 'tests/sim/controls-sim.ts',
       options: SEEDS,

@@ -30,7 +30,7 @@ import {
   metadataLogConfig,
   notController,
 } from '../metadata/log/metadata-log';
-import { Snapshots } from '../metadata/log/snapshot';
+import { Snapshots, snapshotRecords } from '../metadata/log/snapshot';
 import { readStoredSettings } from '../metadata/log/stored-settings';
 import { readUnappliedNodes } from '../metadata/log/unapplied-nodes';
 import { isInternalTopicName, METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
@@ -40,6 +40,7 @@ import { ProducerMemory } from '../partition/producers/producer-memory';
 import type { PartitionDriver } from '../partition/replica/driver';
 import { Cleaner } from '../partition/upkeep/cleaner';
 import { cleanerSettingsOf } from '../partition/upkeep/cleaning';
+import { CompactionHolds } from '../partition/upkeep/compaction-holds';
 import { Housekeeping } from '../partition/upkeep/housekeeping';
 import { ProducerExpiry } from '../partition/upkeep/producer-expiry';
 import { Scrubber } from '../partition/upkeep/scrubber';
@@ -130,6 +131,7 @@ export class BrokerParts {
   readonly #housekeeping: Housekeeping;
   readonly #producerExpiry: ProducerExpiry;
   readonly #earlyExpiry: EarlyExpiry;
+  readonly #compactionHolds: CompactionHolds;
   readonly #cleaner: Cleaner;
   readonly #tokenSweep: TokenSweep;
   /** null: a single broker, without other copies to repair from. */
@@ -225,9 +227,10 @@ export class BrokerParts {
       config.nodeId,
       config.int('delegation.token.expiry.check.interval.ms'),
     );
+    this.#compactionHolds = new CompactionHolds(host.monotonic);
     this.#cleaner = new Cleaner({
       host,
-      replicas: () => this.#registry.all(),
+      replicas: () => (this.#compactionHolds.isHeld ? [] : this.#registry.all()),
       settings: () => cleanerSettingsOf(config),
       isReplayed: isInternalTopicName,
       logger: levels.named('cleaner'),
@@ -663,6 +666,8 @@ export class BrokerParts {
       logLevels: levels,
       counters,
       events,
+      compactionHolds: this.#compactionHolds,
+      metadataSnapshot: () => snapshotRecords({ ...this.#machine!, image: this.#machine!.committedImage }),
       startedAtMs: host.brokerTime.nowMs(),
       diskProblem: () => trouble.words,
       clientMetrics: new ClientMetrics({

@@ -2,28 +2,71 @@
  * Copies a data directory while its broker is writing. The copy equals the state after a crash at some moment
  * after the call: the manifest and journal are copied first, and the segments that they name only grow
  * afterwards. Retention, compaction or a checkpoint may interfere, so the copy is verified, and updated if it
- * is incomplete.
+ * is incomplete. Damage to a partition that remains after several updates is the original's, and is copied as it is.
  */
+import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
 import { isChunkFile } from '../../storage';
+import { METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import { type OpenedDirectory, withDirectory } from './directory';
 import { RescueError } from './errors';
 import { storeDirectory } from './location';
+import { knownFloors, markRewound, readIdFloors, readRewindMark } from './rewind';
 import { buildDirectory, modeOfCopy, unfinishedPath } from './staging';
-import { type VerifyReport, verifyReport } from './verify';
+import { damageLine, type VerifyReport, verifyReport } from './verify';
 
 const ATTEMPTS_MAX = 20;
+/** Interference does not cause the same damage this many times. */
+const SAME_DAMAGE_COUNT = 3;
 const EARLIER_NAMES = /^(logs|manifest|identity|cluster|journals|journal-\d+)$/;
 /** File times are coarse: a file that changed this recently may change again without a new mtime. */
 const SETTLED_MS = 2_000;
+
+export interface BackupContents {
+  readonly logs: readonly { readonly sizeBytes: number }[];
+  /** What is damaged or missing. */
+  readonly problems: readonly string[];
+}
+
+export interface SavedBackup extends BackupContents {
+  /** Identifies the data directory or the cluster. A restored copy has the owner of its original. */
+  readonly owner: string;
+  /** For each node that has gone back in time, a number that identifies the last such event. */
+  readonly rewinds: readonly number[];
+}
+
+export const contentsOfReport = ({ damages, logs }: VerifyReport): BackupContents => ({
+  logs,
+  problems: damages.map(damageLine),
+});
+
+/** See `SavedBackup`. A copy that has not been started differs from its original too. */
+export function rewindsOf(directory: string): readonly number[] {
+  const store = storeDirectory(directory);
+  const id = readRewindMark(store) === undefined ? readIdFloors(store)?.producerId : -1;
+  return id === undefined ? [] : [id];
+}
+
+/** Like `backUp`, with the result that a bucket needs. */
+export async function saveDirectory(from: string, to: string): Promise<SavedBackup> {
+  const contents = contentsOfReport(await backUp(from, to));
+  const owner = createHash('sha256')
+    .update(await readFile(join(to, 'identity')))
+    .digest('hex');
+  return { ...contents, owner, rewinds: rewindsOf(from) };
+}
 
 /** null if the file does not exist (any more). */
 const ifThere = <T>(work: Promise<T>): Promise<T | null> =>
   work.catch((error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? null : Promise.reject(error)));
 
-/** `to` appears once the copy is complete and synced. @throws RescueError, and file system errors */
+/**
+ * `to` appears once the copy is complete and synced. The report names the partitions that are damaged in the original.
+ *
+ * @throws RescueError, and file system errors
+ */
 export async function backUp(from: string, to: string): Promise<VerifyReport> {
   if ((await ifThere(stat(join(storeDirectory(from), 'identity')))) === null)
     throw new RescueError(`${from} is not a data directory`);
@@ -34,7 +77,11 @@ export async function backUp(from: string, to: string): Promise<VerifyReport> {
     throw new RescueError(`${to} is inside ${from}; choose a directory outside of it`);
   const store = storeDirectory(from);
   const options = { command: 'backup', mode: await modeOfCopy(store), earlierNames: EARLIER_NAMES };
-  return buildDirectory(to, options, (staged) => copyUntilWhole(store, staged));
+  return buildDirectory(to, options, async (staged) => {
+    const report = await copyUntilWhole(store, staged);
+    await markRewound(staged, 'backup', knownFloors(store));
+    return report;
+  });
 }
 
 async function copyUntilWhole(from: string, to: string): Promise<VerifyReport> {
@@ -43,6 +90,7 @@ async function copyUntilWhole(from: string, to: string): Promise<VerifyReport> {
   // Most bytes are copied here, so that little time passes between the journal and the last segment.
   await copySegments(from, to, copied);
   let reason = 'its journal is written faster than it is copied';
+  const outcomes: string[] = [];
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     if (!(await copyJournal(from, to))) continue;
     await copySegments(from, to, copied);
@@ -52,6 +100,17 @@ async function copyUntilWhole(from: string, to: string): Promise<VerifyReport> {
       return verified;
     });
     if (report.isWhole) return report;
+    const outcome = JSON.stringify(report.damages.map(({ file, position }) => [file, position]));
+    outcomes.push(outcome);
+    if (outcomes.filter((earlier) => earlier === outcome).length === SAME_DAMAGE_COUNT) {
+      const vital = report.damages.find(({ log }) => log === null || log === `${METADATA_TOPIC_NAME}-0`);
+      if (vital === undefined) return report;
+      throw new RescueError(
+        `No broker could start on a copy of ${from}, because ${vital.log ?? 'its journal'} is damaged`,
+      );
+    }
+    // The damage may have happened to the copy.
+    for (const { file } of report.damages) copied.delete(join(file));
     reason = `${report.damages[0]!.log ?? 'its journal'} is damaged, or changes too fast`;
   }
   throw new RescueError(`Could not make a complete copy of ${from} in ${ATTEMPTS_MAX} attempts: ${reason}`);

@@ -16,6 +16,12 @@ export const IMPORT_STAGING = 'import.unfinished';
 /** An empty file in a store that was imported without its ACLs, which were in ZooKeeper. The first start removes it. */
 export const ZOOKEEPER_IMPORT = 'imported-from-zookeeper';
 
+/** Inside a store: the snapshots of tests, and the files of `rewind.ts`. */
+export const STATES_FOLDER = 'states';
+
+/** Describes the backup of a whole cluster, which is not a data directory. */
+export const CLUSTER_BACKUP_FILE = 'pyralog-backup.json';
+
 export function storeDirectory(directory: string): string {
   const imported = importedStore(directory);
   return existsSync(imported) && !existsSync(join(directory, 'identity')) ? imported : directory;

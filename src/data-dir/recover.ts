@@ -6,6 +6,7 @@ import { storeDirectory } from './location';
 import type { RecoveryStep } from './recovery-plan';
 import { applyRecovery } from './recovery-steps';
 import { type SurveyedStep, surveyRecovery } from './recovery-survey';
+import { markRewound } from './rewind';
 
 /**
  * Holds the directory's lock while `work` runs.
@@ -26,10 +27,12 @@ export function surveyDirectory(
 }
 
 /** The caller holds the lock of the directory. */
-export function carryOut(
+export async function carryOut(
   directory: string,
   steps: readonly RecoveryStep[],
   lost: readonly number[] = [],
 ): Promise<void> {
+  // First, because a recovery that is interrupted after its last step is not repeated.
+  await markRewound(storeDirectory(directory), 'recovery');
   return applyRecovery(nodeHost(nodeDisk(storeDirectory(directory), monotonicMs)), steps, lost);
 }

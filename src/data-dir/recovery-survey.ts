@@ -45,7 +45,10 @@ export async function surveyRecovery(
 }
 
 /** Treats every entry of the metadata log as committed. null: a recovery has emptied that log, as its last step. */
-export async function readSurvivor({ directory, inspection }: Inspected): Promise<Survivor | null> {
+export async function readSurvivor({
+  directory,
+  inspection,
+}: Inspected): Promise<(Survivor & { readonly nextProducerId: number }) | null> {
   const unreadable = new RescueError(`${directory} has no intact metadata log: see pyralog log verify`);
   const log = inspection.logs.find(({ key }) => key.topicId === METADATA_TOPIC_ID);
   if (log === undefined || inspection.identity === null || !inspection.isWhole) throw unreadable;
@@ -67,5 +70,10 @@ export async function readSurvivor({ directory, inspection }: Inspected): Promis
   const voterSets = [membership.outgoing, membership.voters]
     .filter((set) => set.length > 0)
     .map((set) => set.map(({ nodeId }) => nodeId));
-  return { nodeId: inspection.identity.nodeId, image: machine.image, voterSets };
+  return {
+    nodeId: inspection.identity.nodeId,
+    image: machine.image,
+    nextProducerId: machine.nextProducerId,
+    voterSets,
+  };
 }

@@ -3,7 +3,7 @@
  * under another name, synced, and then renamed.
  */
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import {
   type DirectoryLock,
@@ -79,6 +79,13 @@ export async function syncTree(directory: string): Promise<void> {
 export async function publish(staged: string, target: string): Promise<void> {
   await rename(staged, target);
   await syncDirectory(dirname(resolve(target)));
+}
+
+/** Gives `work` an unused path in a private folder below `parent`, and removes that folder afterwards. */
+export async function withScratchPath<T>(parent: string, work: (path: string) => Promise<T>): Promise<T> {
+  const scratch = await mkdtemp(join(parent, 'pyralog-backup-'));
+  const removal = removingIfInterrupted({ release() {} }, { paths: () => [scratch], directory: null });
+  return work(join(scratch, COPY)).finally(() => removeTree(scratch).finally(() => removal.release()));
 }
 
 export interface BuildOptions {

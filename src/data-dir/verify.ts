@@ -12,6 +12,7 @@ import {
 } from '../../storage';
 import { decodeSavedState } from '../partition/log/saved-state';
 import { logName, type OpenedDirectory } from './directory';
+import { STATES_FOLDER } from './location';
 
 export interface ReportedLog extends Omit<VerifiedLog, 'damages' | 'key'> {
   /** null when the metadata log does not name it. */
@@ -66,7 +67,8 @@ export async function verifyReport({ directory, inspection, names }: OpenedDirec
       ...rest,
       log: log === null ? null : logName(names, log),
     })),
-    ...stray,
+    orphans: stray.orphans,
+    foreign: stray.foreign.filter((name) => name !== STATES_FOLDER),
   };
 }
 

@@ -9,8 +9,10 @@ import type { JoinTransaction } from '../coordinator/transaction/joining';
 import type { TransactionCoordinator } from '../coordinator/transaction/types';
 import type { Host, Stream, StreamHandler } from '../host/host';
 import type { PartitionProblem } from '../metadata/availability';
+import type { MetadataRecord } from '../metadata/records';
 import type { Metadata } from '../metadata/types';
 import type { Lease, Partitions } from '../partition/types';
+import type { CompactionHolds } from '../partition/upkeep/compaction-holds';
 import type { ReplicaVerifier } from '../partition/verify/verifier';
 import type { ClientQuotas } from '../quotas/client-quotas';
 import type { SchemaLog } from '../replicated/schema-log/schema-log';
@@ -72,6 +74,9 @@ export interface BrokerServices {
   readonly verifier: ReplicaVerifier;
   /** What this broker reports about a mirror, as the names and values of read-only settings. */
   readonly mirrors?: { statusOf(name: string): Iterable<readonly [string, string]> };
+  readonly compactionHolds: CompactionHolds;
+  /** The committed metadata, as the records of a snapshot. */
+  metadataSnapshot(): Iterable<MetadataRecord>;
   readonly fetchSessions: FetchSessions;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;

@@ -12,7 +12,7 @@ const ABORTED_MAX = 20_000;
 const timeText = (ms: number): string => new Date(Math.min(ms, 8.64e15)).toISOString();
 
 /** The replicas here of one topic, or of all, that the client may describe. */
-function visibleReplicas(
+export function visibleReplicas(
   topic: string | undefined,
   { broker, permissions }: RequestContext,
 ): PartitionReplica[] {

@@ -9,6 +9,7 @@ import type { EventQuery, GroupReport, PartitionReport, Reports, StatusReport } 
 import { version } from '../version';
 import { delayed } from './delayed';
 import type { RequestContext } from './handler';
+import { holdCompaction, pauseCommits, reportMetadata } from './report-backup';
 import { reportClients } from './report-clients';
 import { explainDisk, explainShares, explainTopic, ledReplicas, reportTransactions } from './report-replicas';
 import { reportVerifiedTopics, reportVerifyStep } from './report-verification';
@@ -50,6 +51,9 @@ const reporters: Reporters = {
   transactions: reportTransactions,
   'verify-topics': reportVerifiedTopics,
   'verify-step': reportVerifyStep,
+  'backup-hold': holdCompaction,
+  'backup-commits': pauseCommits,
+  'backup-metadata': reportMetadata,
   'explain-topic': ({ topic }, context) => explainTopic(topic ?? '', context),
   'explain-shares': ({ group }, context) => explainShares(group ?? '', context),
   'explain-disk': async (_query, context) =>

@@ -1,6 +1,7 @@
 /**
- * A test's `reset` or `restore` replaces the data, and with it the counters from which ids and epochs are issued.
- * Clients outlive that and keep what they were given, so the broker continues above it.
+ * When data goes back in time, so do the counters from which ids and epochs are issued. Clients outlive that and keep
+ * what they were given, so the broker continues above it. A test's `reset` or `restore` knows these values exactly.
+ * After a backup, a recovery or an import they come from the clock: see `data-dir/rewind.ts`.
  */
 
 export interface IdFloors {
@@ -12,9 +13,24 @@ export interface IdFloors {
   readonly groupEpoch: number;
   /** The highest schema id of any context. */
   readonly schemaId: number;
+  /** Transactional producers with a lower id must initialize again: a part of their transaction may be lost. */
+  readonly fencedProducerId?: number;
 }
 
+export type IdKind = Exclude<keyof IdFloors, 'fencedProducerId'>;
+
 export const NO_FLOORS: IdFloors = { producerId: 0, leaderEpoch: 0, groupEpoch: 0, schemaId: 0 };
+
+export function highestFloors(all: readonly IdFloors[]): IdFloors {
+  const highest = (kind: keyof IdFloors): number => Math.max(0, ...all.map((floors) => floors[kind] ?? 0));
+  return {
+    producerId: highest('producerId'),
+    leaderEpoch: highest('leaderEpoch'),
+    groupEpoch: highest('groupEpoch'),
+    schemaId: highest('schemaId'),
+    fencedProducerId: highest('fencedProducerId'),
+  };
+}
 
 /** The current producer of a transactional id. */
 export interface TransactionalProducer {
@@ -26,7 +42,7 @@ export interface TransactionalProducer {
 
 /** Tracks what brokers under test control issue, independently of their data. */
 export interface IssuedIds {
-  note(kind: keyof IdFloors, value: number): void;
+  note(kind: IdKind, value: number): void;
   noteProducer(transactionalId: string, producer: TransactionalProducer): void;
   /** The producer from before the data was replaced, until `adopted` is called. */
   survivor(transactionalId: string): TransactionalProducer | undefined;
@@ -34,17 +50,23 @@ export interface IssuedIds {
   adopted(transactionalId: string): void;
 }
 
-/** Path within a data directory of the floors as JSON. The file exists only after a `reset` or `restore`. */
+/** Path within a data directory of the floors as JSON. The file exists only once the data has gone back in time. */
 export const ID_FLOORS_PATH = 'states/.id-floors.json';
 
 /** @throws if the text is not the JSON of `IdFloors`. */
 export function parseIdFloors(text: string): IdFloors {
-  const { producerId, leaderEpoch, groupEpoch, schemaId = 0 } = JSON.parse(text) as IdFloors;
+  const {
+    producerId,
+    leaderEpoch,
+    groupEpoch,
+    schemaId = 0,
+    fencedProducerId = 0,
+  } = JSON.parse(text) as IdFloors;
   if (
-    ![producerId, leaderEpoch, groupEpoch, schemaId].every(
+    ![producerId, leaderEpoch, groupEpoch, schemaId, fencedProducerId].every(
       (value) => Number.isSafeInteger(value) && value >= 0,
     )
   )
     throw new Error('expected the integers producerId, leaderEpoch and groupEpoch');
-  return { producerId, leaderEpoch, groupEpoch, schemaId };
+  return { producerId, leaderEpoch, groupEpoch, schemaId, fencedProducerId };
 }

@@ -1,15 +1,17 @@
 /** A broker on a real directory, which is created if missing and locked until the broker stops. */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { nodeDisk } from '../../storage';
 import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import { listElements } from '../config/keys';
 import { storeDirectory } from '../data-dir/location';
+import { readIdFloors, readRewindMark } from '../data-dir/rewind';
 import type { Host } from '../host/host';
-import { ID_FLOORS_PATH, type IdFloors, parseIdFloors } from '../host/id-floors';
+import type { IdFloors } from '../host/id-floors';
 import { lockDirectory } from '../host/node/directory-lock';
 import { monotonicMs, nodeHost } from '../host/node/host';
+import type { Logger } from '../telemetry/logger';
 
 /** A problem with the data directory; the message begins with its path. */
 export class DataDirectoryError extends Error {
@@ -37,7 +39,7 @@ export async function startInDirectory(
   });
   let broker: RunningBroker;
   try {
-    const idFloors = readIdFloors(directory);
+    const idFloors = await idFloorsOf(directory, rest.logger);
     const host = { ...nodeHost(nodeDisk(directory, monotonicMs), rest.config.memory), idFloors, onFailover };
     broker = await startBroker({ host, ...rest });
   } catch (error) {
@@ -59,15 +61,14 @@ export async function startInDirectory(
 }
 
 /** They apply without test controls too: clients may outlive the process in which a test replaced the data. */
-function readIdFloors(directory: string): IdFloors | undefined {
-  const path = join(directory, ID_FLOORS_PATH);
-  if (!existsSync(path)) return undefined;
-  try {
-    return parseIdFloors(readFileSync(path, 'utf8'));
-  } catch (error) {
-    const message = `cannot read ${ID_FLOORS_PATH}: ${(error as Error).message}. Delete it and restart the clients.`;
-    throw new DataDirectoryError(message, { cause: error });
-  }
+async function idFloorsOf(directory: string, logger: Logger): Promise<IdFloors | undefined> {
+  const mark = readRewindMark(directory);
+  if (mark === undefined) return readIdFloors(directory);
+  const floors = await (await import('../data-dir/rewound-start')).skipIssuedIds(directory, mark);
+  logger.info(
+    `This is the first start after the ${mark.cause}. To skip what clients may still hold, producer ids continue from ${floors.producerId}, leader epochs above ${floors.leaderEpoch}, and schema ids above ${floors.schemaId}`,
+  );
+  return floors;
 }
 
 const META = 'meta.properties';

@@ -6,7 +6,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { BrokerConfig } from '../config/broker-config';
-import { IMPORT_STAGING, storeDirectory, ZOOKEEPER_IMPORT } from '../data-dir/location';
+import { CLUSTER_BACKUP_FILE, IMPORT_STAGING, storeDirectory, ZOOKEEPER_IMPORT } from '../data-dir/location';
 import { ACLS_IN_ZOOKEEPER, allowsEveryoneWithoutAcls } from '../data-dir/zookeeper-acls';
 import { DataDirectoryError } from './directory-broker';
 import {
@@ -163,6 +163,12 @@ async function aroundNewDirectory(start: PlannedStart): Promise<readonly Foreign
   if (directory.endsWith('.unfinished') && namesIn(directory).includes('copy')) {
     const what = `${directory} is an incomplete backup, restore or clone`;
     return [{ what, advice: 'Run that command again.', isHidden: true }];
+  }
+  if (namesIn(directory).includes(CLUSTER_BACKUP_FILE)) {
+    const what = `${directory} is the backup of a cluster`;
+    return [
+      { what, advice: `To use it: pyralog cluster restore ${directory} NEW_DIRECTORY`, isHidden: true },
+    ];
   }
   if (namesIn(directory).includes(IMPORT_STAGING)) {
     const what = `${directory} is an incomplete import`;

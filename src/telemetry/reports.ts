@@ -4,6 +4,7 @@
  */
 
 import type { MemoryReport } from '../config/memory-limits';
+import type { IdFloors } from '../host/id-floors';
 import type { BrokerEvent, EventKind } from './events';
 
 /** The id of the console's own clients, which reports leave out. */
@@ -24,6 +25,11 @@ export interface Reports {
     query: { topic: string; partition: number; startOffset: number; endOffset: number };
     report: TransactionsReport | null;
   };
+  /** See `CompactionHolds`. null without ClusterAction, as are the next two. */
+  'backup-hold': { query: { id: string; action: 'begin' | 'renew' | 'end' }; report: HoldReport | null };
+  /** See `CommitPause`. */
+  'backup-commits': { query: { action: 'pause' | 'resume' }; report: CommitsReport[] | null };
+  'backup-metadata': { query: object; report: MetadataReport | null };
   'explain-topic': { query: { topic: string }; report: [partition: number, lines: string[]][] };
   'explain-shares': {
     query: { group: string };
@@ -63,6 +69,31 @@ export interface VerifyFinding {
   /** For `different`: the first such offset, and the nodes grouped by what they have there. */
   offset?: number;
   groups?: number[][];
+}
+
+export interface HoldReport {
+  isHeld: boolean;
+  compactedTopics: string[];
+  floors: IdFloors;
+}
+
+/** A partition of `__transaction_state`. Between two equal reports, no commit was decided in it. */
+export interface CommitsReport {
+  partition: number;
+  leaderEpoch: number;
+  commitCount: number;
+  /** A decided commit still lacks some of its markers. */
+  isCommitting: boolean;
+}
+
+export interface MetadataReport {
+  clusterId: string;
+  /** Of the metadata log. */
+  endOffset: number;
+  voterIds: readonly number[];
+  /** A snapshot, with each record in Base64. */
+  records: string[];
+  omittedSettings: string[];
 }
 
 export interface EventQuery {

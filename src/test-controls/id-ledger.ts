@@ -1,5 +1,11 @@
 /** Remembers the ids and epochs that clients may hold, across `reset` and `restore`. */
-import { type IdFloors, type IssuedIds, NO_FLOORS, type TransactionalProducer } from '../host/id-floors';
+import {
+  type IdFloors,
+  type IdKind,
+  type IssuedIds,
+  NO_FLOORS,
+  type TransactionalProducer,
+} from '../host/id-floors';
 
 /** Above this limit, the least recently used transactional id is forgotten, and its producer must start again. */
 const TRANSACTIONAL_IDS_MAX = 10_000;
@@ -12,13 +18,13 @@ export class IdLedger implements IssuedIds {
   readonly #producers = new Map<string, TransactionalProducer>();
   #survivors = new Set<string>();
 
-  note(kind: keyof IdFloors, value: number): void {
+  note(kind: IdKind, value: number): void {
     if (value > this.#highest[kind]) this.#highest[kind] = value;
   }
 
   /** Includes the floors that an earlier process has left in a data directory. */
   noteFloors(floors: IdFloors): void {
-    for (const kind of Object.keys(NO_FLOORS) as (keyof IdFloors)[]) this.note(kind, floors[kind]);
+    for (const kind of Object.keys(NO_FLOORS) as IdKind[]) this.note(kind, floors[kind]);
   }
 
   noteProducer(transactionalId: string, producer: TransactionalProducer): void {

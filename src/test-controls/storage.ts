@@ -1,12 +1,14 @@
 /** The storage of brokers under test, and its snapshots. */
 
 import { constants } from 'node:fs';
-import { copyFile, link, mkdir, readdir, rm, rmdir, writeFile } from 'node:fs/promises';
+import { copyFile, link, mkdir, readdir, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isStoreName, type MemoryDisk } from '../../storage';
 import type { RunningBroker } from '../broker/broker';
+import { STATES_FOLDER } from '../data-dir/location';
+import { saveIdFloors } from '../data-dir/rewind';
 import { publish, resetDirectory, syncTree } from '../data-dir/staging';
-import { ID_FLOORS_PATH, type IdFloors } from '../host/id-floors';
+import type { IdFloors } from '../host/id-floors';
 import { isLockName } from '../host/node/directory-lock';
 
 export interface NodeStorage {
@@ -67,7 +69,6 @@ export class MemoryStorage implements NodeStorage {
   }
 }
 
-const STATES = 'states';
 const LOGS = 'logs';
 /** Not worth saving: preallocated space and unfinished files. */
 const transient = /^(reserve|spare-.*|.*\.new)$/;
@@ -82,15 +83,15 @@ export class DirectoryStorage implements NodeStorage {
   constructor(readonly directory: string) {}
 
   async names(): Promise<readonly string[]> {
-    const states = join(this.directory, STATES);
+    const states = join(this.directory, STATES_FOLDER);
     const names = (await namesIn(states)).filter((name) => !name.startsWith('.'));
     const contents = await Promise.all(names.map((name) => namesIn(join(states, name))));
     return names.filter((_, index) => contents[index]!.includes('identity'));
   }
 
   async save(name: string): Promise<void> {
-    const unfinished = join(this.directory, STATES, '.new');
-    const finished = join(this.directory, STATES, name);
+    const unfinished = join(this.directory, STATES_FOLDER, '.new');
+    const finished = join(this.directory, STATES_FOLDER, name);
     await resetDirectory(unfinished);
     await copyData(this.directory, unfinished);
     await syncTree(unfinished);
@@ -99,11 +100,8 @@ export class DirectoryStorage implements NodeStorage {
     await publish(unfinished, finished);
   }
 
-  async saveFloors(floors: IdFloors): Promise<void> {
-    const path = join(this.directory, ID_FLOORS_PATH);
-    await mkdir(join(this.directory, STATES), { recursive: true });
-    await writeFile(`${path}.new`, JSON.stringify(floors), { flush: true });
-    await publish(`${path}.new`, path);
+  saveFloors(floors: IdFloors): Promise<void> {
+    return saveIdFloors(this.directory, floors);
   }
 
   async put(name: string | null): Promise<void> {
@@ -115,7 +113,7 @@ export class DirectoryStorage implements NodeStorage {
       // Stays if the user has put a file there.
       await rmdir(join(directory, log)).catch(() => {});
     }
-    if (name !== null) await copyData(join(directory, STATES, name), directory);
+    if (name !== null) await copyData(join(directory, STATES_FOLDER, name), directory);
   }
 }
 

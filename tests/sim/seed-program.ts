@@ -8,7 +8,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 
 export interface SeedReport {
-  readonly traceHash: string;
+  /** null if the run uses real time, and so cannot be repeated exactly. */
+  readonly traceHash: string | null;
   readonly failure: string | null;
   /** Counts of events, to be summed over all runs. */
   readonly counts: Readonly<Record<string, number>>;
@@ -103,7 +104,7 @@ async function runSeeds(
     totals.runs++;
     addCounts(totals.counts, counts);
     if (failure !== null) totals.failures.push({ seed, message: failure });
-    if (at % REPEAT_EVERY !== 0) continue;
+    if (at % REPEAT_EVERY !== 0 || traceHash === null) continue;
     totals.repeated++;
     const again = await program.play(seed, false);
     if (again.traceHash === traceHash) continue;
@@ -169,7 +170,7 @@ async function reportFirstFailure(program: SeedProgram, { first, seeds }: Argume
 async function replay(program: SeedProgram, seed: number, isTracing: boolean): Promise<void> {
   const { lines, failure, traceHash } = await program.play(seed, isTracing);
   for (const line of lines) console.log(line);
-  console.log(`seed ${seed}: ${failure ?? 'kept every promise'} (${traceHash})`);
+  console.log(`seed ${seed}: ${failure ?? 'kept every promise'} (${traceHash ?? 'in real time'})`);
   process.exitCode = failure === null ? 0 : 1;
 }
 

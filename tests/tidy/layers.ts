@@ -84,6 +84,18 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'migration/common',
     'migration/kafka-dir',
   ],
+  // Backs up a running cluster as its client, and writes the data directories of a new one from that.
+  'migration/backup': [
+    ...ground,
+    'text',
+    'client',
+    'replicated',
+    'metadata',
+    'coordinator',
+    'data-dir',
+    'migration/common',
+    'migration/kafka-dir',
+  ],
   // Follows another cluster, with the same offsets; the broker's part is a bundle of its own.
   'migration/mirror': [
     ...ground,
@@ -307,6 +319,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'migration/mirror',
     'migration/clone',
     'migration/common',
+    'migration/backup',
     'data-dir/s3',
     'data-dir',
     'migration/kafka-dir',
@@ -406,6 +419,7 @@ export const worldFiles = {
     'src/data-dir/',
     'src/migration/kafka-dir/',
     'src/migration/clone/',
+    'src/migration/backup/',
     'src/client/',
   ],
   http: ['src/http/', 'src/services/admin/', 'src/services/in-broker/', 'src/services/console/server/'],

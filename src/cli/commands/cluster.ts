@@ -1,11 +1,13 @@
 /** `pyralog cluster …`: broker membership and replica placement. */
 import type { Argv } from 'yargs';
 import { upgradeFeatures } from '../../client/admin/membership';
+import { backupCommand, restoreCommand, runBackup, runRestore } from './backup';
+import { backupsCommand } from './backups';
 import { abandon, abandonCommand } from './cluster-abandon';
 import { add, balance, drain, remove } from './cluster-changes';
 import { status } from './cluster-status';
 import { verify, verifyCommand } from './cluster-verify';
-import { backupCommand, recoverCommand, restoreCommand, runBackup, runRecover, runRestore } from './rescue';
+import { recoverCommand, runRecover } from './rescue';
 import { inSession, type Session, withSessionOptions } from './session';
 
 const ofNode = (command: Argv) =>
@@ -74,17 +76,13 @@ export function clusterCommand(command: Argv): Argv {
       (argv) => inSession(argv, (session) => abandon(session, argv.topic, argv.partitions, argv.dryRun)),
     )
     .command(
-      'backup <dir> <to>',
-      'Copy a data directory while its broker is running',
+      'backup [dir] [to]',
+      'Back up a running cluster, or one data directory',
       backupCommand,
       runBackup,
     )
-    .command(
-      'restore <from> <dir>',
-      'Download a backup from S3 into a new data directory',
-      restoreCommand,
-      runRestore,
-    )
+    .command('restore <from> <dir>', 'Restore a backup into new data directories', restoreCommand, runRestore)
+    .command('backups', 'List, verify and prune backups', backupsCommand)
     .command('recover <dir>', 'Recover from the permanent loss of a majority', recoverCommand, runRecover)
     .demandCommand(1, 'Missing subcommand, for example: pyralog cluster status') as Argv;
 }

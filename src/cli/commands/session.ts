@@ -17,6 +17,8 @@ export interface SessionArguments extends SecurityArguments {
 export const BOOTSTRAP_VARIABLE = 'PYRALOG_BOOTSTRAP';
 const DEFAULT_BOOTSTRAP = 'localhost:9092';
 
+export const defaultBootstrap = (): string => process.env[BOOTSTRAP_VARIABLE] || DEFAULT_BOOTSTRAP;
+
 export const timeoutOption = {
   type: 'number',
   default: 10_000,
@@ -28,7 +30,7 @@ export function withSessionOptions<T>(command: Argv<T>): Argv<T & SessionArgumen
     .option('bootstrap', {
       alias: ['b', 'bootstrap-server'],
       type: 'string',
-      default: process.env[BOOTSTRAP_VARIABLE] || DEFAULT_BOOTSTRAP,
+      default: defaultBootstrap(),
       defaultDescription: `$${BOOTSTRAP_VARIABLE}, or ${DEFAULT_BOOTSTRAP}`,
       describe: 'Bootstrap servers: host:port, separated by commas',
     })

@@ -8,10 +8,12 @@ import type { Outcome, Rejection, RespondWhen } from '../../replicated/machine';
 import type { MachineLog } from '../../replicated/runtime';
 import { logEvent } from '../../telemetry/events';
 import type { Logger } from '../../telemetry/logger';
+import type { CommitsReport } from '../../telemetry/reports';
 import { coordinatorErrorOf } from '../errors';
 import { inOrder } from '../in-order';
 import { type CoordinatorShard, CoordinatorShards } from '../shards';
 import type { TransactionBrokers } from './brokers';
+import { CommitPause } from './commit-pause';
 import {
   addPartitions,
   type Decision,
@@ -86,6 +88,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   /** By partition of `__transaction_state`. */
   readonly #shards: CoordinatorShards<TransactionShard, TransactionLog>;
   readonly #memory: MemoryTable;
+  readonly #commitPause: CommitPause;
   #timers: Timer[] = [];
   #isStopping = false;
 
@@ -96,6 +99,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
       this.#shards.sum(({ transactions }) => transactions.sizeBytes),
     );
     const { host, logger } = options;
+    this.#commitPause = new CommitPause(host.monotonic);
     this.#shards = new CoordinatorShards({
       host,
       timeoutMs: this.#settings.logTimeoutMs,
@@ -126,6 +130,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   /** For shutdown: ends waits and timers. The next coordinator completes the prepared transactions. */
   stopWaiting(): void {
     this.#isStopping = true;
+    this.#commitPause.end();
     for (const timer of this.#timers) timer.cancel();
     for (const { runtime } of this.#shards) {
       for (const ending of runtime.machine.endings.values()) ending.cancel();
@@ -150,8 +155,12 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     }
     this.#decide(
       transactionalId,
-      (transaction, context) =>
-        this.#withinMemory(transaction, initProducer(transaction, request, context), request.client),
+      (transaction, context) => {
+        // A fenced producer continues with a new id, as a new producer would.
+        const present = this.#unlessFenced(transaction) === undefined ? null : request.present;
+        const decision = initProducer(transaction, { ...request, present }, context);
+        return this.#withinMemory(transaction, decision, request.client);
+      },
       ({ errorCode, transaction }) => {
         if (errorCode !== ErrorCode.NONE) return done(refusedProducer(errorCode));
         // The previous producer is being fenced. No client gets the epoch that does so.
@@ -165,7 +174,8 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     if (request.transactionalId === '') return done(ErrorCode.INVALID_REQUEST);
     this.#decide(
       request.transactionalId,
-      (transaction, context) => this.#withinMemory(transaction, addPartitions(transaction, request, context)),
+      (transaction, context) =>
+        this.#withinMemory(transaction, addPartitions(this.#unlessFenced(transaction), request, context)),
       ({ errorCode }) => done(errorCode),
       request.respondWhen,
     );
@@ -176,7 +186,8 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     if (request.transactionalId === '') return refuse(ErrorCode.INVALID_REQUEST);
     this.#read(
       request.transactionalId,
-      (shard) => verifyPartitions(shard.transactions.get(request.transactionalId), request),
+      (shard) =>
+        verifyPartitions(this.#unlessFenced(shard.transactions.get(request.transactionalId)), request),
       done,
       refuse,
     );
@@ -184,13 +195,39 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
 
   end(request: EndTransaction, done: (response: InitialisedProducer) => void): void {
     if (request.transactionalId === '') return done(refusedProducer(ErrorCode.INVALID_REQUEST));
+    if (request.isCommit && this.#commitPause.isActive)
+      return this.#commitPause.afterwards(() => this.end(request, done));
     const hasEpochs = request.transactionVersion >= 2;
     this.#decide(
       request.transactionalId,
-      (transaction, context) => endTransaction(transaction, request, context),
+      (transaction, context) => endTransaction(this.#unlessFenced(transaction), request, context),
       ({ errorCode, transaction }) => {
         if (errorCode !== ErrorCode.NONE || !hasEpochs) done(refusedProducer(errorCode));
         else done(producerOf(isPrepared(transaction!) ? completed(transaction!, 0) : transaction!));
+      },
+    );
+  }
+
+  pauseCommits(isPaused: boolean, done: (partitions: CommitsReport[]) => void): void {
+    if (isPaused && !this.#isStopping) this.#commitPause.begin();
+    inOrder(
+      [...this.#shards],
+      (
+        { log: { leaderEpoch }, partitionIndex: partition, runtime },
+        next: (report: CommitsReport | null) => void,
+      ) =>
+        runtime.operate(
+          ({ commitCount, transactions }): Outcome<CommitsReport> => {
+            const isCommitting = [...transactions.inProgress()].some(
+              ({ state }) => state === 'PrepareCommit',
+            );
+            return { records: [], response: { partition, leaderEpoch, commitCount, isCommitting } };
+          },
+          ({ response }) => next(response),
+        ),
+      (reports) => {
+        if (!isPaused) this.#commitPause.end();
+        done(reports.filter((report) => report !== null));
       },
     );
   }
@@ -239,6 +276,12 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   expireEarly(isChosen: (log: TransactionLog) => boolean, done: (count: number) => void): void {
     const runtimes = [...this.#shards].filter(({ log }) => isChosen(log)).map(({ runtime }) => runtime);
     expireEarly(runtimes, this.#options.host.brokerTime.nowMs() - this.idleMsMin, done);
+  }
+
+  /** To a producer from before a restore, its transactional id looks expired. See `IdFloors.fencedProducerId`. */
+  #unlessFenced(transaction: Transaction | undefined): Transaction | undefined {
+    const floor = this.#options.host.idFloors?.fencedProducerId ?? 0;
+    return transaction !== undefined && transaction.producerId < floor ? undefined : transaction;
   }
 
   #runtimes(): Led['runtime'][] {

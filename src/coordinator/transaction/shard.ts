@@ -8,6 +8,8 @@ import type { Transaction } from './transaction';
 export class TransactionShard implements Machine {
   readonly isMoreThanItsLog = true;
   readonly transactions = new TransactionTable();
+  /** The commits that this node has decided. */
+  commitCount = 0;
   /** Prepared transactions, while this node leads. */
   readonly endings = new Map<string, Ending>();
   /**
@@ -31,6 +33,7 @@ export class TransactionShard implements Machine {
   take(next: Transaction, elapsedMs: number): void {
     const { state, transactionalId } = next;
     this.transactions.set(next);
+    if (state === 'PrepareCommit') this.commitCount++;
     if (state !== 'Ongoing') this.#openSinceMs.delete(transactionalId);
     else if (!this.#openSinceMs.has(transactionalId)) this.#openSinceMs.set(transactionalId, elapsedMs);
   }

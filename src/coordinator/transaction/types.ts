@@ -9,9 +9,11 @@
  *
  * Handlers check authorization and the existence of partitions.
  */
+
 import type { ErrorCode } from '../../../protocol';
 import type { MemoryClient } from '../../config/memory-limits';
 import type { RespondWhen } from '../../replicated/machine';
+import type { CommitsReport } from '../../telemetry/reports';
 
 /** As in the responses to DescribeTransactions and ListTransactions. */
 export type TransactionState =
@@ -111,4 +113,6 @@ export interface TransactionCoordinator {
    * with an error is the last one, and voids the others.
    */
   list(filter: TransactionFilter): Iterable<ListedTransactions>;
+  /** Begins or ends a `CommitPause`, and reports on each partition that this broker coordinates. */
+  pauseCommits(isPaused: boolean, done: (partitions: CommitsReport[]) => void): void;
 }

@@ -5,6 +5,8 @@ import { RescueError } from '../errors';
 export interface Bucket {
   /** The sizes of the objects whose keys begin with `folder`, by the rest of their keys. */
   list(folder: string): Promise<ReadonlyMap<string, number>>;
+  /** Like `list`, with the entity tags. Unless the server encrypts with other keys than its own, a tag is the MD5 hash. */
+  entityTags?(folder: string): Promise<ReadonlyMap<string, string | undefined>>;
   get(key: string): Promise<Buffer>;
   put(key: string, bytes: Buffer): Promise<unknown>;
   delete(key: string): Promise<unknown>;

@@ -1,5 +1,7 @@
 /** A bucket of S3 or a compatible server. This file is a bundle of its own, with the AWS SDK in it. */
+import { createHash } from 'node:crypto';
 import {
+  type _Object,
   DeleteObjectCommand,
   GetObjectCommand,
   PutObjectCommand,
@@ -20,7 +22,7 @@ export function openBucket({ endpoint, name: Bucket, prefix, region }: BucketOpt
     region,
     ...(endpoint === null ? { followRegionRedirects: true } : { endpoint, forcePathStyle: true }),
     maxAttempts: ATTEMPTS_MAX,
-    // Many compatible servers lack the newer checksums. The signature covers an upload, and its name a download.
+    // Many compatible servers lack the newer checksums. An upload has Content-MD5, which Object Lock accepts too.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
     requestHandler: { connectionTimeout: CONNECT_TIMEOUT_MS, socketTimeout: IDLE_TIMEOUT_MS },
@@ -31,14 +33,15 @@ export function openBucket({ endpoint, name: Bucket, prefix, region }: BucketOpt
       code: 'S3',
     });
   };
-  const list = async (folder: string): Promise<ReadonlyMap<string, number>> => {
-    const sizes = new Map<string, number>();
+  const list = async <T>(folder: string, read: (object: _Object) => T): Promise<ReadonlyMap<string, T>> => {
+    const found = new Map<string, T>();
     for await (const { Contents = [] } of paginateListObjectsV2(
       { client },
       { Bucket, Prefix: prefix + folder },
     ))
-      for (const { Key, Size } of Contents) sizes.set(Key!.slice(prefix.length + folder.length), Size!);
-    return sizes;
+      for (const object of Contents)
+        found.set(object.Key!.slice(prefix.length + folder.length), read(object));
+    return found;
   };
   // The SDK does not retry once the response has begun.
   const get = async (key: string, attempt = 1): Promise<Buffer> => {
@@ -49,10 +52,21 @@ export function openBucket({ endpoint, name: Bucket, prefix, region }: BucketOpt
     );
   };
   return {
-    list: (folder) => list(folder).catch(explained('list', folder)),
+    list: (folder) => list(folder, ({ Size }) => Size!).catch(explained('list', folder)),
+    entityTags: (folder) =>
+      list(folder, ({ ETag }) => ETag?.replaceAll('"', '')).catch(explained('list', folder)),
     get: (key) => get(key).catch(explained('read', key)),
     put: (key, Body) =>
-      client.send(new PutObjectCommand({ Bucket, Key: prefix + key, Body })).catch(explained('write', key)),
+      client
+        .send(
+          new PutObjectCommand({
+            Bucket,
+            Key: prefix + key,
+            Body,
+            ContentMD5: createHash('md5').update(Body).digest('base64'),
+          }),
+        )
+        .catch(explained('write', key)),
     delete: (key) =>
       client.send(new DeleteObjectCommand({ Bucket, Key: prefix + key })).catch(explained('delete', key)),
     close: () => client.destroy(),

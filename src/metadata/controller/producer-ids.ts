@@ -8,7 +8,7 @@ export const PRODUCER_ID_BLOCK_SIZE = 1000;
  * A recovered metadata log may lack blocks that were assigned, and a partition would drop the first batches of a
  * producer with a reused id as duplicates. So each recovery begins a new range of this size.
  */
-const IDS_PER_RECOVERY = 2 ** 36;
+export const IDS_PER_RECOVERY = 2 ** 36;
 
 export interface ProducerIdBlock {
   readonly firstProducerId: number;

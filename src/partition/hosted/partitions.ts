@@ -18,7 +18,7 @@ import type { ProducerMemory } from '../producers/producer-memory';
 import { EarlyMessages } from '../raft/early-messages';
 import { Liveness } from '../raft/liveness';
 import type { RaftMembership } from '../raft/membership';
-import { recoveryFloor } from '../raft/recovered';
+import { raisedTo, recoveryFloor } from '../raft/recovered';
 import type { PartitionDriver } from '../replica/driver';
 import { type PartitionContext, PartitionReplica } from '../replica/partition';
 import type { SchemaChecker } from '../schema-check';
@@ -215,8 +215,7 @@ export class PartitionRegistry implements Partitions {
       log.saveHardState({ ...log.hardState, term: epochFloor });
     // A restored log is behind the epochs that clients have seen.
     const seenEpoch = host.idFloors?.leaderEpoch ?? 0;
-    if (log.lastIndex > 0 && log.hardState.term < seenEpoch)
-      log.saveHardState({ term: seenEpoch, votedFor: -1, votedForIncarnation: '' });
+    if (log.hardState.term < seenEpoch) log.saveHardState(raisedTo(seenEpoch, log, epochFloor));
     const floor = recoveryFloor(log.hardState.term, Math.max(epochFloor, seenEpoch));
     const isFirst = floor === null && voters.some((id) => sameReplica(id, self));
     const replica = new PartitionReplica({

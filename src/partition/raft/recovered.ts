@@ -19,6 +19,21 @@ export function recoveryFloor(term: number, knownTerm: number): LogPosition | nu
   return floorTerm > knownTerm ? { term: floorTerm, index: 0 } : null;
 }
 
+/**
+ * The state of a log that skips to a higher term. It keeps the marks of a recovery: its vote, and the gap of a dropped copy.
+ *
+ * @param knownTerm  As for `recoveryFloor`.
+ */
+export function raisedTo(
+  term: number,
+  { hardState, lastIndex, lastTerm }: Pick<StoredLog, 'hardState' | 'lastIndex' | 'lastTerm'>,
+  knownTerm: number,
+): HardState {
+  if (markedAsLost({ hardState, lastTerm }) !== null) return { ...hardState, term };
+  const isDropped = lastIndex === 0 && recoveryFloor(hardState.term, knownTerm) !== null;
+  return { term: isDropped ? term + RECOVERY_TERM_GAP : term, votedFor: -1, votedForIncarnation: '' };
+}
+
 /** A vote for this node id is a mark: no replica gets it, and the store keeps it as durably as any vote. */
 export const NO_NODE = 0x7fff_ffff;
 const LOSS_MARK = 'lost:';

@@ -9,6 +9,7 @@ import { Reader } from '../../../src/client/consume/reader';
 import { restoreBackup } from '../../../src/data-dir/s3/backups';
 import type { Bucket } from '../../../src/data-dir/s3/bucket';
 import { Broker, type BrokerOptions } from '../../../src/embedded';
+import { restoreFolder } from '../../../src/migration/backup/folders';
 import { earlierReleases } from '../../support/releases';
 
 type Files = ReadonlyMap<string, Buffer>;
@@ -106,29 +107,45 @@ async function schemaLines({ registryUrl }: Broker): Promise<string[]> {
   return lines;
 }
 
+function filesOf(path: string): Files {
+  const packed: Record<string, string> = JSON.parse(
+    gunzipSync(readFileSync(`${path}.json.gz`)).toString(),
+  ).files;
+  return new Map(Object.entries(packed).map(([file, text]) => [file, Buffer.from(text, 'base64')]));
+}
+
+async function servedText(options: BrokerOptions): Promise<string> {
+  // These brokers run on the real clock, long after the offsets were committed.
+  const config = { 'offsets.retention.minutes': 2 ** 31 - 1, 'journal.file.bytes': 1 << 20 };
+  const broker = await Broker.start({ ...options, registry: true, config });
+  try {
+    return `${[...(await topicLines(broker)), ...(await schemaLines(broker))].join('\n')}\n`;
+  } finally {
+    await broker.stop();
+  }
+}
+
 // Release 0.1.0 had neither clones nor backups in a bucket.
 describe.each(earlierReleases().filter(({ version }) => version !== '0.1.0'))(
   'release $version',
   ({ goldenDirectory, version }) => {
     test.each(Object.keys(OPTIONS))('its %s is served completely', async (name) => {
       const path = join(goldenDirectory!, name);
-      const packed: Record<string, string> = JSON.parse(
-        gunzipSync(readFileSync(`${path}.json.gz`)).toString(),
-      ).files;
-      const files = new Map(
-        Object.entries(packed).map(([file, text]) => [file, Buffer.from(text, 'base64')]),
-      );
-      const options = await OPTIONS[name]!(files, join(scratch, version, name));
-      // These brokers run on the real clock, long after the offsets were committed.
-      const config = { 'offsets.retention.minutes': 2 ** 31 - 1, 'journal.file.bytes': 1 << 20 };
-      const broker = await Broker.start({ ...options, registry: true, config });
-      try {
-        const text = `${[...(await topicLines(broker)), ...(await schemaLines(broker))].join('\n')}\n`;
-        if (process.env.UPDATE === '1') writeFileSync(`${path}.txt`, text);
-        expect(text).toBe(readFileSync(`${path}.txt`, 'utf8'));
-      } finally {
-        await broker.stop();
-      }
+      const text = await servedText(await OPTIONS[name]!(filesOf(path), join(scratch, version, name)));
+      if (process.env.UPDATE === '1') writeFileSync(`${path}.txt`, text);
+      expect(text).toBe(readFileSync(`${path}.txt`, 'utf8'));
     });
   },
 );
+
+test("version 1 of a cluster's backup is restored completely", async () => {
+  const backup = unpack(
+    filesOf(join(__dirname, 'testdata/cluster-backup-1/backup')),
+    join(scratch, 'backup'),
+  );
+  const directory = join(scratch, 'restored');
+  await restoreFolder(backup, directory, {}, () => {});
+  expect(await servedText({ nodes: 3, storage: { directory } })).toBe(
+    readFileSync(join(__dirname, 'testdata/release-0.2.0/cluster.txt'), 'utf8'),
+  );
+});

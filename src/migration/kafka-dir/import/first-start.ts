@@ -9,8 +9,9 @@ import {
 } from '../../../data-dir/zookeeper-acls';
 import { counted } from '../../../text/counted';
 import { KafkaDirectoryError } from '../errors';
+import { randomAt } from '../new-stores';
 import type { Reporter } from '../reporter';
-import { carryOut, randomAt } from './import';
+import { carryOut } from './import';
 import { planImport } from './plan';
 import { stageBeside } from './staging';
 

@@ -1,26 +1,21 @@
 /** Imports the log directories of a stopped Kafka cluster. Kafka's files are only read. */
 import { stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { type LogStore, nodeDisk, writeJoinedCluster } from '../../../../storage';
-import { foundingOf } from '../../../cluster/formation';
 import { type BrokerConfig, defaultBrokerConfig } from '../../../config/broker-config';
-import { offlineHost } from '../../../data-dir/directory';
 import { syncDirectory, writeDurably } from '../../../data-dir/files';
 import { ZOOKEEPER_IMPORT } from '../../../data-dir/location';
-import { promised, withStore } from '../../../data-dir/offline-store';
-import type { Random } from '../../../host/host';
-import { monotonicMs, nodeHost } from '../../../host/node/host';
+import { markRewound } from '../../../data-dir/rewind';
 import { randomUuid } from '../../../metadata/topic-id';
 import { isInternalTopicName } from '../../../metadata/topic-names';
 import { counted } from '../../../text/counted';
-import { concerning, KafkaDirectoryError } from '../errors';
+import { KafkaDirectoryError } from '../errors';
 import { checkSpace, sizeText } from '../files';
 import { readLogDirectory } from '../log-directory';
+import { randomAt, withNewStores } from '../new-stores';
 import { checkSource, checkTarget } from '../paths';
 import type { Reporter } from '../reporter';
 import { securityCounts } from '../summary';
 import { ImportCopy } from './copy';
-import { EarlySync } from './early-sync';
 import { type ImportPlan, planImport } from './plan';
 import { liveSegments } from './source-log';
 import { checkNotImported, maybeResumeCommit, type Staging, stageBeside, stageIn } from './staging';
@@ -42,8 +37,6 @@ export interface Imported {
 /** The journal and the manifest of a new store, and the two files of a log. */
 const STORE_SIZE_BYTES = 4 << 20;
 const LOG_SIZE_BYTES = 12 << 10;
-
-export const randomAt = (directory: string): Random => nodeHost(nodeDisk(directory, monotonicMs)).random;
 
 /** @throws KafkaDirectoryError, DirectoryLockedError, and errors of the file system */
 export async function importKafka(options: ImportOptions, reporter: Reporter): Promise<Imported> {
@@ -106,12 +99,15 @@ export async function carryOut(
       doneSizeBytes += sizeBytes;
       reporter.progress(doneSizeBytes, totalSizeBytes);
     };
-    const { groups, logs } = await withStores(plan, stagings, random, async (stores) => {
+    const nodes = plan.nodes.map((node, at) => ({ ...node, path: stagings[at]!.path }));
+    const { groups, logs } = await withNewStores(plan.clusterId, nodes, async (stores) => {
       const copy = new ImportCopy({ plan, stores, config, nowMs: Date.now(), warn: reporter.warn, onRead });
       await copy.run();
       return copy;
     });
     await checkUnchanged(plan);
+    // The same files may have been imported and served before.
+    for (const { path } of nodes) await markRewound(path, 'import');
     const importId = randomUuid(random);
     const imported = { logs: Object.fromEntries(logs), metadata: plan.metadataDigests };
     for (const staging of stagings) await staging.prepare(importId, imported);
@@ -147,45 +143,6 @@ async function checkVolumes(plan: ImportPlan, stagings: readonly Staging[]): Pro
     needed.set(dev, (needed.get(dev) ?? 0) + sizeOf(plan, nodeId, LOG_SIZE_BYTES) + STORE_SIZE_BYTES);
     await checkSpace(directory, needed.get(dev)!);
   }
-}
-
-/** Creates the stores of all nodes, as members of one cluster. They are durable and closed when this resolves. */
-async function withStores<T>(
-  plan: ImportPlan,
-  stagings: readonly Staging[],
-  random: Random,
-  work: (stores: ReadonlyMap<number, LogStore>) => Promise<T>,
-): Promise<T> {
-  const nodes = plan.nodes.map((node) => ({ ...node, incarnation: randomUuid(random) }));
-  const voters = nodes
-    .filter(({ isVoter }) => isVoter)
-    .map(({ nodeId, incarnation }) => ({ nodeId, incarnation }));
-  const clusterId = plan.clusterId ?? foundingOf(voters);
-  const stores = new Map<number, LogStore>();
-  const earlySync = new EarlySync();
-  let result: T;
-  const openFrom = async (at: number): Promise<void> => {
-    const node = nodes[at];
-    if (node === undefined) {
-      result = await work(stores);
-      return;
-    }
-    const { directory, incarnation, nodeId } = node;
-    const { disk, monotonic } = offlineHost(stagings[at]!.path);
-    const host = { disk: earlySync.wrap(disk), monotonic };
-    const isAlone = nodes.length === 1;
-    await withStore(host, { clusterId: isAlone ? clusterId : '', nodeId, incarnation }, (store) => {
-      stores.set(nodeId, store);
-      return openFrom(at + 1);
-    });
-    if (isAlone) return;
-    const joined = { clusterId, note: JSON.stringify(voters) };
-    await concerning(directory, () =>
-      promised((done) => writeJoinedCluster(host.disk, joined, (error) => done(error, undefined))),
-    );
-  };
-  await openFrom(0);
-  return result!;
 }
 
 /** Finds a Kafka that was started meanwhile. */

@@ -8,7 +8,13 @@ import { join } from 'node:path';
 import { isStoreName } from '../../../../storage';
 import { syncDirectory } from '../../../data-dir/files';
 import { removingIfInterrupted } from '../../../data-dir/interruption';
-import { IMPORT_FOLDER, IMPORT_STAGING, importedStore, ZOOKEEPER_IMPORT } from '../../../data-dir/location';
+import {
+  IMPORT_FOLDER,
+  IMPORT_STAGING,
+  importedStore,
+  STATES_FOLDER,
+  ZOOKEEPER_IMPORT,
+} from '../../../data-dir/location';
 import {
   claimDirectory,
   modeOfCopy,
@@ -105,7 +111,7 @@ export async function stageIn(directory: string, sources: readonly LogDirectory[
   const removeLeftovers = async (names: readonly string[]): Promise<void> => {
     const isInterrupted = names.includes(IMPORT_STAGING) && !names.includes('identity');
     const leftovers = isInterrupted
-      ? names.filter((name) => isStoreName(name) || name === ZOOKEEPER_IMPORT)
+      ? names.filter((name) => isStoreName(name) || name === ZOOKEEPER_IMPORT || name === STATES_FOLDER)
       : [];
     if (names.length > leftovers.length + Number(isInterrupted))
       throw new KafkaDirectoryError(`${directory} is not empty. An import needs a new data directory`);

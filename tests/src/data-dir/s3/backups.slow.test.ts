@@ -5,26 +5,17 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
-import { backupCommand, runBackup } from '../../../../src/cli/commands/rescue';
-import { listBackups, restoreBackup, uploadBackup } from '../../../../src/data-dir/s3/backups';
+import { backupCommand, runBackup } from '../../../../src/cli/commands/backup';
+import { restoreBackup, uploadBackup } from '../../../../src/data-dir/s3/backups';
 import { type Bucket, parseAddress } from '../../../../src/data-dir/s3/bucket';
+import { listBackups } from '../../../../src/data-dir/s3/indexes';
 import { Broker } from '../../../../src/embedded';
 import { runCommand } from '../../../support/admin-broker';
+import { memoryBucket } from '../../../support/memory-bucket';
 
 // `npm run compat -- s3` has a real server.
 const objects = new Map<string, Buffer>();
-const bucket: Bucket = {
-  list: async (folder) =>
-    new Map(
-      [...objects]
-        .filter(([key]) => key.startsWith(folder))
-        .map(([key, bytes]) => [key.slice(folder.length), bytes.length]),
-    ),
-  get: async (key) => objects.get(key)!,
-  put: async (key, bytes) => objects.set(key, bytes),
-  delete: async (key) => objects.delete(key),
-  close() {},
-};
+const bucket = memoryBucket(objects);
 
 test('an address has a bucket and an optional prefix', () => {
   expect(['s3://b', 's3://b/x//y/'].map(parseAddress)).toEqual([
@@ -39,7 +30,7 @@ test('an address has a bucket and an optional prefix', () => {
 const declare = (all: Argv): Argv =>
   all.command('backup <dir> <to>', '', backupCommand, (argv) => runBackup(argv as never));
 
-test('a dry run names the backups that --keep would delete, and only lists the bucket', async () => {
+test('a dry run names the backups that --keep would delete, and only reads the bucket', async () => {
   const ids = ['20250101T000000000Z', '20250102T000000000Z'];
   const methods = new Set<string | undefined>();
   const server = createServer((request, response) => {
@@ -95,8 +86,14 @@ test('backups share their chunks, belong to one directory, and restore only insi
     for (const [name, bytes] of all) objects.set(name, bytes);
     const { id } = await restoreBackup(bucket, join(staging, 'restored'), null);
     expect(await listBackups(bucket)).toEqual([id]);
+    expect((await upload('restored', 4)).deletedCount).toBe(0);
     const key = `backups/${id}.json`;
-    objects.set(key, Buffer.from(String(objects.get(key)).replace('"identity"', '"../identity"')));
+    objects.set(
+      key,
+      Buffer.from(
+        String(objects.get(key)).replace('"identity"', '"../identity"').replace('"sha256"', '"other"'),
+      ),
+    );
     await expect(restoreBackup(bucket, join(staging, 'outside'), id)).rejects.toThrow(
       new RegExp(`is damaged.*delete ${key}`),
     );

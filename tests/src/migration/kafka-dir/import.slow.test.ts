@@ -137,10 +137,10 @@ test("the first start imports Kafka's data, later ones keep it, and an export ha
     async (cluster, broker) => {
       expect(broker.clusterId).toBe(CLUSTER_ID);
       expect(await stateOf(cluster)).toEqual(SAMPLE);
-      expect(await cluster.topic('plain')).toMatchObject({
-        id: uuidToBase64(topicIdOf('plain')),
-        partitions: [{ leaderEpoch: 9 }],
-      });
+      const { id, partitions } = await cluster.topic('plain');
+      expect(id).toBe(uuidToBase64(topicIdOf('plain')));
+      // Above Kafka's epoch, and above those that an earlier import of the same files has issued.
+      expect(partitions[0]!.leaderEpoch).toBeGreaterThan(1_000_000);
       expect(await describeTopicConfig(cluster, 'compacted')).toContainEqual(
         expect.objectContaining({ key: 'cleanup.policy', value: 'compact' }),
       );

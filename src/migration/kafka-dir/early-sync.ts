@@ -2,7 +2,7 @@
  * Syncs large files while they are written. Otherwise the device is idle until a partition is complete, and then the
  * long syncs of several partitions occupy all of libuv's threads and stall the next ones.
  */
-import type { Disk, DiskError, DiskFile } from '../../../../storage';
+import type { Disk, DiskError, DiskFile } from '../../../storage';
 
 const SYNC_SIZE_BYTES = 16 << 20;
 

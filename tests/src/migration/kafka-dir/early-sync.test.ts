@@ -1,5 +1,5 @@
-import { EarlySync } from '../../../../../src/migration/kafka-dir/import/early-sync';
-import { type Disk, DiskError, type DiskFile, type Done } from '../../../../../storage';
+import { EarlySync } from '../../../../src/migration/kafka-dir/early-sync';
+import { type Disk, DiskError, type DiskFile, type Done } from '../../../../storage';
 
 test('a large file is synced while it is written, and the last sync reports a failure of that one', () => {
   const syncs: Done[] = [];

@@ -1,0 +1,43 @@
+/**
+ * Chooses the floors for data that has gone back in time. The data cannot tell what was issued after it was saved, nor
+ * what an earlier restore of the same data has issued. So the floors follow the clock, which runs faster than the
+ * counters do.
+ */
+import type { IdFloors } from '../host/id-floors';
+import { IDS_PER_RECOVERY } from '../metadata/controller/producer-ids';
+import { RECOVERY_TERM_GAP } from '../partition/raft/recovered';
+
+const ORIGIN_MS = Date.UTC(2025, 0, 1);
+/** At this rate, epochs stay below 2^30 until 2059. */
+export const MS_PER_EPOCH = 1_000;
+/** Schemas are registered in bursts, and their ids need no order. So their clock is fast, and wraps around. */
+const MS_PER_SCHEMA_ID = 10;
+const SCHEMA_ID_CYCLE = 2 ** 24;
+/** More schemas than a registry gets between a backup and its loss. */
+const LOST_SCHEMAS_MAX = 1_000_000;
+const INT32_MAX = 2 ** 31 - 1;
+
+/** Adds whole periods to `clock` until it reaches `minimum`, so that the result still depends on the time. */
+const raised = (clock: number, period: number, minimum: number): number =>
+  clock + Math.max(0, Math.ceil((minimum - clock) / period)) * period;
+
+/** @param known  The highest values that the data shows. */
+export function floorsAt(nowMs: number, known: IdFloors): IdFloors {
+  const epoch = Math.ceil((nowMs - ORIGIN_MS) / MS_PER_EPOCH);
+  const epochAbove = (highest: number): number =>
+    raised(epoch, RECOVERY_TERM_GAP, Math.max(highest, RECOVERY_TERM_GAP));
+  // In step with the epochs, because the controller derives a range of producer ids from its epoch.
+  const leaderEpoch = epochAbove(known.leaderEpoch);
+  const producerId = Math.floor((leaderEpoch / RECOVERY_TERM_GAP) * IDS_PER_RECOVERY);
+  const schemaTick = Math.floor(nowMs / MS_PER_SCHEMA_ID) % SCHEMA_ID_CYCLE;
+  return {
+    producerId: raised(producerId, IDS_PER_RECOVERY, known.producerId),
+    leaderEpoch,
+    groupEpoch: epochAbove(known.groupEpoch),
+    schemaId: Math.min(
+      raised(schemaTick, SCHEMA_ID_CYCLE, known.schemaId + LOST_SCHEMAS_MAX),
+      // Imported ids may lie near the end of their range.
+      Math.floor((known.schemaId + INT32_MAX) / 2),
+    ),
+  };
+}

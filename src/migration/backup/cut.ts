@@ -1,0 +1,107 @@
+/**
+ * Chooses the offsets at which the partitions of a backup end. They are read while no transaction commits, so a
+ * transaction has its commit markers in all of its partitions or in none.
+ */
+import { partitionKey } from '../../client/admin/offsets';
+import { gatherReports, joined } from '../../client/admin/reports';
+import { type Cluster, pause } from '../../client/cluster';
+import { RescueError } from '../../data-dir/errors';
+import { TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
+import { SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
+import type { TopicImage } from '../../metadata/types';
+import type { MetadataReport } from '../../telemetry/reports';
+import { metadataOf } from './manifest';
+
+export interface CutPartition {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partition: number;
+  /** null if it has no leader. */
+  readonly range: { readonly startOffset: number; readonly endOffset: number } | null;
+}
+
+export interface Cut {
+  readonly metadata: MetadataReport;
+  readonly partitions: readonly CutPartition[];
+  readonly hasWholeTransactions: boolean;
+}
+
+/** How long commits stay paused for the markers of earlier commits. */
+const MARKERS_WAIT_MS = 500;
+const MARKERS_POLL_MS = 5;
+/** The mean time between attempts. It varies, so that two backups do not keep ending each other's pause. */
+const RETRY_MS = 200;
+
+/** Tries within the timeout for a cut that lacks nothing, and then settles for one that does. */
+export async function chooseCut(cluster: Cluster): Promise<Cut> {
+  const deadlineMs = performance.now() + cluster.timeoutMs;
+  for (;;) {
+    const cut = await cluster.retrying(() => attemptCut(cluster));
+    const isComplete = cut.hasWholeTransactions && cut.partitions.every(({ range }) => range !== null);
+    if (isComplete || performance.now() > deadlineMs) return cut;
+    await pause(2 * RETRY_MS * Math.random());
+  }
+}
+
+/** The metadata of the broker that has applied most of it. @throws RescueError */
+export async function newestMetadata(cluster: Cluster): Promise<MetadataReport> {
+  const { reports } = await gatherReports(cluster, 'backup-metadata', {});
+  const [newest] = [...reports.values()]
+    .filter((report) => report !== null)
+    .sort((left, right) => right.endOffset - left.endOffset);
+  if (newest === undefined) throw new RescueError('No broker has reported the metadata of the cluster');
+  return newest;
+}
+
+async function attemptCut(cluster: Cluster): Promise<Cut> {
+  const commits = async (action: 'pause' | 'resume') =>
+    joined(await gatherReports(cluster, 'backup-commits', { action })).sort(
+      (left, right) => left.partition - right.partition,
+    );
+  const waitEndMs = performance.now() + MARKERS_WAIT_MS;
+  let before = await commits('pause');
+  while (before.some(({ isCommitting }) => isCommitting) && performance.now() < waitEndMs) {
+    await pause(MARKERS_POLL_MS);
+    before = await commits('pause');
+  }
+  const metadata = await newestMetadata(cluster);
+  const { topicsByName } = metadataOf(metadata).image;
+  const partitions = await rangesOf(cluster, [...topicsByName.values()]);
+  const after = await commits('resume');
+  const hasWholeTransactions =
+    before.length === (topicsByName.get(TRANSACTION_STATE_TOPIC_NAME)?.partitions.length ?? 0) &&
+    before.every(({ isCommitting, partition }, at) => partition === at && !isCommitting) &&
+    JSON.stringify(before) === JSON.stringify(after);
+  return { metadata, partitions, hasWholeTransactions };
+}
+
+/** Group offsets refer to records, and records to schemas. What is referred to is read later, and so is not missing. */
+const roundOf = ({ isInternal, name }: TopicImage): number =>
+  name === SCHEMAS_TOPIC_NAME ? 2 : Number(!isInternal);
+
+async function rangesOf(cluster: Cluster, topics: readonly TopicImage[]): Promise<CutPartition[]> {
+  const partitions: CutPartition[] = [];
+  for (const round of [...new Set(topics.map(roundOf))].sort()) {
+    // Of two brokers that claim a partition, the one with the higher end offset is its leader.
+    const reports = joined(await gatherReports(cluster, 'partitions', {})).sort((a, b) => a[3] - b[3]);
+    const ranges = new Map(
+      reports.map(([topic, partition, startOffset, endOffset]) => [
+        partitionKey({ topic, partition }),
+        { startOffset, endOffset },
+      ]),
+    );
+    for (const { id: topicId, name: topic, partitions: all } of topics.filter(
+      (one) => roundOf(one) === round,
+    )) {
+      for (const { index: partition } of all) {
+        // No transaction outlives a restore, so their log is not needed.
+        const range =
+          topic === TRANSACTION_STATE_TOPIC_NAME
+            ? { startOffset: 0, endOffset: 0 }
+            : (ranges.get(partitionKey({ topic, partition })) ?? null);
+        partitions.push({ topic, topicId, partition, range });
+      }
+    }
+  }
+  return partitions;
+}

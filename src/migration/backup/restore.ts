@@ -1,0 +1,183 @@
+/** Writes the data directories of a new cluster from the backup of a cluster. */
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { LogKey, LogStore } from '../../../storage';
+import { partitionKey, partitionName } from '../../client/admin/offsets';
+import { ResourceType } from '../../config/config-entry';
+import { MIRROR_NAME } from '../../config/mirror-config';
+import { offsetRecord } from '../../coordinator/group/offset-records';
+import { inParallel } from '../../data-dir/files';
+import { LogLoader } from '../../data-dir/log-loader';
+import { markRewound } from '../../data-dir/rewind';
+import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../metadata/internal-topics';
+import type { MetadataMachine } from '../../metadata/log/machine';
+import { snapshotRecords } from '../../metadata/log/snapshot';
+import { encodeMetadataRecord, type MetadataRecord } from '../../metadata/records';
+import { METADATA_TOPIC_ID } from '../../metadata/topic-names';
+import { targetOf } from '../../metadata/transitions';
+import type { PartitionImage } from '../../metadata/types';
+import type { MachineRecord } from '../../replicated/machine';
+import { counted } from '../../text/counted';
+import { concerning } from '../kafka-dir/errors';
+import { replayGroups } from '../kafka-dir/groups';
+import { withNewStores } from '../kafka-dir/new-stores';
+import { batchesOf } from '../kafka-dir/record-batches';
+import { TransactionOutcomes } from '../kafka-dir/transactions';
+import { type Layout, type LayoutOptions, planLayout } from './layout';
+import {
+  type BackupManifest,
+  metadataOf,
+  readBackupManifest,
+  type SavedPartition,
+  savedBatches,
+} from './manifest';
+
+/** Logs that finish together share an fsync. */
+const PARTITIONS_AT_ONCE = 16;
+/** No producer is remembered: the batches do not show which ones had expired, or were those of a mirror's source. */
+const PRODUCER_CUTOFF_MS = 2 ** 63;
+
+export interface RestoredCluster {
+  readonly manifest: BackupManifest;
+  readonly layout: Layout;
+}
+
+/**
+ * @param to  An empty directory. It becomes the data directory of a single node, or else gets one for each node id.
+ * @throws RescueError, KafkaDirectoryError, and errors of the file system
+ */
+export async function restoreCluster(
+  folder: string,
+  to: string,
+  options: LayoutOptions,
+  warn: (message: string) => void,
+): Promise<RestoredCluster> {
+  const manifest = await readBackupManifest(folder);
+  const { clusterId, floors, omittedSettings, partitions, voterIds } = manifest;
+  const metadata = metadataOf(manifest);
+  const replicas = partitions.map((saved) => targetOf(imageOf(metadata, saved)));
+  const layout = planLayout({ brokerIds: [...metadata.image.brokers.keys()], voterIds, replicas }, options);
+  const nodes = layout.nodeIds.map((nodeId) => ({
+    nodeId,
+    path: layout.nodeIds.length === 1 ? to : join(to, String(nodeId)),
+    isVoter: layout.voterIds.includes(nodeId),
+  }));
+  for (const { path } of nodes) await mkdir(path, { recursive: true, mode: 0o700 });
+  await withNewStores(clusterId, nodes, (stores) =>
+    new ClusterLoad({ folder, manifest, metadata, layout, stores, warn }).run(),
+  );
+  for (const { path } of nodes) await markRewound(path, 'backup', floors);
+  if (omittedSettings.length > 0)
+    warn(`Set these security settings again, which no backup has: ${omittedSettings.join(', ')}`);
+  return { manifest, layout };
+}
+
+const imageOf = ({ image }: MetadataMachine, { partition, topicId }: LogKey): PartitionImage =>
+  image.topicsById.get(topicId)!.partitions[partition]!;
+
+interface LoadOptions extends RestoredCluster {
+  readonly folder: string;
+  readonly metadata: MetadataMachine;
+  readonly stores: ReadonlyMap<number, LogStore>;
+  warn(message: string): void;
+}
+
+class ClusterLoad {
+  readonly #options: LoadOptions;
+  readonly #nowMs = Date.now();
+  /** It knows no transaction, and so aborts all that are open. */
+  readonly #outcomes = new TransactionOutcomes(this.#nowMs);
+  /** By `partitionKey`. */
+  readonly #endOffsets: ReadonlyMap<string, number>;
+
+  constructor(options: LoadOptions) {
+    this.#options = options;
+    this.#endOffsets = new Map(options.manifest.partitions.map((one) => [partitionKey(one), one.endOffset]));
+  }
+
+  async run(): Promise<void> {
+    const { layout, manifest, warn } = this.#options;
+    await inParallel([...manifest.partitions.entries()], PARTITIONS_AT_ONCE, ([at, saved]) =>
+      concerning(partitionName(saved), async () =>
+        saved.topic === CONSUMER_OFFSETS_TOPIC_NAME
+          ? this.#writeRecords(saved, layout.replicas[at]!, await this.#groupRecords(saved))
+          : this.#copy(saved, layout.replicas[at]!),
+      ),
+    );
+    const records = Array.from(this.#metadataRecords(), (record) => ({
+      key: null,
+      value: encodeMetadataRecord(record),
+    }));
+    // One batch, as for any snapshot.
+    await this.#writeRecords({ topicId: METADATA_TOPIC_ID, partition: 0 }, layout.voterIds, [records]);
+    const { size } = this.#outcomes.aborted;
+    if (size > 0) warn(`Aborted ${counted(size, 'open transaction')}`);
+  }
+
+  #loader({ partition, topicId }: LogKey, nodeIds: readonly number[], startOffset: number): LogLoader {
+    const stores = nodeIds.map((id) => this.#options.stores.get(id)!);
+    const key = { topicId, partition };
+    return new LogLoader({ key, stores, startOffset, producerCutoffMs: PRODUCER_CUTOFF_MS });
+  }
+
+  async #copy(saved: SavedPartition, replicas: readonly number[]): Promise<void> {
+    const { folder, metadata } = this.#options;
+    const { endOffset, startOffset, topicId } = saved;
+    const loader = this.#loader(saved, replicas, startOffset);
+    for await (const { batches, startsSegment } of savedBatches(folder, saved))
+      await loader.add(batches, startsSegment);
+    // A mirror gets the next offsets, and with them the markers, from its source.
+    const markers = metadata.image.topicsById.get(topicId)!.configs.has(MIRROR_NAME)
+      ? []
+      : this.#outcomes.markers(saved, loader.producers.describe(), { endOffset, leaderEpoch: loader.term });
+    await loader.add(Buffer.concat(markers));
+    await loader.finish(endOffset + markers.length, Math.max(loader.term, 1) + 1);
+  }
+
+  async #groupRecords(saved: SavedPartition): Promise<readonly MachineRecord[][]> {
+    const { offsets, others } = await replayGroups(savedBatches(this.#options.folder, saved), () => false);
+    const records = offsets.flatMap(({ committed, group, partition, topic }) => {
+      const endOffset = this.#endOffsets.get(partitionKey({ topic, partition }));
+      if (endOffset === undefined) return [];
+      if (committed.offset <= endOffset) return offsetRecord(group, topic, partition, committed);
+      this.#options.warn(
+        `Group ${group} had committed offset ${committed.offset} of ${partitionName({ topic, partition })}, which ends at ${endOffset}. It continues from there`,
+      );
+      return offsetRecord(group, topic, partition, { ...committed, offset: endOffset });
+    });
+    return [...others, ...records].map((record) => [record]);
+  }
+
+  async #writeRecords(
+    key: LogKey,
+    nodeIds: readonly number[],
+    units: readonly MachineRecord[][],
+  ): Promise<void> {
+    const loader = this.#loader(key, nodeIds, 0);
+    for (const batch of batchesOf(units, this.#nowMs, 1)) await loader.add(batch);
+    await loader.finish(loader.nextOffset, 2);
+  }
+
+  /** The nodes register themselves when they start. */
+  *#metadataRecords(): Generator<MetadataRecord> {
+    const { layout, manifest, metadata, stores, warn } = this.#options;
+    for (const record of snapshotRecords(metadata)) {
+      if (record.kind === 'register-broker' || record.kind === 'voters' || record.kind === 'partition')
+        continue;
+      const isOfAbsentBroker =
+        record.kind === 'resource-config' &&
+        record.resourceType === ResourceType.broker &&
+        record.resourceName !== '' &&
+        !stores.has(Number(record.resourceName));
+      if (isOfAbsentBroker)
+        warn(`Skipping ${record.name} of broker ${record.resourceName}, which is not restored`);
+      else yield record;
+    }
+    for (const [at, saved] of manifest.partitions.entries()) {
+      const { epochFloor, index } = imageOf(metadata, saved);
+      const replicas = layout.replicas[at]!;
+      const directories = replicas.map((id) => stores.get(id)!.identity.incarnation);
+      yield { kind: 'partition', topicId: saved.topicId, index, replicas, directories, epochFloor };
+    }
+  }
+}

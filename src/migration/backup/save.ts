@@ -1,0 +1,151 @@
+/** Backs up a running cluster through its listeners: its metadata, and one copy of each partition. */
+import { createHash } from 'node:crypto';
+import { baseOffsetOf, crcOf, leaderEpochOf, nextOffsetOf } from '../../../protocol/batch';
+import { earliestTimestamp, partitionName } from '../../client/admin/offsets';
+import type { Cluster } from '../../client/cluster';
+import { ResponseError } from '../../client/errors';
+import type { SavedBackup } from '../../data-dir/backup';
+import { inParallel } from '../../data-dir/files';
+import { schemaIdMaxOf } from '../../data-dir/rewound-start';
+import { buildDirectory, removeTree } from '../../data-dir/staging';
+import { highestFloors, NO_FLOORS } from '../../host/id-floors';
+import { encodeMetadataRecord } from '../../metadata/records';
+import { SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
+import { CopyError } from '../common/errors';
+import { PartitionReader } from '../common/partition-reader';
+import { SegmentWriter } from '../kafka-dir/segment-writer';
+import { type CutPartition, chooseCut, newestMetadata } from './cut';
+import { rewindsOfBrokers, withoutCompaction } from './hold';
+import { metadataOf, partitionFolder, type SavedPartition, writeBackupManifest } from './manifest';
+
+const PARTITIONS_AT_ONCE = 4;
+const SEGMENT_SIZE_BYTES_MEAN = 64 << 20;
+
+/** Depends on the batch alone, so that a bucket recognizes the later files after retention has moved the log's start. */
+const startsSegment = (batch: Buffer): boolean => crcOf(batch, 0) % SEGMENT_SIZE_BYTES_MEAN < batch.length;
+
+/** `folder` appears once it is synced. @throws RescueError, and errors of the client and the file system */
+export function backUpCluster(
+  cluster: Cluster,
+  folder: string,
+  warn: (message: string) => void,
+): Promise<SavedBackup> {
+  // Only the owner can read it: the metadata holds credentials.
+  return buildDirectory(folder, { command: 'backup', mode: 0o700 }, async (staged) => {
+    const createdMs = Date.now();
+    const copies = new PartitionCopies(cluster, staged);
+    const { brokers, cut } = await withoutCompaction(cluster, async (brokers) => {
+      const cut = await chooseCut(cluster);
+      const compacted = new Set(brokers.flatMap(({ compactedTopics }) => compactedTopics));
+      await copies.save(cut.partitions.filter(({ topic }) => compacted.has(topic)));
+      return { brokers, cut };
+    });
+    await copies.save(cut.partitions.filter((partition) => !copies.saved.has(partition)));
+    // Partitions are fetched by name, so those of a deleted topic may have the records of its successor.
+    const { topicsById } = metadataOf(await cluster.retrying(() => newestMetadata(cluster))).image;
+    const { clusterId, omittedSettings, voterIds } = cut.metadata;
+    const records = [...cut.metadata.records];
+    for (const { partition, topic, topicId } of cut.partitions) {
+      if (topicsById.has(topicId)) continue;
+      await removeTree(partitionFolder(staged, { topicId, partition }));
+      if (partition > 0) continue;
+      warn(`${topic} was deleted during the backup, and is left out`);
+      records.push(encodeMetadataRecord({ kind: 'remove-topic', topicId }).toString('base64'));
+    }
+    const kept = cut.partitions.filter(({ topicId }) => topicsById.has(topicId));
+    const problems = kept.flatMap((partition) => copies.problems.get(partition) ?? []);
+    if (!cut.hasWholeTransactions)
+      problems.push('Transactions may be incomplete, because a coordinator or a partition was unavailable');
+    if (omittedSettings.length > 0)
+      warn(`These security settings are not saved: ${omittedSettings.join(', ')}`);
+    const partitions = kept.map((partition) => copies.saved.get(partition)!);
+    const floors = highestFloors([copies.highest, ...brokers.map((broker) => broker.floors)]);
+    await writeBackupManifest(staged, {
+      version: 1,
+      createdMs,
+      clusterId,
+      voterIds,
+      floors,
+      records,
+      omittedSettings,
+      partitions,
+      problems,
+    });
+    return { owner: `cluster ${clusterId}`, rewinds: rewindsOfBrokers(brokers), logs: partitions, problems };
+  });
+}
+
+class PartitionCopies {
+  readonly saved = new Map<CutPartition, SavedPartition>();
+  readonly problems = new Map<CutPartition, string>();
+  readonly highest = { ...NO_FLOORS };
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly folder: string,
+  ) {}
+
+  async save(partitions: readonly CutPartition[]): Promise<void> {
+    for (const topic of (await this.cluster.describe(null)).topics)
+      for (const { leaderEpoch } of topic.partitions) this.#note('leaderEpoch', leaderEpoch);
+    await inParallel(partitions, PARTITIONS_AT_ONCE, async (at) => {
+      if (at.range === null)
+        this.problems.set(at, `${partitionName(at)} is missing: it has no leader, or may not be described`);
+      this.saved.set(at, await this.#copy(at, at.range?.startOffset ?? 0, at.range?.endOffset ?? 0));
+    });
+  }
+
+  async #copy(at: CutPartition, startOffset: number, endOffset: number): Promise<SavedPartition> {
+    const { partition, topic, topicId } = at;
+    const reader = new PartitionReader(this.cluster, at);
+    const writer = new SegmentWriter(partitionFolder(this.folder, at), startOffset);
+    const hash = createHash('sha256');
+    let [offset, sizeBytes] = [startOffset, 0];
+    let failure: Error | null = null;
+    try {
+      for await (const fetched of reader.read(startOffset, endOffset)) {
+        const batches = fetched.batches.filter((batch) => baseOffsetOf(batch, 0) < endOffset);
+        for (const run of splitBefore(batches, startsSegment)) {
+          const bytes = Buffer.concat(run);
+          await writer.add(bytes, startsSegment(run[0]!));
+          hash.update(bytes);
+          sizeBytes += bytes.length;
+          offset = nextOffsetOf(run.at(-1)!, 0);
+          this.#note('leaderEpoch', leaderEpochOf(run.at(-1)!, 0));
+          if (topic === SCHEMAS_TOPIC_NAME) this.#note('schemaId', schemaIdMaxOf(bytes));
+        }
+      }
+    } catch (error) {
+      if (!(error instanceof CopyError || error instanceof ResponseError)) throw error;
+      failure = error;
+    } finally {
+      await writer.close();
+    }
+    if (failure !== null) {
+      const earliest = await reader.offsetAt(earliestTimestamp).catch(() => -1);
+      if (earliest > offset) {
+        // Retention has overtaken the copy.
+        await removeTree(partitionFolder(this.folder, at));
+        return this.#copy(at, Math.min(earliest, endOffset), endOffset);
+      }
+      this.problems.set(
+        at,
+        `${partitionName(at)} lacks offsets ${offset} to ${endOffset - 1}: ${failure.message}`,
+      );
+    }
+    return { topic, topicId, partition, startOffset, endOffset, sizeBytes, sha256: hash.digest('hex') };
+  }
+
+  #note(kind: 'leaderEpoch' | 'schemaId', value: number): void {
+    this.highest[kind] = Math.max(this.highest[kind], value);
+  }
+}
+
+function splitBefore<T>(items: readonly T[], isFirst: (item: T) => boolean): T[][] {
+  const runs: T[][] = [];
+  for (const item of items) {
+    if (runs.length === 0 || isFirst(item)) runs.push([]);
+    runs.at(-1)!.push(item);
+  }
+  return runs;
+}

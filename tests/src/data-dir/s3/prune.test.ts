@@ -1,0 +1,90 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { SavedBackup } from '../../../../src/data-dir/backup';
+import { uploadBackup, verifyBackups } from '../../../../src/data-dir/s3/backups';
+import type { Bucket } from '../../../../src/data-dir/s3/bucket';
+import { hashOf, idAt, listBackups, timeOf } from '../../../../src/data-dir/s3/indexes';
+import { deleteBackups, readSummaries } from '../../../../src/data-dir/s3/prune';
+import { memoryBucket } from '../../../support/memory-bucket';
+
+const objects = new Map<string, Buffer>();
+const bucket = memoryBucket(objects);
+beforeEach(() => objects.clear());
+
+type More = Partial<SavedBackup> & { to?: Bucket; warn?: () => void };
+
+/** A backup of one file, with `--keep 1`. */
+function upload(nowMs: number, text: string, { to = bucket, warn = () => {}, ...more }: More = {}) {
+  const save = async (folder: string): Promise<SavedBackup> => {
+    mkdirSync(folder);
+    writeFileSync(join(folder, 'file'), text);
+    return { owner: 'one', logs: [], problems: [], rewinds: [], ...more };
+  };
+  return uploadBackup(save, to, { staging: tmpdir(), keptCount: 1, nowMs, warn });
+}
+
+const chunkOf = (text: string): string => `chunks/${hashOf(Buffer.from(text))}`;
+const times = async () => (await listBackups(bucket)).map(timeOf);
+const problems = async () => [...(await verifyBackups(bucket, await listBackups(bucket))).values()].flat();
+
+test('neither a restored copy nor an incomplete backup replaces the last complete backup', async () => {
+  await upload(1, 'original');
+  await upload(2, 'trial', { rewinds: [7, 8] });
+  await upload(3, 'trial', { rewinds: [8] });
+  for (const nowMs of [4, 5]) await upload(nowMs, 'part', { problems: ['damaged'] });
+  expect([await times(), await problems()]).toEqual([[1, 3, 5], ['damaged']]);
+  await upload(6, 'repaired');
+  expect([await times(), objects.size]).toEqual([[3, 6], 4]);
+});
+
+test('a damaged or missing chunk is reported, and uploaded again', async () => {
+  await upload(1, 'text');
+  objects.set(chunkOf('text'), Buffer.from('test'));
+  expect(await problems()).toEqual([expect.stringContaining('a part of file, is damaged')]);
+  await upload(2, 'text');
+  expect(await readSummaries(bucket)).toMatchObject([{ kind: 'node', sizeBytes: 4, problems: [] }]);
+  expect(await problems()).toEqual([]);
+  objects.delete(chunkOf('text'));
+  expect(await problems()).toEqual([expect.stringContaining('a part of file, is missing')]);
+  expect(await readSummaries(bucket)).toMatchObject([
+    { sizeBytes: 0, problems: ['Some of its chunks are missing'] },
+  ]);
+  const key = `backups/${idAt(2)}.json`;
+  objects.set(key, Buffer.from(String(objects.get(key)).replace('"file"', '"pile"')));
+  expect(await problems()).toEqual([expect.stringContaining('The index of backup')]);
+  expect(await readSummaries(bucket)).toMatchObject([{ kind: null }]);
+});
+
+test('a run that overtakes another keeps the chunks that the other one reuses', async () => {
+  await upload(1, 'old');
+  const put: Bucket['put'] = async (key, bytes) => {
+    if (key.startsWith('backups/')) await upload(3, 'new');
+    return bucket.put(key, bytes);
+  };
+  await upload(2, 'old', { to: { ...bucket, put } });
+  expect([await times(), await problems()]).toEqual([[2, 3], []]);
+});
+
+test('a backup waits for a run that is deleting chunks', async () => {
+  await upload(1, 'old');
+  let second: Promise<unknown> | undefined;
+  const remove: Bucket['delete'] = async (key) => {
+    if (key === chunkOf('old')) {
+      await new Promise<void>((resolve) => {
+        second = upload(2, 'old', { warn: resolve }).finally(resolve);
+      });
+    }
+    return bucket.delete(key);
+  };
+  await deleteBackups({ ...bucket, delete: remove }, [idAt(1)], () => {});
+  await second;
+  expect([await times(), await problems()]).toEqual([[2], []]);
+});
+
+test('the announcements of killed runs expire, and objects of others stay', async () => {
+  for (const key of ['running/prune-x', 'running/upload-x', 'chunks/notes', chunkOf('unused')])
+    objects.set(key, Buffer.from(String(Date.now() - 600_000)));
+  await upload(1, 'text');
+  expect([...objects.keys()]).toEqual(['chunks/notes', chunkOf('text'), `backups/${idAt(1)}.json`]);
+});

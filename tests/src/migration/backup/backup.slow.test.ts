@@ -1,0 +1,172 @@
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { aclCommand } from '../../../../src/cli/commands/acl';
+import { alterConfigs } from '../../../../src/client/admin/configs';
+import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
+import { setPassword } from '../../../../src/client/admin/passwords';
+import { requestReport } from '../../../../src/client/admin/reports';
+import { deleteRecords, deleteTopics } from '../../../../src/client/admin/topics';
+import { TransactionSession } from '../../../../src/client/produce/transaction-session';
+import { ResourceType } from '../../../../src/config/config-entry';
+import { withoutCompaction } from '../../../../src/migration/backup/hold';
+import { metadataOf, readBackupManifest } from '../../../../src/migration/backup/manifest';
+import { SequencedProducer } from '../../../sim/copies/clients';
+import { runCommand } from '../../../support/admin-broker';
+import { damageLargest, useSites } from '../../../support/backup-sites';
+import { waitUntil } from '../../../support/wait';
+
+const { path, run, start } = useSites();
+
+test('a backup of three busy brokers has whole transactions, and no group offset beyond its log', async () => {
+  const { address, broker, cluster, create, stop } = await start('data', { nodes: 3 });
+  await create('t', 3);
+  await commitOffsets(cluster, 'g', [{ topic: 't', partition: 0, offset: 1e9 }]);
+  const committed: string[] = [];
+  let isOver = false;
+  const writers = ['a', 'b'].map(async (id) => {
+    const session = await TransactionSession.open(cluster, id, 60_000);
+    const producer = new SequencedProducer(session);
+    for (let count = 0; !isOver; count++) {
+      for (const partition of [0, 1, 2]) {
+        await session.include({ topic: 't', partition });
+        await producer.send(cluster, { topic: 't', partition }, 'key', id + count);
+      }
+      await session.commit();
+      committed.push(id + count);
+    }
+  });
+  await waitUntil('some commits', () => committed.length > 4);
+  const before = [...committed];
+  // Whole transactions would fit between the reports of the brokers.
+  broker.test.fault({ api: 'DescribeCluster', node: 1, delay: 150 });
+  const output = await run(`backup @backup -b ${address}`);
+  isOver = true;
+  await Promise.all(writers);
+  await stop();
+  expect(output).toMatch(/copied and verified\n$/);
+  expect(await run('restore @backup @new --nodes 2 --replication-factor 2')).toContain(
+    'Group g had committed offset 1000000000',
+  );
+  const site = await start('new', { nodes: 2 });
+  const values = (await site.read('t')).sort();
+  expect(values).toEqual(expect.arrayContaining(before));
+  for (const partition of [1, 2]) expect((await site.read('t', partition)).sort()).toEqual(values);
+  expect((await committedOffsets(site.cluster, 'g'))[0]!.offset).toBeLessThanOrEqual(2 * values.length + 2);
+  expect(site.broker.clusterId).toBe(broker.clusterId);
+});
+
+test('compaction, retention and the deletion of a topic during a backup leave it correct', async () => {
+  const { address, broker, cluster, create, read, write } = await start('data');
+  await create('table', 1, 1, 'compact');
+  for (const topic of ['table', 'trimmed', 'replaced']) {
+    if (topic !== 'table') await create(topic);
+    await write(topic, ['1', '2']);
+  }
+  const fault = broker.test.fault({ api: 'Fetch', topic: 'table', error: 'NOT_LEADER_OR_FOLLOWER' });
+  const output = run(`backup @backup -b ${address} --timeout 30000`);
+  await broker.test.waitForFault(fault);
+  await write('table', ['3']);
+  await broker.test.compact('table');
+  await deleteRecords(cluster, await cluster.topic('trimmed'), new Map([[0, 1]]));
+  await deleteTopics(cluster, ['replaced']);
+  await create('replaced');
+  await write('replaced', ['x', 'y']);
+  broker.test.removeFault();
+  expect(await output).toMatch(/replaced was deleted during the backup.*\n.*verified\n$/);
+  await broker.test.compact('table');
+  expect(await read('table')).toEqual(['3']);
+  await run('restore @backup @new');
+  const site = await start('new');
+  expect([await site.read('table'), await site.read('trimmed')]).toEqual([['1', '2'], ['2']]);
+  expect((await site.cluster.describe(null)).topics).toHaveLength(2);
+  const [node] = broker.nodes;
+  await expect(withoutCompaction(cluster, () => node!.stop().then(() => node!.start()))).rejects.toThrow(
+    'Run the backup again',
+  );
+});
+
+test('a damaged batch does not keep the other topics from being saved and restored', async () => {
+  const first = await start('data');
+  for (const topic of ['logs', 'orders']) await first.create(topic);
+  await first.write('orders', ['precious']);
+  await first.write('logs', Array(3).fill('x'.repeat(150_000)));
+  await first.stop();
+  damageLargest(path('data'), '.data', 200_000);
+  const { address } = await start('data');
+  for (const [name, line] of [
+    ['node', 'backup @data @node'],
+    ['all', `backup @all -b ${address} --timeout 1500`],
+  ] as const) {
+    for (const command of [line, `backups verify @${name}`, `restore @${name} @new-${name}`])
+      expect(await run(command)).toMatch(/logs-0.*exit 1\n$/s);
+    expect(await (await start(`new-${name}`)).read('orders')).toEqual(['precious']);
+  }
+});
+
+test('damage to a backup fails its verification and its restore', async () => {
+  const { address, create, write } = await start('data');
+  await create('t');
+  await write('t', ['1']);
+  const manifest = path('backup/pyralog-backup.json');
+  const edit = (from: string, to: string) => () =>
+    writeFileSync(manifest, readFileSync(manifest, 'utf8').replace(from, to));
+  const flip = (position: number) => () => damageLargest(path('backup'), '.log', position);
+  for (const [damage, message] of [
+    [flip(7), 'damaged or incomplete'],
+    [flip(65), 'fails its checksum'],
+    [() => rmSync(flip(0)()), 'damaged or incomplete'],
+    [edit('"endOffset": 1', '"endOffset": 0'), 'fails its checksum'],
+    [edit('{', ''), 'is not JSON'],
+    [edit('"version": 1', '"version": 2'), 'this release reads version 1'],
+    [() => rmSync(manifest), 'is not a finished backup'],
+  ] as const) {
+    await run(`backup @backup -b ${address}`);
+    expect(await run('backups verify @backup')).toMatch(/: complete\n$/);
+    expect(await run('backups list @')).toMatch(/backup .* cluster/);
+    damage();
+    for (const command of ['backups verify @backup', 'restore @backup @new'])
+      expect(await run(command)).toMatch(new RegExp(`${message}\nexit 1\n$`));
+    expect(existsSync(path('new'))).toBe(false);
+    rmSync(path('backup'), { recursive: true });
+  }
+});
+
+test('users and ACLs are restored, passwords in settings are not disclosed, and ClusterAction is required', async () => {
+  const config = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': true,
+  };
+  const { address, cluster } = await start('data', { config });
+  const acl = (line: string) => runCommand(aclCommand, [...line.split(' '), '-b', address]);
+  await setPassword(cluster, 'alice', 'secret', ['SCRAM-SHA-256']);
+  await acl('add --allow alice --topic orders --operation read');
+  await alterConfigs(cluster, { type: ResourceType.broker, name: '1' }, [
+    { operation: 'set', key: 'plugin.password', value: 'secret' },
+    { operation: 'set', key: 'log.retention.ms', value: '123456789' },
+  ]);
+  expect(await run(`backup @backup -b ${address}`)).toContain('not saved: plugin.password of broker 1');
+  expect(await run('restore @backup @other --node-ids 5')).toContain('Skipping log.retention.ms of broker 1');
+  expect(await run('restore @backup @new')).toContain('Set these security settings again');
+  await run(`backup @again -b ${(await start('new', { config })).address}`);
+  for (const name of ['backup', 'again']) {
+    const { acls, resources, users } = metadataOf(await readBackupManifest(path(name))).image;
+    const settings = [...resources.values()].flatMap(({ configs }) => [...configs.keys()]);
+    expect([acls.size, [...users.keys()], settings]).toEqual([1, ['alice'], ['log.retention.ms']]);
+  }
+  await acl('add --allow ANONYMOUS --cluster --operation describe');
+  expect(await run(`backup @denied -b ${address}`)).toContain('needs ClusterAction on the cluster\nexit 1');
+  expect(await requestReport(cluster, 1, 'backup-metadata', {})).toBeNull();
+  expect(await requestReport(cluster, 1, 'backup-commits', { action: 'pause' })).toBeNull();
+});
+
+test('commits continue after a backup that was killed during its pause', async () => {
+  const { cluster, create, read } = await start('data');
+  const at = { topic: 't', partition: 0 };
+  await create('t');
+  const session = await TransactionSession.open(cluster, 'id', 60_000);
+  await session.include(at);
+  await new SequencedProducer(session).send(cluster, at, 'key', '1');
+  const before = await requestReport(cluster, 1, 'backup-commits', { action: 'pause' });
+  await session.commit();
+  expect(await read('t')).toEqual(['1']);
+  expect(await requestReport(cluster, 1, 'backup-commits', { action: 'resume' })).not.toEqual(before);
+});

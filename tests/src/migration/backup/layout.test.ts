@@ -1,0 +1,20 @@
+import { type LayoutOptions, planLayout } from '../../../../src/migration/backup/layout';
+
+// Node 9 is only a controller, and broker 7 has been removed.
+const saved = { brokerIds: [1, 2, 3], voterIds: [9], replicas: [[3, 2, 1], [1], [7, 1]] };
+
+test.each<[LayoutOptions, string]>([
+  [{}, 'nodes 1,2,3,9, voters 9: 3,2,1 1 3,1'],
+  [{ brokerIds: [5] }, 'nodes 5, voters 5: 5 5 5'],
+  [{ brokerIds: [1, 2] }, 'nodes 1,2, voters 1,2: 1,2 2 1,2'],
+  [{ brokerIds: [1, 2, 4] }, 'nodes 1,2,4, voters 1,2,4: 1,2,4 2 4,1'],
+  [{ brokerIds: [1, 2, 3, 4] }, 'nodes 1,2,3,4, voters 1,2,3: 1,2,3 2 3,4'],
+  [{ voterIds: [0], replicationFactor: 3 }, 'nodes 0,1,2,3, voters 0: 3,2,1 2,3,1 3,1,2'],
+])('the layout for %j', (options, expected) => {
+  const { nodeIds, replicas, voterIds } = planLayout(saved, options);
+  expect(`nodes ${nodeIds}, voters ${voterIds}: ${replicas.join(' ')}`).toBe(expected);
+});
+
+test('more replicas than brokers are refused', () => {
+  expect(() => planLayout(saved, { replicationFactor: 4 })).toThrow('4 replicas do not fit on 3 brokers');
+});
