@@ -1,4 +1,5 @@
 /** Public interface of `raft/`: other folders import only from here. */
+export { isIndispensable } from './alone';
 export {
   allReplicas,
   bootstrapMembership,

@@ -1,4 +1,5 @@
 /** Partition problems across the cluster. Replica faults are known only to their brokers, so those are queried. */
+
 import type { Peers } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
 import { integerValue } from '../config/keys';
@@ -7,9 +8,11 @@ import { originOf } from '../metadata/transitions';
 import type { Metadata } from '../metadata/types';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
 import type { ReplicaFault } from '../partition/types';
+import { cannotWrite, type FitnessView } from '../telemetry/unfit-reasons';
 
 export interface AvailabilityOptions {
   readonly config: BrokerConfig;
+  readonly fitness: FitnessView;
   /** null: a single broker. */
   readonly peers: Pick<Peers, 'request' | 'onRequest' | 'peer' | 'peers'> | null;
   readonly registry: Pick<PartitionRegistry, 'all' | 'get'>;
@@ -77,9 +80,14 @@ export class Availability {
   }
 
   #faultOf(nodeId: number, topicId: string, index: number): ReplicaFault | 'down' | null {
-    const { config, peers, registry } = this.#options;
+    const { config, fitness, peers, registry } = this.#options;
+    const reason = fitness.reasonOf(nodeId);
+    if (reason === 'disk-stalled') return reason;
     if (nodeId === config.nodeId) return registry.get(topicId, index)?.fault ?? null;
-    if (peers?.peer(nodeId)?.isHeard !== true) return 'down';
+    if (peers?.peer(nodeId)?.isHeard !== true) {
+      if (!fitness.isReachedByPeer(nodeId)) return 'down';
+      return cannotWrite(reason) ? reason : null;
+    }
     return this.#faults.get(nodeId)?.get(keyOf(topicId, index)) ?? null;
   }
 }

@@ -23,7 +23,9 @@ import { type BoundListener, createServer, type Server } from '../server/server'
 import { EventLog } from '../telemetry/events';
 import { type LogLevel, LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
+import { unfitTexts } from '../telemetry/unfit-reasons';
 import { DiskHealth, failureNotice } from './disk-health';
+import { DiskWatchdog } from './disk-watchdog';
 import { type LoadMirrors, withoutMirrors } from './mirrors';
 import { BrokerParts } from './parts';
 import type { RemoteHighWatermarks } from './remote-high-watermarks';
@@ -148,9 +150,12 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     rules: () => parts.acls,
   });
   const driver = new PartitionDriver(host, replicasPerTurn);
-  const trouble = new DiskHealth();
+  // A single broker has no other that could take over.
+  const watchdog = config.cluster && new DiskWatchdog(config.int('disk.stall.timeout.ms'));
+  const trouble = new DiskHealth(watchdog);
+  const disk = watchdog?.watch(host.disk) ?? host.disk;
   const store = await Promise.race([
-    openStore({ ...options, logger: levels.named('storage') }, driver, trouble),
+    openStore({ ...options, host: { ...host, disk }, logger: levels.named('storage') }, driver, trouble),
     trouble.lost,
   ]);
   const parts = new BrokerParts({
@@ -162,6 +167,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     levels,
     events,
     trouble,
+    closeWaitingClients: (): void => server?.closeWaiting(),
     replicasPerTurn,
     loadMirrors: options.loadMirrors ?? withoutMirrors,
     loadSchemaChecker: options.loadSchemaChecker,
@@ -209,7 +215,11 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       upkeep: parts.upkeep,
       peers: parts.peers,
       connect: (nodeId, stream, caller) => parts.inProcessClients.connect(nodeId, stream, caller),
-      notReadyReason: () => (stopping !== null ? 'stopping' : trouble.words),
+      notReadyReason: () => {
+        if (stopping !== null) return 'stopping';
+        const { reason } = services.fitness;
+        return reason && (trouble.words ?? `this broker ${unfitTexts[reason]}`);
+      },
       replicasBehind: () =>
         new Promise((resolve) => (catchUp === null ? resolve([]) : catchUp.check(resolve))),
       stop: () => {

@@ -1,5 +1,7 @@
 /** The part of a broker that deals with the other brokers of its cluster, once it has metadata. */
+
 import type { ReplicaId } from '../../raft';
+import type { Fitness } from '../cluster/fitness';
 import type { BrokerConfig } from '../config/broker-config';
 import type { Host, Timer } from '../host/host';
 import type { BrokerRegistration } from '../metadata/controller/brokers';
@@ -16,6 +18,7 @@ import type { PartitionReplica } from '../partition/replica/partition';
 import type { Partition } from '../partition/types';
 import type { BrokerCounters } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
+import { isOutdated } from '../telemetry/unfit-reasons';
 import type { BrokerCluster } from './cluster';
 import type { HostedTopics } from './hosted-topics';
 import { Balancer } from './moves/balancer';
@@ -23,6 +26,7 @@ import { FreeSpace } from './moves/free-space';
 import { Leaderships } from './moves/leaderships';
 import { returnPermits } from './moves/permit-return';
 import { ReassignmentReporter } from './moves/reassignment-reporter';
+import { Succession } from './moves/succession';
 import { Throttle } from './moves/throttle';
 import { Transfers } from './moves/transfers';
 
@@ -33,6 +37,9 @@ export interface ClusterServicesOptions {
   readonly logger: Logger;
   readonly registry: PartitionRegistry;
   readonly leaders: LeaderTable;
+  readonly fitness: Fitness;
+  /** Disconnects the clients whose requests wait for the start of this broker. */
+  readonly closeWaitingClients: () => void;
   readonly metadata: () => BrokerMetadata;
   readonly isController: () => boolean;
   readonly topics: HostedTopics;
@@ -68,6 +75,9 @@ export class ClusterServices {
   readonly #sessions: BrokerSessions;
   readonly #transfers: Transfers;
   readonly #leaderships: Leaderships;
+  readonly #succession: Succession;
+  /** The brokers with outdated metadata that no client needs, as of the last check. */
+  #withdrawnIds: readonly number[] = [];
   /** Partitions whose leadership is announced at the end of the turn. */
   readonly #changed = new Set<Partition>();
   #registration: BrokerRegistration | null = null;
@@ -79,7 +89,7 @@ export class ClusterServices {
   #foundersTimeout: Timer | null = null;
 
   constructor(options: ClusterServicesOptions) {
-    const { cluster, config, host, isController, leaders, metadata, registry } = options;
+    const { cluster, config, fitness, host, isController, leaders, metadata, registry } = options;
     const peers = cluster.links;
     this.#options = options;
     this.#sessions = new BrokerSessions({
@@ -93,7 +103,14 @@ export class ClusterServices {
     });
     const isBalanced = config.bool('auto.leader.rebalance.enable');
     this.#transfers = new Transfers(host.monotonic);
+    this.#succession = new Succession({
+      nodeId: config.nodeId,
+      fitness,
+      registry,
+      transfers: this.#transfers,
+    });
     this.#leaderships = new Leaderships({
+      succession: this.#succession,
       nodeId: config.nodeId,
       registry,
       transfers: this.#transfers,
@@ -101,6 +118,7 @@ export class ClusterServices {
       balanceIntervalMs: isBalanced ? 1000 * config.int('leader.imbalance.check.interval.seconds') : null,
     });
     this.reassignmentReporter = new ReassignmentReporter({
+      fitness,
       nodeId: config.nodeId,
       host,
       registry,
@@ -128,8 +146,10 @@ export class ClusterServices {
       metadata,
       isController,
       awayMs: (nodeId) => this.#sessions.awayMs(nodeId),
+      isOutdated: (nodeId) => isOutdated(fitness.reasonOf(nodeId)),
     });
     this.link = new MetadataLink({
+      fitness,
       peers,
       metadata,
       leaders,
@@ -148,11 +168,39 @@ export class ClusterServices {
       onPeerDown: () => this.#lookAtOwnLeaders(),
     });
     cluster.listen(this.#sessions);
+    fitness.start({
+      hasController: () => metadata().controllerId >= 0,
+      brokers: () => metadata().image.brokers,
+      onChecked: () => this.#onFitnessChecked(),
+      onReported: (nodeId) => this.link.relay.restart(nodeId),
+    });
   }
 
-  /** See `BrokerSessions`. */
-  isGone(nodeId: number): boolean {
-    return this.#sessions.isGone(nodeId);
+  /** See `Metadata`. An unfit broker stays listed while it leads a partition, even if it is fenced. */
+  isOffline(nodeId: number): boolean {
+    const { fitness, metadata } = this.#options;
+    const broker = metadata().image.brokers.get(nodeId);
+    if (broker === undefined) return true;
+    if (fitness.reasonOf(nodeId) !== null) return this.#withdrawnIds.includes(nodeId);
+    if (broker.isFenced) return true;
+    // A broker without a controller may be the one that is cut off: its clients must still find the others.
+    return this.#sessions.isGone(nodeId) && !fitness.isReachedByPeer(nodeId) && metadata().controllerId >= 0;
+  }
+
+  #onFitnessChecked(): void {
+    const { fitness, leaders, metadata, registry } = this.#options;
+    this.link.onChecked();
+    if (fitness.isOutdated) this.#options.closeWaitingClients();
+    const unfitIds = [...metadata().image.nodes.keys()].filter((id) => fitness.reasonOf(id) !== null);
+    const hasFitBroker = fitness.reason === null || fitness.fitBrokerId >= 0;
+    this.#withdrawnIds = unfitIds.filter(
+      (id) => hasFitBroker && isOutdated(fitness.reasonOf(id)) && leaders.ledBy(id).next().done,
+    );
+    if (unfitIds.length === 0) return;
+    this.#succession.handOver();
+    for (const replica of registry.all()) {
+      if (replica.membership.node?.membership?.voters.length === 2) this.reassignmentReporter.note(replica);
+    }
   }
 
   /** Announces the leaderships that this broker gains or loses to all other brokers, which do the same. */
@@ -167,7 +215,7 @@ export class ClusterServices {
   /** For a partition that this broker leads. `done` when the other replica leads, or will not. */
   transfer({ topicId, index, nodeId, timeoutMs }: Transfer, done: (isMoved: boolean) => void): void {
     const replica = this.#options.registry.get(topicId, index);
-    if (replica === undefined) done(false);
+    if (replica === undefined || !this.#succession.mayLead(replica, nodeId)) done(false);
     else this.#transfers.move(replica, nodeId, timeoutMs, done);
   }
 
@@ -219,6 +267,7 @@ export class ClusterServices {
   /** From now on this broker registers again when it is fenced. */
   registered(registration: BrokerRegistration): void {
     this.#registration = registration;
+    this.#options.fitness.onRegistered();
   }
 
   /**

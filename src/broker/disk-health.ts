@@ -1,18 +1,22 @@
 /** Tracks disk failures, notifies listeners, and builds the message for the operator. */
 import type { DiskError, StoredLog } from '../../storage';
+import type { DiskFault } from '../telemetry/unfit-reasons';
+import type { DiskWatchdog } from './disk-watchdog';
 
-/** The present failure of the disk, as reported by the storage. */
+/** The present failure of the disk, as reported by the storage or the watchdog. */
 export class DiskHealth {
   /**
    * Rejects when the disk has failed permanently, so that a start or stop need not wait for it. A full disk
    * has not failed: it still stores votes and changes that free space, and serves reads.
    */
   readonly lost: Promise<never>;
-  #onFull: () => void = () => {};
+  readonly #watchdog: DiskWatchdog | null;
+  #onFailure: () => void = () => {};
   #present: DiskError | null = null;
   #onLost!: (error: DiskError) => void;
 
-  constructor() {
+  constructor(watchdog: DiskWatchdog | null = null) {
+    this.#watchdog = watchdog;
     this.lost = new Promise((_, reject) => {
       this.#onLost = reject;
     });
@@ -21,18 +25,30 @@ export class DiskHealth {
   }
 
   failed(error: DiskError): void {
+    if (this.fault === 'disk-failed') return;
     this.#present = error;
-    if (error.code === 'ENOSPC') this.#onFull();
-    else this.#onLost(error);
+    if (!this.isFull) this.#onLost(error);
+    this.#onFailure();
   }
 
   healed(): void {
-    this.#present = null;
+    if (this.isFull) this.#present = null;
   }
 
-  /** Calls `onFull` whenever the disk has become full. */
-  listen(onFull: () => void): void {
-    this.#onFull = onFull;
+  /** See `DiskWatchdog`. */
+  advance(elapsedMs: number): void {
+    this.#watchdog?.advance(elapsedMs);
+  }
+
+  /** Calls `onFailure` whenever the disk has become full or has failed. */
+  listen(onFailure: () => void): void {
+    this.#onFailure = onFailure;
+  }
+
+  get fault(): DiskFault | null {
+    if (this.#present !== null && !this.isFull) return 'disk-failed';
+    if (this.#watchdog?.isStalled === true) return 'disk-stalled';
+    return this.isFull ? 'disk-full' : null;
   }
 
   get isFull(): boolean {
@@ -41,6 +57,7 @@ export class DiskHealth {
 
   /** The present failure; null when there is none. */
   get words(): string | null {
+    if (this.fault === 'disk-stalled') return 'the disk has completed no write within disk.stall.timeout.ms';
     return this.#present === null ? null : `the disk takes no appends: ${this.#present.message}`;
   }
 }

@@ -2,6 +2,7 @@
 
 import { ErrorCode, hostForClient } from '../../protocol';
 import { CorruptEntryError, type LogStore, readClusterId } from '../../storage';
+import { Fitness } from '../cluster/fitness';
 import type { Peers } from '../cluster/types';
 import {
   type BrokerConfig,
@@ -74,6 +75,7 @@ import { LinkAccess } from './link-access';
 import { LazyMirrors, type LoadMirrors } from './mirrors';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteHighWatermarks } from './remote-high-watermarks';
+import { replicaFitness } from './replica-fitness';
 import { guardMetadataLog, whenWitnessed } from './restored-controller';
 import { type LoadSchemaChecker, lazySchemaChecker } from './schema-checker';
 import { ServedPartitions } from './served-partitions';
@@ -91,6 +93,8 @@ export interface BrokerPartsOptions {
   readonly levels: LogLevels;
   readonly events: EventLog;
   readonly trouble: DiskHealth;
+  /** See `ClusterServicesOptions`. */
+  readonly closeWaitingClients: () => void;
   /** See `BrokerOptions`. */
   readonly replicasPerTurn: number | undefined;
   readonly loadMirrors: LoadMirrors;
@@ -126,6 +130,7 @@ export class BrokerParts {
   readonly #linkAccess: LinkAccess | null;
   readonly #generations: Generations | null = null;
   #clusterServices: ClusterServices | null = null;
+  readonly #fitness: Fitness;
   readonly #leaders = new LeaderTable();
   readonly #topics: HostedTopics;
   readonly #housekeeping: Housekeeping;
@@ -173,6 +178,15 @@ export class BrokerParts {
     this.#linkAccess =
       this.#cluster &&
       new LinkAccess({ ...options, cluster: this.#cluster, logger: levels.named('cluster') });
+    this.#fitness = new Fitness({
+      nodeId: config.nodeId,
+      host,
+      logger: levels.named('cluster'),
+      peers: this.peers,
+      disk: trouble,
+      // Leaderships have moved well before the controller fences this broker.
+      graceMs: config.int('broker.session.timeout.ms') / 3,
+    });
     const recordLeader = this.#cluster && leaderRecorder(this.#cluster.links, options.events);
     const memory = new MemoryBudget({ config, host, logger: levels.named('broker') });
     const producerMemory = new ProducerMemory(memory, host.monotonic, () => this.#registry.all());
@@ -181,7 +195,9 @@ export class BrokerParts {
       store,
       driver,
       logger: levels.named('partition'),
-      ...(this.#cluster === null ? {} : { peers: this.#cluster.links }),
+      ...(this.#cluster === null
+        ? {}
+        : { peers: this.#cluster.links, fitness: replicaFitness(this.#fitness, store, config) }),
       producerMemory,
       schemaChecker: lazySchemaChecker(() => this.services, options.loadSchemaChecker),
       replicaLagMsMax: config.int('replica.lag.time.max.ms'),
@@ -208,6 +224,7 @@ export class BrokerParts {
       driver.onWritten = generations.noteWrite;
       // First, so that a node announces its generation before it sends anything else.
       this.#cluster.listen(generations);
+      this.#cluster.listen(this.#fitness);
       this.#cluster.listen(guardMetadataLog(this.#registry, generations));
     }
     this.#housekeeping = new Housekeeping({
@@ -220,7 +237,10 @@ export class BrokerParts {
       schedule: () => driver.schedule(),
       replicasPerTurn,
     });
-    trouble.listen(() => this.#housekeeping.hurry());
+    trouble.listen(() => {
+      if (trouble.isFull) this.#housekeeping.hurry();
+      this.#fitness.onDiskFault();
+    });
     this.#tokenSweep = new TokenSweep(
       host.brokerTime,
       () => this.#metadata!,
@@ -458,6 +478,8 @@ export class BrokerParts {
           registry: this.#registry,
           leaders: this.#leaders,
           metadata: () => this.#metadata!,
+          fitness: this.#fitness,
+          closeWaitingClients: this.#options.closeWaitingClients,
           isController: () => runtime.isReady,
           topics: this.#topics,
           quorum: () => this.#quorum(),
@@ -481,7 +503,8 @@ export class BrokerParts {
         controllerId: () => partition.leaderId,
         confirmLeadership: (done) => partition.membership.confirmLeadership(done),
         configuredVoterIds,
-        isGone: (nodeId) => this.#clusterServices?.isGone(nodeId) === true,
+        isOffline: (nodeId) => this.#clusterServices?.isOffline(nodeId) ?? nodeId !== config.nodeId,
+        fitness: this.#fitness,
         hasSpaceFor: (use) => partition.log.hasSpaceFor(use),
         charge: (origin, count) => this.services.quotas.mutations.take(origin, count, host.monotonic.nowMs()),
         commits: this.services.counters.metadataCommits,
@@ -585,6 +608,7 @@ export class BrokerParts {
     this.services.schemaLog.close();
     this.#metadata?.close();
     this.#coordinators.close();
+    this.#fitness.close();
     this.#clusterServices?.close();
     this.#registry.close();
     this.inProcessClients.close();
@@ -670,6 +694,7 @@ export class BrokerParts {
       metadataSnapshot: () => snapshotRecords({ ...this.#machine!, image: this.#machine!.committedImage }),
       startedAtMs: host.brokerTime.nowMs(),
       diskProblem: () => trouble.words,
+      fitness: this.#fitness,
       clientMetrics: new ClientMetrics({
         clientSizeBytesMax: config.int('telemetry.client.bytes'),
         sizeBytesMax: config.int('telemetry.total.bytes'),
@@ -687,6 +712,7 @@ export class BrokerParts {
       metadata: metadata(),
       partitions: cluster === null ? this.#registry : new ServedPartitions(this.#registry, metadata),
       availability: new Availability({
+        fitness: this.#fitness,
         config,
         peers: cluster?.links ?? null,
         registry: this.#registry,

@@ -107,6 +107,7 @@ export const ownKeys = [
   ['cluster.heartbeat.interval.ms', 'INT', '50', '[10,...]', 'read-only'],
   ['cluster.silence.limit.ms', 'INT', '250', '[50,...]', 'read-only'],
   ['cluster.unsent.bytes', 'LONG', '268435456', '[1048576,...]', 'read-only'],
+  ['disk.stall.timeout.ms', 'INT', '5000', '[500,...]', 'read-only'],
   // The controller moves replicas to balance the brokers, and off brokers that are down or drained.
   ['cluster.balance', 'BOOLEAN', 'false', '', 'cluster-wide'],
   ['cluster.balance.interval.ms', 'INT', '30000', '[100,...]', 'cluster-wide'],

@@ -11,7 +11,8 @@ import { clusterOperations, topicOperations } from './authorized-operations';
 import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { mutationOrigin } from './quota-client';
-import { reachableBrokers, topicNameProblem } from './topics';
+import { adminBrokerId, reachableBrokers, topicNameProblem } from './topics';
+import { turnAway } from './turn-away';
 
 type Response = InputOf<typeof MetadataResponse>;
 type TopicResponse = Response['topics'][number];
@@ -25,7 +26,8 @@ const autoCreateTimeoutMs = 5_000;
  *
  * Behaviour: null topics (v0: an empty list) ask for all topics. A missing topic that may be created is ready
  * before the response (docs/reference/differences.md). Every broker names itself as the controller, because each
- * accepts admin requests. Only brokers that have the client's listener are returned.
+ * accepts admin requests. Only brokers that have the client's listener are returned. An unfit broker with outdated
+ * metadata names another controller, and responds with LEADER_NOT_AVAILABLE for a topic that it does not know.
  * Versions: v0 leaves out replicas that are unavailable, with REPLICA_NOT_AVAILABLE; v1 racks, controller; v4
  * auto-creation flag; v5 offline replicas; v7 leader epochs; v8 operations; v10 topic ids; v12 queries by id.
  */
@@ -36,10 +38,13 @@ export const metadata: Handler<MetadataRequest, Response> = {
     if (request.topics === null || (apiVersion === 0 && request.topics.length === 0)) {
       const all = [...context.broker.metadata.image.topicsByName.values()];
       return {
-        response: reply(
-          request,
+        response: turnAway(
+          reply(
+            request,
+            context,
+            all.map((topic) => describe(topic, request, context)),
+          ),
           context,
-          all.map((topic) => describe(topic, request, context)),
         ),
       };
     }
@@ -51,7 +56,8 @@ export const metadata: Handler<MetadataRequest, Response> = {
     }
     const requested = withoutRepeats(namedOneWay(request.topics));
     const missing = requested.filter((topic) => mayBeCreated(topic, request, context));
-    if (missing.length === 0) return { response: respondToRequested(requested, request, context, new Map()) };
+    if (missing.length === 0)
+      return { response: turnAway(respondToRequested(requested, request, context, new Map()), context) };
     return {
       response: delayed((respond) => {
         create(
@@ -92,6 +98,7 @@ function mayBeCreated(
   return (
     request.allowAutoTopicCreation &&
     broker.config.autoCreateTopics &&
+    !broker.fitness.isOutdated &&
     topicId === zeroUuid &&
     name !== null &&
     topicNameProblem(name) === null &&
@@ -133,7 +140,7 @@ function respondToRequested(
     const topic = topicsByName.get(name ?? '');
     if (topic !== undefined) return describe(topic, request, context);
     return {
-      ...failed(name, zeroUuid, missingCode(name ?? '', failures.get(name ?? ''))),
+      ...failed(name, zeroUuid, missingCode(name ?? '', failures.get(name ?? ''), context)),
       topicAuthorizedOperations: request.includeTopicAuthorizedOperations
         ? topicOperations(context, name ?? '')
         : undefined,
@@ -142,8 +149,9 @@ function respondToRequested(
   return reply(request, context, topics);
 }
 
-function missingCode(name: string, failure: CreatedTopic | undefined): number {
+function missingCode(name: string, failure: CreatedTopic | undefined, { broker }: RequestContext): number {
   if (topicNameProblem(name) !== null) return ErrorCode.INVALID_TOPIC_EXCEPTION;
+  if (broker.fitness.isOutdated) return ErrorCode.LEADER_NOT_AVAILABLE;
   // The topic may still be created: UNKNOWN_TOPIC_OR_PARTITION makes the client retry.
   const mayFollow: readonly ErrorCode[] = [ErrorCode.REQUEST_TIMED_OUT, ErrorCode.THROTTLING_QUOTA_EXCEEDED];
   return failure === undefined || mayFollow.includes(failure.errorCode)
@@ -211,8 +219,7 @@ function reply(
   return {
     brokers: brokers.map(({ broker: { id, rack }, host, port }) => ({ nodeId: id, host, port, rack })),
     clusterId: broker.metadata.image.clusterId,
-    // Every broker accepts admin requests.
-    controllerId: broker.nodeId,
+    controllerId: adminBrokerId(context),
     topics,
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? clusterOperations(context)

@@ -7,7 +7,7 @@ import {
 import { clusterOperations } from './authorized-operations';
 import type { Handler, RequestContext } from './handler';
 import { report } from './report';
-import { reachableBrokers } from './topics';
+import { adminBrokerId, reachableBrokers } from './topics';
 import { controllerAddress, isAtController } from './voters';
 
 type Response = InputOf<typeof DescribeClusterResponse>;
@@ -71,7 +71,7 @@ type Nodes = Pick<Response, 'controllerId' | 'brokers'>;
 
 function brokersOf({ includeFencedBrokers }: DescribeClusterRequest, context: RequestContext): Nodes {
   return {
-    controllerId: context.broker.nodeId,
+    controllerId: adminBrokerId(context),
     brokers: reachableBrokers(context, includeFencedBrokers).map(({ broker, host, port }) => ({
       brokerId: broker.id,
       host,

@@ -28,6 +28,7 @@ import type { BrokerCounters } from '../telemetry/counters';
 import type { EventLog } from '../telemetry/events';
 import type { LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
+import type { FitnessView } from '../telemetry/unfit-reasons';
 import type { FetchSessions } from './fetch/fetch-sessions';
 import type { PendingResponse } from './pending-response';
 
@@ -49,6 +50,8 @@ export interface ConnectionInfo {
   readonly session: ClientSession;
   /** Set when the connection is admitted; the broker's own connections have none. */
   activity?: ClientActivity | undefined;
+  /** See `turnAway`. */
+  turnAwayAtMs?: number;
 }
 
 export interface BrokerServices {
@@ -86,6 +89,7 @@ export interface BrokerServices {
   readonly startedAtMs: number;
   /** Why the disk takes no writes; null if it does. */
   diskProblem(): string | null;
+  readonly fitness: FitnessView;
   readonly security: ListenerSecurity;
   readonly quotas: ClientQuotas;
   readonly tokens: DelegationTokens;

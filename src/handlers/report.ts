@@ -1,4 +1,5 @@
 /** Makes the reports of `telemetry/reports.ts`, with the permissions of the client. */
+
 import type { DiskSpace } from '../../storage';
 import type { GroupView } from '../coordinator/group/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
@@ -6,6 +7,7 @@ import { principalText } from '../security/principal';
 import { PartitionTraffic } from '../telemetry/counters';
 import type { BrokerEvent } from '../telemetry/events';
 import type { EventQuery, GroupReport, PartitionReport, Reports, StatusReport } from '../telemetry/reports';
+import { unfitMessage } from '../telemetry/unfit-reasons';
 import { version } from '../version';
 import { delayed } from './delayed';
 import type { RequestContext } from './handler';
@@ -46,6 +48,7 @@ const reporters: Reporters = {
   clients: ({ topic }, context) => (seesCluster(context) ? reportClients(topic, context) : null),
   status: (_query, context) => (seesCluster(context) ? reportStatus(context) : null),
   memory: (_query, context) => (seesCluster(context) ? context.broker.memory.report() : null),
+  unfit: (_query, context) => (seesCluster(context) ? reportUnfit(context) : []),
   partitions: reportPartitions,
   groups: reportGroups,
   transactions: reportTransactions,
@@ -161,6 +164,13 @@ async function reportStatus(context: RequestContext): Promise<StatusReport> {
     diskFreeBytes: usableBytes,
     totals: { bytesIn, bytesOut, recordsIn, requests },
   };
+}
+
+function reportUnfit({ broker }: RequestContext): Reports['unfit']['report'] {
+  return [...broker.metadata.image.nodes.keys()].flatMap((id) => {
+    const reason = broker.fitness.reasonOf(id);
+    return reason === null ? [] : { id, reason, message: unfitMessage(id, reason) };
+  });
 }
 
 function reportPartitions({ topic }: { topic?: string }, context: RequestContext): PartitionReport[] {

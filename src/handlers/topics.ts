@@ -49,18 +49,26 @@ export function endpointForClient(
 
 /**
  * Brokers that have the connection's listener, by node id; offline ones only with `includeFenced`. This
- * broker is always among them: it is fenced during shutdown, and a client that receives an empty broker list
- * has no broker left to query.
+ * broker is among them unless it sends its clients to another: it is fenced during shutdown, and a client that receives
+ * an empty broker list has no broker left to query.
  */
 export function reachableBrokers(context: RequestContext, includeFenced = false): Endpoint[] {
   const endpoints: Endpoint[] = [];
-  const { metadata, nodeId } = context.broker;
+  const { metadata } = context.broker;
+  const adminId = adminBrokerId(context);
   for (const broker of metadata.image.brokers.values()) {
-    if (metadata.isOffline(broker.id) && !includeFenced && broker.id !== nodeId) continue;
+    if (metadata.isOffline(broker.id) && !includeFenced && broker.id !== adminId) continue;
     const endpoint = endpointForClient(context, broker.id);
     if (endpoint !== null) endpoints.push({ broker, ...endpoint });
   }
   return endpoints.sort((a, b) => a.broker.id - b.broker.id);
+}
+
+/** The broker that clients are told is the controller. Every broker with current metadata accepts admin requests. */
+export function adminBrokerId(context: RequestContext): number {
+  const { fitness, nodeId } = context.broker;
+  const otherId = fitness.isOutdated ? fitness.fitBrokerId : -1;
+  return otherId >= 0 && endpointForClient(context, otherId) !== null ? otherId : nodeId;
 }
 
 /** Endpoints of the leaders that a NOT_LEADER_OR_FOLLOWER response names (KIP-951). */

@@ -1,5 +1,7 @@
 /** Finds out why a partition takes no writes or has only one copy. Status, health and metrics all report this. */
+
 import type { ReplicaFault } from '../partition/types';
+import { unfitTexts } from '../telemetry/unfit-reasons';
 
 export interface PartitionState {
   /** Excludes replicas that a reassignment is still adding. */
@@ -29,8 +31,9 @@ export interface PartitionProblem extends Diagnosis {
 
 const faultTexts: Readonly<Record<ReplicaFault | 'down', string>> = {
   down: 'is down',
-  'disk-full': 'has a full disk',
-  'disk-failed': 'has a failed disk',
+  'disk-full': unfitTexts['disk-full'],
+  'disk-failed': unfitTexts['disk-failed'],
+  'disk-stalled': unfitTexts['disk-stalled'],
   damaged: 'has a damaged log',
   fenced: 'has fenced its replica',
   'rolled-back': 'was rolled back and waits for the other replicas',

@@ -44,6 +44,8 @@ export interface ReplicaContext {
   readonly host: Host;
   readonly wheel: DeadlineWheel;
   readonly peers: ReplicaPeers;
+  /** Absent for a single broker. */
+  readonly fitness?: ReplicaFitness | undefined;
   /** See `EntryReads`. */
   readonly entryReads: { take: Pace };
   /** Ticks `member` until its `tick` returns false. */
@@ -54,6 +56,15 @@ export interface ReplicaContext {
   readonly replicaLagMsMax: number;
   /** See `Node.deferCommit`. False if consumers are sent to followers (KIP-392), which need each commit at once. */
   readonly mayDeferCommits: boolean;
+}
+
+/** The fitness of brokers, as replicas use it. */
+export interface ReplicaFitness {
+  isFit(nodeId: number): boolean;
+  /** So much is waiting for the local disk that replicas must not run further ahead of it. */
+  isBacklogged(): boolean;
+  /** Delaying acknowledgements has not stopped the backlog from growing, so appends are rejected. */
+  isOverrun(): boolean;
 }
 
 /** The other brokers, as replicas use them. */

@@ -5,9 +5,11 @@
  *
  * Offsets are safe integers; `startOffset` is inclusive, `endOffset` exclusive. Error codes are Kafka's.
  */
+
 import type { ErrorCode } from '../../protocol';
 import type { MemoryClient } from '../config/memory-limits';
 import type { PartitionTraffic } from '../telemetry/counters';
+import type { DiskFault } from '../telemetry/unfit-reasons';
 
 /**
  * Memory of the server (the frame of a request) that is not reused between `retain` and `release`. If a topic
@@ -360,4 +362,4 @@ export interface MachinePartition extends Partition {
 }
 
 /** Why a replica on a running broker cannot do its part. `empty`: it has no entry and knows no leader. */
-export type ReplicaFault = 'disk-full' | 'disk-failed' | 'damaged' | 'fenced' | 'rolled-back' | 'empty';
+export type ReplicaFault = DiskFault | 'damaged' | 'fenced' | 'rolled-back' | 'empty';

@@ -149,6 +149,10 @@ export class Connection
     return this.#context.isOpen && !this.#outbox.isAppending ? this.#inbox.heldSizeBytes : 0;
   }
 
+  get hasQueuedRequest(): boolean {
+    return this.#inbox.count > 0;
+  }
+
   get isHeldBack(): boolean {
     return this.#isWaitingForRoom;
   }

@@ -34,6 +34,8 @@ export interface Server {
   listen(): Promise<readonly BoundListener[]>;
   /** Closes the connections of all clients at once, and keeps listening. */
   closeConnections(): void;
+  /** Closes the connections whose requests wait for `open`. */
+  closeWaiting(): void;
   /** Starts to serve requests. */
   open(): void;
   /**
@@ -146,6 +148,11 @@ class RunningServer implements Server {
   closeConnections(): void {
     this.#admission.stop();
     for (const connection of this.#connections) connection.destroy();
+  }
+
+  closeWaiting(): void {
+    if (this.#context.isOpen) return;
+    for (const connection of this.#connections) if (connection.hasQueuedRequest) connection.destroy();
   }
 
   open(): void {

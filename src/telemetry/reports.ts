@@ -6,6 +6,7 @@
 import type { MemoryReport } from '../config/memory-limits';
 import type { IdFloors } from '../host/id-floors';
 import type { BrokerEvent, EventKind } from './events';
+import type { UnfitReason } from './unfit-reasons';
 
 /** The id of the console's own clients, which reports leave out. */
 export const CONSOLE_CLIENT_ID = 'pyralog-console';
@@ -16,6 +17,8 @@ export interface Reports {
   clients: { query: { topic?: string }; report: ConnectionsReport[] | null };
   status: { query: object; report: StatusReport | null };
   memory: { query: object; report: MemoryReport | null };
+  /** The nodes that the broker knows to be unfit. Empty without Describe on the cluster. */
+  unfit: { query: object; report: { id: number; reason: UnfitReason; message: string }[] };
   /** The partitions that the broker leads. */
   partitions: { query: { topic?: string }; report: PartitionReport[] };
   /** The groups that the broker coordinates; with `topic`, only their lag in that topic. */

@@ -1,6 +1,8 @@
 /** All mutants, and the number of seeds after which one counts as a survivor. */
+
 import { CONTROL_MUTANTS } from './control-mutants';
 import { COORDINATOR_MUTANTS } from './coordinator-mutants';
+import { FITNESS_MUTANTS } from './fitness-mutants';
 import { GROUP_MUTANTS } from './group-mutants';
 import { LINK_MUTANTS } from './link-mutants';
 import { METADATA_MUTANTS } from './metadata-mutants';
@@ -38,6 +40,7 @@ export const CANDIDATES: readonly Candidate[] = [
   ...CONTROL_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
   ...OPERATOR_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...REGISTRY_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
+  ...FITNESS_MUTANTS.map((mutant) => ({ mutant, seedsMax: 40 })),
   // Found by tests, which have seeds of their own.
   ...[
     ...REPLICA_MUTANTS,

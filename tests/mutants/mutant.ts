@@ -43,6 +43,7 @@ export type Rule =
   | 'the start of a log never goes back'
   | 'transactions do not hang'
   | 'transactions end as decided'
+  | 'unfit brokers stop nothing'
   | 'votes and terms are saved first'
   | 'write caching has limits';
 

@@ -32,7 +32,7 @@ export const PARTITION_MUTANTS: readonly Mutant[] = [
     name: 'a batch is acknowledged when the leader has applied nothing of it',
     rule: 'synced before acknowledged',
     file: 'src/partition/replica/partition.ts',
-    find: 'acknowledge(log.acks, node, inSyncCount, log.appliedIndex, this.appends.copiesMin);',
+    find: 'acknowledge(log.acks, node, inSyncCount, index, this.appends.copiesMin);',
     replace: 'acknowledge(log.acks, node, inSyncCount, node.lastIndex, 1);',
     simulation,
   },

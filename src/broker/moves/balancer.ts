@@ -26,6 +26,8 @@ export interface BalancerOptions {
   readonly freeSpace: Pick<FreeSpace, 'measure'>;
   readonly registry: Pick<PartitionRegistry, 'all'>;
   readonly metadata: () => Metadata;
+  /** The broker has a failed or stalled disk, or is cut off. */
+  readonly isOutdated: (nodeId: number) => boolean;
   readonly isController: () => boolean;
   /** See `BrokerSessions`. */
   readonly awayMs: (nodeId: number) => number;
@@ -123,14 +125,14 @@ export class Balancer {
   }
 
   #brokers(): BalancedBroker[] {
-    const { awayMs, config, metadata } = this.#options;
+    const { awayMs, config, isOutdated, metadata } = this.#options;
     const drained = drainedBrokers(config.value(DRAINED_BROKERS));
     const awayMsMax = this.#isOn ? config.int('cluster.replace.after.ms') : -1;
     return Array.from(metadata().image.brokers.values(), ({ id, isFenced, rack }) => ({
       id,
       rack,
       space: this.#spaces.get(id),
-      isAlive: !isFenced && awayMs(id) === 0,
+      isAlive: !isFenced && awayMs(id) === 0 && !isOutdated(id),
       isLeaving: drained.includes(id) || (awayMsMax >= 0 && awayMs(id) > awayMsMax),
     }));
   }

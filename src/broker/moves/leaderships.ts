@@ -1,12 +1,15 @@
 /** Transfers leaderships: to other brokers when this one stops, and back to the preferred replicas. */
+
 import type { MonotonicClock, Timer } from '../../host/host';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
+import type { Succession } from './succession';
 import type { Transfers } from './transfers';
 
 export interface LeadershipsOptions {
   readonly nodeId: number;
   readonly registry: Pick<PartitionRegistry, 'all'>;
   readonly transfers: Transfers;
+  readonly succession: Pick<Succession, 'mayLead' | 'successorsOf'>;
   readonly clock: MonotonicClock;
   /** `leader.imbalance.check.interval.seconds`; null: no rebalancing (`auto.leader.rebalance.enable`). */
   readonly balanceIntervalMs: number | null;
@@ -33,7 +36,7 @@ export class Leaderships {
    */
   handOver(stalledMsMax: number, timeoutMs: number, done: () => void): void {
     this.close();
-    const { clock, nodeId, registry, transfers } = this.#options;
+    const { clock, registry, succession, transfers } = this.#options;
     const startMs = clock.nowMs();
     let movedAtMs = startMs;
     let missing = 1;
@@ -54,23 +57,21 @@ export class Leaderships {
     };
     for (const replica of registry.all()) {
       if (!replica.isLeader) continue;
-      // An election would also prefer them in the order of the assignment.
-      const successors = replica.replicas.filter((id) => id !== nodeId);
       missing++;
-      transfers.moveToAny(replica, successors, timeoutMs, over);
+      transfers.moveToAny(replica, succession.successorsOf(replica), timeoutMs, over);
     }
     transfers.hurry();
     over(false);
   }
 
   #planBalance(): void {
-    const { balanceIntervalMs, clock, nodeId, registry, transfers } = this.#options;
+    const { balanceIntervalMs, clock, nodeId, registry, succession, transfers } = this.#options;
     if (balanceIntervalMs === null) return;
     this.#timer = clock.after(balanceIntervalMs, () => {
       if (this.#isClosed) return;
       for (const replica of registry.all()) {
         const preferred = replica.replicas[0]!;
-        if (replica.isLeader && preferred !== nodeId)
+        if (replica.isLeader && preferred !== nodeId && succession.mayLead(replica, preferred))
           transfers.move(replica, preferred, balanceIntervalMs, () => {});
       }
       this.#planBalance();

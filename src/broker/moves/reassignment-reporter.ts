@@ -2,17 +2,21 @@
  * Reports the progress and the needs of this broker's Raft groups to the controller, and applies its
  * responses (docs/internals/decisions/0019-replicas-move.md, 0020-two-replicas.md).
  */
+
 import { ErrorCode } from '../../../protocol';
+import { isIndispensable } from '../../../raft';
 import type { Host, Timer } from '../../host/host';
 import type { ReplicaReport } from '../../metadata/controller/reassignments';
 import { servesMoves } from '../../metadata/features';
 import type { BrokerMetadata } from '../../metadata/log/metadata';
 import { AS_CREATED, hostsOf, isSettled, targetOf } from '../../metadata/transitions';
 import type { PartitionImage } from '../../metadata/types';
+import type { RaftNode } from '../../partition/context';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import { markedAsLost } from '../../partition/raft/recovered';
 import { proposeLogStart } from '../../partition/replica/commands';
 import type { PartitionReplica } from '../../partition/replica/partition';
+import { cannotWrite, type FitnessView } from '../../telemetry/unfit-reasons';
 import { RequestBatcher } from './request-batcher';
 import type { Transfers } from './transfers';
 
@@ -22,6 +26,7 @@ export interface ReassignmentReporterOptions {
   readonly registry: Pick<PartitionRegistry, 'get'>;
   readonly metadata: () => BrokerMetadata;
   readonly transfers: Transfers;
+  readonly fitness: FitnessView;
   /** Closes a replica that has moved away, and deletes its log. */
   readonly remove: (replica: PartitionReplica) => void;
   /** Limit on reports in one request. Default: 500. */
@@ -31,6 +36,8 @@ export interface ReassignmentReporterOptions {
 /** Retry interval. Most checks are triggered by events. */
 const LOOK_MS = 250;
 const RESPONSE_MS = 2_000;
+/** A full disk still stores some entries, and hands over its leaderships, within this time. */
+const BLOCKED_MS = 750;
 
 export class ReassignmentReporter {
   readonly #options: ReassignmentReporterOptions;
@@ -39,6 +46,8 @@ export class ReassignmentReporter {
   readonly #due = new Set<PartitionReplica>();
   /** Replicas with a step in progress. */
   readonly #busy = new Set<PartitionReplica>();
+  /** See `#isBlocked`. */
+  readonly #waits = new WeakMap<RaftNode, { readonly commitIndex: number; readonly sinceMs: number }>();
   readonly #reports: RequestBatcher<ReplicaReport>;
   readonly #catchUps: RequestBatcher<null>;
   #timer: Timer | null = null;
@@ -139,8 +148,8 @@ export class ReassignmentReporter {
     if (permit?.nodeId === nodeId && term <= permit.term) {
       member.usePermit(permit.term);
     } else if (
-      isStranded &&
-      !this.#isLeaving &&
+      (isStranded || this.#isBlocked(member.node)) &&
+      this.#mayContinueAlone &&
       !awaitsSurvivor(replica, partition, nodeId) &&
       (permit === null || permit.nodeId === nodeId) &&
       servesMoves(metadata().image.features)
@@ -161,6 +170,29 @@ export class ReassignmentReporter {
     return isOpen || member.awaitsConfirmation;
   }
 
+  /** A replica that cannot use its permit would keep the other one from getting it. */
+  get #mayContinueAlone(): boolean {
+    const { reason } = this.#options.fitness;
+    return !this.#isLeaving && reason !== 'disk-failed' && reason !== 'disk-stalled';
+  }
+
+  /** The other of two voters is connected but cannot write, and the partition is waiting for it. */
+  #isBlocked(node: RaftNode): boolean {
+    const { fitness, host } = this.#options;
+    const { commitIndex } = node;
+    const isWaiting =
+      fitness.reason === null &&
+      (node.role !== 'leader' || commitIndex < node.lastIndex) &&
+      isIndispensable(node.state) &&
+      node.membership!.voters.some(({ nodeId }) => cannotWrite(fitness.reasonOf(nodeId)));
+    const wait = this.#waits.get(node);
+    const nowMs = host.monotonic.nowMs();
+    if (!isWaiting) this.#waits.delete(node);
+    else if (wait?.commitIndex === commitIndex) return nowMs - wait.sinceMs >= BLOCKED_MS;
+    else this.#waits.set(node, { commitIndex, sinceMs: nowMs });
+    return false;
+  }
+
   #step(replica: PartitionReplica, run: (over: () => void) => void): void {
     if (this.#busy.has(replica)) return;
     this.#busy.add(replica);
@@ -168,12 +200,12 @@ export class ReassignmentReporter {
   }
 
   #lead(replica: PartitionReplica, partition: PartitionImage, over: () => void): void {
-    const { nodeId, transfers } = this.#options;
+    const { fitness, nodeId, transfers } = this.#options;
     const target = targetOf(partition);
     // A leader that Raft removes fails the batches in flight; one that hands over finishes them first.
     const successor = target.includes(nodeId)
       ? undefined
-      : target.find((id) => replica.inSyncReplicas.includes(id));
+      : target.find((id) => replica.inSyncReplicas.includes(id) && fitness.reasonOf(id) === null);
     if (successor !== undefined) return transfers.move(replica, successor, RESPONSE_MS, over);
     const at = replica.membership.member!.targetReachedAt;
     if (at === null) return over();

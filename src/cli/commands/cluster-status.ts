@@ -2,6 +2,7 @@
 
 import { describeConfigs, ResourceType } from '../../client/admin/configs';
 import { describeLayout, type Layout, type PlacedPartition } from '../../client/admin/membership';
+import { requestReport } from '../../client/admin/reports';
 import { pause } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
@@ -53,6 +54,12 @@ async function showProblems({ table }: Session, problems: readonly PartitionProb
   if (problems.length > 0) await table(['TOPIC', 'PARTITIONS', 'PROBLEM', 'REASON'], problemRows(problems));
 }
 
+const unfitOf = async ({ cluster }: Session) => (await requestReport(cluster, null, 'unfit', {})) ?? [];
+
+async function showUnfit(session: Session, unfit: readonly { readonly message: string }[]): Promise<void> {
+  for (const { message } of unfit) await session.line(message);
+}
+
 export async function status(session: Session): Promise<void> {
   const { cluster } = session;
   let layout: Layout;
@@ -63,7 +70,11 @@ export async function status(session: Session): Promise<void> {
     // Without a controller the voters are unknown, but a broker still knows the state of the partitions.
     session.failed(error);
     const problems = await problemsOf(cluster, await cluster.describe(null));
-    return void (await session.show({ problems }, () => showProblems(session, problems)));
+    const unfit = await unfitOf(session);
+    return void (await session.show({ problems, unfit }, async () => {
+      await showUnfit(session, unfit);
+      await showProblems(session, problems);
+    }));
   }
   await showStatus(session, layout, await drainedOf(session), await problemsOf(cluster, layout.view));
 }
@@ -74,6 +85,7 @@ async function showStatus(
   drained: readonly number[],
   problems: readonly PartitionProblem[],
 ): Promise<void> {
+  const unfit = await unfitOf(session);
   const unresponsive = all
     .filter(({ address, id, isAlive }) => isAlive && address !== null && !spaces.has(id))
     .map(({ id }) => id);
@@ -85,7 +97,7 @@ async function showStatus(
       id,
       address,
       rack,
-      state: isAlive ? whileUp : 'down',
+      state: isAlive ? whileUp : unfit.some((one) => one.id === id) ? 'unfit' : 'down',
       quorum: hasQuorum ? role : null,
       replicas: own.length,
       leaders: own.filter(({ leaderId }) => leaderId === id).length,
@@ -113,12 +125,22 @@ async function showStatus(
     ({ adding, inSyncReplicas, replicas }) => inSyncReplicas.length < replicas.length - adding.length,
   ).length;
   await session.show(
-    { nodes, partitions: partitions.length, leaderless, underReplicated, moves, unresponsive, problems },
+    {
+      nodes,
+      partitions: partitions.length,
+      leaderless,
+      underReplicated,
+      moves,
+      unresponsive,
+      problems,
+      unfit,
+    },
     async () => {
       await session.table(
         ['NODE', 'ADDRESS', 'RACK', 'STATE', 'QUORUM', 'REPLICAS', 'LEADERS', 'BYTES'],
         nodes.map((node) => Object.values(node)),
       );
+      await showUnfit(session, unfit);
       for (const id of unresponsive) await session.line(`Broker ${id} does not respond to this client`);
       await session.line(
         `${partitions.length} partitions: ${leaderless} without a leader, ${underReplicated} under-replicated, ${moves.length} moving`,

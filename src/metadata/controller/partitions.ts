@@ -90,13 +90,13 @@ function replicasOf(
   { image }: Pick<ControllerState, 'image'>,
   topic: TopicImage,
   { count, assignments }: GrownTopic,
-  { config, random }: Pick<ControllerContext, 'config' | 'random'>,
+  { config, isUnfit, random }: Pick<ControllerContext, 'config' | 'isUnfit' | 'random'>,
 ): readonly (readonly number[])[] | ApiError {
   const wrong = (message: string): ApiError => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
   const newCount = count - topic.partitions.length;
   const replicationFactor = targetOf(topic.partitions[0]!).length;
   if (assignments === null) {
-    const brokers = placeable(image.brokers, config, replicationFactor);
+    const brokers = placeable(image.brokers, config, replicationFactor, isUnfit);
     if (replicasMax(brokers) < replicationFactor) return tooFewBrokers(replicationFactor, brokers);
     return placeReplicas(brokers, newCount, replicationFactor, random.below(brokers.length));
   }

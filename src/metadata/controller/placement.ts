@@ -21,14 +21,17 @@ export function replicasMax(brokers: readonly PlacementBroker[]): number {
   return Math.min(brokers.length, Math.max(0, 2 * presentCount - 1));
 }
 
-/** Brokers that are being drained get new replicas only where the others are too few. */
+/** Brokers that are unfit or being drained get new replicas only where the others are too few. */
 export function placeable(
   brokers: ReadonlyMap<number, PlacementBroker>,
   config: Pick<BrokerConfig, 'value'>,
   replicationFactor: number,
+  isUnfit: (nodeId: number) => boolean = () => false,
 ): readonly PlacementBroker[] {
   const drained = drainedBrokers(config.value(DRAINED_BROKERS));
   const staying = [...brokers.values()].filter(({ id }) => !drained.includes(id));
+  const fit = staying.filter(({ id }) => !isUnfit(id));
+  if (replicasMax(fit) >= replicationFactor) return fit;
   return replicasMax(staying) >= replicationFactor ? staying : [...brokers.values()];
 }
 

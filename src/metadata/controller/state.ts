@@ -26,6 +26,8 @@ export interface ControllerContext {
   /** The voters of the metadata log, unless the image names others. */
   readonly configuredVoterIds: readonly number[];
   isAlive(nodeId: number): boolean;
+  /** The broker is running, but should get no leaderships. */
+  readonly isUnfit?: (nodeId: number) => boolean;
   /** The leader epoch of the metadata log. */
   controllerEpoch?(): number;
   /** No client has seen a higher epoch of this topic; -1: not known. */

@@ -34,7 +34,7 @@ export interface CreateTopicsResponse {
   readonly notices: readonly string[];
 }
 
-type PlacingContext = Pick<ControllerContext, 'config' | 'random'>;
+type PlacingContext = Pick<ControllerContext, 'config' | 'isUnfit' | 'random'>;
 
 /** Each topic succeeds or fails separately. One result per distinct name, in the order of the request. */
 export function createTopics(
@@ -156,7 +156,7 @@ function checkConfigs(
 function chooseReplicas(
   state: ControllerState,
   topic: CreatableTopic,
-  { config, random }: PlacingContext,
+  { config, isUnfit, random }: PlacingContext,
   notices: string[],
 ): readonly (readonly number[])[] | ApiError {
   if (topic.replicationFactor === 0 || topic.replicationFactor < -1) {
@@ -173,7 +173,7 @@ function chooseReplicas(
   }
   const partitionCount = topic.numPartitions === -1 ? config.numPartitions : topic.numPartitions;
   const wanted = topic.replicationFactor === -1 ? config.defaultReplicationFactor : topic.replicationFactor;
-  const brokers = placeable(state.image.brokers, config, wanted);
+  const brokers = placeable(state.image.brokers, config, wanted, isUnfit);
   const possible = replicasMax(brokers);
   let replicationFactor = wanted;
   if (wanted > possible) {

@@ -12,6 +12,7 @@ import type { Partitions } from '../../partition/types';
 import type { OperationResult, Rejection, Runtime } from '../../replicated/machine';
 import type { Spread } from '../../telemetry/counters';
 import type { Logger } from '../../telemetry/logger';
+import type { FitnessView } from '../../telemetry/unfit-reasons';
 import { refused } from '../api-error';
 import type { BrokerRegistration } from '../controller/brokers';
 import {
@@ -81,6 +82,7 @@ export interface MetadataPeers {
     timeoutMs: number,
     done: () => void,
   ): void;
+  /** This broker or one of its peers hears that node. */
   isAlive(nodeId: number): boolean;
   /** Asks a partition's leader to transfer leadership. False if it will not, or if the outcome is unknown. */
   transfer(leaderId: number, request: Transfer, done: (isMoved: boolean) => void): void;
@@ -109,8 +111,9 @@ export interface MetadataOptions {
   readonly confirmLeadership: (done: (isConfirmed: boolean) => void) => void;
   /** See `ControllerContext`. */
   readonly configuredVoterIds: readonly number[];
-  /** See `BrokerSessions`. */
-  readonly isGone: (nodeId: number) => boolean;
+  /** See `Metadata`. */
+  readonly isOffline: (nodeId: number) => boolean;
+  readonly fitness: FitnessView;
   /** See `StoredLog`. */
   readonly hasSpaceFor: (use: FullDiskUse) => boolean;
   readonly charge: ControllerContext['charge'];
@@ -162,6 +165,7 @@ export class BrokerMetadata implements Metadata {
       highestEpoch,
       configuredVoterIds,
       isAlive,
+      isUnfit: (id) => options.fitness.reasonOf(id) !== null,
       controllerEpoch: () => options.partitions.get(METADATA_TOPIC_ID, 0)?.leaderEpoch ?? 0,
     };
     this.#producerIds = new ProducerIdStock((done) =>
@@ -352,9 +356,7 @@ export class BrokerMetadata implements Metadata {
   }
 
   isOffline(nodeId: number): boolean {
-    if (this.image.brokers.get(nodeId)?.isFenced !== false) return true;
-    // A broker without a controller may be the one that is cut off: its clients must still find the others.
-    return this.#options.isGone(nodeId) && this.controllerId >= 0;
+    return this.#options.isOffline(nodeId);
   }
 
   electLeader(request: Transfer, done: (errorCode: ErrorCode) => void): void {
@@ -501,7 +503,11 @@ export class BrokerMetadata implements Metadata {
         else end(response === 'lost' ? change.refuse(request, timedOut) : (response as Response));
       });
     };
-    const again = (): void => within.after(CONTROLLER_RETRY_MS, attempt);
+    const again = (): void => {
+      if (this.#options.fitness.isOutdated && REDIRECTED.includes(change.name))
+        end(change.refuse(request, redirected));
+      else within.after(CONTROLLER_RETRY_MS, attempt);
+    };
     attempt();
   }
 
@@ -594,6 +600,10 @@ interface Ways<Response> {
 }
 
 const NO_REPLICAS: readonly number[] = [];
+
+/** The changes that clients repeat at another broker after NOT_CONTROLLER. */
+const REDIRECTED: readonly string[] = [topicCreation.name, topicDeletion.name, partitionCreation.name];
+const redirected = refused(ErrorCode.NOT_CONTROLLER, 'This broker does not reach the controller.');
 
 const diskFull = (nodeId: number): Result => ({
   errorCode: ErrorCode.KAFKA_STORAGE_ERROR,

@@ -1,5 +1,7 @@
 /** Messages about metadata between brokers: changes for the controller, progress of images, leaders. */
+
 import { ErrorCode } from '../../../protocol';
+import type { Fitness } from '../../cluster/fitness';
 import type { PeerIdentity, Peers } from '../../cluster/types';
 import type { BrokerRegistration } from '../controller/brokers';
 import type { PartitionName } from '../controller/changes';
@@ -12,6 +14,7 @@ import {
 } from '../features';
 import { decodeLeaders, encodeLeaders, type LeaderNotice, type LeaderTable } from '../leaders';
 import type { QuorumImage, Result } from '../types';
+import { LeaderRelay } from './leader-relay';
 import type { BrokerMetadata, MetadataPeers, Transfer } from './metadata';
 import { ProgressWaits } from './progress-waits';
 
@@ -52,6 +55,8 @@ interface Has {
 /** A response may arrive this much later than the timeout of the work. */
 const RESPONSE_GRACE_MS = 100;
 const LEADERS_PER_MESSAGE = 2_000;
+/** The image of a broker with a bad disk stops changing. Above this limit the oldest request is left to time out. */
+const AWAITED_MAX = 10_000;
 
 const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
 const decode = (bytes: Buffer): unknown => JSON.parse(bytes.toString());
@@ -60,6 +65,7 @@ const isPartitionName = ({ index, topicId }: PartitionName): boolean =>
 
 export interface MetadataLinkOptions {
   readonly peers: Peers;
+  readonly fitness: Pick<Fitness, 'isOutdated' | 'isReachedByPeer' | 'reaches'>;
   /** Metadata of this broker; not available yet when the link is created. */
   readonly metadata: () => BrokerMetadata;
   readonly leaders: LeaderTable;
@@ -76,7 +82,9 @@ export interface MetadataLinkOptions {
 const RESPONSE_MS = 1_000;
 
 export class MetadataLink implements MetadataPeers {
+  readonly relay: LeaderRelay;
   readonly #peers: Peers;
+  readonly #fitness: MetadataLinkOptions['fitness'];
   readonly #metadata: () => BrokerMetadata;
   readonly #leaders: LeaderTable;
   readonly #leadersPerMessage: number;
@@ -86,12 +94,14 @@ export class MetadataLink implements MetadataPeers {
   #awaited: { readonly endOffset: number; readonly done: () => void }[] = [];
 
   constructor(options: MetadataLinkOptions) {
-    const { leaders, metadata, peers, quorum, transfer } = options;
+    const { fitness, leaders, metadata, peers, quorum, transfer } = options;
     this.#peers = peers;
     this.#metadata = metadata;
     this.#leaders = leaders;
     this.#progressWaits = new ProgressWaits(metadata);
     this.#leadersPerMessage = options.leadersPerMessage ?? LEADERS_PER_MESSAGE;
+    this.#fitness = fitness;
+    this.relay = new LeaderRelay({ peers, fitness, leaders, leadersPerMessage: this.#leadersPerMessage });
     peers.onRequest(DECIDE, (from, body, respond) => {
       const decision = decode(body) as Decision;
       const { change, request, timeoutMs } = decision;
@@ -122,14 +132,24 @@ export class MetadataLink implements MetadataPeers {
       respond(encode(options.epochIfLost(decode(body) as PartitionName))),
     );
     peers.onRequest(QUORUM, (_from, _body, respond) => respond(encode(quorum())));
-    peers.onTold(LEADERS, (_from, body) => leaders.note(decodeLeaders(body)));
+    peers.onTold(LEADERS, ({ nodeId }, body) => {
+      const notices = decodeLeaders(body);
+      leaders.note(notices);
+      this.relay.forward(nodeId, notices);
+    });
     peers.onTold(LEADERS_WANTED, ({ nodeId }) => this.#tellAllLeaders(nodeId));
     // Peers connect before this broker has its metadata, so their earlier notices about leaders were ignored.
     for (const { identity } of peers.peers()) peers.tell(identity.nodeId, LEADERS_WANTED, Buffer.alloc(0));
   }
 
   isAlive(nodeId: number): boolean {
-    return this.#peers.peer(nodeId)?.isHeard === true;
+    return this.#peers.peer(nodeId)?.isHeard === true || this.#fitness.isReachedByPeer(nodeId);
+  }
+
+  /** Called after every check of this broker's fitness. */
+  onChecked(): void {
+    this.relay.update();
+    if (this.#fitness.isOutdated) this.#progressWaits.releaseAll();
   }
 
   decide(change: string, request: unknown, timeoutMs: number, done: (response: unknown) => void): void {
@@ -215,7 +235,7 @@ export class MetadataLink implements MetadataPeers {
   /** Calls `done` when this broker has the image up to `endOffset`. */
   whenHere(endOffset: number, done: () => void): void {
     if (this.#metadata().image.endOffset >= endOffset) done();
-    else this.#awaited.push({ endOffset, done });
+    else if (this.#awaited.push({ endOffset, done }) > AWAITED_MAX) this.#awaited.shift();
   }
 
   /** Sends the partitions that this broker leads to one peer, or to all. */
@@ -234,6 +254,7 @@ export class MetadataLink implements MetadataPeers {
   }
 
   #tellAllLeaders(nodeId: number): void {
+    this.relay.restart(nodeId);
     this.tellLeaders([...this.#leaders.ledBy(this.#peers.self.nodeId)], nodeId);
   }
 
@@ -273,6 +294,7 @@ export class MetadataLink implements MetadataPeers {
     const names = partitions.flatMap(([topicId, indexes]) => indexes.map((index) => ({ topicId, index })));
     if (!Number.isInteger(endOffset) || !names.every(isPartitionName))
       throw new TypeError('invalid offset or partition');
-    this.#progressWaits.add(endOffset, names, () => respond(Buffer.alloc(0)));
+    if (this.#fitness.isOutdated) respond(Buffer.alloc(0));
+    else this.#progressWaits.add(endOffset, names, () => respond(Buffer.alloc(0)));
   }
 }

@@ -54,6 +54,14 @@ export class ProgressWaits {
     for (const wait of this.#forImage) if (wait.endOffset <= endOffset) this.#advance(wait);
   }
 
+  /** Ends all waits, because this broker may make no more progress. */
+  releaseAll(): void {
+    for (const wait of this.#all) {
+      this.#remove(wait);
+      wait.done();
+    }
+  }
+
   #advance(wait: Wait): void {
     wait.queue?.delete(wait);
     for (let next = wait.partitions.pop(); next !== undefined; next = wait.partitions.pop()) {

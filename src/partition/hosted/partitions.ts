@@ -6,7 +6,15 @@ import type { TopicConfig } from '../../config/topic-config';
 import type { Host } from '../../host/host';
 import { TurnQueue } from '../../host/turn-queue';
 import type { Logger } from '../../telemetry/logger';
-import { type Assignment, defaultRaftConfig, fullPace, noPeers, type Pace, replicaPeersOf } from '../context';
+import {
+  type Assignment,
+  defaultRaftConfig,
+  fullPace,
+  noPeers,
+  type Pace,
+  type ReplicaFitness,
+  replicaPeersOf,
+} from '../context';
 import { EntryReads, paced } from '../copies/entry-reads';
 import { RebuildSource } from '../copies/rebuild-source';
 import { RebuildTarget, rebuildTopic } from '../copies/rebuild-target';
@@ -46,6 +54,7 @@ export interface RegistryOptions {
   readonly schemaChecker?: SchemaChecker;
   /** The other brokers, if there are any. Their messages go to `PartitionRegistry.peerListener`. */
   readonly peers?: Peers;
+  readonly fitness?: ReplicaFitness;
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMsMax?: number;
   /** See `ReplicaContext`. Defaults to false. */
@@ -117,6 +126,7 @@ export class PartitionRegistry implements Partitions {
       memberships: () => this.#memberships(),
       find: (topicId, partition) => this.get(topicId, partition)?.membership,
       isConnected: (id) => peers.isConnected(id),
+      isFit: (id) => options.fitness?.isFit(id) ?? true,
       doubt: (id) => peers.doubt(id),
       slowdown: () => options.peers?.slowdown ?? 1,
       replicasPerTurn: options.replicasPerTurn,
@@ -130,6 +140,7 @@ export class PartitionRegistry implements Partitions {
       logger,
       wheel,
       peers,
+      fitness: options.fitness,
       entryReads: { take: paced(options.pace ?? fullPace, new EntryReads(peers.whenRoom)) },
       confirmTarget: options.confirmTarget ?? ((_partition, done) => done(true)),
       rebuilds,

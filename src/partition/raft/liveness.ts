@@ -44,6 +44,7 @@ export interface LivenessOptions {
   memberships(): Iterable<RaftMembership>;
   find(topicId: string, partition: number): RaftMembership | undefined;
   isConnected(nodeId: number): boolean;
+  isFit(nodeId: number): boolean;
   /** See `Peers.doubt`. */
   doubt(nodeId: number): void;
   /** See `Peers.slowdown`. */
@@ -207,12 +208,18 @@ export class Liveness implements PeerListener {
     return true;
   }
 
-  /** Makes the member campaign after `maxWaitTicks`, or later if connected replicas precede it in the assignment. */
+  /**
+   * Makes the member campaign after `maxWaitTicks`, or later if connected replicas precede it: fit ones come first, in
+   * the order of the assignment.
+   */
   #elect(member: RaftMember, { replicas, isInUse }: RaftMembership, maxWaitTicks: number): void {
     let precedence = 0;
+    const { isConnected, isFit, selfId } = this.#options;
+    let isEarlier = true;
     for (const nodeId of replicas) {
-      if (nodeId === this.#options.selfId) break;
-      if (this.#options.isConnected(nodeId)) precedence++;
+      if (nodeId === selfId) isEarlier = false;
+      else if (isConnected(nodeId) && (isFit(nodeId) === isFit(selfId) ? isEarlier : isFit(nodeId)))
+        precedence++;
     }
     const ticks = maxWaitTicks + precedence * PRECEDENCE_TICKS;
     if (ticks === 0) return this.#elections.plan(member, isInUse);

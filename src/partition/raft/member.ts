@@ -46,6 +46,11 @@ const COMMIT_DELAY_TICKS = 10;
 /** Followers keep a batch in memory until it is committed, and beside a larger one the message costs little. */
 const COMMIT_DELAY_SIZE_BYTES_MAX = 32 << 10;
 
+/** Limit on responses that wait for the disk. A leader keeps probing a follower whose disk never completes them. */
+const HELD_MESSAGES_MAX = 64;
+/** After stepping down, a member leaves the election to the others for this long. */
+const HEAD_START_TICKS = 50;
+
 export interface MemberOwner {
   /** The state machine that is kept in this log, or null. Its followers apply each commit at once. */
   readonly listener: object | null;
@@ -222,8 +227,29 @@ export class RaftMember implements NodeHost<LogEntry> {
     // An entry that a new leader writes for itself is not a sign that clients use the partition.
     if (message.kind === 'append' && message.entries.some(({ kind }) => kind === EntryKind.batch))
       this.#writtenAtMs = this.#heardAtMs;
+    if (this.#mustWaitForDisk(message)) return;
     this.node.step(message);
     this.#owner.mark();
+  }
+
+  /**
+   * A follower drops messages that would pile up in front of its disk. When the disk has caught up, the follower
+   * acknowledges what it has, and the leader sends the rest again.
+   */
+  #mustWaitForDisk({ kind, term }: RaftMessage): boolean {
+    const { state } = this.node;
+    const heldCount = state.messagesAfterAppend.length;
+    const namesLeader = term > state.term || (term === state.term && state.leader === null);
+    if (heldCount === 0 || namesLeader) return false;
+    if (heldCount >= HELD_MESSAGES_MAX) return kind === 'append' || kind === 'heartbeat';
+    if (kind !== 'append') return false;
+    return !this.#log.takesCommands || this.#context.fitness?.isBacklogged() === true;
+  }
+
+  /** Ends this leadership without a successor. */
+  stepDown(): void {
+    this.node.stepDown();
+    this.expectLeader(HEAD_START_TICKS);
   }
 
   /** Whether a leader has sent a message to this replica at `timeMs` or later. */
@@ -237,7 +263,7 @@ export class RaftMember implements NodeHost<LogEntry> {
   }
 
   /**
-   * Transfers leadership to the replica with the most entries. Returns false if this one does not lead, or no
+   * Transfers leadership to the fit replica with the most entries. Returns false if this one does not lead, or no
    * other can.
    */
   handOver(): boolean {
@@ -247,6 +273,7 @@ export class RaftMember implements NodeHost<LogEntry> {
     let best: (typeof progress)[number] | null = null;
     for (const each of progress) {
       if (!each.isVoter || !each.isConnected || each.id.nodeId === self.nodeId) continue;
+      if (this.#context.fitness?.isFit(each.id.nodeId) === false) continue;
       if (each.matchIndex > (best?.matchIndex ?? 0)) best = each;
     }
     if (best === null || !node.transferLeadership(best.id)) return false;

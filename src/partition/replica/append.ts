@@ -362,7 +362,8 @@ export class Appends {
     const refusal = this.#membership.node?.proposalRefusal(sizeBytes);
     if (refusal === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     if (refusal !== null) return proposalErrorCode(refusal);
-    const { driver, uncommittedSizeBytesMax } = this.#context;
+    const { driver, fitness, uncommittedSizeBytesMax } = this.#context;
+    if (fitness?.isOverrun() === true) return ErrorCode.NOT_ENOUGH_REPLICAS;
     const isOver = driver.uncommittedSizeBytes + sizeBytes > uncommittedSizeBytesMax;
     return isOver && driver.uncommittedSizeBytes > 0 ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.NONE;
   }

@@ -197,7 +197,11 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     log.tellStored();
     if (state.role === 'leader') {
       const inSyncCount = leadsAlone ? 1 : membership.inSyncReplicas.length;
-      acknowledge(log.acks, node, inSyncCount, log.appliedIndex, this.appends.copiesMin);
+      // Followers can commit without this disk. Producers then wait for it, or their batches would pile up here.
+      const isAhead =
+        state.log.durableIndex < state.log.commitIndex && this.#context.fitness?.isBacklogged() === true;
+      const index = isAhead ? Math.min(log.appliedIndex, state.log.durableIndex) : log.appliedIndex;
+      acknowledge(log.acks, node, inSyncCount, index, this.appends.copiesMin);
     } else {
       // No client waits for an acknowledgement from a follower.
       log.acks.acknowledge(log.appliedIndex, ErrorCode.NONE);

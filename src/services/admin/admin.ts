@@ -48,12 +48,14 @@ export function readiness(source: AdminSource): HttpResponse {
 }
 
 /**
- * 200 once the replicas of this process have been in sync since its start, and from then on. It needs no token, so it
- * names no topics.
+ * 200 once the replicas of this process have been in sync since its start, unless clients should use another broker. It
+ * needs no token, so it names no topics.
  */
 export async function syncState(source: AdminSource): Promise<HttpResponse> {
   const brokers = source.brokers();
   if (brokers.length === 0) return textResponse(503, 'starting\n');
+  const avoided = brokers.find(({ services }) => services.fitness.shouldBeAvoided);
+  if (avoided !== undefined) return textResponse(503, `${avoided.notReadyReason()}\n`);
   const behind = (await Promise.all(brokers.map((broker) => broker.replicasBehind()))).flat();
   return behind.length === 0
     ? textResponse(200, 'in sync\n')

@@ -10,18 +10,20 @@ async function problemsAt(cluster: MovingCluster, nodeId: number): Promise<strin
   return [...availability.problems()].flatMap((one) => (one === null ? [] : `${one.effect}: ${one.message}`));
 }
 
-test('every broker reports the full disk of a follower that stops its partition, and the leader exports it', async () => {
-  const cluster = await MovingCluster.with([[1, 2]], { nodeIds });
+test('every broker reports the full disks of followers that stop their partition, and the leader exports it', async () => {
+  const cluster = await MovingCluster.with([[1, 2, 3]], { nodeIds });
   expect(await problemsAt(cluster, 3)).toEqual([]);
-  const { disk } = cluster.node(2).machine;
-  disk.faults.spaceSizeBytes = disk.usedSizeBytes() + 1;
+  for (const nodeId of [2, 3]) {
+    const { disk } = cluster.node(nodeId).machine;
+    disk.faults.spaceSizeBytes = disk.usedSizeBytes() + 1;
+  }
   let result = 'NONE';
   for (let count = 0; count < 50 && result === 'NONE'; count++)
     result = await cluster.write('x'.repeat(200_000));
   expect(result).not.toBe('NONE');
   for (const nodeId of nodeIds)
     expect(await problemsAt(cluster, nodeId)).toEqual([
-      'no-writes: no majority can append; broker 2 has a full disk',
+      'no-writes: no majority can append; broker 2 has a full disk; broker 3 has a full disk',
     ]);
   const samplesAt = (nodeId: number): string[] =>
     [...expositionOf(availabilityFamilies([cluster.broker(nodeId)]))].join('').match(/^pyralog.*1$/gm) ?? [];

@@ -6,7 +6,9 @@ const error = (code: 'ENOSPC' | 'EIO') => new DiskError(code, 'write', 'journal'
 test('a full disk can recover, a failed one ends the start or stop that waits for it', async () => {
   const trouble = new DiskHealth();
   let fullCount = 0;
-  trouble.listen(() => fullCount++);
+  trouble.listen(() => {
+    if (trouble.isFull) fullCount++;
+  });
   expect([trouble.words, trouble.isFull]).toEqual([null, false]);
   trouble.failed(error('ENOSPC'));
   expect([trouble.isFull, fullCount]).toEqual([true, 1]);
@@ -16,6 +18,9 @@ test('a full disk can recover, a failed one ends the start or stop that waits fo
   trouble.failed(error('EIO'));
   await expect(trouble.lost).rejects.toMatchObject({ code: 'EIO' });
   expect([trouble.isFull, fullCount]).toEqual([false, 1]);
+  trouble.failed(error('ENOSPC'));
+  trouble.healed();
+  expect(trouble.fault).toBe('disk-failed');
 });
 
 test('the message for the operator names effect and remedy', () => {

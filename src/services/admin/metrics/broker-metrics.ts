@@ -1,5 +1,7 @@
 /** State of the broker as a whole. */
+
 import type { RunningBroker } from '../../../broker/broker';
+import { cannotWrite, unfitTexts } from '../../../telemetry/unfit-reasons';
 import { type Family, single } from './exposition';
 import { SPELLINGS } from './spellings';
 
@@ -10,16 +12,25 @@ const SHUTTING_DOWN = 7;
 
 /** @param broker  null until it serves clients. */
 export function* brokerFamilies(broker: RunningBroker | null): Generator<Family> {
-  const notReadyReason = broker?.notReadyReason() ?? null;
-  const isStopping = notReadyReason === 'stopping';
+  const reason = broker?.services.fitness.reason ?? null;
+  const isStopping = broker?.notReadyReason() === 'stopping';
   const state = broker === null ? STARTING : isStopping ? SHUTTING_DOWN : RUNNING;
   yield single('kafka_server_kafkaserver_brokerstate', 'gauge', '1 starting, 3 serving, 7 stopping', state);
   yield single(
     'kafka_log_logmanager_offlinelogdirectorycount',
     'gauge',
     '1 while writes to the disk fail',
-    notReadyReason === null || isStopping ? 0 : 1,
+    cannotWrite(reason) ? 1 : 0,
   );
+  yield {
+    name: 'pyralog_broker_unfit',
+    help: '1 for the reason why this broker is unfit to lead and to serve clients',
+    type: 'gauge',
+    samples: Object.keys(unfitTexts).map((one) => ({
+      labels: { reason: one },
+      value: one === reason ? 1 : 0,
+    })),
+  };
   const unclean = 'Partitions that were restarted empty by a request to this broker';
   const elections = broker?.services.counters.uncleanElections ?? 0;
   for (const [suffix, type] of SPELLINGS) {

@@ -4,6 +4,7 @@ import { type Gathered, gatherEvents, gatherReports, joined } from '../../../cli
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { mergeClients } from '../../../telemetry/merge-clients';
 import type { GroupReport, Reports } from '../../../telemetry/reports';
+import { type FitnessView, unfitMessage } from '../../../telemetry/unfit-reasons';
 import { counted } from '../../../text/counted';
 import type { BrokerSummary, Calls, Overview, Problem } from './api';
 import { advertisedAddress, type Context, clientListenerOf, seesCluster, seesTopic } from './context';
@@ -29,7 +30,7 @@ export async function listClients(_input: Input, context: Context): Promise<Call
 
 export async function overview(_input: Input, context: Context): Promise<Overview> {
   const { broker, cluster, nowMs, samples } = context;
-  const { config, host, metadata } = broker.services;
+  const { config, fitness, host, metadata } = broker.services;
   const [statuses, groupReports, memory] = await Promise.all([
     gatherReports(cluster, 'status', {}),
     gatherReports(cluster, 'groups', {}),
@@ -40,7 +41,8 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
   for (const { id: nodeId, isFenced, rack } of [...metadata.image.brokers.values()].sort(
     (left, right) => left.id - right.id,
   )) {
-    const isUp = nodeId === broker.nodeId || (!isFenced && broker.peers?.peer(nodeId)?.isHeard === true);
+    const isHeard = broker.peers?.peer(nodeId)?.isHeard === true || fitness.isReachedByPeer(nodeId);
+    const isUp = nodeId === broker.nodeId || (!isFenced && isHeard);
     const status = statuses.reports.get(nodeId) ?? null;
     brokers.set(nodeId, {
       nodeId,
@@ -80,7 +82,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
     readonly apis?: Partial<Record<'registry' | 'rest', { readonly port: number }>>;
   };
   const problems = [
-    ...brokerProblems([...brokers.values()]),
+    ...brokerProblems([...brokers.values()], seesCluster(context) ? fitness : null),
     ...(seesCluster(context) ? await partitionProblems(context) : []),
     ...memoryProblems(memory, omittedGroups),
     ...transactionProblems,
@@ -111,8 +113,10 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
   };
 }
 
-const brokerProblems = (brokers: readonly BrokerSummary[]): Problem[] =>
+const brokerProblems = (brokers: readonly BrokerSummary[], fitness: FitnessView | null): Problem[] =>
   brokers.flatMap(({ isUp, nodeId, status }): Problem[] => {
+    const reason = fitness?.reasonOf(nodeId);
+    if (reason) return [{ level: 'error', message: `${unfitMessage(nodeId, reason)}.` }];
     if (!isUp) return [{ level: 'error', message: `Broker ${nodeId} is down.` }];
     if (
       status === null ||

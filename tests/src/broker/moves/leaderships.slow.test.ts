@@ -32,7 +32,14 @@ async function handOver(cluster: MovingCluster, stalledMsMax: number, timeoutMs:
     },
   };
   const transfers = new Transfers(clock);
-  const leaderships = new Leaderships({ nodeId: 1, registry, transfers, clock, balanceIntervalMs: null });
+  const leaderships = new Leaderships({
+    nodeId: 1,
+    registry,
+    transfers,
+    succession: { mayLead: () => true, successorsOf: ({ replicas }) => replicas.filter((id) => id !== 1) },
+    clock,
+    balanceIntervalMs: null,
+  });
   const startMs = clock.nowMs();
   return cluster.until(
     new Promise<{ tookMs: number; keptCount: number }>((resolve) =>

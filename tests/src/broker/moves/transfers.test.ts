@@ -28,7 +28,14 @@ function started() {
 test('a hand-over takes another successor if the first falls behind before its turn', () => {
   const { cluster, busy, idle, clock, transfers, leaveBehind } = started();
   const registry = cluster.node(1).partitions!;
-  const leaderships = new Leaderships({ nodeId: 1, registry, transfers, clock, balanceIntervalMs: null });
+  const leaderships = new Leaderships({
+    nodeId: 1,
+    registry,
+    transfers,
+    succession: { mayLead: () => true, successorsOf: ({ replicas }) => replicas.filter((id) => id !== 1) },
+    clock,
+    balanceIntervalMs: null,
+  });
   let isDone = false;
   leaderships.handOver(250, 3_000, () => {
     isDone = true;

@@ -1,0 +1,246 @@
+/**
+ * Whether this broker and the others are fit to lead and to serve clients
+ * (docs/internals/decisions/0028-broker-fitness.md). Each node judges only itself, and tells its peers the result and
+ * which nodes it reaches. A node of an older release tells nothing, and counts as fit.
+ */
+import type { Host, Timer } from '../host/host';
+import type { Logger } from '../telemetry/logger';
+import {
+  cannotWrite,
+  type FitnessView,
+  isOutdated,
+  isUnfitReason,
+  type UnfitReason,
+  unfitTexts,
+} from '../telemetry/unfit-reasons';
+import type { PeerIdentity, Peers } from './types';
+
+const STATUS = 'cluster.fitness';
+/** Durations are counted in checks, so that time in which this process did not run does not count. */
+const CHECK_MS = 250;
+/** A node has links to no more than this many others. */
+const REACHED_MAX = 1_000;
+
+interface Status {
+  readonly reason: UnfitReason | null;
+  readonly hasController: boolean;
+  /** The nodes that the sender reaches, with the reason that each has reported. */
+  readonly reached: readonly (readonly [nodeId: number, reason: UnfitReason | null])[];
+}
+
+/** This node's part in its cluster. */
+export interface FitnessCluster {
+  hasController(): boolean;
+  /** The registered brokers. */
+  brokers(): ReadonlyMap<number, { readonly isFenced: boolean }>;
+  /** Called after every check. */
+  onChecked(): void;
+  /** A peer has reported a change of its fitness or its links. */
+  onReported(nodeId: number): void;
+}
+
+export interface FitnessOptions {
+  readonly nodeId: number;
+  readonly host: Pick<Host, 'endOfTurn' | 'monotonic'>;
+  readonly logger: Logger;
+  /** null: a single broker. */
+  readonly peers: Pick<Peers, 'onTold' | 'peer' | 'peers' | 'tell'> | null;
+  readonly disk: { readonly fault: UnfitReason | null; advance(elapsedMs: number): void };
+  /** How long this node may be isolated or fenced before it is unfit. */
+  readonly graceMs: number;
+}
+
+export class Fitness implements FitnessView {
+  readonly #options: FitnessOptions;
+  /** Of the connected peers, by node id. */
+  readonly #statuses = new Map<number, Status>();
+  #cluster: FitnessCluster | null = null;
+  #cutOffMs = 0;
+  #cutOffReason: UnfitReason | null = null;
+  #loggedReason: UnfitReason | null = null;
+  /** The status that all peers have; '' if one may lack it. */
+  #told = '';
+  #timer: Timer | null = null;
+  #isClosed = false;
+
+  constructor(options: FitnessOptions) {
+    this.#options = options;
+    options.peers?.onTold(STATUS, ({ nodeId }, body) => {
+      this.#statuses.set(nodeId, decodeStatus(body));
+      this.#cluster?.onReported(nodeId);
+    });
+  }
+
+  /** Called when this node has opened its metadata log. */
+  start(cluster: FitnessCluster): void {
+    this.#cluster = cluster;
+    this.#planCheck();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  get reason(): UnfitReason | null {
+    return this.#options.disk.fault ?? this.#cutOffReason;
+  }
+
+  get isOutdated(): boolean {
+    return this.#cutOffReason !== null || (isOutdated(this.reason) && this.fitBrokerId >= 0);
+  }
+
+  get shouldBeAvoided(): boolean {
+    return this.#cutOffReason !== null || (this.reason !== null && this.fitBrokerId >= 0);
+  }
+
+  get fitBrokerId(): number {
+    for (const [nodeId, { isFenced }] of this.#cluster?.brokers() ?? []) {
+      if (!isFenced && this.#isConnected(nodeId) && this.reasonOf(nodeId) === null) return nodeId;
+    }
+    return -1;
+  }
+
+  reasonOf(nodeId: number): UnfitReason | null {
+    if (nodeId === this.#options.nodeId) return this.reason;
+    if (this.#isConnected(nodeId)) return this.#statuses.get(nodeId)?.reason ?? null;
+    return this.#reportAbout(nodeId)?.[1] ?? null;
+  }
+
+  isReachedByPeer(nodeId: number): boolean {
+    return this.#reportAbout(nodeId) !== undefined;
+  }
+
+  /** Whether two nodes are connected. `fromId` is this node or a peer; one that has told nothing reaches all. */
+  reaches(fromId: number, toId: number): boolean {
+    if (fromId === toId) return true;
+    if (fromId === this.#options.nodeId) return this.#isConnected(toId);
+    if (!this.#isConnected(fromId)) return false;
+    return this.#statuses.get(fromId)?.reached.some(([nodeId]) => nodeId === toId) ?? true;
+  }
+
+  /** How well a node could lead a Raft group with these voters. */
+  rankOf(nodeId: number, voterIds: readonly number[]): LeaderRank {
+    const reason = this.reasonOf(nodeId);
+    if (cannotWrite(reason)) return LeaderRank.unable;
+    const reached = voterIds.filter((id) => this.reaches(nodeId, id)).map((id) => this.reasonOf(id));
+    const writers = reached.filter((one) => !cannotWrite(one)).length;
+    if (2 * writers > voterIds.length) return reason === null ? LeaderRank.fit : LeaderRank.writable;
+    // A full disk still stores votes.
+    const electors = writers + reached.filter((one) => one === 'disk-full').length;
+    return 2 * electors > voterIds.length ? LeaderRank.electable : LeaderRank.unable;
+  }
+
+  onPeerUp(): void {
+    this.#told = '';
+    this.#tell();
+  }
+
+  onPeerDown({ nodeId }: PeerIdentity): void {
+    this.#statuses.delete(nodeId);
+    this.#tell();
+  }
+
+  /** The controller has accepted this node, which is about to serve clients. */
+  onRegistered(): void {
+    this.#cutOffMs = 0;
+    this.#cutOffReason = null;
+    this.#publish();
+  }
+
+  /** The disk has failed or become full, which need not wait for the next check. */
+  onDiskFault(): void {
+    if (this.#cluster !== null) this.#options.host.endOfTurn(() => this.#publish());
+  }
+
+  #isConnected(nodeId: number): boolean {
+    return this.#options.peers?.peer(nodeId)?.hearsUs === true;
+  }
+
+  #reportAbout(nodeId: number): Status['reached'][number] | undefined {
+    for (const { reached } of this.#statuses.values()) {
+      for (const report of reached) if (report[0] === nodeId) return report;
+    }
+    return undefined;
+  }
+
+  #planCheck(): void {
+    if (this.#isClosed) return;
+    const { disk, graceMs, host } = this.#options;
+    this.#timer = host.monotonic.after(CHECK_MS, () => {
+      disk.advance(CHECK_MS);
+      const reason = this.#findCutOff(this.#cluster!);
+      this.#cutOffMs = reason === null ? 0 : this.#cutOffMs + CHECK_MS;
+      this.#cutOffReason = this.#cutOffMs > graceMs ? reason : null;
+      this.#publish();
+      this.#planCheck();
+    });
+  }
+
+  /** A node without a controller is not isolated if it reaches most brokers and they have none either. */
+  #findCutOff(cluster: FitnessCluster): UnfitReason | null {
+    const brokers = cluster.brokers();
+    const { nodeId } = this.#options;
+    if (cluster.hasController()) return brokers.get(nodeId)?.isFenced === true ? 'fenced' : null;
+    for (const status of this.#statuses.values()) if (status.hasController) return 'isolated';
+    const reached = [...brokers.keys()].filter((id) => this.reaches(nodeId, id));
+    const missing = [...brokers].filter(([id, { isFenced }]) => !isFenced && !reached.includes(id));
+    return missing.length > 0 && missing.length >= reached.length ? 'isolated' : null;
+  }
+
+  #publish(): void {
+    if (this.#isClosed) return;
+    const { logger } = this.#options;
+    const { reason } = this;
+    if (reason !== this.#loggedReason) {
+      this.#loggedReason = reason;
+      if (reason === null) logger.info('This broker is fit again');
+      else
+        logger.warn(
+          `This broker is unfit, because it ${unfitTexts[reason]}. It gives up the leaderships that another broker can take`,
+        );
+    }
+    this.#tell();
+    this.#cluster!.onChecked();
+  }
+
+  #tell(): void {
+    const peers = this.#options.peers!;
+    const nodeIds = [...peers.peers()].flatMap(({ hearsUs, identity }) => (hearsUs ? identity.nodeId : []));
+    const status = JSON.stringify({
+      reason: this.reason,
+      hasController: this.#cluster?.hasController() === true,
+      reached: nodeIds.map((nodeId) => [nodeId, this.reasonOf(nodeId)]),
+    } satisfies Status);
+    if (status === this.#told) return;
+    this.#told = status;
+    const body = Buffer.from(status);
+    for (const nodeId of nodeIds) peers.tell(nodeId, STATUS, body);
+  }
+}
+
+/** A leadership moves only to a node with a higher rank, or for another purpose to one with the same. */
+export const LeaderRank = {
+  /** It cannot write, or cannot be elected. */
+  unable: 0,
+  /** It can serve reads and deletions, but no majority has space for records. */
+  electable: 1,
+  /** It can commit records, but is isolated or fenced. */
+  writable: 2,
+  fit: 3,
+} as const;
+export type LeaderRank = (typeof LeaderRank)[keyof typeof LeaderRank];
+
+/** A reason that only a later release knows counts as none. */
+function decodeStatus(body: Buffer): Status {
+  const { hasController, reached, reason } = JSON.parse(body.toString()) as Status;
+  const known = (value: unknown): UnfitReason | null => (isUnfitReason(value) ? value : null);
+  if (reached.length > REACHED_MAX) throw new TypeError('invalid fitness status');
+  return {
+    reason: known(reason),
+    hasController: hasController === true,
+    reached: reached.flatMap(([nodeId, its]) =>
+      Number.isInteger(nodeId) ? [[nodeId, known(its)] as const] : [],
+    ),
+  };
+}

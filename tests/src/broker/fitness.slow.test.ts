@@ -1,0 +1,231 @@
+import {
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+  DescribeClusterRequest,
+  DescribeClusterResponse,
+  errorName,
+  MetadataRequest,
+  MetadataResponse,
+} from '../../../protocol';
+import { brokerFamilies } from '../../../src/services/admin/metrics/broker-metrics';
+import { expositionOf } from '../../../src/services/admin/metrics/exposition';
+import { noDiskFaults } from '../../sim/disk/faults';
+import { MovingCluster } from '../../support/moving-cluster';
+
+const nodeIds = [1, 2, 3];
+
+/** Broker 1 is the controller, and preferred leaders are restored every second. */
+async function start(replicas: number[], config = {}, ids = nodeIds): Promise<MovingCluster> {
+  const cluster = await MovingCluster.with([replicas], {
+    nodeIds: ids,
+    config: { 'leader.imbalance.check.interval.seconds': '1', ...config },
+  });
+  await cluster.eventually(() => cluster.metadata.controllerId === 1 && cluster.leaders[0] === replicas[0]);
+  expect(await cluster.write('first')).toBe('NONE');
+  return cluster;
+}
+
+const fitnessOf = (cluster: MovingCluster, nodeId: number) => cluster.broker(nodeId).services.fitness;
+const reasons = (cluster: MovingCluster) =>
+  cluster.running.map(({ nodeId }) => fitnessOf(cluster, nodeId).reason);
+
+async function describeAt(cluster: MovingCluster, nodeId: number, name = 't'): Promise<string> {
+  const { brokers, topics } = await cluster.request(nodeId, MetadataRequest, MetadataResponse, 9, {
+    topics: [{ name }],
+  });
+  const { errorCode, partitions } = topics[0]!;
+  return `${partitions[0]?.leaderId ?? errorName(errorCode)} of ${brokers.map((broker) => broker.nodeId)}`;
+}
+
+/** Returns the brokers that get a replica. */
+async function createAt(cluster: MovingCluster, nodeId: number, name: string): Promise<number[]> {
+  const { topics } = await cluster.request(nodeId, CreateTopicsRequest, CreateTopicsResponse, 7, {
+    topics: [{ name, numPartitions: 3, replicationFactor: 1, assignments: [], configs: [] }],
+    timeoutMs: 2_000,
+  });
+  expect(errorName(topics[0]!.errorCode)).toBe('NONE');
+  const { partitions } = cluster.broker(nodeId).services.metadata.image.topicsByName.get(name)!;
+  return [...new Set(partitions.flatMap(({ replicas }) => replicas))].sort();
+}
+
+const diskFaults = {
+  'disk-full': { spaceSizeBytes: 1 },
+  'disk-failed': { writeErrorRate: 1, syncErrorRate: 1 },
+  'disk-stalled': { isStalled: true },
+} as const;
+const faultNames = Object.keys(diskFaults) as (keyof typeof diskFaults)[];
+
+async function breakDisks(
+  cluster: MovingCluster,
+  fault: keyof typeof diskFaults,
+  ...ids: number[]
+): Promise<void> {
+  for (const nodeId of ids) {
+    const { disk } = cluster.node(nodeId).machine;
+    Object.assign(
+      disk.faults,
+      fault === 'disk-full' ? { spaceSizeBytes: disk.usedSizeBytes() + 1 } : diskFaults[fault],
+    );
+  }
+  await cluster.write('second');
+  await cluster.eventually(() => ids.every((nodeId) => fitnessOf(cluster, nodeId).reason === fault));
+  await cluster.pass(2_000);
+}
+
+test.each(faultNames)('%s: the broker gives up its roles, says why, and gets nothing back', async (fault) => {
+  const cluster = await start([1, 2, 3]);
+  await breakDisks(cluster, fault, 1);
+  const { leaderEpoch, leaderId } = cluster.replicaOn(2)!;
+  await cluster.pass(3_000);
+  expect(cluster.replicaOn(2)!.leaderEpoch).toBe(leaderEpoch);
+  expect(await cluster.write('third')).toBe('NONE');
+  expect(cluster.broker(2).services.metadata.controllerId).toBeGreaterThan(1);
+  expect(await createAt(cluster, 3, 'new')).toEqual([2, 3]);
+  for (const nodeId of nodeIds)
+    expect(await describeAt(cluster, nodeId)).toBe(
+      `${leaderId} of ${fault === 'disk-full' ? '1,2,3' : '2,3'}`,
+    );
+
+  expect(cluster.broker(1).notReadyReason()).toMatch(/^the disk /);
+  expect(fitnessOf(cluster, 1).shouldBeAvoided).toBe(true);
+  expect(cluster.node(1).lines.filter((line) => line.includes('This broker is unfit'))).toHaveLength(1);
+  expect(
+    [...expositionOf(brokerFamilies(cluster.broker(1)))].join('').match(/^pyralog_broker_unfit.* 1$/gm),
+  ).toEqual([`pyralog_broker_unfit{reason="${fault}"} 1`]);
+  const { report } = await cluster.request(2, DescribeClusterRequest, DescribeClusterResponse, 2, {
+    includeClusterAuthorizedOperations: false,
+    reportQuery: Buffer.from('{"name":"unfit"}'),
+  });
+  expect(JSON.parse(String(report))).toEqual([
+    { id: 1, reason: fault, message: `Broker 1 is unfit: it has a ${fault.slice('disk-'.length)} disk` },
+  ]);
+
+  Object.assign(cluster.node(1).machine.disk.faults, noDiskFaults());
+  if (fault === 'disk-failed') {
+    cluster.crash(1);
+    await cluster.until(cluster.launch(1));
+  }
+  await cluster.eventually(() => cluster.leaders[0] === 1);
+  expect(await cluster.read()).toMatch(/^first .*third$/);
+});
+
+test.each(faultNames.flatMap((fault) => [2, 3].map((nodeId) => [fault, nodeId] as const)))(
+  '%s on broker %d: the other of two replicas continues alone',
+  async (fault, nodeId) => {
+    const cluster = await start([2, 3]);
+    await breakDisks(cluster, fault, nodeId);
+    // A full disk blocks the partition only when a batch arrives, whose producer has to retry.
+    if (fault === 'disk-full') await cluster.write('retried');
+    expect(await cluster.write('third')).toBe('NONE');
+    expect(cluster.leaders).toEqual([5 - nodeId]);
+  },
+);
+
+test.each(faultNames)('%s on all brokers: they keep their leaders and their clients', async (fault) => {
+  const cluster = await start([1, 2, 3]);
+  await breakDisks(cluster, fault, ...nodeIds);
+  expect(nodeIds.filter((nodeId) => fitnessOf(cluster, nodeId).shouldBeAvoided)).toEqual([]);
+  expect(await describeAt(cluster, 2)).toMatch(/^\d of 1,2,3$/);
+  expect(await cluster.read()).toMatch(/^first/);
+});
+
+test('a broker without a link to the controller hands over, and leads again when the link is back', async () => {
+  const cluster = await start([2, 1, 3]);
+  cluster.cut(2, [1]);
+  await cluster.pass(5_000);
+  expect(reasons(cluster)).toEqual([null, 'isolated', null]);
+  expect(cluster.broker(2).notReadyReason()).toBe('this broker is cut off from the controller');
+  for (const nodeId of nodeIds) expect(await describeAt(cluster, nodeId)).toBe('3 of 1,3');
+  expect(await describeAt(cluster, 2, 'unknown')).toBe('LEADER_NOT_AVAILABLE of 1,3');
+  await cluster.pass(6_000);
+  cluster.world.network.heal();
+  await cluster.eventually(() => cluster.leaders[0] === 2, 20_000);
+  expect(reasons(cluster)).toEqual([null, null, null]);
+});
+
+test('a fenced broker stays listed while it has the only replica of a partition', async () => {
+  const cluster = await start([2]);
+  cluster.cut(2, [1]);
+  await cluster.eventually(() => cluster.metadata.image.brokers.get(2)!.isFenced, 20_000);
+  for (const nodeId of nodeIds) expect(await describeAt(cluster, nodeId)).toBe('2 of 1,2,3');
+  expect(await cluster.write('second')).toBe('NONE');
+});
+
+test('a broker names leaders that it cannot reach, until no broker reaches them', async () => {
+  const cluster = await start([3]);
+  cluster.cut(2, [3]);
+  await cluster.pass(5_000);
+  expect(reasons(cluster)).toEqual([null, null, null]);
+  expect(await describeAt(cluster, 2)).toBe('3 of 1,2,3');
+  expect(await createAt(cluster, 2, 'new')).toEqual(nodeIds);
+  cluster.crash(3);
+  await cluster.pass(1_000);
+  expect(await describeAt(cluster, 2)).toBe('-1 of 1,2');
+  await cluster.until(cluster.launch(3));
+  await cluster.pass(1_000);
+  expect(await describeAt(cluster, 2)).toBe('3 of 1,2,3');
+});
+
+test('a broker that reaches no other disconnects a client that keeps requesting a leader', async () => {
+  const cluster = await start([2, 1, 3]);
+  cluster.cut(2, [1, 3]);
+  await cluster.pass(4_000);
+  for (const waitMs of [500, 500]) {
+    expect(await describeAt(cluster, 2)).toBe('-1 of 1,2,3');
+    await cluster.pass(waitMs);
+  }
+  await expect(describeAt(cluster, 2)).rejects.toThrow('the connection was closed');
+});
+
+test('a broker that is cut off fails a pending CreateTopics, and disconnects clients that wait for its start', async () => {
+  const cluster = await start([1, 2, 3]);
+  cluster.cut(2, [1]);
+  const { topics } = await cluster.request(2, CreateTopicsRequest, CreateTopicsResponse, 7, {
+    topics: [{ name: 'new', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
+    timeoutMs: 30_000,
+  });
+  expect(errorName(topics[0]!.errorCode)).toBe('NOT_CONTROLLER');
+  cluster.crash(2);
+  const started = cluster.launch(2);
+  await cluster.pass(1_000);
+  await expect(describeAt(cluster, 2)).rejects.toThrow();
+  expect(cluster.node(2).client!.isClosed).toBe(true);
+  cluster.world.network.heal();
+  expect((await cluster.until(started)).notReadyReason()).toBeNull();
+});
+
+test('brokers stay fit while the whole cluster has no controller', async () => {
+  const cluster = await start([3, 4, 5], {}, [1, 2, 3, 4, 5]);
+  cluster.crash(1);
+  cluster.crash(2);
+  await cluster.pass(12_000);
+  expect(reasons(cluster)).toEqual([null, null, null]);
+  expect(cluster.leaders).toEqual([3]);
+  expect(await cluster.write('second')).toBe('NONE');
+});
+
+test('a fit leader that reaches no majority of working disks hands over', async () => {
+  const cluster = await start([5, 4, 3, 2, 1], {}, [1, 2, 3, 4, 5]);
+  cluster.cut(5, [2, 3]);
+  await breakDisks(cluster, 'disk-stalled', 4);
+  expect(await cluster.write('third')).toBe('NONE');
+});
+
+test.each([
+  ['leader', 1],
+  ['follower', 3],
+])(
+  'a %s with a stalled disk keeps little more than queued.request.bytes in memory',
+  async (_role, nodeId) => {
+    const cluster = await start([1, 2, 3], { 'queued.request.bytes': String(1 << 20) });
+    const { faults } = cluster.node(nodeId).machine.disk;
+    await cluster.pass(100);
+    faults.isStalled = true;
+    for (let count = 0; count < 12; count++) await cluster.write('x'.repeat(400_000));
+    // The first record, three that reach the limit, and at most two more around the change of leader.
+    expect(cluster.replicaOn(nodeId)!.endOffset).toBeLessThanOrEqual(6);
+    expect(cluster.replicaOn(2)!.endOffset).toBeGreaterThan(6);
+    faults.isStalled = false;
+    await cluster.eventually(() => cluster.replicaOn(nodeId)!.endOffset === cluster.replicaOn(2)!.endOffset);
+  },
+);

@@ -1,0 +1,138 @@
+import { Fitness, LeaderRank } from '../../../src/cluster/fitness';
+import type { PeerIdentity, PeerState } from '../../../src/cluster/types';
+import type { DiskFault } from '../../../src/telemetry/unfit-reasons';
+import { createWorld, SimulatedMachine } from '../../sim/host';
+import { lineLogger } from '../../support/fixtures';
+import { elapse } from '../../support/memory-client';
+
+const identityOf = (nodeId: number): PeerIdentity => ({ nodeId, incarnation: 'disk', bootId: 'boot' });
+
+/** Node 1 of `brokerIds`, connected to `peerIds`. The test plays the other end of each link. */
+function nodeOne(brokerIds: number[], peerIds: number[], fencedIds: number[] = []) {
+  const world = createWorld(1);
+  const states = new Map(
+    peerIds.map((id): [number, PeerState] => [
+      id,
+      { identity: identityOf(id), isHeard: true, hearsUs: true, remoteAddress: '', unsentSizeBytes: 0 },
+    ]),
+  );
+  const own = { hasController: true, fault: null as DiskFault | null, advance: () => {} };
+  const sent: unknown[] = [];
+  const lines: string[] = [];
+  let receive!: (from: PeerIdentity, body: Buffer) => void;
+  const fitness = new Fitness({
+    nodeId: 1,
+    host: new SimulatedMachine(world, { address: '10.0.0.1' }).host,
+    logger: lineLogger(lines),
+    peers: {
+      peer: (id) => states.get(id),
+      peers: () => states.values(),
+      tell: (id, _topic, body) => sent.push([id, JSON.parse(String(body))]),
+      onTold: (_topic, take) => {
+        receive = take;
+      },
+    },
+    disk: own,
+    graceMs: 3_000,
+  });
+  fitness.start({
+    hasController: () => own.hasController,
+    brokers: () => new Map(brokerIds.map((id) => [id, { isFenced: fencedIds.includes(id) }])),
+    onChecked: () => {},
+    onReported: () => {},
+  });
+  const hear = (nodeId: number, status: object): void => {
+    const healthy = { reason: null, hasController: true, reached: brokerIds.map((id) => [id, null]) };
+    receive(identityOf(nodeId), Buffer.from(JSON.stringify({ ...healthy, ...status })));
+  };
+  return { fitness, hear, lines, own, sent, states, pass: (ms: number) => elapse(world, ms) };
+}
+
+test.each<[string, number[], number[], number[], boolean, string | null]>([
+  ['a peer has one', [1, 2, 3], [2], [], true, 'isolated'],
+  ['most brokers have none either', [1, 2, 3], [2], [], false, null],
+  ['it reaches half of the brokers', [1, 2, 3, 4], [2], [], false, 'isolated'],
+  ['the other brokers have stopped', [1, 2, 3], [], [2, 3], false, null],
+  ['there are no brokers yet', [], [], [], false, null],
+])(
+  'a node has no controller, and %s',
+  async (_name, brokerIds, peerIds, fencedIds, hasController, reason) => {
+    const { fitness, hear, own, pass } = nodeOne(brokerIds, peerIds, fencedIds);
+    own.hasController = false;
+    for (const nodeId of peerIds) hear(nodeId, { hasController });
+    await pass(3_100);
+    expect(fitness.reason).toBeNull();
+    await pass(250);
+    expect([fitness.reason, fitness.isOutdated, fitness.shouldBeAvoided]).toEqual([
+      reason,
+      !!reason,
+      !!reason,
+    ]);
+    own.hasController = true;
+    await pass(250);
+    expect(fitness.reason).toBeNull();
+  },
+);
+
+test('a node that stays fenced is unfit until it has registered, and logs each change once', async () => {
+  const { fitness, lines, pass } = nodeOne([1, 2], [2], [1]);
+  await pass(5_000);
+  expect(fitness.reason).toBe('fenced');
+  fitness.onRegistered();
+  expect(lines).toEqual([expect.stringContaining('is fenced by'), expect.stringContaining('fit again')]);
+  await pass(1_000);
+  expect(fitness.reason).toBeNull();
+});
+
+test('clients are sent away from a bad disk only if another broker is fit', () => {
+  const { fitness, hear, own } = nodeOne([1, 2, 3, 4], [2, 3], [3]);
+  const advice = () => [fitness.shouldBeAvoided, fitness.isOutdated];
+  own.fault = 'disk-full';
+  expect(advice()).toEqual([true, false]);
+  own.fault = 'disk-stalled';
+  expect(advice()).toEqual([true, true]);
+  hear(2, { reason: 'disk-stalled' });
+  expect(advice()).toEqual([false, false]);
+});
+
+test('a rank depends on the node and on the disks that it reaches; a silent peer counts as fit', () => {
+  const { fitness, hear } = nodeOne([1, 2, 3], [2, 3]);
+  const ranks = (voterIds = [1, 2, 3]) => voterIds.map((id) => fitness.rankOf(id, voterIds));
+  const { electable, fit, unable, writable } = LeaderRank;
+  expect(ranks([1, 2, 4])).toEqual([fit, fit, unable]);
+  hear(2, { reason: 'isolated' });
+  hear(3, { reason: 'disk-full' });
+  expect(ranks()).toEqual([fit, writable, unable]);
+  expect(ranks([1, 3])).toEqual([electable, unable]);
+  hear(2, { reached: [[3, null]] });
+  hear(3, { reason: 'disk-failed' });
+  expect(ranks()).toEqual([fit, unable, unable]);
+  expect(ranks([1, 3])).toEqual([unable, unable]);
+});
+
+test('reports about other nodes last as long as the link, and unknown reasons are ignored', () => {
+  const { fitness, hear, states } = nodeOne([1, 2, 3], [2]);
+  hear(2, { reason: 'of a later release', reached: [[3, 'isolated']] });
+  const known = () => [fitness.reasonOf(2), fitness.reasonOf(3), fitness.isReachedByPeer(3)];
+  expect(known()).toEqual([null, 'isolated', true]);
+  expect(() => hear(2, { reached: Array(1_001).fill([3, null]) })).toThrow('invalid fitness status');
+  states.delete(2);
+  fitness.onPeerDown(identityOf(2));
+  expect(known()).toEqual([null, null, false]);
+});
+
+test('the status is sent after a change and on a new link, and not after the close', async () => {
+  const { fitness, own, pass, sent } = nodeOne([1, 2], [2]);
+  await pass(1_100);
+  fitness.onPeerUp();
+  own.fault = 'disk-full';
+  fitness.onDiskFault();
+  await pass(1);
+  own.fault = 'disk-failed';
+  fitness.onDiskFault();
+  fitness.close();
+  await pass(1_000);
+  expect(sent).toEqual(
+    [null, null, 'disk-full'].map((reason) => [2, { reason, hasController: true, reached: [[2, null]] }]),
+  );
+});
