@@ -207,8 +207,9 @@ export function maybeWaitForDisk<E extends Entry>(raft: Raft<E>): boolean {
 /** Becomes a follower in `term`, which may be the current one. */
 export function becomeFollower<E extends Entry>(raft: Raft<E>, term: number, leader: ReplicaId | null): void {
   assert(term >= raft.term);
-  enterTerm(raft, term);
+  // The notice carries the old term, because a bad disk may never store the new one.
   if (raft.role === 'leader') abdicate(raft);
+  enterTerm(raft, term);
   setRole(raft, 'follower', leader);
   raft.progress = NOTHING;
   raft.votes = NOTHING;

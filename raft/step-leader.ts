@@ -1,7 +1,7 @@
 import { assert } from '../src/assert';
 import { NOTHING } from '../src/lists';
 import { fence } from './conflict';
-import { allReplicas, isVoter, sameReplica } from './membership';
+import { allReplicas, sameReplica } from './membership';
 import { accepted, becomeProbe, becomeReplicate, isPaused, type Progress, rejected } from './progress';
 import { jointVote } from './quorum';
 import {
@@ -168,8 +168,8 @@ export function isTransferDue<E extends Entry>(raft: Raft<E>): boolean {
  */
 export function finishTransfer<E extends Entry>(raft: Raft<E>, target: ReplicaId): void {
   sendTimeoutNow(raft, target);
-  // The other voters need no notice: they hear from the target, or from this replica if it fails.
-  if (raft.membership !== null && isVoter(raft.membership, raft.self)) raft.progress = NOTHING;
+  // The other followers get a notice, since the target may not reach them.
+  raft.progress = raft.progress.filter(({ id }) => !sameReplica(id, target));
   becomeFollower(raft, raft.term + 1, null);
   raft.transferTarget = raft.votedFor = target;
   const { self, term } = raft;
