@@ -111,6 +111,11 @@ export interface StreamHandler {
   readBuffer(): Uint8Array;
   /** The first `sizeBytes` bytes of the last `readBuffer()` are filled. */
   onData(sizeBytes: number): void;
+  /**
+   * The other side sends nothing more, but may still read; the handler must end the stream. Without this method the
+   * stream is closed at once.
+   */
+  onEnd?(): void;
   onClose(error: Error | null): void;
 }
 

@@ -62,7 +62,7 @@ const SMALL_UNSENT_SIZE_BYTES_MAX = 16 * 1024;
 /** A held connection that has sent more than this is not a broker, and is not read until it is admitted. */
 const HELLO_SIZE_BYTES_MAX = 4096;
 
-/** Time for starting the requests of a producer with acks 0 after it has closed its connection. */
+/** Time for the remaining requests of a client that has closed its side of the connection. */
 const DRAIN_MS_MAX = 30_000;
 
 const PRODUCE_KEY = 0;
@@ -98,9 +98,11 @@ export class Connection
   #isFlushPlanned = false;
   #state: State = 'open';
   #isCloseLogged = false;
-  /** The last Produce had acks 0. Such a client closes as soon as it has sent its records, and never retries them. */
-  #sendsWithoutAcks = false;
-  /** Set while the requests that such a client has left behind are started. */
+  /** The last Produce had acks other than 0, so the client retries its records after a broken connection. */
+  #awaitsAcks = false;
+  /** The stream has closed, and the requests that are left run without responses. */
+  #isClientGone = false;
+  /** Set once the client sends nothing more. */
   #drainTimer: Timer | null = null;
   /** Counts towards the limits of unauthenticated connections. */
   #isPending: boolean;
@@ -243,13 +245,44 @@ export class Connection
     if (this.#state === 'closed') return;
     if ((error as { readonly code?: unknown } | null)?.code === 'TLS_HANDSHAKE')
       this.#logClose(error!.message);
-    if (!this.#sendsWithoutAcks || this.#inbox.count === 0) return this.#close();
+    const drains = this.#drainTimer !== null || (!this.#awaitsAcks && this.#hasWaitingProduce);
+    if (!drains || this.#inbox.count === 0) return this.#close();
+    this.#isClientGone = true;
     this.#outbox.discardResponses();
-    this.#drainTimer ??= this.#context.host.monotonic.after(DRAIN_MS_MAX, () =>
+    this.#drain();
+  }
+
+  get #hasWaitingProduce(): boolean {
+    for (let slot = this.#inbox.first; slot !== null; slot = slot.next) {
+      const { buffer } = slot.frame!;
+      if (buffer.length >= 4 && peekApi(buffer).apiKey === PRODUCE_KEY) return this.#isServed;
+    }
+    return false;
+  }
+
+  get #isServed(): boolean {
+    return this.#context.isOpen && !this.isHeld;
+  }
+
+  /** TCP does not tell a close from a half-close, so the requests that have arrived get their responses. */
+  onEnd(): void {
+    if (this.#state === 'closed' || !this.#isServed) return this.#stream.destroy();
+    this.#drain();
+    this.proceed();
+  }
+
+  #drain(): void {
+    this.#drainTimer ??= this.#context.host.monotonic.after(DRAIN_MS_MAX, () => {
+      if (this.#inbox.count === 0) return this.destroy();
       this.abort(
-        `requests with acks=0 are dropped: they still wait ${DRAIN_MS_MAX} ms after the client closed`,
-      ),
-    );
+        `requests and any records with acks=0 are dropped: they still wait ${DRAIN_MS_MAX} ms after the client closed`,
+      );
+    });
+  }
+
+  /** The stream ends after the last response. */
+  get #isEnding(): boolean {
+    return this.#state === 'ending' || (this.#drainTimer !== null && !this.#isClientGone);
   }
 
   #close(): void {
@@ -291,18 +324,18 @@ export class Connection
   }
 
   destroy(): void {
-    this.#sendsWithoutAcks = false;
     this.#stream.destroy();
-    this.onClose(null);
+    this.#successor?.onClose(null);
+    this.#close();
   }
 
   proceed(): void {
     if (this.#state === 'closed') return;
     try {
       this.#startRequests();
-      if (this.#drainTimer !== null && this.#inbox.count === 0) return this.#close();
+      if (this.#isClientGone && this.#inbox.count === 0) return this.#close();
       if (this.#isPaused) this.resumeIfRoom();
-      if (this.#state === 'ending') this.#endIfDone();
+      if (this.#isEnding) this.#endIfDone();
     } catch (error) {
       this.#fail(error);
     }
@@ -310,7 +343,7 @@ export class Connection
 
   #startRequests(): void {
     const inbox = this.#inbox;
-    const isServed = this.#context.isOpen && !this.isHeld;
+    const isServed = this.#isServed;
     while (
       inbox.count > 0 &&
       !this.#pause?.isOn &&
@@ -356,7 +389,7 @@ export class Connection
     const { request } = slot;
     const { response, ordered } = request;
     slot.apiKey = request.api.key;
-    if (slot.apiKey === PRODUCE_KEY) this.#sendsWithoutAcks = (request.body as ProduceRequest).acks === 0;
+    if (slot.apiKey === PRODUCE_KEY) this.#awaitsAcks = (request.body as ProduceRequest).acks !== 0;
     this.touch();
     slot.handledUs = elapsedUs(slot, this.lastActiveMs);
     this.#budget.spend(slot.handledUs - slot.startedUs);
@@ -528,9 +561,8 @@ export class Connection
       this.#fail(error);
     }
     const { count, invalidFrame } = this.#inbox;
-    if (this.#drainTimer !== null && count === 0) return this.#close();
-    const hasMore =
-      count > 0 || invalidFrame !== null || this.#isPending || this.#isPaused || this.#state === 'ending';
+    if (this.#isClientGone && count === 0) return this.#close();
+    const hasMore = count > 0 || invalidFrame !== null || this.#isPending || this.#isPaused || this.#isEnding;
     if (hasMore && !this.#outbox.isEnded) this.proceed();
   };
 

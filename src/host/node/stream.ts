@@ -159,8 +159,8 @@ export class NodeStream implements Stream {
     this.#socket.on('error', (error) => {
       this.#closeError = error;
     });
-    // A client that has closed its side does not need its pending responses.
-    this.#socket.on('end', () => this.#socket.destroy());
+    this.#socket.allowHalfOpen = true;
+    this.#socket.on('end', () => (handler.onEnd === undefined ? this.#socket.destroy() : handler.onEnd()));
     this.#socket.on('close', () => handler.onClose(this.#closeError));
     this.#socket.resume();
   }

@@ -36,12 +36,12 @@ test('any number of requests is stored, whenever the close follows', async () =>
 });
 
 describe('requests that wait behind a slow one when the client closes', () => {
-  async function closeAfter(acks: number, last: Buffer[]) {
+  async function closeAfter(acks: number | null, last: Buffer[]) {
     const [produced, slow] = [scripted(0, { ordered: 'now' }), scripted(22)];
     const rig = await startServer([produced.handler, slow.handler]);
     const client = await rig.connect();
     const blocking = encodeRequest(InitProducerIdRequest, 4, header, idempotent);
-    client.sendBytes(Buffer.concat([...produce(acks), ...blocking, ...last]));
+    client.sendBytes(Buffer.concat([...(acks === null ? [] : produce(acks)), ...blocking, ...last]));
     client.close();
     await elapse(rig.world, 10);
     return { ...rig, produced, slow };
@@ -49,6 +49,7 @@ describe('requests that wait behind a slow one when the client closes', () => {
 
   test.each([
     ['start with acks 0', 0, produce(0), null, 2],
+    ['start if they are the first records', null, produce(0), null, 1],
     ['are dropped with acks 1', 1, produce(1), null, 1],
     ['are dropped after a request that closes the connection', 0, produce(0), 'close', 1],
     ['are dropped after an unsupported request', 0, [...apiVersions, ...produce(0)], null, 1],
