@@ -105,10 +105,10 @@ export class DamagedStoreError extends Error {
     readonly file: string,
     readonly position: number,
     readonly reason: string,
+    alternative = 'start with an empty one and let the other replicas fill it',
   ) {
     super(
-      `${file} at byte ${position}: ${reason}. Nothing was changed. Restore the directory from a copy, ` +
-        'or start with an empty one and let the other replicas fill it',
+      `${file} at byte ${position}: ${reason}. Nothing was changed. Restore the directory from a copy, or ${alternative}`,
     );
   }
 }

@@ -1,7 +1,6 @@
 /**
- * The clean shutdown mark. It names the manifest that holds everything, so that the journal need not be
- * read. The next process removes it durably before it writes anything else: a mark left from before a crash
- * would hide the journal.
+ * The clean shutdown mark. It names the manifest that holds everything, so that the next start need not look for
+ * leftover files. It counts only if the journal has no write of a later process.
  *
  *   uint32 magic "PYCL", uint32 format version, int64 sequence of the manifest, uint32 CRC-32C
  */

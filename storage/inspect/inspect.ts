@@ -33,7 +33,7 @@ export interface InspectedJournal {
   /** The recorded number of files; -1 if it cannot be read. */
   readonly countedFiles: number;
   readonly files: readonly { readonly path: string; readonly sizeBytes: number }[];
-  /** The directory was closed cleanly, so the journal was not read. */
+  /** The directory was closed cleanly, and has not been written since. */
   readonly isClean: boolean;
   /** Number of complete journal writes after the manifest. */
   readonly writeCount: number;
@@ -97,7 +97,7 @@ class Inspector {
         const count = 'the number of journal files, which a broker needs to start';
         this.#read(JOURNAL_COUNT_PATH, count, decodeJournalCount, (journalCount) => {
           this.#countedFiles = journalCount ?? -1;
-          if (identity === null || manifest === null) return this.#finish(manifest, null, false);
+          if (identity === null || manifest === null) return this.#finish(manifest, null);
           this.#readClean(identity, manifest, journalCount ?? 0);
         });
       });
@@ -129,7 +129,7 @@ class Inspector {
         ({ file: path, reason }) => path !== IDENTITY_PATH || reason === MISSING,
       );
       if (error !== null && isMissing) return this.#fail(new NoStoreError(this.#disk.location));
-      const finish = (): void => this.#finish(manifest, null, false);
+      const finish = (): void => this.#finish(manifest, null);
       if (error !== null) return finish();
       file.close(finish);
     });
@@ -146,14 +146,17 @@ class Inspector {
         },
       };
       const options = { manifest, journalCount, salt: saltOf(identity), isClean, observer };
-      recover(this.#disk, options, (recoverError, recovered) => {
-        if (recoverError === null) return this.#finish(manifest, recovered, isClean);
+      recover(this.#disk, options, (failure, recovered) => {
+        const recoverError = failure ?? recovered.lostEnd;
+        // A write that was durable is lost, not torn.
+        if (recovered.lostEnd !== null) this.#torn = null;
+        if (recoverError === null) return this.#finish(manifest, recovered);
         if (!(recoverError instanceof DamagedStoreError)) return this.#fail(recoverError);
         const { file, position, reason } = recoverError;
         const { sequence } = recovered.place;
         const lost = `all entries, votes and truncations after journal write ${sequence}`;
         this.#damages.push({ file, position, reason, log: null, lost });
-        this.#finish(manifest, recovered, isClean);
+        this.#finish(manifest, recovered);
       });
     });
   }
@@ -164,7 +167,7 @@ class Inspector {
     this.#chunks.set(write.slab, { file: write.file, from: write.position - write.at });
   }
 
-  #finish(manifest: Manifest | null, recovered: Recovered | null, isClean: boolean): void {
+  #finish(manifest: Manifest | null, recovered: Recovered | null): void {
     // The journal cannot be read without the identity. Then the logs are as of the manifest.
     const replay = recovered?.replay ?? (manifest === null ? null : new Replay(manifest));
     const logs = replay === null ? [] : [...replay.logs.values()];
@@ -184,10 +187,11 @@ class Inspector {
       isWhole: this.#damages.length === 0,
     };
     if (recovered === null) return this.#done(null, { ...inspection, journal: null });
-    this.#done(null, { ...inspection, journal: this.#journal(recovered, isClean) });
+    this.#done(null, { ...inspection, journal: this.#journal(recovered) });
   }
 
-  #journal(recovered: Recovered, isClean: boolean): InspectedJournal {
+  #journal(recovered: Recovered): InspectedJournal {
+    const { isClean } = recovered;
     const torn = this.#torn;
     const last = this.#last;
     return {

@@ -172,6 +172,7 @@ const ROOT_NAMES: ReadonlySet<string> = new Set([
   'manifest',
   'journals',
   'clean',
+  'last-write',
   'logs',
   'lock',
   'lock.file',

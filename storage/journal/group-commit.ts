@@ -28,6 +28,7 @@ import type { Removals } from '../segments/removals';
 import type { SegmentWriter } from '../segments/segment-writer';
 import { EntryKind, type LogEntry, type LogStoreOptions } from '../types';
 import { Bypass, readyIndex, unclaimedSizeBytes } from './bypass';
+import type { EndRecorder } from './end-recorder';
 import { Gathering } from './gathering';
 import type { Journal, JournalPosition } from './journal';
 import {
@@ -76,6 +77,7 @@ export interface Checkpoints {
 export interface GroupCommitParts {
   readonly arena: Arena;
   readonly checkpoints: Checkpoints;
+  readonly endRecorder: EndRecorder;
   readonly journal: Journal;
   readonly lazyWriter: LazyWriter;
   readonly memory: LazyMemory;
@@ -478,6 +480,7 @@ export class GroupCommit implements LogCommit {
     const { parts, pendingSizeBytes, recordCount, sequence } = write;
     const { checkpoints, lazyWriter, memory, writer } = this.#parts;
     memory.stored(sequence);
+    if (recordCount > 0) this.#parts.endRecorder.stored(sequence);
     this.#gathering.stored(recordCount);
     checkpoints.stored(write);
     this.pendingSizeBytes -= pendingSizeBytes;

@@ -1,8 +1,10 @@
 import type { Disk, DiskError } from '../disk/disk';
 import { DamagedStoreError } from '../errors';
 import { CLEAN_PATH, decodeCleanMark } from '../format/clean-mark';
+import { readGenerations, writeGenerations } from '../format/generations-file';
 import { decodeIdentity, encodeIdentity, IDENTITY_NEW_PATH, IDENTITY_PATH, saltOf } from '../format/identity';
 import { decodeJournalCount, JOURNAL_COUNT_PATH, writeJournalCount } from '../format/journal-count';
+import { LAST_WRITE_PATH } from '../format/last-write';
 import { readSmallFile, removeSmallFile, replaceSmallFile } from '../format/small-file';
 import { journalPath } from '../journal/journal';
 import {
@@ -164,13 +166,31 @@ class Opening {
     recover(this.#disk, options, (recoverError, recovered) => {
       if (recoverError !== null) return this.#fail(recoverError);
       const found = { ...recovered, manifest };
-      const build = (): void => this.#build(identity, found, isClean);
-      if (!hasMark) return build();
-      // The mark says that the journal need not be read, so it must go before anything is written.
-      removeSmallFile(this.#disk, CLEAN_PATH, (removeError) =>
-        removeError === null ? build() : this.#fail(removeError),
+      const build = (): void => this.#build(identity, found, found.isClean);
+      // Earlier releases skip the journal if they find the mark, so it must go before anything is written.
+      const unmark = (): void => (hasMark ? this.#remove(CLEAN_PATH, build) : build());
+      if (found.lostEnd === null) unmark();
+      else this.#markRolledBack(found.lostEnd, unmark);
+    });
+  }
+
+  /** A node of a cluster catches up from the others, as after a restore. A directory without peers is refused. */
+  #markRolledBack(lostEnd: DamagedStoreError, done: () => void): void {
+    readGenerations(this.#disk, (generations) => {
+      if (generations.peers.length === 0) return this.#fail(lostEnd);
+      const { file, position, reason } = lostEnd;
+      this.#options.onNotice(
+        'error',
+        `${file} at byte ${position}: ${reason}. Records that only this node had are lost.`,
+      );
+      writeGenerations(this.#disk, { ...generations, isRolledBack: true }, (error) =>
+        error === null ? this.#remove(LAST_WRITE_PATH, done) : this.#fail(error),
       );
     });
+  }
+
+  #remove(path: string, done: () => void): void {
+    removeSmallFile(this.#disk, path, (error) => (error === null ? done() : this.#fail(error)));
   }
 
   #build(identity: StoreIdentity, found: Found, wasClean: boolean): void {

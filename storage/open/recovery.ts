@@ -18,6 +18,8 @@ import {
   type JournalHeader,
   readJournalHeader,
 } from '../format/journal-format';
+import { decodeLastWrite, LAST_WRITE_PATH } from '../format/last-write';
+import { readSmallFile } from '../format/small-file';
 import { JOURNAL_WRITE_SIZE_BYTES_MAX, type JournalPosition, journalPath } from '../journal/journal';
 import { batchDamage } from '../read/batch-walk';
 import type { Manifest } from '../store/manifest';
@@ -43,6 +45,10 @@ export interface Recovered {
   readonly boot: number;
   readonly nextGeneration: number;
   readonly files: readonly ScannedFile[];
+  /** The directory was closed cleanly, and no process has written to it since. */
+  readonly isClean: boolean;
+  /** Set if the journal is shorter than it is known to have been. What it still has is consistent. */
+  readonly lostEnd: DamagedStoreError | null;
   readonly writeCount: number;
   /** Of all writes that were read. */
   readonly sizeBytes: number;
@@ -63,7 +69,7 @@ export interface RecoveryOptions {
   /** The recorded number of journal files. */
   readonly journalCount: number;
   readonly salt: number;
-  /** The directory was closed cleanly, so the journal need not be read. */
+  /** The clean shutdown mark names the manifest. The journal is read anyway, since the mark may be an old copy. */
   readonly isClean: boolean;
   readonly observer?: RecoveryObserver;
 }
@@ -76,7 +82,9 @@ class Recovery {
   readonly #disk: Disk;
   readonly #journalCount: number;
   readonly #salt: number;
-  readonly #isClean: boolean;
+  #isClean: boolean;
+  /** The journal has had a durable write with this sequence. */
+  #knownSequence = 0;
   readonly #observer: RecoveryObserver | undefined;
   readonly #done: RecoveredDone;
   readonly #replay: Replay;
@@ -116,6 +124,15 @@ class Recovery {
   }
 
   start(): void {
+    // Before the journal, which grows while the directory of a running broker is inspected.
+    readSmallFile(this.#disk, LAST_WRITE_PATH, (error, bytes) => {
+      if (error !== null && error.code !== 'ENOENT') return this.#finish(error);
+      this.#knownSequence = decodeLastWrite(bytes, this.#salt);
+      this.#readJournal();
+    });
+  }
+
+  #readJournal(): void {
     this.#openFiles(0, () => {
       if (this.#files[this.#position.number] === undefined) {
         if (this.#position.sequence > 0) {
@@ -125,7 +142,6 @@ class Recovery {
         this.#files.push({ number: 0, sizeBytes: 0, isCounted: false, lastSequence: 0 });
         return this.#finish(null);
       }
-      if (this.#isClean) return this.#finish(null);
       this.#next();
     });
   }
@@ -225,6 +241,8 @@ class Recovery {
     if (!this.#applyLast(null, abandonedIn(write))) return;
     this.#observer?.found(write);
     this.#last = write;
+    // Only an idle mark can follow the last manifest of a clean shutdown.
+    if ((header.flags & JournalFlag.mark) === 0) this.#isClean = false;
     this.#boot = header.boot;
     this.#nextGeneration = Math.max(this.#nextGeneration, header.fileGeneration + 1);
     this.#beforeLast = this.#position;
@@ -433,7 +451,16 @@ class Recovery {
     });
   }
 
+  #lostEnd(): DamagedStoreError | null {
+    const { number, position, sequence } = this.#position;
+    if (sequence >= this.#knownSequence) return null;
+    const reason = `the journal was rolled back: it ends after write ${sequence}, but write ${this.#knownSequence} was durable`;
+    const alternative = `delete the file '${LAST_WRITE_PATH}' to give up the lost records, unless other brokers have them`;
+    return new DamagedStoreError(journalPath(number), position, reason, alternative);
+  }
+
   #finish(error: Error | null): void {
+    const lostEnd = this.#lostEnd();
     const close = (number: number): void => {
       const handle = this.#handles[number];
       if (handle !== undefined) return handle.close(() => close(number + 1));
@@ -443,6 +470,8 @@ class Recovery {
         boot: this.#boot,
         nextGeneration: this.#nextGeneration,
         files: this.#files,
+        isClean: this.#isClean && error === null && lostEnd === null,
+        lostEnd,
         writeCount: this.#writeCount,
         sizeBytes: this.#sizeBytes,
       });

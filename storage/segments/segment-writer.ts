@@ -9,6 +9,7 @@ import type { Disk, DiskError } from '../disk/disk';
 import type { FilePool, Use } from '../disk/file-pool';
 import type { LogDirectories } from '../disk/log-directories';
 import type { SpaceWatch } from '../disk/space-watch';
+import { CorruptEntryError } from '../errors';
 import { ROW_SIZE_BYTES, slotsOf, writeOverflow, writeRow } from '../format/rows';
 import type { Log } from '../log/log';
 import { RowMemory } from '../log/row-memory';
@@ -35,6 +36,8 @@ const DIRECT_WRITES_MAX = 8;
 
 /** Handles I/O failures in a log's files. */
 export interface WriteFaults {
+  /** The log has lost its records from `offset` on. */
+  damaged(log: Log, offset: number, error: CorruptEntryError): void;
   /** A write or sync failed. Nothing more of this log is written. */
   logFailed(log: Log, error: DiskError): void;
   /**
@@ -256,14 +259,39 @@ export class SegmentWriter {
   /** On a full disk, calls `retry` when there may be space again. */
   #retryOrFail(log: Log, segment: Segment, error: DiskError, retry: () => void, done: Written): void {
     const fail = (): void => this.#failed(log, segment, error, done);
+    if (isLost(log, segment, error)) return this.#recreate(log, segment, retry, fail);
     if (error.code !== 'ENOSPC') return fail();
     this.#space.full(error, () => (log.isDeleted ? fail() : retry()), log.isAwaited);
+  }
+
+  /**
+   * Files that were deleted from outside damage their log, but the disk still works. Empty files take their place, so
+   * that pending writes and checkpoints complete and another replica can replace the log.
+   */
+  #recreate(log: Log, segment: Segment, retry: () => void, fail: () => void): void {
+    const disk = this.#disk;
+    const then = (next: () => void) => (error: DiskError | null) => (error === null ? next() : fail());
+    const create = (path: string, next: () => void): void =>
+      disk.open(path, { create: 'if-missing' }, (error, file) =>
+        error === null ? file.close(next) : fail(),
+      );
+    const syncLogs = (): void => disk.syncDirectory('logs', then(retry));
+    const syncNames = (): void => disk.syncDirectory(log.directory, then(syncLogs));
+    const createFiles = (): void => create(segment.dataPath, () => create(segment.rowsPath, syncNames));
+    segment.checked.forget();
+    this.#faults.damaged(
+      log,
+      segment.baseOffset,
+      new CorruptEntryError(segment.dataPath, 0, 'a file of the segment is missing'),
+    );
+    this.#directories.create(log.directory, then(createFiles));
   }
 
   #sync(log: Log, segment: Segment, path: string, done: Written): void {
     if (this.#isStopped) return;
     this.#files.use(path, false, (openError, file) => {
-      if (openError !== null) return this.#failed(log, segment, openError, done);
+      const retry = (): void => this.#sync(log, segment, path, done);
+      if (openError !== null) return this.#retryOrFail(log, segment, openError, retry, done);
       file.sync((error) => {
         this.#files.done(path);
         // A second sync would prove nothing: the system may consider the lost pages clean.
@@ -364,8 +392,12 @@ export class SegmentWriter {
     const { path, position, buffers, isDirect } = write;
     const put: Use = (openError, file) => {
       if (openError !== null) {
-        write.ended?.();
-        return this.#failed(log, segment, openError, done);
+        const fail = (): void => {
+          write.ended?.();
+          this.#failed(log, segment, openError, done);
+        };
+        if (!isLost(log, segment, openError)) return fail();
+        return this.#recreate(log, segment, () => this.#put(log, segment, write, done), fail);
       }
       file.write(position, buffers, (error) => {
         if (isDirect) this.#files.doneDirect(path);
@@ -434,6 +466,9 @@ export class SegmentWriter {
     });
   }
 }
+
+const isLost = (log: Log, segment: Segment, error: DiskError): boolean =>
+  error.code === 'ENOENT' && !segment.isDropped && !log.isDeleted;
 
 interface DirectorySync {
   readonly path: string;

@@ -9,6 +9,7 @@ import type { SpaceWatch } from '../disk/space-watch';
 import { StorageFailedError } from '../errors';
 import { CLEAN_PATH, encodeCleanMark } from '../format/clean-mark';
 import { replaceSmallFile } from '../format/small-file';
+import type { EndRecorder } from '../journal/end-recorder';
 import type { GroupCommit } from '../journal/group-commit';
 import type { Journal } from '../journal/journal';
 import type { Log } from '../log/log';
@@ -34,6 +35,7 @@ export interface ClosingParts {
   readonly buffers: ReadBuffers;
   readonly checkpointer: Checkpointer;
   readonly commit: GroupCommit;
+  readonly endRecorder: EndRecorder;
   readonly extents: Extents;
   readonly files: FilePool;
   readonly journal: Journal;
@@ -162,6 +164,6 @@ export class Closing {
       );
     };
     const closeFiles = (): void => files.closeAll(() => journal.close(closeManifest));
-    removals.stop(() => space.stop(closeFiles));
+    removals.stop(() => space.stop(() => this.#parts.endRecorder.stop(closeFiles)));
   }
 }

@@ -15,7 +15,7 @@ export interface FaultsParts {
   readonly lazyWriter: LazyWriter;
 }
 
-export class Faults implements WriteFaults {
+export class Faults implements Omit<WriteFaults, 'damaged'> {
   readonly #parts: FaultsParts;
   readonly #options: LogStoreOptions;
   readonly #liveLogs: () => readonly Log[];

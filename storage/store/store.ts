@@ -10,6 +10,7 @@ import { FilePool } from '../disk/file-pool';
 import { LogDirectories } from '../disk/log-directories';
 import { SpaceWatch } from '../disk/space-watch';
 import type { CorruptEntryError } from '../errors';
+import { EndRecorder } from '../journal/end-recorder';
 import { GroupCommit } from '../journal/group-commit';
 import { Journal, type JournalOptions } from '../journal/journal';
 import { Log, type LogOwner } from '../log/log';
@@ -98,6 +99,7 @@ export class Store implements LogStore {
     const directories = new LogDirectories(disk, (path) => this.#logs.has(path.slice('logs/'.length)));
     const writerParts = { arena, directories, files, extents, memory, recycled, space, timers };
     const writer = new SegmentWriter(disk, writerParts, {
+      damaged: (log, offset, error) => this.#damaged(log, offset, error),
       logFailed: (log, error) => this.#faults.logFailed(log, error),
       droppedFailed: (log, error, done) => this.#faults.droppedFailed(log, error, done),
     });
@@ -116,8 +118,9 @@ export class Store implements LogStore {
       written: () => this.#manifestWritten(),
     });
     const sizeBytesMax = Math.min(journal.writeSizeBytesMax, slabSizeBytes);
+    const endRecorder = new EndRecorder(disk, timers, start.journal.salt);
     const commit = new GroupCommit(
-      { arena, checkpoints: checkpointer, journal, lazyWriter, memory, removals, space, writer },
+      { arena, checkpoints: checkpointer, endRecorder, journal, lazyWriter, memory, removals, space, writer },
       options,
       { arena, alignmentBytes: disk.alignmentBytes, sizeBytesMax, boot },
     );
@@ -141,7 +144,7 @@ export class Store implements LogStore {
     this.rewrites = rewrites;
     this.#checkpointer = checkpointer;
     this.#closing = new Closing(
-      { ...closed, ahead, disk, manifests, timers, checkpointer, commit, rewrites },
+      { ...closed, ahead, disk, endRecorder, manifests, timers, checkpointer, commit, rewrites },
       liveLogs,
     );
     this.#commit = commit;

@@ -94,13 +94,17 @@ export class DiskDamage {
 
   /** An administrator replaced the file with an older copy. */
   restoreStale(path: string): void {
-    const stale = this.#staleFiles.get(path)!;
+    this.replaceFile(path, this.#staleFiles.get(path)!);
+    this.#statistics.staleFiles++;
+  }
+
+  /** Creates the file if it is missing. */
+  replaceFile(path: string, bytes: Buffer): void {
     const { directory, name } = placeOf(this.#root, path);
     const image = new FileImage();
-    image.write(0, stale, true);
+    if (bytes.length > 0) image.write(0, bytes, true);
     directory!.set(name, image);
     directory!.commit(directory!.mark());
-    this.#statistics.staleFiles++;
   }
 
   /** Silent damage to the medium: the file is gone. */

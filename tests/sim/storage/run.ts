@@ -3,8 +3,10 @@
  * crash too), and after each recovery a check of everything the model knows.
  */
 
+import { RECORD_END_AFTER_MS } from '../../../storage/journal/end-recorder';
 import { CLOSE_WRITING_MS_MAX } from '../../../storage/store/closing';
 import type { DiskStatistics } from '../disk/faults';
+import { loseRandomEnd, restoreCleanMark } from '../disk/lost-ends';
 import { check, Violation } from '../violation';
 import { checkEntries, expectedBatches, fitting, request as send, verifyRead } from './checker';
 import { damageOneBatch, damageOneFile } from './damage';
@@ -96,7 +98,27 @@ function playRun(world: StorageWorld, operationsMin: number, isDamaged: boolean)
   if (random.chance(0.25) || isDamaged) return damageAndReopen(world, damageOneFile);
   reopen(world, false);
   verify(world);
-  return random.chance(0.5) ? damageAndReopen(world, damageOneBatch) : 0;
+  return random.chance(0.5) ? damageAndReopen(world, damageOneBatch) : forgetAndReopen(world);
+}
+
+/** An old clean mark must lose nothing, and a file that has lost its end must be reported. */
+function forgetAndReopen(world: StorageWorld): number {
+  const write = (): void => {
+    for (const model of world.liveModels()) LOG_OPERATIONS.append!(world, model, world.logOf(model));
+    world.store!.flushAll();
+    settle(world);
+  };
+  write();
+  world.crash('process');
+  restoreCleanMark(world.disk);
+  openUntilOpen(world);
+  write();
+  do world.pass(3 * RECORD_END_AFTER_MS);
+  while (!world.disk.isIdle);
+  return damageAndReopen(world, ({ disk, random }) => {
+    const damage = loseRandomEnd(disk, random);
+    world.note(() => damage);
+  });
 }
 
 /** Opens the store; some of the recoveries crash on the way, a few of them several times. */

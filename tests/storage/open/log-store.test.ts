@@ -1,5 +1,6 @@
 import { MemoryDisk } from '../../../storage/disk/disk-memory';
 import { CorruptEntryError, DamagedStoreError, NewerFormatError } from '../../../storage/errors';
+import { inspectDirectory } from '../../../storage/inspect/inspect';
 import { EntryKind, type LogStore } from '../../../storage/types';
 import {
   batchEntry,
@@ -280,6 +281,38 @@ describe('a restart finds', () => {
     appendStored(second.store, queue, 2);
     const third = openStore(disk.copy(), queue);
     expect([third.store.wasClean, third.store.log(KEY)!.lastIndex]).toEqual([false, 4]);
+  });
+
+  test('the entries after a clean mark that was put back', () => {
+    const { disk, queue } = memoryDisk();
+    closeStore(openStore(disk, queue).store, queue);
+    disk.rename('clean', 'old-clean', () => {});
+    queue.settle();
+    appendStored(openStore(disk, queue).store, queue, 2);
+    disk.rename('old-clean', 'clean', () => {});
+    queue.settle();
+    const { store } = openStore(disk.copy(), queue);
+    expect([store.wasClean, store.log(KEY)!.lastIndex]).toEqual([false, 2]);
+  });
+
+  test('that the journal has lost its end, until the loss is accepted', () => {
+    const { disk, queue } = memoryDisk();
+    appendStored(openStore(disk, queue).store, queue, 3);
+    queue.pass(1_000);
+    const copy = disk.copy();
+    copy.open('journal-0', { create: 'never' }, (_error, file) =>
+      file.truncate(3 * copy.alignmentBytes, () => {}),
+    );
+    queue.settle();
+    const reason = 'the journal was rolled back: it ends after write 3, but write 4 was durable';
+    expect(() => openStore(copy, queue)).toThrow(reason);
+    const reasons: string[] = [];
+    inspectDirectory(copy, (_error, { damages }) => reasons.push(...damages.map((each) => each.reason)));
+    queue.settle();
+    expect(reasons).toEqual([reason]);
+    copy.remove('last-write', () => {});
+    queue.settle();
+    expect(openStore(copy, queue).store.log(KEY)!.lastIndex).toBe(2);
   });
 
   test('no truncated entries', () => {

@@ -95,7 +95,7 @@ test('a checkpoint skips thousands of logs that have nothing to write', () => {
     space,
     timers: options.timers,
   };
-  const faults = { logFailed: () => {}, droppedFailed: () => {} };
+  const faults = { damaged: () => {}, logFailed: () => {}, droppedFailed: () => {} };
   const writer = new LazyWriter(new SegmentWriter(disk, parts, faults), memory, () => {});
   let isDone = false;
   writer.sync(new Array(50_000).fill(log), () => {
