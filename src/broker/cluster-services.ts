@@ -170,6 +170,10 @@ export class ClusterServices {
     cluster.listen(this.#sessions);
     fitness.start({
       hasController: () => metadata().controllerId >= 0,
+      hasUnstoredMetadata: () => {
+        const node = registry.get(METADATA_TOPIC_ID, 0)?.membership.node;
+        return node == null || node.durableIndex < node.lastIndex;
+      },
       brokers: () => metadata().image.brokers,
       onChecked: () => this.#onFitnessChecked(),
       onReported: (nodeId) => this.link.relay.restart(nodeId),

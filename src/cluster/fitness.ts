@@ -31,6 +31,8 @@ interface Status {
 /** This node's part in its cluster. */
 export interface FitnessCluster {
   hasController(): boolean;
+  /** The metadata log has entries that the disk has not stored. */
+  hasUnstoredMetadata(): boolean;
   /** The registered brokers. */
   brokers(): ReadonlyMap<number, { readonly isFenced: boolean }>;
   /** Called after every check. */
@@ -87,7 +89,9 @@ export class Fitness implements FitnessView {
   }
 
   get isOutdated(): boolean {
-    return this.#cutOffReason !== null || (isOutdated(this.reason) && this.fitBrokerId >= 0);
+    if (!this.shouldBeAvoided) return false;
+    // A full disk stores changes of the metadata only while its reserve lasts.
+    return this.#cutOffReason !== null || isOutdated(this.reason) || this.#cluster!.hasUnstoredMetadata();
   }
 
   get shouldBeAvoided(): boolean {

@@ -6,7 +6,7 @@ import type { Transfers } from './transfers';
 
 export interface SuccessionOptions {
   readonly nodeId: number;
-  readonly fitness: Pick<Fitness, 'rankOf' | 'reason' | 'reasonOf'>;
+  readonly fitness: Pick<Fitness, 'rankOf' | 'reaches' | 'reason' | 'reasonOf'>;
   readonly registry: Pick<PartitionRegistry, 'all'>;
   readonly transfers: Pick<Transfers, 'hurry' | 'moveToAny'>;
 }
@@ -24,6 +24,10 @@ export class Succession {
   /** Whether the leadership of `replica` may move to `nodeId` to balance the load or on request. */
   mayLead(replica: PartitionReplica, nodeId: number): boolean {
     const { fitness } = this.#options;
+    // A leader with a broken link would cut off a replica, and a controller a whole broker.
+    const followers = replica.membership.node?.state.progress ?? [];
+    if (followers.some(({ id, isConnected }) => isConnected && !fitness.reaches(nodeId, id.nodeId)))
+      return false;
     return fitness.reasonOf(nodeId) === null && this.#rankOf(replica, nodeId) >= this.#rankOf(replica);
   }
 

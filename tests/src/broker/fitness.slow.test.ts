@@ -48,6 +48,17 @@ async function createAt(cluster: MovingCluster, nodeId: number, name: string): P
   return [...new Set(partitions.flatMap(({ replicas }) => replicas))].sort();
 }
 
+test('no leadership returns to a preferred leader that has a broken link to another replica', async () => {
+  const cluster = await start([1, 2, 3]);
+  cluster.crash(1);
+  await cluster.eventually(() => cluster.broker(3).services.metadata.controllerId === 2);
+  cluster.world.network.block('10.0.0.1', '10.0.0.3');
+  await cluster.until(cluster.launch(1));
+  await cluster.pass(4_500);
+  expect(reasons(cluster)).toEqual([null, null, null]);
+  expect(await describeAt(cluster, 3)).toBe('2 of 1,2,3');
+});
+
 const diskFaults = {
   'disk-full': { spaceSizeBytes: 1 },
   'disk-failed': { writeErrorRate: 1, syncErrorRate: 1 },

@@ -16,7 +16,12 @@ function nodeOne(brokerIds: number[], peerIds: number[], fencedIds: number[] = [
       { identity: identityOf(id), isHeard: true, hearsUs: true, remoteAddress: '', unsentSizeBytes: 0 },
     ]),
   );
-  const own = { hasController: true, fault: null as DiskFault | null, advance: () => {} };
+  const own = {
+    hasController: true,
+    hasUnstoredMetadata: false,
+    fault: null as DiskFault | null,
+    advance: () => {},
+  };
   const sent: unknown[] = [];
   const lines: string[] = [];
   let receive!: (from: PeerIdentity, body: Buffer) => void;
@@ -37,6 +42,7 @@ function nodeOne(brokerIds: number[], peerIds: number[], fencedIds: number[] = [
   });
   fitness.start({
     hasController: () => own.hasController,
+    hasUnstoredMetadata: () => own.hasUnstoredMetadata,
     brokers: () => new Map(brokerIds.map((id) => [id, { isFenced: fencedIds.includes(id) }])),
     onChecked: () => {},
     onReported: () => {},
@@ -47,6 +53,16 @@ function nodeOne(brokerIds: number[], peerIds: number[], fencedIds: number[] = [
   };
   return { fitness, hear, lines, own, sent, states, pass: (ms: number) => elapse(world, ms) };
 }
+
+test('a full disk makes the metadata outdated once it no longer stores the changes', () => {
+  const { fitness, own } = nodeOne([1, 2, 3], [2, 3]);
+  own.hasUnstoredMetadata = true;
+  expect(fitness.isOutdated).toBe(false);
+  own.fault = 'disk-full';
+  expect(fitness.isOutdated).toBe(true);
+  own.hasUnstoredMetadata = false;
+  expect(fitness.isOutdated).toBe(false);
+});
 
 test.each<[string, number[], number[], number[], boolean, string | null]>([
   ['a peer has one', [1, 2, 3], [2], [], true, 'isolated'],
