@@ -344,6 +344,8 @@ export interface StoredLog {
    * Errors: OffsetOutOfRangeError outside [startOffset, endOffset of the log]; CorruptEntryError.
    */
   read(request: ReadRequest, done: LogDone<ReadResult>): void;
+  /** The next read of this entry opens its files again: an open file stays readable after it is deleted or replaced. */
+  closeFilesOf(index: number): void;
   /** Entries from `fromIndex` on, at least one if present, up to about `sizeBytesMax`. */
   readEntries(fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void;
   /**

@@ -45,6 +45,7 @@ import { TailEntry } from './tail-entry';
 
 /** Reads of a log, from memory or from its files. See the methods of `StoredLog` with the same names. */
 export interface LogReader {
+  closeFiles(segment: Segment): void;
   read(log: Log, request: ReadRequest, done: LogDone<ReadResult>): void;
   readEntries(log: Log, fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void;
   readHeads(log: Log, fromIndex: number, done: LogDone<readonly LogEntry[]>): void;
@@ -632,6 +633,11 @@ class WritableLog implements StoredLog {
 
   readEntries(fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void {
     this.#owner!.reader.readEntries(this, fromIndex, sizeBytesMax, done);
+  }
+
+  closeFilesOf(index: number): void {
+    const segment = this.segments[this.segmentOfIndex(index)];
+    if (segment !== undefined) this.#owner!.reader.closeFiles(segment);
   }
 
   readHeads(fromIndex: number, done: LogDone<readonly LogEntry[]>): void {

@@ -138,6 +138,11 @@ export class LogFileReader implements LogReader {
     this.#readData(log, segment, { offset: baseOffset, position, end }, 0, bounded, done);
   }
 
+  closeFiles({ dataPath, rowsPath }: Segment): void {
+    this.files.forget(dataPath);
+    this.files.forget(rowsPath);
+  }
+
   readEntries(log: Log, fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void {
     this.#entries.read(log, fromIndex, sizeBytesMax, done);
   }

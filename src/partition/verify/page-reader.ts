@@ -110,6 +110,7 @@ export class PageReader {
 
 function* readEntries({ log }: PartitionReplica, fromIndex: number): Generator<Step, readonly LogEntry[]> {
   const result = { error: null as Error | null, entries: [] as readonly LogEntry[] };
+  log.closeFilesOf(fromIndex);
   yield (resume) =>
     log.readEntries(fromIndex, READ_SIZE_BYTES, (error, entries) => {
       Object.assign(result, { error, entries });

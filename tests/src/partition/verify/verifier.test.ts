@@ -108,6 +108,10 @@ test('an absent and a damaged replica are named, and the damaged one is repaired
   expect((await verify())[0]).toMatch(/^the replica on node 3 is damaged: .*checksum/);
   await cluster.pass(1_500);
   expect(await verify()).toEqual([]);
+  disk.damage.loseFile(`logs/${cluster.topic.id}-0`);
+  expect((await verify())[0]).toMatch(/^the replica on node 3 is damaged: .*missing/);
+  await cluster.pass(1_500);
+  expect(await verify()).toEqual([]);
 });
 
 test('concurrent verifications are limited', async () => {
