@@ -265,7 +265,10 @@ async function openStore(
   const journal = journalOn(space, config.journal);
   const identityIfNew = {
     // In a cluster the id follows once the other brokers are known.
-    clusterId: config.cluster === null ? (config.clusterId ?? newClusterId(host)) : '',
+    clusterId:
+      config.cluster === null
+        ? (config.clusterId ?? config.value('initial.cluster.id') ?? newClusterId(host))
+        : '',
     nodeId: config.nodeId,
     incarnation: randomUuid(host.random),
   };

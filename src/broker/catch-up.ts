@@ -3,10 +3,12 @@
  * rolling restart may stop. The result never reverts: otherwise one broker that lags could make all of them
  * unready.
  */
+import { sameReplica } from '../../raft';
+import type { Peers } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
 import type { MonotonicClock } from '../host/host';
 import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
-import { originOf } from '../metadata/transitions';
+import { originOf, without } from '../metadata/transitions';
 import type { Metadata } from '../metadata/types';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
 import type { RemoteHighWatermarks } from './remote-high-watermarks';
@@ -14,6 +16,7 @@ import type { RemoteHighWatermarks } from './remote-high-watermarks';
 export interface CatchUpOptions {
   readonly config: BrokerConfig;
   readonly clock: Pick<MonotonicClock, 'nowMs'>;
+  readonly peers: Pick<Peers, 'peer' | 'self'>;
   readonly registry: Pick<PartitionRegistry, 'get'>;
   readonly metadata: Pick<Metadata, 'image' | 'leadership'>;
   readonly remoteHighWatermarks: Pick<RemoteHighWatermarks, 'request'>;
@@ -21,7 +24,7 @@ export interface CatchUpOptions {
 
 /**
  * A partition may lack a leader only because an election is under way, or its leader has not been heard yet. After
- * this time it is ignored: its other replicas may be on brokers that start only when this one is ready.
+ * this time it may be ignored: its other replicas may be on brokers that start only when this one is ready.
  */
 const LEADERLESS_GRACE_MS = 5_000;
 
@@ -106,7 +109,20 @@ export class CatchUp {
       return false;
     }
     pending.leaderlessSinceMs ??= clock.nowMs();
-    return clock.nowMs() - pending.leaderlessSinceMs >= LEADERLESS_GRACE_MS;
+    return clock.nowMs() - pending.leaderlessSinceMs >= LEADERLESS_GRACE_MS && !this.#mayLackRecords(pending);
+  }
+
+  /** The replica is on a new disk and has not been rebuilt yet, or a broker that this one cannot reach may lead it. */
+  #mayLackRecords({ index, topicId }: Pending): boolean {
+    const { config, metadata, peers, registry } = this.#options;
+    const { brokers, topicsById } = metadata.image;
+    const others = without(originOf(topicsById.get(topicId)!.partitions[index]!), [config.nodeId]);
+    if (others.length === 0) return false;
+    const voters = registry.get(topicId, index)?.membership.node?.membership?.voters ?? [];
+    return (
+      !voters.some((voter) => sameReplica(voter, peers.self)) ||
+      others.some((id) => brokers.get(id)?.isFenced === false && peers.peer(id)?.hearsUs !== true)
+    );
   }
 
   /**

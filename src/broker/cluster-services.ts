@@ -13,6 +13,7 @@ import { BrokerSessions } from '../metadata/log/sessions';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { QuorumImage } from '../metadata/types';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
+import { Promotions } from '../partition/hosted/promotions';
 import { ANY_INCARNATION } from '../partition/raft/target';
 import type { PartitionReplica } from '../partition/replica/partition';
 import type { Partition } from '../partition/types';
@@ -29,6 +30,7 @@ import { ReassignmentReporter } from './moves/reassignment-reporter';
 import { Succession } from './moves/succession';
 import { Throttle } from './moves/throttle';
 import { Transfers } from './moves/transfers';
+import { ThirdVoter } from './third-voter';
 
 export interface ClusterServicesOptions {
   readonly cluster: BrokerCluster;
@@ -71,6 +73,8 @@ export class ClusterServices {
   readonly throttle: Throttle;
   readonly freeSpace: FreeSpace;
   readonly balancer: Balancer;
+  readonly promotions: Promotions;
+  readonly #thirdVoter: ThirdVoter | null;
   readonly #options: ClusterServicesOptions;
   readonly #sessions: BrokerSessions;
   readonly #transfers: Transfers;
@@ -127,6 +131,20 @@ export class ClusterServices {
       remove: (replica) => options.topics.remove(replica),
       reportsMax: options.replicasPerTurn,
     });
+    this.promotions = new Promotions({
+      peers,
+      logger: options.logger,
+      find: ({ partition, topicId }) => registry.get(topicId, partition),
+    });
+    this.#thirdVoter = config.bool('cluster.third.voter.enable')
+      ? new ThirdVoter({
+          clock: host.monotonic,
+          logger: options.logger,
+          metadata,
+          isController,
+          isAlive: (nodeId) => this.link.isAlive(nodeId),
+        })
+      : null;
     this.throttle = new Throttle({ config, clock: host.monotonic, registry, metadata });
     this.freeSpace = new FreeSpace({
       host,
@@ -307,6 +325,7 @@ export class ClusterServices {
     this.freeSpace.close();
     this.throttle.close();
     this.balancer.close();
+    this.#thirdVoter?.close();
     this.#leaderships.close();
     this.#transfers.close();
   }

@@ -1,5 +1,6 @@
 /** The membership of this broker in its cluster: links, formation, and events about other brokers. */
 import { type LogStore, readJoinedCluster, writeJoinedCluster } from '../../storage';
+import { matchesInitialId } from '../cluster/formation';
 import { type Formed, Forming } from '../cluster/forming';
 import { peerConnectionLimits } from '../cluster/peer-connection';
 import { drop, PeerLinks } from '../cluster/peers';
@@ -35,9 +36,9 @@ export class OtherClusterError extends Error {
   override readonly name = 'OtherClusterError';
   readonly code = 'OTHER_CLUSTER';
 
-  constructor(configured: string, found: string) {
+  constructor(configured: string, found: string, key = 'cluster.id') {
     super(
-      `The configuration says cluster.id=${configured}, and the other brokers belong to ${found}. ` +
+      `The configuration says ${key}=${configured}, and the other brokers belong to ${found}. ` +
         `Set cluster.id=${found}, or name the brokers of ${configured} in controller.quorum.voters.`,
     );
   }
@@ -45,6 +46,9 @@ export class OtherClusterError extends Error {
 
 /** Replicas are registered first, so that later listeners find them up to date. */
 type Listener = Partial<PeerListener>;
+
+const FOUNDING_NODES = 'cluster.founding.nodes';
+const INITIAL_ID = 'initial.cluster.id';
 
 /** Interval of the log lines while waiting for other brokers. */
 const WAIT_NOTICE_MS = 3_000;
@@ -76,7 +80,9 @@ export class BrokerCluster {
     this.links = new PeerLinks({
       host: { ...host, network: linkNetwork(host, cluster, security) },
       hasCredentials: security.logins.links !== null,
-      hasSoleFounder: (cluster.voters.length || cluster.bootstrapServers.length) === 1,
+      isVoter: cluster.isVoter,
+      hasSoleFounder:
+        config.int(FOUNDING_NODES) === 1 && (cluster.voters.length || cluster.bootstrapServers.length) === 1,
       records: security.logins.interBroker === null ? null : recordTraffic,
       logger,
       self: {
@@ -193,13 +199,12 @@ export class BrokerCluster {
           cluster.voters.length > 0
             ? { nodeIds: cluster.voters.map(({ nodeId }) => nodeId), count: cluster.voters.length }
             : { nodeIds: null, count: cluster.bootstrapServers.length },
-        wantedClusterId: configured,
+        foundingNodes: config.int(FOUNDING_NODES),
+        wantedClusterId: configured ?? config.value(INITIAL_ID),
         joined,
         keep: ({ kind, clusterId, voters }, kept) => {
-          if (configured !== null && configured !== clusterId) {
-            reject(new OtherClusterError(configured, clusterId));
-            return;
-          }
+          const mismatch = this.#mismatchWith(clusterId);
+          if (mismatch !== null) return reject(mismatch);
           writeJoinedCluster(host.disk, { clusterId, note: JSON.stringify(voters) }, (error) => {
             if (error !== null) return reject(error);
             kept();
@@ -227,6 +232,16 @@ export class BrokerCluster {
       if (joined !== null) resolve(joined);
       else this.#wait();
     });
+  }
+
+  #mismatchWith(found: string): OtherClusterError | null {
+    const { config } = this.#options;
+    if (config.clusterId !== null)
+      return config.clusterId === found ? null : new OtherClusterError(config.clusterId, found);
+    const initialId = config.value(INITIAL_ID);
+    const member = this.#forming?.others.find(({ clusterId }) => clusterId === found);
+    if (initialId === null || member === undefined || matchesInitialId(initialId, member)) return null;
+    return new OtherClusterError(initialId, found, INITIAL_ID);
   }
 
   #delayFounding(leftMs: number): void {
@@ -282,7 +297,7 @@ export class BrokerCluster {
   }
 
   #wait(): void {
-    const { cluster, host, logger } = this.#options;
+    const { cluster, config, host, logger } = this.#options;
     this.#waitNotice = host.monotonic.after(WAIT_NOTICE_MS, () => {
       const contradiction = this.#forming?.contradiction ?? null;
       if (contradiction !== null) {
@@ -297,6 +312,15 @@ export class BrokerCluster {
         return this.#wait();
       }
       const missing = cluster.voters.filter(({ nodeId }) => this.#forming?.missing.includes(nodeId));
+      const [required, present] = [config.int(FOUNDING_NODES), 1 + this.#forming!.others.length];
+      if (cluster.isVoter && missing.length === 0 && (required === 0 || present < required)) {
+        const reason =
+          required === 0
+            ? 'forbids founding one. For a new cluster, raise it (with the Helm chart: founding=true) and restart the voters'
+            : `permits founding one only when that many empty nodes are in contact, and there are ${present}`;
+        logger.warn(`This node is empty and waits for its cluster: ${FOUNDING_NODES}=${required} ${reason}`);
+        return this.#wait();
+      }
       const names = missing.map(({ nodeId, host: name, port }) => `${nodeId} (${name}:${port})`);
       logger.info(
         names.length === 0

@@ -112,6 +112,8 @@ export class RegistrationError extends Error {
 
 /** A controller that rejects a registration would also reject an immediate retry. */
 const REGISTRATION_PAUSE_MS = 1_000;
+const NO_CONTROLLER_ADVICE =
+  ' A controller needs a majority of the voters. If most of them have lost their disks, stop the other nodes (with the Helm chart: maintenance=true) and run pyralog cluster recover.';
 
 /** Until the metadata log is read, only super users may do anything. */
 const NO_ACLS: ReadonlyMap<string, never> = new Map<string, never>();
@@ -512,6 +514,7 @@ export class BrokerParts {
         transfer: (request, done) =>
           this.#clusterServices === null ? done(false) : this.#clusterServices.transfer(request, done),
         epochIfLost: (partition) => this.#topics.epochIfLost(partition),
+        promotions: this.#clusterServices?.promotions ?? null,
         whenLeaderStands: (topicId, index, done) => this.#topics.whenLeaderStands(topicId, index, done),
       });
       Object.assign(this.services, { metadata: this.#metadata });
@@ -552,7 +555,7 @@ export class BrokerParts {
             reject(new RegistrationError(`This broker cannot be registered in the metadata log: ${why}`));
           } else {
             logger.warn(
-              `Waiting for the controller, which has not registered this broker: ${refused.message}`,
+              `Waiting for the controller, which has not registered this broker: ${refused.message}${this.#metadata!.controllerId < 0 ? NO_CONTROLLER_ADVICE : ''}`,
             );
             this.#registrationPause = host.monotonic.after(REGISTRATION_PAUSE_MS, attempt);
           }
@@ -568,6 +571,7 @@ export class BrokerParts {
     return (
       remoteHighWatermarks &&
       new CatchUp({
+        peers: this.#cluster!.links,
         config,
         clock: host.monotonic,
         registry: this.#registry,

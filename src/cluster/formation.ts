@@ -19,6 +19,8 @@ export interface FormationView {
   readonly voters: readonly ReplicaId[];
   /** The id that its configuration gives to a new cluster; left out: any. */
   readonly wantedClusterId?: string;
+  /** A member of a cluster has dialled it, so no cluster may be founded, however long their contact takes. */
+  readonly hasSeenMember?: boolean;
   /** The voters that it waits for. Only to explain why no cluster is founded. */
   readonly expected?: ExpectedVoters;
 }
@@ -38,11 +40,14 @@ export type FormationStep =
  * An existing cluster is joined. A new one is founded when all expected voters are seen, none has a cluster,
  * and all of them see the same incarnations. The id follows from these, so a broker that decides later, or
  * again after a crash, gets the same id.
+ *
+ * @param foundingNodes  How many nodes must be seen, voters or not; 0: no cluster may be founded.
  */
 export function formationStep(
   self: FormationView,
   others: Iterable<FormationView>,
   expected: ExpectedVoters,
+  foundingNodes = 1,
 ): FormationStep {
   const all = [self, ...others];
   const formed = all.find(({ clusterId }) => clusterId !== null);
@@ -56,10 +61,19 @@ export function formationStep(
   const text = textOf(voters);
   const isAgreed = seen.every((view) => view === self || textOf(view.voters) === text);
   const wanted = new Set(seen.flatMap(({ wantedClusterId: id }) => (id === undefined ? [] : [id])));
-  if (!self.isVoter || voters.length !== expected.count || !isAgreed || wanted.size > 1)
+  const isPermitted =
+    foundingNodes > 0 && all.length >= foundingNodes && !seen.some((view) => view.hasSeenMember);
+  if (!self.isVoter || !isPermitted || voters.length !== expected.count || !isAgreed || wanted.size > 1)
     return { kind: 'wait', voters };
   return { kind: 'found', clusterId: [...wanted][0] ?? foundingOf(voters), voters };
 }
+
+/**
+ * Whether a node with `initial.cluster.id` may join the cluster of `member`. A cluster that is older than the setting
+ * has another id, and its members have either the same setting or none.
+ */
+export const matchesInitialId = (initialId: string, { clusterId, wantedClusterId }: FormationView): boolean =>
+  clusterId === initialId || (wantedClusterId ?? initialId) === initialId;
 
 /**
  * Why `self` and another broker without a cluster will never found one together: their configurations

@@ -22,7 +22,9 @@ export interface FormingOptions {
   readonly peers: Peers;
   readonly isVoter: boolean;
   readonly expected: ExpectedVoters;
-  /** From `cluster.id`; null: any. */
+  /** See `formationStep`. */
+  readonly foundingNodes?: number;
+  /** From `cluster.id` or `initial.cluster.id`; null: any. */
   readonly wantedClusterId?: string | null;
   /** No cluster is founded before `endDelay`. */
   readonly isDelayed?: boolean;
@@ -77,6 +79,9 @@ export class Forming {
   /** This node will join the cluster of that one, and found none, however long their contact takes. */
   seeMember(nodeId: number): void {
     this.#memberSeen = nodeId;
+    if (this.#own.hasSeenMember === true) return;
+    this.#own = { ...this.#own, hasSeenMember: true };
+    this.#tellAll();
   }
 
   endDelay(): void {
@@ -88,6 +93,11 @@ export class Forming {
   get missing(): readonly number[] {
     const seen = new Set(this.#own.voters.map(({ nodeId }) => nodeId));
     return (this.#options.expected.nodeIds ?? []).filter((nodeId) => !seen.has(nodeId));
+  }
+
+  /** The views of the nodes that are in contact. */
+  get others(): readonly FormationView[] {
+    return [...this.#others.values()];
   }
 
   /** See `contradictionOf`. */
@@ -118,9 +128,9 @@ export class Forming {
 
   #decide(): void {
     if (this.#isDecided) return;
-    const step = formationStep(this.#own, this.#others.values(), this.#options.expected);
-    const mayFound = !this.#isDelayed && this.#memberSeen === null;
-    if (step.kind === 'wait' || (step.kind === 'found' && !mayFound)) {
+    const { expected, foundingNodes } = this.#options;
+    const step = formationStep(this.#own, this.others, expected, this.#isDelayed ? 0 : foundingNodes);
+    if (step.kind === 'wait') {
       this.#see(step.voters);
       return;
     }

@@ -32,6 +32,11 @@ export interface Hello extends PeerIdentity {
   readonly host: string;
   /** 0: the sender has no listener with the protocol of this link. */
   readonly port: number;
+  /**
+   * The node that the sender is dialling, if that is among its configured voters or bootstrap servers; null if it is
+   * not. Absent if `link` is 0, and in earlier releases.
+   */
+  readonly voterId?: number | null;
   /** The connection is for the receiver's link to the sender: see `OfferedLink`. */
   readonly isOffer?: boolean;
 }
@@ -79,6 +84,9 @@ export function decodeHelloBody(body: Buffer): Hello {
     link: wholeNumber(fields.link, 'link'),
     host: text(fields.host, 'host'),
     port: wholeNumber(fields.port, 'port', PORT_MAX),
+    ...(fields.voterId === undefined
+      ? {}
+      : { voterId: fields.voterId === null ? null : wholeNumber(fields.voterId, 'voterId') }),
     ...(fields.isOffer === true ? { isOffer: true } : {}),
   };
 }

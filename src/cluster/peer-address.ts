@@ -19,6 +19,7 @@ export const isSameAddress = (one: Address | null, other: Address | null): boole
 export class PeerAddress {
   #given: Address | null = null;
   #isConfigured = false;
+  #isInConfiguration = false;
   #announced: Address | null = null;
   #usesAnnounced = false;
   /** The last attempt started while the node was alive, and failed to reach it. */
@@ -37,6 +38,11 @@ export class PeerAddress {
     return this.#isConfigured;
   }
 
+  /** Unlike `isConfigured`, this stays true when a bootstrap server registers an address. */
+  get isInConfiguration(): boolean {
+    return this.#isInConfiguration;
+  }
+
   learn(address: Address, source: AddressSource): void {
     if (source === 'announced') {
       this.#announced = address;
@@ -46,6 +52,7 @@ export class PeerAddress {
       this.#usesAnnounced = this.#hasMissed = false;
     this.#given = address;
     this.#isConfigured = source === 'configured';
+    this.#isInConfiguration ||= this.#isConfigured;
   }
 
   /**
@@ -57,6 +64,11 @@ export class PeerAddress {
     if (this.#hasMissed && !this.#isConfigured) this.#usesAnnounced = !this.#usesAnnounced;
     this.#hasMissed = isAlive;
     return this.current;
+  }
+
+  /** The process is gone, and the IP address that it announced may pass to any other. */
+  lost(): void {
+    this.#usesAnnounced = this.#hasMissed = false;
   }
 
   reached(): void {

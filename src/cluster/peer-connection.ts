@@ -154,6 +154,11 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     return this.#remoteAddress;
   }
 
+  /** It is one of the configured voters or bootstrap servers. */
+  get isInConfiguration(): boolean {
+    return this.#address.isInConfiguration;
+  }
+
   get isHeard(): boolean {
     return this.#silentTicks < this.#ticksMax;
   }
@@ -273,7 +278,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (this.#in !== null) this.onHelloAgain(this.#in, this.#in.hello);
     const link = this.#out;
     if (link?.state !== 'open') return;
-    link.body(FrameKind.hello, 0, '', Buffer.from(JSON.stringify(this.#context.hello(link.number))));
+    link.body(FrameKind.hello, 0, '', Buffer.from(JSON.stringify(this.#hello(link.number))));
   }
 
   // Receiving.
@@ -453,7 +458,11 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
       this.#closeOverdue();
       this.#dialTicks = 0;
     }
-    return this.#context.hello(++this.#linkLast);
+    return this.#hello(++this.#linkLast);
+  }
+
+  #hello(link: number): Hello {
+    return { ...this.#context.hello(link), voterId: this.isInConfiguration ? this.nodeId : null };
   }
 
   #onResponse(link: DialledLink, response: HelloResponse): void {
@@ -499,7 +508,8 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   #obstacleIn(response: HelloResponse): string | null {
     if (response.refused !== null) return `Refused by ${this.#name}: ${response.refused}`;
     if (response.nodeId !== this.nodeId) return `At the address of ${this.#name} is node ${response.nodeId}`;
-    return this.isTakenFrom(response)
+    // The process at the configured address takes precedence over one that has merely dialled this node.
+    return this.isTakenFrom(response) && (this.#isUp || !this.#address.isConfigured)
       ? `At the address of ${this.#name} is another broker with this id than in contact`
       : null;
   }
@@ -642,6 +652,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (!this.#isUp) return;
     this.#isUp = false;
     this.#context.logger.warn(`Lost ${this.#name}: ${reason}`);
+    this.#address.lost();
     this.#context.listener.onPeerDown(this.identity);
   }
 

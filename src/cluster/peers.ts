@@ -28,14 +28,13 @@ export interface PeerLinksOptions {
   readonly self: PeerIdentity;
   readonly limits: PeerConnectionLimits;
   readonly listener: PeerListener;
-  /**
-   * null while this node belongs to no cluster: it then accepts links from nodes of
-   * any cluster, to find its own.
-   */
+  /** null while this node belongs to no cluster. */
   clusterId(): string | null;
   /** See `Hello`; null while this node belongs to no cluster. */
   founding?(): string | null;
-  /** While this node belongs to no cluster: a node that belongs to one has dialled it. */
+  /** Whether other nodes may have this one in their configuration. Default: true. */
+  readonly isVoter?: boolean;
+  /** While this node belongs to no cluster: a member of one, which its configuration does not name, has dialled it. */
   onMemberSeen?(nodeId: number): void;
   /** The address at which others dial this node; a host of '' is the address that its links come from. */
   address(): Address;
@@ -323,8 +322,7 @@ export class PeerLinks implements Peers {
     const refused = isOwn && hello.link === 0 ? null : this.#conflict(hello);
     if (refused === null) {
       this.#refusals.delete(hello.nodeId);
-      if (hello.clusterId !== null && this.#options.clusterId() === null)
-        this.#options.onMemberSeen?.(hello.nodeId);
+      if (this.#isFromUnknownMember(hello)) this.#options.onMemberSeen?.(hello.nodeId);
       return null;
     }
     if (!isOwn && this.#refusals.get(hello.nodeId) !== refused) {
@@ -333,6 +331,17 @@ export class PeerLinks implements Peers {
       this.#options.logger.warn(`Refusing a link from node ${hello.nodeId}: ${refused}`);
     }
     return refused;
+  }
+
+  /** This node has no cluster yet. The sender has one, and is not in this node's configuration. */
+  #isFromUnknownMember({ clusterId, nodeId }: Hello): boolean {
+    if (clusterId === null || this.#options.clusterId() !== null) return false;
+    return this.#contacts.get(nodeId)?.isInConfiguration !== true;
+  }
+
+  /** A voter that has lost its disk may know no other node, so those that are configured with it may bring it back. */
+  #isDialledAsVoter({ voterId }: Hello): boolean {
+    return voterId === undefined ? (this.#options.isVoter ?? true) : voterId === this.self.nodeId;
   }
 
   #conflict(hello: Hello): string | null {
@@ -349,6 +358,8 @@ export class PeerLinks implements Peers {
         `node ${this.self.nodeId} ${ours.join(' to ')}`
       );
     if (hello.nodeId === this.self.nodeId) return `node.id=${hello.nodeId} is that of the broker it dialled`;
+    if (this.#isFromUnknownMember(hello) && !this.#isDialledAsVoter(hello))
+      return `node ${this.self.nodeId} has no cluster yet, and joins one only through its configured voters`;
     if (this.#contacts.get(hello.nodeId)?.isTakenFrom(hello) === true)
       return `another broker with node.id=${hello.nodeId} is in contact`;
     if (this.#contacts.size >= PEER_CONNECTIONS_MAX && !this.#contacts.has(hello.nodeId))

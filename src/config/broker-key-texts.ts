@@ -35,11 +35,13 @@ cluster.balance Whether the controller moves replicas and leaders automatically,
 cluster.balance.interval.ms Interval at which the controller looks for replicas to move.
 cluster.balance.moves Maximum number of partitions that the controller moves at a time.
 cluster.drained.brokers Ids of brokers whose replicas the controller moves to the others.
+cluster.founding.nodes Number of empty nodes, including all voters, that must be in contact to found a cluster. With 0, an empty node of a quorum only joins.
 cluster.heartbeat.interval.ms Interval between heartbeats on the links between brokers.
 cluster.id Cluster id of a new data directory. An existing directory must have the same id.
 cluster.move.rate Bytes per second that a broker sends to new replicas on top of what clients are writing; -1 for no limit.
 cluster.replace.after.ms With cluster.balance, how long a broker may be down before its replicas are rebuilt on other brokers; -1 for never.
 cluster.silence.limit.ms Time without traffic after which another broker is considered dead. Recent stalls raise it: up to 5 s by default, or up to four times an explicit value.
+cluster.third.voter.enable Whether the controller of two configured voters makes the next node that joins a voter too.
 cluster.tls.optional Accepts other brokers both with and without TLS, while a cluster migrates between the two.
 cluster.unsent.bytes Maximum bytes queued for another broker; above it, the link is closed and reopened. The default is lower with little memory.
 cluster.verify.interval.ms Pause before each background pass that compares the replicas of the partitions that this broker leads; -1 for none.
@@ -161,6 +163,7 @@ http.cors.allowed.methods HTTP methods that web pages of the allowed origins may
 http.cors.allowed.origins Origins of the web pages that may use the registry and the HTTP API; * allows all.
 ignore.foreign.data Whether to start although the data directory has data that the start does not read, such as Apache Kafka's.
 initial.broker.registration.timeout.ms How long a start waits for the first registration.
+initial.cluster.id Id of a new cluster if cluster.id is not set. An existing cluster keeps its id, and an empty node does not join nodes that are configured with another one.
 initial.scram.users SCRAM users of a new cluster, as SCRAM-SHA-512=[name=alice,password=SECRET], separated by semicolons.
 inter.broker.listener.name Name of the listener that brokers use among themselves.
 internal.metadata.delete.delay.millis Delay before old metadata files are removed.

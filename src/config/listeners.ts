@@ -13,6 +13,8 @@ export interface ParsedListeners {
   readonly listeners: readonly ListenerConfig[];
   /** The configured listeners that are named in controller.listener.names. */
   readonly controllerListeners: readonly ListenerConfig[];
+  /** The entries of advertised.listeners for `controllerListeners`. */
+  readonly advertisedControllers: readonly ListenerConfig[];
   /** The entries of controller.listener.names, whether or not this node has such a listener. */
   readonly controllers: readonly Pick<ListenerConfig, 'name' | 'securityProtocol'>[];
   readonly advertised: readonly ListenerConfig[] | null;
@@ -24,6 +26,7 @@ export interface ParsedListeners {
 const nothing = {
   listeners: [],
   controllerListeners: [],
+  advertisedControllers: [],
   controllers: [],
   advertised: null,
   interBrokerName: '',
@@ -73,6 +76,7 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
   const interBroker = value('inter.broker.listener.name');
   const ofControllers = {
     controllerListeners: all.filter(({ name }) => controllers.has(name)),
+    advertisedControllers: allAdvertised.filter(({ name }) => controllers.has(name)),
     controllers: [...controllers].map((name) => ({ name, securityProtocol: protocolOf(name)! })),
   };
   if (listeners.length === 0 && problems.length === 0) {

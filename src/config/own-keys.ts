@@ -11,6 +11,10 @@ export const drainedBrokers = (value: string | null): readonly number[] =>
 export const ownKeys = [
   // Id of a new data directory. Kafka sets it with its format tool.
   ['cluster.id', 'STRING', null, 'non-empty string', 'read-only'],
+  // Unlike cluster.id, it can be added to a cluster whose id is unknown.
+  ['initial.cluster.id', 'STRING', null, 'non-empty string', 'read-only'],
+  ['cluster.founding.nodes', 'INT', '1', '[0,...]', 'read-only'],
+  ['cluster.third.voter.enable', 'BOOLEAN', 'false', '', 'read-only'],
   // The Kafka release whose API versions and features are offered to clients. null: the newest.
   [
     'as.version',

@@ -38,6 +38,8 @@ export interface ClusterConfig {
   readonly mayBeNewcomer: boolean;
   /** The listener for other brokers; null if they use the listeners of clients. */
   readonly peerListener: ListenerConfig | null;
+  /** Its entry in advertised.listeners; null if there is none that another machine could use. */
+  readonly advertisedPeer: BrokerAddress | null;
   /**
    * The listener of other nodes that this node connects to: its protocol, and the name under which it is
    * configured.
@@ -96,7 +98,7 @@ const addressPattern = /^\[?([\w%.:-]+)\]?:(\d+)$/;
 export function parseCluster(
   value: (key: string) => string | null,
   nodeId: number,
-  parsed: Pick<ParsedListeners, 'listeners' | 'controllerListeners' | 'controllers' | 'interBrokerName'>,
+  parsed: Omit<ParsedListeners, 'advertised' | 'problems'>,
 ): ParsedCluster {
   const { listeners, controllerListeners, controllers, interBrokerName } = parsed;
   const problems: string[] = [];
@@ -189,12 +191,22 @@ export function parseCluster(
       isVoter,
       mayBeNewcomer,
       peerListener,
+      advertisedPeer: advertisedAddress(parsed.advertisedControllers, peerListener),
       links,
       interBroker,
       isDiallable,
     },
     problems,
   };
+}
+
+function advertisedAddress(
+  advertised: readonly ListenerConfig[],
+  listener: ListenerConfig | null,
+): BrokerAddress | null {
+  const { host = '', port = 0 } = advertised.find(({ name }) => name === listener?.name) ?? {};
+  // Kafka's sample files advertise localhost, which a static quorum never uses.
+  return host === '' || ownHosts.includes(host) ? null : { host, port };
 }
 
 /** Ranks listeners: encryption counts more than the authentication of clients. */

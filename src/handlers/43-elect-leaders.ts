@@ -17,8 +17,8 @@ const unclean = 1;
  * Behaviour: a preferred election moves the leadership to the first replica if that is in sync. A partition
  * that needs no election gets ELECTION_NOT_NEEDED, or is left out if all partitions were asked for. A few
  * partitions move at a time, those with recent writes first; the ones still waiting after the timeout get
- * REQUEST_TIMED_OUT, and may still move. An unclean election restarts a partition, empty, if all its replicas
- * are running and have lost their disks. Any other elects a leader as soon as enough replicas are back.
+ * REQUEST_TIMED_OUT, and may still move. An unclean election needs all replicas to be running. The most
+ * complete copy becomes leader, and the message says which; if all have lost their disks, the partition restarts empty.
  * Versions: v1 election type, top-level error.
  */
 export const electLeaders: Handler<ElectLeadersRequest, Response> = {

@@ -410,7 +410,10 @@ export interface Metadata {
     },
     done: (errorCode: ErrorCode) => void,
   ): void;
-  /** Restarts a partition with an empty log, if all its replicas are alive and have lost their logs. */
+  /**
+   * Needs all replicas alive. Promotes the most complete one, and then the result has a message. If all have lost
+   * their logs, it restarts the partition with an empty log.
+   */
   electUnclean(
     request: { readonly topicId: string; readonly index: number; readonly timeoutMs: number },
     done: (result: Result) => void,

@@ -1,4 +1,4 @@
-/** `pyralog cluster abandon`: restarts partitions whose replicas have all lost their disks. */
+/** `pyralog cluster abandon`: lets partitions continue without the disks that their replicas have lost. */
 import type { Argv } from 'yargs';
 import { ElectLeadersRequest, ElectLeadersResponse, ErrorCode } from '../../../protocol';
 import { check } from '../../client/errors';
@@ -36,7 +36,7 @@ export async function abandon(
     await session.show({ topic, leaderless }, async () => {
       for (const index of leaderless)
         await session.line(
-          `${topic}-${index} has no leader. If all its replicas have lost their disks, it would start again at offset 0`,
+          `${topic}-${index} has no leader. If all its replicas have lost their disks, it would start again at offset 0; otherwise it would continue from its most complete copy`,
         );
       if (leaderless.length === 0) await session.line('No partition would be restarted');
     });
@@ -51,18 +51,21 @@ export async function abandon(
   );
   check(response.errorCode, `Topic ${topic}`);
   const restarted: number[] = [];
+  const promoted = new Map<number, string>();
   for (const { errorCode, errorMessage, partitionId } of response.replicaElectionResults[0]!
     .partitionResult) {
     if (errorCode === ErrorCode.ELECTION_NOT_NEEDED) continue;
     try {
       check(errorCode, `Partition ${topic}-${partitionId}`, errorMessage);
-      restarted.push(partitionId);
+      if (errorMessage) promoted.set(partitionId, errorMessage);
+      else restarted.push(partitionId);
     } catch (error) {
       session.failed(error);
     }
   }
-  await session.show({ topic, restarted }, async () => {
+  await session.show({ topic, restarted, promoted: [...promoted.keys()] }, async () => {
     for (const index of restarted) await session.line(`${topic}-${index} starts again at offset 0`);
-    if (restarted.length === 0) await session.line('No partition was restarted');
+    for (const message of promoted.values()) await session.line(message);
+    if (restarted.length + promoted.size === 0) await session.line('No partition was restarted');
   });
 }

@@ -71,7 +71,7 @@ export function clusterCommand(command: Argv): Argv {
     )
     .command(
       'abandon <topic>',
-      'Restart, empty, the partitions whose disks are all lost',
+      'Give up lost disks: promote a surviving replica, or restart the partition empty',
       abandonCommand,
       (argv) => inSession(argv, (session) => abandon(session, argv.topic, argv.partitions, argv.dryRun)),
     )

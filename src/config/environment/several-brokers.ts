@@ -23,6 +23,7 @@ const replicationFactors: readonly (readonly [key: string, byDefault: number])[]
   ['transaction.state.log.replication.factor', 1],
 ];
 const VOTERS = 'controller.quorum.voters';
+const THIRD_VOTER = 'cluster.third.voter.enable';
 const VOTERS_MAX = 3;
 
 /** Clusters whose host names end in the ids have always used 9093, which a rolling upgrade must not change. */
@@ -94,8 +95,12 @@ export function otherBrokers(
     sign === null && series.own === 1 && count === 1
       ? `zookeeper.connect is not used. Brokers such as ${series.nameOf(2)} join this one, as if each had ${VOTERS}=${voters}.`
       : `${sign ?? `Host name ${series.nameOf(series.own)}`}: this is one of several brokers. They find each other without ZooKeeper, as if each had ${VOTERS}=${voters}. ${SINGLE}`;
+  const derived = new Map([[VOTERS, voters]]);
+  if (id === null) derived.set(idKey, String(series.own));
+  // A replication factor of 2 does not show whether there is a third broker.
+  if (numbers.length === 2 && !settings.has(THIRD_VOTER)) derived.set(THIRD_VOTER, 'true');
   return {
-    settings: new Map([[VOTERS, voters], ...(id === null ? [[idKey, String(series.own)] as const] : [])]),
+    settings: derived,
     warnings: [message, ...portConflict(settings, port)],
     problems: [],
   };

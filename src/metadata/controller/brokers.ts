@@ -157,8 +157,8 @@ export function endpointsOf(
     ...ofPeers.map(({ name, port }) => ({
       listenerName: name,
       securityProtocol: 'PLAINTEXT',
-      host: '',
-      port,
+      host: cluster?.advertisedPeer?.host ?? '',
+      port: cluster?.advertisedPeer?.port || port,
     })),
     ...forLinks.map(({ name, port, securityProtocol }) => ({
       listenerName: INTER_BROKER_ENDPOINT,

@@ -8,6 +8,7 @@ import type { FullDiskUse } from '../../../storage';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { MemoryBudget } from '../../config/memory-limits';
 import type { Host } from '../../host/host';
+import type { Promotions } from '../../partition/hosted/promotions';
 import type { Partitions } from '../../partition/types';
 import type { OperationResult, Rejection, Runtime } from '../../replicated/machine';
 import type { Spread } from '../../telemetry/counters';
@@ -50,7 +51,7 @@ import type { LeaderTable } from '../leaders';
 import { encodeMetadataRecord } from '../records';
 import { newTopicId } from '../topic-id';
 import { METADATA_TOPIC_ID } from '../topic-names';
-import { originOf } from '../transitions';
+import { hostsOf, originOf } from '../transitions';
 import type {
   AlteredCredentials,
   AlteredTokens,
@@ -129,6 +130,8 @@ export interface MetadataOptions {
   readonly transfer: (request: Transfer, done: (isMoved: boolean) => void) => void;
   /** The leader epoch of the local replica if that has never had a leader, else null. */
   readonly epochIfLost: (partition: PartitionName) => number | null;
+  /** null if this broker is the only one. */
+  readonly promotions: Pick<Promotions, 'promote'> | null;
   /** Calls `done` when this broker knows a leader of the partition. */
   whenLeaderStands(topicId: string, partitionIndex: number, done: () => void): void;
 }
@@ -381,7 +384,7 @@ export class BrokerMetadata implements Metadata {
   }
 
   electUnclean(request: Parameters<Metadata['electUnclean']>[0], done: (result: Result) => void): void {
-    const { epochIfLost, nodeId: self, peers } = this.#options;
+    const { epochIfLost, nodeId: self, peers, promotions } = this.#options;
     const { topicId, index, timeoutMs } = request;
     const partition = this.image.topicsById.get(topicId)!.partitions[index]!;
     const restart = { topicId, index, epoch: partition.transition?.epoch ?? 0 };
@@ -390,8 +393,12 @@ export class BrokerMetadata implements Metadata {
         return this.#change(partitionRestart, { ...restart, leaderEpoch }, timeoutMs, done);
       const next = (epoch: number | null): void => {
         if (epoch !== null) return check(rest, Math.max(epoch, leaderEpoch));
-        const message = `Broker ${nodeId} is down or still has its log. Only a partition whose replicas are all running and empty can be restarted.`;
-        done(refused(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, message));
+        const notAvailable = ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE;
+        if (promotions === null)
+          return done(refused(notAvailable, `Broker ${nodeId} is down or still has its log.`));
+        promotions.promote({ topicId, partition: index }, hostsOf(partition), ({ isPromoted, message }) =>
+          done({ errorCode: isPromoted ? ErrorCode.NONE : notAvailable, errorMessage: message }),
+        );
       };
       if (nodeId === self) next(epochIfLost(restart));
       else if (peers === null) next(null);

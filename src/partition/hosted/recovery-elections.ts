@@ -24,7 +24,7 @@ export interface RecoveryElectionsOptions {
   find(key: LogKey): PartitionReplica | undefined;
 }
 
-type Copy = CopyState & ReplicaId;
+export type Copy = CopyState & ReplicaId;
 
 export class RecoveryElections {
   readonly #options: RecoveryElectionsOptions;
@@ -81,22 +81,38 @@ export class RecoveryElections {
     if (lost === undefined || find(replica.log.key) !== replica) return;
     // At the end of the queue, so that every replica gets its turn.
     this.#waiting.set(replica, lost);
-    const { floor, isSuspended, member, replicas } = replica.membership;
-    if (member === null || isSuspended || replica.leaderId >= 0) return;
-    const { node } = member;
-    const position = { index: node.lastIndex, term: node.state.log.lastTerm };
-    const own: Copy = { ...peers.self, term: node.term, position, isLeader: false };
-    const found = replicas.map((id) => [own, ...responses].find(({ nodeId }) => nodeId === id));
-    if (replicas.some((id, at) => found[at] === undefined && !lost.includes(id))) return;
-    const copies = found.filter((copy) => copy !== undefined);
-    if (mostComplete(copies) !== own || canBeElected(node, position, floor, copies)) return;
-    const term = Math.max(floor?.term ?? 0, ...copies.map((copy) => copy.term));
-    if (!member.continueAlone(term + RECOVERY_TERM_GAP)) return;
+    if (!continueFromOwnCopy(replica, peers.self, responses, lost)) return;
     this.#waiting.delete(replica);
     logger.warn(
       `${replica.name} has no majority after the recovery, and continues from the most complete copy, which ends here at offset ${replica.log.endOffset}. Records that only nodes ${lost.join(', ')} had are lost`,
     );
   }
+}
+
+/**
+ * Makes `replica` the only voter, if it is the most complete copy and no ordinary election can succeed. Returns whether
+ * it has.
+ *
+ * @param lost  The nodes whose copies need not be among `others`.
+ */
+export function continueFromOwnCopy(
+  replica: PartitionReplica,
+  self: ReplicaId,
+  others: readonly Copy[],
+  lost: readonly number[],
+): boolean {
+  const { floor, isSuspended, member, replicas } = replica.membership;
+  if (member === null || member.node.membership === null || isSuspended || replica.leaderId >= 0)
+    return false;
+  const { node } = member;
+  const position = { index: node.lastIndex, term: node.state.log.lastTerm };
+  const own: Copy = { ...self, term: node.term, position, isLeader: false };
+  const found = replicas.map((id) => [own, ...others].find(({ nodeId }) => nodeId === id));
+  if (replicas.some((id, at) => found[at] === undefined && !lost.includes(id))) return false;
+  const copies = found.filter((copy) => copy !== undefined);
+  if (mostComplete(copies) !== own || canBeElected(node, position, floor, copies)) return false;
+  const term = Math.max(floor?.term ?? 0, ...copies.map((copy) => copy.term));
+  return member.continueAlone(term + RECOVERY_TERM_GAP);
 }
 
 /** A leader, or else the first of the longest copies. */

@@ -31,11 +31,15 @@ test.each([[[4, 5]], [[4, 5, 1]]])(
   },
 );
 
-test('a partition without a leader holds the probe only for the time of an election', async () => {
+test('a partition without a leader holds the probe only until its other brokers are fenced', async () => {
   const cluster = await MovingCluster.with([[3, 4, 5]]);
   for (const nodeId of [3, 4, 5]) cluster.crash(nodeId, 'process');
   await cluster.until(cluster.launch(5));
   expect(await behindAt(cluster, 5)).toEqual(['t-0']);
+  await cluster.eventually(
+    () => [3, 4].every((id) => cluster.metadata.image.brokers.get(id)!.isFenced),
+    20_000,
+  );
   await cluster.pass(5_000);
   expect(await behindAt(cluster, 5)).toEqual([]);
 });
@@ -50,4 +54,27 @@ test('a voter on a new disk is behind until it votes on the metadata and on its 
   await cluster.pass(1_000);
   expect(await cluster.write('b')).toBe('NONE');
   expect(await cluster.voters()).toContain(3);
+});
+
+test.each([
+  ['an empty replica whose leader is unreachable', true, false],
+  ['an empty replica whose leader is down', true, true],
+  ['an outdated replica whose leader is unreachable', false, false],
+])('%s stays behind until it has the records', async (_, isWiped, isDown) => {
+  const cluster = await MovingCluster.with([[4, 5]]);
+  if (isWiped) cluster.wipe(5);
+  else cluster.crash(5);
+  await cluster.pass(1_000);
+  expect(await cluster.write('a')).toBe('NONE');
+  if (isDown) cluster.crash(4);
+  cluster.cut(5, [4]);
+  await cluster.until(cluster.launch(5));
+  for (let count = 0; count < 4; count++) {
+    expect(await behindAt(cluster, 5)).toEqual(['t-0']);
+    await cluster.pass(5_000);
+  }
+  cluster.world.network.heal();
+  if (isDown) await cluster.until(cluster.launch(4));
+  await untilInSync(cluster, 5);
+  expect(cluster.replicaOn(5)!.endOffset).toBe(1);
 });

@@ -31,7 +31,7 @@ export function* brokerFamilies(broker: RunningBroker | null): Generator<Family>
       value: one === reason ? 1 : 0,
     })),
   };
-  const unclean = 'Partitions that were restarted empty by a request to this broker';
+  const unclean = 'Unclean leader elections that were requested through this broker';
   const elections = broker?.services.counters.uncleanElections ?? 0;
   for (const [suffix, type] of SPELLINGS) {
     yield single(
