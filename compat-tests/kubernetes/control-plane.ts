@@ -92,7 +92,7 @@ export class ControlPlane {
   }
 
   /** Resolves with the parsed body, if it is JSON. Rejects unless the status is 2xx. */
-  send<T>(method: 'GET' | 'POST' | 'PATCH', path: string, body?: unknown): Promise<T> {
+  send<T>(method: 'GET' | 'POST' | 'PATCH' | 'DELETE', path: string, body?: unknown): Promise<T> {
     const headers = {
       authorization: `Bearer ${this.#token}`,
       'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',

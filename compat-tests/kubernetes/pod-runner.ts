@@ -4,10 +4,11 @@
  * pod DNS names are replaced by those addresses, and mount paths by local directories.
  */
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { BrokerProcess } from '../../tests/support/broker-process';
+import { waitUntil } from '../../tests/support/wait';
 import type { ControlPlane } from './control-plane';
 
 interface Variable {
@@ -15,13 +16,14 @@ interface Variable {
   readonly value?: string;
   readonly valueFrom?: {
     readonly fieldRef?: { readonly fieldPath: string };
+    readonly configMapKeyRef?: { readonly name: string; readonly key: string };
     readonly secretKeyRef?: { readonly name: string; readonly key: string };
   };
 }
 
 interface Container {
   readonly command: readonly string[];
-  readonly args: readonly string[];
+  readonly args?: readonly string[];
   readonly env: readonly Variable[];
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
@@ -58,11 +60,8 @@ interface RunningPod {
 const EXECUTABLE = '/usr/local/bin/pyralog';
 const INTERVAL_MS = 200;
 
-/**
- * For up to four pods. Voters dial any other node at the address that its connections come from. On loopback that is
- * always 127.0.0.1, so the fourth pod, the only one without a vote, has it.
- */
-export const podAddress = (podName: string): string => `127.0.0.${4 - Number(/\d+$/.exec(podName)![0])}`;
+/** Connections come from 127.0.0.1, which no pod has. So a pod can be dialled only by its name. */
+export const podAddress = (podName: string): string => `127.0.0.${2 + Number(/\d+$/.exec(podName)![0])}`;
 
 export class PodRunner {
   /** `start NAME`, `ready NAME` and `stop NAME`, in order. */
@@ -73,6 +72,8 @@ export class PodRunner {
   readonly #namespace: string;
   readonly #folder: string;
   readonly #running = new Map<string, RunningPod>();
+  /** Pods whose volumes are emptied before their next start. */
+  readonly #wiped = new Set<string>();
   #isStopped = false;
 
   constructor(plane: ControlPlane, namespace: string, folder: string) {
@@ -88,13 +89,37 @@ export class PodRunner {
     await Promise.all([...this.#running.values()].map(({ process }) => process.kill()));
   }
 
+  get(name: string): RunningPod | undefined {
+    return [...this.#running.values()].find(({ pod }) => pod.metadata.name === name);
+  }
+
+  volumeOf(name: string): string {
+    return join(this.#folder, this.#namespace, `data-${name}`);
+  }
+
+  /** Deletes a pod, and waits until its successor has started. */
+  async replace(name: string, { isWiped = false } = {}): Promise<void> {
+    const before = this.events.length;
+    if (isWiped) this.#wiped.add(name);
+    await this.#plane.send('DELETE', `/api/v1/namespaces/${this.#namespace}/pods/${name}`);
+    await this.#until(`a new ${name}`, () => this.events.includes(`start ${name}`, before));
+  }
+
+  untilReady(...names: string[]): Promise<unknown> {
+    return this.#until(`${names} to be ready`, () => names.every((name) => this.get(name)?.isReady));
+  }
+
+  #until(what: string, isDone: () => boolean): Promise<unknown> {
+    return Promise.race([waitUntil(what, isDone), this.done]);
+  }
+
   async #run(): Promise<void> {
     while (!this.#isStopped) {
       const { items } = await this.#get<{ items: readonly Pod[] }>('pods');
       for (const [uid, { pod, process }] of this.#running) {
         if (items.some(({ metadata }) => metadata.uid === uid)) continue;
         this.events.push(`stop ${pod.metadata.name}`);
-        await process.stop();
+        await (pod.spec.containers[0].command[0] === EXECUTABLE ? process.stop() : process.kill());
         this.#running.delete(uid);
       }
       for (const pod of items)
@@ -109,7 +134,8 @@ export class PodRunner {
 
   async #start(pod: Pod): Promise<RunningPod> {
     const { name, uid } = pod.metadata;
-    const [{ args, command, env, volumeMounts }] = pod.spec.containers;
+    if (this.#wiped.delete(name)) rmSync(this.volumeOf(name), { recursive: true });
+    const [{ args = [], command, env, volumeMounts }] = pod.spec.containers;
     const variables: Record<string, string> = {};
     const expand = (text: string): string =>
       text.replace(/\$\$|\$\((\w+)\)/g, (all, key) => (all === '$$' ? '$' : (variables[key] ?? all)));
@@ -136,14 +162,14 @@ export class PodRunner {
       const folder = await this.#mount(pod.spec.volumes.find((volume) => volume.name === mount.name)!);
       argv = argv.map((word) => word.replace(mount.mountPath, folder));
     }
-    assert.equal(argv[0], EXECUTABLE);
+    const isBroker = argv[0] === EXECUTABLE;
     assert.doesNotMatch(argv.join(' '), /\.svc\b/, 'a DNS name belongs to no pod');
     const running = {
       pod,
       process: new BrokerProcess({
         name,
-        command: [process.execPath, 'dist/pyralog.js'],
-        args: argv.slice(1),
+        command: isBroker ? [process.execPath, 'dist/pyralog.js'] : command,
+        args: isBroker ? argv.slice(1) : args,
         env: variables,
       }),
       isReady: false,
@@ -154,7 +180,13 @@ export class PodRunner {
   }
 
   async #valueOf({ metadata }: Pod, { valueFrom }: Variable): Promise<string> {
-    const { fieldRef, secretKeyRef } = valueFrom!;
+    const { configMapKeyRef, fieldRef, secretKeyRef } = valueFrom!;
+    if (configMapKeyRef !== undefined) {
+      const { data } = await this.#get<{ data: Record<string, string> }>(
+        `configmaps/${configMapKeyRef.name}`,
+      );
+      return data[configMapKeyRef.key]!;
+    }
     if (secretKeyRef !== undefined) {
       const { data } = await this.#get<{ data: Record<string, string> }>(`secrets/${secretKeyRef.name}`);
       return Buffer.from(data[secretKeyRef.key]!, 'base64').toString();

@@ -13,6 +13,8 @@ import { ControlPlane, installKubernetes } from './control-plane';
 import { PodRunner, podAddress } from './pod-runner';
 
 const CHART = 'docker/chart';
+/** A release whose chart set no cluster id. */
+const EARLIER_RELEASE = 'ff6f9f6b';
 const CASE_TIMEOUT_MS = 420_000;
 const PARTITIONS = 3;
 
@@ -47,17 +49,18 @@ class Release {
     return [0, 1, 2].map((index) => `${podAddress(`pyralog-${index}`)}:${this.ports.client}`).join();
   }
 
-  /** Installs or upgrades, and waits until all pods are updated and ready. */
-  async apply(values: object): Promise<void> {
-    const args = ['upgrade', '--install', 'pyralog', CHART, '-n', this.namespace, '--wait', '-f', '-'];
+  /** Installs or upgrades, and by default waits until all pods are updated and ready. */
+  async apply(values: object, { chart = CHART, waits = true } = {}): Promise<void> {
+    const args = ['upgrade', '--install', 'pyralog', chart, '-n', this.namespace, '-f', '-'];
+    if (waits) args.push('--wait');
     const applied = this.plane.helm(args, JSON.stringify({ ports: this.ports, ...values }));
     const finished = await Promise.race([applied, this.pods.done]);
     assert.equal(finished?.code, 0, finished?.stderr);
   }
 
-  pyralog(line: string, env: Record<string, string> = {}): Promise<string> {
+  pyralog(line: string, env: Record<string, string> = {}, input = ''): Promise<string> {
     const args = ['dist/pyralog.js', ...line.split(' '), '-b', this.bootstrap, '--timeout', '30000'];
-    return runOk(process.execPath, args, { env });
+    return runOk(process.execPath, args, { env, input });
   }
 
   /** Id, state and role of each node. */
@@ -125,6 +128,79 @@ async function scales(release: Release): Promise<void> {
   assert.deepEqual(await release.nodes(), ['0 up voter', '1 up voter', '2 up voter', '3 up observer']);
 }
 
+const PODS = ['pyralog-0', 'pyralog-1', 'pyralog-2'];
+const grownValues = { voters: 1, config: { 'offsets.topic.num.partitions': 3 } };
+
+async function writeGreeting(release: Release, replicas: number): Promise<void> {
+  await release.pyralog(`topic create greetings -p 1 -r ${replicas}`);
+  await release.pyralog('produce greetings', {}, 'hello\n');
+}
+
+/** The release has not been upgraded, so it still has the permission of its installation. */
+async function founderRejoins(release: Release): Promise<void> {
+  const { pods } = release;
+  await release.apply(grownValues);
+  assert.match(pods.get('pyralog-0')!.process.log(), /Founded cluster [\da-f]{21}A/);
+  for (const id of [1, 2]) await release.pyralog(`cluster add ${id} --voter`);
+  await writeGreeting(release, 3);
+  // As with an outdated DNS record, the other pods do not reach the new one.
+  const others = PODS.slice(1).map((name) => pods.get(name)!.process.child);
+  for (const child of others) child.kill('SIGSTOP');
+  await pods.replace('pyralog-0', { isWiped: true });
+  const { process: founder } = pods.get('pyralog-0')!;
+  await founder.waitUntil('the founder to wait', () => founder.log().includes('waits for its cluster'));
+  for (const child of others) child.kill('SIGCONT');
+  await pods.untilReady('pyralog-0');
+  assert.equal(await release.pyralog('consume greetings -e'), 'hello\n');
+}
+
+/** The steps of docs/operate/kubernetes.md. */
+async function recovers(release: Release): Promise<void> {
+  const { pods } = release;
+  await release.apply({ ...grownValues, maintenance: true }, { waits: false });
+  await Promise.all(PODS.map((name) => pods.replace(name, { isWiped: name !== 'pyralog-2' })));
+  const directory = join(pods.volumeOf('pyralog-2'), 'pyralog');
+  await runOk(process.execPath, [
+    'dist/pyralog.js',
+    'cluster',
+    'recover',
+    directory,
+    '--lost',
+    '0,1',
+    '--yes',
+  ]);
+  await release.apply(grownValues, { waits: false });
+  for (const name of PODS) await pods.replace(name);
+  await pods.untilReady(...PODS);
+  assert.equal(await release.pyralog('consume greetings -e'), 'hello\n');
+}
+
+async function upgradesEarlierChart(release: Release, folder: string): Promise<void> {
+  const chart = join(folder, 'earlier.tgz');
+  await runOk('git', ['archive', '--prefix=pyralog/', '-o', chart, `${EARLIER_RELEASE}:${CHART}`]);
+  await release.apply({ ...grownValues, replicas: 1 }, { chart });
+  await writeGreeting(release, 1);
+  await release.apply({ ...grownValues, replicas: 2 });
+  await release.pods.replace('pyralog-1', { isWiped: true });
+  await release.pods.untilReady('pyralog-0', 'pyralog-1');
+  assert.deepEqual(await release.nodes(), ['0 up voter', '1 up observer']);
+  assert.equal(await release.pyralog('consume greetings -e'), 'hello\n');
+}
+
+async function permitsFounding(plane: ControlPlane): Promise<void> {
+  const render = async (...args: string[]) => (await plane.helm(['template', CHART, ...args])).stdout;
+  for (const [args, nodes] of [
+    [['--set=replicas=5'], 5],
+    [['--set=founding=false'], 0],
+    [['--is-upgrade'], 0],
+    [['--is-upgrade', '--set=founding=true'], 3],
+  ] as const)
+    assert.match(await render(...args), new RegExp(`nodes: "${nodes}"`));
+  assert.equal(await render(), await render());
+  const idIn = async (namespace: string) => /cluster\.id=(\w+)/.exec(await render('-n', namespace))![1];
+  assert.notEqual(await idIn('one'), await idIn('other'));
+}
+
 const JAAS =
   'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret" user_admin="secret";';
 
@@ -177,6 +253,9 @@ async function runCases(plane: ControlPlane, folder: string, report: Report): Pr
     const pattern = /--override=(?:registry\.port=8081|rest\.port=8082)"| port: 808[12]$/gm;
     assert.equal(stdout.match(pattern)?.length, 6, stdout + stderr);
   });
+  await check('only an installation permits founding, and each release has its own id', () =>
+    permitsFounding(plane),
+  );
   const plain = await Release.create(plane, folder, 'plain', { token: 'admin-token' });
   try {
     await check('three pods form a cluster, with settings, seeds and a secret', () => installs(plain));
@@ -184,6 +263,21 @@ async function runCases(plane: ControlPlane, folder: string, report: Report): Pr
     await check('a fourth pod joins without a restart of the others', () => scales(plain));
   } finally {
     await plain.pods.stop();
+  }
+  const grown = await Release.create(plane, folder, 'grown', {});
+  try {
+    await check('a founder that loses its volume founds no second cluster', () => founderRejoins(grown));
+    await check('two lost volumes are recovered in maintenance mode', () => recovers(grown));
+  } finally {
+    await grown.pods.stop();
+  }
+  const earlier = await Release.create(plane, folder, 'earlier', {});
+  try {
+    await check('a release of the earlier chart is upgraded, and empty pods join it', () =>
+      upgradesEarlierChart(earlier, folder),
+    );
+  } finally {
+    await earlier.pods.stop();
   }
   const secret = { token: 'admin-token', jaas: JAAS, 'jaas.conf': `KafkaServer { ${JAAS} };` };
   const secured = await Release.create(plane, folder, 'secured', secret);

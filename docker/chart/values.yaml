@@ -8,6 +8,10 @@ imagePullSecrets: []
 replicas: 3
 # The first pods vote on metadata. At most `replicas`; keep it when you scale.
 voters: 3
+# Whether pods may found a cluster when all of them are empty. null: from `helm install` until the first upgrade.
+founding: null
+# Pods that are created while this is true mount their volumes and run no broker, for commands such as `cluster recover`.
+maintenance: false
 
 # Broker settings, as in a properties file.
 config: {}

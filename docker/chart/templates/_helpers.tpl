@@ -19,6 +19,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ include "pyralog.name" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
+{{/* The same at every rendering. Kafka's form is 16 bytes in base64, so the last character has only two bits. */}}
+{{- define "pyralog.clusterId" -}}
+{{ include "pyralog.domain" . | sha256sum | trunc 21 }}A
+{{- end -}}
+
 {{/* The settings that follow from the objects of the chart, as YAML. Kubernetes expands $(NAME). */}}
 {{- define "pyralog.ownSettings" -}}
 {{- $domain := include "pyralog.domain" . -}}
@@ -34,6 +39,8 @@ advertised.listeners: CLIENT://$(POD_NAME).{{ $domain }}:{{ $ports.client }},CON
 listener.security.protocol.map: CLIENT:{{ .Values.securityProtocol }},CONTROLLER:{{ .Values.securityProtocol }}
 controller.listener.names: CONTROLLER
 controller.quorum.voters: {{ join "," $voters }}
+cluster.founding.nodes: $(FOUNDING_NODES)
+initial.cluster.id: {{ include "pyralog.clusterId" . | quote }}
 admin.port: {{ $ports.admin | quote }}
 {{- range $api, $number := pick $ports "registry" "rest" }}
 {{ $api }}.port: {{ $number | quote }}

@@ -12,7 +12,8 @@ spec:
   # No pod becomes ready without a majority of the voters. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy:
-    type: RollingUpdate
+    # In maintenance the operator chooses the pods, and a rolling update would stop at the first unready one.
+    type: {{ if .Values.maintenance }}OnDelete{{ else }}RollingUpdate{{ end }}
   selector:
     matchLabels: {{- include "pyralog.selector" . | nindent 6 }}
   template:
@@ -24,6 +25,10 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      {{- if .Values.maintenance }}
+      # As process 1, sleep ignores SIGTERM.
+      terminationGracePeriodSeconds: 1
+      {{- end }}
       securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
@@ -50,6 +55,9 @@ spec:
         - name: pyralog
           image: {{ .Values.image | quote }}
           imagePullPolicy: {{ .Values.imagePullPolicy }}
+          {{- if .Values.maintenance }}
+          command: [sleep, infinity]
+          {{- else }}
           command: [/usr/local/bin/pyralog, start]
           args:
             {{- range $key, $value := include "pyralog.ownSettings" . | fromYaml }}
@@ -65,6 +73,7 @@ spec:
             {{- if .Values.seeds }}
             - --seed=/etc/pyralog/seeds/seeds.jsonl
             {{- end }}
+          {{- end }}
           env:
             - name: POD_NAME
               valueFrom:
@@ -74,6 +83,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+            - name: FOUNDING_NODES
+              valueFrom:
+                configMapKeyRef: { name: {{ $name }}-founding, key: nodes }
             - name: PYRALOG_BOOTSTRAP
               value: $(POD_NAME).{{ include "pyralog.domain" . }}:{{ .Values.ports.client }}
             {{- range $index, $key := $secretKeys }}
@@ -86,6 +98,7 @@ spec:
             - name: {{ $port }}
               containerPort: {{ $number }}
             {{- end }}
+          {{- if not .Values.maintenance }}
           startupProbe:
             httpGet: { path: /livez, port: admin }
             periodSeconds: 2
@@ -96,6 +109,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          {{- end }}
           readinessProbe:
             httpGet: { path: /syncz, port: admin }
             periodSeconds: 2

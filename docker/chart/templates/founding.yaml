@@ -1,0 +1,11 @@
+{{- $mayFound := kindIs "bool" .Values.founding | ternary .Values.founding .Release.IsInstall -}}
+# Pods read this when they start. It is not in their template, so that a change restarts none of them.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "pyralog.name" . }}-founding
+  labels: {{- include "pyralog.labels" . | nindent 4 }}
+data:
+  # The permission lasts until the first upgrade, and with `helm template` for ever. So it requires every pod to be
+  # present and empty, which rules out that a cluster exists.
+  nodes: {{ $mayFound | ternary (int .Values.replicas) 0 | quote }}
