@@ -170,7 +170,8 @@ async function recovers(release: Release): Promise<void> {
     '--yes',
   ]);
   await release.apply(grownValues, { waits: false });
-  for (const name of PODS) await pods.replace(name);
+  // The rolling update replaces the last pod, and then waits for it.
+  for (const name of PODS.slice(0, -1)) await pods.replace(name);
   await pods.untilReady(...PODS);
   assert.equal(await release.pyralog('consume greetings -e'), 'hello\n');
 }
