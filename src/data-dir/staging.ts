@@ -11,6 +11,7 @@ import {
   isLockName,
   lockDirectory,
 } from '../host/node/directory-lock';
+import { nodeRandom } from '../host/node/host';
 import { RescueError } from './errors';
 import { inParallel, syncDirectory, syncFile } from './files';
 import { removingIfInterrupted } from './interruption';
@@ -20,6 +21,9 @@ const SYNCS_AT_ONCE = 4;
 const COPY = 'copy';
 
 export const unfinishedPath = (target: string): string => `${resolve(target)}.unfinished`;
+
+/** Distinguishes a run from all others, on any machine. */
+export const newRunId = (): string => Buffer.from(nodeRandom().bytes(16)).toString('hex');
 
 export const removeTree = (path: string): Promise<void> => rm(path, { recursive: true, force: true });
 

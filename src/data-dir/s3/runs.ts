@@ -2,8 +2,8 @@
  * Keeps one run from deleting chunks that another is about to refer to. Each announces itself in `running/` and then
  * looks for the other kind, so at least one of two overlapping runs sees the other.
  */
-import { randomUUID } from 'node:crypto';
 import { RescueError } from '../errors';
+import { newRunId } from '../staging';
 import type { Bucket } from './bucket';
 
 type RunKind = 'upload' | 'prune';
@@ -18,7 +18,7 @@ export async function announced<T>(
   kind: RunKind,
   work: (checkAnnounced: () => void) => Promise<T>,
 ): Promise<T> {
-  const key = `running/${kind}-${randomUUID()}`;
+  const key = `running/${kind}-${newRunId()}`;
   let announcedMs = Date.now();
   const checkAnnounced = (): void => {
     if (Date.now() - announcedMs > SILENCE_MS_MAX / 2)

@@ -80,7 +80,7 @@ export function nodeClock(): MonotonicClock {
 /** Drawn in advance, because one call takes as long for many bytes as for a few. */
 const RANDOM_SIZE_BYTES = 4096;
 
-function nodeRandom(): Random {
+export function nodeRandom(): Random {
   let drawn = Buffer.alloc(0);
   return {
     below: (bound) => Math.floor(Math.random() * bound),

@@ -5,6 +5,7 @@
 import { partitionKey } from '../../client/admin/offsets';
 import { gatherReports, joined } from '../../client/admin/reports';
 import { type Cluster, pause } from '../../client/cluster';
+import { randomOctets } from '../../client/random';
 import { RescueError } from '../../data-dir/errors';
 import { TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
 import { SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
@@ -29,8 +30,8 @@ export interface Cut {
 /** How long commits stay paused for the markers of earlier commits. */
 const MARKERS_WAIT_MS = 500;
 const MARKERS_POLL_MS = 5;
-/** The mean time between attempts. It varies, so that two backups do not keep ending each other's pause. */
-const RETRY_MS = 200;
+/** The least time between attempts. It varies, so that two backups do not keep ending each other's pause. */
+const RETRY_MS = 100;
 
 /** Tries within the timeout for a cut that lacks nothing, and then settles for one that does. */
 export async function chooseCut(cluster: Cluster): Promise<Cut> {
@@ -39,7 +40,7 @@ export async function chooseCut(cluster: Cluster): Promise<Cut> {
     const cut = await cluster.retrying(() => attemptCut(cluster));
     const isComplete = cut.hasWholeTransactions && cut.partitions.every(({ range }) => range !== null);
     if (isComplete || performance.now() > deadlineMs) return cut;
-    await pause(2 * RETRY_MS * Math.random());
+    await pause(RETRY_MS + randomOctets(1)[0]!);
   }
 }
 

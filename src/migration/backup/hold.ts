@@ -1,8 +1,8 @@
 /** Suspends compaction on all brokers: see `CompactionHolds`. */
-import { randomUUID } from 'node:crypto';
 import { gatherReports } from '../../client/admin/reports';
 import { type Cluster, pause } from '../../client/cluster';
 import { RescueError } from '../../data-dir/errors';
+import { newRunId } from '../../data-dir/staging';
 import type { HoldReport } from '../../telemetry/reports';
 
 const RENEWAL_MS = 10_000;
@@ -17,7 +17,7 @@ export async function withoutCompaction<T>(
   cluster: Cluster,
   work: (brokers: readonly HoldReport[]) => Promise<T>,
 ): Promise<T> {
-  const id = randomUUID();
+  const id = newRunId();
   const send = (action: 'begin' | 'renew' | 'end') => gatherReports(cluster, 'backup-hold', { action, id });
   const deadlineMs = performance.now() + cluster.timeoutMs;
   let begun = await send('begin');
