@@ -251,6 +251,7 @@ export interface LogRebuild {
 /** One replica's log: the stable log of its Raft group and the Kafka partition's data at the same time. */
 export interface StoredLog {
   readonly key: LogKey;
+  readonly isDeleted: boolean;
   readonly config: LogConfig;
   readonly hardState: HardState;
   /** First index present; `lastIndex === firstIndex - 1` when empty. The first entry ever has index 1. */

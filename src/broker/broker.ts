@@ -280,6 +280,7 @@ async function openStore(
         onStorageFailed: (log, error) => {
           driver.storeEvents.onStorageFailed(log, error);
           if (log === null) trouble.failed(error);
+          else if (config.cluster !== null) trouble.logFailed(log, error);
           // The storage itself logs when the disk is full and when it has space again.
           if (log !== null || error.code !== 'ENOSPC') logger.error(failureNotice(log, error));
         },

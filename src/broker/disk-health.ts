@@ -13,6 +13,7 @@ export class DiskHealth {
   readonly #watchdog: DiskWatchdog | null;
   #onFailure: () => void = () => {};
   #present: DiskError | null = null;
+  readonly #failedLogs = new Map<Pick<StoredLog, 'isDeleted'>, DiskError>();
   #onLost!: (error: DiskError) => void;
 
   constructor(watchdog: DiskWatchdog | null = null) {
@@ -25,9 +26,15 @@ export class DiskHealth {
   }
 
   failed(error: DiskError): void {
-    if (this.fault === 'disk-failed') return;
+    if (this.#present !== null && !this.isFull) return;
     this.#present = error;
     if (!this.isFull) this.#onLost(error);
+    this.#onFailure();
+  }
+
+  /** A failed log prevents checkpoints, so the disk counts as failed until that log is deleted. */
+  logFailed(log: Pick<StoredLog, 'isDeleted'>, error: DiskError): void {
+    this.#failedLogs.set(log, error);
     this.#onFailure();
   }
 
@@ -35,9 +42,10 @@ export class DiskHealth {
     if (this.isFull) this.#present = null;
   }
 
-  /** See `DiskWatchdog`. */
+  /** Called periodically in a cluster. See `DiskWatchdog.advance`. */
   advance(elapsedMs: number): void {
     this.#watchdog?.advance(elapsedMs);
+    for (const log of this.#failedLogs.keys()) if (log.isDeleted) this.#failedLogs.delete(log);
   }
 
   /** Calls `onFailure` whenever the disk has become full or has failed. */
@@ -46,7 +54,7 @@ export class DiskHealth {
   }
 
   get fault(): DiskFault | null {
-    if (this.#present !== null && !this.isFull) return 'disk-failed';
+    if (this.#failedLogs.size > 0 || (this.#present !== null && !this.isFull)) return 'disk-failed';
     if (this.#watchdog?.isStalled === true) return 'disk-stalled';
     return this.isFull ? 'disk-full' : null;
   }
@@ -58,7 +66,8 @@ export class DiskHealth {
   /** The present failure; null when there is none. */
   get words(): string | null {
     if (this.fault === 'disk-stalled') return 'the disk has completed no write within disk.stall.timeout.ms';
-    return this.#present === null ? null : `the disk takes no appends: ${this.#present.message}`;
+    const [error = this.#present] = this.#failedLogs.values();
+    return error === null ? null : `the disk takes no appends: ${error.message}`;
   }
 }
 

@@ -40,7 +40,7 @@ export const CANDIDATES: readonly Candidate[] = [
   ...CONTROL_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
   ...OPERATOR_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...REGISTRY_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
-  ...FITNESS_MUTANTS.map((mutant) => ({ mutant, seedsMax: 40 })),
+  ...FITNESS_MUTANTS.map((mutant) => ({ mutant, seedsMax: 200 })),
   // Found by tests, which have seeds of their own.
   ...[
     ...REPLICA_MUTANTS,

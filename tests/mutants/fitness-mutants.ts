@@ -42,8 +42,8 @@ export const FITNESS_MUTANTS: readonly Mutant[] = [
     name: 'a broker with a failed disk stays fit',
     rule,
     file: 'src/broker/disk-health.ts',
-    find: "!this.isFull) return 'disk-failed';",
-    replace: '!this.isFull) return null;',
+    find: "!this.isFull)) return 'disk-failed';",
+    replace: '!this.isFull)) return null;',
     simulation,
   },
   {

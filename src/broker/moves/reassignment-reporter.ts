@@ -149,7 +149,7 @@ export class ReassignmentReporter {
       member.usePermit(permit.term);
     } else if (
       (isStranded || this.#isBlocked(member.node)) &&
-      this.#mayContinueAlone &&
+      this.#mayContinueAlone(replica) &&
       !awaitsSurvivor(replica, partition, nodeId) &&
       (permit === null || permit.nodeId === nodeId) &&
       servesMoves(metadata().image.features)
@@ -171,9 +171,9 @@ export class ReassignmentReporter {
   }
 
   /** A replica that cannot use its permit would keep the other one from getting it. */
-  get #mayContinueAlone(): boolean {
+  #mayContinueAlone({ fault }: PartitionReplica): boolean {
     const { reason } = this.#options.fitness;
-    return !this.#isLeaving && reason !== 'disk-failed' && reason !== 'disk-stalled';
+    return !this.#isLeaving && fault !== 'disk-failed' && reason !== 'disk-stalled';
   }
 
   /** The other of two voters is connected but cannot write, and the partition is waiting for it. */

@@ -23,6 +23,17 @@ test('a full disk can recover, a failed one ends the start or stop that waits fo
   expect(trouble.fault).toBe('disk-failed');
 });
 
+test('a failed log is a failed disk until it is deleted', () => {
+  const trouble = new DiskHealth();
+  const log = { isDeleted: false };
+  trouble.logFailed(log, error('EIO'));
+  trouble.advance(250);
+  expect([trouble.fault, trouble.words]).toEqual(['disk-failed', expect.stringContaining('EIO')]);
+  log.isDeleted = true;
+  trouble.advance(250);
+  expect([trouble.fault, trouble.words]).toEqual([null, null]);
+});
+
 test('the message for the operator names effect and remedy', () => {
   expect(failureNotice(null, error('EIO'))).toMatch(/^The disk failed: .*Repair the disk and restart\.$/);
 });

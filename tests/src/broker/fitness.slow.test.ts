@@ -140,6 +140,14 @@ test.each(faultNames)('%s on all brokers: they keep their leaders and their clie
   expect(await cluster.read()).toMatch(/^first/);
 });
 
+test('an error in the segment of one replica lets the other of two continue alone', async () => {
+  const cluster = await start([2, 3]);
+  cluster.node(3).machine.disk.faults.failNext.push({ operation: 'write', path: /^logs/, code: 'EIO' });
+  await cluster.write('x'.repeat(400_000));
+  expect(reasons(cluster)).toEqual([null, null, 'disk-failed']);
+  expect(await cluster.write('third')).toBe('NONE');
+});
+
 test('a broker without a link to the controller hands over, and leads again when the link is back', async () => {
   const cluster = await start([2, 1, 3]);
   cluster.cut(2, [1]);
