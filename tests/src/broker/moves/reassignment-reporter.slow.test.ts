@@ -86,7 +86,9 @@ describe('a move', () => {
   });
 
   test('is not undone by a leader that has not heard of it', async () => {
-    const cluster = await MovingCluster.with([[4, 5, 6]], { nodeIds: [1, 2, 3, 4, 5, 6, 7] });
+    // With a long session, broker 5 does not hand over as isolated.
+    const config = { 'broker.session.timeout.ms': '60000' };
+    const cluster = await MovingCluster.with([[4, 5, 6]], { nodeIds: [1, 2, 3, 4, 5, 6, 7], config });
     await cluster.move([4, 6, 5]);
     cluster.cut(5, [1, 2, 3]);
     await cluster.pass(1_000);
