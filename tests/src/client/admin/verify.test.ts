@@ -6,7 +6,11 @@ import { freePorts } from '../../../support/ports';
 test('verifies the metadata log and all topics, or the named ones', async () => {
   const [port] = await freePorts(1);
   const broker = await Broker.start({ config: { listeners: `PLAINTEXT://127.0.0.1:${port}` } });
-  const cluster = new Cluster({ bootstrap: [{ host: '127.0.0.1', port: port! }], clientId: 'test', timeoutMs: 30_000 });
+  const cluster = new Cluster({
+    bootstrap: [{ host: '127.0.0.1', port: port! }],
+    clientId: 'test',
+    timeoutMs: 30_000,
+  });
   try {
     await cluster.topic('t', true);
     const verified = { partition: 0, replicaCount: 1, findings: [], rest: null };
