@@ -40,8 +40,8 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     name: 'an empty founder does not wait to be dialled',
     rule: 'a cluster has one identity',
     file: 'src/cluster/forming.ts',
-    find: '!this.#isDelayed && this.#memberSeen === null',
-    replace: 'true',
+    find: 'this.#isDelayed ? 0 : foundingNodes',
+    replace: 'foundingNodes',
     simulation,
   },
   {
@@ -56,8 +56,8 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     name: 'the first node founds beside the one that has given up waiting for it',
     rule: 'a cluster has one identity',
     file: 'src/cluster/peer-discovery.ts',
-    find: 'onClosed: () => this.#again(RETRY_MS)',
-    replace: 'onClosed: () => this.#again(4_000)',
+    find: 'retryDelayMs(failed, host.random)',
+    replace: '4_000',
     simulation,
   },
   {
