@@ -1,6 +1,7 @@
 import { assert } from '../src/assert';
 import { added, type GrowingList, NOTHING } from '../src/lists';
-import type { Entry, StableLog } from './types';
+import { type TermIds, termIdsUpTo, withTermId } from '../src/term-ids';
+import { type Entry, RaftEntryKind, type StableLog } from './types';
 
 /**
  * Raft's view of the log: where terms begin, what is committed, what is durable, and the newest entries. The
@@ -11,7 +12,10 @@ export class RaftLog<E extends Entry> {
   firstIndex: number;
   lastIndex: number;
   lastTerm: number;
+  termIds: TermIds;
   commitIndex: number;
+  /** See `Node.rememberCommit`. */
+  rememberedIndex = 0;
   /** Everything up to here is on this replica's stable storage. */
   durableIndex: number;
   /** Entries above this have not been handed to the host yet. */
@@ -35,6 +39,7 @@ export class RaftLog<E extends Entry> {
     this.firstIndex = stable.firstIndex;
     this.lastIndex = stable.lastIndex;
     this.durableIndex = stable.durableIndex;
+    this.termIds = stable.termIds ?? NOTHING;
     this.handedIndex = stable.lastIndex;
     this.#tailFirstIndex = stable.lastIndex + 1;
     this.#tailSizeBytesMax = tailSizeBytesMax;
@@ -87,6 +92,7 @@ export class RaftLog<E extends Entry> {
       this.#runStarts = this.#runStarts.concat(entry.index);
       this.#runTerms = this.#runTerms.concat(entry.term);
     }
+    if (entry.kind === RaftEntryKind.noop) this.termIds = withTermId(this.termIds, entry, this.firstIndex);
     this.lastIndex = entry.index;
     this.lastTerm = entry.term;
     this.#tail = added(this.#tail, entry);
@@ -107,6 +113,7 @@ export class RaftLog<E extends Entry> {
     const kept = this.#runStarts.findLastIndex((start) => start < index) + 1;
     this.#runStarts = this.#runStarts.slice(0, kept);
     this.#runTerms = this.#runTerms.slice(0, kept);
+    this.termIds = termIdsUpTo(this.termIds, index - 1);
     this.lastIndex = index - 1;
     this.lastTerm = this.#runTerms[this.#runTerms.length - 1] ?? this.#baseTerm ?? 0;
     this.durableIndex = Math.min(this.durableIndex, this.lastIndex);
@@ -192,8 +199,10 @@ export class RaftLog<E extends Entry> {
   }
 
   /** The host replaced the whole log by a snapshot that ends in (index, term). */
-  resetTo(index: number, term: number): void {
+  resetTo(index: number, term: number, termIds: TermIds): void {
     assert(index > this.commitIndex);
+    this.termIds = termIds;
+    this.rememberedIndex = 0;
     this.#runStarts = this.#runTerms = NOTHING;
     this.#tail = NOTHING;
     this.#tailSizeBytes = 0;

@@ -1,7 +1,8 @@
 import { assert } from '../src/assert';
 import { added, NOTHING } from '../src/lists';
+import type { TermIds } from '../src/term-ids';
 import { goOnAlone, isIndispensable } from './alone';
-import { fence } from './conflict';
+import { fence, isOtherHistory } from './conflict';
 import { awaitsOnlyResponses, contactLost, contactMade, isQuorumConnected, needsTime } from './contact';
 import { RaftLog } from './log';
 import { enterJoint, isJoint, isValidTarget, type MembershipTarget, sameReplica } from './membership';
@@ -152,6 +153,15 @@ export class Node<E extends Entry> {
    */
   get conflict(): string | null {
     return this.#raft.conflict;
+  }
+
+  /**
+   * An earlier process knew this entry to be committed. A leader that would replace it fences this replica. Nothing is
+   * applied on that account, so an outdated position can cause no more than a needless copy.
+   */
+  rememberCommit({ index, term }: LogPosition): void {
+    const { log } = this.#raft;
+    if (log.termAt(index) === term) log.rememberedIndex = index;
   }
 
   /** Fences this replica for a conflict that only the host can see. */
@@ -477,19 +487,29 @@ export class Node<E extends Entry> {
    * If this returns true, the host must replace this follower's log and state by the leader's as of (index,
    * term), durably and together with the last hard state: recovery refuses entries of a later term than that.
    * False when the log already contains (index, term): it is kept, because later entries may be acknowledged.
+   * Also false when the snapshot has another history, which fences this replica.
    * Call this after `meetTerm`, and only when `ready()` has returned null.
    */
-  snapshotInstalled(index: number, term: number, memberships: readonly MembershipAt[]): boolean {
+  snapshotInstalled(
+    index: number,
+    term: number,
+    memberships: readonly MembershipAt[],
+    termIds: TermIds = NOTHING,
+  ): boolean {
     const raft = this.#raft;
     assert(!raft.log.hasPending && !raft.hardStateChanged);
     assert(term <= raft.term, 'a snapshot of a term that this replica has not met');
+    if (isOtherHistory(raft.log, index, termIds)) {
+      fence(raft, `the leader of term ${raft.term} sends a copy of another history of this log`);
+      return false;
+    }
     if (raft.role === 'leader' || index <= raft.log.commitIndex) return false;
     if (raft.log.termAt(index) === term) {
       raft.log.commitTo(index);
       return false;
     }
     raft.messagesAfterAppend = raft.messagesAfterAppend.filter((held) => held.index === 0);
-    raft.log.resetTo(index, term);
+    raft.log.resetTo(index, term, termIds);
     raft.memberships = memberships.filter((at) => at.index <= index);
     applyMembership(raft);
     return true;

@@ -1,6 +1,7 @@
 /** The leader's replication messages and commit rule. */
 import { assert } from '../src/assert';
 import { added, NOTHING } from '../src/lists';
+import { termIdAt } from '../src/term-ids';
 import { isJoint, isVoter, leaveJoint, sameReplica } from './membership';
 import { encodeMembership } from './membership-codec';
 import { becomeSnapshot, isPaused, type Progress, sentTo } from './progress';
@@ -74,6 +75,7 @@ export function sendAppend<E extends Entry>(raft: Raft<E>, progress: Progress, e
     term: raft.term,
     previousIndex,
     previousTerm,
+    previousId: termIdAt(log.termIds, previousIndex),
     entries,
     commitIndex: log.commitIndex,
   });

@@ -4,6 +4,7 @@ import { conflictOf, fence } from './conflict';
 import { sameReplica } from './membership';
 import {
   appendEntry,
+  becomeFollower,
   type Raft,
   resetElectionTimer,
   send,
@@ -20,7 +21,9 @@ export type LeaderMessage<E extends Entry> = Append<E> | Heartbeat;
 export function stepFollower<E extends Entry>(raft: Raft<E>, message: LeaderMessage<E>): void {
   assert(message.term === raft.term);
   if (raft.leader !== null && !sameReplica(raft.leader, message.from)) {
-    fence(raft, `two leaders in term ${raft.term}, nodes ${raft.leader.nodeId} and ${message.from.nodeId}`);
+    // A rolled-back voter has elected a second leader. The next election decides between their histories.
+    becomeFollower(raft, raft.term + 1, null);
+    send(raft, { kind: 'term-notice', from: raft.self, to: message.from, term: raft.term });
     return;
   }
   const conflict = message.kind === 'append' ? conflictOf(raft, message) : null;

@@ -1,5 +1,6 @@
 import { assert } from '../src/assert';
 import { NOTHING } from '../src/lists';
+import { encodeTermId } from '../src/term-ids';
 import { fence } from './conflict';
 import { allReplicas, sameReplica } from './membership';
 import { accepted, becomeProbe, becomeReplicate, isPaused, type Progress, rejected } from './progress';
@@ -36,7 +37,9 @@ const NO_BYTES = new Uint8Array(0);
 /** A leader starts with a no-op: only an entry of its own term can commit those of older terms. */
 export function beginTerm<E extends Entry>(raft: Raft<E>): void {
   raft.termStartIndex = raft.log.lastIndex + 1;
-  appendEntry(raft, raft.host.internalEntry(raft.termStartIndex, raft.term, RaftEntryKind.noop, NO_BYTES));
+  const id = raft.host.newTermId?.();
+  const bytes = id === undefined ? NO_BYTES : encodeTermId(id);
+  appendEntry(raft, raft.host.internalEntry(raft.termStartIndex, raft.term, RaftEntryKind.noop, bytes));
 }
 
 export function becomeLeader<E extends Entry>(raft: Raft<E>): void {

@@ -2,6 +2,7 @@
  * Public types of `raft/`. "The paper" is Ongaro and Ousterhout, "In Search of an Understandable Consensus
  * Algorithm"; "the thesis" is Ongaro, "Consensus: Bridging Theory and Practice".
  */
+import type { TermIds } from '../src/term-ids';
 
 /** A replica of one group. Wiping its directory gives a new incarnation, and so another replica. */
 export interface ReplicaId {
@@ -59,6 +60,7 @@ export interface StableLog {
   readonly durableIndex: number;
   /** First index of each term that has entries, ascending. */
   readonly epochs: readonly { readonly epoch: number; readonly startIndex: number }[];
+  readonly termIds?: TermIds;
   /** Called for `firstIndex - 1` only; undefined when that term is not known. */
   termAt(index: number): number | undefined;
 }
@@ -109,6 +111,8 @@ export interface Append<E extends Entry> extends Envelope {
   readonly kind: 'append';
   readonly previousIndex: number;
   readonly previousTerm: number;
+  /** The term id of that entry, if the leader knows it. */
+  readonly previousId?: number | undefined;
   readonly entries: readonly E[];
   readonly commitIndex: number;
 }
@@ -204,6 +208,8 @@ export interface NodeHost<E extends Entry> {
   internalEntry(index: number, term: number, kind: RaftEntryKind, bytes: Uint8Array): E;
   /** Uniform integer in [0, bound). */
   random(bound: number): number;
+  /** A random uint32 for a new leadership. undefined: the group can have no other replica, and needs no ids. */
+  newTermId?(): number | undefined;
   /** Can its process and ours reach each other? False if the host cannot tell: see `Node.needsTime`. */
   isConnected(id: ReplicaId): boolean;
   /** `membership`, or an equal one that other groups use: thousands of groups have few distinct ones. */

@@ -15,6 +15,7 @@ export {
 } from './format/cluster-file';
 export {
   type Generations,
+  type KnownCommit,
   readGenerations,
   type WitnessedGeneration,
   writeGenerations,

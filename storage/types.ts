@@ -5,6 +5,7 @@
  */
 
 import type { Codecs } from '../protocol/batch';
+import type { TermIds } from '../src/term-ids';
 import type { DiskError } from './disk/disk';
 import type { FullDiskUse } from './disk/space-watch';
 
@@ -217,6 +218,8 @@ export interface LogEdge {
   readonly startOffset: number;
   /** The terms that have entries, up to the edge. Used only if there are entries. */
   readonly epochs: StoredLog['epochs'];
+  /** Up to the edge. Absent: they are not known. */
+  readonly termIds?: TermIds;
   /** State of the partition as of `stateIndex`, as for `StoredLog.saveState`. */
   readonly state: Buffer;
   readonly stateIndex: number;
@@ -277,6 +280,8 @@ export interface StoredLog {
   hasSpaceFor(use: FullDiskUse): boolean;
   /** Term of an entry; 0 for index 0; undefined when the entry is not present. Answered from memory. */
   termAt(index: number): number | undefined;
+  /** The ids in the no-ops of this log. They outlast compaction and retention. */
+  readonly termIds: TermIds;
   /** (term, first offset, first index) of every term that has entries, ascending. */
   readonly epochs: readonly {
     readonly epoch: number;
@@ -373,6 +378,8 @@ export interface StoredLog {
   saveState(index: number, bytes: Buffer): void;
   /** The newest state saved at or below `lastIndex`, as recovered. */
   readonly savedState: SavedAt | null;
+  /** The index of the newest saved state that is on the disk; 0 for none. */
+  readonly checkpointedIndex: number;
   /** Why this log is not served beyond its undamaged prefix, or null. Damaged entries are never removed. */
   readonly quarantine: { readonly reason: string; readonly offset: number } | null;
 }

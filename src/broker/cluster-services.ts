@@ -269,6 +269,11 @@ export class ClusterServices {
     if (image.brokers.get(this.#options.config.nodeId)?.isFenced === true) this.#registerAgain();
   }
 
+  /** The new history of the metadata may lack this broker's registration, or have an earlier one. */
+  onOtherHistory(): void {
+    this.#registerAgain();
+  }
+
   /**
    * Resolves when all founding brokers are registered, shortly after the cluster is formed. A topic created
    * earlier would permanently get fewer replicas than requested.

@@ -3,8 +3,7 @@
  * generations of its directory while it writes, and announces each one when it is durable. Its peers store what
  * they hear, and object when a later process of that node has started below it.
  */
-import type { ReplicaId } from '../../raft';
-import { readGenerations, type WitnessedGeneration, writeGenerations } from '../../storage';
+import { type KnownCommit, readGenerations, type WitnessedGeneration, writeGenerations } from '../../storage';
 import type { PeerIdentity, Peers } from '../cluster/types';
 import type { Host, Timer } from '../host/host';
 import type { Logger } from '../telemetry/logger';
@@ -17,24 +16,20 @@ interface Announcement {
   readonly generation: number;
 }
 
-interface AnnouncementRequest extends Announcement {
-  /** The last index of the sender's metadata log when its process started. */
-  readonly metadataIndex: number;
-}
-
 /** The delay from a write to the next generation doubles under steady load, since each costs two fsyncs. */
 const DELAY_MS_MIN = 100;
 const DELAY_MS_MAX = 3_200;
 /** Part of the one-second shutdown budget. */
 const STOP_TIMEOUT_MS = 200;
 const ANNOUNCE_TIMEOUT_MS = 30_000;
+const witnessWaitMs = { poll: 2, max: 1_000 } as const;
 
 export interface GenerationsOptions {
   readonly host: Pick<Host, 'disk' | 'monotonic'>;
   readonly peers: Pick<Peers, 'request' | 'onRequest' | 'peers'>;
   readonly logger: Logger;
-  /** The last index of the metadata log in this directory. */
-  metadataIndex(): number;
+  /** See `KnownCommits`. They are stored with each generation. */
+  readonly commits: { load(commits: readonly KnownCommit[]): void; collect(): readonly KnownCommit[] };
   /** This directory was rolled back. Call `caughtUp` when its replicas can be trusted again. */
   onRolledBack(): void;
 }
@@ -46,7 +41,6 @@ export class Generations {
   readonly #reported = new Map<number, string>();
   #wanted: Announcement = { startedAt: 0, generation: 0 };
   #durable = this.#wanted;
-  readonly #metadataIndexAtStart: number;
   #isRolledBack = false;
   /** Logs have changed since the last generation began. */
   #hasWritten = false;
@@ -62,7 +56,6 @@ export class Generations {
 
   constructor(options: GenerationsOptions) {
     this.#options = options;
-    this.#metadataIndexAtStart = options.metadataIndex();
     options.peers.onRequest(ANNOUNCE, (from, body, respond) =>
       respond(Buffer.from(JSON.stringify(this.#witness(from, JSON.parse(body.toString()))))),
     );
@@ -71,8 +64,9 @@ export class Generations {
   /** Must be complete before the first link is opened. */
   load(done: () => void): void {
     const { host, logger, onRolledBack } = this.#options;
-    readGenerations(host.disk, ({ generation, isRolledBack, peers }) => {
+    readGenerations(host.disk, ({ commits = [], generation, isRolledBack, peers }) => {
       if (this.#isClosed) return;
+      this.#options.commits.load(commits);
       this.#wanted = this.#durable = { startedAt: generation, generation };
       for (const peer of peers) this.#witnessed.set(peer.nodeId, peer);
       this.#isRolledBack = isRolledBack;
@@ -88,6 +82,14 @@ export class Generations {
   /** Some peer has not responded to an announcement yet, and may object. */
   get isAnnouncing(): boolean {
     return this.#announcing > 0;
+  }
+
+  /** Lets the nodes that this one can reach object, before its replicas vote. */
+  async whenWitnessed(links: { readonly isConnecting: boolean }): Promise<void> {
+    const { monotonic } = this.#options.host;
+    const endMs = monotonic.nowMs() + witnessWaitMs.max;
+    while ((links.isConnecting || this.isAnnouncing) && monotonic.nowMs() < endMs)
+      await new Promise<void>((resolve) => monotonic.after(witnessWaitMs.poll, resolve));
   }
 
   /** The response arrives before that peer's response to any later request for a vote. */
@@ -106,21 +108,6 @@ export class Generations {
     this.#hasWritten = true;
     this.#schedule();
   };
-
-  /** See `WitnessedGeneration`. */
-  hasLostMetadata({ incarnation, nodeId }: ReplicaId): boolean {
-    const known = this.#witnessed.get(nodeId);
-    return known?.hasLostMetadata === true && known.incarnation === incarnation;
-  }
-
-  /** Every node but the only voter, if there is one, gets the lost entries back from a leader. */
-  forgetLostMetadata(onlyVoter: ReplicaId | null): void {
-    for (const known of this.#witnessed.values()) {
-      if (known.hasLostMetadata !== true || known.nodeId === onlyVoter?.nodeId) continue;
-      this.#witnessed.set(known.nodeId, { ...known, hasLostMetadata: undefined });
-      this.#save();
-    }
-  }
 
   caughtUp(): void {
     this.#options.logger.info('All replicas have caught up after the rollback of the data directory');
@@ -164,22 +151,18 @@ export class Generations {
   }
 
   /** Returns the generation that the sender has lost, or null. */
-  #witness({ bootId, incarnation, nodeId }: PeerIdentity, announced: AnnouncementRequest): number | null {
-    const { generation, metadataIndex, startedAt } = announced;
+  #witness({ bootId, incarnation, nodeId }: PeerIdentity, announced: Announcement): number | null {
+    const { generation, startedAt } = announced;
     const found = this.#witnessed.get(nodeId);
     const known = found?.incarnation === incarnation ? found : undefined;
     if (known !== undefined && known.bootId !== bootId && startedAt < known.generation) {
       if (this.#reported.get(nodeId) !== bootId)
         this.#options.logger.warn(`Node ${nodeId} has started on an older copy of its data directory`);
       this.#reported.set(nodeId, bootId);
-      if (metadataIndex < this.#options.metadataIndex() && known.hasLostMetadata !== true) {
-        this.#witnessed.set(nodeId, { ...known, hasLostMetadata: true });
-        this.#save();
-      }
       return known.generation;
     }
     if (generation > (known?.generation ?? 0)) {
-      this.#witnessed.set(nodeId, { ...known, nodeId, incarnation, bootId, generation });
+      this.#witnessed.set(nodeId, { nodeId, incarnation, bootId, generation });
       this.#isDirty = true;
       this.#schedule();
     }
@@ -187,8 +170,7 @@ export class Generations {
   }
 
   #announce(nodeId: number, done: () => void): void {
-    const request: AnnouncementRequest = { ...this.#durable, metadataIndex: this.#metadataIndexAtStart };
-    const body = Buffer.from(JSON.stringify(request));
+    const body = Buffer.from(JSON.stringify(this.#durable));
     this.#announcing++;
     this.#options.peers.request(nodeId, ANNOUNCE, body, ANNOUNCE_TIMEOUT_MS, (error, response) => {
       this.#announcing--;
@@ -237,7 +219,12 @@ export class Generations {
     this.#hasWritten = this.#isDirty = false;
     this.#isSaving = true;
     const { generation } = own;
-    const content = { generation, isRolledBack: this.#isRolledBack, peers: [...this.#witnessed.values()] };
+    const content = {
+      generation,
+      isRolledBack: this.#isRolledBack,
+      peers: [...this.#witnessed.values()],
+      commits: this.#options.commits.collect(),
+    };
     writeGenerations(host.disk, content, (error) => {
       this.#isSaving = false;
       this.#savedAtMs = host.monotonic.nowMs();

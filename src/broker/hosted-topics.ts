@@ -133,7 +133,7 @@ export class HostedTopics {
     opened();
   }
 
-  onImage({ changed, removed }: ImageDelta): void {
+  onImage({ changed, isOtherHistory, removed }: ImageDelta): void {
     const { config, coordinators, deletedTraffic, isDeleted, leaders, registry, strays } = this.#options;
     coordinators.topicsRemoved(removed);
     for (const topic of removed) {
@@ -149,6 +149,7 @@ export class HostedTopics {
       registry.delete(topic.id);
       leaders.forget(topic.id);
     }
+    if (isOtherHistory) this.#releaseUnknown();
     const resolve = topicConfigResolver(config);
     for (const topic of changed) {
       const topicConfig = resolve(topic.configs);
@@ -173,7 +174,16 @@ export class HostedTopics {
     if (isKept) strays.keep(log);
   }
 
-  /** An unclean election has restarted the partition without the log of this replica. */
+  /** Closes the partitions that only the previous history of the metadata had added to their topics. */
+  #releaseUnknown(): void {
+    const { image, registry } = this.#options;
+    for (const replica of [...registry.all()]) {
+      const topic = image().topicsById.get(replica.topicId);
+      if (topic !== undefined && replica.index >= topic.partitions.length) this.#release(replica);
+    }
+  }
+
+  /** The partition no longer exists, or an unclean election has restarted it without the log of this replica. */
   #release(replica: PartitionReplica): void {
     const { registry, strays } = this.#options;
     this.#close(replica, () => registry.release(replica));

@@ -76,7 +76,6 @@ import { LazyMirrors, type LoadMirrors } from './mirrors';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteHighWatermarks } from './remote-high-watermarks';
 import { replicaFitness } from './replica-fitness';
-import { guardMetadataLog, whenWitnessed } from './restored-controller';
 import { type LoadSchemaChecker, lazySchemaChecker } from './schema-checker';
 import { ServedPartitions } from './served-partitions';
 import { StrayLogs } from './stray-logs';
@@ -212,6 +211,14 @@ export class BrokerParts {
       confirmTarget: (partition, done) =>
         this.#clusterServices === null ? done(false) : this.#clusterServices.confirmTarget(partition, done),
       pace: (key, nodeId, read) => this.#clusterServices!.freeSpace.take(key, nodeId, read),
+      historyKeeper: {
+        // No majority has chosen the history of an only voter, and all topics depend on the metadata.
+        mayReplace: ({ topicId }, voterIds) => topicId !== METADATA_TOPIC_ID || voterIds.length > 1,
+        setAside: ({ log, topicName }, done) => strays.keepCopy(log, topicName, done),
+        onReplaced: ({ log, topicId }) => {
+          if (topicId === METADATA_TOPIC_ID) this.#machine!.changeHistory(log.endOffset);
+        },
+      },
       replicasPerTurn,
     });
     if (this.#cluster !== null) {
@@ -219,7 +226,10 @@ export class BrokerParts {
         host,
         peers: this.#cluster.links,
         logger: levels.named('cluster'),
-        metadataIndex: () => store.log({ topicId: METADATA_TOPIC_ID, partition: 0 })?.lastIndex ?? 0,
+        commits: {
+          load: (commits) => this.#registry.knownCommits.load(commits),
+          collect: () => this.#registry.knownCommits.collect(this.#registry.all()),
+        },
         onRolledBack: () => this.#registry.rollbackGuard!.begin(() => generations.caughtUp()),
       });
       this.#generations = generations;
@@ -227,7 +237,7 @@ export class BrokerParts {
       // First, so that a node announces its generation before it sends anything else.
       this.#cluster.listen(generations);
       this.#cluster.listen(this.#fitness);
-      this.#cluster.listen(guardMetadataLog(this.#registry, generations));
+      this.#cluster.listen(this.#registry.peerListener);
     }
     this.#housekeeping = new Housekeeping({
       host,
@@ -388,9 +398,7 @@ export class BrokerParts {
     const namesNoVoters = this.#options.config.cluster?.voters.length === 0;
     if (this.#cluster !== null && found?.quarantine === null)
       this.#cluster.meet(await new Promise((resolve) => readUnappliedNodes(found, namesNoVoters, resolve)));
-    const isOnlyFounder = voters.every(({ incarnation }) => incarnation === store.identity.incarnation);
-    if (this.#cluster !== null && found !== undefined && isOnlyFounder)
-      await whenWitnessed(this.#options.host.monotonic, this.#cluster.links, this.#generations!);
+    if (found !== undefined) await this.#generations?.whenWitnessed(this.#cluster!.links);
     if (this.#isClosed) return;
     this.#machine = new MetadataMachine(clusterId, (_image, delta) => this.#onImage(delta));
     await this.#loadMetadata(voters);
@@ -630,6 +638,10 @@ export class BrokerParts {
     // At the end of the turn: a snapshot must not begin inside a commit.
     this.#options.host.endOfTurn(() => this.#snapshots?.onGrown());
     this.#clusterServices?.onImage(this.#machine!.committedImage);
+    if (delta.isOtherHistory) {
+      this.#metadata!.discardProducerIds();
+      this.#clusterServices!.onOtherHistory();
+    }
     this.#linkAccess?.recheck();
     const { issuedIds } = this.#options.host;
     issuedIds?.note('producerId', this.#machine!.nextProducerId);

@@ -11,6 +11,7 @@ import {
   mayHaveRestarted,
   statusOf,
   strayMark,
+  strayTopicId,
   withoutMark,
 } from '../metadata/strays';
 import { randomUuid } from '../metadata/topic-id';
@@ -74,6 +75,26 @@ export class StrayLogs {
   keep(log: StoredLog): void {
     this.#setAside(log, this.#topicName(log));
     this.#options.schedule();
+  }
+
+  /** See `HistoryKeeper.setAside`. The same history is kept only once. */
+  keepCopy(from: StoredLog, topicName: string, done: (error: Error | null) => void): void {
+    const { schedule, store } = this.#options;
+    if (from.endOffset === from.startOffset) return done(null);
+    const topicId = strayTopicId(from, from.lastTerm ^ (from.termIds.at(-1)?.id ?? 0));
+    const key = { ...from.key, topicId };
+    const to = store.log(key) ?? store.create(key, from.config);
+    if (to.lastIndex > 0) return done(null);
+    if (markedName(to.hardState) === null) to.saveHardState(strayMark(from.hardState, topicName));
+    schedule();
+    copyLog({ from, to }, null, (error) => {
+      if (store.isClosing) return;
+      this.#logs.delete(to);
+      if (error === null) this.#setAside(to, topicName);
+      else store.delete(key);
+      schedule();
+      done(error);
+    });
   }
 
   /**

@@ -50,6 +50,8 @@ export class DialledLink implements StreamHandler {
   #isFlushPlanned = false;
   /** The error for which this side breaks the link. */
   #fault: Error | null = null;
+  /** See `linkFormats`. The response to the hello chooses it. */
+  #format = 0;
   #logCount = 0;
   readonly #logs = new Map<string, number[]>();
   #waiting: { readonly sizeBytesMax: number; readonly run: () => void }[] = [];
@@ -104,7 +106,10 @@ export class DialledLink implements StreamHandler {
       const decoded = decodeHelloResponse(response.subarray(4, end));
       this.#responseSizeBytes = 0;
       this.roundTripMs = this.#ageMs - this.connectMs;
-      if (decoded.refused === null) this.state = 'open';
+      if (decoded.refused === null) {
+        this.state = 'open';
+        this.#format = decoded.format;
+      }
       this.#options.onResponse(this, decoded);
     } catch (error) {
       if (!(error instanceof LinkFormatError)) throw error;
@@ -180,7 +185,7 @@ export class DialledLink implements StreamHandler {
   }
 
   message(key: LogKey, message: RaftMessage): void {
-    if (this.#takes()) writeMessage(this.#writer, this.#numberOf(key), message);
+    if (this.#takes()) writeMessage(this.#writer, this.#numberOf(key), message, this.#format);
   }
 
   /** False: it was not sent. */

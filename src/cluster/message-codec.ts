@@ -34,7 +34,15 @@ const ENTRY_SIZE_BYTES_MIN = 14;
 /** Terms are stored as int32. This leaves room for the elections that follow. */
 export const TERM_MAX = 2 ** 31 - 2 ** 24;
 
-export function writeMessage(writer: FrameWriter, log: number, message: RaftMessage): void {
+/** From this format of the link on, an append may end with the term id of the previous entry. */
+const TERM_ID_FORMAT = 2;
+
+export function writeMessage(
+  writer: FrameWriter,
+  log: number,
+  message: RaftMessage,
+  format = TERM_ID_FORMAT,
+): void {
   writer.begin(kinds[message.kind]);
   writer.number(log);
   writer.number(message.term);
@@ -57,6 +65,9 @@ export function writeMessage(writer: FrameWriter, log: number, message: RaftMess
       writer.number(message.previousTerm);
       writer.number(message.commitIndex);
       writeEntries(writer, message.entries, message.previousIndex);
+      if (format < TERM_ID_FORMAT || message.previousId === undefined) break;
+      writer.makeRoom(8);
+      writer.number(message.previousId);
       break;
     case 'append-accepted':
       writer.number(message.matchIndex);
@@ -134,7 +145,8 @@ function readBody(frame: ReceivedFrame, from: ReplicaId, to: ReplicaId): RaftMes
       const previousTerm = frame.number();
       const commitIndex = frame.number();
       const entries = readEntries(frame, previousIndex);
-      return { kind, from, to, term, previousIndex, previousTerm, commitIndex, entries };
+      const previousId = frame.restSizeBytes === 0 ? undefined : frame.number();
+      return { kind, from, to, term, previousIndex, previousTerm, previousId, commitIndex, entries };
     }
     case 'append-accepted':
       return { kind, from, to, term, matchIndex: frame.number() };

@@ -13,7 +13,7 @@ import {
   type StoredLog,
   writeGenerations,
 } from '../../storage';
-import { markedName, strayMark } from '../metadata/strays';
+import { markedName, strayMark, strayTopicId } from '../metadata/strays';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import { copyLog } from '../partition/copies/local-copy';
 import { isDamage } from '../partition/errors';
@@ -74,7 +74,7 @@ function markOtherLogs(store: LogStore, steps: readonly RecoveryStep[], lost: re
 
 /**
  * The operator has chosen the kept partitions, even if they are a backup, so no peer may report them as rolled
- * back. A recovery of the metadata log also settles which node has lost entries of it.
+ * back.
  */
 async function resetGenerations(disk: Disk, steps: readonly RecoveryStep[]): Promise<void> {
   let generations = await new Promise<Generations>((resolve) => readGenerations(disk, resolve));
@@ -83,11 +83,6 @@ async function resetGenerations(disk: Disk, steps: readonly RecoveryStep[]): Pro
       ...generations,
       generation: generations.generation + GENERATION_GAP,
       isRolledBack: false,
-    };
-  if (steps.some(isMetadata))
-    generations = {
-      ...generations,
-      peers: generations.peers.map((peer) => ({ ...peer, hasLostMetadata: undefined })),
     };
   await promised((done) => writeGenerations(disk, generations, (error) => done(error, undefined)));
 }
@@ -103,7 +98,7 @@ async function maybeSetAside(store: LogStore, step: RecoveryStep): Promise<boole
   const from = store.log(step)!;
   if (from.quarantine !== null) return false;
   if (from.endOffset === from.startOffset) return true;
-  const key = { topicId: strayTopicId(from), partition: step.partition };
+  const key = { topicId: strayTopicId(from, from.hardState.term), partition: step.partition };
   const to = store.log(key) ?? store.create(key, LOG_CONFIG);
   to.saveHardState(strayMark(from.hardState, step.topicName));
   store.flush();
@@ -115,16 +110,6 @@ async function maybeSetAside(store: LogStore, step: RecoveryStep): Promise<boole
     if (isDamage(error as Error)) return false;
     throw new RescueError(`${step.name} was not set aside: ${(error as Error).message}. Repeat the command`);
   }
-}
-
-/**
- * A repeated recovery gets the same id. A later recovery has a different term or entries, and so gets a
- * different id.
- */
-function strayTopicId({ hardState, key, lastIndex }: StoredLog): string {
-  const hex = (value: number): string => (value >>> 0).toString(16).padStart(8, '0');
-  const suffix = hex(hardState.term) + hex(lastIndex);
-  return `${key.topicId.slice(0, 19)}${suffix.slice(0, 4)}-${suffix.slice(4)}`;
 }
 
 /** From here on the copy cannot lead, whether or not it is emptied. A log that is missing needs the mark too. */

@@ -39,6 +39,13 @@ export const strayMark = ({ term }: HardState, topicName: string): HardState => 
   votedForIncarnation: MARK + topicName,
 });
 
+/** The topic id for a copy of `log`. It is the same for a repeated copy, and differs if `salt` or the log's end does. */
+export function strayTopicId({ key, lastIndex }: LogSummary, salt: number): string {
+  const hex = (value: number): string => (value >>> 0).toString(16).padStart(8, '0');
+  const suffix = hex(salt) + hex(lastIndex);
+  return `${key.topicId.slice(0, 19)}${suffix.slice(0, 4)}-${suffix.slice(4)}`;
+}
+
 export const withoutMark = (state: HardState): HardState => ({ ...state, votedForIncarnation: '' });
 
 /** The topic name in the mark of a log that was set aside; null for any other log. */

@@ -54,6 +54,13 @@ export class ChunkWriter extends FieldWriter {
     this.sharedSizeBytes += sizeBytes;
   }
 
+  /** Appends everything that `other` has written. */
+  append(other: ChunkWriter): void {
+    for (const { at, chunk } of other.shared) this.shared.push({ at: this.sizeBytes + at, chunk });
+    this.sharedSizeBytes += other.sharedSizeBytes;
+    this.raw(other.view());
+  }
+
   /** The fields with all chunks in their places. */
   joined(): Buffer {
     const fields = this.view();

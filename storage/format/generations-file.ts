@@ -18,15 +18,18 @@ export interface WitnessedGeneration {
   /** The process that announced it. */
   readonly bootId: string;
   readonly generation: number;
-  /** The node was rolled back, and lost entries of the metadata log that this directory has. */
-  readonly hasLostMetadata?: boolean | undefined;
 }
+
+/** An entry that is known to be committed. */
+export type KnownCommit = readonly [topicId: string, partition: number, index: number, term: number];
 
 export interface Generations {
   readonly generation: number;
   /** The directory was rolled back, and some of its replicas have not caught up since. */
   readonly isRolledBack: boolean;
   readonly peers: readonly WitnessedGeneration[];
+  /** Absent before release 0.3.0. */
+  readonly commits?: readonly KnownCommit[];
 }
 
 const NONE: Generations = { generation: 0, isRolledBack: false, peers: [] };

@@ -1,3 +1,4 @@
+import type { TermIds } from '../../src/term-ids';
 import type { HardState, LogConfig, LogKey, SavedAt } from '../types';
 import type { LeaderEpoch } from './leader-epochs';
 import type { SegmentBounds } from './segment';
@@ -21,6 +22,7 @@ export interface LogImage {
   readonly previousTerm: number;
   readonly endOffset: number;
   readonly epochs: readonly LeaderEpoch[];
+  readonly termIds?: TermIds;
   readonly segments: readonly SegmentBounds[];
   readonly states: readonly SavedAt[];
   readonly quarantine: Quarantine | null;

@@ -4,6 +4,7 @@
  */
 
 import { type GrowingList, NOTHING } from '../../src/lists';
+import type { TermId } from '../../src/term-ids';
 import type { ListEncoder } from '../format/chunks';
 import type { LeaderEpoch } from './leader-epochs';
 import type { Segment, TimeRange } from './segment';
@@ -110,8 +111,9 @@ export class CheckpointState<Log> {
   savedIndex = 0;
   /** The same for the manifest being built. */
   capturedIndex = 0;
-  /** These remember the encoded epochs and segments of a long log. */
+  /** These remember the encoded epochs, term ids and segments of a long log. */
   epochEncoder: ListEncoder<LeaderEpoch> | null = null;
+  termIdEncoder: ListEncoder<TermId> | null = null;
   segmentEncoder: ListEncoder<Segment> | null = null;
 
   /** A segment before the last one was replaced or may have changed. */

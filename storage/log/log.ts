@@ -15,6 +15,7 @@
  */
 import { assert } from '../../src/assert';
 import { added, type GrowingList, NOTHING } from '../../src/lists';
+import { type TermIds, termIdsUpTo, withTermId } from '../../src/term-ids';
 import type { DiskError } from '../disk/disk';
 import type { FullDiskUse } from '../disk/space-watch';
 import { ROW_SIZE_BYTES, rowBaseOffset, rowPosition } from '../format/rows';
@@ -127,6 +128,7 @@ class WritableLog implements StoredLog {
   endOffset = 0;
   sizeBytes = 0;
   epochs: LeaderEpoch[] = [];
+  termIds: TermIds = NOTHING;
   segments: readonly Segment[] = NOTHING;
   /** See above. Entries before `tailHead` are already removed. */
   tail: GrowingList<TailEntry> = NOTHING;
@@ -176,6 +178,10 @@ class WritableLog implements StoredLog {
 
   get savedState(): SavedAt | null {
     return this.states.at(-1) ?? null;
+  }
+
+  get checkpointedIndex(): number {
+    return this.checkpoint.savedIndex;
   }
 
   get tailCount(): number {
@@ -262,6 +268,7 @@ class WritableLog implements StoredLog {
     this.previousTerm = image.previousTerm;
     this.endOffset = image.endOffset;
     this.epochs = [...image.epochs];
+    this.termIds = image.termIds ?? NOTHING;
     this.states = image.states;
     this.quarantine = image.quarantine;
     this.segments = image.segments.map((bounds) => Segment.restored(this, bounds));
@@ -303,6 +310,7 @@ class WritableLog implements StoredLog {
     segment.append(last);
     if (entry.kind === EntryKind.batch) this.sizeBytes += length;
     this.epochs = withEpoch(this.epochs, entry.term, entry.baseOffset, entry.index);
+    if (entry.kind === EntryKind.noop) this.termIds = withTermId(this.termIds, entry, this.firstIndex);
     this.lastIndex = entry.index;
     this.endOffset = entry.nextOffset;
     return last;
@@ -363,6 +371,7 @@ class WritableLog implements StoredLog {
     this.endOffset = offset;
     this.sizeBytes = sizeBytesOf(this.segments);
     truncateEpochs(this.epochs, index);
+    this.termIds = termIdsUpTo(this.termIds, index - 1);
     this.states = this.states.filter((state) => state.index < index);
     if (this.quarantine !== null && isCut(this.quarantine, at)) this.quarantine = null;
     this.startOffset = Math.min(this.startOffset, offset);
@@ -604,6 +613,7 @@ class WritableLog implements StoredLog {
     this.endOffset = nextOffset;
     this.sizeBytes = sizeBytesOf(segments);
     this.epochs = isEmpty ? [] : [...edge.epochs];
+    this.termIds = edge.termIds ?? NOTHING;
     this.states = [{ index: stateIndex, bytes: state }];
     this.checkpoint.cut(0);
     this.bypass.cut(1);

@@ -211,7 +211,11 @@ export class Replay {
       baseOffset: rowBaseOffset(memory, row),
       nextOffset: rowNextOffset(memory, row),
       maxTimestamp: rowMaxTimestamp(memory, row),
-      bytes: NO_BYTES,
+      // The log reads the term id of a no-op. Other payloads stay in the journal's memory.
+      bytes:
+        kind === EntryKind.noop
+          ? memory.subarray(row + ROW_SIZE_BYTES, row + ROW_SIZE_BYTES + length)
+          : NO_BYTES,
     };
     if (write.damaged.includes(at) && log.quarantine === null) {
       const position = write.position + at - write.at;

@@ -4,7 +4,7 @@
  */
 import { ChunkWriter } from '../format/chunks';
 import type { Log } from '../log/log';
-import { encodeLog } from './manifest';
+import { encodeLog, encodeTermIds } from './manifest';
 
 /** Most logs need less. */
 const LOG_SIZE_BYTES = 256;
@@ -15,6 +15,7 @@ export class CheckpointSnapshot {
   readonly #logs: readonly Log[];
   /** Null when the snapshot is not wanted any more. */
   #fields: ChunkWriter | null;
+  readonly #termIds = new ChunkWriter();
   /** All logs before this position are encoded. */
   #next = 0;
 
@@ -41,6 +42,7 @@ export class CheckpointSnapshot {
    *   else.
    */
   takeSome(sizeBytes: number, prepare: (log: Log) => void): void {
+    if (this.isWhole) return;
     const fields = this.#fields!;
     const takenBytes = (): number => fields.sizeBytes + fields.sharedSizeBytes / CHUNK_DISCOUNT;
     const endBytes = takenBytes() + sizeBytes;
@@ -50,6 +52,7 @@ export class CheckpointSnapshot {
       prepare(log);
       this.take(log);
     }
+    if (this.isWhole) fields.append(this.#termIds);
   }
 
   /** Encodes a log that is not in the snapshot yet. */
@@ -58,6 +61,7 @@ export class CheckpointSnapshot {
     if (this.#fields === null) return;
     log.checkpoint.captured(log.savedState?.index ?? 0);
     encodeLog(this.#fields, log);
+    encodeTermIds(this.#termIds, log);
   }
 
   drop(): void {

@@ -5,11 +5,14 @@
  *   uint32 magic "PYMF", uint32 format version, uint32 size of all, int64 sequence of this manifest
  *   place: uint32 journal file, uint32 generation, int64 position, int64 sequence of the journal write
  *   uint32 boot, uint32 next journal generation, uint32 next log number, uint32 next segment generation
- *   uint32 logs, then each log (`encodeLog`), uint32 CRC-32C of all before
+ *   uint32 logs, then each log (`encodeLog`)
+ *   optional: the term ids of some logs (`encodeTermIds`), which releases before 0.3.0 do not read
+ *   uint32 CRC-32C of all before
  *
  * Version 2 is a split manifest, whose logs lack their large chunks: see `SplitLogs`.
  */
 import { crc32c } from '../../protocol/batch';
+import type { TermId, TermIds } from '../../src/term-ids';
 import { DamagedStoreError, NewerFormatError } from '../errors';
 import { type ChunkWriter, ListEncoder, sizeOfChunks } from '../format/chunks';
 import { FieldReader, FieldWriter } from '../format/fields';
@@ -23,6 +26,7 @@ export const MANIFEST_PATH = 'manifest';
 export const MANIFEST_NEW_PATH = 'manifest.new';
 const WHOLE_VERSION = 1;
 const SPLIT_VERSION = 2;
+const TERM_IDS_VERSION = 1;
 const MAGIC = 0x464d_5950;
 /** Segments or epochs in one chunk. */
 export const RUN_LENGTH = 32;
@@ -136,7 +140,17 @@ export function decodeManifestFile(bytes: Buffer): ManifestFile {
   };
 }
 
-export const decodeLogs = (logs: Buffer): LogImage[] => many(new FieldReader(logs), decodeLog);
+/** Throws NewerFormatError. */
+export function decodeLogs(logs: Buffer): LogImage[] {
+  const fields = new FieldReader(logs);
+  const images = many(fields, decodeLog);
+  if (fields.at === logs.length) return images;
+  const version = fields.uint32();
+  if (version > TERM_IDS_VERSION) throw new NewerFormatError(MANIFEST_PATH, version, TERM_IDS_VERSION);
+  const termIds = new Map<number, TermIds>();
+  while (fields.at < logs.length) termIds.set(fields.uint32(), many(fields, decodeTermId).slice());
+  return images.map((image) => ({ ...image, termIds: termIds.get(image.number) ?? [] }));
+}
 
 type Encode<Item> = (fields: FieldWriter, item: Item) => void;
 
@@ -165,6 +179,27 @@ function encodeEpoch(fields: FieldWriter, { epoch, startOffset, startIndex }: Le
   fields.int32(epoch);
   fields.int64(startOffset);
   fields.int64(startIndex);
+}
+
+function encodeTermId(fields: FieldWriter, { id, index, term }: TermId): void {
+  fields.int32(term);
+  fields.int64(index);
+  fields.uint32(id);
+}
+
+const decodeTermId = (fields: FieldReader): TermId => ({
+  term: fields.int32(),
+  index: fields.int64(),
+  id: fields.uint32(),
+});
+
+/** Adds a log to the section of term ids, which stays empty if no log has any. */
+export function encodeTermIds(section: ChunkWriter, { checkpoint, number, termIds }: Log): void {
+  if (termIds.length === 0) return;
+  if (section.sizeBytes === 0) section.uint32(TERM_IDS_VERSION);
+  section.uint32(number);
+  if (termIds.length > RUN_LENGTH) checkpoint.termIdEncoder ??= listEncoder(encodeTermId);
+  encodeList(section, termIds, encodeTermId, checkpoint.termIdEncoder);
 }
 
 /** Encodes the log's current in-memory state. */

@@ -2,6 +2,7 @@ import type { Mutant } from './mutant';
 
 const generations = 'tests/src/broker/generations.slow.test.ts';
 const recovery = 'tests/src/data-dir/recovery-steps.slow.test.ts';
+const histories = 'tests/src/partition/hosted/fenced-replicas.slow.test.ts';
 const node = 'tests/raft/node.test.ts';
 
 /** Bugs in the handling of rolled-back directories, `cluster recover`, orderly stops and small disks. */
@@ -33,10 +34,18 @@ export const ROLLBACK_MUTANTS: readonly Mutant[] = [
   {
     name: 'a broker follows an only voter that has lost metadata',
     rule: 'committed entries stay',
-    file: 'src/broker/restored-controller.ts',
-    find: '!generations.hasLostMetadata(from)',
+    file: 'src/broker/parts.ts',
+    find: 'voterIds.length > 1',
     replace: 'true',
     simulation: recovery,
+  },
+  {
+    name: 'a replica forgets in a crash what was committed',
+    rule: 'committed entries stay',
+    file: 'src/broker/generations.ts',
+    find: 'this.#options.commits.load(commits);',
+    replace: '',
+    simulation: histories,
   },
   {
     name: 'a peer does not object to an older generation',

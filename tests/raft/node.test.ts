@@ -7,6 +7,7 @@ import {
   type NodeOptions,
   renderReady,
 } from '../../raft';
+import { encodeTermId } from '../../src/term-ids';
 
 const self = { nodeId: 1, incarnation: '1' };
 const other = { nodeId: 2, incarnation: '1' };
@@ -111,9 +112,9 @@ describe('a message that contradicts the history of a replica', () => {
   });
 
   test.each([
-    [{ kind: 'heartbeat', commitIndex: 0, readSequence: 0 }, 'two leaders in term 3, nodes 1 and 2'],
-    [{ kind: 'append-accepted', matchIndex: 9 }, 'node 2 acknowledges index 9'],
-  ])('fences a leader: %j', (message, conflict) => {
+    [{ kind: 'heartbeat', commitIndex: 0, readSequence: 0 }, 4, null],
+    [{ kind: 'append-accepted', matchIndex: 9 }, 3, expect.stringContaining('node 2 acknowledges index 9')],
+  ])('deposes a leader: %j', (message, term, conflict) => {
     const node = new Node(options(1, [0, 1], 2));
     node.campaign();
     step(node, { kind: 'pre-vote-response', term: 3, granted: true });
@@ -121,7 +122,71 @@ describe('a message that contradicts the history of a replica', () => {
     step(node, { kind: 'vote-response', term: 3, granted: true });
     expect(node.role).toBe('leader');
     step(node, { ...message, term: 3 });
-    expect([node.role, node.conflict]).toEqual(['follower', expect.stringContaining(conflict)]);
+    expect([node.role, node.term, node.conflict]).toEqual(['follower', term, conflict]);
+  });
+});
+
+describe('a follower whose terms 1 and 2 have the ids 11 and 22', () => {
+  const first = { term: 1, index: 2, id: 11 };
+  const second = { term: 2, index: 4, id: 22 };
+  const noop = (index: number, term: number, id: number): Entry => ({
+    index,
+    term,
+    kind: 1,
+    bytes: encodeTermId(id),
+  });
+
+  function follower(commitIndex = 0): Node<Entry> {
+    const base = options(1, [0, 1, 1, 2, 2], 3);
+    return new Node({ ...base, commitIndex, log: { ...base.log, termIds: [first, second] } });
+  }
+
+  function append(node: Node<Entry>, previous: readonly number[], entries: readonly Entry[]): void {
+    const [previousIndex, previousTerm, previousId] = previous;
+    step(node, { kind: 'append', term: 3, commitIndex: 0, previousIndex, previousTerm, previousId, entries });
+  }
+
+  test.each([
+    ['the same id', [5, 2, 22], [], false],
+    ['no id', [5, 2], [], false],
+    ['another id', [5, 2, 99], [], true],
+    ['another id beyond its end', [9, 2, 99], [], true],
+    ['an unknown term', [5, 3, 99], [], false],
+    ['the same no-op', [3, 1, 11], [noop(4, 2, 22)], false],
+    ['another no-op', [3, 1, 11], [noop(4, 2, 99)], true],
+    ['another no-op at another index', [2, 1, 11], [noop(3, 2, 99)], true],
+  ])('compares an append with %s', (_title, previous, entries, isFenced) => {
+    const node = follower();
+    append(node, previous, entries);
+    expect([node.conflict !== null, node.lastIndex]).toEqual([isFenced, 5]);
+  });
+
+  test.each([
+    [{ index: 3, term: 1 }, 33],
+    [{ index: 4, term: 1 }, 33],
+    [{ index: 4, term: 2 }, 22],
+    [{ index: 5, term: 2 }, 22],
+  ])('truncates only what follows a remembered commit: %j', (position, lastId) => {
+    const node = follower();
+    node.rememberCommit(position);
+    append(node, [2, 1, 11], [entry(3, 1), noop(4, 3, 33)]);
+    expect(node.state.log.termIds.map(({ id }) => id)).toEqual([11, lastId]);
+    expect(node.conflict !== null).toBe(lastId === 22);
+  });
+
+  test.each([
+    ['the same ids', 5, [first, second], true],
+    ['no ids', 5, [], true],
+    ['another id', 0, [first, { ...second, id: 99 }], false],
+    ['another term at an uncommitted entry', 4, [first, second, { term: 3, index: 5, id: 33 }], true],
+    ['another term at a committed entry', 5, [first, second, { term: 3, index: 5, id: 33 }], false],
+  ])('compares a snapshot with %s', (_title, commitIndex, ids, isInstalled) => {
+    const node = follower(commitIndex);
+    expect([node.snapshotInstalled(9, 3, [], ids), node.conflict === null]).toEqual([
+      isInstalled,
+      isInstalled,
+    ]);
+    expect(node.state.log.termIds).toEqual(isInstalled ? ids : [first, second]);
   });
 });
 

@@ -22,6 +22,8 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   assert: [],
   // Short lists without spare capacity. Every module may import it.
   lists: [],
+  // The ids of a log's terms, which Raft and the storage both keep. Every module may import it.
+  'term-ids': [],
   // Record batches: the bytes that clients, brokers and disks share. Knows no message and no broker.
   'protocol/batch': [],
   // Bytes and values; knows no broker.
@@ -529,7 +531,7 @@ export function checkLayers(source: Source): readonly Problem[] {
     else if (other === module) {
       if (libraries.includes(module) && target === module)
         report(line, `inside ${module}, import the file and not the entry point`);
-    } else if (other !== 'assert' && other !== 'lists' && !allowed.includes(other))
+    } else if (!['assert', 'lists', 'term-ids', ...allowed].includes(other))
       report(line, `${module} may not import from ${other}`);
     else if (libraries.includes(other) && target !== other && target !== `${other}/index`) {
       report(

@@ -19,6 +19,8 @@ export interface ImageDelta {
   readonly removed: readonly TopicImage[];
   /** Types (config-entry.ts) of other resources whose settings changed. */
   readonly configuredTypes: ReadonlySet<number>;
+  /** The new image does not descend from the earlier one: see `MetadataMachine.changeHistory`. */
+  readonly isOtherHistory?: true;
 }
 
 /** An image, and what its last batch changed. */
@@ -38,7 +40,7 @@ export class MetadataMachine implements Machine, ControllerState {
   readonly prunesItsLog = true;
   /** Survives `reset`, as `committedImage` does. */
   readonly deletedTopics = new DeletedTopics();
-  /** The newest committed image. Never goes back, even while the log is replayed again. */
+  /** The newest committed image. Goes back only with `changeHistory`, not while the log is replayed again. */
   committedImage: ClusterImage;
   readonly #clusterId: string;
   readonly #onImage: (image: ClusterImage, delta: ImageDelta) => void;
@@ -51,6 +53,8 @@ export class MetadataMachine implements Machine, ControllerState {
   #isRepeated = false;
   /** Uncommitted images, oldest first. */
   #versions: ImageVersion[] = [];
+  /** See `changeHistory`; null while the published image belongs to the history of the log. */
+  #otherHistoryOffset: number | null = null;
 
   /**
    * @param onImage        Called after the committed image was replaced.
@@ -130,6 +134,10 @@ export class MetadataMachine implements Machine, ControllerState {
     const uncommittedAt = this.#versions.findIndex(({ image }) => image.endOffset > endOffset);
     const versions = this.#versions.splice(0, uncommittedAt < 0 ? this.#versions.length : uncommittedAt);
     const next = versions.at(-1)?.image;
+    if (this.#otherHistoryOffset !== null) {
+      if (next !== undefined && next.endOffset >= this.#otherHistoryOffset) this.#publishOtherHistory(next);
+      return;
+    }
     // Ignores images that are older than the published one, which occur when the log is replayed again.
     if (next === undefined || next.endOffset <= this.committedImage.endOffset) return;
     const previous = this.committedImage;
@@ -137,6 +145,22 @@ export class MetadataMachine implements Machine, ControllerState {
     const touched = new Set(versions.flatMap((version) => [...version.touched]));
     const configuredTypes = new Set(versions.flatMap((version) => [...version.configured]));
     this.#onImage(next, { ...deltaOf(touched, previous, next), configuredTypes });
+  }
+
+  /** The log was replaced by another history. Its image is published once it is committed up to `endOffset`. */
+  changeHistory(endOffset: number): void {
+    this.#otherHistoryOffset = endOffset;
+    this.#versions = [];
+  }
+
+  #publishOtherHistory(next: ClusterImage): void {
+    const previous = this.committedImage;
+    this.committedImage = next;
+    this.#otherHistoryOffset = null;
+    const touched = new Set([...previous.topicsById.keys(), ...next.topicsById.keys()]);
+    const resources = [...previous.resources.values(), ...next.resources.values()];
+    const configuredTypes = new Set(resources.map(({ type }) => type));
+    this.#onImage(next, { ...deltaOf(touched, previous, next), configuredTypes, isOtherHistory: true });
   }
 
   reset(): void {

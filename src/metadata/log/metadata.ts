@@ -420,6 +420,11 @@ export class BrokerMetadata implements Metadata {
     this.#producerIds.take(done);
   }
 
+  /** See `ProducerIdStock.discard`. */
+  discardProducerIds(): void {
+    this.#producerIds.discard();
+  }
+
   /** Registers this broker when it starts. */
   register(
     registration: BrokerRegistration,

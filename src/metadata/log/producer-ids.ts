@@ -31,6 +31,12 @@ export class ProducerIdStock {
     this.#serve();
   }
 
+  /** The metadata no longer records the blocks of this broker, so another one may get them. */
+  discard(): void {
+    this.#nextId = this.#endId;
+    this.#following = null;
+  }
+
   #serve(): void {
     while (this.#waiting.length > 0) {
       if (this.#nextId === this.#endId && !this.#startFollowing()) break;

@@ -1,7 +1,6 @@
 /** Copies one log of a store over another one, with all offsets, gaps and producer state. */
 import { type LogEntry, RebuildEndedError, type StoredLog } from '../../../storage';
-import { encodeSavedState } from '../log/saved-state';
-import { ProducerState } from '../producers/producer-state';
+import { savedStateOf } from '../log/saved-state';
 
 const PIECE_SIZE_BYTES = 1 << 20;
 
@@ -23,10 +22,7 @@ export function copyLog(
     offset: from.segments[0]?.baseOffset ?? endOffset,
     previousTerm: from.termAt(firstIndex - 1) ?? 0,
   });
-  const saved = from.savedState ?? {
-    index: 0,
-    bytes: encodeSavedState({ highWatermark: 0, memberships: [], producers: new ProducerState() }),
-  };
+  const saved = savedStateOf(from);
   const edge = {
     index: last?.index ?? lastIndex,
     term: last?.term ?? lastTerm,
@@ -36,6 +32,7 @@ export function copyLog(
       last === null
         ? epochs
         : [...epochs, { epoch: last.term, startOffset: endOffset, startIndex: last.index }],
+    termIds: from.termIds,
     state: saved.bytes,
     stateIndex: saved.index,
     compactedIndex: compacted.index,

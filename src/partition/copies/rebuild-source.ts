@@ -9,8 +9,9 @@ import type { LogBeginning, LogEdge, LogEntry, StoredLog } from '../../../storag
 import type { Peers } from '../../cluster/types';
 import type { Host } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
+import { termIdsUpTo } from '../../term-ids';
 import type { Pace } from '../context';
-import { encodeSavedState } from '../log/saved-state';
+import { encodeSavedState, savedStateOf } from '../log/saved-state';
 import type { RaftMember } from '../raft/member';
 import type { RaftMembership } from '../raft/membership';
 import { encodeRebuildStep, type RebuildStep } from './rebuild-codec';
@@ -187,6 +188,7 @@ function planOf(replica: CopiedReplica, { node }: RaftMember): Plan {
       nextOffset,
       startOffset: Math.min(log.startOffset, nextOffset),
       epochs: log.epochs.filter(({ startIndex }) => startIndex <= index),
+      termIds: termIdsUpTo(log.termIds, index),
       state,
       stateIndex: index,
       compactedIndex: index,
@@ -196,12 +198,13 @@ function planOf(replica: CopiedReplica, { node }: RaftMember): Plan {
 
 /**
  * Everything up to the last entry, committed or not. It includes all entries that the damaged log had
- * acknowledged and that may be committed. Null while this leader does not know which entries are committed.
+ * acknowledged and that may be committed. Null until the stored log has the first entry of this leader.
  */
 function wholePlanOf(replica: CopiedReplica, { node }: RaftMember): Plan | null {
   const { log, membership, endOffset } = replica;
-  const { appliedState } = membership;
-  if (!node.isTermCommitted || appliedState === null) return null;
+  if (log.lastTerm !== node.term) return null;
+  // The leader may need this very follower to commit its term.
+  const appliedState = membership.appliedState ?? savedStateOf(log);
   const index = node.lastIndex;
   return {
     beginning: beginningOf(replica, endOffset),
@@ -212,6 +215,7 @@ function wholePlanOf(replica: CopiedReplica, { node }: RaftMember): Plan | null 
       nextOffset: endOffset,
       startOffset: log.startOffset,
       epochs: log.epochs.filter(({ startIndex }) => startIndex <= index),
+      termIds: log.termIds,
       state: appliedState.bytes,
       stateIndex: appliedState.index,
       compactedIndex: log.compacted.index,

@@ -33,9 +33,16 @@ export interface DamagedReplica {
 export class RepairRequest extends Deadline {
   readonly #context: Pick<ReplicaContext, 'peers' | 'self' | 'wheel'>;
   readonly #replica: DamagedReplica;
+  readonly #leaderIds: readonly number[];
 
-  constructor(context: Pick<ReplicaContext, 'peers' | 'self' | 'wheel'>, replica: DamagedReplica) {
+  /** @param leaderIds  Nodes that may lead although the assignment here does not name them. */
+  constructor(
+    context: Pick<ReplicaContext, 'peers' | 'self' | 'wheel'>,
+    replica: DamagedReplica,
+    leaderIds: readonly number[] = [],
+  ) {
     super();
+    this.#leaderIds = leaderIds;
     this.#context = context;
     this.#replica = replica;
     this.onDeadline();
@@ -48,7 +55,8 @@ export class RepairRequest extends Deadline {
     const { peers, self, wheel } = this.#context;
     const request: PendingRequest = { key: log.key, term: log.hardState.term };
     const body = Buffer.from(JSON.stringify(request));
-    for (const nodeId of replicas) if (nodeId !== self.nodeId) peers.tell(nodeId, repairTopic, body);
+    for (const nodeId of new Set([...replicas, ...this.#leaderIds]))
+      if (nodeId !== self.nodeId) peers.tell(nodeId, repairTopic, body);
     wheel.add(this, INTERVAL_MS);
   }
 }
@@ -67,7 +75,7 @@ export function respondToRepairs(
     if (replica === undefined || member?.node.role !== 'leader') return;
     const from = { nodeId, incarnation };
     // The damaged replica is no longer a member, and will be removed.
-    if (!replica.membership.members.some((id) => sameReplica(id, from))) return;
+    if (!member.node.state.progress.some(({ id }) => sameReplica(id, from))) return;
     if (term <= member.node.term) rebuilds.want(replica, from, true);
     // This leader is out of date: the notice makes it step down, and the next leader will do the repair.
     else member.step({ kind: 'term-notice', from, to: member.node.state.self, term });

@@ -13,6 +13,8 @@ export interface CopyState {
   /** The last committed entry on a ready leader; the last entry on any other copy. */
   readonly position: LogPosition;
   readonly isLeader: boolean;
+  /** It leads, even if it is not ready. Absent while the log is not open, and in earlier releases. */
+  readonly isElected?: boolean;
   /** The voters of its newest membership. Absent while the log is not open. */
   readonly voterIds?: readonly number[];
 }
@@ -33,7 +35,7 @@ export function serveCopyStates(
     const position = { index: isLeader ? node.commitIndex : node.lastIndex, term: node.state.log.lastTerm };
     const { outgoing = [], voters = [] } = node.membership ?? {};
     const voterIds = [...voters, ...outgoing].map(({ nodeId }) => nodeId);
-    return { term: node.term, position, isLeader, voterIds };
+    return { term: node.term, position, isLeader, isElected: node.role === 'leader', voterIds };
   };
   peers.onRequest(POSITIONS, (_from, body, respond) => {
     const keys: readonly LogKey[] = JSON.parse(body.toString());

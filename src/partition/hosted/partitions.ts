@@ -33,6 +33,8 @@ import type { SchemaChecker } from '../schema-check';
 import { logConfigOf } from '../settings';
 import type { ParkedFetch, Partitions } from '../types';
 import { serveCopyStates } from './copy-states';
+import { FencedReplicas, type HistoryKeeper } from './fenced-replicas';
+import { KnownCommits } from './known-commits';
 import { RecoveryElections } from './recovery-elections';
 import { RollbackGuard } from './rollback-guard';
 
@@ -73,6 +75,8 @@ export interface RegistryOptions {
   readonly confirmTarget?: PartitionContext['confirmTarget'];
   /** If omitted, replicas catch up without throttling. */
   readonly pace?: Pace;
+  /** If omitted, a fenced replica stays fenced. */
+  readonly historyKeeper?: HistoryKeeper;
 }
 
 export interface ReplicaSpec {
@@ -100,7 +104,9 @@ export interface ReplicaSpec {
 export class PartitionRegistry implements Partitions {
   /** null: there are no other brokers. */
   readonly rollbackGuard: RollbackGuard | null = null;
+  readonly knownCommits: KnownCommits;
   readonly #recoveryElections: RecoveryElections | null = null;
+  readonly #fenced: FencedReplicas | null = null;
   readonly #context: PartitionContext;
   readonly #liveness: Liveness;
   readonly #topics = new Map<string, (PartitionReplica | undefined)[]>();
@@ -118,6 +124,7 @@ export class PartitionRegistry implements Partitions {
     const { nodeId, incarnation } = store.identity;
     const peers = options.peers === undefined ? noPeers : replicaPeersOf(options.peers);
     const wheel = new DeadlineWheel(host.monotonic);
+    this.knownCommits = new KnownCommits(store);
     this.#removedPerTurn = options.replicasPerTurn ?? REMOVED_PER_TURN;
     this.#liveness = new Liveness({
       host,
@@ -149,8 +156,14 @@ export class PartitionRegistry implements Partitions {
       onLeadershipChanged: (replica) => {
         const { member } = replica.membership;
         if (member !== null) this.#liveness.noteLeadership(member);
+        if (replica.membership.isFenced) this.#fenced?.add(replica);
         this.#recoveryElections?.onLeadershipChanged(replica);
         options.onLeadershipChanged?.(replica);
+      },
+      knownCommitOf: (log) => this.knownCommits.of(log),
+      onHistoryReplaced: (replica) => {
+        this.knownCommits.forget(replica.log);
+        options.historyKeeper?.onReplaced(replica);
       },
       replicaLagMsMax: options.replicaLagMsMax ?? 30_000,
       mayDeferCommits: options.mayDeferCommits ?? false,
@@ -166,6 +179,8 @@ export class PartitionRegistry implements Partitions {
       serveCopyStates(options.peers, store, find);
       this.rollbackGuard = new RollbackGuard({ ...shared, all: () => this.all() });
       this.#recoveryElections = new RecoveryElections(shared);
+      const { historyKeeper: keeper } = options;
+      if (keeper !== undefined) this.#fenced = new FencedReplicas({ ...shared, keeper });
     }
     driver.attach(store);
   }
@@ -354,6 +369,7 @@ export class PartitionRegistry implements Partitions {
     this.#leaving = [];
     this.rollbackGuard?.close();
     this.#recoveryElections?.close();
+    this.#fenced?.close();
     this.#liveness.close();
     this.#context.driver.close();
     this.#context.wheel.close();

@@ -64,7 +64,7 @@ export class PartitionLog implements AckOwner {
   #held: GrowingList<LogEntry> = NOTHING;
   #highWatermark: number;
   #appliedIndex = 0;
-  readonly #sizes = new CommittedSizes();
+  #sizes = new CommittedSizes();
   /** Entries up to this index were in the log when it was opened. They are applied together. */
   #recoveredIndex = 0;
   /** The log was opened with entries after its saved state. Stays true until a commit, even if they are truncated. */
@@ -198,6 +198,12 @@ export class PartitionLog implements AckOwner {
   /** The log has new files, so earlier disk errors no longer apply. */
   forgive(): void {
     this.#isRefused = this.#isLost = false;
+  }
+
+  /** The log has another history now, in which the same offsets mean other records. */
+  forgetOffsets(): void {
+    this.#sizes = new CommittedSizes();
+    this.#wantedStartOffset = 0;
   }
 
   /** Adds the next entry to the end. */

@@ -9,7 +9,7 @@
  */
 import type { MembershipAt } from '../../../raft';
 import { decodeMembershipHistory, encodeMembershipHistory } from '../../../raft';
-import { type Chunk, joinChunks, type SavedAt, sizeOfChunks } from '../../../storage';
+import { type Chunk, joinChunks, type SavedAt, type StoredLog, sizeOfChunks } from '../../../storage';
 import { ProducerState } from '../producers/producer-state';
 
 const VERSION = 1;
@@ -32,6 +32,10 @@ export class SavedStateFormatError extends Error {
 type StateToSave = Omit<SavedState, 'producers'> & { readonly producers: Pick<ProducerState, 'chunks'> };
 
 export const encodeSavedState = (state: StateToSave): Buffer => joinChunks(chunksOf(state));
+
+/** The state from which a copy of this log is recovered. */
+export const savedStateOf = ({ savedState }: StoredLog): SavedAt =>
+  savedState ?? savedAt(0, { highWatermark: 0, memberships: [], producers: new ProducerState() });
 
 /** The state for a checkpoint. A large one shares its memory with the producers, and is copied only on demand. */
 export function savedAt(index: number, state: StateToSave): SavedAt {

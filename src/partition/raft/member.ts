@@ -19,7 +19,7 @@ import {
 import { EntryKind, type LogEdge, type LogEntry } from '../../../storage';
 import { assert } from '../../assert';
 import type { RaftMessage } from '../../cluster/types';
-import type { RaftNode, ReplicaContext } from '../context';
+import { noPeers, type RaftNode, type ReplicaContext } from '../context';
 import type { PartitionLog } from '../log/partition-log';
 import { PendingEntry } from '../log/pending';
 import type { RecoveredState } from '../log/recovery';
@@ -138,6 +138,12 @@ export class RaftMember implements NodeHost<LogEntry> {
   /** See `NodeHost`. */
   random(bound: number): number {
     return this.#context.host.random.below(bound);
+  }
+
+  /** See `NodeHost`. With 31 bits, V8 keeps it as a small integer. */
+  newTermId(): number | undefined {
+    const { host, peers } = this.#context;
+    return peers === noPeers ? undefined : host.random.bytes(4).readUInt32BE() >>> 1;
   }
 
   /** See `NodeHost`. */
@@ -468,7 +474,8 @@ export class RaftMember implements NodeHost<LogEntry> {
   exchangeLog(edge: LogEdge, memberships: readonly MembershipAt[]): 'exchanged' | 'known' | 'busy' {
     if (!this.#isPaused) this.takeReady();
     if (this.#isPaused || this.node.role === 'leader' || this.node.conflict !== null) return 'busy';
-    if (!this.node.snapshotInstalled(edge.index, edge.term, memberships)) return 'known';
+    if (!this.node.snapshotInstalled(edge.index, edge.term, memberships, edge.termIds))
+      return this.node.conflict === null ? 'known' : 'busy';
     this.#isPaused = true;
     return 'exchanged';
   }

@@ -292,8 +292,9 @@ export class RaftMembership implements MemberOwner {
     this.#damage = damage;
   }
 
-  /** The corrupt log was replaced by an intact one. */
+  /** The log was replaced, or is no longer fenced. It is about to be opened again. */
   forgetDamage(): void {
+    this.#isFenced = false;
     this.#damage = null;
   }
 
@@ -338,7 +339,7 @@ export class RaftMembership implements MemberOwner {
     return [...membership.voters, ...membership.outgoing].map(({ nodeId }) => nodeId);
   }
 
-  /** See `Node.conflict`. The replica has left its Raft group until the next start. */
+  /** See `Node.conflict`. The replica has left its Raft group: see `FencedReplicas`. */
   get isFenced(): boolean {
     return this.#isFenced;
   }
@@ -346,6 +347,8 @@ export class RaftMembership implements MemberOwner {
   /** The Raft node has found a conflict. */
   fence(): void {
     this.#isFenced = true;
+    // No repair may replace the log before it is set aside.
+    this.#damage = null;
     this.leave();
     this.#respondToWaiting(null);
   }

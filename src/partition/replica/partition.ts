@@ -1,5 +1,5 @@
 import { ErrorCode } from '../../../protocol';
-import type { HardState, ReplicaId } from '../../../raft';
+import type { HardState, LogPosition, ReplicaId } from '../../../raft';
 import type { AbortedTransaction, LogEdge, LogRebuild, LogStore, SavedAt, StoredLog } from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
 import type { TurnQueue } from '../../host/turn-queue';
@@ -47,6 +47,10 @@ export interface PartitionContext extends AppendContext {
   readonly logger: Logger;
   /** Leader, epoch, in-sync replicas or members of a partition changed, as far as this broker knows. */
   onLeadershipChanged(partition: PartitionReplica): void;
+  /** See `KnownCommits`. */
+  knownCommitOf(log: StoredLog): LogPosition | undefined;
+  /** See `HistoryKeeper.onReplaced`. */
+  onHistoryReplaced(partition: PartitionReplica): void;
   /** See `MemberOwner`. */
   confirmTarget(partition: PartitionReplica, done: (isConfirmed: boolean) => void): void;
 }
@@ -80,7 +84,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   /** See `DrivenReplica`. */
   turnMark: TurnMark = 'none';
   #config: TopicConfig;
-  /** Copies of the log to other brokers that are in progress. */
+  /** Copies from or over this log that are in progress. */
   #copyCount = 0;
 
   constructor({ context, log, topicName, replicas, bootstrapVoters, config }: PartitionOptions) {
@@ -143,6 +147,8 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
       }
       log.restart(state);
       membership.join(state);
+      const known = this.#context.knownCommitOf(this.log);
+      if (known !== undefined) membership.node!.rememberCommit(known);
       done(null);
     });
   }
@@ -272,6 +278,26 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     onLeadershipChanged(this);
   }
 
+  /** The fenced log was set aside. The leader, which is one of `nodeIds`, may replace it now. */
+  requestLeaderHistory(nodeIds: readonly number[]): void {
+    this.membership.noteDamage('it has another history than the leader');
+    new RepairRequest(this.#context, this, nodeIds);
+  }
+
+  /** The fenced replica joins its Raft group again with the log that it has, as it would after a restart. */
+  rejoin(): void {
+    if (this.isBeingCopied) return;
+    const { logger } = this.#context;
+    logger.info(
+      `${this.name} has no leader, so this replica takes part in the election with its own history`,
+    );
+    this.membership.forgetDamage();
+    this.open((error) => {
+      if (error === null) this.#tellReplaced();
+      else logger.error(`${this.name} cannot be opened: ${error.message}`);
+    });
+  }
+
   /** See `MembershipOwner`. */
   onTruncated(fromOffset: number, endOffset: number): void {
     this.#context.logger.warn(
@@ -325,8 +351,14 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
 
   /** The new log is opened like one that was found at the start. */
   #becomeRepaired(rebuild: LogRebuild, edge: LogEdge, done: (isDone: boolean) => void): void {
+    this.onCopyBegun();
     rebuild.finish(edge, (finishError) => {
+      this.onCopyEnded();
       if (finishError !== null || this.#partitionLog.isDeleted) return done(false);
+      if (this.membership.isFenced) {
+        this.#partitionLog.forgetOffsets();
+        this.#context.onHistoryReplaced(this);
+      }
       this.membership.forgetDamage();
       this.#partitionLog.forgive();
       this.open((error) => {

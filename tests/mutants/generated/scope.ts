@@ -29,7 +29,7 @@ export const AREAS: readonly Area[] = [
     name: 'rollback detection',
     sources: [
       'src/broker/generations.ts',
-      'src/broker/restored-controller.ts',
+      'src/term-ids.ts',
       'src/partition/hosted/rollback-guard.ts',
     ],
     tests: [

@@ -223,6 +223,39 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await this.#remedies.recover([...new Set([...fenced(), ...stillEmpty])]);
   }
 
+  /**
+   * A restored voter and one that has missed its last writes elect a leader before they reach any other node, often in a
+   * term that was used already. No command is needed, and no acknowledged record of either history may vanish.
+   */
+  async secondHistory(): Promise<void> {
+    const site = this.#site;
+    const { voterIds } = this.#remedies.metadata!;
+    const voters = site.brokers.filter(({ nodeId }) => voterIds.includes(nodeId));
+    if (voters.length !== 3) return;
+    const [restored, behind] = site.draw(voters) as [Server, Server];
+    const pair = [restored, behind];
+    const witnesses = site.servers.filter((server) => !pair.includes(server));
+    if (this.#random.chance(0.6)) await restored.stop(false);
+    await behind.stop(false);
+    const snapshot = restored.machine.disk.snapshot();
+    restored.start();
+    await site.pause(MEETING_MS);
+    if (this.#random.chance(0.5)) await this.#remedies.createTopic([restored, witnesses[0]!]);
+    await this.#records.write();
+    await site.pause(WITNESSED_AFTER_MS);
+    if (this.#random.chance(0.5)) await site.stopAll(witnesses);
+    await this.#records.destroying(() => restored.replaceDisk(snapshot));
+    for (const one of pair)
+      for (const other of witnesses) site.world.network.block(one.address, other.address);
+    await site.startInAnyOrder(pair);
+    await site.pause(2 * MEETING_MS);
+    await this.#records.write();
+    site.world.network.heal();
+    await site.startInAnyOrder(witnesses);
+    await site.pause(MEETING_MS);
+    if (site.servers.some((one) => one.hasLogged(/another history/))) site.count('reused terms');
+  }
+
   #isOnlyVoter({ nodeId }: Server): boolean {
     return this.#remedies.metadata!.voterIds.join() === String(nodeId);
   }

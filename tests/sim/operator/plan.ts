@@ -37,6 +37,7 @@ export const EPISODES = [
   'lostMajority',
   'lostTarget',
   'oldDisk',
+  'secondHistory',
   'returnedDisk',
   'clone',
   'role',

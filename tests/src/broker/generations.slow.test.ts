@@ -82,10 +82,8 @@ describe('one of two replicas that is rolled back', () => {
     expect(linesOf(cluster, 5, /^error/)).toEqual([expect.stringMatching(/t-0 is fenced .* up to offset 3/)]);
     await cluster.stop(5);
     await start(cluster, 5);
-    await cluster.eventually(() => cluster.replicaOn(5)!.membership.isFenced);
-    expect([cluster.replicaOn(5)!.endOffset, cluster.replicaOn(4)!.inSyncReplicas]).toEqual([3, [4]]);
-    await cluster.move([4, 3]);
-    await cluster.settled();
+    await cluster.eventually(() => cluster.replicaOn(4)!.inSyncReplicas.length === 2);
+    expect(cluster.replicaOn(5)!.endOffset).toBe(2);
     expect(linesOf(cluster, 5, /stray log .* of t-0 is set aside .* offsets 0 to 2/)).toHaveLength(1);
   });
 });

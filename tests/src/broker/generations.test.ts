@@ -1,10 +1,7 @@
 import { Generations } from '../../../src/broker/generations';
-import { guardMetadataLog } from '../../../src/broker/restored-controller';
-import { METADATA_TOPIC_ID } from '../../../src/metadata/topic-names';
-import { readGenerations, writeGenerations } from '../../../storage';
+import { type KnownCommit, readGenerations, writeGenerations } from '../../../storage';
 import { createWorld, SimulatedMachine } from '../../sim/host';
-import { lineLogger, topicConfig } from '../../support/fixtures';
-import { PartitionCluster } from '../../support/partition-cluster';
+import { lineLogger } from '../../support/fixtures';
 import { PeerNetwork } from '../../support/simulated-peers';
 
 type Stored = Parameters<typeof writeGenerations>[1];
@@ -29,7 +26,7 @@ class Node {
   readonly lines: string[] = [];
   generations!: Generations;
   incarnation = 'first';
-  metadataIndex = 5;
+  commits: readonly KnownCommit[] = [];
   rollbacks = 0;
   #boots = 0;
 
@@ -57,7 +54,12 @@ class Node {
       host,
       peers,
       logger: lineLogger(this.lines),
-      metadataIndex: () => this.metadataIndex,
+      commits: {
+        load: (commits) => {
+          this.commits = commits;
+        },
+        collect: () => this.commits,
+      },
       onRolledBack: () => void this.rollbacks++,
     });
     peers.listener = {
@@ -89,8 +91,9 @@ const witnessed = (): number | undefined => witness.stored.peers[0]?.generation;
 
 test('only writes begin a generation, and idle nodes do nothing', () => {
   expect([one.stored, witness.stored]).toEqual([
-    { generation: 2, isRolledBack: false, peers: [] },
+    { generation: 2, isRolledBack: false, peers: [], commits: [] },
     {
+      commits: [],
       generation: 0,
       isRolledBack: false,
       peers: [{ nodeId: 1, incarnation: 'first', bootId: 'boot-1', generation: 2 }],
@@ -153,44 +156,13 @@ test('the rollback mark outlives writes and restarts until the replicas have cau
   expect([one.stored.isRolledBack, one.rollbacks]).toEqual([false, 2]);
 });
 
-test.each([
-  [1, 4, true],
-  [1, 5, false],
-  [2, 4, false],
-])('a start at generation %i with metadata index %i has lost metadata: %s', (generation, index, expected) => {
-  network.leave(2);
-  one.metadataIndex = index;
-  one.restart(generation);
-  // What counts is the index at the start, and the witness stores its finding without a further announcement.
-  one.metadataIndex = 9;
-  one.machine.disk.faults.writeErrorRate = 1;
-  witness.restart();
-  expect([
-    witness.generations.hasLostMetadata(one),
-    witness.stored.peers[0]!.hasLostMetadata === true,
-  ]).toEqual([expected, expected]);
-  expect(witness.generations.hasLostMetadata({ nodeId: 1, incarnation: 'second' })).toBe(false);
-});
-
-test.each([
-  [1, true],
-  [2, false],
-  [null, false],
-])('with %s as the only voter, the loss of metadata is remembered: %s', (nodeId, expected) => {
-  one.metadataIndex = 4;
-  one.restart(1);
-  const forget = (): void => {
-    witness.generations.forgetLostMetadata(nodeId === null ? null : { nodeId, incarnation: 'first' });
-    pass();
-  };
-  forget();
-  witness.restart();
-  const { eventCount } = world.scheduler;
-  forget();
-  expect([witness.generations.hasLostMetadata(one), world.scheduler.eventCount]).toEqual([
-    expected,
-    eventCount,
-  ]);
+test('the known commits are stored with a generation, and loaded at the next start', () => {
+  one.commits = [['topic', 0, 7, 2]];
+  one.write();
+  pass();
+  one.commits = [];
+  one.restart();
+  expect(one.commits).toEqual([['topic', 0, 7, 2]]);
 });
 
 test('a generation is announced only when it is durable, and a failed write is repeated', () => {
@@ -267,55 +239,3 @@ test('a closed node begins no generation, and ignores objections', () => {
   pass();
   expect([one.stored.generation, one.rollbacks]).toEqual([1, 0]);
 });
-
-test.each([
-  [[1], true, true],
-  [[1], false, false],
-  [[1, 2], true, false],
-])(
-  'a metadata log with the voters %j whose leader has lost entries (%s) is fenced: %s',
-  (voterIds, hasLost, isFenced) => {
-    const cluster = new PartitionCluster();
-    Object.assign(one, cluster.node(1).replicaId, { metadataIndex: hasLost ? 4 : 5 });
-    for (const generation of [2, 1]) one.restart(generation);
-    const replicas = [1, 2];
-    const voters = voterIds.map((id) => cluster.node(id).replicaId);
-    const { partitions, peers } = cluster.node(2);
-    partitions!.create(
-      {
-        topicId: METADATA_TOPIC_ID,
-        topicName: 'metadata',
-        index: 0,
-        replicas,
-        config: topicConfig(),
-        voters,
-      },
-      () => {},
-    );
-    peers!.listener = guardMetadataLog(partitions!, witness.generations);
-    cluster.create(0, { replicas: [1, 2] });
-    cluster.elected();
-    const { membership } = partitions!.get(METADATA_TOPIC_ID, 0)!;
-    expect(membership.isFenced).toBe(false);
-    for (const id of replicas) {
-      cluster.node(id).partitions!.create(
-        {
-          topicId: METADATA_TOPIC_ID,
-          topicName: 'metadata',
-          index: 0,
-          replicas,
-          config: topicConfig(),
-          voters,
-        },
-        () => {},
-      );
-      cluster.node(id).partitions!.setTarget(
-        METADATA_TOPIC_ID,
-        0,
-        replicas.map((each) => cluster.node(each).replicaId),
-      );
-    }
-    cluster.pass(500);
-    expect(membership.isFenced).toBe(isFenced);
-  },
-);

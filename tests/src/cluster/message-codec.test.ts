@@ -46,9 +46,9 @@ const samples: readonly RaftMessage[] = [
   { kind: 'timeout-now', from, to, term: 9 },
 ];
 
-function bytesOf(messages: readonly RaftMessage[]): Buffer {
+function bytesOf(messages: readonly RaftMessage[], format?: number): Buffer {
   const writer = new FrameWriter();
-  for (const message of messages) writeMessage(writer, group, message);
+  for (const message of messages) writeMessage(writer, group, message, format);
   const { sizeBytes } = writer;
   const bytes = Buffer.concat(writer.take());
   expect(bytes.length).toBe(sizeBytes);
@@ -200,4 +200,20 @@ test('random bytes are refused with a LinkFormatError or read', () => {
       expect(error).toBeInstanceOf(LinkFormatError);
     }
   }
+});
+
+test('an append has the term id only on a link of format 2', () => {
+  const append = {
+    kind: 'append',
+    from,
+    to,
+    term: 7,
+    previousIndex: 4,
+    previousTerm: 6,
+    commitIndex: 0,
+    entries: [],
+  } as const;
+  const withId = { ...append, previousId: 2 ** 31 - 1 };
+  expect(decoded(bytesOf([withId, append], 2))).toEqual([withId, append]);
+  expect(bytesOf([withId], 1)).toEqual(bytesOf([append], 1));
 });

@@ -338,7 +338,7 @@ test('a node with another cluster, a used id or an unknown version is refused, a
   };
   expect({
     cluster: refusal({ clusterId: () => 'two' }),
-    version: refusal({ formats: [2, 3] }),
+    version: refusal({ formats: [3, 4] }),
   }).toMatchInlineSnapshot(`
 {
   "cluster": [
@@ -353,12 +353,12 @@ test('a node with another cluster, a used id or an unknown version is refused, a
   ],
   "version": [
     [
-      "warn Refusing a link from node 2: node 2 speaks versions 2 to 3 of the link between brokers, node 1 1 to 1",
-      "warn Refused by node 2 (10.0.0.2:9092): node 1 speaks versions 1 to 1 of the link between brokers, node 2 2 to 3",
+      "warn Refusing a link from node 2: node 2 speaks versions 3 to 4 of the link between brokers, node 1 1 to 2",
+      "warn Refused by node 2 (10.0.0.2:9092): node 1 speaks versions 1 to 2 of the link between brokers, node 2 3 to 4",
     ],
     [
-      "warn Refused by node 1 (10.0.0.1:9092): node 2 speaks versions 2 to 3 of the link between brokers, node 1 1 to 1",
-      "warn Refusing a link from node 1: node 1 speaks versions 1 to 1 of the link between brokers, node 2 2 to 3",
+      "warn Refused by node 1 (10.0.0.1:9092): node 2 speaks versions 3 to 4 of the link between brokers, node 1 1 to 2",
+      "warn Refusing a link from node 1: node 1 speaks versions 1 to 2 of the link between brokers, node 2 3 to 4",
     ],
   ],
 }
