@@ -1,5 +1,6 @@
 /** What operators do to a healthy cluster, by intent or by mistake. Each episode ends with the documented remedy. */
 import { zeroUuid } from '../../../protocol';
+import { compareReplicas } from '../brokers/replicas';
 import { check } from '../violation';
 import type { Episode } from './plan';
 import type { Records } from './records';
@@ -254,6 +255,11 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await site.startInAnyOrder(witnesses);
     await site.pause(MEETING_MS);
     if (site.servers.some((one) => one.hasLogged(/another history/))) site.count('reused terms');
+    await this.#remedies.settle('a second history');
+    await compareReplicas(
+      site.servers.map(({ broker }) => broker!),
+      (durationMs) => site.pause(durationMs),
+    );
   }
 
   #isOnlyVoter({ nodeId }: Server): boolean {
