@@ -1,5 +1,6 @@
 /** Moves leaderships away from brokers that are unfit, and keeps them from moving there. */
 import { type Fitness, LeaderRank } from '../../cluster/fitness';
+import { METADATA_TOPIC_ID } from '../../metadata/topic-names';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { PartitionReplica } from '../../partition/replica/partition';
 import type { Transfers } from './transfers';
@@ -60,8 +61,25 @@ export class Succession {
 
   #betterLeaders(replica: PartitionReplica): number[] {
     const own = this.#rankOf(replica);
-    if (own === LeaderRank.fit) return [];
+    if (own === LeaderRank.fit)
+      return replica.topicId === METADATA_TOPIC_ID ? this.#betterControllers(replica) : [];
     return this.successorsOf(replica).filter((id) => this.#rankOf(replica, id) > own);
+  }
+
+  /**
+   * A node cannot start without a link to the controller. Partitions survive the absence of one node, but when more are
+   * out of service, the voters that reach more nodes are better controllers.
+   */
+  #betterControllers(replica: PartitionReplica): number[] {
+    const { fitness, nodeId } = this.#options;
+    const nodeIds = replica.membership.node?.state.progress.map(({ id }) => id.nodeId) ?? [];
+    const reachedBy = (fromId: number): number[] => nodeIds.filter((id) => fitness.reaches(fromId, id));
+    const reached = reachedBy(nodeId);
+    const inService = reached.filter((id) => fitness.reasonOf(id) === null);
+    if (nodeIds.length - inService.length <= 1) return [];
+    return inService.filter(
+      (id) => this.#rankOf(replica, id) === LeaderRank.fit && reachedBy(id).length > reached.length,
+    );
   }
 
   #rankOf(replica: PartitionReplica, nodeId = this.#options.nodeId): LeaderRank {
