@@ -4,6 +4,7 @@ import type { BrokerServices } from '../handlers/handler';
 import type { Stream, StreamHandler } from '../host/host';
 import type { PartitionReplica } from '../partition/replica/partition';
 import type { Logger } from '../telemetry/logger';
+import type { MirrorMetrics } from '../telemetry/mirrors';
 
 /** What mirrors need of their broker. */
 export interface MirrorContext {
@@ -17,6 +18,7 @@ export interface MirrorContext {
 interface Mirrors {
   update(): void;
   statusOf(name: string): Iterable<readonly [string, string]>;
+  metrics(): readonly MirrorMetrics[];
   close(): void;
 }
 
@@ -58,6 +60,10 @@ export class LazyMirrors {
   /** See `BrokerServices.mirrors`. */
   statusOf(name: string): Iterable<readonly [string, string]> {
     return this.#mirrors?.statusOf(name) ?? [];
+  }
+
+  metrics(): readonly MirrorMetrics[] {
+    return this.#mirrors?.metrics() ?? [];
   }
 
   close(): void {

@@ -41,13 +41,17 @@ export const mirrorScopeKeys: readonly string[] = [
 
 /**
  * What brokers record about a partition. `claim`: its leader may copy or seal it. `stopped`: why it can never continue.
- * `sealed`: the offset at which it was promoted.
+ * `sealed`: the offset at which it was promoted. `differs`: what `verify` has found. `rewound`, followed by a checksum
+ * of a group's name: the source's offset, from which that group has moved back here.
  */
 export const mirrorPartitionKey = (
-  kind: 'claim' | 'stopped' | 'sealed',
+  kind: 'claim' | 'stopped' | 'sealed' | 'differs' | 'rewound',
   topicId: string,
   index: number,
 ): string => `${kind}.${topicId}.${index}`;
+
+/** Matches those keys, with their kind and their topic id. */
+export const MIRROR_PARTITION_KEY = /^(claim|stopped|sealed|differs|rewound)\.([^.]+)\.\d+(?:\.\d+)?$/;
 
 /** The mirror that writes the topic. */
 export const MIRROR_NAME = 'mirror.name';

@@ -28,6 +28,7 @@ import type { BrokerCounters } from '../telemetry/counters';
 import type { EventLog } from '../telemetry/events';
 import type { LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
+import type { MirrorMetrics } from '../telemetry/mirrors';
 import type { FitnessView } from '../telemetry/unfit-reasons';
 import type { FetchSessions } from './fetch/fetch-sessions';
 import type { PendingResponse } from './pending-response';
@@ -75,11 +76,11 @@ export interface BrokerServices {
   readonly shares: SharePartitions;
   readonly schemaLog: SchemaLog;
   readonly verifier: ReplicaVerifier;
-  /** What this broker reports about a mirror, as the names and values of read-only settings. */
-  readonly mirrors?: { statusOf(name: string): Iterable<readonly [string, string]> };
-  readonly compactionHolds: CompactionHolds;
-  /** The committed metadata, as the records of a snapshot. */
-  metadataSnapshot(): Iterable<MetadataRecord>;
+  readonly mirrors?: {
+    /** What this broker reports about a mirror, as the names and values of read-only settings. */
+    statusOf(name: string): Iterable<readonly [string, string]>;
+    metrics(): readonly MirrorMetrics[];
+  };
   readonly fetchSessions: FetchSessions;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;

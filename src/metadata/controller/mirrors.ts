@@ -32,6 +32,12 @@ const stateOf = (image: MetadataImage, name: string): string | undefined =>
 const hasTopics = ({ topicsByName }: MetadataImage, name: string): boolean =>
   [...topicsByName.values()].some(({ configs }) => configs.get(MIRROR_NAME) === name);
 
+/** Clients record the results of `verify`, at most one for each partition. */
+function isDifferenceKey({ topicsById }: MetadataImage, key: string): boolean {
+  const [, topicId = '', index] = /^differs\.([^.]+)\.(0|[1-9]\d*)$/.exec(key) ?? [];
+  return topicsById.get(topicId)?.partitions[Number(index)] !== undefined;
+}
+
 /** Returns the settings of the mirror after the request. */
 export function planMirror(image: MetadataImage, resource: AlteredResource): Settings | ApiError {
   const { changes, name } = resource;
@@ -39,7 +45,8 @@ export function planMirror(image: MetadataImage, resource: AlteredResource): Set
     return invalid("The name of a mirror has 1 to 100 ASCII letters, digits, '.', '_' and '-'.");
   if (resource.replacesAll || changes.some(({ operation }) => operation !== 'set' && operation !== 'delete'))
     return invalid('The settings of a mirror can only be set and deleted, with IncrementalAlterConfigs.');
-  if (resource.isOfMirror === true) return planProgress(image, resource);
+  const isVerification = changes.length > 0 && changes.every((change) => isDifferenceKey(image, change.name));
+  if (resource.isOfMirror === true || isVerification) return planProgress(image, resource);
   const [first] = changes;
   if (changes.length !== 1 || first!.name !== MIRROR_STATE) return planDefinition(image, resource);
   const state = stateOf(image, name);

@@ -12,20 +12,20 @@ import {
 } from '../../../protocol/batch';
 
 /** A larger batch is compared by its header alone. */
-const DECOMPRESSED_SIZE_BYTES_MAX = 64 << 20;
+export const DECOMPRESSED_SIZE_BYTES_MAX = 64 << 20;
 
 /** `compacted`: the records that both still have are equal. */
 export type Comparison = 'equal' | 'compacted' | 'different';
 
 /** Whether a batch only stands for offsets without records. */
-export const isFiller = (batch: Buffer): boolean => recordCountOf(batch, 0) === 0;
+export const isEmpty = (batch: Buffer): boolean => recordCountOf(batch, 0) === 0;
 
 /** The batches must share at least one offset. */
 export function compareBatches(one: Buffer, other: Buffer): Comparison {
   const agrees = (field: (batch: Buffer, at: number) => unknown): boolean =>
     field(one, 0) === field(other, 0);
   if (agrees(baseOffsetOf) && agrees(crcOf)) return 'equal';
-  if (isFiller(one) || isFiller(other)) return 'compacted';
+  if (isEmpty(one) || isEmpty(other)) return 'compacted';
   if (![baseOffsetOf, nextOffsetOf, producerIdOf, producerEpochOf, baseSequenceOf].every(agrees))
     return 'different';
   const isRewritten = (batch: Buffer): boolean =>

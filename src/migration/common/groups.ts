@@ -13,8 +13,8 @@ export interface SourceGroup {
 }
 
 const GROUPS_AT_ONCE = 16;
-/** Groups of Connect workers and of registries have no offsets, and the state of share groups cannot be read. */
-const PROTOCOLS: readonly string[] = ['', 'consumer', 'streams'];
+/** Groups of Connect workers and of registries have no offsets. */
+const PROTOCOLS_WITHOUT_OFFSETS: readonly string[] = ['connect', 'sr'];
 
 export interface SourceGroups {
   /** The selected groups that have offsets for the selected topics. */
@@ -36,7 +36,8 @@ export async function readGroups(
     .map((name) => `Group ${name}: the source has no such group, or does not allow describing it`);
   const selectsGroup = matcherOf(patterns);
   const listed = all.filter(
-    ({ group, protocol, type }) => type !== 'share' && PROTOCOLS.includes(protocol) && selectsGroup(group),
+    ({ group, protocol, type }) =>
+      type !== 'share' && !PROTOCOLS_WITHOUT_OFFSETS.includes(protocol) && selectsGroup(group),
   );
   // With Describe on the cluster, it lists all of them.
   const offsetsOf = (group: string) =>

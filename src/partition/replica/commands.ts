@@ -12,7 +12,7 @@ import type { Appends, AwaitedCommand } from './append';
 
 /** The part of the partition that commands use. */
 export interface CommandSide extends Partition {
-  readonly config: Pick<TopicConfig, 'cleanupPolicies'>;
+  readonly config: Pick<TopicConfig, 'cleanupPolicies' | 'mirrorName'>;
   readonly producers: ProducerState;
   readonly isQuarantined: boolean;
   readonly appends: Pick<Appends, 'proposeCommand'>;
@@ -44,7 +44,8 @@ export function deleteRecords(
   const refuse = (errorCode: ErrorCode): void => done({ errorCode, lowWatermark: -1 });
   const fenced = partition.checkLeader(-1);
   if (fenced !== ErrorCode.NONE) return refuse(fenced);
-  if (partition.config.cleanupPolicies.compact && !partition.config.cleanupPolicies.delete)
+  const { cleanupPolicies, mirrorName } = partition.config;
+  if (mirrorName !== null || (cleanupPolicies.compact && !cleanupPolicies.delete))
     return refuse(ErrorCode.POLICY_VIOLATION);
   const { highWatermark } = partition;
   const startOffset = request.offset === TO_HIGH_WATERMARK ? highWatermark : request.offset;

@@ -21,6 +21,7 @@ import type {
   OffsetOutcome,
   Partition,
 } from '../types';
+import { lastFiller, withoutFillers } from './fillers';
 
 /** The part of the partition that reads use. */
 export interface ReadSide extends Partition {
@@ -44,6 +45,8 @@ export const Timestamp = {
 const NO_BUFFERS: readonly Buffer[] = [];
 const NO_ABORTED: readonly AbortedTransaction[] = [];
 const keep = () => {};
+/** How often one fetch reads on after it has found only fillers. Reads from memory recurse. */
+const SKIPS_MAX = 16;
 
 /** Exclusive end of what a reader with `isolation` may see. */
 export function readableEnd(side: ReadSide, isolation: Isolation): number {
@@ -88,6 +91,7 @@ export function fetchBatches(
   side: ReadSide,
   request: FetchRequest,
   done: (outcome: FetchOutcome) => void,
+  skipCount = 0,
 ): void {
   const { offset, isolation } = request;
   const { currentLeaderEpoch, readsFollowers } = request;
@@ -132,15 +136,31 @@ export function fetchBatches(
   const { highWatermark, lastStableOffset, startOffset } = side;
   side.log.read({ offset, endOffset, sizeBytesMax, atLeastOne }, (error, result) => {
     if (error !== null) return done(refusedFetch(side, storageErrorCode(error)));
+    let buffers = withoutFillers(result.buffers);
+    if (buffers.length === 0 && result.sizeBytes > 0) {
+      const { batch, nextOffset } = lastFiller(result.buffers);
+      if (nextOffset < endOffset && skipCount < SKIPS_MAX) {
+        result.release();
+        return fetchBatches(
+          side,
+          { ...request, offset: nextOffset, lastFetchedEpoch: -1 },
+          done,
+          skipCount + 1,
+        );
+      }
+      // Without it, a consumer would not advance.
+      buffers = [batch];
+    }
     done({
       errorCode: ErrorCode.NONE,
       highWatermark,
       lastStableOffset,
       logStartOffset: startOffset,
-      abortedTransactions: isolation === 'read_committed' ? abortedIn(side, offset, result.buffers) : null,
+      abortedTransactions: isolation === 'read_committed' ? abortedIn(side, offset, buffers) : null,
       divergingEpoch: null,
-      buffers: result.buffers,
-      sizeBytes: result.sizeBytes,
+      buffers,
+      sizeBytes:
+        buffers === result.buffers ? result.sizeBytes : buffers.reduce((sum, { length }) => sum + length, 0),
       release: () => result.release(),
     });
   });

@@ -59,13 +59,17 @@ export function retainedFrom(info: RetentionInfo, policy: RetentionPolicy, nowMs
   return startOffset;
 }
 
+/** Only its source moves the start of a mirrored log: the segments here end at other offsets. */
+const hasRetention = ({ cleanupPolicies, mirrorName }: PartitionReplica['config']): boolean =>
+  cleanupPolicies.delete && mirrorName === null;
+
 function startAfterRetention(
   { config, highWatermark, log }: PartitionReplica,
   nowMs: number,
   grownAtMs: RetentionInfo['grownAtMs'],
 ): number {
   const { segments, startOffset } = log;
-  if (!config.cleanupPolicies.delete) return startOffset;
+  if (!hasRetention(config)) return startOffset;
   return retainedFrom({ segments, startOffset, highWatermark, grownAtMs }, config, nowMs);
 }
 
@@ -221,7 +225,7 @@ export class Housekeeping {
       segments: replica.log.segments,
       startOffset: replica.log.startOffset,
       highWatermark: replica.highWatermark,
-      isEvictable: replica.isLeader && replica.isReady && replica.config.cleanupPolicies.delete,
+      isEvictable: replica.isLeader && replica.isReady && hasRetention(replica.config),
     }));
     return [...evictedFrom(logs, sizeBytesMax)];
   }

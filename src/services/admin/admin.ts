@@ -13,6 +13,7 @@ import { linkFamilies } from './metrics/link-metrics';
 import { linuxFamilies } from './metrics/linux-metrics';
 import { memoryFamilies } from './metrics/memory-metrics';
 import { metadataLogFamilies } from './metrics/metadata-log-metrics';
+import { mirrorFamilies } from './metrics/mirror-metrics';
 import type { ProcessWatch } from './metrics/process-metrics';
 import { quotaFamilies } from './metrics/quota-metrics';
 import { registryFamilies } from './metrics/registry-metrics';
@@ -106,6 +107,7 @@ function* families(source: AdminSource): Generator<Family> {
     yield* metadataLogFamilies(broker.services);
     yield* registryFamilies(broker.services);
     yield* validationFamilies(broker.services);
+    yield* mirrorFamilies(broker.services);
     yield* strayFamilies(broker.services);
     yield* verificationFamilies(broker.services.counters.verification);
     yield* memoryFamilies(broker.services);

@@ -24,6 +24,7 @@ import type { MetadataImage, TopicImage } from '../../../metadata/types';
 import { highestIssuedId } from '../../../partition/producers/issued-ids';
 import { infoOf } from '../../../partition/producers/producer-entry';
 import { ProducerState } from '../../../partition/producers/producer-state';
+import { withoutFillers } from '../../../partition/replica/fillers';
 import type { MachineRecord } from '../../../replicated/machine';
 import { counted } from '../../../text/counted';
 import { concerning, KafkaDirectoryError, someOf } from '../errors';
@@ -316,7 +317,8 @@ class ExportCopy {
           producers.append(++count, info);
           producers.applyTo(count);
         }
-        await writer.add(withoutRecordsBelow(startOffset, batches), startsSegment);
+        const parts = withoutFillers([withoutRecordsBelow(startOffset, batches)]);
+        await writer.add(parts.length === 1 ? parts[0]! : Buffer.concat(parts), startsSegment);
         this.#doneSizeBytes += batches.length;
         this.#reporter.progress(this.#doneSizeBytes, this.totalSizeBytes);
       }

@@ -7,7 +7,9 @@ import type { MirrorContext } from '../../../broker/mirrors';
 import type { Cluster, ClusterView } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
 import { MIRROR_SOURCE_TOPIC_ID, MIRROR_STATE, mirrorPartitionKey } from '../../../config/mirror-config';
+import type { MirroredPartitionMetrics } from '../../../telemetry/mirrors';
 import type { PartitionStatus } from '../../common/status';
+import { uuidOf } from '../../common/uuid';
 import type { Change, Definition } from './definition';
 import { Fetcher } from './fetcher';
 import { PartitionCopy } from './partition-copy';
@@ -29,11 +31,6 @@ interface Led {
   sealedOffset: number | null;
 }
 
-const uuidOf = (text: string): string =>
-  Buffer.from(text, 'base64url')
-    .toString('hex')
-    .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
-
 export class LedPartitions {
   /** By the key of their claim. */
   readonly #led = new Map<string, Led>();
@@ -54,6 +51,16 @@ export class LedPartitions {
 
   *statuses(): Generator<readonly [name: string, PartitionStatus]> {
     for (const { copy } of this.#led.values()) if (copy.isCurrent) yield [copy.replica.name, copy.status];
+  }
+
+  *metrics(): Generator<MirroredPartitionMetrics> {
+    for (const { copy } of this.#led.values()) {
+      if (!copy.isCurrent) continue;
+      const { errorCount, replica } = copy;
+      const { ageMs, endOffset, sourceEndOffset, state } = copy.status;
+      const lastFetch = ageMs < 0 ? null : { lag: Math.max(0, sourceEndOffset - endOffset), ageMs };
+      yield { topic: replica.topicName, partition: replica.index, state, lastFetch, errorCount };
+    }
   }
 
   close(): void {

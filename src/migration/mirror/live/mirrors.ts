@@ -3,6 +3,7 @@
 import type { MirrorContext } from '../../../broker/mirrors';
 import type { Cluster } from '../../../client/cluster';
 import { MIRROR_GENERATION, MIRROR_RESOURCE_TYPE, MIRROR_STATE } from '../../../config/mirror-config';
+import type { MirrorMetrics } from '../../../telemetry/mirrors';
 import { CopyError } from '../../common/errors';
 import { PARTITION_STATUS, SYNC_STATUS, TOPIC_STATUS } from '../../common/status';
 import { sourceClient } from './clients';
@@ -51,6 +52,16 @@ class RunningMirror {
       yield [PARTITION_STATUS + name, JSON.stringify(status)];
   }
 
+  metrics(): MirrorMetrics {
+    const { errorCount, problemCount } = this.#supervisor;
+    return {
+      mirror: this.definition.name,
+      errorCount,
+      problemCount,
+      partitions: [...this.#partitions.metrics()],
+    };
+  }
+
   close(): void {
     this.#timers.close();
     this.#partitions.close();
@@ -92,6 +103,10 @@ export class Mirrors {
 
   statusOf(name: string): Iterable<readonly [string, string]> {
     return this.#running.get(name)?.status() ?? [];
+  }
+
+  metrics(): readonly MirrorMetrics[] {
+    return Array.from(this.#running.values(), (mirror) => mirror.metrics());
   }
 
   close(): void {

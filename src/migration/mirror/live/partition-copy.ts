@@ -54,6 +54,7 @@ export class PartitionCopy {
   /** null: it has to be looked up, at `retryAtMs`. */
   leader: SourceLeader | null = null;
   retryAtMs = 0;
+  errorCount = 0;
   /** Why the copy can never continue. */
   stopReason: string | null = null;
   readonly followed: FollowedTime;
@@ -328,6 +329,7 @@ export class PartitionCopy {
     const nowMs = this.host.monotonic.nowMs();
     this.leader = null;
     this.#sourceStartOffset = 0;
+    this.errorCount++;
     this.retryAtMs = nowMs + this.#retryMs;
     this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
     this.#problem ??= { text, isStop, sinceMs: nowMs, isLogged: false };
@@ -346,6 +348,7 @@ export class PartitionCopy {
 
   #stop(reason: string): void {
     this.leader = null;
+    this.errorCount++;
     this.stopReason = reason;
     this.logger.warn(`${this.replica.name} is stopped: ${reason}. Delete the topic here to copy it again`);
   }

@@ -9,6 +9,7 @@ import { ResourceType } from '../../../config/config-entry';
 import {
   MIRROR_GENERATION,
   MIRROR_NAME,
+  MIRROR_PARTITION_KEY,
   MIRROR_SOURCE_TOPIC_ID,
   MIRROR_STATE,
   mirrorPartitionKey,
@@ -31,7 +32,7 @@ const FINAL_SYNCS_MAX = 5;
 const LISTED_MAX = 10;
 const LISTED_LENGTH_MAX = 200;
 
-type Report = Omit<SyncStatus, 'ageMs' | 'error' | 'generation'>;
+type Report = Omit<Required<SyncStatus>, 'ageMs' | 'error' | 'generation'>;
 
 const NO_REPORT: Report = {
   problems: [],
@@ -42,6 +43,7 @@ const NO_REPORT: Report = {
   offsetsChecksum: 0,
   groupsBehind: [],
   groupsAhead: [],
+  groupsRewound: [],
   groupsInSource: [],
 };
 
@@ -51,6 +53,8 @@ function clipped(list: readonly string[]): readonly string[] {
 }
 
 export class Supervisor {
+  /** Rounds that have failed. */
+  errorCount = 0;
   readonly #here: Cluster;
   readonly #groupSync: GroupSync;
   readonly #generation: number;
@@ -86,8 +90,14 @@ export class Supervisor {
       unmatched: clipped(report.unmatched),
       groupsBehind: clipped(report.groupsBehind),
       groupsAhead: clipped(report.groupsAhead),
+      groupsRewound: clipped(report.groupsRewound),
       groupsInSource: clipped(report.groupsInSource),
     };
+  }
+
+  /** Topics and groups that cannot be copied, and a failed last round. */
+  get problemCount(): number {
+    return this.#isResponsible ? this.#report.problems.length + Number(this.#error !== null) : 0;
   }
 
   close(): void {
@@ -114,6 +124,7 @@ export class Supervisor {
         if (this.#error === null && !timers.isClosed)
           context.logger.warn(`Mirror ${definition.name}: ${problem}`);
         this.#error = problem;
+        this.errorCount++;
         if (!(this.source instanceof Error)) this.source.rotate();
       }
       // With many topics and groups, the rounds take at most half of the time.
@@ -132,8 +143,15 @@ export class Supervisor {
     );
     if (this.timers.isClosed) return;
     this.lastSeen.groups = groups;
-    const offsets = await this.#groupSync.sync(groups);
-    await definition.record(this.#keysWhere((_kind, topicId) => !metadata.image.topicsById.has(topicId)));
+    const { rewinds, ...offsets } = await this.#groupSync.sync(groups, definition.settings);
+    // A group with a problem may not have been read.
+    const recorded = offsets.problems.length > 0 ? [] : this.#keysWhere((kind) => kind === 'rewound');
+    const changes = new Map([
+      ...recorded,
+      ...rewinds,
+      ...this.#keysWhere((_kind, topicId) => !metadata.image.topicsById.has(topicId)),
+    ]);
+    await definition.record([...changes].filter(([key, value]) => definition.settings.get(key) !== value));
     const lasting = [...topics.problems, ...unread];
     const problems = [...lasting, ...offsets.problems];
     for (const problem of clipped(lasting.filter((one) => !this.#report.problems.includes(one))))
@@ -146,7 +164,7 @@ export class Supervisor {
   #keysWhere(isObsolete: (kind: string, topicId: string) => boolean): Change[] {
     return [...this.definition.settings.keys()]
       .filter((key) => {
-        const [, kind, topicId] = /^(claim|stopped|sealed)\.(.+)\.\d+$/.exec(key) ?? [];
+        const [, kind, topicId] = MIRROR_PARTITION_KEY.exec(key) ?? [];
         return kind !== undefined && isObsolete(kind, topicId!);
       })
       .map((key) => [key, null]);
@@ -161,7 +179,7 @@ export class Supervisor {
     );
     if (!isSealed) return;
     // Offsets that were clamped can move up to the final end of the copy.
-    const { problems } = await this.#groupSync.sync(this.lastSeen.groups);
+    const { problems } = await this.#groupSync.sync(this.lastSeen.groups, settings);
     if (problems.length > 0 && ++this.#finalSyncCount < FINAL_SYNCS_MAX) return;
     for (const problem of clipped(problems))
       context.logger.warn(
@@ -181,7 +199,7 @@ export class Supervisor {
     }
     const secrets = mirrorSecretKeys.map((key): Change => [key, null]);
     await definition.record([
-      ...this.#keysWhere((kind) => kind === 'claim'),
+      ...this.#keysWhere((kind) => kind !== 'sealed' && kind !== 'stopped'),
       ...secrets,
       [MIRROR_STATE, 'promoted'],
     ]);
