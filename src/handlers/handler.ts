@@ -76,11 +76,14 @@ export interface BrokerServices {
   readonly shares: SharePartitions;
   readonly schemaLog: SchemaLog;
   readonly verifier: ReplicaVerifier;
+  /** What this broker reports about mirrors. A status has the names and values of read-only settings. */
   readonly mirrors?: {
-    /** What this broker reports about a mirror, as the names and values of read-only settings. */
     statusOf(name: string): Iterable<readonly [string, string]>;
     metrics(): readonly MirrorMetrics[];
   };
+  readonly compactionHolds: CompactionHolds;
+  /** The committed metadata, as the records of a snapshot. */
+  metadataSnapshot(): Iterable<MetadataRecord>;
   readonly fetchSessions: FetchSessions;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;

@@ -14,8 +14,10 @@ import {
   describeMirror,
   listMirrors,
   type MirrorDescription,
+  recordDifference,
   removeMirror,
 } from '../../migration/mirror/admin/control';
+import { coverageOf } from '../../migration/mirror/admin/coverage';
 import { Standstill } from '../../migration/mirror/admin/standstill';
 import { type Verification, verifyPartition } from '../../migration/mirror/admin/verify';
 import { counted } from '../../text/counted';
@@ -107,6 +109,7 @@ function notesOf({ settings, state, sync }: MirrorDescription): readonly string[
     ['Settings that are not copied', sync.skippedKeys],
     ['Groups whose offsets wait for records that are not copied yet', sync.groupsBehind],
     ['Groups whose offsets are higher here than in the source', sync.groupsAhead],
+    ['Groups whose offsets were moved back here', sync.groupsRewound ?? []],
     ['Groups with members in the source', sync.groupsInSource],
   ] as const;
   return [
@@ -142,13 +145,14 @@ export async function status(
       });
       if (rows.length > 0) await table(['PARTITION', 'STATE', 'END', 'SOURCE-END', 'LAG'], rows);
       for (const one of partitions)
-        if (one.status?.reason) await line(`${partitionName(one)}: ${one.status.reason}`);
+        for (const text of [one.status?.reason, one.difference])
+          if (text) await line(`${partitionName(one)}: ${text}`);
       for (const note of notesOf(mirror)) await line(note);
     }
   });
   const hasProblem = ({ partitions, sync }: MirrorDescription): boolean =>
     Boolean(sync?.error || sync?.problems.length) ||
-    partitions.some((one) => one.status?.state === 'stopped');
+    partitions.some((one) => one.status?.state === 'stopped' || one.difference !== undefined);
   if (mirrors.some(hasProblem)) process.exitCode = 1;
 }
 
@@ -177,6 +181,14 @@ export async function promote(
   if (obstacle !== null)
     throw new CopyError(
       `Mirror ${name} is not promoted after ${waitMs} ms: ${obstacle}. It goes on copying; --force does not wait`,
+    );
+  const differing =
+    force || before.state !== 'mirroring'
+      ? undefined
+      : before.partitions.find(({ difference }) => difference);
+  if (differing !== undefined)
+    throw new CopyError(
+      `Mirror ${name} is not promoted, because verify has found a difference in ${partitionName(differing)}: ${differing.difference}. Delete the topic here to copy it again, or use --force`,
     );
   for (const note of notesOf(before)) tell(`${printable(note)}\n`);
   await beginPromotion(cluster, name);
@@ -226,7 +238,7 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
       return waitedMs <= cluster.timeoutMs;
     };
     const partitions: (Verification & { readonly topic: string; readonly partition: number })[] = [];
-    for (const { partition, sealedOffset, topic } of mirror.partitions) {
+    for (const { difference: known, partition, sealedOffset, topic } of mirror.partitions) {
       const [at, own] = [{ topic, partition }, settings.get(topic)!];
       if (own instanceof Error) throw own;
       const sides = {
@@ -236,11 +248,32 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
         sealedOffset,
         wait,
       };
-      partitions.push({ ...at, ...(await verifyPartition(sides)) });
+      const result = await verifyPartition(sides);
+      partitions.push({ ...at, ...result });
+      const isNews =
+        (result.isLasting || result.difference === null) && result.difference !== (known ?? null);
+      if (isNews && mirror.state === 'mirroring')
+        await recordDifference(cluster, argv.name, at, result.difference).catch((error: Error) =>
+          tell(`pyralog: warning: promote will not know this result: ${printable(error.message)}\n`),
+        );
     }
+    const otherNames = (await listMirrors(cluster)).filter((name) => name !== argv.name);
+    const coverage = await coverageOf(
+      source,
+      mirror,
+      await Promise.all(otherNames.map((name) => describeMirror(cluster, name))),
+    );
+    const notCompared = [
+      ...partitions.flatMap((one) =>
+        one.notCompared === null ? [] : [`${partitionName(one)}: ${one.notCompared}`],
+      ),
+      ...(mirror.sync?.groupsAhead ?? []).map((group) => `the offsets of ${group}, which are higher here`),
+      ...coverage.notCompared,
+    ];
     const differences = [
       ...(partitions.length === 0 ? ['The mirror has no topics'] : []),
       ...new Set([...(mirror.sync?.problems ?? []), ...problems]),
+      ...coverage.differences,
       ...partitions.flatMap((one) =>
         one.difference === null ? [] : [`${partitionName(one)}: ${one.difference}`],
       ),
@@ -250,7 +283,8 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
       while (difference !== null && (await wait())) difference = await groupDifference(cluster, group);
       if (difference !== null) differences.push(difference);
     }
-    await session.show({ partitions, groups: groups.length, differences }, async () => {
+    await session.show({ partitions, groups: groups.length, differences, notCompared }, async () => {
+      for (const text of notCompared) tell(`Not compared: ${printable(text)}\n`);
       const rows = partitions.map((one) => [
         partitionName(one),
         one.startOffset,

@@ -37,6 +37,11 @@ export class PartitionReader {
     private readonly isCommittedOnly = false,
   ) {}
 
+  /** A reader of the same partition with `read_committed`. */
+  committed(): PartitionReader {
+    return new PartitionReader(this.cluster, this.at, true);
+  }
+
   /** @param timestamp  As for `listOffsets`. The latest offset of a committed read is the last stable one. */
   offsetAt(timestamp: number): Promise<number> {
     const { partition: partitionIndex, topic: name } = this.at;

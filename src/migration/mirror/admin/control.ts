@@ -5,7 +5,12 @@ import { alterConfigs, describeConfigs, type Resource } from '../../../client/ad
 import { comparePartitions, type TopicPartition } from '../../../client/admin/offsets';
 import { type Cluster, uuidText } from '../../../client/cluster';
 import { BrokerConnectionError, check, ResponseError } from '../../../client/errors';
-import { MIRROR_RESOURCE_TYPE, MIRROR_STATE, type MirrorState } from '../../../config/mirror-config';
+import {
+  MIRROR_RESOURCE_TYPE,
+  MIRROR_STATE,
+  type MirrorState,
+  mirrorPartitionKey,
+} from '../../../config/mirror-config';
 import { CopyError } from '../../common/errors';
 import {
   PARTITION_STATUS,
@@ -14,12 +19,15 @@ import {
   type SyncStatus,
   TOPIC_STATUS,
 } from '../../common/status';
+import { uuidOf } from '../../common/uuid';
 
 export interface MirroredPartition extends TopicPartition {
   /** null: no broker reports it. */
   readonly status: PartitionStatus | null;
   /** Where the copy ended at its promotion. */
   readonly sealedOffset: number | null;
+  /** What the last comparison has found. */
+  readonly difference?: string | undefined;
 }
 
 export interface MirrorDescription {
@@ -64,6 +72,19 @@ export const removeMirror = (cluster: Cluster, name: string): Promise<void> =>
 
 export const beginPromotion = (cluster: Cluster, name: string): Promise<void> =>
   alterConfigs(cluster, resourceOf(name), [{ operation: 'set', key: MIRROR_STATE, value: 'promoting' }]);
+
+/** A recorded difference prevents a promotion; null removes it. */
+export async function recordDifference(
+  cluster: Cluster,
+  name: string,
+  at: TopicPartition,
+  value: string | null,
+): Promise<void> {
+  const key = mirrorPartitionKey('differs', uuidOf((await cluster.topic(at.topic)).id), at.partition);
+  await alterConfigs(cluster, resourceOf(name), [
+    { operation: value === null ? 'delete' : 'set', key, value },
+  ]);
+}
 
 /** Joins the reports of all brokers that respond. @throws CopyError  if there is no such mirror */
 export async function describeMirror(cluster: Cluster, name: string): Promise<MirrorDescription> {
@@ -110,6 +131,7 @@ export async function describeMirror(cluster: Cluster, name: string): Promise<Mi
           values.get(`${PARTITION_STATUS}${topic}-${partition}`) ?? 'null',
         ) as PartitionStatus | null,
         sealedOffset: sealed.get(`${id} ${partition}`) ?? null,
+        difference: values.get(mirrorPartitionKey('differs', uuidOf(id), partition)) ?? undefined,
       }))
       .filter(({ sealedOffset }) => sealedOffset !== null || values.has(TOPIC_STATUS + topic)),
   );
@@ -117,7 +139,7 @@ export async function describeMirror(cluster: Cluster, name: string): Promise<Mi
     name,
     state,
     settings: Object.fromEntries(
-      [...values].filter(([key]) => !/^(?:status|claim|stopped|sealed)\.|^state$/.test(key)),
+      [...values].filter(([key]) => !/^(?:status|claim|stopped|sealed|differs|rewound)\.|^state$/.test(key)),
     ),
     sync: JSON.parse(values.get(SYNC_STATUS) ?? 'null'),
     partitions: partitions.sort(comparePartitions),

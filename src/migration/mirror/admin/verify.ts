@@ -1,8 +1,10 @@
 /** Compares one partition of two clusters, batch by batch, with ordinary reads of both. */
-import { baseOffsetOf, nextOffsetOf } from '../../../../protocol/batch';
+import { baseOffsetOf } from '../../../../protocol/batch';
 import { earliestTimestamp, latestTimestamp } from '../../../client/admin/offsets';
-import { compareBatches, isFiller } from '../../common/compare';
+import { compareBatches } from '../../common/compare';
 import type { PartitionReader } from '../../common/partition-reader';
+import { compareLastValues } from './last-values';
+import { pairsOf, type Readers } from './pairs';
 
 export interface Verification {
   readonly startOffset: number;
@@ -11,6 +13,9 @@ export interface Verification {
   /** Batches that either side has compacted further. The records that both have are equal. */
   readonly compactedBatches: number;
   readonly difference: string | null;
+  /** Further copying will not remove the difference. */
+  readonly isLasting: boolean;
+  readonly notCompared: string | null;
 }
 
 export interface Sides {
@@ -23,15 +28,6 @@ export interface Sides {
   wait(): Promise<boolean>;
 }
 
-async function* batchesOf(
-  reader: PartitionReader,
-  from: number,
-  end: number,
-): AsyncGenerator<Buffer, undefined> {
-  for await (const { batches } of reader.read(from, end))
-    yield* batches.filter((batch) => baseOffsetOf(batch, 0) < end && !isFiller(batch));
-}
-
 export async function verifyPartition({
   here,
   isCompacted,
@@ -40,6 +36,8 @@ export async function verifyPartition({
   wait,
 }: Sides): Promise<Verification> {
   const endHere = async (): Promise<number> => sealedOffset ?? here.offsetAt(latestTimestamp);
+  const committed: Readers = [source.committed(), here.committed()];
+  const sourceStable = await committed[0].offsetAt(latestTimestamp);
   // In this order, a copy that is ahead means that the source has lost records.
   let copied = await endHere();
   const sourceEnd = await source.offsetAt(latestTimestamp);
@@ -48,28 +46,49 @@ export async function verifyPartition({
   while (sealedOffset === null && copied < sourceEnd && (await wait())) copied = await endHere();
   if (copied < sourceEnd) difference = `the source ends at offset ${sourceEnd}, after the copy (${copied})`;
   const endOffset = Math.min(copied, sourceEnd);
-  const starts = [await source.offsetAt(earliestTimestamp), await here.offsetAt(earliestTimestamp)];
-  const startOffset = Math.min(Math.max(...starts), endOffset);
-  const result = { startOffset, endOffset, equalBatches: 0, compactedBatches: 0, difference };
-  const [theirs, ours] = [batchesOf(source, startOffset, endOffset), batchesOf(here, startOffset, endOffset)];
-  let [left, right] = [(await theirs.next()).value, (await ours.next()).value];
-  while (left !== undefined || right !== undefined) {
-    const hasLeft =
-      left !== undefined && (right === undefined || baseOffsetOf(left, 0) < nextOffsetOf(right, 0));
-    const hasRight =
-      right !== undefined && (left === undefined || baseOffsetOf(right, 0) < nextOffsetOf(left, 0));
-    const comparison = hasLeft && hasRight ? compareBatches(left!, right!) : 'compacted';
-    if (comparison === 'equal') result.equalBatches++;
-    else if (comparison === 'compacted' && isCompacted) result.compactedBatches++;
-    else {
-      const how = hasLeft && hasRight ? 'differs' : hasLeft ? 'is missing here' : 'is missing in the source';
-      return {
-        ...result,
-        difference: `the batch at offset ${baseOffsetOf(hasLeft ? left! : right!, 0)} ${how}`,
-      };
+  const hereStable = await committed[1].offsetAt(latestTimestamp);
+  let hereStart = await here.offsetAt(earliestTimestamp);
+  const sourceStart = await source.offsetAt(earliestTimestamp);
+  const lacksHead = sealedOffset === null && hereStart > sourceStart;
+  while (sealedOffset === null && hereStart < sourceStart && (await wait()))
+    hereStart = await here.offsetAt(earliestTimestamp);
+  const starts = `the source starts at offset ${sourceStart}, and the copy at ${hereStart}`;
+  if (sealedOffset === null && hereStart < sourceStart) difference ??= starts;
+  const startOffset = Math.min(Math.max(sourceStart, hereStart), endOffset);
+  const stableOffset = Math.max(startOffset, Math.min(sourceStable, hereStable, endOffset));
+  const counts = { equalBatches: 0, compactedBatches: 0 };
+  const compare = async (readers: Readers, from: number, end: number): Promise<string | null> => {
+    for await (const [left, right] of pairsOf(readers, from, end)) {
+      const about = (how: string): string =>
+        `the batch at offset ${baseOffsetOf((left ?? right)!.bytes, 0)} ${how}`;
+      const comparison = left && right ? compareBatches(left.bytes, right.bytes) : 'compacted';
+      if (comparison === 'different' || (comparison === 'compacted' && !isCompacted))
+        return about(left && right ? 'differs' : left ? 'is missing here' : 'is missing in the source');
+      if (left && right && left.kind !== right.kind)
+        return about('is committed on one side, and aborted on the other');
+      counts[comparison === 'equal' ? 'equalBatches' : 'compactedBatches']++;
     }
-    if (hasLeft) left = (await theirs.next()).value;
-    if (hasRight) right = (await ours.next()).value;
-  }
-  return result;
+    return null;
+  };
+  let lasting =
+    (await compare(committed, startOffset, stableOffset)) ??
+    (await compare([source, here], stableOffset, endOffset));
+  if (lacksHead) lasting ??= starts;
+  if (difference === null && hereStable < sourceStable)
+    lasting ??= `the transaction at offset ${hereStable} is open here, and has ended in the source`;
+  if (counts.compactedBatches > 0)
+    lasting ??= await compareLastValues({ readers: committed, startOffset, endOffset: stableOffset });
+  // After a promotion, each side has its own retention.
+  const notCompared =
+    sealedOffset !== null && hereStart !== sourceStart
+      ? `records before offset ${startOffset}, because ${starts}`
+      : null;
+  return {
+    startOffset,
+    endOffset,
+    ...counts,
+    difference: lasting ?? difference,
+    isLasting: lasting !== null,
+    notCompared,
+  };
 }

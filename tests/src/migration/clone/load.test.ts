@@ -77,7 +77,7 @@ test.each([
   ['0..0', '0..0', 0],
   ['5..5', '5..5', 0],
   ['1..3 0:ab 2:c', '1..3 0:ab 2:c', 3],
-  ['2..7 3:a/1 4:COMMIT/1', '2..7 0:___ 3:a/1 4:COMMIT/1 5:__', 1],
+  ['2..7 3:a/1 4:COMMIT/1', '2..7 3:a/1 4:COMMIT/1 5:__', 1],
 ])('the clone %s is loaded as %s, and only once', async (clone, log, records) => {
   expect(await load(clone)).toEqual({ topics: 1, records, offsets: 1 });
   await commitOffsets(client, name, [{ topic: name, partition: 0, offset: 99 }]);

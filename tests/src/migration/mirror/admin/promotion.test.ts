@@ -6,6 +6,8 @@ import {
   listMirrors,
   type MirrorDescription,
 } from '../../../../../src/migration/mirror/admin/control';
+import { coverageOf } from '../../../../../src/migration/mirror/admin/coverage';
+import { compareLastValues } from '../../../../../src/migration/mirror/admin/last-values';
 import { obstacleOf, Standstill } from '../../../../../src/migration/mirror/admin/standstill';
 import { type Sides, verifyPartition } from '../../../../../src/migration/mirror/admin/verify';
 import { Source, type SourcePartition } from '../../common/source';
@@ -148,8 +150,8 @@ describe('verifyPartition', () => {
     ['0:a', '0:a 1:b', {}, 'the source ends at offset 1, before the copy (2)'],
     ['0:a', '0:a 1:x', { sealedOffset: 1 }, '0..1 equal=1 compacted=0 waits=0 ok'],
     ['0:a', '0:x', { sealedOffset: 0 }, 'waits=0 the source ends at offset 1, after the copy (0)'],
-    [{ log: '1:b', start: 1 }, '0:a 1:b', {}, '1..2 equal=1 compacted=0 waits=0 ok'],
-    ['0:a 1:b', { log: '1:b', start: 1 }, {}, '1..2 equal=1 compacted=0 waits=0 ok'],
+    [{ log: '1:b', start: 1 }, '0:a 1:b', {}, 'waits=2 the source starts at offset 1, and the copy at 0'],
+    ['0:a 1:b', { log: '1:b', start: 1 }, {}, 'waits=0 the source starts at offset 0, and the copy at 1'],
     ['0:a', { log: '', start: 5 }, { sealedOffset: 1 }, '1..1 equal=0'],
     ['0:a 1:b', '0:a 1:x', { isCompacted: true }, 'the batch at offset 1 differs'],
     ['0:ab', '0:_b', {}, 'the batch at offset 0 differs'],
@@ -157,9 +159,59 @@ describe('verifyPartition', () => {
     ['1:b', '0:a 1:b', {}, 'the batch at offset 0 is missing in the source'],
     ['0:a 1:b', '0:a 1:_', {}, 'the batch at offset 1 is missing here'],
     [{ log: '0:a', end: 2 }, '0:a 1:b', {}, 'the batch at offset 1 is missing in the source'],
-    ['0:a 2:cd 4:e', '1:b 2:_d 4:e', { isCompacted: true }, 'equal=1 compacted=3 waits=0 ok'],
+    [
+      '0:a 2:cd 4:e',
+      '1:b 2:_d 4:e',
+      { isCompacted: true },
+      'offset 0 has a value in the source, and none here',
+    ],
+    ['0:e 2:dd 4:e', '1:d 2:_d 4:e', { isCompacted: true }, 'equal=1 compacted=3 waits=0 ok'],
+    ['0:a 3:c', '0:a 1:b 3:c', { isCompacted: true }, 'offset 1 has a value here, and none in the source'],
+    ['0:a 1:b', '1:b 2:a', { isCompacted: true, sealedOffset: 2 }, 'compacted=1 waits=0 ok'],
+    [
+      '2:c',
+      { log: '0:a/1 2:c', stable: 0 },
+      { isCompacted: true },
+      'the transaction at offset 0 is open here',
+    ],
+    [
+      { log: '0:a/1 1:ABORT/1 2:c', fetch: { abortedTransactions: [{ producerId: 1, firstOffset: 0 }] } },
+      '0:a/1 2:c',
+      { isCompacted: true },
+      'offset 0 is committed on one side',
+    ],
   ])('compares %j and %j with %j: %s', async (theirs, ours, sides, expected) => {
     expect(await verify(theirs, ours, sides)).toContain(expected);
+  });
+});
+
+test('of all ways to lose records, exactly those that change a last value are found, with one key per round', async () => {
+  const records = ['0:a', '1:b', '2:a', '3:c'];
+  const cluster = new Source();
+  cluster.add('source', { log: '1:b 2:a 3:c 4:z' });
+  const copy = cluster.add('here');
+  const readerOf = (topic: string) => new PartitionReader(cluster.client, { topic, partition: 0 }, true);
+  const range = { readers: [readerOf('source'), readerOf('here')] as const, startOffset: 0, endOffset: 5 };
+  const accepted = [];
+  for (let mask = 0; mask < 1 << records.length; mask++) {
+    copy.log = [...records.filter((_, at) => mask & (1 << at)), '4:z'].join(' ');
+    if ((await cluster.run(compareLastValues(range, 1))) === null) accepted.push(copy.log);
+  }
+  expect(accepted).toEqual(['1:b 2:a 3:c 4:z', '0:a 1:b 2:a 3:c 4:z']);
+});
+
+test('topics and partitions that the copy lacks are differences, and what the mirror leaves out is named', async () => {
+  const source = new Source();
+  source.add('t', undefined, { partitions: Array(3).fill({ log: '' }) });
+  for (const name of ['tnew', 'other']) source.add(name);
+  source.groups = [{ groupId: 'g' }, { groupId: 'h' }];
+  const mirror = { ...mirrorWith({}, {}), settings: { topics: 't*', groups: 'g' } };
+  expect(await source.run(coverageOf(source.client, mirror, []))).toEqual({
+    differences: [
+      't: the source has 3 partitions, and the copy 2',
+      'tnew: the source has 1 partition, and the copy 0',
+    ],
+    notCompared: [/out: other$/, /out: h$/, /^schemas/, /ACLs/].map((text) => expect.stringMatching(text)),
   });
 });
 

@@ -323,7 +323,11 @@ describe('a supervisor', () => {
 
 test('the copied offsets are remembered only for current groups, and not for a partition without a leader', async () => {
   const groups = new GroupSync(context.services, here, lastSeen);
-  const remembered = () => [...lastSeen.copied].map(([group, offsets]) => [group, ...offsets.values()]);
+  const remembered = () =>
+    [...lastSeen.copied].map(([group, offsets]) => [
+      group,
+      ...Array.from(offsets.values(), ({ source }) => source),
+    ]);
   await source.run(groups.sync([groupOf('gone'), groupOf('kept')]));
   await source.run(groups.sync([groupOf('kept'), groupOf('unknown', 7)]));
   expect(remembered()).toEqual([['kept', 0], ['unknown']]);

@@ -1,7 +1,12 @@
 // A simulated broker mirrors a source whose topics, groups and errors each test chooses.
 import { ErrorCode, JoinGroupRequest, JoinGroupResponse, zeroUuid } from '../../../../../protocol';
 import { commitOffsets, committedOffsets } from '../../../../../src/client/admin/groups';
-import { alterTopic, createTopics, deleteTopics } from '../../../../../src/client/admin/topics';
+import {
+  alterTopic,
+  createTopics,
+  deleteRecords,
+  deleteTopics,
+} from '../../../../../src/client/admin/topics';
 import type { Cluster } from '../../../../../src/client/cluster';
 import { MIRROR_RESOURCE_TYPE } from '../../../../../src/config/mirror-config';
 import { configsOf } from '../../../../../src/metadata/image';
@@ -9,7 +14,9 @@ import {
   beginPromotion,
   defineMirror,
   describeMirror,
+  recordDifference,
 } from '../../../../../src/migration/mirror/admin/control';
+import { mirrorFamilies } from '../../../../../src/services/admin/metrics/mirror-metrics';
 import { ClusterWorld } from '../../../../support/cluster-world';
 import { clientOf, partitionText, Source, type SourcePartition, type SourceTopic } from '../../common/source';
 
@@ -369,6 +376,7 @@ describe('on one broker, a mirror', () => {
       groupsBehind: ['behind', 'mixed'],
       groupsInSource: ['active'],
       problems: [
+        expect.stringContaining('Group moved has members here, so its offset of t-0 cannot be copied'),
         'Group unknown: t-3 has no leader here',
         expect.stringContaining('OFFSET_METADATA_TOO_LARGE'),
       ],
@@ -410,6 +418,35 @@ describe('on one broker, a mirror', () => {
     source.groups = [];
     await round();
     expect((await status()).sync!.error).toBeNull();
+  });
+
+  test('keeps its log start, a rewind here and a recorded difference, and reports its lag', async () => {
+    source.add('t', { log: '0:abc', end: 5 }, { configs: { 'retention.ms': '1' } });
+    source.groups = [{ groupId: 'g', protocolType: 'own', offsets: { 't-0': 3 } }];
+    await define();
+    await round();
+    const at = { topic: 't', partition: 0 };
+    await source.run(commitOffsets(here, 'g', [{ ...at, offset: 1 }]));
+    await source.run(recordDifference(here, 'old', at, 'a key differs'));
+    const topic = await source.run(here.topic('t'));
+    const [trimmed] = await source.run(deleteRecords(here, topic, new Map([[0, 1]])));
+    expect(trimmed!.error?.errorCode).toBe(ErrorCode.POLICY_VIOLATION);
+    cluster.node(1).machine.brokerTime.advance(600_000);
+    await round();
+    expect([await copied(), await offsetsOf('g'), recordedKinds()]).toEqual([
+      '0..3 0:abc',
+      [1],
+      ['claim', 'differs', 'rewound'],
+    ]);
+    expect(await status()).toMatchObject({
+      sync: { groupsRewound: ['g'] },
+      partitions: [{ difference: 'a key differs' }],
+    });
+    const [lag] = mirrorFamilies(cluster.broker(1).services);
+    expect(lag).toMatchObject({
+      name: 'pyralog_mirror_lag',
+      samples: [{ labels: { mirror: 'old' }, value: 2 }],
+    });
   });
 
   test('is promoted with its last offsets, and then keeps neither claims, secrets nor connections', async () => {

@@ -82,7 +82,7 @@ test.each([
   ['0:_b 2:c', 3, '0..3 0:ab 2:c', true, null],
   ['0:ab', 2, '0..2 0:ab', true, null],
   ['2:c', 3, '0..3 0:ab 2:c', true, null],
-  ['3:d', 4, '0..4 0:ab 2:_ 3:d', true, null],
+  ['3:d', 4, '0..4 0:ab 3:d', true, null],
   ['', 2, '0..2 0:ab', false, null],
   ['0:ax 2:c', 3, '0..2 0:ab', false, 'written again'],
   ['0:___', 3, '0..2 0:ab', false, 'written again'],
@@ -167,9 +167,9 @@ test.each([
   ['0:a/1 1:b/2', '5:c', 5, 6, '5..6 5:c', false, '2 to 4'],
   ['0:a/1 1:b/2', '', 5, 5, '5..5', false, '2 to 4'],
   ['0:a/1 1:b/2', '3:c', 3, 4, '3..4 3:c', true, '2 to 2'],
-  ['0:a/1 1:b/2', '4:c', 3, 5, '3..5 3:_ 4:c', true, '2 to 2'],
+  ['0:a/1 1:b/2', '4:c', 3, 5, '3..5 4:c', true, '2 to 2'],
   ['0:a/1', '1:bc', 2, 3, '2..3 1:bc', true, ''],
-  ['0:a/1', '2:c', 1, 3, '1..3 1:_ 2:c', true, ''],
+  ['0:a/1', '2:c', 1, 3, '1..3 2:c', true, ''],
 ])(
   'after "%s", the response "%s" of a source with offsets %i..%i gives %s',
   async (first, response, logStartOffset, end, log, isOpen, lost) => {
