@@ -14,6 +14,7 @@ import {
   javaSuite,
   javaTransactionsSuite,
 } from './java/suite';
+import { kafkaGoSuite } from './kafka-go/suite';
 import { kafkaJavascriptSuite } from './kafka-javascript/suite';
 import { kafkaPythonSuite } from './kafka-python/suite';
 import { adminKafkaToolsSuite, kafkaToolsSuite, securedKafkaToolsSuite } from './kafka-tools/suite';
@@ -41,6 +42,7 @@ const suites: readonly Suite[] = [
   kafkaPythonSuite,
   franzGoSuite,
   saramaSuite,
+  kafkaGoSuite,
   javaSuite,
   javaAdminSuite,
   javaTransactionsSuite,

@@ -1,0 +1,52 @@
+// Cases for segmentio/kafka-go: client BOOTSTRAP TOPIC_PREFIX.
+//
+// Prints "ok NAME" or "not ok NAME: REASON" for each case and "end" last; the runner counts.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/segmentio/kafka-go"
+)
+
+func main() {
+	for _, codec := range []kafka.Compression{0, kafka.Gzip, kafka.Snappy, kafka.Lz4, kafka.Zstd} {
+		name := codec.String() + " records are read in order, and a group resumes after its commit"
+		if err := roundTrip(os.Args[1], os.Args[2]+"-"+codec.String(), codec); err != nil {
+			fmt.Printf("not ok %s: %q\n", name, err)
+		} else {
+			fmt.Printf("ok %s\n", name)
+		}
+	}
+	fmt.Println("end")
+}
+
+func roundTrip(bootstrap, topic string, codec kafka.Compression) error {
+	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Second)
+	defer cancel()
+	client := &kafka.Client{Addr: kafka.TCP(bootstrap)}
+	topics := []kafka.TopicConfig{{Topic: topic, NumPartitions: 1, ReplicationFactor: 1}}
+	if _, err := client.CreateTopics(ctx, &kafka.CreateTopicsRequest{Topics: topics}); err != nil {
+		return err
+	}
+	written := []kafka.Message{{Value: []byte("first")}, {Value: []byte("second")}}
+	writer := &kafka.Writer{Addr: client.Addr, Topic: topic, Compression: codec, BatchSize: 2, RequiredAcks: kafka.RequireAll}
+	if err := errors.Join(writer.WriteMessages(ctx, written...), writer.Close()); err != nil {
+		return err
+	}
+	for _, want := range written {
+		reader := kafka.NewReader(kafka.ReaderConfig{Brokers: []string{bootstrap}, Topic: topic, GroupID: topic, MaxWait: time.Second})
+		got, err := reader.ReadMessage(ctx)
+		if err = errors.Join(err, reader.Close()); err != nil {
+			return err
+		}
+		if string(got.Value) != string(want.Value) {
+			return fmt.Errorf("got %s, want %s", got.Value, want.Value)
+		}
+	}
+	return nil
+}
