@@ -103,7 +103,11 @@ async function runSeeds(
     const { counts, failure, traceHash } = await program.play(seed, false);
     totals.runs++;
     addCounts(totals.counts, counts);
-    if (failure !== null) totals.failures.push({ seed, message: failure });
+    if (failure !== null) {
+      // The summary of a long run may be an hour away.
+      console.error(`seed ${seed}: ${failure}`);
+      totals.failures.push({ seed, message: failure });
+    }
     if (at % REPEAT_EVERY !== 0 || traceHash === null) continue;
     totals.repeated++;
     const again = await program.play(seed, false);
