@@ -193,6 +193,10 @@ export class ClusterServices {
         return node == null || node.durableIndex < node.lastIndex;
       },
       brokers: () => metadata().image.brokers,
+      voterIds: () => {
+        const voters = registry.get(METADATA_TOPIC_ID, 0)?.membership.node?.membership?.voters;
+        return (voters ?? options.firstVoters).map(({ nodeId }) => nodeId);
+      },
       onChecked: () => this.#onFitnessChecked(),
       onReported: (nodeId) => this.link.relay.restart(nodeId),
     });

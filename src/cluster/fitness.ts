@@ -35,6 +35,8 @@ export interface FitnessCluster {
   hasUnstoredMetadata(): boolean;
   /** The registered brokers. */
   brokers(): ReadonlyMap<number, { readonly isFenced: boolean }>;
+  /** The voters of the metadata log. */
+  voterIds(): readonly number[];
   /** Called after every check. */
   onChecked(): void;
   /** A peer has reported a change of its fitness or its links. */
@@ -57,6 +59,7 @@ export class Fitness implements FitnessView {
   /** Of the connected peers, by node id. */
   readonly #statuses = new Map<number, Status>();
   #cluster: FitnessCluster | null = null;
+  #hasRegistered = false;
   #cutOffMs = 0;
   #cutOffReason: UnfitReason | null = null;
   #loggedReason: UnfitReason | null = null;
@@ -147,6 +150,7 @@ export class Fitness implements FitnessView {
 
   /** The controller has accepted this node, which is about to serve clients. */
   onRegistered(): void {
+    this.#hasRegistered = true;
     this.#cutOffMs = 0;
     this.#cutOffReason = null;
     this.#publish();
@@ -187,6 +191,13 @@ export class Fitness implements FitnessView {
     const { nodeId } = this.#options;
     if (cluster.hasController()) return brokers.get(nodeId)?.isFenced === true ? 'fenced' : null;
     for (const status of this.#statuses.values()) if (status.hasController) return 'isolated';
+    if (!this.#hasRegistered) {
+      // A node that starts knows no brokers, or an old list of them, until a controller tells it what is committed.
+      const voterIds = cluster.voterIds();
+      return 2 * voterIds.filter((id) => this.reaches(nodeId, id)).length > voterIds.length
+        ? null
+        : 'isolated';
+    }
     const reached = [...brokers.keys()].filter((id) => this.reaches(nodeId, id));
     const missing = [...brokers].filter(([id, { isFenced }]) => !isFenced && !reached.includes(id));
     return missing.length > 0 && missing.length >= reached.length ? 'isolated' : null;

@@ -213,6 +213,18 @@ test('a broker that is cut off fails a pending CreateTopics, and disconnects cli
   expect((await cluster.until(started)).notReadyReason()).toBeNull();
 });
 
+test('a broker that starts without any link disconnects its clients', async () => {
+  const cluster = await start([1, 2, 3]);
+  cluster.cut(2, [1, 3]);
+  cluster.crash(2);
+  const started = cluster.launch(2);
+  await cluster.pass(1_000);
+  await expect(describeAt(cluster, 2)).rejects.toThrow();
+  expect(cluster.node(2).client!.isClosed).toBe(true);
+  cluster.world.network.heal();
+  expect((await cluster.until(started)).notReadyReason()).toBeNull();
+});
+
 test('brokers stay fit while the whole cluster has no controller', async () => {
   const cluster = await start([3, 4, 5], {}, [1, 2, 3, 4, 5]);
   cluster.crash(1);

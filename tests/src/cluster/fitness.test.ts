@@ -19,6 +19,7 @@ function nodeOne(brokerIds: number[], peerIds: number[], fencedIds: number[] = [
   const own = {
     hasController: true,
     hasUnstoredMetadata: false,
+    voterIds: [1, 2, 3],
     fault: null as DiskFault | null,
     advance: () => {},
   };
@@ -44,6 +45,7 @@ function nodeOne(brokerIds: number[], peerIds: number[], fencedIds: number[] = [
     hasController: () => own.hasController,
     hasUnstoredMetadata: () => own.hasUnstoredMetadata,
     brokers: () => new Map(brokerIds.map((id) => [id, { isFenced: fencedIds.includes(id) }])),
+    voterIds: () => own.voterIds,
     onChecked: () => {},
     onReported: () => {},
   });
@@ -74,6 +76,7 @@ test.each<[string, number[], number[], number[], boolean, string | null]>([
   'a node has no controller, and %s',
   async (_name, brokerIds, peerIds, fencedIds, hasController, reason) => {
     const { fitness, hear, own, pass } = nodeOne(brokerIds, peerIds, fencedIds);
+    fitness.onRegistered();
     own.hasController = false;
     for (const nodeId of peerIds) hear(nodeId, { hasController });
     await pass(3_100);
@@ -89,6 +92,21 @@ test.each<[string, number[], number[], number[], boolean, string | null]>([
     expect(fitness.reason).toBeNull();
   },
 );
+
+test.each<[number[], number[], string | null]>([
+  [[], [1, 2, 3], 'isolated'],
+  [[], [1, 2], 'isolated'],
+  [[2, 5], [2, 3, 4], 'isolated'],
+  [[2], [1, 2, 3], null],
+  [[], [1], null],
+])('a node starts without a controller, and reaches %j with voters %j', async (peerIds, voterIds, reason) => {
+  for (const brokerIds of [[], [1], [1, 2, 3]]) {
+    const { fitness, own, pass } = nodeOne(brokerIds, peerIds, [2, 3]);
+    Object.assign(own, { hasController: false, voterIds });
+    await pass(3_350);
+    expect(fitness.reason).toBe(reason);
+  }
+});
 
 test('a node that stays fenced is unfit until it has registered, and logs each change once', async () => {
   const { fitness, lines, pass } = nodeOne([1, 2], [2], [1]);
