@@ -339,9 +339,10 @@ class Fetch {
     return nearbyReplica(partition, this.#request.rackId, this.#context.broker);
   }
 
-  /** From v11 on consumers may read from followers (KIP-392). */
+  /** From v11 on consumers may read from followers (KIP-392). On an unfit broker they might never get a new record. */
   get #readsFollowers(): boolean {
-    return this.#context.header.apiVersion >= 11;
+    const { broker, header } = this.#context;
+    return header.apiVersion >= 11 && broker.fitness.reason === null;
   }
 
   #release(): void {

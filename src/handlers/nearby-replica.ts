@@ -13,11 +13,12 @@ const RACK_AWARE = 'RackAwareReplicaSelector';
  */
 export function nearbyReplica(partition: Partition, rackId: string, broker: BrokerServices): number | null {
   if (rackId === '' || !partition.isLeader || partition.replicas.length === 1) return null;
-  const { config, metadata, nodeId } = broker;
+  const { config, fitness, metadata, nodeId } = broker;
   if (config.rack === rackId || !(config.value('replica.selector.class') ?? '').endsWith(RACK_AWARE))
     return null;
   const { brokers } = metadata.image;
-  return partition.caughtUpReplicas.find((id) => id !== nodeId && brokers.get(id)?.rack === rackId) ?? null;
+  const isNearby = (id: number): boolean => id !== nodeId && brokers.get(id)?.rack === rackId;
+  return partition.caughtUpReplicas.find((id) => isNearby(id) && fitness.reasonOf(id) === null) ?? null;
 }
 
 /** An empty result, so that the consumer fetches from the other replica at once. */

@@ -4,6 +4,8 @@ import {
   DescribeClusterRequest,
   DescribeClusterResponse,
   errorName,
+  FetchRequest,
+  FetchResponse,
   MetadataRequest,
   MetadataResponse,
 } from '../../../protocol';
@@ -118,6 +120,19 @@ test.each(faultNames)('%s: the broker gives up its roles, says why, and gets not
   }
   await cluster.eventually(() => cluster.leaders[0] === 1);
   expect(await cluster.read()).toMatch(/^first .*third$/);
+});
+
+test.each(faultNames)('%s: a consumer that stays with the former leader is sent away', async (fault) => {
+  const cluster = await start([1, 2, 3]);
+  await breakDisks(cluster, fault, 1);
+  const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1_000 }] }];
+  const errors: string[] = [];
+  for (const nodeId of nodeIds) {
+    const request = { maxWaitMs: 0, minBytes: 0, topics };
+    const { responses } = await cluster.request(nodeId, FetchRequest, FetchResponse, 11, request);
+    errors.push(errorName(responses[0]!.partitions[0]!.errorCode));
+  }
+  expect(errors).toEqual(['NOT_LEADER_OR_FOLLOWER', 'NONE', 'NONE']);
 });
 
 test.each(faultNames.flatMap((fault) => [2, 3].map((nodeId) => [fault, nodeId] as const)))(
