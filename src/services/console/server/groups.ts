@@ -30,6 +30,7 @@ export async function describeGroup(input: Input, context: Context): Promise<Gro
   const visible = (assignment: GroupDescription['members'][number]['assigned']) =>
     assignment
       .filter(({ topic }) => seesTopic(context, topic))
+      .sort((left, right) => (left.topic < right.topic ? -1 : 1))
       .map(({ partitions, topic }) => ({
         topic,
         partitions: partitions.toSorted((left, right) => left - right),
