@@ -12,6 +12,7 @@ test('without quorum settings the broker is alone', () => {
 test('a voter listens for other brokers at its own address', () => {
   const voters = '1@one:9093,2@two:9193,3@[::1]:9293';
   expect(cluster({ 'node.id': '2', 'controller.quorum.voters': voters })).toEqual({
+    advertisedPeer: null,
     voters: [
       { nodeId: 1, host: 'one', port: 9093 },
       { nodeId: 2, host: 'two', port: 9193 },

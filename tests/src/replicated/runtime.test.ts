@@ -93,6 +93,8 @@ test('a write that fails returns the machine to the committed state', () => {
   partitions.faults.spaceSizeBytes = Number.POSITIVE_INFINITY;
   world.untilReady();
   expect(world.machine.text).toBe('a=2');
+  // The store notices free space at its next retry.
+  partitions.pass(1_000);
   world.operate('after', writing('b=3'));
   world.untilResponse(5);
   expect(world.answers.at(-1)).toBe('after: a=2 + b=3');

@@ -160,6 +160,8 @@ test('DeleteRecords succeeds on a full disk, also after a batch that the disk re
     const world = new PartitionWorld();
     const partition = world.create();
     world.append(partition, textBatch('a=1'));
+    // The fault must hit the next batch, not the preallocation of the journal.
+    world.pass(500);
     world.faults.failNext.push({ operation: 'write', path: /journal/, code: 'ENOSPC' });
     const waiting = world.request(partition, textBatch('b=2'));
     const late: Reply<AppendOutcome>[] = [];
