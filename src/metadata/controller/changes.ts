@@ -220,15 +220,21 @@ const decided = <Request, Response>(
   isRepeatable: always,
 });
 
+interface ProducerIdRequest {
+  readonly brokerId: number;
+  /** Each node has its own `IdFloors`, and takes a lower id for one from before its restore. */
+  readonly producerIdMin?: number | undefined;
+}
+
 /** The ids of a lost response are never used, which does no harm. */
-export const producerIdAllocation = decided<{ readonly brokerId: number }, ProducerIdBlock>(
+export const producerIdAllocation = decided<ProducerIdRequest, ProducerIdBlock>(
   'allocate-producer-ids',
-  (state, { brokerId }, { controllerEpoch, idFloors }) =>
+  (state, { brokerId, producerIdMin = 0 }, { controllerEpoch, idFloors }) =>
     allocateProducerIdBlock(
       state,
       brokerId,
       state.image.brokers.get(brokerId)?.epoch ?? -1,
-      idFloors?.producerId,
+      Math.max(producerIdMin, idFloors?.producerId ?? 0),
       controllerEpoch?.(),
     ),
 );

@@ -171,10 +171,9 @@ export class BrokerMetadata implements Metadata {
       isUnfit: (id) => options.fitness.reasonOf(id) !== null,
       controllerEpoch: () => options.partitions.get(METADATA_TOPIC_ID, 0)?.leaderEpoch ?? 0,
     };
+    const request = { brokerId: nodeId, producerIdMin: idFloors?.producerId };
     this.#producerIds = new ProducerIdStock((done) =>
-      this.#change(producerIdAllocation, { brokerId: nodeId }, CHANGE_TIMEOUT_MS, (response) =>
-        done(resultOf(response)),
-      ),
+      this.#change(producerIdAllocation, request, CHANGE_TIMEOUT_MS, (response) => done(resultOf(response))),
     );
   }
 

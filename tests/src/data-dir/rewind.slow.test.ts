@@ -1,6 +1,9 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs';
-import { requestProducerId } from '../../../src/client/produce/send-batch';
+import { check } from '../../../src/client/errors';
+import { producerIdExchange, requestProducerId } from '../../../src/client/produce/send-batch';
 import { TransactionSession } from '../../../src/client/produce/transaction-session';
+import { saveIdFloors } from '../../../src/data-dir/rewind';
+import { NO_FLOORS } from '../../../src/host/id-floors';
 import { Clients } from '../../sim/copies/clients';
 import { useSites } from '../../support/backup-sites';
 
@@ -58,4 +61,21 @@ test('one node on its backup rejoins its cluster, and a recovery from that backu
     clients.producerWith(await requestProducerId(alone.cluster));
     await alone.stop();
   }
+});
+
+test('a broker issues no producer id below its floor, although that of the controller is lower', async () => {
+  const { broker, cluster, create } = await start('data', { nodes: 3 });
+  await broker.nodes[2]!.stop();
+  // This waits until another node is the controller.
+  await create('t', 1, 2);
+  await saveIdFloors(path('data/2'), { ...NO_FLOORS, producerId: 1e9 });
+  await broker.nodes[2]!.start();
+  const request = { transactionalId: null, transactionTimeoutMs: 60_000 };
+  const issued = await cluster.retrying(async () => {
+    await cluster.describe([]);
+    const { errorCode, producerId } = await (await cluster.broker(2)).send(producerIdExchange, request);
+    check(errorCode, 'InitProducerId');
+    return producerId;
+  });
+  expect(issued).toBeGreaterThanOrEqual(1e9);
 });
