@@ -37,3 +37,12 @@ test('floors stay within the ranges of their types', () => {
   expect(Math.floor(Math.log2(floors.producerId))).toBe(50);
   expect(floors.schemaId).toBe(2 ** 31 - 501);
 });
+
+test.each([2060, 2099, 9999])('a clock that shows the year %i leaves room for more epochs', (year) => {
+  const floors = floorsAt(Date.UTC(year, 0, 1), ahead);
+  for (const kind of ['leaderEpoch', 'groupEpoch'] as const) {
+    expect(floors[kind]).toBeGreaterThan(ahead[kind]);
+    expect(floors[kind]).toBeLessThan(2 ** 30);
+  }
+  expect(floors.producerId).toBeLessThan(2 ** 52);
+});
