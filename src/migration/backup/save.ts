@@ -15,6 +15,7 @@ import { CopyError } from '../common/errors';
 import { PartitionReader } from '../common/partition-reader';
 import { SegmentWriter } from '../kafka-dir/segment-writer';
 import { type CutPartition, chooseCut, newestMetadata } from './cut';
+import { isShortLived, problemsOfDeletions } from './deleted-records';
 import { rewindsOfBrokers, withoutCompaction } from './hold';
 import { metadataOf, partitionFolder, type SavedPartition, writeBackupManifest } from './manifest';
 
@@ -37,6 +38,7 @@ export function backUpCluster(
     const { brokers, cut } = await withoutCompaction(cluster, async (brokers) => {
       const cut = await chooseCut(cluster);
       const compacted = new Set(brokers.flatMap(({ compactedTopics }) => compactedTopics));
+      await copies.save(cut.partitions.filter(({ topic }) => isShortLived(topic) && !compacted.has(topic)));
       await copies.save(cut.partitions.filter(({ topic }) => compacted.has(topic)));
       return { brokers, cut };
     });
@@ -44,6 +46,12 @@ export function backUpCluster(
     // Partitions are fetched by name, so those of a deleted topic may have the records of its successor.
     const { topicsById } = metadataOf(await cluster.retrying(() => newestMetadata(cluster))).image;
     const { clusterId, omittedSettings, voterIds } = cut.metadata;
+    const kept = cut.partitions.filter(({ topicId }) => topicsById.has(topicId));
+    const partitions = kept.map((partition) => copies.saved.get(partition)!);
+    const problems = [
+      ...kept.flatMap((partition) => copies.problems.get(partition) ?? []),
+      ...(await problemsOfDeletions(staged, kept, partitions, warn)),
+    ];
     const records = [...cut.metadata.records];
     for (const { partition, topic, topicId } of cut.partitions) {
       if (topicsById.has(topicId)) continue;
@@ -52,13 +60,10 @@ export function backUpCluster(
       warn(`${topic} was deleted during the backup, and is left out`);
       records.push(encodeMetadataRecord({ kind: 'remove-topic', topicId }).toString('base64'));
     }
-    const kept = cut.partitions.filter(({ topicId }) => topicsById.has(topicId));
-    const problems = kept.flatMap((partition) => copies.problems.get(partition) ?? []);
     if (!cut.hasWholeTransactions)
       problems.push('Transactions may be incomplete, because a coordinator or a partition was unavailable');
     if (omittedSettings.length > 0)
       warn(`These security settings are not saved: ${omittedSettings.join(', ')}`);
-    const partitions = kept.map((partition) => copies.saved.get(partition)!);
     const floors = highestFloors([copies.highest, ...brokers.map((broker) => broker.floors)]);
     await writeBackupManifest(staged, {
       version: 1,

@@ -84,6 +84,33 @@ test('compaction, retention and the deletion of a topic during a backup leave it
   );
 });
 
+test('a backup is incomplete if records that a group needs are deleted before they are copied', async () => {
+  const { address, broker, cluster, create, write } = await start('data');
+  const topics = ['queue', 'app-repartition'];
+  const trim = async (topic: string, offset: number) =>
+    deleteRecords(cluster, await cluster.topic(topic), new Map([[0, offset]]));
+  for (const topic of topics) {
+    await create(topic);
+    await write(topic, ['0', '1', '2', '3']);
+    await trim(topic, 1);
+    for (const [group, offset] of Object.entries({ abandoned: 0, reading: 1, finished: 3 }))
+      await commitOffsets(cluster, group, [{ topic, partition: 0, offset }]);
+  }
+  const fault = broker.test.fault({
+    api: 'Fetch',
+    topic: '__consumer_offsets',
+    error: 'NOT_LEADER_OR_FOLLOWER',
+  });
+  const output = run(`backup @backup -b ${address} --timeout 30000`);
+  await broker.test.waitForFault(fault);
+  for (const topic of topics) await trim(topic, 3);
+  broker.test.removeFault();
+  expect(await output).toMatch(/The oldest records of queue-0 were deleted.*exit 1\n$/s);
+  expect((await readBackupManifest(path('backup'))).problems).toEqual([
+    expect.stringContaining('queue-0 lacks offsets 1 to 2, which group reading had yet to read'),
+  ]);
+});
+
 test('a damaged batch does not keep the other topics from being saved and restored', async () => {
   const first = await start('data');
   for (const topic of ['logs', 'orders']) await first.create(topic);
