@@ -267,7 +267,6 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
       ...partitions.flatMap((one) =>
         one.notCompared === null ? [] : [`${partitionName(one)}: ${one.notCompared}`],
       ),
-      ...(mirror.sync?.groupsAhead ?? []).map((group) => `the offsets of ${group}, which are higher here`),
       ...coverage.notCompared,
     ];
     const differences = [
@@ -279,9 +278,10 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
       ),
     ];
     for (const group of groups) {
-      let difference = await groupDifference(cluster, group);
-      while (difference !== null && (await wait())) difference = await groupDifference(cluster, group);
-      if (difference !== null) differences.push(difference);
+      let result = await compareGroup(cluster, group);
+      while (result.difference !== null && (await wait())) result = await compareGroup(cluster, group);
+      if (result.difference !== null) differences.push(result.difference);
+      if (result.isAhead) notCompared.push(`the offsets of ${group.group}, which are higher here`);
     }
     await session.show({ partitions, groups: groups.length, differences, notCompared }, async () => {
       for (const text of notCompared) tell(`Not compared: ${printable(text)}\n`);
@@ -307,11 +307,16 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
 }
 
 /** A higher offset here is no difference: the group may have consumed here, or the source has moved on meanwhile. */
-async function groupDifference(cluster: Cluster, { group, offsets }: SourceGroup): Promise<string | null> {
+async function compareGroup(
+  cluster: Cluster,
+  { group, offsets }: SourceGroup,
+): Promise<{ readonly difference: string | null; readonly isAhead: boolean }> {
   const here = new Map(
     (await committedOffsets(cluster, group)).map((one) => [partitionKey(one), one.offset]),
   );
   const behind = offsets.find((one) => (here.get(partitionKey(one)) ?? -1) < one.offset);
-  if (behind === undefined) return null;
-  return `group ${group}, ${partitionName(behind)}: offset ${behind.offset} in the source, ${here.get(partitionKey(behind)) ?? 'none'} here`;
+  const isAhead = offsets.some((one) => (here.get(partitionKey(one)) ?? -1) > one.offset);
+  if (behind === undefined) return { difference: null, isAhead };
+  const difference = `group ${group}, ${partitionName(behind)}: offset ${behind.offset} in the source, ${here.get(partitionKey(behind)) ?? 'none'} here`;
+  return { difference, isAhead };
 }

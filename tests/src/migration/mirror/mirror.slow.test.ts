@@ -17,6 +17,7 @@ import { TransactionSession } from '../../../../src/client/produce/transaction-s
 import { clientSecurity } from '../../../../src/client/security';
 import { saveClone } from '../../../../src/migration/clone/save';
 import { PartitionReader } from '../../../../src/migration/common/partition-reader';
+import { recordDifference } from '../../../../src/migration/mirror/admin/control';
 import { openTransaction } from '../../../support/admin-broker';
 import { certificatePath } from '../../../support/certificates';
 import { securedListener } from '../../../support/secured-listener';
@@ -136,6 +137,26 @@ describe('mirror', () => {
     expect(await here.run(`mirror verify old ${options}`)).toMatch(
       /users-0: the source ends at offset 5, after the copy \(4\)\n1 difference in 3 partitions.*\nexit 1/,
     );
+  });
+
+  test('is not promoted with a known difference, and verify names what has changed since the promotion', async () => {
+    const [source, here] = [await sites.start(), await sites.start()];
+    const at = { topic: 'orders', partition: 0 };
+    await create(source, 'orders');
+    await write(source, 'orders', 'a=1', 'b=2');
+    await commitOffsets(source.client, 'shop', [{ ...at, offset: 1 }]);
+    await here.run(`mirror start old --source ${source.broker.bootstrapServers}`);
+    await recordDifference(here.client, 'old', at, 'a batch differs');
+    expect(await here.run('mirror promote old --quiet-ms 0')).toMatch(/orders-0: a batch differs.*\nexit 1/);
+    expect(await here.run('mirror verify old')).not.toMatch(/higher here|exit 1/);
+    expect(await here.run('mirror promote old --quiet-ms 0')).toContain('Mirror old is promoted');
+    await commitOffsets(here.client, 'shop', [{ ...at, offset: 2 }]);
+    await createPartitions(source.client, 'orders', 2);
+    await create(source, 'later');
+    const output = await here.run('mirror verify old');
+    expect(output).toContain('Not compared: the offsets of shop, which are higher here');
+    expect(output).toContain('orders: the source has 2 partitions, and the copy 1');
+    expect(output).toMatch(/later: the source has 1 partition, and the copy 0.*exit 1/s);
   });
 
   test('authenticates with SCRAM and a client certificate, and names a missing certificate', async () => {
