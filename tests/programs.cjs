@@ -248,7 +248,7 @@ const COMMANDS = {
       file: 'tests/soak/year/run.ts',
       build: true,
       options:
-        '--short --profile --memory MIB,MIB --image NAME --days N --jobs-per-day N --subtasks N --checkpoint-seconds N --busy-hours N --busy-checkpoint-seconds N --rows N --updates N --step-minutes N',
+        '--short --profile --memory MIB,MIB --image NAME --days N --jobs-per-day N --subtasks N --checkpoint-seconds N --busy-hours N --busy-checkpoint-seconds N --rows N --updates N --step-minutes N --idle-seconds N',
       about: 'a year of CI jobs and a CDC pipeline in a small container, in virtual time',
     },
   },

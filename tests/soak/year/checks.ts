@@ -28,6 +28,10 @@ export interface CheckOptions {
   readonly checksCpuTime: boolean;
 }
 
+/** From this day on, the broker must be as small as before the busy period. */
+export const recoveredDayOf = (days: number): number =>
+  Math.floor(days / 2 + Math.min(BUSY_AND_RECOVERY_DAYS, days / 4));
+
 export const formatMeasure = (name: string, value: number): string =>
   name.endsWith('Bytes')
     ? `${name.slice(0, -'Bytes'.length)}MiB ${(value / MIB).toFixed(1)}`
@@ -55,9 +59,8 @@ export function problemsOf(
     }
   };
   const before = samples.filter(({ day }) => day <= days / 2);
-  const recoveredDay = days / 2 + Math.min(BUSY_AND_RECOVERY_DAYS, days / 4);
   for (const [name, [factor, noise]] of Object.entries(TOLERANCES))
-    check(name as Measure, Math.floor(recoveredDay), factor * maximumOf(name as Measure, before) + noise);
+    check(name as Measure, recoveredDayOf(days), factor * maximumOf(name as Measure, before) + noise);
   check('peakRssBytes', 0, memoryMib * MIB);
   check('stallMs', 0, STALL_MS_MAX);
   return problems;

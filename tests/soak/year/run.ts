@@ -13,10 +13,11 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { AgingBroker } from './broker';
 import { CDC_TOPIC, Subtask } from './cdc-load';
-import { formatMeasure, problemsOf, type Sample } from './checks';
+import { formatMeasure, problemsOf, recoveredDayOf, type Sample } from './checks';
 import { CiLoad } from './ci-load';
 import { range } from './client';
 import { NODE_IMAGE } from './container';
@@ -34,6 +35,11 @@ const RATES = {
   updates: [18, 4],
   /** The clock advances in steps of this length, and of ten minutes in the busy period. */
   'step-minutes': [1440, 1440],
+  /**
+   * One pause in real time after the busy period. V8 returns free pages to the system only while a process is idle, which
+   * a broker with these rates nearly always is, but one in virtual time never.
+   */
+  'idle-seconds': [60, 0.1],
 } as const;
 /** The weekly compaction of 100 internal partitions would take most of a short run. */
 const SHORT_OVERRIDES = ['offsets.topic.num.partitions=2', 'transaction.state.log.num.partitions=2'];
@@ -75,6 +81,8 @@ class Year {
     const busySeconds = 3600 * rates['busy-hours'];
     await this.#period(this.#seconds + busySeconds, BUSY_STEP_SECONDS, rates['busy-checkpoint-seconds']);
     await this.#restarts();
+    await ordinaryUntil((recoveredDayOf(rates.days) - 7) * DAY_SECONDS);
+    await delay(1000 * rates['idle-seconds']);
     await ordinaryUntil(rates.days * DAY_SECONDS);
     await this.#restarts();
     await broker.end('stop');
