@@ -257,7 +257,8 @@ export const rows: Readonly<Record<string, Row>> = {
     await target.succeed('Produce', 11, [produce(AGED_TOPIC, batchAt(target.machine.brokerTime.nowMs()))]);
     return () => checkpoint(target);
   },
-  'idle for ten minutes': plain(({ target }) => elapse(target.world, 600_000, 10_000)),
+  // The step does not divide the registry's poll of 10 s, or rounding would decide how many polls there are.
+  'idle for ten minutes': plain(({ target }) => elapse(target.world, 600_000, 6_000)),
 };
 
 /** The rows that a single broker can only respond to with an error. Any other error fails the run. */
