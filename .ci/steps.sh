@@ -14,7 +14,7 @@ step gate test-slow 900 jest 'npm run -s test:slow'
 step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
 
 # The clients mostly wait, so they run beside steps whose results do not depend on timing.
-step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go java prometheus'
+step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go kafka-go java prometheus'
 overlap clients sim-moves
 step gate check 600 one 'npm run -s check'
 step gate package 300 one '.ci/package'
@@ -30,6 +30,7 @@ step gate sim-moves 600 seeds 'npm run -s sim -- moves --seeds 10'
 step gate differential 1800 suites 'npm run -s differential -- --seed 2'
 overlap differential bench
 step gate sim-shares 600 seeds 'npm run -s sim -- shares --seeds 10'
+step gate sim-liveness 600 seeds 'npm run -s sim -- liveness --seeds 20'
 step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 24'
 step gate sim-controls 600 seeds 'npm run -s sim -- controls --seeds 7'
 step gate sim-registry 600 seeds 'npm run -s sim -- registry --seeds 10'
@@ -50,6 +51,7 @@ step gate upgrade 1800 suites 'npm run -s chaos -- upgrade'
 overlap upgrade chaos-storage
 step gate import 900 suites 'npm run -s compat -- moving import-4.4'
 step gate console 600 suites 'npm run -s compat -- console --quick'
+step gate sim-copies 600 seeds 'npm run -s sim -- copies --seeds 2'
 step gate fsync 120 one 'npm run -s chaos -- fsync'
 step gate chaos-storage 600 suites 'npm run -s chaos -- storage --rounds 2 --seed 1'
 
@@ -68,6 +70,8 @@ step all sim-registry-more 3600 seeds 'npm run -s sim -- registry --seeds 300'
 step all sim-mirror-more 3600 seeds 'npm run -s sim -- mirror --seeds 200'
 step all sim-pressure-more 3600 seeds 'npm run -s sim -- pressure --seeds 100'
 step all sim-storage-more 3600 seeds 'npm run -s sim -- storage --seeds 5000'
+step all sim-liveness-more 3600 seeds 'npm run -s sim -- liveness --seeds 1000'
+step all sim-copies-more 3600 seeds 'npm run -s sim -- copies --seeds 150'
 step all sim-new-seeds 3600 seeds 'npm run -s sim -- brokers --seeds 100 --first $((SEED * 100))'
 step all differential-tls 900 suites 'npm run -s differential -- tls'
 step all differential-patterns 600 suites 'npm run -s differential -- patterns --count 20000 --seed 1'
