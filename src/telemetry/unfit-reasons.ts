@@ -24,6 +24,8 @@ export interface FitnessView {
   readonly fitBrokerId: number;
   /** null if the node is fit, or if nothing is known about it. */
   reasonOf(nodeId: number): UnfitReason | null;
+  /** Whether two nodes are connected, as far as this one knows. */
+  reaches(fromId: number, toId: number): boolean;
   /** Whether a peer of this node reaches `nodeId`. */
   isReachedByPeer(nodeId: number): boolean;
 }

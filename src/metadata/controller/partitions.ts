@@ -9,7 +9,7 @@ import type { GrownTopic, Result, TopicImage } from '../types';
 import { checkReplicas } from './assignments';
 import { checkMirroredPartitions } from './mirrors';
 import { charged } from './mutations';
-import { placeable, placeReplicas, replicasMax, tooFewBrokers } from './placement';
+import { placeable, placeElectable, replicasMax, tooFewBrokers } from './placement';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 import { PARTITIONS_PER_REQUEST_MAX } from './topics';
 
@@ -90,7 +90,7 @@ function replicasOf(
   { image }: Pick<ControllerState, 'image'>,
   topic: TopicImage,
   { count, assignments }: GrownTopic,
-  { config, isUnfit, random }: Pick<ControllerContext, 'config' | 'isUnfit' | 'random'>,
+  { config, isUnfit, random, reaches }: Pick<ControllerContext, 'config' | 'isUnfit' | 'random' | 'reaches'>,
 ): readonly (readonly number[])[] | ApiError {
   const wrong = (message: string): ApiError => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
   const newCount = count - topic.partitions.length;
@@ -98,7 +98,7 @@ function replicasOf(
   if (assignments === null) {
     const brokers = placeable(image.brokers, config, replicationFactor, isUnfit);
     if (replicasMax(brokers) < replicationFactor) return tooFewBrokers(replicationFactor, brokers);
-    return placeReplicas(brokers, newCount, replicationFactor, random.below(brokers.length));
+    return placeElectable(brokers, newCount, replicationFactor, random.below(brokers.length), reaches);
   }
   if (assignments.length !== newCount) {
     return wrong(`${newCount} partitions are to be added, and ${assignments.length} are assigned.`);

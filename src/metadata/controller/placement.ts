@@ -76,6 +76,32 @@ export function placeReplicas(
   return placed;
 }
 
+/**
+ * Like `placeReplicas`, but while broken links would leave a partition without a leader, it omits the broker with the
+ * fewest links. If that does not help, it uses all brokers.
+ */
+export function placeElectable(
+  brokers: readonly PlacementBroker[],
+  partitionCount: number,
+  replicationFactor: number,
+  start: number,
+  reaches: (fromId: number, toId: number) => boolean = () => true,
+): readonly (readonly number[])[] {
+  const linksOf = (fromId: number, ids: readonly number[]): number =>
+    ids.filter((id) => reaches(fromId, id)).length;
+  const isElectable = (ids: readonly number[]): boolean =>
+    ids.some((id) => 2 * linksOf(id, ids) > ids.length);
+  const remaining = [...brokers];
+  while (replicasMax(remaining) >= replicationFactor) {
+    const placed = placeReplicas(remaining, partitionCount, replicationFactor, start);
+    if (placed.every(isElectable)) return placed;
+    const ids = remaining.map(({ id }) => id);
+    const links = ids.map((id) => linksOf(id, ids));
+    remaining.splice(links.indexOf(Math.min(...links)), 1);
+  }
+  return placeReplicas(brokers, partitionCount, replicationFactor, start);
+}
+
 /** Ids in an order that alternates between racks as long as possible; by id within a rack. */
 function alternateRacks(brokers: readonly PlacementBroker[]): readonly number[] {
   const racks = new Map<string, number[]>();

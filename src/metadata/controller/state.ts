@@ -28,6 +28,8 @@ export interface ControllerContext {
   isAlive(nodeId: number): boolean;
   /** The broker is running, but should get no leaderships. */
   readonly isUnfit?: (nodeId: number) => boolean;
+  /** Whether two nodes are connected. */
+  readonly reaches?: (fromId: number, toId: number) => boolean;
   /** The leader epoch of the metadata log. */
   controllerEpoch?(): number;
   /** No client has seen a higher epoch of this topic; -1: not known. */

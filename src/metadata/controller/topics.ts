@@ -13,7 +13,7 @@ import type { CreatableTopic, CreatedTopic, Result } from '../types';
 import { checkAssignments } from './assignments';
 import { checkMirroredTopic } from './mirrors';
 import { charged } from './mutations';
-import { placeable, placeReplicas, replicasMax, tooFewBrokers } from './placement';
+import { placeable, placeElectable, replicasMax, tooFewBrokers } from './placement';
 import { checkTopicValidation } from './schema-validation';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
@@ -34,7 +34,7 @@ export interface CreateTopicsResponse {
   readonly notices: readonly string[];
 }
 
-type PlacingContext = Pick<ControllerContext, 'config' | 'isUnfit' | 'random'>;
+type PlacingContext = Pick<ControllerContext, 'config' | 'isUnfit' | 'random' | 'reaches'>;
 
 /** Each topic succeeds or fails separately. One result per distinct name, in the order of the request. */
 export function createTopics(
@@ -156,7 +156,7 @@ function checkConfigs(
 function chooseReplicas(
   state: ControllerState,
   topic: CreatableTopic,
-  { config, isUnfit, random }: PlacingContext,
+  { config, isUnfit, random, reaches }: PlacingContext,
   notices: string[],
 ): readonly (readonly number[])[] | ApiError {
   if (topic.replicationFactor === 0 || topic.replicationFactor < -1) {
@@ -187,7 +187,7 @@ function chooseReplicas(
       `Topic '${topic.name}' gets ${replicationFactor} of the ${wanted} requested replicas: there are not enough brokers.`,
     );
   }
-  return placeReplicas(brokers, partitionCount, replicationFactor, random.below(brokers.length));
+  return placeElectable(brokers, partitionCount, replicationFactor, random.below(brokers.length), reaches);
 }
 
 function* recordsOf(

@@ -76,6 +76,13 @@ export interface MetadataPeers {
    * changed. `'lost'`: the outcome is unknown.
    */
   decide(change: string, request: unknown, timeoutMs: number, done: (response: unknown) => void): void;
+  /** Like `decide`, but does not wait until this broker has the image up to `endOffset`, on which the response depends. */
+  forward(
+    change: string,
+    request: unknown,
+    timeoutMs: number,
+    done: (response: unknown, endOffset: number) => void,
+  ): void;
   /** Calls `done` when all live brokers have the image up to `endOffset` and leaders of `partitions`. */
   whenAllHave(
     endOffset: number,
@@ -169,6 +176,7 @@ export class BrokerMetadata implements Metadata {
       configuredVoterIds,
       isAlive,
       isUnfit: (id) => options.fitness.reasonOf(id) !== null,
+      reaches: (fromId, toId) => options.fitness.reaches(fromId, toId),
       controllerEpoch: () => options.partitions.get(METADATA_TOPIC_ID, 0)?.leaderEpoch ?? 0,
     };
     const request = { brokerId: nodeId, producerIdMin: idFloors?.producerId };
@@ -446,22 +454,30 @@ export class BrokerMetadata implements Metadata {
    * broker is not the controller, or does not know the change, and nothing was changed. A registration is
    * forwarded: a new node may know no other than its bootstrap server until the controller dials it.
    */
-  decideFor(name: string, request: unknown, timeoutMs: number, done: (response: unknown) => void): void {
+  decideFor(
+    name: string,
+    request: unknown,
+    timeoutMs: number,
+    done: (response: unknown, endOffset: number) => void,
+  ): void {
     const change = changes.get(name);
     // A malformed request must throw now, which closes its link, and not later in the timer of its deadline.
     change?.refuse(request, timedOut);
     change?.isRepeatable(request);
     const { nodeId, peers } = this.#options;
     const { controllerId } = this;
-    if (change !== undefined && this.#runtime.isReady) this.#change(change, request, timeoutMs, done);
+    if (change !== undefined && this.#runtime.isReady)
+      this.#change(change, request, timeoutMs, (response) => done(response, this.image.endOffset));
     else if (
       name === brokerRegistration.name &&
       peers !== null &&
       controllerId >= 0 &&
       controllerId !== nodeId
     )
-      peers.decide(name, request, timeoutMs, (response) => done(response === 'lost' ? null : response));
-    else done(null);
+      peers.forward(name, request, timeoutMs, (response, endOffset) =>
+        done(response === 'lost' ? null : response, endOffset),
+      );
+    else done(null, 0);
   }
 
   /** See `ControllerContext`. */

@@ -108,12 +108,12 @@ export class MetadataLink implements MetadataPeers {
       if (!Number.isFinite(timeoutMs)) throw new TypeError('invalid timeout');
       const isRegistration = change === 'register-broker';
       const addressed = isRegistration ? this.#addressed(from, decision) : request;
-      metadata().decideFor(change, addressed, timeoutMs, (response) => {
+      metadata().decideFor(change, addressed, timeoutMs, (response, endOffset) => {
         // An older release may be unable to read the log. It would wait for it, and never report the reason.
         const isTooOld =
           isRegistration &&
           (response as { why: Result } | null)?.why.errorCode === ErrorCode.UNSUPPORTED_VERSION;
-        respond(encode({ response, endOffset: isTooOld ? 0 : metadata().image.endOffset } satisfies Decided));
+        respond(encode({ response, endOffset: isTooOld ? 0 : endOffset } satisfies Decided));
       });
     });
     peers.onRequest(HAS, (_from, body, response) => this.#onHas(decode(body) as Has, response));
@@ -153,9 +153,21 @@ export class MetadataLink implements MetadataPeers {
   }
 
   decide(change: string, request: unknown, timeoutMs: number, done: (response: unknown) => void): void {
+    this.forward(change, request, timeoutMs, (response, endOffset) => {
+      if (response === null || response === 'lost') done(response);
+      else this.whenHere(endOffset, () => done(response));
+    });
+  }
+
+  forward(
+    change: string,
+    request: unknown,
+    timeoutMs: number,
+    done: (response: unknown, endOffset: number) => void,
+  ): void {
     const nodeId = this.#controllerOrNextPeer();
     if (nodeId < 0) {
-      done(null);
+      done(null, 0);
       return;
     }
     const levels = {
@@ -166,12 +178,11 @@ export class MetadataLink implements MetadataPeers {
     const body = encode({ change, request, timeoutMs, ...levels } satisfies Decision);
     this.#peers.request(nodeId, DECIDE, body, timeoutMs + RESPONSE_GRACE_MS, (error, result) => {
       if (error !== null) {
-        done(error.code === 'NOT_SENT' ? null : 'lost');
+        done(error.code === 'NOT_SENT' ? null : 'lost', 0);
         return;
       }
       const { response, endOffset } = decode(result!) as Decided;
-      if (response === null) done(null);
-      else this.whenHere(endOffset, () => done(response));
+      done(response, endOffset);
     });
   }
 

@@ -240,6 +240,32 @@ test('a broker that starts without any link disconnects its clients', async () =
   expect((await cluster.until(started)).notReadyReason()).toBeNull();
 });
 
+test('a broker starts although it sent its registration through one with a stalled disk', async () => {
+  const cluster = await start([1, 2, 5], {}, [1, 2, 3, 4, 5]);
+  await breakDisks(cluster, 'disk-stalled', 5);
+  cluster.cut(1, [2, 3, 4]);
+  cluster.crash(1);
+  await cluster.eventually(() => cluster.metadata.image.brokers.get(1)!.isFenced, 20_000);
+  expect(cluster.broker(5).services.metadata.image.endOffset).toBeLessThan(cluster.metadata.image.endOffset);
+  void cluster.launch(1);
+  await cluster.pass(2_000);
+  cluster.world.network.heal();
+  await cluster.pass(5_000);
+  expect(cluster.node(1).broker?.notReadyReason()).toBeNull();
+});
+
+test('a new topic gets leaders although three brokers have no links to each other', async () => {
+  const cluster = await start([1, 2, 3], {}, [1, 2, 3, 4, 5]);
+  cluster.cut(3, [4, 5]);
+  cluster.cut(4, [5]);
+  await cluster.pass(2_000);
+  const { topics } = await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
+    topics: [{ name: 'new', numPartitions: 10, replicationFactor: 3, assignments: [], configs: [] }],
+    timeoutMs: 5_000,
+  });
+  expect(errorName(topics[0]!.errorCode)).toBe('NONE');
+});
+
 test('brokers stay fit while the whole cluster has no controller', async () => {
   const cluster = await start([3, 4, 5], {}, [1, 2, 3, 4, 5]);
   cluster.crash(1);

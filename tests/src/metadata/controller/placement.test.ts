@@ -1,4 +1,4 @@
-import { placeReplicas, replicasMax } from '../../../../src/metadata/controller/placement';
+import { placeElectable, placeReplicas, replicasMax } from '../../../../src/metadata/controller/placement';
 
 const brokers = (...racks: (string | null)[]) =>
   racks.map((rack, at) => ({ id: at + 1, rack, isFenced: false }));
@@ -56,4 +56,21 @@ test('unavailable brokers get replicas where the others are too few, and never l
   expect(replicasMax(cluster.slice(0, 3))).toBe(3);
   expect(replicasMax(cluster.slice(0, 2))).toBe(1);
   expect(replicasMax(cluster.slice(1, 2))).toBe(0);
+});
+
+test('every partition can elect a leader, whichever links of two brokers are broken', () => {
+  const cluster = brokers(null, null, null, null, null);
+  const links = ['1,4', '2,4', '3,4', '1,5', '2,5', '3,5', '4,5'];
+  for (let mask = 0; mask < 1 << links.length; mask++) {
+    const broken = links.filter((_link, at) => mask & (1 << at));
+    const reaches = (...ids: number[]) => !broken.includes(ids.sort().join());
+    const placed = placeElectable(cluster, 20, 3, mask, reaches);
+    expect(placed.filter(([a, b, c]) => reaches(a!, b!) || reaches(a!, c!) || reaches(b!, c!))).toHaveLength(
+      20,
+    );
+    if (broken.length < 3) expect(placed).toEqual(placeReplicas(cluster, 20, 3, mask));
+  }
+  expect(placeElectable(cluster, 5, 3, 0, (from, to) => from === to)).toEqual(
+    placeReplicas(cluster, 5, 3, 0),
+  );
 });
