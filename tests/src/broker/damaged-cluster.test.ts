@@ -6,9 +6,11 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from '../../../protocol';
-import { buildBatch } from '../../../protocol/batch';
+import { buildBatch, type PlainRecord, recordsOf } from '../../../protocol/batch';
 import { METADATA_TOPIC_ID } from '../../../src/metadata/topic-names';
+import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { MachinePartition } from '../../../src/partition/types';
+import { EntryKind, type LogEntry } from '../../../storage';
 import { ClusterWorld } from '../../support/cluster-world';
 
 async function create(cluster: ClusterWorld, via: number, name: string): Promise<string> {
@@ -26,6 +28,21 @@ async function topicsKnownTo(cluster: ClusterWorld, via: number): Promise<string
     .map(({ name }) => name)
     .sort()
     .join(' ');
+}
+
+async function metadataRecords(cluster: ClusterWorld, nodeId: number): Promise<PlainRecord[]> {
+  const { log } = cluster.broker(nodeId).services.partitions.get(METADATA_TOPIC_ID, 0) as PartitionReplica;
+  const records: PlainRecord[] = [];
+  for (let index = log.firstIndex; index <= log.lastIndex; ) {
+    const entries = await cluster.until(
+      new Promise<readonly LogEntry[]>((resolve) =>
+        log.readEntries(index, 1 << 20, (_error, read) => resolve(read)),
+      ),
+    );
+    for (const { bytes, kind } of entries) if (kind === EntryKind.batch) records.push(...recordsOf(bytes));
+    index = entries.at(-1)!.index + 1;
+  }
+  return records;
 }
 
 test('a broker with a damaged metadata log gets it from the others and starts', async () => {
@@ -51,6 +68,9 @@ test('a broker with a damaged metadata log gets it from the others and starts', 
   expect(await create(cluster, 3, 'e')).toBe('NONE');
   await cluster.pass(1_000);
   expect(await topicsKnownTo(cluster, 3)).toBe('a b c d e');
+  const [intact, repaired] = [await metadataRecords(cluster, 1), await metadataRecords(cluster, 3)];
+  expect(repaired).toEqual(intact);
+  expect(repaired.map(({ offset }) => offset)).toEqual([...repaired.keys()]);
 });
 
 test('a starting broker logs why it cannot read the metadata log', async () => {

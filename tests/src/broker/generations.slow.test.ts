@@ -148,3 +148,19 @@ test('restarts and power cuts are not mistaken for rollbacks', async () => {
   }
   expect([1, 2, 3].flatMap((nodeId) => linesOf(cluster, nodeId, /rolled back|older copy/))).toEqual([]);
 });
+
+test.each([
+  { down: [3], restarted: [3] },
+  { down: [2, 3], restarted: [3] },
+  { down: [1, 2, 3], restarted: [1, 2, 3] },
+])(
+  'nodes $restarted do not use up the wait for objections after $down have stopped',
+  async ({ down, restarted }) => {
+    const cluster = await MovingCluster.with([[1, 2, 3]], { nodeIds: [1, 2, 3] });
+    for (const nodeId of down) await cluster.stop(nodeId);
+    const { scheduler } = cluster.world;
+    const simulatedStartMs = scheduler.nowMs;
+    await start(cluster, ...restarted);
+    expect(scheduler.nowMs - simulatedStartMs).toBeLessThan(1_000);
+  },
+);

@@ -17,6 +17,7 @@ import {
   type NewRecord,
 } from '../../../protocol/batch/record-build';
 import { recordsOf } from '../../../protocol/batch/records';
+import { encodeTermId } from '../../../src/term-ids';
 import type { MemoryDisk } from '../../../storage/disk/disk-memory';
 import { CorruptEntryError } from '../../../storage/errors';
 import type { Log } from '../../../storage/log/log';
@@ -45,6 +46,7 @@ class Bench {
   readonly queue: Queue;
   store: ReturnType<typeof openStore>['store'];
   log: StoredLog;
+  term = 1;
 
   constructor() {
     const { disk, queue } = memoryDisk();
@@ -79,7 +81,7 @@ class Bench {
     const count = lastOffsetDeltaOf(bytes, 0) + 1;
     const entry: LogEntry = {
       index: this.log.lastIndex + 1,
-      term: 1,
+      term: this.term,
       kind: EntryKind.batch,
       baseOffset: this.log.endOffset,
       nextOffset: this.log.endOffset + count,
@@ -91,17 +93,17 @@ class Bench {
     this.queue.settle();
   }
 
-  noop(): void {
+  noop(bytes = Buffer.alloc(0)): void {
     const { lastIndex, endOffset } = this.log;
     this.log.append([
       {
         index: lastIndex + 1,
-        term: 1,
+        term: this.term,
         kind: EntryKind.noop,
         baseOffset: endOffset,
         nextOffset: endOffset,
         maxTimestamp: -1,
-        bytes: Buffer.alloc(0),
+        bytes,
       },
     ]);
   }
@@ -115,12 +117,14 @@ class Bench {
         value: value === null ? null : Buffer.from(value!),
       };
     });
-    this.append(buildBatch({ ...shape, records, baseOffset: this.log.endOffset, leaderEpoch: 1 }));
+    this.append(buildBatch({ ...shape, records, baseOffset: this.log.endOffset, leaderEpoch: this.term }));
   }
 
   marker(producerId: number, isCommit: boolean): void {
     const shape = { producerId, producerEpoch: 0, timestampMs: 1500, coordinatorEpoch: 0 };
-    this.append(buildEndMarker({ ...shape, isCommit, baseOffset: this.log.endOffset, leaderEpoch: 1 }));
+    this.append(
+      buildEndMarker({ ...shape, isCommit, baseOffset: this.log.endOffset, leaderEpoch: this.term }),
+    );
   }
 
   write(text: string): void {
@@ -467,3 +471,22 @@ test('a few kept batches do not hold the memory of all the reads that they came 
   expect(bench.compact().keyCount).toBe(21);
   expect(Math.max(...heldCounts)).toBe(1);
 });
+
+test.each(['reopen', 'kill'] as const)(
+  'the ids of terms survive compaction and a restart (%s)',
+  (restart) => {
+    const bench = new Bench();
+    const ids = [1, 2, 3].map((term) => ({ term, index: 2 * term - 1, id: 1_000 + term }));
+    for (const { id, term } of ids) {
+      bench.term = term;
+      bench.noop(Buffer.from(encodeTermId(id)));
+      bench.write(`a=${term}`);
+    }
+    // The last segment is not compacted.
+    bench.write('z=1');
+    bench.compact();
+    expect(bench.log.termIds).toEqual(ids);
+    bench[restart]();
+    expect([bench.show(), bench.log.termIds]).toEqual(['2-2 2@1000:a=3\n3-3 3@1000:z=1', ids]);
+  },
+);
