@@ -328,7 +328,7 @@ export class BrokerParts {
       replicasPerTurn,
     });
     this.services = this.#newServices(memory);
-    this.services.counters.strayLogs = strays.all;
+    this.services.counters.strayLogs = strays;
     this.#verification =
       this.#cluster &&
       new BackgroundVerification({

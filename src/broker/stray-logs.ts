@@ -6,9 +6,11 @@ import type { LogKey, LogStore, StoredLog } from '../../storage';
 import type { Host } from '../host/host';
 import type { LeaderTable } from '../metadata/leaders';
 import {
+  describeStray,
   type LocalMetadata,
   markedName,
   mayHaveRestarted,
+  type StrayLog,
   statusOf,
   strayMark,
   strayTopicId,
@@ -40,8 +42,8 @@ export class StrayLogs {
     this.#options = options;
   }
 
-  get all(): ReadonlySet<StoredLog> {
-    return this.#logs;
+  [Symbol.iterator](): Iterator<StrayLog> {
+    return [...this.#logs].flatMap((log) => describeStray(log) ?? []).values();
   }
 
   /** Deletes the obsolete logs and sets the strays aside. No replica but the metadata log may be open. */

@@ -15,6 +15,7 @@ import {
   recordsOf,
 } from '../../protocol/batch';
 import { EntryKind, lostText, type Walked, type WalkedDamage, type WalkedEntry } from '../../storage';
+import { markedName } from '../metadata/strays';
 import { bytesJson } from '../text/bytes-json';
 import { bytesText, type Decoded, decodedRecord, kindName, payloadText } from './decode';
 import { type InspectedLog, logName, type OpenedDirectory, walked } from './directory';
@@ -202,12 +203,14 @@ function batchLine(named: Named, { entry, file, position }: WalkedEntry, isJson:
 function* recordLines(named: Named, walkedEntry: WalkedEntry, options: DumpOptions): Generator<string> {
   const { bytes } = walkedEntry.entry;
   const from = options.offset ?? 0;
+  // In JSON, the records of a stray log keep the raw keys and values that scripts rely on.
+  const topicName = options.isJson ? named.topic : markedName(named.log.hardState) || named.topic;
   try {
     for (const at of batchPositions(bytes)) {
       const isOfControl = isControl(bytes, at);
       for (const record of recordsOf(bytes, at)) {
         if (record.offset < from) continue;
-        const decoded = decodedRecord(named.topic, record, isOfControl);
+        const decoded = decodedRecord(topicName, record, isOfControl);
         yield options.isJson ? recordJson(named, record, decoded) : recordText(named, record, decoded);
       }
     }

@@ -1,44 +1,31 @@
 /** Lists, restores and drops the logs that a stopped broker has set aside. Works on any `Disk`. */
+import { createHash } from 'node:crypto';
 import { bootstrapMembership, encodeMembership } from '../../raft';
 import { EntryKind, type LogKey, type LogStore } from '../../storage';
 import { MetadataMachine } from '../metadata/log/machine';
-import { markedName } from '../metadata/strays';
+import { describeStray, type StrayLog } from '../metadata/strays';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import { hostsOf } from '../metadata/transitions';
 import type { MetadataImage } from '../metadata/types';
 import { copyLog } from '../partition/copies/local-copy';
 import { replayBatch } from '../replicated/records';
-import { type OpenedDirectory, walked } from './directory';
+import { type InspectedLog, type OpenedDirectory, walked } from './directory';
 import { RescueError } from './errors';
 import { NO_IDENTITY, type OfflineHost, promised, withStore } from './offline-store';
 
 type Inspected = Pick<OpenedDirectory, 'directory' | 'inspection'>;
 
-export interface StrayLog extends LogKey {
-  /** `TOPIC_ID-PARTITION`, as in the log of the broker. */
-  readonly id: string;
-  /** null: the metadata did not know the topic. */
-  readonly topic: string | null;
-  readonly startOffset: number;
-  readonly endOffset: number;
-  readonly sizeBytes: number;
-}
-
 export interface Restoration {
   readonly stray: StrayLog;
   readonly target: LogKey;
+  /** An interrupted run has made the copy, but has not deleted the stray. */
+  readonly isCopied: boolean;
 }
 
 /** Only a broker sets a log aside: the metadata log of a stopped one may be behind. */
 export function listStrays({ directory, inspection }: Inspected): readonly StrayLog[] {
   if (!inspection.isWhole) throw new RescueError(`${directory} is damaged: see pyralog log verify`);
-  return inspection.logs.flatMap(({ endOffset, hardState, key, sizeBytes, startOffset }) => {
-    const name = markedName(hardState);
-    if (name === null) return [];
-    const { topicId, partition } = key;
-    const id = `${topicId}-${partition}`;
-    return [{ id, topicId, partition, topic: name || null, startOffset, endOffset, sizeBytes }];
-  });
+  return inspection.logs.flatMap((log) => describeStray(log) ?? []);
 }
 
 /** @param selector  The id of one log, or a topic id for all its logs. @throws RescueError */
@@ -50,7 +37,7 @@ export function selectStrays(opened: Inspected, selector: string): readonly Stra
 
 /**
  * Each log goes into the partition of `topicName` with its own number, or with `partition`. That partition must
- * be empty and have this broker as its only replica.
+ * have this broker as its only replica, and be empty or have the batches of the log already.
  *
  * @throws RescueError
  */
@@ -64,7 +51,8 @@ export async function planRestoration(
   if (chosen !== undefined && strays.length > 1)
     throw new RescueError(`${strays.length} logs cannot go into one partition: name one of them`);
   const topic = (await readImage(opened)).topicsByName.get(topicName);
-  return strays.map((stray) => {
+  const restorations: Restoration[] = [];
+  for (const stray of strays) {
     const index = chosen ?? stray.partition;
     const name = `${topicName}-${index}`;
     const partition = topic?.partitions[index];
@@ -76,9 +64,36 @@ export async function planRestoration(
         `${name} ${state}. Start broker ${nodeId} and create the partition with that broker as its only replica first`,
       );
     }
-    if (log.endOffset > 0) throw new RescueError(`${name} has been written to: restore into a new topic`);
-    return { stray, target: log.key };
-  });
+    const isCopied = log.endOffset > 0;
+    if (isCopied && !(await hasCopy(opened, log, stray)))
+      throw new RescueError(`${name} has been written to: restore into a new topic`);
+    restorations.push({ stray, target: log.key, isCopied });
+  }
+  return restorations;
+}
+
+async function hasCopy(opened: Inspected, target: InspectedLog, stray: StrayLog): Promise<boolean> {
+  const source = opened.inspection.logs.find((log) => describeStray(log)?.id === stray.id)!;
+  if (target === source || target.startOffset > stray.startOffset || target.endOffset < stray.endOffset)
+    return false;
+  return (await digestOf(opened, source, stray)) === (await digestOf(opened, target, stray));
+}
+
+/** A hash of the batches that `log` has at the offsets of a stray. */
+async function digestOf(
+  { directory, inspection }: Inspected,
+  log: InspectedLog,
+  { endOffset, startOffset }: StrayLog,
+): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const items of walked(inspection, log, startOffset)) {
+    for (const item of items) {
+      if (item.kind !== 'entry') throw new RescueError(`${directory} is damaged: see pyralog log verify`);
+      if (item.entry.baseOffset >= endOffset) return hash.digest('hex');
+      if (item.entry.kind === EntryKind.batch) hash.update(item.entry.bytes);
+    }
+  }
+  return hash.digest('hex');
 }
 
 /** Treats every entry of the metadata log as committed. */
@@ -100,12 +115,16 @@ async function readImage({ directory, inspection }: Inspected): Promise<Metadata
 /** A stray is deleted only when its copy is durable. @throws RescueError, and errors of the storage */
 export function restoreStrays(host: OfflineHost, restorations: readonly Restoration[]): Promise<void> {
   return withStore(host, NO_IDENTITY, async (store) => {
-    for (const restoration of restorations) await restore(store, restoration);
+    for (const restoration of restorations) {
+      if (!restoration.isCopied) await copy(store, restoration);
+      store.delete(restoration.stray);
+      store.flush();
+    }
   });
 }
 
 /** The copy ends with an entry that makes this broker the only voter, in a term that neither log has seen. */
-async function restore(store: LogStore, { stray, target }: Restoration): Promise<void> {
+async function copy(store: LogStore, { stray, target }: Restoration): Promise<void> {
   const { incarnation, nodeId } = store.identity;
   const from = store.log(stray)!;
   const to = store.log(target)!;
@@ -124,8 +143,6 @@ async function restore(store: LogStore, { stray, target }: Restoration): Promise
   await promised((done) => copyLog({ from, to }, last, done)).catch((error: Error) => {
     throw new RescueError(`${stray.id} was not restored: ${error.message}`);
   });
-  store.delete(from.key);
-  store.flush();
 }
 
 export function dropStrays(host: OfflineHost, strays: readonly StrayLog[]): Promise<void> {

@@ -49,6 +49,7 @@ const reporters: Reporters = {
   status: (_query, context) => (seesCluster(context) ? reportStatus(context) : null),
   memory: (_query, context) => (seesCluster(context) ? context.broker.memory.report() : null),
   unfit: (_query, context) => (seesCluster(context) ? reportUnfit(context) : []),
+  strays: (_query, context) => (seesCluster(context) ? reportStrays(context) : []),
   partitions: reportPartitions,
   groups: reportGroups,
   transactions: reportTransactions,
@@ -171,6 +172,12 @@ function reportUnfit({ broker }: RequestContext): Reports['unfit']['report'] {
     const reason = broker.fitness.reasonOf(id);
     return reason === null ? [] : { id, reason, message: unfitMessage(id, reason) };
   });
+}
+
+function reportStrays({ broker, permissions }: RequestContext): Reports['strays']['report'] {
+  return [...broker.counters.strayLogs].filter(
+    ({ topic }) => topic === null || permissions.sees(Operation.describe, Resource.topic, topic),
+  );
 }
 
 function reportPartitions({ topic }: { topic?: string }, context: RequestContext): PartitionReport[] {

@@ -5,6 +5,7 @@
  */
 import type { HardState, StoredLog } from '../../storage';
 import { NO_NODE, recoveryFloor } from '../partition/raft/recovered';
+import type { StrayReport } from '../telemetry/reports';
 import type { DeletedTopics } from './deleted-topics';
 import { METADATA_TOPIC_ID } from './topic-names';
 import { hostsOf } from './transitions';
@@ -15,6 +16,8 @@ import type { MetadataImage, PartitionImage } from './types';
  * that occupies the location of a replica assigned to this broker.
  */
 export type LogStatus = 'assigned' | 'obsolete' | 'moved' | 'stray' | 'displaced';
+
+export type StrayLog = StrayReport;
 
 export type LogSummary = Pick<StoredLog, 'endOffset' | 'hardState' | 'key' | 'lastIndex' | 'lastTerm'>;
 
@@ -51,6 +54,18 @@ export const withoutMark = (state: HardState): HardState => ({ ...state, votedFo
 /** The topic name in the mark of a log that was set aside; null for any other log. */
 export const markedName = ({ votedForIncarnation }: HardState): string | null =>
   votedForIncarnation.startsWith(MARK) ? votedForIncarnation.slice(MARK.length) : null;
+
+/** null unless the log was set aside. */
+export function describeStray(
+  log: Pick<StoredLog, 'endOffset' | 'hardState' | 'key' | 'sizeBytes' | 'startOffset'>,
+): StrayLog | null {
+  const { endOffset, hardState, key, sizeBytes, startOffset } = log;
+  const name = markedName(hardState);
+  if (name === null) return null;
+  const { topicId, partition } = key;
+  const id = `${topicId}-${partition}`;
+  return { id, topicId, partition, topic: name || null, startOffset, endOffset, sizeBytes };
+}
 
 /** The log dates from before an unclean election restarted its partition. */
 export const isSuperseded = (log: LogSummary, { epochFloor, isRestarted }: PartitionImage): boolean =>

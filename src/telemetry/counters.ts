@@ -3,6 +3,7 @@
  * reads them. They start at 0 with the process.
  */
 import { ClientActivities } from './client-activity';
+import type { StrayReport } from './reports';
 import type { SchemaValidationCounts } from './schema-validation';
 
 /** Traffic of one partition. Bytes are those of record batches. */
@@ -194,7 +195,7 @@ export class BrokerCounters {
   uncleanElections = 0;
   readonly verification = new VerificationCounters();
   /** Logs that are set aside. */
-  strayLogs: Iterable<{ readonly sizeBytes: number }> = [];
+  strayLogs: Iterable<StrayReport> = [];
   /** Traffic of deleted replicas. Without it, the broker's totals would drop whenever a topic is deleted. */
   readonly deletedTraffic = new PartitionTraffic();
   /** By topic name. */

@@ -19,6 +19,8 @@ export interface Reports {
   memory: { query: object; report: MemoryReport | null };
   /** The nodes that the broker knows to be unfit. Empty without Describe on the cluster. */
   unfit: { query: object; report: { id: number; reason: UnfitReason; message: string }[] };
+  /** The logs that the broker has set aside. Empty without Describe on the cluster. */
+  strays: { query: object; report: StrayReport[] };
   /** The partitions that the broker leads. */
   partitions: { query: { topic?: string }; report: PartitionReport[] };
   /** The groups that the broker coordinates; with `topic`, only their lag in that topic. */
@@ -45,6 +47,18 @@ export interface Reports {
     report: (readonly [name: string, id: string, partitions: number])[] | null;
   };
   'verify-step': { query: { topicId: string; partition: number } & VerifyRange; report: VerifyStep | null };
+}
+
+export interface StrayReport {
+  /** `TOPIC_ID-PARTITION`, as in the log of the broker. */
+  readonly id: string;
+  readonly topicId: string;
+  readonly partition: number;
+  /** null: the metadata did not know the topic. */
+  readonly topic: string | null;
+  readonly startOffset: number;
+  readonly endOffset: number;
+  readonly sizeBytes: number;
 }
 
 export interface VerifyRange {

@@ -157,10 +157,8 @@ export class MovingCluster extends ClusterWorld {
     return errorName(responses[0]!.partitionResponses[0]!.errorCode);
   }
 
-  async read(): Promise<string> {
-    const topics = [
-      { topic: 't', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 << 20 }] },
-    ];
+  async read(fetchOffset = 0): Promise<string> {
+    const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] }];
     const { responses } = await this.request(await this.#leader(), FetchRequest, FetchResponse, 11, {
       maxWaitMs: 0,
       minBytes: 0,

@@ -7,6 +7,7 @@ import { pause } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import type { PartitionProblem } from '../../metadata/availability';
+import type { StrayLog } from '../../metadata/strays';
 import { problemRows, problemsOf } from './partition-problems';
 import type { Session } from './session';
 
@@ -60,6 +61,31 @@ async function showUnfit(session: Session, unfit: readonly { readonly message: s
   for (const { message } of unfit) await session.line(message);
 }
 
+type PlacedStray = StrayLog & { readonly nodeId: number };
+
+async function straysOf({ cluster }: Session, nodeIds: readonly number[]): Promise<PlacedStray[]> {
+  const reports = await Promise.all(nodeIds.map((nodeId) => requestReport(cluster, nodeId, 'strays', {})));
+  return nodeIds.flatMap((nodeId, at) => (reports[at] ?? []).map((stray) => ({ nodeId, ...stray })));
+}
+
+async function showStrays(session: Session, strays: readonly PlacedStray[]): Promise<void> {
+  if (strays.length === 0) return;
+  await session.line('These logs are set aside and not served:');
+  await session.table(
+    ['NODE', 'TOPIC', 'PARTITION', 'TOPIC ID', 'START', 'END', 'BYTES'],
+    strays.map((one) => [
+      one.nodeId,
+      one.topic,
+      one.partition,
+      one.topicId,
+      one.startOffset,
+      one.endOffset,
+      one.sizeBytes,
+    ]),
+  );
+  await session.line('To read one, stop its broker and run: pyralog log dump DIR --topic TOPIC_ID --records');
+}
+
 export async function status(session: Session): Promise<void> {
   const { cluster } = session;
   let layout: Layout;
@@ -86,6 +112,10 @@ async function showStatus(
   problems: readonly PartitionProblem[],
 ): Promise<void> {
   const unfit = await unfitOf(session);
+  const strays = await straysOf(
+    session,
+    all.map(({ id }) => id).filter((id) => spaces.has(id)),
+  );
   const unresponsive = all
     .filter(({ address, id, isAlive }) => isAlive && address !== null && !spaces.has(id))
     .map(({ id }) => id);
@@ -134,6 +164,7 @@ async function showStatus(
       unresponsive,
       problems,
       unfit,
+      strays,
     },
     async () => {
       await session.table(
@@ -146,6 +177,7 @@ async function showStatus(
         `${partitions.length} partitions: ${leaderless} without a leader, ${underReplicated} under-replicated, ${moves.length} moving`,
       );
       await showProblems(session, problems);
+      await showStrays(session, strays);
       if (moves.length === 0) return;
       await session.table(
         ['TOPIC', 'PARTITION', 'FROM', 'TO', 'COPIED', 'BYTES'],

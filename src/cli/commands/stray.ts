@@ -1,14 +1,8 @@
 /** `pyralog stray …`: the logs that a broker has set aside because the metadata does not assign them to it. */
 import type { Argv } from 'yargs';
 import { type OpenedDirectory, offlineHost, withDirectory } from '../../data-dir/directory';
-import {
-  dropStrays,
-  listStrays,
-  planRestoration,
-  restoreStrays,
-  type StrayLog,
-  selectStrays,
-} from '../../data-dir/strays';
+import { dropStrays, listStrays, planRestoration, restoreStrays, selectStrays } from '../../data-dir/strays';
+import type { StrayLog } from '../../metadata/strays';
 import { dryRunOption, tellDryRun } from './dry-run';
 import { errorText, jsonText, tableText, tell, write } from './output';
 

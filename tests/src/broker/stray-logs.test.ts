@@ -34,5 +34,8 @@ test.each([
   strays.reviewAll();
   expect(store.log(KEY)).toBe(log);
   leaders.note([{ topicId: TOPIC, index: 0, leaderId: 2, leaderEpoch, inSyncReplicas: [2] }]);
-  expect([store.log(KEY) === log, strays.all.has(log)]).toEqual([isKept, isKept]);
+  expect([store.log(KEY) === log, [...strays].some(({ topicId }) => topicId === KEY.topicId)]).toEqual([
+    isKept,
+    isKept,
+  ]);
 });

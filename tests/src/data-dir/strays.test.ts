@@ -1,5 +1,8 @@
 import { ElectLeadersRequest, ElectLeadersResponse, errorName, zeroUuid } from '../../../protocol';
+import { NO_IDENTITY, promised, withStore } from '../../../src/data-dir/offline-store';
 import { dropStrays, listStrays, planRestoration, restoreStrays } from '../../../src/data-dir/strays';
+import { strayTopicId } from '../../../src/metadata/strays';
+import { copyLog } from '../../../src/partition/copies/local-copy';
 import { type Inspection, inspectDirectory } from '../../../storage';
 import { MovingCluster } from '../../support/moving-cluster';
 
@@ -60,6 +63,47 @@ test('the log of a partition that was given up is set aside, and restored at its
   const { services } = await cluster.until(cluster.launch(3));
   await cluster.write('k=c');
   expect([await cluster.read(), [...services.counters.strayLogs]]).toEqual(['a b c', []]);
+});
+
+test('a restoration that is interrupted after the copy can be repeated', async () => {
+  const cluster = await withReturnedDisk();
+  const { machine } = cluster.node(3);
+  const plan = async () => {
+    const opened = await inspect(cluster, 3);
+    return cluster.until(planRestoration(opened, listStrays(opened), { topicName: 't' }));
+  };
+  const first = await plan();
+  // The second copy stands for a stray whose deletion did not reach the disk.
+  await cluster.until(
+    withStore(machine.host, NO_IDENTITY, (store) => {
+      const from = store.log(first[0]!.stray)!;
+      const to = store.create({ ...from.key, topicId: strayTopicId(from, 1) }, from.config);
+      to.saveHardState(from.hardState);
+      store.flush();
+      return promised((done) => copyLog({ from, to }, null, done));
+    }),
+  );
+  await cluster.until(restoreStrays(machine.host, first));
+  await cluster.until(cluster.launch(3));
+  await cluster.write('k=c');
+  await cluster.stop(3);
+  const second = await plan();
+  expect(second).toMatchObject([{ isCopied: true }]);
+  await cluster.until(restoreStrays(machine.host, second));
+  const { services } = await cluster.until(cluster.launch(3));
+  // One fetch need not go beyond the copied segment.
+  expect(await cluster.read()).toMatch(/^a b/);
+  expect([await cluster.read(2), [...services.counters.strayLogs]]).toEqual(['c', []]);
+});
+
+test('a partition with other records at the same offsets is not taken for a copy', async () => {
+  const cluster = await withReturnedDisk();
+  await cluster.until(cluster.launch(3));
+  await cluster.write('k=y k=z');
+  await cluster.stop(3);
+  const opened = await inspect(cluster, 3);
+  const plan = planRestoration(opened, listStrays(opened), { topicName: 't' });
+  await expect(cluster.until(plan)).rejects.toThrow('t-0 has been written to');
 });
 
 test('a stray log outlasts the deletion of its topic, until it is dropped', async () => {

@@ -1,4 +1,5 @@
 // Node 2 is restored and elects a leader with node 3, which was down, while node 1 has the records that both lack.
+import { DescribeClusterRequest, DescribeClusterResponse } from '../../../../protocol';
 import { restoreSnapshot, takeSnapshot } from '../../../support/disk-snapshots';
 import { MovingCluster } from '../../../support/moving-cluster';
 
@@ -47,6 +48,11 @@ test.each([
     await cluster.eventually(() => cluster.replicaOn(1)!.highWatermark === 4);
     await cluster.eventually(() => !cluster.topic.configs.has('max.message.bytes'));
     expect(straysOfNode1(cluster)).toEqual(['offsets 0 to 2']);
+    const { report } = await cluster.request(1, DescribeClusterRequest, DescribeClusterResponse, 0, {
+      includeClusterAuthorizedOperations: false,
+      reportQuery: Buffer.from('{"name":"strays"}'),
+    });
+    expect(JSON.parse(String(report))).toContainEqual(expect.objectContaining({ topic: 't', endOffset: 3 }));
     await cluster.move([1]);
     await cluster.settled();
     expect(await cluster.read()).toBe('a x y z');
