@@ -24,9 +24,17 @@ export function conflictOf<E extends Entry>(raft: Raft<E>, message: Append<E>): 
   return `node ${from.nodeId} leads term ${term} without the entries that are committed here, up to index ${knownCommitIndex(raft.log)}`;
 }
 
-/** Whether a snapshot that ends at `index` and has these term ids belongs to another history than this log. */
-export function isOtherHistory<E extends Entry>(log: RaftLog<E>, index: number, termIds: TermIds): boolean {
+/** Whether a snapshot that ends in (index, term) and has these term ids belongs to another history than this log. */
+export function isOtherHistory<E extends Entry>(
+  log: RaftLog<E>,
+  index: number,
+  term: number,
+  termIds: TermIds,
+): boolean {
   const committed = Math.min(index, knownCommitIndex(log));
+  // Earlier releases send no ids. A snapshot that ends within `commitIndex` replaces nothing.
+  const committedTerm = index <= log.commitIndex ? term : (log.termAt(committed) ?? term);
+  if (committed === index ? term !== committedTerm : term < committedTerm) return true;
   if (differ(termIdAt(log.termIds, committed), termIdAt(termIds, committed))) return true;
   const own = new Map(log.termIds.map(({ id, term }) => [term, id]));
   return termIds.some(({ id, term }) => differ(own.get(term), id));

@@ -499,7 +499,7 @@ export class Node<E extends Entry> {
     const raft = this.#raft;
     assert(!raft.log.hasPending && !raft.hardStateChanged);
     assert(term <= raft.term, 'a snapshot of a term that this replica has not met');
-    if (isOtherHistory(raft.log, index, termIds)) {
+    if (isOtherHistory(raft.log, index, term, termIds)) {
       fence(raft, `the leader of term ${raft.term} sends a copy of another history of this log`);
       return false;
     }

@@ -188,6 +188,21 @@ describe('a follower whose terms 1 and 2 have the ids 11 and 22', () => {
     ]);
     expect(node.state.log.termIds).toEqual(isInstalled ? ids : [first, second]);
   });
+
+  test.each([
+    [4, 2, false],
+    [4, 3, true],
+    [5, 3, true],
+    [9, 1, true],
+  ])(
+    'keeps a remembered commit from a snapshot without ids at index %i, term %i',
+    (index, term, isFenced) => {
+      const node = follower();
+      node.rememberCommit({ index: 5, term: 2 });
+      expect(node.snapshotInstalled(index, term, [])).toBe(false);
+      expect([node.conflict !== null, node.lastIndex]).toEqual([isFenced, 5]);
+    },
+  );
 });
 
 test('a leader goes back for a follower that has lost what it had acknowledged', () => {
