@@ -1,6 +1,7 @@
 /** What operators do to a healthy cluster, by intent or by mistake. Each episode ends with the documented remedy. */
 import { zeroUuid } from '../../../protocol';
 import { compareReplicas } from '../brokers/replicas';
+import { loseRandomEnd } from '../disk/lost-ends';
 import { check } from '../violation';
 import type { Episode } from './plan';
 import type { Records } from './records';
@@ -255,7 +256,39 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await site.startInAnyOrder(witnesses);
     await site.pause(MEETING_MS);
     if (site.servers.some((one) => one.hasLogged(/another history/))) site.count('reused terms');
-    await this.#remedies.settle('a second history');
+    await this.#settleAndCompare('a second history');
+  }
+
+  /**
+   * The cluster crashes while one node is behind, and a file of another node is cut or zeroed. These two start first, and
+   * must not outvote the intact copies. A node that refuses its directory gets an empty one.
+   */
+  async lostEnd(): Promise<void> {
+    const site = this.#site;
+    const candidates = site.servers.filter((server) => !this.#isOnlyVoter(server));
+    const [damaged, behind] = site.draw(candidates, 2) as [Server, Server];
+    await behind.stop();
+    await site.pause(MEETING_MS);
+    await this.#records.write();
+    this.#records.isPaused = true;
+    await site.pause(WITNESSED_AFTER_MS);
+    await site.stopAll(site.servers, false);
+    this.#records.isPaused = false;
+    await this.#records.destroying(() => damaged.note(loseRandomEnd(damaged.machine.disk, this.#random)));
+    await site.startInAnyOrder([damaged, behind]);
+    await site.pause(MEETING_MS);
+    await this.#records.write();
+    if (damaged.hasLogged(/the journal was rolled back/)) site.count('shortened journals');
+    if (damaged.startError !== null) await this.#records.destroying(() => damaged.replaceDisk());
+    await site.startInAnyOrder(site.servers);
+    await this.#settleAndCompare('a lost end');
+    const fenced = site.servers.find((one) => one !== damaged && one.hasLogged(/is fenced on this node/));
+    check(fenced === undefined, () => `kept: an intact replica on node ${fenced?.nodeId} was fenced`);
+  }
+
+  async #settleAndCompare(cause: string): Promise<void> {
+    const site = this.#site;
+    await this.#remedies.settle(cause);
     await compareReplicas(
       site.servers.map(({ broker }) => broker!),
       (durationMs) => site.pause(durationMs),

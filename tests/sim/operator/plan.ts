@@ -38,6 +38,7 @@ export const EPISODES = [
   'lostTarget',
   'oldDisk',
   'secondHistory',
+  'lostEnd',
   'returnedDisk',
   'clone',
   'role',
