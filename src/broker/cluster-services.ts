@@ -190,7 +190,10 @@ export class ClusterServices {
       hasController: () => metadata().controllerId >= 0,
       hasUnstoredMetadata: () => {
         const node = registry.get(METADATA_TOPIC_ID, 0)?.membership.node;
-        return node == null || node.durableIndex < node.lastIndex;
+        // A response that waits for a new term to be stored keeps the controller from sending entries.
+        return (
+          node == null || node.durableIndex < node.lastIndex || node.state.messagesAfterAppend.length > 0
+        );
       },
       brokers: () => metadata().image.brokers,
       voterIds: () => {

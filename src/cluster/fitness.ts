@@ -31,7 +31,7 @@ interface Status {
 /** This node's part in its cluster. */
 export interface FitnessCluster {
   hasController(): boolean;
-  /** The metadata log has entries that the disk has not stored. */
+  /** The metadata log has entries or a term that the disk has not stored. */
   hasUnstoredMetadata(): boolean;
   /** The registered brokers. */
   brokers(): ReadonlyMap<number, { readonly isFenced: boolean }>;

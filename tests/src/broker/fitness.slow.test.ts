@@ -266,6 +266,20 @@ test('a new topic gets leaders although three brokers have no links to each othe
   expect(errorName(topics[0]!.errorCode)).toBe('NONE');
 });
 
+test('CreateTopics does not wait for a broker whose full disk cannot store the term of a new controller', async () => {
+  const cluster = await start([2, 3, 4], {}, [1, 2, 3, 4]);
+  cluster.node(4).machine.disk.faults.spaceSizeBytes = 0;
+  await cluster.write('x'.repeat(400_000));
+  // Broker 4 misses an entry, so it has to reject the first append of the next controller.
+  cluster.cut(4, [1]);
+  await cluster.pass(1_000);
+  await createAt(cluster, 1, 'missed');
+  await cluster.stop(1);
+  await cluster.pass(2_000);
+  expect(await createAt(cluster, 2, 'new')).toEqual([2, 3]);
+  expect(fitnessOf(cluster, 4).isOutdated).toBe(true);
+});
+
 test('brokers stay fit while the whole cluster has no controller', async () => {
   const cluster = await start([3, 4, 5], {}, [1, 2, 3, 4, 5]);
   cluster.crash(1);
