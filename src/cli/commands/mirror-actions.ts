@@ -1,11 +1,10 @@
 /** What the subcommands of `pyralog mirror` do. */
 
-import { committedOffsets } from '../../client/admin/groups';
-import { partitionKey, partitionName } from '../../client/admin/offsets';
+import { partitionKey, partitionName, type TopicPartition } from '../../client/admin/offsets';
 import { type Cluster, pause } from '../../client/cluster';
 import { MIRROR_GENERATION } from '../../config/mirror-config';
 import { CopyError } from '../../migration/common/errors';
-import { readGroups, type SourceGroup } from '../../migration/common/groups';
+import { readGroups } from '../../migration/common/groups';
 import { PartitionReader } from '../../migration/common/partition-reader';
 import { describeSettings, isCompacted } from '../../migration/common/settings';
 import {
@@ -18,6 +17,7 @@ import {
   removeMirror,
 } from '../../migration/mirror/admin/control';
 import { coverageOf } from '../../migration/mirror/admin/coverage';
+import { compareGroups } from '../../migration/mirror/admin/group-offsets';
 import { Standstill } from '../../migration/mirror/admin/standstill';
 import { type Verification, verifyPartition } from '../../migration/mirror/admin/verify';
 import { counted } from '../../text/counted';
@@ -188,7 +188,7 @@ export async function promote(
       : before.partitions.find(({ difference }) => difference);
   if (differing !== undefined)
     throw new CopyError(
-      `Mirror ${name} is not promoted, because verify has found a difference in ${partitionName(differing)}: ${differing.difference}. Delete the topic here to copy it again, or use --force`,
+      `Mirror ${name} is not promoted, because verify has found a difference in ${partitionName(differing)}: ${differing.difference}. Correct it and run verify again, delete the topic here to copy it again, or use --force`,
     );
   for (const note of notesOf(before)) tell(`${printable(note)}\n`);
   await beginPromotion(cluster, name);
@@ -223,7 +223,7 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
   const mirror = await describeMirror(cluster, argv.name);
   const source = await connectToSource(argv, mirror.settings['bootstrap.servers'] ?? null, cluster.timeoutMs);
   try {
-    await source.describe([]).catch((error: Error) => {
+    const { topics: sourceTopics } = await source.describe(null).catch((error: Error) => {
       throw new CopyError(`The source: ${sourceProblem(error.message, argv)}`);
     });
     const topics = [...new Set(mirror.partitions.map(({ topic }) => topic))];
@@ -237,10 +237,18 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
       if (waitedMs <= cluster.timeoutMs && mirror.state === 'mirroring') await pause(POLL_MS);
       return waitedMs <= cluster.timeoutMs;
     };
-    const partitions: (Verification & { readonly topic: string; readonly partition: number })[] = [];
-    for (const { difference: known, partition, sealedOffset, topic } of mirror.partitions) {
+    const partitions: (Verification & TopicPartition)[] = [];
+    const sourceCounts = new Map(sourceTopics.map((one) => [one.name, one.partitions.length]));
+    const surplus: string[] = [];
+    for (const { partition, sealedOffset, topic } of mirror.partitions) {
       const [at, own] = [{ topic, partition }, settings.get(topic)!];
       if (own instanceof Error) throw own;
+      if (partition >= (sourceCounts.get(topic) ?? 0)) {
+        surplus.push(
+          `${partitionName(at)}: the source has no such partition, or does not allow describing it`,
+        );
+        continue;
+      }
       const sides = {
         source: new PartitionReader(source, at),
         here: new PartitionReader(cluster, at),
@@ -248,15 +256,11 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
         sealedOffset,
         wait,
       };
-      const result = await verifyPartition(sides);
-      partitions.push({ ...at, ...result });
-      const isNews =
-        (result.isLasting || result.difference === null) && result.difference !== (known ?? null);
-      if (isNews && mirror.state === 'mirroring')
-        await recordDifference(cluster, argv.name, at, result.difference).catch((error: Error) =>
-          tell(`pyralog: warning: promote will not know this result: ${printable(error.message)}\n`),
-        );
+      partitions.push({ ...at, ...(await verifyPartition(sides)) });
     }
+    const isPromoted = mirror.state !== 'mirroring';
+    const offsets = await compareGroups({ source, here: cluster, isPromoted, wait }, groups);
+    if (!isPromoted) await recordResults(cluster, mirror, partitions, offsets.lasting);
     const otherNames = (await listMirrors(cluster)).filter((name) => name !== argv.name);
     const coverage = await coverageOf(
       source,
@@ -267,22 +271,19 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
       ...partitions.flatMap((one) =>
         one.notCompared === null ? [] : [`${partitionName(one)}: ${one.notCompared}`],
       ),
+      ...offsets.notCompared,
       ...coverage.notCompared,
     ];
     const differences = [
-      ...(partitions.length === 0 ? ['The mirror has no topics'] : []),
+      ...(topics.length === 0 ? ['The mirror has no topics'] : []),
       ...new Set([...(mirror.sync?.problems ?? []), ...problems]),
       ...coverage.differences,
       ...partitions.flatMap((one) =>
         one.difference === null ? [] : [`${partitionName(one)}: ${one.difference}`],
       ),
+      ...surplus,
+      ...offsets.differences,
     ];
-    for (const group of groups) {
-      let result = await compareGroup(cluster, group);
-      while (result.difference !== null && (await wait())) result = await compareGroup(cluster, group);
-      if (result.difference !== null) differences.push(result.difference);
-      if (result.isAhead) notCompared.push(`the offsets of ${group.group}, which are higher here`);
-    }
     await session.show({ partitions, groups: groups.length, differences, notCompared }, async () => {
       for (const text of notCompared) tell(`Not compared: ${printable(text)}\n`);
       const rows = partitions.map((one) => [
@@ -306,17 +307,20 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
   }
 }
 
-/** A higher offset here is no difference: the group may have consumed here, or the source has moved on meanwhile. */
-async function compareGroup(
+/** Stores the lasting differences for `promote`, and removes those of partitions that are equal now. */
+async function recordResults(
   cluster: Cluster,
-  { group, offsets }: SourceGroup,
-): Promise<{ readonly difference: string | null; readonly isAhead: boolean }> {
-  const here = new Map(
-    (await committedOffsets(cluster, group)).map((one) => [partitionKey(one), one.offset]),
-  );
-  const behind = offsets.find((one) => (here.get(partitionKey(one)) ?? -1) < one.offset);
-  const isAhead = offsets.some((one) => (here.get(partitionKey(one)) ?? -1) > one.offset);
-  if (behind === undefined) return { difference: null, isAhead };
-  const difference = `group ${group}, ${partitionName(behind)}: offset ${behind.offset} in the source, ${here.get(partitionKey(behind)) ?? 'none'} here`;
-  return { difference, isAhead };
+  mirror: MirrorDescription,
+  results: readonly (Verification & TopicPartition)[],
+  ofGroups: ReadonlyMap<string, string>,
+): Promise<void> {
+  const known = new Map(mirror.partitions.map((one) => [partitionKey(one), one.difference ?? null]));
+  for (const result of results) {
+    const key = partitionKey(result);
+    const lasting = result.isLasting ? result.difference : (ofGroups.get(key) ?? null);
+    if (lasting === known.get(key) || (lasting === null && result.difference !== null)) continue;
+    await recordDifference(cluster, mirror.name, result, lasting).catch((error: Error) =>
+      tell(`pyralog: warning: promote will not know this result: ${printable(error.message)}\n`),
+    );
+  }
 }

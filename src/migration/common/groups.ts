@@ -1,6 +1,11 @@
 /** Reads the committed offsets of a source's groups. */
 import { ErrorCode } from '../../../protocol';
-import { type CommittedOffset, committedOffsets, listGroups } from '../../client/admin/groups';
+import {
+  type CommittedOffset,
+  committedOffsets,
+  type ListedGroup,
+  listGroups,
+} from '../../client/admin/groups';
 import type { Cluster } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { matcherOf } from './patterns';
@@ -22,6 +27,10 @@ export interface SourceGroups {
   /** Selected groups that cannot be read. */
   readonly problems: readonly string[];
 }
+
+/** The names of the groups that have members. */
+export const activeGroupsOf = (listed: readonly ListedGroup[]): ReadonlySet<string> =>
+  new Set(listed.filter(({ state }) => !['', 'Empty', 'Dead'].includes(state)).map(({ group }) => group));
 
 export async function readGroups(
   source: Cluster,
@@ -51,9 +60,7 @@ export async function readGroups(
     });
   // Two brokers list a group while its coordinator changes.
   const names = [...new Set(listed.map(({ group }) => group))];
-  const active = new Set(
-    listed.filter(({ state }) => !['', 'Empty', 'Dead'].includes(state)).map(({ group }) => group),
-  );
+  const active = activeGroupsOf(listed);
   const groups: SourceGroup[] = [];
   for (let from = 0; from < names.length; from += GROUPS_AT_ONCE) {
     const reads = names.slice(from, from + GROUPS_AT_ONCE).map(async (group) => ({
