@@ -5,6 +5,7 @@ import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/b
 import { type BrokerConfig, loadBrokerConfig } from '../config/broker-config';
 import { storeDirectory } from '../data-dir/location';
 import type { Listener } from '../host/host';
+import type { IdFloors } from '../host/id-floors';
 import { nodeMemoryPlan } from '../host/node/heap';
 import { nodeHost } from '../host/node/host';
 import { API_NAMES, ApiPorts, type WithApis } from '../launch/apis';
@@ -119,7 +120,9 @@ export class EmbeddedNodes implements TestWorld {
     this.#apiPorts ??= new ApiPorts(
       this.storages.length === 1 ? [config] : this.storages.map((_place, nodeId) => ({ ...config, nodeId })),
     );
-    return this.#apiPorts.startWithApis((all) => startAt(this.storages[index]!, all), {
+    const nodeIds = this.storages.length === 1 ? [config.nodeId] : [...this.storages.keys()];
+    const floors = this.#seeding?.initialFloors(config, nodeIds);
+    return this.#apiPorts.startWithApis((all) => startAt(this.storages[index]!, all, floors), {
       ...own,
       ...this.#shared,
     });
@@ -231,14 +234,25 @@ function newDisk(storage: 'memory' | { readonly memoryBytesMax: number }): Memor
   return new MemoryDisk((run) => void setImmediate(run), sizeBytesMax);
 }
 
-function startAt(storage: NodeStorage, options: StartOptions): Promise<RunningBroker> {
+function startAt(
+  storage: NodeStorage,
+  options: StartOptions,
+  initialFloors?: IdFloors,
+): Promise<RunningBroker> {
   if (storage instanceof DirectoryStorage)
-    return startInDirectory({ directory: storage.directory, ...options });
-  return startInMemory((storage as MemoryStorage).disk, options);
+    return startInDirectory({ directory: storage.directory, initialFloors, ...options });
+  return startInMemory((storage as MemoryStorage).disk, options, initialFloors);
 }
 
-async function startInMemory(disk: MemoryDisk, options: StartOptions): Promise<RunningBroker> {
-  const running = await startBroker({ host: nodeHost(disk, options.config.memory), ...options });
+async function startInMemory(
+  disk: MemoryDisk,
+  options: StartOptions,
+  idFloors?: IdFloors,
+): Promise<RunningBroker> {
+  const running = await startBroker({
+    host: { ...nodeHost(disk, options.config.memory), idFloors },
+    ...options,
+  });
   const stop = async (): Promise<void> => {
     // The data is discarded with the broker, so writes blocked by a full disk need not wait.
     disk.liftLimit();

@@ -6,12 +6,13 @@ import { nodeDisk } from '../../storage';
 import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import { listElements } from '../config/keys';
 import { storeDirectory } from '../data-dir/location';
-import { readIdFloors, readRewindMark } from '../data-dir/rewind';
+import { readIdFloors, readRewindMark, saveIdFloors } from '../data-dir/rewind';
 import type { Host } from '../host/host';
 import type { IdFloors } from '../host/id-floors';
 import { lockDirectory } from '../host/node/directory-lock';
 import { monotonicMs, nodeHost } from '../host/node/host';
 import type { Logger } from '../telemetry/logger';
+import { hasIdentity } from './directory-contents';
 
 /** A problem with the data directory; the message begins with its path. */
 export class DataDirectoryError extends Error {
@@ -29,9 +30,14 @@ export interface DirectoryBroker extends RunningBroker {
  * keeps the lock: the disk may still be busy with writes of this broker.
  */
 export async function startInDirectory(
-  options: { readonly directory: string } & Pick<Host, 'onFailover'> & Omit<BrokerOptions, 'host'>,
+  options: {
+    readonly directory: string;
+    /** They apply only if the directory is new. */
+    readonly initialFloors?: IdFloors | undefined;
+  } & Pick<Host, 'onFailover'> &
+    Omit<BrokerOptions, 'host'>,
 ): Promise<DirectoryBroker> {
-  const { directory: _directory, onFailover, ...rest } = options;
+  const { directory: _directory, initialFloors, onFailover, ...rest } = options;
   const directory = storeDirectory(resolve(options.directory));
   makeDirectory(directory);
   const lock = await lockDirectory(directory).catch((error: unknown) => {
@@ -39,6 +45,8 @@ export async function startInDirectory(
   });
   let broker: RunningBroker;
   try {
+    if (initialFloors !== undefined && !hasIdentity(directory) && readIdFloors(directory) === undefined)
+      await saveIdFloors(directory, initialFloors);
     const idFloors = await idFloorsOf(directory, rest.logger);
     const host = { ...nodeHost(nodeDisk(directory, monotonicMs), rest.config.memory), idFloors, onFailover };
     broker = await startBroker({ host, ...rest });

@@ -104,6 +104,10 @@ export async function start(args: ServiceArguments): Promise<void> {
     const apiPorts = new ApiPorts(all.map(({ config }) => config));
     const nodeOptions = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
     const onFailover = optimizerPause(nodeOptions, setFlagsFromString);
+    const initialFloors = seeding?.initialFloors(
+      first,
+      configs.map(({ config }) => config.nodeId),
+    );
     const startOne = (
       config: BrokerConfig,
       more: Pick<BrokerOptions, 'beforeClients' | 'abandoned'>,
@@ -111,7 +115,7 @@ export async function start(args: ServiceArguments): Promise<void> {
       const own = configs.length === 1 ? sink : sink.child({ node: config.nodeId });
       const shared = { logger: own, logLevel, controls: controls ?? undefined };
       const startBroker = (all: Omit<BrokerOptions, 'host'>): Promise<DirectoryBroker> =>
-        startInDirectory({ directory: config.logDir, onFailover, ...all });
+        startInDirectory({ directory: config.logDir, initialFloors, onFailover, ...all });
       return apiPorts.startWithApis(startBroker, { config, ...shared, ...more });
     };
     const startAll = (

@@ -5,7 +5,10 @@ import type { BeforeClients, RunningBroker } from '../../broker/broker';
 import { Cluster, type ClusterOptions } from '../../client/cluster';
 import { BrokerConnectionError } from '../../client/errors';
 import { InProcessSocket } from '../../client/in-process-socket';
+import type { BrokerConfig } from '../../config/broker-config';
 import { inProcessEndpoint, nodeIdOfInProcessHost } from '../../config/in-process-listener';
+import { floorsAt } from '../../data-dir/clock-floors';
+import { type IdFloors, NO_FLOORS } from '../../host/id-floors';
 import { brokerCaller } from '../../security/principal';
 import type { Logger } from '../../telemetry/logger';
 import { applySeeds, type SeedCounts } from './apply';
@@ -68,6 +71,7 @@ export class Seeding {
   readonly #clones: string[] = [];
   /** True if a single broker has been seeded since its last start. */
   #isDone = false;
+  #floors: IdFloors | undefined;
 
   private constructor(
     private readonly logger: Logger,
@@ -103,6 +107,22 @@ export class Seeding {
     }
     if (readSeeds(this.#seeds, fileSource(path), this.warn) === 0)
       this.warn(`${path}: the file has no seed data`);
+  }
+
+  /**
+   * A clone is an earlier state of its source, so a new cluster skips the ids that the source's clients may hold. All
+   * voters must agree on them, and a node that joins a running cluster must skip nothing.
+   *
+   * @param nodeIds  The nodes that this process starts.
+   */
+  initialFloors({ cluster }: BrokerConfig, nodeIds: readonly number[]): IdFloors | undefined {
+    const hasAllVoters =
+      cluster === null ||
+      (cluster.voters.length > 0 && cluster.voters.every(({ nodeId }) => nodeIds.includes(nodeId)));
+    if (this.#clones.length === 0 || !hasAllVoters) return undefined;
+    const schemaId = this.#seeds.schemas.reduce((highest, { id }) => Math.max(highest, id ?? 0), 0);
+    this.#floors ??= floorsAt(Date.now(), { ...NO_FLOORS, schemaId });
+    return this.#floors;
   }
 
   /** For a single broker: `connect` serves this process before any client. @throws SeedError */
