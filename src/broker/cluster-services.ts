@@ -225,7 +225,7 @@ export class ClusterServices {
     this.#withdrawnIds = unfitIds.filter(
       (id) => hasFitBroker && isOutdated(fitness.reasonOf(id)) && leaders.ledBy(id).next().done,
     );
-    if (unfitIds.length === 0) return;
+    if (unfitIds.length === 0 && fitness.unlinkedIds.length === 0) return;
     this.#succession.handOver();
     for (const replica of registry.all()) {
       if (replica.membership.node?.membership?.voters.length === 2) this.reassignmentReporter.note(replica);

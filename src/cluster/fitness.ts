@@ -59,6 +59,8 @@ export class Fitness implements FitnessView {
   /** Of the connected peers, by node id. */
   readonly #statuses = new Map<number, Status>();
   #cluster: FitnessCluster | null = null;
+  /** For each node that only peers reach, how long that has been so. */
+  #unlinkedMs = new Map<number, number>();
   #hasRegistered = false;
   #cutOffMs = 0;
   #cutOffReason: UnfitReason | null = null;
@@ -106,6 +108,11 @@ export class Fitness implements FitnessView {
       if (!isFenced && this.#isConnected(nodeId) && this.reasonOf(nodeId) === null) return nodeId;
     }
     return -1;
+  }
+
+  /** The nodes that only peers have reached for longer than a start or a crash would explain. */
+  get unlinkedIds(): number[] {
+    return [...this.#unlinkedMs].flatMap(([nodeId, ms]) => (ms > this.#options.graceMs ? nodeId : []));
   }
 
   reasonOf(nodeId: number): UnfitReason | null {
@@ -177,12 +184,22 @@ export class Fitness implements FitnessView {
     const { disk, graceMs, host } = this.#options;
     this.#timer = host.monotonic.after(CHECK_MS, () => {
       disk.advance(CHECK_MS);
+      this.#checkLinks();
       const reason = this.#findCutOff(this.#cluster!);
       this.#cutOffMs = reason === null ? 0 : this.#cutOffMs + CHECK_MS;
       this.#cutOffReason = this.#cutOffMs > graceMs ? reason : null;
       this.#publish();
       this.#planCheck();
     });
+  }
+
+  #checkLinks(): void {
+    const before = this.#unlinkedMs;
+    this.#unlinkedMs = new Map();
+    for (const id of this.#cluster!.brokers().keys()) {
+      if (!this.reaches(this.#options.nodeId, id) && this.isReachedByPeer(id))
+        this.#unlinkedMs.set(id, (before.get(id) ?? 0) + CHECK_MS);
+    }
   }
 
   /** A node without a controller is not isolated if it reaches most brokers and they have none either. */

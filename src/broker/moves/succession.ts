@@ -7,7 +7,7 @@ import type { Transfers } from './transfers';
 
 export interface SuccessionOptions {
   readonly nodeId: number;
-  readonly fitness: Pick<Fitness, 'rankOf' | 'reaches' | 'reason' | 'reasonOf'>;
+  readonly fitness: Pick<Fitness, 'rankOf' | 'reaches' | 'reason' | 'reasonOf' | 'unlinkedIds'>;
   readonly registry: Pick<PartitionRegistry, 'all'>;
   readonly transfers: Pick<Transfers, 'hurry' | 'moveToAny'>;
 }
@@ -39,7 +39,7 @@ export class Succession {
       .sort((left, right) => this.#rankOf(replica, right) - this.#rankOf(replica, left));
   }
 
-  /** Called periodically while any broker is unfit: a fit leader may depend on followers that cannot write. */
+  /** Called periodically while a broker is unfit or a link is broken: a fit leader may depend on followers that cannot write. */
   handOver(): void {
     const { fitness, registry, transfers } = this.#options;
     const countBefore = this.#moving.size;
@@ -62,8 +62,20 @@ export class Succession {
   #betterLeaders(replica: PartitionReplica): number[] {
     const own = this.#rankOf(replica);
     if (own === LeaderRank.fit)
-      return replica.topicId === METADATA_TOPIC_ID ? this.#betterControllers(replica) : [];
+      return replica.topicId === METADATA_TOPIC_ID
+        ? this.#betterControllers(replica)
+        : this.#betterLinked(replica);
     return this.successorsOf(replica).filter((id) => this.#rankOf(replica, id) > own);
+  }
+
+  /** Without a link to one replica, every commit waits for the slowest disk of the others. */
+  #betterLinked(replica: PartitionReplica): number[] {
+    const { fitness } = this.#options;
+    const unlinkedIds = fitness.unlinkedIds.filter((id) => replica.replicas.includes(id));
+    if (unlinkedIds.length === 0) return [];
+    return this.successorsOf(replica).filter(
+      (id) => this.mayLead(replica, id) && unlinkedIds.some((other) => fitness.reaches(id, other)),
+    );
   }
 
   /**

@@ -61,6 +61,18 @@ test('no leadership returns to a preferred leader that has a broken link to anot
   expect(await describeAt(cluster, 3)).toBe('2 of 1,2,3');
 });
 
+test('a leader with a lasting broken link hands over once, to the replica that reaches both ends', async () => {
+  const cluster = await start([2, 3, 1]);
+  const { leaderEpoch } = cluster.replicaOn(2)!;
+  cluster.cut(2, [3]);
+  await cluster.pass(2_500);
+  expect(cluster.leaders).toEqual([2]);
+  await cluster.pass(5_000);
+  expect(cluster.replicaOn(3)).toMatchObject({ leaderId: 1, leaderEpoch: leaderEpoch + 1 });
+  cluster.world.network.heal();
+  await cluster.eventually(() => cluster.leaders[0] === 2, 20_000);
+});
+
 const diskFaults = {
   'disk-full': { spaceSizeBytes: 1 },
   'disk-failed': { writeErrorRate: 1, syncErrorRate: 1 },

@@ -108,6 +108,18 @@ test.each<[number[], number[], string | null]>([
   }
 });
 
+test('a link counts as broken once only a peer has reached the other node for the grace period', async () => {
+  const { fitness, hear, pass } = nodeOne([1, 2, 3, 4], [2]);
+  hear(2, { reached: [1, 3].map((id) => [id, null]) });
+  await pass(3_100);
+  expect(fitness.unlinkedIds).toEqual([]);
+  await pass(250);
+  expect(fitness.unlinkedIds).toEqual([3]);
+  hear(2, { reached: [[1, null]] });
+  await pass(250);
+  expect(fitness.unlinkedIds).toEqual([]);
+});
+
 test('a node that stays fenced is unfit until it has registered, and logs each change once', async () => {
   const { fitness, lines, pass } = nodeOne([1, 2], [2], [1]);
   await pass(5_000);
