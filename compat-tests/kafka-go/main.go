@@ -1,6 +1,7 @@
 // Cases for segmentio/kafka-go: client BOOTSTRAP TOPIC_PREFIX.
 //
 // Prints "ok NAME" or "not ok NAME: REASON" for each case and "end" last; the runner counts.
+// "client read BOOTSTRAP TOPIC" prints the offsets and keys of partition 0 instead.
 package main
 
 import (
@@ -14,6 +15,10 @@ import (
 )
 
 func main() {
+	if os.Args[1] == "read" {
+		printKeys(os.Args[2], os.Args[3])
+		return
+	}
 	for _, codec := range []kafka.Compression{0, kafka.Gzip, kafka.Snappy, kafka.Lz4, kafka.Zstd} {
 		name := codec.String() + " records are read in order, and a group resumes after its commit"
 		if err := roundTrip(os.Args[1], os.Args[2]+"-"+codec.String(), codec); err != nil {
@@ -23,6 +28,23 @@ func main() {
 		}
 	}
 	fmt.Println("end")
+}
+
+func printKeys(bootstrap, topic string) {
+	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Second)
+	defer cancel()
+	reader := kafka.NewReader(kafka.ReaderConfig{Brokers: []string{bootstrap}, Topic: topic, MaxWait: time.Second})
+	defer reader.Close()
+	for {
+		message, err := reader.ReadMessage(ctx)
+		if err != nil {
+			panic(err)
+		}
+		fmt.Printf("%d %s\n", message.Offset, message.Key)
+		if message.Offset+1 == message.HighWaterMark {
+			return
+		}
+	}
 }
 
 func roundTrip(bootstrap, topic string, codec kafka.Compression) error {
