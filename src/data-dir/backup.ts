@@ -79,7 +79,7 @@ export async function backUp(from: string, to: string): Promise<VerifyReport> {
   const options = { command: 'backup', mode: await modeOfCopy(store), earlierNames: EARLIER_NAMES };
   return buildDirectory(to, options, async (staged) => {
     const report = await copyUntilWhole(store, staged);
-    await markRewound(staged, 'backup', knownFloors(store));
+    await markRewound(staged, 'backup', knownFloors(store), contentsOfReport(report).problems);
     return report;
   });
 }

@@ -42,6 +42,10 @@ export const readIdFloors = (store: string): IdFloors | undefined =>
 export const readRewindMark = (store: string): RewindMark | undefined =>
   readJson(store, MARK_PATH, (text) => ({ ...parseIdFloors(text), cause: JSON.parse(text).cause }));
 
+/** What was damaged in the original when this backup was made. @throws RescueError */
+export const readBackupProblems = (store: string): readonly string[] =>
+  readJson<string[] | undefined>(store, MARK_PATH, (text) => JSON.parse(text).problems) ?? [];
+
 /** What earlier rewinds of this directory have left. @throws RescueError */
 export const knownFloors = (store: string): IdFloors =>
   highestFloors([readIdFloors(store) ?? NO_FLOORS, readRewindMark(store) ?? NO_FLOORS]);
@@ -51,10 +55,11 @@ export function markRewound(
   store: string,
   cause: RewindMark['cause'],
   known: IdFloors = knownFloors(store),
+  problems: readonly string[] = [],
 ): Promise<void> {
   // A backup that is recovered before its first start is still a backup.
   const mark: RewindMark = { ...known, cause: readRewindMark(store)?.cause ?? cause };
-  return writeJson(store, MARK_PATH, mark);
+  return writeJson(store, MARK_PATH, { ...mark, ...(problems.length > 0 && { problems }) });
 }
 
 /** Every later start applies these floors. */

@@ -92,6 +92,11 @@ export async function withScratchPath<T>(parent: string, work: (path: string) =>
   return work(join(scratch, COPY)).finally(() => removeTree(scratch).finally(() => removal.release()));
 }
 
+function isDiskFull(error: unknown): boolean {
+  const { cause, code } = (error ?? {}) as NodeJS.ErrnoException;
+  return code === 'ENOSPC' || code === 'EDQUOT' || (cause !== undefined && isDiskFull(cause));
+}
+
 export interface BuildOptions {
   /** Names the command in errors, such as `backup`. */
   readonly command: string;
@@ -132,6 +137,13 @@ export async function buildDirectory<T>(
     await syncTree(staged);
     await publish(staged, target);
     return result;
+  } catch (error) {
+    throw isDiskFull(error)
+      ? new RescueError(
+          `Cannot write ${target}: its disk is full. Free some space, or choose another disk (${(error as Error).message})`,
+          { cause: error },
+        )
+      : error;
   } finally {
     await removeTree(staged).finally(() => lock.release());
     // This fails if another run has claimed the directory meanwhile.

@@ -174,6 +174,10 @@ export const restoreCommand = (command: Argv) =>
       describe: 'Replicas of every partition',
       defaultDescription: 'as before, up to the number of brokers',
     })
+    .option('skip-damaged', {
+      type: 'boolean',
+      describe: 'Leave partitions empty whose files in a local cluster backup are damaged, and exit with 1',
+    })
     .option('staging', stagingOption);
 
 interface RestoreArguments extends BucketArguments {
@@ -182,6 +186,7 @@ interface RestoreArguments extends BucketArguments {
   readonly backup?: string | undefined;
   readonly nodes?: number | undefined;
   readonly nodeIds?: string | undefined;
+  readonly skipDamaged?: boolean | undefined;
   readonly voters?: string | undefined;
   readonly replicationFactor?: number | undefined;
   readonly staging?: string | undefined;
@@ -214,9 +219,14 @@ export const runRestore = (argv: RestoreArguments): Promise<void> =>
     const { backup, dir, endpoint, from, region, staging } = argv;
     const options = layoutOptions(argv);
     if (existsSync(dir)) throw new ArgumentError(`${dir} already exists`);
+    if (argv.skipDamaged && isBucketAddress(from, {}))
+      throw new ArgumentError('--skip-damaged applies only to a backup in a directory');
     const restored = isBucketAddress(from, { endpoint, region, backup, staging })
       ? await withBucket(from, argv, (bucket) => restoreFromBucket(bucket, argv, options))
-      : { id: from, ...(await restoreFolder(from, dir, options, warn)) };
+      : {
+          id: from,
+          ...(await restoreFolder(from, dir, { ...options, skipsDamaged: argv.skipDamaged ?? false }, warn)),
+        };
     const { id, layout, problems } = restored;
     await write(
       `Backup ${id} is restored${problems.length > 0 ? '' : ' and verified'}: ${contentsText(restored)}\n`,

@@ -86,10 +86,11 @@ async function list(argv: BackupsArguments): Promise<unknown> {
     new Date(backup.createdMs).toISOString(),
     backup.kind,
     backup.sizeBytes,
-    ...('history' in backup ? [backup.history, backup.problems.length] : []),
+    ...('history' in backup ? [backup.history] : []),
+    backup.problems.length,
   ]);
   return write(
-    tableText(['BACKUP', 'TIME', 'OF', 'BYTES', ...(isBucket ? ['HISTORY', 'PROBLEMS'] : [])], rows),
+    tableText(['BACKUP', 'TIME', 'OF', 'BYTES', ...(isBucket ? ['HISTORY'] : []), 'PROBLEMS'], rows),
   );
 }
 

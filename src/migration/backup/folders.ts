@@ -7,11 +7,12 @@ import { type BackupContents, backUp, contentsOfReport } from '../../data-dir/ba
 import { withDirectory } from '../../data-dir/directory';
 import { RescueError } from '../../data-dir/errors';
 import { CLUSTER_BACKUP_FILE } from '../../data-dir/location';
+import { readBackupProblems } from '../../data-dir/rewind';
 import { buildDirectory } from '../../data-dir/staging';
 import { verifyReport } from '../../data-dir/verify';
-import { concerning, KafkaDirectoryError } from '../kafka-dir/errors';
+import { concerning, isExpected, KafkaDirectoryError, someOf } from '../kafka-dir/errors';
 import type { Layout, LayoutOptions } from './layout';
-import { readBackupManifest, savedBatches } from './manifest';
+import { type BackupManifest, readBackupManifest, type SavedPartition, savedBatches } from './manifest';
 import { restoreCluster } from './restore';
 
 export interface Restored extends BackupContents {
@@ -24,13 +25,19 @@ const FILE_OF_KIND = { cluster: CLUSTER_BACKUP_FILE, node: 'identity' } as const
 const kindOf = (folder: string) =>
   (['cluster', 'node'] as const).find((kind) => existsSync(join(folder, FILE_OF_KIND[kind])));
 
+function checkExists(folder: string): void {
+  if (!existsSync(folder)) throw new RescueError(`${folder} does not exist`);
+}
+
 function isOfCluster(folder: string): boolean {
+  checkExists(folder);
   if (kindOf(folder) === undefined) throw new RescueError(`${folder} is not a finished backup`);
   return kindOf(folder) === 'cluster';
 }
 
 /** The folder itself if it is a backup, or else the backups directly inside it, oldest first. */
 export async function listFolders(folder: string) {
+  checkExists(folder);
   const paths = kindOf(folder) ? [folder] : (await readdir(folder)).map((name) => join(folder, name));
   const backups = [];
   for (const id of paths) {
@@ -43,25 +50,54 @@ export async function listFolders(folder: string) {
       sizeBytes += found.size;
       createdMs = Math.max(createdMs, Math.floor(found.mtimeMs));
     }
-    backups.push({ id, kind, createdMs, sizeBytes });
+    backups.push({ id, kind, createdMs, sizeBytes, problems: await recordedProblems(id) });
   }
   return backups.sort((left, right) => left.createdMs - right.createdMs);
+}
+
+/** What the backup lacked when it was made, or why that cannot be read. */
+async function recordedProblems(folder: string): Promise<readonly string[]> {
+  try {
+    return isOfCluster(folder) ? (await readBackupManifest(folder)).problems : readBackupProblems(folder);
+  } catch (error) {
+    if (!isExpected(error as Error)) throw error;
+    return [(error as Error).message];
+  }
 }
 
 /** Reads all of it, and returns what is damaged or was missing from the beginning. @throws RescueError */
 export async function verifyFolder(folder: string): Promise<readonly string[]> {
   if (!isOfCluster(folder)) return contentsOfReport(await withDirectory(folder, verifyReport)).problems;
   const manifest = await readBackupManifest(folder);
-  const problems = [...manifest.problems];
+  return [...manifest.problems, ...(await findDamage(folder, manifest)).values()];
+}
+
+/** The partitions whose files cannot be read as they were saved, each with the reason. */
+async function findDamage(folder: string, manifest: BackupManifest) {
+  const damage = new Map<SavedPartition, string>();
   for (const saved of manifest.partitions) {
     await concerning(partitionName(saved), async () => {
       for await (const _chunk of savedBatches(folder, saved));
     }).catch((error: unknown) => {
       if (!(error instanceof KafkaDirectoryError)) throw error;
-      problems.push(error.message);
+      damage.set(saved, error.message);
     });
   }
-  return problems;
+  return damage;
+}
+
+/** Only the checksum of a whole partition covers its offsets, so no part of a damaged one is kept. */
+async function withoutDamaged(folder: string, manifest: BackupManifest): Promise<BackupManifest> {
+  const damage = await findDamage(folder, manifest);
+  const losses = Array.from(
+    damage,
+    ([{ endOffset, startOffset }, reason]) =>
+      `${reason}. The partition is left empty, and lacks offsets ${startOffset} to ${endOffset - 1}`,
+  );
+  const partitions = manifest.partitions.map((saved) =>
+    damage.has(saved) ? { ...saved, startOffset: saved.endOffset, sizeBytes: 0 } : saved,
+  );
+  return { ...manifest, partitions, problems: [...manifest.problems, ...losses] };
 }
 
 /** @throws RescueError */
@@ -76,15 +112,25 @@ export function checkNoLayout(options: LayoutOptions): void {
 export async function restoreFolder(
   folder: string,
   to: string,
-  options: LayoutOptions,
+  { skipsDamaged, ...options }: LayoutOptions & { readonly skipsDamaged?: boolean },
   warn: (message: string) => void,
 ): Promise<Restored> {
   if (!isOfCluster(folder)) {
     checkNoLayout(options);
     return contentsOfReport(await backUp(folder, to));
   }
-  const { layout, manifest } = await buildDirectory(to, { command: 'restore', mode: 0o700 }, (staged) =>
-    restoreCluster(folder, staged, options, warn),
-  );
+  const stored = await readBackupManifest(folder);
+  const manifest = skipsDamaged ? await withoutDamaged(folder, stored) : stored;
+  const { layout } = await buildDirectory(to, { command: 'restore', mode: 0o700 }, (staged) =>
+    restoreCluster(folder, manifest, staged, options, warn),
+  ).catch(async (error: unknown) => {
+    if (!(error instanceof KafkaDirectoryError)) throw error;
+    // The error may concern the new directory, and names only one partition.
+    const reasons = [...(await findDamage(folder, manifest)).values()];
+    if (reasons.length === 0) throw error;
+    throw new RescueError(
+      `Nothing was restored. To restore all but the damaged partitions, add --skip-damaged. Damaged: ${someOf(reasons)}`,
+    );
+  });
   return { layout, logs: manifest.partitions, problems: manifest.problems };
 }

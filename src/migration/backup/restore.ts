@@ -24,13 +24,7 @@ import { withNewStores } from '../kafka-dir/new-stores';
 import { batchesOf } from '../kafka-dir/record-batches';
 import { TransactionOutcomes } from '../kafka-dir/transactions';
 import { type Layout, type LayoutOptions, planLayout } from './layout';
-import {
-  type BackupManifest,
-  metadataOf,
-  readBackupManifest,
-  type SavedPartition,
-  savedBatches,
-} from './manifest';
+import { type BackupManifest, metadataOf, type SavedPartition, savedBatches } from './manifest';
 
 /** Logs that finish together share an fsync. */
 const PARTITIONS_AT_ONCE = 16;
@@ -48,11 +42,11 @@ export interface RestoredCluster {
  */
 export async function restoreCluster(
   folder: string,
+  manifest: BackupManifest,
   to: string,
   options: LayoutOptions,
   warn: (message: string) => void,
 ): Promise<RestoredCluster> {
-  const manifest = await readBackupManifest(folder);
   const { clusterId, floors, omittedSettings, partitions, voterIds } = manifest;
   const metadata = metadataOf(manifest);
   const replicas = partitions.map((saved) => targetOf(imageOf(metadata, saved)));

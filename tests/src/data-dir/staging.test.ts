@@ -50,3 +50,11 @@ test("the files of an interrupted run are replaced, but never the user's", async
   await buildDirectory(target, options, writeOne);
   expect([readdirSync(folder), readdirSync(target)]).toEqual([['target'], ['new']]);
 });
+
+test.each([{ code: 'ENOSPC' }, { code: 'EDQUOT' }, { cause: { code: 'ENOSPC' } }])(
+  'a full disk is reported with the target: %j',
+  async (fields) => {
+    const fail = () => Promise.reject(Object.assign(new Error('write'), fields));
+    await expect(buildDirectory(target, options, fail)).rejects.toThrow(`${target}: its disk is full`);
+  },
+);
