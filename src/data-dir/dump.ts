@@ -87,7 +87,11 @@ export async function dump(
 function chosen(opened: OpenedDirectory, { topic, partition }: DumpOptions): readonly InspectedLog[] {
   const { inspection, names, directory } = opened;
   const wanted = inspection.logs.filter(({ key }) => {
-    const isTopic = topic === null || names.get(key.topicId) === topic || key.topicId === uuidOf(topic);
+    const isTopic =
+      topic === null ||
+      names.get(key.topicId) === topic ||
+      key.topicId === uuidOf(topic) ||
+      `${key.topicId}-${key.partition}` === topic.toLowerCase();
     return isTopic && (partition === null || key.partition === partition);
   });
   if (wanted.length > 0 || (topic === null && partition === null)) return wanted;

@@ -1,7 +1,7 @@
 /** Finds out why a partition takes no writes or has only one copy. Status, health and metrics all report this. */
 
 import type { ReplicaFault } from '../partition/types';
-import { unfitTexts } from '../telemetry/unfit-reasons';
+import { cannotWrite, unfitTexts } from '../telemetry/unfit-reasons';
 
 export interface PartitionState {
   /** Excludes replicas that a reassignment is still adding. */
@@ -40,6 +40,10 @@ const faultTexts: Readonly<Record<ReplicaFault | 'down', string>> = {
   empty: 'has an empty replica',
 };
 
+/** Reads the message, because the problems that brokers report have no other field for the faults of replicas. */
+export const awaitsLostDisk = ({ message, reason }: Diagnosis): boolean =>
+  reason === 'no-leader' && message.includes(faultTexts.empty);
+
 /** null for a healthy partition. One copy is a problem only where there are several brokers. */
 export function diagnose(state: PartitionState, brokerCount: number): Diagnosis | null {
   const { faultOf, inSyncReplicas, leaderId, permitHolder, replicas } = state;
@@ -58,7 +62,10 @@ export function diagnose(state: PartitionState, brokerCount: number): Diagnosis 
     .filter((one) => one !== null && one !== 'down' && one !== 'empty');
   if (fault !== undefined) {
     if (faultOf(leaderId) === fault) return result('no-writes', fault, 'the leader cannot append');
-    if (permitHolder !== leaderId && sound.length * 2 <= replicas.length)
+    // The leader of two replicas asks for the permit only once a write is waiting for the other one's disk.
+    const mayContinueAlone =
+      permitHolder < 0 ? replicas.length === 2 && cannotWrite(fault) : permitHolder === leaderId;
+    if (!mayContinueAlone && sound.length * 2 <= replicas.length)
       return result('no-writes', fault, 'no majority can append');
   }
   const copies = inSyncReplicas.filter((id) => id === leaderId || faultOf(id) === null).length;

@@ -36,7 +36,7 @@ export const unfitMessage = (nodeId: number, reason: UnfitReason): string =>
 export const isUnfitReason = (value: unknown): value is UnfitReason =>
   typeof value === 'string' && Object.hasOwn(unfitTexts, value);
 
-export const cannotWrite = (reason: UnfitReason | null): reason is DiskFault =>
+export const cannotWrite = (reason: string | null): reason is DiskFault =>
   reason === 'disk-full' || reason === 'disk-failed' || reason === 'disk-stalled';
 
 /** Whether the broker may miss changes of the metadata. A full disk still stores them. */

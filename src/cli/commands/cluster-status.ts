@@ -6,7 +6,7 @@ import { requestReport } from '../../client/admin/reports';
 import { pause } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
-import type { PartitionProblem } from '../../metadata/availability';
+import { awaitsLostDisk, type PartitionProblem } from '../../metadata/availability';
 import type { StrayLog } from '../../metadata/strays';
 import { problemRows, problemsOf } from './partition-problems';
 import type { Session } from './session';
@@ -51,8 +51,12 @@ export async function watch(
   }
 }
 
-async function showProblems({ table }: Session, problems: readonly PartitionProblem[]): Promise<void> {
+async function showProblems({ line, table }: Session, problems: readonly PartitionProblem[]): Promise<void> {
   if (problems.length > 0) await table(['TOPIC', 'PARTITIONS', 'PROBLEM', 'REASON'], problemRows(problems));
+  if (problems.some(awaitsLostDisk))
+    await line(
+      'If a broker with an empty replica has lost its disk for good, give up the records that only that disk had: pyralog cluster abandon TOPIC --partitions PARTITIONS',
+    );
 }
 
 const unfitOf = async ({ cluster }: Session) => (await requestReport(cluster, null, 'unfit', {})) ?? [];

@@ -21,8 +21,8 @@ export class DirectoryLockedError extends Error {
   ) {
     super(
       doubt === undefined
-        ? `Data directory ${directory} is in use by another running broker: stop it or name another directory.`
-        : `Data directory ${directory} may be in use by another running broker: its lock cannot be checked (${doubt.error.code}). If none is running, delete ${doubt.path}.`,
+        ? `Data directory ${directory} is in use by another running broker or command: wait for it, stop it or name another directory.`
+        : `Data directory ${directory} may be in use by another running broker or command: its lock cannot be checked (${doubt.error.code}). If none is running, delete ${doubt.path}.`,
     );
   }
 }

@@ -94,6 +94,8 @@ describe('a directory with internal topics', () => {
     const orders = await lines({ topic: 'orders' });
     expect(orders.length).toBeGreaterThan(3);
     expect(await lines({ topic: ORDERS })).toEqual(orders);
+    expect(await lines({ topic: `${ORDERS}-0` })).toEqual(orders);
+    await expect(lines({ topic: `${ORDERS}-7` })).rejects.toThrow('has no log of topic');
     expect(await lines({ topic: base64Id })).toEqual(orders);
     expect(await lines({ topic: 'orders', partition: 0, offset: 2 })).toEqual(orders.slice(2));
     await expect(lines({ topic: 'orders', partition: 7 })).rejects.toThrow(
@@ -129,7 +131,7 @@ describe('a directory with internal topics', () => {
 
   test('a directory in use is refused, and can be inspected after the broker has stopped', async () => {
     const lock = await lockDirectory(directory);
-    await expect(verifyText(directory)).rejects.toThrow('is in use by another running broker');
+    await expect(verifyText(directory)).rejects.toThrow('is in use by another running broker or command');
     lock.release();
     await verifyText(directory);
     expect(readdirSync(directory)).not.toContain('lock');

@@ -46,7 +46,15 @@ test.each<[string | null, Case]>([
     { faults: { 1: 'disk-failed' } },
   ],
   [
-    'no-writes disk-full: no majority can append; broker 2 has a full disk',
+    'no-writes disk-full: no majority can append; broker 2 has a full disk; broker 3 is down',
+    { faults: { 2: 'disk-full', 3: 'down' } },
+  ],
+  [
+    'no-writes below-min-insync: acks=all is rejected: 1 in sync, min.insync.replicas is 2; broker 2 has a full disk',
+    { replicas: [1, 2], minInSyncCount: 2, faults: { 2: 'disk-full' } },
+  ],
+  [
+    'one-copy one-in-sync: only the leader is in sync; broker 2 has a full disk',
     { replicas: [1, 2], faults: { 2: 'disk-full' } },
   ],
   ['degraded fenced: 2 of 3 copies; broker 2 has fenced its replica', { faults: { 2: 'fenced' } }],

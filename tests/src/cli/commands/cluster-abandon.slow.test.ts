@@ -34,8 +34,12 @@ test('cluster abandon without --partitions restarts the partitions whose only di
   // Its storage was in memory, so the broker returns empty.
   await using _empty = await start(1);
   await waitUntil('one partition to have no leader', async () => (await leaderless()) === 1);
+  await waitUntil('the status to suggest the command', async () =>
+    (await run(clusterCommand, 'status')).includes('pyralog cluster abandon'),
+  );
 
   expect(await run(clusterCommand, 'abandon t --dry-run')).toMatch(/^t-[01] has no leader.*\n! Dry run/);
   expect(await run(clusterCommand, 'abandon t')).toMatch(/^t-[01] starts again at offset 0\n$/);
   await waitUntil('the partition to have a leader again', async () => (await leaderless()) === 0);
+  expect(await run(clusterCommand, 'status')).not.toContain('abandon');
 });
