@@ -85,6 +85,8 @@ export class ClusterServices {
   /** Partitions whose leadership is announced at the end of the turn. */
   readonly #changed = new Set<Partition>();
   #registration: BrokerRegistration | null = null;
+  /** The broker epoch that the controller last gave this process. */
+  #epoch = -1;
   #isRegistering = false;
   #nodes: ClusterImage['nodes'] | null = null;
   #voterIds: ClusterImage['voterIds'] = null;
@@ -274,6 +276,7 @@ export class ClusterServices {
     this.#options.topics.retargetAll();
     // This broker was fenced for missed heartbeats although it is alive.
     if (image.brokers.get(this.#options.config.nodeId)?.isFenced === true) this.#registerAgain();
+    this.#registerIfReplaced();
   }
 
   /** The new history of the metadata may lack this broker's registration, or have an earlier one. */
@@ -299,9 +302,11 @@ export class ClusterServices {
   }
 
   /** From now on this broker registers again when it is fenced. */
-  registered(registration: BrokerRegistration): void {
+  registered(registration: BrokerRegistration, epoch: number): void {
     this.#registration = registration;
+    this.#epoch = epoch;
     this.#options.fitness.onRegistered();
+    this.#registerIfReplaced();
   }
 
   /**
@@ -362,9 +367,17 @@ export class ClusterServices {
   #registerAgain(): void {
     if (this.#registration === null || this.#isRegistering) return;
     this.#isRegistering = true;
-    this.#options.metadata().register(this.#registration, () => {
+    this.#options.metadata().register(this.#registration, ({ response }) => {
       this.#isRegistering = false;
+      if (response === null) return;
+      this.#epoch = response.epoch;
+      this.#registerIfReplaced();
     });
+  }
+
+  /** A request of this node's previous process, with another disk or address, may be committed late. */
+  #registerIfReplaced(): void {
+    if ((this.#nodes?.get(this.#options.config.nodeId)?.epoch ?? -1) > this.#epoch) this.#registerAgain();
   }
 
   #lookAtOwnLeaders(): void {

@@ -554,9 +554,9 @@ export class BrokerParts {
     const logger = levels.named('broker');
     return new Promise((resolve, reject) => {
       const attempt = (): void =>
-        this.#metadata!.register(registration, ({ refused }) => {
+        this.#metadata!.register(registration, ({ refused, response }) => {
           if (refused === null) {
-            this.#clusterServices?.registered(registration);
+            this.#clusterServices?.registered(registration, response.epoch);
             resolve();
           } else if (this.#clusterServices === null || this.#isClosed) {
             const why = refused.message;

@@ -9,6 +9,7 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from '../../../protocol';
+import type { BrokerMetadata } from '../../../src/metadata/log/metadata';
 import { brokerFamilies } from '../../../src/services/admin/metrics/broker-metrics';
 import { expositionOf } from '../../../src/services/admin/metrics/exposition';
 import { noDiskFaults } from '../../sim/disk/faults';
@@ -290,6 +291,23 @@ test('CreateTopics does not wait for a broker whose full disk cannot store the t
   await cluster.pass(2_000);
   expect(await createAt(cluster, 2, 'new')).toEqual([2, 3]);
   expect(fitnessOf(cluster, 4).isOutdated).toBe(true);
+});
+
+test('a broker registers again after a late registration of its previous process', async () => {
+  const cluster = await start([1, 2, 3]);
+  const registered = () => cluster.metadata.image.brokers.get(3)!;
+  const previous = registered();
+  cluster.wipe(3);
+  await cluster.until(cluster.launch(3));
+  const { incarnation } = registered();
+  for (const late of [previous, { ...registered(), rack: 'previous' }]) {
+    await cluster.pass(1_000);
+    const result = new Promise((resolve) => (cluster.metadata as BrokerMetadata).register(late, resolve));
+    expect(await cluster.until(result)).toMatchObject({ refused: null });
+    await cluster.pass(1_000);
+    expect(registered()).toMatchObject({ incarnation, rack: null });
+  }
+  expect(await cluster.until(cluster.broker(3).replicasBehind())).toEqual([]);
 });
 
 test('brokers stay fit while the whole cluster has no controller', async () => {
