@@ -80,7 +80,7 @@ test('a restoration that is interrupted after the copy can be repeated', async (
       const to = store.create({ ...from.key, topicId: strayTopicId(from, 1) }, from.config);
       to.saveHardState(from.hardState);
       store.flush();
-      return promised((done) => copyLog({ from, to }, null, done));
+      return promised((done) => copyLog({ from, to }, null, (error) => done(error, undefined)));
     }),
   );
   await cluster.until(restoreStrays(machine.host, first));
