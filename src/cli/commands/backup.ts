@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { type BackupContents, rewindsOf, type SavedBackup, saveDirectory } from '../../data-dir/backup';
-import { downloadFiles, restoreBackup, uploadBackup } from '../../data-dir/s3/backups';
+import { backupToRestore, downloadFiles, restoreBackup, uploadBackup } from '../../data-dir/s3/backups';
 import type { Bucket } from '../../data-dir/s3/bucket';
-import { chooseBackup, isSameHistory, kindOf, listBackups, readIndex } from '../../data-dir/s3/indexes';
+import { kindOf } from '../../data-dir/s3/indexes';
 import { expiredBackups, readSummaries } from '../../data-dir/s3/prune';
 import { withScratchPath } from '../../data-dir/staging';
 import { checkNoLayout, type Restored, restoreFolder } from '../../migration/backup/folders';
@@ -248,13 +248,7 @@ async function restoreFromBucket(
   { backup, dir, staging = tmpdir() }: RestoreArguments,
   options: LayoutOptions,
 ): Promise<Restored & { readonly id: string }> {
-  const id = chooseBackup(await listBackups(bucket), backup ?? null);
-  const index = await readIndex(bucket, id);
-  if (backup === undefined && index.rewinds.length > 0) {
-    const other = (await readSummaries(bucket)).findLast((one) => !isSameHistory(one, index));
-    if (other !== undefined)
-      warn(`Backup ${id} was made of a restored copy. If that was a trial, use --backup ${other.id}`);
-  }
+  const { id, index } = await backupToRestore(bucket, backup ?? null);
   if (kindOf(index) === 'node') {
     checkNoLayout(options);
     return restoreBackup(bucket, dir, id);

@@ -1,9 +1,9 @@
 /** `pyralog cluster backups …`: lists, verifies and deletes existing backups. */
 import type { Argv } from 'yargs';
-import { verifyBackups } from '../../data-dir/s3/backups';
+import { verifiedExpiredBackups, verifyBackups } from '../../data-dir/s3/backups';
 import type { Bucket } from '../../data-dir/s3/bucket';
 import { chooseBackup, isSameHistory, listBackups, timeOf } from '../../data-dir/s3/indexes';
-import { deleteBackups, expiredBackups, readSummaries } from '../../data-dir/s3/prune';
+import { deleteBackups, readSummaries } from '../../data-dir/s3/prune';
 import { listFolders, verifyFolder } from '../../migration/backup/folders';
 import { printable } from '../../text/printable';
 import { checkCount, warn } from './backup';
@@ -124,7 +124,7 @@ async function prune(argv: BackupsArguments): Promise<void> {
     const expired =
       keep === undefined
         ? [chooseBackup(await listBackups(bucket), backup!)]
-        : expiredBackups(await readSummaries(bucket), keep);
+        : await verifiedExpiredBackups(bucket, keep, warn);
     if (!dryRun) await deleteBackups(bucket, expired, warn);
     const text = `Backups that ${dryRun ? 'would be' : 'were'} deleted: ${expired.join(', ') || 'none'}\n`;
     await write(argv.json ? jsonText({ expired }) : text);

@@ -17,6 +17,7 @@ import {
   hashOf,
   type Index,
   idAt,
+  isSameHistory,
   listBackups,
   readIndex,
   readIndexes,
@@ -57,14 +58,15 @@ export async function uploadBackup(
     const saved = await (typeof from === 'string' ? saveDirectory(from, copy) : from(copy));
     return { ...saved, uploadedSizeBytes: await uploadFolder(copy, bucket, id, saved, warn) };
   });
-  if (keptCount === null) return { ...uploaded, id, deletedCount: 0 };
+  // The upload has checked the chunks of this backup. If it is incomplete, no backup is known to be intact.
+  if (keptCount === null || uploaded.problems.length > 0) return { ...uploaded, id, deletedCount: 0 };
   // A run that began later may have finished first.
   const backups = (await readSummaries(bucket)).filter((backup) => backup.id <= id);
   const expired = expiredBackups(backups, keptCount, uploaded);
   await deleteBackups(bucket, expired, warn);
   if (backups.length - expired.length > keptCount)
     warn(
-      'Backups of another history, and the last complete backup, are kept too: see pyralog cluster backups list',
+      '--keep does not count backups that are incomplete, unreadable or of another history: see pyralog cluster backups list',
     );
   return { ...uploaded, id, deletedCount: expired.length };
 }
@@ -173,6 +175,45 @@ export async function verifyBackups(bucket: Bucket, ids: readonly string[]): Pro
   return results;
 }
 
+/** Like `expiredBackups`, but downloads the backups that stay in their place, and counts only the intact ones. */
+export async function verifiedExpiredBackups(
+  bucket: Bucket,
+  keptCount: number,
+  warn: (message: string) => void,
+): Promise<string[]> {
+  let backups = await readSummaries(bucket);
+  const verified = new Set<string>();
+  for (;;) {
+    const expired = expiredBackups(backups, keptCount);
+    const replaced = backups.filter(({ id }) => expired.includes(id));
+    const unverified = backups
+      .filter(({ id, problems }) => problems.length === 0 && !expired.includes(id) && !verified.has(id))
+      .filter((backup) => replaced.some((other) => isSameHistory(backup, other)))
+      .map(({ id }) => id);
+    if (unverified.length === 0) return expired;
+    const found = await verifyBackups(bucket, unverified);
+    for (const [id, [problem]] of found) {
+      verified.add(id);
+      if (problem !== undefined) warn(`--keep does not count backup ${id}: ${problem}`);
+    }
+    backups = backups.map((backup) => ({ ...backup, problems: found.get(backup.id) ?? backup.problems }));
+  }
+}
+
+/** @param wantedId  null: the latest, unless it may be that of a trial copy. @throws RescueError */
+export async function backupToRestore(bucket: Bucket, wantedId: string | null) {
+  const id = chooseBackup(await listBackups(bucket), wantedId);
+  const index = await readIndex(bucket, id);
+  if (wantedId === null && index.rewinds.length > 0) {
+    const other = (await readSummaries(bucket)).findLast((one) => !isSameHistory(one, index));
+    if (other !== undefined)
+      throw new RescueError(
+        `This address has several histories, so the latest backup may be that of a trial copy. Choose --backup ${id} for the latest, --backup ${other.id} for the latest of another history, or see pyralog cluster backups list`,
+      );
+  }
+  return { id, index };
+}
+
 /** @throws RescueError */
 export async function downloadFiles(bucket: Bucket, { files, folders }: Index, to: string): Promise<void> {
   for (const folder of ['', ...folders]) await mkdir(join(to, folder), { recursive: true });
@@ -190,10 +231,9 @@ export async function downloadFiles(bucket: Bucket, { files, folders }: Index, t
   });
 }
 
-/** Restores the backup of one data directory. `to` appears once it is verified and synced. @param wantedId  null: the latest. */
+/** Restores the backup of one data directory. `to` appears once it is verified and synced. */
 export async function restoreBackup(bucket: Bucket, to: string, wantedId: string | null) {
-  const id = chooseBackup(await listBackups(bucket), wantedId);
-  const index = await readIndex(bucket, id);
+  const { id, index } = await backupToRestore(bucket, wantedId);
   // Only the owner can read it: the directory holds credentials.
   return buildDirectory(to, { command: 'restore', mode: 0o700 }, async (unfinished) => {
     await downloadFiles(bucket, index, unfinished);

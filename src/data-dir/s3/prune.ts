@@ -14,7 +14,11 @@ import {
 } from './indexes';
 import { announced, isRunning } from './runs';
 
-type Summary = Pick<Index, 'problems' | 'rewinds'> & { readonly id: string };
+type Summary = Pick<Index, 'problems' | 'rewinds'> & {
+  readonly id: string;
+  /** null if its index cannot be read. */
+  readonly kind?: string | null;
+};
 
 /** Oldest first. A backup whose index is damaged has that as its problem, and no kind. */
 export async function readSummaries(bucket: Bucket) {
@@ -44,7 +48,7 @@ export async function readSummaries(bucket: Bucket) {
 }
 
 /**
- * Only later backups of the same history replace a backup, and only a complete one replaces a complete one.
+ * Only later, complete backups of the same history replace a backup. Nothing replaces one whose index cannot be read.
  *
  * @param backups  Oldest first.
  * @param own  Considers only the backups of this history.
@@ -57,7 +61,7 @@ export function expiredBackups(
   const isComplete = ({ problems }: Summary): boolean => problems.length === 0;
   const isExpired = (backup: Summary, at: number): boolean => {
     const later = backups.slice(at + 1).filter((other) => isSameHistory(backup, other));
-    return later.length >= keptCount && (!isComplete(backup) || later.some(isComplete));
+    return backup.kind !== null && later.filter(isComplete).length >= keptCount;
   };
   return backups
     .filter((backup, at) => isSameHistory(backup, own ?? backup) && isExpired(backup, at))
@@ -75,7 +79,12 @@ export async function deleteBackups(
     if (await isRunning(bucket, 'upload'))
       return warn('Another backup may be running, so unused chunks stay until the next time');
     const unused = new Set([...(await bucket.list('chunks/')).keys()].filter((name) => HASH.test(name)));
-    for await (const index of readIndexes(bucket)) for (const hash of chunksOf(index)) unused.delete(hash);
+    try {
+      for await (const index of readIndexes(bucket)) for (const hash of chunksOf(index)) unused.delete(hash);
+    } catch (error) {
+      if (!(error instanceof RescueError)) throw error;
+      return warn(`${error.message}. Until then no chunks are deleted, because it may use any of them`);
+    }
     await inParallel([...unused], TRANSFERS_AT_ONCE, async (hash) => {
       checkAnnounced();
       await bucket.delete(`chunks/${hash}`);

@@ -63,7 +63,8 @@ test('the backups of a cluster are uploaded, listed, verified, restored and prun
   expect(await trial.read('t')).toEqual(['precious']);
   expect(await run(`backup s3://b -b ${trial.address} --keep 1 --dry-run`)).toContain('deleted: none');
   expect(await run(`backup s3://b -b ${trial.address} --keep 1`)).toMatch(/deleted: 0\n$/);
-  expect(await run('restore s3://b @next')).toContain(`If that was a trial, use --backup ${ids[2]}`);
+  expect(await run('restore s3://b @next')).toMatch(new RegExp(`--backup ${ids[2]}.*\nexit 1\n$`));
+  expect(await run(`restore s3://b @next --backup ${ids[2]}`)).toContain('restored and verified');
 
   expect(await run('backups prune s3://b --keep 1 --dry-run')).toContain(`deleted: ${ids[0]}, ${ids[1]}\n`);
   expect(await run('backups prune s3://b --keep 2')).toBe(`Backups that were deleted: ${ids[0]}\n`);

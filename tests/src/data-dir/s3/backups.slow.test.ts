@@ -36,7 +36,8 @@ test('a dry run names the backups that --keep would delete, and only reads the b
   const server = createServer((request, response) => {
     methods.add(request.method);
     const contents = ids.map((id) => `<Contents><Key>backups/${id}.json</Key><Size>1</Size></Contents>`);
-    response.end(`<ListBucketResult>${contents.join('')}</ListBucketResult>`);
+    if (request.url!.includes('.json')) response.end('{"version":1,"folders":[],"files":[]}');
+    else response.end(`<ListBucketResult>${contents.join('')}</ListBucketResult>`);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const endpoint = `--endpoint=http://127.0.0.1:${(server.address() as AddressInfo).port}`;

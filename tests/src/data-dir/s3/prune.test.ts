@@ -2,7 +2,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { SavedBackup } from '../../../../src/data-dir/backup';
-import { uploadBackup, verifyBackups } from '../../../../src/data-dir/s3/backups';
+import {
+  backupToRestore,
+  uploadBackup,
+  verifiedExpiredBackups,
+  verifyBackups,
+} from '../../../../src/data-dir/s3/backups';
 import type { Bucket } from '../../../../src/data-dir/s3/bucket';
 import { hashOf, idAt, listBackups, timeOf } from '../../../../src/data-dir/s3/indexes';
 import { deleteBackups, readSummaries } from '../../../../src/data-dir/s3/prune';
@@ -12,16 +17,20 @@ const objects = new Map<string, Buffer>();
 const bucket = memoryBucket(objects);
 beforeEach(() => objects.clear());
 
-type More = Partial<SavedBackup> & { to?: Bucket; warn?: () => void };
+type More = Partial<SavedBackup> & { to?: Bucket; keptCount?: number | null; warn?: () => void };
 
-/** A backup of one file, with `--keep 1`. */
-function upload(nowMs: number, text: string, { to = bucket, warn = () => {}, ...more }: More = {}) {
+/** A backup of one file, by default with `--keep 1`. */
+function upload(
+  nowMs: number,
+  text: string,
+  { to = bucket, keptCount = 1, warn = () => {}, ...more }: More = {},
+) {
   const save = async (folder: string): Promise<SavedBackup> => {
     mkdirSync(folder);
     writeFileSync(join(folder, 'file'), text);
     return { owner: 'one', logs: [], problems: [], rewinds: [], ...more };
   };
-  return uploadBackup(save, to, { staging: tmpdir(), keptCount: 1, nowMs, warn });
+  return uploadBackup(save, to, { staging: tmpdir(), keptCount, nowMs, warn });
 }
 
 const chunkOf = (text: string): string => `chunks/${hashOf(Buffer.from(text))}`;
@@ -33,7 +42,10 @@ test('neither a restored copy nor an incomplete backup replaces the last complet
   await upload(2, 'trial', { rewinds: [7, 8] });
   await upload(3, 'trial', { rewinds: [8] });
   for (const nowMs of [4, 5]) await upload(nowMs, 'part', { problems: ['damaged'] });
-  expect([await times(), await problems()]).toEqual([[1, 3, 5], ['damaged']]);
+  expect([await times(), await problems()]).toEqual([
+    [1, 3, 4, 5],
+    ['damaged', 'damaged'],
+  ]);
   await upload(6, 'repaired');
   expect([await times(), objects.size]).toEqual([[3, 6], 4]);
 });
@@ -87,4 +99,40 @@ test('the announcements of killed runs expire, and objects of others stay', asyn
     objects.set(key, Buffer.from(String(Date.now() - 600_000)));
   await upload(1, 'text');
   expect([...objects.keys()]).toEqual(['chunks/notes', chunkOf('text'), `backups/${idAt(1)}.json`]);
+});
+
+test('only complete backups count towards those that are kept', async () => {
+  await upload(1, 'one');
+  await upload(2, 'part', { keptCount: 2, problems: ['damaged'] });
+  await upload(3, 'three', { keptCount: 2 });
+  expect(await times()).toEqual([1, 2, 3]);
+  await upload(4, 'four', { keptCount: 2 });
+  expect(await times()).toEqual([3, 4]);
+});
+
+test.each(['{', '{"version":2}'])('the unreadable index %s stays, with its chunks', async (text) => {
+  for (const nowMs of [1, 2]) await upload(nowMs, `text ${nowMs}`, { keptCount: null });
+  objects.set(`backups/${idAt(1)}.json`, Buffer.from(text));
+  const warn = jest.fn();
+  await upload(3, 'new', { warn });
+  expect([await times(), objects.has(chunkOf('text 1'))]).toEqual([[1, 3], true]);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('no chunks are deleted'));
+  expect(await verifiedExpiredBackups(bucket, 1, warn)).toEqual([]);
+});
+
+test('backups with a damaged chunk do not replace the last intact one', async () => {
+  for (const nowMs of [1, 2, 3, 4]) await upload(nowMs, `text ${nowMs}`, { keptCount: null });
+  for (const text of ['text 3', 'text 4']) objects.get(chunkOf(text))!.fill(0);
+  const warn = jest.fn();
+  expect(await verifiedExpiredBackups(bucket, 1, warn)).toEqual([idAt(1)]);
+  expect(warn).toHaveBeenCalledTimes(2);
+  expect((await upload(5, 'part', { problems: ['damaged'] })).deletedCount).toBe(0);
+});
+
+test('a restore needs an id if the latest backup may be that of a trial copy', async () => {
+  await upload(1, 'imported', { rewinds: [7] });
+  expect((await backupToRestore(bucket, null)).id).toBe(idAt(1));
+  await upload(2, 'trial', { rewinds: [8] });
+  await expect(backupToRestore(bucket, null)).rejects.toThrow(new RegExp(`${idAt(2)}.*${idAt(1)}`));
+  expect((await backupToRestore(bucket, idAt(2))).id).toBe(idAt(2));
 });
