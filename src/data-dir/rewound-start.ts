@@ -32,7 +32,9 @@ export async function skipIssuedIds(directory: string, { cause }: RewindMark): P
       fencedProducerId: isWholeCluster ? producerId : 0,
     },
   ]);
-  const floors = highestFloors([known, floorsAt(Date.now(), known)]);
+  const skipped = highestFloors([known, floorsAt(Date.now(), known)]);
+  // The clients of a Kafka without schemas hold no schema id.
+  const floors = cause === 'import' && known.schemaId === 0 ? { ...skipped, schemaId: 0 } : skipped;
   // Another copy of this backup must not get the same floors, however soon it replaces this one.
   if (cause === 'backup') await delay(MS_PER_EPOCH - (Date.now() % MS_PER_EPOCH));
   await saveIdFloors(directory, floors);

@@ -44,8 +44,6 @@ const MAGIC_GUID = 1;
 const LONG_BYTES = 8;
 /** Each with its magic byte. */
 const PREFIX_BYTES = { id: 5, longId: 9, guid: 17 } as const;
-/** Beside Apicurio's header, a larger number is taken for the start of the payload. */
-const PLAUSIBLE_ID_MAX = 2 ** 24 - 1;
 /** No Protobuf message begins with a smaller byte, because field numbers begin at 1. */
 const TAG_MIN = 8;
 /** Of field 1 with a length. */
@@ -105,9 +103,7 @@ export function readFrames(
   const messageName = last(names.messageName)?.toString();
   const isAvroJson = last(names.encoding)?.toString() === 'JSON';
   // Kafka Streams copies headers to its output, and Confluent's serializers leave those of Apicurio in place.
-  const rewritten = prefixes
-    .filter(({ schema }) => typeof schema === 'string' || schema <= PLAUSIBLE_ID_MAX)
-    .map((prefix) => ({ ...prefix, resembles: prefix.resembles ?? 'binary' }));
+  const rewritten = prefixes.map((prefix) => ({ ...prefix, resembles: prefix.resembles ?? 'binary' }));
   return [{ schema: id, prefixLength: 0, resembles: null, messageName, isAvroJson }, ...rewritten];
 }
 

@@ -43,6 +43,8 @@ export interface LogDirectory {
 }
 
 export const META_PROPERTIES = 'meta.properties';
+/** The first line of that file in an export. */
+export const EXPORT_COMMENT = '#Exported by Pyralog\n';
 export const START_OFFSETS = 'log-start-offset-checkpoint';
 export const HIGH_WATERMARKS = 'replication-offset-checkpoint';
 export const PARTITION_METADATA = 'partition.metadata';

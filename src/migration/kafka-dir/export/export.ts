@@ -32,7 +32,13 @@ import { ExpiringTopics } from '../expiry';
 import { checkSpace, sizeText } from '../files';
 import { type GroupOffset, replayGroups } from '../groups';
 import { outdatedImport } from '../import/later-changes';
-import { META_PROPERTIES, PARTITION_METADATA, partitionName, START_OFFSETS } from '../log-directory';
+import {
+  EXPORT_COMMENT,
+  META_PROPERTIES,
+  PARTITION_METADATA,
+  partitionName,
+  START_OFFSETS,
+} from '../log-directory';
 import { checkSource, checkTarget, isWithin } from '../paths';
 import { batchesOf } from '../record-batches';
 import type { Reporter } from '../reporter';
@@ -136,7 +142,7 @@ async function exportOpened(
     );
     await writeDurably(
       join(directory, META_PROPERTIES),
-      `version=1\ncluster.id=${escaped}\nnode.id=${nodeId}\n`,
+      `${EXPORT_COMMENT}version=1\ncluster.id=${escaped}\nnode.id=${nodeId}\n`,
     );
   });
   const ofUsers = tasks.filter(({ topic }) => !topic.isInternal);

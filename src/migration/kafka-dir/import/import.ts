@@ -5,6 +5,7 @@ import { type BrokerConfig, defaultBrokerConfig } from '../../../config/broker-c
 import { syncDirectory, writeDurably } from '../../../data-dir/files';
 import { ZOOKEEPER_IMPORT } from '../../../data-dir/location';
 import { markRewound } from '../../../data-dir/rewind';
+import { NO_FLOORS } from '../../../host/id-floors';
 import { randomUuid } from '../../../metadata/topic-id';
 import { isInternalTopicName } from '../../../metadata/topic-names';
 import { counted } from '../../../text/counted';
@@ -17,6 +18,7 @@ import type { Reporter } from '../reporter';
 import { securityCounts } from '../summary';
 import { ImportCopy } from './copy';
 import { type ImportPlan, planImport } from './plan';
+import { mayHaveIssuedSchemaIds } from './schema-ids';
 import { liveSegments } from './source-log';
 import { checkNotImported, maybeResumeCommit, type Staging, stageBeside, stageIn } from './staging';
 
@@ -106,8 +108,9 @@ export async function carryOut(
       return copy;
     });
     await checkUnchanged(plan);
+    const known = { ...NO_FLOORS, schemaId: (await mayHaveIssuedSchemaIds(plan)) ? 1 : 0 };
     // The same files may have been imported and served before.
-    for (const { path } of nodes) await markRewound(path, 'import');
+    for (const { path } of nodes) await markRewound(path, 'import', known);
     const importId = randomUuid(random);
     const imported = { logs: Object.fromEntries(logs), metadata: plan.metadataDigests };
     for (const staging of stagings) await staging.prepare(importId, imported);

@@ -366,6 +366,46 @@ test('both directions warn of records that the default retention would delete', 
   ]);
 });
 
+test.each([
+  ['Kafka without a registry', null, false, false],
+  ['Kafka with an empty registry', '', false, false],
+  ['Kafka with a schema', '{"id":5}', false, true],
+  ['an export', null, true, true],
+])(
+  'the import of %s skips schema ids only if clients may hold some',
+  async (name, value, isExport, skips) => {
+    const records = [
+      {
+        timestamp: Date.now(),
+        key: Buffer.from('{"keytype":"NOOP"}'),
+        value: value ? Buffer.from(value) : null,
+      },
+    ];
+    const topic = value === null ? 'other' : '_schemas';
+    const source = create(name, {
+      ...kraftNode(topicRecords(topic, { 'cleanup.policy': 'compact' })),
+      ...partition(topic, 0, { 0: [buildBatch({ leaderEpoch: 0, records })] }),
+    });
+    const directory = isExport ? `${source} exported` : source;
+    await importKafka({ directories: [source] }, reporter);
+    if (isExport) {
+      await exportKafka({ directories: [source], to: directory }, reporter);
+      await importKafka({ directories: [directory] }, reporter);
+    }
+    const register = async (_cluster: Cluster, { registryUrl }: Broker) => {
+      const response = await fetch(`${registryUrl}/subjects/s/versions`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ schema: '"int"' }),
+      });
+      return ((await response.json()) as { id: number }).id;
+    };
+    const id = await onBroker(directory, register, { registry: true });
+    if (skips) expect(id).toBeGreaterThan(1_000_000);
+    else expect(id).toBe(1);
+  },
+);
+
 // As after a mirror or a clone, whose batches have the producer ids of their source.
 test('Kafka hands out no producer id that an exported batch has', async () => {
   const [directory, to] = [join(work, 'foreign-ids'), join(work, 'foreign-ids-exported')];
