@@ -1,4 +1,6 @@
 /** What the backup of a whole cluster needs from each broker. Like a link between brokers, it requires ClusterAction. */
+import { ErrorCode } from '../../protocol';
+import { EntryKind, type LogEntry } from '../../storage';
 import { ResourceType } from '../config/config-entry';
 import { isSensitiveKey } from '../config/dynamic-broker-keys';
 import { MIRROR_RESOURCE_TYPE, mirrorSecretKeys } from '../config/mirror-config';
@@ -9,6 +11,8 @@ import type { Reports } from '../telemetry/reports';
 import { delayed } from './delayed';
 import type { RequestContext } from './handler';
 import { visibleReplicas } from './report-replicas';
+
+const BATCHES_SIZE_BYTES = 1 << 20;
 
 const mayBackUp = ({ permissions }: RequestContext): boolean =>
   permissions.may(Operation.clusterAction, Resource.cluster, CLUSTER_NAME);
@@ -40,6 +44,34 @@ export async function pauseCommits(
       respond((settled) => settled),
     ),
   );
+}
+
+export async function reportBatches(
+  { fromIndex = 0, partition, startOffset = 0, topic = '' }: Reports['backup-batches']['query'],
+  context: RequestContext,
+): Promise<Reports['backup-batches']['report']> {
+  if (!mayBackUp(context) || !context.permissions.may(Operation.read, Resource.topic, topic)) return null;
+  const replica = visibleReplicas(topic, context).find(({ index }) => index === partition);
+  if (replica === undefined || replica.checkReplica(-1) !== ErrorCode.NONE) return null;
+  const { log } = replica;
+  const endOffset = replica.membership.servesDamaged ? log.endOffset : replica.highWatermark;
+  if (startOffset < replica.startOffset || startOffset >= endOffset) return null;
+  const earlier = log.segments.findLast(({ nextOffset }) => nextOffset <= startOffset);
+  const index = Math.max(fromIndex, log.firstIndex, earlier?.nextIndex ?? 0);
+  const reportOf = (
+    error: Error | null,
+    entries: readonly LogEntry[],
+  ): Reports['backup-batches']['report'] => {
+    if (error !== null) return { batches: null, nextIndex: index + 1 };
+    // An entry at the high watermark may be uncommitted, even if it has no offsets.
+    const committed = entries.filter(({ baseOffset }) => baseOffset < endOffset);
+    if (committed.length === 0) return null;
+    const batches = committed
+      .filter(({ kind, nextOffset }) => kind === EntryKind.batch && nextOffset > startOffset)
+      .map(({ bytes }) => bytes.toString('base64'));
+    return { batches, nextIndex: committed.at(-1)!.index + 1 };
+  };
+  return delayed((respond) => log.readEntries(index, BATCHES_SIZE_BYTES, respond(reportOf)));
 }
 
 export function reportMetadata(

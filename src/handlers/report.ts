@@ -11,7 +11,7 @@ import { unfitMessage } from '../telemetry/unfit-reasons';
 import { version } from '../version';
 import { delayed } from './delayed';
 import type { RequestContext } from './handler';
-import { holdCompaction, pauseCommits, reportMetadata } from './report-backup';
+import { holdCompaction, pauseCommits, reportBatches, reportMetadata } from './report-backup';
 import { reportClients } from './report-clients';
 import { explainDisk, explainShares, explainTopic, ledReplicas, reportTransactions } from './report-replicas';
 import { reportVerifiedTopics, reportVerifyStep } from './report-verification';
@@ -57,6 +57,7 @@ const reporters: Reporters = {
   'verify-step': reportVerifyStep,
   'backup-hold': holdCompaction,
   'backup-commits': pauseCommits,
+  'backup-batches': reportBatches,
   'backup-metadata': reportMetadata,
   'explain-topic': ({ topic }, context) => explainTopic(topic ?? '', context),
   'explain-shares': ({ group }, context) => explainShares(group ?? '', context),
@@ -181,15 +182,19 @@ function reportStrays({ broker, permissions }: RequestContext): Reports['strays'
 }
 
 function reportPartitions({ topic }: { topic?: string }, context: RequestContext): PartitionReport[] {
-  return ledReplicas(topic, context).map((replica) => [
-    replica.topicName,
-    replica.index,
-    replica.startOffset,
-    replica.highWatermark,
-    replica.lastStableOffset,
-    replica.sizeBytes,
-    replica.log.segments.findLast(({ maxTimestamp }) => maxTimestamp >= 0)?.maxTimestamp ?? -1,
-  ]);
+  return ledReplicas(topic, context).map((replica) => {
+    const report: PartitionReport = [
+      replica.topicName,
+      replica.index,
+      replica.startOffset,
+      replica.highWatermark,
+      replica.lastStableOffset,
+      replica.sizeBytes,
+      replica.log.segments.findLast(({ maxTimestamp }) => maxTimestamp >= 0)?.maxTimestamp ?? -1,
+    ];
+    if (replica.membership.servesDamaged) report.push(replica.log.endOffset);
+    return report;
+  });
 }
 
 function* activeFirst(groups: RequestContext['broker']['groups']): Generator<GroupView> {

@@ -35,6 +35,14 @@ export interface Reports {
   /** See `CommitPause`. */
   'backup-commits': { query: { action: 'pause' | 'resume' }; report: CommitsReport[] | null };
   'backup-metadata': { query: object; report: MetadataReport | null };
+  /**
+   * Committed batches from `startOffset` on, also those after damage. `fromIndex` is the `nextIndex` of any replica's
+   * last report. null if this replica has none, or without ClusterAction and Read on the topic.
+   */
+  'backup-batches': {
+    query: { topic: string; partition: number; startOffset: number; fromIndex: number };
+    report: BatchesReport | null;
+  };
   'explain-topic': { query: { topic: string }; report: [partition: number, lines: string[]][] };
   'explain-shares': {
     query: { group: string };
@@ -165,7 +173,15 @@ export type PartitionReport = [
   lastStableOffset: number,
   sizeBytes: number,
   lastWriteMs: number,
+  /** Only for a damaged log without other replicas, whose high watermark may stop at the damage. */
+  damagedEndOffset?: number,
 ];
+
+export interface BatchesReport {
+  /** In Base64. null: the entry before `nextIndex` cannot be read. */
+  batches: string[] | null;
+  nextIndex: number;
+}
 
 /** The transactions of a range of one partition that are not committed. */
 export interface TransactionsReport {

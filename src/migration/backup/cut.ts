@@ -32,15 +32,26 @@ const MARKERS_WAIT_MS = 500;
 const MARKERS_POLL_MS = 5;
 /** The least time between attempts. It varies, so that two backups do not keep ending each other's pause. */
 const RETRY_MS = 100;
+/** An attempt pauses all commits, so the wait after it is a multiple of its duration. The multiple doubles. */
+const BACKOFF_FACTOR_MIN = 4;
+const BACKOFF_FACTOR_MAX = 32;
+
+export const chooseCut = (cluster: Cluster): Promise<Cut> =>
+  repeatUntilComplete(() => cluster.retrying(() => attemptCut(cluster)), cluster.timeoutMs);
 
 /** Tries within the timeout for a cut that lacks nothing, and then settles for one that does. */
-export async function chooseCut(cluster: Cluster): Promise<Cut> {
-  const deadlineMs = performance.now() + cluster.timeoutMs;
-  for (;;) {
-    const cut = await cluster.retrying(() => attemptCut(cluster));
+export async function repeatUntilComplete<T extends Omit<Cut, 'metadata'>>(
+  attempt: () => Promise<T>,
+  timeoutMs: number,
+): Promise<T> {
+  const deadlineMs = performance.now() + timeoutMs;
+  for (let factor = BACKOFF_FACTOR_MIN; ; factor = Math.min(2 * factor, BACKOFF_FACTOR_MAX)) {
+    const startMs = performance.now();
+    const cut = await attempt();
+    const nowMs = performance.now();
     const isComplete = cut.hasWholeTransactions && cut.partitions.every(({ range }) => range !== null);
-    if (isComplete || performance.now() > deadlineMs) return cut;
-    await pause(RETRY_MS + randomOctets(1)[0]!);
+    if (isComplete || nowMs > deadlineMs) return cut;
+    await pause(RETRY_MS + randomOctets(1)[0]! + Math.min(factor * (nowMs - startMs), deadlineMs - nowMs));
   }
 }
 
@@ -86,9 +97,9 @@ async function rangesOf(cluster: Cluster, topics: readonly TopicImage[]): Promis
     // Of two brokers that claim a partition, the one with the higher end offset is its leader.
     const reports = joined(await gatherReports(cluster, 'partitions', {})).sort((a, b) => a[3] - b[3]);
     const ranges = new Map(
-      reports.map(([topic, partition, startOffset, endOffset]) => [
+      reports.map(([topic, partition, startOffset, highWatermark, , , , damagedEndOffset]) => [
         partitionKey({ topic, partition }),
-        { startOffset, endOffset },
+        { startOffset, endOffset: damagedEndOffset ?? highWatermark },
       ]),
     );
     for (const { id: topicId, name: topic, partitions: all } of topics.filter(

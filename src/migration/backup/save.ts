@@ -1,6 +1,6 @@
 /** Backs up a running cluster through its listeners: its metadata, and one copy of each partition. */
 import { createHash } from 'node:crypto';
-import { baseOffsetOf, crcOf, leaderEpochOf, nextOffsetOf } from '../../../protocol/batch';
+import { crcOf, leaderEpochOf, nextOffsetOf } from '../../../protocol/batch';
 import { earliestTimestamp, partitionName } from '../../client/admin/offsets';
 import type { Cluster } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
@@ -18,6 +18,7 @@ import { type CutPartition, chooseCut, newestMetadata } from './cut';
 import { isShortLived, problemsOfDeletions } from './deleted-records';
 import { rewindsOfBrokers, withoutCompaction } from './hold';
 import { metadataOf, partitionFolder, type SavedPartition, writeBackupManifest } from './manifest';
+import { intactBatches } from './salvage';
 
 const PARTITIONS_AT_ONCE = 4;
 const SEGMENT_SIZE_BYTES_MEAN = 64 << 20;
@@ -82,7 +83,7 @@ export function backUpCluster(
 
 class PartitionCopies {
   readonly saved = new Map<CutPartition, SavedPartition>();
-  readonly problems = new Map<CutPartition, string>();
+  readonly problems = new Map<CutPartition, readonly string[]>();
   readonly highest = { ...NO_FLOORS };
 
   constructor(
@@ -94,22 +95,22 @@ class PartitionCopies {
     for (const topic of (await this.cluster.describe(null)).topics)
       for (const { leaderEpoch } of topic.partitions) this.#note('leaderEpoch', leaderEpoch);
     await inParallel(partitions, PARTITIONS_AT_ONCE, async (at) => {
-      if (at.range === null)
-        this.problems.set(at, `${partitionName(at)} is missing: it has no leader, or may not be described`);
       this.saved.set(at, await this.#copy(at, at.range?.startOffset ?? 0, at.range?.endOffset ?? 0));
     });
   }
 
   async #copy(at: CutPartition, startOffset: number, endOffset: number): Promise<SavedPartition> {
     const { partition, topic, topicId } = at;
-    const reader = new PartitionReader(this.cluster, at);
+    const problems =
+      at.range === null ? [`${partitionName(at)} is missing: it has no leader, or may not be described`] : [];
+    this.problems.set(at, problems);
     const writer = new SegmentWriter(partitionFolder(this.folder, at), startOffset);
     const hash = createHash('sha256');
     let [offset, sizeBytes] = [startOffset, 0];
     let failure: Error | null = null;
     try {
-      for await (const fetched of reader.read(startOffset, endOffset)) {
-        const batches = fetched.batches.filter((batch) => baseOffsetOf(batch, 0) < endOffset);
+      const range = { startOffset, endOffset };
+      for await (const batches of intactBatches(this.cluster, at, range, (text) => problems.push(text))) {
         for (const run of splitBefore(batches, startsSegment)) {
           const bytes = Buffer.concat(run);
           await writer.add(bytes, startsSegment(run[0]!));
@@ -127,16 +128,15 @@ class PartitionCopies {
       await writer.close();
     }
     if (failure !== null) {
-      const earliest = await reader.offsetAt(earliestTimestamp).catch(() => -1);
+      const earliest = await new PartitionReader(this.cluster, at)
+        .offsetAt(earliestTimestamp)
+        .catch(() => -1);
       if (earliest > offset) {
         // Retention has overtaken the copy.
         await removeTree(partitionFolder(this.folder, at));
         return this.#copy(at, Math.min(earliest, endOffset), endOffset);
       }
-      this.problems.set(
-        at,
-        `${partitionName(at)} lacks offsets ${offset} to ${endOffset - 1}: ${failure.message}`,
-      );
+      problems.push(`${partitionName(at)} lacks offsets ${offset} to ${endOffset - 1}: ${failure.message}`);
     }
     return { topic, topicId, partition, startOffset, endOffset, sizeBytes, sha256: hash.digest('hex') };
   }

@@ -129,6 +129,62 @@ test('a damaged batch does not keep the other topics from being saved and restor
   }
 });
 
+const large = (letters: string): string[] => [...letters].map((letter) => letter.repeat(150_000));
+const initials = (values: readonly (string | null)[]): string => values.map((value) => value![0]).join('');
+
+test('a backup continues after damaged batches and names their offsets, also after a restart', async () => {
+  const first = await start('data');
+  await first.create('t');
+  await first.write('t', large('abcdefg'));
+  await first.stop();
+  for (const offset of [1, 3, 4, 6]) damageLargest(path('data'), '.data', offset * 150_000 + 50_000);
+  for (const name of ['found', 'known']) {
+    const { address, stop } = await start('data');
+    expect(await run(`backup @${name} -b ${address} --timeout 1500`)).toMatch(
+      /t-0 lacks offsets 1 to 1:.*offsets 3 to 4:.*offsets 6 to 6:.*exit 1\n$/s,
+    );
+    await stop();
+    await run(`restore @${name} @new-${name}`);
+    expect(initials(await (await start(`new-${name}`)).read('t'))).toBe('acf');
+  }
+});
+
+test('the loss of an abort marker does not commit its records', async () => {
+  const first = await start('data');
+  const at = { topic: 't', partition: 0 };
+  await first.create('t');
+  for (const value of large('abc')) {
+    const session = await TransactionSession.open(first.cluster, 'id', 60_000);
+    await session.include(at);
+    await new SequencedProducer(session).send(first.cluster, at, 'key', value);
+    // The next session aborts the first transaction.
+    if (value[0] !== 'a') await session.commit();
+  }
+  await waitUntil('the markers', async () => initials(await first.read('t')) === 'bc');
+  await first.stop();
+  damageLargest(path('data'), '.data', 150_145);
+  expect(await run(`backup @backup -b ${(await start('data')).address} --timeout 1500`)).toMatch(
+    /lacks offsets 1 to 1:.*offsets 0 to 2 are saved as aborted.*exit 1\n$/s,
+  );
+  await run('restore @backup @new');
+  expect(initials(await (await start('new')).read('t'))).toBe('c');
+});
+
+test('a backup takes a damaged batch from another replica', async () => {
+  const first = await start('data', { nodes: 2 });
+  await first.create('t', 1, 2);
+  await first.write('t', large('abc'));
+  await first.stop();
+  const { address, broker, cluster, write } = await start('data', { nodes: 2 });
+  await write('t', ['d']);
+  damageLargest(path(`data/${(await cluster.topic('t')).partitions[0]!.leaderId}`), '.data', 200_000);
+  // Otherwise a new leader might serve the batch.
+  broker.test.fault({ api: 'Fetch', topic: 't', error: 'KAFKA_STORAGE_ERROR' });
+  expect(await run(`backup @backup -b ${address} --timeout 2000`)).toMatch(/copied and verified\n$/);
+  await run('restore @backup @new --nodes 1');
+  expect(initials(await (await start('new')).read('t'))).toBe('abcd');
+});
+
 test('damage to a backup fails its verification and its restore', async () => {
   const { address, create, write } = await start('data');
   await create('t');
@@ -162,7 +218,7 @@ test('users and ACLs are restored, passwords in settings are not disclosed, and 
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'allow.everyone.if.no.acl.found': true,
   };
-  const { address, cluster } = await start('data', { config });
+  const { address, cluster, create, write } = await start('data', { config });
   const acl = (line: string) => runCommand(aclCommand, [...line.split(' '), '-b', address]);
   await setPassword(cluster, 'alice', 'secret', ['SCRAM-SHA-256']);
   await acl('add --allow alice --topic orders --operation read');
@@ -179,7 +235,17 @@ test('users and ACLs are restored, passwords in settings are not disclosed, and 
     const settings = [...resources.values()].flatMap(({ configs }) => [...configs.keys()]);
     expect([acls.size, [...users.keys()], settings]).toEqual([1, ['alice'], ['log.retention.ms']]);
   }
+  const batchesOf = (topic: string) =>
+    requestReport(cluster, 1, 'backup-batches', { topic, partition: 0, startOffset: 0, fromIndex: 0 });
+  for (const topic of ['public', 'private']) {
+    await create(topic);
+    await write(topic, ['1']);
+  }
+  await acl('add --allow ANONYMOUS --topic private --operation describe');
+  expect(await batchesOf('public')).not.toBeNull();
+  expect(await batchesOf('private')).toBeNull();
   await acl('add --allow ANONYMOUS --cluster --operation describe');
+  expect(await batchesOf('public')).toBeNull();
   expect(await run(`backup @denied -b ${address}`)).toContain('needs ClusterAction on the cluster\nexit 1');
   expect(await requestReport(cluster, 1, 'backup-metadata', {})).toBeNull();
   expect(await requestReport(cluster, 1, 'backup-commits', { action: 'pause' })).toBeNull();
