@@ -1,5 +1,6 @@
 /** Writes and reads records whose values are numbers, with kafkajs. */
 import { type EachMessagePayload, Kafka, logLevel, Partitioners } from 'kafkajs';
+import { waitUntil } from './wait';
 
 const clientOf = (bootstrap: string): Kafka =>
   new Kafka({
@@ -35,7 +36,9 @@ export async function readNumbers(bootstrap: string, topic: string): Promise<num
   const client = clientOf(bootstrap);
   const admin = client.admin();
   await admin.connect();
-  const total = (await admin.fetchTopicOffsets(topic)).reduce((sum, { high }) => sum + Number(high), 0);
+  // kafkajs does not retry this request during an election.
+  const ends = await waitUntil('the leaders of all partitions', () => admin.fetchTopicOffsets(topic));
+  const total = ends.reduce((sum, { high }) => sum + Number(high), 0);
   await admin.disconnect();
   if (total === 0) return [];
   // By position: a consumer that rejoins its group reads from the beginning again.

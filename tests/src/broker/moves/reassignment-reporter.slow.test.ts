@@ -68,7 +68,9 @@ describe('a move', () => {
     await cluster.set('topic', { 'min.insync.replicas': '2' });
     const partitions = [{ name: 't', index: 0, replicas: [4] }];
     cluster.metadata.reassign({ partitions, mayChangeFactor: true, timeoutMs: 5_000 }, () => {});
-    await cluster.eventually(() => cluster.replicaOn(4)!.membership.isOnlyCopy);
+    // Event by event, so that the link is cut before the leader reports the end of the move.
+    cluster.world.scheduler.runUntil(() => cluster.replicaOn(4)!.membership.isOnlyCopy, 100_000);
+    expect(cluster.replicaOn(4)!.membership.isOnlyCopy).toBe(true);
     cluster.cut(4, [1, 2, 3]);
     expect(await cluster.move(null)).toBe('NONE');
     cluster.world.network.heal();
