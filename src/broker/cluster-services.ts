@@ -12,6 +12,7 @@ import { MetadataLink } from '../metadata/log/peers';
 import { BrokerSessions } from '../metadata/log/sessions';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { QuorumImage } from '../metadata/types';
+import { MissedStarts } from '../partition/hosted/missed-starts';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
 import { Promotions } from '../partition/hosted/promotions';
 import { ANY_INCARNATION } from '../partition/raft/target';
@@ -42,6 +43,7 @@ export interface ClusterServicesOptions {
   readonly fitness: Fitness;
   /** Disconnects the clients whose requests wait for the start of this broker. */
   readonly closeWaitingClients: () => void;
+  readonly onPeerDiskFull: () => void;
   readonly metadata: () => BrokerMetadata;
   readonly isController: () => boolean;
   readonly topics: HostedTopics;
@@ -79,6 +81,7 @@ export class ClusterServices {
   readonly #sessions: BrokerSessions;
   readonly #transfers: Transfers;
   readonly #leaderships: Leaderships;
+  readonly #missedStarts: MissedStarts;
   readonly #succession: Succession;
   /** The brokers with outdated metadata that no client needs, as of the last check. */
   #withdrawnIds: readonly number[] = [];
@@ -188,6 +191,7 @@ export class ClusterServices {
       onPeerDown: () => this.#lookAtOwnLeaders(),
     });
     cluster.listen(this.#sessions);
+    this.#missedStarts = new MissedStarts(peers);
     fitness.start({
       hasController: () => metadata().controllerId >= 0,
       hasUnstoredMetadata: () => {
@@ -203,7 +207,10 @@ export class ClusterServices {
         return (voters ?? options.firstVoters).map(({ nodeId }) => nodeId);
       },
       onChecked: () => this.#onFitnessChecked(),
-      onReported: (nodeId) => this.link.relay.restart(nodeId),
+      onReported: (nodeId) => {
+        this.link.relay.restart(nodeId);
+        if (fitness.reasonOf(nodeId) === 'disk-full') options.onPeerDiskFull();
+      },
     });
   }
 
@@ -229,6 +236,7 @@ export class ClusterServices {
     );
     if (unfitIds.length === 0 && fitness.unlinkedIds.length === 0) return;
     this.#succession.handOver();
+    if (fitness.reason === 'disk-full') this.#missedStarts.request(registry.all());
     for (const replica of registry.all()) {
       if (replica.membership.node?.membership?.voters.length === 2) this.reassignmentReporter.note(replica);
     }

@@ -246,6 +246,7 @@ export class BrokerParts {
       initialDelayMs: config.int('log.initial.task.delay.ms'),
       totalSizeBytesMax: () => config.int('log.total.retention.bytes'),
       isDiskFull: () => trouble.isFull,
+      isSpaceAwaited: () => trouble.isFull || this.#fitness.hasFullPeer,
       schedule: () => driver.schedule(),
       replicasPerTurn,
     });
@@ -489,6 +490,7 @@ export class BrokerParts {
           leaders: this.#leaders,
           metadata: () => this.#metadata!,
           fitness: this.#fitness,
+          onPeerDiskFull: () => this.#housekeeping.hurry(),
           closeWaitingClients: this.#options.closeWaitingClients,
           isController: () => runtime.isReady,
           topics: this.#topics,

@@ -15,6 +15,11 @@ export function replicaFitness(
   const overrunSizeBytes = Math.max(OVERRUN_SIZE_BYTES_MIN, 3 * queuedRequestSizeBytesMax);
   return {
     isFit: (nodeId) => fitness.reasonOf(nodeId) === null,
+    isMajorityFull: (nodeIds) => {
+      let fullCount = 0;
+      for (const nodeId of nodeIds) if (fitness.reasonOf(nodeId) === 'disk-full') fullCount++;
+      return 2 * fullCount > nodeIds.length;
+    },
     isBacklogged: () => store.pendingSizeBytes > queuedRequestSizeBytesMax,
     isOverrun: () => {
       const sizeBytes = store.pendingSizeBytes;

@@ -103,6 +103,10 @@ export class Fitness implements FitnessView {
     return this.#cutOffReason !== null || (this.reason !== null && this.fitBrokerId >= 0);
   }
 
+  get hasFullPeer(): boolean {
+    return [...this.#statuses.values()].some(({ reason }) => reason === 'disk-full');
+  }
+
   get fitBrokerId(): number {
     for (const [nodeId, { isFenced }] of this.#cluster?.brokers() ?? []) {
       if (!isFenced && this.#isConnected(nodeId) && this.reasonOf(nodeId) === null) return nodeId;

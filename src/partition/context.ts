@@ -61,6 +61,11 @@ export interface ReplicaContext {
 /** The fitness of brokers, as replicas use it. */
 export interface ReplicaFitness {
   isFit(nodeId: number): boolean;
+  /**
+   * Most of these nodes have a full disk. A batch that they do not store would block the entry that frees their space.
+   * So their leader rejects new batches, and they use their reserve for those that it has accepted already.
+   */
+  isMajorityFull(nodeIds: readonly number[]): boolean;
   /** So much is waiting for the local disk that replicas must not run further ahead of it. */
   isBacklogged(): boolean;
   /** Delaying acknowledgements has not stopped the backlog from growing, so appends are rejected. */

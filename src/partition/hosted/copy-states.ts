@@ -17,6 +17,8 @@ export interface CopyState {
   readonly isElected?: boolean;
   /** The voters of its newest membership. Absent while the log is not open. */
   readonly voterIds?: readonly number[];
+  /** Absent while the log is not open, and in earlier releases. */
+  readonly startOffset?: number;
 }
 
 export function serveCopyStates(
@@ -35,7 +37,8 @@ export function serveCopyStates(
     const position = { index: isLeader ? node.commitIndex : node.lastIndex, term: node.state.log.lastTerm };
     const { outgoing = [], voters = [] } = node.membership ?? {};
     const voterIds = [...voters, ...outgoing].map(({ nodeId }) => nodeId);
-    return { term: node.term, position, isLeader, isElected: node.role === 'leader', voterIds };
+    const { startOffset } = find(key)!;
+    return { term: node.term, position, isLeader, isElected: node.role === 'leader', voterIds, startOffset };
   };
   peers.onRequest(POSITIONS, (_from, body, respond) => {
     const keys: readonly LogKey[] = JSON.parse(body.toString());

@@ -263,6 +263,14 @@ export class PartitionLog implements AckOwner {
     return null;
   }
 
+  /** Stores the entries that a full disk has rejected, while its reserve has room. Returns the error if that fails. */
+  storeInReserve(): Error | null {
+    if (this.#isLost || !this.stored.hasSpaceFor('half')) return null;
+    const held = this.#held;
+    this.#held = NOTHING;
+    return this.#append(held, true);
+  }
+
   #append(entries: readonly LogEntry[], isOwn = false): Error | null {
     let refusal: Error | null = null;
     let refused = entries;
@@ -362,6 +370,9 @@ export class PartitionLog implements AckOwner {
 
   /** Applies the entries up to `commitIndex`, and collects the parked fetches that can complete now. */
   advance(commitIndex: number, listener: PartitionListener | null): void {
+    // To free segments on a full disk, a state must be saved, and that cannot be ahead of the stored log.
+    if (this.#held.length > 0 && !this.#isLost && listener === null)
+      commitIndex = Math.min(commitIndex, this.stored.lastIndex);
     if (commitIndex <= this.#appliedIndex || commitIndex < this.#recoveredIndex) return;
     const { acks, watchers } = this;
     const watermarkBefore = this.#highWatermark;
@@ -394,6 +405,11 @@ export class PartitionLog implements AckOwner {
     this.#appliedIndex = this.#recoveredIndex;
     for (const { startOffset } of this.#recoveredStarts) this.#moveStart(startOffset);
     this.#recoveredStarts = NOTHING;
+  }
+
+  /** Moves the start ahead of the committed entry that will do so. */
+  adoptStart(startOffset: number): void {
+    this.#moveStart(Math.max(this.#wantedStartOffset, Math.min(startOffset, this.#highWatermark)));
   }
 
   #moveStart(wantedOffset: number): void {

@@ -52,6 +52,7 @@ const HELD_MESSAGES_MAX = 64;
 const HEAD_START_TICKS = 50;
 
 export interface MemberOwner {
+  readonly replicas: readonly number[];
   /** The state machine that is kept in this log, or null. Its followers apply each commit at once. */
   readonly listener: object | null;
   /** See `Node.setFloor`. */
@@ -233,8 +234,18 @@ export class RaftMember implements NodeHost<LogEntry> {
     // An entry that a new leader writes for itself is not a sign that clients use the partition.
     if (message.kind === 'append' && message.entries.some(({ kind }) => kind === EntryKind.batch))
       this.#writtenAtMs = this.#heardAtMs;
+    if (!this.#log.takesCommands) this.#unblockLeader();
     if (this.#mustWaitForDisk(message)) return;
     this.node.step(message);
+    this.#owner.mark();
+  }
+
+  /** See `ReplicaFitness.isMajorityFull`. A follower that lacks committed entries is not the one that the leader needs. */
+  #unblockLeader(): void {
+    if (this.#isPaused || this.node.state.log.commitIndex > this.#log.stored.lastIndex) return;
+    if (this.#context.fitness?.isMajorityFull(this.#owner.replicas) !== true) return;
+    const refusal = this.#log.storeInReserve();
+    if (refusal !== null) this.#owner.onRefusal(refusal);
     this.#owner.mark();
   }
 

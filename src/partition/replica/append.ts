@@ -130,7 +130,10 @@ export class Appends {
   append(request: AppendRequest, listener: AppendListener): void {
     this.#side.traffic.produceRequests++;
     const isMarker = request.origin === 'coordinator';
-    const refusal = this.#refusal(request.acks, isMarker ? this.#log.takesMarkers : this.#log.takesBatches);
+    const isAdmitted = isMarker
+      ? this.#log.takesMarkers
+      : this.#log.takesBatches && this.#context.fitness?.isMajorityFull(this.#membership.replicas) !== true;
+    const refusal = this.#refusal(request.acks, isAdmitted);
     if (refusal !== ErrorCode.NONE) {
       this.#refuse(refusal, null, listener);
     } else if (isMarker) {

@@ -414,6 +414,19 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     if (!this.#partitionLog.isDeleted && !this.isBeingCopied) this.log.freeBelowStart();
   }
 
+  /** This replica follows a leader, but its disk rejects the next entries. */
+  get isBlockedFollower(): boolean {
+    const { isDeleted, takesCommands } = this.#partitionLog;
+    const { isLeader, leaderId, member } = this.membership;
+    return !isDeleted && !takesCommands && !isLeader && leaderId >= 0 && member?.isPaused === false;
+  }
+
+  /** Removes the committed records below the start of the leader's log. */
+  adoptStart(startOffset: number): void {
+    this.#partitionLog.adoptStart(startOffset);
+    this.freeBelowStart();
+  }
+
   /** Compaction has removed all records of these aborted transactions, so readers have nothing to skip. */
   forgetAborted(transactions: readonly AbortedTransaction[]): void {
     this.producers.forgetAborted(transactions);

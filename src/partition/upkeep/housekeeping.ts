@@ -103,8 +103,12 @@ export interface HousekeepingOptions {
   readonly initialDelayMs: number;
   /** The current limit for all logs together; -1: none. */
   totalSizeBytesMax(): number;
-  /** Clients are waiting for space: checks run more often, and files are removed without delay. */
   isDiskFull(): boolean;
+  /**
+   * This broker or a peer has a full disk: checks run more often, and files are removed without delay. Peers count because
+   * only a leader applies retention, and a broker with a full disk gives up its leaderships.
+   */
+  isSpaceAwaited(): boolean;
   /** Something was handed to the store. */
   schedule(): void;
 }
@@ -132,7 +136,7 @@ export class Housekeeping {
 
   start(): void {
     this.#after(this.#options.initialDelayMs);
-    if (this.#options.isDiskFull()) this.hurry();
+    if (this.#options.isSpaceAwaited()) this.hurry();
   }
 
   close(): void {
@@ -142,7 +146,7 @@ export class Housekeeping {
     this.#due.clear();
   }
 
-  /** Called when the disk has become full: checks all replicas and removes the pending files at once. */
+  /** Called when a disk has become full: checks all replicas and removes the pending files at once. */
   hurry(): void {
     // Before startup there is nothing to check, and a running check schedules the next one itself.
     if (this.#isClosed || this.#beat === null) return;
@@ -166,7 +170,7 @@ export class Housekeeping {
 
   get #intervalMs(): number {
     const { intervalMs } = this.#options;
-    return this.#options.isDiskFull() ? Math.min(intervalMs, FULL_DISK_INTERVAL_MS) : intervalMs;
+    return this.#options.isSpaceAwaited() ? Math.min(intervalMs, FULL_DISK_INTERVAL_MS) : intervalMs;
   }
 
   /** See `PeriodicCheck`. It follows the steps of `#lookAt`. */
@@ -253,7 +257,7 @@ export class Housekeeping {
   /** Removes the files after `file.delete.delay.ms`. Files that are already scheduled keep their time. */
   #freeLater(replica: PartitionReplica): void {
     if (this.#isClosed || this.#due.has(replica)) return;
-    const delayMs = this.#options.isDiskFull() ? 0 : replica.config.fileDeleteDelayMs;
+    const delayMs = this.#options.isSpaceAwaited() ? 0 : replica.config.fileDeleteDelayMs;
     const dueMs = this.#options.host.brokerTime.elapsedMs() + delayMs;
     this.#due.set(replica, dueMs);
     this.#arm(dueMs);

@@ -136,6 +136,34 @@ test('on full disks whatever frees space does so on all brokers, time after time
   }
 });
 
+test.each([
+  [3, 1, 1],
+  [1, 1.2, 3],
+  [1.1, 1, 1.2],
+])('records can be deleted when volumes of the relative sizes %d, %d and %d fill up', async (...sizes) => {
+  for (const nodeId of BROKERS) setVolume(nodeId, sizes[nodeId - 1]! * VOLUME_SIZE_BYTES);
+  await fill('t');
+  expect(await produce('t')).toBe('KAFKA_STORAGE_ERROR');
+  expect(await deleteRecords('t')).toBe('NONE');
+  await cluster.untilTrue(() =>
+    BROKERS.every((id) =>
+      BROKERS.every((other) => cluster.broker(id).services.fitness.reasonOf(other) === null),
+    ),
+  );
+  expect(await produce('t')).toBe('NONE');
+});
+
+test('retention frees the disk of a follower that has fallen far behind', async () => {
+  for (const nodeId of [1, 2]) setVolume(nodeId, 3 * VOLUME_SIZE_BYTES);
+  for (let count = 0; count < 120; count++) if ((await produce('t')) !== 'NONE') await cluster.pass(1_000);
+  expect(cluster.broker(3).services.fitness.reason).toBe('disk-full');
+  expect(await setRetention('t', '1')).toBe('NONE');
+  await cluster.untilTrue(
+    () => endOf(3, 't') === endOf(1, 't') && cluster.broker(3).services.fitness.reason === null,
+  );
+  expect(usedBytes(3)).toBeLessThan(0.6 * VOLUME_SIZE_BYTES);
+});
+
 test('while one disk is full the others take records, and give them to it when it has space again', async () => {
   const leaderId = await leaderOf('t');
   for (const nodeId of BROKERS) if (nodeId !== leaderId) setVolume(nodeId, 3 * VOLUME_SIZE_BYTES);
