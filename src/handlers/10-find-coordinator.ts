@@ -14,6 +14,7 @@ import type { Handler, RequestContext } from './handler';
 import { keptIn, whenInternalTopic } from './internal-topics';
 import { rejectionMessage } from './rejection-message';
 import { endpointForClient } from './topics';
+import { mustLeave } from './turn-away';
 
 type Response = InputOf<typeof FindCoordinatorResponse>;
 
@@ -59,6 +60,9 @@ export const findCoordinator: Handler<FindCoordinatorRequest, Response> = {
         ? invalid(`${key} is not a share partition: group:topicId:partition.`)
         : coordinatorOf(key, topicName, context);
     if (keys.length === 0) return { response: reply(keys, find, context) };
+    const isUnavailable = (key: string): boolean =>
+      find(key).errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    if (mustLeave(context, () => keys.some(isUnavailable))) return { response: 'close' };
     return {
       response: delayed((respond) => {
         whenInternalTopic(

@@ -15,13 +15,20 @@ const isMissing = ({ errorCode }: { readonly errorCode?: number | undefined }): 
   errorCode === ErrorCode.LEADER_NOT_AVAILABLE || errorCode === ErrorCode.UNKNOWN_TOPIC_ID;
 
 /** Closes the connection of a client that keeps requesting a topic, leader or controller that this broker does not know. */
-export function turnAway(response: Response, { broker, connection }: RequestContext): Response | 'close' {
-  if (!broker.fitness.isOutdated || connection.listenerName === IN_PROCESS_LISTENER) return response;
+export function turnAway(response: Response, context: RequestContext): Response | 'close' {
   const { controllerId, topics } = response;
-  const lacksController = topics.length === 0 && controllerId === broker.nodeId;
-  if (!lacksController && !topics.some((topic) => isMissing(topic) || topic.partitions.some(isMissing)))
-    return response;
+  const isIncomplete = (): boolean =>
+    topics.length === 0
+      ? controllerId === context.broker.nodeId
+      : topics.some((topic) => isMissing(topic) || topic.partitions.some(isMissing));
+  return mustLeave(context, isIncomplete) ? 'close' : response;
+}
+
+/** @param isIncomplete  Whether the response would lack something that the client has requested. */
+export function mustLeave({ broker, connection }: RequestContext, isIncomplete: () => boolean): boolean {
+  if (!broker.fitness.isOutdated || connection.listenerName === IN_PROCESS_LISTENER || !isIncomplete())
+    return false;
   const nowMs = broker.host.monotonic.nowMs();
   connection.turnAwayAtMs ??= nowMs + GRACE_MS;
-  return nowMs < connection.turnAwayAtMs ? response : 'close';
+  return nowMs >= connection.turnAwayAtMs;
 }

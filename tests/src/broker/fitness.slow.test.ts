@@ -6,6 +6,8 @@ import {
   errorName,
   FetchRequest,
   FetchResponse,
+  FindCoordinatorRequest,
+  FindCoordinatorResponse,
   MetadataRequest,
   MetadataResponse,
 } from '../../../protocol';
@@ -222,6 +224,20 @@ test('a broker that reaches no other disconnects a client that keeps requesting 
     await cluster.pass(waitMs);
   }
   await expect(describeAt(cluster, 2)).rejects.toThrow('the connection was closed');
+});
+
+test('a broker that reaches no other disconnects a client that keeps requesting a coordinator', async () => {
+  const cluster = await start([2, 1, 3], { 'offsets.topic.num.partitions': '1' });
+  const find = async (): Promise<string> =>
+    errorName(
+      (await cluster.request(2, FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'g' })).errorCode,
+    );
+  expect(await find()).toBe('NONE');
+  cluster.cut(2, [1, 3]);
+  await cluster.pass(4_000);
+  expect(await find()).toBe('COORDINATOR_NOT_AVAILABLE');
+  await cluster.pass(1_000);
+  await expect(find()).rejects.toThrow('the connection was closed');
 });
 
 test('a broker that is cut off fails a pending CreateTopics, and disconnects clients that wait for its start', async () => {
