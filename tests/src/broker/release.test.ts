@@ -259,8 +259,14 @@ async function describeNewerContents(broker: SimulatedBroker): Promise<string> {
 
 function expectAsRecorded(path: string, text: string): void {
   if (process.env.UPDATE === '1') writeFileSync(`${path}.txt`, text);
-  expect(withSortedProducers(text)).toBe(withSortedProducers(readFileSync(`${path}.txt`, 'utf8')));
+  expect(withSortedProducers(text)).toBe(
+    withSortedProducers(withoutFillers(readFileSync(`${path}.txt`, 'utf8'))),
+  );
 }
+
+/** Earlier releases served an empty batch without a producer for a gap in a mirrored log, where Kafka serves nothing. */
+const withoutFillers = (text: string): string =>
+  text.replace(/^ {2}batch \d+\.\.\d+ codec 0 producer -1\/-1\/-1\n(?= {2}batch)/gm, '');
 
 /** The protocol does not define the order of a partition's producers, and it differs between releases. */
 const withSortedProducers = (text: string): string =>

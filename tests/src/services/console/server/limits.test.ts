@@ -105,7 +105,7 @@ describe('a scan', () => {
     ['even', 5, 95, 4, 5],
     ['uneven', 0, 40, 5, 10],
     ['dense', 10, 2_990, 1, 1],
-    ['sparse', 0, 1_000_001, 1, 3],
+    ['sparse', 0, 1_000_001, 1, 11],
   ])(
     'of %s from %i to %i needs %i requests forwards and %i backwards',
     async (topic, from, end, forwards, backwards) => {
@@ -211,7 +211,8 @@ test('a slow search reports its progress with a cursor, and takes the partitions
     ]),
   ).toEqual([
     [0, undefined],
-    [2, 'dense,even'],
+    [1, 'dense,even,sparse'],
+    [3_002, 'sparse,even'],
     [3_003, 'even'],
     [3_102, 'done'],
   ]);
