@@ -256,7 +256,7 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await site.startInAnyOrder(witnesses);
     await site.pause(MEETING_MS);
     if (site.servers.some((one) => one.hasLogged(/another history/))) site.count('reused terms');
-    await this.#settleAndCompare('a second history');
+    await this.settleAndCompare('a second history');
   }
 
   /**
@@ -281,12 +281,12 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     if (damaged.hasLogged(/the journal was rolled back/)) site.count('shortened journals');
     if (damaged.startError !== null) await this.#records.destroying(() => damaged.replaceDisk());
     await site.startInAnyOrder(site.servers);
-    await this.#settleAndCompare('a lost end');
+    await this.settleAndCompare('a lost end');
     const fenced = site.servers.find((one) => one !== damaged && one.hasLogged(/is fenced on this node/));
     check(fenced === undefined, () => `kept: an intact replica on node ${fenced?.nodeId} was fenced`);
   }
 
-  async #settleAndCompare(cause: string): Promise<void> {
+  async settleAndCompare(cause: string): Promise<void> {
     const site = this.#site;
     await this.#remedies.settle(cause);
     await compareReplicas(

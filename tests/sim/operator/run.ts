@@ -38,6 +38,7 @@ async function play(site: Site, script?: Script): Promise<void> {
   }
   await script?.run(site, remedies, records);
   await remedies.restoreStrays();
+  await episodes.settleAndCompare('the last episode');
 }
 
 export async function runOperator(seed: number, script?: Script): Promise<SeedReport> {
