@@ -14,7 +14,9 @@ import {
 } from '../../protocol/batch';
 import type { JoiningClient } from '../coordinator/transaction/joining';
 import type { ProducerIdentity } from '../coordinator/transaction/types';
+import { TRANSACTION_STATE_TOPIC_NAME } from '../metadata/internal-topics';
 import type { RequestContext } from './handler';
+import { whenInternalTopic } from './internal-topics';
 import { findTopic } from './topics';
 import { type JoinedPartition, type JoiningPartition, joinPartitions } from './transactions';
 
@@ -80,6 +82,9 @@ export function joinBatches(
     }
   }
   joinPartitions(context.broker, request.transactionalId!, client, joining, (joined) => {
+    // A producer that has outlived a reset retries without looking up its coordinator, which would create the topic.
+    if (joined.some(({ errorCode }) => errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE))
+      whenInternalTopic(TRANSACTION_STATE_TOPIC_NAME, context.broker, () => {});
     done(
       new Map(
         joining.map((one, at) => {
@@ -96,7 +101,7 @@ export function joinBatches(
 
 /**
  * The producer's transaction was open during a test's `reset` or `restore`, so no retry can succeed. There may be no
- * coordinator to say so, because only a lookup by the client creates its topic again.
+ * coordinator yet to say so.
  */
 function isCutOff({ broker }: RequestContext, transactionalId: string, writer: ProducerIdentity): boolean {
   const survivor = broker.host.issuedIds?.survivor(transactionalId);

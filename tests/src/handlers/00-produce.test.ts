@@ -391,3 +391,16 @@ test("a timeout of zero still waits for the leader's own sync", async () => {
     expect(response.responses[0]!.partitionResponses).toMatchObject([{ errorCode: 0 }]);
   }
 });
+
+test('a transactional batch creates the missing topic of its coordinator, so that a retry gets a final response', async () => {
+  const records = batch(['a'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true });
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }];
+  const send = async (): Promise<string> => {
+    const request = { transactionalId: 'x', acks: -1, timeoutMs: 1000, topicData };
+    const { responses } = await broker.request(ProduceRequest, ProduceResponse, 12, request);
+    return errorName(responses[0]!.partitionResponses[0]!.errorCode);
+  };
+  expect(await send()).toBe('NOT_ENOUGH_REPLICAS');
+  await elapse(broker.world, 1_000);
+  expect(await send()).toBe('INVALID_PRODUCER_ID_MAPPING');
+});
