@@ -26,8 +26,8 @@ export const FITNESS_MUTANTS: readonly Mutant[] = [
     name: 'an isolated broker keeps its clients',
     rule,
     file: 'src/handlers/turn-away.ts',
-    find: 'nowMs < connection.turnAwayAtMs',
-    replace: 'true',
+    find: 'nowMs >= connection.turnAwayAtMs',
+    replace: 'false',
     simulation,
   },
   {
