@@ -36,6 +36,7 @@ function onSignal(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) > 0) return;
   // The parent must see that the signal ended the process. Only the first process of a container ignores it.
   process.once('exit', () => process.kill(process.pid, signal));
+  // Exiting runs the listeners that remove unfinished files, which the signal alone would skip.
   process.exit(EXIT_CODES[signal]);
 }
 

@@ -278,8 +278,10 @@ function enterNamespaces(): void {
     env: { ...process.env, CHAOS_IN_NAMESPACES: '1' },
   });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => child.kill('SIGKILL'));
+  // This process only waits for the run in the namespaces, and passes its exit code on.
   child.once('exit', (code) => process.exit(code ?? 1));
 }
 
+// The exit is explicit because a client that has timed out keeps retrying.
 if (process.env.CHAOS_IN_NAMESPACES === undefined) enterNamespaces();
 else void main().then((code) => process.exit(code));

@@ -157,22 +157,22 @@ export const restoreCommand = (command: Argv) =>
       type: 'number',
       conflicts: 'node-ids',
       describe: 'Number of brokers, numbered from 0; a single one gets the id 1',
-      defaultDescription: 'as before',
+      defaultDescription: 'as in the backup',
     })
     .option('node-ids', {
       type: 'string',
       describe: 'Ids of the brokers, as 1,2,3',
-      defaultDescription: 'as before',
+      defaultDescription: 'as in the backup',
     })
     .option('voters', {
       type: 'string',
       describe: 'Ids of the voters of the metadata quorum',
-      defaultDescription: 'as before, or the first three new brokers',
+      defaultDescription: 'as in the backup, or the first three new brokers',
     })
     .option('replication-factor', {
       type: 'number',
       describe: 'Replicas of every partition',
-      defaultDescription: 'as before, up to the number of brokers',
+      defaultDescription: 'as in the backup, up to the number of brokers',
     })
     .option('skip-damaged', {
       type: 'boolean',

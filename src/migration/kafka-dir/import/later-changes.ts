@@ -1,6 +1,6 @@
 /**
  * Finds what Kafka has changed in a directory since its import. It reads only the logs whose files differ from the
- * receipt. The user may have deleted any of Kafka's files, so a missing file alone is no change.
+ * receipt. The user may have deleted any of Kafka's files, so a missing file alone does not count as a change.
  */
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
