@@ -1,6 +1,6 @@
 // Every relative link of the manual leads to a file that is there, and to a heading of it where it names one.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, normalize } from 'node:path';
+import { dirname, join, normalize } from 'node:path/posix';
 
 const pages = [
   'README.md',
@@ -8,7 +8,7 @@ const pages = [
   '.github/SECURITY.md',
   ...readdirSync('docs', { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
-    .map((name) => join('docs', name)),
+    .map((name) => join('docs', name.replaceAll('\\', '/'))),
 ];
 
 const withoutCode = (text: string): string => text.replace(/```[\s\S]*?```/g, '').replace(/`[^`\n]*`/g, 'x');

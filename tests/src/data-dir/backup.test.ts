@@ -14,6 +14,7 @@ import { backUp } from '../../../src/data-dir/backup';
 import { Broker } from '../../../src/embedded';
 import { lockDirectory } from '../../../src/host/node/directory-lock';
 import { numbersBelow, readNumbers, writeNumbers } from '../../support/numbered-records';
+import { isWindows } from '../../support/platform';
 
 const config = { 'journal.file.bytes': 1 << 20, 'offsets.topic.num.partitions': 1 };
 
@@ -53,7 +54,7 @@ test('a copy has the permissions of the original, and cannot be inside it', asyn
   await (await Broker.start({ config, storage: { directory: data } })).stop();
   chmodSync(data, 0o700);
   await backUp(data, copy);
-  expect(statSync(copy).mode & 0o777).toBe(0o700);
+  if (!isWindows) expect(statSync(copy).mode & 0o777).toBe(0o700);
   await expect(backUp(data, join(data, 'copy'))).rejects.toThrow('choose a directory outside of it');
 });
 

@@ -5,6 +5,7 @@ import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { type DirectoryBroker, startInDirectory } from '../../../src/launch/directory-broker';
 import { uuidToBase64 } from '../../../src/metadata/topic-id';
 import { lineLogger } from '../../support/fixtures';
+import { isLinux, testIf, unixTest } from '../../support/platform';
 
 let work: string;
 beforeAll(() => {
@@ -89,14 +90,14 @@ test('errors about a directory name its path and leave it unlocked', async () =>
   await (await start(directory)).stop();
 });
 
-(existsSync('/proc/self') ? test : test.skip)('a place that takes no directories is named', async () => {
+testIf(isLinux)('a place that takes no directories is named', async () => {
   await expect(start('/proc/no/data')).rejects.toMatchObject({
     code: 'DATA_DIRECTORY',
     message: expect.stringContaining('Cannot create data directory /proc/no/data: '),
   });
 });
 
-test('a directory that may not be written is named with the reason', async () => {
+unixTest('a directory that may not be written is named with the reason', async () => {
   const directory = join(work, 'read-only');
   mkdirSync(directory);
   chmodSync(work, 0o755);

@@ -14,6 +14,7 @@ import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FileTarget, LogOutput, StreamTarget } from '../../../src/telemetry/output';
+import { isLinux, testIf, unixTest } from '../../support/platform';
 
 let work: string;
 beforeAll(() => {
@@ -24,40 +25,43 @@ afterAll(() => rmSync(work, { recursive: true, force: true }));
 const outputTo = (target: StreamTarget | FileTarget): LogOutput =>
   new LogOutput(target, (lostLines) => `lost ${lostLines}\n`);
 
-test('a pipe that is not read: lines are dropped and counted, and the log goes on when it is read again', async () => {
-  const path = join(work, 'pipe');
-  execFileSync('mkfifo', [path]);
-  const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-  const pipe = new Socket({ fd: openSync(path, 'w'), readable: false, writable: true });
-  const output = outputTo(new StreamTarget(pipe));
-  const line = `${'x'.repeat(99)}\n`;
-  for (let count = 0; count < 50_000; count++) output.write(line);
-  expect(pipe.writableLength).toBeLessThan(2 ** 20 + 100);
-  let text = '';
-  const chunk = Buffer.alloc(65_536);
-  const read = (): void => {
-    try {
-      text += chunk.toString('latin1', 0, readSync(reader, chunk));
-    } catch (error) {
-      expect(error).toMatchObject({ code: 'EAGAIN' });
+unixTest(
+  'a pipe that is not read: lines are dropped and counted, and the log goes on when it is read again',
+  async () => {
+    const path = join(work, 'pipe');
+    execFileSync('mkfifo', [path]);
+    const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const pipe = new Socket({ fd: openSync(path, 'w'), readable: false, writable: true });
+    const output = outputTo(new StreamTarget(pipe));
+    const line = `${'x'.repeat(99)}\n`;
+    for (let count = 0; count < 50_000; count++) output.write(line);
+    expect(pipe.writableLength).toBeLessThan(2 ** 20 + 100);
+    let text = '';
+    const chunk = Buffer.alloc(65_536);
+    const read = (): void => {
+      try {
+        text += chunk.toString('latin1', 0, readSync(reader, chunk));
+      } catch (error) {
+        expect(error).toMatchObject({ code: 'EAGAIN' });
+      }
+    };
+    while (!text.includes('lost')) {
+      read();
+      await new Promise((turn) => setImmediate(turn));
     }
-  };
-  while (!text.includes('lost')) {
-    read();
-    await new Promise((turn) => setImmediate(turn));
-  }
-  output.write('later\n');
-  while (!text.includes('later')) {
-    read();
-    await new Promise((turn) => setImmediate(turn));
-  }
-  const lines = text.split('\n');
-  expect(lines.slice(-3)).toEqual([`lost ${50_000 - (lines.length - 3)}`, 'later', '']);
-  pipe.destroy();
-  closeSync(reader);
-});
+    output.write('later\n');
+    while (!text.includes('later')) {
+      read();
+      await new Promise((turn) => setImmediate(turn));
+    }
+    const lines = text.split('\n');
+    expect(lines.slice(-3)).toEqual([`lost ${50_000 - (lines.length - 3)}`, 'later', '']);
+    pipe.destroy();
+    closeSync(reader);
+  },
+);
 
-test('a reader that has gone ends the log and nothing else', async () => {
+unixTest('a reader that has gone ends the log and nothing else', async () => {
   const path = join(work, 'gone');
   execFileSync('mkfifo', [path]);
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -73,7 +77,7 @@ test('a reader that has gone ends the log and nothing else', async () => {
 });
 
 // The device of Linux that is always full.
-(existsSync('/dev/full') ? test : test.skip)(
+testIf(isLinux && existsSync('/dev/full'))(
   'a file on a full disk takes lines again when there is room',
   () => {
     const full = openSync('/dev/full', 'w');

@@ -20,7 +20,9 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
-const has = (shell: Shell): boolean => spawnSync(shell, ['--version']).status === 0;
+// On Windows, `bash` may be that of WSL, which has other paths.
+const has = (shell: Shell): boolean =>
+  process.platform !== 'win32' && spawnSync(shell, ['--version']).status === 0;
 
 const complete: Readonly<Record<'bash' | 'fish', (line: string) => string[]>> = {
   bash(line) {

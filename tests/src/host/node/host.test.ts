@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import type { Listener, Stream, StreamHandler } from '../../../../src/host/host';
 import { nodeHost } from '../../../../src/host/node/host';
 import type { Disk } from '../../../../storage';
+import { isLinux, testIf } from '../../../support/platform';
 import { waitUntil } from '../../../support/wait';
 
 const host = nodeHost(undefined as unknown as Disk);
@@ -284,7 +285,7 @@ test('a client that disconnects during a large write releases its buffers', asyn
 });
 
 // Linux shows the timers of its sockets; the second kind is that of keep-alive probes.
-(existsSync('/proc/net/tcp') ? test : test.skip)('an idle client is probed', async () => {
+testIf(isLinux)('an idle client is probed', async () => {
   const { listener, accepted } = await listen();
   const client = await dial(listener.port);
   await eachTurnUntil('the connection', () => accepted.length === 1);
