@@ -4,6 +4,7 @@ export { OffsetMap, SLOT_SIZE_BYTES } from './compact/offset-map';
 export * from './disk/disk';
 export { MemoryDisk } from './disk/disk-memory';
 export { nodeDisk } from './disk/disk-node';
+export { HELD_HINT, heldPauseMs, mayBeHeld } from './disk/held-files';
 export * from './errors';
 export { ChunkChecksum } from './format/chunk-checksum';
 export { checksumOfChunks, joinChunks, ListEncoder, sizeOfChunks } from './format/chunks';

@@ -10,6 +10,8 @@ import type { BlockingLimit } from './blocking';
 import type { Disk, DiskErrorCode, DiskFile, DiskSpace, Done, OpenOptions } from './disk';
 import { DiskError } from './disk';
 import { COMPARED_SIZE_BYTES_MIN, DurableWays } from './durable-ways';
+import { mayBeHeld, retryingHeldFiles } from './held-files';
+import { openFilesMax } from './open-files';
 import { Volume } from './volume';
 
 /** The size of a page, and the largest logical block of today's devices. */
@@ -34,7 +36,7 @@ const MAPPED_CODES: Readonly<Record<string, DiskErrorCode>> = {
 };
 
 function diskError(error: NodeJS.ErrnoException, operation: string, at: string): DiskError {
-  const code = MAPPED_CODES[error.code ?? ''] ?? 'EOTHER';
+  const code = mayBeHeld(error.code, operation) ? 'EBUSY' : (MAPPED_CODES[error.code ?? ''] ?? 'EOTHER');
   return new DiskError(code, operation, at, error.code === code ? '' : (error.code ?? error.message));
 }
 
@@ -43,9 +45,9 @@ function fail<T>(done: Done<T>, error: DiskError): void {
   done(error, undefined as T);
 }
 
-/** A callback for node:fs that passes its result on to `done`. */
-function passTo(done: Done, operation: string, at: string): (error: NodeJS.ErrnoException | null) => void {
-  return (error) => (error === null ? done(null) : fail(done, diskError(error, operation, at)));
+/** A callback for node:fs that passes its result on to `done`. Deno reports some successes as undefined. */
+function passTo(done: Done, operation: string, at: string): (error?: NodeJS.ErrnoException | null) => void {
+  return (error) => (error ? fail(done, diskError(error, operation, at)) : done(null));
 }
 
 /** The callback of a read or write of node:fs. */
@@ -83,26 +85,6 @@ function borrowAligned(sizeBytes: number): Buffer {
 
 function giveBack(memory: Buffer): void {
   (memory.buffer as unknown as { resize(sizeBytes: number): void }).resize(0);
-}
-
-/** Descriptors that are left for connections, which need one each. */
-const DESCRIPTORS_LEFT = 8192;
-const OPEN_FILES_MIN = 256;
-const OPEN_FILES_MAX = 16_384;
-
-/**
- * Opening and closing a file takes longer than writing a batch, so thousands of logs are faster with their
- * files open. Node has already raised the limit of this process as far as the system allows.
- */
-function openFilesMax(): number {
-  let limits = '';
-  try {
-    limits = fs.readFileSync('/proc/self/limits', 'latin1');
-  } catch {
-    // Only Linux has this file.
-  }
-  const limit = Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? 0);
-  return Math.max(OPEN_FILES_MIN, Math.min(OPEN_FILES_MAX, limit - DESCRIPTORS_LEFT));
 }
 
 function openFlags(options: OpenOptions): number {
@@ -288,9 +270,8 @@ class NodeFile implements DiskFile {
 
   close(done: Done): void {
     fs.close(this.writeDescriptor, (error) => {
-      if (this.readDescriptor === this.writeDescriptor)
-        return passTo(done, 'close', this.path)(error ?? null);
-      fs.close(this.readDescriptor, (second) => passTo(done, 'close', this.path)(error ?? second ?? null));
+      if (this.readDescriptor === this.writeDescriptor) return passTo(done, 'close', this.path)(error);
+      fs.close(this.readDescriptor, (second) => passTo(done, 'close', this.path)(error ?? second));
     });
   }
 }
@@ -300,7 +281,6 @@ class NodeDisk implements Disk {
   readonly allocateAligned = allocateAligned;
   readonly borrowAligned = borrowAligned;
   readonly giveBack = giveBack;
-  readonly openFilesMax = openFilesMax();
 
   private readonly device: Device;
   private readonly volume: Volume;
@@ -311,6 +291,10 @@ class NodeDisk implements Disk {
   ) {
     this.device = { ways: new DurableWays(nowMs), syncsInFlight: 0 };
     this.volume = new Volume(root);
+  }
+
+  get openFilesMax(): number {
+    return openFilesMax();
   }
 
   get location(): string {
@@ -396,7 +380,9 @@ class NodeDisk implements Disk {
       // For a directory, unlink fails with a different error on each system.
       if (error?.code !== 'EISDIR' && error?.code !== 'EPERM') return passTo(done, 'remove', at)(error);
       fs.rmdir(absolute, (second) => {
-        passTo(done, 'remove', at)(second?.code === 'ENOTDIR' ? error : second);
+        // Windows reports ENOENT for a file, which must not pass for a removal.
+        const isFile = second?.code === 'ENOTDIR' || second?.code === 'ENOENT';
+        passTo(done, 'remove', at)(isFile ? error : second);
       });
     });
   }
@@ -407,7 +393,8 @@ class NodeDisk implements Disk {
     // Windows cannot sync a directory, and does not need to: NTFS journals directory entries.
     const refuses = process.platform === 'win32';
     fs.open(absolute, fs.constants.O_RDONLY, (error, descriptor) => {
-      if (error !== null) return refuses ? done(null) : fail(done, diskError(error, 'syncDirectory', at));
+      if (error !== null)
+        return passTo(done, 'syncDirectory', at)(refuses && error.code !== 'ENOENT' ? null : error);
       this.device.syncsInFlight++;
       fs.fsync(descriptor, (syncError) => {
         this.device.syncsInFlight--;
@@ -439,5 +426,6 @@ function openOne(
  * @param nowMs  Monotonic clock that measures writes.
  */
 export function nodeDisk(rootDirectory: string, nowMs: () => number): Disk {
-  return new NodeDisk(path.resolve(rootDirectory), nowMs);
+  const disk = new NodeDisk(path.resolve(rootDirectory), nowMs);
+  return retryingHeldFiles(disk, (delayMs, run) => setTimeout(run, delayMs));
 }

@@ -14,6 +14,8 @@ export type DiskErrorCode =
   | 'EIO'
   | 'EROFS'
   | 'EACCES'
+  /** Another program may hold the file. See held-files.ts. */
+  | 'EBUSY'
   | 'EINVAL'
   | 'EMFILE'
   | 'ENOTDIR'
@@ -27,7 +29,7 @@ export class DiskError extends Error {
     readonly code: DiskErrorCode,
     readonly operation: string,
     readonly path: string,
-    detail = '',
+    readonly detail = '',
   ) {
     super(`${operation} ${path}: ${code}${detail === '' ? '' : ` (${detail})`}`);
   }
@@ -89,7 +91,7 @@ export interface Disk {
   /** Frees borrowed memory. No view of it may be used afterwards. */
   giveBack?(memory: Buffer): void;
   /** Number of files that should be open at once; undefined if unknown. */
-  readonly openFilesMax?: number;
+  readonly openFilesMax?: number | undefined;
   open(path: string, options: OpenOptions, done: Done<DiskFile>): void;
   /** Also creates missing parents. No error if the directory exists. */
   makeDirectory(path: string, done: Done): void;

@@ -240,7 +240,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'replicated',
   ],
   // Backups of a data directory in a bucket; the S3 client is a bundle of its own.
-  'data-dir/s3': ['data-dir'],
+  'data-dir/s3': ['host/node', 'data-dir'],
   // Import from and export to the log directories of Apache Kafka; a bundle of its own.
   'migration/kafka-dir': [
     ...ground,
@@ -404,11 +404,12 @@ export const worldFiles = {
   disk: [
     'storage/disk/disk-node.ts',
     'storage/disk/volume.ts',
+    'storage/disk/open-files.ts',
     'protocol/batch/codecs-node.ts',
     'protocol/batch/embedded-files.ts',
   ],
   network: ['src/host/node/', 'src/client/connection.ts'],
-  lock: ['src/host/node/directory-lock.ts', 'src/host/node/socket-lock.ts'],
+  lock: ['src/host/node/directory-lock.ts', 'src/host/node/socket-lock.ts', 'src/host/node/held-files.ts'],
   main: [
     'src/main.ts',
     'src/cli/commands/',
@@ -438,8 +439,8 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:buffer': everywhere,
   // zstd-library.ts reads the code of a library, not data.
   'node:fs': [...worldFiles.disk, 'src/telemetry/output.ts', 'protocol/batch/compression/zstd-library.ts'],
-  // Older Node does not know every volume.
-  'node:child_process': ['storage/disk/volume.ts'],
+  // Node does not know every volume, nor the limit of open files.
+  'node:child_process': ['storage/disk/volume.ts', 'storage/disk/open-files.ts'],
   'node:path': worldFiles.disk,
   'node:os': worldFiles.disk,
   // Only for what it computes: random numbers come from the host.

@@ -3,6 +3,7 @@ import { SeededRandom } from '../random';
 import { Scheduler } from '../scheduler';
 import { SimulatedDisk } from './disk';
 import { noDiskFaults } from './faults';
+import type { Scanner } from './windows';
 
 /** Drives a disk call by call. */
 class Bench {
@@ -10,13 +11,14 @@ class Bench {
   readonly random: SeededRandom;
   disk: SimulatedDisk;
 
-  constructor(seed: number) {
+  constructor(seed: number, windows?: Scanner) {
     this.random = new SeededRandom(seed);
     this.disk = new SimulatedDisk({
       scheduler: this.scheduler,
       random: this.random,
       faults: noDiskFaults(),
       alignmentBytes: 512,
+      windows,
     });
   }
 
@@ -270,4 +272,37 @@ test('equal seeds leave equal traces and equal disks', () => {
   };
   expect(run(7)).toBe(run(7));
   expect(run(7)).not.toBe(run(8));
+});
+
+describe('the rules of Windows', () => {
+  const windows = (rate: number) => new Bench(1, { random: new SeededRandom(1), rate, meanHoldMs: 100 });
+
+  test('an open file is not replaced, and keeps its name after a removal', () => {
+    const bench = windows(0);
+    const { disk } = bench;
+    bench.run((done) => disk.makeDirectory('d', done));
+    const file = bench.open('d/a');
+    bench.open('b');
+    const replace = () => bench.run((done) => disk.rename('b', 'd/a', done));
+    expect(replace()).toBe('EBUSY');
+    expect(bench.run((done) => disk.remove('d/a', done))).toBeUndefined();
+    expect([replace(), bench.open('d/a'), bench.run((done) => disk.remove('d', done))]).toEqual([
+      'EBUSY',
+      'EBUSY',
+      'EOTHER',
+    ]);
+    bench.run((done) => file.close(done));
+    expect(replace()).toBeUndefined();
+  });
+
+  test('the scanner keeps a file from being opened, renamed and removed', () => {
+    const bench = windows(1);
+    const { disk } = bench;
+    bench.open('a');
+    expect([
+      bench.open('a'),
+      bench.run((done) => disk.rename('a', 'b', done)),
+      bench.run((done) => disk.remove('a', done)),
+    ]).toEqual(['EBUSY', 'EBUSY', 'EBUSY']);
+  });
 });

@@ -13,6 +13,7 @@ import { type DiskFaults, type DiskStatistics, noDiskFaults, noDiskStatistics } 
 import { type FileHost, SimulatedFile } from './file';
 import { FileImage, PAGE_SIZE_BYTES } from './image';
 import { DiskOperations, type Submission } from './operations';
+import { type Scanner, WindowsFiles } from './windows';
 
 export interface SimulatedDiskOptions {
   readonly scheduler: Scheduler;
@@ -22,6 +23,8 @@ export interface SimulatedDiskOptions {
   readonly faults?: DiskFaults;
   readonly statistics?: DiskStatistics;
   readonly alignmentBytes?: number;
+  /** Applies the file rules of Windows, with this virus scanner. */
+  readonly windows?: Scanner | undefined;
 }
 
 /** Probability per crash of a copy of the directory, from which stale files can be restored. */
@@ -40,6 +43,7 @@ export class SimulatedDisk implements Disk, FileHost {
   readonly #random: SeededRandom;
   readonly #root: Directory;
   readonly #operations: DiskOperations;
+  readonly #windows: WindowsFiles | undefined;
   #isProcessDeath = false;
   readonly #alignedMemory = new WeakSet<ArrayBufferLike>();
 
@@ -53,6 +57,7 @@ export class SimulatedDisk implements Disk, FileHost {
     this.alignmentBytes = options.alignmentBytes ?? PAGE_SIZE_BYTES;
     const { faults, lifetime, statistics } = this;
     this.#operations = new DiskOperations({ ...options, faults, lifetime, statistics });
+    this.#windows = options.windows && new WindowsFiles(options.windows, options.scheduler, statistics);
     this.damage = new DiskDamage(root, statistics, this.alignmentBytes);
   }
 
@@ -93,6 +98,7 @@ export class SimulatedDisk implements Disk, FileHost {
         faults: this.faults,
         statistics: this.statistics,
         alignmentBytes: this.alignmentBytes,
+        windows: this.#windows?.scanner,
       },
       root,
     );
@@ -141,6 +147,7 @@ export class SimulatedDisk implements Disk, FileHost {
         if (directory === undefined) return 'ENOENT';
         const node = directory.names.get(name);
         if (node instanceof Directory) return 'EINVAL';
+        if (this.#windows?.refusesOpen(path, node)) return 'EBUSY';
         if (node === undefined && options.create === 'never') return 'ENOENT';
         if (node !== undefined && options.create === 'exclusive') return 'EEXIST';
         const image = node ?? new FileImage();
@@ -191,6 +198,8 @@ export class SimulatedDisk implements Disk, FileHost {
         const source = placeOf(this.#root, from);
         const target = placeOf(this.#root, to);
         if (source.directory === undefined || target.directory === undefined) return 'ENOENT';
+        const [moved, replaced] = [nodeAt(this.#root, from), nodeAt(this.#root, to)];
+        if (moved !== undefined && this.#windows?.refusesRename(moved, to, replaced)) return 'EBUSY';
         return renameNode(source.directory, source.name, target.directory, target.name)
           ? undefined
           : 'ENOENT';
@@ -207,7 +216,10 @@ export class SimulatedDisk implements Disk, FileHost {
         const { directory, name } = placeOf(this.#root, path);
         const node = directory?.names.get(name);
         if (directory === undefined || node === undefined) return 'ENOENT';
-        if (node instanceof Directory && node.names.size > 0) return 'EOTHER';
+        if (node instanceof Directory && (node.names.size > 0 || this.#windows?.hasPendingIn(path)))
+          return 'EOTHER';
+        if (this.#windows?.refusesRemoval(node)) return 'EBUSY';
+        this.#windows?.removed(path, node);
         directory.set(name, null);
         return undefined;
       },
@@ -224,6 +236,16 @@ export class SimulatedDisk implements Disk, FileHost {
       return undefined;
     };
     this.submit({ operation: 'syncDirectory', path, done, effect });
+  }
+
+  opened(image: FileImage): void {
+    this.openHandleCount++;
+    this.#windows?.opened(image);
+  }
+
+  closing(image: FileImage): () => void {
+    this.openHandleCount--;
+    return () => this.#windows?.closed(image);
   }
 
   /** Schedules an operation, which fails if it was drawn to. */

@@ -107,6 +107,8 @@ export interface DiskStatistics {
   swappedFiles: number;
   staleFiles: number;
   lostFiles: number;
+  /** Operations that Windows' rules refused. */
+  heldFiles: number;
 }
 
 export function noDiskStatistics(): DiskStatistics {
@@ -138,5 +140,6 @@ export function noDiskStatistics(): DiskStatistics {
     swappedFiles: 0,
     staleFiles: 0,
     lostFiles: 0,
+    heldFiles: 0,
   };
 }

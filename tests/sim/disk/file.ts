@@ -18,7 +18,9 @@ const isZeros = (buffers: readonly Uint8Array[]): boolean =>
 export interface FileHost {
   readonly random: SeededRandom;
   readonly statistics: DiskStatistics;
-  openHandleCount: number;
+  opened(image: FileImage): void;
+  /** Called when the close is submitted. The returned function is its effect. */
+  closing(image: FileImage): () => void;
   readonly isSpaceUnbounded: boolean;
   submit<T>(submission: Submission<T>): void;
   roomFor(growth: number): number;
@@ -40,7 +42,7 @@ export class SimulatedFile implements DiskFile {
     readonly image: FileImage,
     readonly isDirect: boolean,
   ) {
-    disk.openHandleCount++;
+    disk.opened(image);
   }
 
   read(position: number, into: Uint8Array, done: Done<number>): void {
@@ -99,8 +101,12 @@ export class SimulatedFile implements DiskFile {
   close(done: Done): void {
     this.#assertOpen();
     this.#isOpen = false;
-    this.disk.openHandleCount--;
-    this.disk.submit<void>({ operation: 'close', path: this.path, done, effect: () => {} });
+    this.disk.submit<void>({
+      operation: 'close',
+      path: this.path,
+      done,
+      effect: this.disk.closing(this.image),
+    });
   }
 
   #complete(position: number, bytes: Buffer): DiskErrorCode | undefined {

@@ -23,6 +23,8 @@ export interface RunOptions {
   readonly operationsMax?: number;
   /** Ends every run with damage to a file, instead of some. */
   readonly isDamaged?: boolean;
+  /** The disk has the file rules of Windows, and a virus scanner. */
+  readonly isWindows?: boolean;
 }
 
 /** Short, and damaged at the end. */
@@ -51,6 +53,7 @@ const CRASHES_MIN = 2;
 export function runStorage(options: RunOptions): RunReport {
   const world = new StorageWorld(options.seed, {
     isTracing: options.isTracing === true,
+    isWindows: options.isWindows === true,
     ...(options.load === undefined ? {} : { load: options.load }),
   });
   let failure: string | null = null;

@@ -1,7 +1,8 @@
 /**
  * `npm run sim -- storage --seeds 20000`: runs seeds of the storage simulation on every core and compares
  * each with the model. `--seed 42 --trace` replays one, `--damage` makes short runs that all end with a
- * damaged file. Exits with 1 when a seed fails or does not repeat itself.
+ * damaged file, and `--windows` applies the file rules of Windows with a virus scanner.
+ * Exits with 1 when a seed fails or does not repeat itself.
  */
 import { runProgram, type SeedReport } from '../seed-program';
 import { DAMAGE_RUN, runStorage } from './run';
@@ -9,7 +10,8 @@ import { shrink } from './shrink';
 
 const LINES_SHOWN = 60;
 const DAMAGE = '--damage';
-const shape = process.argv.includes(DAMAGE) ? DAMAGE_RUN : {};
+const WINDOWS = '--windows';
+const shape = { ...(process.argv.includes(DAMAGE) && DAMAGE_RUN), isWindows: process.argv.includes(WINDOWS) };
 
 function play(seed: number, isTracing: boolean): SeedReport {
   const { failure, lines, statistics, traceHash, ...counts } = runStorage({ seed, isTracing, ...shape });
@@ -35,4 +37,4 @@ async function explain(seed: number): Promise<readonly string[]> {
   ];
 }
 
-void runProgram({ file: __filename, seedsDefault: 2000, flags: [DAMAGE], play, summary, explain });
+void runProgram({ file: __filename, seedsDefault: 2000, flags: [DAMAGE, WINDOWS], play, summary, explain });

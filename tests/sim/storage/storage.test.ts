@@ -6,6 +6,12 @@ test.each([1, 2, 3])('all guarantees of the log store hold over the crashes of s
   expect(runStorage({ seed }).failure).toBeNull();
 });
 
+test.each([1, 4])('they hold with the file rules of Windows and a virus scanner: seed %d', (seed) => {
+  const { failure, statistics } = runStorage({ seed, isWindows: true, operationsMax: 100 });
+  expect(failure).toBeNull();
+  expect(statistics.heldFiles).toBeGreaterThan(0);
+});
+
 test('damaged data is never served or ignored', () => {
   for (const seed of KNOWN_DAMAGE_SEEDS) {
     const { failure } = runStorage({ seed, ...DAMAGE_RUN });

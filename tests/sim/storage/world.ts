@@ -3,6 +3,7 @@
  * guarantees. Operations are in storage-operations.ts, the plan of a run in storage-run.ts.
  */
 import { codecsInTurns } from '../../../protocol/batch/codecs-in-turns';
+import { retryingHeldFiles } from '../../../storage/disk/held-files';
 import { RESERVE_PATH } from '../../../storage/disk/reserve';
 import { openLogStore } from '../../../storage/open/log-store';
 import type {
@@ -16,6 +17,7 @@ import type {
 } from '../../../storage/types';
 import { SimulatedDisk } from '../disk/disk';
 import { noDiskFaults } from '../disk/faults';
+import { drawScanner } from '../disk/windows';
 import { SeededRandom } from '../random';
 import { Lifetime, Scheduler, simulatedMonotonicClock } from '../scheduler';
 import { check, Violation } from '../violation';
@@ -33,6 +35,7 @@ export interface WorldOptions {
   readonly isTracing: boolean;
   /** Overrides of the drawn load: shrinking tries smaller ones. */
   readonly load?: Partial<StorageLoad>;
+  readonly isWindows?: boolean;
 }
 
 export class StorageWorld {
@@ -78,6 +81,7 @@ export class StorageWorld {
       random: this.random.split(),
       faults: noDiskFaults(),
       alignmentBytes: this.load.alignmentBytes,
+      windows: options.isWindows ? drawScanner(seed) : undefined,
     });
   }
 
@@ -124,11 +128,12 @@ export class StorageWorld {
       (...values: Arguments): void => {
         if (lifetime.alive) this.#guard(() => run(...values));
       };
+    const timers = simulatedMonotonicClock(this.scheduler, lifetime);
     openLogStore(
-      disk,
+      retryingHeldFiles(disk, (delayMs, run) => void timers.after(delayMs, run)),
       {
         identityIfNew,
-        timers: simulatedMonotonicClock(this.scheduler, lifetime),
+        timers,
         journal: {
           fileSizeBytes: load.journalFileSizeBytes,
           bypassSizeBytesMin: load.bypassSizeBytesMin,

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { BlockingLimit, blockingLimit } from '../../../storage/disk/blocking';
 import type { Disk, DiskError, DiskFile, Done } from '../../../storage/disk/disk';
 import { nodeDisk } from '../../../storage/disk/disk-node';
+import { isWindows, testIf } from '../../support/platform';
 
 let root: string;
 let disk: Disk;
@@ -148,39 +149,45 @@ test('a blocking read fills its buffer without the pool, and returns to it after
   });
 });
 
+const withDirect = testIf(fs.constants.O_DIRECT !== undefined);
+
 // If the system refuses O_DIRECT, each write must be followed by a sync. The refused call has already created
 // an exclusive file, and the second, buffered open must accept that.
-test('direct where the file system refuses it at open: buffered, and synced on every write', async () => {
-  const open = fs.open;
-  const direct = (fs.constants as { O_DIRECT?: number }).O_DIRECT ?? 0;
-  if (direct === 0) return;
-  const syncs = jest.spyOn(fs, 'fdatasync');
-  const opens = jest.spyOn(fs, 'open').mockImplementation(((
-    at: string,
-    flags: number,
-    mode: unknown,
-    done: unknown,
-  ) => {
-    if (!(flags & direct)) return (open as (...rest: unknown[]) => void)(at, flags, mode, done);
-    fs.writeFileSync(at, '', { flag: 'a' });
-    setImmediate(() =>
-      (done as (error: Error) => void)(Object.assign(new Error('refused'), { code: 'EINVAL' })),
-    );
-  }) as typeof fs.open);
-  try {
-    const file = await call<DiskFile>((done) => disk.open('x', { create: 'exclusive', direct: true }, done));
-    const before = syncs.mock.calls.length;
-    await call<void>((done) => file.write(1, [Buffer.from('yz')], done));
-    expect(syncs.mock.calls.length).toBe(before + 1);
-    expect((await readAll(file)).toString()).toBe('\0yz');
-    await call<void>((done) => file.close(done));
-  } finally {
-    opens.mockRestore();
-    syncs.mockRestore();
-  }
-});
+withDirect(
+  'direct where the file system refuses it at open: buffered, and synced on every write',
+  async () => {
+    const open = fs.open;
+    const direct = fs.constants.O_DIRECT;
+    const syncs = jest.spyOn(fs, 'fdatasync');
+    const opens = jest.spyOn(fs, 'open').mockImplementation(((
+      at: string,
+      flags: number,
+      mode: unknown,
+      done: unknown,
+    ) => {
+      if (!(flags & direct)) return (open as (...rest: unknown[]) => void)(at, flags, mode, done);
+      fs.writeFileSync(at, '', { flag: 'a' });
+      setImmediate(() =>
+        (done as (error: Error) => void)(Object.assign(new Error('refused'), { code: 'EINVAL' })),
+      );
+    }) as typeof fs.open);
+    try {
+      const file = await call<DiskFile>((done) =>
+        disk.open('x', { create: 'exclusive', direct: true }, done),
+      );
+      const before = syncs.mock.calls.length;
+      await call<void>((done) => file.write(1, [Buffer.from('yz')], done));
+      expect(syncs.mock.calls.length).toBe(before + 1);
+      expect((await readAll(file)).toString()).toBe('\0yz');
+      await call<void>((done) => file.close(done));
+    } finally {
+      opens.mockRestore();
+      syncs.mockRestore();
+    }
+  },
+);
 
-test('direct where the first write is refused: goes on buffered and synced', async () => {
+withDirect('direct where the first write is refused: goes on buffered and synced', async () => {
   const file = await call<DiskFile>((done) => disk.open('late', { create: 'exclusive', direct: true }, done));
   const block = disk.allocateAligned(disk.alignmentBytes).fill(1);
   const syncs = jest.spyOn(fs, 'fdatasync');
@@ -190,9 +197,7 @@ test('direct where the first write is refused: goes on buffered and synced', asy
   }) as typeof fs.writev);
   try {
     await call<void>((done) => file.write(0, [block], done));
-    expect(syncs.mock.calls.length).toBe(
-      (fs.constants as { O_DIRECT?: number }).O_DIRECT === undefined ? 0 : 1,
-    );
+    expect(syncs.mock.calls.length).toBe(1);
     expect((await readAll(file)).equals(block)).toBe(true);
     await call<void>((done) => file.close(done));
   } finally {
@@ -256,10 +261,41 @@ test('errors carry the code and the operation', async () => {
     codeOf(call((done: Done<DiskFile>) => disk.open(at, { create }, done)));
   expect(await open('absent', 'never')).toBe('ENOENT open');
   expect(await open('there', 'exclusive')).toBe('EEXIST open');
-  expect(await open('there/under', 'exclusive')).toBe('ENOTDIR open');
+  expect(await open('there/under', 'exclusive')).toBe(isWindows ? 'ENOENT open' : 'ENOTDIR open');
   expect(await codeOf(call((done: Done<string[]>) => disk.list('absent', done)))).toBe('ENOENT list');
   expect(await codeOf(call((done: Done) => disk.remove('full', done)))).toBe('EOTHER remove');
   expect(await codeOf(call((done: Done) => disk.syncDirectory('absent', done)))).toBe('ENOENT syncDirectory');
+});
+
+describe('a file that another program holds', () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  function refuseTwice(name: 'open' | 'rename' | 'unlink' | 'rmdir', code: string): void {
+    const refuse = (...args: unknown[]): void =>
+      void setImmediate(args.at(-1) as (error: Error) => void, Object.assign(new Error('refused'), { code }));
+    jest.spyOn(fs, name).mockImplementationOnce(refuse).mockImplementationOnce(refuse);
+  }
+
+  test.each(['EPERM', 'EBUSY', 'EACCES'])('is renamed and removed after %s', async (code) => {
+    fs.writeFileSync(path.join(root, 'a'), '');
+    refuseTwice('rename', code);
+    await call<void>((done) => disk.rename('a', 'b', done));
+    refuseTwice('unlink', code);
+    // What Windows reports when a file is removed as a directory.
+    refuseTwice('rmdir', 'ENOENT');
+    await call<void>((done) => disk.remove('b', done));
+    expect(fs.readdirSync(root)).toEqual([]);
+  });
+
+  test.each([
+    ['EPERM', 'no error'],
+    ['EBUSY', 'no error'],
+    ['EACCES', 'EACCES open'],
+  ])('opening it after %s: %s', async (code, outcome) => {
+    refuseTwice('open', code);
+    const opened = call<DiskFile>((done) => disk.open('a', { create: 'exclusive' }, done));
+    expect(await codeOf(opened.then((file) => call<void>((done) => file.close(done))))).toBe(outcome);
+  });
 });
 
 test.each(['../out', 'a/../../out', '/etc/passwd', 'a\\..\\out', 'C:/out', 'nul\0'])(
