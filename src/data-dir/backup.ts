@@ -6,9 +6,10 @@
  */
 import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
-import { copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
 import { isChunkFile } from '../../storage';
+import { copyFile, rm, whenReleased, writeFile } from '../host/node/held-files';
 import { METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import { type OpenedDirectory, withDirectory } from './directory';
 import { RescueError } from './errors';
@@ -131,7 +132,8 @@ async function removeUnusedSegments({ directory, inspection }: OpenedDirectory):
 
 /** False if a checkpoint happened meanwhile: journal files may have been reused. */
 async function copyJournal(from: string, to: string): Promise<boolean> {
-  const manifestNow = (): Promise<Buffer | null> => ifThere(readFile(join(from, 'manifest')));
+  const manifestNow = (): Promise<Buffer | null> =>
+    ifThere(whenReleased('open', () => readFile(join(from, 'manifest'))));
   const manifest = await manifestNow();
   if (manifest !== null) await writeFile(join(to, 'manifest'), manifest);
   for (const name of ['identity', 'cluster', 'journals']) await copy(from, to, name);

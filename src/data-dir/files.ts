@@ -1,17 +1,23 @@
 /** File operations for commands that write a directory. */
-import { open } from 'node:fs/promises';
+import fs from 'node:fs/promises';
+import { open, whenReleased } from '../host/node/held-files';
 
 export async function syncDirectory(path: string): Promise<void> {
-  // Windows cannot open a directory.
+  // Windows cannot sync a directory. Some shared folders cannot either, and report EINVAL.
   if (process.platform === 'win32') return;
   const directory = await open(path, 'r');
-  await directory.sync().finally(() => directory.close());
+  await directory
+    .sync()
+    .catch((error: NodeJS.ErrnoException) => (error.code === 'EINVAL' ? undefined : Promise.reject(error)))
+    .finally(() => directory.close());
 }
 
-export async function syncFile(path: string): Promise<void> {
-  // Windows syncs only files that are open for writing. Other systems can sync a read-only file too.
-  const file = await open(path, 'r+').catch(() => open(path, 'r'));
-  await file.sync().finally(() => file.close());
+export function syncFile(path: string): Promise<void> {
+  return whenReleased('open', async () => {
+    // Windows syncs only files that are open for writing. Other systems can sync a read-only file too.
+    const file = await fs.open(path, 'r+').catch(() => fs.open(path, 'r'));
+    await file.sync().finally(() => file.close());
+  });
 }
 
 /** The contents are durable when this resolves; the name only after `syncDirectory`. */

@@ -3,9 +3,10 @@
  * mark with floors (see `IdFloors`). That cannot happen earlier, because the marked directory may be copied.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { highestFloors, ID_FLOORS_PATH, type IdFloors, NO_FLOORS, parseIdFloors } from '../host/id-floors';
+import { rm } from '../host/node/held-files';
 import { RescueError } from './errors';
 import { syncDirectory, writeDurably } from './files';
 import { STATES_FOLDER } from './location';

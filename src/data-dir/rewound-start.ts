@@ -1,5 +1,4 @@
 /** The first start of a directory that has gone back in time: see `rewind.ts`. */
-import { setTimeout as delay } from 'node:timers/promises';
 import { batchPositions, recordsOf } from '../../protocol/batch';
 import { EntryKind, type Inspection, inspectDirectory, nodeDisk } from '../../storage';
 import { highestFloors, type IdFloors } from '../host/id-floors';
@@ -36,7 +35,8 @@ export async function skipIssuedIds(directory: string, { cause }: RewindMark): P
   // The clients of a Kafka without schemas hold no schema id.
   const floors = cause === 'import' && known.schemaId === 0 ? { ...skipped, schemaId: 0 } : skipped;
   // Another copy of this backup must not get the same floors, however soon it replaces this one.
-  if (cause === 'backup') await delay(MS_PER_EPOCH - (Date.now() % MS_PER_EPOCH));
+  if (cause === 'backup')
+    await new Promise((resolve) => setTimeout(resolve, MS_PER_EPOCH - (Date.now() % MS_PER_EPOCH)));
   await saveIdFloors(directory, floors);
   return floors;
 }

@@ -3,7 +3,7 @@
  * under another name, synced, and then renamed.
  */
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import {
   type DirectoryLock,
@@ -11,6 +11,7 @@ import {
   isLockName,
   lockDirectory,
 } from '../host/node/directory-lock';
+import { rename, rm } from '../host/node/held-files';
 import { nodeRandom } from '../host/node/host';
 import { RescueError } from './errors';
 import { inParallel, syncDirectory, syncFile } from './files';

@@ -1,7 +1,7 @@
 /** The storage of brokers under test, and its snapshots. */
 
 import { constants } from 'node:fs';
-import { copyFile, link, mkdir, readdir, rm, rmdir } from 'node:fs/promises';
+import { link, mkdir, readdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isStoreName, type MemoryDisk } from '../../storage';
 import type { RunningBroker } from '../broker/broker';
@@ -10,6 +10,7 @@ import { saveIdFloors } from '../data-dir/rewind';
 import { publish, resetDirectory, syncTree } from '../data-dir/staging';
 import type { IdFloors } from '../host/id-floors';
 import { isLockName } from '../host/node/directory-lock';
+import { copyFile, rm } from '../host/node/held-files';
 
 export interface NodeStorage {
   names(): Promise<readonly string[]>;

@@ -1,8 +1,9 @@
 /** Uploads, verifies and downloads backups. `indexes.ts` describes the objects. */
 import { createHash } from 'node:crypto';
-import { mkdir, open, readdir, stat } from 'node:fs/promises';
+import { mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { open } from '../../host/node/held-files';
 import { contentsOfReport, type SavedBackup, saveDirectory } from '../backup';
 import { withDirectory } from '../directory';
 import { RescueError } from '../errors';

@@ -8,6 +8,7 @@ import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { lockFile } from './file-lock';
+import { whenReleased } from './held-files';
 import type { LockAttempt } from './lock-attempt';
 import { lockSocket, probe, SOCKET_PATH_SIZE_BYTES_MAX } from './socket-lock';
 
@@ -50,7 +51,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   };
   const real = realPathOf(resolve(directory));
   try {
-    keep(lockFile(join(real, 'lock.file')));
+    keep(await lockReleasedFile(join(real, 'lock.file')));
     const ownSocket = isWindows ? socketNamedAfter(real) : socketIn(real);
     const socket = keep(await lockSocket(ownSocket));
     if (socket.outcome === 'unavailable' && held.length === 0) throw socket.error;
@@ -65,6 +66,17 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
     release();
     throw error;
   }
+}
+
+/** A virus scanner may hold the file that a killed owner has left. */
+function lockReleasedFile(path: string): Promise<LockAttempt> {
+  let attempt: LockAttempt;
+  const tryToLock = (): LockAttempt => {
+    attempt = lockFile(path);
+    if (attempt.outcome === 'unknown') throw attempt.error;
+    return attempt;
+  };
+  return whenReleased('open', tryToLock).catch((error) => attempt ?? Promise.reject(error));
 }
 
 /** Only the native function corrects the case of letters, but it fails on some virtual drives of Windows. */

@@ -22,6 +22,7 @@ import { readGroups } from '../common/groups';
 import { type FetchedBatches, PartitionReader } from '../common/partition-reader';
 import { matcherOf } from '../common/patterns';
 import { describeSettings, isCompacted } from '../common/settings';
+import { checkDistinctFolders } from '../kafka-dir/letter-case';
 import { SegmentWriter } from '../kafka-dir/segment-writer';
 import {
   type ClonedPartition,
@@ -92,6 +93,7 @@ class CloneWriter {
   async write(selected: readonly Topic[]): Promise<CloneCounts> {
     const { folder, options, source } = this;
     const names = selected.map(({ name }) => name);
+    await checkDistinctFolders(folder, names);
     // Before the records, so that no offset is beyond them.
     const { groups: found, problems } = await readGroups(source, options.groups, (name) =>
       names.includes(name),

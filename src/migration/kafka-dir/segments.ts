@@ -1,5 +1,5 @@
 /** Reads the segment files of one partition in Kafka's layout. Indexes are ignored, and nothing is changed. */
-import { type FileHandle, open, readdir, stat } from 'node:fs/promises';
+import { type FileHandle, readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import {
   baseOffsetOf,
@@ -13,6 +13,7 @@ import {
   nextOffsetOf,
   sizeBytesOf,
 } from '../../../protocol/batch';
+import { open } from '../../host/node/held-files';
 import { KafkaDirectoryError } from './errors';
 
 export interface SegmentFile {

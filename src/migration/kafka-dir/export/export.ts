@@ -1,6 +1,6 @@
 /** Writes the data of a stopped cluster as the log directory of one Kafka node that is broker and controller. */
 import { existsSync, readdirSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { encodeGroupRecord } from '../../../../protocol';
 import { batchPositions, maxTimestampOf, producerIdOf } from '../../../../protocol/batch';
@@ -11,6 +11,7 @@ import { type OpenedDirectory, withDirectory } from '../../../data-dir/directory
 import { inParallel, syncDirectory, writeDurably } from '../../../data-dir/files';
 import { removingIfInterrupted } from '../../../data-dir/interruption';
 import { claimDirectory, isContent, modeOfCopy, removeTree } from '../../../data-dir/staging';
+import { rm } from '../../../host/node/held-files';
 import { type ClusterImage, resourceKey } from '../../../metadata/image';
 import {
   CONSUMER_OFFSETS_TOPIC_NAME,
@@ -32,6 +33,7 @@ import { ExpiringTopics } from '../expiry';
 import { checkSpace, sizeText } from '../files';
 import { type GroupOffset, replayGroups } from '../groups';
 import { outdatedImport } from '../import/later-changes';
+import { checkDistinctFolders } from '../letter-case';
 import {
   EXPORT_COMMENT,
   META_PROPERTIES,
@@ -121,6 +123,7 @@ async function exportOpened(
   const copy = new ExportCopy(directory, tasks, kafkaConfig(image), reporter);
   await inNewDirectory(directory, await modeOfCopy(options.directories[0]!), async () => {
     await checkSpace(directory, copy.totalSizeBytes);
+    await checkDistinctFolders(directory, new Set(tasks.map(({ topic }) => topic.name)));
     await copy.run();
     const epochs = new Map(tasks.map(({ name, replica }) => [name, replica.log.hardState.term + 1]));
     const topics = [...image.topicsById.values()]

@@ -3,7 +3,7 @@
  * was killed begins again.
  */
 import { existsSync } from 'node:fs';
-import { readdir, rename, rmdir } from 'node:fs/promises';
+import { readdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isStoreName } from '../../../../storage';
 import { syncDirectory } from '../../../data-dir/files';
@@ -23,6 +23,7 @@ import {
   resetDirectory,
   unfinishedPath,
 } from '../../../data-dir/staging';
+import { rename } from '../../../host/node/held-files';
 import { KafkaDirectoryError } from '../errors';
 import type { LogDirectory } from '../log-directory';
 import { isWithin } from '../paths';
@@ -135,7 +136,7 @@ export async function stageIn(directory: string, sources: readonly LogDirectory[
     },
     async commit() {
       await publish(join(path, 'identity'), join(directory, 'identity'));
-      await rmdir(path);
+      await removeTree(path);
       await syncDirectory(directory);
     },
     async close() {
