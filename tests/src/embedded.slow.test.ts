@@ -296,6 +296,22 @@ describe('as an installed package', () => {
     expect(runIn(folder, process.execPath, 'foreign.cjs')).toBe('0\n');
   });
 
+  test('the broker and the bundles that it loads later keep running under the mock timers of node:test', () => {
+    folder.write(
+      'mocked.cjs',
+      `const { Broker } = require('pyralog');
+       require('node:test').mock.timers.enable();
+       (async () => {
+         const seed = [{ topic: 't', value: 'v' }, { subject: 's', schema: '"string"' }];
+         const broker = await Broker.start({ registry: true, seed });
+         await broker.test.reset();
+         await broker.stop();
+         console.log('stopped');
+       })();`,
+    );
+    expect(runIn(folder, process.execPath, 'mocked.cjs')).toBe('stopped\n');
+  });
+
   // Each start constructs and drops a whole broker: a leak would add up here.
   test('repeated starts do not leak memory', () => {
     folder.write(

@@ -38,8 +38,8 @@ export function createSecureServer(
   accept: (socket: Socket) => Handshake | null,
   nowMs: () => number,
 ): SecureServer {
-  const waiting = new Map<Socket | undefined, Handshake>();
-  const take = (socket: Socket | undefined): Handshake | undefined => {
+  const waiting = new Map<Socket, Handshake>();
+  const take = (socket: Socket): Handshake | undefined => {
     const handshake = waiting.get(socket);
     waiting.delete(socket);
     return handshake;
@@ -49,6 +49,7 @@ export function createSecureServer(
     ...contextOptions(settings),
     // Node would close the connection without an alert, and before a pinned certificate could be recognised.
     rejectUnauthorized: false,
+    requestCert: settings.clientCertificates !== 'none',
   });
   const secrets = new WeakMap<TLSSocket, Buffer>();
   const keepSecret = (line: Buffer, socket: TLSSocket): void => {
@@ -87,7 +88,7 @@ export function createSecureServer(
     if (handshake === undefined) socket.destroy();
     else if (rejection === null) handshake.done(socket);
     else {
-      rejectWithAlert(socket, below(socket)!, rejection.alert, secret);
+      rejectWithAlert(socket, below(socket), rejection.alert, secret);
       handshake.failed(new TlsHandshakeError(rejection.reason));
     }
   });
@@ -193,8 +194,8 @@ function contextOptions({ own, trusted, versions, ciphers }: TlsSettings): Secur
   } as SecureContextOptions;
 }
 
-/** The accepted socket, for which Node has no public name. Without it every client would be refused. */
-const below = (socket: TLSSocket): Socket | undefined => (socket as { readonly _parent?: Socket })._parent;
+/** The accepted socket, for which Node has no public name. Bun uses one socket for both layers. */
+const below = (socket: TLSSocket): Socket => (socket as { readonly _parent?: Socket })._parent ?? socket;
 
 function reasonOf({ code, message, reason }: NodeJS.ErrnoException & { reason?: string }): string {
   if (code === 'ERR_SSL_HTTP_REQUEST') return 'an HTTP request on a TLS listener';

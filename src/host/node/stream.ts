@@ -109,8 +109,8 @@ export class NodeStream implements Stream {
   startAccepted(handler: StreamHandler): void {
     const handle = (this.#socket as unknown as { readonly _handle?: SocketHandle | null })._handle;
     // Moves the accepted handle into a new socket that reads into the handler's buffers. If Node has no such
-    // handle, the data is copied instead.
-    if (handle !== undefined && handle !== null) {
+    // handle, the data is copied instead. Bun has one, but it cannot be moved.
+    if (handle !== undefined && handle !== null && process.versions.bun === undefined) {
       this.#socket = socketReadingInto(handler, this.#read, handle);
       this.#socket.setNoDelay(true);
       this.#handle = handle;
