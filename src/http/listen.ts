@@ -2,6 +2,7 @@
 import { promises } from 'node:dns';
 import type { Server } from 'node:http';
 import { addressText } from '../../protocol';
+import { checkNotShadowed } from '../host/node/shadowed-port';
 
 interface Address {
   /** Empty for all addresses of the machine. */
@@ -71,10 +72,13 @@ async function addressesOf(host: string): Promise<readonly string[]> {
 
 function listen(server: Server, at: { readonly host?: string; readonly port: number }): Promise<Server> {
   return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(at, () => {
-      server.off('error', reject);
-      resolve(server);
+    checkNotShadowed({ address: at.host, port: at.port }, (error) => {
+      if (error !== null) return reject(error);
+      server.once('error', reject);
+      server.listen(at, () => {
+        server.off('error', reject);
+        resolve(server);
+      });
     });
   });
 }

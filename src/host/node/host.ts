@@ -14,6 +14,7 @@ import { nodeMemoryPlan } from './heap';
 import { createMixedServer } from './mixed-server';
 import { ownersFiles } from './owners-files';
 import { checkTls, connectSecurely, createSecureServer, type Handshake } from './secure-server';
+import { checkNotShadowed } from './shadowed-port';
 import { sharedLookup } from './shared-lookup';
 import { type ClusterServices, NodeStream, socketReadingInto } from './stream';
 import { nodeTurns } from './turns';
@@ -262,12 +263,15 @@ function bind(
   }
   const { server } = opened;
   const failed = (error: Error): void => done(error, null);
-  server.once('error', failed);
-  server.listen({ ...(host === undefined ? {} : { host }), port, backlog: 1024 }, () => {
-    server.off('error', failed);
-    // A later accept error (EMFILE) affects only one new connection; the listener stays open.
-    server.on('error', () => {});
-    done(null, opened);
+  checkNotShadowed({ address: host, port }, (error) => {
+    if (error !== null) return failed(error);
+    server.once('error', failed);
+    server.listen({ ...(host === undefined ? {} : { host }), port, backlog: 1024 }, () => {
+      server.off('error', failed);
+      // A later accept error (EMFILE) affects only one new connection; the listener stays open.
+      server.on('error', () => {});
+      done(null, opened);
+    });
   });
 }
 
