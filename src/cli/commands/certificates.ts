@@ -14,6 +14,7 @@ import {
   sign,
 } from '../../security/tls/authority';
 import { decodeText } from '../../text/encoding';
+import { propertyValue } from '../../text/property-value';
 import { ArgumentError, errorText, tell, write } from './output';
 
 interface CertificatesArguments {
@@ -72,6 +73,7 @@ export function makeCertificates(argv: CertificatesArguments): { settings: strin
   const client = [...new Set(argv.client)];
   const validity = { from: new Date(), days };
   const at = (name: string): string => join(resolve(directory), name);
+  const printed = (name: string): string => propertyValue(at(name));
   const hosts =
     host.length > 0 ? host : [...new Set(['localhost', hostname(), '127.0.0.1', '::1'].filter(isHost))];
   const existing = readAuthority(at('ca.pem'), at('ca.key'), force);
@@ -101,18 +103,20 @@ export function makeCertificates(argv: CertificatesArguments): { settings: strin
   const settings = [
     stores[0]?.hosts === hosts ? `# for the broker (${hosts.join(', ')})` : '# for the broker',
     'listeners=SSL://:9093',
-    `ssl.keystore.location=${at('broker.pem')}`,
-    ...(client.length === 0 ? [] : ['ssl.client.auth=required', `ssl.truststore.location=${at('ca.pem')}`]),
+    `ssl.keystore.location=${printed('broker.pem')}`,
+    ...(client.length === 0
+      ? []
+      : ['ssl.client.auth=required', `ssl.truststore.location=${printed('ca.pem')}`]),
     '',
     '# for clients',
     'security.protocol=SSL',
     'ssl.truststore.type=PEM',
-    `ssl.truststore.location=${at('ca.pem')}`,
+    `ssl.truststore.location=${printed('ca.pem')}`,
     ...client.flatMap((name) => [
       '',
       `# for ${name}, whom ACLs call User:CN=${name}`,
       'ssl.keystore.type=PEM',
-      `ssl.keystore.location=${at(`${name}.pem`)}`,
+      `ssl.keystore.location=${printed(`${name}.pem`)}`,
     ]),
     '',
   ].join('\n');

@@ -2,6 +2,7 @@
 import type { Argv } from 'yargs';
 import type { Reporter } from '../../migration/kafka-dir/reporter';
 import { printable } from '../../text/printable';
+import { propertyValue } from '../../text/property-value';
 import { ArgumentError, errorText, tell, write } from './output';
 
 type KafkaDir = typeof import('../../migration/kafka-dir/bundle/kafka-dir');
@@ -38,7 +39,8 @@ export const runImport = (argv: Arguments & { readonly dataDir?: string | undefi
     return [
       summary,
       ...nodes.map(
-        (node) => `Start Pyralog with node.id=${node.nodeId} and log.dirs=${node.directory}${how}`,
+        (node) =>
+          `Start Pyralog with node.id=${node.nodeId} and log.dirs=${propertyValue(node.directory)}${how}`,
       ),
     ];
   });
@@ -85,7 +87,7 @@ export const runExport = (
       `  controller.quorum.voters=${nodeId}@localhost:9093`,
       '  controller.listener.names=CONTROLLER',
       '  listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093',
-      `  log.dirs=${directory}`,
+      `  log.dirs=${propertyValue(directory)}`,
       '  offsets.topic.replication.factor=1',
       '  transaction.state.log.replication.factor=1',
       '  transaction.state.log.min.isr=1',

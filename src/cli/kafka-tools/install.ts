@@ -1,5 +1,14 @@
 /** `pyralog tools install DIR`: links with the names of Kafka's tools, so that scripts find them. */
-import { chmodSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { ownProgram } from './program';
 
@@ -27,12 +36,13 @@ export function installTools(
     for (const [at, file] of files.entries())
       writeFileSync(
         join(directory, file),
-        `@${program.map((word) => `"${word}"`).join(' ')} ${names[at]} %*\r\n`,
+        `@${program.map((word) => `"${word.replaceAll('%', '%%')}"`).join(' ')} ${names[at]} %*\r\n`,
       );
     return files;
   }
   const target = program.at(-1)!;
-  chmodSync(target, 0o755);
+  // Only its owner may change the mode, and a package manager has already made it executable.
+  if ((statSync(target).mode & 0o111) === 0) chmodSync(target, 0o755);
   const links = names.flatMap((name) => (name === 'cub' ? [name] : [name, `${name}.sh`]));
   for (const link of links) {
     const path = join(directory, link);

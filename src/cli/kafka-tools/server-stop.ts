@@ -10,7 +10,13 @@ export async function stopServers(args: readonly string[], terminal: Terminal): 
     );
     return 1;
   }
-  const ids = brokersIn(processesHere(), process.getuid?.() ?? -1).filter((id) => id !== process.pid);
+  if (process.platform === 'win32') {
+    terminal.tell(
+      'Windows has no signal for a graceful shutdown: press Ctrl-C in the window of the broker\n',
+    );
+    return 1;
+  }
+  const ids = brokersIn(processesHere(), process.getuid!()).filter((id) => id !== process.pid);
   if (ids.length === 0) {
     await terminal.print('No kafka server to stop\n');
     return 1;

@@ -5,6 +5,10 @@ test.each([
   ['-orders', 'pyralog group seek --to=end -- -orders'],
   ['help', 'pyralog group seek --to=end -- help'],
   ["a'; $b", "pyralog group seek 'a'\\''; $b' --to=end"],
+  ['C:\\Program Files (x86)\\é', 'pyralog group seek "C:\\Program Files (x86)\\é" --to=end'],
+  ['a\\$b', "pyralog group seek 'a\\$b' --to=end"],
+  ['a\\\\b', "pyralog group seek 'a\\\\b' --to=end"],
+  ['a\\', "pyralog group seek 'a\\' --to=end"],
   ['', "pyralog group seek '' --to=end"],
 ])('the command for %j', (name, line) => {
   expect(commandLine('group seek', [name], ['--to=end'])).toBe(line);

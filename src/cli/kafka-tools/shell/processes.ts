@@ -1,6 +1,9 @@
 /** Finds the brokers among the processes of this machine. */
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
+
+const PS_SIZE_BYTES_MAX = 64 << 20;
 
 export interface ProcessInfo {
   readonly id: number;
@@ -25,8 +28,23 @@ export function isBroker(args: readonly string[]): boolean {
   return /^pyralog(?:\.js)?$/.test(name) && args[at + 1] === 'start';
 }
 
-/** Lists the system's processes; empty if there is no `/proc`. */
-export function processesHere(): readonly ProcessInfo[] {
+/** Lists the processes of a Unix system. */
+export const processesHere = (): readonly ProcessInfo[] =>
+  process.platform === 'linux' ? processesInProc() : processesOfPs();
+
+/** `ps` joins the arguments with spaces, so a program whose path has a space is not recognised. */
+export function processesOfPs(): readonly ProcessInfo[] {
+  const args = ['-A', '-ww', '-o', 'pid=', '-o', 'uid=', '-o', 'args='];
+  const lines = execFileSync('ps', args, { encoding: 'utf8', maxBuffer: PS_SIZE_BYTES_MAX })
+    .trim()
+    .split('\n');
+  return lines.map((line) => {
+    const [id, userId, ...words] = line.trim().split(/ +/);
+    return { id: Number(id), userId: Number(userId), words };
+  });
+}
+
+function processesInProc(): readonly ProcessInfo[] {
   const found: ProcessInfo[] = [];
   for (const name of entriesOf('/proc')) {
     if (!/^\d+$/.test(name)) continue;

@@ -10,8 +10,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isInstalled } from '../../../../compat-tests/process';
 import { installTools } from '../../../../src/cli/kafka-tools/install';
-import { brokersIn } from '../../../../src/cli/kafka-tools/shell/processes';
+import { brokersIn, processesOfPs } from '../../../../src/cli/kafka-tools/shell/processes';
+import { testIf, unixTest } from '../../../support/platform';
 
 test.each([
   [true, 'node /usr/lib/pyralog/dist/pyralog.js start --port 9092'],
@@ -30,13 +32,18 @@ test.each([
   expect(brokersIn([{ id: 7, userId: 0, words }], 1000)).toEqual([]);
 });
 
+testIf(isInstalled('ps') && process.getuid !== undefined)('without /proc, ps lists the processes', () => {
+  const own = processesOfPs().find(({ id }) => id === process.pid)!;
+  expect([own.userId, own.words.join(' ')]).toEqual([process.geteuid!(), expect.stringContaining('jest')]);
+});
+
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'pyralog-tools-'));
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test('tools become links to the program, again and again', () => {
+unixTest('tools become links to the program, again and again', () => {
   const program = join(folder, 'pyralog.js');
   writeFileSync(program, '');
   const bin = join(folder, 'opt/kafka/bin');
@@ -44,6 +51,13 @@ test('tools become links to the program, again and again', () => {
   expect(readdirSync(bin).sort()).toEqual(['cub', 'kafka-topics', 'kafka-topics.sh']);
   expect(readlinkSync(join(bin, 'kafka-topics.sh'))).toBe(program);
   expect(lstatSync(program).mode & 0o111).toBe(0o111);
+});
+
+unixTest('the mode of an executable program stays, because only its owner could change it', () => {
+  const program = join(folder, 'pyralog.js');
+  writeFileSync(program, '', { mode: 0o500 });
+  installTools(join(folder, 'bin'), ['cub'], [program], 'linux');
+  expect(lstatSync(program).mode & 0o777).toBe(0o500);
 });
 
 test('a tool of Kafka is not replaced', () => {
@@ -58,8 +72,8 @@ test('a tool of Kafka is not replaced', () => {
 });
 
 test('Windows has files that call the program', () => {
-  installTools(folder, ['kafka-topics'], ['C:\\node.exe', 'C:\\pyralog.js'], 'win32');
+  installTools(folder, ['kafka-topics'], ['C:\\node.exe', 'C:\\100%\\pyralog.js'], 'win32');
   expect(readFileSync(join(folder, 'kafka-topics.bat'), 'utf8')).toBe(
-    '@"C:\\node.exe" "C:\\pyralog.js" kafka-topics %*\r\n',
+    '@"C:\\node.exe" "C:\\100%%\\pyralog.js" kafka-topics %*\r\n',
   );
 });
