@@ -38,6 +38,16 @@ const BUNDLES = {
   'schema-thread': 'src/services/in-broker/schema-thread.ts',
 };
 
+/**
+ * Bundles of the libraries that have dependencies of their own. An installation would resolve those anew, to versions
+ * that we have not tested and that may need a newer Node.
+ */
+const LIBRARIES = {
+  yargs: ['yargs'],
+  pretty: ['pino-pretty'],
+  asn1: ['asn1js', '@peculiar/asn1-schema', '@peculiar/asn1-x509'],
+};
+
 const GLOBALS = 'src/host/node/globals.ts';
 
 const CACHE_TIMEOUT_MS = 30_000;
@@ -71,6 +81,38 @@ const linkJose = {
     onResolve({ filter: /^jose$/ }, () => ({ path: './jose.js', external: true }));
   },
 };
+
+/** Makes the other bundles load each of the `LIBRARIES` from its bundle. */
+const linkLibraries = {
+  name: 'link-libraries',
+  setup({ onLoad, onResolve }) {
+    for (const [bundle, names] of Object.entries(LIBRARIES)) {
+      const namespace = `library-${bundle}`;
+      onResolve({ filter: new RegExp(`^(?:${names.join('|')})$`) }, ({ path }) => ({
+        path: `${path}.js`,
+        namespace,
+        pluginData: path,
+      }));
+      onLoad({ filter: /^/, namespace }, ({ pluginData }) => ({
+        contents: `module.exports = require('bundle:${bundle}.js')['${pluginData}']();`,
+      }));
+    }
+  },
+};
+
+/** The bundle exports a function for each library, which loads it. */
+function bundleLibraries(outdir, [bundle, names]) {
+  const contents = names.map((name) => `exports['${name}'] = () => require('${name}');`).join('\n');
+  return build({
+    ...common,
+    packages: 'bundle',
+    write: false,
+    metafile: true,
+    stdin: { contents, resolveDir: root },
+    outfile: join(outdir, `${bundle}.js`),
+    inject: [GLOBALS],
+  });
+}
 
 /** Puts pino and its dependencies into the bundles: loading their 30 files takes a tenth of the startup time. */
 const inlinePino = {
@@ -145,12 +187,13 @@ async function buildCode(outdir) {
   };
   // A feature contains the devDependencies that it imports.
   const external = ['bundle:*', ...Object.keys(require('../package.json').dependencies)];
-  const features = await buildFeatures({ ...options, external, plugins: [linkJose] });
-  const plugins = [linkJose, features.plugin, linkBundles, inlinePino];
+  const features = await buildFeatures({ ...options, external, plugins: [linkJose, linkLibraries] });
+  const plugins = [linkJose, linkLibraries, features.plugin, linkBundles, inlinePino];
   const results = [
-    await build({ ...options, entryPoints: BUNDLES, plugins }),
+    await build({ ...options, entryPoints: BUNDLES, external: ['bundle:*'], plugins }),
     ...features.results,
     await bundleJose(outdir),
+    ...(await Promise.all(Object.entries(LIBRARIES).map((each) => bundleLibraries(outdir, each)))),
   ];
   const bundles = contentsOf(root, results);
   checkClasses(bundles);
@@ -207,6 +250,10 @@ const outdir = resolve(values.outdir ?? join(root, 'dist'));
 // as it is. `prepare` must call this file directly: `npm run` would overwrite both variables.
 const isNpxLink = process.env.npm_command === 'exec' && process.env.npm_lifecycle_event === 'prepare';
 if (isNpxLink && existsSync(join(outdir, 'pyralog.js'))) process.exit(0);
+
+// `npm start` begins with `exec`, so that a POSIX shell does not swallow signals. cmd.exe has no such command.
+if (process.platform === 'win32')
+  writeIfChanged(join(root, 'node_modules/.bin/exec.cmd'), Buffer.from('@%*\r\n'));
 
 for (const [name, step] of Object.entries(steps)) {
   if (positionals.length === 0 || positionals.includes(name)) await step(outdir);

@@ -5,9 +5,10 @@ import { basename, join } from 'node:path';
 
 const FORMATS = ['avro', 'protobuf', 'json-schema'];
 const BROKER_OPTIONS = ['apis', 'console', 'mirror', 'kafka-dir', 'jose', ...FORMATS];
+const LIBRARIES = ['yargs', 'pretty', 'asn1'];
 
 export const PROCESSES = {
-  'a broker': ['pyralog', 'start', ...BROKER_OPTIONS],
+  'a broker': ['pyralog', 'start', ...BROKER_OPTIONS, ...LIBRARIES],
   'an embedded broker': ['index', ...BROKER_OPTIONS],
   'a standalone service': ['pyralog', 'start', 'standalone', 'jose', ...FORMATS],
   'a command': ['pyralog', 'commands', 'kafka-dir', 's3', ...FORMATS],
