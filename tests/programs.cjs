@@ -139,7 +139,7 @@ const COMMANDS = {
     },
     storage: {
       file: 'tests/sim/storage/storage-sim.ts',
-      options: `${SEEDS} --damage`,
+      options: `${SEEDS} --windows --damage`,
       about: 'the log store on a disk that loses unsynced data',
     },
     raft: {
@@ -278,6 +278,18 @@ const COMMANDS = {
       file: 'compat-tests/kubernetes/run.ts',
       build: true,
       about: 'the Helm chart in a real API server',
+    },
+    platforms: {
+      file: 'compat-tests/platforms/run.ts',
+      build: true,
+      takesNames: true,
+      about: 'Windows under Wine, Bun, Deno and package managers; name suites to run only those',
+    },
+    scenario: {
+      file: 'compat-tests/platforms/scenario.ts',
+      build: true,
+      takesNames: true,
+      about: 'the main features on this system; name a command to test instead of the build',
     },
     avro: {
       file: 'tests/oracle/avro/check.ts',
