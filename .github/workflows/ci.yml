@@ -14,13 +14,17 @@ concurrency:
 
 jobs:
   test:
-    name: npm test (Node ${{ matrix.node }})
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
+    name: npm test (${{ matrix.os }}, Node ${{ matrix.node }})
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 40
     strategy:
       fail-fast: false
       matrix:
+        os: [ubuntu-24.04]
         node: [20, 22, 24]
+        include:
+          - { os: windows-2025, node: 24 }
+          - { os: macos-15, node: 24 }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -31,6 +35,27 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm test
+
+  scenario:
+    name: Package and executable (${{ matrix.os }})
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-2025, macos-15]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: node tests/programs.cjs compat scenario
+      - run: npm run executable
+      - run: node tests/programs.cjs compat scenario dist/pyralog${{ runner.os == 'Windows' && '.exe' || '' }}
 
   gate:
     runs-on: ubuntu-24.04

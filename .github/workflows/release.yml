@@ -57,12 +57,6 @@ jobs:
           cd "$RUNNER_TEMP/install"
           npm install --prefix . "../release/assets/pyralog-$version.tgz"
           test "$(node_modules/.bin/pyralog --version)" = "$version"
-      - name: Build the executable
-        run: |
-          version=${GITHUB_REF_NAME#v}
-          npm run executable
-          test "$(dist/pyralog --version)" = "$version"
-          tar -czf "$RUNNER_TEMP/release/assets/pyralog-$version-linux-x64.tar.gz" LICENSE -C dist pyralog
       - name: Build the image
         run: |
           version=${GITHUB_REF_NAME#v}
@@ -72,13 +66,11 @@ jobs:
             --label "org.opencontainers.image.version=$version" .
           test "$(docker run --rm pyralog pyralog --version)" = "$version"
           docker save --output "$RUNNER_TEMP/release/image.tar" pyralog
-      - name: Write the checksums and the release notes
+      - name: Write the release notes
         run: |
           awk -v version="${GITHUB_REF_NAME#v}" '/^## / { inside = ($2 == version); next } inside' CHANGELOG.md |
             sed -E "s#]\((docs|\.github)/#]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/\1/#g" \
               >"$RUNNER_TEMP/release/notes.md"
-          cd "$RUNNER_TEMP/release/assets"
-          sha256sum pyralog-* >SHA256SUMS
       - uses: actions/upload-artifact@v5
         with:
           name: release
@@ -86,8 +78,65 @@ jobs:
           if-no-files-found: error
           retention-days: 7
 
+  # The executable contains the Node that builds it, so each platform builds its own.
+  platform:
+    name: Executable and test kits (${{ matrix.platform }})
+    needs: test
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 40
+    strategy:
+      matrix:
+        include:
+          - { platform: linux-x64, os: ubuntu-24.04 }
+          - { platform: linux-arm64, os: ubuntu-24.04-arm }
+          - { platform: macos-arm64, os: macos-15 }
+          - { platform: macos-x64, os: macos-15-intel }
+          - { platform: windows-x64, os: windows-2025 }
+    env:
+      PLATFORM: ${{ matrix.platform }}
+      PROGRAM: pyralog${{ matrix.platform == 'windows-x64' && '.exe' || '' }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.11'
+      - run: npm ci
+      - run: npm run testkits
+      - name: Test the executable
+        run: |
+          test "$("dist/$PROGRAM" --version)" = "${GITHUB_REF_NAME#v}"
+          node tests/programs.cjs compat scenario "dist/$PROGRAM"
+      - name: Collect the assets
+        run: |
+          mkdir dist/assets
+          cp dist/testkits/* dist/assets
+          cp LICENSE dist
+          cd dist
+          archive="assets/pyralog-${GITHUB_REF_NAME#v}-$PLATFORM"
+          if [[ $RUNNER_OS == Windows ]]; then
+            7z a "$archive.zip" "$PROGRAM" LICENSE licenses.txt
+          else
+            tar -czf "$archive.tar.gz" "$PROGRAM" LICENSE licenses.txt
+          fi
+      - uses: actions/upload-artifact@v5
+        with:
+          name: platform-${{ matrix.platform }}
+          path: dist/assets
+          if-no-files-found: error
+          retention-days: 7
+
   publish:
-    needs: build
+    needs: [build, platform]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
@@ -100,6 +149,16 @@ jobs:
       - uses: actions/download-artifact@v5
         with:
           name: release
+      - uses: actions/download-artifact@v5
+        with:
+          pattern: platform-*
+          path: platforms
+      - name: Gather the assets and write their checksums
+        run: |
+          # Every platform also builds the portable kits. Those of the last one remain.
+          for folder in platforms/* platforms/platform-linux-x64; do cp "$folder"/* assets; done
+          (cd assets && sha256sum -- *) >SHA256SUMS
+          mv SHA256SUMS assets
       - name: Push the image
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
