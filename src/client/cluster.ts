@@ -8,6 +8,7 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from '../../protocol';
+import type { MonotonicClock } from '../host/host';
 import { type Address, ClientConnection, type ConnectionOptions, realClock } from './connection';
 import { BrokerConnectionError, check, ResponseError } from './errors';
 
@@ -53,6 +54,8 @@ const metadataExchange = { request: MetadataRequest, response: MetadataResponse 
 const clusterExchange = { request: DescribeClusterRequest, response: DescribeClusterResponse };
 const coordinatorExchange = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
 
+const keyOf = ({ host, port }: Address): string => `${host}:${port}`;
+
 export class Cluster {
   readonly #options: ClusterOptions;
   readonly #connections = new Map<string, Promise<ClientConnection>>();
@@ -61,13 +64,13 @@ export class Cluster {
   #brokers: ClusterView['brokers'] = [];
   /** Whether any broker has responded. */
   #isFound = false;
-  /** Failed connection attempts, by address. */
-  readonly #failures = new Map<string, number>();
+  /** The connection that got the last request for any broker. */
+  #current: ClientConnection | null = null;
   /**
-   * Counts retriable errors. The next request goes to another broker, since an isolated broker has stale
-   * metadata.
+   * By address, when this client last left that broker. The one that was left longest ago is tried first, so every broker
+   * gets its turn. A failed attempt counts as one timeout later, because repeating it may take that long.
    */
-  #refusals = 0;
+  readonly #leftMs = new Map<string, number>();
   #isDestroyed = false;
 
   constructor(options: ClusterOptions) {
@@ -80,6 +83,10 @@ export class Cluster {
 
   get usesControllers(): boolean {
     return this.#options.usesControllers === true;
+  }
+
+  get #clock(): MonotonicClock {
+    return this.#options.clock ?? realClock;
   }
 
   /** A connection to any broker, or to the active controller. @throws BrokerConnectionError */
@@ -108,20 +115,20 @@ export class Cluster {
   }
 
   /**
-   * A connection to the first bootstrap server that responds, or to another broker seen since; those that
-   * failed before come last. @throws BrokerConnectionError of an attempt
+   * A connection to the first bootstrap server that responds, or to another broker seen since. The client stays
+   * there until the connection ends or `rotate` is called. @throws BrokerConnectionError of an attempt
    */
   async #reachable(): Promise<ClientConnection> {
-    const failures = ({ host, port }: Address): number => this.#failures.get(`${host}:${port}`) ?? 0;
-    const all = [...this.#options.bootstrap, ...this.#brokers];
-    const first = this.#refusals % all.length;
-    const addresses = [...all.slice(first), ...all.slice(0, first)];
+    if (this.#current?.isOpen === false) this.rotate();
+    const leftMs = (address: Address): number => this.#leftMs.get(keyOf(address)) ?? -1;
+    const addresses = [...this.#options.bootstrap, ...this.#brokers];
     let failure: unknown;
-    for (const address of addresses.sort((left, right) => failures(left) - failures(right))) {
+    for (const address of addresses.sort((left, right) => leftMs(left) - leftMs(right))) {
       try {
-        return await this.#connect(address);
+        this.#current = await this.#connect(address);
+        return this.#current;
       } catch (error) {
-        this.#failures.set(`${address.host}:${address.port}`, failures(address) + 1);
+        this.#leftMs.set(keyOf(address), this.#clock.nowMs() + this.timeoutMs);
         // An unknown host is a less informative error than a host that does not respond.
         const isWorse = error instanceof BrokerConnectionError && error.code === 'UNKNOWN_HOST';
         if (failure === undefined || !isWorse) failure = error;
@@ -189,7 +196,8 @@ export class Cluster {
 
   /** Prefers another broker from now on, since an isolated one has stale metadata. */
   rotate(): void {
-    this.#refusals++;
+    if (this.#current !== null) this.#leftMs.set(keyOf(this.#current.address), this.#clock.nowMs());
+    this.#current = null;
   }
 
   forget(): void {
@@ -272,7 +280,7 @@ export class Cluster {
     operation: () => Promise<T>,
     retriesUnknownTopics: () => boolean = () => false,
   ): Promise<T> {
-    const { clock = realClock } = this.#options;
+    const clock = this.#clock;
     const deadlineMs = clock.nowMs() + this.#options.timeoutMs;
     for (let pauseMs = RETRY_PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, RETRY_PAUSE_MS_MAX)) {
       try {
@@ -285,7 +293,7 @@ export class Cluster {
             error.isRetriable &&
             (retriesUnknownTopics() || error.code !== 'UNKNOWN_TOPIC_OR_PARTITION'));
         if (!mayHelp) throw error;
-        this.#refusals++;
+        this.rotate();
         if (clock.nowMs() + pauseMs > deadlineMs) throw error;
         await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
       }
@@ -306,6 +314,7 @@ export class Cluster {
       );
     }
     this.#connections.clear();
+    this.#current = null;
   }
 
   /** Unlike `close`, also ends the operations in progress: they can no longer reconnect. */
@@ -315,7 +324,7 @@ export class Cluster {
   }
 
   async #connect({ host, port }: Address): Promise<ClientConnection> {
-    const key = `${host}:${port}`;
+    const key = keyOf({ host, port });
     for (let known = this.#connections.get(key); known !== undefined; known = this.#connections.get(key)) {
       const connection = await known;
       if (connection.isOpen) return connection;

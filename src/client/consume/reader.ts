@@ -127,6 +127,7 @@ export class Reader {
       } catch (error) {
         // Stale topic metadata may be the cause.
         this.#cluster.forget();
+        this.#cluster.rotate();
         throw error;
       }
       this.#options.onFetched?.(this.#fetched.reduce((sum, one) => sum + one.records.length, 0));
@@ -167,6 +168,7 @@ export class Reader {
     }
     if (byLeader.delete(-1)) {
       this.#cluster.forget();
+      this.#cluster.rotate();
       if (byLeader.size === 0) await pause(RETRY_PAUSE_MS);
     }
     // With several leaders, one without new records must not delay those of the others.

@@ -6,6 +6,7 @@ import { Cluster, parseBootstrap } from '../../../src/client/cluster';
 import { Reader } from '../../../src/client/consume/reader';
 import { Producer } from '../../../src/client/produce/producer';
 import { type Script, type ScriptedBroker, scriptedBroker } from '../../support/scripted-broker';
+import { waitUntil } from '../../support/wait';
 
 const open: { close(): Promise<void> }[] = [];
 afterEach(async () => {
@@ -140,6 +141,41 @@ test('a broken connection is replaced', async () => {
   const cluster = clusterOf([started.port]);
   await expect(cluster.describe([])).rejects.toMatchObject({ code: 'CLOSED' });
   expect((await cluster.describe([])).clusterId).toBe('c');
+});
+
+test('a client leaves a broker that knows no leader, although only the other one has ever been down', async () => {
+  let isDown = true;
+  let isIsolated = false;
+  const restarted: ScriptedBroker = await broker({
+    3: metadata(
+      () => restarted.port,
+      () => [1],
+    ),
+    18: () => (isDown ? 'close' : { errorCode: 0, apiKeys: [{ apiKey: 3, minVersion: 0, maxVersion: 4 }] }),
+  });
+  const isolated = await oneBroker({}, () => [isIsolated ? -1 : 1]);
+  const cluster = clusterOf([restarted.port, isolated.port], 200);
+  await cluster.topic('t');
+  [isDown, isIsolated] = [false, true];
+  await waitUntil('a leader', () => cluster.topic('t').then(Boolean, () => false), { timeoutMs: 2_000 });
+  expect((await cluster.any()).address.port).toBe(restarted.port);
+});
+
+test('a client that a broker disconnects tries another one first', async () => {
+  const rude = await oneBroker({ 3: () => 'close' });
+  const cluster = clusterOf([rude.port, (await oneBroker({})).port]);
+  await expect(cluster.describe([])).rejects.toMatchObject({ code: 'CLOSED' });
+  expect((await cluster.describe([])).clusterId).toBe('c');
+});
+
+test('a reader leaves a broker that knows no leader', async () => {
+  const records = buildBatch({ records: [{ timestamp: 1, key: null, value: Buffer.from('v') }] });
+  const isolated = await oneBroker({}, () => [-1]);
+  const leader = await oneBroker({ 1: fetchOf(() => ({ records })) });
+  const positions = [{ topic: 't', partition: 0, offset: 0, endOffset: 1 }];
+  const options = { isolation: 'read_committed', waitMs: 10 } as const;
+  const reader = new Reader(clusterOf([isolated.port, leader.port]), positions, options);
+  expect([text(await reader.poll()), text(await reader.poll())]).toEqual(['', '0=v']);
 });
 
 test('a produce is retried with the same sequence after retriable errors only', async () => {
