@@ -1,6 +1,6 @@
 /** The group and transaction coordinators of this broker, over the replicas of their topics. */
 
-import type { Peers } from '../cluster/types';
+import type { PeerRequester } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
 import type { MemoryBudget } from '../config/memory-limits';
 import { DeadlineHeap } from '../coordinator/deadlines';
@@ -34,7 +34,7 @@ export interface CoordinatorsOptions {
   /** Not called before the first partition is attached. */
   readonly services: () => BrokerServices;
   /** null: a single broker. */
-  readonly peers: Peers | null;
+  readonly peers: PeerRequester | null;
 }
 
 /** Version of AddPartitionsToTxn between brokers. */
@@ -165,7 +165,7 @@ function ownBroker(services: () => BrokerServices): TransactionBrokers {
 }
 
 /** Sends each request to the broker that it names, as JSON; that broker serves it like its own. */
-function allBrokers(own: TransactionBrokers, peers: Peers): TransactionBrokers {
+function allBrokers(own: TransactionBrokers, peers: PeerRequester): TransactionBrokers {
   const { nodeId: self } = peers.self;
   const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
   const decode = <T>(bytes: Buffer): T => JSON.parse(bytes.toString()) as T;

@@ -1,6 +1,6 @@
 /** Appends the dead letters of share groups at the leader of their partition, here or on another broker. */
 import { ErrorCode } from '../../protocol';
-import type { Peers } from '../cluster/types';
+import type { PeerRequester } from '../cluster/types';
 import type { BrokerServices } from '../handlers/handler';
 import { ownedMemory } from '../partition/types';
 import type { DeadLetterRoute } from '../share/dead-letter-writer';
@@ -15,7 +15,10 @@ const RESPONSE_GRACE_MS = 1_000;
 const PRODUCE_VERSION = 13;
 
 /** @param peers  null for a single broker. */
-export function deadLetterRoute(services: () => BrokerServices, peers: Peers | null): DeadLetterRoute {
+export function deadLetterRoute(
+  services: () => BrokerServices,
+  peers: PeerRequester | null,
+): DeadLetterRoute {
   const appendHere: DeadLetterRoute['append'] = (topicId, index, records, done) => {
     const partition = services().partitions.get(topicId, index);
     if (partition === undefined) {

@@ -3,6 +3,7 @@
 import { ErrorCode, hostForClient } from '../../protocol';
 import { CorruptEntryError, type LogStore, readClusterId } from '../../storage';
 import { Fitness } from '../cluster/fitness';
+import { Relay } from '../cluster/relay';
 import type { Peers } from '../cluster/types';
 import {
   type BrokerConfig,
@@ -132,6 +133,7 @@ export class BrokerParts {
   readonly #generations: Generations | null = null;
   #clusterServices: ClusterServices | null = null;
   readonly #fitness: Fitness;
+  readonly #relay: Relay | null;
   readonly #leaders = new LeaderTable();
   readonly #topics: HostedTopics;
   readonly #housekeeping: Housekeeping;
@@ -188,6 +190,7 @@ export class BrokerParts {
       // Leaderships have moved well before the controller fences this broker.
       graceMs: config.int('broker.session.timeout.ms') / 3,
     });
+    this.#relay = this.#cluster && new Relay(this.#cluster.links, this.#fitness);
     const recordLeader = this.#cluster && leaderRecorder(this.#cluster.links, options.events);
     const memory = new MemoryBudget({ config, host, logger: levels.named('broker') });
     const producerMemory = new ProducerMemory(memory, host.monotonic, () => this.#registry.all());
@@ -285,7 +288,7 @@ export class BrokerParts {
       logger: levels.named('coordinator'),
       memory,
       services: () => this.services,
-      peers: this.#cluster?.links ?? null,
+      peers: this.#relay,
     });
     this.#producerExpiry = new ProducerExpiry({
       host,
@@ -751,7 +754,7 @@ export class BrokerParts {
       schemaLog: new SchemaLog({
         clock: host.monotonic,
         partitions: this.#registry,
-        peers: this.peers,
+        peers: this.#relay,
         otherRegistries: (done) =>
           groups.list({ states: [], types: [] }, ({ errorCode, groups: all }) => {
             const live = all.filter((group) => group.protocolType === 'sr' && group.groupState !== 'Empty');

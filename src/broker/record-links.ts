@@ -11,7 +11,7 @@ import { checksumsTopic } from '../partition/verify/verifier';
 import type { Logger } from '../telemetry/logger';
 
 /** Forwarded clients, schemas, and what Kafka's coordinators send over the inter-broker listener. */
-const recordTopics = /^(?:tunnel-|transaction\.|schemas\.|share-(?:state|dead-letters)$)/;
+const recordTopics = /^(?:tunnel-|transaction\.|schemas\.|(?:relay|share-state|share-dead-letters)$)/;
 
 export const recordTraffic: RecordTraffic = {
   includesLog: ({ topicId }) => topicId !== METADATA_TOPIC_ID,

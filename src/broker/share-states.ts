@@ -3,7 +3,7 @@
  * moves.
  */
 import { coordinatorPartition, ErrorCode, errorOf } from '../../protocol';
-import type { Peers } from '../cluster/types';
+import type { PeerRequester } from '../cluster/types';
 import { stateId } from '../coordinator/share-state/states';
 import type {
   SharePartitionId,
@@ -23,7 +23,7 @@ export interface RoutedShareStatesOptions {
   /** Not called before the first request. */
   readonly services: () => BrokerServices;
   /** null: a single broker. */
-  readonly peers: Peers | null;
+  readonly peers: PeerRequester | null;
 }
 
 const TOPIC = 'share-state';

@@ -137,6 +137,16 @@ export class Fitness implements FitnessView {
     return this.#statuses.get(fromId)?.reached.some(([nodeId]) => nodeId === toId) ?? true;
   }
 
+  /** A peer that has a link to this node, if there is no direct one. Otherwise the node itself. */
+  nextHopTo(toId: number): number {
+    if (this.#isConnected(toId)) return toId;
+    for (const nodeId of this.#statuses.keys()) {
+      if (this.reaches(nodeId, toId) && this.#options.peers!.peer(nodeId)?.withholdsRecords !== true)
+        return nodeId;
+    }
+    return toId;
+  }
+
   /** How well a node could lead a Raft group with these voters. */
   rankOf(nodeId: number, voterIds: readonly number[]): LeaderRank {
     const reason = this.reasonOf(nodeId);

@@ -115,3 +115,6 @@ export interface Peers {
     take: (from: PeerIdentity, body: Buffer, respond: (body: Buffer) => void) => void,
   ): void;
 }
+
+/** Sends and handles requests, over a link or through a `Relay`. */
+export type PeerRequester = Pick<Peers, 'self' | 'request' | 'onRequest'>;

@@ -229,6 +229,10 @@ export class SimulatedPeers implements Peers {
       finish(new PeerRequestError('TIMED_OUT', `node ${nodeId} has not answered in ${timeoutMs} ms`), null),
     );
     this.#network.carry(this, nodeId, () => (target) => {
+      if (!target.#topics.has(topic)) {
+        const error = new PeerRequestError('NOT_SENT', `node ${nodeId} has no handler for ${topic}`, true);
+        return this.#network.carry(target, this.self.nodeId, () => () => finish(error, null));
+      }
       target.take(this.self, topic, body, (response) => {
         this.#network.carry(target, this.self.nodeId, () => () => finish(null, response));
       });

@@ -3,7 +3,7 @@
  * nothing of schemas, so a broker serves the registries of the others without loading one itself.
  */
 import { ErrorCode } from '../../../protocol';
-import type { Peers } from '../../cluster/types';
+import type { PeerRequester } from '../../cluster/types';
 import type { MonotonicClock } from '../../host/host';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { PartitionReplica } from '../../partition/replica/partition';
@@ -23,7 +23,7 @@ export interface SchemaLogOptions {
   readonly clock: MonotonicClock;
   readonly partitions: Pick<PartitionRegistry, 'get' | 'parkFetch'>;
   /** null: a single broker. */
-  readonly peers: Peers | null;
+  readonly peers: PeerRequester | null;
   /** The groups of other schema registries that have members and are coordinated here; null while groups load. */
   readonly otherRegistries: (done: (groupIds: readonly string[] | null) => void) => void;
 }
@@ -59,7 +59,7 @@ const failed = (errorCode: ErrorCode): LogResponse => ({
 });
 
 export class SchemaLog {
-  readonly peers: Peers | null;
+  readonly peers: PeerRequester | null;
   readonly otherRegistries: SchemaLogOptions['otherRegistries'];
   /** null until something on this broker uses the registry. */
   registry: OpenRegistry | null = null;

@@ -72,6 +72,7 @@ const BODIES: readonly (readonly [topic: string, body: unknown])[] = [
     'transaction.add-partitions',
     { transactions: [{ ...producer, transactionalId: 'x', verifyOnly: false, topics }] },
   ],
+  ['relay', { from: poser, toId: 1, sequence: 1, topic: 'schemas.other-registries', timeoutMs: 50 }],
   ['partition.positions', [key]],
   ['partition.repair', { key, term: 1 }],
   ['partition.rebuild', { key, step: 'add' }],
@@ -186,7 +187,9 @@ export function createTarget(): FuzzTarget<Input> {
         const log = { topicId: input.isMetadata ? METADATA_TOPIC_ID : topicId, partition: 0 };
         links.send(log, { ...input.message, to: links.peer(nodeId)!.identity });
       } else {
-        const body = Buffer.from(input.body.replaceAll(TOPIC_ID, topicId));
+        // The header of a relayed request is a line.
+        const end = input.topic === 'relay' ? '\n' : '';
+        const body = Buffer.from(input.body.replaceAll(TOPIC_ID, topicId) + end);
         links.tell(nodeId, input.topic, body);
         links.request(nodeId, input.topic, body, 1_000, () => {});
       }

@@ -24,6 +24,7 @@ test('a malformed message from a peer closes its link, and the broker goes on se
     body('metadata.has', { endOffset: 1_000, partitions: null }),
     body('metadata.transfer', { topicId: { toString: 0 }, index: 0, nodeId: 1 }),
     body('metadata.leaders', [['$id', [[0, 9, 50, null]]]]),
+    body('relay', { toId: 1 }),
     body('partition.repair', { key: { topicId: '$id', partition: 0 }, term: 2 ** 31 }),
   ];
   for (const input of malformed)

@@ -120,6 +120,15 @@ test('a link counts as broken once only a peer has reached the other node for th
   expect(fitness.unlinkedIds).toEqual([]);
 });
 
+test('requests go through a peer that reaches their node and may carry records, unless there is a direct link', () => {
+  const { fitness, hear, states } = nodeOne([1, 2, 3, 4, 5], [2, 3, 4]);
+  hear(2, { reached: [1, 4].map((id) => [id, null]) });
+  for (const nodeId of [3, 4]) hear(nodeId, {});
+  expect([4, 5, 6].map((nodeId) => fitness.nextHopTo(nodeId))).toEqual([4, 3, 6]);
+  states.set(3, { ...states.get(3)!, withholdsRecords: true });
+  expect(fitness.nextHopTo(5)).toBe(4);
+});
+
 test('a node that stays fenced is unfit until it has registered, and logs each change once', async () => {
   const { fitness, lines, pass } = nodeOne([1, 2], [2], [1]);
   await pass(5_000);

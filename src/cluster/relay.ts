@@ -1,0 +1,112 @@
+/**
+ * Requests that reach their node through a third one while the direct link is broken. Coordinators need that, because
+ * clients and not links determine which leaders they work with.
+ *
+ * With two routes, a request that its sender has given up could arrive after its retry, and a late transaction marker
+ * would end the next transaction. So requests are numbered, and a node rejects those that were overtaken.
+ */
+import type { Fitness } from './fitness';
+import { type PeerIdentity, PeerRequestError, type PeerRequester, type Peers } from './types';
+
+/** A request is a `Header` as a line of JSON, and the body. A response is an `Outcome`, and the body. */
+const RELAY_TOPIC = 'relay';
+const NEWLINE = 10;
+/** A node has links to no more than this many others. */
+const SENDERS_MAX = 1_000;
+
+const Outcome = { handled: 0, notHandled: 1, unknown: 2 } as const;
+
+interface Header {
+  readonly from: PeerIdentity;
+  readonly toId: number;
+  readonly sequence: number;
+  readonly topic: string;
+  readonly timeoutMs: number;
+}
+
+type Handler = Parameters<Peers['onRequest']>[1];
+type Done = Parameters<Peers['request']>[4];
+
+export class Relay implements PeerRequester {
+  readonly self: PeerIdentity;
+  readonly #peers: PeerRequester & Pick<Peers, 'peer'>;
+  readonly #routes: Pick<Fitness, 'nextHopTo'>;
+  readonly #handlers = new Map<string, Handler>();
+  /** By node id of the sender, its last request that was handled here. */
+  readonly #newest = new Map<number, Header>();
+  /** By node id, the boot id of a process whose release takes only plain requests. */
+  readonly #olderBootIds = new Map<number, string>();
+  #sequence = 0;
+
+  constructor(peers: PeerRequester & Pick<Peers, 'peer'>, routes: Pick<Fitness, 'nextHopTo'>) {
+    this.self = peers.self;
+    this.#peers = peers;
+    this.#routes = routes;
+    peers.onRequest(RELAY_TOPIC, (_from, bytes, respond) => {
+      const bodyAt = bytes.indexOf(NEWLINE) + 1;
+      const header = decodeHeader(bytes.toString('utf8', 0, bodyAt));
+      if (header.toId === this.self.nodeId) this.#handle(header, bytes.subarray(bodyAt), respond);
+      else this.#forward(header, bytes, respond);
+    });
+  }
+
+  onRequest(topic: string, take: Handler): void {
+    this.#handlers.set(topic, take);
+    this.#peers.onRequest(topic, take);
+  }
+
+  request(toId: number, topic: string, body: Buffer, timeoutMs: number, done: Done): void {
+    const peers = this.#peers;
+    const bootId = peers.peer(toId)?.identity.bootId;
+    if (bootId !== undefined && bootId === this.#olderBootIds.get(toId))
+      return peers.request(toId, topic, body, timeoutMs, done);
+    const hopId = this.#routes.nextHopTo(toId);
+    const header: Header = { from: this.self, toId, sequence: ++this.#sequence, topic, timeoutMs };
+    const head = Buffer.from(`${JSON.stringify(header)}\n`);
+    const bytes = Buffer.concat([head, body]);
+    peers.request(hopId, RELAY_TOPIC, bytes, timeoutMs, (error, response) => {
+      if (error?.isUnsupported === true && hopId === toId) {
+        this.#olderBootIds.set(toId, bootId!);
+        return peers.request(toId, topic, bytes.subarray(head.length), timeoutMs, done);
+      }
+      if (response?.[0] === Outcome.handled) return done(null, response.subarray(1));
+      const code = error?.code ?? (response![0] === Outcome.notHandled ? 'NOT_SENT' : 'LOST');
+      const route = hopId === toId ? '' : ` through node ${hopId}`;
+      const reason = error?.message ?? 'it was not delivered, or its response was lost';
+      done(new PeerRequestError(code, `Request ${topic} to node ${toId}${route} failed. ${reason}`), null);
+    });
+  }
+
+  #forward({ timeoutMs, toId }: Header, bytes: Buffer, respond: (body: Buffer) => void): void {
+    if (this.#peers.peer(toId) === undefined) return respond(Buffer.of(Outcome.notHandled));
+    this.#peers.request(toId, RELAY_TOPIC, Buffer.from(bytes), timeoutMs, (error, response) => {
+      if (error === null) respond(Buffer.from(response!));
+      else respond(Buffer.of(error.code === 'NOT_SENT' ? Outcome.notHandled : Outcome.unknown));
+    });
+  }
+
+  #handle(header: Header, body: Buffer, respond: (body: Buffer) => void): void {
+    const { from, sequence, topic } = header;
+    const take = this.#handlers.get(topic);
+    const newest = this.#newest.get(from.nodeId);
+    const isOvertaken = newest?.from.bootId === from.bootId && newest.sequence >= sequence;
+    if (take === undefined || isOvertaken) return respond(Buffer.of(Outcome.notHandled));
+    if (this.#newest.size >= SENDERS_MAX) this.#newest.clear();
+    this.#newest.set(from.nodeId, header);
+    take(from, body, (response) => respond(Buffer.concat([Buffer.of(Outcome.handled), response])));
+  }
+}
+
+/** @throws  for a malformed header, which closes the link. */
+function decodeHeader(line: string): Header {
+  const { from, sequence, timeoutMs, toId, topic } = JSON.parse(line) as Header;
+  const { bootId, incarnation, nodeId } = from;
+  const isText = (value: unknown): boolean => typeof value === 'string' && value.length <= 255;
+  if (
+    ![nodeId, sequence, toId].every(Number.isInteger) ||
+    !Number.isFinite(timeoutMs) ||
+    ![bootId, incarnation, topic].every(isText)
+  )
+    throw new TypeError('invalid relayed request');
+  return { from: { nodeId, incarnation, bootId }, toId, sequence, topic, timeoutMs };
+}
