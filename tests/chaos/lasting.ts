@@ -1,12 +1,13 @@
 /**
  * `npm run chaos -- lasting`: three brokers in network namespaces under a light load, one of which has a fault that
  * lasts for 20 to 40 s. The faults are link, oneWay, isolation, delay, fullDisk, failedDisk, stalledDisk, slowDisk, kill
- * and pause. The default is 300 seconds.
+ * and pause; `--only kill,isolation` chooses some. `--seconds` is 300 by default.
  *
  * No partition may go 10 s without an acknowledgement. During each fault two brokers must be ready, a new client of
- * each ready broker must write to idle partitions and create a topic, and a group must commit. In the end every
- * acknowledged record must be there, once and in order, and `pyralog cluster verify` runs. The exit code is 1 after a
- * violation, and otherwise that of `cluster verify`. Needs Linux, root, iproute2 and gcc; no packet leaves the namespaces.
+ * each ready broker must write to idle partitions, commit a transaction and create a topic, and a group must commit. In
+ * the end every acknowledged record must be there, once and in order, and `pyralog cluster verify` runs. The run continues
+ * after a violation, unless a broker exits or the cluster does not recover. The exit code is 1 after a violation, and
+ * otherwise that of `cluster verify`. Needs Linux, root, iproute2 and gcc; no packet leaves the namespaces.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
@@ -17,6 +18,7 @@ import { parseArgs } from 'node:util';
 import { createTopics, deleteTopics } from '../../src/client/admin/topics';
 import type { Cluster } from '../../src/client/cluster';
 import { Producer } from '../../src/client/produce/producer';
+import { TransactionSession } from '../../src/client/produce/transaction-session';
 import { SeededRandom } from '../sim/random';
 import { waitUntil } from '../support/wait';
 import { clusterAt, type LoadOptions, persist, readEach, runMember, write } from './clients';
@@ -61,7 +63,12 @@ async function deleteTopic(cluster: Cluster, name: string): Promise<void> {
   if (error !== null && error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
 }
 
-async function writeOnce(cluster: Cluster, topic: string, partitions: number, sizeBytes = 10): Promise<void> {
+async function writeOnce(
+  cluster: Cluster,
+  topic: string,
+  partitions: number,
+  { sizeBytes = 10, transaction }: { sizeBytes?: number; transaction?: TransactionSession } = {},
+): Promise<void> {
   for (let partition = 0; partition < partitions; partition++) {
     const producer = new Producer(cluster, {
       topic,
@@ -69,10 +76,19 @@ async function writeOnce(cluster: Cluster, topic: string, partitions: number, si
       acks: -1,
       compression: 0,
       allowAutoTopicCreation: false,
+      ...(transaction && { transaction }),
     });
     await producer.start();
     await producer.write([{ timestamp: Date.now(), key: null, value: Buffer.alloc(sizeBytes) }]);
   }
+}
+
+async function commitTransaction(cluster: Cluster, transactionalId: string): Promise<void> {
+  const transaction = await TransactionSession.open(cluster, transactionalId, RECOVERY_MS_MAX);
+  await writeOnce(cluster, 'idle', PARTITIONS, { transaction });
+  await transaction.commit();
+  // The next producer of this id has to wait for the markers.
+  await TransactionSession.open(cluster, transactionalId, RECOVERY_MS_MAX);
 }
 
 class LastingChaos {
@@ -109,6 +125,12 @@ class LastingChaos {
         `Creating ${name}`,
         withClient(BOOTSTRAP, (cluster) => createTopic(cluster, name, PARTITIONS)),
       );
+    // Internal topics get their three replicas only while all brokers are up.
+    await within(
+      RECOVERY_MS_MAX,
+      'The first transaction',
+      withClient(BOOTSTRAP, (cluster) => commitTransaction(cluster, 'first')),
+    );
     const work = Promise.all([
       ...acknowledged.flatMap((_, partition) => [write(this.#load, partition, RATE), this.#watch(partition)]),
       runMember(this.#load, 'readers'),
@@ -164,7 +186,9 @@ class LastingChaos {
     const lasted = delay(this.#random.between(20_000, 40_000));
     const other = this.#machines.find((machine) => machine !== victim)!;
     await Promise.all([
-      this.#probe(other, 'A large write', (cluster) => writeOnce(cluster, 'large', 1, LARGE_SIZE_BYTES)),
+      this.#probe(other, 'A large write', (cluster) =>
+        writeOnce(cluster, 'large', 1, { sizeBytes: LARGE_SIZE_BYTES }),
+      ),
       delay(PROGRESS_MS_MAX + PREFERRED_LEADER_CHECK_MS),
     ]);
     const { acknowledged, committed } = this.#ledger;
@@ -178,6 +202,7 @@ class LastingChaos {
       await this.#probe(machine, 'Writing to idle partitions', (cluster) =>
         writeOnce(cluster, 'idle', PARTITIONS),
       );
+      await this.#probe(machine, 'A transaction', (cluster) => commitTransaction(cluster, name));
       await this.#probe(machine, 'Creating a topic', (cluster) => createTopic(cluster, name, 1));
       await this.#probe(machine, 'Writing to the new topic', (cluster) => writeOnce(cluster, name, 1));
       await this.#probe(machine, 'Deleting the topic', (cluster) => deleteTopic(cluster, name));

@@ -4,7 +4,7 @@ import { runLiveness } from './liveness/run';
 import { runProgram } from './seed-program';
 
 const summary = (counts: Readonly<Record<string, number>>): readonly string[] => [
-  `${counts.acknowledged} records acknowledged, ${counts.elections} elections`,
+  `${counts.acknowledged} records acknowledged, ${counts.transactions} transactions committed, ${counts.elections} elections`,
   `lasting faults: ${LASTING_FAULTS.map((kind) => `${kind} ${counts[kind] ?? 0}`).join(', ')}`,
 ];
 

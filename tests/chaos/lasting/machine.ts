@@ -40,6 +40,7 @@ export class Machine {
       'log.dirs': data,
       'min.insync.replicas': 2,
       'offsets.topic.num.partitions': 3,
+      'transaction.state.log.num.partitions': 3,
       'group.initial.rebalance.delay.ms': 0,
       'leader.imbalance.check.interval.seconds': PREFERRED_LEADER_CHECK_MS / 1000,
     };

@@ -178,6 +178,11 @@ export class TransactionalProducer extends Producer {
   async writeSomewhere(): Promise<void> {
     const target = await this.target(true);
     if (target === null) throw new OverError('the run is over');
+    await this.writeTo(target);
+  }
+
+  /** @throws OverError */
+  async writeTo(target: Target): Promise<void> {
     const [identity, transaction] = [this.#identity!, this.#transaction!];
     if (!this.#isNewer) await this.#join(target);
     const sequence = this.#sequences.get(target.ledger) ?? 0;

@@ -34,20 +34,25 @@ export class LastingFaults {
     return this.present.filter(({ kind }) => kind === wanted).map(({ node }) => node);
   }
 
-  /** Draws the faults and starts them. With `only`, a single node gets that fault. */
-  begin(only?: LastingFault): void {
+  /** With `only`, a single node gets that fault. */
+  draw(only?: LastingFault): void {
     const { random } = this.#scene.world;
+    const add = (kind: LastingFault, node: SimulatedNode): void => void this.present.push({ kind, node });
     const first = random.pick(this.#nodes);
-    if (only !== undefined) return this.#begin(only, first);
+    if (only !== undefined) return add(only, first);
     const observers = this.#nodes.slice(VOTERS_MAX).filter((node) => node !== first);
     const minority = observers.length > 0 && random.chance(0.6) ? [first, random.pick(observers)] : [first];
-    if (random.chance(0.25)) this.#begin('slowLookups', random.pick(this.#nodes));
+    if (random.chance(0.25)) add('slowLookups', random.pick(this.#nodes));
     for (const node of minority) {
       const affected = random.pick(['network', 'network', 'disk', 'disk', 'both']);
-      if (affected !== 'disk') this.#begin(random.pick(['links', 'links', 'isolation']), node);
+      if (affected !== 'disk') add(random.pick(['links', 'links', 'isolation']), node);
       if (affected !== 'network')
-        this.#begin(random.pick(['fullDisk', 'failedDisk', 'stalledDisk', 'slowDisk']), node);
+        add(random.pick(['fullDisk', 'failedDisk', 'stalledDisk', 'slowDisk']), node);
     }
+  }
+
+  begin(): void {
+    for (const { kind, node } of this.present) this.#begin(kind, node);
   }
 
   /** Only a broker whose disk has failed is restarted. The others must recover by themselves. */
@@ -68,7 +73,6 @@ export class LastingFaults {
     const { network, random } = this.#scene.world;
     const { disk } = node.machine;
     const others = this.#nodes.filter((other) => other !== node);
-    this.present.push({ kind, node });
     node.note(() => `has a lasting fault: ${kind}`);
     if (kind.endsWith('Disk')) node.diskFails();
     switch (kind) {

@@ -6,17 +6,20 @@ import {
   CreateTopicsRequest,
   CreateTopicsResponse,
   ErrorCode,
+  FindCoordinatorRequest,
+  FindCoordinatorResponse,
   MetadataRequest,
   MetadataResponse,
+  OffsetCommitRequest,
+  OffsetCommitResponse,
   zeroUuid,
 } from '../../../protocol';
 import { accept, ResponseError } from '../brokers/client';
 import { LostError } from '../brokers/connection';
 import { LOST, Producer, type Target, TOPIC_ID_VERSION } from '../brokers/producer';
 import type { Scene } from '../brokers/scene';
-import { check } from '../violation';
+import { inTime, PROGRESS_MS_MAX } from './in-time';
 
-export const PROGRESS_MS_MAX = 10_000;
 /** The default of `request.timeout.ms`, so a request that a broker leaves unanswered fails the run. */
 const REQUEST_TIMEOUT_MS = 30_000;
 const RETRY_MS = 250;
@@ -81,6 +84,33 @@ export class Probe extends Producer {
     });
   }
 
+  /** Commits an offset for a group without members. */
+  commit(groupId: string, { index, topicId, topicName }: Target): Promise<void> {
+    return this.#inTime(`commit for ${groupId}`, async () => {
+      const requesting = { waitMs: REQUEST_TIMEOUT_MS };
+      const nodeId = this.#nodeId;
+      const response = await this.request(
+        nodeId,
+        { request: FindCoordinatorRequest, response: FindCoordinatorResponse },
+        { key: groupId, coordinatorKeys: [groupId] },
+        requesting,
+      ).catch((error) => {
+        this.#leave(nodeId);
+        throw error;
+      });
+      const coordinator = response.coordinators[0] ?? response;
+      accept(coordinator.errorCode, `FindCoordinator on node ${nodeId}`);
+      const partitions = [{ partitionIndex: index, committedOffset: 1, committedMetadata: '' }];
+      const { topics } = await this.request(
+        coordinator.nodeId,
+        { request: OffsetCommitRequest, response: OffsetCommitResponse },
+        { groupId, memberId: '', topics: [{ name: topicName, topicId, partitions }] },
+        requesting,
+      );
+      accept(topics[0]!.partitions[0]!.errorCode, `OffsetCommit on node ${coordinator.nodeId}`);
+    });
+  }
+
   async #metadata(...topicNames: string[]) {
     const nodeId = this.#nodeId;
     let isListed = false;
@@ -96,11 +126,14 @@ export class Probe extends Producer {
       isListed = listed.includes(nodeId);
       return response;
     } finally {
-      if (!isListed && this.#nodeId === nodeId) {
-        const others = this.#knownIds.filter((id) => id !== nodeId);
-        this.#nodeId = this.random.pick(others.length > 0 ? others : this.#readyIds()) ?? nodeId;
-      }
+      if (!isListed) this.#leave(nodeId);
     }
+  }
+
+  #leave(nodeId: number): void {
+    if (this.#nodeId !== nodeId) return;
+    const others = this.#knownIds.filter((id) => id !== nodeId);
+    this.#nodeId = this.random.pick(others.length > 0 ? others : this.#readyIds()) ?? nodeId;
   }
 
   async #inTime(what: string, attempt: () => Promise<void>): Promise<void> {
@@ -120,11 +153,12 @@ export class Probe extends Producer {
         }
       }
     };
-    await Promise.race([retry(), this.scene.pause(this.#limitMs)]);
-    check(
-      isDone,
-      () =>
-        `available: ${this.name} cannot ${what} within ${this.#limitMs} ms, until ${Math.round(scheduler.nowMs)} ms; last error: ${last}`,
+    await inTime(
+      this.scene,
+      retry(),
+      `${this.name} cannot ${what}`,
+      () => `last error: ${last}`,
+      this.#limitMs,
     );
   }
 }

@@ -1,4 +1,10 @@
 /** One seed of the liveness simulation: a short storm, then faults that last while the majority must keep working. */
+import { coordinatorPartition } from '../../../protocol';
+import {
+  CONSUMER_OFFSETS_TOPIC_NAME,
+  TRANSACTION_STATE_TOPIC_NAME,
+} from '../../../src/metadata/internal-topics';
+import type { TopicImage } from '../../../src/metadata/types';
 import { defaultRaftConfig } from '../../../src/partition/context';
 import { Administrator } from '../brokers/administrator';
 import type { SimulatedNode } from '../brokers/node';
@@ -11,7 +17,10 @@ import { SeededRandom } from '../random';
 import type { SeedReport } from '../seed-program';
 import { check } from '../violation';
 import { type LastingFault, LastingFaults } from './faults';
-import { PROGRESS_MS_MAX, Probe } from './probe';
+import { GroupProbe } from './group-probe';
+import { PROGRESS_MS_MAX } from './in-time';
+import { Probe } from './probe';
+import { TransactionProbe } from './transaction-probe';
 
 const STORM_MS = 200;
 const PREFERRED_LEADER_CHECK_MS = 3_000;
@@ -58,7 +67,9 @@ class LastingPhase {
   readonly #nodes: readonly SimulatedNode[];
   /** The topics that are written in each round. */
   readonly #topics: string[];
+  #members: readonly GroupProbe[] = [];
   #probeCount = 0;
+  readonly #readyIds = (): number[] => this.#nodes.filter(isReady).map(({ plan }) => plan.nodeId);
 
   constructor(scene: Scene, nodes: readonly SimulatedNode[]) {
     this.#scene = scene;
@@ -75,7 +86,17 @@ class LastingPhase {
     const { configs } = scene.plan.topics[0]!;
     for (const name of [BUSY, QUIET])
       await administrator.create({ name, partitions: this.#nodes.length, replicas: 3, configs });
+    for (const keyType of [0, 1] as const)
+      await administrator.insist(() => administrator.coordinatorOf('any', keyType));
     await scene.pause(500 + scene.world.random.below(1_000));
+  }
+
+  /** Creates two members of a group that will keep a healthy majority. The first one joins before the faults start. */
+  async formGroup(): Promise<void> {
+    const groupId = this.#coordinatedId(CONSUMER_OFFSETS_TOPIC_NAME, 'members');
+    if (groupId === undefined) return;
+    this.#members = [1, 2].map((number) => new GroupProbe(this.#scene, `member-${number}`, groupId, BUSY));
+    await this.#members[0]!.commit();
   }
 
   async checkProgress(): Promise<void> {
@@ -91,9 +112,22 @@ class LastingPhase {
     later(PROGRESS_MS_MAX, () => this.#createTopics());
     for (let atMs = PROGRESS_MS_MAX; atMs <= endMs; atMs += 10 * POLL_MS)
       later(atMs, async () => this.#checkReadiness());
+    // These clients request no metadata, so only FindCoordinator can send them away.
+    const committers = this.#newProbes();
+    for (const atMs of [0, PROGRESS_MS_MAX / 2])
+      later(atMs + scene.world.random.below(PROGRESS_MS_MAX / 2), () => this.#commitOffsets(committers));
+    for (const atMs of [scene.world.random.below(ROUND_MS), PROGRESS_MS_MAX])
+      later(atMs, () => this.#commitTransaction());
+    // The second member starts a rebalance at about the time when the faults take effect.
+    const [first, second] = this.#members;
+    const members = [
+      first?.run(),
+      scene.pause(scene.world.random.exponential(500)).then(() => second?.run()),
+    ];
     await Promise.all(rounds);
+    for (const member of this.#members) member.stop();
     this.#topics.push(QUIET);
-    await this.#write([...lasting, ...this.#newProbes()]);
+    await Promise.all([this.#write([...lasting, ...this.#newProbes()]), ...members]);
     for (const node of this.faults.nodesWith('stalledDisk')) await this.#checkMemory(node);
   }
 
@@ -106,26 +140,55 @@ class LastingPhase {
 
   /** A new client at each broker that is ready. */
   #newProbes(): Probe[] {
-    const readyIds = (): number[] => this.#nodes.filter(isReady).map(({ plan }) => plan.nodeId);
+    const readyIds = this.#readyIds;
     return readyIds().map(
       (nodeId) => new Probe(this.#scene, `probe-${++this.#probeCount}-from-${nodeId}`, nodeId, readyIds),
     );
   }
 
   /** The partitions of a topic that have a healthy majority. */
-  #targets(topicName: string): Target[] {
+  #healthyPartitions(topicName: string): { topic: TopicImage; indexes: number[] } {
     const topic = this.#nodes
       .map(({ broker }) => broker?.services.metadata.image.topicsByName.get(topicName))
       .find((known) => known !== undefined);
     check(topic !== undefined, () => `topics: no broker knows ${topicName}`);
-    return topic.partitions
-      .filter(
-        ({ replicas }) => 2 * replicas.filter((id) => this.faults.isHealthy(id)).length > replicas.length,
-      )
-      .map(({ index }) => {
-        const location = { topicId: topic.id, index };
-        return { topicName, ...location, ledger: this.#scene.ledger.partition(topicName, location) };
-      });
+    const indexes = topic.partitions.flatMap(({ index, replicas }) =>
+      2 * replicas.filter((id) => this.faults.isHealthy(id)).length > replicas.length ? index : [],
+    );
+    return { topic, indexes };
+  }
+
+  #targets(topicName: string): Target[] {
+    const { indexes, topic } = this.#healthyPartitions(topicName);
+    return indexes.map((index) => {
+      const location = { topicId: topic.id, index };
+      return { topicName, ...location, ledger: this.#scene.ledger.partition(topicName, location) };
+    });
+  }
+
+  /** A new group id or transactional id whose coordinator has a healthy majority, if there is such a partition. */
+  #coordinatedId(topicName: string, prefix: string): string | undefined {
+    const { indexes, topic } = this.#healthyPartitions(topicName);
+    if (indexes.length === 0) return undefined;
+    const wanted = this.#scene.world.random.pick(indexes);
+    for (;;) {
+      const id = `${prefix}-${++this.#probeCount}`;
+      if (coordinatorPartition(id, topic.partitions.length) === wanted) return id;
+    }
+  }
+
+  async #commitOffsets(probes: readonly Probe[]): Promise<void> {
+    const groupId = this.#coordinatedId(CONSUMER_OFFSETS_TOPIC_NAME, 'offsets');
+    if (groupId !== undefined)
+      await Promise.all(probes.map((probe) => probe.commit(groupId, this.#targets(BUSY)[0]!)));
+  }
+
+  async #commitTransaction(): Promise<void> {
+    const transactionalId = this.#coordinatedId(TRANSACTION_STATE_TOPIC_NAME, 'transactions');
+    const groupId = this.#coordinatedId(CONSUMER_OFFSETS_TOPIC_NAME, 'positions');
+    if (transactionalId === undefined || groupId === undefined) return;
+    const probe = new TransactionProbe(this.#scene, transactionalId, this.#readyIds);
+    await probe.commit(this.#targets(BUSY), groupId);
   }
 
   async #write(probes: readonly Probe[]): Promise<void> {
@@ -204,7 +267,9 @@ export async function runLiveness(seed: number, isTracing = false, only?: Lastin
   const afterStorm = async (scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> => {
     const phase = new LastingPhase(scene, nodes);
     await phase.prepare();
-    phase.faults.begin(only);
+    phase.faults.draw(only);
+    await phase.formGroup();
+    phase.faults.begin();
     for (const { kind, node } of phase.faults.present) {
       lasting[kind] = (lasting[kind] ?? 0) + 1;
       names.push(`${kind} on node ${node.plan.nodeId} of ${nodes.length}`);
@@ -220,7 +285,12 @@ export async function runLiveness(seed: number, isTracing = false, only?: Lastin
     afterStorm,
   });
   return {
-    counts: { ...lasting, acknowledged: counts.acknowledged, elections: counts.elections },
+    counts: {
+      ...lasting,
+      acknowledged: counts.acknowledged,
+      transactions: counts.transactions,
+      elections: counts.elections,
+    },
     failure: failure === null ? null : `${failure} (${names.join(', ') || 'before the lasting faults'})`,
     lines,
     traceHash,
