@@ -286,6 +286,14 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     simulation,
   },
   {
+    name: 'trusts a journal that has lost its end',
+    rule: 'damage is told from a torn tail',
+    file: 'storage/open/recovery.ts',
+    find: 'sequence >= this.#knownSequence',
+    replace: 'true',
+    simulation,
+  },
+  {
     name: 'lets an old clean mark hide the journal end',
     rule: 'damage is told from a torn tail',
     file: 'storage/open/recovery.ts',

@@ -197,6 +197,36 @@ describe('a split manifest', () => {
   });
 });
 
+describe('the file last-write', () => {
+  const name = '../last-write';
+
+  /** A store that has been idle for a second when it crashes. */
+  function makeIdle(): MemoryDisk {
+    const { disk, queue } = memoryDisk();
+    const { store } = openStore(disk, queue, { journal: JOURNAL });
+    const log = store.create({ topicId: TOPIC, partition: 0 }, LOG_CONFIG);
+    log.append([batchEntry(log)]);
+    store.flush();
+    queue.settle();
+    queue.pass(1_000);
+    return disk;
+  }
+  if (process.env.UPDATE === 'last-write') save(name, makeIdle());
+
+  test('accepts the whole journal, and reveals one that has lost its end', () => {
+    const queue = new Queue();
+    const { store } = openStore(load(name, queue), queue, { journal: JOURNAL });
+    expect([...store.logs()].map((log) => log.endOffset)).toEqual([1]);
+    const cut = load(name, queue);
+    cut.put('journal-0', cut.contents('journal-0')!.fill(0, cut.alignmentBytes));
+    expect(() => openStore(cut, queue, { journal: JOURNAL })).toThrow('the journal was rolled back');
+  });
+
+  test('still has the same bytes', () => {
+    expect(makeIdle().contents('last-write')).toEqual(readFileSync(path.join(ROOT, name, 'last-write')));
+  });
+});
+
 const dump = (bytes: Buffer, from: number, to: number): string[] => {
   const lines: string[] = [];
   for (let line = from; line < to; line += 16) {
