@@ -11,10 +11,10 @@ import { type PeerIdentity, PeerRequestError, type PeerRequester, type Peers } f
 /** A request is a `Header` as a line of JSON, and the body. A response is an `Outcome`, and the body. */
 const RELAY_TOPIC = 'relay';
 const NEWLINE = 10;
-/** A node has links to no more than this many others. */
+/** Beyond this many processes, the one that has been silent longest is forgotten. */
 const SENDERS_MAX = 1_000;
 
-const Outcome = { handled: 0, notHandled: 1, unknown: 2 } as const;
+const Outcome = { handled: 0, notHandled: 1, unknown: 2, unsupported: 3 } as const;
 
 interface Header {
   readonly from: PeerIdentity;
@@ -32,8 +32,8 @@ export class Relay implements PeerRequester {
   readonly #peers: PeerRequester & Pick<Peers, 'peer'>;
   readonly #routes: Pick<Fitness, 'nextHopTo'>;
   readonly #handlers = new Map<string, Handler>();
-  /** By node id of the sender, its last request that was handled here. */
-  readonly #newest = new Map<number, Header>();
+  /** By process, the number of its last request that was handled here. Those of an ended process can still arrive. */
+  readonly #newest = new Map<string, number>();
   /** By node id, the boot id of a process whose release takes only plain requests. */
   readonly #olderBootIds = new Map<number, string>();
   #sequence = 0;
@@ -70,10 +70,15 @@ export class Relay implements PeerRequester {
         return peers.request(toId, topic, bytes.subarray(head.length), timeoutMs, done);
       }
       if (response?.[0] === Outcome.handled) return done(null, response.subarray(1));
-      const code = error?.code ?? (response![0] === Outcome.notHandled ? 'NOT_SENT' : 'LOST');
+      const isUnsupported = response?.[0] === Outcome.unsupported;
+      const code =
+        error?.code ?? (isUnsupported || response![0] === Outcome.notHandled ? 'NOT_SENT' : 'LOST');
       const route = hopId === toId ? '' : ` through node ${hopId}`;
-      const reason = error?.message ?? 'it was not delivered, or its response was lost';
-      done(new PeerRequestError(code, `Request ${topic} to node ${toId}${route} failed. ${reason}`), null);
+      const reason = isUnsupported
+        ? 'Its version does not support this request'
+        : (error?.message ?? 'It was not delivered, or its response was lost');
+      const message = `Request ${topic} to node ${toId}${route} failed. ${reason}`;
+      done(new PeerRequestError(code, message, isUnsupported), null);
     });
   }
 
@@ -88,11 +93,13 @@ export class Relay implements PeerRequester {
   #handle(header: Header, body: Buffer, respond: (body: Buffer) => void): void {
     const { from, sequence, topic } = header;
     const take = this.#handlers.get(topic);
-    const newest = this.#newest.get(from.nodeId);
-    const isOvertaken = newest?.from.bootId === from.bootId && newest.sequence >= sequence;
-    if (take === undefined || isOvertaken) return respond(Buffer.of(Outcome.notHandled));
-    if (this.#newest.size >= SENDERS_MAX) this.#newest.clear();
-    this.#newest.set(from.nodeId, header);
+    if (take === undefined) return respond(Buffer.of(Outcome.unsupported));
+    const sender = `${from.nodeId} ${from.bootId}`;
+    const newest = this.#newest;
+    if (sequence <= (newest.get(sender) ?? 0)) return respond(Buffer.of(Outcome.notHandled));
+    newest.delete(sender);
+    newest.set(sender, sequence);
+    if (newest.size > SENDERS_MAX) newest.delete(newest.keys().next().value!);
     take(from, body, (response) => respond(Buffer.concat([Buffer.of(Outcome.handled), response])));
   }
 }

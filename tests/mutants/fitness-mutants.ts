@@ -58,7 +58,7 @@ export const FITNESS_MUTANTS: readonly Mutant[] = [
     name: 'a relayed request is handled after a later one',
     rule: 'transactions end as decided',
     file: 'src/cluster/relay.ts',
-    find: 'newest.sequence >= sequence',
+    find: 'sequence <= (newest.get(sender) ?? 0)',
     replace: 'false',
     simulation: 'tests/src/cluster/relay.test.ts',
   },

@@ -23,7 +23,7 @@ async function threeNodes() {
   const results: string[] = [];
   const send = (text: string, { toId = 3, topic = 'echo', relay = sender.relay } = {}): Promise<unknown> => {
     relay.request(toId, topic, Buffer.from(text), 1_000, (error, response) =>
-      results.push(`${text}: ${error?.code ?? response}`),
+      results.push(`${text}: ${error?.code ?? response}${error?.isUnsupported ? ', unsupported' : ''}`),
     );
     return pass();
   };
@@ -58,6 +58,32 @@ test('the next process of a sender numbers its requests from the start', async (
   expect(results).toEqual(['first: first', 'second: second']);
 });
 
+test('a late request of an ended process does not let an overtaken one pass', async () => {
+  const { handled, pass, sender } = await threeNodes();
+  for (const [bootId, sequence] of [
+    ['new', 2],
+    ['old', 7],
+    ['new', 1],
+  ] as const) {
+    const header = {
+      from: { ...sender.peers.self, bootId },
+      toId: 3,
+      sequence,
+      topic: 'echo',
+      timeoutMs: 50,
+    };
+    sender.peers.request(
+      2,
+      'relay',
+      Buffer.from(`${JSON.stringify(header)}\n${bootId} ${sequence}`),
+      50,
+      () => {},
+    );
+  }
+  await pass();
+  expect(handled).toEqual(['new 2 from 1', 'old 7 from 1']);
+});
+
 test('the sender learns whether a failed request may have had an effect', async () => {
   const { network, pass, results, send } = await threeNodes();
   await send('unknown topic', { topic: 'other' });
@@ -67,7 +93,7 @@ test('the sender learns whether a failed request may have had an effect', async 
   await pass();
   await send('stopped');
   expect(results).toEqual([
-    'unknown topic: NOT_SENT',
+    'unknown topic: NOT_SENT, unsupported',
     'unknown node: NOT_SENT',
     'ignored: LOST',
     'stopped: NOT_SENT',
