@@ -213,8 +213,11 @@ export interface BrokerTest {
     recording: readonly object[],
     options?: boolean | { readonly timed?: boolean | undefined; readonly strict?: boolean | undefined },
   ): Promise<{ readonly requests: number; readonly differences: readonly string[] }>;
-  /** Explains what the subject is waiting for and what happened to it, or what uses the disk; one line each. */
-  explain(subject: {
+  /**
+   * Explains what the subject is waiting for and what happened to it, or what uses the disk; one line each. Without a
+   * subject it covers all groups, open transactions, rejected records and faults.
+   */
+  explain(subject?: {
     readonly group?: string;
     readonly topic?: string;
     readonly transaction?: string;

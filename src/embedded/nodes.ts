@@ -1,20 +1,17 @@
 /** The brokers of one `Broker` object: their startup, storage and restarts. */
 import { join } from 'node:path';
-import { MemoryDisk } from '../../storage';
-import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
+import type { BrokerOptions, RunningBroker } from '../broker/broker';
 import { type BrokerConfig, loadBrokerConfig } from '../config/broker-config';
 import { storeDirectory } from '../data-dir/location';
-import type { Listener } from '../host/host';
-import type { IdFloors } from '../host/id-floors';
 import { nodeMemoryPlan } from '../host/node/heap';
-import { nodeHost } from '../host/node/host';
 import { API_NAMES, ApiPorts, type WithApis } from '../launch/apis';
-import { startInDirectory } from '../launch/directory-broker';
+import { onFreePorts, startTogether } from '../launch/cluster-start';
 import { checkDirectory, type Remedy } from '../launch/directory-check';
 import { localNodeOverrides } from '../launch/local-nodes';
+import { IN_MEMORY_DEFAULTS, newMemoryStorage, startOn } from '../launch/node-storage';
 import type { Seeding } from '../launch/seed/seeding';
 import type { TestControls } from '../test-controls/controls';
-import { DirectoryStorage, MemoryStorage, type NodeStorage, type TestWorld } from '../test-controls/storage';
+import { DirectoryStorage, MemoryStorage, type TestWorld } from '../test-controls/storage';
 import { type LogChoice, loggerOf } from './log';
 import { optionProblems } from './options';
 
@@ -36,24 +33,11 @@ export interface NodesOptions {
 type Node = RunningBroker & WithApis;
 type StartOptions = Omit<BrokerOptions, 'host'>;
 
-const DEFAULT_MEMORY_BYTES_MAX = 1024 ** 3;
-
-const IN_MEMORY_DEFAULTS = {
-  // A journal in memory protects nothing, and its files are written in full when they are created: small ones
-  // start faster and use less memory.
-  'journal.file.bytes': String(2 * 1024 * 1024),
-  // Spare files and a cache of recent batches save work on a disk. Here they would only hold memory.
-  'journal.spare.bytes': '0',
-  'journal.recent.bytes': String(4 * 1024 * 1024),
-};
-
-const PORT_ATTEMPTS = 5;
-
 /** Invalid options or configuration keys, with one line per error. */
 export class InvalidOptionsError extends Error {}
 
 export class EmbeddedNodes implements TestWorld {
-  storages: readonly NodeStorage[];
+  storages: readonly (DirectoryStorage | MemoryStorage)[];
   readonly #options: NodesOptions;
   readonly #shared: Omit<StartOptions, 'config'>;
   readonly #seeding: Seeding | null;
@@ -72,7 +56,7 @@ export class EmbeddedNodes implements TestWorld {
     this.storages = Array.from({ length: nodes }, (_, index) =>
       isDirectory(storage)
         ? new DirectoryStorage(nodes === 1 ? storage.directory : join(storage.directory, String(index)))
-        : new MemoryStorage(() => newDisk(storage)),
+        : newMemoryStorage(storage === 'memory' ? undefined : storage.memoryBytesMax),
     );
   }
 
@@ -121,8 +105,8 @@ export class EmbeddedNodes implements TestWorld {
       this.storages.length === 1 ? [config] : this.storages.map((_place, nodeId) => ({ ...config, nodeId })),
     );
     const nodeIds = this.storages.length === 1 ? [config.nodeId] : [...this.storages.keys()];
-    const floors = this.#seeding?.initialFloors(config, nodeIds);
-    return this.#apiPorts.startWithApis((all) => startAt(this.storages[index]!, all, floors), {
+    const initialFloors = this.#seeding?.initialFloors(config, nodeIds);
+    return this.#apiPorts.startWithApis((all) => startOn(this.storages[index]!, { ...all, initialFloors }), {
       ...own,
       ...this.#shared,
     });
@@ -157,18 +141,10 @@ export class EmbeddedNodes implements TestWorld {
     }
     if (port > 0) this.#ports = Array.from({ length: nodes }, (_, index) => port + index);
     if (this.#ports !== null) return this.#startCluster(this.#ports, seeding);
-    for (let attempt = 1; ; attempt++) {
-      const ports = await freePorts(nodes);
-      try {
-        await this.#startCluster(ports, seeding);
-        this.#ports = ports;
-        return;
-      } catch (error) {
-        // Another process took a port that was free a moment ago.
-        const isTaken = (error as { code?: unknown }).code === 'EADDRINUSE';
-        if (!isTaken || attempt === PORT_ATTEMPTS) throw error;
-      }
-    }
+    await onFreePorts(nodes, async (ports) => {
+      await this.#startCluster(ports, seeding);
+      this.#ports = ports;
+    });
   }
 
   #configOf(own: NodesOptions): BrokerConfig {
@@ -183,27 +159,9 @@ export class EmbeddedNodes implements TestWorld {
   }
 
   async #startCluster(ports: readonly number[], seeding: Pick<Seeding, 'afterStart'> | null): Promise<void> {
-    // The other nodes would wait forever for one that fails to start.
-    let abandon: (reason: unknown) => void = () => {};
-    const abandoned = new Promise<never>((_resolve, reject) => {
-      abandon = reject;
-    });
-    abandoned.catch(() => {});
-    const starts = ports.map(async (_port, index) => {
-      try {
-        const config = this.#configAt(index, ports);
-        return await this.#startAt(index, { config, abandoned });
-      } catch (error) {
-        abandon(error);
-        throw error;
-      }
-    });
-    const settled = await Promise.allSettled(starts);
-    const running = settled.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
-    if (running.length < ports.length) {
-      await Promise.all(running.map((broker) => broker.stop()));
-      await abandoned;
-    }
+    const running = await startTogether(ports.length, (index, abandoned) =>
+      this.#startAt(index, { config: this.#configAt(index, ports), abandoned }),
+    );
     this.#brokers = running;
     await seeding
       ?.afterStart(this.#configAt(0, ports), running[0]!.listeners, running[0])
@@ -228,59 +186,6 @@ function startCall({ directory, nodes, settings }: Remedy): string {
 
 const isDirectory = (storage: Storage | undefined): storage is { readonly directory: string } =>
   typeof storage === 'object' && 'directory' in storage;
-
-function newDisk(storage: 'memory' | { readonly memoryBytesMax: number }): MemoryDisk {
-  const sizeBytesMax = storage === 'memory' ? DEFAULT_MEMORY_BYTES_MAX : storage.memoryBytesMax;
-  return new MemoryDisk((run) => void setImmediate(run), sizeBytesMax);
-}
-
-function startAt(
-  storage: NodeStorage,
-  options: StartOptions,
-  initialFloors?: IdFloors,
-): Promise<RunningBroker> {
-  if (storage instanceof DirectoryStorage)
-    return startInDirectory({ directory: storage.directory, initialFloors, ...options });
-  return startInMemory((storage as MemoryStorage).disk, options, initialFloors);
-}
-
-async function startInMemory(
-  disk: MemoryDisk,
-  options: StartOptions,
-  idFloors?: IdFloors,
-): Promise<RunningBroker> {
-  const running = await startBroker({
-    host: { ...nodeHost(disk, options.config.memory), idFloors },
-    ...options,
-  });
-  const stop = async (): Promise<void> => {
-    // The data is discarded with the broker, so writes blocked by a full disk need not wait.
-    disk.liftLimit();
-    await running.stop().catch((error: { readonly code?: unknown }) => {
-      if (error.code !== 'ENOSPC') throw error;
-    });
-  };
-  return { ...running, stop };
-}
-
-/** Finds free ports in advance: nodes must know each other's ports before they listen. */
-async function freePorts(count: number): Promise<readonly number[]> {
-  const { network } = nodeHost(new MemoryDisk(() => {}, 0));
-  const open = Array.from(
-    { length: count },
-    () =>
-      new Promise<Listener>((resolve, reject) => {
-        network.listen(
-          { host: '127.0.0.1', port: 0 },
-          () => null,
-          (error, listener) => (listener === null ? reject(error) : resolve(listener)),
-        );
-      }),
-  );
-  const listeners = await Promise.all(open);
-  await Promise.all(listeners.map((listener) => new Promise<void>((resolve) => listener.close(resolve))));
-  return listeners.map(({ port }) => port);
-}
 
 function configOf(options: NodesOptions): BrokerConfig {
   const problems: string[] = [];

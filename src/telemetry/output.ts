@@ -91,9 +91,11 @@ export class FileTarget implements LineTarget {
   onRoom(): void {}
 }
 
-/** Standard output, for a process in which only the log writes to it. */
-export function standardOutput(): LineTarget {
-  const stdout = process.stdout as typeof process.stdout & {
+/** Standard output or standard error, for a process in which only the log writes to it. */
+export function standardOutput(
+  stream: typeof process.stdout | typeof process.stderr = process.stdout,
+): LineTarget {
+  const stdout = stream as typeof process.stdout & {
     readonly _handle?: { setBlocking?(isBlocking: boolean): void };
   };
   const kind = fstatSync(stdout.fd);

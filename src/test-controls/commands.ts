@@ -116,7 +116,7 @@ export const words: Readonly<Record<string, TestCommand>> = {
     },
   },
   explain: {
-    describe: 'Explain the state of a group, a topic or a transaction, or the disk usage',
+    describe: 'Explain a group, a topic, a transaction or the disk usage; by default, give an overview',
     values: {
       group: value('text', 'Members, membership changes and lag of this group'),
       topic: value('text', 'Uncommitted, retained and rejected records of this topic'),

@@ -20,6 +20,7 @@ import { IdLedger } from './id-ledger';
 import { MovedTime } from './moved-time';
 import { ControlledPorts, controlledNetwork } from './network-controls';
 import { NodeControls } from './node-controls';
+import { overview } from './overview';
 import type { Line } from './recording/lines';
 import { Recorder } from './recording/recorder';
 import { type Replayed, type ReplayMode, replay } from './recording/replay';
@@ -270,14 +271,14 @@ export class TestControls implements Controlled {
 
   /**
    * Explains what a group, topic or transaction is waiting for and what happened to it, or what uses the disk
-   * space.
+   * space. Without a subject it gives an overview.
    */
-  async explain(subject: Subject): Promise<readonly string[]> {
+  async explain(subject: Subject = {}): Promise<readonly string[]> {
     const brokers = runningOf(this.#brokers.brokers);
     const name = (['group', 'topic', 'transaction'] as const).find((one) => subject[one] !== undefined);
-    if (name === undefined && subject.disk !== true)
-      throw new TestControlError('explain: specify a group, a topic, a transaction, or disk');
     const cluster = controlClient(brokers, EXPLAIN_TIMEOUT_MS);
+    if (name === undefined && subject.disk !== true)
+      return overview(cluster, this.faults()).finally(() => cluster.close());
     const named = name === undefined ? { disk: true } : { [name]: String(subject[name]) };
     return explain(cluster, named as ExplainSubject).finally(() => cluster.close());
   }

@@ -2,7 +2,7 @@
  * Words that a file may not contain, each with a sample that must be caught and one that must not: a rule that cannot
  * fail protects nothing.
  */
-import { isWithin, libraries, page, worldFiles } from './layers';
+import { isWithin, libraries, moduleOf, page, worldFiles } from './layers';
 import { lineAt, type Problem, type Source } from './source';
 
 export interface Ban {
@@ -183,6 +183,7 @@ export const bans: readonly Ban[] = [
 ];
 
 export function checkBan(ban: Ban, source: Source): readonly Problem[] {
+  if (ban.where === product && moduleOf(source.path) === null) return [];
   if (!isWithin(source.path, ban.where) || isWithin(source.path, ban.except)) return [];
   return [...source.code.matchAll(ban.pattern)].map((match) => ({
     path: source.path,

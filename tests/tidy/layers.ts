@@ -255,8 +255,9 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'coordinator',
     'data-dir',
   ],
-  // Starts brokers on Node's host and a real directory, and applies seed data through the client.
+  // Starts brokers on Node's host, in memory or a real directory, and applies seed data through the client.
   launch: [
+    'test-controls',
     'migration/mirror',
     'migration/clone',
     'migration/common',
@@ -484,7 +485,8 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
 /** The module of a file, or null when the file is none of the product's. */
 export function moduleOf(path: string): string | null {
   const [first, ...names] = path.replace(/\.tsx?$/, '').split('/');
-  if (first === 'src') {
+  // The kits for other languages have only build scripts in TypeScript.
+  if (first === 'src' && names[0] !== 'testkits') {
     const folders = names.slice(0, -1).map((_, at) => names.slice(0, at + 1).join('/'));
     return folders.findLast((folder) => folder in allowedImports) ?? names[0] ?? null;
   }

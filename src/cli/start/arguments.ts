@@ -28,6 +28,11 @@ export interface StartArguments {
   readonly env?: string | undefined;
   /** Files with topics, records and offsets. */
   readonly seed?: readonly string[] | undefined;
+  /** Keep the data in this process instead of a directory. */
+  readonly memory?: boolean | undefined;
+  /** Print the addresses to standard output when ready, and log to standard error. */
+  readonly readyJson?: boolean | undefined;
+  readonly exitWithStdin?: boolean | undefined;
 }
 
 /** Declarations for yargs. */
@@ -53,11 +58,16 @@ export const startOptions = {
     describe: 'Data directory (log.dirs)',
     defaultDescription: './data; with a properties file, its log.dirs or /tmp/kafka-logs',
   },
+  memory: {
+    type: 'boolean',
+    describe: 'Keep the data in memory, up to 1 GiB per broker, and write no files',
+  },
   'admin-port': {
     type: 'number',
     describe:
       'Port for the console, /livez, /readyz, /syncz, /metrics and /version; 0 picks a free one, -1 turns it off',
-    defaultDescription: '9644; off with a properties file',
+    defaultDescription:
+      '9644; off with a properties file; a free one if --memory or --ready-json has --port 0',
   },
   'registry-port': {
     type: 'number',
@@ -76,7 +86,7 @@ export const startOptions = {
   },
   nodes: {
     type: 'number',
-    describe: 'Run N brokers in this process, on consecutive ports, with data in DIR/0, DIR/1, …',
+    describe: 'Run N brokers in this process, on consecutive or free ports, with data in DIR/0, DIR/1, …',
   },
   processes: {
     type: 'number',
@@ -108,13 +118,18 @@ export const startOptions = {
     describe: 'Offer only the API versions and features of a Kafka release from 2.8 to 4.4',
   },
   faults: { type: 'string', describe: 'Inject the faults in this YAML file, for tests' },
+  'ready-json': {
+    type: 'boolean',
+    describe: 'Print one line of JSON with all addresses when ready, and log to standard error',
+  },
+  'exit-with-stdin': { type: 'boolean', describe: 'Stop when standard input closes' },
 } as const;
 
 const mayStandAlone: ReadonlySet<string> = new Set(['--env', '--test-controls']);
 const WHOLE_NUMBER = /^-?\d{1,9}$/;
 
 /**
- * Parses the arguments if all options have the form `--name value`. null: they need yargs, for help, an error
+ * Parses the arguments if all options have the form `--name value` or `--flag`. null: they need yargs, for help, an error
  * message or another form. Loading yargs takes a good part of the processor time of a start.
  */
 export function readPlainStart(args: readonly string[]): StartArguments | null {
@@ -124,15 +139,17 @@ export function readPlainStart(args: readonly string[]): StartArguments | null {
     const word = args[at]!;
     const isOption = word.startsWith('-');
     const name = isOption ? word.slice('--'.length) : 'config';
-    const isAlone = mayStandAlone.has(word) && (args[at + 1] ?? '-').startsWith('-');
+    const isFlag = word.startsWith('--') && typeOf(name) === 'boolean';
+    const isAlone = (isFlag || mayStandAlone.has(word)) && (args[at + 1] ?? '-').startsWith('-');
     if (isAlone && !given.has(name)) {
       given.set(name, '');
       continue;
     }
+    if (isFlag) return null;
     const value = isOption ? args[++at] : word;
     if (isOption && !(word.startsWith('--') && Object.hasOwn(startOptions, name))) return null;
     if (value === undefined || value === '' || given.has(name)) return null;
-    if (isNumber(name) ? !WHOLE_NUMBER.test(value) : value.startsWith('-')) return null;
+    if (typeOf(name) === 'number' ? !WHOLE_NUMBER.test(value) : value.startsWith('-')) return null;
     if (Object.hasOwn(lists, name)) lists[name]!.push(value);
     else given.set(name, value);
   }
@@ -155,8 +172,10 @@ export function readPlainStart(args: readonly string[]): StartArguments | null {
     faults: given.get('faults'),
     logLevel: given.get('log-level'),
     asVersion: given.get('as-version'),
+    memory: given.has('memory') || undefined,
+    readyJson: given.has('ready-json') || undefined,
+    exitWithStdin: given.has('exit-with-stdin') || undefined,
   };
 }
 
-const isNumber = (name: string): boolean =>
-  startOptions[name as keyof typeof startOptions]?.type === 'number';
+const typeOf = (name: string): string | undefined => startOptions[name as keyof typeof startOptions]?.type;

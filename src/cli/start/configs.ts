@@ -13,16 +13,19 @@ import { listElements } from '../../config/keys';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
 import { clientListener, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
+import { isForeignKey } from '../../config/served-keys';
 import { nodeMemoryPlan } from '../../host/node/heap';
 import { hasIdentity, hasKafkaData } from '../../launch/directory-contents';
 import { forLocalNodes, LOCAL_NODES_MAX, localNodeOverrides, ONE_COPY } from '../../launch/local-nodes';
+import { IN_MEMORY_DEFAULTS } from '../../launch/node-storage';
 import type { Logger } from '../../telemetry/logger';
 import { decodeText } from '../../text/encoding';
+import { nearest } from '../../text/suggest';
 import { type StartArguments, UsageError } from './arguments';
 
 export interface StartConfig {
   readonly config: BrokerConfig;
-  /** The admin port is configured explicitly: the start fails without it. */
+  /** The admin port is configured explicitly, or a program will use its test controls: the start fails without it. */
   readonly needsAdmin: boolean;
   /** Rewrites a message to use the user's names for settings: with `--env`, the variable names. */
   named(message: string): string;
@@ -32,20 +35,25 @@ export interface StartConfig {
  * One configuration for each broker of the command.
  *
  * @param logger  null if another process logs the same.
+ * @param freePorts  For `--port 0 --nodes N`. Until they are known, the configurations have the default ports.
  */
 export function readConfigs(
-  options: StartArguments,
+  args: StartArguments,
   environment: Environment | null,
   logger: Logger | null,
+  freePorts?: readonly number[],
 ): readonly StartConfig[] {
-  options.override.forEach(checkOverride);
-  const { processes, port = DEFAULT_PORT } = options;
+  args.override.forEach(checkOverride);
+  if (args.readyJson) checkKeys(args.override);
+  if (args.memory) checkMemory(args);
+  if (args.processes !== undefined) checkProcesses(args);
+  const file = environment?.settings ?? (args.config === undefined ? null : readFile(args.config, logger));
+  const options = withFreeAdminPort(args, file);
+  const { memory, processes } = options;
   const nodes = processes ?? options.nodes;
   const option = processes === undefined ? '--nodes' : '--processes';
-  if (processes !== undefined) checkProcesses(options);
-  const file =
-    environment?.settings ?? (options.config === undefined ? null : readFile(options.config, logger));
   if (nodes === undefined) {
+    if (memory) return [readConfig(options, file, logger, environment)];
     checkOneDirectory(configuredDirectory(options, file) ?? '', environment);
     const single = readConfig(options, file, logger, environment);
     if (options.config !== undefined && configuredDirectory(options, file) === undefined)
@@ -60,11 +68,10 @@ export function readConfigs(
     const at = options.host === undefined ? `listeners=${listener}` : `--host ${host}`;
     throw new UsageError(`${at} ${option}: the nodes connect to each other at 127.0.0.1`);
   }
-  if (port === 0)
-    throw new UsageError(`--port 0 ${option}: the nodes need fixed ports to connect to each other`);
-  const dataDir = nodesDirectory(options, file, logger);
+  const dataDir = memory ? DEFAULT_DIRECTORY : nodesDirectory(options, file, logger);
   checkOneDirectory(dataDir, environment);
-  const ports = Array.from({ length: nodes }, (_, index) => port + index);
+  const firstPort = options.port || DEFAULT_PORT;
+  const ports = freePorts ?? Array.from({ length: nodes }, (_, index) => firstPort + index);
   const shared = file === null ? null : forLocalNodes(file, listener);
   return ports.map((own, index) => {
     const ofNode = [...localNodeOverrides(index, ports)].map(([key, value]) => `${key}=${value}`);
@@ -75,6 +82,16 @@ export function readConfigs(
     const ofOne = { ...options, override, port: own, dataDir: join(dataDir, String(index)) };
     return readConfig(ofOne, shared, index === 0 ? logger : null, environment);
   });
+}
+
+/** Without `--memory` or `--ready-json`, `--port 0` leaves the admin port at its default, where scripts expect it. */
+function withFreeAdminPort(
+  options: StartArguments,
+  file: ReadonlyMap<string, string> | null,
+): StartArguments {
+  const { adminPort, memory, override, port, readyJson } = options;
+  const isSet = adminPort !== undefined || overridesIn(override).has('admin.port') || file?.has('admin.port');
+  return port === 0 && (memory || readyJson) && !isSet ? { ...options, adminPort: 0 } : options;
 }
 
 /** undefined if the command relies on a default. */
@@ -143,8 +160,34 @@ function checkOverride(text: string, index: number): void {
   throw new UsageError(`--override ${isKey ? name : `number ${index + 1}`}: expected key=value`);
 }
 
-function checkProcesses({ faults, nodes, testControls }: StartArguments): void {
+/** A program that waits for the ready line does not read the log, so a warning would go unseen. */
+function checkKeys(override: readonly string[]): void {
+  const problems = [...overridesIn(override).keys()]
+    .filter((name) => !brokerKeys.has(baseKeyOfListenerKey(name) ?? name) && !isForeignKey(name))
+    .map((name) => {
+      const meant = nearest(name, brokerKeys.keys());
+      return `Unknown configuration key ${name}${meant === null ? '' : `; did you mean ${meant}?`}`;
+    });
+  if (problems.length > 0) throw new UsageError(problems.join('\n'));
+}
+
+/** The directory of a properties file or an image is overridden, as it is by `--data-dir`. */
+function checkMemory(options: StartArguments): void {
+  if (configuredDirectory(options, null) === undefined) return;
+  const other = options.dataDir === undefined ? 'log.dirs or log.dir' : '--data-dir';
+  throw new UsageError(`--memory cannot be combined with ${other}: the data is not stored in a directory`);
+}
+
+function checkProcesses({ faults, memory, nodes, port, readyJson, testControls }: StartArguments): void {
   if (nodes !== undefined) throw new UsageError('--processes and --nodes cannot be combined');
+  if (port === 0)
+    throw new UsageError(
+      '--port 0 --processes: the nodes need fixed ports to connect to each other; use --nodes',
+    );
+  if (memory || readyJson)
+    throw new UsageError(
+      `--processes ${memory ? '--memory' : '--ready-json'}: this needs all brokers in one process; use --nodes`,
+    );
   if (testControls === undefined && faults === undefined) return;
   const other = testControls === undefined ? '--faults' : '--test-controls';
   throw new UsageError(`--processes ${other}: test controls need all brokers in one process; use --nodes`);
@@ -184,10 +227,13 @@ function readConfig(
     overrides.set('rest.port', String(checkedPort('--rest-port', options.restPort, -1)));
   if (options.dataDir !== undefined) overrides.set('log.dirs', options.dataDir);
   if (options.asVersion !== undefined) overrides.set('as.version', options.asVersion);
-  for (const [key, value] of formatted(setting('log.dirs') ?? setting('log.dir')))
-    if (setting(key) === undefined) overrides.set(key, value);
-  const needsAdmin = setting('admin.port') !== undefined;
-  if (environment !== null && !needsAdmin) overrides.set('admin.port', DEFAULT_ADMIN_PORT);
+  const defaults = options.memory
+    ? Object.entries(IN_MEMORY_DEFAULTS)
+    : formatted(setting('log.dirs') ?? setting('log.dir'));
+  for (const [key, value] of defaults) if (setting(key) === undefined) overrides.set(key, value);
+  const hasAdminPort = setting('admin.port') !== undefined;
+  const needsAdmin = hasAdminPort || (options.readyJson === true && options.testControls !== undefined);
+  if (environment !== null && !hasAdminPort) overrides.set('admin.port', DEFAULT_ADMIN_PORT);
   const sources = {
     variable: (name: string) => process.env[name],
     file: (path: string) => decodeText(readFileSync(path), 'replace'),

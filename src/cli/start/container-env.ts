@@ -10,7 +10,7 @@ import { type StartArguments, UsageError } from './arguments';
 
 /** null without `--env`: settings come from elsewhere. @throws UsageError */
 export function containerSettings(
-  { config, dataDir, env: name, nodes, override, port, processes }: StartArguments,
+  { config, dataDir, env: name, memory, nodes, override, port, processes }: StartArguments,
   env: NodeJS.ProcessEnv,
   logger: Logger,
 ): Environment | null {
@@ -28,7 +28,7 @@ export function containerSettings(
   if (unknown.length > 0) logger.warn(`Ignoring variables that match no setting: ${unknown.join(', ')}`);
   if (problems.length > 0) throw new UsageError(problems.join('\n'));
   const overrides = (pattern: RegExp): boolean => override.some((text) => pattern.test(text));
-  if (!overrides(/^\s*log\.dirs?\s*=/))
+  if (!memory && !overrides(/^\s*log\.dirs?\s*=/))
     checkVolume(dataDir ?? environment.settings.get('log.dirs') ?? environment.settings.get('log.dir')!);
   const hasOwnAddresses =
     (port ?? nodes ?? processes) !== undefined ||

@@ -7,6 +7,7 @@ import { baseKeyOfListenerKey } from '../../config/listener-keys';
 import { type CheckedDirectory, checkDirectory, type Remedy } from '../../launch/directory-check';
 import type { Logger } from '../../telemetry/logger';
 import { type StartArguments, startOptions } from './arguments';
+import { logStreamOf } from './ready';
 
 /** @param config  Of the first broker. @throws DataDirectoryError */
 export async function checkDirectoryOf(
@@ -18,7 +19,8 @@ export async function checkDirectoryOf(
   const nodes = options.processes ?? options.nodes ?? null;
   const directory = nodes === null ? config.logDir : dirname(config.logDir);
   const spell = (remedy: Remedy): string => correctedStart(options, environment, directory, remedy);
-  const draw = process.stdout.isTTY ? (text: string) => void process.stdout.write(text) : null;
+  const stream = logStreamOf(options);
+  const draw = stream.isTTY ? (text: string) => void stream.write(text) : null;
   const { importData, warnings } = await checkDirectory({
     config,
     directory,
@@ -55,15 +57,15 @@ function correctedStart(
     override: overridesOf(options, remedy),
     // The default directory of a properties file differs with and without --nodes.
     dataDir: isMoved || !isSingle ? remedy.directory : options.dataDir,
-    // The nodes need fixed ports.
-    port: count !== undefined && options.port === 0 ? undefined : options.port,
     nodes: options.processes === undefined ? count : undefined,
     processes: options.processes === undefined ? undefined : count,
   };
   const args = Object.keys(startOptions).flatMap((name) => {
     const property = name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
     const values = [corrected[property as keyof StartArguments] ?? []].flat();
-    return values.flatMap((value) => (value === '' ? [`--${name}`] : [`--${name}`, String(value)]));
+    return values
+      .filter((value) => value !== false)
+      .flatMap((value) => (value === '' || value === true ? [`--${name}`] : [`--${name}`, String(value)]));
   });
   const file = options.config === undefined ? [] : [options.config];
   return ['pyralog', 'start', ...file, ...args].map(shellWord).join(' ');

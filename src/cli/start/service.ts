@@ -32,7 +32,8 @@ export function serviceOf(
   if (args.service !== undefined) return args.service;
   const { config, dataDir, nodes, port, processes, registryPort, restPort, seed = [] } = args;
   const hasBrokerOption =
-    (config ?? dataDir ?? nodes ?? port ?? processes ?? registryPort ?? restPort ?? seed[0]) !== undefined;
+    (config ?? dataDir ?? nodes ?? port ?? processes ?? registryPort ?? restPort ?? seed[0]) !== undefined ||
+    [args.memory, args.readyJson, args.exitWithStdin].includes(true);
   if (args.env !== '' || hasBrokerOption) return null;
   const { problem, service, warning } = detectService(variablesOf(env));
   if (problem !== undefined) throw new UsageError(problem);

@@ -1,4 +1,4 @@
-/** `pyralog start`: runs a broker on a directory until a signal ends the process. */
+/** `pyralog start`: runs a broker until a signal, or the end of its input, stops it. */
 
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -8,8 +8,9 @@ import type { BrokerOptions, RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
 import { nodeMemoryPlan } from '../../host/node/heap';
 import { ApiPorts, type WithApis } from '../../launch/apis';
+import { onFreePorts, startTogether } from '../../launch/cluster-start';
 import { loadConsole } from '../../launch/console';
-import { type DirectoryBroker, startInDirectory } from '../../launch/directory-broker';
+import { newMemoryStorage, type StoredBroker, startOn } from '../../launch/node-storage';
 import { optimizerPause } from '../../launch/optimizer-pause';
 import type { Seeding } from '../../launch/seed/seeding';
 import { adminHostOf } from '../../services/admin/auth';
@@ -23,6 +24,7 @@ import { TestControls } from '../../test-controls/controls';
 import { say } from '../../test-controls/dispatch';
 import { injectFaults } from '../../test-controls/fault-file';
 import { DirectoryStorage } from '../../test-controls/storage';
+import { printable } from '../../text/printable';
 import { version } from '../../version';
 import { type StartArguments, UsageError } from './arguments';
 import { readConfigs } from './configs';
@@ -32,6 +34,7 @@ import { afterEachCollection, HeapGrowth } from './heap-growth';
 import { logLevelOf } from './log-level';
 import { memoryProblem } from './memory-limit';
 import { OtherProcesses, obeyFirst, ownIndex, reportServing } from './processes';
+import { httpUrl, logStreamOf, readyLine } from './ready';
 import { serviceOf, startService } from './service';
 import type { ServiceArguments } from './service-arguments';
 import { isHangupIgnored, isRunByNpm, type Launch, ParentWatch, StopRequests } from './stop-signals';
@@ -64,15 +67,28 @@ export async function start(args: ServiceArguments): Promise<void> {
   if (args.adminPort !== -1 || args.registryPort !== undefined || args.restPort !== undefined) loadHttp();
   tuneCollector(args.processes);
   // The broker's own log levels, which clients may change, decide what is written.
-  const output = standardOutput();
-  const sink = createLogger({ level: 'debug', readable: process.stdout.isTTY === true, target: output });
+  const stream = logStreamOf(args);
+  const output = standardOutput(stream);
+  const sink = createLogger({ level: 'debug', readable: stream.isTTY === true, target: output });
   const levels = new LogLevels(sink);
   const logger = levels.named(ROOT_LOGGER);
   const exit = exitAfter(output);
   let named = (message: string): string => message;
   const index = ownIndex();
-  const others = new OtherProcesses(logger, sink, (error) => fail(error, logger, exit));
-  const serving = stopOnRequest(logger, exit, others);
+  let hasFailed = false;
+  const fail = (error: unknown): void => {
+    hasFailed = true;
+    for (const line of failureText(error, named).split('\n')) {
+      if (args.readyJson) output.take(`pyralog: ${printable(line)}\n`);
+      else logger.error(line);
+    }
+    // Timers and a socket of the failed start could keep the process alive.
+    exit(1);
+  };
+  const others = new OtherProcesses(logger, sink, fail);
+  const { serving, stop } = stopOnRequest(logger, exit, others);
+  // The other processes have no input.
+  const inputEnd = args.exitWithStdin && index === 0 ? endOfInput() : null;
   try {
     const options = withTestControls(args, process.env);
     const logLevel = logLevelOf(options.logLevel, process.env);
@@ -85,8 +101,10 @@ export async function start(args: ServiceArguments): Promise<void> {
     const all = readConfigs(options, environment, index === 0 ? logger : null);
     named = all[0]!.named;
     const importData =
-      index === 0 ? await checkDirectoryOf(options, environment, all[0]!.config, logger) : null;
-    const configs = options.processes === undefined ? all : [all[index]!];
+      index === 0 && !options.memory
+        ? await checkDirectoryOf(options, environment, all[0]!.config, logger)
+        : null;
+    let configs = options.processes === undefined ? all : [all[index]!];
     const { config: first, needsAdmin } = configs[0]!;
     // Seed data is written through a client listener, which a controller-only node does not have.
     const hasSeeds = first.listeners.length > 0 && index === 0;
@@ -98,7 +116,7 @@ export async function start(args: ServiceArguments): Promise<void> {
     );
     let brokers: readonly RunningBroker[] = [];
     const endpoint = controls === null ? null : testEndpointOf(controls, options.testControls, first, logger);
-    const admin = adminOf(first, needsAdmin, logger, exit, () => brokers, endpoint);
+    const admin = adminOf(first, needsAdmin, logger, fail, () => brokers, endpoint);
     const early = setTimeout(admin.open, ADMIN_EARLY_MS);
     await importData?.();
     const apiPorts = new ApiPorts(all.map(({ config }) => config));
@@ -108,38 +126,44 @@ export async function start(args: ServiceArguments): Promise<void> {
       first,
       configs.map(({ config }) => config.nodeId),
     );
+    const memories = options.memory ? configs.map(() => newMemoryStorage()) : null;
     const startOne = (
-      config: BrokerConfig,
+      at: number,
       more: Pick<BrokerOptions, 'beforeClients' | 'abandoned'>,
-    ): Promise<DirectoryBroker & WithApis> => {
+      known: Partial<BrokerConfig> = {},
+    ): Promise<StoredBroker & WithApis> => {
+      const config = { ...configs[at]!.config, ...known };
       const own = configs.length === 1 ? sink : sink.child({ node: config.nodeId });
       const shared = { logger: own, logLevel, controls: controls ?? undefined };
-      const startBroker = (all: Omit<BrokerOptions, 'host'>): Promise<DirectoryBroker> =>
-        startInDirectory({ directory: config.logDir, initialFloors, onFailover, ...all });
+      const startBroker = (all: Omit<BrokerOptions, 'host'>): Promise<StoredBroker> =>
+        startOn(memories?.[at] ?? { directory: config.logDir }, { initialFloors, onFailover, ...all });
       return apiPorts.startWithApis(startBroker, { config, ...shared, ...more });
     };
     const startAll = (
       seeds: Seeding | null,
       known: Partial<BrokerConfig> = {},
-    ): Promise<(DirectoryBroker & WithApis)[]> =>
-      Promise.all(
-        configs.map(({ config }) =>
-          startOne({ ...config, ...known }, { beforeClients: seeds?.beforeClients }),
-        ),
-      );
-    // Clients are already using the cluster, so it keeps running if seeding fails.
+    ): Promise<(StoredBroker & WithApis)[]> =>
+      Promise.all(configs.map((_, at) => startOne(at, { beforeClients: seeds?.beforeClients }, known)));
+    const startOnPorts = (ports: readonly number[]): Promise<(StoredBroker & WithApis)[]> => {
+      configs = readConfigs(options, environment, null, ports);
+      const beforeClients = seeding?.beforeClients;
+      return startTogether(ports.length, (at, abandoned) => startOne(at, { beforeClients, abandoned }));
+    };
     const seedLater = async (seeds: Seeding | null): Promise<void> =>
       seeds?.afterStart(first, brokers[0]!.listeners, brokers[0]).catch((error: Error) => {
+        // The ready line promises the seeds. Without it clients are already using the cluster, so it keeps running.
+        if (options.readyJson) throw error;
         for (const line of error.message.split('\n')) logger.error(line);
       });
     const othersServe = index === 0 ? others.start(options.processes ?? 1) : null;
-    const started = await startAll(seeding);
+    const needsPorts = options.port === 0 && options.nodes !== undefined;
+    const started = await (needsPorts ? onFreePorts(configs.length, startOnPorts) : startAll(seeding));
     brokers = started;
     controls?.serve({
       get brokers() {
         return brokers;
       },
-      storages: started.map(({ directory }) => new DirectoryStorage(directory)),
+      storages: memories ?? started.map(({ directory }) => new DirectoryStorage(directory!)),
       async restart(change, needsSeeds) {
         // Clients remember the cluster id, even if the directory is now empty.
         const { clusterId } = brokers[0]!;
@@ -151,7 +175,8 @@ export async function start(args: ServiceArguments): Promise<void> {
         await seedLater(seeds);
       },
       async startNode(at, abandoned) {
-        const restarted = await startOne(configs[at]!.config, { abandoned });
+        memories?.[at]?.reopen();
+        const restarted = await startOne(at, { abandoned });
         brokers = brokers.with(at, restarted);
         serving(brokers);
       },
@@ -173,9 +198,26 @@ export async function start(args: ServiceArguments): Promise<void> {
     if (adminServer !== null) announceConsole(adminServer, started[0]!, logger);
     if (index > 0) reportServing();
     await seedLater(seeding);
+    if (hasFailed) return;
+    if (options.readyJson) await print(readyLine(started, adminServer, process.pid));
+    // Data in memory ends with the process, so a graceful shutdown would only make the caller wait.
+    void inputEnd?.then(() => (options.memory ? exit(0) : stop('Standard input has closed', 1, 'event')));
   } catch (error) {
-    fail(error, logger, exit, named);
+    fail(error);
   }
+}
+
+/** Resolves also if the reader has gone. */
+const print = (text: string): Promise<unknown> =>
+  new Promise((done) => process.stdout.once('error', done).write(text, done));
+
+/** The caller may have been killed, so that nothing else would end a start or a shutdown that hangs. */
+const AFTER_INPUT_MS = 10_000;
+
+/** Resolves when standard input closes. From then on the process has a limited time. */
+async function endOfInput(): Promise<void> {
+  await new Promise((done) => process.stdin.once('end', done).once('error', done).resume());
+  setTimeout(() => process.exit(1), AFTER_INPUT_MS);
 }
 
 /** null without seeds. Their code is loaded on demand. */
@@ -240,19 +282,10 @@ function exitAfter(output: LineTarget): Exit {
   };
 }
 
-/** Ends the process after a failed start. */
-function fail(
-  error: unknown,
-  logger: Logger,
-  exit: Exit,
-  named = (message: string): string => message,
-): void {
+function failureText(error: unknown, named: (message: string) => string): string {
   // Errors with a code, and our own, have a message for the user; any other one is a bug and keeps its stack.
   const isExplained = error instanceof UsageError || (error as { code?: unknown }).code !== undefined;
-  const words = isExplained ? named((error as Error).message) : String((error as Error).stack);
-  for (const line of words.split('\n')) logger.error(line);
-  // Timers and a socket of the failed start could keep the process alive.
-  exit(1);
+  return isExplained ? named((error as Error).message) : String((error as Error).stack);
 }
 
 /** `open` opens the admin port if there is one; further calls return the same promise. It never rejects. */
@@ -260,7 +293,7 @@ function adminOf(
   config: BrokerConfig,
   isNeeded: boolean,
   logger: Logger,
-  exit: Exit,
+  fail: (error: unknown) => void,
   brokers: () => readonly RunningBroker[],
   endpoint: TestEndpoint | null,
 ): { open(): Promise<AdminServer | null> } {
@@ -279,7 +312,7 @@ function adminOf(
       logger.info(`Health and metrics on ${addressText(admin)}`);
       return admin;
     } catch (error) {
-      if (isNeeded) fail(error, logger, exit);
+      if (isNeeded) fail(error);
       else
         logger.info(
           `${(error as Error).message}; the admin port is off. Choose another with --admin-port N.`,
@@ -297,21 +330,22 @@ function adminOf(
   };
 }
 
-function announceConsole({ host, port }: AdminServer, { services }: RunningBroker, logger: Logger): void {
+function announceConsole(admin: AdminServer, { services }: RunningBroker, logger: Logger): void {
   const policy = consolePolicyOf(services);
-  const address = addressText({ host: host === '0.0.0.0' || host === '::' ? 'localhost' : host, port });
-  if (policy.isOn) logger.info(`Console on http://${address}`);
+  if (policy.isOn) logger.info(`Console on ${httpUrl(admin)}`);
   else logger.info(`The console is off: ${policy.reason}`);
 }
 
 type Stoppable = Pick<RunningBroker, 'stop'>;
 
-/** Returns a function to call with the brokers once they are ready. */
+type Stop = (reason: string, code: number, source: 'signal' | 'event') => void;
+
+/** `serving` takes the brokers once they are ready. */
 function stopOnRequest(
   logger: Logger,
   exit: Exit,
   others: OtherProcesses,
-): (brokers: readonly Stoppable[]) => void {
+): { serving(brokers: readonly Stoppable[]): void; readonly stop: Stop } {
   let serving: readonly Stoppable[] | null = null;
   const requests = new StopRequests();
   const stopAll = (brokers: readonly Stoppable[]): void => {
@@ -328,7 +362,7 @@ function stopOnRequest(
       },
     );
   };
-  const stop = (reason: string, code: number, source: 'signal' | 'event'): void => {
+  const stop: Stop = (reason, code, source) => {
     const decision = requests.decide(performance.now(), source);
     // Acknowledged data is on disk. (By default the first process of a container would ignore the signal.)
     if (decision === 'end') process.exit(code);
@@ -352,9 +386,12 @@ function stopOnRequest(
   }
   // After an ignored hangup, npm may exit while the broker keeps running.
   process.on('SIGHUP', isHangupIgnored(launch()) ? () => clearInterval(watch) : onSignal);
-  return (brokers) => {
-    serving = brokers;
-    if (requests.isStopping) stopAll(brokers);
+  return {
+    serving(brokers) {
+      serving = brokers;
+      if (requests.isStopping) stopAll(brokers);
+    },
+    stop,
   };
 }
 

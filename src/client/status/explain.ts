@@ -38,15 +38,17 @@ export async function explain(cluster: Cluster, subject: ExplainSubject): Promis
     : 'topic' in subject
       ? topicLines(cluster, subject.topic)
       : transactionLines(cluster, subject.transaction));
-  return [...lines, ...(await eventLines(cluster, subject))];
+  const events = await eventLines(cluster, subject, 'the log of the broker does not mention it');
+  return [...lines, ...events];
 }
 
-async function eventLines(cluster: Cluster, query: EventQuery): Promise<string[]> {
+/** The latest events, oldest first. @param ifNone  The line that stands in for them if there are none. */
+export async function eventLines(cluster: Cluster, query: EventQuery, ifNone?: string): Promise<string[]> {
   const { events, missingBrokers } = await gatherEvents(cluster, { ...query, limit: EVENTS_SHOWN });
   const lines = events
     .reverse()
     .map(({ atMs, count, message }) => `${timeText(atMs)} ${message}${count > 1 ? ` (${count} times)` : ''}`);
-  if (lines.length === 0) lines.push('the log of the broker does not mention it');
+  if (lines.length === 0 && ifNone !== undefined) lines.push(ifNone);
   return [...missingLines(missingBrokers), ...lines];
 }
 

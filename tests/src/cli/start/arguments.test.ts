@@ -3,15 +3,17 @@ import { readPlainStart, startOptions } from '../../../../src/cli/start/argument
 
 /** The result of yargs for the same arguments. */
 async function readAll(args: readonly string[]): Promise<unknown> {
-  const { adminPort, config, dataDir, env, host, nodes, override, port, processes, seed } = await yargs([
-    ...args,
-  ])
+  const argv = await yargs([...args])
     .exitProcess(false)
     .command('$0 [config]', '', (command) =>
       command.positional('config', { type: 'string' }).options(startOptions),
     )
     .parseAsync();
+  const { adminPort, config, dataDir, env, host, nodes, override, port, processes, seed } = argv;
   return {
+    memory: argv.memory,
+    readyJson: argv.readyJson,
+    exitWithStdin: argv.exitWithStdin,
     config,
     override: override ?? [],
     seed: seed ?? [],
@@ -34,6 +36,8 @@ test.each([
   '--admin-port -1 --nodes 3 a.properties',
   '--override a= --override =b --override c=1=2',
   '--processes 4',
+  '--memory --port 0 --ready-json --exit-with-stdin',
+  'a.properties --ready-json',
   '--env',
   '--env --port 9092',
   '--port 9092 --env bitnami',
@@ -53,6 +57,9 @@ test.each([
   '--port many',
   '--port 9092 --port 9093',
   '--env --env',
+  '--memory --memory',
+  '--memory false',
+  '--memory a.properties',
   '--dataDir /tmp/data',
   '--data-dir --port 1',
   '--override -x',

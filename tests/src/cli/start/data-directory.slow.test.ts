@@ -127,7 +127,10 @@ test.each([
 });
 
 test.each([
-  ['--data-dir @/a/b/three --port 0', 'To use that data: pyralog start --data-dir @/a/b/three --nodes 3\n'],
+  [
+    '--data-dir @/a/b/three --port 0',
+    'To use that data: pyralog start --port 0 --data-dir @/a/b/three --nodes 3\n',
+  ],
   ['--data-dir @/a/b/three --nodes 1', '--nodes 3\nTo start a new cluster, use another directory.'],
   ['--data-dir @/a/b/three --processes 2', 'pyralog start --data-dir @/a/b/three --processes 3\n'],
   ['--override log.dirs=@/a/b/three --nodes 2', '--data-dir @/a/b/three --nodes 3\n'],

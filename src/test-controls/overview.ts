@@ -1,0 +1,51 @@
+/** `explain` without a subject: everything that may show why a test has failed. */
+import { listGroups } from '../client/admin/groups';
+import { listTransactions } from '../client/admin/transactions';
+import type { Cluster } from '../client/cluster';
+import { eventLines, explain } from '../client/status/explain';
+import { counted } from '../text/counted';
+import type { OrderedFault } from './faults';
+
+const SUBJECTS_MAX = 20;
+
+/** A heading for each subject that exists, followed by its indented lines. */
+export async function overview(cluster: Cluster, faults: readonly OrderedFault[]): Promise<string[]> {
+  const groups = async (): Promise<string[]> => {
+    const ids = (await listGroups(cluster)).map(({ group }) => group);
+    return sections('group', ids, (group) => explain(cluster, { group }));
+  };
+  const transactions = async (): Promise<string[]> => {
+    const open = await listTransactions(cluster, { stateFilters: ['Ongoing'] });
+    const ids = open.map(({ transactionalId }) => transactionalId);
+    return sections('open transaction', ids, (transaction) => explain(cluster, { transaction }));
+  };
+  const rejections = async (): Promise<string[]> => [
+    ...section('rejected records', await eventLines(cluster, { kinds: ['records-rejected'] })),
+    ...section(
+      'rejected clients',
+      await eventLines(cluster, { kinds: ['access-denied', 'authentication-failed'] }),
+    ),
+  ];
+  // A test may have broken the cluster on purpose, and the other parts are still of use then.
+  const parts = Object.entries({ groups, transactions, rejections }).map(([name, linesOf]) =>
+    linesOf().catch((error: Error) => [`cannot explain the ${name}: ${error.message}`]),
+  );
+  const injected = faults.map(
+    ({ hits, id, rule, seen }) => `${id}: ${JSON.stringify(rule)} matched ${seen}, affected ${hits}`,
+  );
+  return [...(await Promise.all(parts)).flat(), ...section('injected faults', injected)];
+}
+
+const section = (heading: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [`${heading}:`, ...lines.map((line) => `  ${line}`)];
+
+async function sections(
+  kind: string,
+  ids: readonly string[],
+  linesOf: (id: string) => Promise<readonly string[]>,
+): Promise<string[]> {
+  const lines: string[] = [];
+  for (const id of ids.slice(0, SUBJECTS_MAX)) lines.push(...section(`${kind} ${id}`, await linesOf(id)));
+  if (ids.length > SUBJECTS_MAX) lines.push(`and ${counted(ids.length - SUBJECTS_MAX, `more ${kind}`)}`);
+  return lines;
+}

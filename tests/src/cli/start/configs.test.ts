@@ -1,0 +1,46 @@
+import { readPlainStart } from '../../../../src/cli/start/arguments';
+import { readConfigs } from '../../../../src/cli/start/configs';
+
+const configsOf = (line: string, freePorts?: readonly number[]) =>
+  readConfigs(readPlainStart(line.split(' '))!, null, null, freePorts);
+
+test.each([
+  ['--port 0', 9644, false],
+  ['--memory', 9644, false],
+  ['--port 0 --memory', 0, true],
+  ['--port 0 --ready-json --nodes 2', 0, true],
+  ['--port 0 --memory --admin-port -1', -1, true],
+  ['--port 0 --memory --override admin.port=7000', 7000, true],
+  ['--ready-json', 9644, false],
+  ['--ready-json --test-controls', 9644, true],
+])('"%s" has the admin port %d', (line, port, isNeeded) => {
+  const { config, needsAdmin } = configsOf(line)[0]!;
+  expect([config.int('admin.port'), needsAdmin]).toEqual([port, isNeeded]);
+});
+
+test('nodes on free ports know the ports of each other', () => {
+  const configs = configsOf('--memory --port 0 --nodes 2', [7001, 7500]).map(({ config }) => config);
+  expect(configs.map(({ listeners }) => listeners[0]!.port)).toEqual([7001, 7500]);
+  expect(configs[1]!.value('controller.quorum.voters')).toBe('0@127.0.0.1:7001,1@127.0.0.1:7500');
+});
+
+test('in memory the journal is small, unless its size is set', () => {
+  const sizeOf = (line: string) => configsOf(line)[0]!.config.value('journal.file.bytes');
+  expect(sizeOf('--memory')).toBe('2097152');
+  expect(sizeOf('--memory --override journal.file.bytes=8388608')).toBe('8388608');
+});
+
+test.each([
+  ['--memory --data-dir d', '--memory cannot be combined with --data-dir'],
+  ['--memory --override log.dir=d', '--memory cannot be combined with log.dirs or log.dir'],
+  ['--memory --processes 2', '--processes --memory: this needs all brokers in one process'],
+  ['--ready-json --processes 2', '--processes --ready-json: this needs all brokers in one process'],
+  ['--port 0 --processes 2', '--port 0 --processes: the nodes need fixed ports'],
+  ['--ready-json --override num.partition=2', 'key num.partition; did you mean num.partitions?'],
+])('"%s" is refused', (line, message) => {
+  expect(() => configsOf(line)).toThrow(message);
+});
+
+test('an unknown key is no error for a user who reads the log', () => {
+  expect(configsOf('--memory --override num.partition=2')).toHaveLength(1);
+});
