@@ -312,6 +312,12 @@ const COMMANDS = {
       file: 'tests/oracle/releases/check.ts',
       about: "--as-version against each Kafka release's jars",
     },
+    'testkit-python': {
+      file: 'compat-tests/testkit-python/run.ts',
+      options: '--quick',
+      about: 'the wheels, installed into new projects',
+    },
+    'testkit-go': { file: 'compat-tests/testkit-go/run.ts', build: true, about: 'the Go example' },
     suites: { file: 'compat-tests/suites/run.ts', about: 'the test suites of franz-go and librdkafka' },
   },
 };

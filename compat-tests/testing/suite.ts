@@ -1,22 +1,20 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../../tests/support/ports';
 import { startBroker } from '../broker';
 import { fetchJars, jarFolder } from '../jvm';
 import { run, runOk } from '../process';
-import { prepareEnvironment, pythonOf } from '../python';
-import { cacheFolder, type Suite, sourceFolder } from '../suite';
+import { cacheFolder, type Suite } from '../suite';
 
 const NAME = 'testing';
 
-/** The examples of docs/start/other-languages.md for other languages, as they stand there, with their own test runners. */
+/** The JUnit example of docs/start/other-languages.md, and how librdkafka reacts to injected faults. */
 export const testingSuite: Suite = {
   name: NAME,
-  programs: ['python3', 'java', 'javac', 'mvn', 'go', 'kcat'],
+  programs: ['java', 'javac', 'mvn', 'kcat'],
   timeoutMs: 240_000,
   prepare: async () => {
-    await prepareEnvironment(NAME);
     await fetchJars(NAME);
   },
   run: async ({ report }) => {
@@ -39,23 +37,12 @@ export const testingSuite: Suite = {
       if (!response.ok) throw new Error(await response.text());
     };
 
-    await report.case('pytest', async () => {
-      await runOk(pythonOf(NAME), ['-m', 'pytest', '-q', example('test_orders.py')], at);
-    });
     await report.case('JUnit', async () => {
       const jars = join(jarFolder(NAME), '*');
       await runOk('javac', ['-cp', jars, '-d', 'classes', example('OrdersTest.java')], at);
       const main = ['-cp', jars, 'org.junit.platform.console.ConsoleLauncher', 'execute'];
       const chosen = ['--class-path', 'classes', '--select-class', 'OrdersTest', '--fail-if-no-tests'];
       await runOk('java', [...main, ...chosen], at);
-    });
-    await report.case('go test', async () => {
-      example('orders_test.go');
-      for (const name of ['go.mod', 'go.sum'])
-        copyFileSync(join(sourceFolder(NAME), name), join(folder, name));
-      const env = { GOFLAGS: '-mod=mod', GOTOOLCHAIN: 'local' };
-      const output = await runOk('go', ['test', '-count=1', '-v', '.'], { ...at, env });
-      if (!output.includes('--- PASS: TestAnOrderIsTakenBack')) throw new Error(output);
     });
     await report.case(
       'librdkafka sends again after an error that passes, and reports one that stays',

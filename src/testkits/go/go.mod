@@ -1,4 +1,4 @@
-module compat
+module example.com/orders
 
 go 1.26.0
 

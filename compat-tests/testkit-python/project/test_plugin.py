@@ -1,0 +1,60 @@
+"""Runs pytest itself, for what a user sees of the plugin."""
+
+import pytest
+
+FAILING = """
+from confluent_kafka import Consumer, Producer
+import pytest
+
+@pytest.fixture(scope="session")
+def pyralog_options():
+    return {"seed": [{"topic": "orders", "configs": {"max.message.bytes": 1000}}]}
+
+def test_a_large_order_arrives(pyralog_broker):
+    servers = {"bootstrap.servers": pyralog_broker.bootstrap_servers}
+    producer = Producer({**servers, "client.id": "checkout"})
+    producer.produce("orders", b"shirt" * 1000)
+    producer.flush()
+    consumer = Consumer({**servers, "group.id": "shipping"})
+    consumer.subscribe(["orders"])
+    while not consumer.assignment():
+        consumer.poll(0.05)
+    assert consumer.poll(0) is not None
+
+def test_passes(pyralog_broker):
+    pass
+"""
+
+
+@pytest.mark.parametrize("args", [[], pytest.param(["-n", "1"], marks=pytest.mark.slow, id="xdist")])
+def test_a_failed_test_shows_the_explanation(pytester: pytest.Pytester, args: list[str]) -> None:
+    pytester.makepyfile(FAILING)
+    result = pytester.runpytest_subprocess("-rP", *args)
+    result.assert_outcomes(passed=1, failed=1)
+    assert result.stdout.str().count("- Pyralog -") == 1
+    result.stdout.fnmatch_lines(
+        [
+            "*- Pyralog -*",
+            "group shipping:",
+            "  shipping: Stable, 1 member",
+            "rejected records:",
+            "*orders-0 refused records of client checkout: MESSAGE_TOO_LARGE*",
+        ]
+    )
+
+
+def test_each_xdist_worker_has_its_own_broker(pytester: pytest.Pytester) -> None:
+    pytester.makepyfile(
+        """
+        from pathlib import Path
+        import pytest
+
+        @pytest.mark.parametrize("turn", range(4))
+        def test_alone(pyralog_broker, worker_id, turn):
+            pyralog_broker.fault(api="Produce", close=True)
+            assert len(pyralog_broker.faults()) == 1
+            Path(f"{worker_id}-{turn}.txt").write_text(pyralog_broker.bootstrap_servers)
+        """
+    )
+    pytester.runpytest_subprocess("-n", "2", "--dist", "each").assert_outcomes(passed=8)
+    assert len({path.read_text() for path in pytester.path.glob("gw*.txt")}) == 2

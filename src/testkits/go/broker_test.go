@@ -1,0 +1,120 @@
+// Package orders shows how a Go test runs Pyralog. Copy this file into your project: it needs only the
+// standard library, and the pyralog command on the PATH or in PYRALOG_EXECUTABLE.
+package orders
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// Broker has the addresses from the line that pyralog prints when it is ready.
+type Broker struct {
+	BootstrapServers string `json:"bootstrapServers"`
+	AdminURL         string `json:"adminUrl"`
+	RegistryURL      string `json:"registryUrl"`
+}
+
+// Args are the arguments of a test control, or its result.
+type Args map[string]any
+
+// StartBroker starts a broker in memory for one test. The flags go to pyralog start.
+// If the test fails, the broker's explanation is logged.
+func StartBroker(t testing.TB, flags ...string) *Broker {
+	t.Helper()
+	broker, stop, err := launch(flags...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(broker.Explain())
+		}
+		if err := stop(); err != nil {
+			t.Error(err)
+		}
+	})
+	return broker
+}
+
+func launch(flags ...string) (broker *Broker, stop func() error, err error) {
+	line := "start --memory --port 0 --ready-json --exit-with-stdin --host 127.0.0.1 --test-controls --log-level warn"
+	program := cmp.Or(os.Getenv("PYRALOG_EXECUTABLE"), "pyralog")
+	cmd := exec.Command(program, append(strings.Fields(line), flags...)...)
+	var log bytes.Buffer
+	cmd.Stderr = &log
+	// The broker exits when this pipe closes, also if the test process is killed.
+	stdin, err := cmd.StdinPipe()
+	if err != nil {
+		return nil, nil, err
+	}
+	stdout, err := cmd.StdoutPipe()
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := cmd.Start(); err != nil {
+		return nil, nil, err
+	}
+	stop = func() error {
+		stdin.Close()
+		if err := cmd.Wait(); err != nil {
+			return fmt.Errorf("%s: %w\n%s", program, err, &log)
+		}
+		return nil
+	}
+	if err := json.NewDecoder(stdout).Decode(&broker); err != nil {
+		return nil, nil, cmp.Or(stop(), err)
+	}
+	return broker, stop, nil
+}
+
+// Addresses returns the bootstrap servers as a list.
+func (b *Broker) Addresses() []string {
+	return strings.Split(b.BootstrapServers, ",")
+}
+
+// Control runs a test control, such as "fault" or "advance". The test fails if the broker rejects it.
+func (b *Broker) Control(t testing.TB, command string, args Args) Args {
+	t.Helper()
+	var result Args
+	if err := b.post(command, args, &result); err != nil {
+		t.Fatal(err)
+	}
+	return result
+}
+
+// Explain describes all groups, open transactions, rejected records and faults.
+func (b *Broker) Explain() string {
+	var result struct{ Explanation []string }
+	if err := b.post("explain", nil, &result); err != nil {
+		return err.Error()
+	}
+	return strings.Join(result.Explanation, "\n")
+}
+
+func (b *Broker) post(command string, args Args, result any) error {
+	if args == nil {
+		args = Args{}
+	}
+	body, err := json.Marshal(args)
+	if err != nil {
+		return err
+	}
+	response, err := http.Post(b.AdminURL+"/test/"+command, "application/json", bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		message, _ := io.ReadAll(response.Body)
+		return fmt.Errorf("%s: %s", command, message)
+	}
+	return json.NewDecoder(response.Body).Decode(result)
+}

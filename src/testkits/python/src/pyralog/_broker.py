@@ -1,0 +1,222 @@
+import atexit
+import json
+import os
+import shutil
+import tempfile
+from collections.abc import Mapping, Sequence
+from contextlib import ExitStack, closing
+from dataclasses import dataclass
+from http.client import HTTPConnection, HTTPException
+from pathlib import Path
+from typing import Any, TypeAlias
+from urllib.parse import urlsplit
+
+from ._controls import Controls
+from ._errors import ControlError, PyralogError
+from ._process import BrokerProcess
+
+_Path: TypeAlias = str | os.PathLike[str]
+_Setting: TypeAlias = str | int | float | bool | Sequence[str]
+
+_CONTROL_SECONDS = 120
+
+
+@dataclass(frozen=True)
+class Node:
+    """One broker of the cluster."""
+
+    node_id: int
+    host: str
+    port: int
+    registry_url: str | None
+    rest_url: str | None
+
+
+@dataclass(frozen=True)
+class _Running:
+    process: BrokerProcess
+    ready: Mapping[str, Any]
+    cleanup: ExitStack
+    owner_pid: int
+
+
+class Broker(Controls):
+    """A broker or a cluster in a child process, which never outlives this one.
+
+    Use it as a context manager, or call `start` and `stop`.
+
+    Args:
+        nodes: The number of brokers.
+        config: Settings as in `server.properties`, such as `{"num.partitions": 3}`.
+        seed: Topics, records, offsets and schemas to load at the start and at each reset, or the path of a
+            JSON Lines file with them.
+        registry: Serves the schema registry at `registry_url`.
+        rest: Serves the HTTP API at `rest_url`.
+        host: The address to listen on.
+        port: The port of the first broker; 0 picks free ports.
+        data_dir: Stores the data in this directory instead of memory.
+        args: Further arguments for `pyralog start`.
+        start_timeout: In seconds.
+    """
+
+    def __init__(
+        self,
+        *,
+        nodes: int = 1,
+        config: Mapping[str, _Setting] | None = None,
+        seed: _Path | Sequence[Mapping[str, object]] | None = None,
+        registry: bool = False,
+        rest: bool = False,
+        host: str = "127.0.0.1",
+        port: int = 0,
+        data_dir: _Path | None = None,
+        args: Sequence[str] = (),
+        start_timeout: float = 60,
+    ) -> None:
+        settings = {key: _setting_text(key, value) for key, value in (config or {}).items()}
+        arguments = ["--host", host, "--port", str(port), "--test-controls", "loopback"]
+        arguments += ["--memory"] if data_dir is None else ["--data-dir", os.fspath(data_dir)]
+        if nodes != 1:
+            arguments += ["--nodes", str(nodes)]
+        if registry:
+            arguments += ["--registry-port", "0"]
+        if rest:
+            arguments += ["--rest-port", "0"]
+        if "admin.port" not in settings and not _has_option(args, "--admin-port"):
+            arguments += ["--admin-port", "0"]
+        if "PYRALOG_LOG_LEVEL" not in os.environ and not _has_option(args, "--log-level"):
+            arguments += ["--log-level", "warn"]
+        for key, value in settings.items():
+            arguments += ["--override", f"{key}={value}"]
+        self._arguments = [*arguments, *args]
+        self._seed = seed
+        self._token = settings.get("admin.token")
+        self._start_timeout = start_timeout
+        self._running: _Running | None = None
+
+    def start(self) -> "Broker":
+        """Returns when clients can connect. Raises `StartError` with the broker's message."""
+        if self._running is not None:
+            raise PyralogError("The broker is already running")
+        with ExitStack() as cleanup:
+            directory = Path(tempfile.mkdtemp(prefix="pyralog-"))
+            cleanup.callback(shutil.rmtree, directory, ignore_errors=True)
+            process = BrokerProcess([*self._arguments, *self._seed_arguments(directory)], directory / "log")
+            cleanup.callback(process.stop)
+            ready = process.wait_until_ready(self._start_timeout)
+            self._running = _Running(process, ready, cleanup.pop_all(), os.getpid())
+        atexit.register(self.stop)
+        return self
+
+    def _seed_arguments(self, directory: Path) -> list[str]:
+        if isinstance(self._seed, str | os.PathLike):
+            return ["--seed", os.fspath(self._seed)]
+        if not self._seed:
+            return []
+        path = directory / "seed"
+        path.write_text("".join(f"{json.dumps(dict(line))}\n" for line in self._seed), encoding="utf-8")
+        return ["--seed", str(path)]
+
+    def stop(self) -> None:
+        """Does nothing if the broker is not running, or in a forked child of the process that started it."""
+        running = self._running
+        if running is None or running.owner_pid != os.getpid():
+            return
+        self._running = None
+        atexit.unregister(self.stop)
+        running.cleanup.close()
+
+    def __enter__(self) -> "Broker":
+        return self if self._running is not None else self.start()
+
+    def __exit__(self, *exception: object) -> None:
+        self.stop()
+
+    def __repr__(self) -> str:
+        return f"<pyralog.Broker {'stopped' if self._running is None else self.bootstrap_servers}>"
+
+    @property
+    def _started(self) -> _Running:
+        if self._running is None:
+            raise PyralogError("The broker is not running: use `with Broker() as broker`, or call start()")
+        return self._running
+
+    @property
+    def bootstrap_servers(self) -> str:
+        """The value for `bootstrap.servers`: `host:port`, separated by commas."""
+        return str(self._started.ready["bootstrapServers"])
+
+    @property
+    def admin_url(self) -> str:
+        """The address of the console, the metrics and the test controls."""
+        return self._url("adminUrl", "The admin port is off")
+
+    @property
+    def registry_url(self) -> str:
+        return self._url("registryUrl", "The schema registry is off: pass registry=True")
+
+    @property
+    def rest_url(self) -> str:
+        return self._url("restUrl", "The HTTP API is off: pass rest=True")
+
+    def _url(self, name: str, if_off: str) -> str:
+        url: str | None = self._started.ready[name]
+        if url is None:
+            raise PyralogError(if_off)
+        return url
+
+    @property
+    def cluster_id(self) -> str:
+        return str(self._started.ready["clusterId"])
+
+    @property
+    def pid(self) -> int:
+        return int(self._started.ready["pid"])
+
+    @property
+    def nodes(self) -> list[Node]:
+        return [
+            Node(node["nodeId"], node["host"], node["port"], node["registryUrl"], node["restUrl"])
+            for node in self._started.ready["nodes"]
+        ]
+
+    def log(self) -> list[str]:
+        """Returns the broker's log since the last reset: by default, its warnings and errors."""
+        return self._started.process.log()
+
+    def reset(self) -> None:
+        """Deletes all data but the seeds, removes all faults, and returns to real time."""
+        super().reset()
+        self._started.process.forget_log()
+
+    def _send(self, command: str, arguments: Mapping[str, object]) -> Any:
+        # Unlike urllib, this ignores the proxies that the environment names.
+        has_own_limit = command.startswith("wait-for-") or command == "replay"
+        timeout = None if has_own_limit else _CONTROL_SECONDS
+        headers = {"Authorization": f"Bearer {self._token}".encode()} if self._token else {}
+        try:
+            with closing(HTTPConnection(urlsplit(self.admin_url).netloc, timeout=timeout)) as connection:
+                connection.request("POST", f"/test/{command}", json.dumps(arguments).encode(), headers)
+                with connection.getresponse() as response:
+                    status, body = response.status, response.read().decode()
+        except (OSError, HTTPException) as error:
+            code = self._started.process.exit_code
+            state = f"did not respond: {error}" if code is None else f"has exited with code {code}"
+            raise ControlError("\n".join([f"{command}: the broker {state}", *self.log()[-20:]])) from error
+        if status == 200:
+            return json.loads(body)
+        raise ControlError(json.loads(body)["error"] if body.startswith("{") else body.strip())
+
+
+def _has_option(args: Sequence[str], name: str) -> bool:
+    return any(argument.partition("=")[0] == name for argument in args)
+
+
+def _setting_text(key: str, value: object) -> str:
+    if isinstance(value, bool):
+        return str(value).lower()
+    if isinstance(value, str | int | float):
+        return str(value)
+    if isinstance(value, list | tuple):
+        return ",".join(_setting_text(key, element) for element in value)
+    raise TypeError(f"config {key}: expected a string, a number, a bool or a list, not {value!r}")

@@ -1,0 +1,184 @@
+"""The test controls, as methods over `POST /test/COMMAND`."""
+
+from abc import ABC, abstractmethod
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any, Literal, TypeAlias
+
+Duration: TypeAlias = timedelta | float | str
+"""A number is in seconds. A string has a unit, as in `"500ms"`, `"2h"` or `"7d"`."""
+
+
+@dataclass(frozen=True)
+class Fault:
+    """An injected fault. `seen` counts the requests that matched its rule, `hits` those that it affected."""
+
+    id: int
+    rule: Mapping[str, Any]
+    seen: int
+    hits: int
+    is_over: bool
+
+
+@dataclass(frozen=True)
+class Replay:
+    requests: int
+    differences: Sequence[str]
+
+
+class Controls(ABC):
+    """Each method raises `ControlError` with the broker's message if the broker rejects it."""
+
+    @abstractmethod
+    def _send(self, command: str, arguments: Mapping[str, object]) -> Any: ...
+
+    def _run(self, command: str, **arguments: object) -> Any:
+        return self._send(command, {name: value for name, value in arguments.items() if value is not None})
+
+    def reset(self) -> None:
+        """Deletes all data but the seeds, removes all faults, and returns to real time."""
+        self._run("reset")
+
+    def snapshot(self, name: str) -> None:
+        self._run("snapshot", name=name)
+
+    def snapshots(self) -> list[str]:
+        return list(self._run("snapshots")["snapshots"])
+
+    def restore(self, name: str) -> None:
+        """Returns to a snapshot. Clients see a restart of the broker."""
+        self._run("restore", name=name)
+
+    def now(self) -> datetime:
+        """Returns the broker's time, in UTC."""
+        return datetime.fromisoformat(self._run("time")["time"].replace("Z", "+00:00"))
+
+    def advance(self, duration: Duration) -> None:
+        """Moves the clock forward, and runs all retention, compaction and timeouts that become due."""
+        self._run("advance", duration=_milliseconds(duration))
+
+    def freeze(self) -> None:
+        """Stops the clock until `resume`; only `advance` moves it."""
+        self._run("freeze")
+
+    def resume(self) -> None:
+        self._run("resume")
+
+    def apply_retention(self, topic: str | None = None) -> None:
+        self._run("apply-retention", topic=topic)
+
+    def compact(self, topic: str) -> str:
+        """Compacts a topic now. Returns a message that says whether its `cleanup.policy` allowed that."""
+        return str(self._run("compact", topic=topic)["message"])
+
+    def fault(
+        self,
+        *,
+        api: str | Sequence[str] | None = None,
+        topic: str | None = None,
+        partition: int | None = None,
+        group: str | None = None,
+        transaction: str | None = None,
+        client_id: str | None = None,
+        connection: int | None = None,
+        node: int | None = None,
+        disk: Literal["full", "failing", "slow"] | None = None,
+        link: tuple[int, int] | None = None,
+        error: str | None = None,
+        close: bool = False,
+        silence: bool = False,
+        lose_answer: bool = False,
+        delay: Duration | None = None,
+        throttle: Duration | None = None,
+        skip: int | None = None,
+        times: int | None = None,
+        probability: float | None = None,
+        seed: int | None = None,
+    ) -> int:
+        """Injects a fault and returns its id, as in `fault(api="Produce", close=True, times=1)`."""
+        result = self._run(
+            "fault",
+            api=api,
+            topic=topic,
+            partition=partition,
+            group=group,
+            transaction=transaction,
+            clientId=client_id,
+            connection=connection,
+            node=node,
+            disk=disk,
+            link=link,
+            error=error,
+            close=close or None,
+            silence=silence or None,
+            loseAnswer=lose_answer or None,
+            delay=_milliseconds(delay),
+            throttle=_milliseconds(throttle),
+            skip=skip,
+            times=times,
+            probability=probability,
+            seed=seed,
+        )
+        return int(result["id"])
+
+    def faults(self) -> list[Fault]:
+        listed = self._run("faults")["faults"]
+        return [Fault(one["id"], one["rule"], one["seen"], one["hits"], one["isOver"]) for one in listed]
+
+    def remove_fault(self, fault_id: int | None = None) -> None:
+        """Removes one fault, or all."""
+        self._run("remove-fault", id=fault_id)
+
+    def wait_for_fault(self, fault_id: int, *, hits: int = 1, timeout: Duration = 30) -> None:
+        self._run("wait-for-fault", id=fault_id, hits=hits, timeout=_milliseconds(timeout))
+
+    def wait_for_stable_group(
+        self, group: str, *, members: int | None = None, timeout: Duration = 30
+    ) -> None:
+        """Waits until the group has members, or exactly `members`, and all have their assignments."""
+        self._run("wait-for-stable-group", group=group, members=members, timeout=_milliseconds(timeout))
+
+    def wait_for_zero_lag(self, group: str, *, topic: str | None = None, timeout: Duration = 30) -> None:
+        """Waits until the group has committed every record of its topics, or of `topic`."""
+        self._run("wait-for-zero-lag", group=group, topic=topic, timeout=_milliseconds(timeout))
+
+    def stop_node(self, node_id: int) -> None:
+        self._run("stop-node", node=node_id)
+
+    def start_node(self, node_id: int) -> None:
+        """Starts a stopped node again, on its port and data."""
+        self._run("start-node", node=node_id)
+
+    def record(self) -> None:
+        """Starts recording the requests of clients."""
+        self._run("record")
+
+    def recorded(self) -> list[dict[str, Any]]:
+        """Stops recording, and returns the requests."""
+        return list(self._run("recorded")["recording"])
+
+    def replay(
+        self, recording: Sequence[Mapping[str, Any]], *, timed: bool = False, strict: bool = False
+    ) -> Replay:
+        """Sends recorded requests again. With `strict`, a response that differs is an error."""
+        result = self._run("replay", recording=recording, timed=timed, strict=strict)
+        return Replay(result["requests"], result["differences"])
+
+    def explain(
+        self,
+        *,
+        group: str | None = None,
+        topic: str | None = None,
+        transaction: str | None = None,
+        disk: bool = False,
+    ) -> str:
+        """Explains one subject, or else all groups, open transactions, rejected records and faults."""
+        result = self._run("explain", group=group, topic=topic, transaction=transaction, disk=disk)
+        return "\n".join(result["explanation"])
+
+
+def _milliseconds(duration: Duration | None) -> int | str | None:
+    if duration is None or isinstance(duration, str):
+        return duration
+    return round(1000 * (duration.total_seconds() if isinstance(duration, timedelta) else duration))

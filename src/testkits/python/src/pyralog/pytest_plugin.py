@@ -1,0 +1,80 @@
+"""Fixtures for pytest, which loads this module by its entry point. Each xdist worker has its own broker."""
+
+from collections.abc import Generator, Iterator, Mapping
+from typing import Any
+
+import pytest
+
+from ._broker import Broker
+from ._errors import PyralogError, StartError
+
+_LOG_LINES_SHOWN = 20
+_USED_BROKER = pytest.StashKey[Broker]()
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line(
+        "markers", "pyralog(**options): give the test a broker of its own, with these arguments of Broker"
+    )
+
+
+@pytest.fixture(scope="session")
+def pyralog_options() -> Mapping[str, Any]:
+    """The arguments of `pyralog.Broker` for all tests. Override this fixture in conftest.py."""
+    return {}
+
+
+@pytest.fixture(scope="session")
+def pyralog_session_broker(pyralog_options: Mapping[str, Any]) -> Iterator[Broker]:
+    """The broker that the tests share, without a reset. Its addresses never change."""
+    with _start(pyralog_options) as broker:
+        yield broker
+
+
+@pytest.fixture
+def pyralog_broker(request: pytest.FixtureRequest, pyralog_options: Mapping[str, Any]) -> Iterator[Broker]:
+    """A broker with nothing but its seed data: the shared one after a reset, unless the test is marked."""
+    markers = list(request.node.iter_markers("pyralog"))
+    if not markers:
+        shared: Broker = request.getfixturevalue("pyralog_session_broker")
+        shared.reset()
+        request.node.stash[_USED_BROKER] = shared
+        yield shared
+        return
+    options = dict(pyralog_options)
+    for marker in reversed(markers):
+        if marker.args:
+            raise TypeError("The marker pyralog takes only keyword arguments, such as nodes=3")
+        options.update(marker.kwargs)
+    with _start(options) as broker:
+        request.node.stash[_USED_BROKER] = broker
+        yield broker
+
+
+def _start(options: Mapping[str, Any]) -> Broker:
+    __tracebackhide__ = True
+    try:
+        return Broker(**options).start()
+    except StartError as error:
+        # The frames of this package would only bury the broker's message.
+        raise StartError(str(error)) from None
+
+
+# The older kind of wrapper, which pytest 7 has too.
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+    report: pytest.TestReport = (yield).get_result()
+    if not report.failed or report.when == "teardown":
+        return
+    values = [item.stash.get(_USED_BROKER, None), *(getattr(item, "funcargs", None) or {}).values()]
+    for broker in dict.fromkeys(value for value in values if isinstance(value, Broker)):
+        report.sections.append(("Pyralog", _explanation(broker)))
+
+
+def _explanation(broker: Broker) -> str:
+    try:
+        state = broker.explain() or "The broker has no groups, open transactions, rejected records or faults."
+        log = [f"  {line}" for line in broker.log()[-_LOG_LINES_SHOWN:]]
+    except PyralogError as error:
+        return f"No explanation: {error}"
+    return "\n".join([state, "log:", *log] if log else [state])
