@@ -1,5 +1,5 @@
 // Describes the libraries inside the bundles. A user's `npm audit` and `npm ls` do not see them.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Matches the start of a path, up to the folder of the package that the file belongs to. */
@@ -26,12 +26,8 @@ function noticesOf(files) {
   return [...new Set(notices.map((notice) => notice.replace(/^\/\/ ?/gm, '')))].sort().join('\n');
 }
 
-/** The section of a package's README on its license. @bokuweb/zstd-wasm has only that. */
-function readmeNoticeOf(folder) {
-  const path = join(folder, 'README.md');
-  const readme = existsSync(path) ? readFileSync(path, 'utf8') : '';
-  return /^#+ Licen[cs]e\s*\n((?:(?!#).*\n?)*)/im.exec(readme)?.[1].trim() ?? '';
-}
+/** The texts for packages that name their licenses but do not include them, by their paths in the repository. */
+const SUPPLIED_LICENSES = { '@bokuweb/zstd-wasm': 'docker/zstd-wasm-license.txt' };
 
 export function licensesOf(libraries) {
   const texts = libraries.map(({ files, folder, license, name, version }) => {
@@ -39,10 +35,8 @@ export function licensesOf(libraries) {
     // Some parts of the AWS SDK lack the file that its other parts have.
     if (file === undefined && name.startsWith('@aws-sdk/'))
       return `${name} ${version}\n\n${license}; see @aws-sdk/client-s3\n`;
-    const text =
-      file === undefined
-        ? noticesOf(files) || readmeNoticeOf(folder)
-        : readFileSync(join(folder, file), 'utf8');
+    const path = file === undefined ? SUPPLIED_LICENSES[name] : join(folder, file);
+    const text = path === undefined ? noticesOf(files) : readFileSync(path, 'utf8');
     if (text === '') throw new Error(`${name} has no license file or notice, so it cannot be bundled`);
     return `${name} ${version}\n\n${text.trim()}\n`;
   });

@@ -128,6 +128,7 @@ async function checkPlatformWheel(report: Report): Promise<void> {
     assert.match(info('WHEEL'), /^Tag: py3-none-(?!any)/m);
     assert.match(info('licenses/NODE-LICENSE'), /^Node\.js is licensed/);
     assert.match(info('licenses/licenses.txt'), /^yargs \d/m);
+    assert.match(info('licenses/licenses.txt'), /^BSD 3-Clause License, for Zstandard$/m);
     assert.doesNotMatch(info('METADATA'), /^Requires-Dist/m);
   });
   await report.case("platform wheel: the manual's script runs", async () => {
