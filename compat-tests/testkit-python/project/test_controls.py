@@ -52,7 +52,7 @@ def test_snapshots_and_recordings(pyralog_broker: Broker) -> None:
     recording = pyralog_broker.recorded()
     pyralog_broker.restore("one order")
     replay = pyralog_broker.replay(recording, strict=True)
-    assert (replay.requests, replay.differences) == (len(recording), [])
+    assert (replay.requests, replay.differences) == (sum("request" in line for line in recording), [])
     assert produce(pyralog_broker, b"third") == [2]
 
 

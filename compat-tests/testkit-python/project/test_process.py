@@ -37,7 +37,7 @@ def wait_for_exit(pid: int) -> None:
     ("options", "message"),
     [
         ({"config": {"num.partition": 3}}, r"^Unknown .* num\.partition; did you mean num\.partitions\?$"),
-        pytest.param({"config": {"num.partitions": "many"}}, r"num\.partitions.*many", marks=SLOW),
+        pytest.param({"config": {"num.partitions": "many"}}, r"value many .* num\.partitions", marks=SLOW),
         pytest.param({"nodes": 0}, "^--nodes 0: expected a whole number from 1 to 9$", marks=SLOW),
         pytest.param({"args": ["--no-such-option"]}, "no-such-option", marks=SLOW),
         pytest.param({"seed": [{"topic": "a", "partitions": -1}]}, "partitions", marks=SLOW),

@@ -155,7 +155,7 @@ class Controls(ABC):
         self._run("record")
 
     def recorded(self) -> list[dict[str, Any]]:
-        """Stops recording, and returns the requests."""
+        """Stops recording, and returns the requests and their responses."""
         return list(self._run("recorded")["recording"])
 
     def replay(
