@@ -1,4 +1,4 @@
-import { type Admin, type ITopicConfig, Kafka, logLevel } from 'kafkajs';
+import { type Admin, AssignerProtocol, type ITopicConfig, Kafka, logLevel } from 'kafkajs';
 import { waitUntil } from '../tests/support/wait';
 
 const POLL = { intervalMs: 50 };
@@ -47,13 +47,23 @@ export function createTopic(bootstrap: string, topic: string, numPartitions: num
   });
 }
 
-/** Returns when the group has `members` members, all with an assignment. */
+function hasPartitions({ memberAssignment }: { readonly memberAssignment: Buffer }): boolean {
+  const assigned = AssignerProtocol.MemberAssignment.decode(memberAssignment)?.assignment ?? {};
+  return Object.values(assigned).some((partitions) => partitions.length > 0);
+}
+
+/**
+ * Returns when the group has `members` members, all with partitions. The state alone does not show that: a group
+ * is also stable between the two rounds of a cooperative rebalance, when the new member has none yet.
+ */
 export function untilStable(bootstrap: string, groupId: string, members: number): Promise<void> {
   return withAdmin(bootstrap, async (admin) => {
     const describe = async () => (await admin.describeGroups([groupId])).groups[0];
     const isStable = async (): Promise<boolean> => {
       const group = await describe();
-      return group?.state === 'Stable' && group.members.length === members;
+      return (
+        group?.state === 'Stable' && group.members.length === members && group.members.every(hasPartitions)
+      );
     };
     await waitUntil(`${groupId} to be stable with ${members} members`, isStable, {
       ...POLL,
