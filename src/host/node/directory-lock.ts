@@ -51,9 +51,12 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   };
   const real = realPathOf(resolve(directory));
   try {
-    keep(await lockReleasedFile(join(real, 'lock.file')));
+    const file = join(real, 'lock.file');
     const ownSocket = isWindows ? socketNamedAfter(real) : socketIn(real);
+    if (!isWindows) keep(await lockReleasedFile(file));
     const socket = keep(await lockSocket(ownSocket));
+    // On Windows the pipe comes first: it shows an owner at once, whereas a held file is waited for.
+    if (isWindows) keep(await lockReleasedFile(file));
     if (socket.outcome === 'unavailable' && held.length === 0) throw socket.error;
 
     const spellings = [real, resolve(directory)];

@@ -13,17 +13,22 @@ const ATTEMPTS_MAX = 5;
 /** Node has it since 20.3. fs-native-extensions 1.6 needs version 10, which Node 20 lacks. */
 const NODE_API_VERSION = 9;
 
+/** libuv's UV_FS_O_EXLOCK, which Node passes on but does not export: Windows refuses every other open of the file. */
+const O_UNSHARED = 0x1000_0000;
+
+const isNode = process.versions.bun === undefined && process.versions.deno === undefined;
+
 /** The binary needs that Node-API, Node's libuv, and glibc on Linux. Without them it may crash instead of throwing. */
 function usableAddon(): FileLockAddon {
-  const { bun, deno, napi } = process.versions;
   const isMusl = process.platform === 'linux' && readFileSync('/proc/self/maps').includes('/ld-musl-');
-  if (Number(napi) < NODE_API_VERSION || bun !== undefined || deno !== undefined || isMusl)
+  if (!isNode || Number(process.versions.napi) < NODE_API_VERSION || isMusl)
     throw new Error('file locks are not supported in this runtime');
   return loadAddon();
 }
 
 /** Creates the file, and removes it on release. */
 export function lockFile(path: string): LockAttempt {
+  if (process.platform === 'win32' && isNode) return openUnshared(path);
   let addon: FileLockAddon;
   try {
     addon = usableAddon();
@@ -35,6 +40,26 @@ export function lockFile(path: string): LockAttempt {
     if (result !== null) return result;
   }
   return TAKEN;
+}
+
+/** It needs no native code, which the single executable cannot load on Windows. */
+function openUnshared(path: string): LockAttempt {
+  let descriptor: number;
+  try {
+    descriptor = openSync(path, constants.O_RDWR | constants.O_CREAT | O_UNSHARED);
+  } catch (error) {
+    // EBUSY does not say whether an owner or a virus scanner has the file.
+    if (codeOf(error) === 'EBUSY' || inodeOf(path) !== null)
+      return { outcome: 'unknown', path, error: error as Error };
+    return { outcome: 'unavailable', error: error as Error };
+  }
+  const inode = fstatSync(descriptor, { bigint: true }).ino;
+  const release = (): void => {
+    // Windows refuses the removal while the file is open, here or in the next owner.
+    closeSync(descriptor);
+    removeOwn(path, inode);
+  };
+  return { outcome: 'acquired', release };
 }
 
 /** null if the previous owner removed the file after it was opened, so that its lock would not exclude another broker. */

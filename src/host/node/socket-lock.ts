@@ -40,6 +40,8 @@ async function withAddress<T>(path: string, use: (address: string) => Promise<T>
 }
 
 async function acquire(path: string, address: string): Promise<LockAttempt> {
+  // Windows refuses a second listener on a pipe, but Wine does not. A pipe that cannot be checked has an owner.
+  if (isWindows && (await probe(address).catch(() => 'alive')) !== 'missing') return TAKEN;
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const server = await listen(address).catch((error: unknown) => {
       // A file system without sockets may have created an ordinary file instead.

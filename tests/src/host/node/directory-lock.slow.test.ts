@@ -107,6 +107,22 @@ test('an owner counts as alive if its socket cannot be checked', async () => {
   expect((await lockElsewhere(directory, denied)).outcome).toBe('DIRECTORY_LOCKED');
 });
 
+test.each([
+  ['accepts a connection', 'process.nextTick(args[0][1])', 'DIRECTORY_LOCKED'],
+  ['cannot be checked', 'fail("EPERM")', 'DIRECTORY_LOCKED'],
+  ['is missing', 'fail("ENOENT")', 'acquired'],
+])('where a pipe may have two listeners, as under Wine, and %s', async (_, connect, outcome) => {
+  const wine = `const { Server, Socket } = require('node:net');
+    Object.defineProperty(process, 'platform', { value: 'win32' });
+    Server.prototype.listen = (_, done) => done();
+    Socket.prototype.connect = function (...args) {
+      const fail = (code) => this.destroy(Object.assign(new Error(code), { code }));
+      ${connect};
+      return this;
+    };`;
+  expect((await lockElsewhere(directory, wine)).outcome).toBe(outcome);
+});
+
 test('of many that start at once, one owns the directory', async () => {
   const outcomes = await Promise.allSettled(Array.from({ length: 8 }, () => lockDirectory(directory)));
   const owners = outcomes.filter((outcome) => outcome.status === 'fulfilled');
