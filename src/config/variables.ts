@@ -50,7 +50,7 @@ function allowedPath(path: string, param: (name: string) => string | undefined):
   const isInside = allowed.some(
     (folder) => path === folder || path.startsWith(`${folder.replace(/\/$/, '')}/`),
   );
-  if (allowed.length === 0 || (isInside && !path.split('/').includes('..'))) return path;
+  if (allowed.length === 0 || (isInside && !path.split(/[/\\]/).includes('..'))) return path;
   throw new Error(`allowed.paths does not allow ${path}`);
 }
 

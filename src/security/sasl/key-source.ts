@@ -43,7 +43,8 @@ export class KeySource {
   start(): void {
     const { host, url } = this.#options;
     if (url.protocol !== 'file:') return this.#fetch();
-    const path = decodeURIComponent(url.pathname);
+    // On Windows the path of a URL has a slash before its drive.
+    const path = decodeURIComponent(url.pathname).replace(/^\/(?=[A-Za-z]:\/)/, '');
     this.#use(decodeText(host.files.read(path), 'replace'));
     this.#unwatch = host.files.watch(path, () => {
       try {

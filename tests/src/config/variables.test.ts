@@ -53,9 +53,10 @@ test('a variable that nothing fills in is named, and limits of a provider hold',
   const onlyHosts = { 'config.providers.env.param.allowlist.pattern': 'HOST_.*' };
   expect(errors({ ...onlyHosts, 'broker.rack': `$\{env:SECRET}` })).toHaveLength(1);
   const onlyRun = { 'config.providers.dir.param.allowed.paths': '/run/secrets' };
-  expect(errors({ ...onlyRun, 'broker.rack': `$\{dir:/run/secrets/../../etc:host}` })?.[0]).toContain(
-    'allowed.paths does not allow',
-  );
+  for (const outside of ['../../etc', '..\\..\\etc'])
+    expect(errors({ ...onlyRun, 'broker.rack': `$\{dir:/run/secrets/${outside}:host}` })?.[0]).toContain(
+      'allowed.paths does not allow',
+    );
   expect(
     errors({ 'config.providers.env.class': 'com.example.Vault', 'broker.rack': `$\{env:X}` })?.[0],
   ).toContain('config.providers.env.class=com.example.Vault is not one of org.apache.kafka');

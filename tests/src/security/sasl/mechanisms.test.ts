@@ -9,6 +9,7 @@ const signer = generateKeyPairSync('ed25519');
 const files: Readonly<Record<string, string>> = {
   '/jaas': 'KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_a="b"; };',
   '/keys': '{"keys":[]}',
+  'C:/keys': '{"keys":[]}',
   '/signer': JSON.stringify({ keys: [signer.publicKey.export({ format: 'jwk' })] }),
 };
 const host = {
@@ -54,9 +55,8 @@ test('reads settings of a mechanism, of a listener, and of all', () => {
       'java.security.auth.login.config': '/jaas',
     }),
   ).toBe('SCRAM-SHA-512 2000,PLAIN 3000,SCRAM-SHA-256 2000');
-  expect(enabled({ ...bearer, ...known, 'sasl.oauthbearer.jwks.endpoint.url': 'file:///keys' })).toBe(
-    'OAUTHBEARER 0',
-  );
+  for (const url of ['file:///keys', 'file:///C:/keys'])
+    expect(enabled({ ...bearer, ...known, 'sasl.oauthbearer.jwks.endpoint.url': url })).toBe('OAUTHBEARER 0');
 });
 
 test('refuses what it would not protect', () => {
