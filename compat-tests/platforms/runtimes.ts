@@ -17,6 +17,7 @@ function runtimeSuite(name: string, version: string, args: readonly string[]): S
     timeoutMs: WITHIN_MS,
     broker: null,
     async prepare() {
+      await runOk('npm', ['run', '--silent', 'build:code'], { timeoutMs: WITHIN_MS });
       if (existsSync(program())) return;
       await runOk('npm', ['install', '--prefix', folder(), `${name}@${version}`], { timeoutMs: WITHIN_MS });
     },

@@ -32,6 +32,7 @@ const environment = () => ({
   WINEDLLOVERRIDES: 'mscoree,mshtml=',
   WINEPATH: windowsPath(nodeFolder()),
   LC_ALL: 'C.UTF-8',
+  NO_COLOR: '1',
 });
 
 /** Works around faults of Wine, not of Windows. */

@@ -8,12 +8,13 @@ import { prepareWine, runOnWindows, stopWine } from './wine-machine';
 
 const WITHIN_MS = 900_000;
 
-/** The tests that use real files, sockets or processes. The others only compute. */
+/** Most of the tests that use real files, sockets or processes. */
 const TESTS = [
   'tests/(docs|release|support|tidy)/',
   'tests/storage/(disk/|golden|term-ids)',
   'tests/src/(data-dir|host|launch|migration/(clone|kafka-dir)|telemetry|cli/(parse|start))/',
-  'tests/src/(broker/(release|earlier|changed)|test-controls/storage|cli/kafka-tools/(server|shell))',
+  'tests/src/(broker/(release|earlier|changed)|test-controls/storage|cli/kafka-tools/(server|shell|secured))',
+  'tests/src/(http/security|security/tls|services/standalone)/',
 ];
 
 async function succeeds(...command: readonly string[]): Promise<string> {

@@ -30,7 +30,7 @@ async function filesOnStacks(work: () => Promise<unknown>): Promise<ReadonlySet<
   const files = new Set<string>();
   const look = (): void => {
     for (const line of new Error().stack!.split('\n')) {
-      const file = productFile.exec(line)?.[1];
+      const file = productFile.exec(line.replaceAll('\\', '/'))?.[1];
       if (file !== undefined) files.add(file);
     }
   };

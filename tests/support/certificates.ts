@@ -8,7 +8,10 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-export const certificatePath = (name: string): string => resolve('tests/support/certificates', `${name}.pem`);
+/** With forward slashes, which work on Windows too and need no escaping in properties. */
+export const CERTIFICATES = resolve('tests/support/certificates').replaceAll('\\', '/');
+
+export const certificatePath = (name: string): string => `${CERTIFICATES}/${name}.pem`;
 
 /** Key and certificate, or the certificate of the authority `ca`. */
 export const certificateText = (name: string): string => readFileSync(certificatePath(name), 'utf8');

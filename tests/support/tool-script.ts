@@ -16,11 +16,13 @@
  * `| masked` replaces the numbers in the output, for tools that print times and rates. LAST_HMAC is the HMAC of the
  * last delegation token that was printed.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import type { Terminal } from '../../src/cli/kafka-tools/shell/terminal';
 import { runNamed } from '../../src/cli/kafka-tools/tools';
+import { CERTIFICATES } from './certificates';
 import { freePort } from './ports';
 
 export interface ToolOutcome {
@@ -96,7 +98,7 @@ async function play(
       .replaceAll('@', world.prefix)
       .replaceAll('./', `${folder}/`)
       .replaceAll('BROKER', world.bootstrap)
-      .replaceAll('CERTIFICATES', resolve('tests/support/certificates'))
+      .replaceAll('CERTIFICATES', CERTIFICATES)
       .replace('LAST_HMAC', state.hmac);
   const [name, ...args] = command!
     .match(/(?:'[^']*'|[^\s'])+/g)!

@@ -26,12 +26,12 @@ const has = (shell: Shell): boolean =>
 
 const complete: Readonly<Record<'bash' | 'fish', (line: string) => string[]>> = {
   bash(line) {
-    const script = `source ${work}/bash; COMP_WORDS=(${line.replace(/ $/, " ''")}); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1))
+    const script = `source "${work}/bash"; COMP_WORDS=(${line.replace(/ $/, " ''")}); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1))
       _pyralog; printf '%s\\n' "\${COMPREPLY[@]}"`;
     return execFileSync('bash', ['-c', script], { encoding: 'utf8' }).trim().split('\n');
   },
   fish(line) {
-    const script = `source ${work}/fish; complete -C '${line}'`;
+    const script = `source "${work}/fish"; complete -C '${line}'`;
     const lines = execFileSync('fish', ['-c', script], {
       encoding: 'utf8',
       env: { ...process.env, HOME: work },

@@ -6,8 +6,9 @@ import { Cluster } from '../../../../src/client/cluster';
 import { loadBrokerConfig } from '../../../../src/config/broker-config';
 import { startInDirectory } from '../../../../src/launch/directory-broker';
 import { lineLogger } from '../../../support/fixtures';
+import { unixTest } from '../../../support/platform';
 
-test('the commands of variables run, and one that fails is named without its words', () => {
+unixTest('the commands of variables run, and one that fails is named without its words', () => {
   const env = {
     HOSTNAME_COMMAND: 'printf "queue-%s\\n" 7',
     RACK_COMMAND: 'exit 3 # secret',

@@ -3,6 +3,7 @@ import type { Listener, Stream, StreamHandler } from '../../../../src/host/host'
 import { nodeHost } from '../../../../src/host/node/host';
 import { ACCEPTING_MS_MAX, ACCEPTS_PER_TURN, nodeTurns } from '../../../../src/host/node/turns';
 import type { Disk } from '../../../../storage';
+import { unixTest } from '../../../support/platform';
 
 /** One connection arrives in each iteration of the event loop. Resolves with the number before the turn's end. */
 function acceptedInTurn(waitingCount: number, acceptMs: number): Promise<number> {
@@ -137,7 +138,8 @@ describe('a turn of the event loop', () => {
     expect(await takenInTurn(handler)).toBeGreaterThan(10);
   });
 
-  test('does not wait for connections that are refused', async () => {
+  // On Windows, Node itself accepts 32 connections in one iteration.
+  unixTest('does not wait for connections that are refused', async () => {
     expect(await takenInTurn(null)).toBeLessThan(10);
   });
 });

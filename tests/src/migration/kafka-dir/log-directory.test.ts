@@ -24,6 +24,7 @@ import { batchesOf } from '../../../../src/migration/kafka-dir/record-batches';
 import { progressReporter } from '../../../../src/migration/kafka-dir/reporter';
 import { SegmentWriter } from '../../../../src/migration/kafka-dir/segment-writer';
 import { endOffsetOf, listSegments, segmentName } from '../../../../src/migration/kafka-dir/segments';
+import { isWindows } from '../../../support/platform';
 import { logOf, logText } from '../common/source';
 import {
   batch,
@@ -67,7 +68,9 @@ test('a directory without meta.properties is rejected', async () => {
   await expect(readLogDirectory(create())).rejects.toThrow('has no meta.properties');
   await expect(checkSource('import', create())).rejects.toThrow(/it has no meta.properties$/);
   await expect(checkSource('import', join(create(), 'x'))).rejects.toThrow(/does not exist$/);
-  await expect(checkSource('import', join(create(), 'x'.repeat(300)))).rejects.toThrow('ENAMETOOLONG');
+  await expect(checkSource('import', join(create(), 'x'.repeat(300)))).rejects.toThrow(
+    isWindows ? /does not exist$/ : 'ENAMETOOLONG',
+  );
 });
 
 test('each partition gets its own checkpoints, and other entries are ignored', async () => {

@@ -23,6 +23,7 @@ import { exportKafka, importKafka } from '../../../../src/migration/kafka-dir/bu
 import { maybeResumeCommit } from '../../../../src/migration/kafka-dir/import/staging';
 import { KraftMetadata } from '../../../../src/migration/kafka-dir/kraft-metadata';
 import { readLogDirectory } from '../../../../src/migration/kafka-dir/log-directory';
+import { isWindows } from '../../../support/platform';
 import { logOf, logText } from '../common/source';
 import {
   acl,
@@ -113,9 +114,10 @@ test('a broker keeps its records, offsets and settings, and both directions repo
   });
   expectWarnings(/: message.max.bytes, write.caching$/);
   expect([progress[0]![0], progress.at(-1)![0]! / progress.at(-1)![1]!]).toEqual([0, expect.closeTo(1, 0)]);
-  expect([dataDirectory, result.directory].map((path) => statSync(path).mode & 0o707)).toEqual([
-    0o700, 0o700,
-  ]);
+  if (!isWindows)
+    expect([dataDirectory, result.directory].map((path) => statSync(path).mode & 0o707)).toEqual([
+      0o700, 0o700,
+    ]);
   const logs = result.partitions
     .slice(1)
     .map(({ segments, startOffset }) =>
@@ -322,7 +324,8 @@ test('every file and directory of an export is synced, as are the directories th
       join(directory, name),
     );
     const paths = [source, join(source, IMPORT_FOLDER, 'import.json'), dirname(directory), ...below];
-    expect(paths.filter((path) => !synced.has(versionOf(statSync(path))))).toEqual([]);
+    const syncable = paths.filter((path) => !isWindows || statSync(path).isFile());
+    expect(syncable.filter((path) => !synced.has(versionOf(statSync(path))))).toEqual([]);
   } finally {
     spy.mockRestore();
   }

@@ -76,7 +76,7 @@ test('names what is missing or wrong', () => {
   };
   expect(
     Object.entries(problems)
-      .map(([name, text]) => `${name}: ${text.replace(/=\/.*\//, '=.../')}`)
+      .map(([name, text]) => `${name}: ${text.replace(/=(?:\w:)?\/.*[/\\]/, '=.../')}`)
       .join('\n'),
   ).toMatchInlineSnapshot(`
 "none: Listener SSL uses TLS but has no certificate: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain

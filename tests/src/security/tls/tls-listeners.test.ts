@@ -37,7 +37,7 @@ test('a listener gets the certificates that its files have, and keeps its own wh
   change(certificateText('other/broker'));
   expect(replaced).toHaveLength(1);
   expect(tls.settingsOf(config.listeners[0]!)).toBe(replaced[0]);
-  expect(lines.map((line) => line.replace(directory, ''))).toMatchInlineSnapshot(`
+  expect(lines.map((line) => line.replace(join(directory, '/'), '/'))).toMatchInlineSnapshot(`
 [
   "error Listener SSL keeps its certificates: ssl.keystore.location=/broker.pem: it has no certificate of its private key",
   "info Listener SSL has new certificates",

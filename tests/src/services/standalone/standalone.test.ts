@@ -42,7 +42,7 @@ beforeAll(async () => {
   const module = 'org.eclipse.jetty.jaas.spi.PropertyFileLoginModule';
   writeFileSync(
     jaasFile,
-    `Users { ${module} required file="${folder}/users"; }; Ldap { a.LdapLoginModule required; };`,
+    `Users { ${module} required file="${folder.replaceAll('\\', '/')}/users"; }; Ldap { a.LdapLoginModule required; };`,
   );
   broker = await startBroker({
     host: nodeHost(new MemoryDisk((run) => void setImmediate(run))),

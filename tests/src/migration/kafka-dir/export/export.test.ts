@@ -22,6 +22,7 @@ import { readLogDirectory } from '../../../../../src/migration/kafka-dir/log-dir
 import { segmentName } from '../../../../../src/migration/kafka-dir/segments';
 import { encodeLogStart } from '../../../../../src/partition/log/recovery';
 import { EntryKind, type LogEntry, type LogStore } from '../../../../../storage';
+import { unixTest } from '../../../../support/platform';
 import { logText } from '../../common/source';
 import { setFreeSpace, watchOpenFiles, watchSyncs } from '../support/file-system';
 import {
@@ -188,7 +189,7 @@ describe('the target directory', () => {
     source = await stored({ t: [batch([0])] });
   });
 
-  test('is synced before it gets its identity, and after it loses its mark', async () => {
+  unixTest('is synced before it gets its identity, and after it loses its mark', async () => {
     const to = create();
     const syncs = watchSyncs(to);
     await exported(source, to);

@@ -9,6 +9,7 @@ import { StoredCluster } from '../../../../../src/migration/kafka-dir/export/sto
 import { planFirstStart } from '../../../../../src/migration/kafka-dir/import/first-start';
 import { importKafka } from '../../../../../src/migration/kafka-dir/import/import';
 import { EntryKind, readClusterId } from '../../../../../storage';
+import { unixTest } from '../../../../support/platform';
 import { outcomeOf, setFreeSpace, watchSyncs } from '../support/file-system';
 import {
   batch,
@@ -134,7 +135,7 @@ test.each([
   );
 });
 
-test('the mark of an import from ZooKeeper is durable before the commit', async () => {
+unixTest('the mark of an import from ZooKeeper is durable before the commit', async () => {
   const directory = create(zooKeeperNode(1));
   const syncs = watchSyncs(`${importedStore(directory)}.unfinished`);
   await importKafka({ directories: [directory] }, reporter);

@@ -173,7 +173,7 @@ test('an outdated import names the command that resolves it, and is exported onl
   const directories = [create(sampleBroker())];
   await importKafka({ directories }, reporter);
   writeFiles(directories[0]!, sampleBroker([acl(3)]));
-  expect((await outdatedImport(directories[0]!))!.advice).toMatch(/: rm -r \S+__cluster_metadata-1'?$/);
+  expect((await outdatedImport(directories[0]!))!.advice).toMatch(/: rm -r .+__cluster_metadata-1['"]?$/);
   await expect(exportKafka({ directories, to: create() }, reporter)).rejects.toThrow(
     /changed the ACLs .* add --ignore-foreign-data/,
   );

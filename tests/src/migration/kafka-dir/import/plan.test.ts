@@ -259,5 +259,5 @@ test.each<['import' | 'export', string, string]>([
 ])('%s explains the wrong path %s', async (command, path, expected) => {
   const root = create({ 'k/1/meta.properties': '', 'k/2/data/meta.properties': '', 'own/identity': '' });
   const error = await checkSource(command, join(root, path)).catch((caught) => caught);
-  expect(error.message.replaceAll(`${root}/`, '')).toContain(expected);
+  expect(error.message.replaceAll(join(root, '/'), '').replaceAll('\\', '/')).toContain(expected);
 });

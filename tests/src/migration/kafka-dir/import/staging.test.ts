@@ -9,6 +9,7 @@ import {
   stageIn,
 } from '../../../../../src/migration/kafka-dir/import/staging';
 import { readLogDirectory } from '../../../../../src/migration/kafka-dir/log-directory';
+import { unixTest } from '../../../../support/platform';
 import { watchSyncs } from '../support/file-system';
 import { type Files, writeFiles, zooKeeperNode } from '../support/kafka-files';
 import { create } from '../support/work';
@@ -46,23 +47,26 @@ test('a directory that another import has completed meanwhile is refused', async
   await expect(stageBeside(source.path, [source])).rejects.toThrow('is already imported');
 });
 
-test('the receipt is durable before the commit, and names only the other directories of its node', async () => {
-  const sources = [await sourceOf(2), await sourceOf(1), await sourceOf(1)];
-  const { path } = sources[1]!;
-  const staging = await stageBeside(path, sources);
-  const syncs = watchSyncs(join(path, IMPORT_FOLDER));
-  await staging.prepare('id', NOTHING);
-  await staging.close();
-  expect(await readReceipt(path)).toEqual({
-    importId: 'id',
-    ends: {},
-    otherPaths: [sources[2]!.path],
-    state: { ...NOTHING, folders: {} },
-  });
-  expect(syncs).toEqual([['import.json', 'pyralog.unfinished']]);
-});
+unixTest(
+  'the receipt is durable before the commit, and names only the other directories of its node',
+  async () => {
+    const sources = [await sourceOf(2), await sourceOf(1), await sourceOf(1)];
+    const { path } = sources[1]!;
+    const staging = await stageBeside(path, sources);
+    const syncs = watchSyncs(join(path, IMPORT_FOLDER));
+    await staging.prepare('id', NOTHING);
+    await staging.close();
+    expect(await readReceipt(path)).toEqual({
+      importId: 'id',
+      ends: {},
+      otherPaths: [sources[2]!.path],
+      state: { ...NOTHING, folders: {} },
+    });
+    expect(syncs).toEqual([['import.json', 'pyralog.unfinished']]);
+  },
+);
 
-test('a data directory gets its identity only after all else is durable', async () => {
+unixTest('a data directory gets its identity only after all else is durable', async () => {
   const directory = create();
   const staging = await stageIn(directory, [await sourceOf(1)]);
   writeFiles(staging.path, { identity: '', 'logs/x': '' });

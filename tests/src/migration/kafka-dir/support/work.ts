@@ -14,7 +14,7 @@ export const create = (...parts: Files[]): string =>
 /** The paths of directories from `create` are replaced by `DIR`. */
 export const warnings: string[] = [];
 export const warn = (message: string): void =>
-  void warnings.push(message.replaceAll(work, '').replace(/\/case-\w+/g, 'DIR'));
+  void warnings.push(message.replaceAll(work, '').replace(/[/\\]case-\w+/g, 'DIR'));
 beforeEach(() => {
   warnings.length = 0;
 });
