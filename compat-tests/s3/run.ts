@@ -11,7 +11,7 @@ import { createServer, type IncomingMessage, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import { CreateBucketCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { startBrokerProcess } from '../../tests/support/broker-process';
 import { freePorts } from '../../tests/support/ports';
 import { waitUntil } from '../../tests/support/wait';
@@ -144,12 +144,11 @@ async function run({ report }: SuiteContext): Promise<void> {
           ? 'hold'
           : null;
       const killed = backUp();
-      const stored = join(folder, 'minio/backups/node-1/chunks');
-      const hasParts = (name: string): boolean => readdirSync(join(stored, name)).length > 1;
-      await waitUntil(
-        'two large chunks',
-        () => uploads > 2 && readdirSync(stored).filter(hasParts).length >= 2,
-      );
+      const largeChunks = async (): Promise<number> => {
+        const listing = new ListObjectsV2Command({ Bucket: 'backups', Prefix: 'node-1/chunks/' });
+        return ((await s3.send(listing)).Contents ?? []).filter(({ Size }) => Size! > 4 << 20).length;
+      };
+      await waitUntil('two large chunks', async () => uploads > 2 && (await largeChunks()) >= 2);
       killed.child.kill('SIGKILL');
       await killed;
       proxy.fault = () => null;
@@ -157,7 +156,11 @@ async function run({ report }: SuiteContext): Promise<void> {
         await pyralog(['cluster', 'restore', ADDRESS, join(folder, 'none')]),
         /no finished backup\nfailed/,
       );
-      assert.ok(uploadedOf(await backUp()) < written.length - (4 << 20));
+      const uploaded = uploadedOf(await backUp());
+      assert.ok(
+        uploaded < written.length - (4 << 20),
+        `${uploaded} of ${written.length} bytes were uploaded`,
+      );
     });
     await check(
       'a backup is incremental beyond one page of a listing, under throttling and broken uploads',
