@@ -224,8 +224,11 @@ export class Housekeeping {
   #evictions() {
     const sizeBytesMax = this.#options.totalSizeBytesMax();
     if (sizeBytesMax < 0) return [];
+    const nowMs = this.#options.host.brokerTime.nowMs();
+    const grownAtMs = (segment: SegmentInfo): number => this.#grownAt(segment, nowMs);
     const logs = Array.from(this.#options.replicas(), (replica) => ({
       replica,
+      grownAtMs,
       segments: replica.log.segments,
       startOffset: replica.log.startOffset,
       highWatermark: replica.highWatermark,

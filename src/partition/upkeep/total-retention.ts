@@ -11,6 +11,8 @@ export interface CappedLog {
   readonly highWatermark: number;
   /** Its segments may be deleted: this broker leads it, and its topic has the cleanup policy `delete`. */
   readonly isEvictable: boolean;
+  /** For a segment whose records have no timestamps: the time when it was last seen to grow. */
+  grownAtMs(segment: SegmentInfo): number;
 }
 
 /**
@@ -48,8 +50,9 @@ function closedSegments<L extends CappedLog>(logs: readonly L[]): Candidate<L>[]
   for (const log of logs) {
     if (!log.isEvictable) continue;
     let timestamp = -1;
-    for (const { nextOffset, sizeBytes, maxTimestamp } of log.segments.slice(0, -1)) {
-      timestamp = Math.max(timestamp, maxTimestamp);
+    for (const segment of log.segments.slice(0, -1)) {
+      const { nextOffset, sizeBytes, maxTimestamp } = segment;
+      timestamp = Math.max(timestamp, maxTimestamp >= 0 ? maxTimestamp : log.grownAtMs(segment));
       if (nextOffset > log.highWatermark) break;
       if (nextOffset > log.startOffset) candidates.push({ log, nextOffset, sizeBytes, timestamp });
     }

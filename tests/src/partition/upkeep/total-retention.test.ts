@@ -10,7 +10,8 @@ function log(name: string, timestamps: readonly number[], of: Partial<CappedLog>
     maxTimestamp,
     firstTimestamp: maxTimestamp,
   }));
-  return { name, segments, startOffset: 0, highWatermark: timestamps.length * 10, isEvictable: true, ...of };
+  const highWatermark = timestamps.length * 10;
+  return { name, segments, startOffset: 0, highWatermark, isEvictable: true, grownAtMs: () => 0, ...of };
 }
 
 function starts(logs: readonly ReturnType<typeof log>[], sizeBytesMax: number): string {
@@ -29,6 +30,15 @@ test('segments that grow, are not committed or may not be deleted stay, and coun
   const compacted = log('c', [1, 1, 1], { isEvictable: false });
   expect(starts([log('a', [5, 6, 7]), compacted], 0)).toBe('a@20');
   expect(starts([log('a', [5, 6, 7], { highWatermark: 15 })], 0)).toBe('a@10');
+});
+
+test('a segment without timestamps is as old as its last growth', () => {
+  const logs = (grownAtMs: number) => [
+    log('a', [-1, -1], { grownAtMs: () => grownAtMs }),
+    log('b', [50, 60]),
+  ];
+  expect(starts(logs(51), 300)).toBe('b@10');
+  expect(starts(logs(49), 300)).toBe('a@10');
 });
 
 test('segments below the start do not count', () => {
