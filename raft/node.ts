@@ -289,9 +289,13 @@ export class Node<E extends Entry> {
     return true;
   }
 
-  /** A transfer is in progress: this replica leads, or has stepped down and knows no new leader yet. */
+  /**
+   * A transfer is in progress: this replica leads, or has stepped down and knows no new leader yet. Without a
+   * connected quorum it gets no ticks and may never learn the outcome, so the transfer no longer counts.
+   */
   get isHandingOver(): boolean {
-    return this.#raft.transferTarget !== null;
+    const raft = this.#raft;
+    return raft.transferTarget !== null && (raft.role === 'leader' || isQuorumConnected(raft));
   }
 
   /** The next `ready` transfers leadership. */

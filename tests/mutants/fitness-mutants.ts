@@ -63,6 +63,22 @@ export const FITNESS_MUTANTS: readonly Mutant[] = [
     simulation: 'tests/src/cluster/relay.test.ts',
   },
   {
+    name: 'a broker that is cut off during a hand-over names itself as the leader',
+    rule,
+    file: 'raft/node.ts',
+    find: "(raft.role === 'leader' || isQuorumConnected(raft));",
+    replace: 'true;',
+    simulation: cluster,
+  },
+  {
+    name: 'a former controller forwards the changes of other brokers',
+    rule,
+    file: 'src/metadata/log/metadata.ts',
+    find: 'respond, () => done(null, 0));',
+    replace: 'respond);',
+    simulation: cluster,
+  },
+  {
     name: 'a broker with a full disk stays fit',
     rule,
     file: 'src/broker/disk-health.ts',

@@ -466,9 +466,11 @@ export class BrokerMetadata implements Metadata {
     change?.isRepeatable(request);
     const { nodeId, peers } = this.#options;
     const { controllerId } = this;
-    if (change !== undefined && this.#runtime.isReady)
-      this.#change(change, request, timeoutMs, (response) => done(response, this.image.endOffset));
-    else if (
+    if (change !== undefined && this.#runtime.isReady) {
+      const respond = (response: unknown): void => done(response, this.image.endOffset);
+      // A former controller may have a stalled disk, so the sender and not this broker turns to the next one.
+      this.#change(change, request, timeoutMs, respond, () => done(null, 0));
+    } else if (
       name === brokerRegistration.name &&
       peers !== null &&
       controllerId >= 0 &&
@@ -504,12 +506,17 @@ export class BrokerMetadata implements Metadata {
     return NO_REPLICAS;
   }
 
-  /** Decides the change if this broker is the controller, else forwards it. Retries until the timeout. */
+  /**
+   * Decides the change if this broker is the controller, else forwards it. Retries until the timeout.
+   *
+   * @param giveBack  Called instead of `done` and of a retry, when another attempt would do no harm.
+   */
   #change<Request, Response>(
     change: Change<Request, Response>,
     request: Request,
     timeoutMs: number,
     done: (response: Response) => void,
+    giveBack?: () => void,
   ): void {
     const { peers } = this.#options;
     const within = this.#deadline(timeoutMs, () => done(change.refuse(request, timedOut)));
@@ -525,13 +532,19 @@ export class BrokerMetadata implements Metadata {
         this.#decide(change, request, within, { end, isLate, again: peers === null ? null : again });
         return;
       }
-      peers.decide(change.name, request, within.remainingMs, (response) => {
+      // Producer ids can be used before the image has their block, which it never gets while the disk is stalled.
+      const method = change.name === producerIdAllocation.name ? 'forward' : 'decide';
+      peers[method](change.name, request, within.remainingMs, (response) => {
         if (response === null || (response === 'lost' && change.isRepeatable(request))) again();
         else end(response === 'lost' ? change.refuse(request, timedOut) : (response as Response));
       });
     };
     const again = (): void => {
-      if (this.#options.fitness.isOutdated && REDIRECTED.includes(change.name))
+      if (within.isOver) return;
+      if (giveBack !== undefined) {
+        within.end();
+        giveBack();
+      } else if (this.#options.fitness.isOutdated && REDIRECTED.includes(change.name))
         end(change.refuse(request, redirected));
       else within.after(CONTROLLER_RETRY_MS, attempt);
     };
@@ -628,8 +641,13 @@ interface Ways<Response> {
 
 const NO_REPLICAS: readonly number[] = [];
 
-/** The changes that clients repeat at another broker after NOT_CONTROLLER. */
-const REDIRECTED: readonly string[] = [topicCreation.name, topicDeletion.name, partitionCreation.name];
+/** The changes that clients repeat at another broker after a retriable error. */
+const REDIRECTED: readonly string[] = [
+  topicCreation.name,
+  topicDeletion.name,
+  partitionCreation.name,
+  producerIdAllocation.name,
+];
 const redirected = refused(ErrorCode.NOT_CONTROLLER, 'This broker does not reach the controller.');
 
 const diskFull = (nodeId: number): Result => ({

@@ -226,6 +226,15 @@ test('a broker that reaches no other disconnects a client that keeps requesting 
   await expect(describeAt(cluster, 2)).rejects.toThrow('the connection was closed');
 });
 
+test('a broker that is cut off during a hand-over stops naming itself as the leader', async () => {
+  const cluster = await start([2, 1, 3]);
+  await cluster.pass(500);
+  cluster.cut(2, [1, 3]);
+  expect(cluster.replicaOn(2)!.membership.transferLeadership(1)).toBe(true);
+  await cluster.pass(1_000);
+  expect(await describeAt(cluster, 2)).toBe('-1 of 1,2,3');
+});
+
 test('a broker that reaches no other disconnects a client that keeps requesting a coordinator', async () => {
   const cluster = await start([2, 1, 3], { 'offsets.topic.num.partitions': '1' });
   const find = async (): Promise<string> =>
@@ -238,6 +247,34 @@ test('a broker that reaches no other disconnects a client that keeps requesting 
   expect(await find()).toBe('COORDINATOR_NOT_AVAILABLE');
   await cluster.pass(1_000);
   await expect(find()).rejects.toThrow('the connection was closed');
+});
+
+async function producerIdAt(cluster: MovingCluster, nodeId: number): Promise<string> {
+  let outcome = 'pending';
+  cluster.broker(nodeId).services.metadata.allocateProducerId(({ errorCode }) => {
+    outcome = errorName(errorCode);
+  });
+  await cluster.pass(8_000);
+  return outcome;
+}
+
+test('a change that a controller with a stalled disk could not commit goes to the next one', async () => {
+  const cluster = await start([1, 2, 3]);
+  cluster.cut(1, [2]);
+  cluster.node(1).machine.disk.faults.isStalled = true;
+  expect(await producerIdAt(cluster, 3)).toBe('NONE');
+});
+
+test('a broker with a stalled disk gets producer ids', async () => {
+  const cluster = await start([1, 2, 3]);
+  cluster.node(3).machine.disk.faults.isStalled = true;
+  expect(await producerIdAt(cluster, 3)).toBe('NONE');
+});
+
+test('an isolated broker does not keep a client waiting for a producer id', async () => {
+  const cluster = await start([1, 2, 3]);
+  cluster.cut(3, [1, 2]);
+  expect(await producerIdAt(cluster, 3)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
 });
 
 test('a broker that is cut off fails a pending CreateTopics, and disconnects clients that wait for its start', async () => {
