@@ -1,6 +1,6 @@
 import type { Host } from './host';
 
-type TurnHost = Pick<Host, 'endOfTurn'> & { readonly monotonic: Pick<Host['monotonic'], 'nowMs'> };
+export type TurnHost = Pick<Host, 'endOfTurn'> & { readonly monotonic: Pick<Host['monotonic'], 'nowMs'> };
 
 /** Code that has not been optimized yet takes many times as long for the same work. */
 const TURN_MS = 8;

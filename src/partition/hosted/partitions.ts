@@ -4,7 +4,6 @@ import type { FullDiskUse, LogKey, LogStore } from '../../../storage';
 import type { PeerListener, Peers } from '../../cluster/types';
 import type { TopicConfig } from '../../config/topic-config';
 import type { Host } from '../../host/host';
-import { TurnQueue } from '../../host/turn-queue';
 import type { Logger } from '../../telemetry/logger';
 import {
   type Assignment,
@@ -21,7 +20,7 @@ import { RebuildTarget, rebuildTopic } from '../copies/rebuild-target';
 import { respondToRepairs } from '../copies/repair';
 import { DeadlineWheel } from '../deadlines';
 import { parkFetch } from '../log/purgatory';
-import { REPLAYED_BYTES_PER_TURN } from '../log/replay';
+import { ReplayLimits } from '../log/replay';
 import type { ProducerMemory } from '../producers/producer-memory';
 import { EarlyMessages } from '../raft/early-messages';
 import { Liveness } from '../raft/liveness';
@@ -151,7 +150,7 @@ export class PartitionRegistry implements Partitions {
       entryReads: { take: paced(options.pace ?? fullPace, new EntryReads(peers.whenRoom)) },
       confirmTarget: options.confirmTarget ?? ((_partition, done) => done(true)),
       rebuilds,
-      replays: new TurnQueue(host, REPLAYED_BYTES_PER_TURN),
+      replays: new ReplayLimits(host),
       wake: (member) => this.#liveness.wake(member),
       onLeadershipChanged: (replica) => {
         const { member } = replica.membership;

@@ -1,16 +1,45 @@
 import { baseOffsetOf, batchEnd, nextOffsetOf } from '../../../protocol/batch';
 import type { StoredLog } from '../../../storage';
-import type { TurnQueue } from '../../host/turn-queue';
+import { type TurnHost, TurnQueue } from '../../host/turn-queue';
 
 /** The replay of one read blocks the event loop, so reads are small. */
 const READ_SIZE_BYTES = 32 << 10;
 /** For all partitions together. */
-export const REPLAYED_BYTES_PER_TURN = 256 << 10;
+const REPLAYED_BYTES_PER_TURN = 256 << 10;
+/** The storage checks a read when it completes, and all reads in flight may complete in the same turn. */
+const READS_MAX = 4;
+
+/** Shared by the replays of all partitions. */
+export class ReplayLimits {
+  readonly turns: TurnQueue;
+  readonly #waiting: (() => void)[] = [];
+  #readCount = 0;
+  #isStarting = false;
+
+  constructor(host: TurnHost) {
+    this.turns = new TurnQueue(host, REPLAYED_BYTES_PER_TURN);
+  }
+
+  /** Calls `read` when few others are in flight. The caller calls `endRead` when it has completed. */
+  beginRead(read: () => void): void {
+    if (this.#readCount >= READS_MAX) return void this.#waiting.push(read);
+    this.#readCount++;
+    read();
+  }
+
+  endRead(): void {
+    this.#readCount--;
+    if (this.#isStarting) return;
+    this.#isStarting = true;
+    while (this.#readCount < READS_MAX && this.#waiting.length > 0) this.beginRead(this.#waiting.shift()!);
+    this.#isStarting = false;
+  }
+}
 
 /** See `MachinePartition.replayCommitted`. */
 export function replayCommitted(
   replica: { readonly log: StoredLog; readonly startOffset: number; readonly highWatermark: number },
-  queue: TurnQueue,
+  limits: ReplayLimits,
   fromOffset: number,
   visit: (batch: Buffer, baseOffset: number, nextOffset: number) => void,
   done: (error: Error | null, nextOffset: number) => void,
@@ -26,32 +55,32 @@ export function replayCommitted(
       visit(buffer.subarray(at, next), baseOffsetOf(buffer, at), offset);
     }
   };
+  const read = () => {
+    const endOffset = replica.highWatermark;
+    const request = { offset, endOffset, sizeBytesMax: READ_SIZE_BYTES, atLeastOne: true };
+    replica.log.read(request, (error, result) => {
+      const sizeBytes = error === null ? result.buffers.reduce((sum, { length }) => sum + length, 0) : 0;
+      limits.endRead();
+      limits.turns.run(sizeBytes, () => {
+        isReading = false;
+        failure = error;
+        if (error === null) {
+          const before = offset;
+          for (const buffer of result.buffers) visitBuffer(buffer);
+          result.release();
+          // Compaction has removed everything in this range.
+          if (offset === before) offset = endOffset;
+        }
+        if (!isLooping) loop();
+      });
+    });
+  };
   // Reads from memory complete at once: a loop instead of a call per piece keeps the stack flat.
   const loop = () => {
     isLooping = true;
     while (!isReading && failure === null && offset < replica.highWatermark) {
       isReading = true;
-      const request = {
-        offset,
-        endOffset: replica.highWatermark,
-        sizeBytesMax: READ_SIZE_BYTES,
-        atLeastOne: true,
-      };
-      replica.log.read(request, (error, result) => {
-        const sizeBytes = error === null ? result.buffers.reduce((sum, { length }) => sum + length, 0) : 0;
-        queue.run(sizeBytes, () => {
-          isReading = false;
-          failure = error;
-          if (error === null) {
-            const before = offset;
-            for (const buffer of result.buffers) visitBuffer(buffer);
-            result.release();
-            // Compaction has removed everything in this range.
-            if (offset === before) offset = request.endOffset;
-          }
-          if (!isLooping) loop();
-        });
-      });
+      limits.beginRead(read);
     }
     isLooping = false;
     if (!isReading) done(failure, offset);

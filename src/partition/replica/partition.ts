@@ -2,7 +2,6 @@ import { ErrorCode } from '../../../protocol';
 import type { HardState, LogPosition, ReplicaId } from '../../../raft';
 import type { AbortedTransaction, LogEdge, LogRebuild, LogStore, SavedAt, StoredLog } from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
-import type { TurnQueue } from '../../host/turn-queue';
 import { PartitionTraffic } from '../../telemetry/counters';
 import type { Logger } from '../../telemetry/logger';
 import type { RebuildSource } from '../copies/rebuild-source';
@@ -10,7 +9,7 @@ import { RepairRequest } from '../copies/repair';
 import { PartitionLog } from '../log/partition-log';
 import type { Watchers } from '../log/purgatory';
 import { recoverState } from '../log/recovery';
-import { replayCommitted } from '../log/replay';
+import { type ReplayLimits, replayCommitted } from '../log/replay';
 import { decodeSavedState } from '../log/saved-state';
 import { notAppended } from '../outcomes';
 import type { ProducerState } from '../producers/producer-state';
@@ -42,7 +41,7 @@ import { decodeVerbatim, isVerbatim, mirroredOutcome, type VerbatimWrite, writeV
 export interface PartitionContext extends AppendContext {
   readonly driver: PartitionDriver;
   readonly rebuilds: Pick<RebuildSource, 'want'>;
-  readonly replays: TurnQueue;
+  readonly replays: ReplayLimits;
   readonly store: LogStore;
   readonly logger: Logger;
   /** Leader, epoch, in-sync replicas or members of a partition changed, as far as this broker knows. */
