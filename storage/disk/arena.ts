@@ -60,6 +60,18 @@ export const Slab: new (memory: Buffer, isPooled: boolean) => Slab = WritableSla
 /** The first slab is smaller: many brokers never need more, and start faster with it. */
 const FIRST_SLAB_SIZE_BYTES_MAX = 256 << 10;
 
+/** Free slabs that were not needed for this long are dropped, unless together they are smaller than the minimum. */
+const KEPT_MS = 20_000;
+const DROPPED_SIZE_BYTES_MIN = 1 << 20;
+
+interface ArenaOptions {
+  readonly slabSizeBytes: number;
+  readonly freeSizeBytesMax: number;
+  readonly isBorrowed?: boolean;
+  /** Without timers, free slabs stay until `trim`. */
+  readonly timers?: { after(delayMs: number, run: () => void): { cancel(): void } };
+}
+
 /** Hands out slabs of one size, and larger ones on request. */
 export class Arena {
   readonly #disk: Disk;
@@ -67,15 +79,17 @@ export class Arena {
   readonly #freeCountMax: number;
   readonly #isBorrowed: boolean;
   readonly #free: Slab[] = [];
+  /** The fewest free slabs since the timer started. */
+  #unneededCount = 0;
+  #timers: ArenaOptions['timers'];
+  #timer: { cancel(): void } | null = null;
   #current: Slab | null = null;
   #hasSlabs = false;
   /** Size of all slabs in use. */
   usedSizeBytes = 0;
 
-  constructor(
-    disk: Disk,
-    options: { slabSizeBytes: number; freeSizeBytesMax: number; isBorrowed?: boolean },
-  ) {
+  constructor(disk: Disk, options: ArenaOptions) {
+    this.#timers = options.timers;
     this.#disk = disk;
     this.slabSizeBytes = options.slabSizeBytes;
     this.#isBorrowed = options.isBorrowed === true;
@@ -102,6 +116,7 @@ export class Arena {
     if (slab === this.#current) return;
     if (slab.memory.length === this.slabSizeBytes && this.#free.length < this.#freeCountMax) {
       this.#free.push(slab);
+      if (this.#timer === null) this.#watch();
     } else this.#giveBack(slab);
   }
 
@@ -117,6 +132,22 @@ export class Arena {
     return true;
   }
 
+  /** Slabs may still be released, but no timer runs any more. */
+  stop(): void {
+    this.#timer?.cancel();
+    this.#timers = undefined;
+  }
+
+  #watch(): void {
+    if (this.#timers === undefined || this.#free.length * this.slabSizeBytes < DROPPED_SIZE_BYTES_MIN) return;
+    this.#unneededCount = this.#free.length;
+    this.#timer = this.#timers.after(KEPT_MS, () => {
+      this.#timer = null;
+      for (const slab of this.#free.splice(0, this.#unneededCount)) this.#giveBack(slab);
+      this.#watch();
+    });
+  }
+
   #giveBack(slab: Slab): void {
     if (this.#isBorrowed) this.#disk.giveBack?.(slab.memory);
   }
@@ -124,6 +155,7 @@ export class Arena {
   #fresh(sizeBytes: number): Slab {
     if (sizeBytes <= this.slabSizeBytes) {
       const slab = this.#free.pop();
+      this.#unneededCount = Math.min(this.#unneededCount, this.#free.length);
       if (slab !== undefined) return slab;
     }
     const usual = this.#hasSlabs

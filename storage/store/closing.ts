@@ -3,6 +3,7 @@
  * that do not reach the segments in time stay in the journal; the next start then finds no mark and replays
  * them.
  */
+import type { Arena } from '../disk/arena';
 import type { Disk } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
 import type { SpaceWatch } from '../disk/space-watch';
@@ -32,6 +33,7 @@ export interface ClosingParts {
   readonly disk: Disk;
   readonly timers: LogStoreOptions['timers'];
   readonly ahead: ReadAhead;
+  readonly arena: Arena;
   readonly buffers: ReadBuffers;
   readonly checkpointer: Checkpointer;
   readonly commit: GroupCommit;
@@ -147,8 +149,8 @@ export class Closing {
   }
 
   #finish(error: Error | null): void {
-    const { ahead, buffers, checkpointer, commit, extents, files, journal, manifests, removals, space } =
-      this.#parts;
+    const { ahead, arena, buffers, checkpointer, commit, extents } = this.#parts;
+    const { files, journal, manifests, removals, space } = this.#parts;
     this.#isOver = true;
     this.#timer?.cancel();
     this.#spaceTimer?.cancel();
@@ -157,6 +159,7 @@ export class Closing {
     extents.stop();
     ahead.stop();
     buffers.stop();
+    arena.stop();
     const closeManifest = (): void => {
       if (error !== null || checkpointer.isRunning) return done(error);
       manifests.makeWhole((failure) =>

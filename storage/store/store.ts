@@ -88,7 +88,7 @@ export class Store implements LogStore {
     const files = new FilePool(disk, disk.openFilesMax ?? OPEN_FILES_MAX);
     const journal = new Journal(disk, this.#journalOptions(start, space));
     const slabSizeBytes = Math.min(SLAB_SIZE_BYTES_MAX, 2 * journal.writeSizeBytesMax);
-    const arena = new Arena(disk, { slabSizeBytes, freeSizeBytesMax: lazySizeBytesMax });
+    const arena = new Arena(disk, { slabSizeBytes, freeSizeBytesMax: lazySizeBytesMax, timers });
     const memory = new LazyMemory(arena, lazySizeBytesMax, place.sequence);
     const recycled = new RecycledFiles(disk, files, {
       sizeBytesMin: RECYCLED_BATCHES_MIN * bypassSizeBytesMin,
@@ -144,7 +144,7 @@ export class Store implements LogStore {
     this.rewrites = rewrites;
     this.#checkpointer = checkpointer;
     this.#closing = new Closing(
-      { ...closed, ahead, disk, endRecorder, manifests, timers, checkpointer, commit, rewrites },
+      { ...closed, ahead, arena, disk, endRecorder, manifests, timers, checkpointer, commit, rewrites },
       liveLogs,
     );
     this.#commit = commit;

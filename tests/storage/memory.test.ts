@@ -40,6 +40,28 @@ test('a request larger than a slab gets memory of its own, which is not kept', (
   expect(arena.usedSizeBytes).toBe(0);
 });
 
+test('the slabs of a burst are dropped, except those that are needed again', () => {
+  const queue = new Queue();
+  const slabSizeBytes = 1 << 20;
+  const timers = { after: queue.after };
+  const arena = new Arena(memoryDisk().disk, { slabSizeBytes, freeSizeBytesMax: 8 << 20, timers });
+  const burst = (count: number) => {
+    const slabs = Array.from({ length: count }, () => {
+      const slab = arena.take(slabSizeBytes);
+      slab.fill(slabSizeBytes);
+      return slab;
+    });
+    for (const slab of slabs) arena.release(slab);
+    return slabs;
+  };
+  const first = new Set(burst(6));
+  for (let second = 0; second < 60; second++) {
+    expect(burst(3).filter((slab) => first.has(slab))).toHaveLength(3);
+    queue.pass(1_000);
+  }
+  expect(burst(6).filter((slab) => first.has(slab))).toHaveLength(3);
+});
+
 test('read buffers are reused, and most are freed when they are not needed for some time', () => {
   const queue = new Queue();
   const buffers = new ReadBuffers(32_768, { nowMs: () => queue.nowMs, after: queue.after });
