@@ -20,6 +20,9 @@ const SEPARATE_MS = 100;
 /** Near the planned size. Less would leave the process collecting all the time. */
 const TIGHT_PERCENT_MIN = 10;
 
+/** The most garbage between two collections, as a share of the planned size. A process keeps much of what a burst took. */
+const GARBAGE_SHARE = 1 / 8;
+
 export class HeapGrowth {
   /** Allowed growth until the next full collection, relative to what was in use after the last one. */
   percent = PERCENT_MAX;
@@ -39,7 +42,7 @@ export class HeapGrowth {
     const wanted = Math.min(Math.max((this.percent * INTERVAL_MS) / intervalMs, PERCENT_MIN), PERCENT_MAX);
     // V8 has already set its next limit with the old value, so two steps of growth must fit.
     const room = this.#heapBytes / usedBytes;
-    const factor = Math.min(Math.sqrt(room), room / (1 + this.percent / 100));
+    const factor = Math.min(1 + GARBAGE_SHARE * room, Math.sqrt(room), room / (1 + this.percent / 100));
     this.percent = Math.round(Math.min(wanted, Math.max(100 * (factor - 1), TIGHT_PERCENT_MIN)));
   }
 }

@@ -30,6 +30,15 @@ test.each([10, 30, 60, 85])(
   },
 );
 
+test.each([10, 30, 60])(
+  'a burst adds at most an eighth of the planned heap to %d percent of live data',
+  (live) => {
+    const growth = new HeapGrowth(100);
+    for (let collection = 1; collection < 5; collection++) growth.collected(collection * 200, live);
+    expect((live * growth.percent) / 100).toBeCloseTo(12.5, 0);
+  },
+);
+
 test('full collections are reported, those of the young generation are not', async () => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as (options?: { readonly type: 'minor' }) => void;
