@@ -1,6 +1,7 @@
 /**
  * Sends each route of the HTTP ports its worst bodies, and lets each reading route meet the worst stored records, several
- * requests at once, on a heap of 128 MiB. `WORST_REQUESTS=all` tries every combination with more clients.
+ * requests at once, on a heap of 128 MiB. `WORST_REQUESTS=all` tries every part of each body and
+ * more sizes, with more clients.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,11 +44,13 @@ const createTopic = (topic: string) =>
   send({ route: `${CONSOLE}topic/create`, body: { topic, partitions: 1 } });
 
 /** A request may be refused, but not with an internal error, and the broker must live. */
-async function survives(request: Request): Promise<void> {
-  const failures = (await atOnce(request)).filter(
+async function survives(request: Request): Promise<Reply[]> {
+  const replies = await atOnce(request);
+  const failures = replies.filter(
     ({ status, text }) => status >= 500 && !/retry later|try again|bytes decompressed/.test(text),
   );
   expect(failures.map(({ text }) => `${request.route}: ${text.slice(0, 300)}`)).toEqual([]);
+  return replies;
 }
 
 const avroRecord = (...fields: [string, unknown][]): string =>
@@ -168,33 +171,37 @@ const readers = samples.filter(
   ({ requires, reveals }) => String(requires) === 'READ TOPIC' && reveals === undefined,
 );
 
-test.each(Object.keys(STORED))('reading %s', async (kind) => {
+const LONG_FORM_BYTES = [4_000, 0.3 * MB, MB, 2.4 * MB, 6 * MB, 15 * MB];
+const storedCases = Object.keys(STORED).flatMap((kind) =>
+  (IS_LONG ? LONG_FORM_BYTES : [SHORT_FORM_BYTES[kind] ?? 2.4 * MB]).map((sizeBytes) => ({
+    kind,
+    sizeBytes,
+  })),
+);
+
+test.each(storedCases)('reading $kind of $sizeBytes bytes', async ({ kind, sizeBytes }) => {
   const [format, recordsOf] = STORED[kind]!;
-  for (const sizeBytes of IS_LONG
-    ? [4_000, 0.3 * MB, MB, 2.4 * MB, 6 * MB, 15 * MB]
-    : [SHORT_FORM_BYTES[kind] ?? 2.4 * MB]) {
-    const topic = `${kind.replaceAll(' ', '-')}-${sizeBytes}`;
-    await store(topic, recordsOf(sizeBytes));
-    for (const reader of readers) {
-      const sample: Sample = JSON.parse(JSON.stringify(reader).replace(/orders|:topic/g, topic));
-      const extended = ({ body, route }: Request, fields: object): Request => ({
-        route,
-        body: { ...(body as object), ...fields },
-      });
-      for (const step of sample.after ?? [])
-        await send(
-          step.route === createInstance.route && format !== 'string' ? extended(step, { format }) : step,
-        );
-      if (sample.route === `${CONSOLE}tail`) {
-        const page = await send({ route: `${CONSOLE}records`, body: { topic, limit: 1 } });
-        await survives(
-          extended(sample, { cursor: JSON.parse(page.text).tailCursor.replace(/\d+,\d+\]\]/, '0,0]]') }),
-        );
-      } else if (sample.route.startsWith(CONSOLE))
-        await survives(extended(sample, { limit: 500, query: '-absent' }));
-      else await survives({ ...sample, query: `format=${format}&include=headers&timeout=1` });
-      if (sample.after) await send({ route: `rest DELETE ${INSTANCE}` });
-    }
+  const topic = `${kind.replaceAll(' ', '-')}-${sizeBytes}`;
+  await store(topic, recordsOf(sizeBytes));
+  for (const reader of readers) {
+    const sample: Sample = JSON.parse(JSON.stringify(reader).replace(/orders|:topic/g, topic));
+    const extended = ({ body, route }: Request, fields: object): Request => ({
+      route,
+      body: { ...(body as object), ...fields },
+    });
+    for (const step of sample.after ?? [])
+      await send(
+        step.route === createInstance.route && format !== 'string' ? extended(step, { format }) : step,
+      );
+    if (sample.route === `${CONSOLE}tail`) {
+      const page = await send({ route: `${CONSOLE}records`, body: { topic, limit: 1 } });
+      await survives(
+        extended(sample, { cursor: JSON.parse(page.text).tailCursor.replace(/\d+,\d+\]\]/, '0,0]]') }),
+      );
+    } else if (sample.route.startsWith(CONSOLE))
+      await survives(extended(sample, { limit: 500, query: '-absent' }));
+    else await survives({ ...sample, query: `format=${format}&include=headers&timeout=1` });
+    if (sample.after) await send({ route: `rest DELETE ${INSTANCE}` });
   }
 });
 
@@ -260,6 +267,7 @@ const withBodies: Pick<Sample, keyof Request | 'after'>[] = [
 ];
 
 const LIMIT = /limit of (\d+) bytes/;
+const TOO_LARGE = /limit|exceed|too (?:large|long|many)|at most|more than/i;
 const OVERSIZED = Buffer.from(`{"a":"${repeated('a', 6 * MB)}"}`);
 
 test.each(withBodies)('the bodies of $route', async (sample) => {
@@ -271,14 +279,14 @@ test.each(withBodies)('the bodies of $route', async (sample) => {
   const holes = [...holesIn(sample.body)].filter(
     (_, at, all) => IS_LONG || at === 0 || at === all.length - 1,
   );
-  // A smaller body passes the limits on values and on memory.
-  for (const sizeBytes of IS_LONG ? [limit, limit / 2, limit / 8, limit / 40] : [limit * 0.9]) {
-    for (const [template, original] of holes) {
-      for (const filler of fillersFor(original).slice(IS_LONG || original === sample.body ? 0 : 1))
-        await survives({
-          ...sample,
-          body: Buffer.from(JSON.stringify(template).replace(HOLE, filler(sizeBytes))),
-        });
+  for (const [template, original] of holes) {
+    for (const filler of fillersFor(original).slice(IS_LONG || original === sample.body ? 0 : 1)) {
+      // The worst body is the largest one that passes the limits on values and on memory.
+      for (const sizeBytes of IS_LONG ? [limit, limit / 2, limit / 8, limit / 40] : [limit * 0.9]) {
+        const body = Buffer.from(JSON.stringify(template).replace(HOLE, filler(sizeBytes)));
+        const replies = await survives({ ...sample, body });
+        if (replies.some((reply) => reply.status !== 413 && !TOO_LARGE.test(reply.text))) break;
+      }
     }
   }
   await send({ route: `rest DELETE ${INSTANCE}` });
