@@ -34,6 +34,11 @@ const COMMANDS = {
       flags: ['--expose-gc'],
       about: 'an embedded broker',
     },
+    testkit: {
+      file: 'tests/bench/testkit.ts',
+      options: '--rounds N --no-build',
+      about: "start and reset of the Java test kit, against Spring's embedded Kafka",
+    },
     security: { file: 'tests/bench/security/run.ts', build: true, about: 'the cost of TLS, SASL and ACLs' },
     age: {
       file: 'tests/bench/age/run.ts',
@@ -316,6 +321,11 @@ const COMMANDS = {
       file: 'compat-tests/testkit-python/run.ts',
       options: '--quick',
       about: 'the wheels, installed into new projects',
+    },
+    'testkit-java': {
+      file: 'compat-tests/testkit-java/run.ts',
+      options: '--only PART,PART --no-build',
+      about: 'the jars, installed into new Maven and Gradle projects',
     },
     'testkit-go': { file: 'compat-tests/testkit-go/run.ts', build: true, about: 'the Go example' },
     suites: { file: 'compat-tests/suites/run.ts', about: 'the test suites of franz-go and librdkafka' },

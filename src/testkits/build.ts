@@ -6,11 +6,13 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { version } from '../version';
+import { buildJava } from './java/build';
 import { type KitInputs, stageExecutable, stagePayload } from './programs';
 import { buildPython } from './python/build';
 
 const kits: Readonly<Record<string, (inputs: KitInputs) => unknown>> = {
   python: buildPython,
+  java: buildJava,
 };
 
 async function main(names: readonly string[]): Promise<void> {

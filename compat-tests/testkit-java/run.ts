@@ -1,0 +1,193 @@
+/**
+ * Builds the Java kit, and installs it as docs/start/java-tests.md says into new projects outside the checkout, without
+ * Node on the PATH. They run the page's examples and the tests beside this file. `--only` names some of the parts.
+ */
+import assert from 'node:assert/strict';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { FAST_JVM, fetchLibraries, PLATFORM } from '../../src/testkits/java/build';
+import { version } from '../../src/version';
+import { writeExamples } from '../examples';
+import { run, runOk } from '../process';
+import type { Report } from '../report';
+import { runSuites } from '../runner';
+import { cacheFolder, type Suite, sourceFolder } from '../suite';
+import { unpackKit } from './kit';
+
+const NAME = 'testkit-java';
+const PAGE = 'docs/start/java-tests.md';
+const [BOOT_3, BOOT_4] = ['3.5.16', '4.2.0'];
+const GRADLE = 'gradle=9';
+/** What the scripts of Maven and Gradle call. */
+const PROGRAMS = 'java mvn sh bash basename cat dirname expr ls readlink sed tr uname which xargs'.split(' ');
+
+const work = mkdtempSync(join(tmpdir(), 'pyralog-java-'));
+process.once('exit', () => rmSync(work, { recursive: true, force: true }));
+const localRepository = join(cacheFolder(NAME), 'maven');
+const env = {
+  PATH: join(work, 'bin'),
+  PYRALOG_NODE: '',
+  PYRALOG_EXECUTABLE: '',
+  PYRALOG_CACHE: join(work, 'cache'),
+  JAVA_TOOL_OPTIONS: FAST_JVM.join(' '),
+  TEST_NODE: process.execPath,
+};
+
+function linkPrograms(): void {
+  mkdirSync(env.PATH);
+  for (const name of PROGRAMS) {
+    const paths = process.env.PATH!.split(delimiter).map((folder) => join(folder, name));
+    const found = paths.find((path) => existsSync(path));
+    if (found !== undefined) symlinkSync(found, join(env.PATH, name));
+  }
+}
+
+const example = (name: string): string => readFileSync(join(work, 'examples', name), 'utf8');
+
+/** @param sources  Folders beside this file, and the page's examples. */
+function newProject(name: string, sources: readonly string[]): string {
+  const project = join(work, name);
+  const tests = join(project, 'src', 'test', 'java');
+  for (const source of sources) {
+    if (source.endsWith('.java')) cpSync(join(work, 'examples', source), join(tests, 'shop', source));
+    else cpSync(join(sourceFolder(NAME), source), tests, { recursive: true });
+  }
+  return project;
+}
+
+async function maven(report: Report, project: string, boot: string, artifact: string): Promise<void> {
+  const starter = (name: string): string => `org.springframework.boot:spring-boot-starter${name}`;
+  const libraries = {
+    'pyralog-junit': [
+      'org.junit.jupiter:junit-jupiter',
+      'org.junit.platform:junit-platform-launcher',
+      'org.apache.kafka:kafka-clients',
+    ],
+    [BOOT_3]: [starter(''), 'org.springframework.kafka:spring-kafka', starter('-test')],
+    [BOOT_4]: [starter('-kafka'), starter('-test')],
+  }[artifact === 'pyralog-junit' ? artifact : boot]!.map((id) => {
+    const [group, name] = id.split(':');
+    return `<dependency><groupId>${group}</groupId><artifactId>${name}</artifactId></dependency>`;
+  });
+  const fromPage = example('pom.xml')
+    .replace('>pyralog-spring<', `>${artifact}<`)
+    .replace('<dependencies>', `<dependencies>${libraries.join('\n')}`);
+  const parent = `<groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId><version>${boot}</version><relativePath/>`;
+  writeFileSync(
+    join(project, 'pom.xml'),
+    `<project><modelVersion>4.0.0</modelVersion><parent>${parent}</parent><artifactId>shop</artifactId>\n${fromPage}</project>\n`,
+  );
+  const args = ['-B', '-q', '--strict-checksums', `-Dmaven.repo.local=${localRepository}`, 'test'];
+  await runTests(report, project, 'mvn', args, 'target/surefire-reports');
+}
+
+async function gradle(report: Report): Promise<void> {
+  const prefix = join(cacheFolder(NAME), GRADLE.replace('=', '-'));
+  const program = join(prefix, 'bin', 'gradle');
+  if (!existsSync(program)) {
+    const args = ['create', '-y', '-q', '-p', prefix, '-c', 'conda-forge', '--no-deps', GRADLE];
+    await runOk('micromamba', args, { timeoutMs: 600_000 });
+  }
+  const project = newProject('gradle', ['ShopTest.java']);
+  writeFileSync(join(project, 'settings.gradle.kts'), '');
+  const script = [
+    'plugins { java }',
+    example('build.gradle.kts').replace('linux-x64', PLATFORM),
+    'dependencies {',
+    `  implementation(platform("org.springframework.boot:spring-boot-dependencies:${BOOT_4}"))`,
+    '  implementation("org.springframework.boot:spring-boot-starter-kafka")',
+    '  testImplementation("org.springframework.boot:spring-boot-starter-test")',
+    '}',
+    'tasks.test { useJUnitPlatform() }',
+  ];
+  writeFileSync(join(project, 'build.gradle.kts'), script.join('\n'));
+  const args = ['--no-daemon', '-q', '--gradle-user-home', join(cacheFolder(NAME), 'gradle-home'), 'test'];
+  await runTests(report, project, program, args, 'build/test-results/test');
+}
+
+/** @param results  The folder in which the tool leaves JUnit's XML reports. */
+async function runTests(
+  report: Report,
+  cwd: string,
+  tool: string,
+  args: readonly string[],
+  results: string,
+): Promise<void> {
+  const label = cwd.slice(work.length + 1);
+  const { code, stdout, stderr } = await run(tool, args, { cwd, env, timeoutMs: 600_000 });
+  const folder = join(cwd, results);
+  const cases = (existsSync(folder) ? readdirSync(folder) : [])
+    .filter((name) => name.endsWith('.xml'))
+    .flatMap((name) => readFileSync(join(folder, name), 'utf8').split('<testcase ').slice(1));
+  for (const text of cases) {
+    const [, method, owner] = /^name="([^"]*)" classname="([^"]*)"/.exec(text)!;
+    const problem = /<(?:failure|error|skipped)\b.*/s.exec(text);
+    if (problem === null) report.pass(`${label}: ${owner}.${method}`);
+    else report.fail(`${label}: ${owner}.${method}`, problem[0]);
+  }
+  if (code === 0 && cases.length > 0) return;
+  console.log(stdout.slice(-4_000), stderr.slice(-4_000));
+  report.fail(`${label}: ${tool}`, `exit code ${code} after ${cases.length} tests`);
+}
+
+const SPRING_TESTS = ['ShopTest.java', 'spring'];
+
+const parts: Readonly<Record<string, (report: Report) => Promise<void>>> = {
+  checkstyle: (report) =>
+    report.case('Checkstyle', async () => {
+      const classPath = fetchLibraries(join(sourceFolder(NAME), 'checkstyle', 'pom.xml')).join(delimiter);
+      const sources = ['src/testkits/java', sourceFolder(NAME), join(work, 'examples')];
+      const main = ['com.puppycrawl.tools.checkstyle.Main', '-c', 'src/testkits/java/checkstyle.xml'];
+      await runOk('java', [...FAST_JVM, '-cp', classPath, ...main, ...sources]);
+    }),
+  junit: (report) =>
+    maven(
+      report,
+      newProject('junit', ['OrdersTest.java', 'ClusterTest.java', 'junit']),
+      BOOT_4,
+      'pyralog-junit',
+    ),
+  boot4: (report) => maven(report, newProject('boot4', SPRING_TESTS), BOOT_4, 'pyralog-spring'),
+  boot3: (report) =>
+    maven(report, newProject('boot3', [...SPRING_TESTS, 'dropin']), BOOT_3, 'pyralog-spring-dropin'),
+  dropin: (report) => maven(report, newProject('dropin', ['dropin']), BOOT_4, 'pyralog-spring-dropin'),
+  gradle,
+};
+
+const onlyAt = process.argv.indexOf('--only');
+const chosen = onlyAt < 0 ? Object.keys(parts) : process.argv[onlyAt + 1]!.split(',');
+
+const suite: Suite = {
+  name: NAME,
+  programs: ['java', 'javac', 'jar', 'mvn', ...(chosen.includes('gradle') ? ['micromamba'] : [])],
+  timeoutMs: 1_800_000,
+  broker: null,
+  prepare: async () => {
+    for (const name of chosen)
+      assert(Object.hasOwn(parts, name), `--only ${name}: the parts are ${Object.keys(parts).join(', ')}`);
+    await unpackKit(work);
+    // Maven would keep the jars of an earlier build with the same version.
+    rmSync(join(localRepository, 'pyralog'), { recursive: true, force: true });
+    linkPrograms();
+    mkdirSync(join(work, 'examples'));
+    for (const language of ['xml', 'kotlin', 'java']) writeExamples(PAGE, language, join(work, 'examples'));
+    for (const name of ['pom.xml', 'build.gradle.kts'])
+      assert(example(name).includes(version), `${PAGE}: ${name} must install version ${version}`);
+  },
+  run: async ({ report }) => {
+    for (const name of chosen) await parts[name]!(report);
+  },
+};
+
+runSuites([suite], []);

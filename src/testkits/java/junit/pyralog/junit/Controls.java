@@ -1,0 +1,171 @@
+package pyralog.junit;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The test controls. Each throws {@link PyralogException} with the broker's message if the broker rejects it, or if a
+ * wait times out. A wait without a timeout takes at most 30 s.
+ */
+public interface Controls {
+    /** The result of {@link #replay}. */
+    record Replay(int requests, List<String> differences) {
+    }
+
+    /** Sends any control with any arguments, as {@code POST /test/COMMAND} takes them, and returns its result. */
+    Map<String, Object> control(String command, Map<String, ?> arguments);
+
+    /** Deletes all data but the seeds, removes all faults, and returns to real time. */
+    default void reset() {
+        control("reset", Map.of());
+    }
+
+    default void snapshot(String name) {
+        control("snapshot", Map.of("name", name));
+    }
+
+    default List<String> snapshots() {
+        return Json.list(control("snapshots", Map.of()).get("snapshots"), String.class::cast);
+    }
+
+    /** Returns to a snapshot. Clients see a restart of the broker. */
+    default void restore(String name) {
+        control("restore", Map.of("name", name));
+    }
+
+    /** Returns the broker's time. */
+    default Instant now() {
+        return Instant.parse((String) control("time", Map.of()).get("time"));
+    }
+
+    /** Moves the clock forward, and runs all retention, compaction and timeouts that become due. */
+    default void advance(Duration duration) {
+        control("advance", Map.of("duration", duration));
+    }
+
+    /** Stops the clock until {@link #resume}; only {@link #advance} moves it. */
+    default void freeze() {
+        control("freeze", Map.of());
+    }
+
+    default void resume() {
+        control("resume", Map.of());
+    }
+
+    default void applyRetention() {
+        control("apply-retention", Map.of());
+    }
+
+    default void applyRetention(String topic) {
+        control("apply-retention", Map.of("topic", topic));
+    }
+
+    /** Compacts a topic now. Returns a message that says whether its {@code cleanup.policy} allowed that. */
+    default String compact(String topic) {
+        return (String) control("compact", Map.of("topic", topic)).get("message");
+    }
+
+    /** Injects a fault and returns its id. */
+    default int fault(Fault fault) {
+        return Json.integer(control("fault", fault.rule()).get("id"));
+    }
+
+    default List<Fault.Status> faults() {
+        return Json.list(control("faults", Map.of()).get("faults"), element -> {
+            Map<String, Object> fault = Json.object(element);
+            return new Fault.Status(Json.integer(fault.get("id")), Json.object(fault.get("rule")),
+                    Json.integer(fault.get("seen")), Json.integer(fault.get("hits")), (Boolean) fault.get("isOver"));
+        });
+    }
+
+    default void removeFault(int id) {
+        control("remove-fault", Map.of("id", id));
+    }
+
+    default void removeFaults() {
+        control("remove-fault", Map.of());
+    }
+
+    default void waitForFault(int id) {
+        control("wait-for-fault", Map.of("id", id));
+    }
+
+    default void waitForFault(int id, int hits, Duration timeout) {
+        control("wait-for-fault", Map.of("id", id, "hits", hits, "timeout", timeout));
+    }
+
+    /** Waits until the group has members, and all have their assignments. */
+    default void waitForStableGroup(String group) {
+        control("wait-for-stable-group", Map.of("group", group));
+    }
+
+    default void waitForStableGroup(String group, int members, Duration timeout) {
+        control("wait-for-stable-group", Map.of("group", group, "members", members, "timeout", timeout));
+    }
+
+    /** Waits until the group has committed every record of its topics. */
+    default void waitForZeroLag(String group) {
+        control("wait-for-zero-lag", Map.of("group", group));
+    }
+
+    default void waitForZeroLag(String group, Duration timeout) {
+        control("wait-for-zero-lag", Map.of("group", group, "timeout", timeout));
+    }
+
+    default void waitForZeroLag(String group, String topic, Duration timeout) {
+        control("wait-for-zero-lag", Map.of("group", group, "topic", topic, "timeout", timeout));
+    }
+
+    default void stopNode(int nodeId) {
+        control("stop-node", Map.of("node", nodeId));
+    }
+
+    /** Starts a stopped node again, on its port and data. */
+    default void startNode(int nodeId) {
+        control("start-node", Map.of("node", nodeId));
+    }
+
+    /** Starts recording the requests of clients. */
+    default void record() {
+        control("record", Map.of());
+    }
+
+    /** Stops recording, and returns the requests. */
+    default List<Map<String, Object>> recorded() {
+        return Json.list(control("recorded", Map.of()).get("recording"), Json::object);
+    }
+
+    /** Sends recorded requests again, and lists the responses whose errors differ. */
+    default Replay replay(List<Map<String, Object>> recording) {
+        Map<String, Object> result = control("replay", Map.of("recording", recording));
+        return new Replay(
+                Json.integer(result.get("requests")), Json.list(result.get("differences"), String.class::cast));
+    }
+
+    /** Explains all groups, open transactions, rejected records and faults. It is empty if there are none. */
+    default String explain() {
+        return explanation(Map.of());
+    }
+
+    default String explainGroup(String group) {
+        return explanation(Map.of("group", group));
+    }
+
+    default String explainTopic(String topic) {
+        return explanation(Map.of("topic", topic));
+    }
+
+    default String explainTransaction(String transactionalId) {
+        return explanation(Map.of("transaction", transactionalId));
+    }
+
+    default String explainDisk() {
+        return explanation(Map.of("disk", true));
+    }
+
+    private String explanation(Map<String, ?> subject) {
+        return String.join("\n", Json.list(control("explain", subject).get("explanation"), String.class::cast));
+    }
+}

@@ -1,0 +1,194 @@
+package pyralog.junit;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** A broker or a cluster in a child process, which never outlives this JVM. Its addresses never change. */
+public final class PyralogBroker implements Controls, AutoCloseable {
+    private static final int CONTROL_TIMEOUT_MS = 120_000;
+
+    private final BrokerProcess process;
+    private final Map<String, Object> ready;
+    private final String adminToken;
+    private final Path folder;
+
+    /** One broker of the cluster. A URL is null if its service is off. */
+    public record Node(int nodeId, String host, int port, String registryUrl, String restUrl) {
+    }
+
+    private PyralogBroker(PyralogOptions options, Path folder) throws IOException {
+        this.folder = folder;
+        adminToken = options.adminToken();
+        process = new BrokerProcess(options.prepare(folder));
+        ready = process.awaitReady(options.startTimeout());
+    }
+
+    public static PyralogBroker start() {
+        return start(new PyralogOptions());
+    }
+
+    /**
+     * Returns when clients can connect.
+     *
+     * @throws PyralogException with the broker's message if it cannot start
+     */
+    public static PyralogBroker start(PyralogOptions options) {
+        Path folder = null;
+        try {
+            folder = options.createFolder();
+            return new PyralogBroker(options, folder);
+        } catch (IOException e) {
+            delete(folder);
+            throw new PyralogException("Cannot write the broker's files: " + e, e);
+        } catch (RuntimeException e) {
+            delete(folder);
+            throw e;
+        }
+    }
+
+    /** The value for {@code bootstrap.servers}. */
+    public String bootstrapServers() {
+        return (String) ready.get("bootstrapServers");
+    }
+
+    /** The address of the console, the metrics and the test controls. */
+    public String adminUrl() {
+        return url("adminUrl", "The admin port is off");
+    }
+
+    public String registryUrl() {
+        return url("registryUrl", "The schema registry is off: set the option registry");
+    }
+
+    public String restUrl() {
+        return url("restUrl", "The HTTP API is off: set the option rest");
+    }
+
+    private String url(String field, String ifOff) {
+        if (ready.get(field) instanceof String url) {
+            return url;
+        }
+        throw new PyralogException(ifOff);
+    }
+
+    public String clusterId() {
+        return (String) ready.get("clusterId");
+    }
+
+    public long pid() {
+        return (Long) ready.get("pid");
+    }
+
+    public List<Node> nodes() {
+        return Json.list(ready.get("nodes"), element -> {
+            Map<String, Object> node = Json.object(element);
+            return new Node(Json.integer(node.get("nodeId")), (String) node.get("host"), Json.integer(node.get("port")),
+                    (String) node.get("registryUrl"), (String) node.get("restUrl"));
+        });
+    }
+
+    /** The last 1,000 lines of the log since the last reset: by default, warnings and errors. */
+    public List<String> log() {
+        return process.log();
+    }
+
+    @Override
+    public void reset() {
+        Controls.super.reset();
+        process.forgetLog();
+    }
+
+    /** Adds the broker's explanation and log to a test's failure, as a suppressed exception that reports print. */
+    public void explainFailure(Throwable failure) {
+        // An assumption that does not hold skips the test. The class is absent without JUnit.
+        if (failure.getClass().getName().equals("org.opentest4j.TestAbortedException")) {
+            return;
+        }
+        String text;
+        try {
+            String state = explain();
+            text = process.withLog(
+                    state.isEmpty() ? "no groups, open transactions, rejected records or faults" : state);
+        } catch (PyralogException e) {
+            text = e.getMessage();
+        }
+        failure.addSuppressed(new Explanation(text));
+    }
+
+    @Override
+    public Map<String, Object> control(String command, Map<String, ?> arguments) {
+        byte[] body = Json.write(arguments).getBytes(StandardCharsets.UTF_8);
+        try {
+            HttpURLConnection http = (HttpURLConnection) URI.create(adminUrl() + "/test/" + command).toURL()
+                    .openConnection(Proxy.NO_PROXY);
+            http.setConnectTimeout(CONTROL_TIMEOUT_MS);
+            http.setReadTimeout(command.startsWith("wait-for-") || command.equals("replay") ? 0 : CONTROL_TIMEOUT_MS);
+            http.setRequestProperty("Content-Type", "application/json");
+            // A streamed request is never sent twice, so it must not meet an idle connection that was closed.
+            http.setRequestProperty("Connection", "close");
+            http.setFixedLengthStreamingMode(body.length);
+            if (adminToken != null) {
+                http.setRequestProperty("Authorization", "Bearer " + adminToken);
+            }
+            http.setDoOutput(true);
+            try (OutputStream out = http.getOutputStream()) {
+                out.write(body);
+            }
+            return result(http);
+        } catch (IOException e) {
+            throw new PyralogException(process.withLog(command + ": the broker " + process.state()), e);
+        }
+    }
+
+    private static Map<String, Object> result(HttpURLConnection http) throws IOException {
+        int status = http.getResponseCode();
+        boolean isOk = status == HttpURLConnection.HTTP_OK;
+        try (InputStream in = isOk ? http.getInputStream() : http.getErrorStream()) {
+            String text = in == null ? "HTTP status " + status : new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            if (isOk) {
+                return Json.read(text);
+            }
+            throw new PyralogException(text.startsWith("{") ? (String) Json.read(text).get("error") : text.strip());
+        }
+    }
+
+    /** Returns when the process has ended. It may be called again. */
+    @Override
+    public void close() {
+        process.stop();
+        delete(folder);
+    }
+
+    private static void delete(Path folder) {
+        if (folder != null) {
+            Folders.delete(folder.toFile());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "PyralogBroker[" + bootstrapServers() + "]";
+    }
+
+    /** It has no stack trace, which would only bury the text. */
+    private static final class Explanation extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Explanation(String text) {
+            super(text, null, false, false);
+        }
+
+        @Override
+        public String toString() {
+            return "Pyralog explains:\n" + getMessage();
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package pyralog.junit;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ExtensionContext.Store;
+import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
+
+/**
+ * Starts a broker for a test class, resets it before each test, and adds its explanation to each failure. Tests that
+ * share a broker take turns, also if JUnit runs them in parallel. In an instance field, it starts a broker for each
+ * test.
+ */
+public final class PyralogExtension implements BeforeAllCallback, BeforeEachCallback, AfterTestExecutionCallback,
+        AfterEachCallback, LifecycleMethodExecutionExceptionHandler, ParameterResolver {
+    private static final Namespace NAMESPACE = Namespace.create(PyralogExtension.class);
+
+    /** null if they come from the annotation. */
+    private final PyralogOptions options;
+    private volatile PyralogBroker broker;
+
+    /** Takes its options from {@link PyralogTest}, if the class has it. */
+    public PyralogExtension() {
+        this(null);
+    }
+
+    public PyralogExtension(PyralogOptions options) {
+        this.options = options;
+    }
+
+    public PyralogBroker broker() {
+        if (broker == null) {
+            throw new PyralogException("The broker has not started: register the extension with @RegisterExtension");
+        }
+        return broker;
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        running(context);
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) throws InterruptedException {
+        Running running = running(context);
+        running.turn.acquire();
+        context.getStore(NAMESPACE).put(running, running.turn);
+        running.broker.reset();
+    }
+
+    @Override
+    public void handleBeforeEachMethodExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
+        // The test will not run, so afterTestExecution will not be called.
+        running(context).broker.explainFailure(failure);
+        throw failure;
+    }
+
+    /** This runs before the test's own clean-up closes its clients. */
+    @Override
+    public void afterTestExecution(ExtensionContext context) {
+        context.getExecutionException().ifPresent(running(context).broker::explainFailure);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        Semaphore turn = context.getStore(NAMESPACE).remove(running(context), Semaphore.class);
+        if (turn != null) {
+            turn.release();
+        }
+    }
+
+    @Override
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType() == PyralogBroker.class;
+    }
+
+    @Override
+    public PyralogBroker resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        return running(context).broker;
+    }
+
+    /** A store also searches those of the enclosing classes, so a nested class shares their broker. */
+    private Running running(ExtensionContext context) {
+        Optional<PyralogTest> annotation = options == null ? annotationOf(context) : Optional.empty();
+        Running running = context.getStore(NAMESPACE).getOrComputeIfAbsent(
+                annotation.isPresent() ? annotation.get() : this,
+                key -> new Running(annotation.map(PyralogExtension::optionsOf)
+                        .orElse(options == null ? new PyralogOptions() : options)),
+                Running.class);
+        broker = running.broker;
+        return running;
+    }
+
+    private static Optional<PyralogTest> annotationOf(ExtensionContext context) {
+        return AnnotationSupport.findAnnotation(context.getTestClass(), PyralogTest.class)
+                .or(() -> context.getParent().flatMap(PyralogExtension::annotationOf));
+    }
+
+    private static PyralogOptions optionsOf(PyralogTest annotation) {
+        PyralogOptions result = new PyralogOptions().nodes(annotation.nodes());
+        for (String topic : annotation.topics()) {
+            result.topic(topic, annotation.partitions());
+        }
+        for (String setting : annotation.config()) {
+            String[] pair = setting.split("=", 2);
+            if (pair.length != 2) {
+                throw new PyralogException("config " + setting + ": expected key=value");
+            }
+            result.config(pair[0].strip(), pair[1]);
+        }
+        for (String file : annotation.seeds()) {
+            result.seed(Path.of(file));
+        }
+        if (annotation.registry()) {
+            result.registry();
+        }
+        if (annotation.rest()) {
+            result.rest();
+        }
+        return result.args(annotation.args());
+    }
+
+    /** JUnit closes it with its store: as a CloseableResource before 5.13, and as an AutoCloseable since. */
+    private static final class Running implements Store.CloseableResource, AutoCloseable {
+        private final PyralogBroker broker;
+        private final Semaphore turn = new Semaphore(1);
+
+        Running(PyralogOptions options) {
+            broker = PyralogBroker.start(options);
+        }
+
+        @Override
+        public void close() {
+            broker.close();
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Pyralog in place of Spring's embedded Kafka. */
+package pyralog.spring;

@@ -1,0 +1,77 @@
+/**
+ * Measures the Java test kit against Spring's embedded Kafka: from the fixture's start to the first acknowledged
+ * record, in new JVMs that take turns, and the reset.
+ */
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpus, tmpdir } from 'node:os';
+import { delimiter, join, resolve } from 'node:path';
+import { runOk } from '../../compat-tests/process';
+import { unpackKit } from '../../compat-tests/testkit-java/kit';
+import { compile, fetchLibraries } from '../../src/testkits/java/build';
+
+const SOURCES = resolve('compat-tests/testkit-java/bench');
+const RESETS = 15;
+const SHARE_MAX = 1 / 5;
+const RESET_MS_MAX = 30;
+
+const roundsAt = process.argv.indexOf('--rounds');
+const rounds = roundsAt < 0 ? 3 : Number(process.argv[roundsAt + 1]);
+const samples = new Map<string, number[]>();
+
+function quantile(name: string, part = 0.5): number {
+  const sorted = samples.get(name)!.toSorted((left, right) => left - right);
+  return sorted[Math.min(sorted.length - 1, Math.floor(part * sorted.length))]!;
+}
+
+const ms = (value: number): string => `${value.toFixed(0)} ms`;
+
+async function main(work: string): Promise<void> {
+  const repository = await unpackKit(work);
+  const jars = readdirSync(repository, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.jar') && !/sources|dropin/.test(path))
+    .map((path) => join(repository, path));
+  const classPath = [...fetchLibraries(join(SOURCES, 'pom.xml')), ...jars];
+  compile(join(SOURCES, 'src'), join(work, 'classes'), classPath, ['-Xlint:-classfile']);
+  const measure = async (label: string, broker: string, resets: number): Promise<void> => {
+    const args = ['-cp', [...classPath, join(work, 'classes')].join(delimiter), 'FirstRecord'];
+    const env = { PYRALOG_CACHE: join(work, 'cache'), PYRALOG_NODE: '', PYRALOG_EXECUTABLE: '' };
+    const output = await runOk('java', [...args, broker, String(resets)], { env });
+    for (const [, name, value] of output.matchAll(/^([a-z-]+) ([\d.]+)$/gm))
+      samples.set(`${label} ${name}`, [...(samples.get(`${label} ${name}`) ?? []), Number(value)]);
+  };
+  await measure('unpacking', 'pyralog', 0);
+  for (let round = 0; round < rounds; round++) {
+    await measure('pyralog', 'pyralog', RESETS);
+    await measure('kafka', 'kafka', 0);
+  }
+
+  console.log(`${cpus().length} × ${cpus()[0]?.model}; medians of ${rounds} JVMs with default flags\n`);
+  console.log('| | Pyralog | embedded Kafka | share |\n| --- | --: | --: | --: |');
+  for (const [name, title] of [
+    ['first-ready', 'new JVM: broker ready'],
+    ['first', 'new JVM: first record acknowledged'],
+    ['second-ready', 'second broker of that JVM: ready'],
+    ['second', 'second broker of that JVM: first record acknowledged'],
+  ]) {
+    const [ours, theirs] = [quantile(`pyralog ${name}`), quantile(`kafka ${name}`)];
+    console.log(`| ${title} | ${ms(ours)} | ${ms(theirs)} | ${(ours / theirs).toFixed(2)} |`);
+  }
+  const share = quantile('pyralog first') / quantile('kafka first');
+  const reset = quantile('pyralog reset');
+  const result = (isMet: boolean): string => (isMet ? 'met' : 'MISSED');
+  console.log(`\nThe first record after unpacking the executable: ${ms(quantile('unpacking first'))}`);
+  console.log(
+    `The first record in a new JVM, at most a fifth of Kafka's time: ${result(share <= SHARE_MAX)}`,
+  );
+  console.log(
+    `A reset: ${ms(reset)}, 90th percentile ${ms(quantile('pyralog reset', 0.9))}; at most ${RESET_MS_MAX} ms: ${result(reset <= RESET_MS_MAX)}`,
+  );
+}
+
+const work = mkdtempSync(join(tmpdir(), 'pyralog-bench-testkit-'));
+main(work)
+  .catch((error: Error) => {
+    console.error(error.message);
+    process.exitCode = 1;
+  })
+  .finally(() => rmSync(work, { recursive: true, force: true }));
