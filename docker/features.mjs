@@ -14,6 +14,8 @@ const FORMATS = {
   'json-schema': 'src/schema/json-schema/index.ts',
 };
 const OPTIONS = {
+  // First, because the others may contain handlers, which load it.
+  'old-formats': 'src/old-formats/converter.ts',
   apis: 'src/services/in-broker/apis.ts',
   standalone: 'src/services/standalone/standalone.ts',
   console: 'src/services/console/server/console.ts',
@@ -48,7 +50,10 @@ const linkFeatures = (root, features) => ({
   setup({ onLoad, onResolve }) {
     // Only these names can lead to a feature; a callback for every import would slow the build.
     onResolve(
-      { filter: /^\..*\/(?:apis|console|standalone|kafka-dir|mirror|s3|avro|protobuf|json-schema|index)$/ },
+      {
+        filter:
+          /^\..*\/(?:apis|console|converter|standalone|kafka-dir|mirror|s3|avro|protobuf|json-schema|index)$/,
+      },
       (request) => {
         const source = sourceOf(root, request);
         if (!features.has(source) || request.kind === 'entry-point') return null;

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 const FORMATS = ['avro', 'protobuf', 'json-schema'];
-const BROKER_OPTIONS = ['apis', 'console', 'mirror', 'kafka-dir', 'jose', ...FORMATS];
 const LIBRARIES = ['yargs', 'pretty', 'asn1'];
+const BROKER_OPTIONS = ['apis', 'console', 'mirror', 'kafka-dir', 'old-formats', 'jose', ...FORMATS];
 
 export const PROCESSES = {
   'a broker': ['pyralog', 'start', ...BROKER_OPTIONS, ...LIBRARIES],

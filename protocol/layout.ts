@@ -71,9 +71,9 @@ export function layoutOf(message: Message, version: number): StructLayout | unde
 }
 
 function structLayout(fields: Fields, version: number, flexible: boolean, nullable: boolean): StructLayout {
-  const all = Object.entries(fields).map(([name, declared]) =>
-    fieldLayout(name, declared, version, flexible),
-  );
+  const all = Object.entries(fields)
+    .map(([name, declared]) => fieldLayout(name, declared, version, flexible))
+    .filter(({ layout, name }) => layout !== undefined || !('isRemoved' in fields[name]!));
   const present = all.filter((field): field is PresentField => field.layout !== undefined);
   return {
     kind: 'struct',

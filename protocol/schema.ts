@@ -61,6 +61,11 @@ export interface Field<Value, Input = Value> extends Typed<Value, Input> {
   readonly default: unknown;
 }
 
+/** See `removed`. */
+export interface RemovedField<Value, Input = Value> extends Field<Value, Input> {
+  readonly isRemoved: true;
+}
+
 export type AnyType = Type<unknown, unknown>;
 export type AnyField = Field<unknown, unknown>;
 export type Fields = Readonly<Record<string, AnyType | AnyField>>;
@@ -80,7 +85,11 @@ type DecodedOf<T> = T extends { readonly [decoded]: infer Value } ? Value : neve
 type EncodableOf<T> = T extends { readonly [encodable]: infer Input } ? Input : never;
 type OptionalNames<F> = { [K in keyof F]: F[K] extends AnyField ? K : never }[keyof F];
 
-export type StructValue<F> = { readonly [K in keyof F]: DecodedOf<F[K]> } & UnknownTags;
+type RemovedNames<F> = { [K in keyof F]: F[K] extends { readonly isRemoved: true } ? K : never }[keyof F];
+
+export type StructValue<F> = { readonly [K in Exclude<keyof F, RemovedNames<F>>]: DecodedOf<F[K]> } & {
+  readonly [K in RemovedNames<F>]?: DecodedOf<F[K]>;
+} & UnknownTags;
 export type StructInput<F> = {
   readonly [K in Exclude<keyof F, OptionalNames<F>>]: EncodableOf<F[K]>;
 } & { readonly [K in OptionalNames<F>]?: EncodableOf<F[K]> | undefined } & UnknownTags;
@@ -172,6 +181,18 @@ export function until<Value, Input>(
   defaultValue?: Value,
 ): Field<Value, Input> {
   return between(0, last, of, defaultValue);
+}
+
+/**
+ * A field that only versions removed by Kafka 4 have. Values of other versions lack the property, so that current
+ * clients do not pay for it.
+ */
+export function removed<Value, Input>(
+  first: number,
+  last: number,
+  of: Type<Value, Input>,
+): RemovedField<Value, Input> {
+  return { ...between(first, last, of), isRemoved: true };
 }
 
 /** A field of every version which encoding may leave out. */

@@ -70,7 +70,7 @@ async function administers(tools: Tools, report: Report): Promise<void> {
   await report.case('kafka-broker-api-versions: Produce and Fetch are usable', async () => {
     const output = await tools.ok('kafka-broker-api-versions', []);
     assert.match(output, /Produce\(0\): 0 to \d+ \[usable: \d+\]/);
-    assert.match(output, /Fetch\(1\): 4 to \d+ \[usable: \d+\]/);
+    assert.match(output, /Fetch\(1\): 0 to \d+ \[usable: \d+\]/);
     assert.doesNotMatch(output, /ERROR/);
   });
 

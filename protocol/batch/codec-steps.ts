@@ -43,7 +43,22 @@ export function* decompressSteps(batch: Buffer, codecs: Codecs | null): Generato
   const code = compressionOf(batch, 0) as CompressionCode;
   if (code === CompressionCode.none) return null;
   const payload = batch.subarray(HEADER_SIZE_BYTES, sizeBytesOf(batch, 0));
-  if (codecs === null) return decompress(code, payload, DECOMPRESSED_SIZE_BYTES_MAX);
+  return yield* decompressPayloadSteps(code, payload, DECOMPRESSED_SIZE_BYTES_MAX, codecs);
+}
+
+/**
+ * @param code  Not `none`.
+ * @returns New memory.
+ * @throws CompressionError
+ */
+export function* decompressPayloadSteps(
+  code: CompressionCode,
+  payload: Buffer,
+  sizeBytesMax: number,
+  codecs: Codecs | null,
+): Generator<Step, Buffer> {
+  if (codecs === null || sizeBytesMax <= codecs.hereSizeBytesMax)
+    return decompress(code, payload, sizeBytesMax);
   if (payload.length <= codecs.hereSizeBytesMax) {
     try {
       return decompress(code, payload, codecs.hereSizeBytesMax);
@@ -53,7 +68,7 @@ export function* decompressSteps(batch: Buffer, codecs: Codecs | null): Generato
   }
   const own = Buffer.allocUnsafeSlow(payload.length);
   yield* copySteps(own, 0, payload);
-  return yield* resultOf((done) => codecs.decompress(code, own, DECOMPRESSED_SIZE_BYTES_MAX, done));
+  return yield* resultOf((done) => codecs.decompress(code, own, sizeBytesMax, done));
 }
 
 /** @param bytes  Ownership passes to this function. */
@@ -61,8 +76,9 @@ export function* compressSteps(
   code: CompressionCode,
   bytes: Buffer,
   codecs: Codecs | null,
+  level: number | null = null,
 ): Generator<Step, Buffer> {
   const isSmall = codecs === null || bytes.length <= codecs.hereSizeBytesMax;
-  if (isSmall || code === CompressionCode.none) return compress(code, null, bytes);
-  return yield* resultOf((done) => codecs.compress(code, null, bytes, done));
+  if (isSmall || code === CompressionCode.none) return compress(code, level, bytes);
+  return yield* resultOf((done) => codecs.compress(code, level, bytes, done));
 }

@@ -4,11 +4,13 @@
  * knows no message and no file. Other folders import this file only.
  */
 export * from './batch';
-export { decompressSteps, type Step } from './codec-steps';
+export { compressSteps, copySteps, decompressPayloadSteps, decompressSteps, type Step } from './codec-steps';
 export type { Codecs, ProducedBatch } from './codecs';
 export { codecsInTurns } from './codecs-in-turns';
 export { nodeCodecs } from './codecs-node';
 export { CompressionCode, compressionCodeOf } from './compression/compression';
+export { CompressionError } from './compression/error';
+export { stampLz4Header } from './compression/lz4';
 export { crc32c } from './crc32c';
 export { embeddedFile } from './embedded-files';
 export { garbageLimiter } from './garbage';
@@ -21,9 +23,12 @@ export {
   type NewRecord,
   readEndMarker,
   thinBatch,
+  writeHeader,
 } from './record-build';
 export { NO_ID } from './record-survey';
+export { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './record-varint';
 export {
+  DECOMPRESSED_SIZE_BYTES_MAX,
   firstRecordAtOrAfter,
   headersOf,
   type PlainRecord,

@@ -115,7 +115,7 @@ function writeRecord(
   return position;
 }
 
-interface Summary {
+export interface Summary {
   readonly baseTimestamp: number;
   readonly maxTimestamp: number;
   readonly lastOffsetDelta: number;
@@ -123,7 +123,7 @@ interface Summary {
 }
 
 /** Writes all fields but the checksum. */
-function writeHeader(batch: Buffer, shape: BatchShape, summary: Summary): void {
+export function writeHeader(batch: Buffer, shape: BatchShape, summary: Summary): void {
   let attributes: number = shape.compression ?? CompressionCode.none;
   if (shape.logAppendTimeMs !== undefined) attributes |= Attribute.logAppendTime;
   if (shape.isTransactional === true) attributes |= Attribute.transactional;

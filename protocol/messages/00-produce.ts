@@ -18,16 +18,16 @@ import {
 } from '../schema';
 
 /**
- * Produce (key 0): append one record batch to each named partition. v9 flexible; v12 adds partitions to a
- * transaction implicitly (KIP-890); v13 topic ids (KIP-516).
+ * Produce (key 0): append one record batch to each named partition, or up to v2 a message set. v9 flexible; v12
+ * adds partitions to a transaction implicitly (KIP-890); v13 topic ids (KIP-516).
  */
 export const ProduceRequest = message({
   name: 'ProduceRequest',
   apiKey: 0,
-  versions: [3, 13],
+  versions: [0, 13],
   flexibleFrom: 9,
   fields: {
-    transactionalId: withDefault(nullable(string), null),
+    transactionalId: since(3, nullable(string), null),
     acks: int16, // -1 all in-sync replicas, 0 none, 1 leader
     timeoutMs: int32,
     topicData: array(
@@ -50,7 +50,7 @@ export type ProduceRequest = ValueOf<typeof ProduceRequest>;
 export const ProduceResponse = message({
   name: 'ProduceResponse',
   apiKey: 0,
-  versions: [3, 13],
+  versions: [0, 13],
   flexibleFrom: 9,
   fields: {
     responses: array(
@@ -62,7 +62,7 @@ export const ProduceResponse = message({
             index: int32,
             errorCode: int16,
             baseOffset: int64,
-            logAppendTimeMs: withDefault(int64, -1), // -1 unless the topic uses LogAppendTime
+            logAppendTimeMs: since(2, int64, -1), // -1 unless the topic uses LogAppendTime
             logStartOffset: since(5, int64, -1),
             recordErrors: since(
               8,
@@ -82,7 +82,7 @@ export const ProduceResponse = message({
         ),
       }),
     ),
-    throttleTimeMs: withDefault(int32, 0),
+    throttleTimeMs: since(1, int32, 0),
     nodeEndpoints: tagged(
       0,
       since(

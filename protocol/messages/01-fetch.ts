@@ -26,7 +26,7 @@ import {
 export const FetchRequest = message({
   name: 'FetchRequest',
   apiKey: 1,
-  versions: [4, 18],
+  versions: [0, 18],
   flexibleFrom: 12,
   fields: {
     clusterId: tagged(0, since(12, nullable(string), null)),
@@ -43,8 +43,8 @@ export const FetchRequest = message({
     ),
     maxWaitMs: int32, // how long to wait for minBytes
     minBytes: int32,
-    maxBytes: withDefault(int32, 2147483647),
-    isolationLevel: withDefault(int8, 0), // 0 read uncommitted, 1 read committed
+    maxBytes: since(3, int32, 2147483647),
+    isolationLevel: since(4, int8, 0), // 0 read uncommitted, 1 read committed
     sessionId: since(7, int32, 0),
     sessionEpoch: since(7, int32, -1),
     topics: array(
@@ -87,10 +87,10 @@ export type FetchRequest = ValueOf<typeof FetchRequest>;
 export const FetchResponse = message({
   name: 'FetchResponse',
   apiKey: 1,
-  versions: [4, 18],
+  versions: [0, 18],
   flexibleFrom: 12,
   fields: {
-    throttleTimeMs: withDefault(int32, 0),
+    throttleTimeMs: since(1, int32, 0),
     errorCode: since(7, int16, 0),
     sessionId: since(7, int32, 0),
     responses: array(
@@ -102,7 +102,7 @@ export const FetchResponse = message({
             partitionIndex: int32,
             errorCode: int16,
             highWatermark: int64,
-            lastStableOffset: withDefault(int64, -1),
+            lastStableOffset: since(4, int64, -1),
             logStartOffset: since(5, int64, -1),
             divergingEpoch: tagged(
               0,
@@ -116,7 +116,7 @@ export const FetchResponse = message({
               2,
               since(12, struct({ endOffset: withDefault(int64, -1), epoch: withDefault(int32, -1) })),
             ),
-            abortedTransactions: nullable(array(struct({ producerId: int64, firstOffset: int64 }))),
+            abortedTransactions: since(4, nullable(array(struct({ producerId: int64, firstOffset: int64 })))),
             preferredReadReplica: since(11, int32, -1),
             records: nullable(records),
           }),

@@ -6,11 +6,11 @@ import {
   int32,
   int64,
   message,
+  removed,
   since,
   string,
   struct,
   type ValueOf,
-  withDefault,
 } from '../schema';
 
 /**
@@ -20,7 +20,7 @@ import {
 export const ListOffsetsRequest = message({
   name: 'ListOffsetsRequest',
   apiKey: 2,
-  versions: [1, 11],
+  versions: [0, 11],
   flexibleFrom: 6,
   fields: {
     replicaId: int32,
@@ -33,6 +33,7 @@ export const ListOffsetsRequest = message({
             partitionIndex: int32,
             currentLeaderEpoch: since(4, int32, -1),
             timestamp: clientInt64, // Unix milliseconds or a negative special value
+            maxNumOffsets: removed(0, 0, int32),
           }),
         ),
       }),
@@ -46,7 +47,7 @@ export type ListOffsetsRequest = ValueOf<typeof ListOffsetsRequest>;
 export const ListOffsetsResponse = message({
   name: 'ListOffsetsResponse',
   apiKey: 2,
-  versions: [1, 11],
+  versions: [0, 11],
   flexibleFrom: 6,
   fields: {
     throttleTimeMs: since(2, int32, 0),
@@ -57,8 +58,9 @@ export const ListOffsetsResponse = message({
           struct({
             partitionIndex: int32,
             errorCode: int16,
-            timestamp: withDefault(int64, -1),
-            offset: withDefault(int64, -1),
+            oldStyleOffsets: removed(0, 0, array(int64)), // descending
+            timestamp: since(1, int64, -1),
+            offset: since(1, int64, -1),
             leaderEpoch: since(4, int32, -1),
           }),
         ),

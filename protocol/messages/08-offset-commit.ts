@@ -1,17 +1,18 @@
 import {
   array,
+  between,
   clientInt64,
   int16,
   int32,
   message,
   nullable,
+  removed,
   since,
   string,
   struct,
   until,
   uuid,
   type ValueOf,
-  withDefault,
   zeroUuid,
 } from '../schema';
 
@@ -23,14 +24,14 @@ import {
 export const OffsetCommitRequest = message({
   name: 'OffsetCommitRequest',
   apiKey: 8,
-  versions: [2, 10],
+  versions: [0, 10],
   flexibleFrom: 8,
   fields: {
     groupId: string,
-    generationIdOrMemberEpoch: withDefault(int32, -1), // -1: not a member
-    memberId: string,
+    generationIdOrMemberEpoch: since(1, int32, -1), // -1: not a member
+    memberId: since(1, string, ''),
     groupInstanceId: since(7, nullable(string), null),
-    retentionTimeMs: until(4, clientInt64, -1), // -1: as the broker is set
+    retentionTimeMs: between(2, 4, clientInt64, -1), // -1: as the broker is set
     topics: array(
       struct({
         name: until(9, string, ''),
@@ -40,6 +41,7 @@ export const OffsetCommitRequest = message({
             partitionIndex: int32,
             committedOffset: clientInt64,
             committedLeaderEpoch: since(6, int32, -1), // -1: not known
+            commitTimestamp: removed(1, 1, clientInt64), // -1: now
             committedMetadata: nullable(string),
           }),
         ),
@@ -53,7 +55,7 @@ export type OffsetCommitRequest = ValueOf<typeof OffsetCommitRequest>;
 export const OffsetCommitResponse = message({
   name: 'OffsetCommitResponse',
   apiKey: 8,
-  versions: [2, 10],
+  versions: [0, 10],
   flexibleFrom: 8,
   fields: {
     throttleTimeMs: since(3, int32, 0),

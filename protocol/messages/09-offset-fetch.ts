@@ -25,7 +25,7 @@ import {
 export const OffsetFetchRequest = message({
   name: 'OffsetFetchRequest',
   apiKey: 9,
-  versions: [1, 10],
+  versions: [0, 10],
   flexibleFrom: 6,
   fields: {
     groupId: until(7, string, ''),
@@ -73,7 +73,7 @@ export type OffsetFetchRequest = ValueOf<typeof OffsetFetchRequest>;
 export const OffsetFetchResponse = message({
   name: 'OffsetFetchResponse',
   apiKey: 9,
-  versions: [1, 10],
+  versions: [0, 10],
   flexibleFrom: 6,
   fields: {
     throttleTimeMs: since(3, int32, 0),

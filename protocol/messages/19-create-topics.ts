@@ -23,7 +23,7 @@ import {
 export const CreateTopicsRequest = message({
   name: 'CreateTopicsRequest',
   apiKey: 19,
-  versions: [2, 7],
+  versions: [0, 7],
   flexibleFrom: 5,
   fields: {
     topics: array(
@@ -36,7 +36,7 @@ export const CreateTopicsRequest = message({
       }),
     ),
     timeoutMs: withDefault(int32, 60000),
-    validateOnly: withDefault(bool, false),
+    validateOnly: since(1, bool, false),
   },
 });
 export type CreateTopicsRequest = ValueOf<typeof CreateTopicsRequest>;
@@ -45,16 +45,16 @@ export type CreateTopicsRequest = ValueOf<typeof CreateTopicsRequest>;
 export const CreateTopicsResponse = message({
   name: 'CreateTopicsResponse',
   apiKey: 19,
-  versions: [2, 7],
+  versions: [0, 7],
   flexibleFrom: 5,
   fields: {
-    throttleTimeMs: withDefault(int32, 0),
+    throttleTimeMs: since(2, int32, 0),
     topics: array(
       struct({
         name: string,
         topicId: since(7, uuid, zeroUuid),
         errorCode: int16,
-        errorMessage: nullable(string),
+        errorMessage: since(1, nullable(string), null),
         topicConfigErrorCode: tagged(0, since(5, int16, 0)),
         numPartitions: since(5, int32, -1),
         replicationFactor: since(5, int16, -1),

@@ -18,7 +18,7 @@ import {
 export const DeleteTopicsRequest = message({
   name: 'DeleteTopicsRequest',
   apiKey: 20,
-  versions: [1, 6],
+  versions: [0, 6],
   flexibleFrom: 4,
   fields: {
     topics: since(6, array(struct({ name: withDefault(nullable(string), null), topicId: uuid }))),
@@ -32,10 +32,10 @@ export type DeleteTopicsRequest = ValueOf<typeof DeleteTopicsRequest>;
 export const DeleteTopicsResponse = message({
   name: 'DeleteTopicsResponse',
   apiKey: 20,
-  versions: [1, 6],
+  versions: [0, 6],
   flexibleFrom: 4,
   fields: {
-    throttleTimeMs: withDefault(int32, 0),
+    throttleTimeMs: since(1, int32, 0),
     responses: array(
       struct({
         name: nullable(string, 6),

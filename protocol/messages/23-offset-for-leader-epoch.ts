@@ -18,7 +18,7 @@ import {
 export const OffsetForLeaderEpochRequest = message({
   name: 'OffsetForLeaderEpochRequest',
   apiKey: 23,
-  versions: [2, 4],
+  versions: [0, 4],
   flexibleFrom: 4,
   fields: {
     replicaId: since(3, int32, -2), // -1 a consumer, -2 debugging
@@ -28,7 +28,7 @@ export const OffsetForLeaderEpochRequest = message({
         partitions: array(
           struct({
             partition: int32,
-            currentLeaderEpoch: withDefault(int32, -1),
+            currentLeaderEpoch: since(2, int32, -1),
             leaderEpoch: int32,
           }),
         ),
@@ -42,10 +42,10 @@ export type OffsetForLeaderEpochRequest = ValueOf<typeof OffsetForLeaderEpochReq
 export const OffsetForLeaderEpochResponse = message({
   name: 'OffsetForLeaderEpochResponse',
   apiKey: 23,
-  versions: [2, 4],
+  versions: [0, 4],
   flexibleFrom: 4,
   fields: {
-    throttleTimeMs: withDefault(int32, 0),
+    throttleTimeMs: since(2, int32, 0),
     topics: array(
       struct({
         topic: string,
@@ -53,7 +53,7 @@ export const OffsetForLeaderEpochResponse = message({
           struct({
             errorCode: int16,
             partition: int32,
-            leaderEpoch: withDefault(int32, -1),
+            leaderEpoch: since(1, int32, -1),
             endOffset: withDefault(int64, -1),
           }),
         ),

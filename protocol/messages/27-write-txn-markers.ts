@@ -20,7 +20,7 @@ import {
 export const WriteTxnMarkersRequest = message({
   name: 'WriteTxnMarkersRequest',
   apiKey: 27,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 1,
   fields: {
     markers: array(
@@ -46,7 +46,7 @@ export type WriteTxnMarkersRequest = ValueOf<typeof WriteTxnMarkersRequest>;
 export const WriteTxnMarkersResponse = message({
   name: 'WriteTxnMarkersResponse',
   apiKey: 27,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 1,
   fields: {
     markers: array(

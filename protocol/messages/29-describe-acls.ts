@@ -5,6 +5,7 @@ import {
   int32,
   message,
   nullable,
+  since,
   string,
   struct,
   type ValueOf,
@@ -18,13 +19,13 @@ import {
 export const DescribeAclsRequest = message({
   name: 'DescribeAclsRequest',
   apiKey: 29,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   fields: {
     // 1 any, 2 topic, 3 group, 4 cluster, 5 transactional id, 6 delegation token, 7 user
     resourceTypeFilter: int8,
     resourceNameFilter: nullable(string),
-    patternTypeFilter: withDefault(int8, 3), // 1 any, 2 match, 3 literal, 4 prefixed
+    patternTypeFilter: since(1, int8, 3), // 1 any, 2 match, 3 literal, 4 prefixed
     principalFilter: nullable(string),
     hostFilter: nullable(string),
     operation: int8,
@@ -37,7 +38,7 @@ export type DescribeAclsRequest = ValueOf<typeof DescribeAclsRequest>;
 export const DescribeAclsResponse = message({
   name: 'DescribeAclsResponse',
   apiKey: 29,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   fields: {
     throttleTimeMs: withDefault(int32, 0),
@@ -47,7 +48,7 @@ export const DescribeAclsResponse = message({
       struct({
         resourceType: int8,
         resourceName: string,
-        patternType: withDefault(int8, 3),
+        patternType: since(1, int8, 3),
         acls: array(
           struct({
             principal: string,

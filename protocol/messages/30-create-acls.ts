@@ -5,6 +5,7 @@ import {
   int32,
   message,
   nullable,
+  since,
   string,
   struct,
   type ValueOf,
@@ -15,14 +16,14 @@ import {
 export const CreateAclsRequest = message({
   name: 'CreateAclsRequest',
   apiKey: 30,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   fields: {
     creations: array(
       struct({
         resourceType: int8,
         resourceName: string,
-        resourcePatternType: withDefault(int8, 3), // 3 literal, 4 prefixed
+        resourcePatternType: since(1, int8, 3), // 3 literal, 4 prefixed
         principal: string,
         host: string,
         operation: int8,
@@ -37,7 +38,7 @@ export type CreateAclsRequest = ValueOf<typeof CreateAclsRequest>;
 export const CreateAclsResponse = message({
   name: 'CreateAclsResponse',
   apiKey: 30,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   fields: {
     throttleTimeMs: withDefault(int32, 0),

@@ -5,6 +5,7 @@ import {
   int32,
   message,
   nullable,
+  since,
   string,
   struct,
   type ValueOf,
@@ -18,14 +19,14 @@ import {
 export const DeleteAclsRequest = message({
   name: 'DeleteAclsRequest',
   apiKey: 31,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   fields: {
     filters: array(
       struct({
         resourceTypeFilter: int8,
         resourceNameFilter: nullable(string),
-        patternTypeFilter: withDefault(int8, 3), // 1 any, 2 match, 3 literal, 4 prefixed
+        patternTypeFilter: since(1, int8, 3), // 1 any, 2 match, 3 literal, 4 prefixed
         principalFilter: nullable(string),
         hostFilter: nullable(string),
         operation: int8,
@@ -40,7 +41,7 @@ export type DeleteAclsRequest = ValueOf<typeof DeleteAclsRequest>;
 export const DeleteAclsResponse = message({
   name: 'DeleteAclsResponse',
   apiKey: 31,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   fields: {
     throttleTimeMs: withDefault(int32, 0),
@@ -54,7 +55,7 @@ export const DeleteAclsResponse = message({
             errorMessage: nullable(string),
             resourceType: int8,
             resourceName: string,
-            patternType: withDefault(int8, 3),
+            patternType: since(1, int8, 3),
             principal: string,
             host: string,
             operation: int8,

@@ -6,6 +6,7 @@ import {
   int32,
   message,
   nullable,
+  removed,
   since,
   string,
   struct,
@@ -17,7 +18,7 @@ import {
 export const DescribeConfigsRequest = message({
   name: 'DescribeConfigsRequest',
   apiKey: 32,
-  versions: [1, 4],
+  versions: [0, 4],
   flexibleFrom: 4,
   fields: {
     resources: array(
@@ -27,7 +28,7 @@ export const DescribeConfigsRequest = message({
         configurationKeys: nullable(array(string)),
       }),
     ),
-    includeSynonyms: withDefault(bool, false),
+    includeSynonyms: since(1, bool, false),
     includeDocumentation: since(3, bool, false),
   },
 });
@@ -37,7 +38,7 @@ export type DescribeConfigsRequest = ValueOf<typeof DescribeConfigsRequest>;
 export const DescribeConfigsResponse = message({
   name: 'DescribeConfigsResponse',
   apiKey: 32,
-  versions: [1, 4],
+  versions: [0, 4],
   flexibleFrom: 4,
   fields: {
     throttleTimeMs: withDefault(int32, 0),
@@ -52,9 +53,10 @@ export const DescribeConfigsResponse = message({
             name: string,
             value: nullable(string),
             readOnly: bool,
-            configSource: withDefault(int8, -1),
+            isDefault: removed(0, 0, bool),
+            configSource: since(1, int8, -1),
             isSensitive: bool,
-            synonyms: array(struct({ name: string, value: nullable(string), source: int8 })),
+            synonyms: since(1, array(struct({ name: string, value: nullable(string), source: int8 }))),
             configType: since(3, int8, 0),
             documentation: since(3, nullable(string), null),
           }),

@@ -4,7 +4,7 @@ import { array, int16, int32, message, string, struct, type ValueOf, withDefault
 export const AlterReplicaLogDirsRequest = message({
   name: 'AlterReplicaLogDirsRequest',
   apiKey: 34,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   fields: {
     dirs: array(
@@ -26,7 +26,7 @@ export type AlterReplicaLogDirsRequest = ValueOf<typeof AlterReplicaLogDirsReque
 export const AlterReplicaLogDirsResponse = message({
   name: 'AlterReplicaLogDirsResponse',
   apiKey: 34,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   fields: {
     throttleTimeMs: withDefault(int32, 0),

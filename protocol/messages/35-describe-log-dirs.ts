@@ -18,7 +18,7 @@ import {
 export const DescribeLogDirsRequest = message({
   name: 'DescribeLogDirsRequest',
   apiKey: 35,
-  versions: [1, 5],
+  versions: [0, 5],
   flexibleFrom: 2,
   fields: {
     topics: nullable(
@@ -41,7 +41,7 @@ export type DescribeLogDirsRequest = ValueOf<typeof DescribeLogDirsRequest>;
 export const DescribeLogDirsResponse = message({
   name: 'DescribeLogDirsResponse',
   apiKey: 35,
-  versions: [1, 5],
+  versions: [0, 5],
   flexibleFrom: 2,
   fields: {
     throttleTimeMs: withDefault(int32, 0),

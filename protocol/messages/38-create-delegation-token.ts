@@ -21,7 +21,7 @@ import {
 export const CreateDelegationTokenRequest = message({
   name: 'CreateDelegationTokenRequest',
   apiKey: 38,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   fields: {
     ownerPrincipalType: since(3, nullable(string), null),
@@ -41,7 +41,7 @@ export type CreateDelegationTokenRequest = ValueOf<typeof CreateDelegationTokenR
 export const CreateDelegationTokenResponse = message({
   name: 'CreateDelegationTokenResponse',
   apiKey: 38,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   fields: {
     errorCode: int16,

@@ -4,7 +4,7 @@ import { bytes, clientInt64, int16, int32, int64, message, type ValueOf, withDef
 export const RenewDelegationTokenRequest = message({
   name: 'RenewDelegationTokenRequest',
   apiKey: 39,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   fields: {
     hmac: bytes,
@@ -17,7 +17,7 @@ export type RenewDelegationTokenRequest = ValueOf<typeof RenewDelegationTokenReq
 export const RenewDelegationTokenResponse = message({
   name: 'RenewDelegationTokenResponse',
   apiKey: 39,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   fields: {
     errorCode: int16,

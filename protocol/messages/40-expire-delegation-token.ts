@@ -4,7 +4,7 @@ import { bytes, clientInt64, int16, int32, int64, message, type ValueOf, withDef
 export const ExpireDelegationTokenRequest = message({
   name: 'ExpireDelegationTokenRequest',
   apiKey: 40,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   fields: {
     hmac: bytes,
@@ -17,7 +17,7 @@ export type ExpireDelegationTokenRequest = ValueOf<typeof ExpireDelegationTokenR
 export const ExpireDelegationTokenResponse = message({
   name: 'ExpireDelegationTokenResponse',
   apiKey: 40,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   fields: {
     errorCode: int16,

@@ -17,7 +17,7 @@ import {
 export const DescribeDelegationTokenRequest = message({
   name: 'DescribeDelegationTokenRequest',
   apiKey: 41,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   fields: {
     owners: nullable(
@@ -36,7 +36,7 @@ export type DescribeDelegationTokenRequest = ValueOf<typeof DescribeDelegationTo
 export const DescribeDelegationTokenResponse = message({
   name: 'DescribeDelegationTokenResponse',
   apiKey: 41,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   fields: {
     errorCode: int16,

@@ -133,13 +133,13 @@ export interface Api {
    * is stable.
    */
   readonly served: readonly [number, number];
-  /** Versions in ApiVersions. Differs from `served` for Produce only: old librdkafka looks for version 0. */
-  readonly advertised: readonly [number, number];
+  /** The part of `served` that Kafka 4 supports. It removed the versions below (KIP-896). */
+  readonly current: readonly [number, number];
 }
 
 interface Exceptions {
   readonly servedMax?: number;
-  readonly advertisedMin?: number;
+  readonly currentMin?: number;
 }
 
 function api(
@@ -157,18 +157,18 @@ function api(
     request,
     response,
     served: [first, servedMax],
-    advertised: [exceptions.advertisedMin ?? first, servedMax],
+    current: [exceptions.currentMin ?? first, servedMax],
   };
 }
 
 /** Ascending by key. */
 export const apis: readonly Api[] = [
-  api(0, 'Produce', ProduceRequest, ProduceResponse, { advertisedMin: 0 }),
-  api(1, 'Fetch', FetchRequest, FetchResponse),
-  api(2, 'ListOffsets', ListOffsetsRequest, ListOffsetsResponse),
+  api(0, 'Produce', ProduceRequest, ProduceResponse, { currentMin: 3 }),
+  api(1, 'Fetch', FetchRequest, FetchResponse, { currentMin: 4 }),
+  api(2, 'ListOffsets', ListOffsetsRequest, ListOffsetsResponse, { currentMin: 1 }),
   api(3, 'Metadata', MetadataRequest, MetadataResponse),
-  api(8, 'OffsetCommit', OffsetCommitRequest, OffsetCommitResponse),
-  api(9, 'OffsetFetch', OffsetFetchRequest, OffsetFetchResponse),
+  api(8, 'OffsetCommit', OffsetCommitRequest, OffsetCommitResponse, { currentMin: 2 }),
+  api(9, 'OffsetFetch', OffsetFetchRequest, OffsetFetchResponse, { currentMin: 1 }),
   api(10, 'FindCoordinator', FindCoordinatorRequest, FindCoordinatorResponse),
   api(11, 'JoinGroup', JoinGroupRequest, JoinGroupResponse),
   api(12, 'Heartbeat', HeartbeatRequest, HeartbeatResponse),
@@ -178,29 +178,39 @@ export const apis: readonly Api[] = [
   api(16, 'ListGroups', ListGroupsRequest, ListGroupsResponse),
   api(17, 'SaslHandshake', SaslHandshakeRequest, SaslHandshakeResponse),
   api(18, 'ApiVersions', ApiVersionsRequest, ApiVersionsResponse),
-  api(19, 'CreateTopics', CreateTopicsRequest, CreateTopicsResponse),
-  api(20, 'DeleteTopics', DeleteTopicsRequest, DeleteTopicsResponse),
+  api(19, 'CreateTopics', CreateTopicsRequest, CreateTopicsResponse, { currentMin: 2 }),
+  api(20, 'DeleteTopics', DeleteTopicsRequest, DeleteTopicsResponse, { currentMin: 1 }),
   api(21, 'DeleteRecords', DeleteRecordsRequest, DeleteRecordsResponse),
   api(22, 'InitProducerId', InitProducerIdRequest, InitProducerIdResponse, { servedMax: 5 }),
-  api(23, 'OffsetForLeaderEpoch', OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse),
+  api(23, 'OffsetForLeaderEpoch', OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse, {
+    currentMin: 2,
+  }),
   api(24, 'AddPartitionsToTxn', AddPartitionsToTxnRequest, AddPartitionsToTxnResponse),
   api(25, 'AddOffsetsToTxn', AddOffsetsToTxnRequest, AddOffsetsToTxnResponse),
   api(26, 'EndTxn', EndTxnRequest, EndTxnResponse),
-  api(27, 'WriteTxnMarkers', WriteTxnMarkersRequest, WriteTxnMarkersResponse),
+  api(27, 'WriteTxnMarkers', WriteTxnMarkersRequest, WriteTxnMarkersResponse, { currentMin: 1 }),
   api(28, 'TxnOffsetCommit', TxnOffsetCommitRequest, TxnOffsetCommitResponse),
-  api(29, 'DescribeAcls', DescribeAclsRequest, DescribeAclsResponse),
-  api(30, 'CreateAcls', CreateAclsRequest, CreateAclsResponse),
-  api(31, 'DeleteAcls', DeleteAclsRequest, DeleteAclsResponse),
-  api(32, 'DescribeConfigs', DescribeConfigsRequest, DescribeConfigsResponse),
+  api(29, 'DescribeAcls', DescribeAclsRequest, DescribeAclsResponse, { currentMin: 1 }),
+  api(30, 'CreateAcls', CreateAclsRequest, CreateAclsResponse, { currentMin: 1 }),
+  api(31, 'DeleteAcls', DeleteAclsRequest, DeleteAclsResponse, { currentMin: 1 }),
+  api(32, 'DescribeConfigs', DescribeConfigsRequest, DescribeConfigsResponse, { currentMin: 1 }),
   api(33, 'AlterConfigs', AlterConfigsRequest, AlterConfigsResponse),
-  api(34, 'AlterReplicaLogDirs', AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse),
-  api(35, 'DescribeLogDirs', DescribeLogDirsRequest, DescribeLogDirsResponse),
+  api(34, 'AlterReplicaLogDirs', AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse, { currentMin: 1 }),
+  api(35, 'DescribeLogDirs', DescribeLogDirsRequest, DescribeLogDirsResponse, { currentMin: 1 }),
   api(36, 'SaslAuthenticate', SaslAuthenticateRequest, SaslAuthenticateResponse),
   api(37, 'CreatePartitions', CreatePartitionsRequest, CreatePartitionsResponse),
-  api(38, 'CreateDelegationToken', CreateDelegationTokenRequest, CreateDelegationTokenResponse),
-  api(39, 'RenewDelegationToken', RenewDelegationTokenRequest, RenewDelegationTokenResponse),
-  api(40, 'ExpireDelegationToken', ExpireDelegationTokenRequest, ExpireDelegationTokenResponse),
-  api(41, 'DescribeDelegationToken', DescribeDelegationTokenRequest, DescribeDelegationTokenResponse),
+  api(38, 'CreateDelegationToken', CreateDelegationTokenRequest, CreateDelegationTokenResponse, {
+    currentMin: 1,
+  }),
+  api(39, 'RenewDelegationToken', RenewDelegationTokenRequest, RenewDelegationTokenResponse, {
+    currentMin: 1,
+  }),
+  api(40, 'ExpireDelegationToken', ExpireDelegationTokenRequest, ExpireDelegationTokenResponse, {
+    currentMin: 1,
+  }),
+  api(41, 'DescribeDelegationToken', DescribeDelegationTokenRequest, DescribeDelegationTokenResponse, {
+    currentMin: 1,
+  }),
   api(42, 'DeleteGroups', DeleteGroupsRequest, DeleteGroupsResponse),
   api(43, 'ElectLeaders', ElectLeadersRequest, ElectLeadersResponse),
   api(44, 'IncrementalAlterConfigs', IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse),

@@ -4,6 +4,7 @@ import {
   ApiVersionsRequest,
   ApiVersionsResponse,
   addressText,
+  apiByKey,
   decode,
   decodeResponseHeader,
   ErrorCode,
@@ -130,7 +131,10 @@ export class ClientConnection {
   versionOf<Q extends Fields, S extends Fields>(exchange: Exchange<Q, S>): number | null {
     const theirs = this.#versions.get(exchange.request.apiKey);
     if (theirs === undefined) return null;
-    const [first, last] = exchange.request.versions;
+    const { apiKey, versions } = exchange.request;
+    // This client reads and writes neither the old record formats nor the fields of removed versions.
+    const first = apiByKey(apiKey)?.current[0] ?? versions[0];
+    const last = versions[1];
     const version = Math.min(last, exchange.versionMax ?? last, theirs[1]);
     return version < Math.max(first, theirs[0]) ? null : version;
   }

@@ -3,6 +3,7 @@ import { isProtectedSchemasTopic, SCHEMAS_TOPIC_NAME, schemasTopicMessage } from
 import { notAppended } from '../partition/outcomes';
 import type { AppendListener, AppendOutcome, Partition } from '../partition/types';
 import { thisBroker } from '../security/principal';
+import { converterOf } from './converter';
 import { delayed } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { PendingResponse } from './pending-response';
@@ -15,7 +16,7 @@ import {
   NO_JOINED_BATCHES,
   transactionalBatches,
 } from './transactional-produce';
-import { withPromise } from './with-promise';
+import { handledLater, withPromise } from './with-promise';
 
 type Response = InputOf<typeof ProduceResponse>;
 type Topic = ProduceRequest['topicData'][number];
@@ -30,16 +31,18 @@ const empty = Buffer.alloc(0);
  * first, and after a timeout the client would resend its records.
  */
 const timeoutMsMin = 1_000;
+const zstdVersionMin = 7;
 
 /**
- * Produce: v3-13 (advertised from 0).
+ * Produce: v0-13.
  *
  * Behaviour: each partition takes one record batch per request. Requests that a producer pipelines are
  * appended in order. With acks 0 there is no response, and the connection is closed if a partition fails. The
  * first batch of a transaction in a partition waits until the transaction coordinator confirms it (KIP-890),
  * and so do later requests on the connection. They also wait for a batch that is too large to be validated at
- * once.
- * Versions: v5 logStartOffset; v8 record errors; v9 flexible; v10 current leader (KIP-951); v11
+ * once. Up to v2 a partition takes a message set in record format 0 or 1, which is converted into one batch
+ * before it is validated; that batch must fit into `max.message.bytes`.
+ * Versions: v1 throttle time; v2 log append time; v3 record batches, transactions; v5 logStartOffset; v8 record errors; v9 flexible; v10 current leader (KIP-951); v11
  * TRANSACTION_ABORTABLE; v12 a write adds its partition to the transaction (KIP-890); v13 topic ids.
  */
 export const produce: Handler<ProduceRequest, Response> = {
@@ -58,6 +61,7 @@ export const produce: Handler<ProduceRequest, Response> = {
     if (batches !== null && batches.producers.length > 1)
       return errorResponse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     if (acks !== -1 && acks !== 0 && acks !== 1) return errorResponse(ErrorCode.INVALID_REQUIRED_ACKS);
+    if (context.header.apiVersion < 3) return appendConverted(request, acks, context);
     if (batches === null) return new Produce(request, acks, context, NO_JOINED_BATCHES).run();
     const appended = delayed<Handled<Response>>((respond) => {
       joinBatches(
@@ -80,6 +84,30 @@ export const produce: Handler<ProduceRequest, Response> = {
     })),
   }),
 };
+
+function appendConverted(
+  request: ProduceRequest,
+  acks: -1 | 0 | 1,
+  context: RequestContext,
+): Handled<Response> {
+  const { broker, header } = context;
+  // The batches may have the topic's codec, which can be one that needs a later version.
+  const ofBatches = { ...context, header: { ...header, apiVersion: zstdVersionMin } };
+  const append = async (): Promise<Handled<Response>> => {
+    const converter = await converterOf(broker);
+    return delayed<Handled<Response>>((respond) =>
+      converter.convertProduce(
+        withoutRepeats(request.topicData),
+        (name, index) => broker.partitions.get(findTopic(context, { name })?.id ?? '', index),
+        respond(({ release, results, topicData }) => ({
+          ...new Produce({ ...request, topicData }, acks, ofBatches, results).run(),
+          sent: release,
+        })),
+      ),
+    );
+  };
+  return handledLater(append());
+}
 
 function refused(index: number, errorCode: number): PartitionResponse {
   return { index, errorCode, baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1 };
@@ -205,7 +233,8 @@ class Produce {
     }
     if (topic.name === SCHEMAS_TOPIC_NAME && this.#refuseSchemas(into, at, data.index)) return;
     const joined = this.#joined.get(data);
-    if (joined !== undefined && joined.errorCode !== ErrorCode.NONE) {
+    // As in Kafka, an empty message set is no error.
+    if (joined !== undefined && (joined.errorCode !== ErrorCode.NONE || data.records?.length === 0)) {
       const { errorCode, errorMessage = null } = joined;
       into[at] = { ...this.#reply(partition, notAppended(errorCode, -1)), errorMessage };
       return;

@@ -1,7 +1,15 @@
 import { asOffset, ErrorCode, type FetchRequest, type FetchResponse, type InputOf } from '../../protocol';
 import type { TopicImage } from '../metadata/types';
-import type { FetchOutcome, Isolation, ParkedFetch, Partition } from '../partition/types';
+import type { RecordConverter } from '../old-formats/converter';
+import type {
+  FetchOutcome,
+  Isolation,
+  ParkedFetch,
+  Partition,
+  FetchRequest as PartitionRead,
+} from '../partition/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
+import { converterOf } from './converter';
 import { unlessFatal } from './delayed';
 import type {
   FetchSession,
@@ -15,10 +23,13 @@ import type { Handled, Handler, RequestContext } from './handler';
 import { nearbyReplica, sentNearby } from './nearby-replica';
 import { quotaClient } from './quota-client';
 import { findTopic, leaderEndpoints, topicMissing } from './topics';
+import { handledLater } from './with-promise';
 
 type Response = InputOf<typeof FetchResponse>;
 type TopicResponse = Response['responses'][number];
 type PartitionResponse = TopicResponse['partitions'][number];
+
+type Plan = Exclude<FetchPlan, { readonly kind: 'refused' }>;
 
 /** One partition of the fetch. */
 interface Part {
@@ -26,7 +37,8 @@ interface Part {
   readonly topicId: string;
   /** From this request, or from its fetch session. */
   readonly requested: RequestedPartition;
-  readonly offset: number;
+  /** Moves past batches that a client of an old record format does not get. */
+  offset: number;
   readonly partition: Partition | undefined;
   /** Error code if `partition` is undefined. */
   readonly missing: ErrorCode;
@@ -38,12 +50,14 @@ interface Part {
 }
 
 /**
- * Fetch: v4-18.
+ * Fetch: v0-18.
  *
  * Behaviour: returns whole batches, and at least one if there is any, whatever the size limits. Waits until
  * min_bytes are available, a partition has an error, or max_wait is over. In a fetch session (KIP-227) an
- * incremental fetch reads all partitions of the session and returns those that changed.
- * Versions: v5 log start offset; v7 sessions; v9 leader epoch; v11 rack (KIP-392); v12 diverging epoch; v13
+ * incremental fetch reads all partitions of the session and returns those that changed. Up to v3 the
+ * records are converted to an old format, without headers and transaction markers; zstd gets
+ * UNSUPPORTED_COMPRESSION_TYPE. Up to v2 a message that exceeds the partition's limit is cut off.
+ * Versions: v1 throttle time; v2 record format 1; v3 size limit of the response; v4 record batches, isolation; v5 log start offset; v7 sessions; v9 leader epoch; v11 rack (KIP-392); v12 diverging epoch; v13
  * topic ids; v16 endpoints.
  */
 export const fetch: Handler<FetchRequest, Response> = {
@@ -61,7 +75,8 @@ export const fetch: Handler<FetchRequest, Response> = {
       host.brokerTime.elapsedMs(),
     );
     if (plan.kind === 'refused') return { response: { ...nothing, errorCode: plan.errorCode } };
-    return new Fetch(request, context, plan).run();
+    if (context.header.apiVersion < 4) return fetchConverted(request, context, plan);
+    return new Fetch(request, context, plan, null).run();
   },
   errorResponse: (request, errorCode, { header }) => ({
     ...nothing,
@@ -74,6 +89,12 @@ export const fetch: Handler<FetchRequest, Response> = {
     })),
   }),
 };
+
+function fetchConverted(request: FetchRequest, context: RequestContext, plan: Plan): Handled<Response> {
+  return handledLater(
+    converterOf(context.broker).then((converter) => new Fetch(request, context, plan, converter).run()),
+  );
+}
 
 const nothing: Response = { throttleTimeMs: 0, errorCode: 0, sessionId: 0, responses: [] };
 /** Empty, not null: librdkafka cannot parse null records. */
@@ -102,7 +123,9 @@ function isUnknown({ partition, missing }: Part): boolean {
 class Fetch {
   readonly #request: FetchRequest;
   readonly #context: RequestContext;
-  readonly #plan: Exclude<FetchPlan, { readonly kind: 'refused' }>;
+  readonly #plan: Plan;
+  /** null unless the client needs an old record format. */
+  readonly #converter: RecordConverter | null;
   readonly #isolation: Isolation;
   readonly #isFollower: boolean;
   readonly #parts: Part[] = [];
@@ -112,14 +135,11 @@ class Fetch {
   #response: Response | null = null;
   #parked: ParkedFetch | null = null;
 
-  constructor(
-    request: FetchRequest,
-    context: RequestContext,
-    plan: Exclude<FetchPlan, { readonly kind: 'refused' }>,
-  ) {
+  constructor(request: FetchRequest, context: RequestContext, plan: Plan, converter: RecordConverter | null) {
     this.#request = request;
     this.#context = context;
     this.#plan = plan;
+    this.#converter = converter;
     this.#isolation = request.isolationLevel === 1 ? 'read_committed' : 'read_uncommitted';
     this.#sizeBytesMax = Math.min(request.maxBytes, context.broker.config.fetchSizeBytesMax);
     if (context.broker.quotas.isActive)
@@ -267,23 +287,31 @@ class Fetch {
         }
         isWaiting = true;
         const { currentLeaderEpoch, lastFetchedEpoch, partitionMaxBytes } = part.requested;
-        part.partition.fetch(
-          {
-            offset: part.offset,
-            sizeBytesMax: Math.max(0, Math.min(remaining, partitionMaxBytes)),
-            atLeastOne,
-            isolation: this.#isolation,
-            currentLeaderEpoch,
-            lastFetchedEpoch,
-            readsFollowers: this.#readsFollowers,
-          },
-          (outcome) => took(part, outcome),
-        );
+        const read = {
+          offset: part.offset,
+          sizeBytesMax: Math.max(0, Math.min(remaining, partitionMaxBytes)),
+          atLeastOne,
+          isolation: this.#isolation,
+          currentLeaderEpoch,
+          lastFetchedEpoch,
+          readsFollowers: this.#readsFollowers,
+        };
+        if (this.#converter === null) part.partition.fetch(read, (outcome) => took(part, outcome));
+        else this.#readConverted(part, read, took);
       }
       isLooping = false;
       if (!isWaiting) done();
     };
     loop();
+  }
+
+  #readConverted(part: Part, read: PartitionRead, took: (part: Part, outcome: FetchOutcome) => void): void {
+    const { apiVersion } = this.#context.header;
+    const { partitionMaxBytes } = part.requested;
+    this.#converter!.fetch(part.partition!, { read, apiVersion, partitionMaxBytes }, (outcome, offset) => {
+      part.offset = offset;
+      took(part, outcome);
+    });
   }
 
   /**

@@ -19,8 +19,8 @@ type Requested = ListOffsetsRequest['topics'][number]['partitions'][number];
  * earliest pending upload.
  */
 const specialSince: Readonly<Record<number, number>> = {
-  [-1]: 1,
-  [-2]: 1,
+  [-1]: 0,
+  [-2]: 0,
   [-3]: 7,
   [-4]: 8,
   [-5]: 9,
@@ -28,11 +28,13 @@ const specialSince: Readonly<Record<number, number>> = {
 };
 
 /**
- * ListOffsets: v1-11.
+ * ListOffsets: v0-11.
  *
  * Behaviour: finds offsets by record, not by batch, and supports all special timestamps. A new leader returns
  * OFFSET_NOT_AVAILABLE until its first commit. A partition that is named twice gets INVALID_REQUEST.
- * Versions: v2 isolation; v4 leader epoch; v5 OFFSET_NOT_AVAILABLE; v7, v8, v9, v11 new special timestamps.
+ * Version 0 returns a list of offsets, in Kafka those at which segments begin; here it has the offset that later
+ * versions find, or else the end of the log, and then the start of the log.
+ * Versions: v1 one offset, with its timestamp; v2 isolation; v4 leader epoch; v5 OFFSET_NOT_AVAILABLE; v7, v8, v9, v11 new special timestamps.
  */
 export const listOffsets: Handler<ListOffsetsRequest, Response> = {
   apiKey: 2,
@@ -65,7 +67,7 @@ class ListOffsets {
     this.#request = request;
     this.#context = context;
     this.#isolation = request.isolationLevel === 1 ? 'read_committed' : 'read_uncommitted';
-    this.#repeated = repeatedPartitions(request);
+    this.#repeated = context.header.apiVersion === 0 ? new Set() : repeatedPartitions(request);
   }
 
   run(): Handled<Response> {
@@ -97,7 +99,7 @@ class ListOffsets {
     this.#pending++;
     partition.listOffset({ timestamp, isolation: this.#isolation, currentLeaderEpoch }, (outcome) =>
       this.#protect(() => {
-        into[at] = this.#response(partitionIndex, outcome);
+        into[at] = this.#response(requested, partition, outcome);
         if (--this.#pending === 0) this.#resolve?.();
       })(),
     );
@@ -119,11 +121,14 @@ class ListOffsets {
   }
 
   #response(
-    partitionIndex: number,
+    { maxNumOffsets, partitionIndex }: Requested,
+    { highWatermark, startOffset }: Partition,
     { errorCode, offset, timestamp, leaderEpoch }: OffsetOutcome,
   ): PartitionResponse {
     if (errorCode !== ErrorCode.NONE) return { partitionIndex, errorCode: this.#knownError(errorCode) };
-    return { partitionIndex, errorCode, offset, timestamp, leaderEpoch };
+    if (maxNumOffsets === undefined) return { partitionIndex, errorCode, offset, timestamp, leaderEpoch };
+    const offsets = new Set([offset < 0 ? highWatermark : offset, startOffset]);
+    return { partitionIndex, errorCode, oldStyleOffsets: [...offsets].slice(0, Math.max(0, maxNumOffsets)) };
   }
 
   /** Clients of v4 and earlier do not know OFFSET_NOT_AVAILABLE. */

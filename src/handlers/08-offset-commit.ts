@@ -1,5 +1,5 @@
 import {
-  type ErrorCode,
+  ErrorCode,
   type InputOf,
   type OffsetCommitRequest,
   type OffsetCommitResponse,
@@ -14,14 +14,15 @@ type Response = InputOf<typeof OffsetCommitResponse>;
 type Requested = OffsetCommitRequest['topics'][number];
 
 /**
- * OffsetCommit: v2-10.
+ * OffsetCommit: v0-10.
  *
  * Behaviour: stores offsets for a group member, or for a consumer without membership while the group is
  * empty. Each partition succeeds or fails independently; an unknown one gets UNKNOWN_TOPIC_OR_PARTITION. The
  * response is sent once the offsets are stored, so that a later OffsetFetch on the connection returns them.
  * If its leader epoch shows that an offset is from a deleted topic of that name, a member gets
  * OFFSET_OUT_OF_RANGE; for other clients it is stored without the epoch.
- * Versions: v2-4 retention time; v6 leader epoch; v7 static members; v9 GROUP_ID_NOT_FOUND
+ * As in Kafka without ZooKeeper, v0 gets UNSUPPORTED_VERSION. The commit time of v1 is ignored.
+ * Versions: v1 members; v2-4 retention time; v6 leader epoch; v7 static members; v9 GROUP_ID_NOT_FOUND
  * (ILLEGAL_GENERATION before); v10 topic ids.
  */
 export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
@@ -30,6 +31,8 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
     const sorted = sortOut(request.topics, (requested) => findTopic(context, requested));
     const topics = offsetsToCommit(sorted);
     if (topics.length === 0) return { response: reply(sorted, [], context) };
+    if (context.header.apiVersion === 0)
+      return { response: offsetCommit.errorResponse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
     const { groupId, generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = request;
     const retentionTimeMs = saturate(request.retentionTimeMs);
     const canMissGroup = context.header.apiVersion >= 9;

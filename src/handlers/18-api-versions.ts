@@ -89,7 +89,7 @@ export function unsupportedApiVersions(release: Release | null): Response {
 
 /** Empty if the release lacks this API or has no version in common with this broker. */
 function advertised(apiKey: number, release: Release | null): Response['apiKeys'] {
-  const [lowest, highest] = apiByKey(apiKey)!.advertised;
+  const [lowest, highest] = apiByKey(apiKey)!.served;
   const range: VersionRange | null = release === null ? [lowest, highest] : release.rangeOf(apiKey);
   if (range === null) return [];
   const minVersion = Math.max(lowest, range[0]);

@@ -17,7 +17,7 @@ interface Requested {
 }
 
 /**
- * DeleteTopics: v1-6.
+ * DeleteTopics: v0-6.
  *
  * Behaviour: deletes by name or, from v6 on, by id, but not by both; a topic that appears twice is
  * INVALID_REQUEST.

@@ -12,11 +12,12 @@ type PartitionResponse = Response['topics'][number]['partitions'][number];
 type Requested = OffsetForLeaderEpochRequest['topics'][number]['partitions'][number];
 
 /**
- * OffsetForLeaderEpoch: v2-4.
+ * OffsetForLeaderEpoch: v0-4.
  *
  * Behaviour: returns the largest epoch that is not above the requested one, and its end offset; both are -1
  * without an error if there is none. A wrong currentLeaderEpoch is fenced. Epochs begin at 1: clients that do
  * not know the epoch of their position send 0, which ends with the log.
+ * Versions: v1 the epoch in the response; v2 currentLeaderEpoch.
  */
 export const offsetForLeaderEpoch: Handler<OffsetForLeaderEpochRequest, Response> = {
   apiKey: 23,

@@ -19,7 +19,7 @@ type MarkerResult = Response['markers'][number];
 type Broker = Pick<BrokerServices, 'config' | 'groups' | 'host' | 'metadata' | 'partitions'>;
 
 /**
- * WriteTxnMarkers: v1-2.
+ * WriteTxnMarkers: v0-2.
  *
  * Behaviour: writes a control batch to each partition, which ends the producer's transaction there; in
  * `__consumer_offsets` it commits or discards the offsets of the transaction. Coordinators send it, and

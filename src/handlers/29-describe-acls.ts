@@ -7,11 +7,11 @@ type Response = InputOf<typeof DescribeAclsResponse>;
 type Resource = Response['resources'][number];
 
 /**
- * DescribeAcls: v1-3.
+ * DescribeAcls: v0-3.
  *
  * Behaviour: lists the ACLs that match the filter, by resource. Without an authorizer each request gets
  * SECURITY_DISABLED.
- * Versions: encoding only.
+ * Versions: v1 pattern types (only literal names before).
  */
 export const describeAcls: Handler<DescribeAclsRequest, Response> = {
   apiKey: 29,

@@ -10,11 +10,11 @@ type Response = InputOf<typeof CreateAclsResponse>;
 type Requested = CreateAclsRequest['creations'][number];
 
 /**
- * CreateAcls: v1-3.
+ * CreateAcls: v0-3.
  *
  * Behaviour: creates ACLs; each succeeds or fails independently, and an existing ACL is not an error. Without
  * an authorizer each ACL gets SECURITY_DISABLED.
- * Versions: encoding only.
+ * Versions: v1 pattern types (only literal names before).
  */
 export const createAcls: Handler<CreateAclsRequest, Response> = {
   apiKey: 30,

@@ -7,11 +7,11 @@ import type { Handler } from './handler';
 type Response = InputOf<typeof DeleteAclsResponse>;
 
 /**
- * DeleteAcls: v1-3.
+ * DeleteAcls: v0-3.
  *
  * Behaviour: removes the ACLs that match each filter, and returns them. Without an authorizer each filter
  * gets SECURITY_DISABLED.
- * Versions: encoding only.
+ * Versions: v1 pattern types (only literal names before).
  */
 export const deleteAcls: Handler<DeleteAclsRequest, Response> = {
   apiKey: 31,

@@ -6,7 +6,7 @@ import {
 } from '../../protocol';
 import { describeAllBrokers, describeBroker } from '../config/broker-description';
 import { describeClientMetrics } from '../config/client-metrics-config';
-import { type ConfigEntry, ResourceType } from '../config/config-entry';
+import { type ConfigEntry, ConfigSource, ResourceType } from '../config/config-entry';
 import { describeGroup } from '../config/group-config';
 import { describeMirror, MIRROR_RESOURCE_TYPE, MIRROR_STATE } from '../config/mirror-config';
 import { topicDescriber } from '../config/topic-config';
@@ -24,13 +24,13 @@ type Resource = DescribeConfigsRequest['resources'][number];
 const resourceTypes: readonly number[] = [...Object.values(ResourceType), MIRROR_RESOURCE_TYPE];
 
 /**
- * DescribeConfigs: v1-4.
+ * DescribeConfigs: v0-4.
  *
  * Behaviour: returns every effective setting of a topic, a broker, the cluster-wide broker defaults (''), a
  * broker's loggers, a group or a client metrics subscription, with source, synonyms, type and documentation.
  * An unknown topic is an error, not an empty list; groups and subscriptions need not exist. A broker answers
  * only for itself. Resources beyond `max.describe.configs.entries` settings get INVALID_REQUEST.
- * Versions: v1 synonyms; v3 type and documentation.
+ * Versions: v1 source and synonyms; v3 type and documentation.
  */
 export const describeConfigs: Handler<DescribeConfigsRequest, Response> = {
   apiKey: 32,
@@ -153,6 +153,7 @@ function respond(
     name: entry.name,
     value: entry.value,
     readOnly: entry.isReadOnly,
+    isDefault: entry.source === ConfigSource.default,
     configSource: entry.source,
     isSensitive: entry.isSensitive,
     synonyms: includeSynonyms ? entry.synonyms : [],

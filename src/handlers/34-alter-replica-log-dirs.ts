@@ -10,7 +10,7 @@ import { findTopic } from './topics';
 type Response = InputOf<typeof AlterReplicaLogDirsResponse>;
 
 /**
- * AlterReplicaLogDirs: v1-2.
+ * AlterReplicaLogDirs: v0-2.
  *
  * Behaviour: a broker has one data directory. A move to that directory succeeds without effect, any other
  * path gets LOG_DIR_NOT_FOUND. The path must be as DescribeLogDirs shows it.

@@ -14,7 +14,7 @@ type Response = InputOf<typeof DescribeLogDirsResponse>;
 type TopicResponse = Response['results'][number]['topics'][number];
 
 /**
- * DescribeLogDirs: v1-5.
+ * DescribeLogDirs: v0-5.
  *
  * Behaviour: returns the data directory of this broker and the sizes of the requested partitions (null: all).
  * Partitions without a replica here are left out.

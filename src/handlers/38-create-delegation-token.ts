@@ -14,7 +14,7 @@ import { asNamed, asText, requesterOf, tokenProblem } from './tokens';
 type Response = InputOf<typeof CreateDelegationTokenResponse>;
 
 /**
- * CreateDelegationToken: v1-3.
+ * CreateDelegationToken: v0-3.
  *
  * Behaviour: the response contains the token's password (HMAC). The client must be authenticated, and not
  * with a token. Creating a token for another owner also requires the CreateTokens permission on that user.

@@ -11,7 +11,7 @@ import { changedToken, mayRenew, requesterOf, tokenProblem } from './tokens';
 type Response = InputOf<typeof RenewDelegationTokenResponse>;
 
 /**
- * RenewDelegationToken: v1-2.
+ * RenewDelegationToken: v0-2.
  *
  * Behaviour: extends a token's expiry time, up to `delegation.token.max.lifetime.ms` after its creation. Its
  * owner and its renewers may renew it until it expires.

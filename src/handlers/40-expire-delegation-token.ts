@@ -12,7 +12,7 @@ import { changedToken, mayRenew, requesterOf, tokenProblem } from './tokens';
 type Response = InputOf<typeof ExpireDelegationTokenResponse>;
 
 /**
- * ExpireDelegationToken: v1-2.
+ * ExpireDelegationToken: v0-2.
  *
  * Behaviour: sets a token's expiry time, and removes it at once if the period is negative. Its owner and its
  * renewers may do that. Sessions already authenticated with the token keep the previous expiry time.

@@ -12,7 +12,7 @@ import { asNamed, asText, requesterOf, tokenProblem } from './tokens';
 type Response = InputOf<typeof DescribeDelegationTokenResponse>;
 
 /**
- * DescribeDelegationToken: v1-3.
+ * DescribeDelegationToken: v0-3.
  *
  * Behaviour: lists tokens with their passwords: those that the client owns, requested or may renew, and
  * others with the permission Describe on the token or DescribeTokens on its owner. null asks for all owners,

@@ -11,6 +11,7 @@ import type { Host, Stream, StreamHandler } from '../host/host';
 import type { PartitionProblem } from '../metadata/availability';
 import type { MetadataRecord } from '../metadata/records';
 import type { Metadata } from '../metadata/types';
+import type { RecordConverter } from '../old-formats/converter';
 import type { Lease, Partitions } from '../partition/types';
 import type { CompactionHolds } from '../partition/upkeep/compaction-holds';
 import type { ReplicaVerifier } from '../partition/verify/verifier';
@@ -62,6 +63,8 @@ export interface BrokerServices {
   readonly memory: MemoryBudget;
   /** Set by the first HTTP port that needs it, and opaque to the broker. */
   httpMemory?: object;
+  /** Set by the first request that needs it: see `converterOf`. */
+  converter?: RecordConverter;
   readonly metadata: Metadata;
   readonly partitions: Partitions;
   /** The problems of all partitions of the cluster, null for a healthy one; `refresh` asks the other brokers first. */

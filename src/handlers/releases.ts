@@ -4,11 +4,15 @@
  * releases` checks the table against the jars of each release.
  */
 
+import type { Api } from '../../protocol';
+
 export type VersionRange = readonly [lowest: number, highest: number];
 
 export interface Release {
-  /** null: the release has no such API. */
+  /** The versions in its ApiVersions; null if the release has no such API. */
   rangeOf(apiKey: number): VersionRange | null;
+  /** The versions that it accepts. Kafka 4 lists Produce from 0, for old librdkafka, but accepts it from 3. */
+  acceptedRangeOf(api: Api): VersionRange | null;
   /** Highest level of a feature; null if the release does not know it. */
   featureLevel(name: string): number | null;
 }
@@ -54,7 +58,7 @@ const changes: ReadonlyMap<string, string> = new Map([
 
 export const releaseNames: readonly string[] = [...changes.keys()];
 
-/** Returns null for null, which means the Kafka release that this broker matches by default. */
+/** Returns null for null, the default: the versions of Kafka 3.9 and all later ones. */
 export function releaseOf(name: string | null): Release | null {
   if (name === null) return null;
   // Later entries replace earlier ones.
@@ -64,8 +68,14 @@ export function releaseOf(name: string | null): Release | null {
     ranges.set(Number(key), [Number(lowest), Number(highest)]);
   const features = new Map<string, number>();
   for (const [, feature, level] of text.matchAll(/([a-z.]+)=(\d+)/g)) features.set(feature!, Number(level));
+  const hasRemovedVersions = Number.parseInt(name, 10) < 4;
   return {
     rangeOf: (apiKey) => ranges.get(apiKey) ?? null,
+    acceptedRangeOf({ current, key }) {
+      const range = ranges.get(key);
+      if (range === undefined) return null;
+      return hasRemovedVersions ? range : [Math.max(range[0], current[0]), range[1]];
+    },
     featureLevel: (feature) => features.get(feature) ?? null,
   };
 }

@@ -44,6 +44,10 @@ function reportOf(
   }
   const advertised =
     info.listenerName === IN_PROCESS_LISTENER ? null : broker.advertisedEndpoint(broker.nodeId, info);
+  const removedVersions = Array.from(
+    activity.removedVersions ?? [],
+    ([apiKey, version]) => `${apiByKey(apiKey)!.name} v${version}`,
+  );
   return {
     clientId: activity.shortClientId,
     principal: principalText(info.session.principal),
@@ -55,6 +59,7 @@ function reportOf(
     firstSeenMs: timeOf(activity.openedMs),
     lastSeenMs: timeOf(activity.atMs),
     requests,
+    ...(removedVersions.length > 0 ? { removedVersions } : {}),
     writes: trafficOf(activity.writes),
     reads: trafficOf(activity.reads),
   };

@@ -11,3 +11,26 @@ export function withPromise<Response>(handled: Handled<Response>): Promised<Resp
   if (response instanceof PendingResponse) return { ...handled, response: response.toPromise() };
   return handled as Promised<Response>;
 }
+
+/** For a handler that must wait before it starts its work. */
+export function handledLater<Response>(starting: Promise<Handled<Response>>): Handled<Response> {
+  let started: Handled<Response> | undefined;
+  let isCancelled = false;
+  const handling = starting.then((handled) => {
+    started = withPromise(handled);
+    if (isCancelled) started.cancelled?.();
+    return started as Promised<Response>;
+  });
+  const response = handling.then((handled) => handled.response);
+  return {
+    response,
+    ordered: handling.then(async ({ ordered }) => {
+      if (ordered !== 'now') await (ordered ?? response);
+    }),
+    cancelled() {
+      isCancelled = true;
+      started?.cancelled?.();
+    },
+    sent: () => started?.sent?.(),
+  };
+}

@@ -8,6 +8,7 @@
 
 import type { ErrorCode } from '../../protocol';
 import type { MemoryClient } from '../config/memory-limits';
+import type { TopicConfig } from '../config/topic-config';
 import type { PartitionTraffic } from '../telemetry/counters';
 import type { DiskFault } from '../telemetry/unfit-reasons';
 
@@ -187,6 +188,8 @@ export interface Partition {
   readonly topicId: string;
   readonly topicName: string;
   readonly index: number;
+  /** null if this broker has no replica. */
+  readonly config: TopicConfig | null;
   /** -1 while no leader is known. */
   readonly leaderId: number;
   /** The Raft term, as clients see it in Metadata, Fetch, batches and OffsetForLeaderEpoch. */

@@ -76,8 +76,8 @@ export function dispatcher(
   const countErrors = errorCounter(services.counters);
   const release = releaseOf(services.config.value('as.version'));
   /** An emulated older release supports neither later versions nor those that it has removed. */
-  const isOfRelease = (apiKey: number, apiVersion: number): boolean => {
-    const range = release!.rangeOf(apiKey);
+  const isOfRelease = (api: Api, apiVersion: number): boolean => {
+    const range = release!.acceptedRangeOf(api);
     return range !== null && apiVersion >= range[0] && apiVersion <= range[1];
   };
 
@@ -108,10 +108,9 @@ export function dispatcher(
     if (handler === undefined || api === undefined) {
       throw new RefusedRequestError(`API key ${apiKey} is not supported`);
     }
-    const isServed =
-      isServedVersion(api, apiVersion) && (release === null || isOfRelease(apiKey, apiVersion));
+    const isServed = isServedVersion(api, apiVersion) && (release === null || isOfRelease(api, apiVersion));
     if (!isServed && apiKey !== API_VERSIONS_KEY) {
-      const [lowest, highest] = release?.rangeOf(apiKey) ?? api.served;
+      const [lowest, highest] = release?.acceptedRangeOf(api) ?? api.served;
       throw new RefusedRequestError(
         `${api.name} version ${apiVersion} is not supported, only ${lowest} to ${highest}`,
       );
@@ -126,6 +125,7 @@ export function dispatcher(
     if (activity !== undefined) {
       activity.requests[apiKey]! += 1;
       activity.clientId = header.clientId ?? '';
+      if (apiVersion < api.current[0]) activity.usedRemovedVersion(apiKey, apiVersion);
     }
     if (!isServed) {
       return {

@@ -24,6 +24,8 @@ export class ClientActivity {
   readonly requests = new Float64Array(API_KEYS);
   /** By API key: the responses that had an error code. */
   errors: Map<number, { count: number; lastErrorCode: number }> | null = null;
+  /** By API key: the last version that it sent of those that Kafka 4 has removed. */
+  removedVersions: Map<number, number> | null = null;
   /** By topic name. Look a topic up here first, and call `track` only if it is missing. */
   writes: Map<string, TopicTraffic> | null = null;
   reads: Map<string, TopicTraffic> | null = null;
@@ -51,6 +53,11 @@ export class ClientActivity {
     this[direction] ??= new Map();
     this[direction].set(topic, traffic);
     return traffic;
+  }
+
+  usedRemovedVersion(apiKey: number, apiVersion: number): void {
+    this.removedVersions ??= new Map();
+    this.removedVersions.set(apiKey, apiVersion);
   }
 
   failed(apiKey: number, errorCode: number): void {

@@ -12,11 +12,12 @@ export class PartitionTraffic {
   failedProduceRequests = 0;
   messagesIn = 0;
   bytesIn = 0;
-  /** The part of `messagesIn` that the broker recompressed with the topic's codec, or renumbered. */
+  /** The part of `messagesIn` that the broker recompressed, renumbered or converted from an old record format. */
   messagesConverted = 0;
   fetchRequests = 0;
   failedFetchRequests = 0;
   bytesOut = 0;
+  fetchedMessagesConverted = 0;
 
   add(other: PartitionTraffic): void {
     this.produceRequests += other.produceRequests;
@@ -27,6 +28,7 @@ export class PartitionTraffic {
     this.fetchRequests += other.fetchRequests;
     this.failedFetchRequests += other.failedFetchRequests;
     this.bytesOut += other.bytesOut;
+    this.fetchedMessagesConverted += other.fetchedMessagesConverted;
   }
 }
 

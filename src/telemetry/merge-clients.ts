@@ -13,6 +13,8 @@ export function mergeClients(reports: readonly ConnectionsReport[]): Connections
     sum.firstSeenMs = Math.min(sum.firstSeenMs, next.firstSeenMs);
     sum.lastSeenMs = Math.max(sum.lastSeenMs, next.lastSeenMs);
     sum.requests.push(...next.requests);
+    if (next.removedVersions !== undefined)
+      sum.removedVersions = [...new Set([...(sum.removedVersions ?? []), ...next.removedVersions])];
     for (const traffic of next.writes) sum.writes.push(traffic);
     for (const traffic of next.reads) sum.reads.push(traffic);
   });

@@ -142,6 +142,8 @@ export interface ConnectionsReport {
   firstSeenMs: number;
   lastSeenMs: number;
   requests: { api: string; count: number; errors: number; lastError: string | null }[];
+  /** Requests that Kafka 4 would reject, such as `Fetch v3`; absent if there were none. */
+  removedVersions?: string[];
   writes: TrafficReport[];
   reads: TrafficReport[];
 }

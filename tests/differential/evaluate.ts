@@ -3,6 +3,7 @@ import {
   assignment,
   batch,
   frame,
+  messages,
   owning,
   request,
   type Sample,
@@ -72,6 +73,8 @@ function evaluateCall(name: string, text: string, names: Names, moment: Moment):
   switch (name) {
     case 'batch':
       return batch(filled().replace('ts=now', `ts=${moment.nowMs}`));
+    case 'messages':
+      return messages(filled());
     case 'subscription':
       return subscription(filled());
     case 'owning':

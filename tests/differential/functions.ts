@@ -4,7 +4,15 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildBatch, compressionCodeOf, type NewRecord, setProducer, stampCrc } from '../../protocol/batch';
+import {
+  buildBatch,
+  CompressionCode,
+  compressionCodeOf,
+  type NewRecord,
+  setProducer,
+  stampCrc,
+} from '../../protocol/batch';
+import { oldMessage, wrapped } from '../support/message-sets';
 import { ScenarioSyntaxError } from './values';
 
 /** Default timestamp of a scenario's first record. */
@@ -18,6 +26,46 @@ const codecs = ['none', 'uncompressed', 'gzip', 'snappy', 'lz4', 'zstd'] as cons
  * that make a batch invalid: base, leader, magic, count, delta, attributes, crc.
  */
 export function batch(text: string): Buffer {
+  const { codec, isSet, number, options, records } = parseRecords(text);
+  const bytes = buildBatch({
+    records,
+    compression: codec,
+    baseOffset: number('base', 0),
+    leaderEpoch: number('leader', -1),
+    isTransactional: isSet('transactional'),
+    isControl: isSet('control'),
+  });
+  setProducer(bytes, 0, number('pid', -1), number('epoch', -1), number('seq', -1));
+  if (options.has('attributes')) bytes.writeInt16BE(number('attributes', 0), 21);
+  if (options.has('delta')) bytes.writeInt32BE(number('delta', 0), 23);
+  if (options.has('count')) bytes.writeInt32BE(number('count', 0), 57);
+  stampCrc(bytes, 0);
+  if (options.has('magic')) bytes.writeInt8(number('magic', 2), 16);
+  if (options.has('crc')) bytes.writeUInt32BE(number('crc', 0), 17);
+  for (const name of options.keys()) throw new ScenarioSyntaxError(`a batch has no option ${name}`);
+  return bytes;
+}
+
+/**
+ * A message set in record format 0 or 1, with records as for `batch`. Options: magic (default 1), codec, ts, step;
+ * attributes and offset of the outer messages; inner and innerMagic for the offset and magic of all inner ones.
+ */
+export function messages(text: string): Buffer {
+  const { codec, number, options, records } = parseRecords(text);
+  const magic = number('magic', 1);
+  const outer = { magic, attributes: number('attributes', 0), offset: number('offset', records.length - 1) };
+  const [innerOffset, innerMagic] = [number('inner', -1), number('innerMagic', magic)];
+  for (const name of options.keys()) throw new ScenarioSyntaxError(`a message set has no option ${name}`);
+  if (codec === CompressionCode.none)
+    return Buffer.concat(records.map((one) => oldMessage({ ...one, ...outer })));
+  const inner = records.map((one, at) =>
+    oldMessage({ ...one, magic: innerMagic, offset: innerOffset < 0 ? at : innerOffset }),
+  );
+  return wrapped(codec, Buffer.concat(inner), { ...outer, timestamp: records.at(-1)?.timestamp ?? -1 });
+}
+
+/** `number` and `isSet` remove the option that they read. */
+function parseRecords(text: string) {
   const [list = '', tail = ''] = text.split('|');
   const options = new Map(
     words(tail).map((word) => {
@@ -37,23 +85,8 @@ export function batch(text: string): Buffer {
   if (known === undefined) throw new ScenarioSyntaxError(`unknown codec ${codec}`);
   const firstTimestamp = number('ts', FIRST_TIMESTAMP);
   const step = number('step', 10);
-  const bytes = buildBatch({
-    records: words(list).map((word, index) => recordOf(word, firstTimestamp + index * step)),
-    compression: compressionCodeOf(known),
-    baseOffset: number('base', 0),
-    leaderEpoch: number('leader', -1),
-    isTransactional: isSet('transactional'),
-    isControl: isSet('control'),
-  });
-  setProducer(bytes, 0, number('pid', -1), number('epoch', -1), number('seq', -1));
-  if (options.has('attributes')) bytes.writeInt16BE(number('attributes', 0), 21);
-  if (options.has('delta')) bytes.writeInt32BE(number('delta', 0), 23);
-  if (options.has('count')) bytes.writeInt32BE(number('count', 0), 57);
-  stampCrc(bytes, 0);
-  if (options.has('magic')) bytes.writeInt8(number('magic', 2), 16);
-  if (options.has('crc')) bytes.writeUInt32BE(number('crc', 0), 17);
-  for (const name of options.keys()) throw new ScenarioSyntaxError(`a batch has no option ${name}`);
-  return bytes;
+  const records = words(list).map((word, index) => recordOf(word, firstTimestamp + index * step));
+  return { codec: compressionCodeOf(known), isSet, number, options, records };
 }
 
 function recordOf(word: string, timestamp: number): NewRecord {

@@ -103,7 +103,7 @@ export class Run {
     const text = step.versions.replace(/\$(\w+)/g, (_, name: string) =>
       String(this.pair.kafka.variables.get(name)),
     );
-    for (const version of versionsOf(text, apiNamed(step.api).served)) {
+    for (const version of versionsOf(text, apiNamed(step.api).current)) {
       for (const side of this.#sides()) side.variables.set('version', version);
       const moment: Moment = { nowMs: Date.now() };
       if (step.isLater) await this.#both((side) => side.sendLater(step, version, moment));

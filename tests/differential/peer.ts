@@ -28,6 +28,9 @@ export interface Broker {
   stop(): Promise<string | null>;
 }
 
+/** The folder of compat-tests whose pom.xml names a release of Kafka. */
+export type KafkaJars = 'java' | 'kafka-3.9';
+
 export type NodeAction = 'kill' | 'start';
 
 /** Kafka cannot run here: Java, Maven or the network is missing. */
@@ -41,15 +44,15 @@ const STOP_WITHIN_MS = 15_000;
 const ENDED_ALONE = 'ended by itself';
 
 /** Downloads Kafka's jars unless they are cached, and returns its version. @throws NoPeerError */
-export async function fetchKafka(): Promise<string> {
+export async function fetchKafka(jars: KafkaJars = 'java'): Promise<string> {
   for (const [program, name] of Object.entries({ java: 'Java 17 or newer', mvn: 'Maven' })) {
     if (!isInstalled(program))
       throw new NoPeerError(`Apache Kafka needs ${name}, but ${program} is not on the PATH`);
   }
-  await fetchJars('java').catch((error: unknown) => {
+  await fetchJars(jars).catch((error: unknown) => {
     throw new NoPeerError(`Maven cannot download Kafka: ${error instanceof Error ? error.message : error}`);
   });
-  return kafkaVersion('java');
+  return kafkaVersion(jars);
 }
 
 /** A cluster or directory id. A leading hyphen would be read as an option. */
@@ -64,11 +67,12 @@ export async function formatKafka(
   files: readonly string[],
   clusterId: string,
   controllers: readonly string[],
+  jars: KafkaJars = 'java',
 ): Promise<void> {
   const voters = controllers.map((address, at) => `${at + 1}@${address}:${randomId()}`);
   const quorum = voters.length === 0 ? [] : ['-I', voters.join()];
   const args = [
-    ...virtualMachine('java', 128),
+    ...virtualMachine(jars, 128),
     'kafka.tools.StorageTool',
     'format',
     '-t',
@@ -81,10 +85,15 @@ export async function formatKafka(
 }
 
 /** A Kafka node that is not started yet. It logs warnings and errors. */
-export function kafkaNode(jvmFlags: readonly string[], file: string, port: number): PeerNode {
+export function kafkaNode(
+  jvmFlags: readonly string[],
+  file: string,
+  port: number,
+  jars: KafkaJars = 'java',
+): PeerNode {
   const logging = `-Dlog4j2.configurationFile=${join(process.cwd(), 'compat-tests/java/log4j2.properties')}`;
   const java = ['java', ...jvmFlags, '-Djava.awt.headless=true', logging];
-  return new PeerNode('Kafka', [...java, '-cp', join(jarFolder('java'), '*'), 'kafka.Kafka'], file, port);
+  return new PeerNode('Kafka', [...java, '-cp', join(jarFolder(jars), '*'), 'kafka.Kafka'], file, port);
 }
 
 /** A running broker, which must have the settings of `broker.properties`. */
@@ -106,17 +115,18 @@ export async function startKafka(
   folder: string,
   config: readonly string[],
   nodeCount: number,
+  jars: KafkaJars = 'java',
 ): Promise<Broker> {
-  await fetchKafka();
+  await fetchKafka(jars);
   const { files, addresses, controllers, dialect } = await prepare(
     join(folder, 'kafka'),
     0,
     config,
     nodeCount,
   );
-  await formatKafka(files, randomId(), controllers);
-  const flags = [nodeCount === 1 ? '-Xmx512M' : '-Xmx256M', ...fastStart('java')];
-  const nodes = files.map((file, at) => kafkaNode(flags, file, addresses[at]!.port));
+  await formatKafka(files, randomId(), controllers, jars);
+  const flags = [nodeCount === 1 ? '-Xmx512M' : '-Xmx256M', ...fastStart(jars)];
+  const nodes = files.map((file, at) => kafkaNode(flags, file, addresses[at]!.port, jars));
   return startAll(nodes, addresses, dialect);
 }
 

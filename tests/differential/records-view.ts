@@ -21,12 +21,14 @@ import {
   recordsOf,
   sizeBytesOf,
 } from '../../protocol/batch';
+import { innerMessages, type OldMessage, readMessageSet } from '../support/message-sets';
 import { bytesText, type Lens } from './normalise';
 
 const DEAD_LETTER_HEADER = '__dlq.errors.offset';
 
 /** The batches in `bytes`; an incomplete one at the end becomes an element that says so. */
 export function viewRecords(bytes: Buffer, lens: Lens): readonly unknown[] {
+  if (bytes[16] === 0 || bytes[16] === 1) return viewMessages(bytes, lens);
   const batches: unknown[] = [];
   let at = 0;
   while (bytes.length - at >= HEADER_SIZE_BYTES) {
@@ -37,6 +39,18 @@ export function viewRecords(bytes: Buffer, lens: Lens): readonly unknown[] {
   }
   if (at < bytes.length) batches.push({ baseOffset: 'piece', recordCount: -1 });
   return batches;
+}
+
+/** Kafka fills up converted records with an incomplete message, which matters only if there is no whole one. */
+function viewMessages(bytes: Buffer, lens: Lens): readonly unknown[] {
+  const view = (message: OldMessage): unknown => ({
+    ...message,
+    timestamp: lens.moment(message.timestamp),
+    key: message.key && bytesText(message.key, lens),
+    value: innerMessages(message)?.map(view) ?? (message.value && bytesText(message.value, lens)),
+  });
+  const { messages } = readMessageSet(bytes);
+  return messages.length > 0 ? messages.map(view) : [{ piece: bytes.length }];
 }
 
 function viewBatch(batch: Buffer, lens: Lens): unknown {

@@ -2,13 +2,16 @@
  * Sends the same requests to Apache Kafka and to Pyralog, and compares every field of their answers:
  *
  *     npm run differential [-- --only SCENARIO,... --keep --kafka HOST:PORT --kafka-only --program FILE
- *                              --triples --show --seed NUMBER --steps NUMBER --walk NUMBER --shares]
+ *                              --triples --show --seed NUMBER --steps NUMBER --walk NUMBER --shares --release 3.9]
  *
  * `npm run differential -- configs` compares properties files instead, see `configs/run.ts`. Likewise `patterns`
  * compares regular expressions, and `tls` key stores and altered TLS settings.
  *
  * First the scenarios, then random walks (`--only walks` for them alone), by default with the seed of the CI gate.
  * With `--shares` the walks are those of a share group.
+ *
+ * Pyralog runs with the `as.version` of that Kafka. With `--release 3.9` it runs without, and the scenarios of
+ * `kafka-3.9/` compare the API versions that Kafka 4 has removed.
  *
  * Exits with 1 after a difference that is not in `allowed.txt`, an unused line there, a scenario with wrong
  * expectations about Kafka, or too few comparisons. Without Java, Maven or Kafka's jars the run is skipped, or
@@ -20,13 +23,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { kafkaVersion } from '../../compat-tests/jvm';
 import { runOk } from '../../compat-tests/process';
+import { releaseNames } from '../../src/handlers/releases';
 import { parseAllowed } from './allowed';
 import { Connection } from './client';
 import { compareConfigs } from './configs/run';
 import { type Pair, runScenario } from './interpreter';
 import { apisOf, parseScenario, type Scenario } from './language';
 import { comparePatterns } from './patterns/run';
-import { type Broker, NoPeerError, runningKafka, startKafka, startOurs } from './peer';
+import { type Broker, type KafkaJars, NoPeerError, runningKafka, startKafka, startOurs } from './peer';
 import { compareQuotas, QUOTAS_CONFIG } from './quotas';
 import { Report } from './report';
 import { servedBy, untilCoordinators, untilTogether } from './served';
@@ -36,9 +40,36 @@ import { Walks } from './walk/walk';
 
 /** Scenarios that run in parallel: they mostly wait. */
 const SIDE_BY_SIDE = 4;
-/** Least number of (API, version, error code) triples that Kafka produces in all scenarios. */
-const TRIPLES_MIN = 700;
-const HERE = 'tests/differential';
+
+/** A release of Kafka to compare with. */
+interface Release {
+  readonly jars: KafkaJars;
+  /** Has `scenarios/` and `allowed.txt`. */
+  readonly folder: string;
+  /** Settings of Pyralog only. */
+  readonly ownConfig: readonly string[];
+  /** Least number of (API, version, error code) triples that Kafka produces in all scenarios. */
+  readonly triplesMin: number;
+  readonly hasOnlyScenarios: boolean;
+}
+
+const LATEST = releaseNames.at(-1)!;
+const RELEASES: Readonly<Record<string, Release>> = {
+  [LATEST]: {
+    jars: 'java',
+    folder: 'tests/differential',
+    ownConfig: [`as.version=${LATEST}`],
+    triplesMin: 700,
+    hasOnlyScenarios: false,
+  },
+  '3.9': {
+    jars: 'kafka-3.9',
+    folder: 'tests/differential/kafka-3.9',
+    ownConfig: [],
+    triplesMin: 80,
+    hasOnlyScenarios: true,
+  },
+};
 /** Selects the random walks with --only. */
 const WALKS = 'walks';
 /** Selects the comparison of `quotas.ts` with --only. */
@@ -57,6 +88,7 @@ const WALK_CONFIG = [
 const DEFAULT_SEED = 2;
 
 interface Options {
+  readonly release: Release;
   readonly only: readonly string[];
   readonly kafka: string | null;
   /** The path of another build of this broker; null builds the present source. */
@@ -79,7 +111,10 @@ function parseArguments(args: readonly string[]): Options {
     const at = args.indexOf(name);
     return at < 0 ? null : (args[at + 1] ?? null);
   };
+  const release = RELEASES[after('--release') ?? LATEST];
+  if (release === undefined) throw new Error(`--release takes ${Object.keys(RELEASES).join(' or ')}`);
   return {
+    release,
     only: after('--only')?.split(',') ?? [],
     kafka: after('--kafka'),
     program: after('--program'),
@@ -94,8 +129,8 @@ function parseArguments(args: readonly string[]): Options {
   };
 }
 
-function readScenarios(only: readonly string[]): readonly Scenario[] {
-  const folder = join(process.cwd(), HERE, 'scenarios');
+function readScenarios({ only, release }: Options): readonly Scenario[] {
+  const folder = join(process.cwd(), release.folder, 'scenarios');
   const names = readdirSync(folder)
     .filter((file) => file.endsWith('.txt'))
     .map((file) => file.slice(0, -4))
@@ -109,8 +144,11 @@ function readScenarios(only: readonly string[]): readonly Scenario[] {
 
 async function main(): Promise<number> {
   const options = parseArguments(process.argv.slice(2));
-  const scenarios = readScenarios(options.only);
-  const allowed = parseAllowed(readFileSync(join(process.cwd(), HERE, 'allowed.txt'), 'utf8'));
+  const { only, release } = options;
+  const isChosen = (name: string): boolean =>
+    !release.hasOnlyScenarios && (only.length === 0 || only.includes(name));
+  const scenarios = readScenarios(options);
+  const allowed = parseAllowed(readFileSync(join(process.cwd(), release.folder, 'allowed.txt'), 'utf8'));
   const report = new Report(allowed, options.isShown);
   if (options.program === null && !options.isKafkaOnly) await runOk('npm', ['run', '--silent', 'build:code']);
   try {
@@ -124,21 +162,21 @@ async function main(): Promise<number> {
         );
       }
     }
-    if (options.kafka === null && (options.only.length === 0 || options.only.includes(QUOTAS))) {
+    if (options.kafka === null && isChosen(QUOTAS)) {
       await runWith({ config: [...QUOTAS_CONFIG], nodeCount: 1 }, options, report, (kafka, ours) =>
         compareQuotas(kafka, ours, report),
       );
     }
-    if (options.only.length === 0 || options.only.includes(WALKS)) {
+    if (isChosen(WALKS)) {
       const walking = { config: WALK_CONFIG, nodeCount: 1 };
       await runWith(walking, options, report, (kafka, ours) => walk(kafka, ours, options, report));
     }
   } catch (error) {
     return withoutPeer(error);
   }
-  if (options.kafka === null) console.log(`\nCompared with Apache Kafka ${kafkaVersion('java')}`);
+  if (options.kafka === null) console.log(`\nCompared with Apache Kafka ${kafkaVersion(release.jars)}`);
   const isWhole = options.only.length === 0 && !options.isKafkaOnly && options.kafka === null;
-  return report.finish({ isWhole, triplesMin: TRIPLES_MIN, withTriples: options.withTriples }) ? 0 : 1;
+  return report.finish({ isWhole, triplesMin: release.triplesMin, withTriples: options.withTriples }) ? 0 : 1;
 }
 
 /** Returns the exit code if Kafka cannot be started here. Throws any other error. */
@@ -175,9 +213,14 @@ async function runWith(
   };
   try {
     const given = options.kafka;
-    const kafka = await start(given === null ? startKafka(folder, config, nodeCount) : runningKafka(given));
+    const { jars, ownConfig } = options.release;
+    const kafka = await start(
+      given === null ? startKafka(folder, config, nodeCount, jars) : runningKafka(given),
+    );
     const program = options.program ?? 'dist/pyralog.js';
-    const ours = options.isKafkaOnly ? null : await start(startOurs(folder, config, nodeCount, program));
+    const ours = options.isKafkaOnly
+      ? null
+      : await start(startOurs(folder, [...config, ...ownConfig], nodeCount, program));
     const printLogs = (): void => {
       console.log(`The log of Kafka ends with:\n${kafka.logTail()}`);
       if (ours !== null) console.log(`The log of Pyralog ends with:\n${ours.logTail()}`);

@@ -42,15 +42,16 @@ const ACL_KEYS: readonly number[] = [29, 30, 31];
 const API_VERSIONS_KEY = 18;
 
 /**
- * Intended differences. Besides ACLs: ApiVersions of an unknown version is answered whatever follows the
- * correlation id, and the tags of a header have a limit.
+ * Intended differences. Besides ACLs: the versions that Kafka 4 has removed are served, ApiVersions of an unknown
+ * version is answered whatever follows the correlation id, and the tags of a header have a limit.
  *
  * @param refusal  null: accepted here.
  */
 export function isKnownDifference({ bytes, isTaken }: Checked, refusal: string | null): boolean {
   if (isTaken) return refusal?.includes('more than 100 tags') === true;
   const { apiKey, apiVersion } = peekApi(bytes);
-  if (ACL_KEYS.includes(apiKey)) return true;
-  const [first, last] = apiByKey(apiKey)!.request.versions;
+  const { current, request } = apiByKey(apiKey)!;
+  if (ACL_KEYS.includes(apiKey) || (apiVersion >= 0 && apiVersion < current[0])) return true;
+  const [first, last] = request.versions;
   return apiKey === API_VERSIONS_KEY && (apiVersion < first || apiVersion > last);
 }

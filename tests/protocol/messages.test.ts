@@ -82,16 +82,16 @@ function checkFrame(line: Line): void {
  */
 const isRefusedForItsValues = ({ key, case: name }: Line) => key === 29 && name === 'all-zero';
 
-/** Like a broker, which answers an ApiVersions request of any version without parsing its body. */
+/** Like a broker of Kafka 4, which answers an ApiVersions request of any version without parsing its body. */
 function isParsed(line: Line): boolean {
   const frame = Buffer.from(line.hex, 'hex');
   try {
     const { apiKey, apiVersion } = peekApi(frame);
-    const request = apiByKey(apiKey)?.request;
-    if (request === undefined) return false;
+    const api = apiByKey(apiKey);
+    if (api === undefined) return false;
+    const { current, request } = api;
     const header = decodeRequestHeader(frame, requestHeaderVersion(request, apiVersion));
-    const [first, last] = request.versions;
-    if (apiVersion < first || apiVersion > last) return apiKey === 18;
+    if (apiVersion < current[0] || apiVersion > request.versions[1]) return apiKey === 18;
     decode(request, apiVersion, frame, header.bodyOffset);
     return true;
   } catch (error) {
@@ -148,7 +148,7 @@ describeOracle('oracle', () => {
       const lines = rawLines('oracle', wireFile(api.key, direction, api.name)).map(parseLine);
       for (const line of lines) checkBody(message, line);
       const versions = new Set(lines.map(({ version }) => version));
-      expect([Math.min(...versions), Math.max(...versions)]).toEqual(message.versions);
+      expect([Math.min(...versions), Math.max(...versions)]).toEqual([api.current[0], message.versions[1]]);
     }
   });
 

@@ -134,8 +134,13 @@ const messages: readonly Message[] = [
   EndTxnMarker,
 ];
 
+/** Kafka 4 does not define the versions that it has removed; `npm run differential -- --release 3.9` tests those. */
+const oldestDefined = (message: Message): number =>
+  apis.find(({ request, response }) => request === message || response === message)?.current[0] ??
+  message.versions[0];
+
 function expectAsDefined(message: Message, definition: MessageDefinition): void {
-  const [first, last] = message.versions;
+  const [first, last] = [oldestDefined(message), message.versions[1]];
   expect([within(definition.validVersions, first), within(definition.validVersions, last)]).toEqual([
     true,
     true,

@@ -99,8 +99,8 @@ export async function startOn(
   };
 }
 
-/** All versions of an API that the broker serves. */
+/** The versions of an API that the broker serves, without those that Kafka 4 has removed. */
 export function servedVersions(apiKey: number): number[] {
-  const [first, last] = apis.find(({ key }) => key === apiKey)!.served;
+  const [first, last] = apis.find(({ key }) => key === apiKey)!.current;
   return Array.from({ length: last - first + 1 }, (_, at) => first + at);
 }

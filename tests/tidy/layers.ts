@@ -59,8 +59,11 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   share: [...ground, 'partition', 'metadata', 'coordinator'],
   // The leader's side of the schema registry's topic: committed reads and conditional appends.
   'replicated/schema-log': [...ground, 'cluster', 'partition'],
+  // Converts record formats 0 and 1 for old clients; a bundle of its own.
+  'old-formats': [...ground, 'partition'],
   handlers: [
     ...ground,
+    'old-formats',
     'text',
     'quotas',
     'security',
@@ -453,7 +456,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:zlib': ['protocol/batch/'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
   'node:net': worldFiles.network,
-  'crc-32': ['protocol/batch/'],
+  'crc-32': ['protocol/batch/', 'src/old-formats/'],
   'crc-32/crc32c': ['protocol/batch/'],
   '@node-rs/crc32': ['protocol/batch/'],
   snappy: ['protocol/batch/'],

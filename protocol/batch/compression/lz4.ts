@@ -132,6 +132,21 @@ interface Frame {
   readonly hasContentChecksum: boolean;
 }
 
+const DESCRIPTOR_AT = 4;
+const headerChecksumAt = (frame: Buffer): number => ((frame[DESCRIPTOR_AT]! & 0x08) !== 0 ? 14 : 6);
+const headerChecksum = (frame: Buffer, from: number): number =>
+  (xxHash32(frame, from, headerChecksumAt(frame)) >>> 8) & 0xff;
+
+/**
+ * Replaces the checksum of a frame's header, if the frame is long enough to have one.
+ *
+ * @param coversMagic  Kafka's record format 0 computes it that way, against the specification (KIP-57).
+ */
+export function stampLz4Header(frame: Buffer, coversMagic: boolean): void {
+  const at = headerChecksumAt(frame);
+  if (at < frame.length) frame[at] = headerChecksum(frame, coversMagic ? 0 : DESCRIPTOR_AT);
+}
+
 function readHeader(bytes: Buffer): Frame {
   if (bytes.length < 7 || bytes.readUInt32LE(0) !== MAGIC) throw damaged('lz4', 'no frame');
   const flags = bytes[4]!;
@@ -141,9 +156,9 @@ function readHeader(bytes: Buffer): Frame {
   if (!isSupported || (descriptor & 0x8f) !== 0 || blockSizeCode < 4) {
     throw damaged('lz4', 'unsupported frame descriptor');
   }
-  const checksumAt = (flags & 0x08) !== 0 ? 14 : 6;
+  const checksumAt = headerChecksumAt(bytes);
   if (bytes.length <= checksumAt) throw damaged('lz4', 'header is cut off');
-  if (((xxHash32(bytes, 4, checksumAt) >>> 8) & 0xff) !== bytes[checksumAt]) {
+  if (headerChecksum(bytes, DESCRIPTOR_AT) !== bytes[checksumAt]) {
     throw damaged('lz4', 'wrong header checksum');
   }
   return {

@@ -32,6 +32,7 @@ export class RemotePartition implements Partition {
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly inSyncReplicas: readonly number[];
+  readonly config = null;
   readonly isLeader = false;
   readonly isReady = false;
   readonly isHandingOver = false;

@@ -12,7 +12,7 @@ import type { Appends, AwaitedCommand } from './append';
 
 /** The part of the partition that commands use. */
 export interface CommandSide extends Partition {
-  readonly config: Pick<TopicConfig, 'cleanupPolicies' | 'mirrorName'>;
+  readonly config: TopicConfig;
   readonly producers: ProducerState;
   readonly isQuarantined: boolean;
   readonly appends: Pick<Appends, 'proposeCommand'>;

@@ -27,7 +27,7 @@ import { lastFiller, withoutFillers } from './fillers';
 export interface ReadSide extends Partition {
   readonly log: StoredLog;
   readonly producers: ProducerState;
-  readonly config: Pick<TopicConfig, 'maxDecompressedSizeBytes'>;
+  readonly config: TopicConfig;
   /** The log is corrupt: only the data before the corruption can be read. */
   readonly isQuarantined: boolean;
   readonly membership: Pick<RaftMembership, 'confirmLeadership'>;

@@ -26,7 +26,10 @@ export function toJson(value: unknown, field = ''): Json {
   if (typeof value !== 'object') return value as Json;
   if (ArrayBuffer.isView(value)) {
     const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
-    return field === 'records' ? { batches: [...batchesOf(bytes)] } : bytesToJson(bytes);
+    // Message sets of old clients stay bytes.
+    return field === 'records' && batchEnd(bytes, 0) > 0
+      ? { batches: [...batchesOf(bytes)] }
+      : bytesToJson(bytes);
   }
   if (Array.isArray(value)) return value.map((each) => toJson(each, field));
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, toJson(each, name)]));

@@ -139,9 +139,9 @@ export class World {
     return `${letter}${number}`;
   }
 
-  /** Any served version within the bounds. */
+  /** Any version of Kafka 4 within the bounds. */
   version(api: string, least = 0, most = 99): string {
-    const [low, high] = apiNamed(api).served;
+    const [low, high] = apiNamed(api).current;
     return `v${this.random.between(Math.max(low, least), Math.min(high, most))}`;
   }
 

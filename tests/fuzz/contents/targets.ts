@@ -13,6 +13,7 @@ export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
   jwks: () => import('./jwks'),
   'registry-requests': () => import('./registry-requests'),
   'registry-records': () => import('./registry-records'),
+  'message-sets': () => import('./message-sets'),
   telemetry: () => import('./telemetry'),
   'json-schema': () => import('./json-schema'),
   'json-schema-compatibility': () => import('./json-schema-compatibility'),

@@ -12,20 +12,20 @@ const RECORDING = join(__dirname, '../testdata/api-versions.json');
 const TELEMETRY_KEYS: readonly number[] = [71, 72];
 
 // Versions are served as Kafka advertises them; the newest of InitProducerId is not stable there.
-test('keys, schema versions, served and advertised versions', () => {
+test('keys, schema versions, served versions and those of Kafka 4', () => {
   const range = ([low, high]: readonly [number, number]) => `${low}-${high}`;
-  const lines = apis.map(({ key, name, request, served, advertised }) => {
+  const lines = apis.map(({ key, name, request, served, current }) => {
     const flexibleFrom = request.flexibleFrom > request.versions[1] ? 'never' : request.flexibleFrom;
-    return [key, name, range(request.versions), range(served), range(advertised), flexibleFrom].join(' ');
+    return [key, name, range(request.versions), range(served), range(current), flexibleFrom].join(' ');
   });
   expect(lines.join('\n')).toBe(
     [
-      '0 Produce 3-13 3-13 0-13 9',
-      '1 Fetch 4-18 4-18 4-18 12',
-      '2 ListOffsets 1-11 1-11 1-11 6',
+      '0 Produce 0-13 0-13 3-13 9',
+      '1 Fetch 0-18 0-18 4-18 12',
+      '2 ListOffsets 0-11 0-11 1-11 6',
       '3 Metadata 0-13 0-13 0-13 9',
-      '8 OffsetCommit 2-10 2-10 2-10 8',
-      '9 OffsetFetch 1-10 1-10 1-10 6',
+      '8 OffsetCommit 0-10 0-10 2-10 8',
+      '9 OffsetFetch 0-10 0-10 1-10 6',
       '10 FindCoordinator 0-6 0-6 0-6 3',
       '11 JoinGroup 0-9 0-9 0-9 6',
       '12 Heartbeat 0-4 0-4 0-4 4',
@@ -35,29 +35,29 @@ test('keys, schema versions, served and advertised versions', () => {
       '16 ListGroups 0-5 0-5 0-5 3',
       '17 SaslHandshake 0-1 0-1 0-1 never',
       '18 ApiVersions 0-5 0-5 0-5 3',
-      '19 CreateTopics 2-7 2-7 2-7 5',
-      '20 DeleteTopics 1-6 1-6 1-6 4',
+      '19 CreateTopics 0-7 0-7 2-7 5',
+      '20 DeleteTopics 0-6 0-6 1-6 4',
       '21 DeleteRecords 0-2 0-2 0-2 2',
       '22 InitProducerId 0-6 0-5 0-5 2',
-      '23 OffsetForLeaderEpoch 2-4 2-4 2-4 4',
+      '23 OffsetForLeaderEpoch 0-4 0-4 2-4 4',
       '24 AddPartitionsToTxn 0-5 0-5 0-5 3',
       '25 AddOffsetsToTxn 0-4 0-4 0-4 3',
       '26 EndTxn 0-5 0-5 0-5 3',
-      '27 WriteTxnMarkers 1-2 1-2 1-2 1',
+      '27 WriteTxnMarkers 0-2 0-2 1-2 1',
       '28 TxnOffsetCommit 0-6 0-6 0-6 3',
-      '29 DescribeAcls 1-3 1-3 1-3 2',
-      '30 CreateAcls 1-3 1-3 1-3 2',
-      '31 DeleteAcls 1-3 1-3 1-3 2',
-      '32 DescribeConfigs 1-4 1-4 1-4 4',
+      '29 DescribeAcls 0-3 0-3 1-3 2',
+      '30 CreateAcls 0-3 0-3 1-3 2',
+      '31 DeleteAcls 0-3 0-3 1-3 2',
+      '32 DescribeConfigs 0-4 0-4 1-4 4',
       '33 AlterConfigs 0-2 0-2 0-2 2',
-      '34 AlterReplicaLogDirs 1-2 1-2 1-2 2',
-      '35 DescribeLogDirs 1-5 1-5 1-5 2',
+      '34 AlterReplicaLogDirs 0-2 0-2 1-2 2',
+      '35 DescribeLogDirs 0-5 0-5 1-5 2',
       '36 SaslAuthenticate 0-2 0-2 0-2 2',
       '37 CreatePartitions 0-3 0-3 0-3 2',
-      '38 CreateDelegationToken 1-3 1-3 1-3 2',
-      '39 RenewDelegationToken 1-2 1-2 1-2 2',
-      '40 ExpireDelegationToken 1-2 1-2 1-2 2',
-      '41 DescribeDelegationToken 1-3 1-3 1-3 2',
+      '38 CreateDelegationToken 0-3 0-3 1-3 2',
+      '39 RenewDelegationToken 0-2 0-2 1-2 2',
+      '40 ExpireDelegationToken 0-2 0-2 1-2 2',
+      '41 DescribeDelegationToken 0-3 0-3 1-3 2',
       '42 DeleteGroups 0-3 0-3 0-3 2',
       '43 ElectLeaders 0-2 0-2 0-2 2',
       '44 IncrementalAlterConfigs 0-1 0-1 0-1 1',
@@ -121,7 +121,7 @@ test('lookup', () => {
     undefined,
   ]);
   const produce = apiByKey(0)!;
-  expect([2, 3, 13, 14].map((version) => isServedVersion(produce, version))).toEqual([
+  expect([-1, 0, 13, 14].map((version) => isServedVersion(produce, version))).toEqual([
     false,
     true,
     true,
@@ -136,10 +136,11 @@ interface Advertised {
   readonly max: number;
 }
 
-const advertisedHere: readonly Advertised[] = apis.map(({ key, name, advertised: [min, max] }) => ({
+/** With `as.version` 4.4. Kafka 4 lists Produce from version 0, which it does not serve. */
+const advertisedHere: readonly Advertised[] = apis.map(({ key, name, current: [min, max] }) => ({
   key,
   name,
-  min,
+  min: name === 'Produce' ? 0 : min,
   max,
 }));
 
@@ -164,10 +165,10 @@ testOracle('schemas reach from the oldest to the latest version of Apache', () =
   const apache = JSON.parse(readOracle('api-keys.json')) as Record<string, unknown>[];
   const flexibleFrom = (message: Message) =>
     message.flexibleFrom > message.versions[1] ? null : message.flexibleFrom;
-  for (const { key, name, request, response } of apis) {
+  for (const { key, name, current, request, response } of apis) {
     expect(apache.find((one) => one.key === key)).toMatchObject({
       message: name,
-      oldestVersion: request.versions[0],
+      oldestVersion: current[0],
       latestVersion: request.versions[1],
       requestFlexibleFrom: flexibleFrom(request),
       responseFlexibleFrom: flexibleFrom(response),

@@ -112,7 +112,7 @@ export class SimulatedClient {
     const key = `${message.apiKey}/${versionMin}/${versionMax}`;
     const known = this.#versions.get(key);
     if (known !== undefined) return known;
-    const [first, last] = apiByKey(message.apiKey!)!.served;
+    const [first, last] = apiByKey(message.apiKey!)!.current;
     const version = this.random.between(Math.max(first, versionMin), Math.min(last, versionMax));
     this.#versions.set(key, version);
     return version;

@@ -5,7 +5,7 @@ import { servedVersions, startSimulatedBroker } from '../../support/simulated-br
 
 const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1.0' };
 
-test('every version lists the same ranges; Produce starts at 0 (KAFKA-18659)', async () => {
+test('every version lists the same ranges, with the versions that Kafka 4 has removed', async () => {
   const broker = await startSimulatedBroker();
   const lists = [];
   for (const version of servedVersions(18)) {
@@ -20,11 +20,11 @@ test('every version lists the same ranges; Produce starts at 0 (KAFKA-18659)', a
   }
   expect(lists[0]).toEqual([
     '0: 0-13',
-    '1: 4-18',
-    '2: 1-11',
+    '1: 0-18',
+    '2: 0-11',
     '3: 0-13',
-    '8: 2-10',
-    '9: 1-10',
+    '8: 0-10',
+    '9: 0-10',
     '10: 0-6',
     '11: 0-9',
     '12: 0-4',
@@ -34,29 +34,29 @@ test('every version lists the same ranges; Produce starts at 0 (KAFKA-18659)', a
     '16: 0-5',
     '17: 0-1',
     '18: 0-5',
-    '19: 2-7',
-    '20: 1-6',
+    '19: 0-7',
+    '20: 0-6',
     '21: 0-2',
     '22: 0-5',
-    '23: 2-4',
+    '23: 0-4',
     '24: 0-5',
     '25: 0-4',
     '26: 0-5',
-    '27: 1-2',
+    '27: 0-2',
     '28: 0-6',
-    '29: 1-3',
-    '30: 1-3',
-    '31: 1-3',
-    '32: 1-4',
+    '29: 0-3',
+    '30: 0-3',
+    '31: 0-3',
+    '32: 0-4',
     '33: 0-2',
-    '34: 1-2',
-    '35: 1-5',
+    '34: 0-2',
+    '35: 0-5',
     '36: 0-2',
     '37: 0-3',
-    '38: 1-3',
-    '39: 1-2',
-    '40: 1-2',
-    '41: 1-3',
+    '38: 0-3',
+    '39: 0-2',
+    '40: 0-2',
+    '41: 0-3',
     '42: 0-3',
     '43: 0-2',
     '44: 0-1',
@@ -141,14 +141,19 @@ test('from version 5 on a client that means another broker or cluster is told to
   expect(await request({ nodeId: 1 })).toBe('INVALID_REQUEST');
 });
 
-test('as.version takes exactly the releases of the table, and the last one limits nothing', async () => {
+test('as.version takes exactly the releases of the table, and the last one lacks only removed versions', async () => {
   expect(() => defaultBrokerConfig({ 'as.version': '2.7' })).toThrow(releaseNames.join(', '));
   const [plain, last] = await Promise.all(
     [{}, { 'as.version': releaseNames.at(-1)! }].map(async (settings) =>
       (await startSimulatedBroker(settings)).request(ApiVersionsRequest, ApiVersionsResponse, 4, software),
     ),
   );
-  expect(last).toEqual(plain);
+  const apiKeys = plain!.apiKeys.map((range) => ({
+    ...range,
+    // Kafka 4 still lists Produce from 0.
+    minVersion: range.apiKey === 0 ? 0 : servedVersions(range.apiKey)[0],
+  }));
+  expect(last).toEqual({ ...plain, apiKeys });
 });
 
 test.each([
@@ -166,7 +171,7 @@ test('as an older release: its APIs, versions and features, and nothing newer', 
     old.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, [minVersion, maxVersion]]),
   );
   expect(ranges.get(0)).toEqual([0, 9]);
-  expect(ranges.get(1)).toEqual([4, 12]);
+  expect(ranges.get(1)).toEqual([0, 12]);
   expect(ranges.has(65)).toBe(false);
   expect(old).toMatchObject({ supportedFeatures: [], finalizedFeatures: [] });
   const later = await startSimulatedBroker({ 'as.version': '4.1' });

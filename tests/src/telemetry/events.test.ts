@@ -95,6 +95,7 @@ test('connections with one client id, principal and address add up', () => {
     firstSeenMs: nodeId,
     lastSeenMs: nodeId,
     requests: [{ api: 'Produce', count: 2, errors: 1, lastError: null }],
+    removedVersions: ['Produce v2', `Fetch v${nodeId}`],
     writes: [{ topic: 't', bytes: 10, lastAtMs: nodeId }],
     reads: [],
   });
@@ -105,6 +106,7 @@ test('connections with one client id, principal and address add up', () => {
       firstSeenMs: 1,
       lastSeenMs: 2,
       requests: [{ count: 4, errors: 2 }],
+      removedVersions: ['Produce v2', 'Fetch v1', 'Fetch v2'],
       writes: [{ bytes: 20, lastAtMs: 2 }],
     },
     { clientId: 'b', connections: 1 },

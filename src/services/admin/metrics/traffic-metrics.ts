@@ -18,7 +18,7 @@ const counters: readonly (readonly [name: string, help: string, field: TrafficFi
   ['failedfetchrequests', 'Reads refused', 'failedFetchRequests'],
   [
     'producemessageconversions',
-    'Records converted to the compression type of the topic',
+    'Records converted from an old record format, or to the compression type of the topic',
     'messagesConverted',
   ],
 ];
@@ -33,8 +33,12 @@ export function* trafficFamilies(survey: Survey): Generator<Family> {
         samples: samplesOf(survey, field, suffix === '_total'),
       };
     }
-    const never = 'Always 0: records are sent as they are stored';
-    yield single(`kafka_server_brokertopicmetrics_fetchmessageconversions${suffix}`, type, never, 0);
+    yield single(
+      `kafka_server_brokertopicmetrics_fetchmessageconversions${suffix}`,
+      type,
+      'Records converted to an old record format',
+      survey.traffic.fetchedMessagesConverted,
+    );
   }
 }
 

@@ -557,6 +557,8 @@ export interface Client {
   firstSeenMs: number;
   lastSeenMs: number;
   requests: { api: string; count: number; errors: number; lastError: string | null }[];
+  /** Requests that Kafka 4 would reject, such as `Fetch v3`; absent if there were none. */
+  removedVersions?: string[];
   writes: ({ topic: string } & Traffic)[];
   reads: ({ topic: string } & Traffic)[];
 }

@@ -46,9 +46,9 @@ async function startWith(isThere: boolean): Promise<Side> {
       [51, { deletions: [] }],
       [30, { creations: [ruleOf(`allow carol read topic ${name}`)] }],
     ] as const) {
-      const { request, served } = apiByKey(key)!;
+      const { current, request } = apiByKey(key)!;
       const requested = { name, topicId: zeroUuid, isForAll: false };
-      await send(key, served[0], { ...requestOf(request, served[0], requested), ...changes });
+      await send(key, current[0], { ...requestOf(request, current[0], requested), ...changes });
     }
   }
   const { topicsByName } = broker.broker.services.metadata.image;

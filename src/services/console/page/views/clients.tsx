@@ -9,6 +9,8 @@ import { Await, Empty } from '../ui/states';
 import { type Column, numberColumn, Table } from '../ui/table';
 import { Events } from '../ui/timeline';
 
+const FAILS = 'fails on Kafka 4';
+
 const keyOf = ({ clientId, principal, address }: Client): string => `${clientId},${principal},${address}`;
 const nameOf = ({ clientId }: Client): string => clientId || '(no client id)';
 const errorsOf = (client: Client): number => sum(client.requests, ({ errors }) => errors);
@@ -21,7 +23,8 @@ const COLUMNS: readonly Column<Client>[] = [
     sortBy: (row) => row.clientId,
     cell: (row) => (
       <>
-        <b>{nameOf(row)}</b> {row.connections === 0 && <Badge>disconnected</Badge>}
+        <b>{nameOf(row)}</b> {row.connections === 0 && <Badge>disconnected</Badge>}{' '}
+        {row.removedVersions && <Badge tone="warning">{FAILS}</Badge>}
       </>
     ),
   },
@@ -86,6 +89,7 @@ function ClientPanel({ client }: { client: Client }) {
       <Facts
         of={{
           Library: software ?? 'not reported',
+          ...(client.removedVersions && { 'Removed in Kafka 4': client.removedVersions.join(', ') }),
           Principal: principal,
           Address: address,
           Connections: connections === 0 ? 'none' : `${connections} to broker ${brokers.join(', ')}`,
@@ -121,7 +125,9 @@ function ClientList({ clients }: { clients: readonly Client[] }) {
       noun="Client"
       all={clients}
       columns={COLUMNS}
-      textOf={(row) => `${keyOf(row)} ${row.software ?? ''} ${topicsOf(row.writes)} ${topicsOf(row.reads)}`}
+      textOf={(row) =>
+        `${keyOf(row)} ${row.software ?? ''} ${topicsOf(row.writes)} ${topicsOf(row.reads)} ${row.removedVersions ? FAILS : ''}`
+      }
       keyOf={keyOf}
       hrefOf={(row) => linkHere({ client: keyOf(row) })}
       selected={selected ? keyOf(selected) : ''}
