@@ -130,10 +130,10 @@ describe('intended differences', () => {
     expect(allowance.matches(location, { path: '(outcome)', kafka: 'answer', ours: 'closed' })).toBe(false);
   });
 
-  test('each quotes docs/reference/differences.md', () => {
+  test.each(['allowed.txt', 'kafka-3.9/allowed.txt'])('%s quotes docs/reference/differences.md', (file) => {
     const read = (path: string): string => readFileSync(join(__dirname, path), 'utf8');
     const reasons = read('../../docs/reference/differences.md');
-    for (const { row, line } of parseAllowed(read('allowed.txt'))) {
+    for (const { row, line } of parseAllowed(read(file))) {
       expect(`${line}: ${reasons.includes(row) ? 'found' : row}`).toBe(`${line}: found`);
     }
   });
