@@ -263,6 +263,11 @@ const COMMANDS = {
       takesNames: true,
       about: 'real clients; name suites to run only those',
     },
+    'old-clients': {
+      file: 'compat-tests/old-clients/run.ts',
+      takesNames: true,
+      about: 'clients that Kafka 4 has dropped; name suites to run only those',
+    },
     containers: {
       file: 'compat-tests/containers/run.ts',
       about: 'the image, testcontainers and compose files',
