@@ -45,6 +45,8 @@ interface Part {
   /** The session's entry for this partition; null unless the fetch is incremental. */
   readonly sessionPartition: SessionPartition | null;
   outcome: FetchOutcome | null;
+  /** If the outcome was converted: its size in the log, which counts for the limit and the quota, as in Kafka. */
+  storedSizeBytes?: number | undefined;
   /** Node id of the replica that the consumer should read from instead (KIP-392), or null. */
   preferredReplica: number | null;
 }
@@ -263,7 +265,7 @@ class Fetch {
     let isWaiting = false;
     const took = (part: Part, outcome: FetchOutcome): void => {
       part.outcome = outcome;
-      remaining -= outcome.sizeBytes;
+      remaining -= part.storedSizeBytes ?? outcome.sizeBytes;
       if (outcome.sizeBytes > 0) atLeastOne = false;
       isWaiting = false;
       if (!isLooping) loop();
@@ -308,10 +310,15 @@ class Fetch {
   #readConverted(part: Part, read: PartitionRead, took: (part: Part, outcome: FetchOutcome) => void): void {
     const { apiVersion } = this.#context.header;
     const { partitionMaxBytes } = part.requested;
-    this.#converter!.fetch(part.partition!, { read, apiVersion, partitionMaxBytes }, (outcome, offset) => {
-      part.offset = offset;
-      took(part, outcome);
-    });
+    this.#converter!.fetch(
+      part.partition!,
+      { read, apiVersion, partitionMaxBytes },
+      (outcome, offset, storedSizeBytes) => {
+        part.offset = offset;
+        part.storedSizeBytes = storedSizeBytes;
+        took(part, outcome);
+      },
+    );
   }
 
   /**
@@ -415,7 +422,8 @@ class Fetch {
     const client = quotaClient(this.#context);
     if (client === null) return null;
     let sizeBytes = 0;
-    for (const { outcome } of this.#parts) sizeBytes += outcome?.sizeBytes ?? 0;
+    for (const { outcome, storedSizeBytes } of this.#parts)
+      sizeBytes += storedSizeBytes ?? outcome?.sizeBytes ?? 0;
     const nowMs = host.monotonic.nowMs();
     const throttleTimeMs = quotas.fetch.take(client, sizeBytes, nowMs);
     if (throttleTimeMs === 0) return null;

@@ -41,10 +41,13 @@ export interface OldFetch {
   readonly partitionMaxBytes: number;
 }
 
-/** @param offset  Where the read began, after the batches that have no messages. */
-type Fetched = (outcome: FetchOutcome, offset: number) => void;
+/**
+ * @param offset  Where the read began, after the batches that have no messages.
+ * @param storedSizeBytes  The size before the conversion.
+ */
+type Fetched = (outcome: FetchOutcome, offset: number, storedSizeBytes?: number) => void;
 
-/** Above this share of the memory for requests, a fetch returns the records of one partition only. */
+/** Above this share of the memory for requests, a fetch returns one batch only. */
 const FETCH_MEMORY_SHARE = 0.5;
 
 export class RecordConverter {
@@ -132,7 +135,7 @@ export class RecordConverter {
   /** Like `Partition.fetch`. The outcome is no larger than the stored batches, or than the first converted one. */
   fetch(partition: Partition, request: OldFetch, done: Fetched): void {
     const { apiVersion, partitionMaxBytes, read } = request;
-    const hasRoom = read.atLeastOne || this.#memory.usedBytes < this.#memory.bytes * FETCH_MEMORY_SHARE;
+    const hasRoom = this.#memory.usedBytes < this.#memory.bytes * FETCH_MEMORY_SHARE;
     const sizeBytesMax = hasRoom ? read.sizeBytesMax : 0;
     // Before KIP-74 each partition returns something, so that its consumer notices a message that is too large.
     const isOwnLimit = sizeBytesMax > 0 && sizeBytesMax === partitionMaxBytes;
@@ -165,7 +168,7 @@ export class RecordConverter {
       if (result.sizeBytes === 0 && result.nextOffset > read.offset)
         return this.fetch(partition, { ...request, read: { ...read, offset: result.nextOffset } }, done);
       partition.traffic.fetchedMessagesConverted += result.recordCount;
-      done(this.#held(stored, result), read.offset);
+      done(this.#held(stored, result), read.offset, stored.sizeBytes);
     });
   }
 

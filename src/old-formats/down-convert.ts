@@ -156,8 +156,9 @@ class RunWriter {
   /** null after the last run of the batch. */
   *next(): Generator<Step, Run | null> {
     const { magic } = this.conversion;
-    const { recordCount, sizeBytes } = yield* this.#measure();
-    if (recordCount === 0) return null;
+    const { lastOffset, recordCount, sizeBytes } = yield* this.#measure();
+    // Compaction may have removed the end of a batch. A client would get the rest again and again.
+    if (lastOffset < this.conversion.offset) return null;
     const cursor = this.#cursor;
     const messages = Buffer.allocUnsafe(sizeBytes);
     const attributes = this.#attributes;
@@ -181,13 +182,14 @@ class RunWriter {
     return { messages: yield* this.#wrap(messages, cursor.offset, maxTimestamp), recordCount };
   }
 
-  *#measure(): Generator<Step, { recordCount: number; sizeBytes: number }> {
+  *#measure(): Generator<Step, { lastOffset: number; recordCount: number; sizeBytes: number }> {
     const scout = this.#scout;
-    const run = { recordCount: 0, sizeBytes: 0 };
+    const run = { lastOffset: -1, recordCount: 0, sizeBytes: 0 };
     for (let readBytes = 0; readBytes < RUN_SIZE_BYTES && scout.next(); ) {
       if (this.isStepOver(0)) yield;
       if (scout.offset < this.#firstOffset) continue;
       readBytes += scout.endAt - scout.startAt;
+      run.lastOffset = scout.offset;
       run.recordCount++;
       run.sizeBytes += messageSizeBytes(this.conversion.magic, scout.keyLength, scout.valueLength);
     }

@@ -12,11 +12,13 @@ import {
 import { CompressionCode } from '../../../protocol/batch';
 import type { RequestContext } from '../../../src/handlers/handler';
 import { reportClients } from '../../../src/handlers/report-clients';
+import { downConvert } from '../../../src/old-formats/down-convert';
 import { ClusterWorld } from '../../support/cluster-world';
 import { decodeReply, elapse, elapseUntil } from '../../support/memory-client';
 import { consumedMessages, messageSet, readMessageSet } from '../../support/message-sets';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, fetchFrom, produceTo, someTimeMs, texts } from '../../support/topics';
+import { finished } from './support';
 
 const { gzip, lz4, none, snappy, zstd } = CompressionCode;
 
@@ -121,6 +123,32 @@ test('before version 3 a message above the limit is cut off; zstd cannot be read
   expect(oldTexts(whole.records)).toHaveLength(1);
   const { errorCode } = await fetchFrom(broker, 't', 1, { version: 3 });
   expect(errorCode).toBe(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE);
+});
+
+test.each([none, gzip])('a batch whose end was compacted away is skipped; codec %i', (compression) => {
+  const stored = [batch(['a', 'b'], { compression, lastOffsetDelta: 9 })];
+  const limits = { sizeBytesMax: 1_000, isLimitHard: false, decompressedSizeBytesMax: 1_000 };
+  const from = (offset: number) => finished(downConvert(stored, { magic: 1, offset, ...limits }, null));
+  expect(oldTexts(Buffer.concat(from(1).buffers)).at(-1)).toBe('1:b');
+  expect(from(2)).toMatchObject({ sizeBytes: 0, nextOffset: 10 });
+});
+
+test('batches count towards the size of a response as they are stored, even if they are cut off', async () => {
+  const broker = await start({ 'fetch.max.bytes': '2000' });
+  await produceTo(broker, 't', batch(['x'.repeat(1_000)]));
+  const partitions = Array(50).fill({ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 });
+  const request = { maxWaitMs: 0, minBytes: 1, topics: [{ topic: 't', partitions }] };
+  const { responses } = await broker.request(FetchRequest, FetchResponse, 2, request);
+  expect(responses[0]!.partitions.filter(({ records }) => records!.length > 0)).toHaveLength(2);
+});
+
+test('while unsent records fill their memory, a fetch returns one batch', async () => {
+  const broker = await start({ 'max.request.memory.bytes': '100000' });
+  for (const text of 'ab') await produceTo(broker, 't', batch([text.repeat(100)]));
+  const read = async () => oldTexts((await fetchFrom(broker, 't', 0, { version: 3 })).records);
+  expect(await read()).toHaveLength(2);
+  broker.broker.services.memory.table('max.request.memory.bytes', () => 50_000);
+  expect(await read()).toHaveLength(1);
 });
 
 test('a long poll of an old client ends with the next record', async () => {

@@ -20,7 +20,7 @@ import type { Handler } from '../../../src/handlers/handler';
 import { decodeReply, elapse, elapseUntil, type MemoryClient } from '../../support/memory-client';
 import { quotaTable, setQuotas } from '../../support/quotas';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
-import { batch, createTopic, produceTo } from '../../support/topics';
+import { batch, createTopic, fetchFrom, produceTo } from '../../support/topics';
 import { idempotent, producerId, startServer } from './rig';
 
 const THROTTLING_QUOTA_EXCEEDED = 89;
@@ -85,6 +85,12 @@ test.each([-1, 0])('pipelined requests with acks %i are not stored beyond the qu
   expect(broker.broker.services.counters.requests[0]! - before).toBe(3);
   const throttled = client.frames.map((frame) => decodeReply(ProduceResponse, 9, frame).throttleTimeMs > 0);
   expect(throttled).toEqual(acks === 0 ? [] : [false, false, true]);
+});
+
+test('an old consumer is charged for records as they are stored, so it gets a batch that grows', async () => {
+  const broker = await startWith({ consumer_byte_rate: 1_000 });
+  await produceTo(broker, 't', batch(Array(600).fill('a')));
+  expect((await fetchFrom(broker, 't', 0, { version: 3 })).records!.length).toBeGreaterThan(20_000);
 });
 
 test('a consumer above its quota gets nothing, and all of it later', async () => {
