@@ -52,13 +52,20 @@ class ProcessTest {
         ProcessHandle broker = ProcessHandle.of(Long.parseLong(line.split(" ")[0])).orElseThrow();
         Path program = Path.of(broker.info().command().orElseThrow());
         runner.destroyForcibly();
+        int port = Integer.parseInt(line.split(" ")[1]);
         // In a container, nothing may collect an orphan that has exited. It then has no command.
-        while (broker.info().command().isPresent()) {
+        while (broker.info().command().isPresent() || isOpen(port)) {
             Thread.sleep(10);
         }
-        int port = Integer.parseInt(line.split(" ")[1]);
-        assertThrows(IOException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
         return program;
+    }
+
+    private static boolean isOpen(int port) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     @Test

@@ -88,13 +88,13 @@ final class Program {
         }
     }
 
-    /** A file appears whole or not at all, so that several JVMs can unpack the same program at once. */
+    /** A renamed file appears whole or not at all, so that several JVMs can unpack the same program at once. */
     private static void publish(Path staged, Path target) throws IOException {
         Files.createDirectories(target.getParent());
         try {
-            Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(staged, target);
         } catch (IOException e) {
-            // Windows does not replace a file that another JVM has unpacked and is running.
+            // Another JVM was first, and may be running its file already.
             if (!Files.exists(target)) {
                 throw e;
             }
