@@ -46,7 +46,10 @@ function run(seed: number): void {
   disk = disk.crash(random.pick(['power', 'power', 'process'] as const));
   open();
   disk = disk.crash(random.pick(['power', 'process'] as const));
-  closeStore(open(), queue);
+  const reopened = openStore(disk, queue, { journal });
+  closeStore(reopened.store, queue);
+  // A missing file does not fail the checkpoint: it is replaced, and the log counts as damaged.
+  expect(reopened.events.lines.filter((line) => /^(damaged|failed)/.test(line))).toEqual([]);
   disk = disk.crash('power');
 
   const recovered = open().log(KEY);
