@@ -200,7 +200,7 @@ class Broker(Controls):
                 with connection.getresponse() as response:
                     status, body = response.status, response.read().decode()
         except (OSError, HTTPException) as error:
-            code = self._started.process.exit_code
+            code = self._started.process.await_exit_code()
             state = f"did not respond: {error}" if code is None else f"has exited with code {code}"
             raise ControlError("\n".join([f"{command}: the broker {state}", *self.log()[-20:]])) from error
         if status == 200:

@@ -100,9 +100,12 @@ class BrokerProcess:
         causes = [line.removeprefix(_FAILURE_PREFIX) for line in log if line.startswith(_FAILURE_PREFIX)]
         return "\n".join(causes or [f"The broker exited with code {code}", *log])
 
-    @property
-    def exit_code(self) -> int | None:
-        return self._process.poll()
+    def await_exit_code(self) -> int | None:
+        """Waits for a second, because the sockets of a process close before its exit is known."""
+        try:
+            return self._process.wait(1)
+        except subprocess.TimeoutExpired:
+            return None
 
     def log(self) -> list[str]:
         with self._log.open("rb") as file:
