@@ -79,7 +79,7 @@ public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
         for (String topic : topics) {
             options.seed(Map.of("topic", topic, "partitions", partitions, "replicas", count));
         }
-        broker = PyralogBroker.start(options);
+        broker = ClientClasses.loadDuring(() -> PyralogBroker.start(options));
         String named = System.getProperty(BROKER_LIST_PROPERTY, brokerListProperty);
         for (String property : List.of(SPRING_EMBEDDED_KAFKA_BROKERS, brokerListProperty, named)) {
             System.setProperty(property, broker.bootstrapServers());
