@@ -52,7 +52,15 @@ export const FITNESS_MUTANTS: readonly Mutant[] = [
     file: 'src/cluster/relay.ts',
     find: 'this.#routes.nextHopTo(toId)',
     replace: 'toId',
-    simulation,
+    simulation: 'tests/src/cluster/relay.test.ts',
+  },
+  {
+    name: 'a leader hands over only after its first commit',
+    rule,
+    file: 'src/partition/raft/membership.ts',
+    find: 'node.commitIndex : node.state.log.lastIndex',
+    replace: 'node.commitIndex : Number.POSITIVE_INFINITY',
+    simulation: 'tests/src/partition/replicated/clients.test.ts',
   },
   {
     name: 'a relayed request is handled after a later one',

@@ -76,11 +76,14 @@ export class InSyncReplicas {
   }
 }
 
-/** The nodes in `inSyncIds` that have all committed entries. */
-export function caughtUpNodes(leader: RaftNode, inSyncIds: readonly number[]): number[] {
-  const { commitIndex } = leader;
+/** The nodes in `inSyncIds` that have all entries up to `index`. */
+export function caughtUpNodes(
+  leader: RaftNode,
+  inSyncIds: readonly number[],
+  index = leader.commitIndex,
+): number[] {
   return leader.state.progress
-    .filter(({ id, matchIndex }) => matchIndex >= commitIndex && inSyncIds.includes(id.nodeId))
+    .filter(({ id, matchIndex }) => matchIndex >= index && inSyncIds.includes(id.nodeId))
     .map(({ id }) => id.nodeId);
 }
 

@@ -361,7 +361,12 @@ export class RaftMembership implements MemberOwner {
   }
 
   transferLeadership(nodeId: number): boolean {
-    return this.caughtUpReplicas.includes(nodeId) && this.#member!.transferLeadership(nodeId);
+    const { node } = this;
+    if (node?.role !== 'leader') return false;
+    // A new leader may wait long for its first commit. Until then, it knows only that its own log is complete.
+    const index = this.isReady ? node.commitIndex : node.state.log.lastIndex;
+    const isCaughtUp = caughtUpNodes(node, this.inSyncReplicas, index).includes(nodeId);
+    return isCaughtUp && this.#member!.transferLeadership(nodeId);
   }
 
   /** See `Partition`. */

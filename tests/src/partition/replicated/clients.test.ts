@@ -194,6 +194,21 @@ test('during a transfer, earlier batches are acknowledged and parked fetches hea
   expect([shown(taken.value!), leaderId]).toEqual(['NONE 1', 2]);
 });
 
+test('a new leader whose disk delays its first commit hands over to a follower that has its whole log', () => {
+  const cluster = started();
+  cluster.crash(3, 'process');
+  cluster.pass(50);
+  expect(cluster.replica(1).transferLeadership(2)).toBe(true);
+  const slow = cluster.replica(2);
+  cluster.until(() => slow.isLeader);
+  cluster.node(2).machine.disk.faults.isStalled = true;
+  expect(slow.transferLeadership(1)).toBe(false);
+  cluster.pass(50);
+  expect([slow.isReady, slow.transferLeadership(1)]).toEqual([false, true]);
+  cluster.node(2).machine.disk.faults.isStalled = false;
+  cluster.until(() => cluster.replica(1).isReady);
+});
+
 test('leadership is transferred within milliseconds, and only to a replica that is in sync', () => {
   const cluster = started();
   cluster.crash(3, 'process');
