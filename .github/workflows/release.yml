@@ -120,13 +120,12 @@ jobs:
         run: |
           mkdir dist/assets
           cp dist/testkits/* dist/assets
-          cp LICENSE dist
-          cd dist
-          archive="assets/pyralog-${GITHUB_REF_NAME#v}-$PLATFORM"
+          cd dist/executable
+          archive="../assets/pyralog-${GITHUB_REF_NAME#v}-$PLATFORM"
           if [[ $RUNNER_OS == Windows ]]; then
-            7z a "$archive.zip" "$PROGRAM" LICENSE licenses.txt
+            7z a "$archive.zip" "$PROGRAM" LICENSE licenses.txt NODE-LICENSE
           else
-            tar -czf "$archive.tar.gz" "$PROGRAM" LICENSE licenses.txt
+            tar -czf "$archive.tar.gz" "$PROGRAM" LICENSE licenses.txt NODE-LICENSE
           fi
       - uses: actions/upload-artifact@v5
         with:

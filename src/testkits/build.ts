@@ -26,7 +26,8 @@ async function main(names: readonly string[]): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), 'pyralog-testkits-'));
   try {
     const payloadDirectory = await stagePayload(join(work, 'payload'));
-    const executable = stageExecutable(join(work, 'executable'), payloadDirectory);
+    // The release workflow also publishes this directory by itself.
+    const executable = stageExecutable(resolve('dist', 'executable'), payloadDirectory);
     for (const name of names.length === 0 ? Object.keys(kits) : names)
       await kits[name]!({ executable, payloadDirectory, outDirectory, version });
   } finally {
