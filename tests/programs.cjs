@@ -385,7 +385,9 @@ function main([command, ...args]) {
     fail(`Unknown name "${args[0]}".\n${list(command)}`);
   const problem = program.options === undefined ? null : checkOptions(program.options, args);
   if (problem !== null) fail(`${problem}\nOptions: ${program.options}`);
-  if (program.build) runNode(['docker/build.mjs', ...(program.build === true ? ['code'] : program.build)]);
+  // .ci/run sets the variable once its `npm ci` has built everything.
+  if (program.build && process.env.PYRALOG_IS_BUILT !== '1')
+    runNode(['docker/build.mjs', ...(program.build === true ? ['code'] : program.build)]);
   const runner = require.resolve('./support/run.cjs');
   const all = [runner, program.file, ...args, ...(program.args ?? [])];
   if (program.flags) return runNode([...program.flags, ...all]);
