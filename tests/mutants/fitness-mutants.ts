@@ -55,6 +55,14 @@ export const FITNESS_MUTANTS: readonly Mutant[] = [
     simulation: 'tests/src/cluster/relay.test.ts',
   },
   {
+    name: 'a controller keeps a node from starting',
+    rule,
+    file: 'src/broker/moves/succession.ts',
+    find: 'fitness.isStarting(id)',
+    replace: 'false',
+    simulation: 'tests/src/broker/moves/succession.slow.test.ts',
+  },
+  {
     name: 'a leader hands over only after its first commit',
     rule,
     file: 'src/partition/raft/membership.ts',

@@ -7,7 +7,10 @@ import type { Transfers } from './transfers';
 
 export interface SuccessionOptions {
   readonly nodeId: number;
-  readonly fitness: Pick<Fitness, 'rankOf' | 'reaches' | 'reason' | 'reasonOf' | 'unlinkedIds'>;
+  readonly fitness: Pick<
+    Fitness,
+    'isStarting' | 'rankOf' | 'reaches' | 'reason' | 'reasonOf' | 'unlinkedIds'
+  >;
   readonly registry: Pick<PartitionRegistry, 'all'>;
   readonly transfers: Pick<Transfers, 'hurry' | 'moveToAny'>;
 }
@@ -79,8 +82,8 @@ export class Succession {
   }
 
   /**
-   * A node cannot start without a link to the controller. Partitions survive the absence of one node, but when more are
-   * out of service, the voters that reach more nodes are better controllers.
+   * Voters that reach more nodes are better controllers if a node cannot start, or if several are out of service. One node
+   * that is merely cut off still holds its replicas.
    */
   #betterControllers(replica: PartitionReplica): number[] {
     const { fitness, nodeId } = this.#options;
@@ -88,7 +91,8 @@ export class Succession {
     const reachedBy = (fromId: number): number[] => nodeIds.filter((id) => fitness.reaches(fromId, id));
     const reached = reachedBy(nodeId);
     const inService = reached.filter((id) => fitness.reasonOf(id) === null);
-    if (nodeIds.length - inService.length <= 1) return [];
+    const blocksStart = fitness.unlinkedIds.some((id) => fitness.isStarting(id));
+    if (!blocksStart && nodeIds.length - inService.length <= 1) return [];
     return inService.filter(
       (id) => this.#rankOf(replica, id) === LeaderRank.fit && reachedBy(id).length > reached.length,
     );
