@@ -32,7 +32,7 @@ export interface DirectoryLock {
   release(): void;
 }
 
-/** A socket with a tilde exists while a stale one is replaced. */
+/** A socket with a tilde exists while the other is taken. */
 export const isLockName = (name: string): boolean => /^lock(?:\.file|~*)$/.test(name);
 
 const isWindows = process.platform === 'win32';

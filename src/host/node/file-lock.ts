@@ -4,7 +4,7 @@
  */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 import { type FileLockAddon, loadAddon } from './file-lock-addon';
-import { codeOf, giveToDirectoryOwner, inodeOf, type LockAttempt, removeOwn, TAKEN } from './lock-attempt';
+import { codeOf, inodeOf, type LockAttempt, removeOwn, shareWithDirectoryUsers, TAKEN } from './lock-attempt';
 
 /** The errors by which Linux, macOS and Windows say that a file is locked. */
 const CONFLICTS: readonly string[] = ['EAGAIN', 'EACCES', 'EBUSY'];
@@ -72,7 +72,7 @@ function tryOnce(addon: FileLockAddon, path: string): LockAttempt | null {
     if (isNew || codeOf(error) === 'EROFS') return { outcome: 'unavailable', error: error as Error };
     return { outcome: 'unknown', path, error: error as Error };
   }
-  if (isNew) giveToDirectoryOwner(path);
+  if (isNew) shareWithDirectoryUsers(path);
   try {
     addon.tryLock(descriptor, 0, 0, true);
   } catch (error) {

@@ -1,5 +1,16 @@
 /** What the file lock and the socket lock of a directory have in common. */
-import { lchownSync, lstatSync, statSync, unlinkSync } from 'node:fs';
+import {
+  chmodSync,
+  closeSync,
+  constants,
+  fstatSync,
+  lchmodSync,
+  lchownSync,
+  lstatSync,
+  openSync,
+  statSync,
+  unlinkSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 
 export type LockAttempt =
@@ -28,13 +39,31 @@ export function removeOwn(path: string, inode: bigint | null): void {
   }
 }
 
-/** Lets the owner of the directory take the lock over after a command that ran as root was killed. */
-export function giveToDirectoryOwner(path: string): void {
-  if (process.geteuid?.() !== 0) return;
+/** Linux: opens any file, also a socket, only to refer to it. */
+const O_PATH = 0o1000_0000;
+
+/** Lets all users who may write to the directory take the lock over after its owner was killed. */
+export function shareWithDirectoryUsers(path: string): void {
   try {
-    const { gid, uid } = statSync(dirname(path));
-    lchownSync(path, uid, gid);
+    const { gid, mode, uid } = statSync(dirname(path));
+    if ((mode & 0o022) !== 0) setMode(path, 0o644 | (mode & 0o022));
+    const isRoot = process.geteuid?.() === 0;
+    if (isRoot || (mode & 0o020) !== 0) lchownSync(path, isRoot ? uid : -1, gid);
   } catch {
-    // Some file systems have no owners.
+    // Some file systems have no owners, and the user may not belong to the directory's group.
+  }
+}
+
+/** Follows no link, which another user of the directory could have put in the lock's place. */
+function setMode(path: string, mode: number): void {
+  if (process.platform === 'darwin') lchmodSync(path, mode);
+  if (process.platform !== 'linux') return;
+  const descriptor = openSync(path, O_PATH | constants.O_NOFOLLOW);
+  try {
+    const stats = fstatSync(descriptor);
+    if (stats.isSocket() || (stats.isFile() && stats.size === 0 && stats.nlink === 1))
+      chmodSync(`/proc/self/fd/${descriptor}`, mode);
+  } finally {
+    closeSync(descriptor);
   }
 }

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
@@ -38,6 +38,7 @@ const SYSTEMS = {
       if (!String(path).endsWith('lock.file') || require('node:fs').existsSync(path)) return openSync(path, ...rest);
       throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
     };`,
+  'no usable TMPDIR': "process.env.TMPDIR = '/missing';",
   'no sockets': `require('node:net').Server.prototype.listen = function () {
     this.emit('error', Object.assign(new Error('no sockets'), { code: 'ENOTSUP' }));
   };`,
@@ -94,6 +95,42 @@ test.each(Object.entries(SYSTEMS))(
     expect(readdirSync(path)).toEqual([]);
   },
 );
+
+test('an owner without a usable TMPDIR excludes one without native code', async () => {
+  const path = subdirectory('d'.repeat(120));
+  expect((await lockElsewhere(path, SYSTEMS['no usable TMPDIR'])).outcome).toBe('acquired');
+  expect((await lockElsewhere(path, SYSTEMS['no native code'])).outcome).toBe('DIRECTORY_LOCKED');
+});
+
+// Only root can start a process as another user.
+(process.geteuid?.() === 0 ? test : test.skip).each([1, 120])(
+  'another user takes over a shared directory with a name of %i characters, but only after a crash',
+  async (length) => {
+    const path = subdirectory('d'.repeat(length));
+    for (const each of [directory, path]) chmodSync(each, 0o777);
+    const asNobody = `require('fs-native-extensions'); require('fs-native-extensions/package.json');
+      process.setgroups([]); process.setgid(65534); process.setuid(65534);`;
+    const owner = await lockElsewhere(path, '');
+    expect((await lockElsewhere(path, asNobody)).outcome).toBe('DIRECTORY_LOCKED');
+    await owner.kill();
+    const next = await lockElsewhere(path, asNobody);
+    expect(next.outcome).toBe('acquired');
+    await next.kill();
+    (await lockDirectory(path)).release();
+  },
+);
+
+test('a socket that is bound but does not listen yet is not taken for a stale one', async () => {
+  // The owner stops for good where a file stands for its bound socket.
+  const paused = `${SYSTEMS['no native code']} const { Server } = require('node:net'); const { listen } = Server.prototype;
+    Server.prototype.listen = function (options, done) {
+      if (!options.path.endsWith('/lock')) return listen.call(this, options, done);
+      require('node:fs').writeFileSync(options.path, '');
+      console.log('paused');
+    };`;
+  expect((await lockElsewhere(directory, paused)).outcome).toBe('paused');
+  await expect(lockDirectory(directory)).rejects.toThrow(DirectoryLockedError);
+});
 
 test('a directory is not used if neither lock works', async () => {
   expect((await lockElsewhere(directory, Object.values(SYSTEMS).join('\n'))).outcome).toBe('ENOTSUP');
