@@ -58,3 +58,10 @@ def test_each_xdist_worker_has_its_own_broker(pytester: pytest.Pytester) -> None
     )
     pytester.runpytest_subprocess("-n", "2", "--dist", "each").assert_outcomes(passed=8)
     assert len({path.read_text() for path in pytester.path.glob("gw*.txt")}) == 2
+
+
+def test_a_directory_with_other_options_has_its_own_broker(pytester: pytest.Pytester) -> None:
+    test = "def test_it(pyralog_broker): assert len(pyralog_broker.bootstrap_servers.split(',')) == {}"
+    options = "import pytest\n@pytest.fixture(scope='session')\ndef pyralog_options(): return {'nodes': 2}"
+    pytester.makepyfile(**{"a/test_a": test.format(1), "b/conftest": options, "b/test_b": test.format(2)})
+    pytester.runpytest_subprocess().assert_outcomes(passed=2)

@@ -1,19 +1,27 @@
 package kit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Map;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import pyralog.junit.PyralogBroker;
+import pyralog.junit.PyralogExtension;
+import pyralog.junit.PyralogOptions;
 import pyralog.junit.PyralogTest;
 
 /** Surefire leaves out the nested classes, which these tests run. */
@@ -35,10 +43,37 @@ class ExtensionTest {
         }
     }
 
-    private static TestExecutionSummary run(Class<?> tests, Map<String, String> parameters) {
+    abstract static class Base {
+        @RegisterExtension
+        static final PyralogExtension KAFKA = new PyralogExtension(new PyralogOptions());
+        private static final CyclicBarrier BOTH = new CyclicBarrier(2);
+
+        @BeforeAll
+        static void waitForTheOtherClass() throws Exception {
+            BOTH.await(60, TimeUnit.SECONDS);
+        }
+
+        @Test
+        void hasOneBroker(PyralogBroker broker) {
+            assertSame(broker, KAFKA.broker());
+        }
+    }
+
+    static class First extends Base {
+    }
+
+    static class Second extends Base {
+    }
+
+    private static final Map<String, String> PARALLEL = Map.of(
+            "junit.jupiter.execution.parallel.enabled", "true",
+            "junit.jupiter.execution.parallel.mode.default", "concurrent",
+            "junit.jupiter.execution.parallel.config.dynamic.factor", "4");
+
+    private static TestExecutionSummary run(Map<String, String> parameters, Class<?>... tests) {
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create().execute(LauncherDiscoveryRequestBuilder.request()
-                .selectors(DiscoverySelectors.selectClass(tests))
+                .selectors(Stream.of(tests).map(DiscoverySelectors::selectClass).toList())
                 .configurationParameters(parameters).build(), listener);
         assertEquals(0, ProcessHandle.current().children().count());
         return listener.getSummary();
@@ -47,16 +82,17 @@ class ExtensionTest {
     @Test
     void aFailureHasTheBrokersExplanation() {
         StringWriter trace = new StringWriter();
-        run(Failing.class, Map.of()).getFailures().get(0).getException().printStackTrace(new PrintWriter(trace));
+        run(Map.of(), Failing.class).getFailures().get(0).getException().printStackTrace(new PrintWriter(trace));
         assertTrue(trace.toString().matches("(?s).*Suppressed: Pyralog explains:.*orders.*"), trace.toString());
     }
 
     @Test
     void parallelTestsTakeTurns() {
-        Map<String, String> parallel = Map.of(
-                "junit.jupiter.execution.parallel.enabled", "true",
-                "junit.jupiter.execution.parallel.mode.default", "concurrent",
-                "junit.jupiter.execution.parallel.config.dynamic.factor", "4");
-        assertEquals(4, run(Parallel.class, parallel).getTestsSucceededCount());
+        assertEquals(4, run(PARALLEL, Parallel.class).getTestsSucceededCount());
+    }
+
+    @Test
+    void classesThatInheritAnExtensionShareItsBroker() {
+        assertEquals(2, run(PARALLEL, First.class, Second.class).getTestsSucceededCount());
     }
 }

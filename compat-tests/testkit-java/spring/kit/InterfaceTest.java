@@ -64,6 +64,21 @@ class InterfaceTest {
     }
 
     @Test
+    void addsATopicAgainAfterAReset() {
+        EmbeddedPyralogBroker own = new EmbeddedPyralogBroker(1, 1);
+        own.afterPropertiesSet();
+        try {
+            NewTopic topic = new NewTopic("again", 1, (short) 1);
+            own.addTopics(topic);
+            assertThatThrownBy(() -> own.addTopics(topic)).hasMessageContaining("topic already exists");
+            own.pyralog().reset();
+            assertThat(own.addTopicsWithResults(topic)).containsEntry("again", null);
+        } finally {
+            own.destroy();
+        }
+    }
+
+    @Test
     void consumesFromTheBeginningOrTheEnd(EmbeddedKafkaBroker broker) throws Exception {
         Map<String, Object> config = Map.of("bootstrap.servers", broker.getBrokersAsString());
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());

@@ -1,6 +1,7 @@
 """Fixtures for pytest, which loads this module by its entry point. Each xdist worker has its own broker."""
 
-from collections.abc import Generator, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterator, Mapping
+from contextlib import ExitStack
 from typing import Any
 
 import pytest
@@ -25,10 +26,28 @@ def pyralog_options() -> Mapping[str, Any]:
 
 
 @pytest.fixture(scope="session")
-def pyralog_session_broker(pyralog_options: Mapping[str, Any]) -> Iterator[Broker]:
-    """The broker that the tests share, without a reset. Its addresses never change."""
-    with _start(pyralog_options) as broker:
-        yield broker
+def _pyralog_shared() -> Iterator[Callable[[Mapping[str, Any]], Broker]]:
+    """One broker for each value of `pyralog_options`, which may differ between directories."""
+    running: list[tuple[Mapping[str, Any], Broker]] = []
+    with ExitStack() as stack:
+
+        def broker_with(options: Mapping[str, Any]) -> Broker:
+            __tracebackhide__ = True
+            for known, broker in running:
+                if known == options:
+                    return broker
+            running.append((options, stack.enter_context(_start(options))))
+            return running[-1][1]
+
+        yield broker_with
+
+
+@pytest.fixture(scope="session")
+def pyralog_session_broker(
+    pyralog_options: Mapping[str, Any], _pyralog_shared: Callable[[Mapping[str, Any]], Broker]
+) -> Broker:
+    """The broker with the first options that are used, without a reset. Its addresses never change."""
+    return _pyralog_shared(pyralog_options)
 
 
 @pytest.fixture
@@ -36,7 +55,7 @@ def pyralog_broker(request: pytest.FixtureRequest, pyralog_options: Mapping[str,
     """A broker with nothing but its seed data: the shared one after a reset, unless the test is marked."""
     markers = list(request.node.iter_markers("pyralog"))
     if not markers:
-        shared: Broker = request.getfixturevalue("pyralog_session_broker")
+        shared: Broker = request.getfixturevalue("_pyralog_shared")(pyralog_options)
         shared.reset()
         request.node.stash[_USED_BROKER] = shared
         yield shared

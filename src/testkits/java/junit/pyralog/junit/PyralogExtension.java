@@ -3,6 +3,7 @@ package pyralog.junit;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -27,6 +28,8 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
     /** null if they come from the annotation. */
     private final PyralogOptions options;
     private volatile PyralogBroker broker;
+    /** Classes that inherit one static extension may run at the same time, and then share its broker. */
+    private Running own;
 
     /** Takes its options from {@link PyralogTest}, if the class has it. */
     public PyralogExtension() {
@@ -93,11 +96,17 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
         Optional<PyralogTest> annotation = options == null ? annotationOf(context) : Optional.empty();
         Running running = context.getStore(NAMESPACE).getOrComputeIfAbsent(
                 annotation.isPresent() ? annotation.get() : this,
-                key -> new Running(annotation.map(PyralogExtension::optionsOf)
-                        .orElse(options == null ? new PyralogOptions() : options)),
-                Running.class);
+                key -> new Use(annotation.isPresent() ? new Running(optionsOf(annotation.get())) : shareOwn()),
+                Use.class).running;
         broker = running.broker;
         return running;
+    }
+
+    private synchronized Running shareOwn() {
+        if (own == null || !own.share()) {
+            own = new Running(options == null ? new PyralogOptions() : options);
+        }
+        return own;
     }
 
     private static Optional<PyralogTest> annotationOf(ExtensionContext context) {
@@ -129,18 +138,41 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
         return result.args(annotation.args());
     }
 
-    /** JUnit closes it with its store: as a CloseableResource before 5.13, and as an AutoCloseable since. */
-    private static final class Running implements Store.CloseableResource, AutoCloseable {
+    private static final class Running {
         private final PyralogBroker broker;
         private final Semaphore turn = new Semaphore(1);
+        private int users = 1;
 
         Running(PyralogOptions options) {
             broker = PyralogBroker.start(options);
         }
 
+        /** Returns false if the broker has ended. */
+        synchronized boolean share() {
+            return users > 0 && ++users > 0;
+        }
+
+        synchronized void release() {
+            if (--users == 0) {
+                broker.close();
+            }
+        }
+    }
+
+    /** JUnit closes it with its store: as a CloseableResource before 5.13, and as an AutoCloseable since. */
+    private static final class Use implements Store.CloseableResource, AutoCloseable {
+        private final Running running;
+        private final AtomicBoolean isClosed = new AtomicBoolean();
+
+        Use(Running running) {
+            this.running = running;
+        }
+
         @Override
         public void close() {
-            broker.close();
+            if (!isClosed.getAndSet(true)) {
+                running.release();
+            }
         }
     }
 }

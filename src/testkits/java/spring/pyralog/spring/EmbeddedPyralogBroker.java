@@ -175,11 +175,18 @@ public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
     @Override
     public Map<String, Exception> addTopicsWithResults(NewTopic... newTopics) {
         for (NewTopic topic : newTopics) {
-            Assert.isTrue(!topics.contains(topic.name()), () -> "topic already exists: " + topic);
+            Assert.isTrue(!topics.contains(topic.name()) || !exists(topic.name()),
+                    () -> "topic already exists: " + topic);
             Assert.isTrue(topic.replicationFactor() <= count,
                     () -> "The replication factor exceeds the " + count + " brokers: " + topic);
         }
         return create(List.of(newTopics));
+    }
+
+    /** A reset deletes the topics that were added. */
+    private boolean exists(String name) {
+        return doWithAdminFunction(admin -> admin.listTopics().names().toCompletionStage().toCompletableFuture().join())
+                .contains(name);
     }
 
     /** The result of a topic is null if it was created. */
