@@ -42,9 +42,10 @@ import {
   respondToVote,
   stepCandidate,
 } from './step-candidate';
-import { stepFollower } from './step-follower';
+import { stepFollower, takeCommitIndex } from './step-follower';
 import { finishTransfer, isTransferDue, stepLeader, tickLeader } from './step-leader';
 import {
+  type Append,
   type Entry,
   type HardState,
   type LogPosition,
@@ -211,6 +212,12 @@ export class Node<E extends Entry> {
       if (message.term > raft.term && !meetNewTerm(raft, message)) return;
       dispatch(raft, message);
     }
+  }
+
+  /** Takes only the commit index from an append that the host drops. A leader sends each commit index once. */
+  takeCommitIndex(message: Append<E>): void {
+    const raft = this.#raft;
+    if (sameReplica(message.to, raft.self) && raft.conflict === null) takeCommitIndex(raft, message);
   }
 
   /** Why `propose` would be rejected now, or null. Check this before entries get offsets and timestamps. */

@@ -70,6 +70,16 @@ function onAppend<E extends Entry>(raft: Raft<E>, message: Append<E>): void {
   accept(raft, message, sentIndex);
 }
 
+/** See `Node.takeCommitIndex`. */
+export function takeCommitIndex<E extends Entry>(raft: Raft<E>, message: Append<E>): void {
+  const { leader, log } = raft;
+  if (message.term !== raft.term || leader === null || !sameReplica(leader, message.from)) return;
+  if (log.termAt(message.previousIndex) !== message.previousTerm || conflictOf(raft, message) !== null)
+    return;
+  const known = message.entries.findLast(({ index, term }) => log.termAt(index) === term);
+  log.commitTo(Math.min(message.commitIndex, known?.index ?? message.previousIndex));
+}
+
 /** Keeps entries that are already here, truncates from the first one that differs, and appends the rest. */
 function appendMissing<E extends Entry>(raft: Raft<E>, entries: readonly E[]): void {
   const { log } = raft;

@@ -7,6 +7,7 @@ import {
   type NodeOptions,
   renderReady,
 } from '../../raft';
+import type { Append } from '../../raft/types';
 import { encodeTermId } from '../../src/term-ids';
 
 const self = { nodeId: 1, incarnation: '1' };
@@ -74,6 +75,22 @@ test('an append commits no further than its own entries', () => {
   };
   step(node, append);
   expect(node.commitIndex).toBe(3);
+});
+
+test.each([
+  ['has no entries', {}, 3],
+  ['repeats an entry', { entries: [entry(4, 1), entry(5, 2)] }, 4],
+  ['replaces an entry', { entries: [entry(4, 2)] }, 3],
+  ['follows another entry', { previousTerm: 2 }, 0],
+  ['is of another term', { term: 1 }, 0],
+  ['is from another node', { from: third }, 0],
+  ['is for an earlier replica', { to: { nodeId: 1, incarnation: '0' } }, 0],
+])('a dropped append commits only entries that match: it %s', (_name, fields, commitIndex) => {
+  const node = new Node(options(1, [0, 1, 1, 1], 2));
+  step(node, { kind: 'heartbeat', term: 2, commitIndex: 0, readSequence: 0 });
+  const append = { kind: 'append', from: other, to: self, term: 2, previousIndex: 3, previousTerm: 1 };
+  node.takeCommitIndex({ ...append, entries: [], commitIndex: 9, ...fields } as unknown as Append<Entry>);
+  expect([node.commitIndex, node.lastIndex]).toEqual([commitIndex, 4]);
 });
 
 test('a heartbeat ahead of the log commits no further than the log', () => {

@@ -311,10 +311,21 @@ export class Simulation {
     const message = this.#wire[at]!;
     const isKept = this.#random.below(100) < this.#faults.duplicatePercent;
     if (!isKept) this.#wire.splice(at, 1);
-    if (this.#random.below(100) < this.#faults.lossPercent) return;
+    if (this.#random.below(100) < this.#faults.lossPercent) {
+      this.#drop(message);
+      return;
+    }
     const sides = this.#sides;
     if (sides !== null && sides[message.from.nodeId - 1] !== sides[message.to.nodeId - 1]) return;
     this.#arrive(message);
+  }
+
+  /** Half of the lost appends reach a host that drops them because its disk is behind. */
+  #drop(message: Message<Entry>): void {
+    const target = this.#replicas[message.to.nodeId - 1]!;
+    if (message.kind !== 'append' || message.previousIndex % 2 === 0 || target.node === null) return;
+    target.node.takeCommitIndex(message);
+    this.#drain(target);
   }
 
   #arrive(message: Message<Entry>): void {

@@ -235,8 +235,8 @@ export class RaftMember implements NodeHost<LogEntry> {
     if (message.kind === 'append' && message.entries.some(({ kind }) => kind === EntryKind.batch))
       this.#writtenAtMs = this.#heardAtMs;
     if (!this.#log.takesCommands) this.#unblockLeader();
-    if (this.#mustWaitForDisk(message)) return;
-    this.node.step(message);
+    if (!this.#mustWaitForDisk(message)) this.node.step(message);
+    else if (message.kind === 'append') this.node.takeCommitIndex(message);
     this.#owner.mark();
   }
 
