@@ -24,8 +24,6 @@ const REACHED_MAX = 1_000;
 interface Status {
   readonly reason: UnfitReason | null;
   readonly hasController: boolean;
-  /** The sender and those of its peers that the controller has not accepted yet. */
-  readonly startingIds: readonly number[];
   /** The nodes that the sender reaches, with the reason that each has reported. */
   readonly reached: readonly (readonly [nodeId: number, reason: UnfitReason | null])[];
 }
@@ -125,14 +123,6 @@ export class Fitness implements FitnessView {
     if (nodeId === this.#options.nodeId) return this.reason;
     if (this.#isConnected(nodeId)) return this.#statuses.get(nodeId)?.reason ?? null;
     return this.#reportAbout(nodeId)?.[1] ?? null;
-  }
-
-  /** The node cannot serve until it has reached the controller. */
-  isStarting(nodeId: number): boolean {
-    const own = this.#statuses.get(nodeId);
-    return (own === undefined ? [...this.#statuses.values()] : [own]).some(({ startingIds }) =>
-      startingIds.includes(nodeId),
-    );
   }
 
   isReachedByPeer(nodeId: number): boolean {
@@ -266,10 +256,6 @@ export class Fitness implements FitnessView {
     const status = JSON.stringify({
       reason: this.reason,
       hasController: this.#cluster?.hasController() === true,
-      startingIds: [
-        ...(this.#hasRegistered ? [] : [this.#options.nodeId]),
-        ...nodeIds.filter((nodeId) => this.#statuses.get(nodeId)?.startingIds.includes(nodeId)),
-      ],
       reached: nodeIds.map((nodeId) => [nodeId, this.reasonOf(nodeId)]),
     } satisfies Status);
     if (status === this.#told) return;
@@ -293,14 +279,12 @@ export type LeaderRank = (typeof LeaderRank)[keyof typeof LeaderRank];
 
 /** A reason that only a later release knows counts as none. */
 function decodeStatus(body: Buffer): Status {
-  const { hasController, reached, reason, startingIds = [] } = JSON.parse(body.toString()) as Status;
+  const { hasController, reached, reason } = JSON.parse(body.toString()) as Status;
   const known = (value: unknown): UnfitReason | null => (isUnfitReason(value) ? value : null);
-  if (Math.max(reached.length, startingIds.length) > REACHED_MAX)
-    throw new TypeError('invalid fitness status');
+  if (reached.length > REACHED_MAX) throw new TypeError('invalid fitness status');
   return {
     reason: known(reason),
     hasController: hasController === true,
-    startingIds: startingIds.filter(Number.isInteger),
     reached: reached.flatMap(([nodeId, its]) =>
       Number.isInteger(nodeId) ? [[nodeId, known(its)] as const] : [],
     ),

@@ -7,10 +7,7 @@ import type { Transfers } from './transfers';
 
 export interface SuccessionOptions {
   readonly nodeId: number;
-  readonly fitness: Pick<
-    Fitness,
-    'isStarting' | 'rankOf' | 'reaches' | 'reason' | 'reasonOf' | 'unlinkedIds'
-  >;
+  readonly fitness: Pick<Fitness, 'rankOf' | 'reaches' | 'reason' | 'reasonOf' | 'unlinkedIds'>;
   readonly registry: Pick<PartitionRegistry, 'all'>;
   readonly transfers: Pick<Transfers, 'hurry' | 'moveToAny'>;
 }
@@ -81,20 +78,14 @@ export class Succession {
     );
   }
 
-  /**
-   * Voters that reach more nodes are better controllers if a node cannot start, or if several are out of service. One node
-   * that is merely cut off still holds its replicas.
-   */
+  /** A node that does not reach the controller cannot start, serve or take new partitions. */
   #betterControllers(replica: PartitionReplica): number[] {
     const { fitness, nodeId } = this.#options;
+    if (fitness.unlinkedIds.length === 0) return [];
     const nodeIds = replica.membership.node?.state.progress.map(({ id }) => id.nodeId) ?? [];
-    const reachedBy = (fromId: number): number[] => nodeIds.filter((id) => fitness.reaches(fromId, id));
-    const reached = reachedBy(nodeId);
-    const inService = reached.filter((id) => fitness.reasonOf(id) === null);
-    const blocksStart = fitness.unlinkedIds.some((id) => fitness.isStarting(id));
-    if (!blocksStart && nodeIds.length - inService.length <= 1) return [];
-    return inService.filter(
-      (id) => this.#rankOf(replica, id) === LeaderRank.fit && reachedBy(id).length > reached.length,
+    const reachedBy = (fromId: number): number => nodeIds.filter((id) => fitness.reaches(fromId, id)).length;
+    return nodeIds.filter(
+      (id) => this.#rankOf(replica, id) === LeaderRank.fit && reachedBy(id) > reachedBy(nodeId),
     );
   }
 

@@ -30,6 +30,10 @@ async function start(replicas: number[], config = {}, ids = nodeIds): Promise<Mo
   return cluster;
 }
 
+/** No other broker can become the controller. */
+const startWithOneVoter = (replicas: number[]): Promise<MovingCluster> =>
+  start(replicas, { 'controller.quorum.voters': '1@10.0.0.1:9093' });
+
 const fitnessOf = (cluster: MovingCluster, nodeId: number) => cluster.broker(nodeId).services.fitness;
 const reasons = (cluster: MovingCluster) =>
   cluster.running.map(({ nodeId }) => fitnessOf(cluster, nodeId).reason);
@@ -99,6 +103,15 @@ async function breakDisks(
   await cluster.eventually(() => ids.every((nodeId) => fitnessOf(cluster, nodeId).reason === fault));
   await cluster.pass(2_000);
 }
+
+test('a follower whose disk is full learns of the last commit', async () => {
+  const cluster = await start([1, 2, 3]);
+  await breakDisks(cluster, 'disk-full', 3);
+  expect(await cluster.write('third')).toBe('NONE');
+  await cluster.pass(1_000);
+  Object.assign(cluster.node(3).machine.disk.faults, noDiskFaults());
+  await cluster.eventually(() => cluster.replicaOn(3)!.highWatermark === 3);
+});
 
 test.each(faultNames)('%s: the broker gives up its roles, says why, and gets nothing back', async (fault) => {
   const cluster = await start([1, 2, 3]);
@@ -179,7 +192,7 @@ test('an error in the segment of one replica lets the other of two continue alon
 });
 
 test('a broker without a link to the controller hands over, and leads again when the link is back', async () => {
-  const cluster = await start([2, 1, 3]);
+  const cluster = await startWithOneVoter([2, 1, 3]);
   cluster.cut(2, [1]);
   await cluster.pass(5_000);
   expect(reasons(cluster)).toEqual([null, 'isolated', null]);
@@ -193,7 +206,7 @@ test('a broker without a link to the controller hands over, and leads again when
 });
 
 test('a fenced broker stays listed while it has the only replica of a partition', async () => {
-  const cluster = await start([2]);
+  const cluster = await startWithOneVoter([2]);
   cluster.cut(2, [1]);
   await cluster.eventually(() => cluster.metadata.image.brokers.get(2)!.isFenced, 20_000);
   for (const nodeId of nodeIds) expect(await describeAt(cluster, nodeId)).toBe('2 of 1,2,3');
@@ -278,7 +291,7 @@ test('an isolated broker does not keep a client waiting for a producer id', asyn
 });
 
 test('a broker that is cut off fails a pending CreateTopics, and disconnects clients that wait for its start', async () => {
-  const cluster = await start([1, 2, 3]);
+  const cluster = await startWithOneVoter([1, 2, 3]);
   cluster.cut(2, [1]);
   const { topics } = await cluster.request(2, CreateTopicsRequest, CreateTopicsResponse, 7, {
     topics: [{ name: 'new', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],

@@ -188,9 +188,6 @@ test('the status is sent after a change and on a new link, and not after the clo
   fitness.close();
   await pass(1_000);
   expect(sent).toEqual(
-    [null, null, 'disk-full'].map((reason) => [
-      2,
-      { reason, hasController: true, startingIds: [1], reached: [[2, null]] },
-    ]),
+    [null, null, 'disk-full'].map((reason) => [2, { reason, hasController: true, reached: [[2, null]] }]),
   );
 });
