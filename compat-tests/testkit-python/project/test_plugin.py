@@ -65,3 +65,23 @@ def test_a_directory_with_other_options_has_its_own_broker(pytester: pytest.Pyte
     options = "import pytest\n@pytest.fixture(scope='session')\ndef pyralog_options(): return {'nodes': 2}"
     pytester.makepyfile(**{"a/test_a": test.format(1), "b/conftest": options, "b/test_b": test.format(2)})
     pytester.runpytest_subprocess().assert_outcomes(passed=2)
+
+
+def test_a_shared_broker_that_has_ended_is_started_again(pytester: pytest.Pytester) -> None:
+    pytester.makepyfile(
+        """
+        import os, time
+
+        def test_stop(pyralog_broker):
+            pyralog_broker.stop()
+
+        def test_kill(pyralog_broker):
+            os.kill(pyralog_broker.pid, 9)
+            while pyralog_broker.is_running:
+                time.sleep(0.01)
+
+        def test_use(pyralog_broker):
+            assert pyralog_broker.faults() == []
+        """
+    )
+    pytester.runpytest_subprocess(timeout=60).assert_outcomes(passed=3)

@@ -6,10 +6,12 @@ import socket
 import subprocess
 import sys
 import time
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any
 
 import pytest
+from confluent_kafka import Consumer, TopicPartition
 
 from pyralog import Broker, ControlError, StartError
 
@@ -41,12 +43,40 @@ def wait_for_exit(pid: int) -> None:
         pytest.param({"nodes": 0}, "^--nodes 0: expected a whole number from 1 to 9$", marks=SLOW),
         pytest.param({"args": ["--no-such-option"]}, "no-such-option", marks=SLOW),
         pytest.param({"seed": [{"topic": "a", "partitions": -1}]}, "partitions", marks=SLOW),
-        ({"start_timeout": 0.001}, r"^The broker was not ready after 0\.001 s"),
+        ({"start_timeout": timedelta(milliseconds=1)}, r"^The broker was not ready after 0\.001 s"),
     ],
 )
 def test_a_bad_option_raises_the_brokers_message(options: dict[str, Any], message: str) -> None:
     with pytest.raises(StartError, match=message):
         Broker(**options).start()
+
+
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("start_timeout", "30s"),
+        ("args", "--as-version 3.6"),
+        ("args", ["--as-version", 3.6]),
+        ("config", ["num.partitions=3"]),
+        ("seed", [3]),
+        ("seed", [{"topic": "a", "value": {1, 2}}]),
+    ],
+)
+def test_an_option_of_the_wrong_type_is_named(name: str, value: Any) -> None:
+    with pytest.raises(TypeError, match=f"^{name}: "):
+        Broker(**{name: value})
+
+
+def test_seeds_may_be_files_bytes_and_datetimes(tmp_path: Path) -> None:
+    file = tmp_path / "orders.jsonl"
+    file.write_text('{"topic":"a","configs":{"retention.ms":-1}}\n{"topic":"a","value":"first"}\n')
+    record = {"topic": "a", "value": b"\xff", "timestamp": datetime(2020, 1, 1, tzinfo=timezone.utc)}
+    with Broker(seed=[file, record]) as broker:
+        consumer = Consumer({"bootstrap.servers": broker.bootstrap_servers, "group.id": "g"})
+        consumer.assign([TopicPartition("a", 0, 0)])
+        first, second = consumer.consume(2, 30)
+        consumer.close()
+    assert [first.value(), second.value(), second.timestamp()[1]] == [b"first", b"\xff", 1577836800000]
 
 
 @SLOW

@@ -6,6 +6,7 @@ import tempfile
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack, closing
 from dataclasses import dataclass
+from datetime import timedelta
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from typing import Any, TypeAlias
@@ -14,6 +15,7 @@ from urllib.parse import urlsplit
 from ._controls import Controls
 from ._errors import ControlError, PyralogError
 from ._process import BrokerProcess
+from ._seed import Seed, seed_arguments, seed_sources
 
 _Path: TypeAlias = str | os.PathLike[str]
 _Setting: TypeAlias = str | int | float | bool | Sequence[str]
@@ -48,15 +50,15 @@ class Broker(Controls):
     Args:
         nodes: The number of brokers.
         config: Settings as in `server.properties`, such as `{"num.partitions": 3}`.
-        seed: Topics, records, offsets and schemas to load at the start and at each reset, or the path of a
-            JSON Lines file with them.
+        seed: Topics, records, offsets and schemas to load at the start and at each reset, or the paths of
+            JSON Lines files with them.
         registry: Serves the schema registry at `registry_url`.
         rest: Serves the HTTP API at `rest_url`.
         host: The address to listen on.
         port: The port of the first broker; 0 picks free ports.
         data_dir: Stores the data in this directory instead of memory.
         args: Further arguments for `pyralog start`.
-        start_timeout: In seconds.
+        start_timeout: A number of seconds, or a `timedelta`.
     """
 
     def __init__(
@@ -64,15 +66,23 @@ class Broker(Controls):
         *,
         nodes: int = 1,
         config: Mapping[str, _Setting] | None = None,
-        seed: _Path | Sequence[Mapping[str, object]] | None = None,
+        seed: Seed | None = None,
         registry: bool = False,
         rest: bool = False,
         host: str = "127.0.0.1",
         port: int = 0,
         data_dir: _Path | None = None,
         args: Sequence[str] = (),
-        start_timeout: float = 60,
+        start_timeout: float | timedelta = 60,
     ) -> None:
+        if not isinstance(config, Mapping | None):
+            raise TypeError(f"config: expected a dictionary of settings, not {config!r}")
+        if isinstance(args, str) or not all(isinstance(argument, str) for argument in args):
+            raise TypeError(f'args: expected a list of strings such as ["--as-version", "3.6"], not {args!r}')
+        if isinstance(start_timeout, timedelta):
+            start_timeout = start_timeout.total_seconds()
+        if not isinstance(start_timeout, int | float):
+            raise TypeError(f"start_timeout: expected seconds or a timedelta, not {start_timeout!r}")
         settings = {key: _setting_text(key, value) for key, value in (config or {}).items()}
         arguments = ["--host", host, "--port", str(port), "--test-controls", "loopback"]
         arguments += ["--memory"] if data_dir is None else ["--data-dir", os.fspath(data_dir)]
@@ -89,7 +99,7 @@ class Broker(Controls):
         for key, value in settings.items():
             arguments += ["--override", f"{key}={value}"]
         self._arguments = [*arguments, *args]
-        self._seed = seed
+        self._seeds = seed_sources(seed)
         self._token = settings.get("admin.token")
         self._start_timeout = start_timeout
         self._running: _Running | None = None
@@ -101,21 +111,13 @@ class Broker(Controls):
         with ExitStack() as cleanup:
             directory = Path(tempfile.mkdtemp(prefix="pyralog-"))
             cleanup.callback(shutil.rmtree, directory, ignore_errors=True)
-            process = BrokerProcess([*self._arguments, *self._seed_arguments(directory)], directory / "log")
+            arguments = [*self._arguments, *seed_arguments(self._seeds, directory)]
+            process = BrokerProcess(arguments, directory / "log")
             cleanup.callback(process.stop)
             ready = process.wait_until_ready(self._start_timeout)
             self._running = _Running(process, ready, cleanup.pop_all(), os.getpid())
         atexit.register(self.stop)
         return self
-
-    def _seed_arguments(self, directory: Path) -> list[str]:
-        if isinstance(self._seed, str | os.PathLike):
-            return ["--seed", os.fspath(self._seed)]
-        if not self._seed:
-            return []
-        path = directory / "seed"
-        path.write_text("".join(f"{json.dumps(dict(line))}\n" for line in self._seed), encoding="utf-8")
-        return ["--seed", str(path)]
 
     def stop(self) -> None:
         """Does nothing if the broker is not running, or in a forked child of the process that started it."""
@@ -140,6 +142,11 @@ class Broker(Controls):
         if self._running is None:
             raise PyralogError("The broker is not running: use `with Broker() as broker`, or call start()")
         return self._running
+
+    @property
+    def is_running(self) -> bool:
+        """False before `start`, after `stop`, and if the process has exited."""
+        return self._running is not None and self._running.process.is_running
 
     @property
     def bootstrap_servers(self) -> str:

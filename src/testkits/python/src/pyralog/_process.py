@@ -100,6 +100,10 @@ class BrokerProcess:
         causes = [line.removeprefix(_FAILURE_PREFIX) for line in log if line.startswith(_FAILURE_PREFIX)]
         return "\n".join(causes or [f"The broker exited with code {code}", *log])
 
+    @property
+    def is_running(self) -> bool:
+        return self._process.poll() is None
+
     def await_exit_code(self) -> int | None:
         """Waits for a second, because the sockets of a process close before its exit is known."""
         try:

@@ -46,7 +46,7 @@ def _pyralog_shared() -> Iterator[Callable[[Mapping[str, Any]], Broker]]:
 def pyralog_session_broker(
     pyralog_options: Mapping[str, Any], _pyralog_shared: Callable[[Mapping[str, Any]], Broker]
 ) -> Broker:
-    """The broker with the first options that are used, without a reset. Its addresses never change."""
+    """The broker with the first options that are used, without a reset."""
     return _pyralog_shared(pyralog_options)
 
 
@@ -56,6 +56,10 @@ def pyralog_broker(request: pytest.FixtureRequest, pyralog_options: Mapping[str,
     markers = list(request.node.iter_markers("pyralog"))
     if not markers:
         shared: Broker = request.getfixturevalue("_pyralog_shared")(pyralog_options)
+        if not shared.is_running:
+            # An earlier test has stopped or killed it.
+            shared.stop()
+            shared.start()
         shared.reset()
         request.node.stash[_USED_BROKER] = shared
         yield shared
