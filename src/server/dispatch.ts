@@ -111,8 +111,11 @@ export function dispatcher(
     const isServed = isServedVersion(api, apiVersion) && (release === null || isOfRelease(api, apiVersion));
     if (!isServed && apiKey !== API_VERSIONS_KEY) {
       const [lowest, highest] = release?.acceptedRangeOf(api) ?? api.served;
+      const cause = isServedVersion(api, apiVersion)
+        ? `, because as.version is ${services.config.value('as.version')}`
+        : '';
       throw new RefusedRequestError(
-        `${api.name} version ${apiVersion} is not supported, only ${lowest} to ${highest}`,
+        `${api.name} version ${apiVersion} is not supported, only ${lowest} to ${highest}${cause}`,
       );
     }
     // The header of a later version is unknown, but the correlation id has the same position in all versions.

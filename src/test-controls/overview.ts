@@ -23,7 +23,7 @@ export async function overview(cluster: Cluster, faults: readonly OrderedFault[]
     ...section('rejected records', await eventLines(cluster, { kinds: ['records-rejected'] })),
     ...section(
       'rejected clients',
-      await eventLines(cluster, { kinds: ['access-denied', 'authentication-failed'] }),
+      await eventLines(cluster, { kinds: ['access-denied', 'authentication-failed', 'connection-closed'] }),
     ),
   ];
   // A test may have broken the cluster on purpose, and the other parts are still of use then.

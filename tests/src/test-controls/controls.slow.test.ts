@@ -1,5 +1,6 @@
 // What a test can order of a broker inside its own program, with a real client.
 import { mkdtempSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigResourceTypes, Kafka, logLevel, type Producer } from 'kafkajs';
@@ -369,4 +370,17 @@ test('what clients did is written down, and happens again on an empty broker', a
   expect(requests).toBeGreaterThan(4);
   expect(await readAll('orders')).toEqual(['k=a', 'k=b']);
   expect((await broker.test.explain({ group: 'shipping' })).join()).toContain('committed 1 of 2');
+});
+
+test('explain names a client that an emulated release disconnects', async () => {
+  await broker.stop();
+  broker = await Broker.start({ config: { 'as.version': '4.0' } });
+  const [host, port] = broker.bootstrapServers.split(':');
+  // The header of a Produce request of version 2.
+  const socket = connect(Number(port), host).end(Buffer.from('0000000a00000002000000010000', 'hex'));
+  await new Promise((resolve) => socket.resume().on('close', resolve));
+  expect(await broker.test.explain()).toEqual([
+    'rejected clients:',
+    expect.stringContaining('Produce version 2 is not supported, only 3 to 12, because as.version is 4.0'),
+  ]);
 });
