@@ -144,9 +144,10 @@ function add(seeds: Seeds, node: JsonNode, where: string, warn: Warn): void {
     if (isStated && timestamp < (summary.oldest?.timestamp ?? Number.POSITIVE_INFINITY))
       summary.oldest = { timestamp, where };
   } else {
+    const defined = topicOf(fields);
     const other = seeds.topics.get(topic);
     if (other !== undefined) throw new Error(`topic: ${topic} is already defined at ${other.where}`);
-    seeds.topics.set(topic, { ...topicOf(fields), name: topic, where });
+    seeds.topics.set(topic, { ...defined, name: topic, where });
   }
 }
 

@@ -133,3 +133,7 @@ test('topics of a variable', () => {
     'KAFKA_CREATE_TOPICS: a:one:1: partitions: expected a whole number of at least 1, not one',
   );
 });
+
+test('a mistyped record is not taken for a second definition of its topic', () => {
+  expect(() => read('{"topic":"a"}', '{"topic":"a","valeu":1}')).toThrow('a.jsonl:2: valeu: unknown field');
+});
