@@ -20,7 +20,7 @@ const isWindows = process.platform === 'win32';
 /** @param path  Absolute, and of any length. */
 export async function lockSocket(path: string): Promise<LockAttempt> {
   if (isWindows) return tryToLock(path, false);
-  // Between its `bind` and its `listen` a socket looks stale, so nobody may replace it meanwhile.
+  // Between its `bind` and its `listen` a socket looks stale, so no process may replace it meanwhile.
   const guard = await tryToLock(`${path}~`, false);
   if (guard.outcome === 'unavailable') return tryToLock(path, false);
   if (guard.outcome !== 'acquired') return guard;
