@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -65,6 +66,8 @@ class InterfaceTest {
 
     @Test
     void addsATopicAgainAfterAReset() {
+        // A broker publishes its address in system properties, which other tests read.
+        Properties before = (Properties) System.getProperties().clone();
         EmbeddedPyralogBroker own = new EmbeddedPyralogBroker(1, 1);
         own.afterPropertiesSet();
         try {
@@ -75,6 +78,7 @@ class InterfaceTest {
             assertThat(own.addTopicsWithResults(topic)).containsEntry("again", null);
         } finally {
             own.destroy();
+            System.setProperties(before);
         }
     }
 
