@@ -194,13 +194,22 @@ export function parseJson(bytes: Buffer): JsonNode {
  * Otherwise they are its tokens without the blanks and comments between them.
  */
 export function jsonBytesOf(node: JsonNode): Buffer {
-  return node.isPlain ? node.source.subarray(node.start, node.end) : Buffer.from(tokensOf(node), 'latin1');
+  return node.isPlain
+    ? node.source.subarray(node.start, node.end)
+    : Buffer.from(tokensOf(node, []).join(''), 'latin1');
 }
 
-function tokensOf({ children, end, kind, source, start }: JsonNode): string {
-  if (kind === 'array') return `[${children.map(tokensOf).join(',')}]`;
-  if (kind !== 'object') return source.toString('latin1', start, end);
-  return `{${children.map((child, at) => `${at === 0 ? '' : at % 2 === 1 ? ':' : ','}${tokensOf(child)}`).join('')}}`;
+/** One list for all levels, so that deep nesting does not copy the text again and again. */
+function tokensOf({ children, end, kind, source, start }: JsonNode, tokens: string[]): string[] {
+  const isObject = kind === 'object';
+  tokens.push(isObject ? '{' : kind === 'array' ? '[' : source.toString('latin1', start, end));
+  if (!isObject && kind !== 'array') return tokens;
+  for (const [at, child] of children.entries()) {
+    if (at > 0) tokens.push(isObject && at % 2 === 1 ? ':' : ',');
+    tokensOf(child, tokens);
+  }
+  tokens.push(isObject ? '}' : ']');
+  return tokens;
 }
 
 /** The content of a string, with escapes as UTF-8 and all other bytes unchanged. @throws for half a surrogate pair. */
