@@ -32,6 +32,9 @@ const SHORT_SIZE_BYTES = 262_144;
 /** Larger reads use the thread pool, where the copy runs beside the sending of the previous response. */
 const BLOCKING_SIZE_BYTES_MAX = 524_288;
 
+/** Each batch of a compacted segment is also compared with its row, and that many take a few milliseconds. */
+const COMPACTED_PIECE_BATCHES = 2_048;
+
 /** A finished read of a data file: `sizeBytes` from `from` on. The file can be read up to `end`. */
 interface DataRead {
   readonly from: Border;
@@ -270,6 +273,12 @@ export class LogFileReader implements LogReader {
     });
   }
 
+  #pieceSizeOf({ isCompacted, sizeBytes, slots }: Segment): number {
+    if (!isCompacted) return this.#pieceSizeBytes;
+    const ofBatches = COMPACTED_PIECE_BATCHES * Math.ceil(sizeBytes / Math.max(1, slots));
+    return Math.min(this.#pieceSizeBytes, ofBatches);
+  }
+
   /** The reader continues where it stopped, and will probably do so again. */
   #readAtCursor(
     log: Log,
@@ -284,7 +293,7 @@ export class LogFileReader implements LogReader {
       Math.max(READ_SIZE_BYTES_MIN, request.sizeBytesMax),
     );
     if (wantedSizeBytes <= 0) return this.#readNext(log, segment, request, done);
-    const aheadSizeBytes = Math.min(wantedSizeBytes, this.#pieceSizeBytes);
+    const aheadSizeBytes = Math.min(wantedSizeBytes, this.#pieceSizeOf(segment));
     this.#ahead.take(segment, from.position, (ahead) => {
       if (ahead === null) return this.#readData(log, segment, from, 0, request, done, aheadSizeBytes);
       const { buffer } = ahead;
@@ -335,7 +344,7 @@ export class LogFileReader implements LogReader {
       Math.max(READ_SIZE_BYTES_MIN, request.sizeBytesMax + slackSizeBytes),
     );
     // In a repeated read, `slackSizeBytes` is the size of a batch that was cut off.
-    const sizeBytes = Math.min(wantedSizeBytes, Math.max(this.#pieceSizeBytes, slackSizeBytes));
+    const sizeBytes = Math.min(wantedSizeBytes, Math.max(this.#pieceSizeOf(segment), slackSizeBytes));
     const isPart = sizeBytes < wantedSizeBytes;
     if (sizeBytes <= 0) return this.#readNext(log, segment, request, done);
     const buffer = this.#buffers.take(sizeBytes);

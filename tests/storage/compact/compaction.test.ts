@@ -28,7 +28,16 @@ import {
   type LogEntry,
   type StoredLog,
 } from '../../../storage/types';
-import { closeStore, entriesOf, memoryDisk, openStore, type Queue, readAll, TOPIC } from '../store-fixture';
+import {
+  closeStore,
+  entriesOf,
+  memoryDisk,
+  noteFileCalls,
+  openStore,
+  type Queue,
+  readAll,
+  TOPIC,
+} from '../store-fixture';
 
 const LIMITS = {
   mapSizeBytesMax: 1 << 20,
@@ -490,3 +499,23 @@ test.each(['reopen', 'kill'] as const)(
     expect([bench.show(), bench.log.termIds]).toEqual(['2-2 2@1000:a=3\n3-3 3@1000:z=1', ids]);
   },
 );
+
+test('a large read of tiny compacted batches is checked in pieces, and returns all of them', () => {
+  const bench = new Bench();
+  bench.write(Array.from({ length: 7_000 }, (_, at) => `k${at % 4_500}=v`).join(' | '));
+  bench.write('z=1');
+  bench.compact();
+  const calls = noteFileCalls(bench.disk, '.data');
+  bench.reopen();
+  calls.length = 0;
+  let count = 0;
+  bench.log.read(
+    { offset: 0, endOffset: 7_000, sizeBytesMax: 1 << 20, atLeastOne: true },
+    (_error, { buffers }) => {
+      count = [...batchPositions(Buffer.concat(buffers))].length;
+    },
+  );
+  bench.queue.settle();
+  // Two reads check the ends of the file when it is opened.
+  expect([count, calls.length - 2]).toEqual([4_500, 3]);
+});
