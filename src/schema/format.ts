@@ -69,6 +69,8 @@ export interface PayloadCodec {
   decode(payload: Buffer, style: JsonStyle, budget: Budget): string;
   /** `readable` accepts both styles. @throws PayloadError, LimitError */
   encode(value: JsonValue, style: JsonStyle, budget: Budget): Buffer;
+  /** Readable JSON with every field, to be edited. It may break a JSON Schema's patterns and conditions. @throws LimitError */
+  example(budget: Budget): string;
 }
 
 /** A Protobuf message that a payload may hold after a prefix. */

@@ -14,6 +14,7 @@ import type { TagSearch } from '../tags';
 import { checkCanRead } from './compatibility';
 import { decode } from './decode';
 import { encode } from './encode';
+import { examplePayload } from './example';
 import { Parser } from './parse';
 import { print } from './print';
 import { Reader } from './reader';
@@ -96,6 +97,7 @@ function codecOf(root: AvroType): PayloadCodec {
     validate: (bytes, start, end, budget) => validator.validate(bytes, start, end, budget),
     decode: (payload, style, budget) => decode(root, payload, style, budget),
     encode: (value, style, budget) => encode(root, value, style, budget),
+    example: (budget) => decode(root, examplePayload(root, budget), 'readable', budget),
   };
 }
 
@@ -104,6 +106,7 @@ function rawCodecOf(root: AvroType): PayloadCodec {
   return {
     recordName: null,
     validate: () => null,
+    example: codecOf(root).example,
     decode(payload, style, budget) {
       const writer = new Writer();
       writer.bytes(payload);

@@ -14,6 +14,7 @@ import type {
 import { isJsonObject, JsonSyntaxError, type JsonValue, parseJson, printJson } from '../json';
 import type { TagSearch } from '../tags';
 import { checkCanRead } from './compatibility';
+import { exampleValue } from './example';
 import { loadSchema } from './load';
 import type { SchemaNode } from './node';
 import { printBigDecimal } from './numbers';
@@ -71,6 +72,10 @@ class JsonSchema implements ParsedSchema, PayloadCodec {
   /** Like Confluent's deserializer, this does not validate: stored records stay readable. */
   decode(payload: Buffer, _style: JsonStyle, budget: Budget): string {
     return printJson(parsePayload(payload, budget), budget);
+  }
+
+  example(budget: Budget): string {
+    return printJson(exampleValue(this.root, budget) ?? null, budget);
   }
 
   encode(value: JsonValue, _style: JsonStyle, budget: Budget): Buffer {

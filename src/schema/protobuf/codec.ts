@@ -14,6 +14,7 @@ import { type DescriptorProto, FileDescriptorSetSchema } from '@bufbuild/protobu
 import { Budget } from '../budget';
 import { LimitError, PayloadError } from '../errors';
 import type { MessageSelector, PayloadCodec } from '../format';
+import { exampleMessage } from './example';
 import { printLibraryJson, toLibraryJson } from './json-mapping';
 import {
   defaultJsonName,
@@ -186,6 +187,16 @@ export class Codecs {
         return convert(() => {
           const json = toJson(type, fromBinary(type, payload), { registry, alwaysEmitImplicit: true });
           return printLibraryJson(json, type, registry, style, budget);
+        });
+      },
+      example: (budget) => {
+        const { type, registry } = this.#typeOf(message);
+        return convert(() => {
+          const json = toJson(type, exampleMessage(type, budget).message, {
+            registry,
+            alwaysEmitImplicit: true,
+          });
+          return printLibraryJson(json, type, registry, 'readable', budget);
         });
       },
       encode: (value, style, budget) => {
