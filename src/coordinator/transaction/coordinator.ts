@@ -510,6 +510,17 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     });
   }
 
+  measureOpen(): { count: number; oldestAgeMs: number } {
+    const [open, nowMs] = [{ count: 0, oldestAgeMs: 0 }, this.#elapsedMs()];
+    for (const { runtime } of this.#shards) {
+      for (const sinceMs of runtime.machine.openSinceMs()) {
+        open.count++;
+        open.oldestAgeMs = Math.max(open.oldestAgeMs, nowMs - sinceMs);
+      }
+    }
+    return open;
+  }
+
   #elapsedMs(): number {
     return this.#options.host.brokerTime.elapsedMs();
   }

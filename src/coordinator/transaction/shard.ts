@@ -38,6 +38,11 @@ export class TransactionShard implements Machine {
     else if (!this.#openSinceMs.has(transactionalId)) this.#openSinceMs.set(transactionalId, elapsedMs);
   }
 
+  /** When each open transaction began, in elapsed broker time. */
+  openSinceMs(): Iterable<number> {
+    return this.#openSinceMs.values();
+  }
+
   /** The transactions that exceed their timeout. */
   timedOut(elapsedMs: number): Transaction[] {
     const found: Transaction[] = [];

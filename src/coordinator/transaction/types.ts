@@ -95,6 +95,8 @@ export interface ListedTransactions {
 }
 
 export interface TransactionCoordinator {
+  /** Of the open transactions that this broker coordinates. The age is 0 if there are none. */
+  measureOpen(): { count: number; oldestAgeMs: number };
   /** CONCURRENT_TRANSACTIONS while the previous producer's transaction is aborted: the client retries. */
   initProducer(request: InitTransactionalProducer, done: (response: InitialisedProducer) => void): void;
   /** Adds all partitions or none; waits for a moment if the previous transaction has not ended yet. */

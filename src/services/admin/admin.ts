@@ -23,6 +23,7 @@ import { strayFamilies } from './metrics/stray-metrics';
 import { Survey } from './metrics/survey';
 import { topicFamilies } from './metrics/topic-metrics';
 import { trafficFamilies } from './metrics/traffic-metrics';
+import { transactionFamilies } from './metrics/transaction-metrics';
 import { validationFamilies } from './metrics/validation-metrics';
 import { verificationFamilies } from './metrics/verification-metrics';
 
@@ -100,6 +101,7 @@ function* families(source: AdminSource): Generator<Family> {
     yield* availabilityFamilies(brokers);
     yield* trafficFamilies(surveys[0]!);
     yield* groupFamilies(brokers);
+    yield* transactionFamilies(brokers.map(({ services }) => services));
     yield* requestFamilies(broker.services.counters);
     yield* connectionFamilies(broker.services);
     yield* quotaFamilies(broker.services);

@@ -75,6 +75,11 @@ const gauges: readonly (readonly [...Name, value: (partition: SurveyedPartition)
   ['kafka_log_log_logstartoffset', 'First offset of the log', ({ here }) => here?.startOffset ?? null],
   ['kafka_log_log_logendoffset', 'Next offset of the log', ({ here }) => here?.endOffset ?? null],
   [
+    'kafka_cluster_partition_laststableoffsetlag',
+    'Offsets that open transactions hide from read_committed consumers',
+    ({ here }) => here && here.highWatermark - here.lastStableOffset,
+  ],
+  [
     'kafka_cluster_partition_replicascount',
     'Number of replicas; 0 on followers',
     (partition) => ifLed(partition, partition.replicaCount),

@@ -41,6 +41,7 @@ export interface SurveyedReplica {
   readonly startOffset: number;
   readonly endOffset: number;
   readonly highWatermark: number;
+  readonly lastStableOffset: number;
   readonly sizeBytes: number;
 }
 
@@ -122,8 +123,16 @@ const replicaInfo = ({
   startOffset,
   endOffset,
   highWatermark,
+  lastStableOffset,
   sizeBytes,
-}: Partition): SurveyedReplica => ({ isLeader, startOffset, endOffset, highWatermark, sizeBytes });
+}: Partition): SurveyedReplica => ({
+  isLeader,
+  startOffset,
+  endOffset,
+  highWatermark,
+  lastStableOffset,
+  sizeBytes,
+});
 
 /**
  * Computed synchronously: a topic deleted during a longer pass would be missed or counted twice, and a
