@@ -10,7 +10,7 @@ import {
   type TopicPartition,
 } from '../../client/admin/offsets';
 import { POINT_HELP } from '../../client/admin/points';
-import { applyOffsetReset, planOffsetReset, readGroupState } from '../../client/admin/reset-offsets';
+import { applyOffsetReset, planOffsetReset, readGroupState, shiftOf } from '../../client/admin/reset-offsets';
 import type { Cluster } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { describeGroupLag, type GroupLag } from '../../client/status/group-lag';
@@ -52,7 +52,7 @@ export function groupCommand(command: Argv): Argv {
       (own) =>
         own
           .positional('name', { type: 'string', demandOption: true, describe: 'Group' })
-          .option('to', { alias: 'o', type: 'string', describe: POINT_HELP })
+          .option('to', { alias: 'o', type: 'string', describe: `${POINT_HELP}; or current+N or current-N` })
           .option('to-group', { type: 'string', describe: 'Copy the offsets of another group' })
           .option('topic', {
             alias: 't',
@@ -194,7 +194,7 @@ async function seek(
   const { cluster } = session;
   if (argv.to === undefined && argv.toGroup === undefined)
     throw new ArgumentError('Missing target: --to POINT or --to-group GROUP');
-  const point = argv.to === undefined ? null : parseTarget(argv.to);
+  const point = argv.to === undefined ? null : (shiftOf(argv.to) ?? parseTarget(argv.to));
   const state = await readGroupState(cluster, argv.name);
   const source = argv.toGroup === undefined ? state : await readGroupState(cluster, argv.toGroup);
   const chosen = argv.topic.length === 0 ? source.offsets : await partitionsNamed(cluster, argv.topic);

@@ -1,10 +1,12 @@
 /** Moves the offsets of a group in two steps, so that the plan can be shown without applying it. */
+import { ErrorCode } from '../../../protocol';
 import { counted } from '../../text/counted';
 import type { Cluster } from '../cluster';
+import { ResponseError } from '../errors';
 import { findGroup } from './group-descriptions';
 import { commitOffsets, type OffsetToCommit } from './groups';
 import { type GroupOffset, groupOffsets } from './lag';
-import { type LogRange, offsetsByKey, partitionKey, partitionName } from './offsets';
+import { type LogRange, type Offsets, offsetsByKey, partitionKey, partitionName } from './offsets';
 import { type Located, locate, type Target } from './points';
 import { moveShareGroup } from './share-groups';
 
@@ -39,6 +41,29 @@ export interface OffsetResetPlan {
   readonly warnings: readonly string[];
 }
 
+/** A distance from the group's own offsets. */
+export interface Shift {
+  readonly kind: 'shift';
+  readonly by: number;
+}
+
+/** Reads `current+5` and `current-5`; null for other text. */
+export function shiftOf(text: string): Shift | null {
+  const distance = /^current\s*([+-])\s*(\d{1,15})$/.exec(text.trim());
+  return distance && { kind: 'shift', by: Number(distance[1]! + distance[2]) };
+}
+
+function shifted(current: Offsets, logs: readonly LogRange[], { by }: Shift): Target {
+  const lacking = logs.find((log) => !current.has(partitionKey(log)));
+  if (lacking !== undefined)
+    throw new ResponseError(
+      ErrorCode.INVALID_REQUEST,
+      partitionName(lacking),
+      'the group has no offset there to shift',
+    );
+  return { kind: 'offsets', offsets: new Map([...current].map(([key, offset]) => [key, offset + by])) };
+}
+
 /**
  * An offset outside a log becomes the nearer end of that log, with a warning. A consumer would otherwise apply its
  * `auto.offset.reset`, which may lead to the other end.
@@ -49,10 +74,12 @@ export async function planOffsetReset(
   cluster: Cluster,
   { group, isShareGroup, offsets }: GroupState,
   logs: readonly LogRange[],
-  target: Target,
+  target: Target | Shift,
 ): Promise<OffsetResetPlan> {
   const current = offsetsByKey(offsets);
-  const moves = (await locate(cluster, logs, target)).map((move) => ({
+  const moves = (
+    await locate(cluster, logs, target.kind === 'shift' ? shifted(current, logs, target) : target)
+  ).map((move) => ({
     ...move,
     before: current.get(partitionKey(move)) ?? null,
   }));
