@@ -38,6 +38,18 @@ export function checkBrokerTogether(value: (key: string) => string | null): stri
   problems.push(...directNetworksProblems(value(DIRECT_NETWORKS) ?? ''));
   const proxies = 'console.trusted.proxies';
   problems.push(...directNetworksProblems(value(proxies) ?? '', proxies));
+  if (
+    !/^(?:\/(?!\.)[\w.~-]+)*\/?$/.test(value('console.base.path')!.trim()) ||
+    /^\/console(?:\/|$)/.test(value('console.base.path')!.trim())
+  )
+    problems.push(
+      `Invalid value ${value('console.base.path')} for configuration console.base.path: expected a path such as /kafka, which does not begin with /console`,
+    );
+  const connectUrl = value('console.connect.url')?.trim();
+  if (connectUrl && !(/^https?:\/\/(?:[^?#%]|%[0-7][\da-f])+$/i.test(connectUrl) && URL.canParse(connectUrl)))
+    problems.push(
+      'Invalid value for configuration console.connect.url: expected a URL such as http://connect:8083',
+    );
   const drained = value(DRAINED_BROKERS) ?? '';
   if (!listElements(drained).every((id) => /^\d+$/.test(id)))
     problems.push(`Invalid value ${drained} for configuration ${DRAINED_BROKERS}: expected broker ids`);

@@ -12,6 +12,8 @@ add.partitions.to.txn.retry.backoff.ms Initial backoff between attempts to add p
 admin.allowed.hosts Public DNS names that requests to the admin port may have in their Host header; * allows all.
 admin.host Address of the admin port; empty for all interfaces. With TLS, SASL, an authorizer or only loopback listeners it defaults to localhost, unless admin.token is set.
 admin.port HTTP port for health checks and metrics; -1 turns it off.
+admin.security.listener The listener whose certificate the admin port presents; by default the first one with TLS.
+admin.security.protocol SSL serves the admin port over HTTPS.
 admin.token Bearer token that the admin port requires in the Authorization header, except for its probes.
 advertised.direct.networks IPv4 ranges of clients that are told the address at which their connection arrived, in place of this broker's advertised listener; a range after ! is excluded.
 advertised.listeners Addresses that clients are told to connect to. By default, each client gets the address at which its connection arrived.
@@ -49,6 +51,8 @@ config.providers Names of the providers that resolve variables in settings.
 connection.failed.authentication.delay.ms Delay before a connection that failed authentication is closed.
 connections.max.idle.ms Idle time after which a connection is closed; negative for never.
 connections.max.reauth.ms Age at which an authenticated connection must authenticate again; 0 for never.
+console.base.path A further path at which the console is served, such as /kafka, for a proxy that keeps its prefix.
+console.connect.url The REST API of Kafka Connect, through which the console pauses, resumes and restarts connectors. It may contain a user and a password.
 console.mode Whether the admin port serves the console. auto is on, unless clients need a certificate or a token, or admin.token is set and the console has no login.
 console.trusted.proxies IPv4 addresses or CIDR ranges of proxies that may reach the console of a broker with TLS, SASL or only loopback listeners.
 controlled.shutdown.enable Whether a stop hands leadership over first.

@@ -39,8 +39,13 @@ export const ownKeys = [
   ['admin.host', 'STRING', '', '', 'read-only'],
   ['admin.allowed.hosts', 'LIST', '', '', 'read-only'],
   ['admin.token', 'PASSWORD', null, '', 'read-only'],
-  // See http/console-policy.ts.
+  ['admin.security.protocol', 'STRING', 'PLAINTEXT', '[PLAINTEXT, SSL]', 'read-only'],
+  ['admin.security.listener', 'STRING', '', '', 'read-only'],
+  // See services/admin/console-policy.ts.
   ['console.mode', 'STRING', 'auto', '[auto, on, read-only, off]', 'read-only'],
+  ['console.base.path', 'STRING', '', '', 'read-only'],
+  // It may contain a password.
+  ['console.connect.url', 'PASSWORD', null, '', 'read-only'],
   ['console.trusted.proxies', 'LIST', '', '', 'read-only'],
   // -1 disables the schema registry or the HTTP API. null: the host of the client listeners.
   ['registry.port', 'INT', '-1', '[-1,...,65535]', 'read-only'],

@@ -98,20 +98,21 @@ spec:
             - name: {{ $port }}
               containerPort: {{ $number }}
             {{- end }}
+          {{- $scheme := ternary ", scheme: HTTPS" "" (eq (toString (get .Values.config "admin.security.protocol")) "SSL") }}
           {{- if not .Values.maintenance }}
           startupProbe:
-            httpGet: { path: /livez, port: admin }
+            httpGet: { path: /livez, port: admin{{ $scheme }} }
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 300
           livenessProbe:
-            httpGet: { path: /livez, port: admin }
+            httpGet: { path: /livez, port: admin{{ $scheme }} }
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           {{- end }}
           readinessProbe:
-            httpGet: { path: /syncz, port: admin }
+            httpGet: { path: /syncz, port: admin{{ $scheme }} }
             periodSeconds: 2
             timeoutSeconds: 5
           resources: {{- toYaml .Values.resources | nindent 12 }}

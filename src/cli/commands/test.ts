@@ -40,7 +40,7 @@ export function testCommand(command: Argv): Argv {
       type: 'string',
       default: process.env[ADMIN_VARIABLE] || DEFAULT_ADMIN,
       defaultDescription: `$${ADMIN_VARIABLE}, or ${DEFAULT_ADMIN}`,
-      describe: `Admin port of the broker, host:port. Put its admin.token, if any, in $${TOKEN_VARIABLE}`,
+      describe: `Admin port of the broker, host:port or https://host:port. Put its admin.token, if any, in $${TOKEN_VARIABLE}`,
     })
     .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
   for (const [word, { describe, first }] of Object.entries(words)) {
@@ -111,7 +111,7 @@ async function send(
   // Headers are written as Latin-1, so this sends the bytes of UTF-8.
   const headers = token === '' ? {} : { authorization: `Bearer ${Buffer.from(token).toString('latin1')}` };
   const { status, body } = await post(
-    `http://${admin}/test/${command}`,
+    `${admin.startsWith('https://') ? '' : 'http://'}${admin}/test/${command}`,
     headers,
     JSON.stringify(values),
   ).catch(({ code, message }: NodeJS.ErrnoException) => {
@@ -134,7 +134,9 @@ function post(
   headers: OutgoingHttpHeaders,
   body: string,
 ): Promise<{ readonly status: number | undefined; readonly body: string }> {
-  const { request } = require('node:http') as typeof import('node:http');
+  const { request } = (
+    url.startsWith('https:') ? require('node:https') : require('node:http')
+  ) as typeof import('node:http');
   return new Promise((resolve, reject) => {
     const outgoing = request(url, { method: 'POST', headers, agent: false }, (response) => {
       response

@@ -10,6 +10,8 @@ interface Address {
   readonly port: number;
 }
 
+type AdminAddress = Address & { readonly scheme?: string };
+
 /** With `--ready-json`, standard output has that line alone. */
 export const logStreamOf = ({ readyJson }: StartArguments): typeof process.stdout | typeof process.stderr =>
   readyJson ? process.stderr : process.stdout;
@@ -20,12 +22,13 @@ const reachable = ({ host, port }: Address): Address => ({
   port,
 });
 
-export const httpUrl = (server: Address): string => `http://${addressText(reachable(server))}`;
+export const httpUrl = (server: AdminAddress): string =>
+  `${server.scheme ?? 'http'}://${addressText(reachable(server))}`;
 
 /** @param admin  null if the admin port is off. */
 export function readyLine(
   brokers: readonly (Pick<RunningBroker, 'clusterId' | 'listeners' | 'nodeId'> & WithApis)[],
-  admin: Address | null,
+  admin: AdminAddress | null,
   pid: number,
 ): string {
   // A client uses one protocol for all bootstrap servers, so each node gives its first listener. A controller has none.

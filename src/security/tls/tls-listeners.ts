@@ -160,7 +160,7 @@ export class TlsListeners {
 
 const keyOf = ({ name, port }: ListenerConfig): string => `${name}:${port}`;
 
-class WatchedTls {
+export class WatchedTls {
   settings: TlsSettings;
   rules: PrincipalRules;
   /** Of the last `reconfigure`, whether its settings worked or not. */

@@ -38,6 +38,9 @@ export const accessPolicyOf = (config: BrokerConfig): Omit<AccessPolicy, 'tests'
 export const adminTokenOf = (config: Pick<BrokerConfig, 'value'>): string | null =>
   config.value('admin.token')?.trim() || null;
 
+export const hasAdminTls = (config: Pick<BrokerConfig, 'value'>): boolean =>
+  config.value('admin.security.protocol')?.trim() === 'SSL';
+
 /** `admin-token`: the token if one is set, and otherwise an allowed `Host`. */
 export type Permission = 'admin-token' | 'test-controls';
 

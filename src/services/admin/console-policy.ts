@@ -5,7 +5,7 @@ import type { BrokerServices } from '../../handlers/handler';
 import type { ApiRequest, ApiResponse } from '../../http/api';
 import { isLoopback } from '../../http/host-check';
 import type { RequestError } from '../../http/response';
-import { adminTokenOf } from './auth';
+import { adminTokenOf, hasAdminTls } from './auth';
 
 /** The two ends of a connection to the admin port. */
 export interface Peer {
@@ -56,12 +56,12 @@ export function consolePolicyOf({
         hasSasl(one) && [...security.mechanismsOf(one).keys()].some((name) => /^(?:PLAIN|SCRAM)/.test(name)),
     )
     .sort((one, other) => rank(one) - rank(other));
+  const lacksCredentials =
+    loginListener === null
+      ? listeners.some((one) => hasSasl(one) || needsCertificates(one))
+      : needsCertificates(loginListener);
   if (mode === 'auto') {
     const advice = 'set console.mode to on or read-only to serve it anyway';
-    const lacksCredentials =
-      loginListener === null
-        ? listeners.some((one) => hasSasl(one) || needsCertificates(one))
-        : needsCertificates(loginListener);
     if (lacksCredentials)
       return {
         isOn: false,
@@ -73,12 +73,15 @@ export function consolePolicyOf({
         reason: `admin.token protects this port, and the console would have no login; ${advice}`,
       };
   }
-  const localReason = listeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
-    ? 'The broker uses TLS or SASL, and the admin port has no TLS'
-    : listeners.every(({ host }) => isLoopback(host))
-      ? 'The broker accepts Kafka clients only from its own machine'
-      : null;
-  const hosts = listeners.map(({ host }) => host);
+  const isSecured = listeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT');
+  // A password opens the console only from where it opens a listener.
+  const hosts = (loginListener === null ? listeners : [loginListener]).map(({ host }) => host);
+  const localReason =
+    (isSecured && !hasAdminTls(config) && 'The broker uses TLS or SASL, and the admin port has no TLS') ||
+    (lacksCredentials && 'Kafka clients need a certificate or a token, which the console cannot check') ||
+    (hosts.every((host) => isLoopback(host)) &&
+      `The broker accepts ${loginListener === null ? 'Kafka clients' : 'passwords'} only from its own machine`) ||
+    null;
   const listenerHosts = hosts.some((host) => WILDCARD_HOST.test(host)) ? null : hosts;
   return { isOn: true, isReadOnly: mode === 'read-only', loginListener, localReason, listenerHosts };
 }

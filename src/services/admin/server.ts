@@ -9,7 +9,7 @@ import { reserveValues } from '../../http/json';
 import { HttpMemory, requestBytesMaxOf } from '../../http/memory';
 import type { HttpResponse } from '../../http/response';
 import type { Logger } from '../../telemetry/logger';
-import { type AccessPolicy, accessPolicyOf, checkPermissions, type Requester } from './auth';
+import { type AccessPolicy, accessPolicyOf, checkPermissions, hasAdminTls, type Requester } from './auth';
 import { clientFor } from './client';
 import { type ConsoleServer, consolePolicyOf, type Peer } from './console-policy';
 import { httpMemoryOf } from './memory';
@@ -20,12 +20,14 @@ import type { TestEndpoint } from './test-controls';
 export interface AdminServer {
   readonly host: string;
   readonly port: number;
+  readonly scheme: 'http' | 'https';
   /** Also closes open connections. */
   close(): Promise<void>;
 }
 
 const REQUESTS_MAX = 256;
 const CONSOLE_PATH = '/console/';
+const PAGE_PATH = /^\/(?:\?|$)/;
 /** The share of all clients that have neither logged in nor may read the metrics. */
 const ANYONE = 'anyone';
 
@@ -69,6 +71,8 @@ export async function startAdmin(
       return broker === undefined ? null : clientFor(broker, caller, options);
     },
   };
+  const basePath = config.value('console.base.path')!.trim().replace(/\/$/, '');
+  const tls = hasAdminTls(config) ? (await import('./tls')).openAdminTls(config, logger) : null;
   let loading: Promise<ConsoleServer> | null = null;
   let loaded: ConsoleServer | null = null;
   const memoryDuringStart = new HttpMemory(() => requestBytesMaxOf(0, 0));
@@ -77,17 +81,27 @@ export async function startAdmin(
     at,
     logger,
     limits: { requestsMax: REQUESTS_MAX },
-    createServer: (listener) =>
-      createServer((request, response) => {
+    createServer(listener) {
+      const created = createServer((request, response) => {
         const { localAddress, remoteAddress } = request.socket;
         // The client has disconnected. Without its address, ACLs that deny a host could not be applied.
-        if (remoteAddress === undefined) response.destroy();
-        else
-          listener(request, response, {
-            remoteAddress: unmapped(remoteAddress),
-            localAddress: unmapped(localAddress),
-          });
-      }),
+        if (remoteAddress === undefined) return void response.destroy();
+        const url = request.url!;
+        // The page's own URLs are relative, so they need the final slash.
+        if (basePath !== '' && url.split('?', 1)[0] === basePath)
+          return void response.writeHead(302, { location: `${basePath.split('/').at(-1)}/` }).end();
+        const rest = url.startsWith(basePath) ? url.slice(basePath.length) : '';
+        if (rest.startsWith(CONSOLE_PATH) || PAGE_PATH.test(rest)) request.url = rest;
+        // Unlike `/`, the base path has nothing but the page.
+        if (basePath !== '' && PAGE_PATH.test(rest)) request.headers.accept = 'text/html';
+        listener(request, response, {
+          remoteAddress: unmapped(remoteAddress),
+          localAddress: unmapped(localAddress),
+        });
+      });
+      tls?.secure(created);
+      return created;
+    },
     memory() {
       const [broker] = brokers();
       return broker === undefined ? memoryDuringStart : httpMemoryOf(broker.services);
@@ -109,12 +123,17 @@ export async function startAdmin(
           ? loaded.errorResponse(error, target)
           : matchOf('GET', target).route.errorResponse(error),
     },
+  }).catch((error) => {
+    tls?.close();
+    throw error;
   });
   return {
     host: at.host === '' ? 'localhost' : at.host,
     port: server.port,
+    scheme: tls === null ? 'http' : 'https',
     close: async () => {
       context.process.stop();
+      tls?.close();
       await server.close();
     },
   };
@@ -123,8 +142,7 @@ export async function startAdmin(
 /** `/` is the page for a browser, and stays the list of paths for other clients. */
 function isForConsole({ headers, method, target }: ApiRequest, [broker]: readonly RunningBroker[]): boolean {
   if (target.startsWith(CONSOLE_PATH)) return true;
-  const isPage =
-    method === 'GET' && /^\/(?:\?|$)/.test(target) && headers.accept?.includes('text/html') === true;
+  const isPage = method === 'GET' && PAGE_PATH.test(target) && headers.accept?.includes('text/html') === true;
   return isPage && (broker === undefined || consolePolicyOf(broker.services).isOn);
 }
 
