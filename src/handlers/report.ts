@@ -129,8 +129,9 @@ function seesEvent(event: BrokerEvent, context: RequestContext): boolean {
   if (!sees(Resource.transactionalId, transaction)) return false;
   const isOwn = principal === principalText(connection.session.principal);
   switch (kind) {
-    // The reason may quote a record.
+    // The reason may quote a record or a schema.
     case 'records-rejected':
+    case 'schema-rejected':
       return isOwn || permissions.sees(Operation.read, Resource.topic, topic!);
     // A plain log line may name anything, so it is for those who can change ACLs.
     case 'broker':

@@ -7,6 +7,7 @@ export type EventKind =
   | 'member-left'
   | 'group'
   | 'records-rejected'
+  | 'schema-rejected'
   | 'leader-changed'
   | 'transaction'
   | 'authentication-failed'
@@ -73,13 +74,19 @@ const ORDINARY_NAMES_LENGTH_MAX = 512;
 /** A client can repeat these at will, so equal ones are merged. The others form timelines. */
 const MERGED: readonly EventKind[] = [
   'records-rejected',
+  'schema-rejected',
   'leader-changed',
   'authentication-failed',
   'access-denied',
   'connection-closed',
   'broker',
 ];
-const FAILURES: readonly EventKind[] = ['records-rejected', 'access-denied', 'authentication-failed'];
+const FAILURES: readonly EventKind[] = [
+  'records-rejected',
+  'schema-rejected',
+  'access-denied',
+  'authentication-failed',
+];
 
 interface Entry {
   readonly event: BrokerEvent;

@@ -215,6 +215,8 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'services/registry',
     'services/rest',
     'services/in-broker',
+    'migration/mirror',
+    'migration/common',
   ],
   // The registry or the HTTP API without a broker, over the client.
   'services/standalone': [
@@ -380,7 +382,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'src/services/rest': ['.', 'consumer', 'routing', 'v2', 'v3', 'api'],
   'src/http': ['.', 'security'],
   'src/services/admin': ['metrics', '.'],
-  'src/client': ['.', 'admin', 'produce', 'consume', 'status', 'registry', 'perf'],
+  'src/client': ['.', 'admin', 'produce', 'consume', 'cdc', 'status', 'registry', 'perf'],
   'src/services/registry': ['state', '.', 'routing', 'apicurio', 'api', 'validation', 'replicated'],
   'src/services/console/page': ['core', 'ui', 'records', 'views', '.'],
   'src/share': ['partition', '.'],

@@ -8,12 +8,14 @@ import {
   type AclPatternType,
   type AclResource,
   aclKey,
+  aclMistake,
   clusterResource,
   createAcls,
   deleteAcls,
   describeAcls,
   distinctAcls,
   parseOperation,
+  principalNamed,
   roleOperations,
   supportedOperations,
 } from '../../client/admin/acls';
@@ -98,7 +100,7 @@ const spelled = (name: string): string => name.toLowerCase().replaceAll('_', '-'
 
 function principalOf(text: string): string {
   if (text === '') throw new ArgumentError('A principal must not be empty');
-  return /^[A-Za-z]+:/.test(text) ? text : `User:${text}`;
+  return principalNamed(text);
 }
 
 /** @param unprefixed  The pattern type without `--prefixed`. */
@@ -147,8 +149,6 @@ const subjectsOf = ({
   ...deny.map((name) => ({ principal: principalOf(name), permission: 'DENY' as const })),
 ];
 
-/** Rules out host names and wildcards within an address. The broker validates ranges. */
-const ACL_HOST = /^(\*|(\d+\.){3}\d+|.*[:/].*)$/;
 const RESOURCE_HINT = 'Specify a resource: --topic, --group, --transactional-id or --cluster';
 
 function print(
@@ -186,21 +186,6 @@ async function add(session: Session, argv: ChangeArguments): Promise<void> {
   const [resources, subjects] = [resourcesOf(argv, 'LITERAL'), subjectsOf(argv)];
   if (subjects.length === 0) throw new ArgumentError('Specify a principal with --allow or --deny');
   if (resources.length === 0) throw new ArgumentError(RESOURCE_HINT);
-  const misspelled = subjects.find(
-    ({ principal }) => /^user:/i.test(principal) && !principal.startsWith('User:'),
-  );
-  if (misspelled !== undefined)
-    throw new ArgumentError(
-      `${misspelled.principal} matches no client, because the type is case-sensitive: write User:${misspelled.principal.slice('User:'.length)}`,
-    );
-  const badHost = argv.host?.find((host) => !ACL_HOST.test(host));
-  if (badHost !== undefined)
-    throw new ArgumentError(`--host ${badHost} matches no client: use an IP address, a CIDR range or '*'`);
-  const wildcard = resources.find(({ name }) => name.endsWith('*') && (name !== '*' || argv.prefixed));
-  if (wildcard?.resourceType === 'TOPIC')
-    throw new ArgumentError(
-      `--topic ${wildcard.name} matches no topic: use '*' alone for all topics, or --prefixed with a name without *`,
-    );
   const acls = distinctAcls(
     resources.flatMap((resource) => {
       const operations = operationsOf(argv, resource);
@@ -212,6 +197,8 @@ async function add(session: Session, argv: ChangeArguments): Promise<void> {
       );
     }),
   );
+  const [mistake] = acls.flatMap((acl) => aclMistake(acl) ?? []);
+  if (mistake !== undefined) throw new ArgumentError(mistake);
   const existing = new Set((await describeAcls(session.cluster, resources)).map(aclKey));
   const missing = acls.filter((acl) => !existing.has(aclKey(acl)));
   if (missing.length > 0) await createAcls(session.cluster, missing);

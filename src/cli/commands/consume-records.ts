@@ -36,6 +36,9 @@ export type Show = (records: readonly ReadRecord[]) => Promise<boolean>;
 const POLL_MS = 500;
 const COMMIT_INTERVAL_MS = 5_000;
 
+/** What a loop needs to know about its end. */
+type Stop = Pick<Ending, 'begin' | 'isReached' | 'pollMs' | 'stop' | 'take'>;
+
 /** Decides when to stop: after a record count, an idle timeout, an interrupt, or when the output is closed. */
 export class Ending {
   #isStopped = false;
@@ -89,6 +92,20 @@ export class Ending {
     return taken;
   }
 
+  /** For records that are read but not printed. */
+  withoutCount(): Stop {
+    const isReached = (): boolean => this.isReached;
+    return {
+      get isReached() {
+        return isReached();
+      },
+      pollMs: this.pollMs,
+      stop: this.stop,
+      begin: () => this.begin(),
+      take: (records) => records,
+    };
+  }
+
   close(): void {
     process.off('SIGINT', this.stop);
     process.off('SIGTERM', this.stop);
@@ -99,13 +116,13 @@ export async function consumeRecords(
   cluster: Cluster,
   what: Consuming,
   show: Show,
-  ending: Ending,
+  ending: Stop,
 ): Promise<void> {
   if (what.group === null || what.isDryRun) await consumeAlone(cluster, what, show, ending);
   else await consumeInGroup(cluster, what, what.group, show, ending);
 }
 
-async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, ending: Ending): Promise<void> {
+async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, ending: Stop): Promise<void> {
   const { createsTopics, endsAtEnd, group, isolation, partitions, point, topics } = what;
   const chosen = [];
   for (const name of topics) {
@@ -132,7 +149,7 @@ async function consumeInGroup(
   what: Consuming,
   group: string,
   show: Show,
-  ending: Ending,
+  ending: Stop,
 ): Promise<void> {
   const { createsTopics, endsAtEnd, isolation, point, topics } = what;
   for (const name of topics) await cluster.topic(name, createsTopics);
@@ -183,7 +200,7 @@ async function readGeneration(
   reader: Reader,
   { commits = true, endsAtEnd }: Consuming,
   show: Show,
-  ending: Ending,
+  ending: Stop,
   printed: Printed,
 ): Promise<boolean> {
   const commit = async (): Promise<void> => {

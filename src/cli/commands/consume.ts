@@ -7,7 +7,9 @@ import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import { isRegistrySetting } from '../../client/registry/registry-settings';
 import type { JsonStyle } from '../../schema/format';
 import { printable } from '../../text/printable';
+import { parseTime } from '../../text/time';
 import { consumeRecords, Ending } from './consume-records';
+import { printTable } from './consume-table';
 import { type OnUndecodable, RecordDecoder } from './decode-records';
 import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError, tell, write } from './output';
@@ -27,10 +29,13 @@ interface ConsumeArguments extends SessionArguments, RegistryArguments {
   readonly exitAtEnd: boolean;
   readonly group: string | undefined;
   readonly dryRun: boolean | undefined;
+  readonly table: boolean | undefined;
+  readonly at: string | undefined;
   readonly format: string;
   readonly isolation: 'read_committed' | 'read_uncommitted';
 }
 
+const DEFAULT_FORMAT = '%v\\n';
 const UNDECODABLE_WARNINGS_MAX = 10;
 
 export function consumeCommand(command: Argv): Argv {
@@ -62,7 +67,15 @@ export function consumeCommand(command: Argv): Argv {
       describe: 'Read from the offsets of --group without joining or committing',
     })
     .conflicts('group', 'partitions')
-    .option('format', { alias: 'f', type: 'string', default: '%v\\n', describe: FORMAT_HELP })
+    .option('table', {
+      type: 'boolean',
+      describe: 'Print the current rows of a change topic as JSON, and exit',
+    })
+    .option('at', {
+      type: 'string',
+      describe: 'With --table, the rows at this time, such as @-15m or an ISO time',
+    })
+    .option('format', { alias: 'f', type: 'string', default: DEFAULT_FORMAT, describe: FORMAT_HELP })
     .option('decode', {
       type: 'boolean',
       describe: 'Print keys and values that name a schema as JSON; --no-decode turns that off',
@@ -112,6 +125,8 @@ async function consume(
   const print = (record: ReadRecord): Buffer | string => (argv.json ? recordJson(record) : format(record));
   if (argv.num !== undefined && !(Number.isInteger(argv.num) && argv.num >= 0))
     throw new ArgumentError(`--num ${argv.num}: expected a number of at least 0`);
+  if (argv.at !== undefined && !argv.table)
+    throw new ArgumentError('--at needs --table. To read records from a time, use --offset @TIME');
   const ending = new Ending(argv.num);
   const { exitAtEnd: endsAtEnd, group = null, isolation, partitions, topic: topics } = argv;
   const what = { topics, partitions, point, endsAtEnd, isolation, group, isDryRun: argv.dryRun === true };
@@ -123,11 +138,28 @@ async function consume(
     return printAll(decoded, print);
   };
   try {
-    await consumeRecords(session.cluster, what, show, ending);
+    if (argv.table) await printTable(session.cluster, topics[0]!, tableTimeOf(argv), decoder, ending);
+    else await consumeRecords(session.cluster, what, show, ending);
     if (what.isDryRun) tellDryRun();
   } finally {
     ending.close();
   }
+}
+
+/** null: now. @throws ArgumentError  also for options that a table would ignore */
+function tableTimeOf(argv: ConsumeArguments): number | null {
+  const { at, format, isolation, offset, topic } = argv;
+  if (topic.length > 1) throw new ArgumentError('--table takes one topic');
+  const isSet = [argv.group, argv.partitions, argv.jsonStyle].some((value) => value !== undefined);
+  if (isSet || offset !== 'start' || format !== DEFAULT_FORMAT || isolation !== 'read_committed')
+    throw new ArgumentError(
+      '--table reads all committed records and prints JSON: leave out --offset, --partitions, --group, --isolation, --format and --json-style',
+    );
+  if (at === undefined) return null;
+  const timeMs = parseTime(at.replace(/^@/, ''), Date.now());
+  if (typeof timeMs !== 'number')
+    throw new ArgumentError(`--at ${at}: expected a time, but ${timeMs.problem}`);
+  return timeMs;
 }
 
 /** false: the output was closed after only some of the records. */

@@ -1,4 +1,6 @@
 /** Decodes the keys and values of `consume` that name a schema. */
+import { type ConnectSchema, connectSchemaOf } from '../../client/cdc/connect-schema';
+import type { ConnectJson } from '../../client/cdc/logical-values';
 import type { ReadRecord } from '../../client/consume/reader';
 import { decodeFrames } from '../../client/registry/framed-records';
 import { RegistryError } from '../../client/registry/registry-client';
@@ -19,6 +21,7 @@ const isNotFound = (error: unknown): boolean => error instanceof RegistryError &
 export class RecordDecoder {
   /** The schemas that could not be loaded, with the error, so that each is requested once. */
   readonly #misses = new Map<string, unknown>();
+  readonly #connectSchemas = new WeakMap<ParsedSchema, ConnectSchema | undefined>();
   readonly #subjects = new Map<string, readonly string[]>();
 
   constructor(
@@ -40,7 +43,12 @@ export class RecordDecoder {
     };
   }
 
-  async #json(record: ReadRecord, side: Side): Promise<Buffer | null> {
+  /** As JSON, with the dates and decimals of Connect's Avro converter. null if it names no schema, or after a report. */
+  readable(record: ReadRecord, side: Side, connect: ConnectJson): Promise<Buffer | null> {
+    return this.#json(record, side, connect);
+  }
+
+  async #json(record: ReadRecord, side: Side, connect?: ConnectJson): Promise<Buffer | null> {
     const { headers, offset, partition, topic, [side]: bytes } = record;
     if (bytes === null) return null;
     const subject = `${topic}-${side}`;
@@ -49,7 +57,7 @@ export class RecordDecoder {
       { topic, side },
       {
         subjectsOf: (schema) => this.#subjectsOf(schema, subject),
-        decode: (frame) => this.#decodeFrame(bytes, frame, subject),
+        decode: (frame) => this.#decodeFrame(bytes, frame, subject, connect),
         isOfRecord: isPermanent,
       },
     );
@@ -63,7 +71,7 @@ export class RecordDecoder {
     return null;
   }
 
-  async #decodeFrame(bytes: Buffer, frame: Frame, subject: string): Promise<Buffer> {
+  async #decodeFrame(bytes: Buffer, frame: Frame, subject: string, connect?: ConnectJson): Promise<Buffer> {
     const name = frame.schema;
     const schema = await (typeof name === 'number'
       ? this.#byId(name, subject)
@@ -72,7 +80,12 @@ export class RecordDecoder {
     const budget = commandBudget('decoding');
     const json = schema.codec(message, budget).decode(payload, this.style, budget);
     // In JSON a line break is white space.
-    return Buffer.from(json.replace(/[\r\n]+/g, ' '));
+    const line = Buffer.from(json.replace(/[\r\n]+/g, ' '));
+    if (connect === undefined || schema.type !== 'AVRO') return line;
+    if (!this.#connectSchemas.has(schema))
+      this.#connectSchemas.set(schema, connectSchemaOf(schema.print('resolved', budget)));
+    const connectSchema = this.#connectSchemas.get(schema);
+    return (connectSchema && connect.convert(line, connectSchema)) ?? line;
   }
 
   async #subjectsOf(schema: SchemaName, subject: string): Promise<readonly string[]> {

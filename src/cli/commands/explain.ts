@@ -1,4 +1,4 @@
-/** `pyralog explain`: says why a group, a topic or a transaction is in its state, or what uses the disks. */
+/** `pyralog explain`: says why a group, a topic, a transaction or a connector is in its state, or what uses the disks. */
 import type { Argv } from 'yargs';
 import { type ExplainSubject, explain } from '../../client/status/explain';
 import { ArgumentError } from './output';
@@ -8,6 +8,7 @@ interface ExplainArguments extends SessionArguments {
   readonly group: string | undefined;
   readonly topic: string | undefined;
   readonly transaction: string | undefined;
+  readonly connector: string | undefined;
   readonly disk: boolean | undefined;
 }
 
@@ -19,6 +20,7 @@ export const explainCommand = (command: Argv): Argv =>
       type: 'string',
       describe: 'State of this transactional id, and the partitions that it blocks',
     })
+    .option('connector', { type: 'string', describe: 'Why this connector of Kafka Connect has stopped' })
     .option('disk', { type: 'boolean', describe: 'Disk usage by topic' }) as Argv;
 
 export const runExplain = (argv: ExplainArguments): Promise<void> =>
@@ -29,11 +31,11 @@ export const runExplain = (argv: ExplainArguments): Promise<void> =>
     });
   });
 
-function subjectOf({ disk, group, topic, transaction }: ExplainArguments): ExplainSubject {
-  const named = Object.entries({ group, topic, transaction, disk: disk || undefined }).filter(
+function subjectOf({ connector, disk, group, topic, transaction }: ExplainArguments): ExplainSubject {
+  const named = Object.entries({ group, topic, transaction, connector, disk: disk || undefined }).filter(
     ([, value]) => value !== undefined,
   );
   if (named.length !== 1)
-    throw new ArgumentError('Specify one of --group, --topic, --transaction and --disk');
+    throw new ArgumentError('Specify one of --group, --topic, --transaction, --connector and --disk');
   return Object.fromEntries(named) as ExplainSubject;
 }

@@ -133,6 +133,22 @@ export function parseOperation(text: string): AclOperation {
   return operations.find((name) => letters(name) === letters(text)) ?? 'UNKNOWN';
 }
 
+/** A name without a type stands for a user. */
+export const principalNamed = (text: string): string => (/^[A-Za-z]+:/.test(text) ? text : `User:${text}`);
+
+/** Rules out host names and wildcards within an address. The broker validates ranges. */
+const ACL_HOST = /^(\*|(\d+\.){3}\d+|.*[:/].*)$/;
+
+/** Why an ACL would never apply to a request; null if it can. */
+export function aclMistake({ host, name, patternType, principal, resourceType }: Acl): string | null {
+  if (/^user:/i.test(principal) && !principal.startsWith('User:'))
+    return `${principal} matches no client, because the type is case-sensitive: write User:${principal.slice('User:'.length)}`;
+  if (!ACL_HOST.test(host)) return `--host ${host} matches no client: use an IP address, a CIDR range or '*'`;
+  return resourceType === 'TOPIC' && name.endsWith('*') && (name !== '*' || patternType === 'PREFIXED')
+    ? `--topic ${name} matches no topic: use '*' alone for all topics, or --prefixed with a name without *`
+    : null;
+}
+
 /** Equal for equal ACLs, and sorts them by resource, then by principal. */
 export const aclKey = (acl: Acl): string =>
   [acl.resourceType, acl.name, acl.patternType, acl.principal, acl.host, acl.operation, acl.permission].join(
@@ -155,7 +171,7 @@ const encodeFilter = (filter: AclFilter) => ({
   permissionType: permissions.indexOf(filter.permission ?? 'ANY'),
 });
 
-const decodeAcl = (
+export const decodeAcl = (
   resource: { readonly resourceType: number; readonly resourceName: string; readonly patternType: number },
   entry: Pick<AclEntry, 'principal' | 'host'> & {
     readonly operation: number;

@@ -8,14 +8,17 @@ import { partitionKey, partitionName } from '../admin/offsets';
 import { gatherEvents, gatherReports, joined } from '../admin/reports';
 import { sharePartitions } from '../admin/share-groups';
 import { describeTransaction } from '../admin/transactions';
+import type { ConnectOptions } from '../cdc/connectors';
 import type { Cluster } from '../cluster';
 import { check, ResponseError } from '../errors';
+import { connectorLines, stoppedConnectorLines, workerLines } from './explain-connect';
 import { firstRecordFinder, measureLags } from './unread';
 
 export type ExplainSubject =
   | { readonly group: string }
   | { readonly topic: string }
   | { readonly transaction: string }
+  | { readonly connector: string }
   | { readonly disk: true };
 
 const EVENTS_SHOWN = 20;
@@ -28,18 +31,27 @@ const missingLines = (nodeIds: readonly number[]): string[] =>
   );
 
 /** Shows what the client's principal may see. @throws ResponseError, BrokerConnectionError */
-export async function explain(cluster: Cluster, subject: ExplainSubject): Promise<string[]> {
+export async function explain(
+  cluster: Cluster,
+  subject: ExplainSubject,
+  connect: ConnectOptions = { known: new Map() },
+): Promise<string[]> {
+  if ('connector' in subject)
+    return connectorLines(cluster, subject.connector, connect, (group) =>
+      groupLines(cluster, group, connect),
+    );
   if ('disk' in subject) {
     const gathered = await gatherReports(cluster, 'explain-disk', {});
     return [...joined(gathered), ...missingLines(gathered.missingBrokers)];
   }
   const lines = await ('group' in subject
-    ? groupLines(cluster, subject.group)
+    ? groupLines(cluster, subject.group, connect)
     : 'topic' in subject
       ? topicLines(cluster, subject.topic)
       : transactionLines(cluster, subject.transaction));
   const events = await eventLines(cluster, subject, 'the log of the broker does not mention it');
-  return [...lines, ...events];
+  const stopped = 'transaction' in subject ? [] : await stoppedConnectorLines(cluster, subject, connect);
+  return [...lines, ...stopped, ...events];
 }
 
 /** The latest events, oldest first. @param ifNone  The line that stands in for them if there are none. */
@@ -65,7 +77,7 @@ async function topicLines(cluster: Cluster, topic: string): Promise<string[]> {
   );
 }
 
-async function groupLines(cluster: Cluster, group: string): Promise<string[]> {
+async function groupLines(cluster: Cluster, group: string, connect: ConnectOptions): Promise<string[]> {
   const described = await findGroup(cluster, group);
   const isShared = described?.type === 'share';
   const positions = isShared ? [] : await committedOffsets(cluster, group);
@@ -74,6 +86,10 @@ async function groupLines(cluster: Cluster, group: string): Promise<string[]> {
   if (!isThere && positions.length === 0) return [`there is no group ${group}`];
   const members = described?.members ?? [];
   const lines = [`${group}: ${described?.state ?? 'Empty'}, ${counted(members.length, 'member')}`];
+  const mayBeWorkers =
+    described?.type === 'classic' && members.every(({ assigned }) => assigned.length === 0);
+  const workers = mayBeWorkers ? await workerLines(cluster, group, connect) : null;
+  if (workers !== null) return [...lines, ...workers];
   const read = new Set<string>();
   for (const { assigned, clientId, host, memberId } of members) {
     const what = assigned.flatMap(({ partitions, topic }) => partitions.map((index) => `${topic}-${index}`));

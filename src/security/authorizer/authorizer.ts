@@ -34,6 +34,12 @@ export interface AuthorizerOptions {
   rules(): AclSet;
 }
 
+export interface Decision {
+  readonly isAllowed: boolean;
+  /** `no-rules`: no ACL names the resource. `other-rules`: some do, but none applies to this request. */
+  readonly basis: AclRule | 'super-user' | 'no-rules' | 'other-rules';
+}
+
 /** The field of an event that names a resource of this type. */
 const EVENT_FIELDS: Readonly<Record<number, string>> = {
   [Resource.topic]: 'topic',
@@ -94,6 +100,14 @@ export class Authorizer {
       mayAny: (operation, type) =>
         decide(operation, type, 'hardcode', false) || this.#currentBook().allowsAny(client, operation, type),
     };
+  }
+
+  /** The decision that `permissionsOf` would make, with its basis. Nothing is logged. */
+  explain(principal: string, address: string, operation: number, type: number, name: string): Decision {
+    if (this.#superUsers.has(principal)) return { isAllowed: true, basis: 'super-user' };
+    const found = this.#currentBook().decide({ principal, host: hostOf(address) }, operation, type, name);
+    if (found === null) return { isAllowed: this.#isOpenWithoutRule, basis: 'no-rules' };
+    return { isAllowed: found.isAllowed, basis: found.rule ?? 'other-rules' };
   }
 
   /** The first check after a change updates the index. */

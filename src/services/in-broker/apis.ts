@@ -2,9 +2,18 @@
 
 import { openPort } from './ports';
 import { registryOf } from './registry';
+import { registryHandlerOf } from './registry-api';
 import { restSchemasOf } from './rest-schemas';
 import { createSchemaChecker } from './schema-checker';
 import { seedSchemas } from './schema-seeds';
 import { subjectAccessOf } from './subject-access';
 
-export { createSchemaChecker, openPort, registryOf, restSchemasOf, seedSchemas, subjectAccessOf };
+export {
+  createSchemaChecker,
+  openPort,
+  registryHandlerOf,
+  registryOf,
+  restSchemasOf,
+  seedSchemas,
+  subjectAccessOf,
+};

@@ -3,13 +3,17 @@ import type { RunningBroker } from '../../broker/broker';
 import type { Api, ApiRequest } from '../../http/api';
 import { VALUE_BYTES } from '../../http/memory';
 import type { HttpClient } from '../../http/security/http-security';
+import { principalText } from '../../security/principal';
+import type { EventLogger } from '../../telemetry/events';
 import type { RegistryAccess } from '../registry/access';
 import { createApiHandler } from '../registry/api/handler';
-import { BODY_SIZE_BYTES_MAX, errorResponse } from '../registry/api/http';
+import { type ApiHandler, BODY_SIZE_BYTES_MAX, errorResponse } from '../registry/api/http';
 import { VALUES_MAX } from '../registry/body-job';
 import type { Registry } from '../registry/registry';
+import type { OnRejected } from '../registry/schemas';
 import { LookUpCache } from './look-up-cache';
 import { registryOf } from './registry';
+import { logRejections } from './rejected-schemas';
 import { subjectAccessOf } from './subject-access';
 
 async function readBody(request: ApiRequest, denial: Error | null): Promise<Buffer> {
@@ -21,7 +25,11 @@ async function readBody(request: ApiRequest, denial: Error | null): Promise<Buff
 }
 
 /** Needs no broker: the registry may have any store. */
-export function registryApi(registry: Registry, clusterId: () => string): Api<HttpClient> {
+export function registryApi(
+  registry: Registry,
+  clusterId: () => string,
+  logger: EventLogger,
+): Api<HttpClient> {
   const handler = createApiHandler(registry, { clusterId });
   const lookUps = new LookUpCache(registry, registry.cacheBytes);
   return {
@@ -29,7 +37,13 @@ export function registryApi(registry: Registry, clusterId: () => string): Api<Ht
       const { headers, method, target } = request;
       const access = subjectAccessOf(client.permissions, client.caller.principal);
       const body = (denial: Error | null) => readBody(request, denial);
-      const run = (checked: RegistryAccess) => handler({ method, target, headers, body, access: checked });
+      const { clientAddress: address, principal } = client.caller;
+      const onRejected: OnRejected = (...rejection) =>
+        logRejections(logger, { principal: principalText(principal), address, agent: headers['user-agent'] })(
+          ...rejection,
+        );
+      const run = (checked: RegistryAccess) =>
+        handler({ method, target, headers, body, access: checked, onRejected });
       return method === 'GET' ? lookUps.fill(target, headers.accept, access, run) : run(access);
     },
     findCached: (target, accept, { permissions }) =>
@@ -39,4 +53,8 @@ export function registryApi(registry: Registry, clusterId: () => string): Api<Ht
 }
 
 export const openRegistryApi = ({ clusterId, services }: RunningBroker): Api<HttpClient> =>
-  registryApi(registryOf(services), () => clusterId);
+  registryApi(registryOf(services), () => clusterId, services.logLevels.named('broker'));
+
+/** Confluent's API for a caller in this process, which passes its own permissions. */
+export const registryHandlerOf = ({ clusterId, services }: RunningBroker): ApiHandler =>
+  createApiHandler(registryOf(services), { clusterId: () => clusterId });

@@ -3,12 +3,14 @@ import type { RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
 import { integerValue } from '../../config/keys';
 import { everyRight } from '../../security/authorizer/permissions';
+import { principalText } from '../../security/principal';
 import { RefusedSettingError } from '../../security/refused-setting';
 import { clientFor } from '../admin/client';
 import { httpMemoryOf } from '../admin/memory';
 import { createRestApi, type RestApi } from '../rest/api';
 import { defaultRestSettings, type RestContext, type RestSettings } from '../rest/context';
 import { registryOf } from './registry';
+import { logRejections } from './rejected-schemas';
 import { restPeersOf } from './rest-peers';
 import { restSchemasOf } from './rest-schemas';
 import { subjectAccessOf } from './subject-access';
@@ -31,7 +33,15 @@ export function openRest(broker: RunningBroker, url: () => string): RestApi {
     clientFor: (caller, options) => clientFor(broker, caller, { ...options, takesTurns: true }),
     memory: httpMemoryOf(services),
     permissionsOf,
-    schemasFor: (caller) => restSchemasOf(registryOf(services), subjectAccessOf(permissionsOf(caller))),
+    schemasFor: (caller) =>
+      restSchemasOf(
+        registryOf(services),
+        subjectAccessOf(permissionsOf(caller)),
+        logRejections(services.logLevels.named('broker'), {
+          principal: principalText(caller.principal),
+          address: caller.clientAddress,
+        }),
+      ),
     peers: peers && restPeersOf(peers),
     addressOf: (nodeId) =>
       listener === undefined

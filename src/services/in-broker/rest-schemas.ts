@@ -1,6 +1,6 @@
 /** The broker's own registry as the HTTP API uses it, with one caller's permissions. */
 import type { RegistryAccess, RegistryAction } from '../registry/access';
-import type { Schemas } from '../registry/schemas';
+import type { OnRejected, Schemas } from '../registry/schemas';
 import { RegistryError, RegistryErrorCode } from '../registry/state/errors';
 import { normalizeSubject } from '../registry/state/names';
 import { resolveAlias } from '../registry/state/scopes';
@@ -8,7 +8,11 @@ import type { StoredSchema, SubjectVersion } from '../registry/state/types';
 import { schemasNamed } from '../registry/validation/subjects';
 import type { RestSchema, RestSchemas, RestSchemaVersion } from '../rest/context';
 
-export function restSchemasOf(registry: Schemas, access: RegistryAccess): RestSchemas {
+export function restSchemasOf(
+  registry: Schemas,
+  access: RegistryAccess,
+  onRejected?: OnRejected,
+): RestSchemas {
   /** Returns the subject, or the target of its alias. The caller needs the permission for both. */
   const demand = (action: RegistryAction, name: string): string => {
     const named = normalizeSubject(name);
@@ -68,7 +72,7 @@ export function restSchemasOf(registry: Schemas, access: RegistryAccess): RestSc
       // For the aliases. Without a writer, `register` still finds a schema that is known.
       await registry.catchUp().catch(() => {});
       demand('register', subject);
-      return parsedVersion(await registry.register(subject, { schema, schemaType }));
+      return parsedVersion(await registry.register(subject, { schema, schemaType }, { onRejected }));
     },
   };
 }

@@ -16,13 +16,16 @@ const operations: Readonly<Record<RegistryAction, readonly [onTopic: number, onC
   'alter-config': [Operation.alterConfigs, Operation.alterConfigs],
 };
 
+/** Empty for a context. */
+export const topicOfSubject = (subject: string): string =>
+  splitSubject(subject).name.replace(/(?<=.)-(?:key|value)$/s, '');
+
 export function subjectAccessOf(permissions: Permissions, principal?: Principal): RegistryAccess {
   if (permissions === everyRight) return FULL_ACCESS;
   const decide = (check: 'may' | 'sees', action: RegistryAction, subject: string | null): boolean => {
     const [onTopic, onCluster] = operations[action];
-    const { name } = splitSubject(subject ?? '');
-    if (name === '') return permissions[check](onCluster, Resource.cluster, CLUSTER_NAME);
-    const topic = name.replace(/(?<=.)-(?:key|value)$/s, '');
+    const topic = topicOfSubject(subject ?? '');
+    if (topic === '') return permissions[check](onCluster, Resource.cluster, CLUSTER_NAME);
     // Serializers read the schemas that they write with.
     if (action === 'read' && permissions.sees(Operation.write, Resource.topic, topic)) return true;
     return permissions[check](onTopic, Resource.topic, topic);

@@ -89,7 +89,11 @@ export class Submission {
 
   async test(previous: readonly SubjectVersion[]): Promise<string[]> {
     if (isEmpty(this.#content)) throw invalidSchema('the schema is empty');
-    return this.#check(await this.#prepare(this.#content, this.#config.validateNewSchemas ?? true), previous);
+    return this.#check(await this.#prepare(this.#content, this.#validatesNew), previous);
+  }
+
+  get #validatesNew(): boolean {
+    return this.#config.validateNewSchemas ?? this.services.settings.validatesNewSchemas ?? true;
   }
 
   /** The live version that makes this registration a repetition. No mode forbids it. */
@@ -118,7 +122,7 @@ export class Submission {
     if (registered !== null) return { existing: registered };
     if (!isSeed) checkRegisterMode(state, subject, id >= 0);
     if (isEmpty(content)) throw invalidSchema('the schema is empty');
-    const candidate = await this.#prepare(content, id < 0 && (this.#config.validateNewSchemas ?? true));
+    const candidate = await this.#prepare(content, id < 0 && this.#validatesNew);
     if (candidate.content.schema.length > RECORD_SIZE_BYTES_MAX) throw schemaTooLarge();
     if (version === 0) {
       const found = await this.#find(

@@ -49,6 +49,11 @@ const REGISTER_ATTEMPTS_MAX = 100;
 /** After this time a registration starts no further attempt, nor its first if it has waited for others so long. */
 const REGISTER_TIMEOUT_MS = 10_000;
 
+const REJECTIONS: readonly number[] = [
+  RegistryErrorCode.INCOMPATIBLE_SCHEMA,
+  RegistryErrorCode.INVALID_SCHEMA,
+];
+
 /** The values of the `format` parameter. */
 const FORMATS: ReadonlyMap<SchemaType, readonly PrintStyle[]> = new Map([
   ['AVRO', ['resolved']],
@@ -195,7 +200,12 @@ export class Registry implements Schemas {
     checkSubject(subject, 'schema');
     // Concurrent registrations of one subject would make each other's checks stale.
     const deadlineMs = this.nowMs() + REGISTER_TIMEOUT_MS;
-    const run = () => this.#register(subject, input, options, deadlineMs);
+    const run = () =>
+      this.#register(subject, input, options, deadlineMs).catch((error: unknown) => {
+        if (error instanceof RegistryError && REJECTIONS.includes(error.errorCode))
+          options.onRejected?.(subject, error);
+        throw error;
+      });
     const registration = this.#queues.get(subject)?.then(run, run) ?? run();
     this.#queues.set(subject, registration);
     try {

@@ -16,11 +16,15 @@ export interface SchemaInput {
   readonly version?: number | undefined;
 }
 
+export type OnRejected = (subject: string, error: Error) => void;
+
 export interface RegisterOptions {
   /** Default: the subject's config. */
   readonly normalize?: boolean | undefined;
   /** For seed data: applies `id` and `version` as IMPORT mode does, whatever the subject's mode is. */
   readonly isImport?: boolean | undefined;
+  /** Gets the error for a schema that is invalid or incompatible. */
+  readonly onRejected?: OnRejected | undefined;
 }
 
 /**

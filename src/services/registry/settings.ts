@@ -8,6 +8,8 @@ export interface RegistrySettings {
   readonly isStrict: boolean;
   /** Confluent's `mode.mutability`. */
   readonly isModeMutable: boolean;
+  /** Confluent's `schema.validate.new.schemas`; by default true. A config record overrides it. */
+  readonly validatesNewSchemas?: boolean;
 }
 
 export const DEFAULT_SETTINGS: RegistrySettings = {

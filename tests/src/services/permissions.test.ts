@@ -8,6 +8,7 @@ import {
   INSTANCE,
   type Sample,
   SCHEMA,
+  STATUS_TOPIC,
   samples,
   tableRoutes,
   USE_INSTANCE,
@@ -116,6 +117,15 @@ beforeAll(async () => {
     topic: 'orders',
     lines: '{"key":"k","value":"paid"}\n'.repeat(2),
   });
+  await client.asRoot(`${CONSOLE}topic/create`, {
+    topic: STATUS_TOPIC,
+    configs: { 'cleanup.policy': 'compact' },
+  });
+  const status = { state: 'FAILED', trace: 'worker-trace', worker_id: 'w' };
+  await client.asRoot(`${CONSOLE}produce`, {
+    topic: STATUS_TOPIC,
+    lines: JSON.stringify({ key: 'status-connector-shop', value: JSON.stringify(status) }),
+  });
   params.guid = (await client.asRoot('registry GET /subjects/:subject/versions/:version')).guid;
 });
 
@@ -192,7 +202,7 @@ describe('with admin.token and a read-only console', () => {
     const all = samples.filter(({ route }) => route.startsWith(CONSOLE));
     const rejected = [];
     for (const sample of all)
-      if ((await sender.send(null, sample)).text.includes('"read-only"')) rejected.push(sample);
+      if ((await sender.send(null, sample)).text.includes('"code":"read-only"')) rejected.push(sample);
     expect(rejected).toEqual(all.filter(({ writes }) => writes));
   });
 

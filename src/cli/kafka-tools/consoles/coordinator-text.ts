@@ -1,7 +1,7 @@
 /** The formatters that Kafka had before 4.0: one line `KEY::VALUE` per record, which older scripts parse. */
 import { decodeGroupRecord, decodeTransactionRecord } from '../../../../protocol';
+import { transactionStates } from '../../../client/consume/coordinator-json';
 import type { ReadRecord } from '../../../client/consume/reader';
-import { transactionStates } from './coordinator-json';
 
 /** null: the record is skipped. The second part is null for a tombstone. */
 type Describe = (key: Buffer, value: Buffer | null) => readonly [key: string, value: string | null] | null;

@@ -1,8 +1,9 @@
 /** How `kafka-console-consumer` prints a record. */
+
+import { jsonFormats } from '../../../client/consume/coordinator-json';
 import type { ReadRecord } from '../../../client/consume/reader';
 import { deserializerOf } from '../java/deserializers';
 import { JavaError } from '../java/errors';
-import { jsonFormats } from './coordinator-json';
 import { textFormats } from './coordinator-text';
 import type { Properties } from './properties';
 

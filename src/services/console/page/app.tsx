@@ -10,12 +10,17 @@ import { closeDialog, Dialog, Overlays, openDialog } from './ui/dialog';
 import { Icon } from './ui/icon';
 import { Facts, Header } from './ui/layout';
 import { Empty, Failed, Notice } from './ui/states';
+import { Access } from './views/access';
+import { BrokerSettings } from './views/broker-settings';
 import { Clients } from './views/clients';
+import { Connector } from './views/connector';
+import { Connectors } from './views/connectors';
 import { AllEvents } from './views/events';
 import { Group } from './views/group';
 import { Groups } from './views/groups';
 import { Jump } from './views/jump';
 import { Login } from './views/login';
+import { Mirrors } from './views/mirrors';
 import { Overview } from './views/overview';
 import { Schemas, Subject } from './views/schemas';
 import { Search } from './views/search';
@@ -32,8 +37,12 @@ const SECTIONS = [
   { name: 'search', title: 'Search', key: 'f', View: Search },
   { name: 'groups', title: 'Groups', key: 'g', View: Groups },
   { name: 'schemas', title: 'Schemas', key: 's', View: Schemas },
+  { name: 'connectors', title: 'Connectors', key: 'n', View: Connectors },
   { name: 'clients', title: 'Clients', key: 'c', View: Clients },
   { name: 'events', title: 'Events', key: 'e', View: AllEvents },
+  { name: 'access', title: 'Access', key: 'a', View: Access },
+  { name: 'settings', title: 'Settings', key: 'b', View: BrokerSettings },
+  { name: 'mirrors', title: 'Mirrors', key: 'm', View: Mirrors },
   { name: 'tests', title: 'Tests', key: 'x', View: Tests },
 ] as const;
 
@@ -161,6 +170,7 @@ function View() {
   if (section === 'topics' && name) return <Topic topic={name} tab={tab} />;
   if (section === 'groups' && name !== undefined) return <Group group={name} />;
   if (section === 'schemas' && name) return <Subject subject={name} />;
+  if (section === 'connectors' && name) return <Connector connector={name} />;
   const found = SECTIONS.find((each) => each.name === section);
   if (found !== undefined) return <found.View />;
   return (

@@ -35,8 +35,12 @@ export function originProblem(headers: IncomingHttpHeaders): string | null {
   const { host, origin, 'sec-fetch-site': site, 'x-forwarded-host': forwarded } = headers;
   if (headers[TOKEN_HEADER] === undefined) return `The header ${TOKEN_HEADER} is missing`;
   const originHost = /^https?:\/\/(.+)$/.exec(origin ?? '')?.[1];
-  const isOwn = origin === undefined || (originHost !== undefined && [host, forwarded].includes(originHost));
-  return isOwn && (site ?? 'same-origin') === 'same-origin'
+  // nginx's `$host` has no port. Browsers send Sec-Fetch-Site only to HTTPS and to localhost.
+  const isOwn =
+    origin === undefined ||
+    (originHost !== undefined &&
+      [host, forwarded].some((name) => name === originHost || name === originHost.replace(/:\d+$/, '')));
+  return site === 'same-origin' || (site === undefined && isOwn)
     ? null
     : 'Pages of other origins may not use the console';
 }

@@ -7,7 +7,11 @@
  * `Failure` as its body. Times are Unix milliseconds on the broker's clock, which tests can move.
  */
 
-export interface Calls {
+import type { AdminCalls } from './admin-api';
+import type { CdcCalls, CdcStreams } from './cdc-api';
+import type { Call, Change, Decodings, Denial, Empty, Stream } from './common-api';
+
+export interface Calls extends AdminCalls, CdcCalls {
   /** Needs no login. The page polls it: it also reports a restart and the state of the test controls. */
   session: Call<Empty, Session>;
   login: Call<{ user: string; password: string }, { token: string; expiresAtMs: number }>;
@@ -17,7 +21,7 @@ export interface Calls {
   /** Newest first. At most one of `topic`, `group`, `transaction` and `clientId` is usually set. */
   events: Call<EventFilter, { events: BrokerEvent[] } & Gathered>;
   explain: Call<
-    { topic: string } | { group: string } | { transaction: string } | { disk: true },
+    { topic: string } | { group: string } | { transaction: string } | { connector: string } | { disk: true },
     { lines: string[] }
   >;
 
@@ -39,13 +43,13 @@ export interface Calls {
   'topic/delete': Call<{ topic: string }, Change>;
 
   records: Call<RecordsRequest, RecordPage>;
-  record: Call<RecordAddress, RecordDetail>;
+  record: Call<RecordAddress & Decodings, RecordDetail>;
   /** What has become of records whose transactions were open, in the same order. At most 5,000. */
   outcomes: Call<{ records: OpenRecord[] }, { outcomes: Outcome[] }>;
   /** `records` has the first 1,000 of `count`. */
   produce: Call<ProduceRequest, Change & { count: number; records: RecordAddress[] }>;
 
-  groups: Call<Empty, { groups: GroupSummary[] } & Gathered>;
+  groups: Call<Empty, { groups: GroupSummary[]; isIncomplete?: boolean } & Gathered>;
   group: Call<{ group: string }, GroupDetail>;
   'group/reset': Call<ResetRequest, ResetResult>;
   'group/delete': Call<{ group: string }, Change>;
@@ -63,7 +67,7 @@ export interface Calls {
   >;
 }
 
-export interface Streams {
+export interface Streams extends CdcStreams {
   /**
    * Records from `cursor` on, oldest first, as they arrive. An idle stream sends an empty line every few seconds.
    * Fails with `conflict` if the topic was replaced.
@@ -71,48 +75,10 @@ export interface Streams {
   tail: Stream<TailRequest, TailLine>;
   search: Stream<SearchRequest, SearchLine>;
   /** The records of one key, newest first: a search that starts in the key's partition, with complete `change`s. */
-  history: Stream<RecordAddress & { cursor?: string }, SearchLine>;
-  /** The lines of `pyralog consume --json`, oldest first in each partition, as an attachment. Save them unparsed. */
+  history: Stream<RecordAddress & Decodings & { cursor?: string }, SearchLine>;
+  /** Oldest first in each partition, as an attachment. It ends with a `Failure` if it may be incomplete. */
   download: Stream<DownloadRequest, unknown>;
 }
-
-export interface Call<Request, Response> {
-  request: Request;
-  response: Response;
-}
-
-export interface Stream<Request, Line> {
-  request: Request;
-  /** A stream that fails after its start ends with a `Failure`. */
-  line: Line | Failure;
-}
-
-export type Empty = Record<string, never>;
-
-export interface Failure {
-  error: {
-    /** In this order, the statuses 400, 401, 403, 403, 404, 409, 429, 503 and 500. */
-    code:
-      | 'invalid'
-      | 'login-required'
-      | 'forbidden'
-      | 'read-only'
-      | 'not-found'
-      | 'conflict'
-      | 'busy'
-      | 'unavailable'
-      | 'internal';
-    message: string;
-  };
-}
-
-export interface Change {
-  /** The `pyralog` command that has the same effect. */
-  command: string;
-}
-
-/** Why the principal may not do something; null if it may. */
-export type Denial = string | null;
 
 export interface Gathered {
   /** Brokers that did not respond or are too old, so that their part is missing. */
@@ -130,6 +96,8 @@ export interface Session {
   needsLogin: boolean;
   /** Such as `User:ANONYMOUS`; null until the user has logged in. */
   principal: string | null;
+  /** Only without a principal. */
+  loginReason?: string;
   /** ACLs may hide topics, groups and events from the principal. */
   isRestricted: boolean;
   hasSchemas: boolean;
@@ -156,8 +124,17 @@ export interface RecordAddress {
 
 /** A key, a value or a header's value. null stands for Kafka's null; an empty one has `sizeBytes` 0. */
 export interface Payload {
-  /** `json`, `avro`, `protobuf` and `json-schema` have JSON in `text`; never pass it through `JSON.parse`. */
-  format: 'text' | 'json' | 'avro' | 'protobuf' | 'json-schema' | 'binary';
+  /** All but `text` and `binary` have JSON in `text`; never pass it through `JSON.parse`. */
+  format:
+    | 'text'
+    | 'json'
+    | 'connect-json'
+    | 'avro'
+    | 'protobuf'
+    | 'json-schema'
+    | 'internal'
+    | 'number'
+    | 'binary';
   /** Hex digits if `binary`. */
   text: string;
   /** `text` is only the beginning: 1,000 characters in lists, and 1,000,000 in `record`. */
@@ -166,7 +143,11 @@ export interface Payload {
   schemaId?: number;
   /** The full name of a Protobuf message. */
   message?: string;
-  /** Why a payload with a schema id was not decoded. */
+  /** Only for a truncated JSON value in a list: its first members. A name or JSON that is cut ends in `…`. */
+  members?: [name: string, json: string][];
+  /** Only in `record`: the JSON that its schema encodes, if `text` has dates or decimals in another form. */
+  editable?: string;
+  /** Why it was not decoded. */
   problem?: string;
   /** The stored bytes. Only in `record`, and only up to 1 MiB. */
   base64?: string;
@@ -191,6 +172,8 @@ export interface RecordRow extends RecordAddress {
   headers: { name: string; value: Payload | null }[];
   headerCount: number;
   change?: DataChange;
+  /** Only in a search: the text that was found. `place` is `key`, `value` or `header.NAME`. */
+  match?: { place: string; before: string; text: string; after: string } | undefined;
 }
 
 export interface RecordDetail extends RecordRow {
@@ -219,9 +202,10 @@ export interface DataChange {
   comparedWith: 'before' | 'previous-record' | 'nothing';
   /** Values are JSON, with decimals and dates decoded; null if that side is unknown. Lists have 8 fields at most. */
   fields: { name: string; before: string | null; after: string | null; isChanged: boolean }[];
+  omittedFields?: number;
 }
 
-export interface RecordSelection {
+export interface RecordSelection extends Decodings {
   topic: string;
   /** By default all. */
   partitions?: number[];
@@ -263,11 +247,13 @@ export interface TailLine {
   records: RecordRow[];
   /** Offsets that were passed over because records arrive faster than the page takes them. */
   skipped: number;
+  /** Why the query may have missed records. */
+  problems?: string[];
   /** Resumes the stream, for instance when a hidden tab is shown again. */
   cursor: string;
 }
 
-export interface SearchRequest {
+export interface SearchRequest extends Decodings {
   /**
    * Terms that must all match: `word`, `"two words"` and `/regex/` anywhere; `key:7` (equal), `key~7` (contains),
    * `key:/regex/`, and the same for `value`, `header.NAME`, `key.PATH` and `value.PATH`; `>`, `>=`, `<`, `<=` for paths,
@@ -310,7 +296,11 @@ export interface SearchProgress {
   problems?: string[];
 }
 
-export interface DownloadRequest {
+/** `stored` has the lines of `pyralog consume --json`. In `csv`, each line is one row as a JSON string. */
+export type DownloadFormat = 'stored' | 'decoded' | 'csv';
+
+export interface DownloadRequest extends Decodings {
+  format?: DownloadFormat;
   topic: string;
   partitions?: number[];
   query?: string;
@@ -353,6 +343,8 @@ export interface TopicSummary {
   isCompacted: boolean;
   /** Partitions without a leader, or with replicas that are out of sync. */
   unhealthyPartitions: number;
+  /** Partitions that no broker has reported, and which the figures above therefore lack. */
+  unknownPartitions: number;
 }
 
 export type TopicDenials = Record<
@@ -470,7 +462,7 @@ export interface GroupPartition {
 
 export interface ResetRequest {
   group: string;
-  /** A position, as in `RecordsRequest`. */
+  /** A position, as in `RecordsRequest`; or `current+N` or `current-N`. */
   to: string;
   /** By default the topics that the group has offsets for. */
   topic?: string;
@@ -498,6 +490,7 @@ export type EventKind =
   | 'member-left'
   | 'group'
   | 'records-rejected'
+  | 'schema-rejected'
   | 'leader-changed'
   | 'transaction'
   | 'authentication-failed'
@@ -576,6 +569,7 @@ export interface SubjectSummary {
 export interface SubjectDetail {
   subject: string;
   compatibility: string;
+  denials: Record<'register' | 'configure' | 'delete', Denial>;
   /** Oldest first. `schema` is indented, so that versions can be compared by line. */
   versions: {
     version: number;
@@ -654,4 +648,5 @@ export interface Problem {
   topic?: string;
   group?: string;
   clientId?: string;
+  connector?: string;
 }

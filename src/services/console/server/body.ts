@@ -11,7 +11,7 @@ const BODY_SIZE_BYTES_MAX = 256 * 1024;
 const PRODUCE_SIZE_BYTES_MAX = 16 * 1024 * 1024;
 /** A cursor has an entry for each partition. */
 const CURSOR_SIZE_BYTES_MAX = 4 * 1024 * 1024;
-const CURSOR_ROUTES: readonly string[] = ['outcomes', 'records', 'tail', 'search', 'history'];
+const CURSOR_ROUTES: readonly string[] = ['outcomes', 'records', 'tail', 'search', 'history', 'rows'];
 /** A body is parsed in one turn of the event loop. A record with the most headers has 40,000 values. */
 const VALUES_MAX = 50_000;
 

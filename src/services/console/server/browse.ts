@@ -1,4 +1,4 @@
-/** Pages of records, one record, the live view and downloads. */
+/** Pages of records, one record, and the live view. */
 import {
   baseOffsetOf,
   baseSequenceOf,
@@ -12,7 +12,6 @@ import {
   producerIdOf,
   recordCountOf,
 } from '../../../../protocol/batch';
-import { recordJson } from '../../../client/consume/record-lines';
 import { heapBytesOf } from '../../../http/json';
 import { TEXT_FACTOR } from '../../../http/memory';
 import type { RecordDetail, RecordPage, RecordRow, TailLine } from './api';
@@ -21,6 +20,7 @@ import { DETAIL, Decoder } from './decoder';
 import { denialOf } from './denials';
 import { addEarlierStates } from './earlier-states';
 import { ConsoleError, codeOf, invalid } from './errors';
+import { type Filter, filterOf } from './filter';
 import type { Input } from './input';
 import { parseQuery } from './query';
 import {
@@ -35,8 +35,7 @@ import {
   topicIdOf,
 } from './ranges';
 import { Meter, scan } from './scan';
-import { type Filter, filterOf, previousOf, recordAt } from './search';
-import { HEADERS_MAX, TEXT_SIZE_BYTES_MAX } from './stored-record';
+import { previousOf, recordAt } from './search';
 
 /** For one partition of one page, so that a long run of aborted records does not hold the page up. */
 const PAGE_BUDGET_BYTES = 32 * 1024 * 1024;
@@ -46,9 +45,6 @@ const TAIL_STATES_BYTES = 1024 * 1024;
 const TAIL_INTERVAL_MS = 200;
 const TAIL_RECORDS_MAX = 200;
 const TAIL_IDLE_ROUNDS = 15;
-/** A byte can become six characters of two bytes each. */
-const DOWNLOAD_FACTOR = 12;
-const DOWNLOAD_PIECE_LENGTH = 64 * 1024;
 
 interface PageOptions {
   readonly isBackward: boolean;
@@ -130,7 +126,7 @@ async function readPage(
   return { records: page.map(({ row }) => row), hiddenCount };
 }
 
-async function selectedLogs(input: Input, context: Context, problems: string[]): Promise<Range[]> {
+export async function selectedLogs(input: Input, context: Context, problems: string[]): Promise<Range[]> {
   const topic = input.name('topic');
   demandRead(context, topic);
   return logRanges(context, await partitionsOf(context, topic, input.partitions()), problems);
@@ -159,7 +155,7 @@ export async function readRecords(input: Input, context: Context): Promise<Recor
     limit,
     showHidden: input.flag('showHidden'),
     filter: { matches: () => true },
-    decoder: new Decoder(context),
+    decoder: new Decoder(context, input),
   };
   const page = await readPage(context, ranges, options, problems);
   await addEarlierStates(page.records, options.decoder, PAGE_STATES_BYTES, context);
@@ -182,7 +178,7 @@ export async function readRecord(input: Input, context: Context): Promise<Record
   const baseSequence = baseSequenceOf(batch, 0);
   const sequence = baseSequence < 0 ? -1 : (baseSequence + offset - baseOffsetOf(batch, 0)) % 2 ** 31;
   return {
-    ...(await new Decoder(context).row(record, DETAIL, () => previousOf(record, context))),
+    ...(await new Decoder(context, input).row(record, DETAIL, () => previousOf(record, context))),
     resendDenial: denialOf(context, 'Write', 'topic', record.topic),
     batch: {
       baseOffset: baseOffsetOf(batch, 0),
@@ -217,12 +213,12 @@ export async function* tail(input: Input, context: Context): AsyncGenerator<Tail
       return { ...log, startOffset: Math.max(position, log.startOffset) };
     });
     const hasNews = spanOf(ranges) > 0;
-    const decoder = new Decoder(context);
+    const decoder = new Decoder(context, input);
     const options = {
       isBackward: true,
       limit: TAIL_RECORDS_MAX,
       showHidden: input.flag('showHidden'),
-      filter: filterOf(terms, decoder, context),
+      filter: filterOf(terms, decoder, [topic], context),
       decoder,
     };
     const problems: string[] = [];
@@ -230,8 +226,10 @@ export async function* tail(input: Input, context: Context): AsyncGenerator<Tail
     if (problems.length > 0) throw new ConsoleError('unavailable', problems[0]!);
     await addEarlierStates(records, decoder, TAIL_STATES_BYTES, context);
     for (const end of endsOf(logs)) positions.set(end.partition, end);
+    const missed = options.filter.problems?.() ?? [];
     if (hasNews)
       yield {
+        ...(missed.length > 0 ? { problems: missed } : {}),
         records: records.splice(0).reverse(),
         skipped: spanOf(ranges),
         cursor: cursorOf([...positions.values()], 0, topicId),
@@ -239,48 +237,4 @@ export async function* tail(input: Input, context: Context): AsyncGenerator<Tail
     else if (round % TAIL_IDLE_ROUNDS === 0) yield '\n';
     await context.pause(TAIL_INTERVAL_MS);
   }
-}
-
-/** Leaves out the records of transactions that are aborted or still open. */
-export async function* download(input: Input, context: Context): AsyncGenerator<string> {
-  const filter = filterOf(
-    parseQuery(input.has('query') ? input.text('query') : ''),
-    new Decoder(context),
-    context,
-  );
-  const problems: string[] = [];
-  const logs = await selectedLogs(input, context, problems);
-  if (problems.length > 0) throw new ConsoleError('unavailable', problems[0]!);
-  const starts = await offsetsOf(context, logs, input.point('from', context.nowMs, 'start'));
-  const ends = await offsetsOf(context, logs, input.point('to', context.nowMs, 'end'));
-  const { memory } = context;
-  const sizeBytesMax = Math.min(TEXT_SIZE_BYTES_MAX, Math.floor(memory.bytesMax / (DOWNLOAD_FACTOR + 2)));
-  let piece = '';
-  for (const [at, log] of logs.entries()) {
-    const range = { ...log, startOffset: starts[at]!, endOffset: ends[at]! };
-    const options = {
-      isBackward: false,
-      showHidden: false,
-      expected: 1_000,
-      isLent: true,
-      prefilter: filter.prefilter,
-      mayMatch: filter.mayMatch,
-      isExhausted: () => false,
-    };
-    for await (const record of scan(context, range, options, new Meter())) {
-      if (record.kind !== 'record' || !(await filter.matches(record))) continue;
-      if (record.headerCount > HEADERS_MAX)
-        throw invalid(`The record at offset ${record.offset} has more than ${HEADERS_MAX} headers`);
-      if (record.sizeBytes > sizeBytesMax)
-        throw invalid(
-          `The record at offset ${record.offset} exceeds the limit of ${sizeBytesMax} bytes for a download; use pyralog consume --json`,
-        );
-      await memory.reserve('text', DOWNLOAD_FACTOR * record.sizeBytes);
-      piece += recordJson(record);
-      if (piece.length < DOWNLOAD_PIECE_LENGTH) continue;
-      yield piece;
-      piece = '';
-    }
-  }
-  if (piece !== '') yield piece;
 }

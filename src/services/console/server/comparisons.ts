@@ -24,15 +24,16 @@ export function literalPattern(text: string): RegExp {
               .replace(/[a-f]/g, (digit) => `[${digit}${digit.toUpperCase()}]`)}`,
         )
         .join('');
-    // Alternatives that begin alike would make the search backtrack exponentially.
-    if (character === '\\') return '\\\\';
+    if (character === '\\') return null;
     const short = character === '/' ? '\\/' : JSON.stringify(character).slice(1, -1);
     const forms = [...cases]
       .filter((form) => [...form].length === 1)
       .flatMap((form) => [escaped(form), unicode(form)]);
     return `(?:${[...new Set([...forms, ...(short.length === 2 ? [escaped(short)] : [])])].join('|')})`;
   });
-  return new RegExp(parts.join(''), 'g');
+  // All backslashes are escaped, or none. A choice for each would make the search backtrack exponentially.
+  const forms = [1, 2].map((count) => parts.map((part) => part ?? '\\\\'.repeat(count)).join(''));
+  return new RegExp(text.includes('\\') ? `(?:${forms.join('|')})` : forms[0]!, 'g');
 }
 
 /** Negative if `left` is less. Numbers without an exponent are compared exactly. NaN if only one of them is a number. */

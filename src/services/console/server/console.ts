@@ -26,11 +26,12 @@ import {
 import type { ConsoleContext } from '../../admin/server';
 import type { TestEndpoint } from '../../admin/test-controls';
 import { hostProblem, originProblem, SECURITY_HEADERS, TOKEN_HEADER } from './access';
-import type { Failure, Session } from './api';
+import type { Session } from './api';
 import { readInput, readRouteInput } from './body';
+import type { Failure } from './common-api';
 import type { Apis, Context } from './context';
 import { ConsoleError, codeOf, invalid, statuses } from './errors';
-import { Logins } from './logins';
+import { Logins, loginReason } from './logins';
 import { ResponseBuffers } from './response-buffers';
 import { calls, isChange, streams } from './routes';
 import { Samples } from './samples';
@@ -216,7 +217,8 @@ export class Console implements ConsoleServer {
 
   #demandPrincipal(visit: Visit): Principal {
     const principal = this.#principalOf(visit);
-    if (principal === null) throw new ConsoleError('login-required', 'Log in to use the console');
+    if (principal === null)
+      throw new ConsoleError('login-required', loginReason(visit.token, visit.broker.nodeId));
     return principal;
   }
 
@@ -292,6 +294,7 @@ export class Console implements ConsoleServer {
       isReadOnly: policy.isReadOnly,
       needsLogin: policy.loginListener !== null,
       principal: principal && principalText(principal),
+      ...(principal === null ? { loginReason: loginReason(visit.token, broker.nodeId) } : {}),
       isRestricted:
         principal === null ||
         !permissionsOf(visit, principal).sees(Operation.alter, Resource.cluster, CLUSTER_NAME),

@@ -6,7 +6,9 @@ import type { MemoryAccount } from '../../../http/memory';
 import { CLUSTER_NAME, Operation, Resource } from '../../../security/authorizer/actions';
 import type { Permissions } from '../../../security/authorizer/permissions';
 import type { EventSubject } from '../../../telemetry/events';
-import { optionWith } from '../../../text/command-line';
+import { commandLine, optionWith } from '../../../text/command-line';
+import type { Change } from './common-api';
+import { ConsoleError } from './errors';
 import type { ResponseBuffers } from './response-buffers';
 import type { Samples } from './samples';
 
@@ -36,6 +38,21 @@ export interface Context {
 
 export const seesCluster = ({ permissions }: Context): boolean =>
   permissions.sees(Operation.describe, Resource.cluster, CLUSTER_NAME);
+
+const CLUSTER_OPERATIONS = {
+  Describe: Operation.describe,
+  DescribeConfigs: Operation.describeConfigs,
+  Alter: Operation.alter,
+} as const;
+
+/** For a route that sends no Kafka request which would be denied. A denial is logged. */
+export function demandOnCluster(
+  { permissions, principal }: Context,
+  operation: keyof typeof CLUSTER_OPERATIONS,
+): void {
+  if (!permissions.may(CLUSTER_OPERATIONS[operation], Resource.cluster, CLUSTER_NAME))
+    throw new ConsoleError('forbidden', `${principal} has no ${operation} permission on the cluster`);
+}
 
 export const seesTopic = (
   { permissions }: Context,
@@ -74,4 +91,16 @@ export function connectionOptions(context: Context): string[] {
     protocol.endsWith('SSL') ? '--tls' : [],
     protocol.startsWith('SASL') ? optionWith('--sasl', principal.replace(/^User:/, '')) : [],
   ].flat();
+}
+
+/** Logs a change, and returns the command that does the same. */
+export function changedBy(
+  context: Context,
+  command: string,
+  names: readonly string[],
+  options: readonly (string | number)[] = [],
+  subject?: Parameters<Context['changed']>[1],
+): Change {
+  context.changed(`run ${commandLine(command, names, options)}`, subject);
+  return { command: commandLine(command, names, [...options, ...connectionOptions(context)]) };
 }

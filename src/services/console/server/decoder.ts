@@ -1,6 +1,8 @@
 /** Turns stored records into what the page shows, with the schemas that the user may read. */
-import { isUtf8 } from 'node:buffer';
 import { producerIdOf } from '../../../../protocol/batch';
+import { type ConnectSchema, connectSchemaOf } from '../../../client/cdc/connect-schema';
+import { ConnectJson, mayBeEnvelope } from '../../../client/cdc/logical-values';
+import { coordinatorJson, isCoordinatorTopic } from '../../../client/consume/coordinator-json';
 import { decodeFrames } from '../../../client/registry/framed-records';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Budget, INLINE_STEPS } from '../../../schema/budget';
@@ -8,19 +10,13 @@ import type { MessageSelector, PayloadCodec } from '../../../schema/format';
 import { contentOf, type Frame, readFrames, type SchemaName, type Side } from '../../../schema/framing';
 import type { RestSchema, RestSchemas } from '../../rest/context';
 import type { Payload, RecordRow } from './api';
-import { changeOf, lacksEarlierState, type Part } from './changes';
-import { type ConnectSchema, connectSchemaOf } from './connect-schema';
+import { changeOf, lacksEarlierState } from './changes';
+import type { Decoding } from './common-api';
 import type { Context } from './context';
 import { ConsoleError, codeOf, invalid } from './errors';
+import type { Input } from './input';
+import { BASE64_SIZE_BYTES_MAX, chosenForm, DECODINGS, type Decoded, payloadOf } from './payloads';
 import type { StoredRecord } from './stored-record';
-
-/** A key or value, with its JSON in `bytes` if a schema has decoded it. */
-export interface Decoded extends Part {
-  readonly format?: Payload['format'];
-  readonly schemaId?: number;
-  readonly message?: string;
-  readonly problem?: string;
-}
 
 interface Limits {
   readonly length: number;
@@ -38,14 +34,15 @@ export const DETAIL: Limits = {
   changedFields: 1_000,
 };
 
-const BASE64_SIZE_BYTES_MAX = 1024 * 1024;
 /** Of all headers of a row together. JSON can take six characters for a byte. */
 const HEADERS_SIZE_BYTES_MAX = 2 * 1024 * 1024;
-/** Larger JSON is recognized by its brackets alone. */
-const VALIDATED_SIZE_BYTES_MAX = 64 * 1024;
+/** JSON is parsed in one turn of the event loop. */
+export const PARSED_SIZE_BYTES_MAX = 1024 * 1024;
+export const PARSED_VALUES_MAX = 50_000;
 /** Parsed schemas that one request may hold. */
 const SCHEMAS_MAX = 200;
 export const PAYLOAD_STEPS = 5 * INLINE_STEPS;
+const UNCONVERTED = "it is too large for Connect's dates and decimals to be converted";
 const formats = { AVRO: 'avro', PROTOBUF: 'protobuf', JSON: 'json-schema' } as const;
 
 /** Without its topic the registry is empty, and its code need not be loaded. */
@@ -78,14 +75,48 @@ export class Decoder {
   #knownCount = 0;
   #registry: Promise<RestSchemas> | undefined;
 
-  constructor(private readonly context: Context) {}
+  readonly #connect = new ConnectJson(PARSED_VALUES_MAX);
+  readonly #decodings: Record<Side, Decoding> = { key: 'auto', value: 'auto' };
 
-  /** Synchronous unless the record names a schema. */
+  /** @param input  May choose a decoding for keys or values. */
+  constructor(
+    private readonly context: Context,
+    input?: Input,
+  ) {
+    for (const side of ['key', 'value'] as const)
+      this.#decodings[side] = input?.choice(`${side}As`, DECODINGS) ?? 'auto';
+  }
+
+  /** Whether any record of the topic may be shown as text that its bytes do not contain. */
+  transformsAll(topic: string): boolean {
+    return isCoordinatorTopic(topic) || this.#decodings.key !== 'auto' || this.#decodings.value !== 'auto';
+  }
+
+  /** false if `decode` returns both the key and the value as they are stored. */
+  mayTransform(record: StoredRecord, hasSchemas: boolean): boolean {
+    const isEncoded = (side: Side): boolean => {
+      const bytes = record[side];
+      return bytes !== null && (mayBeEnvelope(bytes) || (hasSchemas && framesOf(record, side).length > 0));
+    };
+    return this.transformsAll(record.topic) || isEncoded('value') || isEncoded('key');
+  }
+
+  /** What lists show, searches read and downloads contain. Synchronous unless the record names a schema. */
   decode(record: StoredRecord, side: Side): Decoded | null | Promise<Decoded> {
-    const bytes = record[side];
+    const [bytes, decoding] = [record[side], this.#decodings[side]];
     if (bytes === null) return null;
+    if (decoding !== 'auto') return chosenForm(bytes, decoding);
+    if (isCoordinatorTopic(record.topic)) return ofCoordinator(record, side);
     const frames = framesOf(record, side);
-    return frames.length === 0 ? { bytes } : this.#withSchema(bytes, frames, record.topic, side);
+    return frames.length === 0 ? this.#unwrapped(bytes) : this.#withSchema(bytes, frames, record.topic, side);
+  }
+
+  #unwrapped(bytes: Buffer): Decoded {
+    if (bytes.length > PARSED_SIZE_BYTES_MAX)
+      return mayBeEnvelope(bytes) ? { bytes, problem: UNCONVERTED } : { bytes };
+    const payload = this.#connect.unwrap(bytes);
+    if (payload !== null) return { bytes: payload, format: 'connect-json', source: bytes };
+    return this.#connect.exceedsLimit(bytes) ? { bytes, problem: UNCONVERTED } : { bytes };
   }
 
   async #withSchema(bytes: Buffer, frames: readonly Frame[], topic: string, side: Side): Promise<Decoded> {
@@ -142,13 +173,18 @@ export class Decoder {
     budget.checkTextLength(text.length);
     if (type === 'AVRO' && !this.#connectSchemas.has(schema))
       this.#connectSchemas.set(schema, connectSchemaOf(source.text));
-    return {
-      bytes: Buffer.from(text),
+    const [json, connectSchema] = [Buffer.from(text), this.#connectSchemas.get(schema)];
+    const decoded = {
+      bytes: json,
       format: formats[type],
       schemaId: schema.id,
-      connectSchema: this.#connectSchemas.get(schema),
       ...(type === 'PROTOBUF' ? { message: codec.recordName! } : {}),
     };
+    if (connectSchema === undefined) return decoded;
+    const readable = json.length > PARSED_SIZE_BYTES_MAX ? null : this.#connect.convert(json, connectSchema);
+    return readable === null
+      ? { ...decoded, problem: UNCONVERTED }
+      : { ...decoded, bytes: readable, source: json };
   }
 
   /** @param previous  Finds the key's previous record, for a change event without `before`. */
@@ -166,7 +202,8 @@ export class Decoder {
       if (before) change = changeOf(key, value!, before, limits.changedFields);
     }
     const view = (decoded: Decoded | null, stored: Buffer | null, length: number): Payload | null =>
-      decoded && payloadOf(decoded, stored!, length, limits === DETAIL);
+      decoded &&
+      payloadOf(decoded, stored!, { length, isDetail: limits === DETAIL, hasMembers: decoded === value });
     const headers: RecordRow['headers'] = [];
     const valueSizeBytesMax = limits === DETAIL ? BASE64_SIZE_BYTES_MAX : limits.headerLength;
     let headersBytes = 0;
@@ -196,38 +233,14 @@ export class Decoder {
   }
 }
 
-function payloadOf(
-  { bytes, format = formatOf(bytes), connectSchema: _, ...rest }: Decoded,
-  stored: Buffer,
-  length: number,
-  hasBase64: boolean,
-): Payload {
-  // A character has at most three bytes for each of its UTF-16 units.
-  const text =
-    format === 'binary'
-      ? bytes.toString('hex', 0, length / 2 + 1)
-      : bytes.toString('utf8', 0, 3 * length + 3);
-  const isTruncated = text.length > length;
-  return {
-    format,
-    text: isTruncated ? text.slice(0, length).replace(/[\ud800-\udbff]$/, '') : text,
-    isTruncated,
-    sizeBytes: stored.length,
-    ...rest,
-    ...(hasBase64 && stored.length <= BASE64_SIZE_BYTES_MAX ? { base64: stored.toString('base64') } : {}),
-  };
-}
-
-function formatOf(bytes: Buffer): Payload['format'] {
-  if (bytes.includes(0) || !isUtf8(bytes)) return 'binary';
-  if (!/^\s*[{[]/.test(bytes.toString('latin1', 0, 64))) return 'text';
-  if (bytes.length > VALIDATED_SIZE_BYTES_MAX)
-    return /[}\]]\s*$/.test(bytes.toString('latin1', bytes.length - 64)) ? 'json' : 'text';
+function ofCoordinator(record: StoredRecord, side: Side): Decoded {
+  const bytes = record[side]!;
+  if (record.sizeBytes > PARSED_SIZE_BYTES_MAX) return { bytes, problem: 'it is too large to be decoded' };
   try {
-    // Only as a check: the page gets the text, so that numbers stay exact.
-    JSON.parse(bytes.toString());
-    return 'json';
-  } catch {
-    return 'text';
+    const json = coordinatorJson(record, side);
+    if (json === null) return { bytes, problem: 'this type of record is unknown' };
+    return { bytes: Buffer.from(json), format: 'internal' };
+  } catch (error) {
+    return { bytes, problem: (error as Error).message };
   }
 }

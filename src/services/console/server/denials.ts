@@ -1,6 +1,7 @@
 /** Tells the page which actions the ACLs would refuse, and why. The requests are authorized again when they are made. */
 import { CLUSTER_NAME, Operation, Resource } from '../../../security/authorizer/actions';
-import type { Denial, GroupDenials, TopicDenials } from './api';
+import type { GroupDenials, TopicDenials } from './api';
+import type { Denial } from './common-api';
 import type { Context } from './context';
 
 type Requester = Pick<Context, 'permissions' | 'principal'>;
@@ -23,6 +24,14 @@ export const denialOf = (
   permissions[isLogged ? 'may' : 'sees'](OPERATIONS[operation], Resource[type], name)
     ? null
     : `${principal} has no ${operation} permission on ${type} ${name}`;
+
+export const clusterDenial = (
+  { permissions, principal }: Requester,
+  operation: 'Alter' | 'AlterConfigs',
+): Denial =>
+  permissions.sees(OPERATIONS[operation], Resource.cluster, CLUSTER_NAME)
+    ? null
+    : `${principal} has no ${operation} permission on the cluster`;
 
 export const creationDenial = ({ permissions, principal }: Requester): Denial =>
   permissions.sees(Operation.create, Resource.cluster, CLUSTER_NAME) ||

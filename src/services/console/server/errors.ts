@@ -1,10 +1,11 @@
 /** The errors of the console's API. */
 import { BrokerConnectionError, ResponseError } from '../../../client/errors';
 import { RejectedRequestError } from '../../../http/errors';
+import { CopyError } from '../../../migration/common/errors';
 import { LimitError, PayloadError, SchemaError } from '../../../schema/errors';
 import { JsonSyntaxError } from '../../../schema/json';
 import { RegistryError } from '../../registry/state/errors';
-import type { Failure } from './api';
+import type { Failure } from './common-api';
 
 type Code = Failure['error']['code'];
 
@@ -43,6 +44,7 @@ export function codeOf(error: unknown): Code | null {
     if (/ALREADY_EXISTS$|^NON_EMPTY_GROUP$|^UNKNOWN_MEMBER_ID$/.test(error.code)) return 'conflict';
     return error.isRetriable ? 'unavailable' : 'invalid';
   }
+  if (error instanceof CopyError) return 'not-found';
   if (error instanceof RegistryError)
     return error.errorCode >= 50_000 ? 'unavailable' : error.errorCode === 40_301 ? 'forbidden' : 'invalid';
   if (error instanceof RejectedRequestError) return error.status === 503 ? 'busy' : 'invalid';

@@ -17,6 +17,7 @@ const KINDS: Readonly<Record<EventKind, true>> = {
   rebalance: true,
   group: true,
   'records-rejected': true,
+  'schema-rejected': true,
   'leader-changed': true,
   transaction: true,
   'authentication-failed': true,

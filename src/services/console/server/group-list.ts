@@ -3,6 +3,7 @@ import { partitionKey, type TopicPartition } from '../../../client/admin/offsets
 import { gatherReports, joined } from '../../../client/admin/reports';
 import { sharePartitions } from '../../../client/admin/share-groups';
 import { applyFirstRecord, type Unread, unreadIn } from '../../../client/status/unread';
+import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../../metadata/internal-topics';
 import { Operation } from '../../../security/authorizer/actions';
 import type { GroupReport } from '../../../telemetry/reports';
 import type { Calls, GroupSummary } from './api';
@@ -39,10 +40,15 @@ export async function listGroups(_input: Input, context: Context): Promise<Group
 }
 
 /** With `topic`: only the lag in that topic. */
-export async function groupSummaries(context: Context, query: { topic?: string }): Promise<GroupList> {
+export async function groupSummaries(
+  context: Context,
+  { hasMembers, ...query }: { topic?: string; hasMembers?: true },
+): Promise<GroupList> {
   const gathered = await gatherReports(context.cluster, 'groups', query);
   // While a group moves to another coordinator, both may report it.
-  const reports = [...new Map(joined(gathered).map((report) => [report.group, report])).values()];
+  const reports = [...new Map(joined(gathered).map((report) => [report.group, report])).values()].filter(
+    ({ members }) => !hasMembers || members > 0,
+  );
   for (const report of reports.filter(({ type }) => type === 'share').slice(0, SHARE_GROUPS_MAX))
     await addShareOffsets(report, query.topic, context);
   const partitions = reports.flatMap(({ unread }) =>
@@ -74,7 +80,18 @@ export async function groupSummaries(context: Context, query: { topic?: string }
   for (const { lag, summary } of positions) summary.lag! += lag!;
   for (const summary of groups) if (summary.lag === 0 && !summary.isLagMsPartial) summary.lagMs = 0;
   groups.sort((left, right) => (left.group < right.group ? -1 : 1));
-  return { groups, missingBrokers: gathered.missingBrokers };
+  const { missingBrokers } = gathered;
+  return {
+    groups,
+    missingBrokers,
+    ...(missingBrokers.length > 0 || lacksCoordinator(context) ? { isIncomplete: true } : {}),
+  };
+}
+
+function lacksCoordinator({ broker }: Context): boolean {
+  const { metadata } = broker.services;
+  const topic = metadata.image.topicsByName.get(CONSUMER_OFFSETS_TOPIC_NAME);
+  return topic?.partitions.some(({ index }) => metadata.leadership(topic.id, index).leaderId < 0) === true;
 }
 
 const byKey = <T extends TopicPartition>(list: readonly T[]): Map<string, T> =>

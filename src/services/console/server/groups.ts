@@ -4,12 +4,18 @@ import { deleteGroup } from '../../../client/admin/groups';
 import { groupOffsets } from '../../../client/admin/lag';
 import { comparePartitions, partitionKey, type TopicPartition } from '../../../client/admin/offsets';
 import { gatherEvents } from '../../../client/admin/reports';
-import { applyOffsetReset, planOffsetReset, readGroupState } from '../../../client/admin/reset-offsets';
+import {
+  applyOffsetReset,
+  planOffsetReset,
+  readGroupState,
+  shiftOf,
+} from '../../../client/admin/reset-offsets';
 import { measureLags } from '../../../client/status/unread';
 import { nodeIdOfInProcessHost } from '../../../config/in-process-listener';
 import { commandLine, optionWith } from '../../../text/command-line';
-import type { Change, GroupDetail, GroupPartition, ResetResult } from './api';
-import { type Context, connectionOptions, seesTopic } from './context';
+import type { GroupDetail, GroupPartition, ResetResult } from './api';
+import type { Change } from './common-api';
+import { type Context, changedBy, connectionOptions, seesTopic } from './context';
 import { groupDenials, resetDenial } from './denials';
 import { ConsoleError, invalid } from './errors';
 import { ageOf, FirstUnread } from './first-unread';
@@ -119,7 +125,7 @@ async function partitionLags(
 export async function resetOffsets(input: Input, context: Context): Promise<ResetResult> {
   const { cluster } = context;
   const group = input.name('group');
-  const point = input.point('to', context.nowMs);
+  const point = shiftOf(input.name('to')) ?? input.point('to', context.nowMs);
   const state = await readGroupState(cluster, group);
   if (!state.exists) throw new ConsoleError('not-found', `There is no group ${group}`);
   const [topic, indexes] = [input.has('topic') ? input.name('topic') : null, input.partitions()];
@@ -164,6 +170,5 @@ export async function removeGroup(input: Input, context: Context): Promise<Chang
   const group = input.name('group');
   const { error } = await deleteGroup(context.cluster, group);
   if (error !== null) throw error;
-  context.changed(`run ${commandLine('group delete', [group])}`, { group });
-  return { command: commandLine('group delete', [group], connectionOptions(context)) };
+  return changedBy(context, 'group delete', [group], [], { group });
 }

@@ -63,6 +63,13 @@ export class Input {
     return value;
   }
 
+  /** The first choice if the field is absent. */
+  choice<T extends string>(field: string, choices: readonly T[]): T {
+    const chosen = choices.find((one) => one === (this.fields[field] ?? choices[0]));
+    if (chosen === undefined) throw invalid(`${field}: expected one of ${choices.join(', ')}`);
+    return chosen;
+  }
+
   /** Empty if the field is absent. */
   list<T>(field: string, isElement: (value: unknown) => value is T): T[] {
     const value = this.fields[field] ?? [];

@@ -73,6 +73,24 @@ function childAt(bytes: Buffer, start: number, end: number, segment: string): nu
   return -1;
 }
 
+/** The first members of an object, as the JSON of each name and value. Empty for other JSON. */
+export function membersIn(bytes: Buffer, countMax: number): [name: Buffer, value: Buffer][] {
+  const members: [Buffer, Buffer][] = [];
+  const { length } = bytes;
+  let at = skipSpace(bytes, 0, length);
+  while (members.length < countMax && bytes[at] === (members.length === 0 ? OPEN_OBJECT : COMMA)) {
+    const nameAt = skipSpace(bytes, at + 1, length);
+    const nameEnd = endOfValue(bytes, nameAt, length);
+    const colonAt = skipSpace(bytes, nameEnd, length);
+    if (bytes[colonAt] !== COLON) break;
+    const valueAt = skipSpace(bytes, colonAt + 1, length);
+    const valueEnd = endOfValue(bytes, valueAt, length);
+    members.push([bytes.subarray(nameAt, nameEnd), bytes.subarray(valueAt, valueEnd)]);
+    at = skipSpace(bytes, valueEnd, length);
+  }
+  return members;
+}
+
 /** Each level reads its elements twice. */
 const ARRAYS_MAX = 4;
 

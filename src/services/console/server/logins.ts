@@ -26,6 +26,14 @@ interface Login {
 const credentialsOf = ({ metadata }: BrokerServices, user: string): string =>
   JSON.stringify([...(metadata.image.users.get(user)?.credentials ?? [])]);
 
+/** Why a request with this token needs a login. */
+export function loginReason(token: string, nodeId: number): string {
+  const issuer = /^\d{1,10}(?=\.)/.exec(token)?.[0] ?? `${nodeId}`;
+  return issuer === `${nodeId}`
+    ? 'Log in to use the console'
+    : `You logged in at broker ${issuer}, but this request has reached broker ${nodeId}. A load balancer must keep each user at one broker`;
+}
+
 export class Logins {
   readonly #logins = new Map<string, Login>();
   readonly #attempts = new Map<string, { readonly count: number; readonly nextMs: number }>();
@@ -78,7 +86,10 @@ export class Logins {
       if (login.expiresAtMs <= nowMs || (login.user === result.user && ++own >= TOKENS_PER_USER_MAX))
         this.#logins.delete(token);
     }
-    const [token, expiresAtMs] = [randomOctets(32).toString('base64url'), nowMs + LIFETIME_MS];
+    const [token, expiresAtMs] = [
+      `${services.nodeId}.${randomOctets(32).toString('base64url')}`,
+      nowMs + LIFETIME_MS,
+    ];
     this.#logins.set(token, { user: result.user, expiresAtMs, credentials });
     return { token, expiresAtMs };
   }

@@ -5,15 +5,27 @@ import { compare, comparesNumbers, formsOf, holds, literalPattern } from './comp
 import { invalid } from './errors';
 import { contentOf, jsonAt } from './json-path';
 import { prefilterOf } from './prefilter';
-import type { Term } from './query';
+import { keyColumnOf, type Term } from './query';
 import type { ScanOptions } from './scan';
 import type { StoredRecord } from './stored-record';
 
-/** The record, with key and value as JSON where a schema has decoded them. */
-export type Candidate = Pick<
-  StoredRecord,
-  'headers' | 'key' | 'offset' | 'partition' | 'timestamp' | 'value'
->;
+type Sides = Pick<StoredRecord, 'key' | 'value'>;
+
+/** The record, with its key and value as they are shown. */
+export interface Candidate
+  extends Sides,
+    Pick<StoredRecord, 'headers' | 'offset' | 'partition' | 'timestamp'> {
+  /** Further forms of its JSON, in which paths are followed too. */
+  readonly otherForms?: readonly Sides[];
+}
+
+/** The number that a term for `offset`, `partition` or `time` compares with. @throws ConsoleError */
+export function boundOf({ field, text }: Term, nowMs: number): number {
+  if (field !== 'time' && !/^\d+$/.test(text)) throw invalid(`query: ${field} needs a whole number`);
+  const bound = field === 'time' ? parseTime(text.replace(/^@/, ''), nowMs) : Number(text);
+  if (typeof bound !== 'number') throw invalid(`query: time needs a time, but ${bound.problem}`);
+  return bound;
+}
 
 const NO_BYTES = Buffer.alloc(0);
 const DECIMAL = /^-?\d{1,80}\.\d+$/;
@@ -65,20 +77,22 @@ export class Matcher {
   #testOf(term: Term, nowMs: number): (candidate: Candidate) => boolean {
     const { field, operator, path, text } = term;
     if (field === 'offset' || field === 'partition' || field === 'time') {
-      if (field !== 'time' && !/^\d+$/.test(text)) throw invalid(`query: ${field} needs a whole number`);
-      const bound = field === 'time' ? parseTime(text.replace(/^@/, ''), nowMs) : Number(text);
-      if (typeof bound !== 'number') throw invalid(`query: time needs a time, but ${bound.problem}`);
+      const bound = boundOf(term, nowMs);
       return (candidate) => holds(operator, candidate[field === 'time' ? 'timestamp' : field] - bound);
     }
     const test = this.#bytesTest(term);
     if (field === 'header')
       return ({ headers }) => headers.some(({ key, value }) => key === path[0] && test(value));
-    // The value comes last, because it is the most likely to use up the steps.
-    if (field === 'any')
-      return ({ headers, key, value }) =>
-        test(key) ||
-        headers.some((header) => test(header.value) || test(Buffer.from(header.key))) ||
-        test(value);
+    if (field === 'any') {
+      const column = keyColumnOf(term);
+      const hasColumn = column && this.#testOf(column, nowMs);
+      // The value comes last, because it is the most likely to use up the steps.
+      return (candidate) =>
+        test(candidate.key) ||
+        hasColumn?.(candidate) === true ||
+        candidate.headers.some((header) => test(header.value) || test(Buffer.from(header.key))) ||
+        test(candidate.value);
+    }
     if (path.length === 0) return (candidate) => test(candidate[field]);
     const isEquality = operator === ':' && term.pattern === null;
     const isNumeric = comparesNumbers(term);
@@ -90,14 +104,18 @@ export class Matcher {
       if (isEquality && !isDecimal && (term.isQuoted || json.startsWith('"'))) return content === text;
       return holds(operator, compare(content, text));
     };
-    return ({ [field]: bytes }) => {
+    const testForm = ({ [field]: bytes }: Sides): boolean => testAt(bytes, path);
+    const testAt = (bytes: Buffer | null, at: readonly string[]): boolean => {
       if (!this.#allowsWhole(bytes)) return false;
-      for (const json of jsonAt(bytes, path)) {
+      for (const json of jsonAt(bytes, at)) {
         if (json !== '' && testJson(json)) return true;
+        // A path that ends at an array stands for its elements too.
+        if (at === path && json.startsWith('[') && testAt(Buffer.from(json), ['*'])) return true;
         if (json === '' && this.#allowedLength(NO_BYTES, 1) < 0) break;
       }
       return false;
     };
+    return (candidate) => testForm(candidate) || candidate.otherForms?.some(testForm) === true;
   }
 
   #bytesTest({ isQuoted, operator, pattern, text }: Term): (bytes: Buffer | null) => boolean {

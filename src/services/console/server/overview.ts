@@ -7,12 +7,15 @@ import type { GroupReport, Reports } from '../../../telemetry/reports';
 import { type FitnessView, unfitMessage } from '../../../telemetry/unfit-reasons';
 import { counted } from '../../../text/counted';
 import type { BrokerSummary, Calls, Overview, Problem } from './api';
+import { connectorProblems } from './connectors';
 import { advertisedAddress, type Context, clientListenerOf, seesCluster, seesTopic } from './context';
 import { ConsoleError } from './errors';
+import { groupSummaries } from './group-list';
 import type { Input } from './input';
 import { openTransactions } from './transactions';
 
 const RECENT_MS = 5 * 60_000;
+const BEHIND_MS_MIN = 3_600_000;
 const REBALANCES_MIN = 5;
 const FREE_SHARE_MIN = 0.05;
 /** For each list. */
@@ -86,6 +89,8 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
     ...(seesCluster(context) ? await partitionProblems(context) : []),
     ...memoryProblems(memory, omittedGroups),
     ...transactionProblems,
+    ...(await connectorProblems(context)),
+    ...(await lagProblems(groups, context)),
     ...(await recentProblems(groups, context)),
   ];
   return {
@@ -164,12 +169,25 @@ async function partitionProblems(context: Context): Promise<Problem[]> {
   }));
 }
 
+/** Groups without members are left out, because no consumer waits for them. */
+async function lagProblems(reports: readonly GroupReport[], context: Context): Promise<Problem[]> {
+  if (!reports.some(({ lag, members }) => members > 0 && lag)) return [];
+  const { groups } = await groupSummaries(context, { hasMembers: true });
+  return groups
+    .filter(({ lagMs }) => lagMs !== null && lagMs >= BEHIND_MS_MIN)
+    .map(({ group, lagMs }) => {
+      const hours = Math.floor(lagMs! / 3_600_000);
+      const age = hours < 48 ? counted(hours, 'hour') : counted(Math.floor(hours / 24), 'day');
+      return { level: 'warn', message: `Group ${group} is more than ${age} behind.`, group };
+    });
+}
+
 async function recentProblems(
   groups: readonly GroupReport[],
   { cluster, nowMs }: Context,
 ): Promise<Problem[]> {
   const { events } = await gatherEvents(cluster, {
-    kinds: ['records-rejected', 'authentication-failed', 'rebalance'],
+    kinds: ['records-rejected', 'schema-rejected', 'authentication-failed', 'rebalance'],
     limit: 1_000,
   });
   const problems = new Map<string, Problem>();

@@ -1,9 +1,10 @@
 /** Drops most records that cannot match a query, before any object is made for them. */
 import type { RecordCursor } from '../../../../protocol/batch';
+import { mayBeEnvelope } from '../../../client/cdc/logical-values';
 import { mayHaveFramingHeader, mayHavePrefix } from '../../../schema/framing';
 import { binaryFormsOf, comparesNumbers, formsOf, holds, literalPattern, NUMBER } from './comparisons';
 import { shortNumberAt } from './json-path';
-import type { Term } from './query';
+import { keyColumnOf, type Term } from './query';
 import type { ScanOptions } from './scan';
 
 /** The prefilter cannot pause, so a larger batch is tested record by record. */
@@ -68,7 +69,9 @@ export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOp
   const [byNumber] = terms.flatMap((term) => numberFinder(term) ?? []);
   const [literal] = terms
     .filter((term) => numberFinder(term) === null)
-    .flatMap(requiredTexts)
+    .flatMap((term) =>
+      term.isNegated ? [] : (keyColumnOf(term)?.path.filter(isPlainName) ?? requiredTexts(term)),
+    )
     .sort((left, right) => right.length - left.length);
   const find = literal ? textFinder(literal) : byNumber;
   if (find === undefined && keyTest === undefined) return undefined;
@@ -77,12 +80,18 @@ export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOp
       return () => true;
     const text = find === undefined ? '' : records.toString('latin1');
     let hit = find?.(text, records, 0) ?? 0;
-    if (hit === records.length && !hasSchemas) return null;
+    const hasEnvelopes = records.includes('"payload"');
+    if (hit === records.length && !hasSchemas && !hasEnvelopes) return null;
     return (start, end, cursor) => {
       const { keyAt, keyLength, valueAt, valueLength } = cursor;
       if (
         hasSchemas &&
         (mayHavePrefix(records, valueAt, valueLength) || mayHavePrefix(records, keyAt, keyLength))
+      )
+        return true;
+      if (
+        hasEnvelopes &&
+        (mayBeEnvelope(records, valueAt, valueLength) || mayBeEnvelope(records, keyAt, keyLength))
       )
         return true;
       if (find !== undefined && hit < start) hit = find(text, records, start);

@@ -1,6 +1,7 @@
 /** The grammar of the search box. A query is data: nothing in it is run as code, and its regular expressions are RE2's. */
 import { compilePattern, type Pattern } from '../../../text/regex/re2';
 import { invalid } from './errors';
+import { contentOf } from './json-path';
 
 export type Operator = ':' | '~' | '>' | '>=' | '<' | '<=';
 
@@ -95,6 +96,15 @@ export function parseQuery(query: string): Term[] {
     });
   }
   return terms;
+}
+
+/** The Changes view shows a key as `id=7`, so that word also stands for `key.id:7`. null for other terms. */
+export function keyColumnOf(term: Term): Term | null {
+  const [, name, value] =
+    (term.field === 'any' && term.pattern === null && /^(\w+)=(.+?),?$/s.exec(term.text)) || [];
+  if (name === undefined) return null;
+  const isQuoted = /^".*"$/s.test(value!);
+  return { ...term, field: 'key', path: [name], operator: ':', text: contentOf(value!), isQuoted };
 }
 
 const VERBS = { ':': 'is', '~': 'contains', '>': '>', '>=': '≥', '<': '<', '<=': '≤' } as const;

@@ -1,8 +1,12 @@
 /** The routes of `api.ts` that need a principal. */
 import { type ExplainSubject, explain } from '../../../client/status/explain';
+import { addAcls, explainAccess, listAcls, removeAcls } from './acls';
 import type { Calls, Streams } from './api';
-import { download, readRecord, readRecords, tail } from './browse';
+import { alterSetting, describeMirrors, listSettings } from './brokers';
+import { readRecord, readRecords, tail } from './browse';
+import { connectOptionsOf, controlConnector, describeConnector, listConnectors } from './connectors';
 import type { Context } from './context';
+import { download } from './download';
 import { invalid } from './errors';
 import { listEvents } from './events';
 import { listGroups } from './group-list';
@@ -12,7 +16,9 @@ import { readOutcomes } from './outcomes';
 import { listClients, overview } from './overview';
 import { produce } from './produce';
 import { history, search } from './search';
+import { checkSchema, configureSubject, deleteSubject, exampleOf, registerSchema } from './subject-changes';
 import { describeSubject, listSubjects } from './subjects';
+import { readRows } from './tables';
 import { READING_COMMANDS } from './test-controls';
 import {
   addTopic,
@@ -23,6 +29,7 @@ import {
   outlineTopic,
   removeTopic,
 } from './topics';
+import { listQuotas, listUsers, removeUser, setQuota, setUser } from './users';
 
 type CallName = Exclude<keyof Calls, 'session' | 'login' | 'logout' | 'test'>;
 
@@ -31,13 +38,14 @@ export const calls: {
 } = {
   overview,
   events: listEvents,
-  explain: async (input, { cluster }) => {
+  explain: async (input, context) => {
     const subject = {
-      ...input.names(['topic', 'group', 'transaction']),
+      ...input.names(['topic', 'group', 'transaction', 'connector']),
       ...(input.flag('disk') ? { disk: true } : {}),
     };
-    if (Object.keys(subject).length !== 1) throw invalid('Specify one of topic, group, transaction and disk');
-    return { lines: await explain(cluster, subject as ExplainSubject) };
+    if (Object.keys(subject).length !== 1)
+      throw invalid('Specify one of topic, group, transaction, connector and disk');
+    return { lines: await explain(context.cluster, subject as ExplainSubject, connectOptionsOf(context)) };
   },
   topics: listTopics,
   outline: outlineTopic,
@@ -57,12 +65,32 @@ export const calls: {
   clients: listClients,
   subjects: listSubjects,
   subject: describeSubject,
+  compatibility: checkSchema,
+  example: exampleOf,
+  'subject/register': registerSchema,
+  'subject/configure': configureSubject,
+  'subject/delete': deleteSubject,
+  connectors: listConnectors,
+  connector: describeConnector,
+  'connector/control': controlConnector,
+  acls: listAcls,
+  access: explainAccess,
+  'acl/add': addAcls,
+  'acl/remove': removeAcls,
+  users: listUsers,
+  'user/set': setUser,
+  'user/remove': removeUser,
+  quotas: listQuotas,
+  'quota/set': setQuota,
+  settings: listSettings,
+  'setting/alter': alterSetting,
+  mirrors: describeMirrors,
 };
 
 /** A string is sent as it is, and an object as one line of JSON. */
 export const streams: {
   readonly [Name in keyof Streams]: (input: Input, context: Context) => AsyncGenerator<string | object>;
-} = { tail, search, history, download };
+} = { tail, search, history, download, rows: readRows };
 
 /** Whether a read-only console rejects the request. */
 export function isChange(name: string, input: Input): boolean {

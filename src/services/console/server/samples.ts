@@ -1,4 +1,5 @@
 /** Short series of lag and throughput. They grow only while a page polls, so an unused console costs nothing. */
+import type { KnownRoles } from '../../../client/cdc/connect-topics';
 import type { StatusReport } from '../../../telemetry/reports';
 import type { GroupDetail, Overview } from './api';
 
@@ -39,6 +40,7 @@ class Timestamps {
 
 export class Samples {
   readonly timestamps = new Timestamps();
+  readonly connectRoles: KnownRoles = new Map();
   /** Least recently used first. */
   readonly #lags = new Map<string, GroupDetail['trend']>();
   #throughput: NonNullable<Overview['throughput']> = [];

@@ -28,6 +28,7 @@ const FETCH_SIZE_BYTES = 512 * 1024;
 const DECOMPRESSED_SIZE_BYTES_MAX = 64 * 1024 * 1024;
 /** Of one batch at a time; a batch with more is walked again for the rest. */
 const HELD_RECORDS_MAX = 20_000;
+const QUOTA_PAUSE_MS = 100;
 const UNCHARGED_RECORDS_MAX = 100;
 const WALKED_BYTES_PER_CLOCK_CHECK = 32 * 1024;
 const TESTED_BYTES_PER_CLOCK_CHECK = 2048;
@@ -45,6 +46,8 @@ export interface ScanOptions {
   readonly mayMatch?: ((record: StoredRecord) => boolean) | undefined;
   /** A record is valid only until the next is requested. No other request may use the context's cluster at the same time. */
   readonly isLent?: boolean;
+  /** Otherwise a quota that is used up fails the scan. */
+  readonly waitsForQuota?: boolean;
   /** Checked between batches, to end the scan early. */
   readonly isExhausted: () => boolean;
 }
@@ -72,9 +75,14 @@ export async function* scan(
     const from = isBackward ? Math.max(range.startOffset, range.endOffset - span) : range.startOffset;
     previous = undefined;
     context.memory.release('fetch', 'batch', 'members');
-    const { batches, logStartOffset } = await context.memory.retrying(() =>
-      fetchRange(context, range, from, sizeBytes),
-    );
+    const fetched = await context.memory.retrying(() => fetchRange(context, range, from, sizeBytes));
+    if (fetched === 'throttled') {
+      const message = `Topic ${range.topic}, partition ${range.partition}: the quota of ${context.principal} is used up`;
+      if (options.waitsForQuota !== true) throw new ConsoleError('busy', message);
+      await context.pause(QUOTA_PAUSE_MS);
+      continue;
+    }
+    const { batches, logStartOffset } = fetched;
     previous = batches[0];
     await context.pause();
     if (logStartOffset > from) {
@@ -218,7 +226,7 @@ async function fetchRange(
   range: Range,
   fetchOffset: number,
   maxBytes: number,
-): Promise<{ batches: Batch[]; logStartOffset: number }> {
+): Promise<{ batches: Batch[]; logStartOffset: number } | 'throttled'> {
   const { partition, topic } = range;
   const about = `Topic ${topic}, partition ${partition}`;
   const leaderId = leaderOf(context, range);
@@ -226,8 +234,7 @@ async function fetchRange(
   const connection = await context.cluster.broker(leaderId);
   context.memory.charge('fetch', context.memory.fetchBytes);
   const data = await fetchClassified(connection, { topic, partition, offset: fetchOffset }, maxBytes);
-  if (data === 'throttled')
-    throw new ConsoleError('busy', `${about}: the quota of ${context.principal} is used up`);
+  if (data === 'throttled') return data;
   const { batches, errorCode, logStartOffset, records } = data;
   if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
     // Retention may have passed the range, and a response with an error does not tell where the log starts.

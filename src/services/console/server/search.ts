@@ -6,14 +6,13 @@ import { heapBytesOf } from '../../../http/json';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Operation } from '../../../security/authorizer/actions';
 import { counted } from '../../../text/counted';
-import { MATCH_STEPS_MAX } from '../../../text/regex/re2';
 import type { RecordAddress, RecordRow, SearchLine } from './api';
 import { type Context, seesTopic } from './context';
-import { Decoder, framesOf, HISTORY, hasSchemas } from './decoder';
+import { Decoder, HISTORY } from './decoder';
 import { ConsoleError, codeOf } from './errors';
+import { excerptOf, type Filter, filterOf, narrowed } from './filter';
 import { type Input, isName } from './input';
-import { Matcher } from './matcher';
-import { meaningOf, parseQuery, type Term } from './query';
+import { meaningOf, parseQuery } from './query';
 import {
   cursorOf,
   demandRead,
@@ -24,7 +23,7 @@ import {
   spanOf,
   topicIdOf,
 } from './ranges';
-import { Meter, type ScanOptions, scan } from './scan';
+import { Meter, scan } from './scan';
 import type { StoredRecord } from './stored-record';
 
 /** For one request; the page offers to continue. */
@@ -34,49 +33,6 @@ const TURN_BYTES = 16 * 1024 * 1024;
 const PREVIOUS_BUDGET_BYTES = 32 * 1024 * 1024;
 const PROGRESS_INTERVAL_MS = 200;
 const PROBLEMS_MAX = 20;
-
-export interface Filter {
-  readonly prefilter?: ScanOptions['prefilter'];
-  readonly mayMatch?: ScanOptions['mayMatch'];
-  /** For records that have passed the other two. */
-  matches(record: StoredRecord): boolean | Promise<boolean>;
-  problems?(): string[];
-}
-
-export function filterOf(terms: readonly Term[], decoder: Decoder, context: Context): Filter {
-  if (terms.length === 0) return { matches: () => true };
-  const isDecoding = hasSchemas(context);
-  const matcher = new Matcher(terms, context.nowMs, isDecoding);
-  const needsDecoding = (record: StoredRecord): boolean =>
-    isDecoding && (framesOf(record, 'value').length > 0 || framesOf(record, 'key').length > 0);
-  let undecoded = '';
-  const decodeAndMatch = async (record: StoredRecord): Promise<boolean> => {
-    const [key, value] = [await decoder.decode(record, 'key'), await decoder.decode(record, 'value')];
-    undecoded ||= value?.problem ?? '';
-    const { headers, offset, partition, timestamp } = record;
-    return matcher.matches({
-      headers,
-      offset,
-      partition,
-      timestamp,
-      key: key?.bytes ?? null,
-      value: value?.bytes ?? null,
-    });
-  };
-  return {
-    prefilter: matcher.prefilter,
-    mayMatch: (record) => needsDecoding(record) || matcher.matches(record),
-    matches: (record) => !needsDecoding(record) || decodeAndMatch(record),
-    problems: () => [
-      ...(undecoded === '' ? [] : [`Some values were searched as bytes: ${undecoded}`]),
-      ...(matcher.shortenedTexts === 0
-        ? []
-        : [
-            `${matcher.shortenedTexts} texts were not searched in full: their records exceed the limit of ${MATCH_STEPS_MAX} steps`,
-          ]),
-    ],
-  };
-}
 
 const keyFilter = (key: Buffer): Filter => ({
   prefilter: (records) =>
@@ -150,10 +106,10 @@ function readableTopics(context: Context, problems: string[]) {
 
 export async function* search(input: Input, context: Context): AsyncGenerator<SearchLine> {
   const terms = parseQuery(input.text('query'));
-  const decoder = new Decoder(context);
-  const filter = filterOf(terms, decoder, context);
+  const decoder = new Decoder(context, input);
   const { topicsByName } = context.broker.services.metadata.image;
   const named = [...new Set(input.list('topics', isName))];
+  const filter = filterOf(terms, decoder, named.length > 0 ? named : [''], context);
   for (const topic of named) demandRead(context, topic);
   const missing = named.find((topic) => !topicsByName.has(topic));
   if (missing !== undefined) throw new ConsoleError('not-found', `There is no topic ${missing}`);
@@ -174,8 +130,9 @@ export async function* search(input: Input, context: Context): AsyncGenerator<Se
       !one.isNegated &&
       one.pattern === null,
   );
-  const start = await rangesOf(input, context, () => logRanges(context, partitions, problems));
-  const hasTail = named.length === 1 && !input.has('cursor');
+  const logs = input.has('cursor') ? null : await logRanges(context, partitions, problems);
+  const start = await rangesOf(input, context, () => narrowed(logs!, terms, context));
+  const hasTail = named.length === 1 && logs !== null;
   yield* run(input, context, {
     ...start,
     filter,
@@ -183,10 +140,13 @@ export async function* search(input: Input, context: Context): AsyncGenerator<Se
     isPreferred: ({ partition, topic }) =>
       key !== undefined &&
       partition === partitionOf(Buffer.from(key.text), topicsByName.get(topic)?.partitions.length ?? 1),
-    row: (record) => decoder.row(record),
+    async row(record) {
+      const match = await excerptOf(record, terms, decoder);
+      return { ...(await decoder.row(record)), ...(match && { match }) };
+    },
     firstLine: {
       meanings: terms.map(meaningOf),
-      ...(hasTail ? { tailCursor: cursorOf(start.ranges, 0, topicIdOf(context, named[0]!)) } : {}),
+      ...(hasTail ? { tailCursor: cursorOf(logs, 0, topicIdOf(context, named[0]!)) } : {}),
     },
   });
 }
@@ -194,7 +154,7 @@ export async function* search(input: Input, context: Context): AsyncGenerator<Se
 export async function* history(input: Input, context: Context): AsyncGenerator<SearchLine> {
   const { key, partition, topic } = await recordAt(input, context);
   if (key === null) throw new ConsoleError('invalid', 'This record has no key');
-  const decoder = new Decoder(context);
+  const decoder = new Decoder(context, input);
   const problems: string[] = [];
   yield* run(input, context, {
     ...(await rangesOf(input, context, async () =>
@@ -256,6 +216,7 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
         showHidden,
         expected: 1_000,
         isLent: true,
+        waitsForQuota: true,
         prefilter: filter.prefilter,
         mayMatch: filter.mayMatch,
         isExhausted,

@@ -3,12 +3,14 @@
 import { measureJson } from '../../../text/json-size';
 import { configInScope } from '../../registry/state/scopes';
 import type { Calls, SubjectDetail } from './api';
+import type { Denial } from './common-api';
 import type { Context } from './context';
 import { hasSchemas } from './decoder';
 import { ConsoleError } from './errors';
 import type { Input } from './input';
 
 const INDENT_DEPTH_MAX = 40;
+export const REGISTRY_OFF = 'The schema registry is off; start the broker with --registry-port 8081';
 
 async function open(context: Context) {
   const { registryOf, subjectAccessOf } = await context.loadApis();
@@ -30,10 +32,7 @@ async function open(context: Context) {
 export async function listSubjects(_input: Input, context: Context): Promise<Calls['subjects']['response']> {
   if (!hasSchemas(context)) {
     if (context.broker.services.config.int('registry.port') >= 0) return { subjects: [] };
-    throw new ConsoleError(
-      'unavailable',
-      'The schema registry is off; start the broker with --registry-port 8081',
-    );
+    throw new ConsoleError('unavailable', REGISTRY_OFF);
   }
   const { access, compatibilityOf, state, versionsOf } = await open(context);
   const subjects = [...state.subjects()].sort().flatMap((subject) => {
@@ -78,11 +77,20 @@ export async function describeSubject(input: Input, context: Context): Promise<S
     if (context.isSliceOver()) await context.pause();
   }
   if (versions.length === 0) throw missing;
-  return { subject, compatibility: compatibilityOf(subject), versions };
+  const denial = (action: 'register' | 'alter-config' | 'delete'): Denial =>
+    access.sees(action, subject)
+      ? null
+      : `${context.principal} lacks the permission '${action}' for subject ${subject}`;
+  const denials = {
+    register: denial('register'),
+    configure: denial('alter-config'),
+    delete: denial('delete'),
+  };
+  return { subject, compatibility: compatibilityOf(subject), versions, denials };
 }
 
 /** Works on tokens, so that numbers stay as they are written. */
-function indented(json: string): string {
+export function indented(json: string): string {
   let depth = 0;
   const lineBreak = (): string => `\n${'  '.repeat(Math.max(0, Math.min(depth, INDENT_DEPTH_MAX)))}`;
   return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[{}[\],:]|\s+/g, (token) => {

@@ -8,9 +8,9 @@ import { check, ResponseError } from '../../../client/errors';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Operation } from '../../../security/authorizer/actions';
 import { mergeClients } from '../../../telemetry/merge-clients';
-import { commandLine } from '../../../text/command-line';
-import type { Calls, Change, TopicClient, TopicDetail, TopicOutline, TopicSummary } from './api';
-import { type Context, connectionOptions, seesCluster, seesTopic } from './context';
+import type { Calls, TopicClient, TopicDetail, TopicOutline, TopicSummary } from './api';
+import type { Change } from './common-api';
+import { type Context, changedBy, seesCluster, seesTopic } from './context';
 import { creationDenial, topicDenials } from './denials';
 import { invalid } from './errors';
 import { groupSummaries } from './group-list';
@@ -41,11 +41,13 @@ export async function listTopics(_input: Input, context: Context): Promise<Calls
       lastWriteMs: null,
       isCompacted: policy.includes('compact') && seesTopic(context, name, Operation.describeConfigs),
       unhealthyPartitions: unhealthy.length,
+      unknownPartitions: partitions.length,
     });
   }
   for (const [topic, , startOffset, endOffset, , sizeBytes, lastWriteMs] of joined(gathered)) {
     const summary = topics.get(topic);
     if (summary === undefined) continue;
+    summary.unknownPartitions = Math.max(0, summary.unknownPartitions - 1);
     summary.offsetSpan += endOffset - startOffset;
     summary.sizeBytes += sizeBytes;
     if (endOffset > startOffset && lastWriteMs >= 0)
@@ -144,10 +146,8 @@ function configsIn(input: Input): [key: string, value: string | null][] {
   });
 }
 
-function changed(context: Context, topic: string, verb: string, ...options: (string | number)[]): Change {
-  context.changed(`run ${commandLine(`topic ${verb}`, [topic], options)}`, { topic });
-  return { command: commandLine(`topic ${verb}`, [topic], [...options, ...connectionOptions(context)]) };
-}
+const changed = (context: Context, topic: string, verb: string, ...options: (string | number)[]): Change =>
+  changedBy(context, `topic ${verb}`, [topic], options, { topic });
 
 export async function addTopic(input: Input, context: Context): Promise<Change> {
   const name = input.name('topic');

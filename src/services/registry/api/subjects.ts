@@ -138,7 +138,7 @@ export async function register(call: Call): Promise<unknown> {
   const fields = await readBody(call);
   const input = readSchemaInput(fields);
   authorizeReferences(call, subject, input);
-  const options = { normalize: call.flag('normalize') };
+  const options = { normalize: call.flag('normalize'), onRejected: call.request.onRejected };
   const explain = (error: unknown): never => {
     const isInvalid = error instanceof RegistryError && error.errorCode === RegistryErrorCode.INVALID_SCHEMA;
     if (!isInvalid || typeof fields.schemaType === 'string') throw error;

@@ -213,7 +213,7 @@ export async function create(
   if (latest !== null && creation.ifExists === 'fail')
     throw new RegistryError(ARTIFACT_EXISTS, `Artifact '${artifact.artifactId}' already exists`);
   if (latest !== null && creation.ifExists === 'return-latest') return latest;
-  const options = { normalize: content.isCanonical };
+  const options = { normalize: content.isCanonical, onRejected: call.request.onRejected };
   if (writerError !== null || creation.version !== undefined) {
     const known = await registry.submit(subject, input, options).findRegistered();
     if (known !== null) return known;

@@ -1,5 +1,6 @@
 /** Requests and responses as values. */
 import type { RegistryAccess } from '../access';
+import type { OnRejected } from '../schemas';
 
 export interface ApiRequest {
   readonly method: string;
@@ -10,6 +11,7 @@ export interface ApiRequest {
   /** Handlers call it after they have checked their permissions. See `body` in http/api.ts. */
   body(denial: Error | null): Promise<Buffer>;
   readonly access: RegistryAccess;
+  readonly onRejected?: OnRejected;
 }
 
 export interface ApiResponse {

@@ -43,6 +43,7 @@ export async function createRegistryService(settings: Settings, logger: Logger):
     ),
     isStrict: settings.boolean('compatibility.strict', false),
     isModeMutable: settings.boolean('mode.mutability', true),
+    validatesNewSchemas: settings.boolean('schema.validate.new.schemas', true),
   };
   const limits = limitsOf(settings, logger, (): number => store.state.sizeBytes);
   const electionOptions = electionOptionsOf(settings);
@@ -78,7 +79,7 @@ export async function createRegistryService(settings: Settings, logger: Logger):
     loader: new SchemaLoader(nextTurn),
     nowMs: () => performance.now(),
   });
-  const api = registryApi(registry, () => store.clusterId);
+  const api = registryApi(registry, () => store.clusterId, logger);
   const forwarding = {
     isEligible,
     // The writer may wait for its own election, and then reads, writes and reads again.

@@ -244,3 +244,24 @@ test('a JSON Schema with one brace too many is refused', async () => {
   );
   expect(await run('schema list')).not.toContain('brace');
 });
+
+test('--table prints the rows of an Avro topic, now or at a time, and refuses what it would ignore', async () => {
+  const born = { name: 'born', type: { type: 'int', 'connect.name': 'io.debezium.time.Date' } };
+  save('row.avsc', { type: 'record', name: 'Row', fields: [born] });
+  await run('schema add people-value @row.avsc');
+  const lines = [
+    '{"key":{"id":10},"value":{"born":1},"timestamp":"2026-05-01T12:00:00Z"}',
+    '{"key":{"id":9},"value":{"born":2},"timestamp":"2026-05-01T12:00:00Z"}',
+    '{"key":{"id":10},"value":null,"timestamp":"2026-05-02T12:00:00Z"}',
+  ];
+  await run('produce people --json --value-subject people-value -r URL', lines.join('\n'));
+  const [nine, ten] = ['{"id":9,"born":"1970-01-03"}\n', '{"id":10,"born":"1970-01-02"}\n'];
+  expect(await run('consume people --table -r URL')).toBe(nine);
+  expect(await run('consume people --table -r URL --at 2026-05-02T00:00:00Z')).toBe(nine + ten);
+  expect(await run('consume people --table -r URL --at 2026-05-02T00:00:00Z -n 1')).toBe(nine);
+  expect(await run('consume people --table')).toContain('specify the registry with --registry URL');
+  await run('produce counts --json', '{"key":"k","valueBase64":"AAAAAAExLQE="}');
+  expect(await run('consume counts --table')).toBe('{"(key)":"k","(value)":"0x0000000001312d01"}\n');
+  expect(await run('consume people --table -o end')).toContain('leave out --offset');
+  expect(await run('consume people --at 2026-05-02')).toContain('--at needs --table');
+});

@@ -5,12 +5,13 @@ import { LookUpCache } from '../../../../src/services/in-broker/look-up-cache';
 import { registryApi } from '../../../../src/services/in-broker/registry-api';
 import { FULL_ACCESS } from '../../../../src/services/registry/access';
 import { RegistryState } from '../../../../src/services/registry/state/state';
+import { lineLogger } from '../../../support/fixtures';
 import { TestRegistry } from '../registry/support/memory-store';
 
 test('a cached response goes only to callers who would get the same one', async () => {
   const { registry } = new TestRegistry();
   for (const subject of ['a-value', 'b-value']) await registry.register(subject, { schema: '"int"' });
-  const api = registryApi(registry, () => 'cluster');
+  const api = registryApi(registry, () => 'cluster', lineLogger());
   const target = '/schemas/ids/1';
   const readerOf = (topics: readonly string[]) => {
     const may = (_operation: number, _type: number, name: string): boolean => topics.includes(name);

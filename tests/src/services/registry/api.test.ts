@@ -442,6 +442,16 @@ describe("Confluent's API", () => {
     expect(accepted.join(' ')).toBe(expected);
   });
 
+  test('a setting is the default of validateNewSchemas', async () => {
+    const dashed = { schema: '{"type":"record","name":"R","namespace":"my-db","fields":[]}' };
+    const steps: Step[] = [
+      ['POST /subjects/a/versions', dashed, has({ id: 1 })],
+      ['PUT /config/b', { validateNewSchemas: true }, has({})],
+      ['POST /subjects/b/versions', dashed, 'error 42201'],
+    ];
+    await play(steps, () => new TestRegistry([], { validatesNewSchemas: false }));
+  });
+
   test('the settings choose the default level, strictness and whether modes change', async () => {
     const time = (unit: string) => ({ schema: `{"type":"long","logicalType":"timestamp-${unit}"}` });
     const settings = { compatibilityLevel: 'FULL', isStrict: true, isModeMutable: false } as const;

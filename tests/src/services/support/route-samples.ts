@@ -64,6 +64,20 @@ const DELETE_TOPIC = 'DELETE TOPIC|DELETE CLUSTER';
 const address = { topic, partition: 0, offset: 0 };
 const change = (body?: unknown) => ({ body, writes: true });
 
+const newSchema = { subject, type: 'AVRO', schema: SCHEMA };
+const unusedAcl = {
+  resourceType: 'TOPIC',
+  name: 'unused',
+  patternType: 'LITERAL',
+  principal: 'User:unused',
+  host: '127.0.0.1',
+  permission: 'ALLOW',
+  operations: ['READ'],
+};
+const newUser = { user: 'unused', password: 'secret', isNew: true };
+/** `orders` is not compacted, so it cannot be one of Connect's topics. */
+export const STATUS_TOPIC = 'connect-status';
+
 const consoleSamples = [
   rows(`${CONSOLE}overview`, 'DESCRIBE CLUSTER', { body: {}, reveals: 'diskTotalBytes' }),
   rows(`${CONSOLE}clients`, 'DESCRIBE CLUSTER', { body: {} }),
@@ -78,7 +92,42 @@ const consoleSamples = [
     body: { topic },
     reveals: 'retention.ms',
   }),
-  rows(`${CONSOLE}{records,tail,download}`, 'READ TOPIC', { body: { topic } }),
+  rows(`${CONSOLE}{records,tail,download,rows}`, 'READ TOPIC', { body: { topic } }),
+  rows(`${CONSOLE}download`, 'READ TOPIC', { body: { topic, format: 'csv' } }),
+  rows(`${CONSOLE}download`, 'READ TOPIC', { body: { topic, format: 'decoded' } }),
+  rows(`${CONSOLE}connectors`, `READ TOPIC ${STATUS_TOPIC}`, { body: {}, reveals: 'worker-trace' }),
+  rows(`${CONSOLE}{connector,explain}`, `READ TOPIC ${STATUS_TOPIC}`, {
+    body: { connector: 'shop' },
+    reveals: 'worker-trace',
+  }),
+  // The broker has no Connect URL.
+  rows(`${CONSOLE}connector/control`, 'ALTER CLUSTER', {
+    ...change({ connector: 'shop', worker: 'w', action: 'pause' }),
+    status: 409,
+  }),
+  rows(`${CONSOLE}example`, READ_SCHEMA, { body: { subject } }),
+  rows(`${CONSOLE}compatibility`, READ_SCHEMA, { body: newSchema }),
+  rows(`${CONSOLE}subject/register`, 'WRITE TOPIC', change(newSchema)),
+  rows(`${CONSOLE}subject/configure`, 'ALTER_CONFIGS TOPIC', change({ subject, compatibility: 'FULL' })),
+  rows(`${CONSOLE}subject/delete`, 'DELETE TOPIC', change({ subject })),
+  rows(`${CONSOLE}{acls,users}`, 'DESCRIBE CLUSTER', { body: {} }),
+  rows(`${CONSOLE}access`, 'DESCRIBE CLUSTER, DESCRIBE_CONFIGS CLUSTER', {
+    body: { ...unusedAcl, operation: 'READ' },
+  }),
+  rows(`${CONSOLE}acl/{add,remove}`, 'ALTER CLUSTER', change(unusedAcl)),
+  rows(`${CONSOLE}user/{set,remove}`, 'ALTER CLUSTER', change(newUser)),
+  rows(`${CONSOLE}{quotas,settings}`, 'DESCRIBE_CONFIGS CLUSTER', { body: {} }),
+  rows(`${CONSOLE}mirrors`, 'DESCRIBE_CONFIGS CLUSTER', { body: {} }),
+  rows(
+    `${CONSOLE}quota/set`,
+    'ALTER_CONFIGS CLUSTER',
+    change({ entity: { user: 'unused' }, key: 'producer_byte_rate', value: 1e9 }),
+  ),
+  rows(
+    `${CONSOLE}setting/alter`,
+    'ALTER_CONFIGS CLUSTER',
+    change({ name: 'compression.type', value: 'producer' }),
+  ),
   rows(`${CONSOLE}{record,history}`, 'READ TOPIC', { body: address }),
   rows(`${CONSOLE}outcomes`, 'READ TOPIC', { body: { records: [{ ...address, producerId: 0 }] } }),
   rows(`${CONSOLE}search`, 'READ TOPIC', { body: { query: 'paid', topics: [topic] } }),

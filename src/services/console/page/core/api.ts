@@ -1,6 +1,7 @@
 /** Requests to the broker. URLs are relative, so that a proxy may add a prefix. */
 import { signal } from '@preact/signals';
-import type { Calls, Failure, Streams } from '../../server/api';
+import type { Calls, Streams } from '../../server/api';
+import type { Failure } from '../../server/common-api';
 import { dateTime } from './format';
 import { withUtcTimes } from './local-time';
 
@@ -20,6 +21,9 @@ export class ApiError extends Error {
 
 /** Kept for this tab only. */
 export const token = signal(sessionStorage.getItem(TOKEN_KEY));
+
+/** Why the broker did not accept the last token. */
+export const logoutReason = signal('');
 
 export function setToken(value: string | null): void {
   if (value === null) sessionStorage.removeItem(TOKEN_KEY);
@@ -44,7 +48,10 @@ async function post(name: string, request: object, abort: AbortSignal | null): P
   const { error } = (await response.json().catch(() => ({}))) as Partial<Failure>;
   // Without a body of the broker's, the response is from a proxy.
   if (error?.code === undefined) throw new ApiError('offline', `HTTP status ${response.status}`);
-  if (error.code === 'login-required' && token.peek() === sentToken) setToken(null);
+  if (error.code === 'login-required' && token.peek() === sentToken) {
+    if (sentToken !== null) logoutReason.value = error.message;
+    setToken(null);
+  }
   throw new ApiError(error.code, error.message);
 }
 

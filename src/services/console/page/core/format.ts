@@ -19,6 +19,10 @@ export const counted = (count: number, noun: string): string =>
 export const sum = <T>(items: readonly T[], term: (item: T) => number | null): number =>
   items.reduce((total, item) => total + (term(item) ?? 0), 0);
 
+/** A total from which some terms may be missing. */
+export const atLeast = (total: number, isPartial: boolean, format: (total: number) => string): string =>
+  !isPartial ? format(total) : total === 0 ? 'unknown' : `≥ ${format(total)}`;
+
 export function bytes(sizeBytes: number | null): string {
   if (sizeBytes === null) return NONE;
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];

@@ -15,6 +15,8 @@ export interface JsonLine {
   /** A scalar, a bracket, or an empty object or array. */
   readonly value: Token;
   hasComma: boolean;
+  /** The number of the token that opens an object or array with content; null for other lines. */
+  readonly container: number | null;
   /** The names, with their quotes, and indexes that lead to a scalar. null for others, and beyond `DEPTH_MAX`. */
   readonly path: readonly string[] | null;
 }
@@ -44,13 +46,21 @@ export function* tokensOf(text: string): Generator<Token> {
 const opens = ({ text }: Token): boolean => text === '{' || text === '[';
 const closes = ({ text }: Token): boolean => text === '}' || text === ']';
 
-/** The first `countMax` lines of the indented form. */
-export function jsonLines(text: string, countMax: number): readonly JsonLine[] {
+/** The first `countMax` lines of the indented form. @param folded  Containers that take one line. */
+export function jsonLines(
+  text: string,
+  countMax: number,
+  folded: readonly number[] = [],
+): readonly JsonLine[] {
   const lines: JsonLine[] = [];
   /** For each open container, the current name or index. */
   const path: (string | number)[] = [];
   let name: string | null = null;
+  let [number, foldedDepth] = [0, 0];
   for (const token of tokensOf(text)) {
+    number++;
+    if (foldedDepth > 0) foldedDepth += Number(opens(token)) - Number(closes(token));
+    if (foldedDepth > 0) continue;
     const [last, position] = [lines.at(-1), path.at(-1)];
     if (token.kind === 'name') {
       name = token.text;
@@ -61,7 +71,9 @@ export function jsonLines(text: string, countMax: number): readonly JsonLine[] {
     } else if (token.text !== ':') {
       if (closes(token)) path.pop();
       if (closes(token) && last !== undefined && opens(last.value)) {
-        lines[lines.length - 1] = { ...last, value: { ...token, text: last.value.text + token.text } };
+        const container = folded.includes(last.container!) ? last.container : null;
+        const both = `${last.value.text}${container === null ? '' : '…'}${token.text}`;
+        lines[lines.length - 1] = { ...last, container, value: { ...token, text: both } };
         continue;
       }
       if (lines.length === countMax) break;
@@ -71,10 +83,12 @@ export function jsonLines(text: string, countMax: number): readonly JsonLine[] {
         name,
         value: token,
         hasComma: false,
+        container: opens(token) ? number : null,
         path: hasPath ? path.map(String) : null,
       });
       name = null;
       if (opens(token)) path.push(0);
+      if (folded.includes(number)) foldedDepth = 1;
     }
   }
   return lines;

@@ -30,7 +30,7 @@ export function withUtcTimes(
         const time = field && utcOf((quoted ?? plain).trim(), today, errorOf);
         return time ? `${field}${time}` : term;
       });
-    if (!['position', 'from', 'to'].includes(name)) return text;
+    if (!['position', 'from', 'to', 'at'].includes(name)) return text;
     // The @ may be left out where the text cannot be an offset.
     if (/^-\d+[a-z]/i.test(text)) return `@${text}`;
     const word = text.trim();

@@ -1,7 +1,7 @@
 /** What the page knows about the broker on every screen. */
 import { batch, computed, effect, signal } from '@preact/signals';
 import type { Session } from '../../server/api';
-import { type ApiError, asApiError, call, token } from './api';
+import { type ApiError, asApiError, call, logoutReason, token } from './api';
 import { isVisible, poll } from './poll';
 
 export const session = signal<Session | null>(null);
@@ -12,7 +12,16 @@ export const nowMs = computed(() => session.value?.nowMs ?? Date.now());
 export const isReadOnly = computed(() => session.value?.isReadOnly ?? true);
 export const isRestricted = computed(() => session.value?.isRestricted ?? false);
 export const hasSchemas = computed(() => session.value?.hasSchemas ?? false);
-export const startedAtMs = computed(() => session.value?.startedAtMs);
+
+/** Counts restarts. Behind a load balancer, successive responses come from different brokers. */
+export const restarts = signal(0);
+const startTimes = signal<Readonly<Record<number, number>>>({});
+
+function noteStart({ clusterId, nodeId, startedAtMs }: Session): void {
+  const isOtherCluster = (session.peek()?.clusterId ?? clusterId) !== clusterId;
+  if (isOtherCluster || (startTimes.peek()[nodeId] ?? startedAtMs) !== startedAtMs) restarts.value++;
+  startTimes.value = { ...startTimes.peek(), [nodeId]: startedAtMs };
+}
 
 /** Everything on the screen is requested again when this changes. */
 export const revision = signal(0);
@@ -31,6 +40,8 @@ export function watchSession(): void {
         batch(() => {
           if (sessionError.peek() !== null) refresh();
           sessionError.value = null;
+          if (token.peek() !== null && current.loginReason) logoutReason.value = current.loginReason;
+          noteStart(current);
           session.value = current;
         });
       } catch (error) {

@@ -1,6 +1,6 @@
 /** The columns of a list of records, for each way to look at them. */
 import type { RecordRow } from '../../server/api';
-import { bytes, isoTime, timestamp } from '../core/format';
+import { bytes, isoTime, oneLine, timestamp } from '../core/format';
 import { membersOf } from '../core/json';
 import { InlineJson } from '../ui/code';
 import { Badge } from '../ui/controls';
@@ -27,11 +27,14 @@ export const isMarker = ({ kind }: RecordRow): boolean => kind === 'commit' || k
 export const Kind = ({ row: { kind } }: { row: RecordRow }) =>
   kind === 'record' ? null : <Badge tone={KINDS[kind][0]}>{KINDS[kind][1]}</Badge>;
 
-const fieldsOf = ({ value }: RecordRow): ReadonlyMap<string, string> =>
-  value !== null && isJson(value) ? membersOf(value.text) : new Map();
+/** The beginning of a text may end within a value, so the broker sends the members of a long one. */
+function fieldsOf({ value }: RecordRow): ReadonlyMap<string, string> {
+  if (value === null || !isJson(value)) return new Map();
+  return value.isTruncated ? new Map(value.members) : membersOf(value.text);
+}
 
 /** A width for texts of these lengths, in steps so that live records seldom change it. */
-function widthFor(lengths: readonly number[], min: number, max: number): number {
+export function widthFor(lengths: readonly number[], min: number, max: number): number {
   const width = Math.max(0, ...lengths) * CHARACTER_WIDTH + 22;
   return Math.max(min, Math.min(max, Math.ceil(width / 16) * 16));
 }
@@ -42,11 +45,26 @@ function fieldColumns(sample: readonly RecordRow[]): Column<RecordRow>[] {
   const header = (row: RecordRow, name: string) => row.headers.findLast((each) => each.name === name)?.value;
   const names = (of: (row: RecordRow) => Iterable<string>) =>
     [...new Set(sample.flatMap((row) => [...of(row)]))].slice(0, FIELDS_MAX);
+  const shown = names((row) => fields(row).keys());
+  const others = (row: RecordRow) =>
+    fields(row).size === 0 ? (
+      valueCell(row)
+    ) : (
+      <>
+        <Kind row={row} />{' '}
+        {[...fields(row).keys()].some((name) => !shown.includes(name)) && (
+          <span class="absent">more fields</span>
+        )}
+      </>
+    );
+  // Of a long value, only the first members are known.
+  const unknown = (row: RecordRow): string =>
+    row.value?.isTruncated && fields(row).size > FIELDS_MAX ? '…' : '';
   return [
-    ...names((row) => fields(row).keys()).map((name) => ({
+    ...shown.map((name) => ({
       title: name || '""',
       width: widthFor([name.length, ...sample.map((row) => fields(row).get(name)?.length ?? 0)], 64, 300),
-      cell: (row: RecordRow) => <InlineJson text={fields(row).get(name) ?? ''} />,
+      cell: (row: RecordRow) => <InlineJson text={fields(row).get(name) ?? unknown(row)} />,
     })),
     ...names((row) => row.headers.map(({ name }) => name)).map((name) => ({
       title: `header.${name}`,
@@ -60,6 +78,7 @@ function fieldColumns(sample: readonly RecordRow[]): Column<RecordRow>[] {
         return value !== undefined && <InlinePayload payload={value} />;
       },
     })),
+    { title: 'Other value', cell: others },
   ];
 }
 
@@ -108,6 +127,20 @@ function changeColumns(sample: readonly RecordRow[]): Column<RecordRow>[] {
   ];
 }
 
+const MATCH_COLUMN: Column<RecordRow> = {
+  title: 'Match',
+  width: 340,
+  isOptional: true,
+  cell: ({ match }) =>
+    match && (
+      <code title={`In the ${match.place}`}>
+        {oneLine(match.before)}
+        <mark>{oneLine(match.text)}</mark>
+        {oneLine(match.after)}
+      </code>
+    ),
+};
+
 export const hasChanges = (rows: readonly RecordRow[]): boolean =>
   rows.slice(0, SAMPLE_ROWS).some(({ change }) => change !== undefined);
 
@@ -155,6 +188,7 @@ export function recordColumns(
       cell: (row) => row.offset,
     },
   ];
+  if (sample.some(({ match }) => match)) position.push(MATCH_COLUMN);
   if (view === 'changes') return [...position, ...changeColumns(sample)];
   const key: Column<RecordRow> = {
     title: 'Key',
@@ -166,10 +200,7 @@ export function recordColumns(
     isShrinkable: view !== 'fields',
     cell: (row) => !isMarker(row) && <InlinePayload payload={row.key} />,
   };
-  if (view === 'fields') {
-    const others = (row: RecordRow) => (fieldsOf(row).size === 0 ? valueCell(row) : <Kind row={row} />);
-    return [...position, key, ...fieldColumns(sample), { title: 'Other value', cell: others }];
-  }
+  if (view === 'fields') return [...position, key, ...fieldColumns(sample)];
   return [
     ...position,
     key,

@@ -9,19 +9,22 @@ import type {
   SearchRequest,
   TailRequest,
 } from '../../server/api';
+import type { Decodings } from '../../server/common-api';
 import { ApiError, asApiError, call, lines } from '../core/api';
 import { isVisible, poll } from '../core/poll';
-import { sessionError, startedAtMs } from '../core/session';
+import { restarts, sessionError } from '../core/session';
 
 /** Live records push the oldest rows out beyond this. */
 const LIVE_ROWS_MAX = 2000;
 /** As many as the broker takes in one request. */
 const OPEN_ROWS_MAX = 5000;
 
+const PROBLEMS_MAX = 100;
+
 export type Source =
   | { readonly kind: 'records'; readonly request: RecordsRequest }
   | { readonly kind: 'search'; readonly request: SearchRequest }
-  | { readonly kind: 'history'; readonly request: RecordAddress };
+  | { readonly kind: 'history'; readonly request: RecordAddress & Decodings };
 
 export interface FeedState {
   readonly rows: readonly RecordRow[];
@@ -130,12 +133,21 @@ export class Feed {
     return poll(1000, async (abort) => {
       try {
         const from = this.#tailCursor === undefined ? {} : { cursor: this.#tailCursor };
-        for await (const { records, skipped, cursor } of lines('tail', { ...request, ...from }, abort)) {
+        for await (const { records, skipped, cursor, problems = [] } of lines(
+          'tail',
+          { ...request, ...from },
+          abort,
+        )) {
           const state = this.state.peek();
           const waiting = [...records.toReversed(), ...state.waiting];
           const dropped = waiting.splice(LIVE_ROWS_MAX).length;
           this.#tailCursor = cursor;
-          this.#update({ waiting, skipped: state.skipped + skipped + dropped, liveError: null });
+          this.#update({
+            waiting,
+            skipped: state.skipped + skipped + dropped,
+            problems: [...new Set([...state.problems, ...problems])].slice(0, PROBLEMS_MAX),
+            liveError: null,
+          });
           this.hold(this.#isHeld);
         }
       } catch (error) {
@@ -247,7 +259,7 @@ export function useFeed(source: Source, live: TailRequest | null, run: number): 
     // Not in an effect, so that the broker reads the records while the view is rendered.
     if (isOnline) void created.more();
     return created;
-  }, [JSON.stringify(source), startedAtMs.value, run, replacements]);
+  }, [JSON.stringify(source), restarts.value, run, replacements]);
   const isReplaced = feed.state.value.liveError?.code === 'conflict';
   useEffect(() => setReplacements((count) => count + Number(isReplaced)), [feed, isReplaced]);
   useLayoutEffect(() => () => feed.stop(), [feed]);
@@ -255,6 +267,19 @@ export function useFeed(source: Source, live: TailRequest | null, run: number): 
     const { canFollow, error } = feed.state.peek();
     if (isOnline && (!canFollow || error !== null)) void feed.more();
   }, [feed, isOnline]);
+  // A topic that was deleted may be created again.
+  const missingTopic = feed.state.value.error?.code === 'not-found' ? live?.topic : undefined;
+  useEffect(() => {
+    if (missingTopic === undefined || !isVisible.value) return undefined;
+    return poll(2000, async (abort) => {
+      const exists = await call('outline', { topic: missingTopic }, abort).then(
+        () => true,
+        () => false,
+      );
+      if (exists) void feed.more();
+      return !exists;
+    });
+  }, [feed, missingTopic, isVisible.value]);
   const follows = live !== null && isVisible.value && feed.state.value.canFollow;
   useEffect(() => (follows ? feed.follow(live) : undefined), [feed, follows]);
   useEffect(() => (isVisible.value ? feed.watchTransactions() : undefined), [feed, isVisible.value]);

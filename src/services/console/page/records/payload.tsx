@@ -1,7 +1,7 @@
 /** Keys, values and Debezium changes, in a cell and in full. */
 import { useState } from 'preact/hooks';
 import type { DataChange, Payload } from '../../server/api';
-import { bytes, hexDump, integer, oneLine } from '../core/format';
+import { bytes, counted, hexDump, integer, oneLine } from '../core/format';
 import { searchTerm } from '../core/json';
 import { saveFile } from '../core/save';
 import { InlineJson, JsonView, LongText } from '../ui/code';
@@ -11,6 +11,9 @@ import { Notice } from '../ui/states';
 const FORMAT_NAMES = {
   text: 'Text',
   json: 'JSON',
+  'connect-json': "Connect's JSON",
+  internal: "Kafka's internal format",
+  number: 'Number',
   avro: 'Avro',
   protobuf: 'Protobuf',
   'json-schema': 'JSON Schema',
@@ -19,14 +22,17 @@ const FORMAT_NAMES = {
 
 export const isJson = ({ format }: Payload): boolean => format !== 'text' && format !== 'binary';
 
+const shortened = (text: string, length: number): string =>
+  text.length > length ? `${text.slice(0, length)}…` : text;
+
 const integerOf = (hex: string): string | null =>
   hex.length === 8 || hex.length === 16 ? `${BigInt.asIntN(4 * hex.length, BigInt(`0x${hex}`))}` : null;
 
 export function InlinePayload({ payload }: { payload: Payload | null }) {
   if (payload === null) return <span class="absent">null</span>;
   if (payload.sizeBytes === 0) return <span class="absent blank">empty</span>;
-  if (isJson(payload)) return <InlineJson text={payload.text} />;
-  const text = payload.text.slice(0, 320);
+  if (isJson(payload)) return <InlineJson text={payload.isTruncated ? `${payload.text}…` : payload.text} />;
+  const text = shortened(payload.isTruncated ? `${payload.text}…` : payload.text, 320);
   if (payload.format === 'binary')
     return (
       <code>
@@ -44,7 +50,7 @@ const binaryOf = ({ base64, format, text }: Payload): string =>
       ? text.replace(/../g, (digits) => String.fromCharCode(Number.parseInt(digits, 16)))
       : '';
 
-const bytesOf = (payload: Payload) => Uint8Array.from(binaryOf(payload), (byte) => byte.charCodeAt(0));
+export const bytesOf = (payload: Payload) => Uint8Array.from(binaryOf(payload), (byte) => byte.charCodeAt(0));
 
 /** Four or eight bytes, as Kafka's serializers for numbers write them. */
 function numbersOf(payload: Payload): string | null {
@@ -171,9 +177,15 @@ export const Operation = ({ change: { operation } }: { change: DataChange }) => 
 const COMPARED_WITH_PREVIOUS =
   'The event has no earlier state, so it is compared with the previous record of its key.';
 
-export function InlineChange({ change: { fields, operation, comparedWith } }: { change: DataChange }) {
+export function InlineChange({
+  change: { fields, operation, comparedWith, omittedFields },
+}: {
+  change: DataChange;
+}) {
   const changed = fields.filter(({ isChanged }) => isChanged);
   const shown = operation === 'update' && changed.length > 0 ? changed : fields;
+  // The broker omits unchanged fields first.
+  const hasMore = shown.length > 8 || (omittedFields !== undefined && shown.length === fields.length);
   return (
     <code class="json change" title={comparedWith === 'previous-record' ? COMPARED_WITH_PREVIOUS : undefined}>
       {comparedWith === 'nothing' && operation === 'update' && <span class="absent">no earlier state</span>}
@@ -182,19 +194,20 @@ export function InlineChange({ change: { fields, operation, comparedWith } }: { 
           {name}:{' '}
           {isChanged && before !== null && after !== null ? (
             <>
-              <del>{before.slice(0, 80)}</del> → <ins>{after.slice(0, 80)}</ins>
+              <del>{shortened(before, 80)}</del> → <ins>{shortened(after, 80)}</ins>
             </>
           ) : (
-            <InlineJson text={(after ?? before ?? '').slice(0, 80)} />
+            <InlineJson text={shortened(after ?? before ?? '', 80)} />
           )}
         </span>
       ))}
+      {hasMore && <span class="absent">more fields</span>}
     </code>
   );
 }
 
 export function ChangeView({ change }: { change: DataChange }) {
-  const { table, key, fields, comparedWith, operation } = change;
+  const { table, key, fields, comparedWith, operation, omittedFields } = change;
   const sides = (['before', 'after'] as const).filter((side) => fields.some((field) => field[side] !== null));
   return (
     <section aria-label="Change">
@@ -235,6 +248,7 @@ export function ChangeView({ change }: { change: DataChange }) {
           </tbody>
         </table>
       )}
+      {omittedFields && <p class="muted">{counted(omittedFields, 'more field')} not shown.</p>}
       {comparedWith === 'previous-record' && <p class="muted">{COMPARED_WITH_PREVIOUS}</p>}
       {comparedWith === 'nothing' && (operation === 'update' || operation === 'delete') && (
         <p class="muted">The event has no earlier state, and no previous record of its key was found.</p>

@@ -1,27 +1,24 @@
-/** Dialogs that move records into and out of a topic. */
-
+/** The dialog that writes records to a topic. */
 import { signal } from '@preact/signals';
-import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { commandLine } from '../../../../text/command-line';
-import type { DownloadRequest, Payload, PayloadInput, RecordDetail } from '../../server/api';
-import { ApiError, call, rawLines } from '../core/api';
-import { bytes, counted } from '../core/format';
+import type { Payload, PayloadInput, RecordDetail } from '../../server/api';
+import { ApiError, asApiError, call } from '../core/api';
+import { counted } from '../core/format';
 import { indented } from '../core/json';
-import { saveFile } from '../core/save';
 import { hasSchemas } from '../core/session';
 import { useCall } from '../core/use-call';
 import { Button, IconButton, Segments, Select } from '../ui/controls';
 import { Field, type Fields, FormDialog, reportChange } from '../ui/dialog';
 import { Notice } from '../ui/states';
-import { isJson } from './payload';
+import { bytesOf, isJson } from './payload';
 
 const IMPORT_BYTES_MAX = 8 * 1024 * 1024;
-/** A download is held in the tab's memory until it is complete. */
-const DOWNLOAD_BYTES_MAX = 512 * 1024 * 1024;
+const OTHER_SUBJECTS_MAX = 500;
 
 /** A key or value in the form. */
 interface Draft {
-  /** `text`, `base64`, `null`, `subject:NAME` or `id:NUMBER`. */
+  /** `text`, `base64`, `int`, `long`, `null`, `subject:NAME` or `id:NUMBER`. */
   readonly encoding: string;
   readonly text: string;
   /** The stored bytes, which are sent unless the user edits the draft. */
@@ -30,13 +27,27 @@ interface Draft {
 
 function draftOf(payload: Payload | null): Draft {
   if (payload === null) return { encoding: 'null', text: '' };
-  const { format, text, base64, schemaId, isTruncated } = payload;
+  const { format, base64, schemaId, isTruncated, editable } = payload;
+  // The shown text lacks the envelope's schema.
+  const text =
+    format === 'connect-json' ? new TextDecoder().decode(bytesOf(payload)) : (editable ?? payload.text);
+  const isText = !['binary', 'number', 'internal'].includes(format);
   // A text field would turn carriage returns into line feeds.
-  if (base64 !== undefined && (format === 'binary' || isTruncated || text.includes('\r')))
+  if (base64 !== undefined && (!isText || isTruncated || text.includes('\r')))
     return { encoding: 'base64', text: base64 };
   if (schemaId !== undefined && isJson(payload))
     return { encoding: `id:${schemaId}`, text: indented(text), base64 };
   return { encoding: 'text', text, base64 };
+}
+
+/** Big-endian, as Kafka's serializers write numbers. */
+function base64OfInteger(text: string, bits: 32 | 64): string {
+  const number = /^-?\d+$/.test(text) ? BigInt(text) : null;
+  if (number === null || BigInt.asIntN(bits, number) !== number)
+    throw new ApiError('invalid', `"${text}" is not a whole number of ${bits} bits.`);
+  const view = new DataView(new ArrayBuffer(8));
+  view.setBigInt64(0, number);
+  return btoa(String.fromCharCode(...new Uint8Array(view.buffer, 8 - bits / 8)));
 }
 
 /** @param message  The name of a Protobuf message, or empty. */
@@ -45,6 +56,8 @@ function inputOf({ encoding, text, base64 }: Draft, message = ''): PayloadInput 
   if (encoding === 'null') return null;
   if (encoding === 'base64') return { base64: text.replace(/\s/g, '') };
   if (encoding === 'text') return { text };
+  if (encoding === 'int' || encoding === 'long')
+    return { base64: base64OfInteger(text.trim(), encoding === 'int' ? 32 : 64) };
   const schema = encoding.startsWith('id:')
     ? { id: Number(encoding.slice(3)) }
     : { subject: encoding.slice('subject:'.length) };
@@ -55,41 +68,70 @@ interface DraftFieldProps {
   name: string;
   draft: Draft;
   onChange: (draft: Draft) => void;
-  /** Encodings with a schema. */
+  /** Encodings with a schema: those of this topic, and the others. */
   schemas?: readonly string[];
+  otherSchemas?: readonly string[];
   rows?: number;
 }
 
-function DraftField({ name, draft: { encoding, text }, onChange, schemas = [], rows = 1 }: DraftFieldProps) {
+function DraftField({
+  name,
+  draft: { encoding, text },
+  onChange,
+  schemas = [],
+  otherSchemas = [],
+  rows = 1,
+}: DraftFieldProps) {
+  const [failure, setFailure] = useState('');
+  const subject = /^subject:(.*)$/s.exec(encoding)?.[1];
+  const fillExample = () =>
+    call('example', { subject: subject! }).then(
+      (example) => onChange({ encoding, text: example.text }),
+      (error) => setFailure(asApiError(error).message),
+    );
   const options = [
     ['text', 'Text'],
     ['base64', 'Base64'],
+    ['int', 'Int (32 bits)'],
+    ['long', 'Long (64 bits)'],
     ['null', 'Null'],
-    ...schemas.map((each) => [each, each.replace('id:', 'Schema ').replace('subject:', 'Schema ')] as const),
+    ...[...new Set([...schemas, ...otherSchemas])].map(
+      (each) => [each, each.replace('id:', 'Schema ').replace('subject:', 'Schema ')] as const,
+    ),
   ] as const;
   return (
-    <div class="draft">
-      <textarea
-        aria-label={name}
-        rows={rows}
-        data-first={rows > 1 || undefined}
-        spellcheck={false}
-        placeholder={encoding === 'null' ? 'null' : schemas.includes(encoding) ? 'JSON' : 'empty'}
-        value={text}
-        onInput={({ currentTarget }) =>
-          onChange({
-            encoding: encoding === 'null' ? (schemas[0] ?? 'text') : encoding,
-            text: currentTarget.value,
-          })
-        }
-      />
-      <Select
-        label={`Encoding of ${name.toLowerCase()}`}
-        value={encoding}
-        options={options}
-        onChange={(chosen) => onChange({ encoding: chosen, text: chosen === 'null' ? '' : text })}
-      />
-    </div>
+    <>
+      <div class="draft">
+        <textarea
+          aria-label={name}
+          rows={rows}
+          data-first={rows > 1 || undefined}
+          spellcheck={false}
+          placeholder={encoding === 'null' ? 'null' : encoding.includes(':') ? 'JSON' : 'empty'}
+          value={text}
+          onInput={({ currentTarget }) =>
+            onChange({
+              encoding: encoding === 'null' ? (schemas[0] ?? 'text') : encoding,
+              text: currentTarget.value,
+            })
+          }
+        />
+        <Select
+          label={`Encoding of ${name.toLowerCase()}`}
+          value={encoding}
+          options={options}
+          onChange={(chosen) => onChange({ encoding: chosen, text: chosen === 'null' ? '' : text })}
+        />
+      </div>
+      {subject !== undefined && text === '' && (
+        <small>
+          <button type="button" class="link" onClick={() => void fillExample()}>
+            Fill in an example {name.toLowerCase()}
+          </button>{' '}
+          {failure}
+        </small>
+      )}
+    </>
   );
 }
 
@@ -189,6 +231,7 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
       .filter(({ subject }) => subject === `${topic}-${part}`)
       .map(({ subject }) => `subject:${subject}`),
   ];
+  const otherSchemas = subjects.slice(0, OTHER_SUBJECTS_MAX).map(({ subject }) => `subject:${subject}`);
   const key = edits.key ?? original?.key ?? { encoding: 'null', text: '' };
   const value = edits.value ?? original?.value ?? { encoding: schemasOf('value')[0] ?? 'text', text: '' };
   const isProtobuf = value.encoding.startsWith('id:')
@@ -203,7 +246,8 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
         (payload) =>
           payload !== null &&
           payload.base64 === undefined &&
-          (payload.isTruncated || payload.format === 'binary'),
+          (payload.isTruncated ||
+            !['text', 'json', 'avro', 'protobuf', 'json-schema'].includes(payload.format)),
       ));
 
   const submit = async (field: Fields): Promise<void> => {
@@ -282,6 +326,7 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
               name="Key"
               draft={key}
               schemas={schemasOf('key')}
+              otherSchemas={otherSchemas}
               onChange={(draft) => setEdits({ ...edits, key: draft })}
             />
           </div>
@@ -292,6 +337,7 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
               rows={9}
               draft={value}
               schemas={schemasOf('value')}
+              otherSchemas={otherSchemas}
               onChange={(draft) => setEdits({ ...edits, value: draft })}
             />
             {looksLikeBrokenJson(value) && (
@@ -309,44 +355,6 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
           <HeaderFields headers={headers} onChange={setHeaders} />
         </>
       )}
-    </FormDialog>
-  );
-}
-
-export function DownloadDialog({ request }: { request: DownloadRequest }) {
-  const controller = useMemo(() => new AbortController(), []);
-  const [received, setReceived] = useState('');
-  useEffect(() => () => controller.abort(), []);
-  const submit = async (field: Fields): Promise<void> => {
-    const range = { from: field('from') || 'start', to: field('to') || 'end' };
-    const parts: string[] = [];
-    let length = 0;
-    for await (const line of rawLines('download', { ...request, ...range }, controller.signal)) {
-      length += line.length + 1;
-      if (length > DOWNLOAD_BYTES_MAX)
-        throw new ApiError(
-          'invalid',
-          `That is more than 512 MiB. Use: ${commandLine('consume', [request.topic], ['-e', '--json'])}`,
-        );
-      if (parts.push(`${line}\n`) % 1000 === 0)
-        setReceived(`${counted(parts.length, 'record')}, ${bytes(length)}`);
-    }
-    if (parts.length === 0) throw new ApiError('not-found', 'There are no records in this range.');
-    saveFile(`${request.topic}.jsonl`, parts);
-  };
-  return (
-    <FormDialog title="Download records" action="Download" submit={submit}>
-      <p>
-        Saves the records of {request.partitions && `partition ${request.partitions.join(', ')} of `}
-        <strong>{request.topic}</strong>
-        {request.query && ' that match the search'} as JSON lines. Produce and <code>--seed</code> read this
-        format.
-      </p>
-      <div class="columns">
-        <Field label="From" name="from" placeholder="start" hint="Such as 42, -100 or @-15m" />
-        <Field label="Up to" name="to" placeholder="end" hint="Not included" />
-      </div>
-      {received && <p role="status">{received}</p>}
     </FormDialog>
   );
 }

@@ -6,14 +6,15 @@ import { go, linkHere, parameter, replace } from '../core/router';
 import { nowMs, sessionError } from '../core/session';
 import { Bar } from '../ui/chart';
 import { Button, Segments } from '../ui/controls';
-import { Empty, Failed, Loading, Notice } from '../ui/states';
+import { Empty, Failed, Loading, Notice, Problems } from '../ui/states';
 import { Table } from '../ui/table';
 import { hasChanges, recordColumns, type View } from './columns';
+import { DecodingChoice } from './decodings';
 import { addressOf, type Feed, parseAddress } from './feed';
 import { RecordPanel } from './record-panel';
 
 function SearchStatus({ feed }: { feed: Feed }) {
-  const { rows, progress, isLoading, hasMore, error } = feed.state.value;
+  const { rows, progress, isLoading, hasMore, error, problems } = feed.state.value;
   if (error !== null && progress === null) return null;
   const fraction = hasMore ? (progress?.fraction ?? 0) : 1;
   return (
@@ -23,7 +24,9 @@ function SearchStatus({ feed }: { feed: Feed }) {
       <span>
         {hasMore
           ? `${isLoading ? 'Searching' : 'Paused'} at ${Math.floor(100 * fraction)}%`
-          : 'Searched everything'}
+          : problems.length > 0
+            ? 'Searched in part'
+            : 'Searched everything'}
         {progress && `: ${counted(progress.scannedRecords, 'record')}, ${bytes(progress.scannedBytes)}`}
       </span>
       {!!progress?.waitingPartitions && (
@@ -61,6 +64,7 @@ function Footer({ feed, view }: { feed: Feed; view: View }) {
         <span class="caution">{counted(skipped, 'offset')} skipped: records arrive too fast</span>
       )}
       <div class="actions">
+        <DecodingChoice />
         <Segments
           label="Columns"
           value={view}
@@ -74,10 +78,17 @@ function Footer({ feed, view }: { feed: Feed; view: View }) {
 
 /** What follows the last row. */
 function End({ feed, empty }: { feed: Feed; empty: ComponentChildren }) {
-  const { rows, error, isLoading, isCut, hasMore, progress } = feed.state.value;
+  const { rows, error, isLoading, isCut, hasMore, progress, problems } = feed.state.value;
   const last = rows.at(-1);
   if (error !== null) return <Failed error={error} retry={() => void feed.more()} />;
   if (last === undefined) {
+    if (!hasMore && problems.length > 0) {
+      return (
+        <Empty icon="warning" title="The result is unknown">
+          <p>Nothing was found in what could be read. The notice above says what could not.</p>
+        </Empty>
+      );
+    }
     if (!hasMore) return <>{empty}</>;
     if (isLoading || progress === null) return <Loading />;
     return (
@@ -133,12 +144,7 @@ export function RecordList({ feed, empty, showsTopic = false, searchLink = withT
   };
   return (
     <>
-      {problems.length > 0 && (
-        <Notice>
-          {problems.slice(0, 5).join(' ')}
-          {problems.length > 5 && ` And ${problems.length - 5} more.`}
-        </Notice>
-      )}
+      <Problems of={problems} />
       {liveError !== null &&
         !['offline', 'conflict'].includes(liveError.code) &&
         sessionError.value === null && <Notice>No live records: {liveError.message}</Notice>}

@@ -10,6 +10,7 @@ import { openDialog } from '../ui/dialog';
 import { Ago, Facts, Panel, TopicLink } from '../ui/layout';
 import { Await } from '../ui/states';
 import { isMarker, Kind } from './columns';
+import { decodings } from './decodings';
 import { addressOf } from './feed';
 import { ChangeView, InlinePayload, PayloadView } from './payload';
 import { ProduceDialog } from './produce';
@@ -37,10 +38,15 @@ function Headers({ record: { headers, headerCount }, onSearch }: Props & { recor
               <tr key={at}>
                 <th scope="row">{name}</th>
                 <td>
-                  {value === null || value.sizeBytes === 0 ? (
+                  {value === null ||
+                  (value.format === 'binary' && value.sizeBytes <= 8) ||
+                  value.sizeBytes === 0 ? (
                     <InlinePayload payload={value} />
                   ) : value.format === 'binary' || value.text.length > 200 ? (
-                    <LongText text={`${value.format === 'binary' ? '0x' : ''}${value.text}`} limit={600} />
+                    <LongText
+                      text={`${value.format === 'binary' ? '0x' : ''}${value.text}${value.isTruncated ? '…' : ''}`}
+                      limit={600}
+                    />
                   ) : (
                     <button
                       type="button"
@@ -81,13 +87,16 @@ function Details({ record, onSearch }: Props & { record: RecordDetail }) {
           </ChangeButton>
         )}
         {!isMarker(record) && key !== null && (
-          <a class="button" href={link(['topics', topic, 'history'], { of: addressOf(record) })}>
+          <a
+            class="button"
+            href={link(['topics', topic, 'history'], { of: addressOf(record), ...decodings() })}
+          >
             Key history
           </a>
         )}
         <a
           class="button"
-          href={link(['topics', topic], { partition, at: offset, record: addressOf(record) })}
+          href={link(['topics', topic], { partition, at: offset, record: addressOf(record), ...decodings() })}
         >
           Neighbours
         </a>
@@ -140,7 +149,7 @@ function Details({ record, onSearch }: Props & { record: RecordDetail }) {
 }
 
 export function RecordPanel({ address, onSearch }: Props & { address: RecordAddress }) {
-  const loaded = useCall('record', address);
+  const loaded = useCall('record', { ...address, ...decodings() });
   return (
     <Panel
       label="Record"

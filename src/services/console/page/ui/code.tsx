@@ -56,7 +56,13 @@ interface JsonViewProps {
 
 export function JsonView({ text, onPick }: JsonViewProps) {
   const [count, setCount] = useState(LINES_AT_FIRST);
-  const lines = useMemo(() => jsonLines(text, count + 1), [text, count]);
+  const [folds, setFolds] = useState({ text, containers: [] as readonly number[] });
+  const folded = folds.text === text ? folds.containers : [];
+  const lines = useMemo(() => jsonLines(text, count + 1, folded), [text, count, folds]);
+  const toggle = (container: number): void => {
+    const others = folded.filter((each) => each !== container);
+    setFolds({ text, containers: others.length < folded.length ? others : [...folded, container] });
+  };
   const valueOfLine = ({ value, path }: JsonLine) =>
     path === null || value.text.length > TERM_LENGTH_MAX ? (
       <span class={value.kind}>
@@ -76,6 +82,15 @@ export function JsonView({ text, onPick }: JsonViewProps) {
     <div class="code json">
       {lines.slice(0, count).map((line, at) => (
         <div key={at} style={{ paddingLeft: `${2 * Math.min(line.depth, DEPTH_MAX)}ch` }}>
+          {line.container !== null && line.depth > 0 && (
+            <button
+              type="button"
+              class="fold"
+              aria-label={`Fold ${line.name?.slice(0, 80) ?? 'this element'}`}
+              aria-expanded={!folded.includes(line.container)}
+              onClick={() => toggle(line.container!)}
+            />
+          )}
           {line.name !== null && <LongText text={`${line.name}: `} limit={600} />}
           {valueOfLine(line)}
           {line.hasComma && ','}

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Denial } from '../../server/api';
+import type { Denial } from '../../server/common-api';
 import { useKeys } from '../core/keys';
 import { linkHere, parameter, replace } from '../core/router';
 import { copyText } from '../core/save';

@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Change } from '../../server/api';
+import type { Change } from '../../server/common-api';
 import { asApiError } from '../core/api';
 import { refresh } from '../core/session';
 import { showFailure, toast } from '../core/toast';
@@ -168,6 +168,7 @@ interface FieldProps {
   isRequired?: boolean;
   /** Makes it a field for whole numbers. */
   min?: number;
+  isSecret?: boolean;
   onInput?: (value: string) => void;
 }
 
@@ -179,9 +180,11 @@ export function Field({
   hint,
   isRequired,
   min,
+  isSecret,
   onInput,
 }: FieldProps) {
-  const kind = min === undefined ? ({ type: 'text' } as const) : ({ type: 'number', min } as const);
+  const textKind = isSecret ? ({ type: 'password' } as const) : ({ type: 'text' } as const);
+  const kind = min === undefined ? textKind : ({ type: 'number', min } as const);
   return (
     <div class="field">
       <label>
@@ -192,12 +195,49 @@ export function Field({
           defaultValue={String(initial)}
           placeholder={placeholder}
           required={isRequired}
-          autocomplete="off"
+          autocomplete={isSecret ? 'new-password' : 'off'}
           spellcheck={false}
           onInput={(event) => onInput?.(event.currentTarget.value)}
         />
       </label>
       {hint && <small>{hint}</small>}
+    </div>
+  );
+}
+
+interface ChoiceProps {
+  label: string;
+  name: string;
+  options: readonly string[];
+  initial?: string;
+  /** The text of an option; by default its value. */
+  textOf?: (option: string) => string;
+  onChange?: (value: string) => void;
+}
+
+export function Choice({ label, name, options, initial = '', textOf = String, onChange }: ChoiceProps) {
+  const [chosen, setChosen] = useState(initial);
+  const choose = (value: string): void => {
+    setChosen(value);
+    onChange?.(value);
+  };
+  return (
+    <div class="field">
+      <label>
+        {label}
+        <select
+          name={name}
+          aria-label={label}
+          value={options.includes(chosen) ? chosen : options[0]}
+          onChange={(event) => choose(event.currentTarget.value)}
+        >
+          {options.map((option) => (
+            <option key={option} value={option}>
+              {textOf(option)}
+            </option>
+          ))}
+        </select>
+      </label>
     </div>
   );
 }

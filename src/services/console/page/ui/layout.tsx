@@ -1,3 +1,4 @@
+import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { ago, dateTime, visible } from '../core/format';
@@ -5,11 +6,12 @@ import { useKeys } from '../core/keys';
 import { link, linkHere, replace } from '../core/router';
 import { nowMs } from '../core/session';
 import { IconButton } from './controls';
+import { Resizer } from './resizer';
 
 interface HeaderProps {
   title: string;
   /** The list that this view belongs to. */
-  parent?: 'Topics' | 'Groups' | 'Schemas';
+  parent?: 'Topics' | 'Groups' | 'Schemas' | 'Connectors';
   children?: ComponentChildren;
   actions?: ComponentChildren;
 }
@@ -29,6 +31,30 @@ export function Header({ title, parent, children, actions }: HeaderProps) {
       {children}
       <div class="actions">{actions}</div>
     </header>
+  );
+}
+
+interface TabsProps {
+  label: string;
+  /** Of the first tab. Each other tab adds its title in lower case. */
+  path: readonly string[];
+  titles: readonly string[];
+  shown: string;
+}
+
+export function Tabs({ label, path, titles, shown }: TabsProps) {
+  return (
+    <nav class="tabs" aria-label={label}>
+      {titles.map((title, at) => (
+        <a
+          key={title}
+          href={link(at === 0 ? path : [...path, title.toLowerCase()])}
+          aria-current={title === shown ? 'page' : undefined}
+        >
+          {title}
+        </a>
+      ))}
+    </nav>
   );
 }
 
@@ -77,6 +103,8 @@ interface PanelProps {
   children: ComponentChildren;
 }
 
+const panelWidth = signal<number | null>(null);
+
 /** The details of a list's selected row. */
 export function Panel({ label, title, parameter, actions, children }: PanelProps) {
   const close = (): true => {
@@ -84,9 +112,13 @@ export function Panel({ label, title, parameter, actions, children }: PanelProps
     replace(linkHere({ [parameter]: null }));
     return true;
   };
+  const resize = (width: number | null): void => {
+    panelWidth.value = width;
+  };
   useKeys((key) => key === 'Escape' && close());
   return (
-    <aside class="panel" aria-label={label}>
+    <aside class="panel" aria-label={label} style={{ width: panelWidth.value && `${panelWidth.value}px` }}>
+      <Resizer direction={-1} widthMin={280} onResize={resize} />
       <header>
         <h2>{title}</h2>
         <div class="actions">
@@ -131,6 +163,10 @@ export const TopicLink = ({ topic }: { topic: string }) => <a href={link(['topic
 
 export const GroupLink = ({ group }: { group: string }) => (
   <a href={link(['groups', group])}>{group || '""'}</a>
+);
+
+export const ConnectorLink = ({ connector }: { connector: string }) => (
+  <a href={link(['connectors', connector])}>{connector}</a>
 );
 
 export const ClientLink = ({ clientId }: { clientId: string }) => (

@@ -10,7 +10,7 @@ import { type Column, Table } from './table';
 
 interface ListProps<Row> {
   /** In the singular. The first column, by which the list is sorted, has it as its title. */
-  noun: 'Client' | 'Group' | 'Subject' | 'Topic';
+  noun: 'Client' | 'Connector' | 'Group' | 'Subject' | 'Topic';
   all: readonly Row[];
   columns: readonly Column<Row>[];
   /** The text that the filter looks at. */

@@ -70,6 +70,17 @@ export function Notice({ tone = 'warning', children }: { tone?: Tone; children: 
   );
 }
 
+/** What is missing from a view, and why. */
+export function Problems({ of }: { of: readonly string[] }) {
+  if (of.length === 0) return null;
+  return (
+    <Notice>
+      {of.slice(0, 5).join(' ')}
+      {of.length > 5 && ` And ${of.length - 5} more.`}
+    </Notice>
+  );
+}
+
 /** Renders a response, and says what is missing from it. */
 export function Await<T extends object>({
   of,

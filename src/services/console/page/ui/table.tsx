@@ -4,6 +4,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/ho
 import { integer } from '../core/format';
 import { useKeys } from '../core/keys';
 import { go, linkHere, parameter, replace } from '../core/router';
+import { Resizer } from './resizer';
 
 /** The same number as `--row-height`. */
 const ROW_HEIGHT = 28;
@@ -86,7 +87,13 @@ function fitting<Row>(columns: readonly Column<Row>[], width: number): readonly 
   );
 }
 
-function Heading<Row>({ column, sort }: { column: Column<Row>; sort: string }) {
+interface HeadingProps<Row> {
+  column: Column<Row>;
+  sort: string;
+  onResize: (width: number | null) => void;
+}
+
+function Heading<Row>({ column, sort, onResize }: HeadingProps<Row>) {
   const { title, width, isNumber, hint, sortBy } = column;
   const order = sort === title ? 'ascending' : sort === `-${title}` ? 'descending' : undefined;
   const isDescendingNext = order === undefined ? isNumber : order === 'ascending';
@@ -108,6 +115,7 @@ function Heading<Row>({ column, sort }: { column: Column<Row>; sort: string }) {
           {title}
         </button>
       )}
+      <Resizer direction={1} widthMin={48} onResize={onResize} />
     </th>
   );
 }
@@ -144,7 +152,11 @@ export function Table<Row>(props: TableProps<Row>) {
   const sort = props.sort === undefined ? '' : parameter('sort') || props.sort;
   const rows = useMemo(() => sorted(props.rows, props.columns, sort), [props.rows, sort]);
   const { element, measure, top, height, width } = useViewport();
-  const columns = fitting(props.columns, width);
+  /** By title. They apply after the fitting, so that no column disappears while another is dragged. */
+  const [widths, setWidths] = useState<ReadonlyMap<string, number | null>>(new Map());
+  const columns = fitting(props.columns, width).map((column) =>
+    widths.get(column.title) ? { ...column, width: widths.get(column.title)! } : column,
+  );
   const [cursor, setCursor] = useState<{ key: string } | null>(null);
 
   const pageRows = Math.max(1, Math.floor(height / ROW_HEIGHT) - 1);
@@ -234,7 +246,12 @@ export function Table<Row>(props: TableProps<Row>) {
         <thead>
           <tr aria-rowindex={1}>
             {columns.map((column) => (
-              <Heading key={column.title} column={column} sort={sort} />
+              <Heading
+                key={column.title}
+                column={column}
+                sort={sort}
+                onResize={(to) => setWidths(new Map(widths).set(column.title, to))}
+              />
             ))}
           </tr>
         </thead>

@@ -1,6 +1,7 @@
 /** Causes: the broker's events, and its explanation of a state. */
 import type { BrokerEvent, Calls, EventFilter, EventKind } from '../../server/api';
 import { dateTime, integer, timestamp } from '../core/format';
+import { link } from '../core/router';
 import { isRestricted, nowMs } from '../core/session';
 import { useCall } from '../core/use-call';
 import { Badge } from './controls';
@@ -14,6 +15,7 @@ export const EVENT_NAMES: Readonly<Record<EventKind, string>> = {
   'member-left': 'Member left',
   group: 'Group',
   'records-rejected': 'Records rejected',
+  'schema-rejected': 'Schema rejected',
   'leader-changed': 'Leader changed',
   transaction: 'Transaction',
   'authentication-failed': 'Authentication failed',
@@ -22,6 +24,24 @@ export const EVENT_NAMES: Readonly<Record<EventKind, string>> = {
   'console-change': 'Changed in the console',
   broker: 'Broker',
 };
+
+/** Every start of a broker changes hundreds of leaders. */
+export const NOTABLE_KINDS = (Object.keys(EVENT_NAMES) as EventKind[]).filter(
+  (kind) => kind !== 'leader-changed',
+);
+
+/** The line that Kafka's authorizer logs. */
+const DENIAL =
+  /^Principal = (.+) is Denied operation = (\w+) from host = (\S+) on resource = (\w+):LITERAL:(.*) for request = /s;
+
+function WhyLink({ event: { kind, message } }: { event: BrokerEvent }) {
+  const found = kind === 'access-denied' ? DENIAL.exec(message) : null;
+  if (found === null) return null;
+  const [principal, operation, host, type, name] = found.slice(1) as [string, string, string, string, string];
+  const constant = (word: string): string => word.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
+  const question = { principal, operation: constant(operation), host, resourceType: constant(type), name };
+  return <a href={link(['access', 'check'], question)}>Why?</a>;
+}
 
 /** Member ids end in a UUID, whose first part tells them apart. */
 const UUID_TAIL = /(-[\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
@@ -78,6 +98,7 @@ export function Timeline({ events, about, empty }: TimelineProps) {
             {event.clientId !== undefined && about.clientId === undefined && (
               <ClientLink clientId={event.clientId} />
             )}
+            <WhyLink event={event} />
             <time title={`${dateTime(event.atMs)} on broker ${event.nodeId}`}>
               {timestamp(event.atMs, nowMs.value)}
             </time>

@@ -4,7 +4,7 @@ import { useCall } from '../core/use-call';
 import { FilterBox, Select, Toggle } from '../ui/controls';
 import { Header, Scroller } from '../ui/layout';
 import { Await } from '../ui/states';
-import { EVENT_NAMES, Timeline } from '../ui/timeline';
+import { EVENT_NAMES, NOTABLE_KINDS, Timeline } from '../ui/timeline';
 
 const LIMIT = 500;
 
@@ -16,7 +16,7 @@ export function AllEvents() {
       limit: LIMIT,
       text: parameter('q'),
       onlyProblems: parameter('problems') !== '',
-      ...(kind === '' ? {} : { kinds: [kind as EventKind] }),
+      ...(kind === 'all' ? {} : { kinds: kind === '' ? NOTABLE_KINDS : [kind as EventKind] }),
     },
     3000,
   );
@@ -28,7 +28,7 @@ export function AllEvents() {
         <Select
           label="Kind"
           value={kind}
-          options={[['', 'All kinds'], ...Object.entries(EVENT_NAMES)]}
+          options={[['', 'All but leader changes'], ['all', 'All kinds'], ...Object.entries(EVENT_NAMES)]}
           onChange={(chosen) => replace(linkHere({ kind: chosen }))}
         />
         <Toggle name="problems" label="Only warnings and errors" />

@@ -82,8 +82,8 @@ export function ResetDialog({ detail: { group, partitions } }: { detail: GroupDe
         />
       </div>
       <small>
-        An offset (42), a distance from the start or the end (+10, -10), or a time (@-15m, @12:00, @2026-05-01
-        12:00).
+        An offset (42), a distance from the start or the end (+10, -10), a shift (current+10, current-10), or
+        a time (@-15m, @12:00, @2026-05-01 12:00).
         {typeof data?.timestampMs === 'number' && (
           <b> Moves to the first record from {dateTime(data.timestampMs)}.</b>
         )}

@@ -1,6 +1,6 @@
 import type { GroupDetail, GroupPartition } from '../../server/api';
 import { call } from '../core/api';
-import { duration, integer, NONE, ranges } from '../core/format';
+import { compact, duration, integer, NONE, ranges } from '../core/format';
 import { go, link } from '../core/router';
 import { useCall } from '../core/use-call';
 import { addressOf } from '../records/feed';
@@ -85,7 +85,7 @@ function Partitions({ detail: { partitions, members } }: { detail: GroupDetail }
     },
     {
       title: 'Read by',
-      width: areDistinct ? 116 : 156,
+      width: Math.min(320, 40 + 7 * Math.max(8, ...[...clients.values()].map(({ length }) => length))),
       isShrinkable: true,
       cell: (row) => row.memberIds.map((id) => clients.get(id) ?? id).join(', ') || NONE,
     },
@@ -118,6 +118,19 @@ function Partitions({ detail: { partitions, members } }: { detail: GroupDetail }
   );
 }
 
+const RATE_WINDOW_MS = 60_000;
+
+/** A large lag looks flat in the chart, however fast it changes. */
+function rateText(trend: GroupDetail['trend']): string | null {
+  const last = trend.at(-1);
+  const first = trend.find(({ atMs }) => atMs >= last!.atMs - RATE_WINDOW_MS);
+  if (first === last) return null;
+  const rate = (1000 * (last!.lag - first!.lag)) / Math.max(1, last!.atMs - first!.atMs);
+  if (rate === 0) return 'steady';
+  const amount = Math.abs(rate) < 1 ? `${compact(60 * Math.abs(rate))}/min` : `${compact(Math.abs(rate))}/s`;
+  return `${rate > 0 ? 'growing' : 'shrinking'} by ${amount}`;
+}
+
 function Details({ detail }: { detail: GroupDetail }) {
   const { group, members, lag, lagMs, isLagPartial, trend, timeline, assignor, epoch, coordinator, type } =
     detail;
@@ -138,6 +151,7 @@ function Details({ detail }: { detail: GroupDetail }) {
           <Facts
             of={{
               Behind: lag === 0 ? 'up to date' : lagMs === null ? 'unknown' : `${atLeast}${duration(lagMs)}`,
+              Trend: rateText(trend),
               Members: integer(members.length),
               [type === 'classic' ? 'Generation' : 'Epoch']: epoch,
               Assignor: assignor || NONE,

@@ -1,11 +1,11 @@
-import type { GroupSummary } from '../../server/api';
+import type { Calls, GroupSummary } from '../../server/api';
 import { duration, integer } from '../core/format';
 import { link } from '../core/router';
 import { useCall } from '../core/use-call';
 import { Badge, Command, FilterBox } from '../ui/controls';
 import { Header } from '../ui/layout';
 import { List } from '../ui/list';
-import { Await, Empty } from '../ui/states';
+import { Await, Empty, Notice } from '../ui/states';
 import { type Column, numberColumn } from '../ui/table';
 
 export function GroupState({ state }: { state: string }) {
@@ -34,7 +34,14 @@ const COLUMNS: readonly Column<GroupSummary>[] = [
   }),
 ];
 
-function GroupList({ groups }: { groups: readonly GroupSummary[] }) {
+function GroupList({ groups, isIncomplete, missingBrokers }: Calls['groups']['response']) {
+  if (groups.length === 0 && (isIncomplete || missingBrokers.length > 0)) {
+    return (
+      <Empty icon="warning" title="The groups are unknown">
+        <p>Not all of their coordinators are available.</p>
+      </Empty>
+    );
+  }
   return (
     <List
       noun="Group"
@@ -61,7 +68,10 @@ export function Groups() {
       <div class="toolbar">
         <FilterBox label="Filter by name, topic, type or state" />
       </div>
-      <Await of={loaded}>{({ groups }) => <GroupList groups={groups} />}</Await>
+      {loaded.data?.isIncomplete && (
+        <Notice>Groups may be missing, because a coordinator is unavailable.</Notice>
+      )}
+      <Await of={loaded}>{(data) => <GroupList {...data} />}</Await>
     </>
   );
 }

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { call, setToken } from '../core/api';
+import { call, logoutReason, setToken } from '../core/api';
 import { useSubmit } from '../ui/dialog';
 import { Notice } from '../ui/states';
 
@@ -26,7 +26,11 @@ export function Login() {
           Password
           <input name="password" type="password" autocomplete="current-password" required />
         </label>
-        {failure && <Notice tone="bad">{failure}</Notice>}
+        {failure ? (
+          <Notice tone="bad">{failure}</Notice>
+        ) : (
+          logoutReason.value && <Notice>{logoutReason.value}</Notice>
+        )}
         <button type="submit" class="button primary" aria-busy={isBusy}>
           Log in
         </button>

@@ -1,15 +1,15 @@
 import type { BrokerSummary, Overview as Data, Problem } from '../../server/api';
-import { bytes, compact, duration, integer, NONE, sum } from '../core/format';
+import { atLeast, bytes, compact, duration, integer, NONE, sum } from '../core/format';
 import { link } from '../core/router';
 import { isRestricted, nowMs } from '../core/session';
 import { useCall } from '../core/use-call';
 import { Bar, Chart } from '../ui/chart';
 import { Badge, Button } from '../ui/controls';
 import { Dialog, openDialog } from '../ui/dialog';
-import { Card, ClientLink, Facts, GroupLink, Header, Scroller, TopicLink } from '../ui/layout';
+import { Card, ClientLink, ConnectorLink, Facts, GroupLink, Header, Scroller, TopicLink } from '../ui/layout';
 import { Await, Notice } from '../ui/states';
 import { type Column, Table } from '../ui/table';
-import { Events, Explanation } from '../ui/timeline';
+import { Events, Explanation, NOTABLE_KINDS } from '../ui/timeline';
 import { Addresses, Connect } from './connect';
 
 const PROBLEMS_MAX = 20;
@@ -160,10 +160,11 @@ function Problems({ problems }: { problems: readonly Problem[] }) {
   if (problems.length === 0) return <Notice tone="good">No problems right now.</Notice>;
   return (
     <section class="problems" aria-label="Problems">
-      {problems.slice(0, PROBLEMS_MAX).map(({ level, message, topic, group, clientId }, at) => (
+      {problems.slice(0, PROBLEMS_MAX).map(({ level, message, topic, group, clientId, connector }, at) => (
         <Notice key={at} tone={level === 'error' ? 'bad' : 'warning'}>
           {message.replace(/\.?$/, '.')} {group !== undefined && <GroupLink group={group} />}{' '}
           {topic !== undefined && <TopicLink topic={topic} />}{' '}
+          {connector !== undefined && <ConnectorLink connector={connector} />}{' '}
           {clientId !== undefined && <ClientLink clientId={clientId} />}
         </Notice>
       ))}
@@ -190,8 +191,14 @@ function Throughput({ samples }: { samples: NonNullable<Data['throughput']> }) {
 
 function Details({ data }: { data: Data }) {
   const { brokers, problems, moves, transactions, throughput, connect } = data;
-  const total = (name: 'logBytes' | 'connections') =>
-    brokers.some(({ status }) => status) ? sum(brokers, ({ status }) => status?.[name] ?? 0) : null;
+  const total = (name: 'logBytes' | 'connections', format: (total: number) => string): string =>
+    brokers.some(({ status }) => status)
+      ? atLeast(
+          sum(brokers, ({ status }) => status?.[name] ?? 0),
+          brokers.some(({ status }) => !status),
+          format,
+        )
+      : NONE;
   return (
     <Scroller label="Overview">
       <Problems problems={problems} />
@@ -206,9 +213,11 @@ function Details({ data }: { data: Data }) {
           Brokers: `${brokers.filter(({ isUp }) => isUp).length} of ${brokers.length}`,
           Topics: <a href={link(['topics'])}>{integer(data.topics)}</a>,
           Partitions: integer(data.partitions),
-          Groups: <a href={link(['groups'])}>{integer(data.groups)}</a>,
-          Connections: <a href={link(['clients'])}>{integer(total('connections'))}</a>,
-          Data: bytes(total('logBytes')),
+          Groups: (
+            <a href={link(['groups'])}>{atLeast(data.groups, data.missingBrokers.length > 0, integer)}</a>
+          ),
+          Connections: <a href={link(['clients'])}>{total('connections', integer)}</a>,
+          Data: total('logBytes', bytes),
         }}
       />
       {throughput && <Throughput samples={throughput} />}
@@ -244,7 +253,10 @@ function Details({ data }: { data: Data }) {
       )}
       <div class="two">
         <Card title="Latest events" aside={<a href={link(['events'])}>All events</a>}>
-          <Events filter={{ limit: 6 }} empty="Nothing has happened since the broker started." />
+          <Events
+            filter={{ limit: 6, kinds: NOTABLE_KINDS }}
+            empty="Nothing has happened since the broker started."
+          />
         </Card>
         <Card title="Listeners">
           <Addresses connect={connect} />

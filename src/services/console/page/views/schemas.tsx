@@ -3,13 +3,13 @@ import { link, linkHere, parameter, replace } from '../core/router';
 import { hasSchemas } from '../core/session';
 import { useCall } from '../core/use-call';
 import { Diff } from '../ui/code';
-import { Badge, Command, CopyButton, FilterBox, Select } from '../ui/controls';
+import { Badge, ChangeButton, Command, CopyButton, FilterBox, Select } from '../ui/controls';
+import { openDialog } from '../ui/dialog';
 import { Card, Header, Scroller } from '../ui/layout';
 import { List } from '../ui/list';
 import { Await, Empty } from '../ui/states';
 import { type Column, numberColumn } from '../ui/table';
-
-const TYPE_NAMES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' } as const;
+import { CompatibilityDialog, DeleteDialog, RegisterDialog, TYPE_NAMES } from './schema-dialogs';
 
 const COLUMNS: readonly Column<SubjectSummary>[] = [
   { title: 'Subject', sortBy: (row) => row.subject, cell: (row) => <b>{row.subject}</b> },
@@ -45,9 +45,14 @@ function SubjectList({ subjects }: { subjects: readonly SubjectSummary[] }) {
 
 export function Schemas() {
   const loaded = useCall('subjects', hasSchemas.value ? {} : null, 5000);
+  const register = hasSchemas.value && (
+    <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<RegisterDialog />)}>
+      Register schema
+    </ChangeButton>
+  );
   return (
     <>
-      <Header title="Schemas" />
+      <Header title="Schemas" actions={register} />
       {hasSchemas.value ? (
         <>
           <div class="toolbar">
@@ -65,7 +70,7 @@ export function Schemas() {
   );
 }
 
-function Versions({ detail: { versions } }: { detail: SubjectDetail }) {
+function Versions({ detail: { subject, versions, denials } }: { detail: SubjectDetail }) {
   const named = (name: string) => versions.find(({ version }) => `${version}` === parameter(name));
   const shown = named('version') ?? versions.at(-1);
   if (shown === undefined) return <Empty icon="schemas" title="This subject has no versions" />;
@@ -93,6 +98,19 @@ function Versions({ detail: { versions } }: { detail: SubjectDetail }) {
             />
           </>
         )}
+        <div class="actions">
+          <ChangeButton
+            kind="danger"
+            denial={denials.delete}
+            onClick={() =>
+              openDialog(
+                <DeleteDialog subject={subject} version={shown.version} isLast={others.length === 0} />,
+              )
+            }
+          >
+            Delete version
+          </ChangeButton>
+        </div>
       </div>
       <Scroller label="Schema">
         <Card
@@ -104,11 +122,11 @@ function Versions({ detail: { versions } }: { detail: SubjectDetail }) {
         {shown.references.length > 0 && (
           <Card title="References">
             <ul class="notes">
-              {shown.references.map(({ name, subject, version }) => (
+              {shown.references.map(({ name, subject: other, version }) => (
                 <li key={name}>
                   <code>{name}</code>{' '}
-                  <a href={link(['schemas', subject], { version })}>
-                    {subject}, version {version}
+                  <a href={link(['schemas', other], { version })}>
+                    {other}, version {version}
                   </a>
                 </li>
               ))}
@@ -122,10 +140,36 @@ function Versions({ detail: { versions } }: { detail: SubjectDetail }) {
 
 export function Subject({ subject }: { subject: string }) {
   const loaded = useCall('subject', { subject }, 5000);
+  const { data } = loaded;
+  const actions = data && (
+    <>
+      <ChangeButton
+        kind="danger"
+        denial={data.denials.delete}
+        onClick={() => openDialog(<DeleteDialog isLast subject={subject} />)}
+      >
+        Delete subject
+      </ChangeButton>
+      <ChangeButton
+        denial={data.denials.configure}
+        onClick={() => openDialog(<CompatibilityDialog {...data} />)}
+      >
+        Set compatibility
+      </ChangeButton>
+      <ChangeButton
+        kind="primary"
+        icon="plus"
+        denial={data.denials.register}
+        onClick={() => openDialog(<RegisterDialog subject={subject} from={data.versions.at(-1)} />)}
+      >
+        New version
+      </ChangeButton>
+    </>
+  );
   return (
     <>
-      <Header parent="Schemas" title={subject}>
-        {loaded.data && <Badge>{loaded.data.compatibility}</Badge>}
+      <Header parent="Schemas" title={subject} actions={actions}>
+        {data && <Badge>{data.compatibility}</Badge>}
       </Header>
       <Await of={loaded}>{(detail) => <Versions detail={detail} />}</Await>
     </>

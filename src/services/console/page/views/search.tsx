@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { SearchRequest } from '../../server/api';
 import { go, linkHere, parameter } from '../core/router';
+import { decodings } from '../records/decodings';
 import { type Feed, useFeed } from '../records/feed';
 import { RecordList } from '../records/record-list';
 import { Box, Toggle } from '../ui/controls';
@@ -63,6 +64,7 @@ export function Search() {
   const request = {
     query,
     topics: topics.split(/[\s,]+/).filter(Boolean),
+    ...decodings(),
     showHidden: parameter('hidden') !== '',
   };
   const commit = (q: string): void => (q === query ? setRun(run + 1) : go(linkHere({ q, record: null })));

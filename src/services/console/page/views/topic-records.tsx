@@ -2,8 +2,9 @@ import { useState } from 'preact/hooks';
 import { commandLine } from '../../../../text/command-line';
 import type { TopicOutline } from '../../server/api';
 import { go, link, linkHere, parameter, replace } from '../core/router';
+import { decodings } from '../records/decodings';
+import { DownloadDialog } from '../records/download';
 import { type Feed, parseAddress, type Source, useFeed } from '../records/feed';
-import { DownloadDialog } from '../records/produce';
 import { RecordList } from '../records/record-list';
 import { Box, Command, IconButton, Select, Toggle } from '../ui/controls';
 import { openDialog } from '../ui/dialog';
@@ -45,7 +46,7 @@ export function TopicRecords({ topic, outline }: { topic: string; outline: Topic
   const [query, position, partition] = [parameter('q'), parameter('at'), parameter('partition')];
   const order = parameter('order') === 'oldest' ? 'oldest' : 'newest';
   const partitions = partition === '' ? {} : { partitions: [Number(partition)] };
-  const selection = { ...partitions, showHidden: parameter('hidden') !== '' };
+  const selection = { ...partitions, ...decodings(), showHidden: parameter('hidden') !== '' };
   const search = query === '' ? {} : { query };
   const source: Source =
     query === ''
@@ -103,7 +104,9 @@ export function TopicRecords({ topic, outline }: { topic: string; outline: Topic
           icon="download"
           label="Download records"
           denial={outline?.denials.download}
-          onClick={() => openDialog(<DownloadDialog request={{ topic, ...partitions, ...search }} />)}
+          onClick={() =>
+            openDialog(<DownloadDialog request={{ topic, ...partitions, ...search, ...decodings() }} />)
+          }
         />
       </div>
       <RecordList feed={feed} empty={<NoRecords topic={topic} feed={feed} />} />
@@ -113,7 +116,7 @@ export function TopicRecords({ topic, outline }: { topic: string; outline: Topic
 
 export function KeyHistory({ topic }: { topic: string }) {
   const address = parseAddress(parameter('of')) ?? { topic, partition: 0, offset: 0 };
-  const feed = useFeed({ kind: 'history', request: address }, null, 0);
+  const feed = useFeed({ kind: 'history', request: { ...address, ...decodings() } }, null, 0);
   const [first] = feed.state.value.rows;
   return (
     <>
@@ -130,7 +133,7 @@ export function KeyHistory({ topic }: { topic: string }) {
       <RecordList
         feed={feed}
         empty={<Empty icon="search" title="No records of this key are left" />}
-        searchLink={(q) => link(['topics', topic], { q })}
+        searchLink={(q) => link(['topics', topic], { q, ...decodings() })}
       />
     </>
   );

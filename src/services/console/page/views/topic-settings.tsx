@@ -19,7 +19,7 @@ import { type Column, Table } from '../ui/table';
 type Setting = NonNullable<TopicDetail['configs']>[number];
 
 /** A duration or size in larger units, or the empty string. */
-function readable({ name, value }: Setting): string {
+export function readable({ name, value }: Pick<Setting, 'name' | 'value'>): string {
   const number = Number(value);
   if (!/\.(?:ms|bytes)$/.test(name)) return '';
   if (number === -1 || number > Number.MAX_SAFE_INTEGER) return 'no limit';
@@ -28,7 +28,7 @@ function readable({ name, value }: Setting): string {
 }
 
 /** A duration such as `7d` in milliseconds; other values stay as they are. */
-const plain = (name: string, text: string): string =>
+export const plain = (name: string, text: string): string =>
   name.endsWith('.ms') && /[a-z]/i.test(text) ? `${durationMs(text) ?? text}` : text;
 
 function EditDialog({

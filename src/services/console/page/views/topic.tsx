@@ -1,22 +1,23 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { TopicClient, TopicDetail } from '../../server/api';
 import { call } from '../core/api';
-import { bytes, NONE, sum } from '../core/format';
+import { atLeast, bytes, NONE, sum } from '../core/format';
 import { link } from '../core/router';
 import { useCall } from '../core/use-call';
 import { ProduceDialog } from '../records/produce';
 import { Bar } from '../ui/chart';
 import { Badge, ChangeButton } from '../ui/controls';
 import { Field, type Fields, FormDialog, openDialog, reportChange } from '../ui/dialog';
-import { Ago, Card, ClientLink, GroupLink, Header, Scroller } from '../ui/layout';
+import { Ago, Card, ClientLink, GroupLink, Header, Scroller, Tabs } from '../ui/layout';
 import { Await } from '../ui/states';
 import { type Column, Table } from '../ui/table';
 import { Events, Explanation } from '../ui/timeline';
 import { lagText } from './groups';
 import { KeyHistory, TopicRecords } from './topic-records';
+import { TopicRows } from './topic-rows';
 import { TopicSettings } from './topic-settings';
 
-const TABS = ['Records', 'Partitions', 'Clients', 'Events', 'Settings'] as const;
+const TABS = ['Records', 'Rows', 'Partitions', 'Clients', 'Events', 'Settings'] as const;
 
 function AddPartitions({ topic, count }: { topic: string; count: number }) {
   const submit = async (field: Fields): Promise<void> => {
@@ -76,7 +77,12 @@ function Partitions({ detail: { topic, topicId, partitions, denials } }: { detai
     <>
       <div class="toolbar">
         <span class="muted">
-          {bytes(sum(partitions, (row) => row.sizeBytes))} · topic id <code>{topicId}</code>
+          {atLeast(
+            sum(partitions, (row) => row.sizeBytes),
+            partitions.some((row) => row.sizeBytes === null),
+            bytes,
+          )}{' '}
+          · topic id <code>{topicId}</code>
         </span>
         <div class="actions">
           <ChangeButton
@@ -183,19 +189,10 @@ export function Topic({ topic, tab }: { topic: string; tab: string }) {
   return (
     <>
       <Header parent="Topics" title={topic} actions={produce}>
-        <nav class="tabs" aria-label="Topic">
-          {TABS.map((each) => (
-            <a
-              key={each}
-              href={link(each === 'Records' ? ['topics', topic] : ['topics', topic, each.toLowerCase()])}
-              aria-current={each === shown ? 'page' : undefined}
-            >
-              {each}
-            </a>
-          ))}
-        </nav>
+        <Tabs label="Topic" path={['topics', topic]} titles={TABS} shown={shown} />
       </Header>
       {Detail !== undefined && <Await of={loaded}>{(detail) => <Detail detail={detail} />}</Await>}
+      {shown === 'Rows' && <TopicRows topic={topic} />}
       {shown === 'Events' && <Causes topic={topic} />}
       {shown === 'Records' &&
         (tab === 'history' ? (

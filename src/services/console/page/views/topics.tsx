@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import type { TopicSummary } from '../../server/api';
 import { ApiError, call } from '../core/api';
-import { bytes, counted, integer, sum } from '../core/format';
+import { atLeast, bytes, counted, integer, sum } from '../core/format';
 import { go, link, parameter } from '../core/router';
 import { useCall } from '../core/use-call';
 import { Badge, ChangeButton, FilterBox, Toggle } from '../ui/controls';
@@ -11,6 +11,8 @@ import { List } from '../ui/list';
 import { Await, Empty } from '../ui/states';
 import { type Column, numberColumn } from '../ui/table';
 import { Connect } from './connect';
+
+const isPartial = ({ unknownPartitions }: TopicSummary): boolean => unknownPartitions > 0;
 
 const COLUMNS: readonly Column<TopicSummary>[] = [
   {
@@ -30,11 +32,14 @@ const COLUMNS: readonly Column<TopicSummary>[] = [
   numberColumn('Replicas', 96, (row) => row.replicationFactor, { isOptional: true }),
   numberColumn('Offset span', 130, (row) => row.offsetSpan, {
     hint: 'End minus start offsets. Compaction and transaction markers leave fewer records than that.',
+    cell: (row) => atLeast(row.offsetSpan, isPartial(row), integer),
   }),
-  numberColumn('Size', 110, (row) => row.sizeBytes, { cell: (row) => bytes(row.sizeBytes) }),
+  numberColumn('Size', 110, (row) => row.sizeBytes, {
+    cell: (row) => atLeast(row.sizeBytes, isPartial(row), bytes),
+  }),
   numberColumn('Newest record', 140, (row) => row.lastWriteMs, {
     hint: 'By the timestamps of the records',
-    cell: (row) => <Ago atMs={row.lastWriteMs} />,
+    cell: (row) => (isPartial(row) ? 'unknown' : <Ago atMs={row.lastWriteMs} />),
   }),
 ];
 
@@ -114,7 +119,11 @@ function TopicList({ topics }: { topics: readonly TopicSummary[] }) {
           sum(rows, (row) => row.partitions),
           'partition',
         ),
-        bytes(sum(rows, (row) => row.sizeBytes)),
+        atLeast(
+          sum(rows, (row) => row.sizeBytes),
+          rows.some(isPartial),
+          bytes,
+        ),
       ]}
     />
   );

@@ -81,3 +81,22 @@ test('typed times are local, unless they name a zone', () => {
     query: `time>${utc(1, 0)} "x time>9:00" -time<=${utc(1, 12)} time>-15m`,
   });
 });
+
+test('a folded container takes one line, and keeps its comma and the paths after it', () => {
+  const text = '{"a":[1,{"b":[]}],"c":{},"d":[2]}';
+  const folded = jsonLines(text, 100).find(({ name }) => name === '"a"')!.container!;
+  const lines = jsonLines(text, 100, [folded]);
+  expect(lines.map(({ value, hasComma }) => value.text + (hasComma ? ',' : '')).join(' ')).toBe(
+    '{ […], {}, [ 2 ] }',
+  );
+  expect(lines.map(({ container }) => container !== null)).toEqual([
+    true,
+    true,
+    false,
+    true,
+    false,
+    false,
+    false,
+  ]);
+  expect(lines[4]!.path).toEqual(['"d"', '0']);
+});

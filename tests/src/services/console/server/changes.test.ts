@@ -1,9 +1,12 @@
+import { connectSchemaOf } from '../../../../../src/client/cdc/connect-schema';
+import { ConnectJson } from '../../../../../src/client/cdc/logical-values';
 import { changeOf } from '../../../../../src/services/console/server/changes';
-import { connectSchemaOf } from '../../../../../src/services/console/server/connect-schema';
 
-const part = (value: unknown) => ({
-  bytes: Buffer.from(typeof value === 'string' ? value : JSON.stringify(value)),
-});
+/** As the decoder passes it on. */
+function part(value: unknown): { bytes: Buffer } {
+  const bytes = Buffer.from(typeof value === 'string' ? value : JSON.stringify(value));
+  return { bytes: new ConnectJson().unwrap(bytes) ?? bytes };
+}
 const event = (
   op: string,
   before: unknown,
@@ -81,15 +84,15 @@ test.each<[unknown, object, string, string]>([
   ).toMatchObject({ key: shown, table });
 });
 
-test('long names and values are shortened', () => {
+test('long names and values are shortened, with a mark', () => {
   const x = (length: number): string => 'x'.repeat(length);
   const value = part(event('u', { [x(1_001)]: x(998) }, { [x(1_001)]: x(999) }, { table: x(1_001) }));
   expect(changeOf(part({ k: x(1_001) }), value, null, 3)).toMatchObject({
-    key: `k="${x(997)}`,
-    table: x(1_000),
-    fields: [{ name: x(1_000), before: `"${x(998)}"`, after: `"${x(999)}…"` }],
+    key: `k="${x(997)}…`,
+    table: `${x(1_000)}…`,
+    fields: [{ name: `${x(1_000)}…`, before: `"${x(998)}"`, after: `"${x(999)}…"` }],
   });
-  expect(changeOf(part({ k: LARGE }), value, null, 3)!.key).toBe(`{"k":"${x(994)}`);
+  expect(changeOf(part({ k: LARGE }), value, null, 3)!.key).toBe(`{"k":"${x(994)}…`);
 });
 
 // null: the value stays as it is.
@@ -106,7 +109,9 @@ test.each<[string, unknown, string | null, string?]>([
   ['data.Decimal', 'AA==', '0.0', '1'],
   ['data.Decimal', 'AQA=', '256', '0'],
   ['data.Decimal', 'AQ==', '100', '-2'],
-  ['data.Decimal', 'AA==', '0', '-1000'],
+  ['data.Decimal', 'AQ==', '1e1000', '-1000'],
+  ['data.Decimal', '/w==', '-1e-1000', '1000'],
+  ['data.Decimal', 'AQ==', `0.${'0'.repeat(20)}1`, '21'],
   ['data.Decimal', 'AQ==', null, '1001'],
   ['data.Decimal', 'AQ==', null],
   ['data.Decimal', null, null, '2'],
@@ -144,12 +149,8 @@ test("an Avro schema gives its Connect names to columns, except where Avro's own
       ],
     }),
   );
-  const change = changeOf(
-    null,
-    { ...part(event('c', null, { a: 1, b: 1, c: { scale: 0, value: 'A' } })), connectSchema },
-    null,
-    3,
-  );
+  const { bytes } = part(event('c', null, { a: 1, b: 1, c: { scale: 0, value: 'A' } }));
+  const change = changeOf(null, { bytes: new ConnectJson().convert(bytes, connectSchema!)! }, null, 3);
   expect(change!.fields.map(({ after }) => after)).toEqual(['"1970-01-02"', '1', '65']);
   expect([connectSchemaOf('{}'), connectSchemaOf('/* "connect.name" */')]).toEqual([undefined, undefined]);
 });

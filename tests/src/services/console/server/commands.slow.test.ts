@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { commitOffsets } from '../../../../../src/client/admin/groups';
 import { Cluster, parseBootstrap } from '../../../../../src/client/cluster';
 import { Broker } from '../../../../../src/embedded';
-import type { Change } from '../../../../../src/services/console/server/api';
+import type { Change } from '../../../../../src/services/console/server/common-api';
 import { ConsoleClient } from '../../../../support/console-client';
 
 test('the commands that the console shows run in a shell, also for names that begin with a dash', async () => {

@@ -1,4 +1,5 @@
 import { buildBatch, RecordCursor } from '../../../../../protocol/batch';
+import { ConnectJson } from '../../../../../src/client/cdc/logical-values';
 import { changeOf } from '../../../../../src/services/console/server/changes';
 import { Matcher } from '../../../../../src/services/console/server/matcher';
 import { parseQuery } from '../../../../../src/services/console/server/query';
@@ -118,7 +119,7 @@ test('the prefilter, which cannot pause, does not read a batch above 2 MiB', () 
   expect(prefiltered('needle', ['x'.repeat(2_100_000)])).toEqual([0]);
 });
 
-const part = (json: string) => ({ bytes: Buffer.from(json) });
+const part = (json: string) => ({ bytes: new ConnectJson().unwrap(Buffer.from(json)) ?? Buffer.from(json) });
 
 test('a change event shows decimals, dates and large numbers by its schema', () => {
   const fields = [

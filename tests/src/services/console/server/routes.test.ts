@@ -11,6 +11,16 @@ test('a read-only console rejects exactly the routes that change something', () 
     'produce',
     'group/reset',
     'group/delete',
+    'subject/register',
+    'subject/configure',
+    'subject/delete',
+    'connector/control',
+    'acl/add',
+    'acl/remove',
+    'user/set',
+    'user/remove',
+    'quota/set',
+    'setting/alter',
   ]);
   expect(isChange('group/reset', new Input({ execute: false }))).toBe(false);
   const commands = ['faults', 'reset', 'unknown', ['time']];

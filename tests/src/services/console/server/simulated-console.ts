@@ -2,10 +2,14 @@
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
+  JoinGroupRequest,
+  JoinGroupResponse,
   ProduceRequest,
   ProduceResponse,
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
+  SyncGroupRequest,
+  SyncGroupResponse,
 } from '../../../../../protocol';
 import { baseOffsetOf } from '../../../../../protocol/batch';
 import { type Acl, createAcls } from '../../../../../src/client/admin/acls';
@@ -15,6 +19,7 @@ import { createTopic, deleteRecords } from '../../../../../src/client/admin/topi
 import { Cluster } from '../../../../../src/client/cluster';
 import { BrokerConnectionError, check } from '../../../../../src/client/errors';
 import { InProcessSocket } from '../../../../../src/client/in-process-socket';
+import { Producer } from '../../../../../src/client/produce/producer';
 import { inProcessEndpoint, nodeIdOfInProcessHost } from '../../../../../src/config/in-process-listener';
 import { HttpMemory } from '../../../../../src/http/memory';
 import { Continuation } from '../../../../../src/migration/common/batches';
@@ -213,6 +218,42 @@ export class SimulatedConsole {
             ));
         check(errorCode, groupId);
       }),
+    // A worker of Kafka Connect, with its URL.
+    worker: (groupId, url) =>
+      this.#app.retrying(async () => {
+        const connection = await this.#app.coordinator(groupId);
+        const metadata = Buffer.concat([Buffer.of(0, 2, 0, url.length), Buffer.from(url)]);
+        const { errorCode, generationId, memberId } = await connection.send(
+          { request: JoinGroupRequest, response: JoinGroupResponse, versionMax: 3 },
+          {
+            groupId,
+            memberId: '',
+            sessionTimeoutMs: 60_000,
+            rebalanceTimeoutMs: 60_000,
+            protocolType: 'connect',
+            protocols: [{ name: 'sessioned', metadata }],
+          },
+        );
+        check(errorCode, groupId);
+        await connection.send(
+          { request: SyncGroupRequest, response: SyncGroupResponse, versionMax: 2 },
+          { groupId, generationId, memberId, assignments: [] },
+        );
+      }),
+    // `KEY VALUE`, or `KEY` for a tombstone.
+    put: async (topic, text) => {
+      const [, key, value] = /^(\S+)(?: (.*))?$/s.exec(text)!;
+      const producer = new Producer(this.#app, {
+        topic,
+        acks: -1,
+        compression: 0,
+        partition: 0,
+        allowAutoTopicCreation: false,
+      });
+      await producer.start();
+      const record = { key: Buffer.from(key!), value: value === undefined ? null : Buffer.from(value) };
+      await producer.write([{ ...record, timestamp: this.startedMs }]);
+    },
     begin: (id, topic) => openTransaction(this.#app, id, topic),
     move: (name, replicas) =>
       alterReassignments(this.#internal, [{ ...partitionOf(name), replicas: JSON.parse(replicas) }]),

@@ -5,6 +5,7 @@ export interface ConnectSchema {
   readonly name?: string | undefined;
   readonly parameters?: { readonly scale?: string };
   readonly fields?: readonly ConnectSchema[];
+  readonly items?: ConnectSchema | undefined;
   /** Decoded Avro has bytes as Latin-1 text; Connect's JSON has them in base64. */
   readonly hasLatin1Bytes?: boolean;
 }
@@ -13,6 +14,7 @@ interface AvroNode {
   readonly name?: string;
   readonly logicalType?: string;
   readonly 'connect.name'?: string;
+  readonly items?: unknown;
   readonly fields?: readonly { readonly name: string; readonly type: unknown }[];
 }
 
@@ -29,6 +31,7 @@ export function connectSchemaOf(avro: string): ConnectSchema | undefined {
       // The Avro decoder has already turned Avro's own logical types into text.
       name: node.logicalType === undefined ? node['connect.name'] : undefined,
       fields: node.fields?.map((field) => ({ ...convert(field.type), field: field.name })) ?? [],
+      items: node.items === undefined ? undefined : convert(node.items),
       hasLatin1Bytes: true,
     };
     if (node.name !== undefined) named.set(shortName(node.name), schema);

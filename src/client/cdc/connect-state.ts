@@ -1,0 +1,129 @@
+/** The state that the records of Kafka Connect's three topics describe. Any client may have written them. */
+import { jsonBytesOf } from '../../text/json-syntax';
+import { fieldsOf, parseOrNull, textOf } from './json-fields';
+
+export interface RunState {
+  /** RUNNING, FAILED, PAUSED, STOPPED, RESTARTING or UNASSIGNED. */
+  readonly state: string;
+  /** `host:port` */
+  readonly worker: string;
+  readonly trace: string | null;
+}
+
+export interface ConnectorStatus {
+  own: RunState | null;
+  readonly tasks: Map<number, RunState>;
+  readonly topics: Set<string>;
+}
+
+interface Stored {
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+}
+
+const VALUES_MAX = 10_000;
+const KEY_SIZE_BYTES_MAX = 2048;
+const TEXT_LENGTH_MAX = 32 * 1024;
+/** A record costs this much in addition to its text. */
+const ENTRY_BYTES = 300;
+
+/** The latest value of each key, within a limit. Values are parsed only at the end. */
+export class LatestValues {
+  readonly values = new Map<string, Buffer>();
+  isFull = false;
+  #sizeBytes = 0;
+
+  constructor(private readonly sizeBytesMax: number) {}
+
+  add({ key, value }: Stored): void {
+    if (key === null || key.length > KEY_SIZE_BYTES_MAX) return;
+    const name = key.toString();
+    const sizeOf = (bytes: Buffer | null | undefined): number =>
+      bytes ? ENTRY_BYTES + key.length + bytes.length : 0;
+    this.#sizeBytes -= sizeOf(this.values.get(name));
+    this.values.delete(name);
+    if (value === null) return;
+    if (this.#sizeBytes + sizeOf(value) > this.sizeBytesMax) this.isFull = true;
+    else {
+      this.#sizeBytes += sizeOf(value);
+      // Copied, because a view would keep the whole response in memory.
+      this.values.set(name, Buffer.from(value));
+    }
+  }
+}
+
+const membersOf = (value: Buffer) => fieldsOf(parseOrNull(value, VALUES_MAX));
+
+/** The causes are at the end of a trace. */
+const clipped = (text: string): string =>
+  text.length <= TEXT_LENGTH_MAX
+    ? text
+    : `${text.slice(0, TEXT_LENGTH_MAX / 2)}\n…\n${text.slice(-TEXT_LENGTH_MAX / 2)}`;
+
+/** By connector. */
+export function statusesIn({ values }: LatestValues): Map<string, ConnectorStatus> {
+  const statuses = new Map<string, ConnectorStatus>();
+  const statusOf = (name: string): ConnectorStatus =>
+    statuses.get(name) ?? statuses.set(name, { own: null, tasks: new Map(), topics: new Set() }).get(name)!;
+  for (const [key, value] of values) {
+    const [, topic, user] = /^status-topic-([^:]+):connector-(.+)$/s.exec(key) ?? [];
+    if (topic !== undefined) statusOf(user!).topics.add(topic);
+    const [, own, ofTask, task] = /^status-(?:connector-(.+)|task-(.+)-(\d{1,9}))$/s.exec(key) ?? [];
+    if ((own ?? ofTask) === undefined) continue;
+    const fields = membersOf(value);
+    const text = (name: string): string => clipped(textOf(fields.get(name)));
+    const run = { state: text('state'), worker: text('worker_id'), trace: text('trace') || null };
+    if (own !== undefined) statusOf(own).own = run;
+    else statusOf(ofTask!).tasks.set(Number(task), run);
+  }
+  return statuses;
+}
+
+/** The settings of each connector. */
+export function configsIn({ values }: LatestValues): Map<string, Record<string, string>> {
+  const configs = new Map<string, Record<string, string>>();
+  for (const [key, value] of values) {
+    if (!key.startsWith('connector-')) continue;
+    const properties = [...fieldsOf(membersOf(value).get('properties'))];
+    configs.set(
+      key.slice('connector-'.length),
+      Object.fromEntries(properties.map(([name, node]) => [name, textOf(node)])),
+    );
+  }
+  return configs;
+}
+
+/** Both as JSON, such as `{"server":"shop"}` and `{"lsn":24023128}`. */
+export interface SourcePosition {
+  readonly partition: string;
+  readonly offset: string;
+}
+
+/** By connector. */
+export function positionsIn({ values }: LatestValues): Map<string, SourcePosition[]> {
+  const positions = new Map<string, SourcePosition[]>();
+  for (const [key, value] of values) {
+    const root = parseOrNull(Buffer.from(key), VALUES_MAX);
+    const [connector, partition] =
+      (root?.kind === 'array' ? root : fieldsOf(root).get('payload'))?.children ?? [];
+    if (connector?.kind !== 'string' || partition === undefined) continue;
+    const list = positions.get(textOf(connector)) ?? [];
+    list.push({ partition: jsonBytesOf(partition).toString(), offset: clipped(value.toString()) });
+    positions.set(textOf(connector), list);
+  }
+  return positions;
+}
+
+/** The innermost exception of a Java stack trace, on one line. */
+export function rootCauseOf(trace: string): string {
+  const start = trace.lastIndexOf('\nCaused by: ');
+  const cause = trace
+    .slice(start < 0 ? 0 : start + '\nCaused by: '.length)
+    .slice(0, 4_096)
+    .split(/\n[ \t]{1,16}at /, 1)[0]!;
+  const line = cause
+    .replace(/^[\w.]+\.(?=[A-Z])/, '')
+    .replace(/\s+/g, ' ')
+    .trim();
+  return line.length > 400 ? `${line.slice(0, 400)}…` : line;
+}

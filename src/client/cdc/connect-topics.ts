@@ -1,0 +1,130 @@
+/** Finds the topics in which Kafka Connect keeps its state, by their content, and reads them. */
+import { availableOffsets, type LogRange, logRanges } from '../admin/offsets';
+import type { Cluster } from '../cluster';
+import { Reader, ReadLimitError, type ReadRecord } from '../consume/reader';
+import { ResponseError } from '../errors';
+
+export type Role = 'config' | 'status' | 'offsets';
+
+/** By topic id. null: the topic is not one of Connect's. */
+export type KnownRoles = Map<string, Role | null>;
+
+const KEYS: Readonly<Record<Role, RegExp>> = {
+  status: /^status-(?:connector|task|topic)-./s,
+  config:
+    /^(?:session-key$|(?:connector|restart-connector|commit|target-state|tasks-fencing|logger-cluster)-.|task-.+-\d+$)/s,
+  offsets: /^(?:\{"schema":null,"payload":)?\["/,
+};
+const VALUES: Readonly<Record<Role, RegExp>> = {
+  status: /"(?:worker_id|topic)":/,
+  config: /^\{"(?:properties|tasks|state|key|task-count|level|include-tasks|only-failed)[".]/,
+  offsets: /^\{/,
+};
+const LIKELY_NAME = /connect|config|offset|status/i;
+/** For one look; a later one continues with the others if it gets the same `KnownRoles`. */
+const PROBES_MAX = 200;
+const KNOWN_MAX = 20_000;
+/** What a reader holds at most, in its response and in a decompressed batch. */
+export const READ_MEMORY_BYTES = 4 * 1024 * 1024;
+const READER_OPTIONS = {
+  isolation: 'read_committed',
+  waitMs: 0,
+  limits: { batchSizeBytesMax: READ_MEMORY_BYTES / 2, headersMax: 100, pollRecordsMax: 200 },
+} as const;
+
+export interface ReadOptions {
+  /** Of keys and values together. */
+  readonly sizeBytesMax: number;
+  readonly fetchBytes: number;
+}
+
+/** Returns false if it could not read to the end, as without the permission or behind an open transaction. */
+export async function readRanges(
+  cluster: Cluster,
+  ranges: readonly LogRange[],
+  { fetchBytes, sizeBytesMax }: ReadOptions,
+  visit: (record: ReadRecord) => void,
+): Promise<boolean> {
+  const positions = ranges.map(({ startOffset, ...range }) => ({ ...range, offset: startOffset }));
+  const reader = new Reader(cluster, positions, {
+    ...READER_OPTIONS,
+    sizeBytesMax: fetchBytes,
+    partitionSizeBytesMax: fetchBytes,
+  });
+  const progress = (): number => positions.reduce((sum, { offset }) => sum + offset, 0);
+  let [sizeBytes, idlePolls] = [0, 0];
+  try {
+    // A poll without progress may only have used up the previous response.
+    while (!reader.isAtEnd && sizeBytes < sizeBytesMax && idlePolls < 2) {
+      const before = progress();
+      for (const record of await reader.poll()) {
+        sizeBytes += 1 + (record.key?.length ?? 0) + (record.value?.length ?? 0);
+        visit(record);
+      }
+      idlePolls = progress() === before ? idlePolls + 1 : 0;
+    }
+  } catch (error) {
+    if (!(error instanceof ResponseError || error instanceof ReadLimitError)) throw error;
+  }
+  return reader.isAtEnd;
+}
+
+export interface ConnectTopic {
+  readonly name: string;
+  readonly role: Role;
+  readonly logs: readonly LogRange[];
+  /** Some of its partitions have no leader. */
+  readonly isPartial: boolean;
+}
+
+export interface Search {
+  readonly known: KnownRoles;
+  /** Narrows the candidates, for a caller that knows the settings and permissions of topics. */
+  mayBelong?(topic: string): boolean;
+  /** Called before any records are fetched. */
+  beforeReading?(): Promise<void>;
+}
+
+/** @param hasWorkers  Then topics with any name are tried, unless those with usual names have all roles. */
+export async function findConnectTopics(
+  cluster: Cluster,
+  hasWorkers: boolean,
+  search: Search,
+): Promise<{ topics: ConnectTopic[]; untriedCount: number }> {
+  const { known } = search;
+  if (known.size > KNOWN_MAX) known.clear();
+  const all = (await cluster.describe(null)).topics.filter(
+    ({ errorCode, id, isInternal, name }) =>
+      errorCode === 0 && !isInternal && known.get(id) !== null && (search.mayBelong?.(name) ?? true),
+  );
+  const found: ConnectTopic[] = [];
+  let probes = 0;
+  for (const isLikely of [true, false]) {
+    const topics = all.filter(({ id, name }) => (known.has(id) || LIKELY_NAME.test(name)) === isLikely);
+    const lacksRoles = new Set(found.map(({ role }) => role)).size < 3;
+    if (!isLikely && !(hasWorkers && lacksRoles)) break;
+    for (const { id, name, partitions } of topics) {
+      if (!known.has(id) && ++probes > PROBES_MAX) continue;
+      const indexes = partitions.map(({ index }) => ({ topic: name, partition: index }));
+      const logs = await logRanges(cluster, indexes, availableOffsets);
+      await search.beforeReading?.();
+      const role = known.get(id) ?? (await roleOf(cluster, logs));
+      if (role !== undefined) known.set(id, role);
+      if (role) found.push({ name, role, logs, isPartial: logs.length < partitions.length });
+    }
+  }
+  return { topics: found, untriedCount: Math.max(0, probes - PROBES_MAX) };
+}
+
+/** undefined while no record tells. */
+async function roleOf(cluster: Cluster, logs: readonly LogRange[]): Promise<Role | null | undefined> {
+  let result: Role | null | undefined;
+  const filled = logs.filter(({ endOffset, startOffset }) => startOffset < endOffset);
+  await readRanges(cluster, filled, { fetchBytes: 16 * 1024, sizeBytesMax: 4096 }, ({ key, value }) => {
+    if (value === null || result) return;
+    const [keyText, valueText] = [key?.toString('utf8', 0, 1024) ?? '', value.toString('utf8', 0, 1 << 20)];
+    const roles = Object.keys(KEYS) as Role[];
+    result = roles.find((role) => KEYS[role].test(keyText) && VALUES[role].test(valueText)) ?? null;
+  });
+  return result;
+}

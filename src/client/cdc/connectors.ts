@@ -1,0 +1,225 @@
+/** The workers, connectors and tasks of Kafka Connect, from its own topics and group. It needs no access to Connect. */
+import {
+  DescribeGroupsRequest,
+  DescribeGroupsResponse,
+  MetadataRequest,
+  MetadataResponse,
+} from '../../../protocol';
+import { counted } from '../../text/counted';
+import { listGroups } from '../admin/groups';
+import type { Cluster } from '../cluster';
+import { BrokerConnectionError, check, ResponseError } from '../errors';
+import {
+  type ConnectorStatus,
+  configsIn,
+  LatestValues,
+  positionsIn,
+  type RunState,
+  rootCauseOf,
+  type SourcePosition,
+  statusesIn,
+} from './connect-state';
+import { type ConnectTopic, findConnectTopics, readRanges, type Search } from './connect-topics';
+import { publicConfig, withoutSecrets } from './secrets';
+
+export interface Worker {
+  /** `host:port`, as in the status of a task. */
+  readonly id: string;
+  readonly group: string;
+  readonly memberId: string;
+}
+
+export interface Connector extends RunState {
+  readonly name: string;
+  /** Tells connectors of different Connect clusters apart. */
+  readonly statusTopic: string;
+  /** null without its config. */
+  readonly kind: 'source' | 'sink' | null;
+  readonly tasks: readonly (RunState & { readonly id: number })[];
+  /** Those that it has written or read. */
+  readonly topics: readonly string[];
+  /** The value of a setting that may be a secret is null. */
+  readonly config: Readonly<Record<string, string | null>> | null;
+  /** The consumer group of a sink. */
+  readonly group: string | null;
+  readonly positions: readonly SourcePosition[];
+  /** Why it does not do all its work; null if nothing is known to be wrong. */
+  readonly failure: string | null;
+}
+
+export interface ConnectView {
+  readonly workers: readonly Worker[];
+  readonly connectors: readonly Connector[];
+  /** What could not be read. */
+  readonly problems: readonly string[];
+}
+
+export interface ConnectOptions extends Search {
+  /** Otherwise a worker that is in no visible group may still be running. By default a broker is asked. */
+  readonly seesAllGroups?: boolean;
+  /** The connector whose source positions are wanted. */
+  readonly positionsOf?: string;
+}
+
+const READ = { fetchBytes: 512 * 1024, sizeBytesMax: 64 * 1024 * 1024 };
+/** For all topics together. */
+export const STATE_BYTES = 2 * 1024 * 1024;
+/** A source that runs exactly once writes its position with every transaction, so only the end of that topic is read. */
+const POSITION_OFFSETS = 2_000;
+const POSITIONS_MAX = 100;
+
+/** The members of a group of Connect workers; null for any other group. @throws ResponseError, BrokerConnectionError */
+export function describeWorkers(cluster: Cluster, group: string): Promise<Worker[] | null> {
+  return cluster.retrying(async () => {
+    const { groups } = await (await cluster.coordinator(group)).send(
+      { request: DescribeGroupsRequest, response: DescribeGroupsResponse, versionMax: 5 },
+      { groups: [group], includeAuthorizedOperations: false },
+    );
+    const { errorCode, members, protocolType } = groups[0]!;
+    check(errorCode, `Group ${group}`);
+    if (protocolType !== 'connect') return null;
+    return members.map(({ memberId, memberMetadata: metadata }) => {
+      // A version, and then the worker's URL. The metadata is empty during a rebalance.
+      const url = metadata.length < 4 ? '' : metadata.toString('utf8', 4, 4 + metadata.readUInt16BE(2));
+      return { id: url.replace(/^\w+:\/\/|\/$/g, ''), group, memberId };
+    });
+  });
+}
+
+/** null if a broker does not respond, so that the list may be incomplete. */
+async function listWorkers(cluster: Cluster): Promise<Worker[] | null> {
+  try {
+    const workers: Worker[] = [];
+    for (const { group, protocol } of await listGroups(cluster))
+      if (protocol === 'connect') workers.push(...((await describeWorkers(cluster, group)) ?? []));
+    return workers;
+  } catch (error) {
+    if (error instanceof BrokerConnectionError || error instanceof ResponseError) return null;
+    throw error;
+  }
+}
+
+/** Kafka reports no operations at all to a client without that permission. */
+async function mayDescribeCluster(cluster: Cluster): Promise<boolean> {
+  const { clusterAuthorizedOperations } = await (await cluster.any()).send(
+    { request: MetadataRequest, response: MetadataResponse, versionMax: 10 },
+    { topics: [], allowAutoTopicCreation: false, includeClusterAuthorizedOperations: true },
+  );
+  return clusterAuthorizedOperations > 0;
+}
+
+/** Shows what the client may read. @throws ResponseError, BrokerConnectionError */
+export async function readConnect(cluster: Cluster, options: ConnectOptions): Promise<ConnectView> {
+  const workers = await listWorkers(cluster);
+  const { topics, untriedCount } = await findConnectTopics(
+    cluster,
+    workers !== null && workers.length > 0,
+    options,
+  );
+  const problems =
+    workers === null ? ['The workers are unknown, because not all groups could be listed.'] : [];
+  if (untriedCount > 0)
+    problems.push(`Whether Connect uses them was not checked for ${counted(untriedCount, 'topic')}.`);
+  const read = async <T>(role: ConnectTopic['role'], parse: (values: LatestValues) => Map<string, T>) => {
+    const all: { name: string; byConnector: Map<string, T> }[] = [];
+    for (const { isPartial, logs, name } of topics.filter((topic) => topic.role === role)) {
+      const values = new LatestValues(STATE_BYTES / topics.length);
+      const offsets = role === 'offsets' ? POSITION_OFFSETS : Number.POSITIVE_INFINITY;
+      const ranges = logs.map((log) => ({
+        ...log,
+        startOffset: Math.max(log.startOffset, log.endOffset - offsets),
+      }));
+      const isWhole = await readRanges(cluster, ranges, READ, (record) => {
+        // The settings of tasks repeat those of their connectors.
+        if (role !== 'config' || record.key?.toString('latin1', 0, 10) === 'connector-') values.add(record);
+      });
+      if (role !== 'offsets' && (isPartial || !isWhole || values.isFull))
+        problems.push(`${name} could not be read in full, so connectors may be missing or out of date.`);
+      all.push({ name, byConnector: parse(values) });
+    }
+    return all;
+  };
+  const [statuses, configs] = [await read('status', statusesIn), await read('config', configsIn)];
+  const positions = options.positionsOf === undefined ? [] : await read('offsets', positionsIn);
+  const knowsWorkers =
+    statuses.length > 0 &&
+    workers?.every(({ id }) => id !== '') === true &&
+    (options.seesAllGroups ?? (await mayDescribeCluster(cluster)));
+  // MirrorMaker names its workers by their flows, such as `A->B`, and those names are not in its groups.
+  const isGone = (worker: string): boolean =>
+    knowsWorkers && /:\d+$/.test(worker) && !workers!.some(({ id }) => id === worker);
+  const connectors = statuses.flatMap(({ byConnector, name: statusTopic }) =>
+    [...byConnector].flatMap(([name, status]) => {
+      if (status.own === null) return [];
+      const config = nearest(configs, name, statusTopic) ?? null;
+      const own = name === options.positionsOf ? (nearest(positions, name, statusTopic) ?? []) : [];
+      return {
+        ...connectorOf(name, status, config, isGone),
+        statusTopic,
+        positions: own.slice(0, POSITIONS_MAX),
+      };
+    }),
+  );
+  return {
+    workers: workers ?? [],
+    connectors: connectors.sort((left, right) => (left.name < right.name ? -1 : 1)),
+    problems,
+  };
+}
+
+/** Clusters may have connectors of the same name. Their topics then usually differ in a prefix or a suffix of their names. */
+function nearest<T>(
+  topics: readonly { name: string; byConnector: Map<string, T> }[],
+  connector: string,
+  statusTopic: string,
+): T | undefined {
+  const words = new Set(statusTopic.split(/[^a-z\d]+/i));
+  const likeness = ({ name }: { name: string }): number =>
+    name.split(/[^a-z\d]+/i).filter((word) => words.has(word)).length;
+  const holders = topics.filter(({ byConnector }) => byConnector.has(connector));
+  return holders.sort((left, right) => likeness(right) - likeness(left))[0]?.byConnector.get(connector);
+}
+
+function connectorOf(
+  name: string,
+  status: ConnectorStatus,
+  config: Readonly<Record<string, string>> | null,
+  isGone: (worker: string) => boolean,
+): Omit<Connector, 'positions' | 'statusTopic'> {
+  // A worker that was killed leaves its tasks in the state RUNNING.
+  const shown = ({ state, trace, worker }: RunState): RunState => ({
+    state: state === 'RUNNING' && isGone(worker) ? 'LOST' : state,
+    worker,
+    trace: trace && withoutSecrets(trace, config ?? {}),
+  });
+  const own = shown(status.own!);
+  const tasks = [...status.tasks]
+    .sort(([left], [right]) => left - right)
+    .map(([id, run]) => ({ id, ...shown(run) }));
+  const isSource = /SourceConnector$|\bMirror\w+$/.test(config?.['connector.class']?.slice(-100) ?? '');
+  const kind = config && (!isSource && (config.topics || config['topics.regex']) ? 'sink' : 'source');
+  return {
+    name,
+    ...own,
+    kind,
+    tasks,
+    topics: [...status.topics].sort(),
+    config: config && publicConfig(config),
+    group: kind === 'sink' ? config!['consumer.override.group.id'] || `connect-${name}` : null,
+    failure: failureOf(own, tasks),
+  };
+}
+
+function failureOf(own: RunState, tasks: Connector['tasks']): string | null {
+  const causeOf = ({ trace }: RunState): string => (trace === null ? '' : `: ${rootCauseOf(trace)}`);
+  if (own.state === 'FAILED') return `it has failed${causeOf(own)}`;
+  const failed = tasks.filter(({ state }) => state === 'FAILED');
+  if (failed.length > 0)
+    return `${failed.length === 1 ? `task ${failed[0]!.id} has` : `${counted(failed.length, 'task')} have`} failed${causeOf(failed[0]!)}`;
+  const lost = [own, ...tasks].find(({ state }) => state === 'LOST');
+  if (lost !== undefined) return `its worker ${lost.worker} has left its group`;
+  return own.state === 'UNASSIGNED' && isEvery(tasks, 'UNASSIGNED') ? 'no worker runs it' : null;
+}
+
+const isEvery = (tasks: Connector['tasks'], state: string): boolean =>
+  tasks.every((task) => task.state === state);

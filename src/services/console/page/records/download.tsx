@@ -1,0 +1,81 @@
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { commandLine } from '../../../../text/command-line';
+import type { DownloadFormat, DownloadRequest } from '../../server/api';
+import { ApiError, rawLines } from '../core/api';
+import { bytes, counted } from '../core/format';
+import { saveFile } from '../core/save';
+import { Button } from '../ui/controls';
+import { Choice, Field, type Fields, FormDialog } from '../ui/dialog';
+
+/** A download is held in the tab's memory until it is complete. */
+const DOWNLOAD_BYTES_MAX = 512 * 1024 * 1024;
+
+const FORMATS: Readonly<Record<DownloadFormat, string>> = {
+  stored: 'JSON Lines as stored, which Produce and --seed read',
+  decoded: 'JSON Lines, decoded',
+  csv: 'CSV, decoded',
+};
+
+export function DownloadDialog({ request }: { request: DownloadRequest }) {
+  const controller = useMemo(() => new AbortController(), []);
+  const [received, setReceived] = useState('');
+  /** What had arrived before a failure. */
+  const [partial, setPartial] = useState<{ count: number; save: () => void } | null>(null);
+  useEffect(() => () => controller.abort(), []);
+  const submit = async (field: Fields): Promise<void> => {
+    const format = field('format') as DownloadFormat;
+    const range = { from: field('from') || 'start', to: field('to') || 'end' };
+    const isCsv = format === 'csv';
+    const parts: string[] = [];
+    const count = (): number => parts.length - Number(isCsv);
+    const save = (note: string): void =>
+      saveFile(`${request.topic}${note}.${isCsv ? 'csv' : 'jsonl'}`, parts);
+    let length = 0;
+    setPartial(null);
+    try {
+      for await (const line of rawLines('download', { ...request, ...range, format }, controller.signal)) {
+        length += line.length + 1;
+        if (length > DOWNLOAD_BYTES_MAX)
+          throw new ApiError(
+            'invalid',
+            `That is more than 512 MiB. Use: ${commandLine('consume', [request.topic], ['-e', '--json'])}`,
+          );
+        if (parts.push(isCsv ? `${JSON.parse(line)}\r\n` : `${line}\n`) % 1000 === 0)
+          setReceived(`${counted(count(), 'record')}, ${bytes(length)}`);
+      }
+    } catch (error) {
+      if (count() > 0) setPartial({ count: count(), save: () => save('.incomplete') });
+      throw error;
+    }
+    if (count() <= 0) throw new ApiError('not-found', 'There are no records in this range.');
+    save('');
+  };
+  return (
+    <FormDialog title="Download records" action="Download" submit={submit}>
+      <p>
+        Saves the committed records of{' '}
+        {request.partitions && `partition ${request.partitions.join(', ')} of `}
+        <strong>{request.topic}</strong>
+        {request.query && ' that match the search'}.
+      </p>
+      <div class="columns">
+        <Field label="From" name="from" placeholder="start" hint="Such as 42, -100 or @-15m" />
+        <Field label="Up to" name="to" placeholder="end" hint="Not included" />
+      </div>
+      <Choice
+        label="Format"
+        name="format"
+        options={Object.keys(FORMATS)}
+        textOf={(format) => FORMATS[format as DownloadFormat]}
+      />
+      {received && <p role="status">{received}</p>}
+      {partial && (
+        <div>
+          <Button onClick={partial.save}>
+            Save the incomplete file of {counted(partial.count, 'record')}
+          </Button>
+        </div>
+      )}
+    </FormDialog>
+  );
+}

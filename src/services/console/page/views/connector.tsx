@@ -1,0 +1,178 @@
+import type { ConnectorDetail, RunState, TableSummary } from '../../server/cdc-api';
+import { call } from '../core/api';
+import { compact, duration, NONE } from '../core/format';
+import { link, parameter } from '../core/router';
+import { useCall } from '../core/use-call';
+import { InlineJson, LongText } from '../ui/code';
+import { Badge, ChangeButton, CopyButton } from '../ui/controls';
+import { reportChange, reportFailure } from '../ui/dialog';
+import { Ago, Card, Facts, GroupLink, Header, Scroller, TopicLink } from '../ui/layout';
+import { Await, Notice, Problems } from '../ui/states';
+import { type Column, Table } from '../ui/table';
+import { Explanation } from '../ui/timeline';
+import { RunBadge } from './connectors';
+
+const TABLE_COLUMNS: readonly Column<TableSummary>[] = [
+  {
+    title: 'Table',
+    width: 170,
+    isShrinkable: true,
+    cell: ({ table, topic }) =>
+      table === null ? (
+        NONE
+      ) : (
+        <a href={link(['topics', topic, 'rows'])} title="Show its rows">
+          {table}
+        </a>
+      ),
+  },
+  { title: 'Topic', cell: (row) => <TopicLink topic={row.topic} /> },
+  {
+    title: 'Changes/s',
+    hint: 'In the last minute',
+    width: 90,
+    isNumber: true,
+    cell: ({ changesPerSecond: rate }) =>
+      rate === null ? NONE : rate > 0 && rate < 0.1 ? '< 0.1' : compact(rate),
+  },
+  {
+    title: 'Delay',
+    hint: "From the database's commit to the record, for the newest change. It includes the difference of their clocks.",
+    width: 96,
+    isNumber: true,
+    cell: (row) => duration(row.delayMs),
+  },
+  {
+    title: 'Last change',
+    width: 104,
+    isNumber: true,
+    isOptional: true,
+    cell: (row) => <Ago atMs={row.lastChangeMs} />,
+  },
+  {
+    title: 'Sinks',
+    hint: 'Each group with the age of its oldest unread record',
+    cell: ({ sinks }) =>
+      sinks.map(({ group, lagMs }) => (
+        <span key={group}>
+          <GroupLink group={group} />{' '}
+          <Badge tone={lagMs ? 'warning' : 'plain'}>
+            {lagMs === null ? 'lag unknown' : lagMs === 0 ? 'up to date' : `${duration(lagMs)} behind`}
+          </Badge>{' '}
+        </span>
+      )),
+  },
+];
+
+const TASK_COLUMNS: readonly Column<ConnectorDetail['tasks'][number]>[] = [
+  { title: 'Task', width: 70, cell: (row) => row.id },
+  { title: 'State', width: 120, cell: (row) => <RunBadge state={row.state} /> },
+  { title: 'Worker', cell: (row) => row.worker },
+];
+
+function Trace({ title, run: { trace } }: { title: string; run: RunState }) {
+  if (trace === null) return null;
+  const focusable = { tabIndex: 0 };
+  return (
+    <Card title={title} aside={<CopyButton text={trace} label="Copy the trace" />}>
+      <div class="code" {...focusable}>
+        <LongText text={trace} limit={40_000} />
+      </div>
+    </Card>
+  );
+}
+
+function Config({ config }: Pick<ConnectorDetail, 'config'>) {
+  if (config === null)
+    return <p class="none">Connect's config topic cannot be read, or lacks this connector.</p>;
+  const hidden = (
+    <span class="absent" title="It may be a secret">
+      hidden
+    </span>
+  );
+  const entries = Object.entries(config).sort(([left], [right]) => left.localeCompare(right));
+  return <Facts of={Object.fromEntries(entries.map(([key, value]) => [key, value ?? hidden]))} />;
+}
+
+function Details({ detail }: { detail: ConnectorDetail }) {
+  const { name, failure, problems, tables, tasks, positions, group, config } = detail;
+  return (
+    <Scroller label="Connector">
+      {failure !== null && <Notice tone="bad">This connector has stopped: {failure}</Notice>}
+      <Problems of={problems} />
+      <Card title="Tables and topics">
+        {tables.length === 0 ? (
+          <p class="none">Connect has recorded no topic for this connector that you may see.</p>
+        ) : (
+          <Table label="Tables" rows={tables} columns={TABLE_COLUMNS} keyOf={(row) => row.topic} />
+        )}
+      </Card>
+      <Trace title="Error of the connector" run={detail} />
+      {tasks.map((task) => (
+        <Trace key={task.id} title={`Error of task ${task.id}`} run={task} />
+      ))}
+      <div class="two even">
+        <div class="stack">
+          <Card title="Tasks" aside={group !== null && <GroupLink group={group} />}>
+            <Table label="Tasks" rows={tasks} columns={TASK_COLUMNS} keyOf={(row) => `${row.id}`} />
+          </Card>
+          {detail.kind !== 'sink' && (
+            <Card title="Position in the source">
+              {positions.length === 0 && (
+                <p class="none">None was found in an offsets topic that you may read.</p>
+              )}
+              <Facts
+                of={Object.fromEntries(
+                  positions.map(({ offset, partition }) => [
+                    partition,
+                    <InlineJson key={partition} text={offset} />,
+                  ]),
+                )}
+              />
+            </Card>
+          )}
+          <Card title="Current state">
+            <Explanation of={{ connector: name }} />
+          </Card>
+        </div>
+        <Card title="Configuration">
+          <Config config={config} />
+        </Card>
+      </div>
+    </Scroller>
+  );
+}
+
+const ACTIONS = { pause: 'Pause', resume: 'Resume', restart: 'Restart' } as const;
+
+function Controls({ detail: { name, worker, state, denial } }: { detail: ConnectorDetail }) {
+  const run = (action: keyof typeof ACTIONS): void =>
+    void call('connector/control', { connector: name, worker, action }).then(
+      (change) => reportChange(`Connect will ${action} ${name}`, change),
+      reportFailure,
+    );
+  return (
+    <>
+      {([['PAUSED', 'STOPPED'].includes(state) ? 'resume' : 'pause', 'restart'] as const).map((action) => (
+        <ChangeButton key={action} denial={denial} onClick={() => run(action)}>
+          {ACTIONS[action]}
+        </ChangeButton>
+      ))}
+    </>
+  );
+}
+
+export function Connector({ connector }: { connector: string }) {
+  const statusTopic = parameter('in');
+  const loaded = useCall('connector', { connector, ...(statusTopic && { statusTopic }) }, 3000);
+  const { data } = loaded;
+  return (
+    <>
+      <Header parent="Connectors" title={connector} actions={data && <Controls detail={data} />}>
+        {data && <RunBadge {...data} />}
+        {data?.kind && <Badge>{data.kind}</Badge>}
+      </Header>
+      <Await of={loaded}>{(detail) => <Details detail={detail} />}</Await>
+    </>
+  );
+}

@@ -1,0 +1,93 @@
+/** The settings of brokers, and the state of mirrors. */
+import { alterConfigs, ConfigSource, describeConfigs, ResourceType } from '../../../client/admin/configs';
+import { describeMirror, listMirrors } from '../../../migration/mirror/admin/control';
+import { shellWords } from '../../../text/command-line';
+import type { MirrorSummary } from './admin-api';
+import type { Calls } from './api';
+import type { Change } from './common-api';
+import { advertisedAddress, type Context, clientListenerOf } from './context';
+import { clusterDenial } from './denials';
+import { invalid } from './errors';
+import type { Input } from './input';
+
+const PARTITIONS_SHOWN = 500;
+
+export async function listSettings(input: Input, context: Context): Promise<Calls['settings']['response']> {
+  const { metadata, nodeId } = context.broker.services;
+  const brokers = [...metadata.image.brokers.keys()].sort((left, right) => left - right);
+  const broker = input.integer('broker', { otherwise: nodeId });
+  if (!brokers.includes(broker)) throw invalid(`broker: there is no broker ${broker}`);
+  const [configs] = await describeConfigs(context.cluster, [
+    { type: ResourceType.broker, name: `${broker}` },
+  ]);
+  const settings = configs!.map(({ isReadOnly, isSensitive, name, source, value }) => ({
+    name,
+    value,
+    isSensitive,
+    isReadOnly,
+    source: ConfigSource[source] ?? 'UNKNOWN',
+  }));
+  return { broker, brokers, settings, denial: clusterDenial(context, 'AlterConfigs') };
+}
+
+export async function alterSetting(input: Input, context: Context): Promise<Change> {
+  const [key, value] = [input.name('name'), input.has('value') ? input.name('value') : null];
+  const name = input.has('broker') ? `${input.integer('broker')}` : '';
+  const { broker, cluster } = context;
+  await alterConfigs(cluster, { type: ResourceType.broker, name }, [
+    { operation: value === null ? 'delete' : 'set', key, value },
+  ]);
+  // The value may be a password, or contain one.
+  const isPublic = /^[\w.-]*$/.test(value ?? '') && !/password|secret|key$|token|jaas/i.test(key);
+  const words = [
+    'kafka-configs',
+    '--alter',
+    '--entity-type',
+    'brokers',
+    ...(name === '' ? ['--entity-default'] : ['--entity-name', name]),
+    ...(value === null
+      ? ['--delete-config', key]
+      : ['--add-config', `${key}=${isPublic ? value : '[VALUE]'}`]),
+  ];
+  context.changed(`run ${shellWords(...words)}`);
+  return {
+    command: shellWords(
+      ...words,
+      '--bootstrap-server',
+      advertisedAddress(context, broker.nodeId, clientListenerOf(context)),
+    ),
+  };
+}
+
+export async function describeMirrors(
+  _input: Input,
+  { cluster }: Context,
+): Promise<Calls['mirrors']['response']> {
+  const mirrors: MirrorSummary[] = [];
+  for (const mirror of await listMirrors(cluster)) {
+    const { name, partitions, settings, state, sync } = await describeMirror(cluster, mirror);
+    const rows = partitions.map(({ difference, partition, sealedOffset, status, topic }) => ({
+      topic,
+      partition,
+      state: sealedOffset === null ? (status?.state ?? 'unknown') : 'promoted',
+      lag:
+        sealedOffset !== null
+          ? 0
+          : status && status.sourceEndOffset >= 0
+            ? Math.max(0, status.sourceEndOffset - status.endOffset)
+            : null,
+      reason: difference ?? status?.reason ?? null,
+    }));
+    const rank = ({ lag, reason }: (typeof rows)[number]): number =>
+      reason === null ? (lag ?? 2 ** 52) : 2 ** 53;
+    mirrors.push({
+      name,
+      state,
+      settings,
+      problems: [...(sync?.error ? [sync.error] : []), ...(sync?.problems ?? [])],
+      partitionCount: rows.length,
+      partitions: rows.sort((left, right) => rank(right) - rank(left)).slice(0, PARTITIONS_SHOWN),
+    });
+  }
+  return { mirrors };
+}

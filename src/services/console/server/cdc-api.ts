@@ -1,0 +1,86 @@
+/** The part of the console's API (api.ts) for Kafka Connect and change topics. */
+import type { Call, Change, Decodings, Denial, Empty, Stream } from './common-api';
+
+export interface CdcCalls {
+  /** From the topics of Connect that the user may read. */
+  connectors: Call<
+    Empty,
+    { workers: { id: string; group: string }[]; connectors: ConnectorSummary[]; problems: string[] }
+  >;
+  /** `statusTopic` chooses among connectors of one name. */
+  connector: Call<{ connector: string; statusTopic?: string }, ConnectorDetail>;
+  /** Needs `console.connect.url`. Fails unless Connect reports the same `worker` for the connector. */
+  'connector/control': Call<
+    { connector: string; worker: string; action: 'pause' | 'resume' | 'restart' },
+    Change
+  >;
+}
+
+export interface CdcStreams {
+  /** One page of the rows of a change topic, by key. `at` is a time as in `RecordsRequest`, and by default now. */
+  rows: Stream<{ topic: string; at?: string; cursor?: string } & Decodings, RowsLine>;
+}
+
+export interface RunState {
+  /** One of Connect's states, or LOST if it is RUNNING on a worker that is gone. */
+  readonly state: string;
+  readonly worker: string;
+  readonly trace: string | null;
+}
+
+interface ConnectorOutline {
+  readonly name: string;
+  readonly statusTopic: string;
+  readonly kind: 'source' | 'sink' | null;
+  /** Why it has stopped. */
+  readonly failure: string | null;
+}
+
+export interface ConnectorSummary extends ConnectorOutline {
+  className: string | null;
+  state: string;
+  tasks: number;
+  runningTasks: number;
+  topics: number;
+}
+
+export interface ConnectorDetail extends ConnectorOutline, RunState {
+  readonly tasks: readonly (RunState & { readonly id: number })[];
+  /** A value that may be a secret is null. null without Read on the config topic. */
+  readonly config: Readonly<Record<string, string | null>> | null;
+  /** The consumer group of a sink. */
+  readonly group: string | null;
+  /** Both as JSON. */
+  readonly positions: readonly { readonly partition: string; readonly offset: string }[];
+  tables: TableSummary[];
+  problems: string[];
+  denial: Denial;
+}
+
+/** A value that is unknown is null. */
+export interface TableSummary {
+  topic: string;
+  table: string | null;
+  /** In the last minute. */
+  changesPerSecond: number | null;
+  /** Of the newest change: its record's timestamp, minus the time of its commit by the database's clock. */
+  delayMs: number | null;
+  lastChangeMs: number | null;
+  sinks: { group: string; lagMs: number | null }[];
+}
+
+export interface RowPage {
+  columns: string[];
+  /** A value is JSON, which ends in `…"` if it is cut; null if the row lacks that column. */
+  rows: { partition: number; offset: number; values: (string | null)[] }[];
+  /** The cursor of the next page. */
+  next: string | null;
+  /** Why the rows may differ from the table. */
+  warnings: string[];
+}
+
+/** The last line has the page. */
+export interface RowsLine {
+  fraction: number;
+  page?: RowPage;
+}

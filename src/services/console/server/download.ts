@@ -1,0 +1,161 @@
+/** Downloads of records: as they are stored, or decoded as JSON Lines or CSV. */
+import { isUtf8 } from 'node:buffer';
+import { recordJson } from '../../../client/consume/record-lines';
+import type { DownloadFormat } from './api';
+import { selectedLogs } from './browse';
+import type { Context } from './context';
+import { Decoder } from './decoder';
+import { ConsoleError, invalid } from './errors';
+import { filterOf, narrowed } from './filter';
+import type { Input } from './input';
+import { type Decoded, formatOf } from './payloads';
+import { parseQuery } from './query';
+import { offsetsOf } from './ranges';
+import { Meter, scan } from './scan';
+import { HEADERS_MAX, type StoredRecord, TEXT_SIZE_BYTES_MAX } from './stored-record';
+
+const FORMATS: readonly DownloadFormat[] = ['stored', 'decoded', 'csv'];
+/** A byte can become six characters of two bytes each. */
+const TEXT_FACTOR = 12;
+const PIECE_LENGTH = 64 * 1024;
+const CSV_COLUMNS: readonly string[] = [
+  'topic',
+  'partition',
+  'offset',
+  'timestamp',
+  'key',
+  'value',
+  'headers',
+];
+
+/** A spreadsheet would evaluate such text, also after blanks or in its full-width form. */
+const FORMULA = /^[\s\p{Cc}\p{Cf}]*[=+\-@\uff1d\uff0b\uff0d\uff20]|^[\t\r\n]/u;
+const NUMBER = /^-?\d+(?:\.\d+)?$/;
+
+/** RFC 4180. Every cell is quoted, so that no other separator can start a cell within users' text. */
+export function csvCell(text: string | null): string {
+  if (text === null) return '';
+  return `"${FORMULA.test(text) && !NUMBER.test(text) ? "'" : ''}${text.replaceAll('"', '""')}"`;
+}
+
+/** A row may have line breaks, so it travels as a JSON string. */
+const csvLine = (cells: readonly (string | null)[]): string =>
+  `${JSON.stringify(cells.map(csvCell).join())}\n`;
+
+function cellOf(decoded: Decoded | null): string | null {
+  if (decoded === null) return null;
+  const { bytes, format = formatOf(bytes) } = decoded;
+  return format === 'binary' || !isUtf8(bytes) ? `0x${bytes.toString('hex')}` : bytes.toString();
+}
+
+function csvRow(record: StoredRecord, key: Decoded | null, value: Decoded | null): string {
+  const { headers, offset, partition, timestamp, topic } = record;
+  const date = new Date(timestamp < 0 ? Number.NaN : timestamp);
+  const named = headers.map((header) => ({
+    name: header.key,
+    value: cellOf(header.value && { bytes: header.value }),
+  }));
+  return csvLine([
+    topic,
+    `${partition}`,
+    `${offset}`,
+    Number.isNaN(date.getTime()) ? `${timestamp}` : date.toISOString(),
+    cellOf(key),
+    cellOf(value),
+    headers.length === 0 ? null : JSON.stringify(named),
+  ]);
+}
+
+/** The JSON on one line; null for text and bytes. Stored JSON is checked, since a line must stay one JSON value. */
+function jsonOf(decoded: Decoded | null): Buffer | null {
+  if (decoded === null) return null;
+  const { bytes, format = formatOf(bytes) } = decoded;
+  if (format === 'binary' || format === 'text' || !isUtf8(bytes)) return null;
+  const text = bytes.toString();
+  const isValid = format === 'json' || format === 'number' ? isJson(text) : true;
+  return isValid ? Buffer.from(text.replace(/[\r\n\t]+/g, ' ')) : null;
+}
+
+function isJson(text: string): boolean {
+  // Parsing a text with millions of values would take more memory than the request has reserved.
+  if (text.length > 256 * 1024) return false;
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function decodedLine(record: StoredRecord, key: Decoded | null, value: Decoded | null): string {
+  const { headers, offset, partition, timestamp, topic } = record;
+  const [keyJson, valueJson] = [jsonOf(key), jsonOf(value)];
+  return recordJson({
+    topic,
+    partition,
+    offset,
+    timestamp,
+    headers,
+    key: keyJson ?? key?.bytes ?? null,
+    value: valueJson ?? value?.bytes ?? null,
+    isKeyJson: keyJson !== null,
+    isValueJson: valueJson !== null,
+  });
+}
+
+/** Leaves out the records of transactions that are aborted or still open. Fails at its end if it may be incomplete. */
+export async function* download(input: Input, context: Context): AsyncGenerator<string> {
+  const format = input.choice('format', FORMATS);
+  const terms = parseQuery(input.has('query') ? input.text('query') : '');
+  const decoder = new Decoder(context, input);
+  const filter = filterOf(terms, decoder, [input.name('topic')], context);
+  const problems: string[] = [];
+  const logs = await selectedLogs(input, context, problems);
+  if (problems.length > 0) throw new ConsoleError('unavailable', problems[0]!);
+  const starts = await offsetsOf(context, logs, input.point('from', context.nowMs, 'start'));
+  const ends = await offsetsOf(context, logs, input.point('to', context.nowMs, 'end'));
+  const selected = logs.map((log, at) => ({ ...log, startOffset: starts[at]!, endOffset: ends[at]! }));
+  const { memory } = context;
+  const sizeBytesMax = Math.min(TEXT_SIZE_BYTES_MAX, Math.floor(memory.bytesMax / (TEXT_FACTOR + 2)));
+  const reserve = (sizeBytes: number, { offset }: StoredRecord): Promise<void> => {
+    if (sizeBytes <= sizeBytesMax) return memory.reserve('text', TEXT_FACTOR * sizeBytes);
+    throw invalid(
+      `The record at offset ${offset} exceeds the limit of ${sizeBytesMax} bytes for a download; use pyralog consume --json`,
+    );
+  };
+  const lineOf = async (record: StoredRecord): Promise<string> => {
+    if (record.headerCount > HEADERS_MAX)
+      throw invalid(`The record at offset ${record.offset} has more than ${HEADERS_MAX} headers`);
+    await reserve(record.sizeBytes, record);
+    if (format === 'stored') return recordJson(record);
+    const [key, value] = [await decoder.decode(record, 'key'), await decoder.decode(record, 'value')];
+    await reserve((key?.bytes.length ?? 0) + (value?.bytes.length ?? 0), record);
+    if (value?.problem !== undefined && problems.length === 0)
+      problems.push(`Some values are not decoded, the first at offset ${record.offset}: ${value.problem}`);
+    return (format === 'csv' ? csvRow : decodedLine)(record, key, value);
+  };
+  const options = {
+    isBackward: false,
+    showHidden: false,
+    expected: 1_000,
+    isLent: true,
+    waitsForQuota: true,
+    prefilter: filter.prefilter,
+    mayMatch: filter.mayMatch,
+    isExhausted: () => false,
+  };
+  let piece = format === 'csv' ? csvLine(CSV_COLUMNS) : '';
+  for (const range of await narrowed(selected, terms, context)) {
+    for await (const record of scan(context, range, options, new Meter())) {
+      if (record.kind !== 'record' || !(await filter.matches(record))) continue;
+      piece += await lineOf(record);
+      if (piece.length < PIECE_LENGTH) continue;
+      yield piece;
+      piece = '';
+    }
+  }
+  if (piece !== '') yield piece;
+  const [missed] = filter.problems?.() ?? [];
+  if (missed !== undefined) throw invalid(`The download may lack matches. ${missed}`);
+  if (problems.length > 0) throw invalid(problems[0]!);
+}

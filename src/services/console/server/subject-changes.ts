@@ -1,0 +1,115 @@
+/** Registers, checks, configures and deletes schemas, through the registry's own routes and with their permissions. */
+import { Budget } from '../../../schema/budget';
+import { findMessage, messagesOf } from '../../../schema/message-names';
+import { shellWords } from '../../../text/command-line';
+import type { Calls } from './api';
+import type { Change } from './common-api';
+import type { Context } from './context';
+import { codecOf, hasSchemas, PAYLOAD_STEPS, schemasOf } from './decoder';
+import { ConsoleError, invalid } from './errors';
+import type { Input } from './input';
+import { indented, REGISTRY_OFF } from './subjects';
+
+const FILES = { AVRO: 'FILE.avsc', PROTOBUF: 'FILE.proto', JSON: 'FILE.json' } as const;
+const TYPES = Object.keys(FILES) as (keyof typeof FILES)[];
+const CODES = { 403: 'forbidden', 404: 'not-found', 409: 'conflict' } as const;
+const EXAMPLE_LENGTH_MAX = 256 * 1024;
+
+async function send(
+  context: Context,
+  method: string,
+  target: string,
+  body?: object,
+): Promise<Record<string, unknown>> {
+  const { broker, permissions, principal } = context;
+  if (!hasSchemas(context) && broker.services.config.int('registry.port') < 0)
+    throw new ConsoleError('unavailable', REGISTRY_OFF);
+  const { registryHandlerOf, subjectAccessOf } = await context.loadApis();
+  const response = await registryHandlerOf(broker)({
+    method,
+    target,
+    headers: {},
+    body: async (denial) => (denial === null ? Buffer.from(JSON.stringify(body)) : Promise.reject(denial)),
+    access: { ...subjectAccessOf(permissions), principal },
+  });
+  const result = JSON.parse([...response.body].join(''));
+  if (response.status < 300) return result;
+  const code =
+    response.status >= 500 ? 'unavailable' : (CODES[response.status as keyof typeof CODES] ?? 'invalid');
+  throw new ConsoleError(code, result.message);
+}
+
+function subjectIn(input: Input): { subject: string; segment: string } {
+  const subject = input.name('subject');
+  if (subject === '') throw invalid('subject: it must not be empty');
+  return { subject, segment: encodeURIComponent(subject) };
+}
+
+const schemaIn = (input: Input) => ({
+  schemaType: input.choice('type', TYPES),
+  schema: input.text('schema'),
+  references: input.fields.references ?? [],
+});
+
+function changed(context: Context, ...words: readonly (string | number)[]): Change {
+  context.changed(`run ${shellWords(...words)}`);
+  return { command: shellWords(...words) };
+}
+
+export async function registerSchema(
+  input: Input,
+  context: Context,
+): Promise<Calls['subject/register']['response']> {
+  const [{ segment, subject }, content] = [subjectIn(input), schemaIn(input)];
+  const { id, version } = await send(context, 'POST', `/subjects/${segment}/versions`, content);
+  const change = changed(context, 'pyralog', 'schema', 'add', subject, FILES[content.schemaType]);
+  return { ...change, id: id as number, version: version as number };
+}
+
+export async function checkSchema(
+  input: Input,
+  context: Context,
+): Promise<Calls['compatibility']['response']> {
+  const target = `/compatibility/subjects/${subjectIn(input).segment}/versions?verbose=true`;
+  const result = await send(context, 'POST', target, schemaIn(input));
+  return { isCompatible: result.is_compatible as boolean, messages: result.messages as string[] };
+}
+
+export async function configureSubject(input: Input, context: Context): Promise<Change> {
+  const path = `/config/${subjectIn(input).segment}`;
+  const body = input.has('compatibility') ? { compatibility: input.name('compatibility') } : undefined;
+  await send(context, body ? 'PUT' : 'DELETE', path, body);
+  const url = `REGISTRY_URL${path}`;
+  return changed(
+    context,
+    'curl',
+    '-X',
+    ...(body ? ['PUT', '--json', JSON.stringify(body)] : ['DELETE']),
+    url,
+  );
+}
+
+/** A soft deletion, after which records can still be decoded. */
+export async function deleteSubject(input: Input, context: Context): Promise<Change> {
+  const { segment, subject } = subjectIn(input);
+  const versions = input.has('version') ? [input.integer('version', { min: 1 })] : [];
+  await send(context, 'DELETE', `/subjects/${segment}${versions.map((version) => `/versions/${version}`)}`);
+  return changed(context, 'pyralog', 'schema', 'delete', subject, ...versions);
+}
+
+export async function exampleOf(input: Input, context: Context): Promise<Calls['example']['response']> {
+  const { subject } = subjectIn(input);
+  const schema = await (await schemasOf(context)).version(subject, 'latest');
+  if (schema === null) throw new ConsoleError('not-found', `There is no subject ${subject}`);
+  const message = input.has('message')
+    ? findMessage(
+        messagesOf((at) => codecOf(schema, at)),
+        input.name('message'),
+      )
+    : [0];
+  if (typeof message === 'string') throw invalid(`message: expected one of ${message}`);
+  const budget = new Budget(PAYLOAD_STEPS / 5, 'the example', EXAMPLE_LENGTH_MAX);
+  const text = codecOf(schema, message).example(budget);
+  budget.checkTextLength(text.length);
+  return { text: text.length > EXAMPLE_LENGTH_MAX / 8 ? text : indented(text) };
+}

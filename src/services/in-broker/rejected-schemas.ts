@@ -1,0 +1,33 @@
+/** Logs the schemas that the registry rejects. A serializer fails on such an error, and its pipeline stops. */
+import { type EventLogger, logEvent } from '../../telemetry/events';
+import type { OnRejected } from '../registry/schemas';
+import { topicOfSubject } from './subject-access';
+
+const AGENT_LENGTH_MAX = 80;
+const DETAILS_LENGTH_MAX = 300;
+
+export interface SchemaClient {
+  readonly principal: string;
+  readonly address: string;
+  /** Its `User-Agent`. */
+  readonly agent?: string | undefined;
+}
+
+/** The rules that an error names, with the first description; or else its message. */
+function reasonOf({ message }: Error): string {
+  const rules = new Set([...message.matchAll(/errorType:'(\w+)/g)].map(([, rule]) => rule));
+  const description = /description:'(.*?)', additionalInfo/s.exec(message)?.[1];
+  return rules.size === 0 ? message : `it breaks ${[...rules].slice(0, 5).join(', ')}: ${description ?? ''}`;
+}
+
+export const logRejections =
+  (logger: EventLogger, { address, agent, principal }: SchemaClient): OnRejected =>
+  (subject, error) => {
+    const client = `${principal} at ${address}${agent ? ` (${agent.slice(0, AGENT_LENGTH_MAX)})` : ''}`;
+    logEvent(
+      logger,
+      'warn',
+      { kind: 'schema-rejected', topic: topicOfSubject(subject), principal },
+      `Rejected a schema for subject ${subject} from ${client}: ${reasonOf(error).slice(0, DETAILS_LENGTH_MAX)}`,
+    );
+  };

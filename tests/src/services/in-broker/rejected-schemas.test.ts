@@ -1,0 +1,30 @@
+import { Broker } from '../../../../src/embedded';
+import { portsOf, RouteClient } from '../support/route-client';
+import { CONSOLE } from '../support/route-samples';
+
+test("a rejected schema is an event with its subject, client and rule, in Confluent's and Apicurio's API", async () => {
+  const broker = await Broker.start({ adminPort: 0, registry: true });
+  const client = new RouteClient(portsOf(broker));
+  const send = (route: string, body: unknown, more = {}) =>
+    client.send(null, { route: `registry POST ${route}`, body, headers: { 'user-agent': 'app/1', ...more } });
+  const versions = '/subjects/:subject/versions';
+  await send(versions, { schema: '"int"' });
+  await send(`/compatibility${versions}`, { schema: '"boolean"' });
+  await send(versions, { schema: '"string"' });
+  await send(versions, { schema: '{' });
+  await send(
+    '/apis/registry/v2/groups/default/artifacts?ifExists=RETURN_OR_UPDATE',
+    { type: 'array', items: 'int' },
+    { 'x-registry-artifactid': 'orders-value', 'x-registry-artifacttype': 'AVRO' },
+  );
+  const { text } = await client.send(null, { route: `${CONSOLE}events`, body: { topic: 'orders' } });
+  client.close();
+  await broker.stop();
+  const start = 'Rejected a schema for subject orders-value from User:ANONYMOUS at 127.0.0.1 (app/1): ';
+  const messages: string[] = JSON.parse(text).events.map(({ message }: { message: string }) => message);
+  expect(messages.map((message) => message.replace(start, '').split(':')[0]).sort()).toEqual([
+    expect.stringMatching(/^Invalid schema/),
+    'it breaks TYPE_MISMATCH',
+    'it breaks TYPE_MISMATCH',
+  ]);
+});
