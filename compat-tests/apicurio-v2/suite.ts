@@ -27,7 +27,7 @@ export const debeziumAvroSuite: Suite = {
 
 const MOVED_WITHIN_MS = 120_000;
 
-function converters(url: string, name: string, options: Config): Config {
+export function converters(url: string, name: string, options: Config): Config {
   const settings = Object.entries({ url: `${url}/apis/registry/v2`, 'auto-register': 'true', ...options });
   return Object.fromEntries(
     ['key', 'value'].flatMap((side) => [

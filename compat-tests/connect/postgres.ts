@@ -32,7 +32,15 @@ export class Postgres {
   }
 
   run(statements: string): Promise<string> {
-    const args = ['--quiet', '--set', 'ON_ERROR_STOP=1', '--command', statements];
+    const args = [
+      '--quiet',
+      '--tuples-only',
+      '--no-align',
+      '--set',
+      'ON_ERROR_STOP=1',
+      '--command',
+      statements,
+    ];
     return runOk('psql', args, { env: this.#environment });
   }
 

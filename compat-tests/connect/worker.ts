@@ -34,8 +34,8 @@ export class Worker {
   ) {}
 
   /** Resolves when it accepts requests. */
-  async start(): Promise<void> {
-    const port = await freePort();
+  async start(restPort?: number): Promise<void> {
+    const port = restPort ?? (await freePort());
     this.#url = `http://127.0.0.1:${port}`;
     const settings = join(this.#folder, 'worker.properties');
     const properties = { ...this.#properties(), listeners: this.#url };

@@ -10,11 +10,9 @@ import { Cluster, parseBootstrap } from '../../src/client/cluster';
 import { ConsoleClient } from '../../tests/support/console-client';
 import { Fleet } from '../../tests/support/fleet';
 import { freePort } from '../../tests/support/ports';
-import { startBroker, temporaryFolder } from './browser';
+import { overrides, startBroker, temporaryFolder } from './browser';
 import type { Case } from './case';
 import { producerOptions } from './shop';
-
-const overrides = (...settings: string[]): string[] => settings.flatMap((setting) => ['--override', setting]);
 
 export const brokerCases: readonly Case[] = [
   {

@@ -9,11 +9,18 @@ import { type Browser, chromium, type Locator, type Page } from 'playwright-core
 import { type BrokerProcess, startBrokerProcess } from '../../tests/support/broker-process';
 import { WAIT_TIMEOUT_MS, waitUntil } from '../../tests/support/wait';
 
+/** A name of this machine that browsers do not treat as local. */
+export const PROXY_HOST = 'kafka.example.com';
+
 export function launchBrowser(): Promise<Browser> {
   const paths = ['/usr/bin/google-chrome', '/usr/bin/chromium', '/usr/bin/chromium-browser'];
   const executablePath = process.env.CHROMIUM ?? paths.find((path) => existsSync(path));
   if (executablePath === undefined) throw new Error('Install Chromium, or set CHROMIUM to its path.');
-  const args = ['--disable-lcd-text', '--font-render-hinting=none'];
+  const args = [
+    '--disable-lcd-text',
+    '--font-render-hinting=none',
+    `--host-resolver-rules=MAP ${PROXY_HOST} 127.0.0.1`,
+  ];
   return chromium.launch({ executablePath, args });
 }
 
@@ -24,11 +31,15 @@ export interface ConsoleBroker {
   client(clientId: string): Kafka;
 }
 
+const folders: string[] = [];
+process.once('exit', () => {
+  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+});
+
 /** A folder that is removed when this process exits. */
 export function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'pyralog-console-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+  folders.push(mkdtempSync(join(tmpdir(), 'pyralog-console-')));
+  return folders.at(-1)!;
 }
 
 /** @param args  Flags of `pyralog start`. Ports are free ones unless they name others. */
@@ -57,6 +68,9 @@ export async function startBroker(
   };
 }
 
+export const overrides = (...settings: string[]): string[] =>
+  settings.flatMap((setting) => ['--override', setting]);
+
 /** A tab, with the steps that the cases share. */
 export class Tab {
   /** Exceptions, violations of the content security policy, alerts, and requests to other origins. */
@@ -68,7 +82,11 @@ export class Tab {
   ) {}
 
   static async open(browser: Browser, url: string, timezoneId = 'UTC'): Promise<Tab> {
-    const page = await browser.newPage({ viewport: { width: 1280, height: 700 }, timezoneId });
+    const page = await browser.newPage({
+      viewport: { width: 1280, height: 700 },
+      timezoneId,
+      ignoreHTTPSErrors: true,
+    });
     const tab = new Tab(page, url);
     page.setDefaultTimeout(WAIT_TIMEOUT_MS);
     page.on('pageerror', (error) => tab.incidents.push(error.stack ?? error.message));
@@ -95,6 +113,17 @@ export class Tab {
 
   fill(label: string, text: string): Promise<void> {
     return this.page.getByLabel(label, { exact: true }).last().fill(text);
+  }
+
+  async choose(label: string, option: string): Promise<void> {
+    await this.page.getByLabel(label, { exact: true }).last().selectOption({ label: option });
+  }
+
+  /** Audits the screen, and saves a picture of it if SCREENSHOTS names a folder. */
+  async inspect(name: string): Promise<void> {
+    if (process.env.SCREENSHOTS)
+      await this.page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`) });
+    await this.audit();
   }
 
   async enter(label: string, text: string): Promise<void> {

@@ -164,6 +164,12 @@ export const recordCases: readonly Case[] = [
       run('new-0\nnew-1\nnew-2', 'produce', 'reborn');
       await tab.sees(tab.rows(), /new-2.*new-1.*new-0/);
       await tab.counts(tab.rows(), 3);
+      run('', 'topic', 'delete', 'reborn');
+      await tab.sees('main', /Not found|No live records/);
+      await tab.enter('Search this topic', 'third');
+      await tab.sees('.failed', 'Not found');
+      run('third', 'produce', 'reborn');
+      await tab.sees(tab.rows(), 'third');
     },
   },
   {

@@ -1,13 +1,19 @@
 /**
  * The console in headless Chromium, against broker processes. `--only` runs the cases whose titles contain one of the
- * words, and `--quick` leaves out the slow ones. CHROMIUM names the browser, if it is not in /usr/bin.
+ * words, and `--quick` leaves out the slow ones. CHROMIUM names the browser, if it is not in /usr/bin. SCREENSHOTS names a
+ * folder for pictures of the screens that need more than the shop of screenshots.ts.
  */
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
 import { killBrokers } from '../../tests/support/broker-process';
+import { isInstalled } from '../process';
 import { Report } from '../report';
+import { adminCases } from './admin-cases';
 import { brokerCases } from './broker-cases';
 import { type ConsoleBroker, launchBrowser, Tab } from './browser';
+import { cdcCases } from './cdc-cases';
+import { decodingCases } from './decoding-cases';
+import { proxyCases } from './proxy-cases';
 import { recordCases } from './record-cases';
 import { screenCases } from './screen-cases';
 import { startClients, startShop } from './shop';
@@ -16,9 +22,15 @@ async function main(): Promise<void> {
   const { only = '', quick } = parseArgs({
     options: { only: { type: 'string' }, quick: { type: 'boolean' } },
   }).values;
-  const cases = [...recordCases, ...screenCases, ...brokerCases].filter(
-    ({ name, isSlow }) => !(quick && isSlow) && only.split(',').some((word) => name.includes(word)),
-  );
+  const cases = [
+    ...recordCases,
+    ...screenCases,
+    ...brokerCases,
+    ...decodingCases,
+    ...adminCases,
+    ...proxyCases,
+    ...cdcCases,
+  ].filter(({ name, isSlow }) => !(quick && isSlow) && only.split(',').some((word) => name.includes(word)));
   assert.notEqual(cases.length, 0, `No case has "${only}" in its title.`);
   const report = new Report('console');
   const browser = await launchBrowser();
@@ -28,7 +40,12 @@ async function main(): Promise<void> {
     await startClients(broker);
     return broker;
   };
-  for (const { name, run } of cases) {
+  for (const { name, programs = [], run } of cases) {
+    const missing = programs.filter((program) => !isInstalled(program));
+    if (missing.length > 0 && process.env.CI === undefined) {
+      report.skip(name, `not installed: ${missing.join(', ')}`);
+      continue;
+    }
     const tabs: Tab[] = [];
     const open = async (url: string, timezoneId?: string) =>
       tabs[tabs.push(await Tab.open(browser, url, timezoneId)) - 1]!;

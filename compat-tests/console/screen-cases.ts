@@ -37,6 +37,10 @@ const SCREENS: readonly (readonly [string, string, string?])[] = [
   ['schemas/payments-value', 'currency'],
   ['clients?client=mailer,User:ANONYMOUS,127.0.0.1', 'Records rejected'],
   ['events?kind=rebalance', 'shipping'],
+  ['connectors', 'No connectors yet'],
+  ['access', 'ACLs are off'],
+  ['access/quotas', 'No quotas', 'Add quota'],
+  ['mirrors', 'No mirrors'],
   ['tests', 'A snapshot saves', 'Inject fault'],
 ];
 
