@@ -4,7 +4,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { editScript } from '../../../../text/line-diff';
 import { integer } from '../core/format';
 import { DEPTH_MAX, type JsonLine, jsonLines, tokensOf } from '../core/json';
-import { Button } from './controls';
+import { Button, FOCUSABLE } from './controls';
 
 const LINES_AT_FIRST = 300;
 const CHARACTERS_AT_FIRST = 8000;
@@ -123,7 +123,7 @@ export function Diff({ before, after }: { before: string; after: string }) {
   }, [lines]);
   let number = 0;
   return (
-    <div class="code diff" ref={element}>
+    <div class="code diff" ref={element} {...FOCUSABLE}>
       {lines.slice(0, count).map((line, at) => {
         const Tag = line[0] === '+' ? 'ins' : line[0] === '-' ? 'del' : 'div';
         return (

@@ -8,6 +8,9 @@ import { isReadOnly } from '../core/session';
 import { showFailure } from '../core/toast';
 import { Icon, type IconName } from './icon';
 
+/** The attributes of an element that scrolls: the keyboard can scroll only what takes the focus. */
+export const FOCUSABLE = { tabIndex: 0 };
+
 interface ButtonProps {
   onClick: () => void;
   children: ComponentChildren;

@@ -5,7 +5,7 @@ import { ago, dateTime, visible } from '../core/format';
 import { useKeys } from '../core/keys';
 import { link, linkHere, replace } from '../core/router';
 import { nowMs } from '../core/session';
-import { IconButton } from './controls';
+import { FOCUSABLE, IconButton } from './controls';
 import { Resizer } from './resizer';
 
 interface HeaderProps {
@@ -86,9 +86,8 @@ export function Scroller({
   kind?: string;
   children: ComponentChildren;
 }) {
-  const focusable = { tabIndex: 0 };
   return (
-    <section class={`scroller ${kind}`} aria-label={label} {...focusable}>
+    <section class={`scroller ${kind}`} aria-label={label} {...FOCUSABLE}>
       {children}
     </section>
   );

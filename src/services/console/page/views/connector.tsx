@@ -4,7 +4,7 @@ import { compact, duration, NONE } from '../core/format';
 import { link, parameter } from '../core/router';
 import { useCall } from '../core/use-call';
 import { InlineJson, LongText } from '../ui/code';
-import { Badge, ChangeButton, CopyButton } from '../ui/controls';
+import { Badge, ChangeButton, CopyButton, FOCUSABLE } from '../ui/controls';
 import { reportChange, reportFailure } from '../ui/dialog';
 import { Ago, Card, Facts, GroupLink, Header, Scroller, TopicLink } from '../ui/layout';
 import { Await, Notice, Problems } from '../ui/states';
@@ -72,10 +72,9 @@ const TASK_COLUMNS: readonly Column<ConnectorDetail['tasks'][number]>[] = [
 
 function Trace({ title, run: { trace } }: { title: string; run: RunState }) {
   if (trace === null) return null;
-  const focusable = { tabIndex: 0 };
   return (
     <Card title={title} aside={<CopyButton text={trace} label="Copy the trace" />}>
-      <div class="code" {...focusable}>
+      <div class="code" {...FOCUSABLE}>
         <LongText text={trace} limit={40_000} />
       </div>
     </Card>
