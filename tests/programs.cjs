@@ -396,4 +396,5 @@ function main([command, ...args]) {
   require(runner);
 }
 
-main(process.argv.slice(2));
+module.exports = { COMMANDS };
+if (require.main === module) main(process.argv.slice(2));

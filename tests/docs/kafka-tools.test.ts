@@ -1,5 +1,5 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import { readToolOptions, renderToolOptions } from '../support/tool-options';
+import { expectGeneratedPart } from './reference/generated';
 
 test.each(readToolOptions().filter(({ ours }) => ours !== null))(
   '$called knows all options of Kafka',
@@ -9,12 +9,5 @@ test.each(readToolOptions().filter(({ ours }) => ours !== null))(
 );
 
 test('docs/reference/kafka-tools.md has the table of options that `npm run docs` makes', () => {
-  const path = 'docs/reference/kafka-tools.md';
-  const page = readFileSync(path, 'utf8');
-  const wanted = page.replace(
-    /(?<=<!-- options -->\n)[\s\S]*?(?=<!-- \/options -->)/,
-    () => `${renderToolOptions()}\n`,
-  );
-  if (process.env.UPDATE === '1') writeFileSync(path, wanted);
-  expect(page).toBe(wanted);
+  expectGeneratedPart('docs/reference/kafka-tools.md', 'options', renderToolOptions());
 });

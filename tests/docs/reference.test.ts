@@ -1,12 +1,19 @@
 // The reference pages are generated from the code, so they cannot go out of date.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { listFiles } from '../tidy/source';
+import { renderCommands } from './reference/commands';
+import { expectGenerated, expectGeneratedPart } from './reference/generated';
 import { renderMetrics } from './reference/metrics';
+import { renderPrograms } from './reference/programs';
 import { renderSettings } from './reference/settings';
 
-function expectGenerated(path: string, text: string): void {
-  if (process.env.UPDATE === '1') writeFileSync(path, text);
-  expect(readFileSync(path, 'utf8')).toBe(text);
-}
+test('the commands in docs/reference/cli.md match the output of `npm run docs`', () => {
+  expectGeneratedPart('docs/reference/cli.md', 'commands', renderCommands());
+});
+
+test('the programs in tests/README.md match the output of `npm run docs`', () => {
+  expectGeneratedPart('tests/README.md', 'programs', renderPrograms());
+});
 
 test('docs/reference/settings.md matches the output of `npm run docs`', () => {
   expectGenerated('docs/reference/settings.md', renderSettings());
@@ -19,3 +26,12 @@ test('docs/reference/settings.md matches the output of `npm run docs`', () => {
     expectGenerated('docs/reference/metrics.md', await renderMetrics());
   },
 );
+
+test('no metric is missing from the reference because its feature was off during the scrape', () => {
+  const page = readFileSync('docs/reference/metrics.md', 'utf8');
+  const prefixes = listFiles(['src/services'], ['.ts']).flatMap(
+    (path) => readFileSync(path, 'utf8').match(/(?<=['`])(?:pyralog|kafka|nodejs|process)_\w+/g) ?? [],
+  );
+  expect(prefixes).toContain('pyralog_mirror_lag');
+  expect(prefixes.filter((prefix) => !page.includes(`\`${prefix}`))).toEqual([]);
+});

@@ -1,6 +1,10 @@
-/** Renders docs/reference/metrics.md from a scrape of a broker that has served a producer and a consumer. */
+/** Renders docs/reference/metrics.md from a scrape of a broker that has served clients and has every feature on. */
+import { defineMirror } from '../../../src/migration/mirror/admin/control';
+import { registryOf } from '../../../src/services/in-broker/registry';
+import { clientOf, Source } from '../../src/migration/common/source';
 import { readScrape, scrapeText } from '../../src/services/admin/scrape';
 import { workedBroker } from '../../src/services/admin/worked-broker';
+import type { BrokerWorld } from '../../support/broker-world';
 import { code, table } from './table';
 
 /** Labels of the metrics for which that broker has no samples. */
@@ -18,11 +22,28 @@ const sections: readonly (readonly [title: string, names: RegExp])[] = [
   ['Replication and the controller', /^kafka_(broker|controller_|server_(replicamanager|raft))/],
   ['Requests and connections', /^kafka_(network_|server_(socket|fetchsession|kafkarequesthandler))/],
   ['Quotas', /^kafka_server_(produce|fetch|request|controllermutation)_/],
+  ['Schema registry and validation', /^pyralog_(registry|schema)_/],
+  ['Mirrors', /^pyralog_mirror_/],
   ['Broker and process', /^/],
 ];
 
+/** The registry, schema validation and mirrors have metrics only while they are in use. */
+async function useOptionalFeatures(world: BrokerWorld): Promise<void> {
+  registryOf(world.broker.services);
+  await world.create([
+    { name: 'validated', configs: [{ name: 'value.schema.validation', value: 'payload' }] },
+  ]);
+  const source = new Source(world.world);
+  source.add('mirrored', { log: '0:a' });
+  const settings = { 'bootstrap.servers': `${source.host}:9092`, topics: '*', groups: '*' };
+  const client = clientOf(world.world, world.machine.address);
+  await source.run(defineMirror(client, 'source', new Map(Object.entries(settings))));
+  await source.pass(2_400);
+}
+
 export async function renderMetrics(): Promise<string> {
-  const world = await workedBroker();
+  const world = await workedBroker({ 'registry.port': '8081' });
+  await useOptionalFeatures(world);
   const text = scrapeText(world.broker);
   await world.stop();
   const { samples, types } = readScrape(text);
@@ -45,6 +66,9 @@ export async function renderMetrics(): Promise<string> {
 
 [Monitoring](../operate/monitoring.md) explains how to scrape and aggregate these metrics. Some values have several names, because
 the rule files of the JMX exporter differ: a counter may end in \`_total\`, \`persec\` or \`persec_total\`.
+
+The metrics of the schema registry, of validation and of mirrors exist only while that feature is in use. The names of
+[client metrics](../operate/monitoring.md#client-metrics), \`kafka_client_…\`, depend on the clients and are not listed.
 
 ${tables.join('\n\n')}
 `;

@@ -16,8 +16,8 @@ import { elapseUntil, MemoryClient } from '../../../support/memory-client';
 
 const PORT = 9092;
 
-export async function workedBroker(): Promise<BrokerWorld> {
-  const world = new BrokerWorld({ listens: true });
+export async function workedBroker(config: Readonly<Record<string, string>> = {}): Promise<BrokerWorld> {
+  const world = new BrokerWorld({ listens: true, config });
   await world.start();
   await world.create([{ name: 'orders' }, { name: '__consumer_offsets', numPartitions: 1 }]);
   const client = await MemoryClient.connect(world.world, PORT, world.machine.address);
