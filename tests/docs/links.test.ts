@@ -1,34 +1,59 @@
-// Every relative link of the manual leads to a file that is there, and to a heading of it where it names one.
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+// Every relative link leads to a file and heading that exist, in the repository and in the npm package.
+import { execSync } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join, normalize } from 'node:path/posix';
+import { listAllFiles } from '../tidy/source';
 
-const pages = [
-  'README.md',
-  'CHANGELOG.md',
-  '.github/SECURITY.md',
-  ...readdirSync('docs', { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => join('docs', name.replaceAll('\\', '/'))),
-];
+const FOLDERS = ['.github', 'compat-tests', 'docker', 'docs', 'protocol', 'raft', 'src', 'storage', 'tests'];
+const pages = listAllFiles().filter((path) => path.endsWith('.md'));
 
-const withoutCode = (text: string): string => text.replace(/```[\s\S]*?```/g, '').replace(/`[^`\n]*`/g, 'x');
+const proseOf = (page: string): string => readFileSync(page, 'utf8').replace(/```[\s\S]*?```/g, '');
 
-/** As GitHub names the headings of a page. */
-const anchorsOf = (text: string): readonly string[] =>
-  [...text.replace(/```[\s\S]*?```/g, '').matchAll(/^#+ (.+)$/gm)].map(([, heading]) =>
+/** Returns the names that GitHub gives to the headings of a page. */
+const anchorsOf = (page: string): readonly string[] =>
+  [...proseOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading]) =>
     heading!
       .toLowerCase()
       .replace(/[^\p{L}\p{N} _-]/gu, '')
       .replaceAll(' ', '-'),
   );
 
+const links = pages.flatMap((page) =>
+  [
+    ...proseOf(page)
+      .replace(/`[^`\n]*`/g, 'x')
+      .matchAll(/\]\(([^)\s]+)\)/g),
+  ]
+    .map(([, link]) => ({ page, link: link! }))
+    .filter(({ link }) => !/^[a-z]+:/.test(link)),
+);
+
+function targetOf(page: string, link: string): string {
+  const [path] = link.split('#');
+  return path === '' ? page : normalize(join(dirname(page), path!));
+}
+
 function problemOf(page: string, link: string): string | null {
-  const [path, anchor] = link.split('#') as [string, string?];
-  const target = path === '' ? page : normalize(join(dirname(page), path));
+  const target = targetOf(page, link);
+  const [, anchor] = link.split('#');
   if (!existsSync(target)) return `${page}: ${link}: no such file`;
   if (anchor === undefined || statSync(target).isDirectory()) return null;
-  const isThere = anchorsOf(readFileSync(target, 'utf8')).includes(anchor);
-  return isThere ? null : `${page}: ${link}: no such heading`;
+  return anchorsOf(target).includes(anchor) ? null : `${page}: ${link}: no such heading`;
+}
+
+/** Returns the files among `paths` that npm packs. It packs a copy, because npm 10 builds even with `--ignore-scripts`. */
+function packedFiles(paths: ReadonlySet<string>): readonly string[] {
+  const cwd = mkdtempSync(`${tmpdir()}/pyralog-links-`);
+  try {
+    for (const path of [...paths].filter(existsSync)) cpSync(path, `${cwd}/${path}`, { recursive: true });
+    const { files, name, version } = JSON.parse(readFileSync('package.json', 'utf8'));
+    writeFileSync(`${cwd}/package.json`, JSON.stringify({ name, version, files }));
+    const [packed] = JSON.parse(execSync('npm pack --dry-run --json --offline', { cwd, encoding: 'utf8' }));
+    return packed.files.map(({ path }: { readonly path: string }) => path);
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
 }
 
 test('a missing file and a missing heading are found', () => {
@@ -39,15 +64,26 @@ test('a missing file and a missing heading are found', () => {
   expect(problemOf('docs/README.md', 'reference/cli.md#topics')).toBeNull();
 });
 
-test('links of the manual', () => {
-  const links = pages.flatMap((page) =>
-    [...withoutCode(readFileSync(page, 'utf8')).matchAll(/\]\(([^)\s]+)\)/g)]
-      .map(([, link]) => link!)
-      .filter((link) => !/^[a-z]+:/.test(link))
-      .map((link) => ({ page, link })),
-  );
+test('no page of the repository has a dead link', () => {
   expect(links.length).toBeGreaterThan(0);
-  expect(links.map(({ page, link }) => problemOf(page, link)).filter((one) => one !== null)).toEqual([]);
+  expect(links.flatMap(({ page, link }) => problemOf(page, link) ?? [])).toEqual([]);
+});
+
+test('pages of the npm package link only to its files, so they name source files by their path instead', () => {
+  const packed = packedFiles(new Set(links.flatMap(({ page, link }) => [page, targetOf(page, link)])));
+  const isPacked = (path: string) => packed.some((file) => `${file}/`.startsWith(join(path, '/')));
+  expect(['README.md', 'docs/start', 'tests/README.md'].map(isPacked)).toEqual([true, true, false]);
+  expect(links.filter(({ page, link }) => isPacked(page) && !isPacked(targetOf(page, link)))).toEqual([]);
+});
+
+test('the source files that the reference and the internals name exist', () => {
+  const pathInCode = new RegExp(`(?<=\`)(?:${FOLDERS.join('|')})/[\\w./-]+(?=\`)`, 'g');
+  const paths = pages
+    .filter((page) => /^docs\/(?:reference|internals)\//.test(page))
+    .flatMap((page) => (proseOf(page).match(pathInCode) ?? []).map((path) => ({ page, path })));
+  expect(paths.length).toBeGreaterThan(0);
+  // NN stands for the key of any API.
+  expect(paths.filter(({ path }) => !path.includes('/NN-') && !existsSync(path))).toEqual([]);
 });
 
 test('docs/README.md or README.md names every page', () => {

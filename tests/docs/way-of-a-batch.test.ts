@@ -11,11 +11,11 @@ import { elapseUntil } from '../support/memory-client';
 import { type SimulatedBroker, startSimulatedBroker } from '../support/simulated-broker';
 import { batch, createTopic, fetchFrom, produceTo, texts } from '../support/topics';
 
-/** The rows `| 1 | [file](../file) | what happens | function, function |` below a heading of the page. */
+/** The rows `| 1 | path | what happens | function, function |` below a heading of the page. */
 function listedBelow(heading: string): ReadonlyMap<string, readonly string[]> {
   const page = readFileSync('docs/internals/architecture.md', 'utf8');
   const section = page.split(`\n## ${heading}\n`)[1]!.split('\n## ')[0]!;
-  const rows = section.matchAll(/^\| \d+ \| \[[^\]]+\]\(\.\.\/\.\.\/([^)]+)\) \| .* \| ([^|]*) \|$/gm);
+  const rows = section.matchAll(/^\| \d+ \| `([^`]+)` \| .* \| ([^|]*) \|$/gm);
   return new Map(
     [...rows].map(([, file, names]) => [file!, [...names!.matchAll(/`([^`]+)`/g)].map(([, name]) => name!)]),
   );

@@ -1,6 +1,5 @@
 /**
- * Operations per second of the codec: `npm run bench -- codec`. Prints one line per case, for
- * docs/reference/performance.md.
+ * Operations per second of the codec: `npm run bench -- codec`. Prints one line per case.
  */
 import {
   decode,

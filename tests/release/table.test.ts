@@ -65,13 +65,15 @@ test('the changelog has a section for each version, newest first', () => {
   expect(headings).toEqual([...new Set(releases.map((release) => release.version))].reverse());
 });
 
-test.each(['README.md', 'docs/start/node-tests.md', 'docs/guides/recipes.md'])(
-  '%s names no tarball of another version',
-  (page) => {
-    const names = read(page).match(/pyralog-[\d.]+\.tgz/g) ?? [];
-    expect(names.filter((name) => name !== `pyralog-${version}.tgz`)).toEqual([]);
-  },
-);
+test.each([
+  'README.md',
+  'docs/start/node-tests.md',
+  'docs/start/other-languages.md',
+  'docs/reference/platforms.md',
+])('%s names no tarball of another version', (page) => {
+  const names = read(page).match(/pyralog-[\d.]+\.tgz/g) ?? [];
+  expect(names.filter((name) => name !== `pyralog-${version}.tgz`)).toEqual([]);
+});
 
 test('a malformed row is rejected, not skipped', () => {
   const page = read('docs/internals/releasing.md').replace('`8038d06` |', '8038d06 |');

@@ -27,9 +27,10 @@ export function renderProtocolSupport(): string {
     '',
     'ApiVersions lists the supported APIs and versions. Any other request closes the connection, as in Kafka.',
     'The versions that Kafka 4 has removed are served as in Kafka 3.9, unless `as.version` is 4.0 or later: see',
-    '[old clients](differences.md#old-clients).',
+    '[old clients](differences.md#old-clients). In the repository, each API has a source file of the same name in',
+    '`src/handlers` and in `protocol/messages`.',
     '',
-    '| key | API | supported | in Kafka 4 | flexible from | source |',
+    '| key | API | supported | in Kafka 4 | flexible from | source file |',
     '| --: | --- | --- | --- | --- | --- |',
     ...rows,
     '',
@@ -43,8 +44,7 @@ const rangeOf = ([low, high]: readonly [number, number]): string =>
 function row({ key, name, served, current, request }: Api): string {
   const file = `${String(key).padStart(2, '0')}-${kebab(name)}.ts`;
   const flexible = request.flexibleFrom > served[1] ? 'never' : `v${request.flexibleFrom}`;
-  const source = `[handler](../../src/handlers/${file}), [schema](../../protocol/messages/${file})`;
-  return `| ${key} | ${name} | ${rangeOf(served)} | ${rangeOf(current)} | ${flexible} | ${source} |`;
+  return `| ${key} | ${name} | ${rangeOf(served)} | ${rangeOf(current)} | ${flexible} | \`${file}\` |`;
 }
 
 const kebab = (name: string): string => name.replace(/(?<=[a-z])[A-Z]/g, '-$&').toLowerCase();

@@ -1,11 +1,10 @@
 /** Reads the table of releases in docs/internals/releasing.md. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 
 const TABLE = 'docs/internals/releasing.md';
 const HEADER = '| version | commit | journal | other files | `metadata.version` | golden directory |';
 const ROW =
-  /^\| (\d+\.\d+\.\d+) \| (?:`([0-9a-f]{7,40})`|current) \| (\d+) \| (\d+) \| \S+ \(level (\d+)\) \| (?:\[[^\]]+\]\(([^)]+)\) )?\|$/;
+  /^\| (\d+\.\d+\.\d+) \| (?:`([0-9a-f]{7,40})`|current) \| (\d+) \| (\d+) \| \S+ \(level (\d+)\) \| (?:`([^`]+)` )?\|$/;
 
 export interface Release {
   readonly version: string;
@@ -34,14 +33,14 @@ export function parseReleases(page: string): readonly Release[] {
     if (!line.startsWith('|')) break;
     const match = ROW.exec(line);
     if (match === null) throw new Error(`${TABLE} has a malformed row: ${line}`);
-    const [, version, commit, journal, files, level, link] = match;
+    const [, version, commit, journal, files, level, directory] = match;
     releases.push({
       version: version!,
       commit: commit ?? null,
       journalFormat: Number(journal),
       fileFormat: Number(files),
       metadataLevel: Number(level),
-      goldenDirectory: link === undefined ? null : join('docs/internals', link),
+      goldenDirectory: directory ?? null,
     });
   }
   return releases;
