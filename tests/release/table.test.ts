@@ -60,9 +60,16 @@ test.each(earlierReleases())(
   },
 );
 
-test('the changelog has a section for each version, newest first', () => {
+test('the changelog has a section for each release, newest first', () => {
   const headings = [...read('CHANGELOG.md').matchAll(/^## (\S+)/gm)].map(([, heading]) => heading);
-  expect(headings).toEqual([...new Set(releases.map((release) => release.version))].reverse());
+  expect(headings).toEqual(releases.map((release) => release.version).reverse());
+});
+
+test('the notes for an upgrade come first in their section of the changelog', () => {
+  const sections = read('CHANGELOG.md').split(/^## /m);
+  const withNotes = sections.filter((section) => section.includes('### Before you upgrade'));
+  const firstHeadings = new Set(withNotes.map((section) => /^### (.+)/m.exec(section)![1]));
+  expect([...firstHeadings]).toEqual(['Before you upgrade']);
 });
 
 test.each([
