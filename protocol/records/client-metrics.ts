@@ -100,7 +100,7 @@ class Fields {
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) return value;
     }
-    throw new ClientMetricsFormatError('a number is too long');
+    throw new ClientMetricsFormatError(`a varint is longer than ${VARINT_SIZE_BYTES_MAX} bytes`);
   }
 
   #take(sizeBytes: number): void {

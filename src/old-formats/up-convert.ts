@@ -93,7 +93,9 @@ function* convert(
   for (let spentBytes = 0; cursor.next(); ) {
     if (wrapper === null) checkSize('a message', cursor.sizeBytes, config);
     else if (cursor.sizeBytes > config.decompressedSizeBytesMax)
-      throw invalid('record is larger than allowed');
+      throw invalid(
+        `a message of ${cursor.sizeBytes} bytes exceeds the limit of ${config.decompressedSizeBytesMax} bytes`,
+      );
     if (cursor.magic !== first.magic) throw invalid('the messages of a set must have the same magic');
     yield* cursor.read();
     if (cursor.codec !== CompressionCode.none) throw invalid(ONLY_MESSAGE);

@@ -158,7 +158,10 @@ class Job {
         const letters = this.#build(destination, read, isUncopied || isGone ? 1 : this.#countMax);
         outcome.release();
         if (letters.copiedCount < letters.count)
-          this.log('warn', 'dead letters have only headers where the record is gone or too large');
+          this.log(
+            'warn',
+            'some dead letters have only headers, because their records were deleted or are too large',
+          );
         this.#append(destination, letters, end);
       },
     );

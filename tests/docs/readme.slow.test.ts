@@ -29,7 +29,7 @@ test('a kafkajs producer, with the address of a broker in the place of localhost
   expect(run('kafkajs.mjs', text)).toContain('sent');
 });
 
-test('a broker inside a program', () => {
+test('the example of an embedded broker prints its address', () => {
   const example = examples.find((text) => text.includes("from 'pyralog'"))!;
   expect(run('embedded.mjs', example)).toMatch(/^127\.0\.0\.1:\d+\n$/);
 });

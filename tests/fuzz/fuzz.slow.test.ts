@@ -83,7 +83,7 @@ test('a planted fault is found: hangs', () => {
   expect(run.status).toBe(1);
 });
 
-test('the size of a value', () => {
+test('valueSizeBytes estimates the memory of nested values', () => {
   expect(valueSizeBytes(null)).toBe(0);
   expect(valueSizeBytes([1, 'ab', null])).toBe(24 + 3 * 8 + 8 + 28);
   expect(valueSizeBytes({ a: 1n, b: Buffer.alloc(1000) })).toBe(24 + 2 * 8 + 24 + 100);

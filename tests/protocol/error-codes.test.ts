@@ -24,7 +24,7 @@ test('codes are consecutive, so that a code is found by position', () => {
   }
 });
 
-test('names for logs', () => {
+test('errorName returns the name of a known code and the number of an unknown one', () => {
   expect([-1, 0, 6, 136, 137, -2, 1.5].map(errorName)).toEqual([
     'UNKNOWN_SERVER_ERROR',
     'NONE',

@@ -21,7 +21,7 @@ function errorOf(run: () => unknown): string {
   return 'no error';
 }
 
-test('invalid headers', () => {
+test('a truncated or malformed header is rejected with its cause', () => {
   const hex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex');
   const lines = [
     errorOf(() => peekApi(hex('000300'))),

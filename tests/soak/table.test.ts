@@ -30,7 +30,7 @@ const results = (soak: SoakResult): string[] =>
     .filter((line) => /\| (met|missed|too short to judge) \|$/.test(line))
     .map((line) => line.split(' | ').slice(0, 3).join(' | '));
 
-test('bounds that hold', () => {
+test('a soak run within its bounds passes', () => {
   const soak = result([sample(0, 100, 12), sample(10e6, 100.5, 12), sample(20e6, 101, 12)]);
   expect(results(soak)).toEqual([
     '| growth of RSS without mapped files | 0.50 ± 0.00 MB | ≤ 1 MB',

@@ -41,7 +41,7 @@ test('so is a sync of the same file after the write', () => {
   expect(problem('open', 'openAgain', 'receive', 'write', 'answer')).toBe(null);
 });
 
-test('anything less is none', () => {
+test('a trace fails unless the record is received, synced and acknowledged in that order', () => {
   const late = 'the answer left before a write of the record was on stable storage';
   expect(problem('openPlain', 'receive', 'write', 'answer')).toBe(late);
   expect(problem('openPlain', 'receive', 'write', 'answer', 'sync')).toBe(late);

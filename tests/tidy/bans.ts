@@ -168,7 +168,7 @@ export const bans: readonly Ban[] = [
   },
   {
     name: 'barrel',
-    instead: 'import from the file that declares it; the doors alone export for others',
+    instead: 'import from the file that declares it; only entry points re-export',
     pattern: /^export (?:type )?(?:\*|\{[^}]*\}) *(?:as \w+ )?from\b/gm,
     where: all,
     except: libraries.map((entryPoint) => `${entryPoint}/index.ts`),

@@ -12,7 +12,7 @@ function slowly(bytes: Uint8Array, seed: number): number {
 
 const bytes = Buffer.from(Array.from({ length: 3000 }, (_, at) => (at * 7 + (at >> 3)) & 0xff));
 
-test('the check value of Castagnoli', () => {
+test('the checksum yields the standard check value of CRC-32C', () => {
   expect(crc32c(Buffer.from('123456789')).toString(16)).toBe('e3069283');
   expect(crc32c(Buffer.alloc(0))).toBe(0);
 });

@@ -111,7 +111,7 @@ test('request and response of an API agree', () => {
   }
 });
 
-test('lookup', () => {
+test('apiByKey finds only the APIs that exist', () => {
   expect(apiByKey(3)?.name).toBe('Metadata');
   expect([-1, 4, 95, 32767, 1.5].map(apiByKey)).toEqual([
     undefined,

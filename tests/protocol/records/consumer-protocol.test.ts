@@ -25,7 +25,7 @@ function checkLine(line: Line): void {
   expect(again.toString('hex')).toBe(line.hex);
 }
 
-test('sample of Apache bytes', () => {
+test('the codec agrees with a sample of the bytes that Kafka writes', () => {
   const lines = readLines('sample', 'consumer-protocol.jsonl');
   expect(new Set(lines.map(({ message, version }) => `${message} ${version}`)).size).toBe(8);
   for (const line of lines) checkLine(line);

@@ -11,7 +11,7 @@ function checkAll(set: VectorSet): void {
   expect(ours).toEqual(lines.map(({ of50, of1, of3, of16 }) => [of50, of1, of3, of16]));
 }
 
-test('sample of Apache results', () => {
+test('coordinator partitions agree with a sample of those that Kafka computes', () => {
   checkAll('sample');
 });
 

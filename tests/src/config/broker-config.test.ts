@@ -117,7 +117,7 @@ test('the passwords of first users are not repeated', () => {
   ]);
 });
 
-test('says what has no effect', () => {
+test('the configuration reports the settings that have no effect', () => {
   const { warnings, withoutEffect } = load({
     'num.io.threads': '8',
     'num.partitions': '3',

@@ -19,7 +19,7 @@ test('users are read as they are written', () => {
   expect(parseFirstUsers(' ')).toEqual([]);
 });
 
-test('a mistake is told without what may be a password', () => {
+test('an error omits any text that may be a password', () => {
   const texts = [
     'ann=secret',
     'SCRAM-SHA-1=[name=ann,password=secret]',

@@ -35,7 +35,7 @@ test('missing parents are created, and only the target gets the mode', async () 
   ]);
 });
 
-test('a failure leaves nothing', async () => {
+test('a failed build of a directory leaves no files behind', async () => {
   const fail = (directory: string) => writeOne(directory).then(() => Promise.reject(new Error('no source')));
   await expect(buildDirectory(target, options, fail)).rejects.toThrow('no source');
   expect(readdirSync(folder)).toEqual([]);

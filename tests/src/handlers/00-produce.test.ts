@@ -10,7 +10,7 @@ beforeEach(async () => {
   await createTopic(broker, 't', { partitions: 2 });
 });
 
-test('every version appends and answers dense offsets', async () => {
+test('every version appends records and returns consecutive offsets', async () => {
   const topicId = broker.broker.services.metadata.image.topicsByName.get('t')!.id;
   let next = 0;
   for (const version of servedVersions(0)) {
@@ -58,7 +58,7 @@ test('a partition that is named twice gets the records that come last, and one a
   expect(texts((await fetchFrom(broker, 't', 0, { partition: 1 })).records)).toEqual(['0:f']);
 });
 
-test('acks 0 has no answer, and a failed partition closes the connection', async () => {
+test('acks 0 gets no response, and a failed partition closes the connection', async () => {
   const client = await broker.connect();
   const send = (name: string): void =>
     client.send(ProduceRequest, 9, {

@@ -38,7 +38,7 @@ test('every version chooses a mechanism, or learns which there are', async () =>
   }
 });
 
-test('before it only ApiVersions is answered, once', async () => {
+test('before the handshake, the broker accepts only one ApiVersions request', async () => {
   const { connect, lines, world } = await startSimulatedBroker(plainListener);
   const versionsApi = [ApiVersionsRequest, ApiVersionsResponse] as const;
   const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1' };

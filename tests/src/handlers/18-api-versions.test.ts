@@ -127,7 +127,7 @@ test.each(['', 'bad name', '-x', 'x-', 'ümlaut'])('the software name %j is INVA
   expect(response).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] });
 });
 
-test('from version 5 on a client that means another broker or cluster is told to begin anew', async () => {
+test('from version 5 on, a client that expects another broker or cluster must bootstrap again', async () => {
   const broker = await startSimulatedBroker();
   const { clusterId } = broker.broker.services.metadata.image;
   const request = async (meant: { readonly clusterId?: string | null; readonly nodeId?: number }) =>

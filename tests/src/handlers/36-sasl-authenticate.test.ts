@@ -60,7 +60,7 @@ test('a wrong password and an unknown user get the same answer, late, and the co
   expect(lines.join()).not.toContain('secret');
 });
 
-test('another request instead of a token is refused by its own answer', async () => {
+test('a request of another API during authentication gets an error response of that API', async () => {
   const { connect, world } = await startSimulatedBroker(plainListener);
   const client = await connect();
   await exchange(world, client, handshakeApi, 1, { mechanism: 'PLAIN' });

@@ -46,7 +46,7 @@ test('a client of unknown name gets none, nor does any client without a secret',
   expect(errorCode).toBe(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
 });
 
-test('a token for another user needs the right CreateTokens', async () => {
+test('a token for another user needs the permission CreateTokens', async () => {
   const broker = await startWithTokens({
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': 'User:alice',

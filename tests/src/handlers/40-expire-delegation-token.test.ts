@@ -11,7 +11,7 @@ import {
   startWithTokens,
 } from '../../support/tokens';
 
-test('a token ends earlier, with its sessions, and is removed later or at once', async () => {
+test('the owner can expire a token at once or after a period, which also ends its sessions', async () => {
   const broker = await startWithTokens();
   const { tokens } = broker.broker.services;
   const alice = await connectAs(broker, 'alice');

@@ -51,7 +51,7 @@ test('what a client reports is there, the latest value of each metric, until it 
   expect(reported()).toEqual([]);
 });
 
-test('reports that are refused', async () => {
+test('each kind of invalid report gets its own error code', async () => {
   broker = await startSimulatedBroker({ 'telemetry.max.bytes': '100' });
   await subscribe(broker, 'all', { metrics: '*', 'interval.ms': '100' });
   expect(await push(broker, { clientInstanceId: zeroUuid })).toBe('INVALID_REQUEST');

@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../../protocol';
 import { StateClient } from '../../support/share-states';
 
-test('begins a state anew, but not with an earlier epoch', async () => {
+test('a state can be initialized again, but not with an earlier epoch', async () => {
   const client = await StateClient.start();
   expect(await client.initialize(2, 5)).toEqual({ partition: 0, errorCode: 0, errorMessage: null });
   await client.write(2, 1, 8, []);

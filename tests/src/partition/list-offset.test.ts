@@ -23,7 +23,7 @@ function filled(world: PartitionWorld): PartitionReplica {
   return partition;
 }
 
-test('the special timestamps', () => {
+test('a negative timestamp selects a special offset, such as the end of the log', () => {
   const world = new PartitionWorld();
   const partition = filled(world);
   const responses = [-1, -2, -3, -4, -5, -6].map((timestamp) => {
@@ -39,7 +39,7 @@ test('the special timestamps', () => {
   ]);
 });
 
-test('an empty log', () => {
+test('an empty log starts and ends at offset 0, and has no offset for a timestamp', () => {
   const world = new PartitionWorld();
   const partition = world.create();
   const responses = [-1, -2, -3, 0].map((timestamp) => show(world.listOffset(partition, timestamp)));

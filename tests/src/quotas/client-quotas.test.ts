@@ -67,7 +67,7 @@ test('an address may open so many connections, and refused ones do not count', (
   expect(opened('10.0.0.7', 11_000)).toBe(10);
 });
 
-test('without quotas nothing is asked, and what was measured is forgotten', () => {
+test('without quotas no client is throttled, and earlier measurements are dropped', () => {
   const { quotas, set } = quotasOf([{ user: null }, 'consumer_byte_rate', 1]);
   expect(quotas.isActive).toBe(true);
   quotas.fetch.take(ann, 1_000, 0);

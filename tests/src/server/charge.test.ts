@@ -93,7 +93,7 @@ test('an old consumer is charged for records as they are stored, so it gets a ba
   expect((await fetchFrom(broker, 't', 0, { version: 3 })).records!.length).toBeGreaterThan(20_000);
 });
 
-test('a consumer above its quota gets nothing, and all of it later', async () => {
+test('a throttled Fetch is empty, and a later one returns the records', async () => {
   const broker = await startWith({ consumer_byte_rate: 1_000 });
   for (const text of ['a', 'b']) await produceTo(broker, 't', batch([text.repeat(7_000)]));
   const client = await broker.connect();

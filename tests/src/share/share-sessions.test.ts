@@ -50,7 +50,7 @@ test('a partition without records is news at first, with an error, and once afte
   expect(news).toEqual([true, false, true, true, true, false]);
 });
 
-test('there is a limit', () => {
+test('at the session limit, a member can replace its session but no other can open one', () => {
   const { sessions } = sessionsWith(1);
   expect(sessions.open(one, [], 1)).toBe(ErrorCode.NONE);
   expect(sessions.open(other, [], 2)).toBe(ErrorCode.SHARE_SESSION_LIMIT_REACHED);

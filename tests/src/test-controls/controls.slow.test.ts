@@ -91,7 +91,7 @@ test('a week passes at once: records go as retention says, and their timestamps 
   expect(broker.test.now() - startedMs).toBeGreaterThanOrEqual(21 * DAY_MS);
 });
 
-test('time that stands still', async () => {
+test('freeze stops the clock until resume', async () => {
   broker.test.freeze();
   const stoppedMs = broker.test.now();
   const untilMs = performance.now() + 5;
@@ -100,14 +100,14 @@ test('time that stands still', async () => {
   await waitUntil('the clock to advance', () => broker.test.now() > stoppedMs);
 });
 
-test('an error that is ordered twice is retried by the client, and the record arrives once', async () => {
+test('the client retries an error that is injected twice, and the record arrives once', async () => {
   const id = broker.test.fault({ api: 'Produce', topic: 't', error: 'NOT_LEADER_OR_FOLLOWER', times: 2 });
   await producing((producer) => producer.send({ topic: 't', messages: [{ value: 'x' }] }));
   expect(broker.test.faults()).toEqual([expect.objectContaining({ id, seen: 2, hits: 2, isOver: true })]);
   expect(await offsets('t')).toBe('0-1');
 });
 
-test('an answer that is lost after the work was done: a plain producer sends the record twice', async () => {
+test('a producer without idempotence writes a record twice if the response is lost', async () => {
   await producing((producer) => producer.send({ topic: 't', messages: [{ value: 'first' }] }));
   broker.test.fault({ api: 'Produce', loseAnswer: true, times: 1 });
   await producing((producer) => producer.send({ topic: 't', messages: [{ value: 'second' }] }));
@@ -121,7 +121,7 @@ test('faults of another topic or client do not hit', async () => {
   expect(broker.test.faults().map(({ hits }) => hits)).toEqual([0, 0]);
 });
 
-test('wrong words are named', () => {
+test('an error names a misspelled field or value, and what is expected', () => {
   expect(() => broker.test.fault({ api: 'Produse', eror: 'X' } as never)).toThrow(
     [
       'eror: unknown field; did you mean error?',
@@ -157,7 +157,7 @@ test('advance returns when the compaction that became due has ended', async () =
   expect(await readAll('keys')).toEqual(['a=1', 'a=2']);
 });
 
-test('retention and compaction now', async () => {
+test('retention and compaction run on request', async () => {
   const admin = kafka.admin();
   await admin.connect();
   const configEntries = [{ name: 'cleanup.policy', value: 'compact' }];

@@ -9,9 +9,9 @@ import type { PartitionFolder } from '../log-directory';
 import { readBatches } from '../segments';
 
 interface ConnectTopic {
-  /** Usually part of its name. */
+  /** Matches a word that the topic's name usually contains. */
   readonly word: RegExp;
-  /** Matches all its keys. */
+  /** Matches every key in the topic. */
   readonly key: RegExp;
   /** True of at least one record. */
   isEvidence(topic: string, key: string, value: Buffer | null): boolean;

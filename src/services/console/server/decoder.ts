@@ -235,7 +235,11 @@ export class Decoder {
 
 function ofCoordinator(record: StoredRecord, side: Side): Decoded {
   const bytes = record[side]!;
-  if (record.sizeBytes > PARSED_SIZE_BYTES_MAX) return { bytes, problem: 'it is too large to be decoded' };
+  if (record.sizeBytes > PARSED_SIZE_BYTES_MAX)
+    return {
+      bytes,
+      problem: `the console decodes internal records only up to ${PARSED_SIZE_BYTES_MAX} bytes`,
+    };
   try {
     const json = coordinatorJson(record, side);
     if (json === null) return { bytes, problem: 'this type of record is unknown' };

@@ -62,7 +62,7 @@ const record = {
   ],
 };
 
-test('formats: all words, escapes, and other text', () => {
+test('a format expands placeholders and escapes, and keeps other text', () => {
   const format = recordFormat('%t/%p/%o %k=%V %T %h e%e 100%%\\t\\x01\\n');
   expect(format(record).toString()).toBe('t/2/7 k=3 1700000000000 a=1,b=NULL e3 100%\t\u0001\n');
   expect(recordFormat('%v')(record)).toEqual(record.value);
@@ -138,7 +138,7 @@ test('tables: numbers right-aligned, text left-aligned, no trailing blanks', () 
   expect(tableText(['A'], [['\u001b[2J\n']])).toBe('A\n\\x1b[2J\\x0a\n');
 });
 
-test('pairs and partitions', () => {
+test('key=value pairs and partition lists are parsed, and malformed ones are rejected', () => {
   expect(parsePairs('--config', ['a=b=c', 'd='])).toEqual([
     ['a', 'b=c'],
     ['d', ''],

@@ -20,7 +20,7 @@ test('a file after --test-controls is the properties file', () => {
   expect(parse('package.json')).toMatchObject({ config: 'package.json', testControls: '' });
 });
 
-test('other values are rejected', () => {
+test('an unknown scope is rejected with the valid ones', () => {
   expect(() => parse('everyone')).toThrow('--test-controls everyone: expected no value, loopback or all');
   expect(() => parse(undefined, 'yes')).toThrow(
     'PYRALOG_TEST_CONTROLS=yes: expected true, loopback, all or false',

@@ -192,7 +192,7 @@ test('an offset that is not deleted keeps its reason', async () => {
   ]);
 });
 
-test('a quota is asked for by name, for the default, or for all', async () => {
+test('quotas can be listed for one name, for the default entity, or for all', async () => {
   const requested: unknown[] = [];
   const cluster = await clusterWith({
     48: ({ components }: { components: unknown[] }) => {

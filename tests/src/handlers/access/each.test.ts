@@ -8,7 +8,7 @@ const creations = ['all topic a*', 'read group g', 'create topic c', 'describe t
 );
 const named = (names: readonly string[]) => ({ topics: names.map((name) => ({ name, topicId: undefined })) });
 
-test('of a list the client gets what it has a right to, and errors for the rest', async () => {
+test('a request for several resources returns the permitted ones, and errors for the rest', async () => {
   const { asAlice, asBob } = await startWithAuthorizer();
   await asBob(30, 3, { creations });
   await asBob(19, 7, { topics: ['a1', 'a2', 'b'].map(newTopic) });
@@ -73,7 +73,7 @@ test('offsets of a group are those of the topics that the client may see', async
   }
 });
 
-test('a session of fetches asks for the right each time', async () => {
+test('every Fetch of a session is authorized again', async () => {
   const { asAlice, asBob } = await startWithAuthorizer();
   await asBob(19, 7, { topics: [newTopic('a1')] });
   await asBob(30, 3, { creations });
@@ -126,7 +126,7 @@ test('offsets are deleted for the topics that the client may read', async () => 
   });
 });
 
-test('offsets of a share group: a topic without a right is refused beside one that is changed', async () => {
+test('the offsets of a share group change only for the permitted topics of a request', async () => {
   const { asAlice, asBob } = await startWithAuthorizer({
     'share.coordinator.state.topic.num.partitions': '1',
   });

@@ -90,7 +90,7 @@ function codesIn(value: unknown): number[] {
   );
 }
 
-test('without a right nothing is read, changed or learnt', async () => {
+test('a client without permissions can read, change and discover nothing', async () => {
   const [there, absent] = [await startWith(true), await startWith(false)];
   const { metadata, partitions } = there.broker.broker.services;
   const written = () => [metadata.image.endOffset, partitions.get(there.topicId, 0)!.highWatermark];
@@ -195,7 +195,7 @@ test('without a right nothing is read, changed or learnt', async () => {
 });
 
 // Such a client passes the first check of the APIs that have two.
-test('rights to groups and transactions tell nothing about a topic', async () => {
+test('permissions on groups and transactions reveal nothing about a topic', async () => {
   const creations = ['allow alice all group *', 'allow alice all transactionalId *'].map(ruleOf);
   const sides = [await startWith(false), await startWith(false)] as const;
   for (const { broker } of sides) await (await askerOn(broker, bob))(30, 3, { creations });

@@ -103,7 +103,7 @@ test('broken lines are named with file, line and field', () => {
   ]);
 });
 
-test('topics of a variable', () => {
+test('KAFKA_CREATE_TOPICS defines topics with partitions, replicas and cleanup policy', () => {
   const topicsIn = (text: string, separators = ','): readonly unknown[] => {
     const seeds = noSeeds(5);
     readTopicSpecs(seeds, 'KAFKA_CREATE_TOPICS', text, separators);

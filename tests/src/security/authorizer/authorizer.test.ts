@@ -39,7 +39,7 @@ test('super users and the broker itself may do everything, others what a rule al
   expect(mayRead(authorizer, user('alice'))).toBe(true);
 });
 
-test('rights that are kept allow nothing else, and end with their rule', () => {
+test('a cached permission allows nothing else, and ends with its ACL', () => {
   const [WRITE, GROUP] = [4, 3];
   const only = (text: string) => new Map([['one', { ...ruleOf(text), patternType: 3 }]]);
   let rules = only('allow alice read topic orders');

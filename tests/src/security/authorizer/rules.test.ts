@@ -38,7 +38,7 @@ test('who may read may describe; who may not read may still describe', () => {
   ]);
 });
 
-test('a right to any topic, unless a rule takes all of it away', () => {
+test('a permission on some topic counts unless a deny rule covers all of it', () => {
   expect(check([], 'write ?')).toEqual([false]);
   expect(check(['allow alice write topic a'], 'write ?')).toEqual([true]);
   expect(check(['allow alice write topic a', 'deny alice write topic a'], 'write ?')).toEqual([false]);
@@ -47,7 +47,7 @@ test('a right to any topic, unless a rule takes all of it away', () => {
   expect(check(['allow alice write topic a', 'deny * all topic *'], 'write ?')).toEqual([false]);
 });
 
-test('a rule for one address', () => {
+test('an ACL with a host applies only to clients at that address', () => {
   const rule = { ...ruleOf('allow alice read topic a'), patternType: 3 };
   const client = { principal: 'User:alice', host: '192.0.2.1' };
   const decided = (host: string): boolean =>

@@ -62,7 +62,7 @@ test('where TLS is optional among brokers, clients need it', () => {
 const who = (session: ClientSession): string =>
   session.checkApi(3)?.reason ?? principalText(session.principal);
 
-test('a client is who its certificate says, as far as the listener asks for one', () => {
+test('the principal comes from the client certificate if the listener requests one', () => {
   const requested = { 'ssl.client.auth': 'requested' };
   const rules = { ...requested, 'ssl.principal.mapping.rules': 'RULE:^CN=(a.*)$/$1/U' };
   expect(who(sessionOf('alice', {}))).toBe('User:ANONYMOUS');

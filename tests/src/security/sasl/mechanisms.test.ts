@@ -91,7 +91,7 @@ test('refuses what it would not protect', () => {
 });
 
 // With such a token a client may be any user: only a broker for tests may take them.
-test('unsecured tokens have to be asked for by name', () => {
+test('unsecured tokens are accepted only if they are configured explicitly', () => {
   const lines: string[] = [];
   const name = 'org.apache.kafka.common.security.oauthbearer.internals.unsecured';
   const jaas = { [own('oauthbearer.sasl.jaas.config')]: 'm required;' };
