@@ -21,6 +21,7 @@ const OPTIONS = {
   console: 'src/services/console/server/console.ts',
   'kafka-dir': 'src/migration/kafka-dir/bundle/kafka-dir.ts',
   mirror: 'src/migration/mirror/mirror.ts',
+  demo: 'src/demo/demo.ts',
 };
 const S3 = 'src/data-dir/s3/s3.ts';
 /** The bundles that load the options. */
@@ -52,7 +53,7 @@ const linkFeatures = (root, features) => ({
     onResolve(
       {
         filter:
-          /^\..*\/(?:apis|console|converter|standalone|kafka-dir|mirror|s3|avro|protobuf|json-schema|index)$/,
+          /^\..*\/(?:apis|console|converter|demo|standalone|kafka-dir|mirror|s3|avro|protobuf|json-schema|index)$/,
       },
       (request) => {
         const source = sourceOf(root, request);

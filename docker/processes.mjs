@@ -8,7 +8,7 @@ const LIBRARIES = ['yargs', 'pretty', 'asn1'];
 const BROKER_OPTIONS = ['apis', 'console', 'mirror', 'kafka-dir', 'old-formats', 'jose', ...FORMATS];
 
 export const PROCESSES = {
-  'a broker': ['pyralog', 'start', ...BROKER_OPTIONS, ...LIBRARIES],
+  'a broker': ['pyralog', 'start', 'demo', ...BROKER_OPTIONS, ...LIBRARIES],
   'an embedded broker': ['index', ...BROKER_OPTIONS],
   'a standalone service': ['pyralog', 'start', 'standalone', 'jose', ...FORMATS],
   'a command': ['pyralog', 'commands', 'kafka-dir', 's3', ...FORMATS],

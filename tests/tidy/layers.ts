@@ -301,8 +301,11 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'services/console/page': ['text', 'services/console/server'],
   // Parses a command line and explains usage errors; runs nothing.
   'cli/parse': ['text'],
+  // The sample data and clients of `--demo`; a bundle of its own.
+  demo: ['protocol/batch', 'schema', 'telemetry', 'client'],
   // A broker in a process of its own.
   'cli/start': [
+    'demo',
     'host/node',
     'services/standalone',
     'protocol',
@@ -424,6 +427,7 @@ export const worldFiles = {
     'src/embedded.ts',
     'src/embedded/',
     'src/launch/',
+    'src/demo/',
     'src/services/standalone/',
     'src/data-dir/',
     'src/migration/kafka-dir/',

@@ -30,6 +30,8 @@ export interface StartArguments {
   readonly seed?: readonly string[] | undefined;
   /** Keep the data in this process instead of a directory. */
   readonly memory?: boolean | undefined;
+  /** Run sample producers and consumers. */
+  readonly demo?: boolean | undefined;
   /** Print the addresses to standard output when ready, and log to standard error. */
   readonly readyJson?: boolean | undefined;
   readonly exitWithStdin?: boolean | undefined;
@@ -61,6 +63,10 @@ export const startOptions = {
   memory: {
     type: 'boolean',
     describe: 'Keep the data in memory, up to 1 GiB per broker, and write no files',
+  },
+  demo: {
+    type: 'boolean',
+    describe: 'Run in memory with the schema registry and live sample traffic, to explore the console',
   },
   'admin-port': {
     type: 'number',
@@ -173,6 +179,7 @@ export function readPlainStart(args: readonly string[]): StartArguments | null {
     logLevel: given.get('log-level'),
     asVersion: given.get('as-version'),
     memory: given.has('memory') || undefined,
+    demo: given.has('demo') || undefined,
     readyJson: given.has('ready-json') || undefined,
     exitWithStdin: given.has('exit-with-stdin') || undefined,
   };

@@ -48,7 +48,7 @@ export function readConfigs(
   if (args.memory) checkMemory(args);
   if (args.processes !== undefined) checkProcesses(args);
   const file = environment?.settings ?? (args.config === undefined ? null : readFile(args.config, logger));
-  const options = withFreeAdminPort(args, file);
+  const options = withDemoRegistry(withFreeAdminPort(args, file), file);
   const { memory, processes } = options;
   const nodes = processes ?? options.nodes;
   const option = processes === undefined ? '--nodes' : '--processes';
@@ -82,6 +82,13 @@ export function readConfigs(
     const ofOne = { ...options, override, port: own, dataDir: join(dataDir, String(index)) };
     return readConfig(ofOne, shared, index === 0 ? logger : null, environment);
   });
+}
+
+/** `--demo` opens the registry on its usual port, or on a free one with `--port 0`. */
+function withDemoRegistry(options: StartArguments, file: ReadonlyMap<string, string> | null): StartArguments {
+  if (!options.demo || file?.has('registry.port')) return options;
+  // Later overrides and --registry-port take precedence.
+  return { ...options, override: [`registry.port=${options.port === 0 ? 0 : 8081}`, ...options.override] };
 }
 
 /** Without `--memory` or `--ready-json`, `--port 0` leaves the admin port at its default, where scripts expect it. */

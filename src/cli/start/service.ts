@@ -33,7 +33,7 @@ export function serviceOf(
   const { config, dataDir, nodes, port, processes, registryPort, restPort, seed = [] } = args;
   const hasBrokerOption =
     (config ?? dataDir ?? nodes ?? port ?? processes ?? registryPort ?? restPort ?? seed[0]) !== undefined ||
-    [args.memory, args.readyJson, args.exitWithStdin].includes(true);
+    [args.demo, args.memory, args.readyJson, args.exitWithStdin].includes(true);
   if (args.env !== '' || hasBrokerOption) return null;
   const { problem, service, warning } = detectService(variablesOf(env));
   if (problem !== undefined) throw new UsageError(problem);

@@ -30,6 +30,7 @@ import { type StartArguments, UsageError } from './arguments';
 import { readConfigs } from './configs';
 import { containerSettings, kafkaStartupMessages } from './container-env';
 import { checkDirectoryOf } from './data-directory';
+import { checkDemo, withDemo } from './demo-options';
 import { afterEachCollection, HeapGrowth } from './heap-growth';
 import { logLevelOf } from './log-level';
 import { memoryProblem } from './memory-limit';
@@ -90,7 +91,7 @@ export async function start(args: ServiceArguments): Promise<void> {
   // The other processes have no input.
   const inputEnd = args.exitWithStdin && index === 0 ? endOfInput() : null;
   try {
-    const options = withTestControls(args, process.env);
+    const options = withDemo(withTestControls(args, process.env));
     const logLevel = logLevelOf(options.logLevel, process.env);
     levels.setLevel(ROOT_LOGGER, logLevel);
     const service = serviceOf(args, process.env, logger);
@@ -100,6 +101,7 @@ export async function start(args: ServiceArguments): Promise<void> {
     const environment = containerSettings(options, process.env, logger);
     const all = readConfigs(options, environment, index === 0 ? logger : null);
     named = all[0]!.named;
+    checkDemo(options, all[0]!.config);
     const importData =
       index === 0 && !options.memory
         ? await checkDirectoryOf(options, environment, all[0]!.config, logger)
@@ -199,6 +201,7 @@ export async function start(args: ServiceArguments): Promise<void> {
     if (index > 0) reportServing();
     await seedLater(seeding);
     if (hasFailed) return;
+    if (options.demo) await startDemo(() => brokers[0]!, logger);
     if (options.readyJson) await print(readyLine(started, adminServer, process.pid));
     // Data in memory ends with the process, so a graceful shutdown would only make the caller wait.
     void inputEnd?.then(() => (options.memory ? exit(0) : stop('Standard input has closed', 1, 'event')));
@@ -222,14 +225,22 @@ async function endOfInput(): Promise<void> {
 
 /** null without seeds. Their code is loaded on demand. */
 async function seedingOf(
-  { env, seed = [] }: StartArguments,
+  { demo, env, seed = [] }: StartArguments,
   { KAFKA_CREATE_TOPICS: text = '', KAFKA_CREATE_TOPICS_SEPARATOR: separators }: NodeJS.ProcessEnv,
   logger: Logger,
 ): Promise<Seeding | null> {
   const words = { variable: 'KAFKA_CREATE_TOPICS', text, separators: separators || ',' };
   const hasWords = env !== undefined && text !== '';
-  if (seed.length === 0 && !hasWords) return null;
-  return (await import('../../launch/seed/seeding')).Seeding.read(seed, hasWords ? words : null, logger);
+  if (seed.length === 0 && !hasWords && !demo) return null;
+  const { Seeding } = await import('../../launch/seed/seeding');
+  const seeding = Seeding.read(seed, hasWords ? words : null, logger);
+  if (demo) seeding.add((await import('../../demo/demo')).SEEDS);
+  return seeding;
+}
+
+async function startDemo(broker: () => RunningBroker, logger: Logger): Promise<void> {
+  const { linkRoute } = await import('../../launch/seed/seeding');
+  (await import('../../demo/demo')).startTraffic(() => linkRoute(broker()), logger);
 }
 
 /** null: test controls are disabled. */

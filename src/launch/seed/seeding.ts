@@ -50,7 +50,7 @@ function openListener(config: ListenerChoice, bound: readonly BoundListener[]): 
 }
 
 /** Reaches every broker over the links of the cluster, with the permissions of a broker. */
-function linkRoute(broker: Pick<RunningBroker, 'nodeId' | 'connect'>): Route {
+export function linkRoute(broker: Pick<RunningBroker, 'nodeId' | 'connect'>): Route {
   return {
     bootstrap: [inProcessEndpoint(broker.nodeId)],
     dial: async ({ host }) => {
@@ -91,8 +91,13 @@ export class Seeding {
     // By default an embedded broker logs only errors, and doubts about the data must not go unseen.
     const seeding = new Seeding(logger, (message) => logger.error(message));
     if (typeof seed === 'string') seeding.#readFile(seed);
-    else readSeeds(seeding.#seeds, objectSource(seed), seeding.warn);
+    else seeding.add(seed);
     return seeding;
+  }
+
+  /** Takes the objects that the lines of a file would hold. @throws SeedError */
+  add(objects: readonly object[]): void {
+    readSeeds(this.#seeds, objectSource(objects), this.warn);
   }
 
   #readFile(path: string): void {

@@ -12,6 +12,7 @@ async function readAll(args: readonly string[]): Promise<unknown> {
   const { adminPort, config, dataDir, env, host, nodes, override, port, processes, seed } = argv;
   return {
     memory: argv.memory,
+    demo: argv.demo,
     readyJson: argv.readyJson,
     exitWithStdin: argv.exitWithStdin,
     config,
@@ -36,6 +37,7 @@ test.each([
   '--admin-port -1 --nodes 3 a.properties',
   '--override a= --override =b --override c=1=2',
   '--processes 4',
+  '--demo --port 0',
   '--memory --port 0 --ready-json --exit-with-stdin',
   'a.properties --ready-json',
   '--env',
