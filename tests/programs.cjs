@@ -322,6 +322,12 @@ const COMMANDS = {
       file: 'tests/oracle/releases/check.ts',
       about: "--as-version against each Kafka release's jars",
     },
+    tutorials: {
+      file: 'compat-tests/tutorials/run.ts',
+      build: true,
+      takesNames: true,
+      about: 'the commands of the tutorials, against their output; name pages to run only those',
+    },
     'testkit-python': {
       file: 'compat-tests/testkit-python/run.ts',
       options: '--quick',

@@ -1,0 +1,102 @@
+/**
+ * Runs the commands of each tutorial in docs/start as they stand there, and compares their output with the page
+ * (page.ts has the notation). A tutorial begins in an empty folder that has the clone as `pyralog`, with the `pyralog`
+ * command on the PATH. It uses the ports that its page names, and does not start if one of them is taken.
+ *
+ * VERBOSE=1 prints the output of every command.
+ */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join, resolve } from 'node:path';
+import { FAST_JVM } from '../../src/testkits/java/build';
+import { canConnect } from '../../tests/support/ports';
+import { waitUntil } from '../../tests/support/wait';
+import type { Report } from '../report';
+import { runSuites } from '../runner';
+import type { Suite } from '../suite';
+import { isAsShown, type Step, stepsOf } from './page';
+import { Shell } from './shell';
+
+interface Tutorial {
+  readonly name: string;
+  readonly programs?: readonly string[];
+  readonly ports?: readonly number[];
+  /** Starts the reader's shell; by default `bash`. */
+  readonly shell?: readonly string[];
+}
+
+const TUTORIALS: readonly Tutorial[] = [
+  { name: 'first-steps', programs: ['script'], ports: [9092, 9644, 8081] },
+  {
+    name: 'debezium',
+    programs: ['java', 'mvn', 'curl', 'pg_virtualenv', 'psql'],
+    ports: [9092, 9644, 8081, 8083],
+    shell: ['pg_virtualenv', '-t', '-o', 'wal_level=logical', 'bash'],
+  },
+  { name: 'secured-cluster', ports: [9091, 9092, 9093, 9191, 9192, 9193] },
+];
+
+const TUTORIAL_TIMEOUT_MS = 1_800_000;
+const OUTPUT_TIMEOUT_MS = 180_000;
+
+function environmentIn(folder: string): NodeJS.ProcessEnv {
+  const bin = join(folder, '.bin');
+  mkdirSync(bin);
+  symlinkSync(resolve('dist/pyralog.js'), join(bin, 'pyralog'));
+  // A reader has neither what `npm run` adds nor variables that lead the commands to another broker.
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !/^(?:PYRALOG_|npm_(?!config_)|npm_config_(?:loglevel|local_prefix)$|CI$)/.test(name),
+  );
+  const path = process.env.PATH!.split(delimiter).filter((each) => !each.includes('node_modules'));
+  return {
+    ...Object.fromEntries(inherited),
+    PATH: [bin, ...path].join(delimiter),
+    MAVEN_OPTS: [process.env.MAVEN_OPTS ?? '', ...FAST_JVM].join(' '),
+  };
+}
+
+async function check(shell: Shell, step: Step): Promise<void> {
+  const { command, modes } = step;
+  const attempt = modes.includes('terminal') ? await shell.runInTerminal(command) : () => shell.run(command);
+  let last = '';
+  const matches = async (): Promise<boolean> => {
+    const outcome = await attempt();
+    last = `exit code ${outcome.code}\n${outcome.output}`;
+    return isAsShown(step, outcome);
+  };
+  const options = { timeoutMs: OUTPUT_TIMEOUT_MS, intervalMs: 500 };
+  const isRight = await (modes.includes('terminal') || modes.includes('repeat')
+    ? waitUntil('the output', matches, options).catch(() => false)
+    : matches());
+  if (!isRight || process.env.VERBOSE === '1') console.log(last);
+  if (!isRight) throw new Error(`The command printed the text above, but the page shows:\n${step.output}`);
+}
+
+async function follow(tutorial: Tutorial, report: Report): Promise<void> {
+  const steps = stepsOf(readFileSync(`docs/start/${tutorial.name}.md`, 'utf8'));
+  if (steps.length === 0) throw new Error('The page has no commands');
+  for (const port of tutorial.ports ?? [])
+    if (await canConnect(port)) throw new Error(`The tutorial needs port ${port}, which is in use`);
+  const folder = mkdtempSync(join(tmpdir(), 'pyralog-tutorial-'));
+  symlinkSync(process.cwd(), join(folder, 'pyralog'));
+  const shell = new Shell(folder, tutorial.shell ?? ['bash'], environmentIn(folder));
+  for (const step of steps) {
+    await report.case(step.command.split('\n')[0]!, () => check(shell, step), TUTORIAL_TIMEOUT_MS);
+    // Each step builds on those before it.
+    if (report.failed > 0) break;
+  }
+  await shell.close();
+  if (report.failed > 0) console.log(`The tutorial's files and logs are in ${folder}`);
+  else rmSync(folder, { recursive: true });
+}
+
+const suiteOf = (tutorial: Tutorial): Suite => ({
+  name: tutorial.name,
+  programs: ['bash', ...(tutorial.programs ?? [])],
+  timeoutMs: TUTORIAL_TIMEOUT_MS,
+  broker: null,
+  prepare: async () => {},
+  run: ({ report }) => follow(tutorial, report),
+});
+
+runSuites(TUTORIALS.map(suiteOf), process.argv.slice(2));
