@@ -1,4 +1,4 @@
-/** The clients of `pyralog start --demo`. They run until the process exits. This is a bundle of its own. */
+/** The topics of `pyralog start --demo`, and its clients, which run until the process exits. This is a bundle of its own. */
 import type { NewRecord } from '../../protocol/batch';
 import { committedOffsets } from '../client/admin/groups';
 import { Cluster, type ClusterOptions, pause } from '../client/cluster';
@@ -6,9 +6,23 @@ import { GroupMember } from '../client/consume/group-member';
 import { Reader } from '../client/consume/reader';
 import { Producer } from '../client/produce/producer';
 import type { Logger } from '../telemetry/logger';
-import { ORDERS, order, STOCK, stockChange } from './shop';
+import { ORDER_SCHEMA, ORDER_SCHEMA_ID, order, stockChange } from './shop';
 
-export { SEEDS } from './shop';
+const ORDERS = 'orders';
+export const STOCK = 'shop.public.stock';
+
+const HOUR_MS = 3_600_000;
+
+/** Retention and compaction bound the memory of a demo that is left running. */
+export const SEEDS: readonly object[] = [
+  { subject: `${ORDERS}-value`, id: ORDER_SCHEMA_ID, schemaType: 'JSON', schema: ORDER_SCHEMA },
+  {
+    topic: ORDERS,
+    partitions: 3,
+    configs: { 'value.schema.validation': 'payload', 'retention.ms': HOUR_MS, 'segment.ms': HOUR_MS },
+  },
+  { topic: STOCK, partitions: 1, configs: { 'cleanup.policy': 'compact', 'segment.ms': HOUR_MS } },
+];
 
 type Route = Pick<ClusterOptions, 'bootstrap' | 'dial'>;
 type Client = (cluster: Cluster) => Promise<never>;

@@ -2,11 +2,8 @@
 import type { NewRecord } from '../../protocol/batch';
 import { frame } from '../schema/framing';
 
-export const ORDERS = 'orders';
-export const STOCK = 'shop.public.stock';
-
-const ORDER_SCHEMA_ID = 1;
-const ORDER_SCHEMA = {
+export const ORDER_SCHEMA_ID = 1;
+export const ORDER_SCHEMA = {
   title: 'Order',
   type: 'object',
   properties: {
@@ -19,21 +16,9 @@ const ORDER_SCHEMA = {
   additionalProperties: false,
 };
 
-const COUNTRIES = ['DE', 'US', 'JP', 'BR', 'FR', 'US', 'IN'];
-const PRODUCTS = ['shirt', 'socks', 'cap', 'scarf', 'boots'];
+const COUNTRIES: readonly string[] = ['DE', 'US', 'JP', 'BR', 'FR', 'US', 'IN'];
+const PRODUCTS: readonly string[] = ['shirt', 'socks', 'cap', 'scarf', 'boots'];
 const FULL_STOCK = 100;
-const HOUR_MS = 3_600_000;
-
-/** Retention and compaction bound the memory of a demo that is left running. */
-export const SEEDS: readonly object[] = [
-  { subject: `${ORDERS}-value`, id: ORDER_SCHEMA_ID, schemaType: 'JSON', schema: ORDER_SCHEMA },
-  {
-    topic: ORDERS,
-    partitions: 3,
-    configs: { 'value.schema.validation': 'payload', 'retention.ms': HOUR_MS, 'segment.ms': HOUR_MS },
-  },
-  { topic: STOCK, partitions: 1, configs: { 'cleanup.policy': 'compact', 'segment.ms': HOUR_MS } },
-];
 
 const json = (value: object): Buffer => Buffer.from(JSON.stringify(value));
 const inTurn = (values: readonly string[], index: number): string => values[index % values.length]!;

@@ -1,5 +1,7 @@
 import { committedOffsets } from '../../../src/client/admin/groups';
+import { endOffsets } from '../../../src/client/admin/offsets';
 import { Cluster } from '../../../src/client/cluster';
+import { STOCK } from '../../../src/demo/demo';
 import { startBrokerProcess } from '../../support/broker-process';
 import { waitUntil } from '../../support/wait';
 
@@ -19,6 +21,8 @@ test('orders keep arriving and billing falls behind shipping, also after a reset
     await untilRead('shipping', 601);
     await untilRead('billing', 1);
     expect(await readBy('billing')).toBeLessThan(300);
+    const stock = await endOffsets(cluster, [{ topic: STOCK, partition: 0 }]);
+    expect([...stock.values()][0]).toBeGreaterThanOrEqual(600);
 
     const [, adminUrl] = await broker.waitForLog(/Console on ([^"]+)/);
     const headers = { 'content-type': 'application/json' };
