@@ -8,6 +8,9 @@
  *   --floor              another side for Produce on one broker: the minimal durable broker of floor/server.ts
  *   --like               with Kafka: both with fsync, both without, both with their defaults, and the floor; warm and in
  *                        the first ten seconds. --only then takes the parts of LIKE_PARTS in scenarios.ts
+ *   --headline           the 20 rows of the manual, in about ten minutes. With --write they replace all published rows
+ *                        of other commits, except that README.md keeps those of --like
+ *   --node 24            runs this broker, other commits and the floor on that version of Node, installed with npm
  *   --only WORD[,WORD]   scenarios whose name contains one of them; --list names all
  *   --rounds 3           measured turns of each side, after an unmeasured one
  *   --copies 1           brokers of each side of ours, which share its rounds: two of one build differ by a tenth
@@ -21,7 +24,7 @@
  * Kafka needs Java and Maven.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { runOk } from '../../compat-tests/process';
@@ -34,6 +37,7 @@ import {
   folder,
   restDisk,
   runProgram,
+  selectBrokerNode,
   startFloor,
   startOurs,
   startProcesses,
@@ -55,8 +59,10 @@ import {
   FLOOR,
   keptFigures,
   type Measured,
+  mergeResults,
   OURS,
   type Results,
+  type RunKind,
   renderHeadlines,
   renderLikeHeadlines,
   renderMeasured,
@@ -66,6 +72,7 @@ import {
 } from './results';
 import {
   CACHING_SETTINGS,
+  HEADLINE_SCENARIOS,
   KAFKA_SETTINGS,
   LIKE_PARTS,
   type Lifecycle,
@@ -76,6 +83,7 @@ import {
   suitsFloor,
 } from './scenarios';
 import { withStolenTime } from './stolen-time';
+import { startFloorForTraffic, startKafkaForTraffic, startOursForTraffic } from './traffic-brokers';
 import { type Figures, inRotation, inTurns, type Side } from './turns';
 
 const PUBLISHED = 'docs/reference/performance.json';
@@ -87,8 +95,8 @@ const TRIAL_S = 10;
 const BASELINE_TRIAL_S = 5;
 const COORDINATOR_MS = 3_000;
 
-const VALUE_FLAGS = ['--against', '--only', '--rounds', '--copies', '--seconds'];
-const SWITCHES = ['--caching', '--floor', '--like', '--built', '--write', '--render', '--list'];
+const VALUE_FLAGS = ['--against', '--node', '--only', '--rounds', '--copies', '--seconds'];
+const SWITCHES = ['--caching', '--floor', '--headline', '--like', '--built', '--write', '--render', '--list'];
 
 /** A mistyped flag would otherwise start an hour of benchmarks. */
 function checkFlags(args: readonly string[]): void {
@@ -100,7 +108,7 @@ function checkFlags(args: readonly string[]): void {
   }
 }
 
-const setups: readonly Setup[] = ['own', 'one', 'three'];
+const setups: readonly Setup[] = ['traffic', 'own', 'one', 'three'];
 
 interface Options {
   /** 'kafka', 'processes', addresses, a commit, or null: no comparison. */
@@ -130,8 +138,14 @@ async function startBaseline(
     return fits ? { addresses: against, pids: [], stop: leave, kill: leave } : null;
   }
   const conf = [...SHARED_SETTINGS, ...KAFKA_SETTINGS];
+  const warmUpS = Math.min(WARM_UP_S_MAX, 15 * seconds) / (setup === 'three' ? 3 : 1);
+  if (setup === 'traffic') {
+    const kafka = await startKafkaForTraffic(conf);
+    const loads = scenarios.filter(({ load }) => typeof load === 'object' && load[0] === 'traffic');
+    for (const scenario of loads) await turn(scenario, kafka, warmUpS / loads.length);
+    return kafka;
+  }
   const kafka = await startKafka(`kafka-${setup}`, brokersOf(setup), conf);
-  const warmUpS = Math.min(WARM_UP_S_MAX, 15 * seconds) / (setup === 'one' ? 1 : 3);
   const load = ['raw-produce', '--partitions', '6', '--conns', '3', '--duration', `${warmUpS}s`];
   await generate(load, kafka);
   return kafka;
@@ -181,7 +195,12 @@ async function measure(scenario: Scenario, baseline: Brokers | null, options: Op
         const copies: Side[] = [];
         do {
           const data = `${name.replace(/\W/g, '-')}-${copies.length}`;
-          started.push(await startOurs(data, brokersOf(setup), [...SHARED_SETTINGS, ...overrides], program));
+          const settings = [...SHARED_SETTINGS, ...overrides];
+          started.push(
+            await (setup === 'traffic'
+              ? startOursForTraffic(data, settings, program)
+              : startOurs(data, brokersOf(setup), settings, program)),
+          );
           copies.push(sideOf(name, started.at(-1)!));
         } while (copies.length < options.copies);
         sides.push(inRotation(copies));
@@ -194,10 +213,11 @@ async function measure(scenario: Scenario, baseline: Brokers | null, options: Op
         sides.push(sideOf(options.baseline!, started.at(-1)!));
       }
       if (options.hasFloor && suitsFloor(scenario)) {
-        started.push(await startFloor());
+        started.push(await (setup === 'traffic' ? startFloorForTraffic() : startFloor()));
         sides.push(sideOf(FLOOR, started.at(-1)!));
       }
-      if (baseline !== null) sides.push(sideOf(options.baseline!, baseline));
+      if (baseline !== null && (!scenario.hasTls || baseline.tlsAddress !== undefined))
+        sides.push(sideOf(options.baseline!, baseline));
       if (disk !== undefined) sides.push({ name: DISK, measure: () => measureDisk(disk, seconds) });
     }
     return recordOf(scenario, await inTurns(rounds, sides, restDisk), rounds, seconds);
@@ -229,31 +249,19 @@ async function removeTopic({ load }: Scenario, { addresses }: Brokers): Promise<
 
 /** Stores each row when it is measured, so that an interrupted run keeps its results. */
 class Book {
-  readonly #isPublished: boolean;
+  readonly #publishedAs: RunKind | null;
   #results: Results;
 
-  /**
-   * Published rows stay until they are measured again, unless they come from another machine or rival.
-   * @param baseline  null: no comparison. Published results are only rendered then.
-   */
-  constructor(baseline: string | null, isPublished: boolean) {
-    this.#isPublished = isPublished;
-    this.#results = { machine: thisMachine(), baseline, measured: {} };
-    if (!isPublished || (baseline !== null && !existsSync(PUBLISHED))) return;
-    const earlier = JSON.parse(readFileSync(PUBLISHED, 'utf8')) as Results;
-    const isSame = earlier.machine === this.#results.machine && earlier.baseline === baseline;
-    if (isSame || baseline === null) this.#results = earlier;
+  /** @param publishedAs  null: the results go to the cache folder. */
+  constructor(machine: string, baseline: string | null, publishedAs: RunKind | null) {
+    this.#publishedAs = publishedAs;
+    this.#results = { machine, baseline, measured: {} };
   }
 
   add({ name }: Scenario, measured: Measured): void {
     this.#results = { ...this.#results, measured: { ...this.#results.measured, [name]: measured } };
-    this.save();
-  }
-
-  save(): void {
-    const text = `${JSON.stringify(this.#results, null, 1)}\n`;
-    writeFileSync(this.#isPublished ? PUBLISHED : join(cache, 'bench.json'), text);
-    if (this.#isPublished) publish(this.#results);
+    if (this.#publishedAs === null) writeResults(join(cache, 'bench.json'), this.#results);
+    else publish(mergeResults(readPublished(), this.#results, this.#publishedAs));
   }
 
   get table(): string {
@@ -261,7 +269,13 @@ class Book {
   }
 }
 
+const readPublished = (): Results => JSON.parse(readFileSync(PUBLISHED, 'utf8')) as Results;
+
+const writeResults = (path: string, results: Results): void =>
+  writeFileSync(path, `${JSON.stringify(results, null, 1)}\n`);
+
 function publish(results: Results): void {
+  writeResults(PUBLISHED, results);
   writeBetween('README.md', 'figures', renderHeadlines(results));
   writeBetween('README.md', 'like', renderLikeHeadlines(results));
   const chart = '![Chart of selected ratios from the tables below](performance.svg)';
@@ -339,6 +353,13 @@ function chosenOf(only: string): readonly Scenario[] {
   return warm.filter(({ name }) => words.some((word) => name.includes(word)));
 }
 
+/** Their table has no column for the bare disk, so its turns are left out. */
+function headlinesOf(chosen: readonly Scenario[]): readonly Scenario[] {
+  const headlines = chosen.filter(({ name }) => HEADLINE_SCENARIOS.includes(name));
+  if (headlines.length === 0) throw new UsageError(`--only matches none of ${HEADLINE_SCENARIOS.join(', ')}`);
+  return headlines.map(({ disk: _, ...scenario }) => scenario);
+}
+
 /** The generator needs a connection for each broker that leads a partition. Both sides get two. */
 function onTwoConnections(scenario: Scenario): Scenario {
   const { load } = scenario;
@@ -349,9 +370,14 @@ function onTwoConnections(scenario: Scenario): Scenario {
 async function main(): Promise<number> {
   checkFlags(process.argv.slice(2));
   const { after, has } = commandArgs();
+  if (has('--render')) {
+    publish(readPublished());
+    return 0;
+  }
   const against = after('--against', '') || null;
   const isLike = has('--like');
   if (isLike && against !== 'kafka') throw new UsageError('--like needs --against kafka');
+  if (isLike && has('--headline')) throw new UsageError('--like and --headline are separate runs');
   const isCommit = against !== null && !['kafka', 'processes'].includes(against) && !against.includes(':');
   const options: Options = {
     against,
@@ -363,26 +389,26 @@ async function main(): Promise<number> {
     copies: Number(after('--copies', '1')),
     seconds: Number(after('--seconds', isLike ? '1' : '2')),
   };
-  let chosen = has('--render') ? [] : (isLike ? scenariosOfParts : chosenOf)(after('--only', ''));
+  let chosen = (isLike ? scenariosOfParts : chosenOf)(after('--only', ''));
+  if (has('--headline')) chosen = headlinesOf(chosen);
   if (against === 'processes') chosen = chosen.map(onTwoConnections);
   if (has('--list')) {
     for (const { name, rows } of scenarios) console.log(`${name.padEnd(27)}${rows[0]!.what}`);
     return 0;
   }
-  if (has('--write') && chosen.length > 0 && options.against === null)
+  if (has('--write') && options.against === null)
     throw new UsageError('--write publishes a comparison: name the other side with --against');
-  const book = new Book(options.baseline, has('--write') || has('--render'));
+  const machine = thisMachine(has('--node') ? await selectBrokerNode(after('--node', '')) : process.version);
+  const kind = isLike ? 'like' : has('--headline') ? 'headline' : 'rows';
+  const book = new Book(machine, options.baseline, has('--write') ? kind : null);
   let failures = 0;
-  if (chosen.length > 0) {
-    // Kafka is warmed up by the generator, whatever the scenario.
-    if (against === 'kafka' || chosen.some(({ load }) => typeof load !== 'function')) await buildGenerator();
-    if (!has('--built')) await runOk('npm', ['run', '--silent', 'build'], { timeoutMs: 300_000 });
-    // With --like, the warm-up turns fill it.
-    if (!isLike) await warmPageCache(Math.min(4096, 1024 * options.seconds));
-    if (isLike) await measureParts(chosen, options, book);
-    else failures = await measureAll(chosen, options, book);
-  }
-  book.save();
+  // Kafka is warmed up by the generator, whatever the scenario.
+  if (against === 'kafka' || chosen.some(({ load }) => typeof load !== 'function')) await buildGenerator();
+  if (!has('--built')) await runOk('npm', ['run', '--silent', 'build'], { timeoutMs: 300_000 });
+  // With --like, the warm-up turns fill it.
+  if (!isLike) await warmPageCache(Math.min(4096, 1024 * options.seconds));
+  if (isLike) await measureParts(chosen, options, book);
+  else failures = await measureAll(chosen, options, book);
   console.log(`\n${book.table}`);
   return failures === 0 ? 0 : 1;
 }

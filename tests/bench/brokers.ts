@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { runOk } from '../../compat-tests/process';
 import { NoPeerError } from '../differential/peer';
 import { BrokerProcess, killBrokers, startBrokerProcess } from '../support/broker-process';
+import { installNode } from '../support/install-node';
 import { freePorts } from '../support/ports';
 
 export const cache = resolve('node_modules/.cache/pyralog');
@@ -19,6 +20,8 @@ const children = new Set<ChildProcess>();
 export interface Brokers {
   /** host:port, separated by commas. */
   readonly addresses: string;
+  /** host:port of a TLS listener with the certificate of the tests. */
+  readonly tlsAddress?: string;
   /** Empty for brokers on another machine or started elsewhere. */
   readonly pids: readonly number[];
   /** Stops them and removes their files. */
@@ -30,13 +33,21 @@ export interface Brokers {
 /** The build of the present source. */
 export const PROGRAM = 'dist/pyralog.js';
 
+let brokerNode = process.execPath;
+
+/** Runs all later brokers on that version of Node, while clients stay on this one. Returns its full version. */
+export async function selectBrokerNode(version: string): Promise<string> {
+  brokerNode = join(await installNode(version), 'node');
+  return (await runOk(brokerNode, ['--version'])).trim();
+}
+
 export const startCommand = (
   port: number,
   data: string,
   more: readonly string[] = [],
   program = PROGRAM,
 ): readonly string[] => [
-  process.execPath,
+  brokerNode,
   program,
   'start',
   '--port',
@@ -64,9 +75,9 @@ export class Nodes {
     overrides: readonly string[] = [],
     voterCount = count,
     program = PROGRAM,
+    ports?: readonly number[],
   ): Promise<Nodes> {
-    const ports = await freePorts(2 * count);
-    return new Nodes(data, ports, overrides, voterCount, program);
+    return new Nodes(data, ports ?? (await freePorts(2 * count)), overrides, voterCount, program);
   }
 
   private constructor(
@@ -139,8 +150,9 @@ export async function startOurs(
   count: number,
   overrides: readonly string[] = [],
   program = PROGRAM,
+  ports?: readonly number[],
 ): Promise<Brokers> {
-  const nodes = await Nodes.place(data, count, overrides, count, program);
+  const nodes = await Nodes.place(data, count, overrides, count, program, ports);
   await nodes.start();
   return {
     addresses: nodes.addresses,
@@ -180,11 +192,12 @@ export async function startProcesses(
 }
 
 /** The minimal durable broker of floor/server.ts. */
-export async function startFloor(): Promise<Brokers> {
+export async function startFloor(tlsPort?: number): Promise<Brokers> {
   const port = (await freePorts(1))[0]!;
   const journal = join(folder, 'floor-journal');
-  const command = [process.execPath, 'tests/support/run.cjs', 'tests/bench/floor/server.ts'];
-  const floor = await startBrokerProcess({ name: 'the floor', command, args: [String(port), journal], port });
+  const command = [brokerNode, 'tests/support/run.cjs', 'tests/bench/floor/server.ts'];
+  const args = [String(port), journal, ...(tlsPort === undefined ? [] : [String(tlsPort)])];
+  const floor = await startBrokerProcess({ name: 'the floor', command, args, port });
   const kill = async (): Promise<void> => void (await floor.kill());
   const stop = async (): Promise<void> => {
     await kill();

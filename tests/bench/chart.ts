@@ -12,7 +12,7 @@ const escaped = (text: string): string =>
 
 export function renderChart(results: Results): string {
   const bars = comparisonsOf(results).flatMap(({ row, ratio }) =>
-    ratio === undefined || ratio === 0 || !row.isInChart
+    ratio === undefined || ratio === 0 || !(row.isInChart || results.isHeadlineRun)
       ? []
       : [{ what: row.what, ratio, better: row.isLessBetter ? 1 / ratio : ratio }],
   );

@@ -1,6 +1,7 @@
 /** Builds and runs the load generator, a Go program in tests/bench/load. */
 import { join } from 'node:path';
 import { isInstalled, runOk } from '../../compat-tests/process';
+import { certificatePath } from '../support/certificates';
 import { type Brokers, cache, UsageError } from './brokers';
 import type { Scenario } from './scenarios';
 import type { Figures } from './turns';
@@ -56,12 +57,13 @@ export async function generate(
 
 /** One turn of a scenario against running brokers. */
 export async function turn(
-  { load }: Scenario,
-  brokers: Pick<Brokers, 'addresses' | 'pids'>,
+  { load, hasTls }: Scenario,
+  brokers: Pick<Brokers, 'addresses' | 'pids' | 'tlsAddress'>,
   seconds: number,
 ): Promise<Figures> {
   if (typeof load === 'function') return load(brokers.addresses, seconds, brokers.pids);
-  // These loads end when everything has been read.
-  const isTimed = !['raw-fetch', 'consume'].includes(load[0]!);
-  return generate([...load, ...(isTimed ? ['--duration', `${seconds}s`] : [])], brokers);
+  // These loads end when everything has been read or compacted.
+  const isTimed = !['raw-fetch', 'consume', 'compaction'].includes(load[0]!);
+  const tls = hasTls ? ['--tls-broker', brokers.tlsAddress!, '--tls-ca', certificatePath('ca')] : [];
+  return generate([...load, ...tls, ...(isTimed ? ['--duration', `${seconds}s`] : [])], brokers);
 }

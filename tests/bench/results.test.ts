@@ -5,15 +5,17 @@ import {
   DISK,
   FLOOR,
   keptFigures,
+  mergeResults,
   OURS,
   type Results,
   renderHeadlines,
+  renderLikeHeadlines,
   renderMeasured,
   renderNotes,
   renderTables,
   SYNCED,
 } from './results';
-import { LIKE_PARTS, scenarios } from './scenarios';
+import { HEADLINE_SCENARIOS, LIKE_PARTS, scenarios } from './scenarios';
 
 const scenarioOf = (name: string) => scenarios.find((scenario) => scenario.name === name)!;
 
@@ -96,6 +98,48 @@ test('a row with all four sides is compared at equal durability, and older rows 
 
 test('the parts of the like-for-like comparison name existing scenarios', () => {
   expect(scenarios.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.values(LIKE_PARTS).flat()));
+});
+
+describe('a headline run', () => {
+  const runOf = (name: string, commit: string, rates: Readonly<Record<string, number>>): Results => {
+    const sides = Object.entries(rates).map(([side, mb_s]) => [side, [{ mb_s, cpu_s_per_gb: 600 / mb_s }]]);
+    return { ...results, measured: { [name]: { ...common, commit, sides: Object.fromEntries(sides) } } };
+  };
+  const like = runOf('produce-4x16k', 'old', { [OURS]: 6, [SYNCED]: 2 });
+  const earlier = mergeResults(results, like, 'like');
+  const published = mergeResults(earlier, runOf('produce-4x16k', 'new', { [OURS]: 2, Kafka: 4 }), 'headline');
+
+  test('has 20 rows, in the order of the scenarios', () => {
+    const chosen = scenarios.filter(({ name }) => HEADLINE_SCENARIOS.includes(name));
+    expect(chosen.map(({ name }) => name)).toEqual(HEADLINE_SCENARIOS);
+    expect(chosen.flatMap(({ rows }) => rows)).toHaveLength(20);
+  });
+
+  test('replaces the published rows with one table, all of whose rows are in the chart', () => {
+    expect(renderTables(published, 'manual').split('\n')).toEqual([
+      '| measurement | better | Pyralog | Kafka | ratio | CPU s per GB, Pyralog / Kafka |',
+      '| --- | --- | --: | --: | --: | --: |',
+      '| produce, 4 partitions, 16 KiB batches | higher | 2 MB/s | 4 MB/s | 0.50 × | 300 / 150 |',
+    ]);
+    expect(renderChart(published)).toContain('>0.50 ×<');
+  });
+
+  test('can be continued only at its commit and on its machine', () => {
+    const namesAfter = (commit: string, machine = results.machine) =>
+      Object.keys(
+        mergeResults(published, { ...runOf('cdc-gzip', commit, {}), machine }, 'headline').measured,
+      );
+    expect(namesAfter('new')).toEqual(['produce-4x16k', 'cdc-gzip']);
+    expect(namesAfter('newer')).toEqual(['cdc-gzip']);
+    expect(namesAfter('new', 'another machine')).toEqual(['cdc-gzip']);
+  });
+
+  test('is independent of the comparison at equal durability', () => {
+    expect(renderLikeHeadlines(published)).toContain('| 3.00 × |');
+    const later = mergeResults(published, runOf('produce-4x16k', 'new', { [OURS]: 8, [SYNCED]: 2 }), 'like');
+    expect(renderLikeHeadlines(later)).toContain('| 4.00 × |');
+    expect(later.measured).toEqual(published.measured);
+  });
 });
 
 test('the headlines: the two figures and their ratio', () => {

@@ -27,17 +27,52 @@ export interface Results {
   readonly baseline: string | null;
   /** By name of the scenario. */
   readonly measured: Readonly<Record<string, Measured>>;
+  /** The rows come from `--headline`, and are published as one table and one chart. */
+  readonly isHeadlineRun?: true;
+  /** Beside a headline run: the separate run of `--like`, which only README.md shows. */
+  readonly like?: Results;
 }
 
-export function thisMachine(): string {
+/** The results that compare the brokers at equal durability. */
+export function likeResultsOf({ like, machine, baseline, measured }: Results): Results {
+  const rows = Object.entries(measured).filter(([, { sides }]) => SYNCED in sides);
+  return like ?? { machine, baseline, measured: Object.fromEntries(rows) };
+}
+
+export type RunKind = 'headline' | 'like' | 'rows';
+
+/**
+ * Adds a run to the published results. Earlier rows stay unless they come from another machine or baseline, but a
+ * headline run keeps only the headline rows of its own commit.
+ */
+export function mergeResults(earlier: Results, run: Results, kind: RunKind): Results {
+  const like = likeResultsOf(earlier);
+  if (kind === 'like' && earlier.isHeadlineRun) return { ...earlier, like: mergeResults(like, run, kind) };
+  const isComparable = earlier.machine === run.machine && earlier.baseline === run.baseline;
+  const merged = {
+    ...earlier,
+    ...run,
+    measured: { ...(isComparable ? earlier.measured : {}), ...run.measured },
+  };
+  if (kind !== 'headline') return merged;
+  const isSameCommit = earlier.isHeadlineRun && newestCommitOf(earlier) === newestCommitOf(run);
+  return { ...(isSameCommit ? merged : run), isHeadlineRun: true, like };
+}
+
+export function thisMachine(nodeVersion = process.version): string {
   const memoryGb = Math.round(totalmem() / 1e9);
-  return `${cpus().length} cores (${cpus()[0]?.model.trim() ?? 'unknown'}), ${memoryGb} GB, Node ${process.version}`;
+  return `${cpus().length} cores (${cpus()[0]?.model.trim() ?? 'unknown'}), ${memoryGb} GB, Node ${nodeVersion}`;
 }
 
 /** Without figures that no table shows, and without insignificant digits. */
 export function keptFigures(scenario: Scenario, figures: Figures): Figures {
   const kept = ['p50_ms', 'p99_ms', 'p99.9_ms', 'cpu_s_per_gb', 'peak_rss_mb', 'mb_s', 'send_lag_p99_ms'];
-  const names = new Set([...scenario.rows.map((row) => row.figure), ...kept, 'stolen_percent']);
+  const names = new Set([
+    ...scenario.rows.map((row) => row.figure),
+    ...kept,
+    'client_cpu_s_per_gb',
+    'stolen_percent',
+  ]);
   return Object.fromEntries(
     Object.entries(figures)
       .filter(([name]) => names.has(name))
@@ -144,11 +179,28 @@ export function renderHeadlines(results: Results): string {
 /** The manual shows `write.caching` only where producers write to partitions with one replica. */
 const CACHING_SECTIONS: readonly Section[] = ['Produce', 'The first ten seconds', 'Client libraries'];
 
+/** The broker's CPU time, for rows of throughput in bytes. */
+const cpuColumn = (baseline: string | null): Column => ({
+  title: `CPU s per GB, ${sidesOf(baseline).join(' / ')}`,
+  cell: ({ measured, row }) => (row.figure === 'mb_s' ? costCell(measured, baseline, 'cpu_s_per_gb') : '–'),
+});
+
+const sidesOf = (baseline: string | null): readonly string[] =>
+  baseline === null ? [OURS] : [OURS, baseline];
+
+function costCell({ sides }: Measured, baseline: string | null, name: string): string {
+  const values = sidesOf(baseline).map((side) => medianOf(sides[side], name));
+  if (values.every((value) => value === undefined)) return '–';
+  return values.map((value) => (value === undefined ? '–' : figure(value))).join(' / ');
+}
+
 /** A table for each section, and one of latency, CPU time and memory. Only the terminal shows targets. */
 export function renderTables(results: Results, reader: 'manual' | 'terminal'): string {
   const { baseline } = results;
   const all = comparisonsOf(results);
   const isTerminal = reader === 'terminal';
+  if (results.isHeadlineRun && !isTerminal)
+    return table([...mainColumns(baseline), cpuColumn(baseline)], all);
   const tables = sections.flatMap((section) => {
     const rows = all.filter((one) => one.section === section);
     if (rows.length === 0) return [];
@@ -180,7 +232,8 @@ const likeColumns = (baseline: string): readonly Column[] => [
 ];
 
 /** The ratios at equal durability for README.md. */
-export function renderLikeHeadlines(results: Results): string {
+export function renderLikeHeadlines(all: Results): string {
+  const results = likeResultsOf(all);
   const rows = comparisonsOf(results).filter(({ row }) => row.isLikeHeadline);
   const unmarked = rows.map((one) => ({ ...one, isOlder: false }));
   return results.baseline === null ? '' : table(likeColumns(results.baseline), unmarked);
@@ -207,7 +260,7 @@ const COSTS = [
 
 /** One row for each scenario that recorded any of these figures. */
 function costTable(all: readonly Comparison[], baseline: string | null): readonly string[] {
-  const sides = baseline === null ? [OURS] : [OURS, baseline];
+  const sides = sidesOf(baseline);
   const rows = all.filter(
     ({ measured }, at) =>
       measured !== all[at - 1]?.measured &&
@@ -216,11 +269,7 @@ function costTable(all: readonly Comparison[], baseline: string | null): readonl
   if (rows.length === 0) return [];
   const columns = COSTS.map(([name, title]) => ({
     title,
-    cell({ measured }: Comparison): string {
-      const values = sides.map((side) => medianOf(measured.sides[side], name));
-      if (values.every((value) => value === undefined)) return '–';
-      return values.map((value) => (value === undefined ? '–' : figure(value))).join(' / ');
-    },
+    cell: ({ measured }: Comparison) => costCell(measured, baseline, name),
   }));
   return [
     '### Latency, CPU time and memory',
@@ -247,7 +296,7 @@ const STOLEN_PERCENT_MIN = 3;
 
 /** Names the scenarios in which the host stopped the machine, if there are any. */
 function stolenNotes({ measured, baseline }: Results): readonly string[] {
-  const sides = baseline === null ? [OURS] : [OURS, baseline];
+  const sides = sidesOf(baseline);
   const stopped = scenarios.flatMap(({ name, rows }) => {
     const percents = sides.map((side) => medianOf(measured[name]?.sides[side], 'stolen_percent') ?? 0);
     if (Math.max(...percents) < STOLEN_PERCENT_MIN) return [];
@@ -276,6 +325,7 @@ export function renderMeasured(
       ...rows.filter((row) => !percentiles.includes(row.figure)).flatMap((row) => cell(row.figure, row.unit)),
       ...percentiles.flatMap((name) => cell(name, `ms ${name.replace('_ms', '')}`)),
       ...cell('cpu_s_per_gb', 'CPU s/GB'),
+      ...cell('client_cpu_s_per_gb', 'in clients'),
       ...cell('peak_rss_mb', 'MB peak'),
       ...cell('stolen_percent', '% stolen'),
     ];

@@ -25,9 +25,9 @@ export interface Row {
 
 /**
  * Brokers of a turn. `own`: the load starts them; `one`; `cold`: one that has just started, only with `--like`;
- * `three`: a cluster.
+ * `three`: a cluster; `traffic`: one of traffic-brokers.ts.
  */
-export type Setup = 'own' | 'one' | 'cold' | 'three';
+export type Setup = 'traffic' | 'own' | 'one' | 'cold' | 'three';
 
 /** Measurements of installation, start and idle brokers (lifecycle.ts). */
 export type Lifecycle = 'start' | 'start-after-kill' | 'idle' | 'install';
@@ -42,6 +42,7 @@ export interface DiskLoop {
 
 /** The tables of docs/reference/performance.md, in their order. */
 export const sections = [
+  'Change data capture',
   'Startup and footprint',
   'Produce',
   'The first ten seconds',
@@ -63,6 +64,8 @@ interface Definition {
     | Lifecycle;
   /** Measures the bare disk in the same turns, with such a loop or with this many records per second. */
   readonly disk?: DiskLoop | number;
+  /** The load uses the broker's TLS listener. */
+  readonly hasTls?: true;
   /** One round is enough: more would take too long. */
   readonly isOnce?: true;
   /** Seconds of load in a turn, where the default is too short. */
@@ -101,8 +104,30 @@ export const LIKE_PARTS: Readonly<Record<string, readonly string[]>> = {
   cold: ['cold-small-16', 'cold-4x16k'],
 };
 
+/** The scenarios of `--headline`, in the order of the manual's table. They include loads on which Kafka is faster. */
+export const HEADLINE_SCENARIOS: readonly string[] = [
+  'cdc-gzip',
+  'cdc-zstd',
+  'cdc-lz4-tls',
+  'cdc-compaction',
+  'start',
+  'idle',
+  'produce-4x256k',
+  'produce-4x16k',
+  'latency-1000',
+  'small-1',
+  'small-16',
+  'fetch-256k',
+  'commits-16',
+  'transactions-4',
+  'replicated-12x256k',
+  'replicated-latency',
+];
+
 export const suitsFloor = ({ load, setup }: Scenario): boolean =>
-  setup === 'one' && typeof load === 'object' && ['raw-produce', 'small'].includes(load[0]!);
+  ['one', 'traffic'].includes(setup) &&
+  typeof load === 'object' &&
+  ['traffic', 'raw-produce', 'small'].includes(load[0]!);
 
 type RowOptions = Partial<Pick<Row, 'target' | 'isInChart' | 'isHeadline' | 'isLikeHeadline'>>;
 
@@ -121,6 +146,34 @@ const less = (what: string, figure: string, unit: string, options: RowOptions = 
   ...more(what, figure, unit, options),
   isLessBetter: true,
 });
+
+/** Two producers, two tailing consumers and a small client. Sizes and rates are those before compression. */
+const traffic = (name: string, flags: string, what: string, target: number): Definition => ({
+  name: `cdc-${name}`,
+  setup: 'traffic',
+  load: ['traffic', '--partitions', '12', ...flags.split(' ')],
+  rows: [
+    more(`change events, ${what}`, 'mb_s', 'MB/s', { target }),
+    less(`another client's median wait beside ${what}`, 'other_p50_ms', 'ms', { target: 2 }),
+  ],
+});
+
+const ofTraffic: readonly Definition[] = [
+  traffic('gzip', '--compression gzip --batch-records 32', 'gzip, 16 kB batches', 1.3),
+  traffic('zstd', '--compression zstd --batch-records 100 --schemas', 'zstd, 270 kB batches', 0.9),
+  {
+    ...traffic('lz4-tls', '--compression lz4 --batch-records 128', 'lz4 over TLS, 64 kB batches', 1),
+    hasTls: true,
+  },
+  {
+    name: 'cdc-compaction',
+    setup: 'traffic',
+    load: ['compaction'],
+    rows: [
+      less("another client's median wait during compaction ÷ before", 'wait_ratio', '×', { target: 1.3 }),
+    ],
+  },
+];
 
 /**
  * Pre-encoded Produce requests with acks=all, five in flight on each connection
@@ -489,6 +542,7 @@ const inSection = (section: Section, definitions: readonly Definition[]): readon
   definitions.map((definition) => ({ ...definition, section }));
 
 export const scenarios: readonly Scenario[] = [
+  ...inSection('Change data capture', ofTraffic),
   ...inSection('Startup and footprint', ofLifecycle),
   ...inSection('Produce', [...ofProduce, ...ofSmallRequests]),
   ...inSection('The first ten seconds', ofCold),

@@ -7,22 +7,10 @@ import { CompressionCode } from '../../protocol/batch/compression/compression';
 import { buildBatch } from '../../protocol/batch/record-build';
 import { validateBatch } from '../../protocol/batch/validate';
 import type { ValidateConfig } from '../../protocol/batch/verdict';
+import { validateConfig } from './validate-config';
 
 const NOW_MS = 1_700_000_000_000;
 const RUN_MS = 700;
-
-const config: ValidateConfig = {
-  partitionName: 'bench-0',
-  messageSizeBytesMax: 4 * 1024 * 1024,
-  segmentSizeBytesMax: 2 ** 30,
-  decompressedSizeBytesMax: 2 ** 31,
-  isCompacted: false,
-  timestampType: 'CreateTime',
-  timestampBeforeMsMax: 2 ** 63,
-  timestampAfterMsMax: 3_600_000,
-  compression: 'producer',
-  compressionLevel: null,
-};
 
 function batchOf(recordCount: number, valueSizeBytes: number, compression: CompressionCode): Buffer {
   const words = 'the quick brown fox jumps over the lazy dog 0123456789 ';
@@ -40,7 +28,7 @@ function measure(
   recordCount: number,
   change: Partial<ValidateConfig> = {},
 ): void {
-  const settings = { ...config, ...change };
+  const settings = { ...validateConfig, ...change };
   const run = (durationMs: number): [number, number] => {
     const start = performance.now();
     const cpu = process.cpuUsage();

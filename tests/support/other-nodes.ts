@@ -3,9 +3,10 @@
  * differ: what node:zlib makes of a damaged batch, for one. The binaries come from the package registry.
  * `--of-node` leaves out the folders whose tests only compute, on simulated machines.
  */
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
-import { run, runOk } from '../../compat-tests/process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { run } from '../../compat-tests/process';
+import { installNode } from './install-node';
 
 const VERSIONS = ['22', '24'];
 const WITHIN_MS = 1_200_000;
@@ -20,20 +21,8 @@ interface JestResult {
   readonly numRuntimeErrorTestSuites: number;
 }
 
-/** Folder with the program. */
-async function install(version: string): Promise<string> {
-  const folder = resolve('node_modules/.cache/pyralog', `node-${version}`);
-  const name = `node-${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;
-  const bin = join(folder, 'node_modules', name, 'bin');
-  if (existsSync(bin)) return bin;
-  mkdirSync(folder, { recursive: true });
-  const args = ['install', '--prefix', folder, '--no-save', '--no-audit', '--no-fund', `${name}@${version}`];
-  await runOk('npm', args, { timeoutMs: WITHIN_MS });
-  return bin;
-}
-
 async function test(version: string, skipped: readonly string[]): Promise<boolean> {
-  const bin = await install(version);
+  const bin = await installNode(version);
   const report = join(bin, 'jest.json');
   const env = { PATH: `${bin}${delimiter}${process.env.PATH}` };
   const args = ['node_modules/jest/bin/jest.js', '--json', `--outputFile=${report}`];

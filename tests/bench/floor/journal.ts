@@ -30,6 +30,10 @@ export class FloorJournal {
     for (let at = 0; at < FILE_SIZE_BYTES; at += GROUP_SIZE_BYTES_MAX) this.#write(GROUP_SIZE_BYTES_MAX);
   }
 
+  get isDurable(): boolean {
+    return this.#count === 0;
+  }
+
   append(batch: Buffer): void {
     if (this.#sizeBytes + batch.length > GROUP_SIZE_BYTES_MAX) this.#writeGroup();
     this.#memory.set(batch, this.#sizeBytes);

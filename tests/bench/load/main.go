@@ -24,6 +24,9 @@ type command struct {
 }
 
 var commands = []command{
+	{"traffic", "real clients: compressed change events, tailing consumers and a probe", traffic},
+	{"compaction", "the wait of a probe before and while a gzip topic is compacted", compaction},
+	{"probe", "a real client: one small record every 10 ms", probe},
 	{"raw-produce", "pre-encoded Produce requests, as fast as the broker responds", rawProduce},
 	{"raw-fetch", "plain Fetch requests from the earliest offset to the end", rawFetch},
 	{"produce", "a real client: idempotent producer, acks=all", produce},
