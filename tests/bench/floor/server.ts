@@ -4,7 +4,7 @@
  * limits, metrics or recovery, and supports only the requests of the load generator's `raw-produce` and `small`.
  *
  * With a TLS port it serves the generator's `traffic`, on one thread: it also decompresses each batch and checks its
- * records, and serves fetches from memory. It acknowledges offset commits without storing them.
+ * records, and serves fetches from memory, even of batches that are not yet durable. It does not store offset commits.
  *
  *   npm run bench -- floor PORT JOURNAL_FILE [TLS_PORT]
  */
@@ -64,17 +64,21 @@ interface Partition {
 const [plaintextPort, journalFile, tlsPort] = process.argv.slice(2);
 const tail = tlsPort === undefined ? null : new FloorTail();
 const topics = new Map<string, Partition[]>();
-/** Each responds to a fetch if it has durable records to return. Fetches wait without a timeout. */
+/** Each responds to a fetch if it has records to return. Fetches wait without a timeout. */
 const parked = new Map<Stream, () => void>();
 let producerCount = 0;
 /** Responses that wait for the journal. */
-const unsent = new Map<Stream, Buffer[]>();
+let unsent = new Map<Stream, Buffer[]>();
 const pool = new FramePool({ pooledSizeBytesMax: 32 << 20 });
 
-const journal = new FloorJournal(journalFile!, () => {
-  for (const [stream, buffers] of unsent) if (!stream.tryWrite?.(buffers)) stream.write(buffers, () => {});
-  unsent.clear();
-  for (const maybeRespond of parked.values()) maybeRespond();
+const journal = new FloorJournal(journalFile!, tail === null, () => {
+  const responses = unsent;
+  unsent = new Map();
+  return () => {
+    for (const [stream, buffers] of responses)
+      if (!stream.tryWrite?.(buffers)) stream.write(buffers, () => {});
+    for (const maybeRespond of parked.values()) maybeRespond();
+  };
 });
 
 function append(partition: Partition, index: number, batch: Buffer): object {
@@ -169,7 +173,7 @@ const handlers: Readonly<Record<string, (request: never, port: number) => object
 
 function park(stream: Stream, request: FetchRequest, apiVersion: number, correlationId: number): void {
   const maybeRespond = (): void => {
-    const response = journal.isDurable ? fetch(request) : null;
+    const response = fetch(request);
     if (response === null) return;
     parked.delete(stream);
     stream.write(encodeResponse(FetchResponse, apiVersion, correlationId, response as never), () => {});
@@ -204,6 +208,7 @@ function accept(stream: Stream, port: number): StreamHandler {
     onData(sizeBytes) {
       reader.advance(sizeBytes);
       for (let frame = reader.next(); frame !== null; frame = reader.next()) handle(stream, frame, port);
+      journal.flush();
     },
     onClose() {
       parked.delete(stream);

@@ -223,18 +223,8 @@ func (f *feeder) OnProduceBatchWritten(_ kgo.BrokerMetadata, _ string, _ int32, 
 	f.compressedBytes.Add(int64(batch.CompressedBytes))
 }
 
-// recordPool saves the consumers most of their garbage collection.
-type recordPool struct{ sync.Pool }
-
-func (p *recordPool) GetRecords(int) []kgo.Record {
-	records, _ := p.Get().([]kgo.Record)
-	return records
-}
-
-func (p *recordPool) PutRecords(records []kgo.Record) { p.Put(records) }
-
 func (l *trafficLoad) tail(ctx context.Context, group string, from map[int32]int64, lastRead *time.Time) error {
-	rd, err := l.newReader(from, false, append([]kgo.Opt{kgo.WithDecompressor(l.codecs), kgo.WithPools(new(recordPool))}, l.transport...)...)
+	rd, err := l.newReader(from, false, append([]kgo.Opt{kgo.WithDecompressor(l.codecs)}, l.transport...)...)
 	if err != nil {
 		return err
 	}
@@ -247,10 +237,7 @@ func (l *trafficLoad) tail(ctx context.Context, group string, from map[int32]int
 		}
 		return l.producing.Load() == 0 && read >= l.acked.Load()
 	}
-	take := func(record *kgo.Record) {
-		read++
-		record.Recycle()
-	}
+	take := func(*kgo.Record) { read++ }
 	for !isDone() {
 		isDue, committed := after(commitInterval), read
 		if err := rd.until(ctx, func() bool { return isDone() || isDue() && read > committed }, take); err != nil {
