@@ -27,7 +27,7 @@ import { Outbox, type OutboxOwner } from './outbox';
 import { Pause } from './pause';
 import type { Receiver } from './receive-budget';
 import { elapsedUs, type Slot, slotOf } from './slot';
-import { TurnBudget } from './turn-budget';
+import type { TurnTaker } from './turn-budget';
 import type { PendingConnection } from './unauthenticated';
 import type { ResponseHolder } from './unsent-responses';
 
@@ -77,15 +77,17 @@ export class Connection
     PendingConnection,
     Receiver,
     RequestHolder,
-    ResponseHolder
+    ResponseHolder,
+    TurnTaker
 {
   readonly info: ConnectionInfo;
   software: ConnectionDetails['software'] = null;
   lastActiveMs: number;
+  virtualUs: number;
+  awaitsTurn = false;
   readonly #stream: Stream;
   readonly #context: ConnectionContext;
   readonly #inbox: Inbox;
-  readonly #budget: TurnBudget;
   readonly #outbox: Outbox;
   /** The last started request is still in its ordered stage. */
   #isOrdering = false;
@@ -127,7 +129,7 @@ export class Connection
     this.#context = context;
     this.#inbox = new Inbox(context, info.session, (frame) => this.#mayBeBroker && this.#divert(frame));
     this.#outbox = new Outbox(stream, context.counters, context.unsent, this);
-    this.#budget = new TurnBudget(context.host, () => this.begin());
+    this.virtualUs = context.turns.virtualUs;
     this.#awaitsTls = info.securityProtocol === 'SSL';
     this.#isPending = !this.isAuthenticated;
     this.lastActiveMs = context.host.monotonic.nowMs();
@@ -343,16 +345,20 @@ export class Connection
 
   #startRequests(): void {
     const inbox = this.#inbox;
+    const { turns } = this.#context;
     const isServed = this.#isServed;
     while (
       inbox.count > 0 &&
       !this.#pause?.isOn &&
       !this.#isOrdering &&
-      !this.#budget.isSpent &&
       (isServed || (this.#mayBeBroker && this.#isOfLogin(inbox.first!.frame!))) &&
       this.#outbox.count < this.#context.requestsPerConnectionMax &&
       this.#hasRoomForResponse()
     ) {
+      if (turns.isSpent) {
+        turns.wait(this);
+        break;
+      }
       this.#start(inbox.take());
       if (inbox.count === 0 && inbox.hasBacklog) this.#fillInbox();
     }
@@ -392,7 +398,7 @@ export class Connection
     if (slot.apiKey === PRODUCE_KEY) this.#awaitsAcks = (request.body as ProduceRequest).acks !== 0;
     this.touch();
     slot.handledUs = elapsedUs(slot, this.lastActiveMs);
-    this.#budget.spend(slot.handledUs - slot.startedUs);
+    this.#context.turns.spend(this, slot.handledUs - slot.startedUs);
     this.#outbox.add(slot);
     const throttleTimeMs = this.#context.quotas.isActive && isCharged ? this.#charge(slot) : 0;
     if (response instanceof PendingResponse) return this.#listen(slot, response, throttleTimeMs);
@@ -445,7 +451,7 @@ export class Connection
     const step = sasl.authenticate(Buffer.from(slot.frame!.buffer));
     this.#inbox.release(slot);
     this.#outbox.add(slot);
-    this.#budget.spend(0);
+    this.#context.turns.spend(this, 0);
     if (typeof step !== 'function') return this.#finishToken(slot, step, sasl.failureDelayMs);
     this.#isOrdering = true;
     this.notify(() =>

@@ -15,6 +15,7 @@ import { FramesInFlight } from './frames-in-flight';
 import { errorText } from './log-text';
 import { brokerCheck } from './permissions';
 import { ReceiveBudget } from './receive-budget';
+import { TurnBudget } from './turn-budget';
 import { UnauthenticatedConnections } from './unauthenticated';
 import { UnsentResponses } from './unsent-responses';
 
@@ -110,6 +111,7 @@ class RunningServer implements Server {
       }),
       inFlight: new FramesInFlight(host.monotonic, config.queuedRequestSizeBytesMax, this.#connections),
       receiveBudget: new ReceiveBudget(host.monotonic, incompleteSizeBytesMax),
+      turns: new TurnBudget(host),
       unsent: new UnsentResponses(
         host.monotonic,
         config.int('socket.unsent.response.bytes'),

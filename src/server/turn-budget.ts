@@ -1,34 +1,79 @@
-import type { Host } from '../host/host';
+/**
+ * Limits the time that handlers take in one turn of the event loop, so that disk completions, heartbeats and new requests
+ * are served in between. Connections that find the budget spent wait in a fair queue: the one that has used the least time
+ * goes first, so a small client does not wait for the heavy ones, however many they are.
+ */
+import type { TurnHost } from '../host/turn-queue';
 
-/** Time for which one connection may run handlers before the others get their turn. */
-const TURN_US = 10_000;
+export const TURN_US_MIN = 500;
+export const TURN_US_MAX = 10_000;
+/** When other work makes the turns long, as in a failover, the budget grows to this share of that work. */
+const OTHER_WORK_SHARE = 0.25;
 /** What a request costs at least, including the work outside its handler. */
-const REQUEST_US_MIN = 20;
+const REQUEST_US_MIN = 10;
 
-/** Limits the requests that one connection starts in one turn of the event loop. */
+/** A connection. Only the budget writes its fields. */
+export interface TurnTaker {
+  /** The virtual time at which its requests so far would have ended if all waiting connections ran at equal speed. */
+  virtualUs: number;
+  awaitsTurn: boolean;
+  /** Starts its waiting requests. Must not throw. */
+  begin(): void;
+}
+
 export class TurnBudget {
+  /** No further request may start in this turn. */
+  isSpent = false;
+  /** Advances by each waiting connection's equal share of the time spent. A new connection starts here. */
+  virtualUs = 0;
+  #limitUs = TURN_US_MIN;
   #spentUs = 0;
+  #isRenewalPlanned = false;
+  /** When the last turn began, if connections have been waiting since; else -1. */
+  #renewedMs = -1;
+  /** The next one is last. */
+  readonly #waiting: TurnTaker[] = [];
 
-  /** @param resume  Called in a later turn if the budget ran out. */
-  constructor(
-    private readonly host: Pick<Host, 'endOfTurn'>,
-    private readonly resume: () => void,
-  ) {}
+  constructor(private readonly host: TurnHost) {}
 
-  get isSpent(): boolean {
-    return this.#spentUs >= TURN_US;
+  /** The renewal is planned at half of the budget, so clients that send little in each turn never wait for it. */
+  spend(taker: TurnTaker, handlerUs: number): void {
+    const costUs = Math.max(REQUEST_US_MIN, handlerUs);
+    taker.virtualUs = Math.max(taker.virtualUs, this.virtualUs) + costUs;
+    this.virtualUs += costUs / (this.#waiting.length + 1);
+    this.#spentUs += costUs;
+    this.isSpent = this.#spentUs >= this.#limitUs;
+    if (this.#isRenewalPlanned || this.#spentUs < TURN_US_MIN / 2) return;
+    this.#isRenewalPlanned = true;
+    this.host.endOfTurn(this.#renew);
   }
 
-  /** The renewal is scheduled at half of the budget, so a client that sends little in each turn never waits for it. */
-  spend(handlerUs: number): void {
-    const isScheduled = this.#spentUs >= TURN_US / 2;
-    this.#spentUs += Math.max(REQUEST_US_MIN, handlerUs);
-    if (!isScheduled && this.#spentUs >= TURN_US / 2) this.host.endOfTurn(this.#renew);
+  /** Calls `taker.begin` in a later turn. The budget must be spent. May be repeated. */
+  wait(taker: TurnTaker): void {
+    if (taker.awaitsTurn) return;
+    taker.awaitsTurn = true;
+    const waiting = this.#waiting;
+    let low = 0;
+    for (let high = waiting.length; low < high; ) {
+      const middle = (low + high) >> 1;
+      if (waiting[middle]!.virtualUs > taker.virtualUs) low = middle + 1;
+      else high = middle;
+    }
+    waiting.splice(low, 0, taker);
   }
 
   readonly #renew = (): void => {
-    const wasSpent = this.isSpent;
+    const waiting = this.#waiting;
+    const nowMs = waiting.length === 0 ? -1 : this.host.monotonic.nowMs();
+    const otherUs = this.#renewedMs < 0 ? 0 : (nowMs - this.#renewedMs) * 1000 - this.#spentUs;
+    this.#limitUs = Math.min(Math.max(otherUs * OTHER_WORK_SHARE, TURN_US_MIN), TURN_US_MAX);
     this.#spentUs = 0;
-    if (wasSpent) this.resume();
+    this.isSpent = this.#isRenewalPlanned = false;
+    while (waiting.length > 0 && !this.isSpent) {
+      const taker = waiting.pop()!;
+      taker.awaitsTurn = false;
+      taker.begin();
+    }
+    this.#renewedMs = waiting.length === 0 ? -1 : nowMs;
   };
 }

@@ -1,0 +1,88 @@
+import { TURN_US_MAX, TURN_US_MIN, TurnBudget, type TurnTaker } from '../../../src/server/turn-budget';
+
+/** An event loop whose clock moves only with the requests, and with the other work that a test adds. */
+function eventLoop() {
+  let nowUs = 0;
+  const planned: (() => void)[] = [];
+  const started: TurnTaker[] = [];
+  const budget = new TurnBudget({
+    endOfTurn: (run) => planned.push(run),
+    monotonic: { nowMs: () => nowUs / 1000 },
+  });
+  return {
+    connect(requestUs: number, waitingCount = Number.POSITIVE_INFINITY) {
+      const client = {
+        virtualUs: budget.virtualUs,
+        awaitsTurn: false,
+        waitingCount,
+        usedUs: 0,
+        begin(): void {
+          for (; client.waitingCount > 0; client.waitingCount--) {
+            if (budget.isSpent) return budget.wait(client);
+            nowUs += requestUs;
+            client.usedUs += requestUs;
+            started.push(client);
+            budget.spend(client, requestUs);
+          }
+        },
+      };
+      client.begin();
+      return client;
+    },
+    /** Returns the client of each request that started in the last of the turns. */
+    run(turnCount: number, otherWorkUs = 0): readonly TurnTaker[] {
+      for (let turn = 0; turn < turnCount; turn++) {
+        started.length = 0;
+        nowUs += otherWorkUs;
+        for (const run of planned.splice(0)) run();
+      }
+      return started;
+    },
+  };
+}
+
+test('a client that sends one small request in each turn never waits', () => {
+  const loop = eventLoop();
+  for (let turn = 0; turn < 100; turn++, loop.run(1)) expect(loop.connect(100, 1).waitingCount).toBe(0);
+});
+
+test.each([1, 10, 200])(
+  'beside %d heavy clients, turns stay short and a small client goes first',
+  (count) => {
+    const loop = eventLoop();
+    const small = loop.connect(50, 1);
+    for (let at = 0; at < count; at++) loop.connect(TURN_US_MIN / 2);
+    for (let request = 0; request < 10; request++) {
+      expect(loop.run(2 * count + request)).toHaveLength(2);
+      small.waitingCount = 1;
+      small.begin();
+      expect(loop.run(1)[0]).toBe(small);
+    }
+  },
+);
+
+test('heavy clients get equal time, whatever their requests cost and however long they were idle', () => {
+  const loop = eventLoop();
+  const late = loop.connect(300, 0);
+  const clients = [late, loop.connect(20), loop.connect(5000)];
+  loop.run(1000);
+  for (const client of clients) client.usedUs = 0;
+  late.waitingCount = Number.POSITIVE_INFINITY;
+  late.begin();
+  loop.run(1000);
+  for (const { usedUs } of clients) expect(usedUs / late.usedUs).toBeCloseTo(1, 1);
+});
+
+test('a stream of new connections does not starve an old one', () => {
+  const loop = eventLoop();
+  const old = loop.connect(TURN_US_MIN, 5);
+  for (let turn = 0; turn < 100; turn++, loop.run(1)) loop.connect(TURN_US_MIN, 1);
+  expect(old.waitingCount).toBe(0);
+});
+
+test('the budget grows with the other work of a turn, up to a limit, and shrinks again', () => {
+  const loop = eventLoop();
+  loop.connect(125);
+  const budgetsUs = [0, 20_000, 1e6, 0].map((otherWorkUs) => loop.run(3, otherWorkUs).length * 125);
+  expect(budgetsUs).toEqual([TURN_US_MIN, 5000, TURN_US_MAX, TURN_US_MIN]);
+});
