@@ -2,6 +2,8 @@
 const JOINED_SIZE_BYTES_MAX = 256 << 10;
 /** node:zlib assumes that more output follows a full chunk, and allocates another one. */
 const SPARE_SIZE_BYTES = 64;
+/** Few batches compress better. It bounds a guess of the size: a zstd frame declares 128 KiB, however small it is. */
+export const LIKELY_RATIO_MAX = 16;
 
 /**
  * Chunk size for node:zlib's output. It concatenates multiple chunks by copying, so a large result must fit
@@ -13,5 +15,9 @@ export function chunkSizeFor(compressed: Buffer, expectedSizeBytes: number, size
   if (expectedSizeBytes > JOINED_SIZE_BYTES_MAX) {
     return Math.min(expectedSizeBytes, sizeBytesMax) + SPARE_SIZE_BYTES;
   }
-  return Math.max(1024, Math.min(compressed.length * 4, sizeBytesMax, JOINED_SIZE_BYTES_MAX));
+  const likelySizeBytes = Math.min(
+    Math.max(expectedSizeBytes, compressed.length),
+    compressed.length * LIKELY_RATIO_MAX,
+  );
+  return Math.max(1024, Math.min(likelySizeBytes, sizeBytesMax, JOINED_SIZE_BYTES_MAX) + SPARE_SIZE_BYTES);
 }

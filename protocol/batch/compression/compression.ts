@@ -67,10 +67,11 @@ function gunzip(bytes: Buffer, sizeBytesMax: number): Buffer {
 /**
  * @param code          May be any number; an unknown one throws UNKNOWN_CODEC.
  * @param sizeBytesMax  Largest allowed result; not checked for `none`.
+ * @param mayLend       The caller needs the result only until it calls a codec again, which saves zstd a copy.
  * @returns New memory; for `none` it is `bytes` itself.
  * @throws CompressionError
  */
-export function decompress(code: number, bytes: Buffer, sizeBytesMax: number): Buffer {
+export function decompress(code: number, bytes: Buffer, sizeBytesMax: number, mayLend = false): Buffer {
   switch (code) {
     case CompressionCode.none:
       return bytes;
@@ -81,7 +82,7 @@ export function decompress(code: number, bytes: Buffer, sizeBytesMax: number): B
     case CompressionCode.lz4:
       return decompressLz4(bytes, sizeBytesMax);
     case CompressionCode.zstd:
-      return decompressZstd(bytes, sizeBytesMax);
+      return decompressZstd(bytes, sizeBytesMax, mayLend);
     default:
       throw new CompressionError('UNKNOWN_CODEC', `unknown compression codec ${code}`);
   }

@@ -7,6 +7,7 @@
  * which the call costs too much, and blocks that the native package refuses.
  */
 import { blockCodec, decodeNatively, joinBlocks, NATIVE_SIZE_BYTES_MIN } from './block-codecs';
+import { LIKELY_RATIO_MAX } from './chunk-size';
 import { damaged, tooLarge } from './error';
 
 const MAGIC = 0x184d2204;
@@ -14,6 +15,11 @@ const STORED_BLOCK = 0x8000_0000;
 /** Magic; version 1, independent blocks, no optional parts; blocks of 64 KiB; checksum of these two bytes. */
 const HEADER = Buffer.from([0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82]);
 const BLOCK_SIZE_BYTES = 64 * 1024;
+/**
+ * Computing the size of a block takes more than half as long as decoding it. So blocks up to this total are decoded into
+ * a buffer that is probably large enough; they are in memory twice until they are joined.
+ */
+const EAGER_SIZE_BYTES_MAX = 1 << 20;
 
 const P1 = 2654435761;
 const P2 = 2246822519;
@@ -175,19 +181,25 @@ interface Block {
   /** Decompressed size. */
   readonly sizeBytes: number;
   readonly isStored: boolean;
+  /** Null unless the block is decoded already. */
+  readonly plain: Buffer | null;
+}
+
+/** @returns Null if the block is too small for the native package, or if that cannot decode it into `roomBytes`. */
+function decodeWithin(bytes: Buffer, from: number, end: number, roomBytes: number): Buffer | null {
+  if (end - from < NATIVE_SIZE_BYTES_MIN) return null;
+  // The native package expects the size of its output buffer in front of the block.
+  const block = Buffer.allocUnsafe(4 + end - from);
+  block.writeUInt32LE(roomBytes, 0);
+  bytes.copy(block, 4, from, end);
+  return decodeNatively('lz4', block);
 }
 
 /** @returns For a stored block a view of `bytes`, else new memory. */
-function decode(bytes: Buffer, { from, end, sizeBytes, isStored }: Block): Buffer {
+function decode(bytes: Buffer, { from, end, sizeBytes, isStored, plain }: Block): Buffer {
   if (isStored) return bytes.subarray(from, end);
-  if (end - from >= NATIVE_SIZE_BYTES_MIN) {
-    // The native package expects the decompressed size in front of the block.
-    const block = Buffer.allocUnsafe(4 + end - from);
-    block.writeUInt32LE(sizeBytes, 0);
-    bytes.copy(block, 4, from, end);
-    const decoded = decodeNatively('lz4', block);
-    if (decoded !== null) return decoded;
-  }
+  const decoded = plain ?? decodeWithin(bytes, from, end, sizeBytes);
+  if (decoded !== null) return decoded;
   const out = Buffer.allocUnsafe(sizeBytes);
   if (!decodeBlock(bytes, from, end, out)) throw damaged('lz4', 'broken block');
   return out;
@@ -215,10 +227,13 @@ export function decompressLz4(bytes: Buffer, sizeBytesMax: number): Buffer {
     if (frame.hasBlockChecksums && xxHash32(bytes, from, end) !== bytes.readUInt32LE(end)) {
       throw damaged('lz4', 'wrong block checksum');
     }
-    const sizeBytes = isStored ? size : decodedSize(bytes, from, end);
+    const roomBytes = Math.min(frame.blockSizeBytesMax, size * LIKELY_RATIO_MAX);
+    const isEager = !isStored && used + roomBytes <= Math.min(sizeBytesMax, EAGER_SIZE_BYTES_MAX);
+    const plain = isEager ? decodeWithin(bytes, from, end, roomBytes) : null;
+    const sizeBytes = isStored ? size : (plain?.length ?? decodedSize(bytes, from, end));
     if (sizeBytes === DAMAGED || sizeBytes > frame.blockSizeBytesMax) throw damaged('lz4', 'broken block');
     if (sizeBytes > sizeBytesMax - used) throw tooLarge('lz4', sizeBytesMax);
-    blocks.push({ from, end, sizeBytes, isStored });
+    blocks.push({ from, end, sizeBytes, isStored, plain });
     used += sizeBytes;
   }
 }

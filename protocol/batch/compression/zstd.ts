@@ -9,7 +9,7 @@ import { zstdLibrary } from './zstd-library';
 
 interface Codec {
   compress(bytes: Buffer, level: number): Buffer;
-  decompress(bytes: Buffer, sizeBytesMax: number): Buffer;
+  decompress(bytes: Buffer, sizeBytesMax: number, mayLend: boolean): Buffer;
 }
 
 /** The part of node:zlib that the types of Node 20 lack. */
@@ -115,54 +115,40 @@ function loadWasm(): WasmModule {
   return module;
 }
 
-function allocate(module: WasmModule, sizeBytes: number): number {
-  const pointer = module._malloc(Math.max(1, sizeBytes));
-  if (pointer === 0) throw new CompressionError('TOO_LARGE', `zstd: no memory for ${sizeBytes} bytes`);
-  return pointer;
-}
-
-/**
- * Runs `work` on a copy of `bytes` in the memory of the library. Returns a copy of the result, or an error number.
- */
-function inMemory(
-  module: WasmModule,
-  bytes: Buffer,
-  roomBytes: number,
-  work: (into: number, from: number) => number,
-): Buffer | number {
-  const from = allocate(module, bytes.length);
-  let into = 0;
-  try {
-    into = allocate(module, roomBytes);
-    module.HEAPU8.set(bytes, from);
-    const size = work(into, from);
-    if (module._ZSTD_isError(size)) return size | 0;
-    return Buffer.from(module.HEAPU8.subarray(into, into + size));
-  } finally {
-    module._free(from);
-    if (into !== 0) module._free(into);
-  }
-}
-
 function inWasm(module: WasmModule): Codec {
+  /** The memory of the last input and its result. */
+  let pointer = 0;
+  /** Runs `work` on a copy of `bytes`. Returns a view of the result that lasts until the next call, or an error number. */
+  const inMemory = (
+    bytes: Buffer,
+    roomBytes: number,
+    work: (into: number, from: number) => number,
+  ): Buffer | number => {
+    module._free(pointer);
+    pointer = roomBytes + bytes.length < 2 ** 31 ? module._malloc(roomBytes + bytes.length) : 0;
+    if (pointer === 0) throw new CompressionError('TOO_LARGE', `zstd: no memory for ${roomBytes} bytes`);
+    module.HEAPU8.set(bytes, pointer + roomBytes);
+    const size = work(pointer, pointer + roomBytes);
+    return module._ZSTD_isError(size) ? size | 0 : Buffer.from(module.HEAPU8.buffer, pointer, size);
+  };
   return {
     compress: (bytes, level) => {
       const room = module._ZSTD_compressBound(bytes.length);
-      const result = inMemory(module, bytes, room, (into, from) =>
+      const result = inMemory(bytes, room, (into, from) =>
         module._ZSTD_compress(into, room, from, bytes.length, level),
       );
       if (typeof result === 'number') throw damaged('zstd', `error ${result}`);
-      return result;
+      return Buffer.from(result);
     },
     // The size that a frame announces may be wrong, so the blocks say how much room it needs.
-    decompress: (bytes, sizeBytesMax) => {
+    decompress: (bytes, sizeBytesMax, mayLend) => {
       let room = 0;
       for (const { contentSizeBytesMax } of framesOf(bytes)) room += contentSizeBytesMax;
       room = Math.min(room, sizeBytesMax);
-      const result = inMemory(module, bytes, room, (into, from) =>
+      const result = inMemory(bytes, room, (into, from) =>
         module._ZSTD_decompress(into, room, from, bytes.length),
       );
-      if (typeof result !== 'number') return result;
+      if (typeof result !== 'number') return mayLend ? result : Buffer.from(result);
       throw result === ERROR_NO_ROOM ? tooLarge('zstd', sizeBytesMax) : damaged('zstd', `error ${result}`);
     },
   };
@@ -179,8 +165,8 @@ export function compressZstd(bytes: Buffer, level: number | null): Buffer {
   return codec().compress(bytes, level ?? LEVEL_DEFAULT);
 }
 
-export function decompressZstd(bytes: Buffer, sizeBytesMax: number): Buffer {
+export function decompressZstd(bytes: Buffer, sizeBytesMax: number, mayLend = false): Buffer {
   // No frames mean no records; node:zlib would report an unexpected end.
   if (bytes.length === 0) return bytes;
-  return codec().decompress(bytes, sizeBytesMax);
+  return codec().decompress(bytes, sizeBytesMax, mayLend);
 }

@@ -77,6 +77,23 @@ test.each(['lz4', 'snappy'] as const)('%s without its native package', (name) =>
       expect(bare.decompress(code, compress(code, null, bytes), bytes.length).equals(bytes)).toBe(true);
       expect(decompress(code, bare.compress(code, null, bytes), bytes.length).equals(bytes)).toBe(true);
     }
+    const compressed = compress(
+      code,
+      null,
+      Buffer.from(Array.from({ length: 200 }, (_, id) => `{"id":${id * 37}}`).join()),
+    );
+    const outcomeOf = (run: typeof decompress, bytes: Buffer): string => {
+      try {
+        return run(code, bytes, 1e6).toString('latin1');
+      } catch (error) {
+        return (error as CompressionError).code;
+      }
+    };
+    for (let bit = 0; bit < 8 * compressed.length; bit++) {
+      const flipped = Buffer.from(compressed);
+      flipped[bit >> 3]! ^= 1 << (bit & 7);
+      expect(outcomeOf(decompress, flipped)).toBe(outcomeOf(bare.decompress, flipped));
+    }
     jest.dontMock('lz4-napi').dontMock('snappy');
   });
 });
