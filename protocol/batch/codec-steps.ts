@@ -61,14 +61,31 @@ export function* decompressPayloadSteps(
     return decompress(code, payload, sizeBytesMax);
   if (payload.length <= codecs.hereSizeBytesMax) {
     try {
-      return decompress(code, payload, codecs.hereSizeBytesMax);
+      if (!codecs.offloads(payload.length)) return decompress(code, payload, codecs.hereSizeBytesMax);
+      const ordinarySizeBytesMax = Math.min(sizeBytesMax, codecs.validatedHereSizeBytesMax);
+      return yield* decompressOnThread(code, payload, ordinarySizeBytesMax, codecs);
     } catch (error) {
       if (!(error instanceof CompressionError) || error.code !== 'TOO_LARGE') throw error;
     }
   }
-  const own = Buffer.allocUnsafeSlow(payload.length);
-  yield* copySteps(own, 0, payload);
+  return yield* decompressOnThread(code, payload, sizeBytesMax, codecs);
+}
+
+function* decompressOnThread(
+  code: CompressionCode,
+  payload: Buffer,
+  sizeBytesMax: number,
+  codecs: Codecs,
+): Generator<Step, Buffer> {
+  const own = yield* ownCopyOf(payload);
   return yield* resultOf((done) => codecs.decompress(code, own, sizeBytesMax, done));
+}
+
+/** The copy has an ArrayBuffer of its own, which can move to another thread. */
+export function* ownCopyOf(bytes: Buffer): Generator<Step, Buffer> {
+  const own = Buffer.allocUnsafeSlow(bytes.length);
+  yield* copySteps(own, 0, bytes);
+  return own;
 }
 
 /** @param bytes  Ownership passes to this function. */
@@ -78,7 +95,10 @@ export function* compressSteps(
   codecs: Codecs | null,
   level: number | null = null,
 ): Generator<Step, Buffer> {
-  const isSmall = codecs === null || bytes.length <= codecs.hereSizeBytesMax;
-  if (isSmall || code === CompressionCode.none) return compress(code, level, bytes);
-  return yield* resultOf((done) => codecs.compress(code, level, bytes, done));
+  if (codecs === null || code === CompressionCode.none) return compress(code, level, bytes);
+  const isSmall = bytes.length <= codecs.hereSizeBytesMax;
+  if (isSmall && !codecs.offloads(bytes.length)) return compress(code, level, bytes);
+  // A small buffer may share its memory with others.
+  const own = isSmall ? yield* ownCopyOf(bytes) : bytes;
+  return yield* resultOf((done) => codecs.compress(code, level, own, done));
 }

@@ -1,6 +1,7 @@
 import type { CodecDone, CodecLimits, Codecs } from './codecs';
 import { compress, decompress } from './compression/compression';
 import { validateBatch } from './validate';
+import { validateAhead } from './validate-ahead';
 
 /**
  * Codecs that work on the thread of the caller, each task in a later turn of the event loop. The simulator
@@ -22,6 +23,9 @@ export function codecsInTurns(later: (run: () => void) => void, limits: CodecLim
     });
   return {
     ...limits,
+    offloads: () => false,
+    validateAhead: (batches, done) =>
+      later(() => done(batches.map((batch) => validateAhead(batch, limits.validatedHereSizeBytesMax)))),
     compress: (code, level, bytes, done) => respond(() => compress(code, level, bytes), done),
     decompress: (code, bytes, sizeBytesMax, done) =>
       respond(() => decompress(code, bytes, sizeBytesMax), done),

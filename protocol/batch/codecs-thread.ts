@@ -1,4 +1,4 @@
-/** The program of the thread that codecs-node.ts starts. It works on one batch at a time. */
+/** The program of the threads that codec-worker.ts starts. Each works on one batch at a time. */
 import { parentPort } from 'node:worker_threads';
 import { HEADER_SIZE_BYTES } from './batch';
 import type { ProducedBatch } from './codecs';
@@ -6,7 +6,17 @@ import { type CompressionCode, compress, decompress } from './compression/compre
 import { CompressionError, type CompressionErrorCode } from './compression/error';
 import { garbageLimiter } from './garbage';
 import { validateBatch } from './validate';
-import type { BatchResult } from './verdict';
+import { validateAhead } from './validate-ahead';
+import type { RefusedBatch, ValidBatch } from './verdict';
+
+interface ValidationTask {
+  readonly kind: 'validate';
+  /** The records of all batches, one after the other. */
+  readonly bytes: Uint8Array;
+  readonly batches: readonly (Omit<ProducedBatch, 'records'> & { readonly sizeBytes: number })[];
+  /** See `validateAhead`. With null, every batch gets a result. */
+  readonly sizeBytesMax: number | null;
+}
 
 /** The memory of `bytes` is transferred to the thread, and the result's memory back, without a copy. */
 export type CodecTask =
@@ -17,51 +27,66 @@ export type CodecTask =
       readonly bound: number | null;
       readonly bytes: Uint8Array;
     }
-  | { readonly kind: 'validate'; readonly bytes: Uint8Array; readonly batch: Omit<ProducedBatch, 'records'> };
+  | ValidationTask;
 
+/** `batch` is null if validation changed nothing, only the header if it changed that, or else the rebuilt batch. */
+type ThreadResult = RefusedBatch | (Omit<ValidBatch, 'batch'> & { readonly batch: Uint8Array | null }) | null;
+
+/** Has one of its fields. */
 export interface CodecResponse {
-  /** A valid batch that was rebuilt, or else only its header: validation changes nothing after it. */
-  readonly bytes: Uint8Array | null;
-  readonly failure: { readonly code: CompressionErrorCode | null; readonly message: string } | null;
-  readonly result: BatchResult | null;
+  readonly bytes?: Uint8Array;
+  readonly results?: readonly ThreadResult[];
+  readonly failure?: { readonly code: CompressionErrorCode | null; readonly message: string };
 }
 
 /** Smaller buffers may share their memory with others. Such memory cannot be moved and is copied. */
 const MOVED_SIZE_BYTES_MIN = 64 << 10;
-const NOTHING = Buffer.alloc(0);
 
-const movable = (bytes: Buffer): Uint8Array =>
-  bytes.length >= MOVED_SIZE_BYTES_MIN ? bytes : new Uint8Array(bytes);
-
-function validate(
-  records: Buffer,
-  { config, nowMs, apiVersion }: Omit<ProducedBatch, 'records'>,
-): CodecResponse {
-  const result = validateBatch(records, config, nowMs, apiVersion);
-  if (result.errorCode !== 0) return { bytes: null, failure: null, result };
-  const { batch } = result;
-  const isNew = batch.buffer !== records.buffer;
-  const bytes = movable(isNew ? batch : batch.subarray(0, HEADER_SIZE_BYTES));
-  return { bytes, failure: null, result: { ...result, batch: NOTHING } };
-}
-
-function work(task: CodecTask): CodecResponse {
-  const buffer = Buffer.from(task.bytes.buffer, task.bytes.byteOffset, task.bytes.length);
-  try {
-    if (task.kind === 'validate') return validate(buffer, task.batch);
-    const { kind, code, bound } = task;
-    const result = kind === 'compress' ? compress(code, bound, buffer) : decompress(code, buffer, bound!);
-    return { bytes: movable(result), failure: null, result: null };
-  } catch (error) {
-    const reason = error instanceof CompressionError ? error.code : null;
-    return { bytes: null, failure: { code: reason, message: (error as Error).message }, result: null };
-  }
-}
+/** Returns the bytes in memory that is transferred with the response. */
+type Move = (bytes: Buffer) => Uint8Array;
 
 const limitGarbage = garbageLimiter('all');
 
+function validate(all: Buffer, { batches, sizeBytesMax }: ValidationTask, move: Move): ThreadResult[] {
+  const header = Buffer.allocUnsafe(HEADER_SIZE_BYTES);
+  let end = 0;
+  return batches.map(({ sizeBytes, config, nowMs, apiVersion }) => {
+    if (end > 0) limitGarbage();
+    const records = all.subarray(end, end + sizeBytes);
+    end += sizeBytes;
+    records.copy(header);
+    const result =
+      sizeBytesMax === null
+        ? validateBatch(records, config, nowMs, apiVersion)
+        : validateAhead({ records, config, nowMs, apiVersion }, sizeBytesMax);
+    if (result === null || result.errorCode !== 0) return result;
+    if (result.batch.buffer !== all.buffer) return { ...result, batch: move(result.batch) };
+    const newHeader = records.subarray(0, HEADER_SIZE_BYTES);
+    return { ...result, batch: newHeader.equals(header) ? null : move(newHeader) };
+  });
+}
+
+function work(task: CodecTask, move: Move): CodecResponse {
+  const buffer = Buffer.from(task.bytes.buffer, task.bytes.byteOffset, task.bytes.length);
+  try {
+    if (task.kind === 'validate') return { results: validate(buffer, task, move) };
+    const { kind, code, bound } = task;
+    return {
+      bytes: move(kind === 'compress' ? compress(code, bound, buffer) : decompress(code, buffer, bound!)),
+    };
+  } catch (error) {
+    const reason = error instanceof CompressionError ? error.code : null;
+    return { failure: { code: reason, message: (error as Error).message } };
+  }
+}
+
 parentPort?.on('message', (task: CodecTask) => {
-  const response = work(task);
-  parentPort!.postMessage(response, response.bytes === null ? [] : [response.bytes.buffer as ArrayBuffer]);
+  const moved: ArrayBuffer[] = [];
+  const response = work(task, (bytes) => {
+    const own = bytes.length >= MOVED_SIZE_BYTES_MIN ? bytes : new Uint8Array(bytes);
+    moved.push(own.buffer as ArrayBuffer);
+    return own;
+  });
+  parentPort!.postMessage(response, moved);
   limitGarbage();
 });

@@ -1,7 +1,6 @@
 /**
- * How the host compresses, decompresses and validates batches that are too large for one turn of the event
- * loop. Up to a few hundred kilobytes callers do the work themselves: that takes less time than handing it to
- * another thread.
+ * How the host takes codec work off the event loop: that of batches too large for one turn, and that of ordinary batches
+ * under sustained load. Otherwise callers do the work themselves, which takes less time than handing it to another thread.
  */
 import type { CompressionCode } from './compression/compression';
 import type { BatchResult, ValidateConfig } from './verdict';
@@ -26,12 +25,19 @@ export interface CodecLimits {
 
 /** `done` is never called synchronously. Ownership of `bytes` and its whole ArrayBuffer passes to the codec. */
 export interface Codecs extends CodecLimits {
+  /** Notes work on this many bytes of ordinary batches, and returns whether the caller should hand it over. */
+  offloads(sizeBytes: number): boolean;
   /** See `compress` in compression.ts. */
   compress(code: CompressionCode, level: number | null, bytes: Buffer, done: CodecDone): void;
   /** See `decompress` there. Errors: CompressionError, or the error that ended the other thread. */
   decompress(code: CompressionCode, bytes: Buffer, sizeBytesMax: number, done: CodecDone): void;
   /** See `validateBatch`. The records are borrowed until `done` is called. */
   validate(batch: ProducedBatch, done: (result: BatchResult) => void): void;
-  /** Ends the other thread as soon as it is idle. Later tasks still work. */
+  /**
+   * Validates ordinary batches, right after `offloads` has returned true. Calls may complete in any order. A batch whose
+   * result is null is unchanged, and the caller must validate it: it was too large, or its thread failed.
+   */
+  validateAhead(batches: readonly ProducedBatch[], done: (results: (BatchResult | null)[]) => void): void;
+  /** Ends the threads as soon as they are idle. Later tasks still work. */
   close?(): void;
 }

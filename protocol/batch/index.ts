@@ -4,6 +4,7 @@
  * knows no message and no file. Other folders import this file only.
  */
 export * from './batch';
+export { OFFLOADED_SIZE_BYTES_MIN } from './codec-load';
 export { compressSteps, copySteps, decompressPayloadSteps, decompressSteps, type Step } from './codec-steps';
 export type { Codecs, ProducedBatch } from './codecs';
 export { codecsInTurns } from './codecs-in-turns';
@@ -36,6 +37,6 @@ export {
   recordOfMaxTimestamp,
   recordsOf,
 } from './records';
-export { markLogAppendTime, validateBatch, validateSmallBatch } from './validate';
+export { markLogAppendTime, validateBatch, validateSmallBatch, withAppendTime } from './validate';
 export { AppendErrorCode } from './validate-errors';
 export type { BatchContents, BatchResult, ValidateConfig } from './verdict';

@@ -294,6 +294,13 @@ export function markLogAppendTime(batch: Buffer): void {
   if (!isLogAppendTime(batch, 0)) setTimestamp(batch, true, maxTimestampOf(batch, 0));
 }
 
+/** Renews the log append time of a batch that has waited since its validation, so that the times of a log do not go back. */
+export function withAppendTime(result: BatchResult, nowMs: number): BatchResult {
+  if (result.errorCode !== 0 || result.logAppendTimeMs < 0 || result.logAppendTimeMs === nowMs) return result;
+  setTimestamp(result.batch, true, nowMs);
+  return { ...result, maxTimestamp: nowMs, logAppendTimeMs: nowMs };
+}
+
 /** Returns why Kafka could not rebuild this batch, which it accepts as it is, or null. */
 function rebuildFault(batch: Buffer, walk: Walk): string | null {
   if (walk.hasNegativeTimestamp) return 'records with negative timestamps cannot be re-compressed';
@@ -342,7 +349,7 @@ function validateRecords(
   const isPlain = sourceCode === CompressionCode.none;
   const plain = isPlain
     ? null
-    : decompress(sourceCode, source.subarray(HEADER_SIZE_BYTES), plainSizeBytesMax);
+    : decompress(sourceCode, source.subarray(HEADER_SIZE_BYTES), plainSizeBytesMax, !config.reportsContents);
   const ids = config.reportsContents === true ? { key: MIXED_IDS, value: MIXED_IDS } : null;
   const walk =
     walkUsual(source, header, plain, config, nowMs, ids) ??

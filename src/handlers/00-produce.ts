@@ -7,6 +7,7 @@ import { converterOf } from './converter';
 import { delayed } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { PendingResponse } from './pending-response';
+import { pipelined, type Validated } from './produce-pipeline';
 import { noteRejectedRecords } from './rejected-records';
 import { withoutRepeats } from './repeated-partitions';
 import { findTopic, leaderEndpoints, type TopicReference, topicMissing } from './topics';
@@ -47,35 +48,7 @@ const zstdVersionMin = 7;
  */
 export const produce: Handler<ProduceRequest, Response> = {
   apiKey: 0,
-  handle(request, context) {
-    const acks = request.acks;
-    const errorResponse = (errorCode: ErrorCode): Handled<Response> => {
-      const response = produce.errorResponse(request, errorCode, context);
-      return { response: acks === 0 ? closeInsteadOf(response, request, context) : response };
-    };
-    const batches = transactionalBatches(request);
-    // No coordinator can verify such a batch without a transactional id.
-    if (batches !== null && request.transactionalId === null) {
-      return errorResponse(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-    }
-    if (batches !== null && batches.producers.length > 1)
-      return errorResponse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-    if (acks !== -1 && acks !== 0 && acks !== 1) return errorResponse(ErrorCode.INVALID_REQUIRED_ACKS);
-    if (context.header.apiVersion < 3) return appendConverted(request, acks, context);
-    if (batches === null) return new Produce(request, acks, context, NO_JOINED_BATCHES).run();
-    const appended = delayed<Handled<Response>>((respond) => {
-      joinBatches(
-        request,
-        batches,
-        context,
-        respond((joined) => new Produce(request, acks, context, joined).run()),
-      );
-    });
-    return {
-      response: appended.then((handled) => withPromise(handled).response),
-      ordered: appended.then(({ ordered }) => (ordered === 'now' ? undefined : ordered)),
-    };
-  },
+  handle: (request, context) => pipelined(request, context, append),
   errorResponse: (request, errorCode) => ({
     responses: request.topicData.map((topic) => ({
       name: topic.name,
@@ -85,6 +58,36 @@ export const produce: Handler<ProduceRequest, Response> = {
   }),
 };
 
+function append(request: ProduceRequest, context: RequestContext, validated: Validated): Handled<Response> {
+  const acks = request.acks;
+  const errorResponse = (errorCode: ErrorCode): Handled<Response> => {
+    const response = produce.errorResponse(request, errorCode, context);
+    return { response: acks === 0 ? closeInsteadOf(response, request, context) : response };
+  };
+  const batches = transactionalBatches(request);
+  // No coordinator can verify such a batch without a transactional id.
+  if (batches !== null && request.transactionalId === null) {
+    return errorResponse(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+  }
+  if (batches !== null && batches.producers.length > 1)
+    return errorResponse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+  if (acks !== -1 && acks !== 0 && acks !== 1) return errorResponse(ErrorCode.INVALID_REQUIRED_ACKS);
+  if (context.header.apiVersion < 3) return appendConverted(request, acks, context);
+  if (batches === null) return new Produce(request, acks, context, NO_JOINED_BATCHES, validated).run();
+  const appended = delayed<Handled<Response>>((respond) => {
+    joinBatches(
+      request,
+      batches,
+      context,
+      respond((joined) => new Produce(request, acks, context, joined, validated).run()),
+    );
+  });
+  return {
+    response: appended.then((handled) => withPromise(handled).response),
+    ordered: appended.then(({ ordered }) => (ordered === 'now' ? undefined : ordered)),
+  };
+}
+
 function appendConverted(
   request: ProduceRequest,
   acks: -1 | 0 | 1,
@@ -93,20 +96,20 @@ function appendConverted(
   const { broker, header } = context;
   // The batches may have the topic's codec, which can be one that needs a later version.
   const ofBatches = { ...context, header: { ...header, apiVersion: zstdVersionMin } };
-  const append = async (): Promise<Handled<Response>> => {
+  const convert = async (): Promise<Handled<Response>> => {
     const converter = await converterOf(broker);
     return delayed<Handled<Response>>((respond) =>
       converter.convertProduce(
         withoutRepeats(request.topicData),
         (name, index) => broker.partitions.get(findTopic(context, { name })?.id ?? '', index),
         respond(({ release, results, topicData }) => ({
-          ...new Produce({ ...request, topicData }, acks, ofBatches, results).run(),
+          ...new Produce({ ...request, topicData }, acks, ofBatches, results, null).run(),
           sent: release,
         })),
       ),
     );
   };
-  return handledLater(append());
+  return handledLater(convert());
 }
 
 function refused(index: number, errorCode: number): PartitionResponse {
@@ -148,6 +151,7 @@ class Produce {
   readonly #acks: -1 | 0 | 1;
   readonly #context: RequestContext;
   readonly #joined: JoinedBatches;
+  readonly #validated: Validated;
   readonly #topics: readonly Topic[];
   /** In the order of `#topics`. */
   readonly #response: { name: string; topicId: string; partitionResponses: PartitionResponse[] }[];
@@ -164,11 +168,18 @@ class Produce {
   /** null while `run` has not returned. */
   #pendingResponse: PendingResponse<Response | null | 'close'> | null = null;
 
-  constructor(request: ProduceRequest, acks: -1 | 0 | 1, context: RequestContext, joined: JoinedBatches) {
+  constructor(
+    request: ProduceRequest,
+    acks: -1 | 0 | 1,
+    context: RequestContext,
+    joined: JoinedBatches,
+    validated: Validated,
+  ) {
     this.#request = request;
     this.#acks = acks;
     this.#context = context;
     this.#joined = joined;
+    this.#validated = validated;
     this.#topics = withoutRepeats(request.topicData);
     this.#response = new Array(this.#topics.length);
   }
@@ -250,6 +261,7 @@ class Produce {
     partition.append(
       {
         records: data.records ?? empty,
+        validated: this.#validated?.get(data.records ?? empty),
         lease: this.#context.lease,
         acks: this.#acks,
         timeoutMs: Math.max(this.#request.timeoutMs, timeoutMsMin),

@@ -54,6 +54,11 @@ export interface ConnectionInfo {
   activity?: ClientActivity | undefined;
   /** See `turnAway`. */
   turnAwayAtMs?: number;
+  /**
+   * The Produce requests that have started but are not ordered yet, and when the last one will be: see `pipelined`. Until
+   * then, only further Produce requests may start.
+   */
+  producing?: { count: number; sizeBytes: number; ordered: Promise<void> } | undefined;
 }
 
 export interface BrokerServices {

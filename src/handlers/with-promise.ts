@@ -13,7 +13,9 @@ export function withPromise<Response>(handled: Handled<Response>): Promised<Resp
 }
 
 /** For a handler that must wait before it starts its work. */
-export function handledLater<Response>(starting: Promise<Handled<Response>>): Handled<Response> {
+export function handledLater<Response>(
+  starting: Promise<Handled<Response>>,
+): Handled<Response> & { readonly ordered: Promise<void> } {
   let started: Handled<Response> | undefined;
   let isCancelled = false;
   const handling = starting.then((handled) => {

@@ -8,6 +8,11 @@ const HEAP_SHARE = 0.5;
 /** Smaller buffers would not hold a batch of the default size. */
 const PART_BYTES_MIN = MIB;
 
+/** A codec thread takes about a sixteenth of this. A container of 256 MiB has no room for one. */
+const BYTES_PER_CODEC_THREAD = 400 * MIB;
+/** One event loop cannot keep more of them busy. */
+const CODEC_THREADS_MAX = 8;
+
 /**
  * What lies outside the heap: each part's share of the memory that the runtime leaves, and the size above which it gains
  * nothing.
@@ -39,6 +44,8 @@ export interface MemoryPlan extends Readonly<Record<Part, number>> {
   readonly heapBytes: number;
   /** The one large batch that is being validated. */
   readonly decompressedBatchBytes: number;
+  /** The most threads that work on compressed batches of ordinary size. */
+  readonly codecThreadCount: number;
   /** Records that were read for consumers and are not sent yet. */
   readonly fetchedBytes: number;
   /** The backlog of a link to another broker. It refers to batches that other parts count. */
@@ -56,6 +63,8 @@ export interface ProcessMemory {
   readonly heapLimitBytes: number;
   /** The user chose `heapLimitBytes`. V8's own choice is never below 256 MiB, even in a smaller container. */
   readonly isHeapLimitSet: boolean;
+  /** This process's part of the cores; 1 by default. */
+  readonly cores?: number;
 }
 
 /** @param brokers  The number of brokers in the process. */
@@ -69,8 +78,12 @@ export function planMemory(memory: ProcessMemory, brokers = 1): MemoryPlan {
     parts[name as Part] = bounded(usableBytes * share, bytesMax);
     leftBytes -= parts[name as Part];
   }
+  const spareCores = Math.max(0, (memory.cores ?? 1) - 1) / brokers;
   return {
     ...parts,
+    codecThreadCount: Math.floor(
+      Math.min(spareCores, usableBytes / BYTES_PER_CODEC_THREAD, CODEC_THREADS_MAX),
+    ),
     heapBytes,
     decompressedBatchBytes: bounded(Math.min(leftBytes, memory.totalBytes / brokers / 4), 2 ** 31 - 1),
     fetchedBytes: bounded(parts.unsentResponsesBytes / 2, 64 * MIB),

@@ -7,6 +7,7 @@
  */
 
 import type { ErrorCode } from '../../protocol';
+import type { BatchResult } from '../../protocol/batch';
 import type { MemoryClient } from '../config/memory-limits';
 import type { TopicConfig } from '../config/topic-config';
 import type { PartitionTraffic } from '../telemetry/counters';
@@ -37,6 +38,8 @@ export interface AppendRequest {
   readonly apiVersion: number;
   /** `client`: fully validated. `coordinator`: written by this broker; control batches are allowed. */
   readonly origin: 'client' | 'coordinator';
+  /** The result of validating `records`, if the caller has done that. */
+  readonly validated?: BatchResult | null | undefined;
   /** The batch may skip offsets. Brokers need that for seed data; a client could use up all offsets with it. */
   readonly allowsGaps?: boolean;
   /**

@@ -69,6 +69,9 @@ const PRODUCE_KEY = 0;
 const SASL_HANDSHAKE_KEY = 17;
 const SASL_AUTHENTICATE_KEY = 36;
 
+const isProduce = ({ frame }: Slot): boolean =>
+  frame!.buffer.length >= 4 && peekApi(frame!.buffer).apiKey === PRODUCE_KEY;
+
 export class Connection
   implements
     StreamHandler,
@@ -256,8 +259,7 @@ export class Connection
 
   get #hasWaitingProduce(): boolean {
     for (let slot = this.#inbox.first; slot !== null; slot = slot.next) {
-      const { buffer } = slot.frame!;
-      if (buffer.length >= 4 && peekApi(buffer).apiKey === PRODUCE_KEY) return this.#isServed;
+      if (isProduce(slot)) return this.#isServed;
     }
     return false;
   }
@@ -351,6 +353,7 @@ export class Connection
       inbox.count > 0 &&
       !this.#pause?.isOn &&
       !this.#isOrdering &&
+      (this.info.producing === undefined || isProduce(inbox.first!)) &&
       (isServed || (this.#mayBeBroker && this.#isOfLogin(inbox.first!.frame!))) &&
       this.#outbox.count < this.#context.requestsPerConnectionMax &&
       this.#hasRoomForResponse()

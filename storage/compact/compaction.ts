@@ -25,7 +25,7 @@ import type { RewriteOwner } from './rewrite-owner';
 import { CompactTransactions } from './transactions';
 
 /** Longest time that compaction blocks the event loop. */
-const SLICE_MS = 4;
+const SLICE_MS = 0.25;
 /** Largest range of offsets of a segment, which Kafka's tools expect too. */
 const OFFSETS_MAX = 0x7fff_ffff;
 
@@ -321,7 +321,7 @@ export class Compaction implements CompactionOfLog {
         }
         if (timers.nowMs() - startedMs >= SLICE_MS) break;
       }
-      this.#timer = timers.after(0, slice);
+      this.#timer = this.#owner.nextTurn(slice);
     };
     slice();
   }

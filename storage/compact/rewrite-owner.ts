@@ -15,6 +15,8 @@ export interface RewriteOwner {
   readonly space: { lend(done: (isLent: boolean) => void): void };
   /** Monotonic. */
   readonly timers: { nowMs(): number; after(delayMs: number, run: () => void): { cancel(): void } };
+  /** Unlike a timer, this does not wait for a millisecond. */
+  nextTurn(run: () => void): { cancel(): void };
   /** If null, compressed batches are processed synchronously, whatever their size. */
   readonly codecs: Codecs | null;
   /** `formIfIdle` builds a journal write without waiting for the end of the event loop turn. */

@@ -42,6 +42,7 @@ export class Rewrites implements LogRewrites, RewriteOwner {
   readonly timers: LogStoreOptions['timers'];
   readonly codecs: Codecs | null;
   readonly #checkpointer: Checkpointer;
+  readonly #endOfTurn: LogStoreOptions['endOfTurn'];
   readonly #ended: () => void;
   readonly #compactions = new Set<Compaction>();
 
@@ -56,7 +57,21 @@ export class Rewrites implements LogRewrites, RewriteOwner {
     this.timers = options.timers;
     this.codecs = options.codecs ?? null;
     this.#checkpointer = parts.checkpointer;
+    this.#endOfTurn = options.endOfTurn;
     this.#ended = ended;
+  }
+
+  nextTurn(run: () => void): { cancel(): void } {
+    if (this.#endOfTurn === undefined) return this.timers.after(0, run);
+    let isCancelled = false;
+    this.#endOfTurn(() => {
+      if (!isCancelled) run();
+    });
+    return {
+      cancel() {
+        isCancelled = true;
+      },
+    };
   }
 
   get isClosing(): boolean {

@@ -4,8 +4,8 @@
  * without moving a monotonic timer.
  */
 
-import { codecsInTurns } from '../../protocol/batch';
 import type { Host, Stream, StreamHandler } from '../../src/host/host';
+import { simulatedCodecs } from './codecs';
 import { SimulatedDisk } from './disk/disk';
 import { type DiskFaults, noDiskFaults } from './disk/faults';
 import { SimulatedNetwork } from './network';
@@ -104,10 +104,7 @@ export class SimulatedMachine {
         get: (url, _options, done) =>
           void scheduler.after(1, lifetime, () => done(new Error(`no answer from ${url}`), null)),
       },
-      codecs: codecsInTurns((run) => void scheduler.after(1, lifetime, run), {
-        hereSizeBytesMax: 256 << 10,
-        validatedHereSizeBytesMax: 256 << 10,
-      }),
+      codecs: simulatedCodecs((delayMs, run) => void scheduler.after(delayMs, lifetime, run)),
       endOfTurn: (run) => scheduler.endOfTurn(lifetime, run),
       afterCall: (run) => void scheduler.after(0, lifetime, run),
     };

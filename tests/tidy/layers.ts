@@ -414,6 +414,7 @@ export const worldFiles = {
     'storage/disk/disk-node.ts',
     'storage/disk/volume.ts',
     'storage/disk/open-files.ts',
+    'protocol/batch/codec-worker.ts',
     'protocol/batch/codecs-node.ts',
     'protocol/batch/embedded-files.ts',
   ],
@@ -458,7 +459,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   // A library is loaded a second time.
   'node:v8': ['protocol/batch/garbage.ts'],
   'node:vm': ['protocol/batch/garbage.ts', 'protocol/batch/compression/zstd-library.ts'],
-  'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts'],
+  'node:worker_threads': ['protocol/batch/codec-worker.ts', 'protocol/batch/codecs-thread.ts'],
   'node:zlib': ['protocol/batch/'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
   'node:net': worldFiles.network,

@@ -1,5 +1,5 @@
 /** Finds out how much memory this process may use. */
-import { totalmem } from 'node:os';
+import { availableParallelism, totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { type MemoryPlan, planMemory } from '../memory-plan';
 
@@ -21,7 +21,11 @@ export function nodeMemoryPlan({ processes = 1, nodes = 1 }: MemorySharing = {})
   const options = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
   const major = Number.parseInt(process.versions.node, 10);
   return planMemory(
-    { totalBytes, ...oldGeneration(getHeapStatistics().heap_size_limit, options, major) },
+    {
+      totalBytes,
+      cores: availableParallelism() / processes,
+      ...oldGeneration(getHeapStatistics().heap_size_limit, options, major),
+    },
     nodes,
   );
 }

@@ -39,7 +39,7 @@ export function monotonicMs(): number {
   return originMs + (time[0] - originS) * 1e3 + time[1] / 1e6;
 }
 
-export function nodeHost(disk: Disk, { heapBytes } = nodeMemoryPlan()): Host {
+export function nodeHost(disk: Disk, { codecThreadCount, heapBytes } = nodeMemoryPlan()): Host {
   const monotonic = nodeClock();
   const turns = nodeTurns(() => performance.now());
   return {
@@ -50,7 +50,10 @@ export function nodeHost(disk: Disk, { heapBytes } = nodeMemoryPlan()): Host {
     network: nodeNetwork(turns.onAccepted),
     files: ownersFiles,
     web,
-    codecs: nodeCodecs(),
+    codecs: nodeCodecs(undefined, {
+      threadCountMax: codecThreadCount,
+      nowMs: monotonicMs,
+    }),
     heapLimitBytes: () => heapBytes,
     endOfTurn: turns.endOfTurn,
     afterCall: turns.afterCall,

@@ -11,6 +11,7 @@ import {
   stampBatch,
   type ValidateConfig,
   validateSmallBatch,
+  withAppendTime,
 } from '../../../protocol/batch';
 import { EntryKind } from '../../../storage';
 import type { MemoryClient } from '../../config/memory-limits';
@@ -139,6 +140,8 @@ export class Appends {
     } else if (isMarker) {
       if (this.#side.config.timestampType === 'LogAppendTime') markLogAppendTime(request.records);
       this.#appendValid(request, request.records, headerOf(request.records, 0), -1, listener);
+    } else if (request.validated) {
+      return this.#checkSchemas(request, request.validated, listener);
     } else {
       const { records, apiVersion } = request;
       const { validatedHereSizeBytesMax } = this.#context.host.codecs;
@@ -183,7 +186,8 @@ export class Appends {
   /** The leader may have changed meanwhile. */
   #appendAfterWait(request: AppendRequest, result: BatchResult, listener: AppendListener): void {
     const refusal = this.#refusal(request.acks);
-    if (refusal === ErrorCode.NONE) this.#appendValidated(request, result, listener);
+    if (refusal === ErrorCode.NONE)
+      this.#appendValidated(request, withAppendTime(result, this.#nowMs()), listener);
     else this.#refuse(refusal, null, listener);
     listener.ordered();
   }

@@ -1,5 +1,8 @@
+import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
+import type { Worker } from 'node:worker_threads';
 import { buildSync } from 'esbuild';
+import { compressSteps, decompressPayloadSteps, type Step } from '../../../protocol/batch/codec-steps';
 import type { Codecs, ProducedBatch } from '../../../protocol/batch/codecs';
 import { nodeCodecs } from '../../../protocol/batch/codecs-node';
 import { CompressionCode, compress } from '../../../protocol/batch/compression/compression';
@@ -7,6 +10,7 @@ import { buildBatch } from '../../../protocol/batch/record-build';
 import { validateBatch } from '../../../protocol/batch/validate';
 import type { BatchResult, ValidateConfig } from '../../../protocol/batch/verdict';
 import { realProcess } from '../../../src/host/node/globals';
+import { waitUntil } from '../../support/wait';
 
 const file = resolve('node_modules/.cache/pyralog', `codecs-${process.pid}.js`);
 const text = Buffer.from('it was the best of times, it was the worst of times; '.repeat(20_000));
@@ -158,4 +162,133 @@ test.each(['during', 'after'])('closing %s a task ends the thread without the id
   } finally {
     jest.useRealTimers();
   }
+});
+
+test('the decompressed records that validation reports outlast the next batch', () => {
+  const [first] = ['first', 'other'].map((value) => {
+    const records = [{ timestamp: NOW_MS, key: null, value: Buffer.from(value) }];
+    const batch = buildBatch({ records, compression: CompressionCode.zstd });
+    return validateBatch(batch, { ...defaults, reportsContents: true }, NOW_MS, 13);
+  });
+  expect(first!.errorCode === 0 && first!.contents!.plain!.includes('first')).toBe(true);
+});
+
+describe('the pool', () => {
+  const HEAVY_SIZE_BYTES = 4 << 20;
+  const threads: Worker[] = [];
+  const onThread = (thread: Worker): void => void threads.push(thread);
+  let codecs: Codecs;
+  let nowMs = 0;
+
+  beforeEach(() => {
+    threads.length = 0;
+    realProcess.on('worker', onThread);
+    codecs = nodeCodecs(file, { threadCountMax: 2, nowMs: () => nowMs });
+  });
+  afterEach(() => {
+    realProcess.off('worker', onThread);
+    codecs.close!();
+  });
+
+  const start = () => waitUntil('a thread is ready', () => codecs.offloads(HEAVY_SIZE_BYTES));
+  const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
+  const produced = (
+    value: Buffer,
+    { config, compression, timestamp } = validations['a batch that keeps its codec']!,
+  ) => ({
+    records: buildBatch({ records: [{ timestamp, key: null, value }], compression }),
+    config,
+    nowMs: NOW_MS,
+    apiVersion: 13,
+  });
+  const ahead = (batches: readonly ProducedBatch[]) =>
+    new Promise<(BatchResult | null)[]>((resolve) => codecs.validateAhead(batches, resolve));
+
+  test('a light load starts no thread, however long it lasts', async () => {
+    for (let count = 0; count < 1000; count++, nowMs += 100) expect(codecs.offloads(100_000)).toBe(false);
+    await nextTurn();
+    expect(threads).toHaveLength(0);
+  });
+
+  test('work stays inline while the thread starts, if it is tiny, and after the load has ended', async () => {
+    expect(codecs.offloads(HEAVY_SIZE_BYTES)).toBe(false);
+    await start();
+    expect([codecs.offloads(10_000), codecs.offloads(200)]).toEqual([true, false]);
+    nowMs += 1000;
+    expect(codecs.offloads(10_000)).toBe(false);
+    await nextTurn();
+    expect(threads).toHaveLength(1);
+  });
+
+  test('busy threads make the pool grow to its limit, and every batch gets its own result', async () => {
+    await start();
+    for (let round = 0; round < 4; round++) {
+      const batches = Array.from({ length: 12 }, (_, at) => text.subarray(0, 1 + 9000 * at + round)).flatMap(
+        (value) => Object.values(validations).map((validation) => produced(value, validation)),
+      );
+      const expected = batches.map(({ records, config }) =>
+        validateBatch(Buffer.from(records), config, NOW_MS, 13),
+      );
+      const results = ahead(batches);
+      codecs.offloads(HEAVY_SIZE_BYTES);
+      expect(await results).toEqual(expected);
+    }
+    expect(threads).toHaveLength(2);
+  });
+
+  test('a batch that expands too much is left to the caller, unchanged', async () => {
+    await start();
+    const expanding = {
+      config: { ...defaults, compression: 'snappy' },
+      compression: gzip,
+      timestamp: NOW_MS,
+    } as const;
+    const batches = [produced(Buffer.alloc(3 << 20)), produced(text, expanding), produced(text)];
+    const before = batches.map(({ records }) => Buffer.from(records));
+    expect(await ahead(batches)).toMatchObject([null, null, { errorCode: 0 }]);
+    expect(batches.map(({ records }) => records)).toEqual(before);
+  });
+
+  test('when a thread dies, its batches are left to the caller, and the queued ones get a new thread', async () => {
+    await start();
+    const batch = produced(text);
+    void threads[0]!.terminate();
+    const results = await Promise.all(Array.from({ length: 20 }, () => ahead([batch])));
+    expect(results).toContainEqual([null]);
+    expect(results.at(-1)).toMatchObject([{ errorCode: 0 }]);
+  });
+
+  test('a thread that cannot start is tried again only after a minute', async () => {
+    codecs = nodeCodecs(resolve('package.json'), { threadCountMax: 2, nowMs: () => nowMs });
+    codecs.offloads(HEAVY_SIZE_BYTES);
+    await nextTurn();
+    await new Promise((resolve) => threads[0]!.once('exit', resolve));
+    for (const threadCount of [1, 2]) {
+      expect(codecs.offloads(HEAVY_SIZE_BYTES)).toBe(false);
+      await nextTurn();
+      expect(threads).toHaveLength(threadCount);
+      nowMs += 60_000;
+    }
+  });
+
+  test.each([3000, 200_000, 3 << 20])(
+    'under load, steps wait for a thread to convert %d bytes',
+    async (sizeBytes) => {
+      await start();
+      const resultOf = async (steps: Generator<Step, Buffer>): Promise<Buffer> => {
+        let waitCount = 0;
+        let step = steps.next();
+        for (; step.done !== true; step = steps.next()) {
+          if (step.value === undefined) continue;
+          waitCount++;
+          await new Promise<void>(step.value);
+        }
+        expect(waitCount).toBeGreaterThan(0);
+        return step.value;
+      };
+      const plain = Buffer.alloc(sizeBytes, randomBytes(3000));
+      const packed = await resultOf(compressSteps(gzip, Buffer.from(plain), codecs));
+      expect((await resultOf(decompressPayloadSteps(gzip, packed, 1e9, codecs))).equals(plain)).toBe(true);
+    },
+  );
 });

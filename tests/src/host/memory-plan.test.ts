@@ -63,3 +63,17 @@ test('defaults follow the plan, also after a dynamic change, and settings overri
     recentSizeBytesMax: memory.recentBatchesBytes,
   });
 });
+
+test.each([
+  { mib: 256, cores: 8, brokers: 1, threads: 0 },
+  { mib: 512, cores: 8, brokers: 1, threads: 1 },
+  { mib: 16_384, cores: 0.5, brokers: 1, threads: 0 },
+  { mib: 16_384, cores: 2, brokers: 1, threads: 1 },
+  { mib: 16_384, cores: 8, brokers: 3, threads: 2 },
+  { mib: 16_384, cores: 64, brokers: 1, threads: 8 },
+])(
+  '$brokers brokers with $mib MiB and $cores cores have $threads codec threads each',
+  ({ mib, cores, brokers, threads }) => {
+    expect(planMemory({ ...container(mib), cores }, brokers).codecThreadCount).toBe(threads);
+  },
+);

@@ -1,0 +1,58 @@
+/** The threads for batches of ordinary size. They start one by one as the load requires, and no task waits for a start. */
+import type { CodecWorker, OnResponse } from './codec-worker';
+import type { CodecTask } from './codecs-thread';
+
+/** A thread has its next tasks at hand while the event loop is busy. Further tasks wait here, without a copy of their bytes. */
+const TASKS_PER_THREAD = 8;
+/** The time before another attempt if a thread could not start. */
+const RETRY_MS = 60_000;
+
+export class CodecPool {
+  readonly #queue: { readonly create: () => CodecTask; readonly onResponse: OnResponse }[] = [];
+  #mayGrowAtMs = 0;
+
+  constructor(
+    private readonly workers: readonly CodecWorker[],
+    private readonly nowMs: () => number,
+  ) {}
+
+  get isReady(): boolean {
+    return this.workers.some(({ isReady }) => isReady);
+  }
+
+  /** Starts another thread, unless one is idle or starting. */
+  grow(): void {
+    if (this.workers.some(({ isReady, taskCount }) => isReady === (taskCount === 0))) return;
+    const stopped = this.workers.find(({ isReady }) => !isReady);
+    if (stopped === undefined || this.nowMs() < this.#mayGrowAtMs) return;
+    stopped.submit({ kind: 'validate', bytes: new Uint8Array(), batches: [], sizeBytesMax: 0 }, (error) => {
+      if (error !== null) this.#mayGrowAtMs = this.nowMs() + RETRY_MS;
+      this.#dispatch();
+    });
+  }
+
+  /** @param create  Called when a thread has room. The pool must be ready. */
+  submit(create: () => CodecTask, onResponse: OnResponse): void {
+    this.#queue.push({ create, onResponse });
+    this.#dispatch();
+  }
+
+  close(): void {
+    for (const worker of this.workers) worker.close();
+  }
+
+  #dispatch(): void {
+    while (this.#queue.length > 0) {
+      // If all threads have ended meanwhile, the first one starts again.
+      const worker = this.workers.reduce((best, each) =>
+        each.isReady && (!best.isReady || each.taskCount < best.taskCount) ? each : best,
+      );
+      if (worker.taskCount >= TASKS_PER_THREAD) return;
+      const { create, onResponse } = this.#queue.shift()!;
+      worker.submit(create(), (error, response) => {
+        this.#dispatch();
+        onResponse(error, response);
+      });
+    }
+  }
+}

@@ -1,0 +1,98 @@
+/**
+ * One thread that runs codecs-thread.ts. It starts with its first task. It ends after some idle time, because only its
+ * end frees the memory that the largest batch took.
+ */
+import { Worker } from 'node:worker_threads';
+import type { CodecResponse, CodecTask } from './codecs-thread';
+import { CompressionError } from './compression/error';
+
+export interface Program {
+  /** The program itself, or the name of its file. */
+  readonly source: string;
+  readonly isText: boolean;
+}
+
+/** Exactly one of the two is null. */
+export type OnResponse = (error: Error | null, response: CodecResponse | null) => void;
+
+/** The thread keeps no objects between tasks, so a larger young generation would only hold more garbage. */
+const YOUNG_GENERATION_MB = 3;
+
+export class CodecWorker {
+  /** The running thread has responded, so a task need not wait for its start. */
+  isReady = false;
+  #thread: Worker | null = null;
+  /** In task order, which is also the order of the results. */
+  readonly #waiting: OnResponse[] = [];
+  #idle: NodeJS.Timeout | null = null;
+  #isClosed = false;
+
+  constructor(
+    private readonly program: Program,
+    private readonly idleMs: number,
+  ) {}
+
+  get taskCount(): number {
+    return this.#waiting.length;
+  }
+
+  /** Takes over the whole ArrayBuffer of `task.bytes`. */
+  submit(task: CodecTask, onResponse: OnResponse): void {
+    try {
+      this.#thread ??= this.#begin();
+      this.#thread.postMessage(task, [task.bytes.buffer as ArrayBuffer]);
+      this.#waiting.push(onResponse);
+    } catch (error) {
+      // The system may allow no further thread.
+      setImmediate(onResponse, error as Error, null);
+    }
+  }
+
+  /** Ends the thread as soon as it is idle. Later tasks still work. */
+  close(): void {
+    this.#isClosed = true;
+    this.#endIfIdle();
+  }
+
+  #begin(): Worker {
+    // Without the options of this process: the thread must not load the modules that this process preloads.
+    const thread = new Worker(this.program.source, {
+      execArgv: [],
+      eval: this.program.isText,
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
+    });
+    const ended = (error: Error): void => {
+      if (this.#thread !== thread) return;
+      const waiting = this.#waiting.splice(0);
+      this.#endIfIdle();
+      for (const onResponse of waiting) onResponse(error, null);
+    };
+    thread.on('message', (response: CodecResponse) => {
+      if (this.#thread === thread) this.#onResponse(response);
+    });
+    thread.on('error', ended);
+    thread.on('exit', () => ended(new Error('a worker thread for compression has exited')));
+    thread.unref();
+    return thread;
+  }
+
+  #onResponse(response: CodecResponse): void {
+    const onResponse = this.#waiting.shift()!;
+    this.isReady = true;
+    if (this.#isClosed) this.#endIfIdle();
+    else if (this.#idle === null) this.#idle = setTimeout(this.#endIfIdle, this.idleMs).unref();
+    else this.#idle.refresh();
+    const { failure } = response;
+    if (failure === undefined) onResponse(null, response);
+    else if (failure.code === null) onResponse(new Error(failure.message), null);
+    else onResponse(new CompressionError(failure.code, failure.message), null);
+  }
+
+  readonly #endIfIdle = (): void => {
+    if (this.#waiting.length > 0) return;
+    if (this.#idle !== null) clearTimeout(this.#idle);
+    void this.#thread?.terminate();
+    this.#idle = this.#thread = null;
+    this.isReady = false;
+  };
+}

@@ -1,0 +1,109 @@
+/**
+ * Validates the compressed batches of Produce requests on other threads, several requests of a connection at a time. The
+ * requests are still appended in the order of their arrival.
+ */
+import type { ProduceRequest } from '../../protocol';
+import {
+  type BatchResult,
+  CompressionCode,
+  compressionOf,
+  HEADER_SIZE_BYTES,
+  OFFLOADED_SIZE_BYTES_MIN,
+  type ProducedBatch,
+} from '../../protocol/batch';
+import { validationOf } from '../partition/settings';
+import type { Partition } from '../partition/types';
+import { thisBroker } from '../security/principal';
+import { delayed } from './delayed';
+import type { Handled, RequestContext } from './handler';
+import { withoutRepeats } from './repeated-partitions';
+import { findTopic } from './topics';
+import { handledLater, withPromise } from './with-promise';
+
+/** The results by the `records` of the request. A batch without a result is validated when it is appended. */
+export type Validated = ReadonlyMap<Buffer, BatchResult | null> | null;
+
+/**
+ * A connection has two requests in validation, so that a thread need not wait for the event loop, and more while they are
+ * this few and small. Further ones would only make other clients wait longer for a thread.
+ */
+const WINDOW_COUNT = 8;
+const WINDOW_SIZE_BYTES = 128 << 10;
+
+/** Calls `append` when the batches are validated and the earlier requests are ordered: at once if no thread is involved. */
+export function pipelined<Response>(
+  request: ProduceRequest,
+  context: RequestContext,
+  append: (request: ProduceRequest, context: RequestContext, validated: Validated) => Handled<Response>,
+): Handled<Response> {
+  const { connection, broker } = context;
+  let sizeBytes = 0;
+  for (const { partitionData } of request.topicData)
+    for (const { records } of partitionData) sizeBytes += records?.length ?? 0;
+  const batches = sizeBytes < OFFLOADED_SIZE_BYTES_MIN ? null : offloadedBatches(request, context);
+  if (batches === null && connection.producing === undefined) return append(request, context, null);
+
+  connection.producing ??= { count: 0, sizeBytes: 0, ordered: Promise.resolve() };
+  const { producing } = connection;
+  const previous = producing.ordered;
+  const appending = delayed<Handled<Response>>((respond) => {
+    const appendNext = (validated: Validated): void =>
+      void previous.then(respond(() => append(request, context, validated)));
+    if (batches === null) return appendNext(null);
+    broker.host.codecs.validateAhead(batches, (results) =>
+      appendNext(new Map(batches.map(({ records }, at) => [records, results[at]!]))),
+    );
+  });
+  const handled = handledLater(appending);
+  const { response } = withPromise(handled);
+  const leave = (): void => {
+    producing.sizeBytes -= sizeBytes;
+    if (--producing.count === 0) connection.producing = undefined;
+  };
+  producing.count++;
+  producing.sizeBytes += sizeBytes;
+  producing.ordered = handled.ordered.then(leave, leave);
+  const hasRoom = producing.count < WINDOW_COUNT && producing.sizeBytes < WINDOW_SIZE_BYTES;
+  return {
+    ...handled,
+    // The response makes the connection look at its waiting requests, so this one must have left by then.
+    response: Promise.allSettled([response, producing.ordered]).then(() => response),
+    ordered: hasRoom ? 'now' : previous,
+  };
+}
+
+/** The batches that need a codec, if threads are to validate them; else null. */
+function offloadedBatches(request: ProduceRequest, context: RequestContext): ProducedBatch[] | null {
+  const { broker, connection, header } = context;
+  const { brokerTime, codecs } = broker.host;
+  const { apiVersion } = header;
+  // Old record formats are converted first, and seed data is validated by other rules.
+  if (apiVersion < 3 || connection.session.principal === thisBroker) return null;
+  const found: { readonly partition: Partition; readonly records: Buffer }[] = [];
+  let sizeBytes = 0;
+  for (const topic of withoutRepeats(request.topicData)) {
+    const topicId = findTopic(context, topic)?.id ?? '';
+    for (const { index, records } of topic.partitionData) {
+      const partition = broker.partitions.get(topicId, index);
+      if (partition === undefined || records === null || !gainsFromThread(partition, records)) continue;
+      if (records.length > codecs.validatedHereSizeBytesMax) continue;
+      found.push({ partition, records });
+      sizeBytes += records.length;
+    }
+  }
+  if (sizeBytes === 0 || !codecs.offloads(sizeBytes)) return null;
+  const nowMs = brokerTime.nowMs();
+  return found.map(({ partition: { topicName, index, config }, records }) => ({
+    records,
+    config: validationOf(topicName, index, config!),
+    nowMs,
+    apiVersion,
+  }));
+}
+
+/** False where the event loop needs the decompressed records: to check their schemas, or to store them. */
+function gainsFromThread({ config }: Partition, records: Buffer): boolean {
+  if (config === null || config.schemaValidation !== null || records.length < HEADER_SIZE_BYTES) return false;
+  if (config.compressionType === 'producer') return compressionOf(records, 0) !== CompressionCode.none;
+  return config.compressionType !== 'uncompressed';
+}

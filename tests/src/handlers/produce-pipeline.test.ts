@@ -1,0 +1,141 @@
+import { DeleteTopicsRequest, ErrorCode, ProduceRequest, ProduceResponse } from '../../../protocol';
+import { CompressionCode, CRC_FROM, crc32c, headerOf } from '../../../protocol/batch';
+import { SeededRandom } from '../../sim/random';
+import { decodeReply, elapse, elapseUntil, type MemoryClient } from '../../support/memory-client';
+import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
+import { batch, createTopic, fetchFrom, produceTo, texts } from '../../support/topics';
+
+const { gzip, none } = CompressionCode;
+let broker: SimulatedBroker;
+let client: MemoryClient;
+beforeEach(async () => {
+  broker = await startSimulatedBroker();
+  client = await broker.connect();
+});
+
+const noise = (sizeBytes: number): string =>
+  new SeededRandom(sizeBytes).bytes(sizeBytes).toString('base64url');
+const packed = (sizeBytes = 5000): Buffer => batch([noise(sizeBytes)], { compression: gzip });
+
+const send = (records: Buffer, acks = -1) =>
+  client.send(ProduceRequest, 9, {
+    acks,
+    timeoutMs: 1000,
+    topicData: [{ name: 't', partitionData: [{ index: 0, records }] }],
+  });
+
+async function responses(count: number) {
+  await elapseUntil(broker.world, () => client.frames.length >= count);
+  return client.frames
+    .slice(0, count)
+    .map((frame) => decodeReply(ProduceResponse, 9, frame).responses[0]!.partitionResponses[0]!);
+}
+
+/** Makes the host's threads take all work, and complete a task only when the test calls it. */
+function pauseThreads(): (() => void)[] {
+  const tasks: (() => void)[] = [];
+  const { codecs } = broker.broker.services.host;
+  const { validateAhead } = codecs;
+  codecs.offloads = () => true;
+  codecs.validateAhead = (batches, done) =>
+    validateAhead(batches, (results) => tasks.push(() => done(results)));
+  return tasks;
+}
+
+test.each(['producer', 'lz4', 'uncompressed'])(
+  'random pipelined batches keep their order with compression.type=%s, wherever they are validated',
+  async (type) => {
+    await createTopic(broker, 't', { configs: { 'compression.type': type } });
+    const random = new SeededRandom(type.length);
+    const stored: string[] = [];
+    const expected = Array.from({ length: 60 }, () => {
+      const value = random.chance(0.03) ? noise(3000).padEnd(300_000) : noise(1 + random.below(8000));
+      const compression = random.below(5) as CompressionCode;
+      const records = batch([value], {
+        compression,
+        producerId: 9,
+        producerEpoch: 0,
+        baseSequence: stored.length,
+      });
+      const isDamaged = random.chance(0.1);
+      if (isDamaged) records[records.length - 1]! ^= 1;
+      else stored.push(`${stored.length}:${value}`);
+      send(records);
+      return isDamaged
+        ? { errorCode: ErrorCode.CORRUPT_MESSAGE }
+        : { errorCode: 0, baseOffset: stored.length - 1 };
+    });
+    expect(await responses(expected.length)).toMatchObject(expected);
+    const read: string[] = [];
+    while (read.length < stored.length)
+      read.push(...texts((await fetchFrom(broker, 't', read.length)).records));
+    expect(read.findIndex((text, at) => text !== stored[at])).toBe(-1);
+  },
+);
+
+test.each([
+  [3000, 8],
+  [50_000, 3],
+  [150_000, 2],
+])(
+  'with batches of %d bytes, %d requests of a connection are validated at a time',
+  async (sizeBytes, count) => {
+    await createTopic(broker, 't');
+    const tasks = pauseThreads();
+    for (let at = 0; at < 2 * count; at++) send(packed(sizeBytes));
+    await elapse(broker.world, 100);
+    expect(tasks).toHaveLength(count);
+    while (tasks.length > 0) {
+      tasks.pop()!();
+      await elapse(broker.world, 20);
+      expect(tasks.length).toBeLessThanOrEqual(count);
+    }
+    const offsets = (await responses(2 * count)).map(({ baseOffset }) => baseOffset);
+    expect(offsets).toEqual([...offsets.keys()]);
+  },
+);
+
+test.each([
+  ['producer', none, 0],
+  ['uncompressed', gzip, 0],
+  ['zstd', none, 1],
+])('with compression.type=%s, a batch of codec %d makes %d tasks', async (type, compression, count) => {
+  await createTopic(broker, 't', { configs: { 'compression.type': type } });
+  const tasks = pauseThreads();
+  send(batch([noise(5000)], { compression }));
+  await elapse(broker.world, 100);
+  expect([tasks.length, client.frames.length]).toEqual([count, 1 - count]);
+});
+
+test.each([-1, 0])(
+  'a request of another API waits for a Produce with acks=%d that is being validated',
+  async (acks) => {
+    await createTopic(broker, 't');
+    const hasTopic = (): boolean => broker.broker.services.metadata.image.topicsByName.has('t');
+    const tasks = pauseThreads();
+    send(packed(), acks);
+    client.send(DeleteTopicsRequest, 4, { topicNames: ['t'], timeoutMs: 1000 });
+    await elapse(broker.world, 100);
+    expect(hasTopic()).toBe(true);
+    tasks[0]!();
+    await elapse(broker.world, 100);
+    expect(hasTopic()).toBe(false);
+  },
+);
+
+test('another client overtakes a batch that is being validated, and log append times still ascend', async () => {
+  await createTopic(broker, 't', { configs: { 'message.timestamp.type': 'LogAppendTime' } });
+  const tasks = pauseThreads();
+  send(packed());
+  await elapse(broker.world, 100);
+  const first = await produceTo(broker, 't', batch(['small']));
+  tasks[0]!();
+  const second = (await responses(1))[0]!;
+  expect([first.baseOffset, second.baseOffset]).toEqual([0, 1]);
+  expect(second.logAppendTimeMs).toBeGreaterThanOrEqual(first.logAppendTimeMs);
+  const stored = (await fetchFrom(broker, 't', 1)).records!;
+  expect(headerOf(stored, 0)).toMatchObject({
+    maxTimestamp: second.logAppendTimeMs,
+    crc: crc32c(stored, CRC_FROM),
+  });
+});
