@@ -16,6 +16,7 @@ import type { Partition } from '../partition/types';
 import { thisBroker } from '../security/principal';
 import { delayed } from './delayed';
 import type { Handled, RequestContext } from './handler';
+import { quotaClient } from './quota-client';
 import { withoutRepeats } from './repeated-partitions';
 import { findTopic } from './topics';
 import { handledLater, withPromise } from './with-promise';
@@ -91,7 +92,7 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
       sizeBytes += records.length;
     }
   }
-  if (sizeBytes === 0 || !codecs.offloads(sizeBytes)) return null;
+  if (sizeBytes === 0 || hasTimeQuota(context) || !codecs.offloads(sizeBytes)) return null;
   const nowMs = brokerTime.nowMs();
   return found.map(({ partition: { topicName, index, config }, records }) => ({
     records,
@@ -99,6 +100,13 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
     nowMs,
     apiVersion,
   }));
+}
+
+/** Such a client's work stays in the handler, where its time is measured. */
+function hasTimeQuota(context: RequestContext): boolean {
+  const { host, quotas } = context.broker;
+  const client = quotas.isActive ? quotaClient(context) : null;
+  return client !== null && quotas.request.meters.of(client, host.monotonic.nowMs()) !== null;
 }
 
 /** False where the event loop needs the decompressed records: to check their schemas, or to store them. */

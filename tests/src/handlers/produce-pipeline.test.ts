@@ -1,4 +1,11 @@
-import { DeleteTopicsRequest, ErrorCode, ProduceRequest, ProduceResponse } from '../../../protocol';
+import {
+  AlterClientQuotasRequest,
+  AlterClientQuotasResponse,
+  DeleteTopicsRequest,
+  ErrorCode,
+  ProduceRequest,
+  ProduceResponse,
+} from '../../../protocol';
 import { CompressionCode, CRC_FROM, crc32c, headerOf } from '../../../protocol/batch';
 import { SeededRandom } from '../../sim/random';
 import { decodeReply, elapse, elapseUntil, type MemoryClient } from '../../support/memory-client';
@@ -138,4 +145,21 @@ test('another client overtakes a batch that is being validated, and log append t
     maxTimestamp: second.logAppendTimeMs,
     crc: crc32c(stored, CRC_FROM),
   });
+});
+
+test.each([
+  ['request_percentage', 0],
+  ['producer_byte_rate', 1],
+])('a client with a %s quota makes %d tasks, so that its time is still charged', async (key, count) => {
+  await createTopic(broker, 't');
+  await broker.request(AlterClientQuotasRequest, AlterClientQuotasResponse, 1, {
+    entries: [
+      { entity: [{ entityType: 'user', entityName: null }], ops: [{ key, value: 1e6, remove: false }] },
+    ],
+    validateOnly: false,
+  });
+  const tasks = pauseThreads();
+  send(packed());
+  await elapse(broker.world, 100);
+  expect([tasks.length, client.frames.length]).toEqual([count, 1 - count]);
 });
