@@ -20,6 +20,11 @@ export class CodecPool {
     return this.workers.some(({ isReady }) => isReady);
   }
 
+  /** A new task would wait for at most one other. */
+  get hasFreeThread(): boolean {
+    return this.workers.some(({ isReady, taskCount }) => isReady && taskCount <= 1);
+  }
+
   /** Starts another thread, unless one is idle or starting. */
   grow(): void {
     if (this.workers.some(({ isReady, taskCount }) => isReady === (taskCount === 0))) return;

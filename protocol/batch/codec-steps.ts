@@ -1,4 +1,7 @@
-/** Compresses and decompresses in steps, so that a large batch does not block the event loop. */
+/**
+ * Compresses and decompresses in steps, so that a large batch does not block the event loop. Ordinary batches never queue
+ * for a thread: compaction works on one at a time, and could not keep up with the producers that fill the queue.
+ */
 import { compressionOf, HEADER_SIZE_BYTES, sizeBytesOf } from './batch';
 import type { CodecDone, Codecs } from './codecs';
 import { CompressionCode, compress, decompress } from './compression/compression';
@@ -61,7 +64,7 @@ export function* decompressPayloadSteps(
     return decompress(code, payload, sizeBytesMax);
   if (payload.length <= codecs.hereSizeBytesMax) {
     try {
-      if (!codecs.offloads(payload.length)) return decompress(code, payload, codecs.hereSizeBytesMax);
+      if (!codecs.offloads(payload.length, false)) return decompress(code, payload, codecs.hereSizeBytesMax);
       const ordinarySizeBytesMax = Math.min(sizeBytesMax, codecs.validatedHereSizeBytesMax);
       return yield* decompressOnThread(code, payload, ordinarySizeBytesMax, codecs);
     } catch (error) {
@@ -97,8 +100,6 @@ export function* compressSteps(
 ): Generator<Step, Buffer> {
   if (codecs === null || code === CompressionCode.none) return compress(code, level, bytes);
   const isSmall = bytes.length <= codecs.hereSizeBytesMax;
-  if (isSmall && !codecs.offloads(bytes.length)) return compress(code, level, bytes);
-  // A small buffer may share its memory with others.
-  const own = isSmall ? yield* ownCopyOf(bytes) : bytes;
-  return yield* resultOf((done) => codecs.compress(code, level, own, done));
+  if (isSmall && !codecs.offloads(bytes.length, false)) return compress(code, level, bytes);
+  return yield* resultOf((done) => codecs.compress(code, level, bytes, done));
 }

@@ -67,18 +67,22 @@ class ThreadCodecs implements Codecs {
     this.#nowMs = nowMs;
   }
 
-  offloads(sizeBytes: number): boolean {
+  offloads(sizeBytes: number, mayQueue: boolean): boolean {
     if (!this.#load.add(sizeBytes, this.#nowMs())) return false;
     this.#pool.grow();
-    return this.#pool.isReady;
+    return mayQueue ? this.#pool.isReady : this.#pool.hasFreeThread;
   }
 
   compress(code: CompressionCode, level: number | null, bytes: Buffer, done: CodecDone): void {
-    this.#convert({ kind: 'compress', code, bound: level, bytes }, bytes.length, done);
+    this.#convert({ kind: 'compress', code, bound: level, bytes: movable(bytes) }, bytes.length, done);
   }
 
   decompress(code: CompressionCode, bytes: Buffer, sizeBytesMax: number, done: CodecDone): void {
-    this.#convert({ kind: 'decompress', code, bound: sizeBytesMax, bytes }, sizeBytesMax, done);
+    this.#convert(
+      { kind: 'decompress', code, bound: sizeBytesMax, bytes: movable(bytes) },
+      sizeBytesMax,
+      done,
+    );
   }
 
   #convert(task: CodecTask, plainSizeBytes: number, done: CodecDone): void {
@@ -125,6 +129,12 @@ class ThreadCodecs implements Codecs {
 
 const bufferOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
   Buffer.from(buffer, byteOffset, length);
+
+/** A small buffer may be part of Node's pool, which cannot move to another thread. */
+const movable = (bytes: Buffer): Uint8Array =>
+  bytes.length <= LIMITS.hereSizeBytesMax && bytes.length < bytes.buffer.byteLength
+    ? new Uint8Array(bytes)
+    : bytes;
 
 function groupsOf(batches: readonly ProducedBatch[]): ProducedBatch[][] {
   const groups: ProducedBatch[][] = [[]];

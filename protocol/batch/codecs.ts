@@ -25,8 +25,12 @@ export interface CodecLimits {
 
 /** `done` is never called synchronously. Ownership of `bytes` and its whole ArrayBuffer passes to the codec. */
 export interface Codecs extends CodecLimits {
-  /** Notes work on this many bytes of ordinary batches, and returns whether the caller should hand it over. */
-  offloads(sizeBytes: number): boolean;
+  /**
+   * Notes work on this many bytes of ordinary batches, and returns whether the caller should hand it over.
+   *
+   * @param mayQueue  False if the caller would rather do the work than wait behind a backlog.
+   */
+  offloads(sizeBytes: number, mayQueue: boolean): boolean;
   /** See `compress` in compression.ts. */
   compress(code: CompressionCode, level: number | null, bytes: Buffer, done: CodecDone): void;
   /** See `decompress` there. Errors: CompressionError, or the error that ended the other thread. */
@@ -35,7 +39,7 @@ export interface Codecs extends CodecLimits {
   validate(batch: ProducedBatch, done: (result: BatchResult) => void): void;
   /**
    * Validates ordinary batches, right after `offloads` has returned true. Calls may complete in any order. A batch whose
-   * result is null is unchanged, and the caller must validate it: it was too large, or its thread failed.
+   * result is null is unchanged, and needs `validate`: it was too large, or its thread failed.
    */
   validateAhead(batches: readonly ProducedBatch[], done: (results: (BatchResult | null)[]) => void): void;
   /** Ends the threads as soon as they are idle. Later tasks still work. */

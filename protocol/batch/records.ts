@@ -153,7 +153,10 @@ export class RecordCursor {
       throw new RecordFormatError('ENDLESS_VARINT', 'the length of a record does not end');
     const bodyAt = reader.at;
     if (sizeBytes > recordsEnd - bodyAt) throw invalid('record is cut off');
-    if (sizeBytes > this.recordSizeBytesMax) throw invalid('record is larger than allowed');
+    if (sizeBytes > this.recordSizeBytesMax)
+      throw invalid(
+        `a record of ${sizeBytes} bytes is larger than allowed; the limit is ${this.recordSizeBytesMax}`,
+      );
     this.endAt = bodyAt + sizeBytes;
 
     this.attributes = this.bytes[reader.at++] as number;

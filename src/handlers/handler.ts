@@ -58,7 +58,7 @@ export interface ConnectionInfo {
    * The Produce requests that have started but are not ordered yet, and when the last one will be: see `pipelined`. Until
    * then, only further Produce requests may start.
    */
-  producing?: { count: number; sizeBytes: number; ordered: Promise<void> } | undefined;
+  producing?: { count: number; sizeBytes: number; ordered: Promise<void>; isClosing: boolean } | undefined;
 }
 
 export interface BrokerServices {

@@ -30,6 +30,8 @@ export type Validated = ReadonlyMap<Buffer, BatchResult | null> | null;
  */
 const WINDOW_COUNT = 8;
 const WINDOW_SIZE_BYTES = 128 << 10;
+/** A single request up to this size does not wait behind those of heavy clients. */
+const SMALL_SIZE_BYTES_MAX = 16 << 10;
 
 /** Calls `append` when the batches are validated and the earlier requests are ordered: at once if no thread is involved. */
 export function pipelined<Response>(
@@ -44,12 +46,19 @@ export function pipelined<Response>(
   const batches = sizeBytes < OFFLOADED_SIZE_BYTES_MIN ? null : offloadedBatches(request, context);
   if (batches === null && connection.producing === undefined) return append(request, context, null);
 
-  connection.producing ??= { count: 0, sizeBytes: 0, ordered: Promise.resolve() };
+  connection.producing ??= { count: 0, sizeBytes: 0, ordered: Promise.resolve(), isClosing: false };
   const { producing } = connection;
   const previous = producing.ordered;
+  const appendUnlessClosing = (validated: Validated): Handled<Response> => {
+    // A failure with acks 0 closes the connection, and the requests behind it are dropped.
+    if (producing.isClosing) return { response: 'close' };
+    const appended = append(request, context, validated);
+    producing.isClosing = appended.response === 'close';
+    return appended;
+  };
   const appending = delayed<Handled<Response>>((respond) => {
     const appendNext = (validated: Validated): void =>
-      void previous.then(respond(() => append(request, context, validated)));
+      void previous.then(respond(() => appendUnlessClosing(validated)));
     if (batches === null) return appendNext(null);
     broker.host.codecs.validateAhead(batches, (results) =>
       appendNext(new Map(batches.map(({ records }, at) => [records, results[at]!]))),
@@ -59,17 +68,19 @@ export function pipelined<Response>(
   const { response } = withPromise(handled);
   const leave = (): void => {
     producing.sizeBytes -= sizeBytes;
-    if (--producing.count === 0) connection.producing = undefined;
+    if (--producing.count === 0 && !producing.isClosing) connection.producing = undefined;
   };
   producing.count++;
   producing.sizeBytes += sizeBytes;
   producing.ordered = handled.ordered.then(leave, leave);
   const hasRoom = producing.count < WINDOW_COUNT && producing.sizeBytes < WINDOW_SIZE_BYTES;
+  const next = hasRoom ? 'now' : previous;
   return {
     ...handled,
     // The response makes the connection look at its waiting requests, so this one must have left by then.
     response: Promise.allSettled([response, producing.ordered]).then(() => response),
-    ordered: hasRoom ? 'now' : previous,
+    // Work that no thread takes must not pile up here, outside the budget of a turn.
+    ordered: batches === null ? producing.ordered : next,
   };
 }
 
@@ -92,7 +103,8 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
       sizeBytes += records.length;
     }
   }
-  if (sizeBytes === 0 || hasTimeQuota(context) || !codecs.offloads(sizeBytes)) return null;
+  const mayQueue = sizeBytes > SMALL_SIZE_BYTES_MAX || connection.producing !== undefined;
+  if (sizeBytes === 0 || hasTimeQuota(context) || !codecs.offloads(sizeBytes, mayQueue)) return null;
   const nowMs = brokerTime.nowMs();
   return found.map(({ partition: { topicName, index, config }, records }) => ({
     records,

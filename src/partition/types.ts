@@ -38,7 +38,7 @@ export interface AppendRequest {
   readonly apiVersion: number;
   /** `client`: fully validated. `coordinator`: written by this broker; control batches are allowed. */
   readonly origin: 'client' | 'coordinator';
-  /** The result of validating `records`, if the caller has done that. */
+  /** The result of `Codecs.validateAhead`, if the caller has used that. */
   readonly validated?: BatchResult | null | undefined;
   /** The batch may skip offsets. Brokers need that for seed data; a client could use up all offsets with it. */
   readonly allowsGaps?: boolean;

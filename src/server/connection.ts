@@ -251,13 +251,19 @@ export class Connection
     if ((error as { readonly code?: unknown } | null)?.code === 'TLS_HANDSHAKE')
       this.#logClose(error!.message);
     const drains = this.#drainTimer !== null || (!this.#awaitsAcks && this.#hasWaitingProduce);
-    if (!drains || this.#inbox.count === 0) return this.#close();
+    if (!drains || this.#isDrained) return this.#close();
     this.#isClientGone = true;
     this.#outbox.discardResponses();
     this.#drain();
   }
 
+  /** No request waits to start, or for a thread before its records can be appended. */
+  get #isDrained(): boolean {
+    return this.#inbox.count === 0 && (this.info.producing?.count ?? 0) === 0;
+  }
+
   get #hasWaitingProduce(): boolean {
+    if (this.info.producing !== undefined) return true;
     for (let slot = this.#inbox.first; slot !== null; slot = slot.next) {
       if (isProduce(slot)) return this.#isServed;
     }
@@ -337,7 +343,7 @@ export class Connection
     if (this.#state === 'closed') return;
     try {
       this.#startRequests();
-      if (this.#isClientGone && this.#inbox.count === 0) return this.#close();
+      if (this.#isClientGone && this.#isDrained) return this.#close();
       if (this.#isPaused) this.resumeIfRoom();
       if (this.#isEnding) this.#endIfDone();
     } catch (error) {
@@ -570,7 +576,7 @@ export class Connection
       this.#fail(error);
     }
     const { count, invalidFrame } = this.#inbox;
-    if (this.#isClientGone && count === 0) return this.#close();
+    if (this.#isClientGone && this.#isDrained) return this.#close();
     const hasMore = count > 0 || invalidFrame !== null || this.#isPending || this.#isPaused || this.#isEnding;
     if (hasMore && !this.#outbox.isEnded) this.proceed();
   };

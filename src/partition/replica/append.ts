@@ -147,6 +147,7 @@ export class Appends {
       const { validatedHereSizeBytesMax } = this.#context.host.codecs;
       const usual = this.#validationFor(this.#side.config);
       const validation = request.allowsGaps ? { ...usual, allowsGaps: true } : usual;
+      if (request.validated === null) return this.#appendLarge(request, validation, listener);
       const result = validateSmallBatch(
         records,
         validation,

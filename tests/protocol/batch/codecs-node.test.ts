@@ -125,6 +125,12 @@ describe.each([
   });
 });
 
+test('a small buffer that shares its memory is copied to the thread', async () => {
+  const shared = Buffer.alloc(100, 'x');
+  await responseOf(nodeCodecs(file), (each, done) => each.compress(lz4, null, shared.subarray(10), done));
+  expect(shared).toHaveLength(100);
+});
+
 test('if the thread cannot start, waiting tasks fail', async () => {
   const codecs = nodeCodecs(resolve('package.json'));
   const work = responseOf(codecs, (each, done) =>
@@ -190,7 +196,7 @@ describe('the pool', () => {
     codecs.close!();
   });
 
-  const start = () => waitUntil('a thread is ready', () => codecs.offloads(HEAVY_SIZE_BYTES));
+  const start = () => waitUntil('a thread is ready', () => codecs.offloads(HEAVY_SIZE_BYTES, true));
   const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
   const produced = (
     value: Buffer,
@@ -205,17 +211,18 @@ describe('the pool', () => {
     new Promise<(BatchResult | null)[]>((resolve) => codecs.validateAhead(batches, resolve));
 
   test('a light load starts no thread, however long it lasts', async () => {
-    for (let count = 0; count < 1000; count++, nowMs += 100) expect(codecs.offloads(100_000)).toBe(false);
+    for (let count = 0; count < 1000; count++, nowMs += 100)
+      expect(codecs.offloads(100_000, true)).toBe(false);
     await nextTurn();
     expect(threads).toHaveLength(0);
   });
 
   test('work stays inline while the thread starts, if it is tiny, and after the load has ended', async () => {
-    expect(codecs.offloads(HEAVY_SIZE_BYTES)).toBe(false);
+    expect(codecs.offloads(HEAVY_SIZE_BYTES, true)).toBe(false);
     await start();
-    expect([codecs.offloads(10_000), codecs.offloads(200)]).toEqual([true, false]);
+    expect([codecs.offloads(10_000, true), codecs.offloads(200, true)]).toEqual([true, false]);
     nowMs += 1000;
-    expect(codecs.offloads(10_000)).toBe(false);
+    expect(codecs.offloads(10_000, true)).toBe(false);
     await nextTurn();
     expect(threads).toHaveLength(1);
   });
@@ -230,10 +237,18 @@ describe('the pool', () => {
         validateBatch(Buffer.from(records), config, NOW_MS, 13),
       );
       const results = ahead(batches);
-      codecs.offloads(HEAVY_SIZE_BYTES);
+      codecs.offloads(HEAVY_SIZE_BYTES, true);
       expect(await results).toEqual(expected);
     }
     expect(threads).toHaveLength(2);
+  });
+
+  test('work that may not queue stays inline while the threads have a backlog', async () => {
+    await start();
+    const backlog = Promise.all([ahead([produced(text)]), ahead([produced(text)])]);
+    expect([codecs.offloads(10_000, false), codecs.offloads(10_000, true)]).toEqual([false, true]);
+    await backlog;
+    expect(codecs.offloads(10_000, false)).toBe(true);
   });
 
   test('a batch that expands too much is left to the caller, unchanged', async () => {
@@ -260,11 +275,11 @@ describe('the pool', () => {
 
   test('a thread that cannot start is tried again only after a minute', async () => {
     codecs = nodeCodecs(resolve('package.json'), { threadCountMax: 2, nowMs: () => nowMs });
-    codecs.offloads(HEAVY_SIZE_BYTES);
+    codecs.offloads(HEAVY_SIZE_BYTES, true);
     await nextTurn();
     await new Promise((resolve) => threads[0]!.once('exit', resolve));
     for (const threadCount of [1, 2]) {
-      expect(codecs.offloads(HEAVY_SIZE_BYTES)).toBe(false);
+      expect(codecs.offloads(HEAVY_SIZE_BYTES, true)).toBe(false);
       await nextTurn();
       expect(threads).toHaveLength(threadCount);
       nowMs += 60_000;

@@ -300,7 +300,7 @@ test('a record above the limit is refused in a compressed batch, and allowed in 
     return cursor.next();
   };
   expect(read(CompressionCode.gzip, 5100)).toBe(true);
-  expect(() => read(CompressionCode.gzip, 5000)).toThrow('larger than allowed');
+  expect(() => read(CompressionCode.gzip, 5000)).toThrow('larger than allowed; the limit is 5000');
   expect(read(CompressionCode.none, 10)).toBe(true);
 });
 

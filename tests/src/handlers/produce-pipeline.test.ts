@@ -163,3 +163,32 @@ test.each([
   await elapse(broker.world, 100);
   expect([tasks.length, client.frames.length]).toEqual([count, 1 - count]);
 });
+
+test.each([200, 5000])(
+  'the requests behind a damaged batch of %d bytes with acks=0 are dropped',
+  async (sizeBytes) => {
+    await createTopic(broker, 't');
+    const tasks = pauseThreads();
+    for (const records of [packed(), packed(sizeBytes).fill(0, 100, 200), batch(['small']), packed()])
+      send(records, 0);
+    await elapse(broker.world, 100);
+    for (const complete of tasks) complete();
+    await elapseUntil(broker.world, () => client.isClosed);
+    expect(await produceTo(broker, 't', batch(['next']))).toMatchObject({ baseOffset: 1 });
+  },
+);
+
+test('a connection that was reset counts until its records with acks=0 are appended, so a shutdown waits', async () => {
+  await createTopic(broker, 't');
+  const { connections } = broker.broker.services.counters;
+  const count = [...connections].length;
+  const tasks = pauseThreads();
+  send(packed(), 0);
+  await elapse(broker.world, 100);
+  client.close();
+  await elapse(broker.world, 100);
+  expect([...connections]).toHaveLength(count);
+  tasks[0]!();
+  await elapseUntil(broker.world, () => [...connections].length < count);
+  expect(await produceTo(broker, 't', batch(['next']))).toMatchObject({ baseOffset: 1 });
+});
