@@ -95,6 +95,11 @@ const COMMANDS = {
     },
     codec: { file: 'tests/protocol/codec.bench.ts', about: 'encoding and decoding of messages' },
     avro: { file: 'tests/bench/avro.ts', about: 'validating and transcoding Avro; CPU time per budget step' },
+    'json-schema': {
+      file: 'tests/bench/json-schema.ts',
+      options: '--against COMMIT --only WORD',
+      about: 'validating records against JSON Schemas',
+    },
     validation: { file: 'tests/bench/validation.ts', build: true, about: 'the cost of schema validation' },
     validate: { file: 'tests/bench/validate.ts', about: 'validation of record batches' },
   },
@@ -302,6 +307,7 @@ const COMMANDS = {
       about: 'the main features on this system; name a command to test instead of the build',
     },
     avro: {
+      'json-schema': { file: 'tests/bench/json-schema.ts', about: 'validating records against JSON Schemas' },
       file: 'tests/oracle/avro/check.ts',
       options: '--seed N --count N',
       about: "generated Avro schemas and payloads against Apache Avro's Java classes",

@@ -47,8 +47,12 @@ export class Budget {
   /** @throws LimitError */
   spend(steps: number): void {
     this.#remaining -= steps;
-    if (this.#remaining < 0)
-      throw new LimitError('budget', `${this.work} exceeds the limit of ${this.steps} steps of work`);
+    if (this.#remaining < 0) this.#fail();
+  }
+
+  /** Apart from `spend`, so that V8 inlines that everywhere. */
+  #fail(): never {
+    throw new LimitError('budget', `${this.work} exceeds the limit of ${this.steps} steps of work`);
   }
 }
 

@@ -1,7 +1,9 @@
 /** JSON values that keep the order of keys and the digits of numbers, which `JSON.parse` does not. */
 import { InputError } from '../text/encoding';
-import { type JsonNode, JsonParser } from '../text/json-syntax';
+import { JsonParser } from '../text/json-syntax';
 import { type Budget, checkDepth, DEPTH_MAX, lookUpSteps } from './budget';
+import { LayoutMap, type LayoutTree } from './json-layout';
+import { decimalEnd, literalEnd, QUOTE, stringEnd, verbatimStringEnd } from './json-tokens';
 
 export class JsonNumber {
   /** @param text  As written, in JSON's syntax. */
@@ -9,7 +11,14 @@ export class JsonNumber {
 
   /** Written without a fraction and an exponent. */
   get isInteger(): boolean {
-    return !/[.eE]/.test(this.text);
+    const { text } = this;
+    // A loop is faster for short texts only.
+    if (text.length > 6) return !/[.eE]/.test(text);
+    for (let at = 1; at < text.length; at++) {
+      const code = text.charCodeAt(at);
+      if (code === 0x2e || (code | 0x20) === 0x65) return false;
+    }
+    return true;
   }
 
   /** The nearest double. */
@@ -23,7 +32,8 @@ export type JsonObject = ReadonlyMap<string, JsonValue>;
 export type JsonArray = readonly JsonValue[];
 export type JsonValue = null | boolean | string | JsonNumber | JsonArray | JsonObject;
 
-export const isJsonObject = (value: JsonValue | undefined): value is JsonObject => value instanceof Map;
+export const isJsonObject = (value: JsonValue | undefined): value is JsonObject =>
+  value instanceof Map || value instanceof LayoutMap;
 export const isJsonArray = (value: JsonValue | undefined): value is JsonArray => Array.isArray(value);
 
 export class JsonSyntaxError extends Error {
@@ -38,6 +48,11 @@ export interface JsonOptions {
   readonly allowsNonFinite?: boolean;
   /** Ignores whatever follows the first value, as Jackson does by default. */
   readonly allowsTrailingText?: boolean;
+  /**
+   * For a transient value, which is then built faster: its objects share these layouts, and each of its strings may
+   * keep a copy of the whole input in memory.
+   */
+  readonly layouts?: LayoutTree;
   /** By default 400, as one level of a schema is up to four levels of JSON. At most 999. */
   readonly depthMax?: number;
 }
@@ -46,13 +61,17 @@ export interface JsonOptions {
 const NUMBER_LENGTH_MAX = 1000;
 const STEPS_PER_VALUE = 12;
 const BYTES_PER_STEP = 8;
-const QUOTE = 0x22;
+/** Larger input ignores `layouts`, so that the copy needs no share of the memory limits. */
+const TRANSIENT_SIZE_BYTES_MAX = 1 << 20;
 const COMMA = 0x2c;
 const COLON = 0x3a;
 const OPEN_ARRAY = 0x5b;
 const CLOSE_ARRAY = 0x5d;
 const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
+/** White space, the start of a comment, and what may not follow a comma. */
+const NEEDS_CARE = new Uint8Array(256);
+for (const byte of Buffer.from(' \n\r\t/]}')) NEEDS_CARE[byte] = 1;
 /** An object for each occurrence of a small number would be many times the size of its text. */
 const SMALL_NUMBERS: ReadonlyMap<string, JsonNumber> = new Map(
   Array.from({ length: 109 }, (_, at) => String(at - 9)).map((text) => [text, new JsonNumber(text)]),
@@ -61,18 +80,29 @@ const SMALL_NUMBERS: ReadonlyMap<string, JsonNumber> = new Map(
 /** Narrows the parser for hand-written files to standard JSON, and charges each value to a budget. */
 class StandardParser extends JsonParser {
   allowsComments = false;
+  readonly #depthMax: number;
+  readonly #allowsNonFinite: boolean;
 
+  /** @param latin1  A character for each byte of the source; null unless the value is transient. */
   constructor(
     private readonly source: Buffer,
+    private readonly latin1: string | null,
     private readonly budget: Budget,
-    private readonly options: JsonOptions,
+    options: JsonOptions,
   ) {
     super(source, true);
+    this.#depthMax = options.depthMax ?? 4 * DEPTH_MAX;
+    this.#allowsNonFinite = options.allowsNonFinite ?? false;
   }
 
   override peek(): number | undefined {
+    const byte = this.source[this.at];
+    return byte !== undefined && NEEDS_CARE[byte] === 0 ? byte : this.#skipBlanks();
+  }
+
+  #skipBlanks(): number | undefined {
     const { source } = this;
-    const isAfterComma = source[this.at - 1] === COMMA;
+    const isAfterComma = this.at > 0 && source[this.at - 1] === COMMA;
     let byte = source[this.at];
     while (byte !== undefined && byte < 0x30) {
       if (byte === 0x0a) this.line++;
@@ -103,37 +133,70 @@ class StandardParser extends JsonParser {
     return true;
   }
 
-  /** Builds the value directly. A tree of nodes would take several times its memory. */
-  read(depth = 0): JsonValue {
+  /**
+   * Builds the value directly. A tree of nodes would take several times its memory.
+   *
+   * @param outer  Its `inner` has the layouts of this value.
+   */
+  read(depth: number, outer: LayoutTree | null): JsonValue {
     this.budget.spend(STEPS_PER_VALUE);
-    checkDepth(depth, 'the JSON', this.options.depthMax ?? 4 * DEPTH_MAX);
+    checkDepth(depth, 'the JSON', this.#depthMax);
     const byte = this.peek();
-    if (byte === OPEN_OBJECT) return this.#object(depth);
-    if (byte === OPEN_ARRAY) return this.#array(depth);
-    return (this.options.allowsNonFinite ? this.#nonFinite() : null) ?? this.#scalar();
+    if (byte === QUOTE) return this.#string();
+    if (byte === OPEN_OBJECT) {
+      this.at++;
+      return outer === null ? this.#map(new Map(), depth) : this.#object(outer.inner, depth);
+    }
+    if (byte === OPEN_ARRAY) return this.#array(depth, outer);
+    return (this.#allowsNonFinite ? this.#nonFinite() : null) ?? this.#word(byte);
   }
 
-  #object(depth: number): JsonObject {
+  /** Stops at the name of the next member, or after the end of the object. */
+  #hasMember(): boolean {
+    const byte = this.peek();
+    if (byte === QUOTE) return true;
+    if (byte !== CLOSE_OBJECT) throw this.unexpected('a field name in double quotes');
     this.at++;
-    const members = new Map<string, JsonValue>();
-    while (this.peek() !== CLOSE_OBJECT) {
-      if (this.peek() !== QUOTE) throw this.unexpected('a field name in double quotes');
-      const key = stringOfNode(this.value());
-      if (this.peek() !== COLON) throw this.unexpected(':');
-      this.at++;
-      this.budget.spend(lookUpSteps(key, members.size));
-      members.set(key, this.read(depth + 1));
+    return false;
+  }
+
+  #skipColon(): void {
+    if (this.peek() !== COLON) throw this.unexpected(':');
+    this.at++;
+  }
+
+  /** Adds the rest of an object to `members`. */
+  #map(members: Map<string, JsonValue>, depth: number): JsonObject {
+    while (this.#hasMember()) {
+      const name = this.#string();
+      this.#skipColon();
+      this.budget.spend(lookUpSteps(name, members.size));
+      members.set(name, this.read(depth + 1, null));
       this.#skipComma(CLOSE_OBJECT);
     }
-    this.at++;
     return members;
   }
 
-  #array(depth: number): JsonArray {
+  #object(root: LayoutTree, depth: number): JsonObject {
+    const values: JsonValue[] = [];
+    let tree = root;
+    while (this.#hasMember()) {
+      const branch = tree.branchAt(this.source, this.at + 1);
+      if (branch === null) return this.#map(tree.mapOf(values), depth);
+      tree = branch;
+      this.at += tree.name.length + 2;
+      this.#skipColon();
+      values.push(this.read(depth + 1, tree));
+      this.#skipComma(CLOSE_OBJECT);
+    }
+    return tree.objectOf(values);
+  }
+
+  #array(depth: number, outer: LayoutTree | null): JsonArray {
     this.at++;
     const items: JsonValue[] = [];
     while (this.peek() !== CLOSE_ARRAY) {
-      items.push(this.read(depth + 1));
+      items.push(this.read(depth + 1, outer));
       this.#skipComma(CLOSE_ARRAY);
     }
     this.at++;
@@ -142,21 +205,48 @@ class StandardParser extends JsonParser {
   }
 
   #skipComma(close: number): void {
+    if (this.source[this.at] === close) return;
     const { line } = this;
     const next = this.peek();
     if (next === COMMA) this.at++;
     else if (next !== close) throw this.unexpected(`, or ${String.fromCharCode(close)}`, line);
   }
 
-  #scalar(): JsonValue {
-    const node = this.value();
-    const { end, kind, source, start } = node;
-    if (kind === 'string') return stringOfNode(node);
-    if (kind !== 'number') return kind === 'null' ? null : source[start] === 0x74;
-    if (end - start > NUMBER_LENGTH_MAX)
+  #ascii(start: number, end: number): string {
+    return this.latin1 === null ? this.source.toString('latin1', start, end) : this.latin1.slice(start, end);
+  }
+
+  #string(): string {
+    const start = this.at + 1;
+    const end = verbatimStringEnd(this.source, start);
+    if (end < 0) return this.#encodedString();
+    this.at = end + 1;
+    return this.#ascii(start, end);
+  }
+
+  #encodedString(): string {
+    const end = stringEnd(this.source, this.at + 1) + 1;
+    try {
+      const text = JSON.parse(this.source.toString('utf8', this.at, end)) as string;
+      this.at = end;
+      return text;
+    } catch (error) {
+      // The general parser throws an error that says what is wrong with the string.
+      this.value();
+      throw error;
+    }
+  }
+
+  #word(first: number | undefined): JsonValue {
+    const { at: start, source } = this;
+    const literal = first === 0x6e ? 'null' : first === 0x74 ? 'true' : first === 0x66 ? 'false' : null;
+    const end = literal === null ? decimalEnd(source, start) : literalEnd(source, start, literal);
+    this.at = end < 0 ? this.value().end : end;
+    if (literal !== null) return literal === 'null' ? null : literal === 'true';
+    if (this.at - start > NUMBER_LENGTH_MAX)
       throw new InputError(this.line, `a number exceeds the limit of ${NUMBER_LENGTH_MAX} characters`);
-    const text = source.toString('latin1', start, end);
-    return SMALL_NUMBERS.get(text) ?? new JsonNumber(text);
+    const text = this.#ascii(start, this.at);
+    return (text.length <= 2 ? SMALL_NUMBERS.get(text) : undefined) ?? new JsonNumber(text);
   }
 
   #nonFinite(): string | null {
@@ -173,12 +263,15 @@ class StandardParser extends JsonParser {
 export function parseJson(text: string | Buffer, budget: Budget, options: JsonOptions = {}): JsonValue {
   budget.spend(Math.ceil(text.length / BYTES_PER_STEP));
   const bytes = typeof text === 'string' ? Buffer.from(text) : text;
-  // The parser validates each escape with a regular expression.
-  for (let at = bytes.indexOf(0x5c); at >= 0; at = bytes.indexOf(0x5c, at + 2)) budget.spend(3);
-  const parser = new StandardParser(bytes, budget, options);
+  const layouts = bytes.length <= TRANSIENT_SIZE_BYTES_MAX ? (options.layouts ?? null) : null;
+  const latin1 = layouts === null ? null : bytes.toString('latin1');
+  const escapeAfter = (at: number): number => latin1?.indexOf('\\', at) ?? bytes.indexOf(0x5c, at);
+  // In a malformed string, the parser validates each escape with a regular expression.
+  for (let at = escapeAfter(0); at >= 0; at = escapeAfter(at + 2)) budget.spend(3);
+  const parser = new StandardParser(bytes, latin1, budget, options);
   try {
     parser.allowsComments = options.allowsComments ?? false;
-    const value = parser.read();
+    const value = parser.read(0, layouts);
     parser.allowsComments = false;
     if (!options.allowsTrailingText && parser.peek() !== undefined)
       throw parser.unexpected('the end of the input');
@@ -186,11 +279,6 @@ export function parseJson(text: string | Buffer, budget: Budget, options: JsonOp
   } catch (error) {
     throw error instanceof InputError ? new JsonSyntaxError(error.message) : error;
   }
-}
-
-function stringOfNode({ end, isVerbatim, source, start }: JsonNode): string {
-  if (isVerbatim) return source.toString('latin1', start + 1, end - 1);
-  return JSON.parse(source.toString('utf8', start, end)) as string;
 }
 
 /** A string literal as Jackson writes it: unlike `JSON.stringify`, with capital hex digits in escapes. */

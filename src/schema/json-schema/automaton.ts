@@ -3,9 +3,13 @@ import type { CharSet, Range } from '../../text/regex/char-set';
 import type { RegexNode } from '../../text/regex/java-parser';
 import { lengthsOf } from '../../text/regex/to-javascript';
 import type { Budget } from '../budget';
+import { TransitionCache } from './transition-cache';
 
 /** The charge for compiling the test of a Unicode property. */
 const PROPERTY_STEPS = 100;
+
+/** Filling a cache takes more time and memory than the budget charges, so a pattern first has to be used this often. */
+const UNCACHED_TEST_COUNT = 100;
 
 type AnchorNode = Extract<RegexNode, { kind: 'anchor' }>;
 
@@ -27,6 +31,14 @@ export function countStates(node: RegexNode): number {
     default:
       return Number.POSITIVE_INFINITY;
   }
+}
+
+/** Whether a step depends on no other character than its own, in printable ASCII, and always costs the same. */
+function isCacheable(node: RegexNode): boolean {
+  if (node.kind === 'set') return node.set.kind === 'ranges';
+  if (node.kind === 'anchor') return node.anchor !== 'boundary' && node.anchor !== 'noBoundary';
+  if ('items' in node) return node.items.every(isCacheable);
+  return (node.kind === 'repeat' || node.kind === 'capture') && isCacheable(node.body);
 }
 
 /** Whether an anchor or a lookaround holds at a position. */
@@ -130,15 +142,32 @@ export class Automaton {
   /** The tests of Unicode properties, by name. */
   readonly #properties = new Map<string, RegExp>();
   #position = 0;
+  readonly #isCacheable: boolean;
+  #uncachedCount = 0;
+  /** Weak, because no limit counts its memory, which is at most 50 kB. */
+  #cache: WeakRef<TransitionCache<State>> | undefined;
 
   /** @param root  Has a finite `countStates`. */
   constructor(root: RegexNode) {
     this.#start = build(root, this.#final);
+    this.#isCacheable = isCacheable(root);
   }
 
   /** Whether some part of the text matches. @throws LimitError */
   test(text: string, budget: Budget): boolean {
+    const cache = this.#cache?.deref();
+    if (cache !== undefined) return cache.test(text, budget);
+    if (this.#isCacheable && ++this.#uncachedCount % UNCACHED_TEST_COUNT === 0)
+      this.#cache = new WeakRef(this.#newCache());
     return this.#run(text, 0, false, null, budget);
+  }
+
+  #newCache(): TransitionCache<State> {
+    return new TransitionCache(
+      (pending, following, text, at, budget) =>
+        this.#step([...pending, this.#start], following, text, at, true, budget),
+      (pending, text, at, budget) => this.#run(text, at, false, null, budget, [...pending]),
+    );
   }
 
   /** @throws LimitError */
@@ -155,35 +184,54 @@ export class Automaton {
   }
 
   /** A match begins at `from`, or later unless `isAnchored`. It ends at `end`, or anywhere if that is null. */
-  #run(text: string, from: number, isAnchored: boolean, end: number | null, budget: Budget): boolean {
-    let pending: State[] = [];
+  #run(
+    text: string,
+    from: number,
+    isAnchored: boolean,
+    end: number | null,
+    budget: Budget,
+    reached: State[] = [],
+  ): boolean {
+    let pending = reached;
     let following: State[] = [];
-    for (let at = from; at <= (end ?? text.length); ) {
-      const first = !isAnchored || at === from ? this.#start : pending.pop();
-      if (first === undefined) return false;
-      const position = ++this.#position;
-      const character = text.codePointAt(at) ?? -1;
-      let visitCount = 0;
-      for (let state: State | undefined = first; state !== undefined; state = pending.pop()) {
-        visitCount++;
-        if (state.reachedAt === position) continue;
-        state.reachedAt = position;
-        if (state === this.#final && at === (end ?? at)) {
-          budget.spend(visitCount);
-          return true;
-        }
-        if (state.set !== null) {
-          if (character >= 0 && this.#contains(state.set, character, budget)) following.push(state.next[0]!);
-        } else if (state.condition === null || state.condition(text, at, budget)) {
-          for (const next of state.next) pending.push(next);
-        }
-      }
-      budget.spend(1 + (visitCount >> 1));
+    for (let at = from; at <= (end ?? text.length); at += (text.codePointAt(at) ?? 0) > 0xffff ? 2 : 1) {
+      if (!isAnchored || at === from) pending.push(this.#start);
+      if (pending.length === 0) return false;
+      if (this.#step(pending, following, text, at, at === (end ?? at), budget)) return true;
       const emptied = pending;
       pending = following;
       following = emptied;
-      at += character > 0xffff ? 2 : 1;
     }
+    return false;
+  }
+
+  /** Moves from `pending` to `following` over one character. Returns true instead if a match ends before it. */
+  #step(
+    pending: State[],
+    following: State[],
+    text: string,
+    at: number,
+    mayEnd: boolean,
+    budget: Budget,
+  ): boolean {
+    const position = ++this.#position;
+    const character = text.codePointAt(at) ?? -1;
+    let visitCount = 0;
+    for (let state = pending.pop(); state !== undefined; state = pending.pop()) {
+      visitCount++;
+      if (state.reachedAt === position) continue;
+      state.reachedAt = position;
+      if (state === this.#final && mayEnd) {
+        budget.spend(visitCount);
+        return true;
+      }
+      if (state.set !== null) {
+        if (character >= 0 && this.#contains(state.set, character, budget)) following.push(state.next[0]!);
+      } else if (state.condition === null || state.condition(text, at, budget)) {
+        for (const next of state.next) pending.push(next);
+      }
+    }
+    budget.spend(1 + (visitCount >> 1));
     return false;
   }
 

@@ -11,7 +11,15 @@ import type {
   PrintStyle,
   SchemaFormat,
 } from '../format';
-import { isJsonObject, JsonSyntaxError, type JsonValue, parseJson, printJson } from '../json';
+import {
+  isJsonObject,
+  type JsonOptions,
+  JsonSyntaxError,
+  type JsonValue,
+  parseJson,
+  printJson,
+} from '../json';
+import { LayoutTree } from '../json-layout';
 import type { TagSearch } from '../tags';
 import { checkCanRead } from './compatibility';
 import { exampleValue } from './example';
@@ -22,9 +30,9 @@ import { findTags } from './tags';
 import { validateValue } from './validate';
 
 /** @throws PayloadError, LimitError */
-function parsePayload(payload: Buffer, budget: Budget): JsonValue {
+function parsePayload(payload: Buffer, budget: Budget, options?: JsonOptions): JsonValue {
   try {
-    const value = parseJson(payload, budget);
+    const value = parseJson(payload, budget, options);
     if (!isUtf8(payload)) throw new PayloadError('the payload is not UTF-8');
     return value;
   } catch (error) {
@@ -35,6 +43,8 @@ function parsePayload(payload: Buffer, budget: Budget): JsonValue {
 class JsonSchema implements ParsedSchema, PayloadCodec {
   readonly type = 'JSON';
   readonly recordName: string | null;
+  /** Weak, because no cache counts its memory. */
+  #layouts: WeakRef<LayoutTree> | undefined;
 
   constructor(private readonly root: SchemaNode) {
     const title = isJsonObject(root.json) ? root.json.get('title') : null;
@@ -61,8 +71,13 @@ class JsonSchema implements ParsedSchema, PayloadCodec {
   }
 
   validate(bytes: Buffer, start: number, end: number, budget: Budget): string | null {
+    let layouts = this.#layouts?.deref();
+    if (layouts === undefined) {
+      layouts = new LayoutTree();
+      this.#layouts = new WeakRef(layouts);
+    }
     try {
-      return validateValue(this.root, parsePayload(bytes.subarray(start, end), budget), budget);
+      return validateValue(this.root, parsePayload(bytes.subarray(start, end), budget, { layouts }), budget);
     } catch (error) {
       if (error instanceof PayloadError) return error.message;
       throw error;

@@ -157,7 +157,9 @@ class KeywordReader {
     const value = this.get('type');
     if (value === undefined) return undefined;
     const names = [...new Set(isJsonArray(value) ? value : [value])];
-    if (names.every((name) => TYPE_NAMES.includes(name))) return names as TypeName[];
+    if (names.every((name) => TYPE_NAMES.includes(name)))
+      // The constants compare faster than equal strings from the schema's text.
+      return names.map((name) => TYPE_NAMES[TYPE_NAMES.indexOf(name)] as TypeName);
     return this.context.invalid('type', `must be one or more of ${TYPE_NAMES.join(', ')}`);
   }
 

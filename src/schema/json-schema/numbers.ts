@@ -36,7 +36,8 @@ const isSmallInteger = (number: JsonNumber): boolean =>
 export function compareNumbers(left: JsonNumber, right: JsonNumber, budget: Budget): number {
   budget.spend(2 + ((left.text.length + right.text.length) >> 2));
   // Rounding keeps the order, so only numbers that round to the same double need their digits.
-  const [leftValue, rightValue] = [left.value, right.value];
+  const leftValue = left.value;
+  const rightValue = right.value;
   if (leftValue !== rightValue) return leftValue < rightValue ? -1 : 1;
   if (left.text === right.text) return 0;
   const [one, other] = [decimalOf(left, budget), decimalOf(right, budget)];

@@ -1,25 +1,31 @@
 /** The values of `format` that are checked up to draft 7. Later drafts define `format` as an annotation. */
 import type { Draft } from './node';
 
-const DATE = /^(\d{4})-(\d\d)-(\d\d)$/;
+const DATE = /^\d{4}-(?:0[1-9]|1[0-2])-(?!00)\d\d$/;
+const DAYS_OF_MONTHS: readonly number[] = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 const TIME = /^([01]\d|2[0-3]):([0-5]\d):([0-5]\d|60)(?:\.\d+)?(?:[zZ]|([+-])([01]\d|2[0-3]):([0-5]\d))$/;
 const MINUTES_PER_DAY = 24 * 60;
-const LABEL = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/i;
+const HOSTNAME = /^(?:(?!-)[a-z\d-]{1,63}(?<!-)(?:\.|$))+$/i;
 const OCTET = /^(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)$/;
-const ATOM = /^[\w!#$%&'*+/=?^`{|}~\u0080-\uffff-]+$/;
+const LOCAL_PART = /^(?:".*"|(?:[\w!#$%&'*+/=?^`{|}~\u0080-\uffff-]+(?:\.(?!$)|$))+)$/;
 const NOT_IN_URI = /[^\w.~:/?#[\]@!$&'()*+,;=%\u00a1-\uffff-]|%(?![\da-f]{2})/i;
 
+const twoDigitsAt = (text: string, at: number): number =>
+  10 * (text.charCodeAt(at) & 15) + (text.charCodeAt(at + 1) & 15);
+
 function isDate(text: string): boolean {
-  const [, year = 0, month = 0, day = 0] = DATE.exec(text)?.map(Number) ?? [];
+  if (!DATE.test(text)) return false;
+  const year = 100 * twoDigitsAt(text, 0) + twoDigitsAt(text, 2);
+  const month = twoDigitsAt(text, 5);
   const isLeapYear = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
-  const dayCount = [31, isLeapYear ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31][month - 1] ?? 0;
-  return day >= 1 && day <= dayCount;
+  return twoDigitsAt(text, 8) <= (month === 2 && isLeapYear ? 29 : DAYS_OF_MONTHS[month - 1]!);
 }
 
 /** A leap second can only end a day in UTC. */
 function isTime(text: string): boolean {
-  const [, hour, minute, second, sign = '+', zoneHour = '0', zoneMinute = '0'] = TIME.exec(text) ?? [];
-  if (second !== '60') return second !== undefined;
+  if (!TIME.test(text)) return false;
+  if (twoDigitsAt(text, 6) !== 60) return true;
+  const [, hour, minute, , sign = '+', zoneHour = '0', zoneMinute = '0'] = TIME.exec(text)!;
   const zoneMinutes = Number(`${sign}1`) * (60 * Number(zoneHour) + Number(zoneMinute));
   return (60 * Number(hour) + Number(minute) - zoneMinutes + 1) % MINUTES_PER_DAY === 0;
 }
@@ -27,12 +33,7 @@ function isTime(text: string): boolean {
 const isDateTime = (text: string): boolean =>
   isDate(text.slice(0, 10)) && (text[10] === 'T' || text[10] === 't') && isTime(text.slice(11));
 
-const isHostname = (text: string): boolean =>
-  text.length <= 253 &&
-  text
-    .replace(/\.$/, '')
-    .split('.')
-    .every((label) => LABEL.test(label));
+const isHostname = (text: string): boolean => text.length <= 253 && HOSTNAME.test(text);
 
 function isIpv4(text: string): boolean {
   const octets = text.split('.', 5);
@@ -44,9 +45,9 @@ const isIpv6 = (text: string): boolean => /^[\da-f:.]{2,45}$/i.test(text) && URL
 function isEmail(text: string): boolean {
   const at = text.lastIndexOf('@');
   if (at < 1 || text.length > 320) return false;
-  const [local, domain] = [text.slice(0, at), text.slice(at + 1)];
-  const isLocalValid = /^".*"$/.test(local) || local.split('.').every((atom) => ATOM.test(atom));
-  return isLocalValid && (/^\[.+\]$/.test(domain) || isHostname(domain.replace(/[\u0080-\uffff]/g, 'x')));
+  if (!LOCAL_PART.test(text.slice(0, at))) return false;
+  const domain = text.slice(at + 1);
+  return isHostname(domain) || /^\[.+\]$/.test(domain) || isHostname(domain.replace(/[\u0080-\uffff]/g, 'x'));
 }
 
 const isUriReference = (text: string): boolean => !NOT_IN_URI.test(text);

@@ -5,6 +5,7 @@
  */
 import { type Budget, checkDepth, DEPTH_MAX, lookUpSteps } from '../budget';
 import { isJsonArray, type JsonArray, JsonNumber, type JsonObject, type JsonValue } from '../json';
+import { type Layout, LayoutMap } from '../json-layout';
 import {
   type ArrayRules,
   type Draft,
@@ -17,11 +18,12 @@ import {
   type StringRules,
   schemasOfProperty,
   TRUE_SCHEMA,
+  type TypeName,
   type UnionIndex,
 } from './node';
 import { compareNumbers, isIntegral, isMultipleOf } from './numbers';
 import { formatTest } from './string-formats';
-import { clip, typeOf, valueKey } from './values';
+import { clip, typeOf, type ValueType, valueKey } from './values';
 
 /** One level of a value passes through several schemas: a property, a `oneOf`, a `$ref`. */
 const SCHEMA_DEPTH_MAX = 6 * DEPTH_MAX;
@@ -29,6 +31,7 @@ const FAILURE_STEPS = 4;
 const INDEXED_BRANCHES_MIN = 8;
 
 type Key = string | number;
+type Problem = string | (() => string);
 
 /** The reason never quotes the value, which may be confidential. */
 class Failure {
@@ -36,9 +39,13 @@ class Failure {
   readonly path: Key[] = [];
 
   constructor(
-    readonly reason: string,
+    private readonly problem: Problem,
     readonly isOfType = false,
   ) {}
+
+  get reason(): string {
+    return typeof this.problem === 'string' ? this.problem : this.problem();
+  }
 
   at(key: Key): Failure {
     this.path.push(key);
@@ -93,6 +100,38 @@ function indexOfUnion(branches: readonly SchemaNode[], budget: Budget): UnionInd
   return index;
 }
 
+const hasType = (types: readonly TypeName[], type: TypeName): boolean => types.some((one) => one === type);
+
+/** Every optional field fails a branch of its union, so the message is written only if it is reported. */
+const typeProblem = (types: readonly TypeName[], found: ValueType) => (): string =>
+  `expected ${types.join(' or ')}, found ${found}`;
+
+const hasRules = (node: SchemaNode): boolean =>
+  (node.object ?? node.array ?? node.string ?? node.number) !== undefined;
+
+const hasSubschemas = (node: SchemaNode): boolean =>
+  node.references.length > 0 ||
+  (node.allOf ?? node.anyOf ?? node.oneOf ?? node.not ?? node.condition) !== undefined;
+
+/** The names of a layout have satisfied these rules. */
+interface AcceptedNames {
+  readonly rules: ObjectRules;
+  /** The schema for each name. */
+  readonly schemas: readonly (SchemaNode | undefined)[];
+}
+
+/** Returns null if a name is repeated, or may cause other work than the check of its value against one schema. */
+function acceptedNamesOf(
+  rules: ObjectRules,
+  { indexes, names }: Layout,
+  budget: Budget,
+): AcceptedNames | null {
+  const otherRuleCount =
+    rules.patternProperties.length + rules.dependentRequired.size + rules.dependentSchemas.size;
+  if (otherRuleCount > 0 || rules.propertyNames !== undefined || indexes.size < names.length) return null;
+  return { rules, schemas: names.map((name) => schemasOfProperty(rules, name, budget)[0]) };
+}
+
 class Validation {
   /** The resources that evaluation has entered and that have dynamic anchors, outermost first. */
   readonly #scope: Resource[] = [];
@@ -109,12 +148,13 @@ class Validation {
     const entersScope = node.resource.dynamicAnchors.size > 0 && this.#scope.at(-1) !== node.resource;
     if (entersScope) this.#scope.push(node.resource);
     const type = typeOf(value);
-    const unevaluated = type === 'object' || type === 'array' ? node[type]?.unevaluated : undefined;
+    const unevaluated =
+      type === 'object' ? node.object?.unevaluated : type === 'array' ? node.array?.unevaluated : undefined;
     const evaluated = outer !== null || unevaluated !== undefined ? new Set<Key>() : null;
     const failure =
-      this.#checkValue(node, value) ??
-      this.#checkContents(node, value, evaluated) ??
-      this.#checkSubschemas(node, value, evaluated) ??
+      this.#checkValue(node, value, type) ??
+      (hasRules(node) ? this.#checkContents(node, value, evaluated) : null) ??
+      (hasSubschemas(node) ? this.#checkSubschemas(node, value, evaluated) : null) ??
       (unevaluated === undefined
         ? null
         : this.#checkRest(unevaluated, value as JsonArray | JsonObject, evaluated!));
@@ -131,20 +171,25 @@ class Validation {
     return key;
   }
 
-  #fail(reason: string | null, isOfType = false): Failure | null {
+  #fail(reason: Problem | null, isOfType = false): Failure | null {
     if (reason === null) return null;
     this.budget.spend(FAILURE_STEPS);
     return new Failure(reason, isOfType);
   }
 
-  #checkValue({ constKey, enumKeys, resource, types }: SchemaNode, value: JsonValue): Failure | null {
-    if (types !== undefined && !types.includes(typeOf(value))) {
+  #checkValue(
+    { constKey, enumKeys, resource, types }: SchemaNode,
+    value: JsonValue,
+    type: ValueType,
+  ): Failure | null {
+    if (types !== undefined && !hasType(types, type)) {
+      const number = type === 'number' ? (value as JsonNumber) : null;
       const isInteger =
-        value instanceof JsonNumber &&
-        types.includes('integer') &&
-        (resource.draft === 4 ? value.isInteger : isIntegral(value, this.budget));
-      if (value instanceof JsonNumber) this.budget.spend(value.text.length >> 4);
-      if (!isInteger) return this.#fail(`expected ${types.join(' or ')}, found ${typeOf(value)}`, true);
+        number !== null &&
+        hasType(types, 'integer') &&
+        (resource.draft === 4 ? number.isInteger : isIntegral(number, this.budget));
+      if (number !== null) this.budget.spend(number.text.length >> 4);
+      if (!isInteger) return this.#fail(typeProblem(types, type), true);
     }
     if (constKey === undefined && enumKeys === undefined) return null;
     const key = valueKey(value, this.budget);
@@ -162,7 +207,10 @@ class Validation {
     if (value instanceof JsonNumber)
       return node.number ? this.#fail(this.#numberProblem(node.number, value)) : null;
     if (isJsonArray(value)) return node.array ? this.#checkArray(node, node.array, value, evaluated) : null;
-    return node.object ? this.#checkObject(node.object, value, evaluated) : null;
+    if (node.object === undefined) return null;
+    return value instanceof LayoutMap && evaluated === null
+      ? this.#checkLayoutMap(node.object, value)
+      : this.#checkObject(node.object, value, evaluated);
   }
 
   #stringProblem(
@@ -239,12 +287,33 @@ class Validation {
     return this.#fail(sizeProblem(count, rules.minContains, rules.maxContains, 'items that match contains'));
   }
 
+  /** Checks only the values if the names have passed before. It charges the same steps as `#checkObject`. */
+  #checkLayoutMap(rules: ObjectRules, members: LayoutMap<JsonValue>): Failure | null {
+    const { items, layout } = members;
+    const known = layout.memo as AcceptedNames | null;
+    if (known?.rules !== rules) {
+      const failure = this.#checkObject(rules, members, null);
+      if (failure === null) layout.memo ??= acceptedNamesOf(rules, layout, this.budget);
+      return failure;
+    }
+    const { schemas } = known;
+    for (let at = 0; at < items.length; at++) {
+      this.budget.spend(2);
+      const schema = schemas[at];
+      const failure = schema === undefined ? null : this.check(schema, items[at]!, null);
+      if (failure !== null) return failure.at(layout.names[at]!);
+    }
+    this.budget.spend(rules.required.size);
+    return null;
+  }
+
   #checkObject(rules: ObjectRules, members: JsonObject, evaluated: Evaluated): Failure | null {
     const { dependentRequired, dependentSchemas, propertyNames } = rules;
     const problem = sizeProblem(members.size, rules.minProperties, rules.maxProperties, 'properties');
     if (problem !== null) return this.#fail(problem);
     const nameCount = rules.properties.size + dependentRequired.size + dependentSchemas.size + members.size;
-    for (const [name, value] of members) {
+    for (const name of members.keys()) {
+      const value = members.get(name)!;
       this.budget.spend(2 + lookUpSteps(name, nameCount));
       for (const schema of schemasOfProperty(rules, name, this.budget)) {
         const failure = this.check(schema, value, null);
