@@ -8,7 +8,7 @@
  *   --floor              another side for Produce on one broker: the minimal durable broker of floor/server.ts
  *   --like               with Kafka: both with fsync, both without, both with their defaults, and the floor; warm and in
  *                        the first ten seconds. --only then takes the parts of LIKE_PARTS in scenarios.ts
- *   --headline           the 20 rows of the manual, in about ten minutes. With --write they replace all published rows
+ *   --headline           the rows of the manual, in about ten minutes. With --write they replace all published rows
  *                        of other commits, except that README.md keeps those of --like
  *   --node 24            runs this broker, other commits and the floor on that version of Node, installed with npm
  *   --only WORD[,WORD]   scenarios whose name contains one of them; --list names all

@@ -109,10 +109,10 @@ describe('a headline run', () => {
   const earlier = mergeResults(results, like, 'like');
   const published = mergeResults(earlier, runOf('produce-4x16k', 'new', { [OURS]: 2, Kafka: 4 }), 'headline');
 
-  test('has 20 rows, in the order of the scenarios', () => {
+  test('has 19 rows, in the order of the scenarios', () => {
     const chosen = scenarios.filter(({ name }) => HEADLINE_SCENARIOS.includes(name));
     expect(chosen.map(({ name }) => name)).toEqual(HEADLINE_SCENARIOS);
-    expect(chosen.flatMap(({ rows }) => rows)).toHaveLength(20);
+    expect(chosen.flatMap(({ rows }) => rows)).toHaveLength(19);
   });
 
   test('replaces the published rows with one table, all of whose rows are in the chart', () => {

@@ -121,7 +121,6 @@ export const HEADLINE_SCENARIOS: readonly string[] = [
   'commits-16',
   'transactions-4',
   'replicated-12x256k',
-  'replicated-latency',
 ];
 
 export const suitsFloor = ({ load, setup }: Scenario): boolean =>
@@ -168,7 +167,7 @@ const ofTraffic: readonly Definition[] = [
   {
     name: 'cdc-compaction',
     setup: 'traffic',
-    load: ['compaction'],
+    load: ['compaction', '--keys', '125000'],
     rows: [
       less("another client's median wait during compaction ÷ before", 'wait_ratio', '×', { target: 1.3 }),
     ],
