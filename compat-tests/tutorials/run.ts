@@ -3,6 +3,7 @@
  * (page.ts has the notation). A tutorial begins in an empty folder that has the clone as `pyralog`, with the `pyralog`
  * command on the PATH. It uses the ports that its page names, and does not start if one of them is taken.
  *
+ * Without Docker, `compose` needs `eval "$(compat-tests/containers/engine.sh)"` first.
  * VERBOSE=1 prints the output of every command.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -11,9 +12,10 @@ import { delimiter, join, resolve } from 'node:path';
 import { FAST_JVM } from '../../src/testkits/java/build';
 import { canConnect } from '../../tests/support/ports';
 import { waitUntil } from '../../tests/support/wait';
+import { checkHealthUntil, engine } from '../containers/engine';
 import type { Report } from '../report';
 import { runSuites } from '../runner';
-import type { Suite } from '../suite';
+import { cacheFolder, type Suite, sourceFolder } from '../suite';
 import { isAsShown, type Step, stepsOf } from './page';
 import { Shell } from './shell';
 
@@ -23,10 +25,16 @@ interface Tutorial {
   readonly ports?: readonly number[];
   /** Starts the reader's shell; by default `bash`. */
   readonly shell?: readonly string[];
+  /** Prepares for the page's commands, runs them, and cleans up. */
+  around?(shell: Shell, runSteps: () => Promise<void>): Promise<void>;
 }
 
 const TUTORIALS: readonly Tutorial[] = [
   { name: 'first-steps', programs: ['script'], ports: [9092, 9644, 8081] },
+  { name: 'node-tests' },
+  { name: 'python-tests', programs: ['python3'] },
+  { name: 'java-tests', programs: ['java', 'jar', 'mvn'], around: withNewKit },
+  { name: 'compose', programs: [engine()], ports: [29092], around: withContainers },
   {
     name: 'debezium',
     programs: ['java', 'mvn', 'curl', 'pg_virtualenv', 'psql'],
@@ -38,6 +46,23 @@ const TUTORIALS: readonly Tutorial[] = [
 
 const TUTORIAL_TIMEOUT_MS = 1_800_000;
 const OUTPUT_TIMEOUT_MS = 180_000;
+
+/** Maven would prefer its copy of an earlier build with the same version. */
+async function withNewKit(shell: Shell, runSteps: () => Promise<void>): Promise<void> {
+  const repository = join(cacheFolder('testkit-java'), 'maven');
+  rmSync(join(repository, 'pyralog'), { recursive: true, force: true });
+  await shell.run(`mvn() { command mvn -Dmaven.repo.local="${repository}" "$@"; }`);
+  await runSteps();
+}
+
+async function withContainers(shell: Shell, runSteps: () => Promise<void>): Promise<void> {
+  // engine.sh sets the variable if it has put podman in the place of Docker.
+  if (process.env.DOCKER_HOST?.endsWith('podman.sock'))
+    await shell.run(`PATH="${sourceFolder('tutorials')}:$PATH"`);
+  const steps = runSteps();
+  await Promise.all([steps, checkHealthUntil(steps)]);
+  await shell.run('docker compose --file compose.yaml down --volumes');
+}
 
 function environmentIn(folder: string): NodeJS.ProcessEnv {
   const bin = join(folder, '.bin');
@@ -80,11 +105,14 @@ async function follow(tutorial: Tutorial, report: Report): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-tutorial-'));
   symlinkSync(process.cwd(), join(folder, 'pyralog'));
   const shell = new Shell(folder, tutorial.shell ?? ['bash'], environmentIn(folder));
-  for (const step of steps) {
-    await report.case(step.command.split('\n')[0]!, () => check(shell, step), TUTORIAL_TIMEOUT_MS);
-    // Each step builds on those before it.
-    if (report.failed > 0) break;
-  }
+  const runSteps = async (): Promise<void> => {
+    for (const step of steps) {
+      await report.case(step.command.split('\n')[0]!, () => check(shell, step), TUTORIAL_TIMEOUT_MS);
+      // Each step builds on those before it.
+      if (report.failed > 0) break;
+    }
+  };
+  await (tutorial.around?.(shell, runSteps) ?? runSteps());
   await shell.close();
   if (report.failed > 0) console.log(`The tutorial's files and logs are in ${folder}`);
   else rmSync(folder, { recursive: true });

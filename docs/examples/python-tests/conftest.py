@@ -1,0 +1,6 @@
+import pytest
+
+
+@pytest.fixture(scope="session")
+def pyralog_options() -> dict[str, object]:
+    return {"seed": [{"topic": "orders", "configs": {"max.message.bytes": 1000}}]}
