@@ -12,6 +12,7 @@ step gate test 1200 jest 'npm test'
 step gate test-slow 900 jest 'npm run -s test:slow'
 # Also fetches Kafka's jars, before two steps that run side by side need them.
 step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
+step gate first-steps 300 suites 'npm run -s compat -- tutorials first-steps'
 
 # The clients mostly wait, so they run beside steps whose results do not depend on timing.
 step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go kafka-go java prometheus'
@@ -114,5 +115,6 @@ step all chaos-overload 1200 one 'npm run -s chaos -- overload'
 step all chaos-lasting 1200 one '$( ((EUID == 0)) || echo sudo) env "PATH=$PATH" npm run -s chaos -- lasting --seconds 400 --seed $SEED'
 step all worst-requests 3600 jest 'WORST_REQUESTS=all npm run -s test:slow -- --testPathPatterns worst-requests'
 step all containers 3600 suites '.ci/containers'
+step all tutorials 3600 suites 'eval "$(compat-tests/containers/engine.sh)" && npm run -s compat -- tutorials'
 step all year-full 4800 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- year'
 step all kubernetes 2400 suites 'npm run -s compat -- kubernetes'
