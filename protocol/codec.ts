@@ -9,7 +9,7 @@ import { readSource } from './compile-read';
 import { sizeSource, writeSource } from './compile-write';
 import { DecodeError, EncodeError } from './errors';
 import { requestHeaderSize, responseHeaderSize, writeRequestHeader, writeResponseHeader } from './header';
-import { layoutOf } from './layout';
+import { layoutOf, type StructLayout } from './layout';
 import { RecentText, RecentUuid } from './recent';
 import type { Fields, InputOf, Message, ValueOf } from './schema';
 import * as types from './types';
@@ -18,10 +18,10 @@ import { BufferView } from './views';
 type Parts = Uint8Array | readonly Uint8Array[];
 
 interface Plan {
-  readonly size: (value: unknown) => number;
-  readonly write: (value: unknown, buffer: Buffer, position: number, splits: (number | Parts)[]) => number;
-  readonly read: (buffer: Buffer, position: number, end: number) => unknown;
-  readonly check: (buffer: Buffer, position: number, end: number, onElements?: OnElements) => number;
+  size: (value: unknown) => number;
+  write: (value: unknown, buffer: Buffer, position: number, splits: (number | Parts)[]) => number;
+  read: (buffer: Buffer, position: number, end: number) => unknown;
+  check: (buffer: Buffer, position: number, end: number, onElements?: OnElements) => number;
 }
 
 type OnElements = (count: number) => void;
@@ -135,25 +135,32 @@ const environment = {
   refused,
 };
 
-function compile<F extends Fields>(message: Message<F>, version: number): Plan {
-  const layout = layoutOf(message, version);
-  assert(layout !== undefined, `${message.name} has no version ${version}`);
-  const source = [
-    '"use strict";',
-    sizeSource(layout, message.name),
-    writeSource(layout),
-    readSource(layout, 'read'),
-    readSource(layout, 'check'),
-    'return { size, write, read, check };',
-  ].join('\n');
-  const functions = new Function(...Object.keys(environment), source)(...Object.values(environment));
-  return functions as Plan;
+function compile<Name extends keyof Plan>(plan: Plan, name: Name, source: string): Plan[Name] {
+  const body = `"use strict";\n${source}\nreturn ${name};`;
+  plan[name] = new Function(...Object.keys(environment), body)(...Object.values(environment));
+  return plan[name];
+}
+
+/** Each function replaces itself on its first call, since a process either reads or writes most messages. */
+function newPlan<F extends Fields>(message: Message<F>, version: number): Plan {
+  const layout = (): StructLayout => {
+    const found = layoutOf(message, version);
+    assert(found !== undefined, `${message.name} has no version ${version}`);
+    return found;
+  };
+  const plan: Plan = {
+    size: (...args) => compile(plan, 'size', sizeSource(layout(), message.name))(...args),
+    write: (...args) => compile(plan, 'write', writeSource(layout()))(...args),
+    read: (...args) => compile(plan, 'read', readSource(layout(), 'read'))(...args),
+    check: (...args) => compile(plan, 'check', readSource(layout(), 'check'))(...args),
+  };
+  return plan;
 }
 
 function planOf<F extends Fields>(message: Message<F>, version: number): Plan {
   const known = message.plans[version] as Plan | undefined;
   if (known !== undefined) return known;
-  const plan = compile(message, version);
+  const plan = newPlan(message, version);
   message.plans[version] = plan;
   return plan;
 }

@@ -597,3 +597,13 @@ describe('garbage', () => {
     }
   });
 });
+
+test('only the functions that are used are compiled', () => {
+  const fresh = { ...ListConfigResourcesRequest, plans: [] as object[] };
+  const compiled = (): string[] =>
+    Object.entries(fresh.plans[0]!).flatMap(([name, code]) => (/^function/.test(String(code)) ? name : []));
+  const value = decode(fresh, 0, Buffer.from([0]));
+  expect(compiled()).toEqual(['read']);
+  encode(fresh, 0, value);
+  expect(compiled()).toEqual(['size', 'write', 'read']);
+});
