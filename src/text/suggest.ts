@@ -18,6 +18,8 @@ function mostSimilar(word: string, candidates: readonly string[]): string | null
   // Allow one typo in a short word, and one more for every three letters.
   let least = 1 + Math.floor(word.length / 3);
   for (const candidate of candidates) {
+    // The distance is at least the difference in length. This spares the work for a long word from a client.
+    if (word.length >= 2 * candidate.length) continue;
     const count = differences(word, candidate);
     // A word that shares no letter with the candidate is not a typo of it.
     if (count > least || count >= candidate.length || (best !== null && count === least)) continue;

@@ -18,3 +18,10 @@ test.each([
 ])('%s is nearest to %s', (word, meant) => {
   expect(nearest(word, words)).toBe(meant);
 });
+
+test('the letters of a word that is far longer than the candidates are not compared', () => {
+  const read = jest.fn(() => 'a');
+  const word = { length: 32_000, startsWith: () => false };
+  expect(nearest(Object.defineProperty(word, 0, { get: read }) as unknown as string, words)).toBeNull();
+  expect(read).not.toHaveBeenCalled();
+});
