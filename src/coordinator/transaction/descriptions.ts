@@ -37,8 +37,8 @@ export function describeTransaction(
   };
 }
 
-/** A page covers this much of the tables: about 1,500 ordinary ids. */
-const PAGE_BYTES = 256 << 10;
+/** A page covers this much of the tables: about 400 ordinary ids. Lists are rare, so their code is seldom optimized. */
+const PAGE_BYTES = 64 << 10;
 
 export function* listTransactions(
   runtimes: readonly Pick<Runtime<TransactionShard>, 'isReady' | 'machine'>[],

@@ -4,7 +4,7 @@ import { listTransactions } from '../../../../src/coordinator/transaction/descri
 import { TransactionShard } from '../../../../src/coordinator/transaction/shard';
 
 const ALL = { states: [], producerIds: [], durationMs: -1 };
-const ids = Array.from({ length: 4_000 }, (_, at) => `sink-${at}`);
+const ids = Array.from({ length: 1_000 }, (_, at) => `sink-${at}`);
 
 function filled() {
   const machine = new TransactionShard();
