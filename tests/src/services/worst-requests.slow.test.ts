@@ -1,7 +1,7 @@
 /**
  * Sends each route of the HTTP ports its worst bodies, and lets each reading route meet the worst stored records, several
- * requests at once, on a heap of 128 MiB. `WORST_REQUESTS=all` tries every part of each body and
- * more sizes, with more clients.
+ * requests at once, on a heap of 128 MiB. `WORST_REQUESTS=all` tries every part of each body, and records at each
+ * limit, with more clients.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,7 +24,8 @@ import {
 } from './support/route-samples';
 
 const IS_LONG = process.env.WORST_REQUESTS === 'all';
-const CLIENTS = IS_LONG ? 12 : 3;
+/** One request may use 15% of the heap, so six that are not admitted in turn exceed what the broker leaves free. */
+const CLIENTS = IS_LONG ? 6 : 3;
 const MB = 1_000_000;
 jest.setTimeout(300_000);
 
@@ -44,8 +45,8 @@ const createTopic = (topic: string) =>
   send({ route: `${CONSOLE}topic/create`, body: { topic, partitions: 1 } });
 
 /** A request may be refused, but not with an internal error, and the broker must live. */
-async function survives(request: Request): Promise<Reply[]> {
-  const replies = await atOnce(request);
+async function survives(request: Request, count = CLIENTS): Promise<Reply[]> {
+  const replies = await atOnce(request, count);
   const failures = replies.filter(
     ({ status, text }) => status >= 500 && !/retry later|try again|bytes decompressed/.test(text),
   );
@@ -171,9 +172,27 @@ const readers = samples.filter(
   ({ requires, reveals }) => String(requires) === 'READ TOPIC' && reveals === undefined,
 );
 
-const LONG_FORM_BYTES = [4_000, 0.3 * MB, MB, 2.4 * MB, 6 * MB, 15 * MB];
+/** Just below the limits on this heap: for a downloaded record, for a key or value as JSON, and for a decompressed batch. */
+const [DOWNLOAD_BYTES, TEXT_BYTES, BATCH_BYTES] = [1.2 * MB, 2.4 * MB, 6.5 * MB];
+
+/**
+ * The worst record is the largest one that passes a limit, so each kind has the sizes at which it or its JSON does. The
+ * records of a batch above its limit are never seen, so one kind stands for all.
+ */
+const LONG_FORM_BYTES: Readonly<Record<string, readonly number[]>> = {
+  'control characters': [TEXT_BYTES / 6, DOWNLOAD_BYTES, 2 * TEXT_BYTES, BATCH_BYTES],
+  'JSON objects': [0.14 * MB, MB, TEXT_BYTES],
+  'JSON objects with a schema': [0.14 * MB, TEXT_BYTES],
+  'Avro bytes': [TEXT_BYTES / 6, TEXT_BYTES, BATCH_BYTES, 15 * MB],
+  'long Avro field names': [1_400, 4_000, TEXT_BYTES],
+  'a Protobuf string': [TEXT_BYTES / 6, TEXT_BYTES],
+  'long Protobuf field names': [10_000, TEXT_BYTES],
+  'a long header name': [TEXT_BYTES / 6, DOWNLOAD_BYTES, BATCH_BYTES],
+  'empty headers': [MB],
+  'many rows': [BATCH_BYTES],
+};
 const storedCases = Object.keys(STORED).flatMap((kind) =>
-  (IS_LONG ? LONG_FORM_BYTES : [SHORT_FORM_BYTES[kind] ?? 2.4 * MB]).map((sizeBytes) => ({
+  (IS_LONG ? LONG_FORM_BYTES[kind]! : [SHORT_FORM_BYTES[kind] ?? TEXT_BYTES]).map((sizeBytes) => ({
     kind,
     sizeBytes,
   })),
@@ -215,7 +234,7 @@ test('many clients write and read records of a megabyte at once, and none is ref
   );
   expect(new Set(written.map(({ text }) => JSON.parse(text).offsets[0].offset)).size).toBe(16);
   const replies = await Promise.all([
-    atOnce({ route: 'rest GET /topics/large/records', query: 'timeout=30000' }, 8 * CLIENTS),
+    atOnce({ route: 'rest GET /topics/large/records', query: 'timeout=30000' }, IS_LONG ? 96 : 24),
     atOnce({ route: `${CONSOLE}record`, body: { topic: 'large', partition: 0, offset: 0 } }),
   ]);
   expect(replies.flat().filter(({ text }) => !text.includes(value))).toEqual([]);
@@ -233,25 +252,30 @@ function* holesIn(value: unknown): Generator<[template: unknown, original: unkno
   }
 }
 
-/** JSON of at most about this size that is as costly as possible, and where it can, valid in the place of the original. */
-function fillersFor(original: unknown): ((sizeBytes: number) => string)[] {
-  const json = JSON.stringify(original);
+/** JSON in which one piece is repeated. */
+type Filler = readonly [start: string, piece: string, end: string];
+
+const OBJECTS: Filler = ['[', '{},', '{}]'];
+const TEXT: Filler = ['"Ł', 'a', '"'];
+
+/** JSON that is as costly as possible, and where it can, valid in the place of the original. */
+function fillersFor(original: unknown): Filler[] {
   if (Array.isArray(original)) {
     const element = JSON.stringify(original[0] ?? 'a');
-    return [objects, (size) => `[${repeated(`${element},`, size - element.length)}${element}]`];
+    return [OBJECTS, ['[', `${element},`, `${element}]`]];
   }
-  if (typeof original === 'object') return [objects];
+  if (typeof original === 'object') return [OBJECTS];
   if (typeof original !== 'string') return [];
-  const plain = [objects, (size: number) => `"Ł${repeated('a', size)}"`];
-  if (!/^[[{]/.test(original)) return plain;
+  if (!/^[[{]/.test(original)) return [OBJECTS, TEXT];
   return [
-    ...plain,
-    (size) => JSON.stringify(`{"value":${objects(size)}}`),
-    (size) => `"${repeated(json.slice(1, -1), size)}"`,
+    OBJECTS,
+    TEXT,
+    ['"{\\"value\\":[', '{},', '{}]}"'],
+    ['"', JSON.stringify(original).slice(1, -1), '"'],
   ];
 }
 
-const withBodies: Pick<Sample, keyof Request | 'after'>[] = [
+const withBodies: Pick<Sample, keyof Request | 'after' | 'writes'>[] = [
   ...samples.filter(({ body }) => body !== undefined),
   ...adminRoutes
     .filter(({ bodySizeBytesMax }) => bodySizeBytesMax !== null)
@@ -267,8 +291,26 @@ const withBodies: Pick<Sample, keyof Request | 'after'>[] = [
 ];
 
 const LIMIT = /limit of (\d+) bytes/;
-const TOO_LARGE = /limit|exceed|too (?:large|long|many)|at most|more than/i;
+const TOO_LARGE = /limit|exceed|too (?:large|long|many)|at most|(?:more|larger|longer) than/i;
 const OVERSIZED = Buffer.from(`{"a":"${repeated('a', 6 * MB)}"}`);
+
+/** A body with fewer pieces than this costs nothing. */
+const PIECES_MIN = 200;
+
+/** The part of a reply that names the limit which the body has exceeded, or null. */
+function limitIn({ status, text }: Reply): string | null {
+  const at = text.search(TOO_LARGE);
+  if (at >= 0) return text.slice(at, at + 80);
+  return status === 413 ? '' : null;
+}
+
+/** The number of pieces to try after this reply: just below the limit that it names, or else half. 0 if the body has passed. */
+function fewerPieces(count: number, reply: Reply): number {
+  const limit = limitIn(reply);
+  if (limit === null) return 0;
+  const named = Number(/\d+/.exec(limit)?.[0]);
+  return Math.floor(named < count ? 0.99 * named : count / 2);
+}
 
 test.each(withBodies)('the bodies of $route', async (sample) => {
   await createTopic('orders');
@@ -279,13 +321,30 @@ test.each(withBodies)('the bodies of $route', async (sample) => {
   const holes = [...holesIn(sample.body)].filter(
     (_, at, all) => IS_LONG || at === 0 || at === all.length - 1,
   );
+  const outcomes = new Set<string>();
   for (const [template, original] of holes) {
-    for (const filler of fillersFor(original).slice(IS_LONG || original === sample.body ? 0 : 1)) {
-      // The worst body is the largest one that passes the limits on values and on memory.
-      for (const sizeBytes of IS_LONG ? [limit, limit / 2, limit / 8, limit / 40] : [limit * 0.9]) {
-        const body = Buffer.from(JSON.stringify(template).replace(HOLE, filler(sizeBytes)));
-        const replies = await survives({ ...sample, body });
-        if (replies.some((reply) => reply.status !== 413 && !TOO_LARGE.test(reply.text))) break;
+    for (const [start, piece, end] of fillersFor(original).slice(
+      IS_LONG || original === sample.body ? 0 : 1,
+    )) {
+      const requestOf = (count: number): Request => ({
+        ...sample,
+        body: Buffer.from(JSON.stringify(template).replace(HOLE, start + piece.repeat(count) + end)),
+      });
+      let count = Math.floor((limit - end.length) / piece.length);
+      if (!IS_LONG) {
+        await survives(requestOf(0.9 * count));
+        continue;
+      }
+      // One client finds the largest body that passes each limit. All clients send it, unless it stores nothing
+      // and the same filler has had the same outcome before.
+      while (count >= PIECES_MIN) {
+        const request = requestOf(count);
+        const [reply] = (await survives(request, 1)) as [Reply];
+        const outcome = `${start}${piece} ${reply.status} ${limitIn(reply) ?? reply.text.slice(0, 200)}`;
+        const isStored = sample.writes && reply.status < 400 && limitIn(reply) === null;
+        if (isStored || !outcomes.has(outcome)) await survives(request);
+        outcomes.add(outcome);
+        count = fewerPieces(count, reply);
       }
     }
   }
