@@ -9,24 +9,14 @@ import {
   cannotWrite,
   type FitnessView,
   isOutdated,
-  isUnfitReason,
   type UnfitReason,
   unfitTexts,
 } from '../telemetry/unfit-reasons';
+import { PeerStatuses, type Status } from './peer-statuses';
 import type { PeerIdentity, Peers } from './types';
 
-const STATUS = 'cluster.fitness';
 /** Durations are counted in checks, so that time in which this process did not run does not count. */
 const CHECK_MS = 250;
-/** A node has links to no more than this many others. */
-const REACHED_MAX = 1_000;
-
-interface Status {
-  readonly reason: UnfitReason | null;
-  readonly hasController: boolean;
-  /** The nodes that the sender reaches, with the reason that each has reported. */
-  readonly reached: readonly (readonly [nodeId: number, reason: UnfitReason | null])[];
-}
 
 /** This node's part in its cluster. */
 export interface FitnessCluster {
@@ -56,8 +46,7 @@ export interface FitnessOptions {
 
 export class Fitness implements FitnessView {
   readonly #options: FitnessOptions;
-  /** Of the connected peers, by node id. */
-  readonly #statuses = new Map<number, Status>();
+  readonly #statuses: PeerStatuses;
   #cluster: FitnessCluster | null = null;
   /** For each node that only peers reach, how long that has been so. */
   #unlinkedMs = new Map<number, number>();
@@ -65,17 +54,12 @@ export class Fitness implements FitnessView {
   #cutOffMs = 0;
   #cutOffReason: UnfitReason | null = null;
   #loggedReason: UnfitReason | null = null;
-  /** The status that all peers have; '' if one may lack it. */
-  #told = '';
   #timer: Timer | null = null;
   #isClosed = false;
 
   constructor(options: FitnessOptions) {
     this.#options = options;
-    options.peers?.onTold(STATUS, ({ nodeId }, body) => {
-      this.#statuses.set(nodeId, decodeStatus(body));
-      this.#cluster?.onReported(nodeId);
-    });
+    this.#statuses = new PeerStatuses(options.peers, (nodeId) => this.#cluster?.onReported(nodeId));
   }
 
   /** Called when this node has opened its metadata log. */
@@ -104,7 +88,7 @@ export class Fitness implements FitnessView {
   }
 
   get hasFullPeer(): boolean {
-    return [...this.#statuses.values()].some(({ reason }) => reason === 'disk-full');
+    return [...this.#statuses.byNodeId.values()].some(({ reason }) => reason === 'disk-full');
   }
 
   get fitBrokerId(): number {
@@ -121,12 +105,16 @@ export class Fitness implements FitnessView {
 
   reasonOf(nodeId: number): UnfitReason | null {
     if (nodeId === this.#options.nodeId) return this.reason;
-    if (this.#isConnected(nodeId)) return this.#statuses.get(nodeId)?.reason ?? null;
-    return this.#reportAbout(nodeId)?.[1] ?? null;
+    if (this.#isConnected(nodeId)) return this.#statuses.byNodeId.get(nodeId)?.reason ?? null;
+    return this.#statuses.reportedReason(nodeId);
   }
 
   isReachedByPeer(nodeId: number): boolean {
-    return this.#reportAbout(nodeId) !== undefined;
+    return this.#statuses.isReachedByAny(nodeId);
+  }
+
+  isReachedByAllPeers(nodeId: number): boolean {
+    return this.#statuses.isReachedByAll(nodeId);
   }
 
   /** Whether two nodes are connected. `fromId` is this node or a peer; one that has told nothing reaches all. */
@@ -134,13 +122,13 @@ export class Fitness implements FitnessView {
     if (fromId === toId) return true;
     if (fromId === this.#options.nodeId) return this.#isConnected(toId);
     if (!this.#isConnected(fromId)) return false;
-    return this.#statuses.get(fromId)?.reached.some(([nodeId]) => nodeId === toId) ?? true;
+    return this.#statuses.byNodeId.get(fromId)?.reached.has(toId) ?? true;
   }
 
   /** A peer that has a link to this node, if there is no direct one. Otherwise the node itself. */
   nextHopTo(toId: number): number {
     if (this.#isConnected(toId)) return toId;
-    for (const nodeId of this.#statuses.keys()) {
+    for (const nodeId of this.#statuses.byNodeId.keys()) {
       if (this.reaches(nodeId, toId) && this.#options.peers!.peer(nodeId)?.withholdsRecords !== true)
         return nodeId;
     }
@@ -159,13 +147,13 @@ export class Fitness implements FitnessView {
     return 2 * electors > voterIds.length ? LeaderRank.electable : LeaderRank.unable;
   }
 
-  onPeerUp(): void {
-    this.#told = '';
+  onPeerUp({ nodeId }: PeerIdentity): void {
+    this.#statuses.onPeerUp(nodeId);
     this.#tell();
   }
 
   onPeerDown({ nodeId }: PeerIdentity): void {
-    this.#statuses.delete(nodeId);
+    this.#statuses.onPeerDown(nodeId);
     this.#tell();
   }
 
@@ -184,13 +172,6 @@ export class Fitness implements FitnessView {
 
   #isConnected(nodeId: number): boolean {
     return this.#options.peers?.peer(nodeId)?.hearsUs === true;
-  }
-
-  #reportAbout(nodeId: number): Status['reached'][number] | undefined {
-    for (const { reached } of this.#statuses.values()) {
-      for (const report of reached) if (report[0] === nodeId) return report;
-    }
-    return undefined;
   }
 
   #planCheck(): void {
@@ -221,7 +202,7 @@ export class Fitness implements FitnessView {
     const brokers = cluster.brokers();
     const { nodeId } = this.#options;
     if (cluster.hasController()) return brokers.get(nodeId)?.isFenced === true ? 'fenced' : null;
-    for (const status of this.#statuses.values()) if (status.hasController) return 'isolated';
+    for (const status of this.#statuses.byNodeId.values()) if (status.hasController) return 'isolated';
     if (!this.#hasRegistered) {
       // A node that starts knows no brokers, or an old list of them, until a controller tells it what is committed.
       const voterIds = cluster.voterIds();
@@ -251,17 +232,15 @@ export class Fitness implements FitnessView {
   }
 
   #tell(): void {
-    const peers = this.#options.peers!;
-    const nodeIds = [...peers.peers()].flatMap(({ hearsUs, identity }) => (hearsUs ? identity.nodeId : []));
-    const status = JSON.stringify({
+    const reached: Status['reached'] = new Map();
+    for (const { hearsUs, identity } of this.#options.peers!.peers()) {
+      if (hearsUs) reached.set(identity.nodeId, this.reasonOf(identity.nodeId));
+    }
+    this.#statuses.publish({
       reason: this.reason,
       hasController: this.#cluster?.hasController() === true,
-      reached: nodeIds.map((nodeId) => [nodeId, this.reasonOf(nodeId)]),
-    } satisfies Status);
-    if (status === this.#told) return;
-    this.#told = status;
-    const body = Buffer.from(status);
-    for (const nodeId of nodeIds) peers.tell(nodeId, STATUS, body);
+      reached,
+    });
   }
 }
 
@@ -276,17 +255,3 @@ export const LeaderRank = {
   fit: 3,
 } as const;
 export type LeaderRank = (typeof LeaderRank)[keyof typeof LeaderRank];
-
-/** A reason that only a later release knows counts as none. */
-function decodeStatus(body: Buffer): Status {
-  const { hasController, reached, reason } = JSON.parse(body.toString()) as Status;
-  const known = (value: unknown): UnfitReason | null => (isUnfitReason(value) ? value : null);
-  if (reached.length > REACHED_MAX) throw new TypeError('invalid fitness status');
-  return {
-    reason: known(reason),
-    hasController: hasController === true,
-    reached: reached.flatMap(([nodeId, its]) =>
-      Number.isInteger(nodeId) ? [[nodeId, known(its)] as const] : [],
-    ),
-  };
-}

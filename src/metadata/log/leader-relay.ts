@@ -12,7 +12,7 @@ const HEADER_SIZE_BYTES = 5;
 
 export interface LeaderRelayOptions {
   readonly peers: Pick<Peers, 'onTold' | 'peer' | 'peers' | 'tell'>;
-  readonly fitness: Pick<Fitness, 'reaches'>;
+  readonly fitness: Pick<Fitness, 'isReachedByAllPeers' | 'reaches'>;
   readonly leaders: LeaderTable;
   readonly leadersPerMessage: number;
 }
@@ -40,6 +40,10 @@ export class LeaderRelay {
     const { fitness, leaders, peers } = this.#options;
     const nodeIds = [...peers.peers()].flatMap(({ hearsUs, identity }) => (hearsUs ? identity.nodeId : []));
     for (const leaderId of nodeIds) {
+      if (fitness.isReachedByAllPeers(leaderId)) {
+        this.#receivers.delete(leaderId);
+        continue;
+      }
       const before = this.#receivers.get(leaderId);
       const receivers = new Set(nodeIds.filter((nodeId) => !fitness.reaches(nodeId, leaderId)));
       this.#receivers.set(leaderId, receivers);

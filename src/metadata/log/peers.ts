@@ -65,7 +65,7 @@ const isPartitionName = ({ index, topicId }: PartitionName): boolean =>
 
 export interface MetadataLinkOptions {
   readonly peers: Peers;
-  readonly fitness: Pick<Fitness, 'isOutdated' | 'isReachedByPeer' | 'reaches'>;
+  readonly fitness: Pick<Fitness, 'isOutdated' | 'isReachedByAllPeers' | 'isReachedByPeer' | 'reaches'>;
   /** Metadata of this broker; not available yet when the link is created. */
   readonly metadata: () => BrokerMetadata;
   readonly leaders: LeaderTable;

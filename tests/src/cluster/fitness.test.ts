@@ -34,8 +34,8 @@ function nodeOne(brokerIds: number[], peerIds: number[], fencedIds: number[] = [
       peer: (id) => states.get(id),
       peers: () => states.values(),
       tell: (id, _topic, body) => sent.push([id, JSON.parse(String(body))]),
-      onTold: (_topic, take) => {
-        receive = take;
+      onTold: (topic, take) => {
+        if (topic === 'cluster.fitness') receive = take;
       },
     },
     disk: own,
@@ -179,7 +179,7 @@ test('reports about other nodes last as long as the link, and unknown reasons ar
 test('the status is sent after a change and on a new link, and not after the close', async () => {
   const { fitness, own, pass, sent } = nodeOne([1, 2], [2]);
   await pass(1_100);
-  fitness.onPeerUp();
+  fitness.onPeerUp(identityOf(2));
   own.fault = 'disk-full';
   fitness.onDiskFault();
   await pass(1);
@@ -188,6 +188,9 @@ test('the status is sent after a change and on a new link, and not after the clo
   fitness.close();
   await pass(1_000);
   expect(sent).toEqual(
-    [null, null, 'disk-full'].map((reason) => [2, { reason, hasController: true, reached: [[2, null]] }]),
+    [null, null, 'disk-full'].map((reason) => [
+      2,
+      { reason, hasController: true, reached: [[2, null]], acceptsChanges: true },
+    ]),
   );
 });

@@ -10,7 +10,7 @@ function linkOf({ links }: LinkedNode, leaders: LeaderTable): MetadataLink {
   };
   return new MetadataLink({
     peers: links,
-    fitness: { isOutdated: false, isReachedByPeer: unasked, reaches: unasked },
+    fitness: { isOutdated: false, isReachedByAllPeers: unasked, isReachedByPeer: unasked, reaches: unasked },
     leaders,
     metadata: unasked,
     transfer: unasked,
