@@ -37,12 +37,13 @@ export const metadata: Handler<MetadataRequest, Response> = {
     const { apiVersion } = context.header;
     if (request.topics === null || (apiVersion === 0 && request.topics.length === 0)) {
       const all = [...context.broker.metadata.image.topicsByName.values()];
+      const brokers = brokerStates(context);
       return {
         response: turnAway(
           reply(
             request,
             context,
-            all.map((topic) => describe(topic, request, context)),
+            all.map((topic) => describe(topic, request, context, brokers)),
           ),
           context,
         ),
@@ -130,15 +131,16 @@ function respondToRequested(
   failures: ReadonlyMap<string, CreatedTopic>,
 ): Response {
   const { topicsById, topicsByName } = context.broker.metadata.image;
+  const brokers = brokerStates(context);
   const topics = requested.map(({ name, topicId }) => {
     if (topicId !== zeroUuid) {
       const topic = topicsById.get(topicId);
       return topic === undefined
         ? failed(null, topicId, ErrorCode.UNKNOWN_TOPIC_ID)
-        : describe(topic, request, context);
+        : describe(topic, request, context, brokers);
     }
     const topic = topicsByName.get(name ?? '');
-    if (topic !== undefined) return describe(topic, request, context);
+    if (topic !== undefined) return describe(topic, request, context, brokers);
     return {
       ...failed(name, zeroUuid, missingCode(name ?? '', failures.get(name ?? ''), context)),
       topicAuthorizedOperations: request.includeTopicAuthorizedOperations
@@ -163,7 +165,30 @@ function failed(name: string | null, topicId: string, errorCode: number): TopicR
   return { errorCode, name, topicId, isInternal: false, partitions: [] };
 }
 
-function describe(topic: TopicImage, request: MetadataRequest, context: RequestContext): TopicResponse {
+/** Each broker is looked up once for a response, however many partitions name it. */
+interface BrokerStates {
+  readonly isOffline: (nodeId: number) => boolean;
+  readonly leaderErrorCode: (leaderId: number) => number;
+}
+
+function brokerStates(context: RequestContext): BrokerStates {
+  return {
+    isOffline: memoized((nodeId) => context.broker.metadata.isOffline(nodeId)),
+    leaderErrorCode: memoized((leaderId) => leaderErrorCode(leaderId, context)),
+  };
+}
+
+function memoized<Value>(compute: (nodeId: number) => Value): (nodeId: number) => Value {
+  const values = new Map<number, Value>();
+  return (nodeId) => values.get(nodeId) ?? values.set(nodeId, compute(nodeId)).get(nodeId)!;
+}
+
+function describe(
+  topic: TopicImage,
+  request: MetadataRequest,
+  context: RequestContext,
+  brokers: BrokerStates,
+): TopicResponse {
   const { metadata: cluster } = context.broker;
   return {
     errorCode: ErrorCode.NONE,
@@ -171,21 +196,26 @@ function describe(topic: TopicImage, request: MetadataRequest, context: RequestC
     topicId: topic.id,
     isInternal: topic.isInternal,
     partitions: topic.partitions.map(({ index, replicas }) => {
-      const { leaderId, leaderEpoch, inSyncReplicas, offlineReplicas } = cluster.leadership(topic.id, index);
+      const { leaderId, leaderEpoch, inSyncReplicas, offlineReplicas } = cluster.leadership(
+        topic.id,
+        index,
+        brokers.isOffline,
+      );
+      const errorCode = brokers.leaderErrorCode(leaderId);
       if (context.header.apiVersion === 0 && offlineReplicas.length > 0) {
         const isThere = (id: number): boolean => !offlineReplicas.includes(id);
         return {
-          errorCode: leaderErrorCode(leaderId, context) || ErrorCode.REPLICA_NOT_AVAILABLE,
+          errorCode: errorCode || ErrorCode.REPLICA_NOT_AVAILABLE,
           partitionIndex: index,
-          leaderId: isReachable(leaderId, context) ? leaderId : -1,
+          leaderId: errorCode === ErrorCode.NONE ? leaderId : -1,
           replicaNodes: replicas.filter(isThere),
           isrNodes: inSyncReplicas.filter(isThere),
         };
       }
       return {
-        errorCode: leaderErrorCode(leaderId, context),
+        errorCode,
         partitionIndex: index,
-        leaderId: isReachable(leaderId, context) ? leaderId : -1,
+        leaderId: errorCode === ErrorCode.NONE ? leaderId : -1,
         leaderEpoch,
         replicaNodes: replicas,
         isrNodes: inSyncReplicas,
@@ -198,13 +228,9 @@ function describe(topic: TopicImage, request: MetadataRequest, context: RequestC
   };
 }
 
-function isReachable(leaderId: number, { broker, connection }: RequestContext): boolean {
-  return leaderId >= 0 && broker.advertisedEndpoint(leaderId, connection) !== null;
-}
-
 function leaderErrorCode(leaderId: number, context: RequestContext): number {
   if (leaderId < 0) return ErrorCode.LEADER_NOT_AVAILABLE;
-  if (isReachable(leaderId, context)) return ErrorCode.NONE;
+  if (context.broker.advertisedEndpoint(leaderId, context.connection) !== null) return ErrorCode.NONE;
   // Clients of v5 and earlier do not know LISTENER_NOT_FOUND.
   return context.header.apiVersion <= 5 ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.LISTENER_NOT_FOUND;
 }

@@ -314,7 +314,12 @@ export interface Metadata {
   readonly controllerId: number;
   /** The nodes that are meant to vote on the metadata log. */
   readonly voterIds: readonly number[];
-  leadership(topicId: string, partitionIndex: number): LeadershipImage;
+  /** A caller that describes many partitions at once may pass a cache of `isOffline`. */
+  leadership(
+    topicId: string,
+    partitionIndex: number,
+    isOffline?: (nodeId: number) => boolean,
+  ): LeadershipImage;
   createTopics(
     request: {
       readonly topics: readonly CreatableTopic[];

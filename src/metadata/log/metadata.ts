@@ -203,17 +203,19 @@ export class BrokerMetadata implements Metadata {
   }
 
   /** Until a permit is returned, the other replica cannot take over, so it does not count as in sync. */
-  leadership(topicId: string, partitionIndex: number): LeadershipImage {
-    const leadership = this.#leadership(topicId, partitionIndex);
-    const permit = this.image.topicsById.get(topicId)?.partitions[partitionIndex]?.transition?.permit;
+  leadership(topicId: string, partitionIndex: number, isOffline = this.#options.isOffline): LeadershipImage {
+    const partition = this.image.topicsById.get(topicId)?.partitions[partitionIndex];
+    const replicas = partition?.replicas ?? NO_REPLICAS;
+    const offlineReplicas = replicas.some(isOffline) ? replicas.filter(isOffline) : NO_REPLICAS;
+    const leadership = this.#leadership(topicId, partitionIndex, offlineReplicas);
+    const permit = partition?.transition?.permit;
     return permit?.nodeId === leadership.leaderId
       ? { ...leadership, inSyncReplicas: [permit.nodeId] }
       : leadership;
   }
 
-  #leadership(topicId: string, partitionIndex: number): LeadershipImage {
+  #leadership(topicId: string, partitionIndex: number, offlineReplicas: readonly number[]): LeadershipImage {
     const { leaders, nodeId, partitions, peers } = this.#options;
-    const offlineReplicas = this.#offlineReplicas(topicId, partitionIndex);
     const partition = partitions.get(topicId, partitionIndex);
     const told = leaders.get(topicId, partitionIndex);
     const isNewest = partition !== undefined && partition.leaderEpoch >= (told?.leaderEpoch ?? -1);
@@ -497,15 +499,6 @@ export class BrokerMetadata implements Metadata {
   }
 
   /** Called for each partition of a Metadata response; nearly always empty, so nothing is allocated. */
-  #offlineReplicas(topicId: string, partitionIndex: number): readonly number[] {
-    const { topicsById } = this.image;
-    const replicas = topicsById.get(topicId)?.partitions[partitionIndex]?.replicas ?? NO_REPLICAS;
-    for (const id of replicas) {
-      if (this.isOffline(id)) return replicas.filter((other) => this.isOffline(other));
-    }
-    return NO_REPLICAS;
-  }
-
   /**
    * Decides the change if this broker is the controller, else forwards it. Retries until the timeout.
    *
