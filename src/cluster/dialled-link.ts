@@ -13,6 +13,8 @@ import type { RaftMessage } from './types';
 
 const RESPONSE_SIZE_BYTES_MAX = 4 * 1024;
 
+type FlushTime = 'afterCall' | 'endOfTurn';
+
 export interface DialledLinkOptions {
   readonly host: Host;
   /** Default: that of the host. */
@@ -47,7 +49,8 @@ export class DialledLink implements StreamHandler {
    * Size of the write in progress. There is one at a time, so that later frames are joined into the next one.
    */
   #writingSizeBytes = 0;
-  #isFlushPlanned = false;
+  /** When the next flush is planned, or null. */
+  #flushTime: FlushTime | null = null;
   /** The error for which this side breaks the link. */
   #fault: Error | null = null;
   /** See `linkFormats`. The response to the hello chooses it. */
@@ -163,29 +166,34 @@ export class DialledLink implements StreamHandler {
   }
 
   /** Whether the link accepts another frame, which then arrives in order unless the link breaks. */
-  #takes(): boolean {
+  #takes(flushTime: FlushTime = 'endOfTurn'): boolean {
     if (this.state !== 'open' || this.#fault !== null) return false;
     // Checked before adding: a single frame may have any size.
     if (this.unsentSizeBytes > this.#options.unsentSizeBytesMax) {
       this.break(new Error(`${this.unsentSizeBytes} bytes wait to be sent: it does not keep up`));
       return false;
     }
-    if (!this.#isFlushPlanned) {
-      this.#isFlushPlanned = true;
-      this.#options.host.endOfTurn(this.#flush);
+    if (this.#flushTime !== flushTime && this.#flushTime !== 'afterCall') {
+      this.#flushTime = flushTime;
+      this.#options.host[flushTime](this.#flush);
     }
     return true;
   }
 
+  /** A heartbeat does not wait for the end of the turn, which a burst of new connections postpones. */
   heartbeat(heard: number): void {
-    if (!this.#takes()) return;
+    if (!this.#takes('afterCall')) return;
     this.#writer.begin(FrameKind.heartbeat);
     this.#writer.number(heard);
     this.#writer.end();
   }
 
+  /**
+   * All partitions send their messages in one call at the end of a turn. If they left at the end of the next turn, each
+   * step of an election or a commit would first wait for the requests of all clients.
+   */
   message(key: LogKey, message: RaftMessage): void {
-    if (this.#takes()) writeMessage(this.#writer, this.#numberOf(key), message, this.#format);
+    if (this.#takes('afterCall')) writeMessage(this.#writer, this.#numberOf(key), message, this.#format);
   }
 
   /** False: it was not sent. */
@@ -242,7 +250,7 @@ export class DialledLink implements StreamHandler {
   }
 
   readonly #flush = (): void => {
-    this.#isFlushPlanned = false;
+    this.#flushTime = null;
     const sizeBytes = this.#writer.sizeBytes;
     if (sizeBytes === 0 || this.#writingSizeBytes > 0 || this.state !== 'open' || this.#fault !== null)
       return;

@@ -13,9 +13,9 @@
 import type { Host } from '../host';
 import { AfterCalls } from './after-calls';
 
-/** Limits for one turn. Replication and heartbeats wait for its end. */
+/** Limits for one turn. Replication waits for its end, but heartbeats do not. */
 export const ACCEPTS_PER_TURN = 64;
-export const ACCEPTING_MS_MAX = 50;
+export const ACCEPTING_MS_MAX = 100;
 /** Limits for all turns: the size of the reserve, and the share of time by which it refills. */
 const RESERVE_MS_MAX = 1_000;
 const REFILL_SHARE = 0.1;

@@ -514,3 +514,36 @@ test('a request in flight does not time out after the links are closed', () => {
   cluster.advance(200);
   expect(outcomes).toEqual([]);
 });
+
+test('the Raft messages of one turn leave before the next turn, even behind another frame', () => {
+  const cluster = new Cluster(1, [1, 2]);
+  const [one, two] = cluster.nodes as [LinkedNode, LinkedNode];
+  cluster.advance(110);
+  const { host } = one.machine;
+  const { links } = one;
+  let unsentSizeBytes = -1;
+  host.endOfTurn(() => {
+    host.endOfTurn(() => {
+      unsentSizeBytes = links.peer(2)!.unsentSizeBytes;
+    });
+    one.say(2, 'first');
+    links.send(key, {
+      kind: 'pre-vote',
+      from: links.self,
+      to: two.links.self,
+      term: 1,
+      lastIndex: 0,
+      lastTerm: 0,
+    });
+  });
+  cluster.advance(10);
+  expect([unsentSizeBytes, two.received.length]).toEqual([0, 1]);
+});
+
+test('a node is still heard while the end of its turn is postponed', () => {
+  const cluster = new Cluster(1, [1, 2]);
+  cluster.advance(110);
+  cluster.nodes[0]!.machine.host.endOfTurn = () => {};
+  cluster.advance(1_000);
+  expect(cluster.isConnected()).toBe(true);
+});
