@@ -35,7 +35,7 @@ import { ThirdVoter } from './third-voter';
 
 export interface ClusterServicesOptions {
   readonly cluster: BrokerCluster;
-  readonly host: Pick<Host, 'disk' | 'endOfTurn' | 'monotonic'>;
+  readonly host: Pick<Host, 'disk' | 'endOfTurn' | 'monotonic' | 'onFailover'>;
   readonly config: BrokerConfig;
   readonly logger: Logger;
   readonly registry: PartitionRegistry;
@@ -327,6 +327,7 @@ export class ClusterServices {
     if (own === null) return;
     const { cluster, host, logger, metadata } = this.#options;
     const { reassignmentReporter } = this;
+    host.onFailover?.();
     reassignmentReporter.beginLeaving();
     await new Promise<void>((resolve) =>
       returnPermits(

@@ -40,6 +40,8 @@ const WAITING_PER_TRANSFER = 250;
 /** A broker that stops has little time: it moves each queue in about this many rounds, with up to this many more at once. */
 const HURRIED_ROUNDS = 8;
 const HURRIED_MAX = 128;
+/** This many partitions in use move in time at the usual pace. More at once would make each of their clients wait longer. */
+const UNHURRIED_COUNT = 48;
 /** A slower transfer is waiting for an unresponsive node, and no longer counts towards the limit. */
 const SLOW_MS = 100;
 const LOOK_MS = 5;
@@ -96,10 +98,9 @@ export class Transfers {
 
   /** Raises the limits for transfers in progress, in proportion to those that are queued now. */
   hurry(): void {
-    const moreFor = ({ length }: readonly Transfer[]): number =>
-      Math.min(HURRIED_MAX, Math.floor(length / HURRIED_ROUNDS));
-    this.#awaitedMax = AWAITED_MAX + moreFor(this.#awaited);
-    this.#othersMax = OTHERS_MAX + moreFor(this.#others);
+    const moreFor = (count: number): number => Math.min(HURRIED_MAX, Math.floor(count / HURRIED_ROUNDS));
+    this.#awaitedMax = AWAITED_MAX + moreFor(Math.max(0, this.#awaited.length - UNHURRIED_COUNT));
+    this.#othersMax = OTHERS_MAX + moreFor(this.#others.length);
   }
 
   /** The leader or the role of `replica` has changed. */

@@ -21,6 +21,11 @@ const CHANGES_PER_TURN = 128;
 /** The second replica in the assignment gives the first this much time to win; the third waits twice as long. */
 const PRECEDENCE_TICKS = 5;
 /**
+ * The same for a new partition. Brokers open hundreds of logs at different speeds, and the fastest one would take the
+ * leaderships of the others, and with them their load and their share of a failover.
+ */
+const NEW_PRECEDENCE_TICKS = 25;
+/**
  * This many elections fit in one tick. With more, ticks slow down for all of them: a member that requested
  * votes again before reading the first responses would only start over.
  */
@@ -102,7 +107,8 @@ export class Liveness implements PeerListener {
   opened(key: LogKey, membership: RaftMembership, isNewGroup: boolean): void {
     const { member } = membership;
     if (member === null) return;
-    this.#elect(member, membership, isNewGroup ? 0 : GREETING_TICKS);
+    if (isNewGroup) this.#elect(member, membership, 0, NEW_PRECEDENCE_TICKS);
+    else this.#elect(member, membership, GREETING_TICKS);
     for (const message of this.#options.early.take(nameOf(key))) member.step(message);
   }
 
@@ -119,6 +125,7 @@ export class Liveness implements PeerListener {
     const membership = this.#options.find(key.topicId, key.partition);
     if (membership?.member != null) {
       if (message.kind === 'pre-vote') this.#lookForLeader(membership.member);
+      else if (message.kind === 'timeout-now' && membership.isInUse) this.#options.host.onFailover?.();
       membership.member.step(message);
     } else if (membership?.awaitsRepair !== true) this.#options.early.keep(nameOf(key), message);
   }
@@ -212,7 +219,12 @@ export class Liveness implements PeerListener {
    * Makes the member campaign after `maxWaitTicks`, or later if connected replicas precede it: fit ones come first, in
    * the order of the assignment.
    */
-  #elect(member: RaftMember, { replicas, isInUse }: RaftMembership, maxWaitTicks: number): void {
+  #elect(
+    member: RaftMember,
+    { replicas, isInUse }: RaftMembership,
+    maxWaitTicks: number,
+    precedenceTicks = PRECEDENCE_TICKS,
+  ): void {
     let precedence = 0;
     const { isConnected, isFit, selfId } = this.#options;
     let isEarlier = true;
@@ -221,7 +233,7 @@ export class Liveness implements PeerListener {
       else if (isConnected(nodeId) && (isFit(nodeId) === isFit(selfId) ? isEarlier : isFit(nodeId)))
         precedence++;
     }
-    const ticks = maxWaitTicks + precedence * PRECEDENCE_TICKS;
+    const ticks = maxWaitTicks + precedence * precedenceTicks;
     if (ticks === 0) return this.#elections.plan(member, isInUse);
     member.expectLeader(ticks);
     if (isInUse && maxWaitTicks === 0) this.#elections.watch(member);

@@ -73,3 +73,19 @@ test('a partition in use does not wait for idle transfers that have begun', () =
   cluster.pass(10);
   expect(busy.isHandingOver || !busy.isLeader).toBe(true);
 });
+
+test.each([
+  [40, 4],
+  [96, 10],
+])('a broker in a hurry with %i partitions in use transfers %i at a time', (count, expected) => {
+  const { cluster, transfers } = started();
+  const indexes = Array.from({ length: count }, (_, at) => at + 2);
+  for (const index of indexes) cluster.create(index);
+  const busy = indexes.map((index) => cluster.elected(index));
+  for (const replica of busy) cluster.request(replica, textBatch('a=1'));
+  cluster.pass(100);
+  for (const replica of busy) transfers.move(replica, 2, 3_000, () => {});
+  transfers.hurry();
+  cluster.until(() => busy.some(({ isHandingOver }) => isHandingOver));
+  expect(busy.filter(({ isHandingOver }) => isHandingOver)).toHaveLength(expected);
+});

@@ -36,3 +36,31 @@ test.each([
   cluster.elected(0, (id) => id !== 1);
   expect(isTold).toBe(isInUse);
 });
+
+test.each([true, false])(
+  'the host of a successor is told of a transfer if the partition is in use: %s',
+  (isInUse) => {
+    const cluster = new PartitionCluster();
+    cluster.create();
+    const leader = cluster.elected();
+    if (isInUse) cluster.append(leader, textBatch('a=1'));
+    cluster.pass(100);
+    let isTold = false;
+    Object.assign(cluster.node(2).machine.host, { onFailover: () => (isTold = true) });
+    leader.transferLeadership(2);
+    cluster.elected(0, (id) => id === 2);
+    expect(isTold).toBe(isInUse);
+  },
+);
+
+test.each([
+  [300, 1],
+  [800, 2],
+])('if the first replica of a new partition is %i ms late, node %i leads', (delayMs, leaderId) => {
+  const cluster = new PartitionCluster();
+  cluster.network.silenceMs = 10_000;
+  cluster.pass(100);
+  cluster.node(1).machine.disk.lifetime.freezeUntil(cluster.world.scheduler.nowMs + delayMs);
+  cluster.create();
+  expect(cluster.elected().leaderId).toBe(leaderId);
+});
