@@ -122,6 +122,11 @@ const COMMANDS = {
       options: SEEDS,
       about: 'progress while a minority has lasting faults',
     },
+    scale: {
+      file: 'tests/sim/scale-sim.ts',
+      options: '--brokers COUNT,COUNT --replicas N --seed N --functions N',
+      about: 'growth of messages, bytes and work with the number of brokers',
+    },
     operator: {
       file: 'tests/sim/operator-sim.ts',
       options: SEEDS,

@@ -14,6 +14,8 @@ const PEER_PORT = 9093;
 
 export interface ClusterWorldOptions extends Pick<BrokerOptions, 'loadSchemaChecker'> {
   readonly seed?: number;
+  /** The brokers keep their own limits on the work in one turn, instead of the low one of the fixtures. */
+  readonly hasFullTurns?: boolean;
   /** Node ids; the first three are voters of the metadata log. */
   readonly nodeIds?: readonly number[];
   readonly config?: Readonly<Record<string, string>>;
@@ -85,7 +87,7 @@ export class ClusterWorld {
         ...config,
       }),
       logger: lineLogger(node.lines),
-      replicasPerTurn,
+      replicasPerTurn: this.#options.hasFullTurns === true ? undefined : replicasPerTurn,
       loadSchemaChecker: this.#options.loadSchemaChecker,
     });
     node.broker = broker;
