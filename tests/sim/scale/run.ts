@@ -54,7 +54,9 @@ export class ScaleRun {
     this.#nodeIds = Array.from({ length: brokerCount }, (_, at) => at + 1);
     this.#indexes = Array.from({ length: partitionCount }, (_, index) => index);
     this.#meter = meter;
-    this.#cluster = new ClusterWorld({ seed, nodeIds: this.#nodeIds, hasFullTurns: true });
+    // With the small journal of the fixtures, a checkpoint of all replicas would fall into an arbitrary phase.
+    const config = { 'journal.file.bytes': String(16 << 20) };
+    this.#cluster = new ClusterWorld({ seed, nodeIds: this.#nodeIds, config, hasFullTurns: true });
     this.#cluster.world.network.faults.fragmentRate = 0;
   }
 
