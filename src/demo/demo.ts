@@ -34,8 +34,7 @@ const HISTORY_RECORDS = 600;
 const RESTART_DELAY_MS = 3_000;
 const TIMEOUT_MS = 10_000;
 
-/** @param route  Called whenever a client starts, because test controls replace the brokers. */
-export function startTraffic(route: () => Route, logger: Logger): void {
+export function startTraffic(route: Route, logger: Logger): void {
   const clients = {
     checkout: producerOf(ORDERS, order),
     warehouse: producerOf(STOCK, stockChange),
@@ -48,10 +47,10 @@ export function startTraffic(route: () => Route, logger: Logger): void {
 }
 
 /** Users delete topics and inject faults, so a client starts again after any failure. */
-async function keepRunning(name: string, client: Client, route: () => Route, logger: Logger): Promise<never> {
+async function keepRunning(name: string, client: Client, route: Route, logger: Logger): Promise<never> {
   let lastMessage = '';
   for (;;) {
-    const cluster = new Cluster({ clientId: `demo-${name}`, timeoutMs: TIMEOUT_MS, ...route() });
+    const cluster = new Cluster({ clientId: `demo-${name}`, timeoutMs: TIMEOUT_MS, ...route });
     const { message } = await client(cluster).catch((error: Error) => error);
     cluster.destroy();
     // The warning follows the delay, so that a shutdown does not log it.

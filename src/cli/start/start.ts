@@ -240,7 +240,9 @@ async function seedingOf(
 
 async function startDemo(broker: () => RunningBroker, logger: Logger): Promise<void> {
   const { linkRoute } = await import('../../launch/seed/seeding');
-  (await import('../../demo/demo')).startTraffic(() => linkRoute(broker()), logger);
+  // Test controls replace the broker, so each connection looks it up again.
+  const route = linkRoute({ nodeId: broker().nodeId, connect: (...args) => broker().connect(...args) });
+  (await import('../../demo/demo')).startTraffic(route, logger);
 }
 
 /** null: test controls are disabled. */

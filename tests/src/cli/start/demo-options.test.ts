@@ -31,3 +31,7 @@ test.each([
 ])('"%s" is a usage error', (line, message) => {
   expect(() => settingsOf(line)).toThrow(`--demo ${message}`);
 });
+
+test('without --demo, the data stays on disk', () => {
+  expect(withDemo({ override: [] })).toEqual({ override: [] });
+});
