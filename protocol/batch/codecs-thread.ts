@@ -1,4 +1,5 @@
 /** The program of the threads that codec-worker.ts starts. Each works on one batch at a time. */
+import { getPriority, platform, setPriority } from 'node:os';
 import { parentPort } from 'node:worker_threads';
 import { HEADER_SIZE_BYTES } from './batch';
 import type { ProducedBatch } from './codecs';
@@ -42,6 +43,10 @@ export interface CodecResponse {
 /** Smaller buffers may share their memory with others. Such memory cannot be moved and is copied. */
 const MOVED_SIZE_BYTES_MIN = 64 << 10;
 
+/** A third of the usual weight. With less, other processes could starve the producers that wait for this thread. */
+const NICENESS = 5;
+const NICENESS_MAX = 19;
+
 /** Returns the bytes in memory that is transferred with the response. */
 type Move = (bytes: Buffer) => Uint8Array;
 
@@ -80,6 +85,18 @@ function work(task: CodecTask, move: Move): CodecResponse {
   }
 }
 
+/** When all cores are busy, the event loop and the threads that write files get a core before this one. */
+function lowerPriority(): void {
+  // Other systems have one priority for the whole process.
+  if (platform() !== 'linux') return;
+  try {
+    setPriority(Math.min(getPriority() + NICENESS, NICENESS_MAX));
+  } catch {
+    // A sandbox may forbid it, which only costs latency.
+  }
+}
+
+if (parentPort !== null) lowerPriority();
 parentPort?.on('message', (task: CodecTask) => {
   const moved: ArrayBuffer[] = [];
   const response = work(task, (bytes) => {

@@ -453,7 +453,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   // Node does not know every volume, nor the limit of open files.
   'node:child_process': ['storage/disk/volume.ts', 'storage/disk/open-files.ts'],
   'node:path': worldFiles.disk,
-  'node:os': worldFiles.disk,
+  'node:os': [...worldFiles.disk, 'protocol/batch/codecs-thread.ts'],
   // Only for what it computes: random numbers come from the host.
   'node:crypto': ['src/security/'],
   // A library is loaded a second time.

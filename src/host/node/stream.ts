@@ -44,6 +44,9 @@ const LARGE_SIZE_BYTES = 2 * TURN_SIZE_BYTES;
  */
 const READ_SIZE_BYTES_MAX = 1 << 20;
 
+/** An encrypted byte takes about this many times as long to read or write, and counts accordingly. */
+const TLS_COST = 2;
+
 /** `tryWrite` copies what a full socket does not take, so it leaves larger writes to `write`. */
 const DIRECT_SIZE_BYTES_MAX = 16 * 1024;
 
@@ -75,6 +78,7 @@ export class NodeStream implements Stream {
   readonly localPort: number;
   peerCertificate: Buffer | null = null;
   hasTls = false;
+  #byteCost = 1;
   #socket: Socket;
   /** Only of accepted plaintext sockets: other bytes must pass through Node. */
   #handle: SocketHandle | null = null;
@@ -145,10 +149,11 @@ export class NodeStream implements Stream {
     this.#socket = socket;
     if ('getPeerX509Certificate' in socket) {
       this.hasTls = true;
+      this.#byteCost = TLS_COST;
       this.peerCertificate = socket.getPeerX509Certificate()?.raw ?? null;
     }
     socket.on('data', (chunk) => {
-      this.#heard();
+      this.#read(chunk.length);
       deliver(socket, handler, chunk);
     });
     this.start(handler);
@@ -168,7 +173,7 @@ export class NodeStream implements Stream {
   write(buffers: readonly Uint8Array[], written: () => void): void {
     let sizeBytes = 0;
     for (const buffer of buffers) sizeBytes += buffer.length;
-    this.#isBulk = sizeBytes > LARGE_SIZE_BYTES;
+    this.#isBulk = sizeBytes * this.#byteCost > LARGE_SIZE_BYTES;
     const fitsTurn = !this.#isBulk || this.#isAmongBulk();
     if (fitsTurn && this.#unwritten.length === 0) return this.#handOver(buffers, written);
     this.#unwritten.push({ buffers, written, next: 0, skipped: 0 });
@@ -198,18 +203,14 @@ export class NodeStream implements Stream {
   }
 
   readonly #read = (sizeBytes: number): void => {
-    this.#heard();
-    this.#readSizeBytes += sizeBytes;
+    if (!this.#isBulk) this.#clusterServices.smallReads++;
+    this.#readSizeBytes += sizeBytes * this.#byteCost;
     if (this.#readSizeBytes < READ_SIZE_BYTES_MAX) return;
     this.#readSizeBytes = 0;
     this.#socket.pause();
     setImmediate(() => {
       if (!this.#isPaused) this.#socket.resume();
     });
-  };
-
-  readonly #heard = (): void => {
-    if (!this.#isBulk) this.#clusterServices.smallReads++;
   };
 
   /**
@@ -225,7 +226,7 @@ export class NodeStream implements Stream {
 
   readonly #writeTurn = (): void => {
     const first = this.#unwritten[0]!;
-    const piece = takePiece(first);
+    const piece = takePiece(first, TURN_SIZE_BYTES / this.#byteCost);
     const isLast = first.next === first.buffers.length;
     this.#handOver(piece, () => {
       if (isLast) this.#unwritten.shift();
@@ -271,9 +272,9 @@ export class NodeStream implements Stream {
 }
 
 /** Takes the next bytes of a write, up to the limit of a turn. */
-function takePiece(write: Unwritten): Uint8Array[] {
+function takePiece(write: Unwritten, sizeBytesMax: number): Uint8Array[] {
   const piece: Uint8Array[] = [];
-  for (let left = TURN_SIZE_BYTES; left > 0 && write.next < write.buffers.length; ) {
+  for (let left = sizeBytesMax; left > 0 && write.next < write.buffers.length; ) {
     const buffer = write.buffers[write.next]!;
     const part = buffer.subarray(write.skipped, write.skipped + left);
     piece.push(part);

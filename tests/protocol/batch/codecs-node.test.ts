@@ -1,4 +1,6 @@
 import { randomBytes } from 'node:crypto';
+import { readdirSync } from 'node:fs';
+import { getPriority } from 'node:os';
 import { resolve } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import { buildSync } from 'esbuild';
@@ -10,6 +12,7 @@ import { buildBatch } from '../../../protocol/batch/record-build';
 import { validateBatch } from '../../../protocol/batch/validate';
 import type { BatchResult, ValidateConfig } from '../../../protocol/batch/verdict';
 import { realProcess } from '../../../src/host/node/globals';
+import { isLinux, testIf } from '../../support/platform';
 import { waitUntil } from '../../support/wait';
 
 const file = resolve('node_modules/.cache/pyralog', `codecs-${process.pid}.js`);
@@ -241,6 +244,15 @@ describe('the pool', () => {
       expect(await results).toEqual(expected);
     }
     expect(threads).toHaveLength(2);
+  });
+
+  testIf(isLinux)('a thread lowers its own priority, and not that of the event loop', async () => {
+    const before = getPriority();
+    const known = readdirSync('/proc/self/task');
+    await start();
+    const added = readdirSync('/proc/self/task').filter((id) => !known.includes(id));
+    expect(added.map((id) => getPriority(Number(id)))).toContain(Math.min(before + 5, 19));
+    expect(getPriority()).toBe(before);
   });
 
   test('work that may not queue stays inline while the threads have a backlog', async () => {

@@ -301,3 +301,21 @@ test('an empty truststore accepts no certificate', async () => {
   const { listener } = await echo({ ...settings, trusted: '', clientCertificates: 'required' });
   expect(await exchange(listener.port, 'hello', show('alice'))).not.toBe('hello');
 });
+
+test('a busy stream leaves time for other events after each half MiB that it reads', async () => {
+  const { listener, streams } = await echo(settings);
+  const socket = connect({ host: '127.0.0.1', port: listener.port, ca: authority });
+  opened.push(() => socket.destroy());
+  await waitUntil('the handshake', () => streams[0]?.hasTls === true);
+  let readSizeBytes = 0;
+  streams[0]!.write = ([bytes]) => {
+    readSizeBytes += bytes!.length;
+  };
+  socket.write(Buffer.alloc(16 << 20));
+  const totals = [0];
+  await waitUntil('all data', () => totals.push(readSizeBytes) > 0 && readSizeBytes === 16 << 20, {
+    intervalMs: 0,
+  });
+  // Node may hold one read back while the stream is paused.
+  expect(Math.max(...totals.slice(1).map((total, at) => total - totals[at]!))).toBeLessThan(768 << 10);
+});
