@@ -36,11 +36,13 @@ export class CodecWorker {
     return this.#waiting.length;
   }
 
-  /** Takes over the whole ArrayBuffer of `task.bytes`. */
+  /** Takes over the whole ArrayBuffer of `task.bytes`, unless that is shared. */
   submit(task: CodecTask, onResponse: OnResponse): void {
+    const isShared = task.bytes.buffer instanceof SharedArrayBuffer;
     try {
       this.#thread ??= this.#begin();
-      this.#thread.postMessage(task, [task.bytes.buffer as ArrayBuffer]);
+      const { buffer } = task.bytes;
+      this.#thread.postMessage(task, buffer.byteLength === 0 || isShared ? [] : [buffer as ArrayBuffer]);
       this.#waiting.push(onResponse);
     } catch (error) {
       // The system may allow no further thread.

@@ -26,6 +26,7 @@ const LIMITS = {
 };
 /** A larger request is divided among the threads. */
 const TASK_SIZE_BYTES = 128 << 10;
+const SHARED_SIZE_BYTES = 2 * TASK_SIZE_BYTES;
 const LARGE_IDLE_MS = 5000;
 /** Longer, because these threads hold little memory, and a new one has to compile its code again. */
 const POOL_IDLE_MS = 60_000;
@@ -56,6 +57,8 @@ class ThreadCodecs implements Codecs {
   readonly #load = new CodecLoad();
   readonly #nowMs: () => number;
   readonly #pool: CodecPool;
+  /** At most one for each task that the pool runs at a time. */
+  readonly #freeMemory: SharedArrayBuffer[] = [];
   readonly #large: CodecWorker;
   /** Start the validation of one large batch each. One runs at a time, because each copies its batch. */
   readonly #produced: (() => void)[] = [];
@@ -98,14 +101,31 @@ class ThreadCodecs implements Codecs {
     const results: (BatchResult | null)[][] = [];
     let leftCount = groups.length;
     groups.forEach((group, at) => {
+      let joined: Buffer;
       this.#pool.submit(
-        () => validationTask(group, joinRecords(group), this.validatedHereSizeBytesMax),
+        () => {
+          joined = this.#join(group);
+          return validationTask(group, joined, this.validatedHereSizeBytesMax);
+        },
         (_, response) => {
+          if (joined.buffer instanceof SharedArrayBuffer) this.#freeMemory.push(joined.buffer);
           results[at] = resultsOf(group, response);
           if (--leftCount === 0) done(results.flat());
         },
       );
     });
+  }
+
+  /** Reuses shared memory where the records fit: new memory costs page faults, and the thread frees it late. */
+  #join(batches: readonly ProducedBatch[]): Buffer {
+    const sizeBytes = batches.reduce((sum, { records }) => sum + records.length, 0);
+    const joined =
+      sizeBytes > SHARED_SIZE_BYTES
+        ? Buffer.allocUnsafeSlow(sizeBytes)
+        : Buffer.from(this.#freeMemory.pop() ?? new SharedArrayBuffer(SHARED_SIZE_BYTES), 0, sizeBytes);
+    let at = 0;
+    for (const { records } of batches) at += records.copy(joined, at);
+    return joined;
   }
 
   validate(batch: ProducedBatch, done: (result: BatchResult) => void): void {
@@ -148,14 +168,6 @@ function groupsOf(batches: readonly ProducedBatch[]): ProducedBatch[][] {
     sizeBytes += batch.records.length;
   }
   return groups;
-}
-
-/** The result has an ArrayBuffer of its own, which can move to another thread. */
-function joinRecords(batches: readonly ProducedBatch[]): Buffer {
-  const joined = Buffer.allocUnsafeSlow(batches.reduce((sum, { records }) => sum + records.length, 0));
-  let at = 0;
-  for (const { records } of batches) at += records.copy(joined, at);
-  return joined;
 }
 
 function copyInTurns(bytes: Buffer, done: (copy: Buffer) => void): void {

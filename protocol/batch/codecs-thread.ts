@@ -19,7 +19,7 @@ interface ValidationTask {
   readonly sizeBytesMax: number | null;
 }
 
-/** The memory of `bytes` is transferred to the thread, and the result's memory back, without a copy. */
+/** The memory of `bytes` is shared or transferred to the thread, and the result's memory is transferred back. */
 export type CodecTask =
   | {
       readonly kind: 'compress' | 'decompress';

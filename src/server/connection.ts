@@ -87,6 +87,7 @@ export class Connection
   software: ConnectionDetails['software'] = null;
   lastActiveMs: number;
   virtualUs: number;
+  lightTurn = -1;
   awaitsTurn = false;
   readonly #stream: Stream;
   readonly #context: ConnectionContext;
@@ -364,7 +365,7 @@ export class Connection
       this.#outbox.count < this.#context.requestsPerConnectionMax &&
       this.#hasRoomForResponse()
     ) {
-      if (turns.isSpent) {
+      if (!turns.admits(this)) {
         turns.wait(this);
         break;
       }

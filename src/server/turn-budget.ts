@@ -5,29 +5,35 @@
  */
 import type { TurnHost } from '../host/turn-queue';
 
-export const TURN_US_MIN = 500;
+export const TURN_US_MIN = 1000;
 export const TURN_US_MAX = 10_000;
 /** When other work makes the turns long, as in a failover, the budget grows to this share of that work. */
 const OTHER_WORK_SHARE = 0.25;
 /** What a request costs at least, including the work outside its handler. */
 const REQUEST_US_MIN = 10;
+/**
+ * After a request this cheap, a connection may start one more in each turn, up to `TURN_US_MAX` for all. Shorter turns for
+ * many light clients would only make their journal writes smaller.
+ */
+const LIGHT_US_MAX = 200;
 
 /** A connection. Only the budget writes its fields. */
 export interface TurnTaker {
   /** The virtual time at which its requests so far would have ended if all waiting connections ran at equal speed. */
   virtualUs: number;
+  /** The turn of its last request if that was light, else Infinity. It starts as -1. */
+  lightTurn: number;
   awaitsTurn: boolean;
   /** Starts its waiting requests. Must not throw. */
   begin(): void;
 }
 
 export class TurnBudget {
-  /** No further request may start in this turn. */
-  isSpent = false;
   /** Advances by each waiting connection's equal share of the time spent. A new connection starts here. */
   virtualUs = 0;
   #limitUs = TURN_US_MIN;
   #spentUs = 0;
+  #turn = 0;
   #isRenewalPlanned = false;
   /** When the last turn began, if connections have been waiting since; else -1. */
   #renewedMs = -1;
@@ -36,19 +42,24 @@ export class TurnBudget {
 
   constructor(private readonly host: TurnHost) {}
 
+  /** Whether the connection may start a request in this turn. */
+  admits({ lightTurn }: TurnTaker): boolean {
+    return this.#spentUs < (lightTurn < this.#turn ? TURN_US_MAX : this.#limitUs);
+  }
+
   /** The renewal is planned at half of the budget, so clients that send little in each turn never wait for it. */
   spend(taker: TurnTaker, handlerUs: number): void {
     const costUs = Math.max(REQUEST_US_MIN, handlerUs);
     taker.virtualUs = Math.max(taker.virtualUs, this.virtualUs) + costUs;
     this.virtualUs += costUs / (this.#waiting.length + 1);
     this.#spentUs += costUs;
-    this.isSpent = this.#spentUs >= this.#limitUs;
+    taker.lightTurn = costUs <= LIGHT_US_MAX ? this.#turn : Number.POSITIVE_INFINITY;
     if (this.#isRenewalPlanned || this.#spentUs < TURN_US_MIN / 2) return;
     this.#isRenewalPlanned = true;
     this.host.endOfTurn(this.#renew);
   }
 
-  /** Calls `taker.begin` in a later turn. The budget must be spent. May be repeated. */
+  /** Calls `taker.begin` in a later turn. It must not be admitted now. May be repeated. */
   wait(taker: TurnTaker): void {
     if (taker.awaitsTurn) return;
     taker.awaitsTurn = true;
@@ -68,8 +79,9 @@ export class TurnBudget {
     const otherUs = this.#renewedMs < 0 ? 0 : (nowMs - this.#renewedMs) * 1000 - this.#spentUs;
     this.#limitUs = Math.min(Math.max(otherUs * OTHER_WORK_SHARE, TURN_US_MIN), TURN_US_MAX);
     this.#spentUs = 0;
-    this.isSpent = this.#isRenewalPlanned = false;
-    while (waiting.length > 0 && !this.isSpent) {
+    this.#turn++;
+    this.#isRenewalPlanned = false;
+    while (waiting.length > 0 && this.admits(waiting.at(-1)!)) {
       const taker = waiting.pop()!;
       taker.awaitsTurn = false;
       taker.begin();

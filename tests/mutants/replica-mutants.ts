@@ -24,8 +24,8 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: 'a large batch is appended by a replica that was deleted meanwhile',
     rule: 'removed entries stay removed',
     file: 'src/partition/replica/append.ts',
-    find: 'if (refusal === ErrorCode.NONE) this.#appendValidated(request, result, listener);',
-    replace: 'if (refusal !== ErrorCode.REQUEST_TIMED_OUT) this.#appendValidated(request, result, listener);',
+    find: 'if (refusal === ErrorCode.NONE)\n      this.#appendValidated(',
+    replace: 'if (refusal !== ErrorCode.REQUEST_TIMED_OUT)\n      this.#appendValidated(',
     simulation: append,
   },
   {

@@ -13,12 +13,13 @@ function eventLoop() {
     connect(requestUs: number, waitingCount = Number.POSITIVE_INFINITY) {
       const client = {
         virtualUs: budget.virtualUs,
+        lightTurn: -1,
         awaitsTurn: false,
         waitingCount,
         usedUs: 0,
         begin(): void {
           for (; client.waitingCount > 0; client.waitingCount--) {
-            if (budget.isSpent) return budget.wait(client);
+            if (!budget.admits(client)) return budget.wait(client);
             nowUs += requestUs;
             client.usedUs += requestUs;
             started.push(client);
@@ -50,8 +51,9 @@ test.each([1, 10, 200])(
   'beside %d heavy clients, turns stay short and a small client goes first',
   (count) => {
     const loop = eventLoop();
-    const small = loop.connect(50, 1);
+    const small = loop.connect(250, 1);
     for (let at = 0; at < count; at++) loop.connect(TURN_US_MIN / 2);
+    loop.run(count);
     for (let request = 0; request < 10; request++) {
       expect(loop.run(2 * count + request)).toHaveLength(2);
       small.waitingCount = 1;
@@ -85,4 +87,11 @@ test('the budget grows with the other work of a turn, up to a limit, and shrinks
   loop.connect(125);
   const budgetsUs = [0, 20_000, 1e6, 0].map((otherWorkUs) => loop.run(3, otherWorkUs).length * 125);
   expect(budgetsUs).toEqual([TURN_US_MIN, 5000, TURN_US_MAX, TURN_US_MIN]);
+});
+
+test('many light clients start one request each in the same turn, up to the longest turn', () => {
+  const loop = eventLoop();
+  const clients = Array.from({ length: 250 }, () => loop.connect(TURN_US_MAX / 100, 1));
+  expect(clients.filter(({ waitingCount }) => waitingCount === 0)).toHaveLength(100);
+  expect([loop.run(1).length, loop.run(1).length]).toEqual([100, 50]);
 });
