@@ -408,7 +408,7 @@ export class Connection
     if (slot.apiKey === PRODUCE_KEY) this.#awaitsAcks = (request.body as ProduceRequest).acks !== 0;
     this.touch();
     slot.handledUs = elapsedUs(slot, this.lastActiveMs);
-    this.#context.turns.spend(this, slot.handledUs - slot.startedUs);
+    this.#context.turns.spend(this, slot.handledUs - slot.startedUs, slot.frame!.buffer.length);
     this.#outbox.add(slot);
     const throttleTimeMs = this.#context.quotas.isActive && isCharged ? this.#charge(slot) : 0;
     if (response instanceof PendingResponse) return this.#listen(slot, response, throttleTimeMs);
@@ -461,7 +461,7 @@ export class Connection
     const step = sasl.authenticate(Buffer.from(slot.frame!.buffer));
     this.#inbox.release(slot);
     this.#outbox.add(slot);
-    this.#context.turns.spend(this, 0);
+    this.#context.turns.spend(this, 0, 0);
     if (typeof step !== 'function') return this.#finishToken(slot, step, sasl.failureDelayMs);
     this.#isOrdering = true;
     this.notify(() =>

@@ -5,10 +5,14 @@
  */
 import type { TurnHost } from '../host/turn-queue';
 
-export const TURN_US_MIN = 1000;
+/** For costly requests, most of whose work comes after their handlers: the records are stored, and sent to consumers. */
+export const TURN_US_MIN = 250;
+/** For pipelined light requests, which gain more from sharing a journal write. */
+export const PIPELINED_US_MIN = 1500;
 export const TURN_US_MAX = 10_000;
-/** When other work makes the turns long, as in a failover, the budget grows to this share of that work. */
+/** When other work makes the turns long, as in a failover, the budget grows to a share of what exceeds the usual. */
 const OTHER_WORK_SHARE = 0.25;
+const USUAL_OTHER_WORK_US = 4000;
 /** What a request costs at least, including the work outside its handler. */
 const REQUEST_US_MIN = 10;
 /**
@@ -16,6 +20,9 @@ const REQUEST_US_MIN = 10;
  * many light clients would only make their journal writes smaller.
  */
 const LIGHT_US_MAX = 200;
+/** A request this small causes little later work. It may take longer, as it does while its code is not optimized yet. */
+const SMALL_SIZE_BYTES_MAX = 2048;
+const SMALL_LIGHT_US_MAX = 1000;
 
 /** A connection. Only the budget writes its fields. */
 export interface TurnTaker {
@@ -44,17 +51,20 @@ export class TurnBudget {
 
   /** Whether the connection may start a request in this turn. */
   admits({ lightTurn }: TurnTaker): boolean {
-    return this.#spentUs < (lightTurn < this.#turn ? TURN_US_MAX : this.#limitUs);
+    if (this.#spentUs < this.#limitUs) return true;
+    if (lightTurn === this.#turn) return this.#spentUs < PIPELINED_US_MIN;
+    return lightTurn < this.#turn && this.#spentUs < TURN_US_MAX;
   }
 
-  /** The renewal is planned at half of the budget, so clients that send little in each turn never wait for it. */
-  spend(taker: TurnTaker, handlerUs: number): void {
+  /** A turn ends here only once it has had some work, so that a lone small request needs no callback. */
+  spend(taker: TurnTaker, handlerUs: number, sizeBytes: number): void {
     const costUs = Math.max(REQUEST_US_MIN, handlerUs);
     taker.virtualUs = Math.max(taker.virtualUs, this.virtualUs) + costUs;
     this.virtualUs += costUs / (this.#waiting.length + 1);
     this.#spentUs += costUs;
-    taker.lightTurn = costUs <= LIGHT_US_MAX ? this.#turn : Number.POSITIVE_INFINITY;
-    if (this.#isRenewalPlanned || this.#spentUs < TURN_US_MIN / 2) return;
+    const isLight = costUs <= (sizeBytes <= SMALL_SIZE_BYTES_MAX ? SMALL_LIGHT_US_MAX : LIGHT_US_MAX);
+    taker.lightTurn = isLight ? this.#turn : Number.POSITIVE_INFINITY;
+    if (this.#isRenewalPlanned || this.#spentUs < TURN_US_MIN) return;
     this.#isRenewalPlanned = true;
     this.host.endOfTurn(this.#renew);
   }
@@ -77,7 +87,10 @@ export class TurnBudget {
     const waiting = this.#waiting;
     const nowMs = waiting.length === 0 ? -1 : this.host.monotonic.nowMs();
     const otherUs = this.#renewedMs < 0 ? 0 : (nowMs - this.#renewedMs) * 1000 - this.#spentUs;
-    this.#limitUs = Math.min(Math.max(otherUs * OTHER_WORK_SHARE, TURN_US_MIN), TURN_US_MAX);
+    this.#limitUs = Math.min(
+      Math.max((otherUs - USUAL_OTHER_WORK_US) * OTHER_WORK_SHARE, TURN_US_MIN),
+      TURN_US_MAX,
+    );
     this.#spentUs = 0;
     this.#turn++;
     this.#isRenewalPlanned = false;

@@ -45,7 +45,7 @@ const LARGE_SIZE_BYTES = 2 * TURN_SIZE_BYTES;
 const READ_SIZE_BYTES_MAX = 1 << 20;
 
 /** An encrypted byte takes about this many times as long to read or write, and counts accordingly. */
-const TLS_COST = 2;
+const TLS_COST = 4;
 
 /** `tryWrite` copies what a full socket does not take, so it leaves larger writes to `write`. */
 const DIRECT_SIZE_BYTES_MAX = 16 * 1024;

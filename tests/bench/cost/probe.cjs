@@ -42,6 +42,16 @@ function postponeTimers() {
   timers.setTimeout = (run) => setTimeout(run, HOUR_MS);
 }
 
+/** Handlers are many times slower here, and would otherwise use up the time budget of a turn, depending on the load. */
+function slowDownClock() {
+  const { bigint } = process.hrtime;
+  const slowed = () => {
+    const ns = Number(bigint()) / 1000;
+    return [Math.floor(ns / 1e9), Math.floor(ns % 1e9)];
+  };
+  process.hrtime = Object.assign(slowed, { bigint });
+}
+
 function takeCalls() {
   const scripts = post('Profiler.takePreciseCoverage').result.filter(({ url }) => !url.endsWith('probe.cjs'));
   return scripts.flatMap(({ url, functions }) =>
@@ -60,6 +70,7 @@ async function waitForDisk() {
 }
 
 if (process.send !== undefined) {
+  slowDownClock();
   session.connect();
   post('Profiler.enable');
   post('Profiler.startPreciseCoverage', { callCount: true, detailed: false });

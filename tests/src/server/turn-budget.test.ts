@@ -1,4 +1,10 @@
-import { TURN_US_MAX, TURN_US_MIN, TurnBudget, type TurnTaker } from '../../../src/server/turn-budget';
+import {
+  PIPELINED_US_MIN,
+  TURN_US_MAX,
+  TURN_US_MIN,
+  TurnBudget,
+  type TurnTaker,
+} from '../../../src/server/turn-budget';
 
 /** An event loop whose clock moves only with the requests, and with the other work that a test adds. */
 function eventLoop() {
@@ -10,7 +16,7 @@ function eventLoop() {
     monotonic: { nowMs: () => nowUs / 1000 },
   });
   return {
-    connect(requestUs: number, waitingCount = Number.POSITIVE_INFINITY) {
+    connect(requestUs: number, waitingCount = Number.POSITIVE_INFINITY, sizeBytes = 10_000) {
       const client = {
         virtualUs: budget.virtualUs,
         lightTurn: -1,
@@ -23,7 +29,7 @@ function eventLoop() {
             nowUs += requestUs;
             client.usedUs += requestUs;
             started.push(client);
-            budget.spend(client, requestUs);
+            budget.spend(client, requestUs, sizeBytes);
           }
         },
       };
@@ -52,10 +58,10 @@ test.each([1, 10, 200])(
   (count) => {
     const loop = eventLoop();
     const small = loop.connect(250, 1);
-    for (let at = 0; at < count; at++) loop.connect(TURN_US_MIN / 2);
+    for (let at = 0; at < count; at++) loop.connect(TURN_US_MIN);
     loop.run(count);
     for (let request = 0; request < 10; request++) {
-      expect(loop.run(2 * count + request)).toHaveLength(2);
+      expect(loop.run(2 * count + 2 + request)).toHaveLength(1);
       small.waitingCount = 1;
       small.begin();
       expect(loop.run(1)[0]).toBe(small);
@@ -84,8 +90,8 @@ test('a stream of new connections does not starve an old one', () => {
 
 test('the budget grows with the other work of a turn, up to a limit, and shrinks again', () => {
   const loop = eventLoop();
-  loop.connect(125);
-  const budgetsUs = [0, 20_000, 1e6, 0].map((otherWorkUs) => loop.run(3, otherWorkUs).length * 125);
+  loop.connect(250);
+  const budgetsUs = [0, 24_000, 1e6, 0].map((otherWorkUs) => loop.run(3, otherWorkUs).length * 250);
   expect(budgetsUs).toEqual([TURN_US_MIN, 5000, TURN_US_MAX, TURN_US_MIN]);
 });
 
@@ -94,4 +100,15 @@ test('many light clients start one request each in the same turn, up to the long
   const clients = Array.from({ length: 250 }, () => loop.connect(TURN_US_MAX / 100, 1));
   expect(clients.filter(({ waitingCount }) => waitingCount === 0)).toHaveLength(100);
   expect([loop.run(1).length, loop.run(1).length]).toEqual([100, 50]);
+});
+
+test.each([
+  [50, 10_000, PIPELINED_US_MIN / 50],
+  [500, 100, PIPELINED_US_MIN / 500],
+  [500, 10_000, 1],
+  [1200, 100, 1],
+])('of pipelined requests of %d µs and %d bytes, %d start in each turn', (requestUs, sizeBytes, count) => {
+  const loop = eventLoop();
+  loop.connect(requestUs, 1000, sizeBytes);
+  expect(loop.run(3)).toHaveLength(count);
 });

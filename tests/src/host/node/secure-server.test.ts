@@ -302,7 +302,7 @@ test('an empty truststore accepts no certificate', async () => {
   expect(await exchange(listener.port, 'hello', show('alice'))).not.toBe('hello');
 });
 
-test('a busy stream leaves time for other events after each half MiB that it reads', async () => {
+test('a busy stream leaves time for other events after each 256 KiB that it reads', async () => {
   const { listener, streams } = await echo(settings);
   const socket = connect({ host: '127.0.0.1', port: listener.port, ca: authority });
   opened.push(() => socket.destroy());
@@ -317,5 +317,5 @@ test('a busy stream leaves time for other events after each half MiB that it rea
     intervalMs: 0,
   });
   // Node may hold one read back while the stream is paused.
-  expect(Math.max(...totals.slice(1).map((total, at) => total - totals[at]!))).toBeLessThan(768 << 10);
+  expect(Math.max(...totals.slice(1).map((total, at) => total - totals[at]!))).toBeLessThan(512 << 10);
 });
