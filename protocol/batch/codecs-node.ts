@@ -124,7 +124,11 @@ class ThreadCodecs implements Codecs {
         ? Buffer.allocUnsafeSlow(sizeBytes)
         : Buffer.from(this.#freeMemory.pop() ?? new SharedArrayBuffer(SHARED_SIZE_BYTES), 0, sizeBytes);
     let at = 0;
-    for (const { records } of batches) at += records.copy(joined, at);
+    for (const { records } of batches) {
+      // `copy` and `set` move shared memory byte by byte.
+      if (records.length > 0) joined.fill(records, at, at + records.length);
+      at += records.length;
+    }
     return joined;
   }
 

@@ -71,8 +71,21 @@ function validate(all: Buffer, { batches, sizeBytesMax }: ValidationTask, move: 
   });
 }
 
+/** Returns a function that copies shared bytes into one reused buffer: each copy that a codec made of them would be slow. */
+function privateCopier(): (bytes: Uint8Array) => Buffer {
+  let memory = Buffer.alloc(0);
+  return (bytes) => {
+    const { buffer, byteOffset, length } = bytes;
+    if (!(buffer instanceof SharedArrayBuffer)) return Buffer.from(buffer, byteOffset, length);
+    if (memory.length < length) memory = Buffer.allocUnsafeSlow(buffer.byteLength);
+    return memory.subarray(0, length).fill(bytes);
+  };
+}
+
+const privateOf = privateCopier();
+
 function work(task: CodecTask, move: Move): CodecResponse {
-  const buffer = Buffer.from(task.bytes.buffer, task.bytes.byteOffset, task.bytes.length);
+  const buffer = privateOf(task.bytes);
   try {
     if (task.kind === 'validate') return { results: validate(buffer, task, move) };
     const { kind, code, bound } = task;

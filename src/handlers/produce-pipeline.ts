@@ -6,6 +6,7 @@ import type { ProduceRequest } from '../../protocol';
 import {
   type BatchResult,
   CompressionCode,
+  compressionCodeOf,
   compressionOf,
   HEADER_SIZE_BYTES,
   OFFLOADED_SIZE_BYTES_MIN,
@@ -84,6 +85,11 @@ export function pipelined<Response>(
   };
 }
 
+interface Candidate {
+  readonly partition: Partition;
+  readonly records: Buffer;
+}
+
 /** The batches that need a codec, if threads are to validate them; else null. */
 function offloadedBatches(request: ProduceRequest, context: RequestContext): ProducedBatch[] | null {
   const { broker, connection, header } = context;
@@ -91,7 +97,7 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
   const { apiVersion } = header;
   // Old record formats are converted first, and seed data is validated by other rules.
   if (apiVersion < 3 || connection.session.principal === thisBroker) return null;
-  const found: { readonly partition: Partition; readonly records: Buffer }[] = [];
+  const found: Candidate[] = [];
   let sizeBytes = 0;
   for (const topic of withoutRepeats(request.topicData)) {
     const topicId = findTopic(context, topic)?.id ?? '';
@@ -103,8 +109,9 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
       sizeBytes += records.length;
     }
   }
+  if (sizeBytes <= codecs.hereSizeBytesMax && found.every(isCheap)) return null;
   const mayQueue = sizeBytes > SMALL_SIZE_BYTES_MAX || connection.producing !== undefined;
-  if (sizeBytes === 0 || hasTimeQuota(context) || !codecs.offloads(sizeBytes, mayQueue)) return null;
+  if (hasTimeQuota(context) || !codecs.offloads(sizeBytes, mayQueue)) return null;
   const nowMs = brokerTime.nowMs();
   return found.map(({ partition: { topicName, index, config }, records }) => ({
     records,
@@ -112,6 +119,14 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
     nowMs,
     apiVersion,
   }));
+}
+
+/** Decompressing lz4 or snappy costs the event loop hardly more than handing it over, so only large requests move. */
+function isCheap({ partition, records }: Candidate): boolean {
+  const code = compressionOf(records, 0);
+  const { compressionType } = partition.config!;
+  const isKept = compressionType === 'producer' || compressionCodeOf(compressionType) === code;
+  return isKept && (code === CompressionCode.lz4 || code === CompressionCode.snappy);
 }
 
 /** Such a client's work stays in the handler, where its time is measured. */

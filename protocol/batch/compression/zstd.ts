@@ -127,7 +127,7 @@ function inWasm(module: WasmModule): Codec {
     module._free(pointer);
     pointer = roomBytes + bytes.length < 2 ** 31 ? module._malloc(roomBytes + bytes.length) : 0;
     if (pointer === 0) throw new CompressionError('TOO_LARGE', `zstd: no memory for ${roomBytes} bytes`);
-    bytes.copy(module.HEAPU8, pointer + roomBytes);
+    module.HEAPU8.set(bytes, pointer + roomBytes);
     const size = work(pointer, pointer + roomBytes);
     return module._ZSTD_isError(size) ? size | 0 : Buffer.from(module.HEAPU8.buffer, pointer, size);
   };

@@ -12,7 +12,7 @@ import { decodeReply, elapse, elapseUntil, type MemoryClient } from '../../suppo
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, fetchFrom, produceTo, texts } from '../../support/topics';
 
-const { gzip, none } = CompressionCode;
+const { gzip, lz4, none, snappy } = CompressionCode;
 let broker: SimulatedBroker;
 let client: MemoryClient;
 beforeEach(async () => {
@@ -106,6 +106,9 @@ test.each([
   ['producer', none, 0],
   ['uncompressed', gzip, 0],
   ['zstd', none, 1],
+  ['producer', lz4, 0],
+  ['snappy', snappy, 0],
+  ['snappy', lz4, 1],
 ])('with compression.type=%s, a batch of codec %d makes %d tasks', async (type, compression, count) => {
   await createTopic(broker, 't', { configs: { 'compression.type': type } });
   const tasks = pauseThreads();
