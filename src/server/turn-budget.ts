@@ -50,8 +50,10 @@ export class TurnBudget {
   constructor(private readonly host: TurnHost) {}
 
   /** Whether the connection may start a request in this turn. */
-  admits({ lightTurn }: TurnTaker): boolean {
+  admits({ lightTurn, virtualUs }: TurnTaker): boolean {
     if (this.#spentUs < this.#limitUs) return true;
+    // The longer turns of light connections must not come at the expense of one that has had less time.
+    if (this.#waiting.length > 0 && virtualUs > this.#waiting.at(-1)!.virtualUs) return false;
     if (lightTurn === this.#turn) return this.#spentUs < PIPELINED_US_MIN;
     return lightTurn < this.#turn && this.#spentUs < TURN_US_MAX;
   }

@@ -112,3 +112,18 @@ test.each([
   loop.connect(requestUs, 1000, sizeBytes);
   expect(loop.run(3)).toHaveLength(count);
 });
+
+test.each([150, 190])(
+  'clients with requests of %d µs get no more time than slightly costlier ones',
+  (lightUs) => {
+    const loop = eventLoop();
+    const clients = Array.from({ length: 80 }, (_, at) => loop.connect(at % 2 === 0 ? lightUs : 260, 1));
+    for (let turn = 0; turn < 3000; turn++, loop.run(1)) {
+      for (const client of clients.filter(({ waitingCount }) => waitingCount === 0)) {
+        client.waitingCount = 1;
+        client.begin();
+      }
+    }
+    expect(clients[0]!.usedUs / clients[1]!.usedUs).toBeLessThan(1.2);
+  },
+);
