@@ -498,7 +498,6 @@ export class BrokerMetadata implements Metadata {
     return highest;
   }
 
-  /** Called for each partition of a Metadata response; nearly always empty, so nothing is allocated. */
   /**
    * Decides the change if this broker is the controller, else forwards it. Retries until the timeout.
    *

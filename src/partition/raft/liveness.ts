@@ -203,7 +203,9 @@ export class Liveness implements PeerListener {
   }
 
   #lost(member: RaftMember, membership: RaftMembership, nodeId: number): boolean {
-    if (!member.contactLost(nodeId)) return false;
+    // The first election of a partition may be waiting for that node.
+    const wasAwaited = member.node.term === 0 && membership.replicas.includes(nodeId);
+    if (!member.contactLost(nodeId) && !wasAwaited) return false;
     this.#elect(member, membership, 0);
     return true;
   }

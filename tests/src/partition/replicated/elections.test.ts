@@ -64,3 +64,15 @@ test.each([
   cluster.create();
   expect(cluster.elected().leaderId).toBe(leaderId);
 });
+
+test('a new partition stops waiting for its first replica when that one dies', () => {
+  const cluster = new PartitionCluster();
+  cluster.pass(100);
+  cluster.node(1).machine.disk.lifetime.freezeUntil(cluster.scheduler.nowMs + 100_000);
+  cluster.create();
+  cluster.pass(30);
+  const diedMs = cluster.scheduler.nowMs;
+  cluster.crash(1, 'process');
+  expect(cluster.elected().leaderId).toBe(2);
+  expect(cluster.scheduler.nowMs - diedMs).toBeLessThan(100);
+});
