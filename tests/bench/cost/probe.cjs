@@ -39,7 +39,12 @@ function startCounting() {
 
 /** How many timers fire between two requests depends on the load of the machine, so no new one fires. */
 function postponeTimers() {
-  timers.setTimeout = (run) => setTimeout(run, HOUR_MS);
+  let isCounting = false;
+  process.once('message', () => {
+    isCounting = true;
+  });
+  // The broker keeps the function that it finds at its start.
+  timers.setTimeout = (run, delayMs, ...args) => setTimeout(run, isCounting ? HOUR_MS : delayMs, ...args);
 }
 
 /** Handlers are many times slower here, and would otherwise use up the time budget of a turn, depending on the load. */
@@ -75,7 +80,7 @@ if (process.send !== undefined) {
   post('Profiler.enable');
   post('Profiler.startPreciseCoverage', { callCount: true, detailed: false });
   let stopCounting = startCounting();
-  process.once('message', postponeTimers);
+  postponeTimers();
   process.on('message', async () => {
     const counts = { ...stopCounting(), calls: takeCalls() };
     await waitForDisk();
