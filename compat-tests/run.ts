@@ -1,4 +1,4 @@
-/** Tests real clients against one broker: `npm run compat [-- NAME...]`. */
+/** Tests real clients against one broker: `npm run compat -- [NAME...] [--except NAME,NAME]`. */
 
 import { debeziumAvroSuite } from './apicurio-v2/suite';
 import { apicurioSuite } from './apicurio-v3/suite';

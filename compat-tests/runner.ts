@@ -1,4 +1,6 @@
+import { parseArgs } from 'node:util';
 import { forgetExitedBrokers } from '../tests/support/broker-process';
+import { selectByName } from '../tests/support/selection';
 import { type BrokerUnderTest, foreignBroker, startBroker } from './broker';
 import { isInstalled, runOk } from './process';
 import { Report } from './report';
@@ -6,13 +8,13 @@ import type { Suite } from './suite';
 
 /**
  * Runs the named suites, or all, against one broker, prints their results, and ends the
- * process: with 0 if all passed.
+ * process: with 0 if all passed. `--except NAME,NAME` leaves suites out.
  *
  * BOOTSTRAP_SERVERS=host:port tests a running broker, NODES=3 a cluster of ours in one process. A suite
  * without its program is skipped with a message, or fails if CI is set, where each suite must run.
  */
-export function runSuites(suites: readonly Suite[], names: readonly string[]): void {
-  main(suites, names).catch((error: unknown) => {
+export function runSuites(suites: readonly Suite[], args: readonly string[]): void {
+  main(suites, args).catch((error: unknown) => {
     console.error(error instanceof Error ? error.message : error);
     // The clients of a failed suite are still open.
     process.exit(1);
@@ -22,8 +24,8 @@ export function runSuites(suites: readonly Suite[], names: readonly string[]): v
 /** Disables the one intended difference (docs/reference/differences.md) that a suite would take for a missing error. */
 const asKafka = ['--override', 'replication.factor.clamp=false'];
 
-async function main(suites: readonly Suite[], names: readonly string[]): Promise<void> {
-  const chosen = choose(suites, names);
+async function main(suites: readonly Suite[], args: readonly string[]): Promise<void> {
+  const chosen = choose(suites, args);
   const foreign = process.env.BOOTSTRAP_SERVERS;
   const needsOurs = foreign === undefined && chosen.some((suite) => suite.broker !== null);
   if (needsOurs) await runOk('npm', ['run', '--silent', 'build:code']);
@@ -59,14 +61,13 @@ async function end(broker: BrokerUnderTest, report: Report, name: string): Promi
   else report.fail(name, problem);
 }
 
-function choose(suites: readonly Suite[], names: readonly string[]): readonly Suite[] {
-  if (names.length === 0) return suites;
-  return names.map((name) => {
-    const suite = suites.find((candidate) => candidate.name === name);
-    if (suite === undefined)
-      throw new Error(`no suite ${name}; there are: ${suites.map((s) => s.name).join(', ')}`);
-    return suite;
+function choose(suites: readonly Suite[], args: readonly string[]): readonly Suite[] {
+  const { positionals, values } = parseArgs({
+    args: [...args],
+    allowPositionals: true,
+    options: { except: { type: 'string' } },
   });
+  return selectByName(new Map(suites.map((suite) => [suite.name, suite])), positionals, values.except);
 }
 
 async function runSuite(suite: Suite, bootstrap: string): Promise<Report | null> {

@@ -1,8 +1,8 @@
 /**
- * `npm run chaos -- upgrade [--from COMMIT]`: for each earlier release in docs/internals/releasing.md, replaces its three brokers
- * with this build one by one, rolls back, and upgrades again, while producers write and a group reads. Then it enables
- * the new features, moves a replica, and starts a mirror. After that, a release that lacks one of these features must be
- * rejected with the reason, and any other must still join.
+ * `npm run chaos -- upgrade [--from COMMIT] [--except COMMIT,COMMIT]`: for each earlier release in
+ * docs/internals/releasing.md, replaces its three brokers with this build one by one, rolls back, and upgrades again,
+ * while producers write and a group reads. Then it enables the new features, moves a replica, and starts a mirror. After
+ * that, a release that lacks one of these features must be rejected with the reason, and any other must still join.
  * The releases are built from the history of this repository.
  */
 import assert from 'node:assert/strict';
@@ -20,6 +20,7 @@ import { buildOf, MissingCommitError } from '../support/earlier-build';
 import { Fleet } from '../support/fleet';
 import { freePorts } from '../support/ports';
 import { type EarlierRelease, earlierReleases } from '../support/releases';
+import { selectByName } from '../support/selection';
 import { waitUntil } from '../support/wait';
 import { clusterAt, persist, readBack, runMember, write } from './clients';
 import { Health } from './health';
@@ -181,13 +182,13 @@ async function testUpgrade(release: EarlierRelease): Promise<void> {
 }
 
 function chooseReleases(): readonly EarlierRelease[] {
-  const { from } = parseArgs({ options: { from: { type: 'string' } } }).values;
-  const all = earlierReleases();
-  const chosen = all.filter(({ commit }) => from === undefined || from.startsWith(commit));
-  if (chosen.length > 0) return chosen;
-  throw new Error(
-    `docs/internals/releasing.md has no commit ${from}; it lists ${all.map(({ commit }) => commit).join(', ')}`,
-  );
+  const { from, except } = parseArgs({
+    options: { from: { type: 'string' }, except: { type: 'string' } },
+  }).values;
+  const releases = new Map(earlierReleases().map((release) => [release.commit, release]));
+  const abbreviate = (hash: string): string =>
+    [...releases.keys()].find((commit) => hash.startsWith(commit)) ?? hash;
+  return selectByName(releases, from === undefined ? [] : [abbreviate(from)], except);
 }
 
 async function main(): Promise<number> {
