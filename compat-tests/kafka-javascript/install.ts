@@ -7,12 +7,15 @@ import type { KafkaJavascript } from './module';
 
 const name = 'kafka-javascript';
 const installed = (path: string) => join(cacheFolder(name), 'node_modules', path);
-const client = () => installed('@confluentinc/kafka-javascript');
+const CLIENT = '@confluentinc/kafka-javascript';
+const PACKAGE_FILES = ['package.json', 'package-lock.json'];
 
-/**
- * The sources of librdkafka in the client's package. Its library is built there, and its tests are there too.
- */
-export const librdkafkaFolder = () => join(client(), 'deps', 'librdkafka');
+/** Unpacks the client into `folder` without compiling it, and returns the folder of librdkafka's sources and tests. */
+export async function fetchSources(folder: string): Promise<string> {
+  for (const file of PACKAGE_FILES) copyFileSync(join(sourceFolder(name), file), join(folder, file));
+  await runOk('npm', ['ci', '--ignore-scripts', '--silent'], { cwd: folder, timeoutMs: 300_000 });
+  return join(folder, 'node_modules', CLIENT, 'deps', 'librdkafka');
+}
 
 /** Features that no test uses, to avoid their headers. Those of zlib and zstd are needed for the codecs. */
 const without = ['ssl', 'gssapi', 'curl', 'lz4-ext', 'debug-symbols'].map(
@@ -27,16 +30,13 @@ const without = ['ssl', 'gssapi', 'curl', 'lz4-ext', 'debug-symbols'].map(
  */
 export async function installClient(): Promise<void> {
   const home = cacheFolder(name);
-  const files = ['package.json', 'package-lock.json'];
-  const pinned = files.map((file) => readFileSync(join(sourceFolder(name), file), 'utf8'));
+  const pinned = PACKAGE_FILES.map((file) => readFileSync(join(sourceFolder(name), file), 'utf8'));
   const wanted = [process.version, ...pinned].join('\n');
   const mark = join(home, 'installed.txt');
   if (existsSync(mark) && readFileSync(mark, 'utf8') === wanted) return;
 
-  for (const file of files) copyFileSync(join(sourceFolder(name), file), join(home, file));
-  await runOk('npm', ['ci', '--ignore-scripts', '--silent'], { cwd: home, timeoutMs: 300_000 });
   const built = join(home, 'librdkafka');
-  const library = { cwd: librdkafkaFolder(), timeoutMs: 600_000 };
+  const library = { cwd: await fetchSources(home), timeoutMs: 600_000 };
   await runOk('./configure', [`--prefix=${built}`, ...without], library);
   await runOk('make', ['-j2', 'libs', 'install-subdirs'], library);
   // Distributions of Node.js have its headers beside the executable.
@@ -45,7 +45,7 @@ export async function installClient(): Promise<void> {
     process.execPath,
     [installed('node-gyp/bin/node-gyp.js'), 'rebuild', `--nodedir=${headers}`, '--jobs=2'],
     {
-      cwd: client(),
+      cwd: installed(CLIENT),
       timeoutMs: 600_000,
       env: {
         BUILD_LIBRDKAFKA: '0',
@@ -59,5 +59,5 @@ export async function installClient(): Promise<void> {
 
 /** The installed client. It cannot be imported, since it lies outside of the project. */
 export function loadClient(): KafkaJavascript {
-  return createRequire(join(cacheFolder(name), 'package.json'))('@confluentinc/kafka-javascript');
+  return createRequire(join(cacheFolder(name), 'package.json'))(CLIENT);
 }

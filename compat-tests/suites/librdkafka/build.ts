@@ -1,10 +1,10 @@
 /** Builds librdkafka with TLS, SCRAM and OIDC, its test runner, and the Java programs that the tests start. */
 import {
   chmodSync,
-  cpSync,
   existsSync,
   mkdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { javaArguments } from '../../java/tools';
 import { fetchJars, jarFolder } from '../../jvm';
-import { installClient, librdkafkaFolder } from '../../kafka-javascript/install';
+import { fetchSources } from '../../kafka-javascript/install';
 import { runOk } from '../../process';
 import { cacheFolder, sourceFolder } from '../../suite';
 
@@ -41,10 +41,8 @@ async function buildTestRunner(): Promise<void> {
   const mark = join(buildFolder(), 'built.txt');
   if (existsSync(mark) && readFileSync(mark, 'utf8') === wanted) return;
 
-  await installClient();
   rmSync(buildFolder(), { recursive: true, force: true });
-  const isSource = (path: string) => !/(\.(o|d|a|so|so\.1|class)|config\.cache|test-runner)$/.test(path);
-  cpSync(librdkafkaFolder(), buildFolder(), { recursive: true, filter: isSource });
+  renameSync(await fetchSources(cacheFolder('librdkafka-tests')), buildFolder());
   const options = { cwd: buildFolder(), timeoutMs: 1_800_000 };
   await runOk('./configure', FEATURES, options);
   await runOk('make', ['-j2', 'libs'], options);
