@@ -39,6 +39,8 @@ export async function whileKilling(
     const killed = await killInTurn(fleet, everyMs, working);
     console.log(await working);
     console.log(`${killed} times kill -9: every promise was kept`);
+    // Running brokers would create files while their directories are removed.
+    await fleet.end();
     rmSync(folder, { recursive: true });
     return 0;
   } catch (error) {
