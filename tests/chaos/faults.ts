@@ -5,6 +5,7 @@ import { reassign } from '../../src/client/admin/membership';
 import type { SeededRandom } from '../sim/random';
 import type { Fleet } from '../support/fleet';
 import { clusterAt, persist } from './clients';
+import { damageSegment } from './damage';
 
 export interface Scene {
   readonly fleet: Fleet;
@@ -108,7 +109,7 @@ export const faults: Readonly<Record<string, Fault>> = {
     await scene.whole();
     const [victim] = pick(random, fleet.nodeIds, 1);
     await fleet.stop([victim!]);
-    const { name, allSizeBytes } = fleet.damage(victim!);
+    const { name, allSizeBytes } = await damageSegment(fleet.directory(victim!));
     scene.say(`${victim} is stopped in order, ${name} is damaged, and it starts again`);
     const repairs = fleet.countOf('is whole again', victim!);
     await fleet.start([victim!]);

@@ -1,5 +1,5 @@
 /** Brokers of one cluster as separate processes on one machine, connected through proxies. */
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { BrokerProcess } from './broker-process';
 import { freePorts } from './ports';
@@ -84,7 +84,7 @@ export class Fleet {
       listeners: `PLAINTEXT://127.0.0.1:${clientPort},PEERS://127.0.0.1:${this.wires.portOf(nodeId)}`,
       'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,PEERS:PLAINTEXT',
       'controller.listener.names': 'PEERS',
-      'log.dirs': this.#directory(nodeId),
+      'log.dirs': this.directory(nodeId),
       ...overrides,
     };
     mkdirSync(folder, { recursive: true });
@@ -147,20 +147,7 @@ export class Fleet {
 
   /** Deletes the data of a broker that is down. */
   wipe(nodeId: number): void {
-    rmSync(this.#directory(nodeId), { recursive: true });
-  }
-
-  /** Changes a byte at the beginning of the largest segment of a stopped broker. */
-  damage(nodeId: number): { readonly name: string; readonly allSizeBytes: number } {
-    const logs = join(this.#directory(nodeId), 'logs');
-    const files = readdirSync(logs, { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.data'))
-      .map((name) => ({ name, path: join(logs, name), sizeBytes: statSync(join(logs, name)).size }));
-    const { name, path } = files.reduce((one, other) => (other.sizeBytes > one.sizeBytes ? other : one));
-    const bytes = readFileSync(path);
-    bytes[100]! ^= 0xff;
-    writeFileSync(path, bytes);
-    return { name, allSizeBytes: files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) };
+    rmSync(this.directory(nodeId), { recursive: true });
   }
 
   /** How often the log of a broker has contained `message` since its first start. */
@@ -180,7 +167,7 @@ export class Fleet {
     await Promise.all(this.nodeIds.map((nodeId) => this.wires.close(nodeId)));
   }
 
-  #directory(nodeId: number): string {
+  directory(nodeId: number): string {
     return join(this.#options.folder, String(nodeId));
   }
 
