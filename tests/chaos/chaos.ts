@@ -14,12 +14,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { createTopics } from '../../src/client/admin/topics';
 import { SeededRandom } from '../sim/random';
 import { brokerLogs } from '../support/broker-process';
 import { Fleet } from '../support/fleet';
 import { freePorts } from '../support/ports';
-import { clusterAt, type LoadOptions, persist, readBack, runMember, write } from './clients';
+import { clusterAt, createTopic, type LoadOptions, persist, readBack, runMember, write } from './clients';
 import { changes, faults, type Scene } from './faults';
 import { Health } from './health';
 import { type CheckResult, Ledger } from './ledger';
@@ -103,9 +102,7 @@ class Chaos implements Scene {
 
   async #load(topic: string, isOver: () => boolean): Promise<LoadOptions> {
     const cluster = clusterAt(this.fleet.addresses);
-    const wanted = { name: topic, partitions: PARTITIONS, replicationFactor: 3, configs: [] };
-    const [created] = await persist(() => createTopics(cluster, [wanted]));
-    if (created!.error !== null) throw created!.error;
+    await persist(() => createTopic(cluster, topic, PARTITIONS));
     await cluster.close();
     return { bootstrap: this.fleet.addresses, topic, ledger: new Ledger(PARTITIONS), isOver };
   }

@@ -2,6 +2,7 @@
 
 import { committedOffsets } from '../../src/client/admin/groups';
 import { latestTimestamp, listOffsets } from '../../src/client/admin/offsets';
+import { createTopics } from '../../src/client/admin/topics';
 import { Cluster, parseBootstrap, pause } from '../../src/client/cluster';
 import { GroupMember } from '../../src/client/consume/group-member';
 import { Reader } from '../../src/client/consume/reader';
@@ -40,6 +41,17 @@ export async function persist<T>(work: () => Promise<T>): Promise<T> {
       await pause(RETRY_MS);
     }
   }
+}
+
+/** Can be repeated with `persist`: a request that timed out may have created the topic. */
+export async function createTopic(
+  cluster: Cluster,
+  name: string,
+  partitions: number,
+  replicationFactor = 3,
+): Promise<void> {
+  for (const { error } of await createTopics(cluster, [{ name, partitions, replicationFactor, configs: [] }]))
+    if (error !== null && error.code !== 'TOPIC_ALREADY_EXISTS') throw error;
 }
 
 /** The only producer of its partition; one batch in flight, resent until it is acknowledged. */

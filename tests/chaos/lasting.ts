@@ -15,13 +15,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { createTopics, deleteTopics } from '../../src/client/admin/topics';
+import { deleteTopics } from '../../src/client/admin/topics';
 import type { Cluster } from '../../src/client/cluster';
 import { Producer } from '../../src/client/produce/producer';
 import { TransactionSession } from '../../src/client/produce/transaction-session';
 import { SeededRandom } from '../sim/random';
 import { waitUntil } from '../support/wait';
-import { clusterAt, type LoadOptions, persist, readEach, runMember, write } from './clients';
+import { clusterAt, createTopic, type LoadOptions, persist, readEach, runMember, write } from './clients';
 import { Health } from './health';
 import { lastingFaults } from './lasting/faults';
 import { addressOf, Machine, NODE_IDS, PREFERRED_LEADER_CHECK_MS } from './lasting/machine';
@@ -49,13 +49,6 @@ async function within<T>(limitMs: number, what: string, work: Promise<T>): Promi
 async function withClient(bootstrap: string, work: (cluster: Cluster) => Promise<unknown>): Promise<void> {
   const cluster = clusterAt(bootstrap);
   await persist(() => work(cluster)).finally(() => cluster.close());
-}
-
-async function createTopic(cluster: Cluster, name: string, partitions: number): Promise<void> {
-  const { error } = (
-    await createTopics(cluster, [{ name, partitions, replicationFactor: 3, configs: [] }])
-  )[0]!;
-  if (error !== null && error.code !== 'TOPIC_ALREADY_EXISTS') throw error;
 }
 
 async function deleteTopic(cluster: Cluster, name: string): Promise<void> {

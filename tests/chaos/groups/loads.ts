@@ -5,11 +5,10 @@ import { Tools } from '../../../compat-tests/java/tools';
 import { describeAnyGroup } from '../../../src/client/admin/group-descriptions';
 import { committedOffsets } from '../../../src/client/admin/groups';
 import { shareOffsets } from '../../../src/client/admin/share-groups';
-import { createTopics } from '../../../src/client/admin/topics';
 import type { Cluster } from '../../../src/client/cluster';
 import { Producer } from '../../../src/client/produce/producer';
 import { setOfGroup } from '../../bench/group-load';
-import { persist, write } from '../clients';
+import { createTopic, persist, write } from '../clients';
 import { Ledger } from '../ledger';
 import { GROUP, javaConsumer, javaShareConsumer, makes, TOPIC } from './makes';
 import { Reading } from './reading';
@@ -25,15 +24,9 @@ export interface GroupLoad {
   readonly names: readonly string[];
 }
 
-async function createTopic(cluster: Cluster, name: string, partitions: number): Promise<void> {
-  const topic = { name, partitions, replicationFactor: -1, configs: [] };
-  for (const { error } of await persist(() => createTopics(cluster, [topic])))
-    if (error !== null) throw error;
-}
-
 /** Producers write to each partition during `play`. Then the group must read every acknowledged record. */
 async function whileWriting({ bootstrap, cluster }: GroupLoad, play: (reading: Reading) => Promise<void>) {
-  await createTopic(cluster, TOPIC, PARTITIONS);
+  await persist(() => createTopic(cluster, TOPIC, PARTITIONS, -1));
   const reading = new Reading(bootstrap, PARTITIONS);
   const ledger = new Ledger(PARTITIONS);
   let isOver = false;
@@ -119,8 +112,8 @@ async function share(load: GroupLoad): Promise<string> {
 /** Two instances count words in transactions. */
 async function streams({ bootstrap, cluster, seconds }: GroupLoad): Promise<string> {
   const application = { tools: new Tools(bootstrap), source: TOPIC, sink: GROUP };
-  await createTopic(cluster, application.source, 2);
-  await createTopic(cluster, application.sink, 1);
+  await persist(() => createTopic(cluster, application.source, 2, -1));
+  await persist(() => createTopic(cluster, application.sink, 1, -1));
   const running = [instance(application), instance(application)];
   const untilRunning = () =>
     Promise.all(
