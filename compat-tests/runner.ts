@@ -2,7 +2,8 @@ import { parseArgs } from 'node:util';
 import { forgetExitedBrokers } from '../tests/support/broker-process';
 import { selectByName } from '../tests/support/selection';
 import { type BrokerUnderTest, foreignBroker, startBroker } from './broker';
-import { isInstalled, runOk } from './process';
+import { buildCode } from './build-code';
+import { isInstalled } from './process';
 import { Report } from './report';
 import type { Suite } from './suite';
 
@@ -28,7 +29,7 @@ async function main(suites: readonly Suite[], args: readonly string[]): Promise<
   const chosen = choose(suites, args);
   const foreign = process.env.BOOTSTRAP_SERVERS;
   const needsOurs = foreign === undefined && chosen.some((suite) => suite.broker !== null);
-  if (needsOurs) await runOk('npm', ['run', '--silent', 'build:code']);
+  if (needsOurs) await buildCode();
   const start = (own: readonly string[]): Promise<BrokerUnderTest> =>
     foreign === undefined ? startBroker([...asKafka, ...own]) : Promise.resolve(foreignBroker(foreign));
   const nodes = process.env.NODES === undefined ? [] : ['--nodes', process.env.NODES];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { freePort } from '../../tests/support/ports';
 import { startBroker } from '../broker';
-import { runOk } from '../process';
+import { buildCode } from '../build-code';
 
 export interface RegistryUnderTest {
   readonly bootstrap: string;
@@ -10,7 +10,7 @@ export interface RegistryUnderTest {
 }
 
 export async function buildBroker(): Promise<void> {
-  await runOk('npm', ['run', '--silent', 'build:code']);
+  await buildCode();
 }
 
 /** Runs `use` with a broker of its own that has a registry. */

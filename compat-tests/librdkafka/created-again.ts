@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { Fleet } from '../../tests/support/fleet';
 import { waitUntil } from '../../tests/support/wait';
-import { runOk } from '../process';
+import { buildCode } from '../build-code';
 import { prepareEnvironment, pythonOf } from '../python';
 import { freshTopic, type Suite, sourceFolder } from '../suite';
 import { createAndWait, withAdmin } from '../topics';
@@ -24,7 +24,7 @@ export const createdAgainSuite: Suite = {
   timeoutMs: 400_000,
   prepare: async () => {
     await prepareEnvironment('librdkafka');
-    await runOk('npm', ['run', '--silent', 'build:code']);
+    await buildCode();
   },
   run: async ({ report }) => {
     const folder = mkdtempSync(join(tmpdir(), 'pyralog-created-again-'));

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { type Finished, run, runOk } from '../process';
+import { buildCode } from '../build-code';
+import { type Finished, run } from '../process';
 import { freshTopic, type Suite, type SuiteContext } from '../suite';
 
 /** Our own client commands, which must work with any broker: here they are tested on Apache Kafka too. */
@@ -8,9 +9,7 @@ export const pyralogSuite: Suite = {
   programs: [],
   timeoutMs: 600_000,
   // With a foreign broker there may be no build yet.
-  prepare: async () => {
-    await runOk('npm', ['run', '--silent', 'build:code']);
-  },
+  prepare: buildCode,
   run: async (context) => {
     const cli = new Cli(context.bootstrap);
     await topics(cli, context);

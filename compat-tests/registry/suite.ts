@@ -7,8 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '../../tests/support/ports';
 import { startBroker } from '../broker';
+import { buildCode } from '../build-code';
 import { goSuite, programOf } from '../go';
-import { run, runOk } from '../process';
+import { run } from '../process';
 import { prepareEnvironment, pythonOf } from '../python';
 import type { Report } from '../report';
 import { freshTopic, type Suite, sourceFolder } from '../suite';
@@ -80,7 +81,7 @@ export const registrySuite: Suite = {
   timeoutMs: 900_000,
   broker: null,
   async prepare() {
-    await runOk('npm', ['run', '--silent', 'build:code']);
+    await buildCode();
     await prepareEnvironment('registry');
     await installConfluentClient();
     await goSuite('registry/go', PROGRAM_TIMEOUT_MS).prepare();

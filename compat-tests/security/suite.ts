@@ -7,9 +7,9 @@ import { pathToFileURL } from 'node:url';
 import { startKafka, startOurs } from '../../tests/differential/peer';
 import { certificatePath } from '../../tests/support/certificates';
 import { freePort } from '../../tests/support/ports';
+import { buildCode } from '../build-code';
 import { goSuite } from '../go';
 import { fetchJars } from '../jvm';
-import { runOk } from '../process';
 import { prepareEnvironment } from '../python';
 import type { Report } from '../report';
 import type { Suite } from '../suite';
@@ -34,7 +34,7 @@ export const securitySuite: Suite = {
   broker: null,
   timeoutMs: 600_000,
   prepare: async () => {
-    await runOk('npm', ['run', '--silent', 'build:code']);
+    await buildCode();
     await goSuite('security/go', 0).prepare();
     await prepareEnvironment('security');
     await fetchJars('java');

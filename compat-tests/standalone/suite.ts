@@ -10,7 +10,7 @@ import { httpRequest } from '../../tests/support/http-request';
 import { freePort } from '../../tests/support/ports';
 import { PLAIN } from '../../tests/support/secured-listener';
 import { waitUntil } from '../../tests/support/wait';
-import { runOk } from '../process';
+import { buildCode } from '../build-code';
 import { freshTopic, type Suite } from '../suite';
 
 /** `pyralog registry` and `pyralog rest-proxy` as processes of their own, against any broker. */
@@ -18,7 +18,7 @@ export const standaloneSuite: Suite = {
   name: 'standalone',
   programs: [],
   timeoutMs: 600_000,
-  prepare: async () => void (await runOk('npm', ['run', '--silent', 'build:code'])),
+  prepare: buildCode,
   run: async ({ bootstrap, report }) => {
     for (const [name, body] of Object.entries(cases)) {
       const services = new Services(bootstrap);

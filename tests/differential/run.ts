@@ -21,8 +21,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buildCode } from '../../compat-tests/build-code';
 import { kafkaVersion } from '../../compat-tests/jvm';
-import { runOk } from '../../compat-tests/process';
 import { releaseNames } from '../../src/handlers/releases';
 import { parseAllowed } from './allowed';
 import { Connection } from './client';
@@ -150,7 +150,7 @@ async function main(): Promise<number> {
   const scenarios = readScenarios(options);
   const allowed = parseAllowed(readFileSync(join(process.cwd(), release.folder, 'allowed.txt'), 'utf8'));
   const report = new Report(allowed, options.isShown);
-  if (options.program === null && !options.isKafkaOnly) await runOk('npm', ['run', '--silent', 'build:code']);
+  if (options.program === null && !options.isKafkaOnly) await buildCode();
   try {
     for (const alike of byBrokers(scenarios)) {
       const { config, nodeCount } = alike[0]!;

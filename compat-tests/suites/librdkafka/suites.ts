@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { foreignBroker, startBroker } from '../../broker';
-import { runOk } from '../../process';
+import { buildCode } from '../../build-code';
 import type { Report } from '../../report';
 import type { Suite } from '../../suite';
 import { buildTests } from './build';
@@ -46,7 +46,7 @@ function suite(name: string, list: string, setUp: (folder: string) => Setup | Pr
     // Its settings name files and ports that exist only once the suite runs.
     broker: null,
     prepare: async () => {
-      await runOk('npm', ['run', '--silent', 'build:code']);
+      await buildCode();
       await buildTests();
     },
     run: async ({ report }) => {

@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { runOk } from '../../../compat-tests/process';
+import { buildCode } from '../../../compat-tests/build-code';
 import {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,
@@ -206,7 +206,7 @@ export async function compareTls(args: readonly string[]): Promise<number> {
   const secrets = join(folder, 'secrets');
   writeFileSync(secrets, 'password=secret\n');
   try {
-    await runOk('npm', ['run', '--silent', 'build:code']);
+    await buildCode();
     const ours = await observeBroker((config) => startOurs(folder, config, 1, 'dist/pyralog.js'), secrets);
     const kafka = await observeBroker((config) => startKafka(folder, config, 1), secrets);
     let differenceCount = 0;
