@@ -182,7 +182,18 @@ class Match {
         end === at ? this.#resume(rest, end) : this.#repeat(node, count + 1, end, rest),
       );
     if (count < node.min) return again();
+    // Java does not capture an optional iteration of `()*` or `(\b)*`, although it does for `()?`.
+    if (node.max > 1 && node.body.kind === 'capture' && this.#hasOnlyAnchors(node.body.body))
+      return this.#resume(rest, at);
     return node.isLazy ? this.#resume(rest, at) || again() : again() || this.#resume(rest, at);
+  }
+
+  #hasOnlyAnchors(node: RegexNode): boolean {
+    if (node.kind !== 'sequence') return node.kind === 'anchor';
+    return node.items.every((item) => {
+      this.#budget.spend(1);
+      return this.#hasOnlyAnchors(item);
+    });
   }
 
   #endsAt(body: RegexNode, at: number): boolean {

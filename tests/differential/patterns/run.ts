@@ -20,6 +20,16 @@ const TEXTS_PER_PATTERN = 8;
 const COMPARED_SHARE_MIN = 0.6;
 const SHOWN_MAX = 20;
 
+/**
+ * The maximum length of these lookbehinds overflows in Java, which then accepts them but never finds them. Java gets
+ * a bounded pattern that means the same for the generated texts.
+ */
+const BOUNDED_FOR_JAVA = new Map(
+  [String.raw`(?<=(a{2}|\p{Lu}){0,2}+.?1*)`, String.raw`((?<=\p{javaLetter}?,?1*)(?s)(\B|\\b\Z)+)A*`].map(
+    (source) => [source, source.replace('1*', '1{0,999}')],
+  ),
+);
+
 async function resultsOfJava(cases: readonly Case[]): Promise<readonly (readonly string[])[]> {
   if (!isInstalled('java')) throw new NoPeerError('java is not on the PATH');
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-patterns-'));
@@ -81,7 +91,9 @@ export async function comparePatterns(args: readonly string[]): Promise<number> 
     const [source, replacement] = [generatePattern(random), generateReplacement(random)];
     return Array.from({ length: TEXTS_PER_PATTERN }, (): Case => [source, replacement, generateText(random)]);
   }).flat();
-  const ofJava = await resultsOfJava(cases);
+  const ofJava = await resultsOfJava(
+    cases.map(([source, ...rest]) => [BOUNDED_FOR_JAVA.get(source) ?? source, ...rest]),
+  );
   const differences = new Map<string, string>();
   let compared = 0;
   let resultsFor = compare(cases[0]!);

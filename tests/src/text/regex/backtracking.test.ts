@@ -19,6 +19,17 @@ test.each([
   expect([matches(source, matching), matches(source, other)]).toEqual([true, false]);
 });
 
+test.each([
+  ['(){0,2}?', false],
+  ['(^\\b)*', false],
+  ['()?', true],
+  ['()+', true],
+  ['()*+', true],
+  ['(^b?)*', true],
+])('whether %s captures an empty text is %s, as in Java', (group, isCaptured) => {
+  expect(matches(`${group}a\\1`, 'a')).toBe(isCaptured);
+});
+
 test('a repeated character needs no stack', () => {
   expect(matches('(?!b).*', 'a'.repeat(30_000))).toBe(true);
 });
