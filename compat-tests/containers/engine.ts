@@ -30,7 +30,8 @@ export function container(...args: readonly string[]): Promise<string> {
 export const tryContainer = (...args: readonly string[]) => run(engine(), args, { timeoutMs: 60_000 });
 
 /**
- * podman leaves the times of health checks to systemd. Where that is missing, this runs the checks until `done` settles.
+ * podman leaves the times of health checks to systemd. Where that is missing, this runs the checks of the containers
+ * that Compose has started, until `done` settles.
  */
 export async function checkHealthUntil(done: Promise<unknown>): Promise<void> {
   if (engine() !== 'podman' || existsSync('/run/systemd/system')) return;
@@ -40,7 +41,8 @@ export async function checkHealthUntil(done: Promise<unknown>): Promise<void> {
   };
   done.then(end, end);
   while (!isDone) {
-    const { stdout } = await tryContainer('ps', '--quiet', '--filter', 'health=starting');
+    const filters = ['--filter', 'health=starting', '--filter', 'label=com.docker.compose.project'];
+    const { stdout } = await tryContainer('ps', '--quiet', ...filters);
     const ids = stdout.split('\n').filter((id) => id !== '');
     await Promise.all(ids.map((id) => tryContainer('healthcheck', 'run', id)));
     await delay(500);
