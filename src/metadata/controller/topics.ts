@@ -177,15 +177,19 @@ function chooseReplicas(
   const possible = replicasMax(brokers);
   let replicationFactor = wanted;
   if (wanted > possible) {
-    const mayClamp =
-      config.clampReplicationFactor ||
-      isInternalTopicName(topic.name) ||
-      isProtectedSchemasTopic(topic.name, state.image);
+    const isOfRegistry = isProtectedSchemasTopic(topic.name, state.image);
+    const mayClamp = config.clampReplicationFactor || isInternalTopicName(topic.name) || isOfRegistry;
     if (possible === 0 || !mayClamp) return tooFewBrokers(wanted, brokers);
     replicationFactor = possible;
-    notices.push(
-      `Topic '${topic.name}' gets ${replicationFactor} of the ${wanted} requested replicas: there are not enough brokers.`,
-    );
+    // The registry's default is meant for clusters, so the user of a single broker has nothing to correct.
+    const isExpected =
+      isOfRegistry &&
+      state.image.brokers.size === 1 &&
+      !config.settings.has('registry.topic.replication.factor');
+    if (!isExpected)
+      notices.push(
+        `Topic '${topic.name}' gets ${replicationFactor} of the ${wanted} requested replicas: there are not enough brokers.`,
+      );
   }
   return placeElectable(brokers, partitionCount, replicationFactor, random.below(brokers.length), reaches);
 }

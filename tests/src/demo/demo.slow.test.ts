@@ -29,7 +29,7 @@ test('orders keep arriving and billing falls behind shipping, also after a reset
     expect((await fetch(`${adminUrl}/test/reset`, { method: 'POST', headers, body: '{}' })).status).toBe(200);
     await untilRead('shipping', 1);
     expect(await readBy('shipping')).toBeLessThan(600);
-    expect(broker.log()).not.toContain('Cannot reach');
+    expect(broker.log()).not.toMatch(/Cannot reach|requested replicas/);
     await broker.stop();
     expect(await broker.exited).toMatchObject({ code: 0 });
   } finally {

@@ -7,9 +7,10 @@ import { type CreateTopics, createTopics } from '../../../src/metadata/controlle
 import { initialFeatureLevels } from '../../../src/metadata/features';
 import type { MetadataMachine } from '../../../src/metadata/log/machine';
 import type { MetadataRecord } from '../../../src/metadata/records';
+import { SCHEMAS_TOPIC_CONFIGS } from '../../../src/metadata/schemas-topic';
 import type { CreatableTopic } from '../../../src/metadata/types';
 import { SeededRandom } from '../../sim/random';
-import { applyRecords, free, metadataMachine } from './support';
+import { applyRecords, brokerRecord, free, metadataMachine } from './support';
 
 /** A topic with the broker's defaults. */
 function topic(name: string, rest: Partial<CreatableTopic> = {}): CreatableTopic {
@@ -235,6 +236,26 @@ describe('create topics', () => {
       '--\n"t" NONE id=new0 partitions=3 replicas=1',
     );
   });
+
+  test.each([
+    [[1], {}, false],
+    [[1], { 'registry.topic.replication.factor': '3' }, true],
+    [[1, 2], {}, true],
+  ])(
+    'with the brokers %j and the settings %j, too few replicas of _schemas are logged: %s',
+    (ids, config, isLogged) => {
+      const machine = metadataMachine({});
+      applyRecords(
+        machine,
+        ids.map((id) => brokerRecord(id, null, true)),
+      );
+      const outcome = create({ machine, config }, [
+        topic('_schemas', { numPartitions: 1, replicationFactor: 3, configs: SCHEMAS_TOPIC_CONFIGS }),
+      ]);
+      expect(outcome).toContain(`"_schemas" NONE id=new0 partitions=1 replicas=${ids.length}`);
+      expect(outcome.includes('of the 3 requested replicas')).toBe(isLogged);
+    },
+  );
 
   test('internal topics clamp their replication factor; user topics do where the configuration says so', () => {
     const machine = metadataMachine({ brokers: [1] });

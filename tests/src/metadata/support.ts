@@ -10,7 +10,7 @@ interface MachineState {
   readonly topics?: Readonly<Record<string, number>>;
 }
 
-export const brokerRecord = (id: number, rack: string | null = null): MetadataRecord => ({
+export const brokerRecord = (id: number, rack: string | null = null, hasRegistry?: true): MetadataRecord => ({
   kind: 'register-broker',
   broker: {
     id,
@@ -18,6 +18,7 @@ export const brokerRecord = (id: number, rack: string | null = null): MetadataRe
     epoch: id,
     endpoints: [],
     rack,
+    hasRegistry,
     isFenced: false,
   },
 });
