@@ -13,6 +13,7 @@ import { checkNoLayout, type Restored, restoreFolder } from '../../migration/bac
 import { rewindsOfBrokers, withoutCompaction } from '../../migration/backup/hold';
 import type { LayoutOptions } from '../../migration/backup/layout';
 import { backUpCluster } from '../../migration/backup/save';
+import { counted } from '../../text/counted';
 import { printable } from '../../text/printable';
 import { type BucketArguments, isBucketAddress, withBucket, withBucketOptions } from './bucket-options';
 import { dryRunOption, tellDryRun } from './dry-run';
@@ -35,7 +36,7 @@ export function checkCount(option: string, value: number | undefined): void {
 const sizeOf = ({ logs }: BackupContents): number => logs.reduce((sum, log) => sum + log.sizeBytes, 0);
 
 const contentsText = (contents: BackupContents): string =>
-  `${contents.logs.length} logs with ${sizeOf(contents)} bytes`;
+  `${counted(contents.logs.length, 'log')} with ${sizeOf(contents)} bytes`;
 
 function tellProblems({ problems }: BackupContents, outcome: 'saved' | 'restored'): void {
   if (problems.length === 0) return;
@@ -115,7 +116,7 @@ async function backUpTo(to: string, argv: BackupArguments, source: BackupSource)
     return show(
       saved,
       {},
-      `${contentsText(saved)} are copied${saved.problems.length > 0 ? '' : ' and verified'}`,
+      `${contentsText(saved)} ${saved.logs.length === 1 ? 'is' : 'are'} copied${saved.problems.length > 0 ? '' : ' and verified'}`,
     );
   }
   checkCount('--keep', keep);

@@ -16,6 +16,15 @@ import { waitUntil } from '../../../support/wait';
 
 const { path, run, start } = useSites();
 
+test('backup and restore count a single log in the singular', async () => {
+  const { address, create } = await start('data');
+  await create('t', 1);
+  expect(await run(`backup @one -b ${address}`)).toBe('1 log with 0 bytes is copied and verified\n');
+  expect(await run('restore @one @new')).toContain('verified: 1 log with 0 bytes\n');
+  await create('u', 1);
+  expect(await run(`backup @two -b ${address}`)).toBe('2 logs with 0 bytes are copied and verified\n');
+});
+
 test('a backup of three busy brokers has whole transactions, and no group offset beyond its log', async () => {
   const { address, broker, cluster, create, stop } = await start('data', { nodes: 3 });
   await create('t', 3);
