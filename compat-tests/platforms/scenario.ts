@@ -31,6 +31,7 @@ import {
   killBrokers,
   startBrokerProcess,
 } from '../../tests/support/broker-process';
+import { freePort } from '../../tests/support/ports';
 import { waitUntil } from '../../tests/support/wait';
 import { run, runOk } from '../process';
 
@@ -200,11 +201,17 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await checkRestart('imported');
   },
   async 'the settings that certificates prints work, and another authority is refused'() {
-    const [ofBroker, ofClients] = (await cli(['certificates', '--client', 'alice'])).split('# for clients');
-    writeFileSync(join(work, 'server.properties'), ofBroker!.replace('://:9093', '://127.0.0.1:0'));
+    const [ofBroker, ofClients] = (
+      await cli(['certificates', '--host', 'localhost', '--client', 'alice'])
+    ).split('# for clients');
+    writeFileSync(join(work, 'server.properties'), ofBroker!.replaceAll(':9093', `:${await freePort()}`));
     writeFileSync(join(work, 'client.properties'), ofClients!);
-    const secure = await start('secure', 'server.properties');
-    const connection = ['-b', secure.address, '--command-config', 'client.properties'];
+    const secure = await startBrokerProcess({
+      command: [...command, 'start'],
+      args: ['server.properties', '--host', '127.0.0.1', '--admin-port', '0', '--data-dir', 'secure'],
+      cwd: work,
+    });
+    const connection = ['-b', `localhost:${secure.port}`, '--command-config', 'client.properties'];
     await cli(['produce', 'secret', ...connection], 'one\n');
     assert.equal(await cli(['consume', 'secret', '-e', ...connection]), 'one\n');
     const foreign = await cli(['certificates', 'other', '--client', 'alice']);

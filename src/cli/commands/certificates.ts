@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import {
   type Certified,
+  hostsOf,
   isAddress,
   isAuthority,
   isIssuedBy,
@@ -103,6 +104,9 @@ export function makeCertificates(argv: CertificatesArguments): { settings: strin
   const settings = [
     stores[0]?.hosts === hosts ? `# for the broker (${hosts.join(', ')})` : '# for the broker',
     'listeners=SSL://:9093',
+    advertisedListeners(
+      host.length > 0 ? host : hostsOf(decodeText(readFileSync(at('broker.pem')), 'latin1')),
+    ),
     `ssl.keystore.location=${printed('broker.pem')}`,
     ...(client.length === 0
       ? []
@@ -121,6 +125,14 @@ export function makeCertificates(argv: CertificatesArguments): { settings: strin
     '',
   ].join('\n');
   return { settings, kept };
+}
+
+/** Without this setting the broker advertises its IP address, which clients reject unless the certificate has it. */
+function advertisedListeners(hosts: readonly string[]): string {
+  const host = hosts.find((name) => !name.startsWith('*'));
+  if (host === undefined)
+    return '# Set advertised.listeners=SSL://NAME:9093, with a name that the certificate covers.';
+  return `advertised.listeners=SSL://${host.includes(':') ? `[${host}]` : host}:9093`;
 }
 
 function checkArguments({ client = [], days, host = [] }: CertificatesArguments): void {

@@ -95,6 +95,12 @@ export function isIssuedBy(authority: Certified, store: string, subject: Subject
   }
 }
 
+/** The names and addresses for which the certificate in `store` is valid. */
+export function hostsOf(store: string): readonly string[] {
+  const names = new X509Certificate(store).subjectAltName ?? '';
+  return [...names.matchAll(/(?:DNS|IP Address):([^,]+)/g)].map(([, host]) => host!);
+}
+
 function extension(extnID: string, value: object, critical = false): Extension {
   const { AsnConvert, OctetString } = schema();
   return new (x509().Extension)({

@@ -28,6 +28,20 @@ test('a second call adds certificates, and replaces one only with --force', () =
   expect(new X509Certificate(read('broker.pem')).subject).toBe('CN=other');
 });
 
+test.each([
+  [[], 'advertised.listeners=SSL://localhost:9093'],
+  [['::1', 'kafka'], 'advertised.listeners=SSL://[::1]:9093'],
+  [['*.shop.example', 'kafka'], 'advertised.listeners=SSL://kafka:9093'],
+  [['*.shop.example'], '# Set advertised.listeners=SSL://NAME:9093'],
+])('the settings for the hosts %j have %s', (host, line) => {
+  expect(run({ host }).settings).toContain(`\n${line}`);
+});
+
+test('a second call without --host advertises the host of the existing certificate', () => {
+  run({ host: ['192.0.2.7', 'kafka'] });
+  expect(run({}).settings).toContain('\nadvertised.listeners=SSL://192.0.2.7:9093\n');
+});
+
 test.each(['ca.pem', 'ca.key', 'broker.pem'])("a user's own %s is kept", (name) => {
   writeFileSync(join(directory, name), 'mine');
   expect(() => run({})).toThrow('--force');
