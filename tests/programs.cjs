@@ -312,7 +312,6 @@ const COMMANDS = {
       about: 'the main features on this system; name a command to test instead of the build',
     },
     avro: {
-      'json-schema': { file: 'tests/bench/json-schema.ts', about: 'validating records against JSON Schemas' },
       file: 'tests/oracle/avro/check.ts',
       options: '--seed N --count N',
       about: "generated Avro schemas and payloads against Apache Avro's Java classes",
