@@ -100,6 +100,10 @@ async function installs(release: Release): Promise<void> {
 }
 
 async function upgradesUnderLoad(release: Release): Promise<void> {
+  // A missing partition shows in the events below only when the controller is slow.
+  const path = `/apis/apps/v1/namespaces/${release.namespace}/statefulsets/pyralog`;
+  const { spec } = await release.plane.send<{ spec: { updateStrategy: object } }>('GET', path);
+  assert.deepEqual(spec.updateStrategy, { type: 'RollingUpdate', rollingUpdate: { partition: 0 } });
   let isOver = false;
   const ledger = new Ledger(PARTITIONS);
   const load = { bootstrap: release.bootstrap, topic: 'stream', ledger, isOver: () => isOver };

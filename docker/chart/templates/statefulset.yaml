@@ -12,8 +12,16 @@ spec:
   # No pod becomes ready without a majority of the voters. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy:
+    {{- if .Values.maintenance }}
     # In maintenance the operator chooses the pods, and a rolling update would stop at the first unready one.
-    type: {{ if .Values.maintenance }}OnDelete{{ else }}RollingUpdate{{ end }}
+    type: OnDelete
+    {{- else }}
+    type: RollingUpdate
+    # Without a partition, the controller chooses the revision of a new pod by the status, which can be out of date.
+    # It then starts the old revision again, and replaces the pod twice.
+    rollingUpdate:
+      partition: 0
+    {{- end }}
   selector:
     matchLabels: {{- include "pyralog.selector" . | nindent 6 }}
   template:
