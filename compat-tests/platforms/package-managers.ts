@@ -1,8 +1,14 @@
-/** An ordinary user installs the output of `npm pack` into a new project, and runs every part that has a library. */
+/**
+ * An ordinary user installs Pyralog into a new project, runs every part that has a library, and sends a record through
+ * `pyralog start` with kafkajs. The package is the output of `npm pack`, or for `git-url` a clone of the last commit.
+ */
 import assert from 'node:assert/strict';
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { startBrokerProcess } from '../../tests/support/broker-process';
+import { roundTrip } from '../containers/round-trip';
 import { runOk } from '../process';
 import type { Report } from '../report';
 import type { Suite } from '../suite';
@@ -27,10 +33,35 @@ const USE = `
     await broker.stop();
   });`;
 
+interface PackageManager {
+  readonly name: string;
+  readonly version: string;
+  /** The command that adds a dependency. */
+  readonly add: string;
+}
+
+/** Puts the package into `folder`, and returns the argument that installs it from there. */
+type Source = (folder: string) => Promise<string>;
+
+const tarball: Source = async (folder) => {
+  const name = await runOk('npm', ['pack', '--silent', '--pack-destination', folder], {
+    timeoutMs: WITHIN_MS,
+  });
+  return join(folder, name.trim());
+};
+
+const gitUrl: Source = async (folder) => {
+  const clone = join(folder, 'pyralog.git');
+  // A clone from a path would have hard links to the checkout's objects, whose owner must not change.
+  await runOk('git', ['clone', '--bare', '--depth=1', pathToFileURL('.').href, clone], {
+    timeoutMs: WITHIN_MS,
+  });
+  return `git+${pathToFileURL(clone)}`;
+};
+
 async function install(
-  name: string,
-  version: string,
-  add: string,
+  { name, version, add }: PackageManager,
+  source: Source,
   folder: string,
   report: Report,
 ): Promise<void> {
@@ -40,14 +71,12 @@ async function install(
   });
   const bin = join(folder, 'tools/node_modules/.bin');
   copyFileSync(process.execPath, join(bin, 'node'));
-  const archive = (
-    await runOk('npm', ['pack', '--silent', '--pack-destination', folder], { timeoutMs: WITHIN_MS })
-  ).trim();
   const registry = (await runOk('npm', ['config', 'get', 'registry'])).trim();
   const home = join(folder, 'home');
   const project = join(home, 'my project');
   mkdirSync(project, { recursive: true });
   writeFileSync(join(project, 'package.json'), '{ "private": true }\n');
+  const wanted = await source(home);
   chmodSync(folder, 0o755);
   if (isRoot) await runOk('chown', ['-R', `${USER_ID}:${USER_ID}`, home]);
 
@@ -60,19 +89,32 @@ async function install(
     ...(certificates === undefined ? [] : [`NODE_EXTRA_CA_CERTS=${certificates}`]),
   ];
   const user = isRoot ? ['setpriv', `--reuid=${USER_ID}`, `--regid=${USER_ID}`, '--clear-groups'] : [];
+  const prefix = ['-i', ...variables, ...user];
   const asUser = (...command: readonly string[]): Promise<string> =>
-    runOk('env', ['-i', ...variables, ...user, ...command], { cwd: project, timeoutMs: WITHIN_MS });
-  await report.case(`${name} ${version} installs the tarball`, async () => {
-    assert.notEqual((await asUser('id', '-u')).trim(), '0');
-    await asUser(name, add, join(folder, archive));
-  });
+    runOk('env', [...prefix, ...command], { cwd: project, timeoutMs: WITHIN_MS });
+  await report.case(
+    `${name} ${version} installs the package`,
+    async () => {
+      assert.notEqual((await asUser('id', '-u')).trim(), '0');
+      await asUser(name, add, wanted);
+    },
+    WITHIN_MS,
+  );
   await report.case(
     'the broker, the commands and the Kafka tools work',
     async () => void (await asUser('node', '-e', USE)),
   );
+  await report.case('kafkajs produces to pyralog start, and consumes from it', async () => {
+    const broker = await startBrokerProcess({
+      command: ['env', ...prefix, 'node_modules/.bin/pyralog', 'start'],
+      args: ['--host', '127.0.0.1', '--port', '0', '--admin-port', '0'],
+      cwd: project,
+    });
+    await roundTrip(broker.address).finally(() => broker.stop());
+  });
 }
 
-const suiteOf = (name: string, version: string, add: string): Suite => ({
+const suiteOf = (name: string, manager: PackageManager, source: Source): Suite => ({
   name,
   programs: isRoot ? ['setpriv'] : [],
   timeoutMs: WITHIN_MS,
@@ -80,14 +122,17 @@ const suiteOf = (name: string, version: string, add: string): Suite => ({
   prepare: async () => {},
   async run({ report }) {
     const folder = mkdtempSync(join(tmpdir(), `pyralog-${name}-`));
-    await install(name, version, add, folder, report).finally(() =>
+    await install(manager, source, folder, report).finally(() =>
       rmSync(folder, { recursive: true, force: true }),
     );
   },
 });
 
+const NPM: PackageManager = { name: 'npm', version: '11', add: 'install' };
+
 export const packageManagerSuites = [
-  suiteOf('npm', '11', 'install'),
-  suiteOf('pnpm', '10', 'add'),
-  suiteOf('yarn', '1', 'add'),
+  suiteOf('npm', NPM, tarball),
+  suiteOf('pnpm', { name: 'pnpm', version: '10', add: 'add' }, tarball),
+  suiteOf('yarn', { name: 'yarn', version: '1', add: 'add' }, tarball),
+  suiteOf('git-url', NPM, gitUrl),
 ];
