@@ -37,6 +37,10 @@ const schema = () => require('@peculiar/asn1-schema') as typeof import('@peculia
 
 export const isAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
 
+/** Deno parses the first block of a store, even if that is the key. */
+const certificateIn = (store: string): X509Certificate =>
+  new X509Certificate(store.slice(store.indexOf('-----BEGIN CERTIFICATE-----')));
+
 export function makeAuthority(commonName: string, validity: Validity): Certified {
   const { BasicConstraints, id_ce_basicConstraints, id_ce_keyUsage, KeyUsage, KeyUsageFlags } = x509();
   const extensions = [
@@ -81,7 +85,7 @@ export function isAuthority({ certificate, key }: Certified): boolean {
  */
 export function isIssuedBy(authority: Certified, store: string, subject: Subject | null, now: Date): boolean {
   try {
-    const own = new X509Certificate(store);
+    const own = certificateIn(store);
     const covers = (host: string): boolean =>
       (isAddress(host) ? own.checkIP(host) : own.checkHost(host)) !== undefined;
     return (
@@ -97,7 +101,7 @@ export function isIssuedBy(authority: Certified, store: string, subject: Subject
 
 /** The names and addresses for which the certificate in `store` is valid. */
 export function hostsOf(store: string): readonly string[] {
-  const names = new X509Certificate(store).subjectAltName ?? '';
+  const names = certificateIn(store).subjectAltName ?? '';
   return [...names.matchAll(/(?:DNS|IP Address):([^,]+)/g)].map(([, host]) => host!);
 }
 
