@@ -2,8 +2,9 @@
  * Node 22.1 and later cache compiled code between runs. For Node 20 the build writes a code cache next to the
  * broker's bundle and the registry's, because compiling them takes a quarter of the startup time.
  */
+/// <reference lib="es2024.arraybuffer" />
 import { createHash } from 'node:crypto';
-import { closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { Script } from 'node:vm';
@@ -15,20 +16,23 @@ const WRAPPER_END = '\n});';
 
 const cachePath = (path: string): string => `${path}.code`;
 
-/** Reads a CommonJS file straight into its wrapper. Joining strings would copy megabytes once more. */
-function readWrapped(path: string): Buffer {
+/** Reads a file straight between two ASCII texts. Joining strings would copy megabytes once more. */
+function read(path: string, before = '', after = ''): Buffer<ArrayBuffer> {
   const fd = openSync(path, 'r');
   try {
     const { size } = fstatSync(fd);
-    const source = Buffer.alloc(WRAPPER_START.length + size + WRAPPER_END.length);
-    source.write(WRAPPER_START);
-    readSync(fd, source, WRAPPER_START.length, size, 0);
-    source.write(WRAPPER_END, WRAPPER_START.length + size);
-    return source;
+    const length = before.length + size + after.length;
+    const bytes = Buffer.from(new ArrayBuffer(length, { maxByteLength: length }));
+    bytes.write(before);
+    readSync(fd, bytes, before.length, size, 0);
+    bytes.write(after, before.length + size);
+    return bytes;
   } finally {
     closeSync(fd);
   }
 }
+
+const readWrapped = (path: string): Buffer<ArrayBuffer> => read(path, WRAPPER_START, WRAPPER_END);
 
 /** V8 checks its version, but not Node's patches to it, and only the length of the source. */
 const keyOf = (source: Buffer): Buffer =>
@@ -44,23 +48,35 @@ export interface LoadedProgram {
 
 /** The exports of a CommonJS file, or null if it has no code cache that this process can use. */
 export function loadCached(path: string): unknown {
-  let cache: Buffer;
-  let source: Buffer;
+  let cache: Buffer<ArrayBuffer>;
+  let source: Buffer<ArrayBuffer>;
   try {
-    cache = readFileSync(cachePath(path));
+    cache = read(cachePath(path));
     source = readWrapped(path);
   } catch {
     return null;
   }
-  if (!keyOf(source).equals(cache.subarray(0, KEY_SIZE_BYTES))) return null;
-  return run(path, source, cache.subarray(KEY_SIZE_BYTES), loadCached).exports;
+  // If the V8 flags differ from those of the build, V8 compiles the source instead.
+  const script = keyOf(source).equals(cache.subarray(0, KEY_SIZE_BYTES))
+    ? new Script(source.toString(), { filename: path, cachedData: cache.subarray(KEY_SIZE_BYTES) })
+    : null;
+  // These megabytes would stay until the first full collection, which an idle broker may not have for hours.
+  for (const { buffer } of [cache, source]) buffer.resize(0);
+  return script === null ? null : run(path, script, loadCached);
 }
 
 export function loadToKeep(path: string): LoadedProgram {
   const bundles: LoadedProgram[] = [];
   const loadBundle = (file: string): unknown => bundles[bundles.push(loadToKeep(file)) - 1]!.exports;
+  const source = readWrapped(path);
+  const script = new Script(source.toString(), { filename: path });
   return {
-    ...run(path, readWrapped(path), undefined, loadBundle),
+    exports: run(path, script, loadBundle),
+    keep() {
+      const temporaryPath = `${cachePath(path)}.${process.pid}.tmp`;
+      writeFileSync(temporaryPath, Buffer.concat([keyOf(source), script.createCachedData()]));
+      renameSync(temporaryPath, cachePath(path));
+    },
     keepBundles() {
       for (const bundle of bundles) bundle.keep();
     },
@@ -79,23 +95,9 @@ function requireOf(path: string, loadBundle: (path: string) => unknown): NodeJS.
   return Object.assign(load, own);
 }
 
-function run(
-  path: string,
-  source: Buffer,
-  cachedData: Buffer | undefined,
-  loadBundle: (path: string) => unknown,
-): Omit<LoadedProgram, 'keepBundles'> {
-  // If the V8 flags differ from those of the build, V8 compiles the source instead.
-  const script = new Script(source.toString(), { filename: path, cachedData });
+function run(path: string, script: Script, loadBundle: (path: string) => unknown): unknown {
   const program = { exports: {} };
   const main = script.runInThisContext() as (...args: readonly unknown[]) => void;
   main.call(program.exports, program.exports, requireOf(path, loadBundle), program, path, dirname(path));
-  return {
-    exports: program.exports,
-    keep() {
-      const temporaryPath = `${cachePath(path)}.${process.pid}.tmp`;
-      writeFileSync(temporaryPath, Buffer.concat([keyOf(source), script.createCachedData()]));
-      renameSync(temporaryPath, cachePath(path));
-    },
-  };
+  return program.exports;
 }

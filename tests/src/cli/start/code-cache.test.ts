@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadCached, loadToKeep } from '../../../../src/cli/start/code-cache';
@@ -51,4 +51,14 @@ test('errors name the lines of the file', () => {
     stack = String((error as Error).stack);
   }
   expect(stack).toContain(`${path}:4:9`);
+});
+
+test('the buffers of the source and the cache are freed without a collection', () => {
+  writeFileSync(path, 'exports.value = 1;');
+  loadToKeep(path).keep();
+  const reads = jest.spyOn(fs, 'readSync');
+  expect(loadCached(path)).toEqual({ value: 1 });
+  const sizes = reads.mock.calls.map(([, bytes]) => bytes.buffer.byteLength);
+  reads.mockRestore();
+  expect(sizes).toEqual([0, 0]);
 });
