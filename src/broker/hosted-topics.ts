@@ -1,7 +1,8 @@
 /** Keeps the replicas and coordinators of this broker in line with the metadata image. */
 import type { BrokerConfig } from '../config/broker-config';
-import { resolveTopicConfig, type TopicConfig, topicConfigResolver } from '../config/topic-config';
+import { topicConfigResolver } from '../config/topic-config';
 import type { Host } from '../host/host';
+import { TurnQueue } from '../host/turn-queue';
 import type { PartitionName } from '../metadata/controller/changes';
 import type { ClusterImage } from '../metadata/image';
 import type { LeaderTable } from '../metadata/leaders';
@@ -33,7 +34,7 @@ export interface HostedTopicsOptions {
   readonly deletedTraffic: () => PartitionTraffic;
   /** The replica was opened, or its assignment may have changed. */
   readonly onAssigned: (replica: PartitionReplica) => void;
-  /** Limit on replicated partitions that are opened in one turn of the event loop. Default: 32. */
+  /** Limit on partitions that are opened in one turn of the event loop. Default: 32. */
   readonly replicasPerTurn?: number | undefined;
 }
 
@@ -62,24 +63,21 @@ const LEADERS_WAIT_MS_MAX = 500;
 const LEADERS_WAIT_ALONE_MS_MAX = 3_000;
 
 /**
- * Replicated partitions opened in one turn of the event loop. A thousand at once would block the
+ * Partitions opened in one turn of the event loop. A thousand at once would block clients, and the
  * heartbeats in both directions.
  */
 const OPENED_PER_TURN = 32;
 
-/** A partition of the image that is still to be opened. */
-interface Opening {
-  readonly topicId: string;
-  readonly index: number;
-  readonly opened: () => void;
-}
-
 export class HostedTopics {
   readonly #options: HostedTopicsOptions;
-  #openings: Opening[] = [];
+  readonly #openings: TurnQueue;
+  /** Lets partitions with equal settings share them. It is renewed whenever topics or defaults change. */
+  #resolveConfig: ReturnType<typeof topicConfigResolver>;
 
   constructor(options: HostedTopicsOptions) {
     this.#options = options;
+    this.#openings = new TurnQueue(options.host, options.replicasPerTurn ?? OPENED_PER_TURN);
+    this.#resolveConfig = topicConfigResolver(options.config);
   }
 
   /**
@@ -101,9 +99,10 @@ export class HostedTopics {
    * `done` when clients can be admitted.
    */
   openAll(done: () => void): void {
-    const { config, host, image, strays } = this.#options;
+    const { config, host, image, registry, strays } = this.#options;
     const { topicsById } = image();
     strays.reviewAll();
+    this.#resolveConfig = topicConfigResolver(config);
     const waitMs = config.cluster === null ? LEADERS_WAIT_ALONE_MS_MAX : LEADERS_WAIT_MS_MAX;
     let missing = 1;
     let isOver = false;
@@ -124,10 +123,15 @@ export class HostedTopics {
       latestMs = host.monotonic.nowMs();
       if (missing === 0 && !isOver) admit();
     };
-    const resolve = topicConfigResolver(config);
     for (const topic of topicsById.values()) {
-      missing += this.#localPartitions(topic).length;
-      this.#open(topic, resolve(topic.configs), opened);
+      for (const partition of this.#localPartitions(topic)) {
+        const { index, replicas } = partition;
+        missing++;
+        // No client waits for this turn yet, and a coordinator that loads finds these partitions at once.
+        if (replicas.length === 1 && registry.get(topic.id, index) === undefined)
+          this.#openOne(topic, partition, opened);
+        else this.#open(topic.id, index, opened);
+      }
     }
     if (missing > 1) checkTimeout();
     opened();
@@ -150,16 +154,17 @@ export class HostedTopics {
       leaders.forget(topic.id);
     }
     if (isOtherHistory) this.#releaseUnknown();
-    const resolve = topicConfigResolver(config);
+    this.#resolveConfig = topicConfigResolver(config);
     for (const topic of changed) {
-      const topicConfig = resolve(topic.configs);
       for (const partition of topic.partitions) {
         const replica = registry.get(topic.id, partition.index);
         if (replica !== undefined && isSuperseded(replica.log, partition)) this.#release(replica);
         else this.#retarget(topic, partition);
       }
-      registry.configure(topic.id, topicConfig);
-      this.#open(topic, topicConfig, () => {});
+      registry.configure(topic.id, this.#resolveConfig(topic.configs));
+      for (const { index } of this.#localPartitions(topic)) {
+        if (registry.get(topic.id, index) === undefined) this.#open(topic.id, index, () => {});
+      }
     }
   }
 
@@ -215,17 +220,23 @@ export class HostedTopics {
   /** Broker settings that are defaults for topics have changed. */
   configureAll(): void {
     const { config, image, registry } = this.#options;
-    const resolve = topicConfigResolver(config);
-    for (const topic of image().topicsById.values()) registry.configure(topic.id, resolve(topic.configs));
+    this.#resolveConfig = topicConfigResolver(config);
+    for (const topic of image().topicsById.values())
+      registry.configure(topic.id, this.#resolveConfig(topic.configs));
   }
 
   /** `done` when this broker knows a leader of the partition, or when none can be expected. */
   whenLeaderStands(topicId: string, index: number, done: () => void): void {
-    const { image, leaders, registry } = this.#options;
-    const replica = registry.get(topicId, index);
-    if (replica !== undefined && replica.replicas.length === 1) replica.membership.whenReady(done);
-    else if (image().topicsById.has(topicId)) leaders.whenLed(topicId, index, done);
-    else done();
+    const { config, image, leaders, registry } = this.#options;
+    const opened = (): void => {
+      const replica = registry.get(topicId, index);
+      if (replica !== undefined && replica.replicas.length === 1) replica.membership.whenReady(done);
+      else if (image().topicsById.has(topicId)) leaders.whenLed(topicId, index, done);
+      else done();
+    };
+    // Only the brokers of a cluster announce their leaders.
+    if (config.cluster !== null || registry.get(topicId, index) !== undefined) opened();
+    else this.#openings.run(0, opened);
   }
 
   #localPartitions(topic: TopicImage): readonly PartitionImage[] {
@@ -236,43 +247,26 @@ export class HostedTopics {
     return partition !== undefined && hostsOf(partition).includes(this.#options.config.nodeId);
   }
 
-  /** `opened` is called once for each partition here, when it has a leader or cannot get one. */
-  #open(topic: TopicImage, config: TopicConfig, opened: () => void): void {
-    const wasIdle = this.#openings.length === 0;
-    for (const partition of this.#localPartitions(topic)) {
-      const { index, replicas } = partition;
-      if (this.#options.registry.get(topic.id, index) !== undefined) opened();
-      else if (replicas.length === 1) this.#openOne(topic, partition, config, opened);
-      else this.#openings.push({ topicId: topic.id, index, opened });
-    }
-    if (wasIdle && this.#openings.length > 0) this.#openSome();
+  /**
+   * Opens the partition when its turn comes, as the image has it then. `opened` is called when it has a leader or cannot
+   * get one.
+   */
+  #open(topicId: string, index: number, opened: () => void): void {
+    const { image, registry } = this.#options;
+    this.#openings.run(1, () => {
+      const topic = image().topicsById.get(topicId);
+      const partition = topic?.partitions[index];
+      if (!this.#isLocal(partition) || registry.get(topicId, index) !== undefined) opened();
+      else this.#openOne(topic!, partition, opened);
+    });
   }
 
-  /** Opens partitions as in the present image, which may have changed since they were queued. */
-  readonly #openSome = (): void => {
-    const { config, host, image, registry, replicasPerTurn = OPENED_PER_TURN } = this.#options;
-    const { topicsById } = image();
-    const settings = new Map<TopicImage, TopicConfig>();
-    for (const { topicId, index, opened } of this.#openings.splice(0, replicasPerTurn)) {
-      const topic = topicsById.get(topicId);
-      const partition = topic?.partitions[index];
-      if (topic === undefined || !this.#isLocal(partition) || registry.get(topicId, index) !== undefined) {
-        opened();
-        continue;
-      }
-      const topicConfig = settings.get(topic) ?? resolveTopicConfig(topic.configs, config);
-      settings.set(topic, topicConfig);
-      this.#openOne(topic, partition, topicConfig, opened);
-    }
-    if (this.#openings.length > 0) host.endOfTurn(this.#openSome);
-  };
-
-  #openOne(topic: TopicImage, partition: PartitionImage, config: TopicConfig, opened: () => void): void {
+  #openOne(topic: TopicImage, partition: PartitionImage, opened: () => void): void {
     const { coordinators, image, logger, registry, strays } = this.#options;
     const { index, voters } = partition;
     const name = `${topic.name}-${index}`;
     const isVacant = strays.vacate({ topicId: topic.id, partition: index }, (error) => {
-      if (error === null) return this.#openLater({ topicId: topic.id, index, opened });
+      if (error === null) return this.#open(topic.id, index, opened);
       logger.error(`${name} is not served: a stray log in its place cannot be moved: ${error.message}`);
       opened();
     });
@@ -281,6 +275,7 @@ export class HostedTopics {
     const { floor, replicas } = assignment;
     // A replica that was on this broker before has lost the terms that it knew.
     const epochFloor = floor?.term ?? partition.epochFloor;
+    const config = this.#resolveConfig(topic.configs);
     const spec = { topicId: topic.id, topicName: topic.name, index, replicas, voters, config, epochFloor };
     const fullDiskUse = topic.isInternal ? 'half' : 'none';
     registry.create({ ...spec, assignment, fullDiskUse }, (error) => {
@@ -301,10 +296,6 @@ export class HostedTopics {
         `${name} has no leader: its only replica was on an earlier disk of this broker. Start the broker on that disk, or give the records up with: pyralog cluster abandon ${topic.name} --partitions ${index}`,
       );
     }
-  }
-
-  #openLater(opening: Opening): void {
-    if (this.#openings.push(opening) === 1) this.#options.host.endOfTurn(this.#openSome);
   }
 
   /**

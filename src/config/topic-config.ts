@@ -108,15 +108,15 @@ export function resolveTopicConfig(
   };
 }
 
-/** `resolveTopicConfig` for many topics: those without their own settings share one object. */
+/** `resolveTopicConfig` with shared results: one for each map of overrides, and one for all topics without any. */
 export function topicConfigResolver(
   broker: BrokerConfig,
 ): (overrides: ReadonlyMap<string, string>) => TopicConfig {
-  let inherited: TopicConfig | null = null;
+  const known = new WeakMap<object, TopicConfig>();
   return (overrides) => {
-    if (overrides.size > 0) return resolveTopicConfig(overrides, broker);
-    inherited ??= resolveTopicConfig(overrides, broker);
-    return inherited;
+    const key = overrides.size > 0 ? overrides : broker;
+    if (!known.has(key)) known.set(key, resolveTopicConfig(overrides, broker));
+    return known.get(key)!;
   };
 }
 

@@ -1,6 +1,7 @@
 import { zeroUuid } from '../../../protocol';
 import { BrokerWorld } from '../../support/broker-world';
 import { ClusterWorld } from '../../support/cluster-world';
+import { replicasPerTurn } from '../../support/fixtures';
 import { MovingCluster } from '../../support/moving-cluster';
 
 // Clients remember epochs by the name of a topic, and librdkafka's consumers accept none below it.
@@ -65,4 +66,33 @@ test('a node that still has replicas does not start as a controller only', async
   await expect(cluster.until(start)).rejects.toThrow('is a replica of t-0. Start it with the broker role');
   await cluster.pass(1_000);
   expect(await cluster.write('a=1')).toBe('NONE');
+});
+
+test.each([
+  [1, 40],
+  [40, 1],
+])('a single broker opens %i topics of %i partitions over several turns', async (count, numPartitions) => {
+  const world = new BrokerWorld();
+  const { partitions } = (await world.start()).services;
+  const replicas = () => [...partitions.all()].filter(({ topicName }) => topicName.startsWith('t'));
+  const topics = Array.from({ length: count }, (_, at) => ({
+    name: `t${at}`,
+    numPartitions,
+    replicationFactor: 1,
+    assignments: null,
+    configs: [{ name: 'retention.ms', value: '60000' }],
+  }));
+  let ledCount = -1;
+  const request = { topics, validateOnly: false, isAutomatic: false, timeoutMs: 10_000 };
+  world.metadata.createTopics(request, (results) => {
+    expect(results.filter(({ errorCode }) => errorCode !== 0)).toEqual([]);
+    ledCount = replicas().filter(({ leaderId }) => leaderId >= 0).length;
+  });
+  while (ledCount < 0) {
+    const before = replicas().length;
+    world.world.scheduler.step();
+    expect(replicas().length - before).toBeLessThanOrEqual(replicasPerTurn);
+  }
+  expect(ledCount).toBe(40);
+  expect(new Set(replicas().map(({ config }) => config)).size).toBe(count);
 });
