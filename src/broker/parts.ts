@@ -480,6 +480,7 @@ export class BrokerParts {
         onFailed: fail,
       });
       this.#snapshots = new Snapshots({
+        host,
         runtime,
         log: partition,
         sizeBytesMax: config.int('metadata.log.max.record.bytes.between.snapshots'),

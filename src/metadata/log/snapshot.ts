@@ -3,6 +3,7 @@
  * start of the log to it. Snapshots therefore need no files, format or transfer of their own.
  */
 import { ErrorCode } from '../../../protocol';
+import type { Host } from '../../host/host';
 import { proposeLogStart } from '../../partition/replica/commands';
 import type { PartitionReplica } from '../../partition/replica/partition';
 import type { Runtime } from '../../replicated/machine';
@@ -47,8 +48,10 @@ export function* snapshotRecords({
 
 /** A start replays this many outdated records in a short time. */
 const OUTDATED_RECORDS_MAX = 5000;
+const ATTEMPTS_MAX = 3;
 
 export interface SnapshotsOptions {
+  readonly host: Pick<Host, 'endOfTurn'>;
   readonly runtime: Runtime<MetadataMachine>;
   readonly log: PartitionReplica;
   /** `metadata.log.max.record.bytes.between.snapshots`. */
@@ -94,16 +97,30 @@ export class Snapshots {
     if (this.#isUnderWay || !runtime.isReady) return;
     if (newSizeBytes < Math.max(sizeBytesMax, this.#snapshotSizeBytes) && !this.#isMostlyOutdated()) return;
     this.#isUnderWay = true;
-    let startOffset = 0;
+    this.#encode(1);
+  }
+
+  /** Encoding and writing take about equally long, so each gets a turn, unless the state keeps changing between them. */
+  #encode(attempt: number): void {
+    const { host, runtime } = this.#options;
+    if (!runtime.isReady) {
+      this.#isUnderWay = false;
+      return;
+    }
+    const { image } = runtime.machine;
+    const values = Array.from(snapshotRecords(runtime.machine), encodeMetadataRecord);
+    if (attempt === ATTEMPTS_MAX) return this.#write(values, image.endOffset);
+    host.endOfTurn(() => {
+      if (runtime.isReady && runtime.machine.image === image) this.#write(values, image.endOffset);
+      else this.#encode(attempt + 1);
+    });
+  }
+
+  #write(values: readonly Buffer[], startOffset: number): void {
+    const { log, runtime } = this.#options;
+    const { sizeBytes } = log.log;
     runtime.operate(
-      (machine) => {
-        startOffset = machine.image.endOffset;
-        const records = Array.from(snapshotRecords(machine), (record) => ({
-          key: null,
-          value: encodeMetadataRecord(record),
-        }));
-        return { records, response: null };
-      },
+      () => ({ records: values.map((value) => ({ key: null, value })), response: null }),
       ({ refused }) => {
         if (refused !== null) {
           // Too large for one batch, or another broker leads: retried when the log has doubled.

@@ -70,7 +70,7 @@ function grow(stepCount: number, { batchSizeBytesMax = () => 1 << 20, frees = fa
   const log = world.create();
   const machine = new MetadataMachine('c', () => {});
   const runtime = runtimeOn(machine, log, world.machine.host, batchSizeBytesMax);
-  const snapshots = new Snapshots({ runtime, log, sizeBytesMax: 3_000 });
+  const snapshots = new Snapshots({ host: world.machine.host, runtime, log, sizeBytesMax: 3_000 });
   const record = { key: null, value: encodeMetadataRecord(brokerRecord(1)) };
   const steps: number[] = [];
   for (let step = 0; step < stepCount; step++) {
@@ -120,7 +120,8 @@ test.each([1, 7, 100])(
     let snapshots: Snapshots | undefined;
     const starts = new Set<number>();
     for (let step = 0; step < 25; step++) {
-      if (step % interval === 0) snapshots = new Snapshots({ runtime, log, sizeBytesMax: 20 << 20 });
+      if (step % interval === 0)
+        snapshots = new Snapshots({ host: world.machine.host, runtime, log, sizeBytesMax: 20 << 20 });
       runtime.operate(
         () => ({ records, response: null }),
         () => {},
@@ -132,5 +133,36 @@ test.each([1, 7, 100])(
       starts.add(log.startOffset);
     }
     expect(starts.size).toBe(3);
+  },
+);
+
+test.each([0, 1, 2, 9])(
+  'a snapshot has a turn of its own, and loses none of %i changes meanwhile',
+  (count) => {
+    const world = new PartitionWorld();
+    const log = world.create();
+    const machine = new MetadataMachine('c', () => {});
+    const runtime = runtimeOn(machine, log, world.machine.host, () => 1 << 20);
+    const register = (): void => {
+      const value = encodeMetadataRecord(brokerRecord(machine.image.nodes.size + 1));
+      runtime.operate(
+        () => ({ records: [{ key: null, value }], response: null }),
+        () => {},
+      );
+    };
+    register();
+    world.pass(20);
+    const turns: (() => void)[] = [];
+    new Snapshots({ host: { endOfTurn: (run) => turns.push(run) }, runtime, log, sizeBytesMax: 1 }).onGrown();
+    expect(machine.image.endOffset).toBe(1);
+    for (let turn = 0; turns.length > 0; turn++) {
+      if (turn < count) register();
+      turns.shift()!();
+    }
+    world.pass(20);
+    const brokerCount = 1 + Math.min(count, 2);
+    expect(log.startOffset).toBe(brokerCount);
+    // The other two records are the header and the producer ids.
+    expect(log.endOffset - log.startOffset).toBe(brokerCount + 2);
   },
 );
