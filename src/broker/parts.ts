@@ -810,10 +810,10 @@ export class BrokerParts {
     }
     const advertised = config.advertisedListeners.find(({ name }) => name === listenerName);
     if (advertised === undefined) return null;
-    // An advertised listener without a host: the client can reach the address that it has connected to.
+    // Without an advertised host, or with port 0, the client can reach the address that it has connected to.
     return {
       host: advertised.host === '' ? connection.localAddress : advertised.host,
-      port: advertised.port,
+      port: advertised.port || connection.localPort,
     };
   }
 }

@@ -132,6 +132,11 @@ test('advertised.listeners overrides the address that the client connected to', 
   expect((await request(12, [])).brokers).toMatchObject([{ host: 'kafka.example', port: 19092 }]);
 });
 
+test('port 0 in advertised.listeners stands for the port of the listener', async () => {
+  broker = await startSimulatedBroker({ 'advertised.listeners': 'PLAINTEXT://kafka.example:0' });
+  expect((await request(12, [])).brokers).toMatchObject([{ host: 'kafka.example', port: 9092 }]);
+});
+
 test('ignores names in a request that has a topic id', async () => {
   const topicId = await createTopic(broker, 'a');
   await createTopic(broker, 'b');
