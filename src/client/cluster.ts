@@ -358,10 +358,11 @@ export function pause(durationMs: number): Promise<void> {
 export function parseBootstrap(text: string): readonly Address[] | null {
   const addresses: Address[] = [];
   for (const part of text.split(',')) {
+    if (part.trim() === '') continue;
     const match = /^(?:[A-Z_]+:\/\/)?(?:\[([0-9a-fA-F:.]+)\]|([^:[\]\s]+))(?::(\d{1,5}))?$/.exec(part.trim());
     const port = Number(match?.[3] ?? 9092);
     if (match === null || port < 1 || port > 65_535) return null;
     addresses.push({ host: match[1] ?? match[2]!, port });
   }
-  return addresses;
+  return addresses.length === 0 ? null : addresses;
 }
