@@ -6,21 +6,25 @@ import { ErrorCode } from '../../../protocol';
 import type { Host } from '../../host/host';
 import { proposeLogStart } from '../../partition/replica/commands';
 import type { PartitionReplica } from '../../partition/replica/partition';
-import type { Runtime } from '../../replicated/machine';
+import type { MachineRecord, Runtime } from '../../replicated/machine';
 import type { ControllerState } from '../controller/state';
 import { encodeMetadataRecord, type MetadataRecord } from '../records';
 import { partitionRecord } from '../transitions';
+import type { TopicImage } from '../types';
 import type { MetadataMachine } from './machine';
 
-/** The whole state as records, in an order in which records refer only to earlier ones. */
-export function* snapshotRecords({
-  deletedEpochs,
-  deletedTopics = [],
-  image,
-  nextProducerId,
-}: Pick<ControllerState, 'deletedEpochs' | 'image' | 'nextProducerId'> & {
+type State = Pick<ControllerState, 'deletedEpochs' | 'image' | 'nextProducerId'> & {
   readonly deletedTopics?: Iterable<string>;
-}): Generator<MetadataRecord> {
+};
+
+/** The whole state as records, in an order in which records refer only to earlier ones. */
+export function* snapshotRecords(state: State): Generator<MetadataRecord> {
+  yield* clusterRecords(state);
+  for (const topic of state.image.topicsById.values()) yield* topicRecords(topic);
+}
+
+function* clusterRecords(state: State): Generator<MetadataRecord> {
+  const { deletedEpochs, deletedTopics = [], image, nextProducerId } = state;
   yield { kind: 'snapshot', deletedEpochs: deletedEpochs.entries(), deletedTopicIds: [...deletedTopics] };
   for (const [name, level] of image.features) yield { kind: 'feature-level', name, level };
   for (const broker of image.nodes.values()) yield { kind: 'register-broker', broker };
@@ -39,16 +43,22 @@ export function* snapshotRecords({
     for (const [name, value] of values) yield { kind: 'quota', entity, name, value };
   }
   yield { kind: 'producer-ids', brokerId: -1, brokerEpoch: -1, nextProducerId };
-  for (const { configs, id, name, partitions } of image.topicsById.values()) {
-    yield { kind: 'topic', name, topicId: id };
-    for (const [key, value] of configs) yield { kind: 'topic-config', topicName: name, name: key, value };
-    for (const partition of partitions) yield partitionRecord(id, partition);
-  }
 }
+
+function* topicRecords({ configs, id, name, partitions }: TopicImage): Generator<MetadataRecord> {
+  yield { kind: 'topic', name, topicId: id };
+  for (const [key, value] of configs) yield { kind: 'topic-config', topicName: name, name: key, value };
+  for (const partition of partitions) yield partitionRecord(id, partition);
+}
+
+const encodeAll = (records: Iterable<MetadataRecord>): readonly MachineRecord[] =>
+  Array.from(records, (record) => ({ key: null, value: encodeMetadataRecord(record) }));
+
+type EncodedTopics = Map<TopicImage, readonly MachineRecord[]>;
 
 /** A start replays this many outdated records in a short time. */
 const OUTDATED_RECORDS_MAX = 5000;
-const ATTEMPTS_MAX = 3;
+const RECORDS_PER_TURN = 200;
 
 export interface SnapshotsOptions {
   readonly host: Pick<Host, 'endOfTurn'>;
@@ -97,30 +107,37 @@ export class Snapshots {
     if (this.#isUnderWay || !runtime.isReady) return;
     if (newSizeBytes < Math.max(sizeBytesMax, this.#snapshotSizeBytes) && !this.#isMostlyOutdated()) return;
     this.#isUnderWay = true;
-    this.#encode(1);
+    this.#encode([...runtime.machine.image.topicsById.values()], new Map());
   }
 
-  /** Encoding and writing take about equally long, so each gets a turn, unless the state keeps changing between them. */
-  #encode(attempt: number): void {
-    const { host, runtime } = this.#options;
+  /** Encodes the topics over several turns. Those that change meanwhile are encoded again by `#write`. */
+  #encode(topics: TopicImage[], encoded: EncodedTopics): void {
+    this.#options.host.endOfTurn(() => {
+      if (topics.length === 0) return this.#write(encoded);
+      for (let count = 0; count < RECORDS_PER_TURN && topics.length > 0; ) {
+        const topic = topics.pop()!;
+        const records = encodeAll(topicRecords(topic));
+        encoded.set(topic, records);
+        count += records.length;
+      }
+      this.#encode(topics, encoded);
+    });
+  }
+
+  #write(encoded: EncodedTopics): void {
+    const { log, runtime } = this.#options;
     if (!runtime.isReady) {
       this.#isUnderWay = false;
       return;
     }
-    const { image } = runtime.machine;
-    const values = Array.from(snapshotRecords(runtime.machine), encodeMetadataRecord);
-    if (attempt === ATTEMPTS_MAX) return this.#write(values, image.endOffset);
-    host.endOfTurn(() => {
-      if (runtime.isReady && runtime.machine.image === image) this.#write(values, image.endOffset);
-      else this.#encode(attempt + 1);
-    });
-  }
-
-  #write(values: readonly Buffer[], startOffset: number): void {
-    const { log, runtime } = this.#options;
     const { sizeBytes } = log.log;
+    const { endOffset: startOffset, topicsById } = runtime.machine.image;
+    const records = encodeAll(clusterRecords(runtime.machine)).concat(
+      [...topicsById.values()].flatMap((topic) => encoded.get(topic) ?? encodeAll(topicRecords(topic))),
+    );
     runtime.operate(
-      () => ({ records: values.map((value) => ({ key: null, value })), response: null }),
+      // The machine has this state already, so the records need not be decoded again.
+      () => ({ records, response: null, apply: () => {} }),
       ({ refused }) => {
         if (refused !== null) {
           // Too large for one batch, or another broker leads: retried when the log has doubled.

@@ -1,12 +1,12 @@
 import { MetadataMachine } from '../../../../src/metadata/log/machine';
-import { Snapshots } from '../../../../src/metadata/log/snapshot';
-import { encodeMetadataRecord } from '../../../../src/metadata/records';
+import { Snapshots, snapshotRecords } from '../../../../src/metadata/log/snapshot';
+import { encodeMetadataRecord, type MetadataRecord } from '../../../../src/metadata/records';
 import { METADATA_TOPIC_ID } from '../../../../src/metadata/topic-names';
 import { BrokerWorld } from '../../../support/broker-world';
 import { ClusterWorld } from '../../../support/cluster-world';
 import { PartitionWorld } from '../../../support/partition-world';
 import { runtimeOn } from '../../replicated/machine-replicas';
-import { brokerRecord } from '../support';
+import { brokerRecord, topicIdOf } from '../support';
 
 const config = { 'metadata.log.max.record.bytes.between.snapshots': '4000' };
 
@@ -136,33 +136,61 @@ test.each([1, 7, 100])(
   },
 );
 
-test.each([0, 1, 2, 9])(
-  'a snapshot has a turn of its own, and loses none of %i changes meanwhile',
-  (count) => {
-    const world = new PartitionWorld();
-    const log = world.create();
-    const machine = new MetadataMachine('c', () => {});
-    const runtime = runtimeOn(machine, log, world.machine.host, () => 1 << 20);
-    const register = (): void => {
-      const value = encodeMetadataRecord(brokerRecord(machine.image.nodes.size + 1));
-      runtime.operate(
-        () => ({ records: [{ key: null, value }], response: null }),
-        () => {},
-      );
-    };
-    register();
-    world.pass(20);
-    const turns: (() => void)[] = [];
-    new Snapshots({ host: { endOfTurn: (run) => turns.push(run) }, runtime, log, sizeBytesMax: 1 }).onGrown();
-    expect(machine.image.endOffset).toBe(1);
-    for (let turn = 0; turns.length > 0; turn++) {
-      if (turn < count) register();
-      turns.shift()!();
+/** Starts a snapshot of 1,000 topics. The test runs its turns. */
+function startSnapshot() {
+  const world = new PartitionWorld();
+  const log = world.create();
+  const machine = new MetadataMachine('c', () => {});
+  const runtime = runtimeOn(machine, log, world.machine.host, () => 1 << 20);
+  const write = (changes: readonly MetadataRecord[]): void => {
+    const records = changes.map((change) => ({ key: null, value: encodeMetadataRecord(change) }));
+    runtime.operate(
+      () => ({ records, response: null }),
+      () => {},
+    );
+  };
+  write(Array.from({ length: 1000 }, (_, at) => topicRecord(at)));
+  world.pass(20);
+  const turns: (() => void)[] = [];
+  new Snapshots({ host: { endOfTurn: (run) => turns.push(run) }, runtime, log, sizeBytesMax: 1 }).onGrown();
+  return { log, machine, runtime, turns, world, write };
+}
+
+const topicRecord = (number: number): MetadataRecord => ({
+  kind: 'topic',
+  name: `t${number}`,
+  topicId: topicIdOf(number),
+});
+
+test('a snapshot takes several turns, and includes every change that happens meanwhile', () => {
+  const { log, machine, runtime, turns, world, write } = startSnapshot();
+  let turn = 0;
+  for (; turns.length > 0; turn++) {
+    write([brokerRecord(turn + 1), topicRecord(1000 + turn)]);
+    // Topics from both ends: some have been encoded, and some have not.
+    for (const number of [2 * turn, 998 - 2 * turn]) {
+      write([
+        { kind: 'remove-topic', topicId: topicIdOf(number) },
+        { kind: 'topic-config', topicName: `t${number + 1}`, name: 'retention.ms', value: '5' },
+      ]);
     }
-    world.pass(20);
-    const brokerCount = 1 + Math.min(count, 2);
-    expect(log.startOffset).toBe(brokerCount);
-    // The other two records are the header and the producer ids.
-    expect(log.endOffset - log.startOffset).toBe(brokerCount + 2);
-  },
-);
+    turns.shift()!();
+  }
+  world.pass(20);
+  expect(turn).toBe(6);
+  const state = [...snapshotRecords(machine)];
+  expect(log.endOffset - log.startOffset).toBe(state.length);
+  runtime.close();
+  const restored = new MetadataMachine('c', () => {});
+  runtimeOn(restored, log, world.machine.host, () => 1 << 20);
+  world.pass(100);
+  expect([...snapshotRecords(restored)]).toEqual(state);
+});
+
+test('a snapshot is abandoned if its broker stops leading meanwhile', () => {
+  const { log, runtime, turns, world } = startSnapshot();
+  runtime.close();
+  while (turns.length > 0) turns.shift()!();
+  world.pass(20);
+  expect([log.startOffset, log.endOffset]).toEqual([0, 1000]);
+});
