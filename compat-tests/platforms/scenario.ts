@@ -201,6 +201,8 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await checkRestart('imported');
   },
   async 'the settings that certificates prints work, and another authority is refused'() {
+    // The second call must recognize the files of the first.
+    await cli(['certificates', '--host', 'localhost']);
     const [ofBroker, ofClients] = (
       await cli(['certificates', '--host', 'localhost', '--client', 'alice'])
     ).split('# for clients');

@@ -37,9 +37,11 @@ const schema = () => require('@peculiar/asn1-schema') as typeof import('@peculia
 
 export const isAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
 
-/** Deno parses the first block of a store, even if that is the key. */
-const certificateIn = (store: string): X509Certificate =>
-  new X509Certificate(store.slice(store.indexOf('-----BEGIN CERTIFICATE-----')));
+/** Deno cannot select a block of a store by its type. */
+const blockIn = (store: string, type: string): string =>
+  new RegExp(`-----BEGIN [A-Z ]*${type}-----[^]*?${type}-----`).exec(store)?.[0] ?? '';
+
+const certificateIn = (store: string): X509Certificate => new X509Certificate(blockIn(store, 'CERTIFICATE'));
 
 export function makeAuthority(commonName: string, validity: Validity): Certified {
   const { BasicConstraints, id_ce_basicConstraints, id_ce_keyUsage, KeyUsage, KeyUsageFlags } = x509();
@@ -90,7 +92,7 @@ export function isIssuedBy(authority: Certified, store: string, subject: Subject
       (isAddress(host) ? own.checkIP(host) : own.checkHost(host)) !== undefined;
     return (
       own.verify(new X509Certificate(authority.certificate).publicKey) &&
-      own.checkPrivateKey(createPrivateKey(store)) &&
+      own.checkPrivateKey(createPrivateKey(blockIn(store, 'PRIVATE KEY'))) &&
       new Date(own.validTo) > now &&
       (subject === null || (own.subject === `CN=${subject.commonName}` && subject.hosts.every(covers)))
     );
