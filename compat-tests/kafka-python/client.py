@@ -67,7 +67,8 @@ def take(consumer, count):
     end_at = time.monotonic() + 30
     while len(messages) < count:
         assert time.monotonic() < end_at, f"{len(messages)} of {count} records"
-        for batch in consumer.poll(200).values():
+        # If a poll times out while kafka-python 3.0 rejoins for new metadata, the client never finishes that join.
+        for batch in consumer.poll(10_000).values():
             messages += batch
     return messages
 
