@@ -113,6 +113,8 @@ class NodeFile implements DiskFile {
   private writesInFlight = 0;
   /** Whether the writes in flight go through the page cache. */
   private isCached = false;
+  /** Some file systems open a file with O_DIRECT and then reject its writes, or need larger blocks. */
+  private rejectsDirect = false;
 
   /**
    * A direct file has a second descriptor that uses the page cache, because O_DIRECT needs aligned memory for
@@ -120,10 +122,9 @@ class NodeFile implements DiskFile {
    */
   constructor(
     readonly path: string,
-    private readonly absolutePath: string,
-    private writeDescriptor: number,
+    private readonly writeDescriptor: number,
     private readonly readDescriptor: number,
-    private mode: WriteMode,
+    private readonly mode: WriteMode,
     private readonly device: Device,
   ) {}
 
@@ -192,7 +193,8 @@ class NodeFile implements DiskFile {
     }
     // All writes in flight must use the same mode: a direct write does not update pages cached by another
     // write.
-    if (this.writesInFlight === 0) this.isCached = this.device.ways.choose(sizeBytes) === 'cached';
+    if (this.writesInFlight === 0 && !this.rejectsDirect)
+      this.isCached = this.device.ways.choose(sizeBytes) === 'cached';
     this.writesInFlight++;
     const way = this.isCached ? 'cached' : 'direct';
     const isTimed = sizeBytes >= COMPARED_SIZE_BYTES_MIN;
@@ -218,8 +220,9 @@ class NodeFile implements DiskFile {
     if (skipped > 0) vector[0] = vector[0]!.subarray(skipped);
     const descriptor = this.isCached ? this.readDescriptor : this.writeDescriptor;
     const written: Transferred = (error, bytesWritten) => {
-      if (error?.code === 'EINVAL' && this.mode === 'direct' && !this.isCached) {
-        return this.leaveDirect(error, () => this.writeFrom(position, buffers, next, skipped, done), done);
+      if (error?.code === 'EINVAL' && descriptor !== this.readDescriptor) {
+        this.rejectsDirect = this.isCached = true;
+        return this.writeFrom(position, buffers, next, skipped, done);
       }
       if (error !== null) return fail(done, diskError(error, 'write', this.path));
       // A direct write can only continue at a whole block, so the part after the last one is written again.
@@ -236,17 +239,6 @@ class NodeFile implements DiskFile {
     };
     if (!this.maybeBlock(blocking, () => fs.writevSync(descriptor, vector, position), written))
       fs.writev(descriptor, vector, position, written);
-  }
-
-  /** Some file systems open a file with O_DIRECT and then refuse the first write, or need larger blocks. */
-  private leaveDirect(refusal: NodeJS.ErrnoException, retry: () => void, done: Done): void {
-    fs.open(this.absolutePath, fs.constants.O_RDWR, (error, descriptor) => {
-      if (error !== null) return fail(done, diskError(refusal, 'write', this.path));
-      const old = this.writeDescriptor;
-      this.writeDescriptor = descriptor;
-      this.mode = 'buffered-synced';
-      fs.close(old, () => retry());
-    });
   }
 
   sync(done: Done): void {
@@ -342,7 +334,7 @@ class NodeDisk implements Disk {
       if (error !== null) return fail(done, diskError(error, 'open', at));
       fs.open(absolute, durable.cached, (cachedError, cachedDescriptor) => {
         if (cachedError === null) {
-          return done(null, new NodeFile(at, absolute, writeDescriptor, cachedDescriptor, 'direct', device));
+          return done(null, new NodeFile(at, writeDescriptor, cachedDescriptor, 'direct', device));
         }
         fs.close(writeDescriptor, () => fail(done, diskError(cachedError, 'open', at)));
       });
@@ -415,7 +407,7 @@ function openOne(
 ): void {
   fs.open(absolute, flags, 0o644, (error, descriptor) => {
     if (error !== null) return fail(done, diskError(error, 'open', at));
-    done(null, new NodeFile(at, absolute, descriptor, descriptor, mode, device));
+    done(null, new NodeFile(at, descriptor, descriptor, mode, device));
   });
 }
 

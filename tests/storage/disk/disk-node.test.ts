@@ -187,24 +187,47 @@ withDirect(
   },
 );
 
-withDirect('direct where the first write is refused: goes on buffered and synced', async () => {
-  const file = await call<DiskFile>((done) => disk.open('late', { create: 'exclusive', direct: true }, done));
-  const block = disk.allocateAligned(disk.alignmentBytes).fill(1);
-  const syncs = jest.spyOn(fs, 'fdatasync');
-  const writes = jest.spyOn(fs, 'writev').mockImplementationOnce(((...all: unknown[]) => {
-    const done = all.at(-1) as (error: Error) => void;
-    setImmediate(() => done(Object.assign(new Error('refused'), { code: 'EINVAL' })));
-  }) as typeof fs.writev);
-  try {
-    await call<void>((done) => file.write(0, [block], done));
-    expect(syncs.mock.calls.length).toBe(1);
-    expect((await readAll(file)).equals(block)).toBe(true);
-    await call<void>((done) => file.close(done));
-  } finally {
-    writes.mockRestore();
-    syncs.mockRestore();
-  }
-});
+const flagsOf = (descriptor: number): number =>
+  Number.parseInt(
+    /flags:\s*(\d+)/.exec(fs.readFileSync(`/proc/self/fdinfo/${descriptor}`, 'latin1'))![1]!,
+    8,
+  );
+
+withDirect.each([[[0]], [[0, 1]], [[2, 0, 1]]])(
+  'direct writes that are rejected in the order %j are repeated through the page cache, and stay durable',
+  async (order) => {
+    const { O_DIRECT, O_DSYNC } = fs.constants;
+    const file = await call<DiskFile>((done) =>
+      disk.open('late', { create: 'exclusive', direct: true }, done),
+    );
+    const blockAt = (at: number): Buffer => disk.allocateAligned(disk.alignmentBytes).fill(at + 1);
+    const write = (at: number) =>
+      call<void>((done) => file.write(at * disk.alignmentBytes, [blockAt(at)], done));
+    const writev = fs.writev as (...all: unknown[]) => void;
+    const directWrites: ((error: Error) => void)[] = [];
+    const syncFlags: number[] = [];
+    const writes = jest.spyOn(fs, 'writev').mockImplementation(((descriptor: number, ...rest: unknown[]) => {
+      if (flagsOf(descriptor) & O_DIRECT)
+        return void directWrites.push(rest.at(-1) as (error: Error) => void);
+      syncFlags.push(flagsOf(descriptor) & O_DSYNC);
+      writev(descriptor, ...rest);
+    }) as typeof fs.writev);
+    try {
+      const inFlight = order.map((_, at) => write(at));
+      for (const at of order) {
+        directWrites[at]!(Object.assign(new Error('rejected'), { code: 'EINVAL' }));
+        await inFlight[at];
+      }
+      await write(order.length);
+      const blocks = Array.from({ length: order.length + 1 }, (_, at) => blockAt(at));
+      expect((await readAll(file)).equals(Buffer.concat(blocks))).toBe(true);
+      expect(syncFlags).toEqual(blocks.map(() => O_DSYNC));
+      await call<void>((done) => file.close(done));
+    } finally {
+      writes.mockRestore();
+    }
+  },
+);
 
 test('short writes are continued, also in the middle of a buffer', async () => {
   const writev = fs.writev as (...all: unknown[]) => void;
