@@ -8,19 +8,18 @@
  *   --floor              another side for Produce on one broker: the minimal durable broker of floor/server.ts
  *   --like               with Kafka: both with fsync, both without, both with their defaults, and the floor; warm and in
  *                        the first ten seconds. --only then takes the parts of LIKE_PARTS in scenarios.ts
- *   --headline           the rows of the manual, in about ten minutes. With --write they replace all published rows
- *                        of other commits, except that README.md keeps those of --like
+ *   --headline           the rows of the manual, against Kafka with and without fsync and the floor; takes 15 minutes
  *   --node 24            runs this broker, other commits and the floor on that version of Node, installed with npm
  *   --only WORD[,WORD]   scenarios whose name contains one of them; --list names all
  *   --rounds 3           measured turns of each side, after an unmeasured one
  *   --copies 1           brokers of each side of ours, which share its rounds: two of one build differ by a tenth
  *   --seconds 2          of load in a turn; 1 with --like
  *   --built              does not build the broker first
- *   --write              stores each row in docs/reference/performance.json when it is measured, and updates the table
- *                        and the chart of docs/reference/performance.md and the headlines of README.md from there
+ *   --write              after a whole --headline run, replaces docs/reference/performance.json, and from it the table
+ *                        and the chart of docs/reference/performance.md and the figures of README.md
  *   --render             measures nothing and only updates tables and chart
  *
- * Without --write the results go to node_modules/.cache/pyralog/bench.json. The load generator needs Go;
+ * The results also go to node_modules/.cache/pyralog/bench.json. The load generator needs Go;
  * Kafka needs Java and Maven.
  */
 import { spawnSync } from 'node:child_process';
@@ -52,26 +51,26 @@ import { buildGenerator, generate, turn } from './generator';
 import { clusterAt } from './group-load';
 import { nameOfKafka, startKafka } from './kafka';
 import { ofBuild, ofKafka, ofOurs } from './lifecycle';
-import { measurePart } from './like-for-like';
+import { measurePart, withFsync } from './like-for-like';
 import {
   CACHING,
   DISK,
   FLOOR,
   keptFigures,
   type Measured,
-  mergeResults,
   OURS,
   type Results,
-  type RunKind,
   renderHeadlines,
-  renderLikeHeadlines,
   renderMeasured,
   renderNotes,
+  renderPublished,
   renderTables,
+  SYNCED,
   thisMachine,
 } from './results';
 import {
   CACHING_SETTINGS,
+  dependsOnFsync,
   HEADLINE_SCENARIOS,
   KAFKA_SETTINGS,
   LIKE_PARTS,
@@ -87,7 +86,7 @@ import { startFloorForTraffic, startKafkaForTraffic, startOursForTraffic } from 
 import { type Figures, inRotation, inTurns, type Side } from './turns';
 
 const PUBLISHED = 'docs/reference/performance.json';
-/** A JVM needs half a minute of load to reach its full speed. */
+/** A JVM needs half a minute of load to reach its full speed. So does V8 on the many code paths of the setup `traffic`. */
 const WARM_UP_S_MAX = 30;
 /** Length of the unmeasured turn, in which both engines compile their code. A new broker of ours needs that long. */
 const TRIAL_S = 10;
@@ -119,6 +118,8 @@ interface Options {
   readonly baseline: string | null;
   readonly hasCaching: boolean;
   readonly hasFloor: boolean;
+  /** Kafka also takes turns in which it fsyncs every record. */
+  readonly hasSynced: boolean;
   readonly rounds: number;
   readonly copies: number;
   readonly seconds: number;
@@ -182,7 +183,8 @@ async function measure(scenario: Scenario, baseline: Brokers | null, options: Op
   const started: Brokers[] = [];
   const sides: Side[] = [];
   const sideOf = (name: string, brokers: Brokers): Side => {
-    const trial = () => turn(scenario, brokers, brokers === baseline ? BASELINE_TRIAL_S : TRIAL_S);
+    const ownTrialS = setup === 'traffic' && name !== FLOOR ? WARM_UP_S_MAX : TRIAL_S;
+    const trial = () => turn(scenario, brokers, brokers === baseline ? BASELINE_TRIAL_S : ownTrialS);
     // Coordinators are created on demand, and not every client waits for them.
     const patientTrial = () => trial().catch(() => pause(COORDINATOR_MS).then(trial));
     const measured = () => withStolenTime(() => turn(scenario, brokers, seconds));
@@ -218,6 +220,11 @@ async function measure(scenario: Scenario, baseline: Brokers | null, options: Op
       }
       if (baseline !== null && (!scenario.hasTls || baseline.tlsAddress !== undefined))
         sides.push(sideOf(options.baseline!, baseline));
+      if (baseline !== null && options.hasSynced && dependsOnFsync(scenario)) {
+        const { measure: unsynced } = sideOf(SYNCED, baseline);
+        const synced = () => withFsync(baseline, () => unsynced(false));
+        sides.push({ name: SYNCED, measure: async (isTrial) => (isTrial ? {} : synced()) });
+      }
       if (disk !== undefined) sides.push({ name: DISK, measure: () => measureDisk(disk, seconds) });
     }
     return recordOf(scenario, await inTurns(rounds, sides, restDisk), rounds, seconds);
@@ -232,10 +239,10 @@ function recordOf(scenario: Scenario, sides: Measured['sides'], rounds: number, 
     name,
     figures.map((one) => keptFigures(scenario, one)),
   ]);
-  return { at: new Date().toISOString(), ...checkedOut(), rounds, seconds, sides: Object.fromEntries(kept) };
+  return { rounds, seconds, sides: Object.fromEntries(kept) };
 }
 
-function checkedOut(): Pick<Measured, 'commit'> {
+function checkedOut(): Pick<Results, 'commit'> {
   const { status, stdout } = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' });
   return status === 0 ? { commit: stdout.trim() } : {};
 }
@@ -249,23 +256,21 @@ async function removeTopic({ load }: Scenario, { addresses }: Brokers): Promise<
 
 /** Stores each row when it is measured, so that an interrupted run keeps its results. */
 class Book {
-  readonly #publishedAs: RunKind | null;
-  #results: Results;
+  results: Results;
 
-  /** @param publishedAs  null: the results go to the cache folder. */
-  constructor(machine: string, baseline: string | null, publishedAs: RunKind | null) {
-    this.#publishedAs = publishedAs;
-    this.#results = { machine, baseline, measured: {} };
+  constructor(machine: string, baseline: string | null) {
+    this.results = {
+      date: new Date().toISOString().slice(0, 10),
+      ...checkedOut(),
+      machine,
+      baseline,
+      measured: {},
+    };
   }
 
   add({ name }: Scenario, measured: Measured): void {
-    this.#results = { ...this.#results, measured: { ...this.#results.measured, [name]: measured } };
-    if (this.#publishedAs === null) writeResults(join(cache, 'bench.json'), this.#results);
-    else publish(mergeResults(readPublished(), this.#results, this.#publishedAs));
-  }
-
-  get table(): string {
-    return `${renderTables(this.#results, 'terminal')}\n\n${renderNotes(this.#results)}`;
+    this.results = { ...this.results, measured: { ...this.results.measured, [name]: measured } };
+    writeResults(join(cache, 'bench.json'), this.results);
   }
 }
 
@@ -277,9 +282,8 @@ const writeResults = (path: string, results: Results): void =>
 function publish(results: Results): void {
   writeResults(PUBLISHED, results);
   writeBetween('README.md', 'figures', renderHeadlines(results));
-  writeBetween('README.md', 'like', renderLikeHeadlines(results));
-  const chart = '![Chart of selected ratios from the tables below](performance.svg)';
-  const text = [renderNotes(results), chart, renderTables(results, 'manual')].join('\n\n');
+  const chart = '![Chart of the ratios in the table below](performance.svg)';
+  const text = [renderNotes(results), chart, renderPublished(results)].join('\n\n');
   writeBetween('docs/reference/performance.md', 'figures', text);
   writeFileSync('docs/reference/performance.svg', renderChart(results));
 }
@@ -374,33 +378,34 @@ async function main(): Promise<number> {
     publish(readPublished());
     return 0;
   }
-  const against = after('--against', '') || null;
+  const isHeadline = has('--headline');
+  const against = after('--against', isHeadline ? 'kafka' : '') || null;
   const isLike = has('--like');
   if (isLike && against !== 'kafka') throw new UsageError('--like needs --against kafka');
-  if (isLike && has('--headline')) throw new UsageError('--like and --headline are separate runs');
+  if (isLike && isHeadline) throw new UsageError('--like and --headline are separate runs');
+  if (has('--write') && (!isHeadline || against !== 'kafka' || has('--only')))
+    throw new UsageError('--write publishes a whole run against Kafka: it needs --headline without --only');
   const isCommit = against !== null && !['kafka', 'processes'].includes(against) && !against.includes(':');
   const options: Options = {
     against,
     otherBuild: isCommit ? await buildOf(against, 'build') : null,
     baseline: against === 'kafka' ? await nameOfKafka() : against,
     hasCaching: has('--caching'),
-    hasFloor: has('--floor'),
+    hasFloor: has('--floor') || (isHeadline && against === 'kafka'),
+    hasSynced: isHeadline && against === 'kafka',
     rounds: Number(after('--rounds', '3')),
     copies: Number(after('--copies', '1')),
     seconds: Number(after('--seconds', isLike ? '1' : '2')),
   };
   let chosen = (isLike ? scenariosOfParts : chosenOf)(after('--only', ''));
-  if (has('--headline')) chosen = headlinesOf(chosen);
+  if (isHeadline) chosen = headlinesOf(chosen);
   if (against === 'processes') chosen = chosen.map(onTwoConnections);
   if (has('--list')) {
     for (const { name, rows } of scenarios) console.log(`${name.padEnd(27)}${rows[0]!.what}`);
     return 0;
   }
-  if (has('--write') && options.against === null)
-    throw new UsageError('--write publishes a comparison: name the other side with --against');
   const machine = thisMachine(has('--node') ? await selectBrokerNode(after('--node', '')) : process.version);
-  const kind = isLike ? 'like' : has('--headline') ? 'headline' : 'rows';
-  const book = new Book(machine, options.baseline, has('--write') ? kind : null);
+  const book = new Book(machine, options.baseline);
   let failures = 0;
   // Kafka is warmed up by the generator, whatever the scenario.
   if (against === 'kafka' || chosen.some(({ load }) => typeof load !== 'function')) await buildGenerator();
@@ -409,8 +414,10 @@ async function main(): Promise<number> {
   if (!isLike) await warmPageCache(Math.min(4096, 1024 * options.seconds));
   if (isLike) await measureParts(chosen, options, book);
   else failures = await measureAll(chosen, options, book);
-  console.log(`\n${book.table}`);
-  return failures === 0 ? 0 : 1;
+  console.log(`\n${renderTables(book.results)}\n\n${renderNotes(book.results)}`);
+  if (failures > 0) return 1;
+  if (has('--write')) publish(book.results);
+  return 0;
 }
 
 runProgram(main);

@@ -1,4 +1,4 @@
-/** Draws the most telling rows as ratios to the other broker. A bar to the right means that Pyralog is better. */
+/** Draws the rows as ratios to the other broker. A bar to the right means that Pyralog is better. */
 import { comparisonsOf, type Results } from './results';
 
 const ROW_HEIGHT = 22;
@@ -12,7 +12,7 @@ const escaped = (text: string): string =>
 
 export function renderChart(results: Results): string {
   const bars = comparisonsOf(results).flatMap(({ row, ratio }) =>
-    ratio === undefined || ratio === 0 || !(row.isInChart || results.isHeadlineRun)
+    ratio === undefined || ratio === 0
       ? []
       : [{ what: row.what, ratio, better: row.isLessBetter ? 1 / ratio : ratio }],
   );

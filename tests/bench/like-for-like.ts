@@ -28,7 +28,7 @@ const WARM_UP_S = { broker: 27, floor: 1.5 };
 const FLUSH_KEY = 'log.flush.interval.messages';
 
 /** Runs `load` while Kafka fsyncs every record. A second JVM would need a second warm-up. */
-async function withFsync({ addresses }: Brokers, load: () => Promise<Figures>): Promise<Figures> {
+export async function withFsync({ addresses }: Brokers, load: () => Promise<Figures>): Promise<Figures> {
   const cluster = clusterAt(addresses);
   const set = async (value: string | null): Promise<void> => {
     const change = { operation: value === null ? 'delete' : 'set', key: FLUSH_KEY, value } as const;

@@ -1,9 +1,9 @@
 /**
  * Shows where the processor time goes in scenarios of `npm run bench`, by Linux's `perf`:
  *
- *   npm run bench -- profile [--only NAME,NAME] [--write]
+ *   npm run bench -- profile [--only NAME,NAME]
  *
- * `NAME+caching` is the scenario with `write.caching`. `--write` replaces the table in docs/reference/performance.md.
+ * `NAME+caching` is the scenario with `write.caching`.
  */
 import { readFileSync, rmSync } from 'node:fs';
 import { cpus } from 'node:os';
@@ -12,7 +12,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isInstalled, runOk } from '../../compat-tests/process';
 import { startBrokerProcess } from '../support/broker-process';
 import { freePort } from '../support/ports';
-import { commandArgs, folder, restDisk, runProgram, startCommand, UsageError, writeBetween } from './brokers';
+import { commandArgs, folder, restDisk, runProgram, startCommand, UsageError } from './brokers';
 import { buildGenerator, turn } from './generator';
 import { CACHING_SETTINGS, type Scenario, scenarios } from './scenarios';
 import { parts, sharesOf } from './shares';
@@ -79,15 +79,11 @@ async function profile(scenario: Scenario, settings: readonly string[]): Promise
 }
 
 async function main(): Promise<number> {
-  const { after, has } = commandArgs();
+  const { after } = commandArgs();
   if (!isInstalled('perf')) throw new UsageError('Profiling needs perf, which is not on the PATH');
   await buildGenerator();
   const head = ['scenario', 'cores: broker, others', ...parts, 'hottest function'];
-  const rows: string[] = [];
-  const add = (cells: readonly string[]): void => {
-    rows.push(`| ${cells.join(' | ')} |`);
-    console.log(rows.at(-1));
-  };
+  const add = (cells: readonly string[]): void => console.log(`| ${cells.join(' | ')} |`);
   add(head);
   add(head.map((_, at) => (at === 0 ? '---' : '--:')));
   for (const name of after('--only', USUAL).split(/,\s*/)) {
@@ -95,7 +91,6 @@ async function main(): Promise<number> {
     if (scenario === undefined) throw new Error(`--only ${name}: no scenario of one broker has that name`);
     add([`\`${name}\``, ...(await profile(scenario, name.endsWith(CACHING) ? CACHING_SETTINGS : []))]);
   }
-  if (has('--write')) writeBetween('docs/reference/performance.md', 'profile', rows.join('\n'));
   return 0;
 }
 

@@ -5,13 +5,12 @@ import {
   DISK,
   FLOOR,
   keptFigures,
-  mergeResults,
   OURS,
   type Results,
   renderHeadlines,
-  renderLikeHeadlines,
   renderMeasured,
   renderNotes,
+  renderPublished,
   renderTables,
   SYNCED,
 } from './results';
@@ -19,8 +18,10 @@ import { HEADLINE_SCENARIOS, LIKE_PARTS, scenarios } from './scenarios';
 
 const scenarioOf = (name: string) => scenarios.find((scenario) => scenario.name === name)!;
 
-const common = { at: '2026-01-31T10:00:00.000Z', commit: 'abc1234', rounds: 2, seconds: 1 };
+const common = { rounds: 2, seconds: 1 };
 const results: Results = {
+  date: '2026-01-31',
+  commit: 'abc1234',
   machine: 'a machine',
   baseline: 'Kafka',
   measured: {
@@ -54,15 +55,15 @@ const results: Results = {
   },
 };
 
-test('the manual has a table for each section, in the order of the scenarios and without targets', () => {
-  expect(renderTables(results, 'manual').split('\n')).toEqual([
+test('a run prints a table for each section, in the order of the scenarios and with the targets', () => {
+  expect(renderTables(results).split('\n')).toEqual([
     '### Produce',
     '',
-    '| measurement | better | Pyralog | Kafka | ratio | with `write.caching` | disk alone |',
-    '| --- | --- | --: | --: | --: | --: | --: |',
-    '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s | 100 MB/s | 3.00 × | 400 MB/s | 410 MB/s |',
-    '| produce, 4 partitions, 16 KiB batches | higher | 51,200 MB/s | – | – | – | – |',
-    '| acknowledgement p99 at 1,000 records/s | lower | 2 ms | 1 ms | 2.00 × | – | 1 ms |',
+    '| measurement | better | Pyralog | Kafka | ratio | target | with `write.caching` | disk alone |',
+    '| --- | --- | --: | --: | --: | --- | --: | --: |',
+    '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s | 100 MB/s | 3.00 × | ≥ 1 ×, met | 400 MB/s | 410 MB/s |',
+    '| produce, 4 partitions, 16 KiB batches | higher | 51,200 MB/s | – | – | – | – | – |',
+    '| acknowledgement p99 at 1,000 records/s | lower | 2 ms | 1 ms | 2.00 × | ≤ 1 ×, missed | – | 1 ms |',
     '',
     '### Latency, CPU time and memory',
     '',
@@ -75,87 +76,51 @@ test('the manual has a table for each section, in the order of the scenarios and
   ]);
 });
 
-test('the terminal also shows whether each target is met', () => {
-  const text = renderTables(results, 'terminal');
-  expect(text).toContain('| 300 MB/s | 100 MB/s | 3.00 × | ≥ 1 ×, met |');
-  expect(text).toContain('| 2 ms | 1 ms | 2.00 × | ≤ 1 ×, missed |');
-});
-
-test('a row with all four sides is compared at equal durability, and older rows are marked', () => {
+describe('a row with all sides', () => {
   const rates = { [OURS]: 12, [CACHING]: 15, Kafka: 10, [SYNCED]: 2, [FLOOR]: 16 };
   const sides = Object.fromEntries(
     Object.entries(rates).map(([side, rate]) => [side, [{ requests_s: rate }]]),
   );
-  const newer = { ...common, at: '2026-02-01T10:00:00.000Z', commit: 'def5678', sides };
-  const mixed = { ...results, measured: { ...results.measured, 'small-16': newer } };
+  const run = { ...results, measured: { 'small-16': { ...common, sides } } };
 
-  const tables = renderTables(mixed, 'manual');
+  test('is compared at equal durability', () => {
+    expect(renderTables(run)).toContain(
+      '| one record per request, 16 connections | 6.00 × | 1.50 × | 1.20 × | 0.75 × |',
+    );
+  });
 
-  expect(tables).toContain('| one record per request, 16 connections | 6.00 × | 1.50 × | 1.20 × | 0.75 × |');
-  expect(tables).toContain('| produce, 4 partitions, 256 KiB batches † | higher |');
-  expect(renderNotes(mixed)).toContain('at commit def5678 (rows with †: abc1234)');
+  test('is published with its ratios to Kafka, to Kafka with fsync and to the floor', () => {
+    expect(renderPublished(run).split('\n')).toEqual([
+      '| measurement | better | Pyralog | Kafka | ratio | ratio if Kafka fsyncs too | Pyralog ÷ Node floor |',
+      '| --- | --- | --: | --: | --: | --: | --: |',
+      '| one record per request, 16 connections | higher | 12 requests/s | 10 requests/s | 1.20 × | 6.00 × | 0.75 × |',
+    ]);
+  });
 });
 
 test('the parts of the like-for-like comparison name existing scenarios', () => {
   expect(scenarios.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.values(LIKE_PARTS).flat()));
 });
 
-describe('a headline run', () => {
-  const runOf = (name: string, commit: string, rates: Readonly<Record<string, number>>): Results => {
-    const sides = Object.entries(rates).map(([side, mb_s]) => [side, [{ mb_s, cpu_s_per_gb: 600 / mb_s }]]);
-    return { ...results, measured: { [name]: { ...common, commit, sides: Object.fromEntries(sides) } } };
-  };
-  const like = runOf('produce-4x16k', 'old', { [OURS]: 6, [SYNCED]: 2 });
-  const earlier = mergeResults(results, like, 'like');
-  const published = mergeResults(earlier, runOf('produce-4x16k', 'new', { [OURS]: 2, Kafka: 4 }), 'headline');
-
-  test('has 19 rows, in the order of the scenarios', () => {
-    const chosen = scenarios.filter(({ name }) => HEADLINE_SCENARIOS.includes(name));
-    expect(chosen.map(({ name }) => name)).toEqual(HEADLINE_SCENARIOS);
-    expect(chosen.flatMap(({ rows }) => rows)).toHaveLength(19);
-  });
-
-  test('replaces the published rows with one table, all of whose rows are in the chart', () => {
-    expect(renderTables(published, 'manual').split('\n')).toEqual([
-      '| measurement | better | Pyralog | Kafka | ratio | CPU s per GB, Pyralog / Kafka |',
-      '| --- | --- | --: | --: | --: | --: |',
-      '| produce, 4 partitions, 16 KiB batches | higher | 2 MB/s | 4 MB/s | 0.50 × | 300 / 150 |',
-    ]);
-    expect(renderChart(published)).toContain('>0.50 ×<');
-  });
-
-  test('can be continued only at its commit and on its machine', () => {
-    const namesAfter = (commit: string, machine = results.machine) =>
-      Object.keys(
-        mergeResults(published, { ...runOf('cdc-gzip', commit, {}), machine }, 'headline').measured,
-      );
-    expect(namesAfter('new')).toEqual(['produce-4x16k', 'cdc-gzip']);
-    expect(namesAfter('newer')).toEqual(['cdc-gzip']);
-    expect(namesAfter('new', 'another machine')).toEqual(['cdc-gzip']);
-  });
-
-  test('is independent of the comparison at equal durability', () => {
-    expect(renderLikeHeadlines(published)).toContain('| 3.00 × |');
-    const later = mergeResults(published, runOf('produce-4x16k', 'new', { [OURS]: 8, [SYNCED]: 2 }), 'like');
-    expect(renderLikeHeadlines(later)).toContain('| 4.00 × |');
-    expect(later.measured).toEqual(published.measured);
-  });
+test('a headline run has 19 rows, in the order of the scenarios', () => {
+  const chosen = scenarios.filter(({ name }) => HEADLINE_SCENARIOS.includes(name));
+  expect(chosen.map(({ name }) => name)).toEqual(HEADLINE_SCENARIOS);
+  expect(chosen.flatMap(({ rows }) => rows)).toHaveLength(19);
 });
 
-test('the headlines: the two figures and their ratio', () => {
+test('the README gets only the rows that are marked for it', () => {
   expect(renderHeadlines(results).split('\n')).toEqual([
-    '| measurement | better | Pyralog | Kafka | ratio |',
-    '| --- | --- | --: | --: | --: |',
-    '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s | 100 MB/s | 3.00 × |',
+    '| measurement | better | Pyralog | Kafka | ratio | ratio if Kafka fsyncs too |',
+    '| --- | --- | --: | --: | --: | --: |',
+    '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s | 100 MB/s | 3.00 × | – |',
+    '| produce, 4 partitions, 16 KiB batches | higher | 51,200 MB/s | – | – | – |',
   ]);
 });
 
 test('without a baseline there is nothing to compare with', () => {
-  expect(renderHeadlines({ ...results, baseline: null }).split('\n')).toEqual([
-    '| measurement | better | Pyralog |',
-    '| --- | --- | --: |',
-    '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s |',
-  ]);
+  expect(renderTables({ ...results, baseline: null })).toContain(
+    '| measurement | better | Pyralog | with `write.caching` | disk alone |',
+  );
 });
 
 test('the notes name the date, the commit and the machine', () => {

@@ -1,4 +1,4 @@
-/** The stored results of `npm run bench`, and the tables made from them. */
+/** The results of one run of `npm run bench`, and the tables made from them. */
 import { cpus, totalmem } from 'node:os';
 import { figure } from './figure';
 import { type Row, type Scenario, type Section, scenarios, sections } from './scenarios';
@@ -11,10 +11,6 @@ export const FLOOR = 'Node floor';
 export const DISK = 'bare disk';
 
 export interface Measured {
-  /** Date and time of the end. */
-  readonly at: string;
-  /** The commit that was checked out; absent outside a git repository. */
-  readonly commit?: string;
   readonly rounds: number;
   readonly seconds: number;
   /** By side: one entry for each round. */
@@ -22,41 +18,14 @@ export interface Measured {
 }
 
 export interface Results {
+  readonly date: string;
+  /** The commit that was checked out; absent outside a git repository. */
+  readonly commit?: string;
   readonly machine: string;
   /** Name of the side that this broker is compared with. */
   readonly baseline: string | null;
   /** By name of the scenario. */
   readonly measured: Readonly<Record<string, Measured>>;
-  /** The rows come from `--headline`, and are published as one table and one chart. */
-  readonly isHeadlineRun?: true;
-  /** Beside a headline run: the separate run of `--like`, which only README.md shows. */
-  readonly like?: Results;
-}
-
-/** The results that compare the brokers at equal durability. */
-export function likeResultsOf({ like, machine, baseline, measured }: Results): Results {
-  const rows = Object.entries(measured).filter(([, { sides }]) => SYNCED in sides);
-  return like ?? { machine, baseline, measured: Object.fromEntries(rows) };
-}
-
-export type RunKind = 'headline' | 'like' | 'rows';
-
-/**
- * Adds a run to the published results. Earlier rows stay unless they come from another machine or baseline, but a
- * headline run keeps only the headline rows of its own commit.
- */
-export function mergeResults(earlier: Results, run: Results, kind: RunKind): Results {
-  const like = likeResultsOf(earlier);
-  if (kind === 'like' && earlier.isHeadlineRun) return { ...earlier, like: mergeResults(like, run, kind) };
-  const isComparable = earlier.machine === run.machine && earlier.baseline === run.baseline;
-  const merged = {
-    ...earlier,
-    ...run,
-    measured: { ...(isComparable ? earlier.measured : {}), ...run.measured },
-  };
-  if (kind !== 'headline') return merged;
-  const isSameCommit = earlier.isHeadlineRun && newestCommitOf(earlier) === newestCommitOf(run);
-  return { ...(isSameCommit ? merged : run), isHeadlineRun: true, like };
 }
 
 export function thisMachine(nodeVersion = process.version): string {
@@ -86,19 +55,11 @@ export interface Comparison {
   readonly measured: Measured;
   /** Ratio of this broker to the rival. */
   readonly ratio: number | undefined;
-  /** Measured at an earlier commit than the newest row. */
-  readonly isOlder: boolean;
-}
-
-function newestCommitOf({ measured }: Results): string | undefined {
-  const all = scenarios.flatMap(({ name }) => measured[name] ?? []);
-  return all.sort((left, right) => left.at.localeCompare(right.at)).at(-1)?.commit;
 }
 
 /** All measured rows, in the order of the scenarios. */
 export function comparisonsOf(results: Results): readonly Comparison[] {
   const { baseline, measured } = results;
-  const newest = newestCommitOf(results);
   return scenarios.flatMap(({ name, rows, section }) => {
     const found = measured[name];
     if (found === undefined) return [];
@@ -107,7 +68,6 @@ export function comparisonsOf(results: Results): readonly Comparison[] {
       row,
       section,
       measured: found,
-      isOlder: found.commit !== newest,
       ratio: ratioOf(found.sides[OURS], theirs, row.figure),
     }));
   });
@@ -142,7 +102,7 @@ function table(columns: readonly Column[], rows: readonly Comparison[]): string 
 const NAME: Column = {
   title: 'measurement',
   isText: true,
-  cell: ({ row, isOlder }) => (isOlder ? `${row.what} †` : row.what),
+  cell: ({ row }) => row.what,
 };
 const BETTER: Column = {
   title: 'better',
@@ -169,21 +129,23 @@ const mainColumns = (baseline: string | null): readonly Column[] => [
     : [sideColumn(baseline), { title: 'ratio', cell: (one: Comparison) => times(one.ratio) }]),
 ];
 
+const ratioColumn = (title: string, ours: string, theirs: string): Column => ({
+  title,
+  cell: ({ measured: { sides }, row }) => times(ratioOf(sides[ours], sides[theirs], row.figure)),
+});
+
+const TO_SYNCED = ratioColumn('ratio if Kafka fsyncs too', OURS, SYNCED);
+const TO_FLOOR = ratioColumn('Pyralog ÷ Node floor', OURS, FLOOR);
+
 /** The rows for README.md. */
 export function renderHeadlines(results: Results): string {
   const rows = comparisonsOf(results).filter(({ row }) => row.isHeadline);
-  const unmarked = rows.map((one) => ({ ...one, isOlder: false }));
-  return table(mainColumns(results.baseline), unmarked);
+  return table([...mainColumns(results.baseline), TO_SYNCED], rows);
 }
 
-/** The manual shows `write.caching` only where producers write to partitions with one replica. */
-const CACHING_SECTIONS: readonly Section[] = ['Produce', 'The first ten seconds', 'Client libraries'];
-
-/** The broker's CPU time, for rows of throughput in bytes. */
-const cpuColumn = (baseline: string | null): Column => ({
-  title: `CPU s per GB, ${sidesOf(baseline).join(' / ')}`,
-  cell: ({ measured, row }) => (row.figure === 'mb_s' ? costCell(measured, baseline, 'cpu_s_per_gb') : '–'),
-});
+/** The table of docs/reference/performance.md. */
+export const renderPublished = (results: Results): string =>
+  table([...mainColumns(results.baseline), TO_SYNCED, TO_FLOOR], comparisonsOf(results));
 
 const sidesOf = (baseline: string | null): readonly string[] =>
   baseline === null ? [OURS] : [OURS, baseline];
@@ -194,22 +156,18 @@ function costCell({ sides }: Measured, baseline: string | null, name: string): s
   return values.map((value) => (value === undefined ? '–' : figure(value))).join(' / ');
 }
 
-/** A table for each section, and one of latency, CPU time and memory. Only the terminal shows targets. */
-export function renderTables(results: Results, reader: 'manual' | 'terminal'): string {
+/** For the terminal: a table for each section, and one of latency, CPU time and memory. */
+export function renderTables(results: Results): string {
   const { baseline } = results;
   const all = comparisonsOf(results);
-  const isTerminal = reader === 'terminal';
-  if (results.isHeadlineRun && !isTerminal)
-    return table([...mainColumns(baseline), cpuColumn(baseline)], all);
   const tables = sections.flatMap((section) => {
     const rows = all.filter((one) => one.section === section);
     if (rows.length === 0) return [];
     const has = (side: string): boolean => rows.some(({ measured }) => side in measured.sides);
-    const hasCaching = has(CACHING) && (isTerminal || has(SYNCED) || CACHING_SECTIONS.includes(section));
     const columns = [
       ...mainColumns(baseline),
-      ...(isTerminal && baseline !== null ? [TARGET] : []),
-      ...(hasCaching ? [sideColumn(CACHING, 'with `write.caching`')] : []),
+      ...(baseline === null ? [] : [TARGET]),
+      ...(has(CACHING) ? [sideColumn(CACHING, 'with `write.caching`')] : []),
       ...(has(SYNCED) ? [sideColumn(SYNCED)] : []),
       ...(has(FLOOR) ? [sideColumn(FLOOR)] : []),
       ...(has(DISK) ? [sideColumn(DISK, 'disk alone')] : []),
@@ -219,11 +177,6 @@ export function renderTables(results: Results, reader: 'manual' | 'terminal'): s
   return [...likeTable(all, baseline), ...tables, ...costTable(all, baseline)].join('\n\n');
 }
 
-const ratioColumn = (title: string, ours: string, theirs: string): Column => ({
-  title,
-  cell: ({ measured: { sides }, row }) => times(ratioOf(sides[ours], sides[theirs], row.figure)),
-});
-
 const likeColumns = (baseline: string): readonly Column[] => [
   NAME,
   ratioColumn('both with fsync', OURS, SYNCED),
@@ -231,19 +184,11 @@ const likeColumns = (baseline: string): readonly Column[] => [
   ratioColumn('defaults: only Pyralog fsyncs', OURS, baseline),
 ];
 
-/** The ratios at equal durability for README.md. */
-export function renderLikeHeadlines(all: Results): string {
-  const results = likeResultsOf(all);
-  const rows = comparisonsOf(results).filter(({ row }) => row.isLikeHeadline);
-  const unmarked = rows.map((one) => ({ ...one, isOlder: false }));
-  return results.baseline === null ? '' : table(likeColumns(results.baseline), unmarked);
-}
-
 /** The ratios at equal durability, of the rows that have all four sides. */
 function likeTable(all: readonly Comparison[], baseline: string | null): readonly string[] {
-  const rows = all.filter(({ measured }) => SYNCED in measured.sides);
+  const rows = all.filter(({ measured }) => SYNCED in measured.sides && CACHING in measured.sides);
   if (rows.length === 0 || baseline === null) return [];
-  const columns = [...likeColumns(baseline), ratioColumn('Pyralog ÷ Node floor', OURS, FLOOR)];
+  const columns = [...likeColumns(baseline), TO_FLOOR];
   return [
     '### Like for like',
     `Pyralog's throughput divided by that of ${baseline}. The tables below have the figures.`,
@@ -281,13 +226,9 @@ function costTable(all: readonly Comparison[], baseline: string | null): readonl
 /** Says when, at which commit and on which machine the figures were measured. */
 export function renderNotes(results: Results): string {
   const all = scenarios.flatMap(({ name }) => results.measured[name] ?? []);
-  const dates = [...new Set(all.map(({ at }) => at.slice(0, 10)))].sort();
-  const newest = newestCommitOf(results);
-  const older = [...new Set(all.flatMap(({ commit }) => commit ?? []))].filter((commit) => commit !== newest);
-  const marked = older.length === 0 ? '' : ` (rows with †: ${older.join(', ')})`;
-  const at = newest === undefined ? '' : ` at commit ${newest}${marked}`;
+  const at = results.commit === undefined ? '' : ` at commit ${results.commit}`;
   const sizes = [...new Set(all.map(({ rounds, seconds }) => `${rounds} × ${seconds} s`))];
-  const notes = `Measured on ${dates.join(', ')}${at}, on ${results.machine}. Rounds, depending on the row: ${sizes.join(', ')}.`;
+  const notes = `Measured on ${results.date}${at}, on ${results.machine}. Rounds, depending on the row: ${sizes.join(', ')}.`;
   return [notes, ...stolenNotes(results)].join('\n\n');
 }
 

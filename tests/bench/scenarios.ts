@@ -15,12 +15,8 @@ export interface Row {
   /** Desired ratio of this broker to Kafka. */
   readonly target: number;
   readonly isLessBetter: boolean;
-  /** Also shown in the chart of docs/reference/performance.md. */
-  readonly isInChart: boolean;
   /** Also shown in README.md, for readers who have not tried the broker yet. */
   readonly isHeadline: boolean;
-  /** Also shown in the comparison at equal durability of README.md. */
-  readonly isLikeHeadline: boolean;
 }
 
 /**
@@ -40,7 +36,7 @@ export interface DiskLoop {
   readonly inFlight: number;
 }
 
-/** The tables of docs/reference/performance.md, in their order. */
+/** The tables that a run prints, in their order. */
 export const sections = [
   'Change data capture',
   'Startup and footprint',
@@ -128,7 +124,11 @@ export const suitsFloor = ({ load, setup }: Scenario): boolean =>
   typeof load === 'object' &&
   ['traffic', 'raw-produce', 'small'].includes(load[0]!);
 
-type RowOptions = Partial<Pick<Row, 'target' | 'isInChart' | 'isHeadline' | 'isLikeHeadline'>>;
+/** One broker acknowledges writes, so the result depends on whether it fsyncs them. */
+export const dependsOnFsync = ({ name, section, setup }: Scenario): boolean =>
+  ['one', 'traffic'].includes(setup) && section !== 'Fetch' && name !== 'cdc-compaction';
+
+type RowOptions = Partial<Pick<Row, 'target' | 'isHeadline'>>;
 
 const more = (what: string, figure: string, unit: string, options: RowOptions = {}): Row => ({
   what,
@@ -136,9 +136,7 @@ const more = (what: string, figure: string, unit: string, options: RowOptions = 
   unit,
   target: 1,
   isLessBetter: false,
-  isInChart: false,
   isHeadline: false,
-  isLikeHeadline: false,
   ...options,
 });
 const less = (what: string, figure: string, unit: string, options: RowOptions = {}): Row => ({
@@ -218,7 +216,6 @@ const latency = (recordsPerS: number, name: string, what: string, setup: Setup, 
   rows: [
     less(what, 'p99_ms', 'ms', {
       target: setup === 'three' ? 0.2 : 1,
-      isInChart: name === 'latency-1000',
     }),
   ],
 });
@@ -242,9 +239,7 @@ const ofProduce: readonly Definition[] = [
     'produce-4x256k',
     '--partitions 4 --batch-bytes 256K',
     more('produce, 4 partitions, 256 KiB batches', 'mb_s', 'MB/s', {
-      isInChart: true,
       isHeadline: true,
-      isLikeHeadline: true,
     }),
     { disk: { files: 4, sizeBytes: 262_144, inFlight: 5 } },
   ),
@@ -260,7 +255,7 @@ const ofProduce: readonly Definition[] = [
   produce(
     'produce-4x16k',
     '--partitions 4 --batch-bytes 16K',
-    more('produce, 4 partitions, 16 KiB batches', 'mb_s', 'MB/s', { target: 1.1, isLikeHeadline: true }),
+    more('produce, 4 partitions, 16 KiB batches', 'mb_s', 'MB/s', { target: 1.1, isHeadline: true }),
     { disk: { files: 1, sizeBytes: 16_384, inFlight: 5 } },
   ),
   produce(
@@ -275,7 +270,6 @@ const ofProduce: readonly Definition[] = [
     '--partitions 100 --batch-bytes 4K',
     more('produce, 100 partitions, 4 KiB batches', 'requests_s', 'requests/s', {
       target: 1.6,
-      isInChart: true,
     }),
     { disk: { files: 1, sizeBytes: 4096, inFlight: 5 } },
   ),
@@ -284,7 +278,6 @@ const ofProduce: readonly Definition[] = [
     '--partitions 100 --batch-bytes 4K --conns 4 --inflight 50',
     more('produce, 100 partitions, 4 KiB batches, 4 × 50 requests in flight', 'requests_s', 'requests/s', {
       target: 3,
-      isInChart: true,
     }),
     { disk: { files: 1, sizeBytes: 4096, inFlight: 200 } },
   ),
@@ -322,7 +315,6 @@ const ofClients: readonly Definition[] = [
     rows: [
       more('franz-go producer, idempotent, 1 kB records', 'mb_s', 'MB/s', {
         target: 1.2,
-        isInChart: true,
       }),
     ],
   },
@@ -418,7 +410,7 @@ const fetch = (name: string, sizes: string, passes: number, what: string): Defin
   name,
   setup: 'one',
   load: ['raw-fetch', '--topic', `bench-${name}`, ...sizes.split(' '), '--passes', String(passes)],
-  rows: [more(what, 'mb_s', 'MB/s', { isInChart: true, isHeadline: name === 'fetch-256k' })],
+  rows: [more(what, 'mb_s', 'MB/s', { isHeadline: name === 'fetch-256k' })],
 });
 
 const ofFetch: readonly Definition[] = [
@@ -440,8 +432,7 @@ const ofSmallRequests: readonly Definition[] = [
     16,
     more('one record per request, 16 connections', 'requests_s', 'requests/s', {
       target: 1.25,
-      isLikeHeadline: true,
-      isInChart: true,
+      isHeadline: true,
     }),
   ),
   small(64, more('one record per request, 64 connections', 'requests_s', 'requests/s', { target: 1.3 })),
@@ -460,10 +451,7 @@ const ofCold: readonly Definition[] = [
   cold(
     'small-16',
     'small --conns 16',
-    more('new broker: one record per request, 16 connections', 'requests_s', 'requests/s', {
-      isLikeHeadline: true,
-      isInChart: true,
-    }),
+    more('new broker: one record per request, 16 connections', 'requests_s', 'requests/s'),
   ),
   cold(
     '4x16k',
@@ -477,14 +465,14 @@ const ofLifecycle: readonly Definition[] = [
     name: 'start',
     setup: 'own',
     load: 'start',
-    rows: [less('startup on an empty directory', 'ready_ms', 'ms', { isInChart: true, isHeadline: true })],
+    rows: [less('startup on an empty directory', 'ready_ms', 'ms', { isHeadline: true })],
   },
   {
     name: 'start-after-kill',
     setup: 'own',
     load: 'start-after-kill',
     isOnce: true,
-    rows: [less('startup after `kill -9` with 256 MB of data', 'ready_ms', 'ms', { isInChart: true })],
+    rows: [less('startup after `kill -9` with 256 MB of data', 'ready_ms', 'ms')],
   },
   {
     name: 'idle',
@@ -492,8 +480,8 @@ const ofLifecycle: readonly Definition[] = [
     load: 'idle',
     isOnce: true,
     rows: [
-      less('idle memory', 'rss_mb', 'MB', { isInChart: true, isHeadline: true }),
-      less('idle CPU, share of one core', 'cpu_percent', '%', { isInChart: true }),
+      less('idle memory', 'rss_mb', 'MB', { isHeadline: true }),
+      less('idle CPU, share of one core', 'cpu_percent', '%'),
     ],
   },
   {
@@ -514,7 +502,6 @@ const ofCluster: readonly Definition[] = [
     '--replication 3 --partitions 12 --batch-bytes 256K --conns 3',
     more('3 replicas: produce, 12 partitions, 256 KiB batches', 'mb_s', 'MB/s', {
       target: 5,
-      isInChart: true,
     }),
     { setup: 'three' },
   ),

@@ -22,10 +22,7 @@ export function atLeast(what: string, value: number, unit: string, min: number):
 }
 
 export interface Rendered {
-  /** For the terminal, with bounds. */
   readonly text: string;
-  /** For docs/reference/performance.md, without bounds. */
-  readonly published: string;
   readonly isMet: boolean;
 }
 
@@ -34,10 +31,8 @@ export function renderResults(rows: readonly CheckResult[]): Rendered {
     const result = isMet !== null ? (isMet ? 'met' : 'missed') : bound === '' ? '' : 'too short to judge';
     return `| ${what} | ${value} | ${bound} | ${result} |`;
   });
-  const figures = rows.map(({ what, value }) => `| ${what} | ${value} |`);
   return {
     text: ['| what | figure | bound | |', '| --- | --- | --- | --- |', ...lines].join('\n'),
-    published: ['| measurement | result |', '| --- | --: |', ...figures].join('\n'),
     isMet: rows.every(({ isMet }) => isMet !== false),
   };
 }

@@ -1,32 +1,25 @@
 // The tables of measured figures are what `npm run bench -- --render` makes of docs/reference/performance.json.
 import { readFileSync } from 'node:fs';
 import { renderChart } from '../bench/chart';
-import {
-  type Results,
-  renderHeadlines,
-  renderLikeHeadlines,
-  renderNotes,
-  renderTables,
-} from '../bench/results';
+import { type Results, renderHeadlines, renderNotes, renderPublished } from '../bench/results';
+import { HEADLINE_SCENARIOS } from '../bench/scenarios';
 
 const results = JSON.parse(readFileSync('docs/reference/performance.json', 'utf8')) as Results;
 
-test('README.md has four headlines', () => {
+test('README.md has six headlines', () => {
   const headlines = renderHeadlines(results);
   expect(readFileSync('README.md', 'utf8')).toContain(`<!-- figures -->\n${headlines}\n<!-- /figures -->`);
-  expect(headlines.split('\n')).toHaveLength(2 + 4);
+  expect(headlines.split('\n')).toHaveLength(2 + 6);
 });
 
-test('README.md compares the brokers at equal durability, warm and new', () => {
-  const rows = renderLikeHeadlines(results);
-  expect(readFileSync('README.md', 'utf8')).toContain(`<!-- like -->\n${rows}\n<!-- /like -->`);
-  expect(rows.match(/ × \|/g)).toHaveLength(4 * 3);
+test('the published results are a whole headline run', () => {
+  expect(Object.keys(results.measured)).toEqual(HEADLINE_SCENARIOS);
 });
 
-test('docs/reference/performance.md has the notes, the chart and all tables', () => {
+test('docs/reference/performance.md has the notes, the chart and the table', () => {
   const page = readFileSync('docs/reference/performance.md', 'utf8');
   expect(page).toContain(`<!-- figures -->\n${renderNotes(results)}\n`);
-  expect(page).toContain(`\n${renderTables(results, 'manual')}\n<!-- /figures -->`);
+  expect(page).toContain(`\n${renderPublished(results)}\n<!-- /figures -->`);
   expect(readFileSync('docs/reference/performance.svg', 'utf8')).toBe(renderChart(results));
 });
 

@@ -1,11 +1,10 @@
 /**
- * A long mixed load on one broker: `npm run soak -- [--minutes N] [--rate N] [--write]`.
+ * A long mixed load on one broker: `npm run soak -- [--minutes N] [--rate N]`.
  *
  * Idempotent producers, a group whose members join and leave, short-lived topics and groups, commits, config
  * changes, trimming. Measures the broker's memory, the delay of its event loop and its garbage collection,
  * without the first sixth (at most 5 minutes). Checks everything acknowledged for order, gaps, duplicates and
- * committed offsets, at the end also after a kill. Exits with 1 when a bound or a check fails. With `--write`
- * the table replaces the text between the marks `soak` in docs/reference/performance.md. Samples go to
+ * committed offsets, at the end also after a kill. Exits with 1 when a bound or a check fails. Samples go to
  * node_modules/.cache/pyralog/soak.json.
  */
 import { writeFileSync } from 'node:fs';
@@ -16,7 +15,7 @@ import { earliestTimestamp, latestTimestamp, listOffsets } from '../../src/clien
 import { createTopics } from '../../src/client/admin/topics';
 import type { Cluster } from '../../src/client/cluster';
 import { Reader } from '../../src/client/consume/reader';
-import { cache, commandArgs, runProgram, writeBetween } from '../bench/brokers';
+import { cache, commandArgs, runProgram } from '../bench/brokers';
 import { clusterAt } from '../bench/group-load';
 import { logTail, SoakBroker } from './broker';
 import { Ledger } from './ledger';
@@ -217,7 +216,7 @@ async function run(broker: SoakBroker, minutes: number, recordsPerS: number): Pr
 }
 
 async function main(): Promise<number> {
-  const { after, has } = commandArgs();
+  const { after } = commandArgs();
   const minutes = Number(after('--minutes', '60'));
   await runOk('npm', ['run', '--silent', 'build:code'], { timeoutMs: 300_000 });
   const broker = await SoakBroker.start(DATA);
@@ -228,11 +227,10 @@ async function main(): Promise<number> {
     })
     .finally(() => broker.end('SIGKILL'));
   writeFileSync(join(cache, 'soak.json'), JSON.stringify(result, null, 1));
-  const { text, published, isMet } = renderSoak(result);
+  const { text, isMet } = renderSoak(result);
   console.log(text);
   for (const violation of result.violations) console.log(`broken: ${violation}`);
   if (result.violations.length > 0) console.log(logTail(DATA));
-  if (has('--write')) writeBetween('docs/reference/performance.md', 'soak', published);
   return isMet ? 0 : 1;
 }
 

@@ -48,14 +48,6 @@ test.each([
   expect(renderSoak(result(samples, violations)).isMet).toBe(false);
 });
 
-test('the published table has the figures without their bounds', () => {
-  const { published } = renderSoak(
-    result([sample(0, 100, 31), sample(10e6, 100, 31), sample(20e6, 100, 31)]),
-  );
-  expect(published).toContain('\n| event loop delay, p99.9 | 31 ms |\n');
-  expect(published).not.toMatch(/≤|missed/);
-});
-
 test('a short run is not judged by its slope', () => {
   const soak = result([sample(0, 100, 12), sample(1e6, 120, 12), sample(2e6, 140, 12)]);
   expect(renderSoak(soak).isMet).toBe(true);

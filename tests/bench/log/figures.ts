@@ -1,14 +1,14 @@
 /**
  * Measures the storage engine within a broker: `npm run bench -- log [--only batch] [--seconds N | --minutes N]
- * [--gigabytes N] [--alone] [--write]`.
+ * [--gigabytes N] [--alone]`.
  *
- * Each part is a table with bounds; exits with 1 when one is broken. With `--write` a table replaces the text
- * between the marks `log-PART` in docs/reference/performance.md. `--alone` measures compaction without Apache Kafka.
+ * Each part is a table with bounds; exits with 1 when one is broken. `--alone` measures compaction without
+ * Apache Kafka.
  */
 import { runOk } from '../../../compat-tests/process';
 import { fetchKafka } from '../../differential/peer';
 import { logTail } from '../../soak/broker';
-import { commandArgs, restDisk, runProgram, writeBetween } from '../brokers';
+import { commandArgs, restDisk, runProgram } from '../brokers';
 import { renderResults } from '../verdicts';
 import { largeBatches } from './batch';
 import { compaction } from './compaction';
@@ -45,9 +45,8 @@ async function main(): Promise<number> {
       console.error(logTail(`log-${name}`));
       throw error;
     });
-    const { text, published, isMet } = renderResults(rows);
+    const { text, isMet } = renderResults(rows);
     console.log(`${name}\n${text}\n`);
-    if (has('--write')) writeBetween('docs/reference/performance.md', `log-${name}`, published);
     isAllMet &&= isMet;
   }
   return isAllMet ? 0 : 1;
