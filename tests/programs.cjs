@@ -84,7 +84,7 @@ const COMMANDS = {
     capacity: {
       file: 'tests/bench/capacity.ts',
       build: true,
-      options: '--memory N --kafka-heap N --only KIND,KIND --brokers NAME,NAME',
+      options: '--memory N --kafka-heap N --only PART,PART --brokers NAME,NAME',
       about: 'producers, transactional ids and groups that fit into a container, against Kafka',
     },
     floor: { file: 'tests/bench/floor/server.ts', about: 'starts the minimal broker that --floor measures' },

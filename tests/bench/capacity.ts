@@ -2,6 +2,7 @@
  * Compares how many producers, transactional ids and groups Pyralog and Apache Kafka hold in a container of the same size,
  * both with default settings. A new broker is filled with each kind until it refuses an entry, forgets one, stops
  * responding or is killed. Fails if Pyralog holds fewer than Kafka, is killed, or cannot restart and carry traffic when it is full.
+ * The part `compaction` checks that Pyralog survives the compaction of a million keys under traffic.
  * Needs Linux, Java, Maven, and Docker or podman. The container has 512 MiB by default, and Kafka's heap is half of it.
  */
 import { mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,6 +26,12 @@ const CONNECTIONS = 100;
 const ENTRIES_PER_ROUND = 10_000;
 const TRANSFER_BYTES = 10_000_000;
 const ENTRIES_MAX = 20_000_000;
+const COMPACTED_KEYS = 1_000_000;
+const KEYS_PER_BATCH = 2000;
+const COMPACTION_MS_MAX = 120_000;
+const HOUR_MS = 3_600_000;
+
+const PLAIN_PRODUCER = { transactionalId: null, producerId: -1, producerEpoch: -1 };
 
 /** Whether the broker still has an entry. */
 type Check = (client: Client) => Promise<boolean>;
@@ -141,14 +148,13 @@ async function fill(port: number, kind: Kind, samples: Check[]): Promise<{ count
 
 /** Fills the buffers too: 40 connections write 400 MB in large and in small batches, and read them back. */
 async function transfer(port: number): Promise<void> {
-  const producer = { transactionalId: null, producerId: -1, producerEpoch: -1 };
   const work = async (partition: number): Promise<void> => {
     const client = await Client.open(port, 'transfer');
     const sizeBytes = partition % 2 === 0 ? 1_000_000 : 50_000;
     const records = [{ timestamp: Date.now(), key: null, value: Buffer.alloc(sizeBytes) }];
-    const offset = await client.produce(producer, TOPIC, [partition], records);
+    const offset = await client.produce(PLAIN_PRODUCER, TOPIC, [partition], records);
     for (let sent = sizeBytes; sent < TRANSFER_BYTES; sent += sizeBytes)
-      await client.produce(producer, TOPIC, [partition], records);
+      await client.produce(PLAIN_PRODUCER, TOPIC, [partition], records);
     let readBytes = 0;
     await client.read(TOPIC, partition, offset, ({ value }) => {
       readBytes += value!.length;
@@ -174,6 +180,43 @@ async function checkRestart(folder: string, check: Check): Promise<void> {
       await server.kill();
       throw new Error(`The full broker failed after a restart.\n${server.describe()}`, { cause });
     }
+  }
+}
+
+/** Writes each key twice into a segment that then rolls, and keeps the buffers full until one record of each key is left. */
+async function compact(port: number): Promise<void> {
+  const client = await Client.open(port, 'compaction');
+  await client.createTopic(TOPIC, PARTITIONS.length);
+  await client.createTopic('state', 1, { 'cleanup.policy': 'compact', 'segment.ms': String(HOUR_MS) });
+  const write = (keys: readonly number[], timestamp: number): Promise<number> => {
+    const records = keys.map((key) => ({ timestamp, key: Buffer.from(`k${key}`), value: Buffer.from('v') }));
+    return client.produce(PLAIN_PRODUCER, 'state', [0], records);
+  };
+  for (let first = 0; first < 2 * COMPACTED_KEYS; first += KEYS_PER_BATCH) {
+    const keys = range(KEYS_PER_BATCH).map((at) => (first + at) % COMPACTED_KEYS);
+    await write(keys, Date.now() - 2 * HOUR_MS);
+  }
+  await write([COMPACTED_KEYS], Date.now());
+  const endMs = performance.now() + COMPACTION_MS_MAX;
+  for (let count = 0; count !== COMPACTED_KEYS + 1; ) {
+    if (performance.now() > endMs) throw new Error(`${count} records are left after ${COMPACTION_MS_MAX} ms.`);
+    count = 0;
+    await Promise.all([transfer(port), client.read('state', 0, 0, () => void count++)]);
+  }
+  client.close();
+}
+
+async function checkCompaction(): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'pyralog-capacity-'));
+  const server = await start('pyralog', folder);
+  try {
+    await compact(server.port);
+    console.log(`pyralog in ${memoryMib} MiB compacts ${COMPACTED_KEYS.toLocaleString('en-US')} keys under traffic`);
+  } catch (cause) {
+    throw new Error(`The compaction failed.\n${server.describe()}`, { cause });
+  } finally {
+    await server.kill();
+    rmSync(folder, { recursive: true, force: true });
   }
 }
 
@@ -215,7 +258,9 @@ function chosen(option: string | undefined, all: readonly string[]): readonly st
 }
 
 async function main(): Promise<void> {
-  for (const name of chosen(values.only, Object.keys(KINDS))) {
+  const names = chosen(values.only, ['compaction', ...Object.keys(KINDS)]);
+  if (names.includes('compaction')) await checkCompaction();
+  for (const name of names.filter((each) => each in KINDS)) {
     const counts = new Map<string, number>();
     for (const broker of chosen(values.brokers, ['kafka', 'pyralog']))
       counts.set(broker, await measure(broker, name));
