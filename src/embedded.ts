@@ -103,7 +103,9 @@ export interface BrokerOptions {
   readonly log?: LogLevel | 'silent' | ((entry: LogEntry) => void) | undefined;
   /** Data to load before the first client connects, or the path of a JSON Lines file as for `--seed`. */
   readonly seed?: string | readonly Seed[] | undefined;
-  /** Port for `/livez`, `/readyz`, `/syncz`, `/metrics` and `/version`; 0 picks a free one. Off by default. */
+  /**
+   * Port for the web console, `/livez`, `/readyz`, `/syncz`, `/metrics` and `/version`; 0 picks a free one. Off by default.
+   */
   readonly adminPort?: number | undefined;
   /** Serves the schema registry at `registryUrl`. `true` picks a free port. Off by default. */
   readonly registry?: boolean | { readonly port: number } | undefined;
