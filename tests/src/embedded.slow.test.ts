@@ -1,15 +1,19 @@
 // Embedded brokers with real sockets, in this process.
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { createServer } from 'node:net';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Worker } from 'node:worker_threads';
 import { CompressionCode } from '../../protocol/batch';
-import { createTopics } from '../../src/client/admin/topics';
+import { requestReport } from '../../src/client/admin/reports';
+import { createTopics, deleteTopics } from '../../src/client/admin/topics';
 import { Cluster } from '../../src/client/cluster';
 import { Reader } from '../../src/client/consume/reader';
 import { ResponseError } from '../../src/client/errors';
 import { Producer } from '../../src/client/produce/producer';
 import { Broker, type BrokerOptions, type LogEntry } from '../../src/embedded';
+import { realProcess } from '../../src/host/node/globals';
 import { makePackageFolder, type PackageFolder, runIn } from '../support/package-folder';
 import { freePort } from '../support/ports';
 import { waitUntil } from '../support/wait';
@@ -71,6 +75,37 @@ const problemOf = (starting: Promise<unknown>): Promise<{ code: string; message:
     () => Promise.reject(new Error('it started')),
     (error) => error,
   );
+
+test('a broker in memory keeps no spare files of a deleted topic', async () => {
+  const cluster = clusterOf(await start());
+  const freeBytes = async (): Promise<number> =>
+    (await requestReport(cluster, null, 'status', {}))!.diskFreeBytes;
+  const beforeBytes = await freeBytes();
+  for (let count = 0; count < 100; count++) await produce(cluster, 't', 'v'.repeat(500_000));
+  expect(beforeBytes - (await freeBytes())).toBeGreaterThan(40_000_000);
+  await deleteTopics(cluster, ['t']);
+  await waitUntil('the memory is free', async () => beforeBytes - (await freeBytes()) < 20_000_000);
+});
+
+test('stop ends the codec thread without waiting until it is idle', async () => {
+  // Only the bundle has the program of the thread.
+  const bundle: typeof import('../../src/embedded') = createRequire(__filename)('../../dist/index.js');
+  const broker = await bundle.Broker.start();
+  open.push(broker);
+  const started = new Promise<Worker>((resolve) => realProcess.once('worker', resolve));
+  const producer = new Producer(clusterOf(broker), {
+    topic: 't',
+    acks: -1,
+    compression: CompressionCode.gzip,
+    partition: 0,
+    allowAutoTopicCreation: true,
+  });
+  await producer.start();
+  await producer.write([{ timestamp: Date.now(), key: null, value: Buffer.alloc(3_000_000) }]);
+  const terminate = jest.spyOn(await started, 'terminate');
+  await broker.stop();
+  expect(terminate).toHaveBeenCalledTimes(1);
+});
 
 test('a broker in memory: a free port on the loopback, records, and no file', async () => {
   const folder = mkdtempSync(join(work, 'cwd-'));
