@@ -41,10 +41,10 @@ export async function describeGroupLag(cluster: Cluster, group: string): Promise
   const offsets = await groupOffsets(cluster, group, description);
   let state = description?.state;
   if (state === undefined || state === 'Dead') {
-    // The group may be of a type that this client cannot describe. ListGroups still reports its state.
-    state = (await listGroups(cluster)).find((listed) => listed.group === group)?.state;
-    if (state === undefined && offsets.length === 0)
+    if (offsets.length === 0)
       throw new ResponseError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${group}`, 'there is no such group');
+    // The group is of a type that this client cannot describe. Only ListGroups reports its state.
+    state = (await listGroups(cluster)).find((listed) => listed.group === group)?.state;
   }
   const members = description?.members ?? [];
   const owned = [...partitionOwners(members, offsets).values()].sort(comparePartitions);

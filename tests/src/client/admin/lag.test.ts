@@ -194,4 +194,14 @@ describe('describeGroupLag', () => {
       errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
     });
   });
+
+  test.each([
+    ['a group', described(0, [])],
+    ['an unknown group', described(ErrorCode.GROUP_ID_NOT_FOUND, [])],
+  ])('reads %s without listing the others', async (_name, description) => {
+    const list = jest.fn(() => ({ errorCode: 0, groups: [] }));
+    const cluster = await clusterWith({ 9: fetched([]), 15: notDescribed, 16: list, 69: description });
+    await describeGroupLag(cluster, 'g').catch((error) => expect(error.code).toBe('GROUP_ID_NOT_FOUND'));
+    expect(list).not.toHaveBeenCalled();
+  });
 });
