@@ -29,7 +29,13 @@ export interface MemoryTimes {
 }
 
 /** What a request holds. Each part keeps its largest size until it is released. */
-export type Part = 'body' | 'members' | 'values' | 'records' | 'fetch' | 'batch' | 'text';
+export type Part = 'body' | 'members' | 'values' | 'records' | 'fetch' | 'batch' | 'text' | 'listing';
+
+/** What a request may list. Its size follows the stored state, not the request. */
+export type Listing = 'groups' | 'topics' | 'acls' | 'subjects' | 'metrics';
+
+/** Where the state is in another process, a listing counts as this share of the limit for one request. */
+const UNKNOWN_LISTING_SHARE = 1 / 8;
 
 interface Waiter {
   readonly account: MemoryAccount;
@@ -55,10 +61,14 @@ export class HttpMemory {
   #contendedMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  /** @param requestBytesMax  The limit for one request, from which all others are derived. */
+  /**
+   * @param requestBytesMax  The limit for one request, from which all others are derived.
+   * @param listingBytes  Estimates what a listing would take now.
+   */
   constructor(
     readonly requestBytesMax: () => number,
     private readonly times: MemoryTimes = { waitMs: 20_000, stallMs: 5_000 },
+    readonly listingBytes: (listing: Listing) => number = () => UNKNOWN_LISTING_SHARE * requestBytesMax(),
   ) {}
 
   /** For all requests but the exempt one, and again for unsent responses. */
@@ -215,6 +225,20 @@ export class MemoryAccount {
     if (!this.#maybeTake(part, bytes)) await this.#memory.wait(this, () => this.#maybeTake(part, bytes));
   }
 
+  /**
+   * Waits for room for a copy of the stored state. The caller cannot request less, so a listing is never too large: at
+   * worst it runs alone.
+   */
+  reserveListing(...listings: readonly Listing[]): Promise<void> {
+    const bytes = listings.reduce((sum, listing) => sum + this.#memory.listingBytes(listing), 0);
+    return this.reserve('listing', Math.ceil(Math.min(bytes, this.bytesMax)));
+  }
+
+  /** For a listing that was made in this turn, and whose size is thus known. Call it within `retrying`. */
+  chargeListing(bytes: number): void {
+    this.charge('listing', Math.min(bytes, this.bytesMax));
+  }
+
   /** For what the caller has allocated because its size was unknown. Call it within `retrying`. */
   charge(part: Part, bytes: number): void {
     this.#check(part, bytes);
@@ -269,7 +293,7 @@ export class MemoryAccount {
     const neededBytes = this.#bytesWith(part, bytes);
     if (neededBytes <= Math.max(this.#bytes, FREE_BYTES)) return;
     if (this.#isCancelled) throw ended();
-    if (neededBytes <= this.bytesMax) return;
+    if (part === 'listing' || neededBytes - (this.#parts.listing ?? 0) <= this.bytesMax) return;
     const message = `The request exceeds the limit of ${this.bytesMax} bytes of memory; send or request less at once, or give the server more memory`;
     throw new RejectedRequestError(413, message);
   }

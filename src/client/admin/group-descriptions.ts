@@ -9,6 +9,7 @@ import {
   OffsetDeleteResponse,
   ShareGroupDescribeRequest,
   ShareGroupDescribeResponse,
+  type ValueOf,
 } from '../../../protocol';
 import type { Cluster } from '../cluster';
 import type { Address, ClientConnection } from '../connection';
@@ -29,6 +30,8 @@ export interface MemberDescription extends GroupMember {
 export interface GroupDescription {
   readonly group: string;
   readonly type: 'classic' | 'consumer' | 'share' | 'streams';
+  /** The protocol type, as in ListGroups; '' for a group that only has offsets. */
+  readonly protocol: string;
   readonly state: string;
   readonly assignor: string;
   readonly coordinator: Address;
@@ -92,6 +95,7 @@ async function describeNewer(connection: ClientConnection, group: string): Promi
   return {
     group,
     type: 'consumer',
+    protocol: 'consumer',
     state: found.groupState,
     assignor: found.assignorName,
     coordinator: connection.address,
@@ -123,6 +127,7 @@ async function describeStreams(
   return {
     group,
     type: 'streams',
+    protocol: 'streams',
     state: found.groupState,
     assignor: found.assignorName ?? '',
     coordinator: found.coordinator,
@@ -153,6 +158,7 @@ async function describeShares(connection: ClientConnection, group: string): Prom
   return {
     group,
     type: 'share',
+    protocol: 'share',
     state: found.groupState,
     assignor: found.assignorName,
     coordinator: connection.address,
@@ -178,9 +184,28 @@ async function describeClassic(connection: ClientConnection, group: string): Pro
   const response = await connection.send(classic, { groups: [group] });
   const found = response.groups[0]!;
   check(found.errorCode, `Group ${group}`, found.errorMessage);
+  return classicDescription(connection, group, found);
+}
+
+/** Describes many groups with one request. Omits those that are not empty classic groups of this broker. */
+export async function describeEmptyGroups(
+  connection: ClientConnection,
+  groups: readonly string[],
+): Promise<readonly GroupDescription[]> {
+  return (await connection.send(classic, { groups: [...groups] })).groups
+    .filter(({ errorCode, groupState }) => errorCode === ErrorCode.NONE && groupState === 'Empty')
+    .map((found) => classicDescription(connection, found.groupId, found));
+}
+
+function classicDescription(
+  connection: ClientConnection,
+  group: string,
+  found: ValueOf<typeof DescribeGroupsResponse>['groups'][number],
+): GroupDescription {
   return {
     group,
     type: 'classic',
+    protocol: found.protocolType,
     state: found.groupState,
     assignor: found.protocolData,
     coordinator: connection.address,

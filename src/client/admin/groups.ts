@@ -25,16 +25,27 @@ export interface ListedGroup {
   readonly coordinator: number;
 }
 
-/** The groups of all brokers, by name. */
-export async function listGroups(cluster: Cluster): Promise<readonly ListedGroup[]> {
+const listExchange = { request: ListGroupsRequest, response: ListGroupsResponse };
+const STATES_FILTER_VERSION = 4;
+
+/**
+ * The groups of all brokers, by name.
+ *
+ * @param states  Omits groups in other states, except on brokers before Kafka 2.6. Empty: all states.
+ */
+export async function listGroups(
+  cluster: Cluster,
+  states: readonly string[] = [],
+): Promise<readonly ListedGroup[]> {
   const { brokers } = await cluster.describe([]);
   const lists = await Promise.all(
     brokers.map(async ({ id }) => {
       const connection = await cluster.broker(id);
-      const response = await connection.send(
-        { request: ListGroupsRequest, response: ListGroupsResponse },
-        { statesFilter: [], typesFilter: [] },
-      );
+      const canFilter = (connection.versionOf(listExchange) ?? 0) >= STATES_FILTER_VERSION;
+      const response = await connection.send(listExchange, {
+        statesFilter: canFilter ? [...states] : [],
+        typesFilter: [],
+      });
       check(response.errorCode, `Groups of broker ${id}`);
       return response.groups.map(({ groupId, groupState, groupType, protocolType }) => ({
         group: groupId,

@@ -59,6 +59,8 @@ export interface ConnectOptions extends Search {
   readonly seesAllGroups?: boolean;
   /** The connector whose source positions are wanted. */
   readonly positionsOf?: string;
+  /** Called before groups or all topics are listed. */
+  beforeListing?(): Promise<void>;
 }
 
 const READ = { fetchBytes: 512 * 1024, sizeBytesMax: 64 * 1024 * 1024 };
@@ -67,6 +69,7 @@ export const STATE_BYTES = 2 * 1024 * 1024;
 /** A source that runs exactly once writes its position with every transaction, so only the end of that topic is read. */
 const POSITION_OFFSETS = 2_000;
 const POSITIONS_MAX = 100;
+const STATES_WITH_MEMBERS: readonly string[] = ['PreparingRebalance', 'CompletingRebalance', 'Stable'];
 
 /** The members of a group of Connect workers; null for any other group. @throws ResponseError, BrokerConnectionError */
 export function describeWorkers(cluster: Cluster, group: string): Promise<Worker[] | null> {
@@ -90,7 +93,7 @@ export function describeWorkers(cluster: Cluster, group: string): Promise<Worker
 async function listWorkers(cluster: Cluster): Promise<Worker[] | null> {
   try {
     const workers: Worker[] = [];
-    for (const { group, protocol } of await listGroups(cluster))
+    for (const { group, protocol } of await listGroups(cluster, STATES_WITH_MEMBERS))
       if (protocol === 'connect') workers.push(...((await describeWorkers(cluster, group)) ?? []));
     return workers;
   } catch (error) {
@@ -110,6 +113,7 @@ async function mayDescribeCluster(cluster: Cluster): Promise<boolean> {
 
 /** Shows what the client may read. @throws ResponseError, BrokerConnectionError */
 export async function readConnect(cluster: Cluster, options: ConnectOptions): Promise<ConnectView> {
+  await options.beforeListing?.();
   const workers = await listWorkers(cluster);
   const { topics, untriedCount } = await findConnectTopics(
     cluster,

@@ -98,6 +98,7 @@ async function groupLines(cluster: Cluster, group: string, connect: ConnectOptio
   }
   if (isShared) return [...lines, ...(await shareLines(cluster, group))];
   const topics = [...new Set(positions.map(({ topic }) => topic))];
+  if (topics.length !== 1) await connect.beforeListing?.();
   const reports = await gatherReports(
     cluster,
     'partitions',

@@ -1,5 +1,6 @@
 /** The routes of the admin port, and the matching of requests against them. */
 import type { Cluster } from '../../client/cluster';
+import type { Listing } from '../../http/memory';
 import { type HttpResponse, jsonError, type RequestError, textError } from '../../http/response';
 import { type Match, type RoutePattern, RouteTable } from '../../http/route-table';
 import type { Caller } from '../../security/principal';
@@ -27,6 +28,8 @@ export interface Route extends RoutePattern {
   readonly permissions: readonly Permission[];
   /** null: the route takes no body, and discards one that is sent. */
   readonly bodySizeBytesMax: number | null;
+  /** What the response lists. Its memory is reserved before the handler runs. */
+  readonly listing?: Listing;
   /** Renders errors in the format of the route's API. */
   errorResponse(error: RequestError): HttpResponse;
   handle(context: RouteContext, request: RouteRequest): HttpResponse | Promise<HttpResponse>;
@@ -57,9 +60,12 @@ export const routes: readonly Route[] = [
   get('/livez', [], admin.liveness),
   get('/readyz', [], admin.readiness),
   get('/syncz', [], admin.syncState),
-  get('/metrics', ['admin-token'], (context) =>
-    admin.prepareMetrics(context).then(() => admin.metrics(context)),
-  ),
+  {
+    ...get('/metrics', ['admin-token'], (context) =>
+      admin.prepareMetrics(context).then(() => admin.metrics(context)),
+    ),
+    listing: 'metrics',
+  },
   get('/version', ['admin-token'], admin.versionInfo),
   get('/', ['admin-token'], admin.index),
   // Commands that change nothing also take GET.

@@ -170,6 +170,7 @@ async function serve(
   if (match.error !== null) return route.errorResponse(match.error);
   const body = route.bodySizeBytesMax === null ? Buffer.alloc(0) : await request.body(route.bodySizeBytesMax);
   await reserveValues(request.memory, body);
+  if (route.listing !== undefined) await request.memory.reserveListing(route.listing);
   try {
     return await route.handle(context, { params: match.params, body });
   } catch (error) {

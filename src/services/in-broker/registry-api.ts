@@ -42,8 +42,11 @@ export function registryApi(
         logRejections(logger, { principal: principalText(principal), address, agent: headers['user-agent'] })(
           ...rejection,
         );
+      const memory = method === 'GET' || method === 'HEAD' ? request.memory : undefined;
       const run = (checked: RegistryAccess) =>
-        handler({ method, target, headers, body, access: checked, onRejected });
+        request.memory.retrying(() =>
+          handler({ method, target, headers, body, access: checked, onRejected, memory }),
+        );
       return method === 'GET' ? lookUps.fill(target, headers.accept, access, run) : run(access);
     },
     findCached: (target, accept, { permissions }) =>

@@ -3,6 +3,7 @@
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/admin/offsets';
 import type { Cluster, Topic, TopicPartition } from '../../client/cluster';
 import { check } from '../../client/errors';
+import type { MemoryAccount } from '../../http/memory';
 import { RestError, RestErrorCode } from './errors';
 
 /** Unlike `Cluster.topic`, does not wait for leaders. */
@@ -15,7 +16,8 @@ export function describeTopic(cluster: Cluster, name: string): Promise<Topic> {
 }
 
 /** Omits internal topics, as REST Proxy does. */
-export async function listTopics(cluster: Cluster): Promise<readonly Topic[]> {
+export async function listTopics(cluster: Cluster, memory: MemoryAccount): Promise<readonly Topic[]> {
+  await memory.reserveListing('topics');
   const { topics } = await cluster.retrying(() => cluster.describe(null));
   return topics
     .filter(({ isInternal }) => !isInternal)

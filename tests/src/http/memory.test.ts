@@ -16,6 +16,24 @@ test('one principal can use a whole limit, and each further one half of the rema
   expect(takeAll('a')).toBe(36);
 });
 
+test('a listing above the limit runs alone, and its request can still reserve the whole limit', async () => {
+  const memory = new HttpMemory(
+    () => MB,
+    undefined,
+    () => 50 * MB,
+  );
+  const [first, second] = [memory.open('a'), memory.open('b')];
+  await first.reserveListing('groups');
+  const waiting = second.reserveListing('groups');
+  expect(memory.hasWaiters).toBe(true);
+  await first.reserve('batch', MB);
+  await expect(first.reserve('text', 1)).rejects.toMatchObject({ status: 413 });
+  first.close();
+  await waiting;
+  second.close();
+  expect(memory.usedBytes).toBe(0);
+});
+
 test('requests that grow in steps all finish, within a bound', async () => {
   const memory = new HttpMemory(() => 10 * MB);
   let peakBytes = 0;

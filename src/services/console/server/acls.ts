@@ -21,8 +21,6 @@ import { clusterDenial } from './denials';
 import { ConsoleError, invalid } from './errors';
 import { type Input, isName } from './input';
 
-/** An ACL takes about this much in a response, as objects and as text. */
-const ACL_BYTES = 1024;
 const RESOURCE_OPTIONS: Readonly<Partial<Record<AclResourceType, string>>> = {
   TOPIC: '--topic',
   GROUP: '--group',
@@ -36,12 +34,9 @@ const RESOURCE_TYPES = Object.keys(RESOURCE_OPTIONS) as AclResourceType[];
 const spelled = (name: string): string => name.toLowerCase().replaceAll('_', '-');
 
 export async function listAcls(_input: Input, context: Context): Promise<Calls['acls']['response']> {
-  const { authorizer, metadata } = context.broker.services;
+  const { authorizer } = context.broker.services;
   demandOnCluster(context, 'Describe');
-  await context.memory.reserve(
-    'records',
-    Math.min(ACL_BYTES * metadata.image.acls.size, context.memory.bytesMax / 2),
-  );
+  await context.memory.reserveListing('acls');
   return {
     hasAuthorizer: authorizer !== null,
     acls: authorizer === null ? [] : [...(await describeAcls(context.cluster, [{}]))],

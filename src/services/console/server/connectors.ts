@@ -33,6 +33,7 @@ export function connectOptionsOf(context: Context): ConnectOptions {
         metadata.image.topicsByName.get(topic)?.configs.get('cleanup.policy') ??
         config.value('log.cleanup.policy')
       )?.includes('compact') === true && seesTopic(context, topic, Operation.read),
+    beforeListing: () => context.memory.reserveListing('groups', 'topics'),
     beforeReading: async () => {
       await context.memory.reserve('batch', READ_MEMORY_BYTES + STATE_BYTES);
       if (context.isSliceOver()) await context.pause();

@@ -44,6 +44,7 @@ export async function groupSummaries(
   context: Context,
   { hasMembers, ...query }: { topic?: string; hasMembers?: true },
 ): Promise<GroupList> {
+  await context.memory.reserveListing('groups');
   const gathered = await gatherReports(context.cluster, 'groups', query);
   // While a group moves to another coordinator, both may report it.
   const reports = [...new Map(joined(gathered).map((report) => [report.group, report])).values()].filter(

@@ -34,6 +34,7 @@ export async function listClients(_input: Input, context: Context): Promise<Call
 export async function overview(_input: Input, context: Context): Promise<Overview> {
   const { broker, cluster, nowMs, samples } = context;
   const { config, fitness, host, metadata } = broker.services;
+  await context.memory.reserveListing('groups', 'topics');
   const [statuses, groupReports, memory] = await Promise.all([
     gatherReports(cluster, 'status', {}),
     gatherReports(cluster, 'groups', {}),

@@ -35,7 +35,8 @@ export async function listSubjects(_input: Input, context: Context): Promise<Cal
     throw new ConsoleError('unavailable', REGISTRY_OFF);
   }
   const { access, compatibilityOf, state, versionsOf } = await open(context);
-  const subjects = [...state.subjects()].sort().flatMap((subject) => {
+  await context.memory.reserveListing('subjects');
+  const subjects = state.sortedSubjects().flatMap((subject) => {
     const versions = access.sees('describe', subject) ? versionsOf(subject) : [];
     const latest = versions.at(-1);
     if (latest === undefined) return [];

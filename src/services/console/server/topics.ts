@@ -20,6 +20,7 @@ const DYNAMIC_TOPIC_CONFIG = 1;
 const TOPIC_RESOURCE = 2;
 
 export async function listTopics(_input: Input, context: Context): Promise<Calls['topics']['response']> {
+  await context.memory.reserveListing('topics');
   const gathered = await gatherReports(context.cluster, 'partitions', {});
   const { config, metadata } = context.broker.services;
   const topics = new Map<string, TopicSummary>();

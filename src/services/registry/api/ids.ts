@@ -1,5 +1,6 @@
 /** The routes below `/schemas`. */
 
+import { heapBytesOf } from '../../../http/json';
 import { type Call, RawBody } from '../routing/call';
 import { readableAmong } from '../routing/permissions';
 import { rulesOf } from '../state/content';
@@ -36,14 +37,11 @@ export async function getById(call: Call): Promise<unknown> {
   const found = findId(call);
   const { subject, version, schema } = found;
   const maxId = fetchesMaxId ? call.state.maxId(schema.context) : undefined;
-  return {
-    subject,
-    version,
-    ...contentJson(schema, await renderingOf(call, schema)),
-    maxId,
-    subjects: includesSubjects ? [...usesOf(call, schema, false).keys()].sort() : undefined,
-    ...statusJson(found),
-  };
+  const content = contentJson(schema, await renderingOf(call, schema));
+  const subjects = includesSubjects ? [...usesOf(call, schema, false).keys()].sort() : undefined;
+  // This list is printed in one piece.
+  if (subjects !== undefined) call.request.memory?.chargeListing(heapBytesOf(subjects));
+  return { subject, version, ...content, maxId, subjects, ...statusJson(found) };
 }
 
 export async function getTextById(call: Call): Promise<RawBody> {

@@ -9,6 +9,9 @@ import { resolveAlias } from '../state/scopes';
 import type { RegistryView } from '../state/view';
 import type { ApiRequest } from './messages';
 
+/** An item of a list, which refers to the registry's own strings. */
+const ITEM_BYTES = 64;
+
 export interface ServerInfo {
   clusterId(): string;
 }
@@ -103,12 +106,14 @@ export class Call {
     return value;
   }
 
-  /** A `limit` outside 1 to `limitMax` counts as `limitMax`. */
+  /** A `limit` outside 1 to `limitMax` counts as `limitMax`. Only the page outlasts this turn, so only it is charged. */
   page<T>(items: readonly T[], limitMax = Number.POSITIVE_INFINITY): readonly T[] {
     const offset = this.integer('offset', 0);
     const limit = this.integer('limit', -1);
     if (offset < 0) throw new RegistryError(RegistryErrorCode.BAD_REQUEST, 'offset must not be negative');
-    return items.slice(offset, offset + (limit > 0 && limit <= limitMax ? limit : limitMax));
+    const page = items.slice(offset, offset + (limit > 0 && limit <= limitMax ? limit : limitMax));
+    this.request.memory?.chargeListing(ITEM_BYTES * page.length);
+    return page;
   }
 
   /** Puts a name without a context into the context of the path. */

@@ -1,4 +1,5 @@
 /** Requests and responses as values. */
+import type { MemoryAccount } from '../../../http/memory';
 import type { RegistryAccess } from '../access';
 import type { OnRejected } from '../schemas';
 
@@ -12,6 +13,8 @@ export interface ApiRequest {
   body(denial: Error | null): Promise<Buffer>;
   readonly access: RegistryAccess;
   readonly onRejected?: OnRejected;
+  /** For lists. The caller runs the handler within `retrying`, so only requests that change nothing have it. */
+  readonly memory?: Pick<MemoryAccount, 'chargeListing'> | undefined;
 }
 
 export interface ApiResponse {

@@ -2,6 +2,7 @@
 
 import { describeTopicConfig } from '../../../client/admin/topics';
 import type { Cluster, TopicPartition } from '../../../client/cluster';
+import type { MemoryAccount } from '../../../http/memory';
 import type { PathParams } from '../../../http/route-table';
 import { JSON_TYPE, V2_JSON } from '../formats';
 import { type RestRoute, respond } from '../routing/route';
@@ -9,13 +10,19 @@ import { describeTopic, findPartition, listTopics, offsetRangeOf } from '../topi
 
 const produces: readonly string[] = [V2_JSON, JSON_TYPE];
 
-const get = (path: string, read: (cluster: Cluster, params: PathParams) => Promise<unknown>): RestRoute => ({
+const get = (
+  path: string,
+  read: (cluster: Cluster, params: PathParams, memory: MemoryAccount) => Promise<unknown>,
+): RestRoute => ({
   method: 'GET',
   path,
   consumes: [],
   produces,
   handle: async (call) =>
-    respond(call, await call.clients.use(call.caller, ({ cluster }) => read(cluster, call.params))),
+    respond(
+      call,
+      await call.clients.use(call.caller, ({ cluster }) => read(cluster, call.params, call.request.memory)),
+    ),
 });
 
 const partitionJson = ({ inSyncReplicas, index, leaderId, replicas }: TopicPartition): unknown => ({
@@ -42,7 +49,9 @@ export const metadataRoutes: readonly RestRoute[] = [
     const { brokers } = await cluster.retrying(() => cluster.describe([]));
     return { brokers: brokers.map(({ id }) => id).sort((left, right) => left - right) };
   }),
-  get('/topics', async (cluster) => (await listTopics(cluster)).map(({ name }) => name)),
+  get('/topics', async (cluster, _params, memory) =>
+    (await listTopics(cluster, memory)).map(({ name }) => name),
+  ),
   get('/topics/:topic', async (cluster, { topic }) => {
     const { name, partitions } = await describeTopic(cluster, topic!);
     const settings = await describeTopicConfig(cluster, name);

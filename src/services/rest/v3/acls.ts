@@ -58,11 +58,13 @@ const aclJson = (scope: Scope, acl: Acl): unknown => ({
 });
 
 export const aclRoutes: readonly RestRoute[] = [
-  clusterRoute('GET', '/acls', async (call) =>
-    listResponse(call, 'KafkaAcl', await describeAcls(call.cluster, [filterOf(call.query, [])]), (acl) =>
+  clusterRoute('GET', '/acls', async (call) => {
+    const filter = filterOf(call.query, []);
+    await call.request.memory.reserveListing('acls');
+    return listResponse(call, 'KafkaAcl', await describeAcls(call.cluster, [filter]), (acl) =>
       aclJson(call, acl),
-    ),
-  ),
+    );
+  }),
   clusterRoute('POST', '/acls', async (call) => {
     const acl = aclOf(bodyOf(call, Object.values(FIELDS)));
     await createAcls(call.cluster, [acl]);
@@ -70,7 +72,9 @@ export const aclRoutes: readonly RestRoute[] = [
   }),
   // Some of the filter is required, so that a bare DELETE does not remove every ACL.
   clusterRoute('DELETE', '/acls', async (call) => {
-    const deleted = await deleteAcls(call.cluster, [filterOf(call.query, ENUMS)]);
+    const filter = filterOf(call.query, ENUMS);
+    await call.request.memory.reserveListing('acls');
+    const deleted = await deleteAcls(call.cluster, [filter]);
     return respond(call, { data: deleted.map((acl) => aclJson(call, acl)) });
   }),
   clusterRoute('POST', '/acls:batch', async (call) => {

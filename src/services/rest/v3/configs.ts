@@ -147,7 +147,8 @@ export const configRoutes: readonly RestRoute[] = [
     '/topics/:topic_name/configs',
     'KafkaTopicConfig',
     async ({ params }) => topicOwner(params.topic_name!),
-    async ({ cluster }) => (await listTopics(cluster)).map(({ name }) => topicOwner(name)),
+    async ({ cluster, request }) =>
+      (await listTopics(cluster, request.memory)).map(({ name }) => topicOwner(name)),
   ),
   ...routesOf(
     '/brokers/:broker_id/configs',

@@ -1,11 +1,14 @@
 /** v3: consumer groups, their members and their lag. */
 import {
+  describeEmptyGroups,
   findGroup,
   type GroupDescription,
   type MemberDescription,
 } from '../../../client/admin/group-descriptions';
 import { type ListedGroup, listGroups } from '../../../client/admin/groups';
 import type { TopicPartition } from '../../../client/admin/offsets';
+import type { Cluster } from '../../../client/cluster';
+import { BrokerConnectionError } from '../../../client/errors';
 import { describeGroupLag, type GroupLag } from '../../../client/status/group-lag';
 import { notFound } from '../errors';
 import { type RestRoute, respond } from '../routing/route';
@@ -15,6 +18,7 @@ const GROUPS = 'consumer-groups';
 const GROUP = `/${GROUPS}/:consumer_group_id`;
 const CONSUMER = `${GROUP}/consumers/:consumer_id`;
 const OF_PARTITION = '/:topic_name/partitions/:partition_id';
+const GROUPS_PER_REQUEST = 100;
 
 type Lag = GroupLag['partitions'][number];
 
@@ -32,18 +36,37 @@ const groupResource = (
   consumer_group_id: group,
 });
 
+/** What the JSON of a group needs. A list keeps only this, and prints the rest as it is sent. */
+interface GroupSummary extends Pick<GroupDescription, 'assignor' | 'group' | 'state' | 'type'> {
+  readonly coordinator: number;
+  readonly isSimple: boolean;
+  readonly isMixed: boolean;
+}
+
+const summaryOf = (
+  { coordinator, group, protocol }: Pick<ListedGroup, 'coordinator' | 'group' | 'protocol'>,
+  { assignor, members, state, type }: GroupDescription,
+): GroupSummary => ({
+  group,
+  assignor,
+  state,
+  type,
+  coordinator,
+  isSimple: protocol === '',
+  isMixed: type === 'consumer' && members.some(({ isUpgraded }) => isUpgraded === false),
+});
+
 const groupJson = (
   scope: Scope,
-  listed: ListedGroup,
-  { assignor, group, members, state, type }: GroupDescription,
-) => ({
+  { assignor, coordinator, group, isMixed, isSimple, state, type }: GroupSummary,
+): unknown => ({
   ...groupResource(scope, 'KafkaConsumerGroup', group, []),
-  is_simple: listed.protocol === '',
+  is_simple: isSimple,
   partition_assignor: assignor,
   state: constantCase(state),
   type: type.toUpperCase(),
-  is_mixed_consumer_group: type === 'consumer' && members.some(({ isUpgraded }) => isUpgraded === false),
-  coordinator: link(scope, 'brokers', listed.coordinator),
+  is_mixed_consumer_group: isMixed,
+  coordinator: link(scope, 'brokers', coordinator),
   consumers: link(scope, GROUPS, group, 'consumers'),
   lag_summary: link(scope, GROUPS, group, 'lag-summary'),
 });
@@ -112,9 +135,41 @@ function summaryJson(call: ClusterCall, lags: readonly Lag[]): unknown {
   };
 }
 
-async function consumerGroups({ cluster }: ClusterCall): Promise<readonly ListedGroup[]> {
-  const groups = await cluster.retrying(() => listGroups(cluster));
-  return groups.filter(({ protocol }) => protocol === 'consumer' || protocol === '');
+const hasConsumers = ({ protocol }: { readonly protocol: string }): boolean =>
+  protocol === 'consumer' || protocol === '';
+
+/** Most groups of a long list are empty, and are described together. Those that are missing take the usual path. */
+async function emptyAmong(
+  cluster: Cluster,
+  groups: readonly ListedGroup[],
+): Promise<ReadonlyMap<string, GroupDescription>> {
+  const empty = groups.filter(({ state, type }) => state === 'Empty' && type === 'classic');
+  const descriptions = new Map<string, GroupDescription>();
+  for (const nodeId of new Set(empty.map(({ coordinator }) => coordinator))) {
+    const names = empty.filter(({ coordinator }) => coordinator === nodeId).map(({ group }) => group);
+    const described = await cluster
+      .broker(nodeId)
+      .then((connection) => describeEmptyGroups(connection, names))
+      .catch((error) => (error instanceof BrokerConnectionError ? [] : Promise.reject(error)));
+    for (const description of described) descriptions.set(description.group, description);
+  }
+  return descriptions;
+}
+
+async function consumerGroups({ cluster, request }: ClusterCall): Promise<readonly GroupSummary[]> {
+  await request.memory.reserveListing('groups');
+  const all = (await cluster.retrying(() => listGroups(cluster))).filter(hasConsumers);
+  const summaries: GroupSummary[] = [];
+  // Other requests may wait for the memory of one whose client has left.
+  for (let at = 0; at < all.length && !request.signal.aborted; at += GROUPS_PER_REQUEST) {
+    const part = all.slice(at, at + GROUPS_PER_REQUEST);
+    const empty = await emptyAmong(cluster, part);
+    for (const listed of part) {
+      const description = empty.get(listed.group) ?? (await findGroup(cluster, listed.group));
+      if (description !== null) summaries.push(summaryOf(listed, description));
+    }
+  }
+  return summaries;
 }
 
 async function groupOf({ cluster, params }: ClusterCall): Promise<GroupDescription> {
@@ -155,18 +210,16 @@ const ofPartition = <T extends TopicPartition>(
   );
 
 export const groupRoutes: readonly RestRoute[] = [
-  clusterRoute('GET', `/${GROUPS}`, async (call) => {
-    const groups: unknown[] = [];
-    for (const listed of await consumerGroups(call)) {
-      const description = await findGroup(call.cluster, listed.group);
-      if (description !== null) groups.push(groupJson(call, listed, description));
-    }
-    return listResponse(call, 'KafkaConsumerGroup', groups, (group) => group);
-  }),
+  clusterRoute('GET', `/${GROUPS}`, async (call) =>
+    listResponse(call, 'KafkaConsumerGroup', await consumerGroups(call), (group) => groupJson(call, group)),
+  ),
   clusterRoute('GET', GROUP, async (call) => {
+    const { cluster } = call;
     const description = await groupOf(call);
-    const listed = (await consumerGroups(call)).find(({ group }) => group === description.group);
-    return respond(call, groupJson(call, found(listed, `Consumer group ${description.group}`), description));
+    const { group, protocol } = description;
+    if (!hasConsumers(description)) throw notFound(`Consumer group ${group}`);
+    const { nodeId } = await cluster.retrying(() => cluster.findCoordinator('group', group));
+    return respond(call, groupJson(call, summaryOf({ group, protocol, coordinator: nodeId }, description)));
   }),
   clusterRoute('GET', `${GROUP}/consumers`, async (call) => {
     const { group, members } = await groupOf(call);

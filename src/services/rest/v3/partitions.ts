@@ -104,7 +104,7 @@ export const partitionRoutes: readonly RestRoute[] = [
   }),
   clusterRoute('GET', '/brokers/:broker_id/partition-replicas', async (call) => {
     const { id } = await findBroker(call);
-    const hosted = (await listTopics(call.cluster)).flatMap(({ name, partitions }) =>
+    const hosted = (await listTopics(call.cluster, call.request.memory)).flatMap(({ name, partitions }) =>
       partitions.filter(({ replicas }) => replicas.includes(id)).map((partition) => ({ name, partition })),
     );
     return listResponse(call, 'KafkaReplica', hosted, ({ name, partition }) =>

@@ -119,8 +119,9 @@ async function addPartitions(call: ClusterCall): Promise<ApiResponse> {
 
 export const topicRoutes: readonly RestRoute[] = [
   clusterRoute('GET', '/topics', async (call) => {
+    await call.request.memory.reserveListing('topics');
     const operations = await operationsOf(call, null);
-    return listResponse(call, 'KafkaTopic', await listTopics(call.cluster), (topic) =>
+    return listResponse(call, 'KafkaTopic', await listTopics(call.cluster, call.request.memory), (topic) =>
       topicJson(call, topic, operations),
     );
   }),

@@ -1,4 +1,5 @@
 import type { ApiRequest } from '../../../../src/http/api';
+import { HttpMemory } from '../../../../src/http/memory';
 import { everyRight } from '../../../../src/security/authorizer/permissions';
 import { brokerCaller } from '../../../../src/security/principal';
 import { LookUpCache } from '../../../../src/services/in-broker/look-up-cache';
@@ -22,7 +23,16 @@ test('a cached response goes only to callers who would get the same one', async 
   const callers = [admin, readerOf(['a']), readerOf(topics), readerOf([])];
   const cachedSubjects = () =>
     callers.map((one) => JSON.parse(api.findCached!(target, undefined, one)?.bytes ?? '{}').subject ?? null);
-  const get = (at: number) => api.handle({ method: 'GET', target, headers: {} } as ApiRequest, callers[at]!);
+  const get = (at: number) =>
+    api.handle(
+      {
+        memory: new HttpMemory(() => 2 ** 29).open('test'),
+        method: 'GET',
+        target,
+        headers: {},
+      } as ApiRequest,
+      callers[at]!,
+    );
 
   await get(0);
   expect(cachedSubjects()).toEqual(['a-value', 'a-value', null, null]);

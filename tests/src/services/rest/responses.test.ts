@@ -89,6 +89,39 @@ describe('administration', () => {
     expect(await rest.json(`GET ${V3}/consumer-groups${path}`)).toMatchObject(expected);
   });
 
+  test.each([
+    ['', { is_simple: true }],
+    ['consumer', { is_simple: false }],
+    ['connect', { error_code: 404 }],
+  ])(
+    'a group with the protocol type %j is read without listing the others',
+    async (protocolType, expected) => {
+      rest.scripts[Key.listGroups] = () => ({ groups: [{ groupId: 'g', protocolType }] });
+      rest.scripts[Key.consumerGroupDescribe] = () => ({
+        groups: [{ errorCode: ErrorCode.GROUP_ID_NOT_FOUND }],
+      });
+      rest.scripts[Key.describeGroups] = () => ({ groups: [{ groupState: 'Empty', protocolType }] });
+      expect(await rest.json(`GET ${V3}/consumer-groups/g`)).toMatchObject(expected);
+      expect(rest.countOf(Key.listGroups)).toBe(0);
+    },
+  );
+
+  test('empty groups are described together, and one that has changed meanwhile alone', async () => {
+    const names = Array.from({ length: 150 }, (_, at) => `g${100 + at}`);
+    rest.brokerIds = [0];
+    rest.scripts[Key.listGroups] = () => ({
+      groups: names.map((groupId) => ({ groupId, groupState: 'Empty', groupType: 'classic' })),
+    });
+    rest.scripts[Key.describeGroups] = ({ groups }: { groups: string[] }) => ({
+      groups: groups.map((groupId) => ({ groupId, groupState: groupId === 'g101' ? 'Dead' : 'Empty' })),
+    });
+    rest.scripts[Key.consumerGroupDescribe] = () => ({ groups: [{ groupState: 'Stable' }] });
+    expect(await rest.json(`GET ${V3}/consumer-groups`)).toMatchObject({
+      data: names.map((name) => ({ consumer_group_id: name, state: name === 'g101' ? 'STABLE' : 'EMPTY' })),
+    });
+    expect([Key.describeGroups, Key.consumerGroupDescribe].map((key) => rest.countOf(key))).toEqual([2, 1]);
+  });
+
   test('a body is charged for its values', async () => {
     await rest.json('POST /consumers/g', Array(1_000).fill(0));
     expect(rest.memory.usedBytes).toBe(200_000 - FREE_BYTES);
