@@ -50,6 +50,9 @@ export class RouteClient {
   readonly #agent = new Agent({ keepAlive: true });
   readonly #tokens = new Map<string, string>();
 
+  /** The client disconnects when it has read more than this of a response. */
+  readSizeBytesMax = Number.POSITIVE_INFINITY;
+
   constructor(readonly ports: Readonly<Record<string, number>>) {}
 
   /** A body that is a Buffer is sent as it is. A live view is read up to its first line. @param user  null: no credentials. */
@@ -76,11 +79,14 @@ export class RouteClient {
     return new Promise((resolve, reject) => {
       request(options, (response) => {
         const chunks: Buffer[] = [];
+        let sizeBytes = 0;
         const done = (): void =>
           resolve({ status: response.statusCode!, text: String(Buffer.concat(chunks)) });
         response.on('close', done).on('error', done);
         response.on('data', (chunk) => {
           chunks.push(chunk);
+          sizeBytes += chunk.length;
+          if (sizeBytes > this.readSizeBytesMax) response.destroy();
           if (route === `${CONSOLE}tail` && response.statusCode === 200) response.destroy();
         });
       })
