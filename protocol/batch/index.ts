@@ -12,6 +12,7 @@ export { nodeCodecs } from './codecs-node';
 export { CompressionCode, compressionCodeOf } from './compression/compression';
 export { CompressionError } from './compression/error';
 export { stampLz4Header } from './compression/lz4';
+export { frameAt as zstdFrameAt } from './compression/zstd-frames';
 export { crc32c } from './crc32c';
 export { embeddedFile } from './embedded-files';
 export { garbageLimiter } from './garbage';

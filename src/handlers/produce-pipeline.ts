@@ -11,6 +11,7 @@ import {
   HEADER_SIZE_BYTES,
   OFFLOADED_SIZE_BYTES_MIN,
   type ProducedBatch,
+  zstdFrameAt,
 } from '../../protocol/batch';
 import { validationOf } from '../partition/settings';
 import type { Partition } from '../partition/types';
@@ -33,6 +34,8 @@ const WINDOW_COUNT = 8;
 const WINDOW_SIZE_BYTES = 128 << 10;
 /** A single request up to this size does not wait behind those of heavy clients. */
 const SMALL_SIZE_BYTES_MAX = 16 << 10;
+/** Up to this compression ratio, zstd mostly copies bytes. */
+const CHEAP_ZSTD_RATIO_MAX = 2;
 
 /** Calls `append` when the batches are validated and the earlier requests are ordered: at once if no thread is involved. */
 export function pipelined<Response>(
@@ -121,12 +124,18 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
   }));
 }
 
-/** Decompressing lz4 or snappy costs the event loop hardly more than handing it over, so only large requests move. */
+/**
+ * Decompressing lz4, snappy or barely compressed zstd costs the event loop hardly more than handing it over, so only large
+ * requests move.
+ */
 function isCheap({ partition, records }: Candidate): boolean {
   const code = compressionOf(records, 0);
   const { compressionType } = partition.config!;
   const isKept = compressionType === 'producer' || compressionCodeOf(compressionType) === code;
-  return isKept && (code === CompressionCode.lz4 || code === CompressionCode.snappy);
+  if (!isKept) return false;
+  if (code !== CompressionCode.zstd) return code === CompressionCode.lz4 || code === CompressionCode.snappy;
+  const frame = zstdFrameAt(records, HEADER_SIZE_BYTES);
+  return frame?.end === records.length && frame.contentSizeBytesMax <= CHEAP_ZSTD_RATIO_MAX * records.length;
 }
 
 /** Such a client's work stays in the handler, where its time is measured. */

@@ -12,7 +12,7 @@ import { decodeReply, elapse, elapseUntil, type MemoryClient } from '../../suppo
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, fetchFrom, produceTo, texts } from '../../support/topics';
 
-const { gzip, lz4, none, snappy } = CompressionCode;
+const { gzip, lz4, none, snappy, zstd } = CompressionCode;
 let broker: SimulatedBroker;
 let client: MemoryClient;
 beforeEach(async () => {
@@ -113,6 +113,17 @@ test.each([
   await createTopic(broker, 't', { configs: { 'compression.type': type } });
   const tasks = pauseThreads();
   send(batch([noise(5000)], { compression }));
+  await elapse(broker.world, 100);
+  expect([tasks.length, client.frames.length]).toEqual([count, 1 - count]);
+});
+
+test.each([
+  ['barely compressed', noise(90_000), 0],
+  ['well compressed', noise(20_000).repeat(5), 1],
+])('a %s zstd batch is validated where that is cheaper', async (_, value, count) => {
+  await createTopic(broker, 't');
+  const tasks = pauseThreads();
+  send(batch([value], { compression: zstd }));
   await elapse(broker.world, 100);
   expect([tasks.length, client.frames.length]).toEqual([count, 1 - count]);
 });
