@@ -199,7 +199,8 @@ async function compact(port: number): Promise<void> {
   await write([COMPACTED_KEYS], Date.now());
   const endMs = performance.now() + COMPACTION_MS_MAX;
   for (let count = 0; count !== COMPACTED_KEYS + 1; ) {
-    if (performance.now() > endMs) throw new Error(`${count} records are left after ${COMPACTION_MS_MAX} ms.`);
+    if (performance.now() > endMs)
+      throw new Error(`${count} records are left after ${COMPACTION_MS_MAX} ms.`);
     count = 0;
     await Promise.all([transfer(port), client.read('state', 0, 0, () => void count++)]);
   }
@@ -211,7 +212,9 @@ async function checkCompaction(): Promise<void> {
   const server = await start('pyralog', folder);
   try {
     await compact(server.port);
-    console.log(`pyralog in ${memoryMib} MiB compacts ${COMPACTED_KEYS.toLocaleString('en-US')} keys under traffic`);
+    console.log(
+      `pyralog in ${memoryMib} MiB compacts ${COMPACTED_KEYS.toLocaleString('en-US')} keys under traffic`,
+    );
   } catch (cause) {
     throw new Error(`The compaction failed.\n${server.describe()}`, { cause });
   } finally {
