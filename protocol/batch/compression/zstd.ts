@@ -1,6 +1,9 @@
 /**
  * Zstandard, by node:zlib (since Node 22.15) or by the reference library as WebAssembly, which needs no
  * download and no build when it is installed. Each is loaded on its first use.
+ *
+ * Ordinary batches are validated in WebAssembly on every Node. It reuses its memory, whereas node:zlib allocates a stream and
+ * a result for each batch.
  */
 import { chunkSizeFor } from './chunk-size';
 import { CompressionError, damaged, tooLarge } from './error';
@@ -42,10 +45,15 @@ const LEVEL_DEFAULT = 3;
 /** ZSTD_error_dstSize_tooSmall, a number that the library keeps stable. */
 const ERROR_NO_ROOM = -70;
 
-const loaded: { codec: Codec | null; library: ReturnType<typeof zstdLibrary> | null } = {
-  codec: null,
-  library: null,
-};
+/** The memory of WebAssembly never shrinks, so node:zlib gets what may be larger. */
+const LENT_SIZE_BYTES_MAX = 2 << 20;
+
+const loaded: { codec: Codec | null; lender: Codec | null; library: ReturnType<typeof zstdLibrary> | null } =
+  {
+    codec: null,
+    lender: null,
+    library: null,
+  };
 
 /**
  * Reads the library without compiling it, if Node has no zstd. A package update may remove its files while
@@ -161,6 +169,16 @@ function codec(): Codec {
   return loaded.codec;
 }
 
+function lender(): Codec {
+  try {
+    loaded.lender ??= process.versions.zstd === undefined ? codec() : inWasm(loadWasm());
+  } catch {
+    // WebAssembly is turned off, or a package update has removed the library.
+    loaded.lender = codec();
+  }
+  return loaded.lender;
+}
+
 export function compressZstd(bytes: Buffer, level: number | null): Buffer {
   return codec().compress(bytes, level ?? LEVEL_DEFAULT);
 }
@@ -168,5 +186,9 @@ export function compressZstd(bytes: Buffer, level: number | null): Buffer {
 export function decompressZstd(bytes: Buffer, sizeBytesMax: number, mayLend = false): Buffer {
   // No frames mean no records; node:zlib would report an unexpected end.
   if (bytes.length === 0) return bytes;
-  return codec().decompress(bytes, sizeBytesMax, mayLend);
+  return (mayLend && sizeBytesMax <= LENT_SIZE_BYTES_MAX ? lender() : codec()).decompress(
+    bytes,
+    sizeBytesMax,
+    mayLend,
+  );
 }

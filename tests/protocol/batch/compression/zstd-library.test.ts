@@ -15,5 +15,9 @@ test('zstd works although its package is removed after the start', () => {
   jest.spyOn(fs, 'readFileSync').mockImplementation((path) => {
     throw new Error(`ENOENT: ${String(path)}`);
   });
-  expect(decompressZstd(compressZstd(Buffer.from('abc'), null), 3).toString()).toBe('abc');
+  const packed = compressZstd(Buffer.from('abc'), null);
+  expect([true, false].map((mayLend) => decompressZstd(packed, 3, mayLend).toString())).toEqual([
+    'abc',
+    'abc',
+  ]);
 });

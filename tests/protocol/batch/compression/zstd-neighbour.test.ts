@@ -14,3 +14,16 @@ test('a client in the same process may use the same package, before and after', 
   await init();
   expect([...restored(small), ...restored(large)]).not.toContain(false);
 });
+
+test('the results that are lent for validation share their memory on every version of Node', () => {
+  const plain = Buffer.alloc(100_000, 'the same words ');
+  const packed = compressZstd(plain, null);
+  const lend = (): Buffer => decompressZstd(packed, plain.length, true);
+  const kept = decompressZstd(packed, plain.length);
+  const { buffer } = lend();
+  expect([lend().equals(plain), lend().buffer === buffer, kept.buffer === buffer]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});
