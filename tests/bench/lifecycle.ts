@@ -31,7 +31,7 @@ async function readyMs(program: string, port: number, data: string): Promise<num
   return figures.ready_median_ms!;
 }
 
-/** V8 frees the garbage of the start after 8 s, or else after 16 s. Memory is sampled after this rest and the idle time. */
+/** V8 usually frees the garbage of the start after 8 or 16 s. Memory is sampled after this rest and the idle time. */
 const restMs = 10_000;
 
 async function atRest(brokers: Brokers, seconds: number): Promise<Figures> {
