@@ -13,11 +13,15 @@ const RESERVED = 3;
 const CHECKSUM_SIZE_BYTES = 4;
 /** Maximum decompressed size of a block. */
 const BLOCK_SIZE_BYTES_MAX = 128 << 10;
+/** A window of 128 MiB. */
+const WINDOW_DESCRIPTOR_MAX = 0x88;
 
 export interface Frame {
   readonly end: number;
   /** Maximum decompressed size of the frame. */
   readonly contentSizeBytesMax: number;
+  /** Streaming decoders reject such a frame by default, among them those of Kafka and node:zlib. */
+  readonly hasLargeWindow: boolean;
 }
 
 /** Returns the frame at `from`, or null if there is no whole one. */
@@ -25,7 +29,7 @@ export function frameAt(bytes: Buffer, from: number): Frame | null {
   if (bytes.length - from < 8) return null;
   const magic = bytes.readUInt32LE(from);
   if ((magic & 0xfffffff0) >>> 0 === SKIPPABLE_MAGIC)
-    return within(bytes, from + 8 + bytes.readUInt32LE(from + 4), 0);
+    return within(bytes, from + 8 + bytes.readUInt32LE(from + 4), 0, false);
   if (magic !== MAGIC) return null;
   const descriptor = bytes[from + 4]!;
   const isSingleSegment = (descriptor & 0x20) !== 0;
@@ -42,8 +46,18 @@ export function frameAt(bytes: Buffer, from: number): Frame | null {
     at += BLOCK_HEADER_SIZE_BYTES + (type === REPEATED ? 1 : header >> 3);
     contentSizeBytesMax += type === COMPRESSED ? BLOCK_SIZE_BYTES_MAX : header >> 3;
   }
-  return within(bytes, at + ((descriptor & 4) === 0 ? 0 : CHECKSUM_SIZE_BYTES), contentSizeBytesMax);
+  const end = at + ((descriptor & 4) === 0 ? 0 : CHECKSUM_SIZE_BYTES);
+  return within(
+    bytes,
+    end,
+    contentSizeBytesMax,
+    !isSingleSegment && bytes[from + 5]! > WINDOW_DESCRIPTOR_MAX,
+  );
 }
 
-const within = (bytes: Buffer, end: number, contentSizeBytesMax: number): Frame | null =>
-  end > bytes.length ? null : { end, contentSizeBytesMax };
+const within = (
+  bytes: Buffer,
+  end: number,
+  contentSizeBytesMax: number,
+  hasLargeWindow: boolean,
+): Frame | null => (end > bytes.length ? null : { end, contentSizeBytesMax, hasLargeWindow });

@@ -120,6 +120,8 @@ function loadWasm(): WasmModule {
   module.instantiateWasm = (imports, receive) =>
     receive(new engine.Instance(new engine.Module(code), imports));
   module.init(code);
+  // Emscripten only prints the error.
+  if (module.HEAPU8 === undefined) throw new Error('zstd: WebAssembly cannot be instantiated');
   return module;
 }
 
@@ -173,7 +175,7 @@ function lender(): Codec {
   try {
     loaded.lender ??= process.versions.zstd === undefined ? codec() : inWasm(loadWasm());
   } catch {
-    // WebAssembly is turned off, or a package update has removed the library.
+    // WebAssembly is turned off or gets no address space, or a package update has removed the library.
     loaded.lender = codec();
   }
   return loaded.lender;
@@ -186,9 +188,22 @@ export function compressZstd(bytes: Buffer, level: number | null): Buffer {
 export function decompressZstd(bytes: Buffer, sizeBytesMax: number, mayLend = false): Buffer {
   // No frames mean no records; node:zlib would report an unexpected end.
   if (bytes.length === 0) return bytes;
-  return (mayLend && sizeBytesMax <= LENT_SIZE_BYTES_MAX ? lender() : codec()).decompress(
-    bytes,
-    sizeBytesMax,
-    mayLend,
-  );
+  const own = codec();
+  if (
+    mayLend &&
+    sizeBytesMax <= LENT_SIZE_BYTES_MAX &&
+    !framesOf(bytes).some(({ hasLargeWindow }) => hasLargeWindow)
+  )
+    return lender().decompress(bytes, sizeBytesMax, true);
+  try {
+    return own.decompress(bytes, sizeBytesMax, mayLend);
+  } catch (error) {
+    if (mayLend || (error as CompressionError).code !== 'DAMAGED' || lender() === own) throw error;
+    // WebAssembly tolerates some violations of the window, and a batch that it has validated must stay readable.
+    try {
+      return lender().decompress(bytes, Math.min(sizeBytesMax, LENT_SIZE_BYTES_MAX), false);
+    } catch {
+      throw error;
+    }
+  }
 }

@@ -48,3 +48,36 @@ test('several frames are one stream; a frame that is cut off, or bytes after the
   ])
     expect(() => decompressZstd(bytes, 1e9)).toThrow(expect.objectContaining({ code: 'DAMAGED' }));
 });
+
+/** A frame without a content size, whose only block is raw. */
+function rawFrame(windowDescriptor: number, content: Buffer): Buffer {
+  const header = Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0, windowDescriptor, 0, 0, 0]);
+  header.writeUIntLE((content.length << 3) | 1, 6, 3);
+  return Buffer.concat([header, content]);
+}
+
+function outcomeOf(frame: Buffer, mayLend: boolean): string {
+  try {
+    return decompressZstd(frame, 1 << 20, mayLend).toString('hex');
+  } catch (error) {
+    return (error as { code: string }).code;
+  }
+}
+
+test('whatever validation accepts can be read later, whichever decoder that uses', () => {
+  const valid = compressZstd(Buffer.concat([noise.subarray(0, 1500), words.subarray(0, 3000)]), 3);
+  const damaged = Array.from({ length: 500 }, () => {
+    const frame = Buffer.from(valid);
+    frame[random.below(random.chance(0.5) ? 12 : frame.length)] = random.below(256);
+    return frame;
+  });
+  const windows = Array.from({ length: 256 }, (_, window) => rawFrame(window, noise.subarray(0, 3000)));
+  const accepted = [...damaged, ...windows].filter((frame) => !/[A-Z]/.test(outcomeOf(frame, true)));
+  expect(accepted.length).toBeGreaterThan(100);
+  expect(accepted.filter((frame) => outcomeOf(frame, false) !== outcomeOf(frame, true))).toHaveLength(0);
+});
+
+test('a window above 128 MiB is left to node:zlib where there is one, which rejects it as Kafka does', () => {
+  const outcomes = [0x88, 0x89].map((window) => outcomeOf(rawFrame(window, Buffer.from([1])), true));
+  expect(outcomes).toEqual(['01', process.versions.zstd === undefined ? '01' : 'DAMAGED']);
+});
