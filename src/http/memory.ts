@@ -60,6 +60,8 @@ export class HttpMemory {
   /** Advances only while requests wait. */
   #contendedMs = 0;
   #timer: NodeJS.Timeout | undefined;
+  /** The request for metrics that needs no reservation, so that monitoring goes on while the memory is contended. */
+  scrape: MemoryAccount | null = null;
 
   /**
    * @param requestBytesMax  The limit for one request, from which all others are derived.
@@ -227,9 +229,11 @@ export class MemoryAccount {
 
   /**
    * Waits for room for a copy of the stored state. The caller cannot request less, so a listing is never too large: at
-   * worst it runs alone.
+   * worst it runs alone. One scrape at a time does not wait.
    */
   reserveListing(...listings: readonly Listing[]): Promise<void> {
+    if (listings.includes('metrics') && !this.#isCancelled) this.#memory.scrape ??= this;
+    if (this.#memory.scrape === this) return Promise.resolve();
     const bytes = listings.reduce((sum, listing) => sum + this.#memory.listingBytes(listing), 0);
     return this.reserve('listing', Math.ceil(Math.min(bytes, this.bytesMax)));
   }
@@ -282,6 +286,7 @@ export class MemoryAccount {
 
   close(): void {
     this.cancel();
+    if (this.#memory.scrape === this) this.#memory.scrape = null;
     this.release(...(Object.keys(this.#parts) as Part[]));
   }
 

@@ -34,6 +34,25 @@ test('a listing above the limit runs alone, and its request can still reserve th
   expect(memory.usedBytes).toBe(0);
 });
 
+test('one scrape at a time does not wait for the listings of others', async () => {
+  const memory = new HttpMemory(
+    () => MB,
+    undefined,
+    () => MB,
+  );
+  await memory.open('a').reserveListing('groups');
+  const [first, second, third] = [memory.open('b'), memory.open('b'), memory.open('b')];
+  void first.reserveListing('metrics');
+  expect(memory.hasWaiters).toBe(false);
+  const waiting = second.reserveListing('metrics');
+  expect(memory.hasWaiters).toBe(true);
+  second.close();
+  await expect(waiting).rejects.toThrow();
+  first.close();
+  void third.reserveListing('metrics');
+  expect(memory.hasWaiters).toBe(false);
+});
+
 test('requests that grow in steps all finish, within a bound', async () => {
   const memory = new HttpMemory(() => 10 * MB);
   let peakBytes = 0;
