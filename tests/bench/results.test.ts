@@ -125,7 +125,7 @@ test('without a baseline there is nothing to compare with', () => {
 
 test('the notes name the date, the commit and the machine', () => {
   expect(renderNotes(results)).toBe(
-    'Measured on 2026-01-31 at commit abc1234, on a machine. Rounds, depending on the row: 2 × 1 s.',
+    'Measured on 2026-01-31 at commit abc1234, on a machine, in up to 2 rounds.',
   );
 });
 
@@ -167,6 +167,13 @@ test('three digits, thousands apart', () => {
   expect(texts).toEqual(['0.034', '1.01', '29.4', '16,900', '51,200']);
 });
 
+test('time that was withheld from Kafka with fsync is reported too', () => {
+  const sides = { [OURS]: [{ stolen_percent: 1 }], [SYNCED]: [{ stolen_percent: 4 }] };
+  expect(renderNotes({ ...results, measured: { 'small-1': { ...common, sides } } })).toContain(
+    ': 1 / 0 / 4 %',
+  );
+});
+
 test('the notes name scenarios in which the host withheld processor time, and no others', () => {
   const stolen = (ours: number, theirs: number) => ({
     ...common,
@@ -178,7 +185,7 @@ test('the notes name scenarios in which the host withheld processor time, and no
       .split('\n\n')
       .slice(1),
   ).toEqual([
-    'These rows are distorted, because the host of the virtual machine withheld CPU time (Pyralog / Kafka):',
+    'These rows may be distorted, because the host of the virtual machine withheld CPU time (Pyralog / Kafka):',
     '- acknowledgement p99 at 20,000 records/s: 8 / 1 %',
   ]);
 });

@@ -227,8 +227,8 @@ function costTable(all: readonly Comparison[], baseline: string | null): readonl
 export function renderNotes(results: Results): string {
   const all = scenarios.flatMap(({ name }) => results.measured[name] ?? []);
   const at = results.commit === undefined ? '' : ` at commit ${results.commit}`;
-  const sizes = [...new Set(all.map(({ rounds, seconds }) => `${rounds} × ${seconds} s`))];
-  const notes = `Measured on ${results.date}${at}, on ${results.machine}. Rounds, depending on the row: ${sizes.join(', ')}.`;
+  const rounds = Math.max(...all.map((one) => one.rounds));
+  const notes = `Measured on ${results.date}${at}, on ${results.machine}, in up to ${rounds} rounds.`;
   return [notes, ...stolenNotes(results)].join('\n\n');
 }
 
@@ -237,7 +237,8 @@ const STOLEN_PERCENT_MIN = 3;
 
 /** Names the scenarios in which the host stopped the machine, if there are any. */
 function stolenNotes({ measured, baseline }: Results): readonly string[] {
-  const sides = sidesOf(baseline);
+  const hasSynced = Object.values(measured).some((one) => SYNCED in one.sides);
+  const sides = [...sidesOf(baseline), ...(hasSynced ? [SYNCED] : [])];
   const stopped = scenarios.flatMap(({ name, rows }) => {
     const percents = sides.map((side) => medianOf(measured[name]?.sides[side], 'stolen_percent') ?? 0);
     if (Math.max(...percents) < STOLEN_PERCENT_MIN) return [];
@@ -245,7 +246,7 @@ function stolenNotes({ measured, baseline }: Results): readonly string[] {
   });
   if (stopped.length === 0) return [];
   return [
-    `These rows are distorted, because the host of the virtual machine withheld CPU time (${sides.join(' / ')}):`,
+    `These rows may be distorted, because the host of the virtual machine withheld CPU time (${sides.join(' / ')}):`,
     stopped.join('\n'),
   ];
 }
