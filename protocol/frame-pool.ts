@@ -1,4 +1,5 @@
 import { assert } from '../src/assert';
+import { discard } from '../src/discard';
 
 /** Sizes of the memory that readers use. */
 export const FRAME_MEMORY = {
@@ -155,11 +156,6 @@ export class FramePool {
       }
     }
   }
-}
-
-/** Node 22 can free the memory at once; in older versions the garbage collector frees it later. */
-function discard({ buffer }: Buffer): void {
-  (buffer as ArrayBufferLike & { transfer?(sizeBytes: number): unknown }).transfer?.(0);
 }
 
 const CLASS_SIZE_BYTES_MIN = 16 * 1024;

@@ -4,6 +4,7 @@
  * milliseconds. Sizes are powers of two. The pool keeps as much memory as was recently in use at the same
  * time.
  */
+import { discard } from '../../src/discard';
 import type { LogStoreOptions } from '../types';
 
 const SIZE_BYTES_MIN = 16_384;
@@ -74,7 +75,8 @@ export class ReadBuffers {
       this.#isResuming = true;
       this.#resumeAfter(0);
     }
-    if (size > READ_BUFFER_SIZE_BYTES_MAX || this.#keptSizeBytes + size > this.#roomSizeBytes) return;
+    if (size > READ_BUFFER_SIZE_BYTES_MAX) return discard(buffer);
+    if (this.#keptSizeBytes + size > this.#roomSizeBytes) return;
     const free = this.#free.get(size);
     if (free === undefined) this.#free.set(size, [buffer]);
     else free.push(buffer);

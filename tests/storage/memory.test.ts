@@ -84,6 +84,19 @@ test('read buffers are reused, and most are freed when they are not needed for s
   expect(buffers.take(16_384)).toBe(first);
 });
 
+test('a read buffer that is too large for the pool is freed at once, and no other is', () => {
+  const queue = new Queue();
+  const buffers = new ReadBuffers(32_768, { nowMs: () => queue.nowMs, after: queue.after });
+  const freed: number[] = [];
+  for (const sizeBytes of [2 << 20, 8_000_000]) {
+    const buffer = buffers.take(sizeBytes);
+    // Node 20 lacks this method.
+    Object.assign(buffer.buffer, { transfer: () => freed.push(sizeBytes) });
+    buffers.give(buffer);
+  }
+  expect(freed).toEqual([8_000_000]);
+});
+
 test('read buffers that are returned after a stop start no timer', () => {
   let timers = 0;
   const after = () => {
