@@ -24,8 +24,13 @@ import { CompactOutput } from './output';
 import type { RewriteOwner } from './rewrite-owner';
 import { CompactTransactions } from './transactions';
 
-/** Longest time that compaction blocks the event loop. */
-const SLICE_MS = 0.25;
+/**
+ * How long compaction blocks the event loop. When other work makes the turns long, a slice grows to a share of that work, or
+ * compaction would hardly advance on a busy broker.
+ */
+const SLICE_MS_MIN = 0.25;
+const SLICE_MS_MAX = 5;
+const OTHER_WORK_SHARE = 0.25;
 /** Largest range of offsets of a segment, which Kafka's tools expect too. */
 const OFFSETS_MAX = 0x7fff_ffff;
 
@@ -52,6 +57,7 @@ export class Compaction implements CompactionOfLog {
   #isElsewhere = false;
   /** Bytes read and written since the last pause. */
   #unpaidSizeBytes = 0;
+  #sliceMs = SLICE_MS_MIN;
   #isOver = false;
   #isLogReplaced = false;
 
@@ -319,9 +325,14 @@ export class Compaction implements CompactionOfLog {
             slice();
           });
         }
-        if (timers.nowMs() - startedMs >= SLICE_MS) break;
+        if (timers.nowMs() - startedMs >= this.#sliceMs) break;
       }
-      this.#timer = this.#owner.nextTurn(slice);
+      const endedMs = timers.nowMs();
+      this.#timer = this.#owner.nextTurn(() => {
+        const shareMs = OTHER_WORK_SHARE * (timers.nowMs() - endedMs);
+        this.#sliceMs = Math.min(Math.max(shareMs, SLICE_MS_MIN), SLICE_MS_MAX);
+        slice();
+      });
     };
     slice();
   }

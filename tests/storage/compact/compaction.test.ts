@@ -26,6 +26,7 @@ import {
   type CompactionResult,
   EntryKind,
   type LogEntry,
+  type LogStoreOptions,
   type StoredLog,
 } from '../../../storage/types';
 import {
@@ -57,7 +58,7 @@ class Bench {
   log: StoredLog;
   term = 1;
 
-  constructor() {
+  constructor(private readonly optionsOf: (queue: Queue) => Partial<LogStoreOptions> = () => ({})) {
     const { disk, queue } = memoryDisk();
     this.disk = disk;
     this.queue = queue;
@@ -71,6 +72,7 @@ class Bench {
   #open(): ReturnType<typeof openStore>['store'] {
     return openStore(this.disk, this.queue, {
       snapshotState: (log) => ({ index: log.lastIndex, bytes: Buffer.from(`state at ${log.lastIndex}`) }),
+      ...this.optionsOf(this.queue),
     }).store;
   }
 
@@ -518,4 +520,33 @@ test('a large read of tiny compacted batches is checked in pieces, and returns a
   bench.queue.settle();
   // Two reads check the ends of the file when it is opened.
   expect([count, calls.length - 2]).toEqual([4_500, 3]);
+});
+
+test('slices grow with the other work of a turn, up to a limit, so that a busy broker still compacts', () => {
+  const turnsBeside = (otherWorkMs: number): number => {
+    let turnCount = 0;
+    let busyMs = 0;
+    // Each step reads the clock, and takes 1/16 ms.
+    const nowMs = (): number => {
+      busyMs += 1 / 16;
+      return busyMs;
+    };
+    const bench = new Bench((queue) => ({
+      timers: { after: queue.after, nowMs },
+      endOfTurn: (run) =>
+        queue.schedule(() => {
+          turnCount++;
+          busyMs += otherWorkMs;
+          run();
+        }),
+    }));
+    bench.write(`${Array.from({ length: 400 }, (_, at) => `k${at % 7}=v`).join(' | ')} ; last=v`);
+    turnCount = 0;
+    expect(bench.compact({ limits: { ...LIMITS, readSizeBytes: 1 << 20 } }).hasCleaned).toBe(true);
+    return turnCount;
+  };
+  const [idle, busy, saturated, stalled] = [0, 8, 20, 1000].map(turnsBeside);
+  expect(idle).toBeGreaterThan(5 * busy!);
+  expect(busy).toBeGreaterThan(saturated!);
+  expect(stalled).toBe(saturated);
 });
