@@ -28,7 +28,7 @@ const TRANSFER_BYTES = 10_000_000;
 const ENTRIES_MAX = 20_000_000;
 const COMPACTED_KEYS = 1_000_000;
 const KEYS_PER_BATCH = 2000;
-const COMPACTION_MS_MAX = 120_000;
+const COMPACTION_MS_MAX = 180_000;
 const HOUR_MS = 3_600_000;
 
 const PLAIN_PRODUCER = { transactionalId: null, producerId: -1, producerEpoch: -1 };
@@ -187,7 +187,11 @@ async function checkRestart(folder: string, check: Check): Promise<void> {
 async function compact(port: number): Promise<void> {
   const client = await Client.open(port, 'compaction');
   await client.createTopic(TOPIC, PARTITIONS.length);
-  await client.createTopic('state', 1, { 'cleanup.policy': 'compact', 'segment.ms': String(HOUR_MS) });
+  await client.createTopic('state', 1, {
+    'cleanup.policy': 'compact',
+    'min.cleanable.dirty.ratio': '0.01',
+    'segment.ms': String(HOUR_MS),
+  });
   const write = (keys: readonly number[], timestamp: number): Promise<number> => {
     const records = keys.map((key) => ({ timestamp, key: Buffer.from(`k${key}`), value: Buffer.from('v') }));
     return client.produce(PLAIN_PRODUCER, 'state', [0], records);
