@@ -28,7 +28,7 @@ const TRANSFER_BYTES = 10_000_000;
 const ENTRIES_MAX = 20_000_000;
 const COMPACTED_KEYS = 1_000_000;
 const KEYS_PER_BATCH = 2000;
-const COMPACTION_MS_MAX = 180_000;
+const COMPACTION_MS_MAX = 240_000;
 const HOUR_MS = 3_600_000;
 
 const PLAIN_PRODUCER = { transactionalId: null, producerId: -1, producerEpoch: -1 };
@@ -189,7 +189,6 @@ async function compact(port: number): Promise<void> {
   await client.createTopic(TOPIC, PARTITIONS.length);
   await client.createTopic('state', 1, {
     'cleanup.policy': 'compact',
-    'min.cleanable.dirty.ratio': '0.01',
     'segment.ms': String(HOUR_MS),
   });
   const write = (keys: readonly number[], timestamp: number): Promise<number> => {

@@ -39,6 +39,8 @@ export function planCleaning(info: CleaningInfo, policy: CleaningPolicy, nowMs: 
   let cleanBytes = 0;
   let oldestMs = Number.POSITIVE_INFINITY;
   let isInReach = true;
+  // A full key map has ended the last pass within a segment. Kafka waits for the ratio again, but its map is far larger.
+  let isUnfinished = false;
   for (let at = 0; at < segments.length - 1; at++) {
     const { baseOffset, nextOffset, sizeBytes, maxTimestamp, firstTimestamp } = segments[at]!;
     if (nextOffset <= startOffset) continue;
@@ -48,12 +50,13 @@ export function planCleaning(info: CleaningInfo, policy: CleaningPolicy, nowMs: 
     const isYoung = policy.minCompactionLagMs > 0 && maxTimestamp > nowMs - policy.minCompactionLagMs;
     if (isYoung || nextOffset > lastStableOffset) isInReach = false;
     if (!isInReach) continue;
+    isUnfinished ||= Math.max(baseOffset, startOffset) < info.cleanedOffset;
     dirtyBytes += sizeBytes;
     endOffset = nextOffset;
   }
   if (dirtyBytes === 0) return null;
   const ratio = dirtyBytes / (dirtyBytes + cleanBytes);
-  const isOverdue = info.isStale === true || oldestMs < nowMs - policy.maxCompactionLagMs;
+  const isOverdue = isUnfinished || info.isStale === true || oldestMs < nowMs - policy.maxCompactionLagMs;
   return isOverdue || ratio > policy.minCleanableRatio ? { firstDirtyOffset, endOffset, ratio } : null;
 }
 

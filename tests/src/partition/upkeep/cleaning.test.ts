@@ -71,8 +71,11 @@ test('a small last segment rolls early only if it has records and its log is lar
   ]);
 });
 
-test('a segment that was compacted in part counts as clean and as dirty', () => {
-  expect(plan('5 5 5', { minCleanableRatio: 0.4 }, { cleaned: 15 })).toBe('clean');
+test('a segment that was compacted in part counts as clean and as dirty, and is continued whatever the ratio', () => {
+  expect(plan('5 5', {}, { cleaned: 3 })).toBe('3-10 0.50');
+  expect(plan('5 5 5', { minCleanableRatio: 0.4 }, { cleaned: 15 })).toBe('15-20 0.33');
+  expect(plan('5 5 5', {}, { cleaned: 15, start: 17 })).toBe('clean');
+  expect(plan('5 5 5', {}, { cleaned: 15, stable: 17 })).toBe('clean');
   expect(plan('5 5 5', { minCleanableRatio: 0.3 }, { cleaned: 15 })).toBe('15-20 0.33');
 });
 
