@@ -353,9 +353,7 @@ export class Compaction implements CompactionOfLog {
     const { isDeleted, failure, quarantine } = this.log;
     const isSame = !isDeleted && !this.#isLogReplaced;
     if (isSame && failure === null && quarantine === null && !this.#owner.isClosing) return false;
-    this.#fail(
-      new CompactionEndedError(isDeleted ? 'the log was deleted' : 'the log no longer accepts writes'),
-    );
+    this.#fail(new CompactionEndedError('the log no longer accepts writes'));
     return true;
   }
 
@@ -364,7 +362,9 @@ export class Compaction implements CompactionOfLog {
     this.#isOver = true;
     const output = this.#output;
     this.#output = null;
-    const end = (): void => this.#end(error, false);
+    // The files of a deleted log may disappear during any operation.
+    const reason = this.log.isDeleted ? new CompactionEndedError('the log was deleted') : error;
+    const end = (): void => this.#end(reason, false);
     if (output === null) end();
     else output.discard(end);
   }

@@ -550,3 +550,22 @@ test('slices grow with the other work of a turn, up to a limit, so that a busy b
   expect(busy).toBeGreaterThan(saturated!);
   expect(stalled).toBe(saturated);
 });
+
+test('whichever file is missing because its log was just deleted, compaction reports the deletion and no disk error', () => {
+  const outcomes = new Set<string>();
+  for (let failing = 0; failing < 20; failing++) {
+    const bench = new Bench();
+    bench.write('a=1 | a=2 ; b=1 ; b=2');
+    const { disk, queue, store } = bench;
+    const open = disk.open.bind(disk);
+    let count = 0;
+    disk.open = (path, options, done) => {
+      if (!path.startsWith('logs/') || count++ !== failing) return open(path, options, done);
+      store.delete({ topicId: TOPIC, partition: 0 });
+      open(`removed/${path}`, options, done);
+    };
+    bench.begin({}, (error) => outcomes.add(error?.name ?? 'compacted'));
+    queue.pass(1000);
+  }
+  expect([...outcomes].sort()).toEqual(['CompactionEndedError', 'compacted']);
+});
