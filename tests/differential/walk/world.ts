@@ -65,7 +65,7 @@ export interface ConsumerGroup {
 export interface StreamsMember {
   readonly id: string;
   readonly instance: string | null;
-  process: string;
+  readonly process: string;
   epoch: number;
   endpointsEpoch: number;
   /** The fields of its last assignment, as it reports them. */
