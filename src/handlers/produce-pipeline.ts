@@ -34,8 +34,8 @@ const WINDOW_COUNT = 8;
 const WINDOW_SIZE_BYTES = 128 << 10;
 /** A single request up to this size does not wait behind those of heavy clients. */
 const SMALL_SIZE_BYTES_MAX = 16 << 10;
-/** Up to this compression ratio, zstd mostly copies bytes. The size of the content is an upper bound from its blocks. */
-const CHEAP_ZSTD_RATIO_MAX = 2;
+/** Against the frame's upper bound of 128 KiB for each block, which is twice the size of the blocks that franz-go writes. */
+const CHEAP_ZSTD_RATIO_MAX = 4;
 
 /** Calls `append` when the batches are validated and the earlier requests are ordered: at once if no thread is involved. */
 export function pipelined<Response>(

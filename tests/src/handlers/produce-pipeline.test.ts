@@ -118,7 +118,7 @@ test.each([
 });
 
 test.each([
-  ['barely compressed', noise(90_000), 0],
+  ['barely compressed', noise(100_000), 0],
   ['well compressed', noise(20_000).repeat(5), 1],
 ])('a %s zstd batch is validated where that is cheaper', async (_, value, count) => {
   await createTopic(broker, 't');
