@@ -41,7 +41,7 @@ const busyGroup = (world: World): ConsumerGroup | null =>
 
 async function join(world: World, group: ConsumerGroup): Promise<void> {
   const { random } = world;
-  const id = world.fresh('cm');
+  const id = world.freshMember('cm', group.members);
   const known = random.chance(0.3) ? world.pick(group.members) : null;
   const instance = known?.instance ?? (random.chance(0.3) ? `i-${id}` : null);
   const subscription = random.pick([

@@ -53,7 +53,7 @@ const busyGroup = (world: World): StreamsGroup | null =>
 
 async function join(world: World, group: StreamsGroup): Promise<void> {
   const { random } = world;
-  const id = world.fresh('sm');
+  const id = world.freshMember('sm', group.members);
   const known = random.chance(0.3) ? world.pick(group.members.filter(({ isAway }) => isAway)) : null;
   const instance = known?.instance ?? (random.chance(0.3) ? `i-${id}` : null);
   const process = known?.process ?? `p${random.below(3)}`;
@@ -126,7 +126,11 @@ async function stay(world: World): Promise<void> {
   const member = random.pick(group.members);
   const fields = random.chance(0.7) ? [member.tasks] : [];
   if (random.chance(0.1)) fields.push(`rebalanceTimeoutMs: ${random.pick([50_000, 60_000])}`);
-  if (random.chance(0.1)) fields.push(`processId: p${random.below(3)}`);
+  if (random.chance(0.1)) {
+    // A process of its own: Kafka loses track of a standby task that two members of one process have.
+    member.process = `p${random.below(3)}-${member.id}`;
+    fields.push(`processId: ${member.process}`);
+  }
   if (random.chance(0.2)) {
     const partition = random.below(group.taskCount);
     fields.push(`taskOffsets: [{ subtopologyId: "1", partition: ${partition}, offset: ${random.below(9)} }]`);

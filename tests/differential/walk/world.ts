@@ -2,6 +2,7 @@
  * The state of a random walk: topics, members, generations, producers and offsets, all from Kafka's answers.
  * Moves choose from it what to ask for.
  */
+import { bucketOf, stringHash } from '../../../src/coordinator/group/assignors/hash-order';
 import type { SeededRandom } from '../../sim/random';
 import { apiNamed, type Result, valueAt } from '../side';
 
@@ -65,7 +66,7 @@ export interface ConsumerGroup {
 export interface StreamsMember {
   readonly id: string;
   readonly instance: string | null;
-  readonly process: string;
+  process: string;
   epoch: number;
   endpointsEpoch: number;
   /** The fields of its last assignment, as it reports them. */
@@ -137,6 +138,18 @@ export class World {
     const number = (this.#names.get(letter) ?? 0) + 1;
     this.#names.set(letter, number);
     return `${letter}${number}`;
+  }
+
+  /**
+   * A fresh member id that shares no hash bucket with another member. Kafka's order within a bucket depends on the
+   * history of its member table, and decides ties of the assignors.
+   */
+  freshMember(letters: string, members: readonly { readonly id: string }[]): string {
+    const bucket = (id: string): number => bucketOf(stringHash(id));
+    for (;;) {
+      const id = this.fresh(letters);
+      if (members.every((member) => bucket(member.id) !== bucket(id))) return id;
+    }
   }
 
   /** Any version of Kafka 4 within the bounds. */

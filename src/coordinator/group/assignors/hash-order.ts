@@ -23,6 +23,9 @@ export const numberHash = (value: number): number => value | 0;
 const CAPACITY_MIN = 16;
 const LOAD_MAX = 0.75;
 
+export const bucketOf = (hash: number, capacity = CAPACITY_MIN): number =>
+  (hash ^ (hash >>> 16)) & (capacity - 1);
+
 /** Order of keys that were inserted one by one. Keys in the same bucket keep their insertion order. */
 export function inHashOrder<Key>(keys: Iterable<Key>, hashOf: (key: Key) => number): Key[] {
   return ordered([...keys], hashOf, 0);
@@ -61,10 +64,7 @@ function ordered<Key>(keys: Key[], hashOf: (key: Key) => number, spare: number):
 
 function byPlace<Key>(keys: Key[], hashOf: (key: Key) => number, capacity: number): Key[] {
   return keys
-    .map((key) => {
-      const hash = hashOf(key);
-      return { key, bucket: (hash ^ (hash >>> 16)) & (capacity - 1) };
-    })
+    .map((key) => ({ key, bucket: bucketOf(hashOf(key), capacity) }))
     .sort((one, other) => one.bucket - other.bucket)
     .map(({ key }) => key);
 }
