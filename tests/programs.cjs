@@ -1,5 +1,5 @@
-// The programs behind `npm run bench`, `sim`, `chaos`, `fuzz`, `soak` and `compat`. The first argument names one, as in
-// `npm run sim -- storage --seeds 100`; without a name the first of the list runs. `--help` prints the names,
+// The programs behind `npm run bench`, `sim`, `chaos` and the other scripts of `COMMANDS`. The first argument names one,
+// as in `npm run sim -- storage --seeds 100`; without a name the first of the list runs. `--help` prints the names,
 // or the options of the named program.
 const { spawnSync } = require('node:child_process');
 const { readFileSync } = require('node:fs');
@@ -265,6 +265,25 @@ const COMMANDS = {
       options:
         '--short --profile --memory MIB,MIB --image NAME --days N --jobs-per-day N --subtasks N --checkpoint-seconds N --busy-hours N --busy-checkpoint-seconds N --rows N --updates N --step-minutes N --idle-seconds N',
       about: 'a year of CI jobs and a CDC pipeline in a small container, in virtual time',
+    },
+  },
+  differential: {
+    scenarios: {
+      file: 'tests/differential/run.ts',
+      takesNames: true,
+      about: 'the responses of Kafka and Pyralog to the same requests',
+    },
+  },
+  mutants: {
+    listed: {
+      file: 'tests/mutants/run.ts',
+      options: '--only WORD --count N --seconds N --rotate N --seeds N --record',
+      about: 'handwritten bugs that the simulators and tests must find',
+    },
+    generated: {
+      file: 'tests/mutants/generated/run.ts',
+      takesNames: true,
+      about: 'a sample of generated one-line bugs; name paths to mutate only those',
     },
   },
   compat: {

@@ -8,6 +8,7 @@ test.each([
   { args: ['sim', 'links', '--sedes', '2'], message: 'Unknown argument "--sedes"' },
   { args: ['sim', '--seeds', '1', 'links'], message: 'Unknown argument "links"' },
   { args: ['sim', '--seeds', 'abc'], message: '--seeds takes a whole number, not "abc"' },
+  { args: ['mutants', '--cuont', '1'], message: 'Unknown argument "--cuont"' },
   { args: ['fuzz', '--count'], message: '--count needs a value' },
 ])('$args is rejected before anything runs', ({ args, message }) => {
   expect(run(...args)).toMatchObject({ status: 2, stdout: '', stderr: expect.stringContaining(message) });
@@ -16,6 +17,10 @@ test.each([
 test('--help prints the programs of a family, and the options of a named one', () => {
   expect(run('sim', '--help').stdout).toMatch(/^ {2}storage +the log store/m);
   expect(run('sim', 'storage', '--help').stdout).toMatch(/^Options: .*--damage$/m);
+});
+
+test.each(['differential', 'mutants'])('%s --help prints its usage without a run', (command) => {
+  expect(run(command, '--help')).toMatchObject({ status: 0, stdout: expect.stringContaining('--only') });
 });
 
 test('the named program runs with its options', () => {
