@@ -66,7 +66,8 @@ test('fetches read uncommitted records, and only partitions that got records mov
 });
 
 test('a small part of a response is copied, and a large part is not', async () => {
-  const large = () => ({ log: `0:${'a'.repeat(1_000)}` });
+  // Smaller buffers, copies too, are parts of Node's shared pool.
+  const large = () => ({ log: `0:${'a'.repeat(Buffer.poolSize)}` });
   const { source, takes } = start(large(), large(), { log: '0:a' });
   await source.pass(180);
   const [first, second, small] = takes.map((calls) => calls[0]![1].records.buffer);
