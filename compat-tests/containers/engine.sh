@@ -57,6 +57,7 @@ podman image exists "$node" || {
   podman build -t "$node" -f - "$folder/node_modules" <<FILE
 FROM $debian
 COPY $package/bin/node /usr/local/bin/node
+COPY $package/LICENSE /usr/local/LICENSE
 COPY npm /usr/local/lib/node_modules/npm
 RUN ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm
 FILE

@@ -77,6 +77,14 @@ async function triesImage(report: Report): Promise<void> {
     const sizeBytes = Number(await container('image', 'inspect', '--format', '{{.Size}}', IMAGE));
     assert.ok(sizeBytes <= 200e6, `${(sizeBytes / 1e6).toFixed(1)} MB`);
   });
+  await report.case('the image has the licenses of all that it contains', async () => {
+    const inImage = (script: string) =>
+      container('run', '--rm', IMAGE, 'sh', '-c', `cd /usr/share/licenses && ${script}`);
+    assert.match(await inImage('cat pyralog/LICENSE'), /Apache License/);
+    assert.match(await inImage('cat pyralog/NODE-LICENSE'), /^Node\.js is licensed/);
+    assert.match(await inImage('cat pyralog/licenses.txt'), /^pino \d/m);
+    assert.match(await inImage('tar -tzf debian.tar.gz'), /^doc\/curl\/copyright$/m);
+  });
   await report.case('a container without settings serves, is healthy and stops in order', () =>
     withContainer([], async (id, bootstrap) => {
       await serves(id, bootstrap);
