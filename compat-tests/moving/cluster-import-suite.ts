@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { START_OFFSETS } from '../../src/migration/kafka-dir/log-directory';
 import { segmentName } from '../../src/migration/kafka-dir/segments';
+import { waitUntil } from '../../tests/support/wait';
 import { fetchJars } from '../jvm';
 import { runOk } from '../process';
 import type { Suite } from '../suite';
@@ -20,6 +22,10 @@ const replicaSize = ({ directories }: ClusterNode): number =>
   directories
     .map((path) => statSync(join(path, 'plain-0', segmentName(0)), { throwIfNoEntry: false })?.size ?? 0)
     .reduce((sum, size) => sum + size);
+
+/** A killed Kafka forgets deleted records that are not in its checkpoint, and writes none in its first 30 s. */
+const hasStoredDeletion = ({ directories }: ClusterNode): boolean =>
+  directories.some((path) => /^trimmed 0 13$/m.test(readFileSync(join(path, START_OFFSETS), 'utf8')));
 
 /** Three brokers with three replicas, of which broker 3 is behind. `isKilled`: the others end as in a crash. */
 export const clusterImportSuite = (
@@ -49,7 +55,10 @@ export const clusterImportSuite = (
       const expected = await cluster.whileKafkaRuns(layout.isKilled ? 'kill' : 'stop', async () => {
         await runSteps(cluster.bootstrap, 'write');
         await lagging.kafka.stop();
-        return runSteps(cluster.bootstrap, ...more, ...print);
+        const printed = await runSteps(cluster.bootstrap, ...more, ...print);
+        if (layout.isKilled)
+          await waitUntil("Kafka's checkpoint", () => [first, second].every(hasStoredDeletion));
+        return printed;
       });
       const others = cluster.nodes.filter((node) => node !== lagging).flatMap((node) => node.directories);
       const directories = [...lagging.directories, ...others];
