@@ -108,7 +108,8 @@ export const decodingCases: readonly Case[] = [
       await tab.sees(tab.rows(), /20000001 \{/);
       await tab.choose('Decode each value as', 'Value: hex');
       await tab.sees(tab.rows(), '0x0000000002');
-      await tab.visit('topics/__consumer_offsets');
+      // Other cases write to this topic too.
+      await tab.visit('topics/__consumer_offsets?q=shipping');
       await tab.sees(tab.rows(), 'group: "shipping"');
     },
   },
