@@ -19,7 +19,7 @@ const TESTS = [
 
 async function succeeds(...command: readonly string[]): Promise<string> {
   const { code, output } = await runOnWindows(command, WITHIN_MS);
-  assert.equal(code, 0, output.slice(-4_000));
+  assert.equal(code, 0, output.replace(/^PASS .*\n/gm, '').slice(-4_000));
   return output;
 }
 

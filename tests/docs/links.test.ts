@@ -49,7 +49,9 @@ function packedFiles(paths: ReadonlySet<string>): readonly string[] {
     for (const path of [...paths].filter(existsSync)) cpSync(path, `${cwd}/${path}`, { recursive: true });
     const { files, name, version } = JSON.parse(readFileSync('package.json', 'utf8'));
     writeFileSync(`${cwd}/package.json`, JSON.stringify({ name, version, files }));
-    const [packed] = JSON.parse(execSync('npm pack --dry-run --json --offline', { cwd, encoding: 'utf8' }));
+    const output = execSync('npm pack --dry-run --json --offline', { cwd, encoding: 'utf8' });
+    // On Windows, conda's npm is a batch file that echoes its command first.
+    const [packed] = JSON.parse(output.slice(output.search(/^\[/m)));
     return packed.files.map(({ path }: { readonly path: string }) => path);
   } finally {
     rmSync(cwd, { recursive: true, force: true });
