@@ -57,9 +57,10 @@ step gate chaos-storage 600 suites 'npm run -s chaos -- storage --rounds 1 --see
 
 step all servers 600 one '.ci/servers'
 step all workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && shellcheck -x .ci/*'
-step all node-24 1800 suites 'npm run -s test:nodes -- 24 --of-node'
-step all fuzz-contents-more 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $((SEED + 1))'
-step all mutants-more 1800 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
+
+# The clients' own suites and the lasting faults mostly wait, so they run beside steps that only compute.
+step all client-test-suites 3600 suites 'npm run -s compat -- suites kgo kgo-scram librdkafka-{tests,missing-topics}'
+overlap client-test-suites sim-copies-more
 step all sim-brokers-more 1800 seeds 'npm run -s sim -- brokers --seeds 60 --first $((SEED * 500))'
 step all sim-moves-more 1800 seeds 'npm run -s sim -- moves --seeds 12 --first $((10 ** 9 + SEED * 500))'
 step all sim-shares-more 1800 seeds 'npm run -s sim -- shares --seeds 12 --first $((SEED * 500))'
@@ -72,31 +73,47 @@ step all sim-storage-more 1800 seeds 'npm run -s sim -- storage --seeds 500 --fi
 step all sim-liveness-more 1800 seeds 'npm run -s sim -- liveness --seeds 40 --first $((SEED * 500))'
 step all sim-scale 1800 one 'npm run -s sim -- scale --brokers 3,10,20'
 step all sim-copies-more 1800 seeds 'npm run -s sim -- copies --seeds 6 --first $((SEED * 500))'
+
+step all librdkafka-groups 5400 suites 'npm run -s compat -- suites librdkafka-{consumer-protocol,share-groups,share-concurrency}'
+overlap librdkafka-groups age-more
+step all mutants-more 1800 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
+step all fuzz-contents-more 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $((SEED + 1))'
+step all fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000'
+step all fuzz-search 600 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'
+step all protoc 900 one 'npm run -s compat -- protoc --seed $SEED'
+step all avro 900 one 'npm run -s compat -- avro --count 10000'
+step all age-more 1800 one 'npm run -s bench -- age'
+
+step all chaos-lasting 1200 one '$( ((EUID == 0)) || echo sudo) env "PATH=$PATH" npm run -s chaos -- lasting --seconds 400 --seed $SEED'
+overlap chaos-lasting scaling
+step all scaling 1800 one 'npm run -s bench -- scaling'
+
+# The year and the capacities keep one core busy, and measure memory and CPU time, not elapsed time.
+step all year-full 4800 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- year --memory 256'
+overlap year-full s3
+step all moving 3600 suites 'npm run -s compat -- moving --except import-4.4'
 step all differential-tls 900 one 'npm run -s differential -- tls'
 step all differential-3.9 900 suites 'npm run -s differential -- --release 3.9'
 step all differential-patterns 600 one 'npm run -s differential -- patterns --count 20000 --seed 1'
 step all differential-new 1800 suites 'npm run -s differential -- --only walks --seed $SEED'
 step all releases 900 one 'npm run -s compat -- releases'
-step all fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000'
-step all bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
-step all moving 3600 suites 'npm run -s compat -- moving --except import-4.4'
 step all s3 900 suites 'npm run -s compat -- s3'
-step all protoc 900 one 'npm run -s compat -- protoc --seed $SEED'
-step all avro 900 one 'npm run -s compat -- avro --count 10000'
-step all fuzz-search 600 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'
-step all scaling 1800 one 'npm run -s bench -- scaling'
-step all age-more 1800 one 'npm run -s bench -- age'
+
+step all capacity 3600 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s bench -- capacity --memory 256 --only compaction && npm run -s bench -- capacity'
+overlap capacity wine
 step all console-all 1800 suites '.ci/servers && npm run -s compat -- console'
+step all old-clients 1800 suites 'npm run -s compat -- old-clients kafka-node kafka-python-2'
+step all wine 2700 suites 'npm run -s compat -- platforms wine'
+
+# These use both cores, rebuild the executable, or can fail on a busy machine.
+step all node-24 1800 suites 'npm run -s test:nodes -- 24 --of-node'
+step all bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
 step all clients-all 3600 suites 'npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus'
 step all testkit-python 1200 suites 'npm run -s compat -- testkit-python'
 step all testkit-java 2400 suites 'npm run -s compat -- testkit-java'
 step all testkit-go 900 suites 'npm run -s compat -- testkit-go'
-step all old-clients 1800 suites 'npm run -s compat -- old-clients kafka-node kafka-python-2'
-step all wine 2700 suites 'npm run -s compat -- platforms wine'
 step all runtimes 900 suites 'npm run -s compat -- platforms bun deno'
 step all package-managers 900 suites 'npm run -s compat -- platforms npm pnpm yarn git-url'
-step all client-test-suites 3600 suites 'npm run -s compat -- suites kgo kgo-scram librdkafka-{tests,missing-topics}'
-step all librdkafka-groups 5400 suites 'npm run -s compat -- suites librdkafka-{consumer-protocol,share-groups,share-concurrency}'
 step all librdkafka-security 3600 suites 'npm run -s compat -- suites librdkafka-{acls,tls,plain,scram,oidc,unsecured-tokens}'
 step all upgrade-all 1800 suites 'npm run -s chaos -- upgrade --except ff6f9f6b'
 step all chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
@@ -106,10 +123,7 @@ step all chaos-recovery 900 one 'npm run -s chaos -- recovery'
 step all chaos-rolling 1500 one 'npm run -s chaos -- rolling'
 step all chaos-groups 900 one 'npm run -s chaos -- groups --seconds 60'
 step all chaos-overload 1200 one 'npm run -s chaos -- overload --minutes 2'
-step all chaos-lasting 1200 one '$( ((EUID == 0)) || echo sudo) env "PATH=$PATH" npm run -s chaos -- lasting --seconds 400 --seed $SEED'
 step all worst-requests 3600 jest 'WORST_REQUESTS=all npm run -s test:slow -- --testPathPatterns "worst-(requests|listings)"'
 step all containers 3600 suites '.ci/containers'
 step all tutorials 3600 suites '.ci/servers && eval "$(compat-tests/containers/engine.sh)" && npm run -s compat -- tutorials'
-step all year-full 4800 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- year --memory 256'
-step all capacity 3600 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s bench -- capacity --memory 256 --only compaction && npm run -s bench -- capacity'
 step all kubernetes 2400 suites 'npm run -s compat -- kubernetes'
