@@ -50,7 +50,7 @@ podman image exists "$debian" || {
   rm -rf "$root"
 }
 node=docker.io/library/node:24-bookworm-slim
-podman image exists "$node" || {
+podman run --rm --pull=never --network=none "$node" test -e /usr/local/LICENSE || {
   folder=$(mktemp -d)
   package=node-linux-$(node -p process.arch)
   npm install --prefix "$folder" --no-save --no-audit --no-fund "$package@24" npm@11
