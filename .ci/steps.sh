@@ -88,8 +88,8 @@ step all chaos-lasting 1200 one '$( ((EUID == 0)) || echo sudo) env "PATH=$PATH"
 overlap chaos-lasting scaling
 step all scaling 1800 one 'npm run -s bench -- scaling'
 
-# The year and the capacities keep one core busy, and measure memory and CPU time, not elapsed time.
-step all year-full 4800 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- year --memory 256'
+# The year and the capacities leave one core free. The seed chooses between a year in 256 MiB and one in 512 MiB.
+step all year-full 4800 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- year --memory $((256 << SEED % 2))'
 overlap year-full s3
 step all moving 3600 suites 'npm run -s compat -- moving --except import-4.4'
 step all differential-tls 900 one 'npm run -s differential -- tls'
