@@ -1,30 +1,32 @@
 /**
  * Fills the memory budget of a broker with a heap of 128 MiB, and sends every reading route of the HTTP ports several
  * requests at once. `WORST_REQUESTS=all` also lets each table fill the budget alone, with short and with long names.
+ * That needs a TMPDIR in memory, since the registry waits for an fsync for each of its subjects.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { InitProducerIdRequest, InitProducerIdResponse } from '../../../protocol';
-import { commitOffsets } from '../../../src/client/admin/groups';
 import { requestReport } from '../../../src/client/admin/reports';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
-import { check } from '../../../src/client/errors';
 import { routes as adminRoutes } from '../../../src/services/admin/router';
+import { Client, range } from '../../soak/year/client';
 import { type BrokerProcess, startBrokerProcess } from '../../support/broker-process';
 import { type Reply, RouteClient } from './support/route-client';
 import { CLUSTER, CONSOLE, type Request, type Sample, SCHEMA, samples } from './support/route-samples';
 
 const IS_LONG = process.env.WORST_REQUESTS === 'all';
 const CLIENTS = 6;
+/** A connection has one request in progress, and each waits for an fsync. */
+const WRITERS = 100;
 /** Below the share at which idle entries expire early. */
 const FULL_SHARE = 0.88;
-jest.setTimeout(300_000);
+jest.setTimeout(IS_LONG ? 900_000 : 300_000);
 
 let directory: string;
 let broker: BrokerProcess;
 let client: RouteClient;
 let cluster: Cluster;
+let writers: readonly Client[];
 
 const send = (request: Request): Promise<Reply> =>
   client.send(null, request).catch((error) => {
@@ -36,41 +38,46 @@ async function create(route: string, body: unknown): Promise<void> {
   if (status >= 300) throw new Error(`${route}: ${status} ${text}`);
 }
 
-/** Each adds one entry to its table. */
+const byWriters = (names: readonly string[], add: (writer: Client, name: string) => Promise<unknown>) =>
+  Promise.all(
+    writers.map(async (writer, first) => {
+      for (let at = first; at < names.length; at += WRITERS) await add(writer, names[at]!);
+    }),
+  );
+
+/** Each adds an entry for every name to its table. */
 const adders = {
-  topics: (topic: string) => create(`${CONSOLE}topic/create`, { topic: topic.slice(-200), partitions: 50 }),
-  subjects: (subject: string) => create(`registry POST /subjects/${subject}/versions`, { schema: SCHEMA }),
-  acls: (name: string) =>
-    create(`rest POST ${CLUSTER}/acls`, {
-      resource_type: 'DELEGATION_TOKEN',
-      resource_name: name,
-      pattern_type: 'LITERAL',
-      principal: 'User:unused',
-      host: '*',
-      operation: 'DESCRIBE',
-      permission: 'ALLOW',
+  topics: (names) =>
+    Promise.all(
+      names.map((name) => create(`${CONSOLE}topic/create`, { topic: name.slice(-200), partitions: 50 })),
+    ),
+  subjects: (names) =>
+    byWriters(names, (_, name) => create(`registry POST /subjects/${name}/versions`, { schema: SCHEMA })),
+  acls: (names) =>
+    create(`rest POST ${CLUSTER}/acls:batch`, {
+      data: names.map((name) => ({
+        resource_type: 'DELEGATION_TOKEN',
+        resource_name: name,
+        pattern_type: 'LITERAL',
+        principal: 'User:unused',
+        host: '*',
+        operation: 'DESCRIBE',
+        permission: 'ALLOW',
+      })),
     }),
-  transactions: (transactionalId: string) =>
-    cluster.retrying(async () => {
-      const { connection } = await cluster.findCoordinator('transaction', transactionalId);
-      const { errorCode } = await connection.send(
-        { request: InitProducerIdRequest, response: InitProducerIdResponse },
-        { transactionalId, transactionTimeoutMs: 60_000, producerId: -1, producerEpoch: -1 },
-      );
-      check(errorCode, transactionalId);
-    }),
-  groups: (group: string) => commitOffsets(cluster, group, [{ topic: 'orders', partition: 0, offset: 0 }]),
-};
+  transactions: (names) => byWriters(names, (writer, name) => writer.newProducer(name)),
+  groups: (names) => byWriters(names, (writer, name) => writer.commit(name, 'orders', 0)),
+} satisfies Record<string, (names: readonly string[]) => Promise<unknown>>;
 type Table = keyof typeof adders;
 
 /** Adds entries until this share of the budget is in use. */
 async function fill(table: Table, share: number, nameLength: number): Promise<void> {
-  const step = table === 'topics' ? 2 : 50;
+  const step = table === 'topics' ? 2 : nameLength > 100 ? 50 : 1_000;
   for (let count = 0; ; count += step) {
     const { limitBytes, usedBytes } = (await requestReport(cluster, null, 'memory', {}))!;
     if (usedBytes >= share * limitBytes) return;
     const names = Array.from({ length: step }, (_, at) => String(count + at).padStart(nameLength, 'n'));
-    await Promise.all(names.map(adders[table]));
+    await adders[table](names);
   }
 }
 
@@ -102,13 +109,16 @@ beforeEach(async () => {
   if (!IS_LONG) client.readSizeBytesMax = 1_000_000;
   await create(`${CONSOLE}topic/create`, { topic: 'orders', partitions: 1 });
   await create(`${CONSOLE}produce`, { topic: 'orders', lines: '{"key":"k","value":"x"}' });
-  await adders.subjects('orders-value');
-  await adders.groups('billing');
+  writers = await Promise.all(range(WRITERS).map(() => Client.open(brokers[0]!.port, 'writer')));
+  await writers[0]!.awaitCoordinators();
+  await adders.subjects(['orders-value']);
+  await adders.groups(['billing']);
 });
 
 afterEach(async () => {
   client.close();
   cluster.destroy();
+  for (const writer of writers) writer.close();
   await broker.kill();
   rmSync(directory, { recursive: true });
 });
