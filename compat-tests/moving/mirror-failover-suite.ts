@@ -68,16 +68,20 @@ async function cases(report: Report, kafka: Broker, fleet: Fleet): Promise<void>
   await pyralog(fleet.addresses, 'mirror', 'start', 'old', '--source', bootstrap, '--replicas', '3');
   await advances();
   await check("a mirror follows Kafka's leaders after a kill, and back after an election", async () => {
-    const leader = await leaderIn(source);
+    const leader = (await persist(() => source.topic(TOPIC))).partitions[0]!.replicas[0]!;
+    const electPreferred = () =>
+      until('the preferred leader', async () => {
+        const election = ['kafka-leader-election', '--election-type', 'preferred', '--all-topic-partitions'];
+        await runOk(process.execPath, ['dist/pyralog.js', ...election, '--bootstrap-server', bootstrap]);
+        return (await leaderIn(source)) === leader;
+      });
+    // On a busy machine, Kafka may have moved the leader already.
+    await electPreferred();
     await kafka.control('kill', leader);
     await advances();
     assert.notEqual(await leaderIn(source), leader);
     await kafka.control('start', leader);
-    await until('the first leader to return', async () => {
-      const election = ['kafka-leader-election', '--election-type', 'preferred', '--all-topic-partitions'];
-      await runOk(process.execPath, ['dist/pyralog.js', ...election, '--bootstrap-server', bootstrap]);
-      return (await leaderIn(source)) === leader;
-    });
+    await electPreferred();
     await advances();
   });
   await check('a mirror continues after a kill of its own leader', async () => {
