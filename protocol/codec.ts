@@ -4,7 +4,7 @@
  * 2 to 2.5 times as long to decode, for small and large messages alike (Node 20).
  */
 import { AssertionError } from 'node:assert/strict';
-import { assert } from '../src/assert';
+import { assert } from '../src/base/assert';
 import { readSource } from './compile-read';
 import { sizeSource, writeSource } from './compile-write';
 import { DecodeError, EncodeError } from './errors';

@@ -1,5 +1,5 @@
-import { assert } from '../src/assert';
-import { discard } from '../src/discard';
+import { assert } from '../src/base/assert';
+import { discard } from '../src/base/discard';
 
 /** Sizes of the memory that readers use. */
 export const FRAME_MEMORY = {

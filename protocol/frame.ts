@@ -2,7 +2,7 @@
  * Splits a byte stream into frames: int32 size, then that many bytes. The stream reads directly into the
  * reader's memory (`StreamHandler.readBuffer`), so most frames are never copied.
  */
-import { assert } from '../src/assert';
+import { assert } from '../src/base/assert';
 import { FrameSizeError } from './errors';
 import type { FramePool, Memory } from './frame-pool';
 import { FRAME_MEMORY } from './frame-pool';

@@ -1,6 +1,6 @@
 /** Lets one of two voters continue without the other (docs/internals/decisions/0020-two-replicas.md). */
-import { assert } from '../src/assert';
-import { NOTHING } from '../src/lists';
+import { assert } from '../src/base/assert';
+import { NOTHING } from '../src/base/lists';
 import { allReplicas, includesReplica, isJoint, sameReplica } from './membership';
 import { encodeMembership } from './membership-codec';
 import { appendEntry, becomeFollower, isBelowFloor, type Raft } from './raft';

@@ -2,7 +2,7 @@
  * Messages that cannot occur as long as every replica keeps what it has stored. They do after a disk was rolled
  * back or copied, so they fence the replica instead of failing an assertion.
  */
-import { decodeTermId, type TermIds, termIdAt } from '../src/term-ids';
+import { decodeTermId, type TermIds, termIdAt } from '../src/base/term-ids';
 import type { RaftLog } from './log';
 import { decodeMembership, MembershipFormatError } from './membership-codec';
 import { becomeFollower, type Raft } from './raft';

@@ -1,6 +1,6 @@
-import { assert } from '../src/assert';
-import { added, type GrowingList, NOTHING } from '../src/lists';
-import { type TermIds, termIdsUpTo, withTermId } from '../src/term-ids';
+import { assert } from '../src/base/assert';
+import { added, type GrowingList, NOTHING } from '../src/base/lists';
+import { type TermIds, termIdsUpTo, withTermId } from '../src/base/term-ids';
 import { type Entry, RaftEntryKind, type StableLog } from './types';
 
 /**

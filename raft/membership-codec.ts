@@ -3,7 +3,7 @@
  * outgoing, learners, next learners), each a 16-bit count and per replica a 32-bit node id, a length byte and
  * the incarnation in ASCII. Big-endian.
  */
-import { assert } from '../src/assert';
+import { assert } from '../src/base/assert';
 import type { Entry, Membership, MembershipAt, ReplicaId } from './types';
 import { RaftEntryKind } from './types';
 

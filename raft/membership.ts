@@ -1,5 +1,5 @@
 /** Membership changes as pure functions (the paper, section 6; thesis 4.3). */
-import { assert } from '../src/assert';
+import { assert } from '../src/base/assert';
 import type { Membership, MembershipAt, ReplicaId } from './types';
 
 const NONE: readonly ReplicaId[] = [];

@@ -1,6 +1,6 @@
-import { assert } from '../src/assert';
-import { added, NOTHING } from '../src/lists';
-import type { TermIds } from '../src/term-ids';
+import { assert } from '../src/base/assert';
+import { added, NOTHING } from '../src/base/lists';
+import type { TermIds } from '../src/base/term-ids';
 import { goOnAlone, isIndispensable } from './alone';
 import { fence, isOtherHistory } from './conflict';
 import { awaitsOnlyResponses, contactLost, contactMade, isQuorumConnected, needsTime } from './contact';

@@ -5,7 +5,7 @@
  * - replicate: it matches up to `matchIndex`; appends are pipelined within a window.
  * - snapshot: it needs entries below the start of the log; nothing is sent until the host reports.
  */
-import { added, type GrowingList, NOTHING } from '../src/lists';
+import { added, type GrowingList, NOTHING } from '../src/base/lists';
 import type { ReplicaId } from './types';
 
 export interface Progress {

@@ -1,6 +1,6 @@
 /** The state of one replica, the logic that all roles share, and term changes. */
-import { assert } from '../src/assert';
-import { added, type GrowingList, NOTHING } from '../src/lists';
+import { assert } from '../src/base/assert';
+import { added, type GrowingList, NOTHING } from '../src/base/lists';
 import type { RaftLog } from './log';
 import { allReplicas, includesReplica, isVoter, sameReplica } from './membership';
 import { decodeMembership } from './membership-codec';

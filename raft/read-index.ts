@@ -3,7 +3,7 @@
  * round that this replica still leads, then respond. A new leader does not know the commit index until its
  * no-op is committed, so its reads wait for that.
  */
-import { added, NOTHING } from '../src/lists';
+import { added, NOTHING } from '../src/base/lists';
 import { sameReplica } from './membership';
 import type { Progress } from './progress';
 import { jointIndex } from './quorum';

@@ -1,7 +1,7 @@
 /** The leader's replication messages and commit rule. */
-import { assert } from '../src/assert';
-import { added, NOTHING } from '../src/lists';
-import { termIdAt } from '../src/term-ids';
+import { assert } from '../src/base/assert';
+import { added, NOTHING } from '../src/base/lists';
+import { termIdAt } from '../src/base/term-ids';
 import { isJoint, isVoter, leaveJoint, sameReplica } from './membership';
 import { encodeMembership } from './membership-codec';
 import { becomeSnapshot, isPaused, type Progress, sentTo } from './progress';

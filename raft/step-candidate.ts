@@ -1,6 +1,6 @@
 /** Elections: requests for votes (with a pre-vote first, thesis 9.6) and responses to them. */
-import { assert } from '../src/assert';
-import { added, NOTHING } from '../src/lists';
+import { assert } from '../src/base/assert';
+import { added, NOTHING } from '../src/base/lists';
 import { allReplicas, isVoter, sameReplica } from './membership';
 import { jointVote, type VoteResult } from './quorum';
 import {

@@ -1,5 +1,5 @@
-import { assert } from '../src/assert';
-import { NOTHING } from '../src/lists';
+import { assert } from '../src/base/assert';
+import { NOTHING } from '../src/base/lists';
 import { conflictOf, fence } from './conflict';
 import { sameReplica } from './membership';
 import {

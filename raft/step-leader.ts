@@ -1,6 +1,6 @@
-import { assert } from '../src/assert';
-import { NOTHING } from '../src/lists';
-import { encodeTermId } from '../src/term-ids';
+import { assert } from '../src/base/assert';
+import { NOTHING } from '../src/base/lists';
+import { encodeTermId } from '../src/base/term-ids';
 import { fence } from './conflict';
 import { allReplicas, sameReplica } from './membership';
 import { accepted, becomeProbe, becomeReplicate, isPaused, type Progress, rejected } from './progress';

@@ -2,7 +2,7 @@
  * Public types of `raft/`. "The paper" is Ongaro and Ousterhout, "In Search of an Understandable Consensus
  * Algorithm"; "the thesis" is Ongaro, "Consensus: Bridging Theory and Practice".
  */
-import type { TermIds } from '../src/term-ids';
+import type { TermIds } from '../src/base/term-ids';
 
 /** A replica of one group. Wiping its directory gives a new incarnation, and so another replica. */
 export interface ReplicaId {

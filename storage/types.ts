@@ -5,7 +5,7 @@
  */
 
 import type { Codecs } from '../protocol/batch';
-import type { TermIds } from '../src/term-ids';
+import type { TermIds } from '../src/base/term-ids';
 import type { DiskError } from './disk/disk';
 import type { FullDiskUse } from './disk/space-watch';
 

@@ -4,7 +4,7 @@
  * Uses native code, or the crc-32 package on platforms without a native build; both are loaded on first use. Short
  * ranges are summed in place, because the view that a library needs would cost more than the sum.
  */
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 
 type Checksum = (bytes: Uint8Array, seed: number) => number;
 

@@ -1,5 +1,5 @@
 /** Builds record batches: of new records, of the records of another batch, and for transaction markers. */
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import {
   Attribute,
   baseOffsetOf,

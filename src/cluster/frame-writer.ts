@@ -2,7 +2,7 @@
  * Builds frames for one peer: int32 size, uint8 kind, body. All frames of one turn of the
  * event loop leave in one write.
  */
-import { assert } from '../assert';
+import { assert } from '../base/assert';
 
 const CHUNK_SIZE_BYTES = 64 * 1024;
 /** Chunks kept for reuse. */

@@ -1,7 +1,7 @@
 /** The links of one node to all others: opens and accepts them, and has one heartbeat timer for all. */
 
 import type { LogKey } from '../../storage';
-import { assert } from '../assert';
+import { assert } from '../base/assert';
 import type { Host, Stream, StreamHandler, Timer } from '../host/host';
 import { LinkTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';

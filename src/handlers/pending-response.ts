@@ -1,4 +1,4 @@
-import { assert } from '../assert';
+import { assert } from '../base/assert';
 import { unlessFatal } from './delayed';
 
 /** Gets the response, or the error if `hasFailed`. It may be called inside a commit, so it must not throw. */

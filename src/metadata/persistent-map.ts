@@ -3,7 +3,7 @@
  * other 9,999. Entries are in a fixed number of buckets by a hash of their key; an edit copies the buckets
  * that it changes. The iteration order depends on the hashes of the keys, not on the order of insertion.
  */
-import { assert } from '../assert';
+import { assert } from '../base/assert';
 
 const BUCKET_COUNT = 256;
 

@@ -9,7 +9,7 @@
  */
 
 import { ErrorCode } from '../../protocol';
-import { assert } from '../assert';
+import { assert } from '../base/assert';
 import type { MonotonicClock, Timer } from '../host/host';
 import type { MachinePartition, PartitionListener } from '../partition/types';
 import type { Machine, OperationResult, Outcome, Rejection, RespondWhen, Runtime } from './machine';

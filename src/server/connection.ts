@@ -8,11 +8,11 @@
  */
 
 import { type Frame, type ProduceRequest, peekApi } from '../../protocol';
+import { added, type GrowingList, NOTHING } from '../base/lists';
 import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
 import { PendingResponse } from '../handlers/pending-response';
 import type { Stream, StreamHandler, Timer } from '../host/host';
-import { added, type GrowingList, NOTHING } from '../lists';
 import { isAuthenticated, type SaslDialogue, type TokenResponse } from '../security/listeners/session';
 import type { ConnectionDetails } from '../telemetry/counters';
 import { logEvent } from '../telemetry/events';

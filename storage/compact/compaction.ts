@@ -7,7 +7,7 @@
 
 import type { Step } from '../../protocol/batch';
 import { isControl, maxTimestampOf, RecordCursor, recordCountOf } from '../../protocol/batch';
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import { CompactionEndedError } from '../errors';
 import type { CompactionOfLog, Log } from '../log/log';
 import type { Segment } from '../log/segment';

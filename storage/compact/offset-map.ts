@@ -2,7 +2,7 @@
  * A hash map from each key to its last offset, which grows up to a fixed size. It holds a hash of 128 bits instead
  * of the key: that two keys have the same hash by accident is practically impossible.
  */
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 
 export const SLOT_SIZE_BYTES = 24;
 const HASH_WORDS = 4;

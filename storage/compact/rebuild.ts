@@ -3,7 +3,7 @@
  * are left are written to new segments. Then a manifest replaces the whole log at once: after a crash before
  * that, the log is unchanged, so everything that it acknowledged is still there.
  */
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import type { DiskError } from '../disk/disk';
 import { RebuildEndedError } from '../errors';
 import type { Log } from '../log/log';

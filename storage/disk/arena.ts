@@ -2,7 +2,7 @@
  * Memory for journal writes. The same bytes are later written to the segment, and until then readers use
  * them. So each user counts as one use of the slab, and its memory is free after the last one.
  */
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import type { Disk } from './disk';
 
 /** The constructor that `subarray` ends in. */

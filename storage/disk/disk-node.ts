@@ -5,7 +5,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import type { BlockingLimit } from './blocking';
 import type { Disk, DiskErrorCode, DiskFile, DiskSpace, Done, OpenOptions } from './disk';
 import { DiskError } from './disk';

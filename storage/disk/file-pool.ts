@@ -1,5 +1,5 @@
 /** Limits the number of open files, so that thousands of logs do not use up the descriptors. */
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import { type Disk, DiskError, type DiskFile, type OpenOptions } from './disk';
 
 interface PooledFile {

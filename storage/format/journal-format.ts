@@ -20,7 +20,7 @@
  */
 
 import { crc32c } from '../../protocol/batch';
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import { readInt64LittleEndian, setInt64LittleEndian } from './int64';
 
 export const JOURNAL_VERSION = 2;

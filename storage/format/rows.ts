@@ -17,7 +17,7 @@
  */
 
 import { crc32c } from '../../protocol/batch';
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import { readInt32LittleEndian, readUint32LittleEndian, writeUint32LittleEndian } from './int32';
 import { joined, readInt64LittleEndian, setInt64LittleEndian } from './int64';
 

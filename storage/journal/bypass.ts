@@ -3,7 +3,7 @@
  * and the journal holds only their rows. A journal write with such a row is complete once the batch is synced
  * in its segment. Earlier entries that are not in a file yet are written to the segment first.
  */
-import { added, NOTHING } from '../../src/lists';
+import { added, NOTHING } from '../../src/base/lists';
 import type { Log } from '../log/log';
 import type { Segment } from '../log/segment';
 import type { TailEntry } from '../log/tail-entry';

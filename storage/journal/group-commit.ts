@@ -12,8 +12,8 @@
  * wait for two syncs, because the first of its requests begins a write that the others come too late for.
  * What is appended meanwhile goes into the next write.
  */
-import { assert } from '../../src/assert';
-import { added, type GrowingList, NOTHING } from '../../src/lists';
+import { assert } from '../../src/base/assert';
+import { added, type GrowingList, NOTHING } from '../../src/base/lists';
 import type { Arena } from '../disk/arena';
 import { type BlockingLimit, blockingLimit } from '../disk/blocking';
 import type { DiskError } from '../disk/disk';

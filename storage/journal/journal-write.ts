@@ -4,7 +4,7 @@
  */
 
 import { crc32c, crcOf } from '../../protocol/batch';
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import type { Arena, Slab } from '../disk/arena';
 import { FieldWriter } from '../format/fields';
 import { writeUint32LittleEndian } from '../format/int32';

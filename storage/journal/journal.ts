@@ -3,7 +3,7 @@
  * is zero-filled first, so that later writes change no file system metadata. Files are then reused, each time
  * with a new generation.
  */
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import type { BlockingLimit } from '../disk/blocking';
 import type { Disk, DiskError, DiskFile, Done } from '../disk/disk';
 import { writeJournalCount } from '../format/journal-count';

@@ -1,4 +1,4 @@
-import { NOTHING } from '../../src/lists';
+import { NOTHING } from '../../src/base/lists';
 import type { Segment } from './segment';
 import type { TailEntry } from './tail-entry';
 

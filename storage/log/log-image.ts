@@ -1,4 +1,4 @@
-import type { TermIds } from '../../src/term-ids';
+import type { TermIds } from '../../src/base/term-ids';
 import type { HardState, LogConfig, LogKey, SavedAt } from '../types';
 import type { LeaderEpoch } from './leader-epochs';
 import type { SegmentBounds } from './segment';

@@ -3,8 +3,8 @@
  * writes it.
  */
 
-import { type GrowingList, NOTHING } from '../../src/lists';
-import type { TermId } from '../../src/term-ids';
+import { type GrowingList, NOTHING } from '../../src/base/lists';
+import type { TermId } from '../../src/base/term-ids';
 import type { ListEncoder } from '../format/chunks';
 import type { LeaderEpoch } from './leader-epochs';
 import type { Segment, TimeRange } from './segment';

@@ -13,9 +13,9 @@
  * The first half of the methods only changes this memory, and serves the replay of a journal too. The second
  * half is the `StoredLog` of a store in use: it also tells the store what the journal has to record.
  */
-import { assert } from '../../src/assert';
-import { added, type GrowingList, NOTHING } from '../../src/lists';
-import { type TermIds, termIdsUpTo, withTermId } from '../../src/term-ids';
+import { assert } from '../../src/base/assert';
+import { added, type GrowingList, NOTHING } from '../../src/base/lists';
+import { type TermIds, termIdsUpTo, withTermId } from '../../src/base/term-ids';
 import type { DiskError } from '../disk/disk';
 import type { FullDiskUse } from '../disk/space-watch';
 import { ROW_SIZE_BYTES, rowBaseOffset, rowPosition } from '../format/rows';

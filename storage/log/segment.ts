@@ -5,7 +5,7 @@
  * files are valid; their size says nothing.
  */
 
-import { added, type GrowingList, NOTHING } from '../../src/lists';
+import { added, type GrowingList, NOTHING } from '../../src/base/lists';
 import type { Slab } from '../disk/arena';
 import type { FieldReader, FieldWriter } from '../format/fields';
 import { ROW_SIZE_BYTES, rowBaseOffset, rowIndex, rowPosition, slotsOf } from '../format/rows';

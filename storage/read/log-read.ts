@@ -1,7 +1,7 @@
 /** Reads logs: from memory if it still holds the batches, else from the data file. */
 
 import { baseOffsetOf } from '../../protocol/batch';
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import type { Arena, Slab } from '../disk/arena';
 import type { BlockingLimit } from '../disk/blocking';
 import type { Done } from '../disk/disk';

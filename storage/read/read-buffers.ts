@@ -4,7 +4,7 @@
  * milliseconds. Sizes are powers of two. The pool keeps as much memory as was recently in use at the same
  * time.
  */
-import { discard } from '../../src/discard';
+import { discard } from '../../src/base/discard';
 import type { LogStoreOptions } from '../types';
 
 const SIZE_BYTES_MIN = 16_384;

@@ -1,7 +1,7 @@
 /** Makes entries from their rows. */
 
 import { crc32c } from '../../protocol/batch';
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import {
   isOverflowSlot,
   ROW_SIZE_BYTES,

@@ -2,8 +2,8 @@
  * Writes entries to the files of their segments and syncs them: some time later if the journal has them, or
  * before they are acknowledged if they bypass the journal.
  */
-import { assert } from '../../src/assert';
-import { NOTHING } from '../../src/lists';
+import { assert } from '../../src/base/assert';
+import { NOTHING } from '../../src/base/lists';
 import type { Arena } from '../disk/arena';
 import type { Disk, DiskError } from '../disk/disk';
 import type { FilePool, Use } from '../disk/file-pool';

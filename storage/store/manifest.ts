@@ -12,7 +12,7 @@
  * Version 2 is a split manifest, whose logs lack their large chunks: see `SplitLogs`.
  */
 import { crc32c } from '../../protocol/batch';
-import type { TermId, TermIds } from '../../src/term-ids';
+import type { TermId, TermIds } from '../../src/base/term-ids';
 import { DamagedStoreError, NewerFormatError } from '../errors';
 import { type ChunkWriter, ListEncoder, sizeOfChunks } from '../format/chunks';
 import { FieldReader, FieldWriter } from '../format/fields';

@@ -1,7 +1,7 @@
 /** Starts compactions, and rebuilds from another replica. Both replace segments by newly written ones. */
 
 import type { Codecs } from '../../protocol/batch';
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import { Compaction } from '../compact/compaction';
 import { Rebuild } from '../compact/rebuild';
 import type { RewriteOwner } from '../compact/rewrite-owner';

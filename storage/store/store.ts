@@ -2,7 +2,7 @@
  * The logs of one data directory. This file constructs the parts of storage and keeps the map of logs. A
  * batch's path starts at `append` in log/log.ts and continues in journal/group-commit.ts.
  */
-import { assert } from '../../src/assert';
+import { assert } from '../../src/base/assert';
 import { Arena } from '../disk/arena';
 import { blockingLimit } from '../disk/blocking';
 import type { Disk } from '../disk/disk';

@@ -8,7 +8,7 @@ import {
   renderReady,
 } from '../../raft';
 import type { Append } from '../../raft/types';
-import { encodeTermId } from '../../src/term-ids';
+import { encodeTermId } from '../../src/base/term-ids';
 
 const self = { nodeId: 1, incarnation: '1' };
 const other = { nodeId: 2, incarnation: '1' };

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { encodeTermId } from '../../src/term-ids';
+import { encodeTermId } from '../../src/base/term-ids';
 import { decodeLogs, decodeManifestFile } from '../../storage/store/manifest';
 import { EntryKind } from '../../storage/types';
 import {

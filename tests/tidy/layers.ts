@@ -18,14 +18,8 @@ const ground: readonly string[] = [
 
 /** Each module, lowest first, with the modules that it may import from. Inside a module, `layers` applies. */
 export const allowedImports: Readonly<Record<string, readonly string[]>> = {
-  // The check of invariants. Every module may import it.
-  assert: [],
-  // Frees a buffer at once. Every module may import it.
-  discard: [],
-  // Short lists without spare capacity. Every module may import it.
-  lists: [],
-  // The ids of a log's terms, which Raft and the storage both keep. Every module may import it.
-  'term-ids': [],
+  // Assertions, compact lists, freeing of buffers and term ids. Every module may import it.
+  base: [],
   // Record batches: the bytes that clients, brokers and disks share. Knows no message and no broker.
   'protocol/batch': [],
   // Bytes and values; knows no broker.
@@ -546,7 +540,7 @@ export function checkLayers(source: Source): readonly Problem[] {
     else if (other === module) {
       if (libraries.includes(module) && target === module)
         report(line, `inside ${module}, import the file and not the entry point`);
-    } else if (!['assert', 'discard', 'lists', 'term-ids', ...allowed].includes(other))
+    } else if (!['base', ...allowed].includes(other))
       report(line, `${module} may not import from ${other}`);
     else if (libraries.includes(other) && target !== other && target !== `${other}/index`) {
       report(

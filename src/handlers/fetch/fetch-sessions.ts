@@ -7,7 +7,7 @@
  */
 
 import { asOffset, ErrorCode, type FetchRequest } from '../../../protocol';
-import { assert } from '../../assert';
+import { assert } from '../../base/assert';
 import type { BrokerConfig } from '../../config/broker-config';
 import { type HeapHost, heapLimitOf } from '../../config/memory-limits';
 import {

@@ -6,10 +6,10 @@
  */
 import { membershipAt, type ReplicaId } from '../../../raft';
 import type { LogBeginning, LogEdge, LogEntry, StoredLog } from '../../../storage';
+import { termIdsUpTo } from '../../base/term-ids';
 import type { Peers } from '../../cluster/types';
 import type { Host } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
-import { termIdsUpTo } from '../../term-ids';
 import type { Pace } from '../context';
 import { encodeSavedState, savedStateOf } from '../log/saved-state';
 import type { RaftMember } from '../raft/member';

@@ -1,6 +1,6 @@
 import { ErrorCode } from '../../../protocol';
-import { assert } from '../../assert';
-import { NOTHING } from '../../lists';
+import { assert } from '../../base/assert';
+import { NOTHING } from '../../base/lists';
 import type { DeadlineWheel } from '../deadlines';
 import { appended, notAppended } from '../outcomes';
 import type { AppendOutcome, Lease } from '../types';

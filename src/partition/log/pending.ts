@@ -1,5 +1,5 @@
 import type { EntryKind, LogEntry } from '../../../storage';
-import { assert } from '../../assert';
+import { assert } from '../../base/assert';
 import { Deadline } from '../deadlines';
 import type { AppendListener, Lease } from '../types';
 

@@ -15,8 +15,8 @@ import {
   type LastOfProducer,
   type ListEncoder,
 } from '../../../storage';
-import { assert } from '../../assert';
-import { added, type GrowingList, NOTHING } from '../../lists';
+import { assert } from '../../base/assert';
+import { added, type GrowingList, NOTHING } from '../../base/lists';
 import type { ProducerDescription } from '../types';
 import type { BatchInfo, ProducerEntry, ProducerResult } from './producer-entry';
 import { checkInfo, copyEntry, newEntry, noteInfo } from './producer-entry';

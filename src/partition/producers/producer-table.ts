@@ -3,7 +3,7 @@
  * snapshot entries, in pages that are sorted by producer id. Only those that wrote last are objects.
  */
 
-import { NOTHING } from '../../lists';
+import { NOTHING } from '../../base/lists';
 import { newEntry, type ProducerEntry, REMEMBERED_BATCHES_MAX } from './producer-entry';
 import { entryEnd, entryIdAt, expiryTimestampAt, readEntry, writeEntry } from './producer-snapshot';
 

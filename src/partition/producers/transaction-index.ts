@@ -4,8 +4,8 @@
  */
 
 import type { AbortedTransaction } from '../../../storage';
-import { assert } from '../../assert';
-import { added, type GrowingList, NOTHING } from '../../lists';
+import { assert } from '../../base/assert';
+import { added, type GrowingList, NOTHING } from '../../base/lists';
 
 /** Most partitions never have a transaction, so they share this empty map, which is never modified. */
 const NONE_OPEN: ReadonlyMap<number, number> = new Map();

@@ -1,7 +1,7 @@
 /** The leader's view of its followers' logs, and the appends that it may acknowledge as a result. */
 import { ErrorCode } from '../../../protocol';
+import { NOTHING } from '../../base/lists';
 import type { MonotonicClock } from '../../host/host';
-import { NOTHING } from '../../lists';
 import type { RaftNode } from '../context';
 import type { Acks } from '../log/acks';
 import type { ReplicaInfo } from '../types';

@@ -17,7 +17,7 @@ import {
   sameReplica,
 } from '../../../raft';
 import { EntryKind, type LogEdge, type LogEntry } from '../../../storage';
-import { assert } from '../../assert';
+import { assert } from '../../base/assert';
 import type { RaftMessage } from '../../cluster/types';
 import { noPeers, type RaftNode, type ReplicaContext } from '../context';
 import type { PartitionLog } from '../log/partition-log';

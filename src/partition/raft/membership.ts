@@ -13,7 +13,7 @@ import {
   type ReplicaId,
 } from '../../../raft';
 import type { SavedAt } from '../../../storage';
-import { NOTHING } from '../../lists';
+import { NOTHING } from '../../base/lists';
 import type { Assignment, RaftNode, ReplicaContext } from '../context';
 import { isDamage } from '../errors';
 import type { PartitionLog } from '../log/partition-log';

@@ -2,7 +2,7 @@
 
 import { ErrorCode } from '../../../protocol';
 import { EntryKind } from '../../../storage';
-import { assert } from '../../assert';
+import { assert } from '../../base/assert';
 import type { TopicConfig } from '../../config/topic-config';
 import { encodeLogStart } from '../log/recovery';
 import { encodeProducerExpiry } from '../producers/producer-snapshot';

@@ -1,6 +1,6 @@
 import type { HardState } from '../../../raft';
 import type { DiskError, LogStore, LogStoreOptions, StoredLog } from '../../../storage';
-import { assert } from '../../assert';
+import { assert } from '../../base/assert';
 import type { Host } from '../../host/host';
 import type { LogDriver } from '../log/partition-log';
 import type { FetchPark } from '../log/purgatory';

@@ -27,7 +27,7 @@ export const AREAS: readonly Area[] = [
   folder('services/console/server', ...OF_ALL_PORTS),
   {
     name: 'rollback detection',
-    sources: ['src/broker/generations.ts', 'src/term-ids.ts', 'src/partition/hosted/rollback-guard.ts'],
+    sources: ['src/broker/generations.ts', 'src/base/term-ids.ts', 'src/partition/hosted/rollback-guard.ts'],
     tests: [
       'tests/src/broker/generations.test.ts',
       'tests/src/broker/generations.slow.test.ts',

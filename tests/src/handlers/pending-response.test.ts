@@ -1,4 +1,4 @@
-import { assert } from '../../../src/assert';
+import { assert } from '../../../src/base/assert';
 import { PendingResponse } from '../../../src/handlers/pending-response';
 import { withPromise } from '../../../src/handlers/with-promise';
 

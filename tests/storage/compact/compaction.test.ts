@@ -17,7 +17,7 @@ import {
   type NewRecord,
 } from '../../../protocol/batch/record-build';
 import { recordsOf } from '../../../protocol/batch/records';
-import { encodeTermId } from '../../../src/term-ids';
+import { encodeTermId } from '../../../src/base/term-ids';
 import type { MemoryDisk } from '../../../storage/disk/disk-memory';
 import { CorruptEntryError } from '../../../storage/errors';
 import type { Log } from '../../../storage/log/log';

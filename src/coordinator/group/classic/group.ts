@@ -4,7 +4,7 @@ import {
   ErrorCode,
   encodeGroupRecord,
 } from '../../../../protocol';
-import { assert } from '../../../assert';
+import { assert } from '../../../base/assert';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Deadline } from '../../deadlines';
 import type { GroupContext } from '../context';

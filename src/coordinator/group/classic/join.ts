@@ -1,7 +1,7 @@
 /** JoinGroup: members enter a group and its next generation. */
 
 import { ErrorCode } from '../../../../protocol';
-import { assert } from '../../../assert';
+import { assert } from '../../../base/assert';
 import { randomUuid } from '../../../metadata/topic-id';
 import { Deadline } from '../../deadlines';
 import { coordinatorErrorOf } from '../../errors';

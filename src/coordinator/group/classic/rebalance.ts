@@ -1,7 +1,7 @@
 /** Rebalances: which members the group waits for, how long, and which it drops. */
 
 import { ErrorCode } from '../../../../protocol';
-import { assert } from '../../../assert';
+import { assert } from '../../../base/assert';
 import { logEvent } from '../../../telemetry/events';
 import { counted } from '../../../text/counted';
 import { Deadline } from '../../deadlines';

@@ -1,4 +1,4 @@
-import { discard } from '../../src/discard';
+import { discard } from '../../../src/base/discard';
 
 test('a discarded buffer is empty at once where Node can free it, and unchanged elsewhere', () => {
   const bytes = Buffer.allocUnsafeSlow(100_000);

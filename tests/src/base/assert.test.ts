@@ -1,5 +1,5 @@
 import { AssertionError } from 'node:assert/strict';
-import { assert } from '../../src/assert';
+import { assert } from '../../../src/base/assert';
 
 describe('assert', () => {
   test('throws an AssertionError only for a falsy condition', () => {

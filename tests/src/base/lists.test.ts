@@ -1,4 +1,4 @@
-import { added, type GrowingList, NOTHING } from '../../src/lists';
+import { added, type GrowingList, NOTHING } from '../../../src/base/lists';
 
 test('a list grows in order, and the shared empty list stays empty', () => {
   let list: GrowingList<number> = NOTHING;

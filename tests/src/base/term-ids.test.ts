@@ -5,7 +5,7 @@ import {
   termIdAt,
   termIdsUpTo,
   withTermId,
-} from '../../src/term-ids';
+} from '../../../src/base/term-ids';
 
 const noop = (term: number) => ({ term, index: 10 * term, bytes: encodeTermId(100 + term) });
 
