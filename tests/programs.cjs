@@ -422,7 +422,7 @@ function main([command, ...args]) {
   if (problem !== null) fail(`${problem}\nOptions: ${program.options}`);
   // .ci/run sets the variable once its `npm ci` has built everything.
   if (program.build && process.env.PYRALOG_IS_BUILT !== '1')
-    runNode(['docker/build.mjs', ...(program.build === true ? ['code'] : program.build)]);
+    runNode(['docker/build/build.mjs', ...(program.build === true ? ['code'] : program.build)]);
   const runner = require.resolve('./support/run.cjs');
   const all = [runner, program.file, ...args, ...(program.args ?? [])];
   if (program.flags) return runNode([...program.flags, ...all]);

@@ -32,7 +32,7 @@ async function runAll(report: Report): Promise<void> {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
   const check = (name: string, body: () => Promise<unknown>) =>
     report.case(name, async () => void (await body()), WITHIN_MS);
-  await check('the package builds', () => succeeds('node', 'docker/build.mjs'));
+  await check('the package builds', () => succeeds('node', 'docker/build/build.mjs'));
   await check('npm start runs in cmd.exe', async () =>
     assert.equal(
       (await succeeds('cmd', '/c', 'npm start --silent -- --version')).trim().split('\n').at(-1),

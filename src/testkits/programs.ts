@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { librariesOf, licensesOf } from '../../docker/libraries.mjs';
+import { librariesOf, licensesOf } from '../../docker/build/libraries.mjs';
 import manifest from '../../package.json';
 
 export interface KitInputs {
@@ -30,7 +30,7 @@ export function run(program: string, args: readonly string[], cwd = '.', env: No
 
 /** The bundles of the npm package, with one file for each library that they require. Returns `directory`. */
 export async function stagePayload(directory: string): Promise<string> {
-  run(process.execPath, ['docker/build.mjs', 'code']);
+  run(process.execPath, ['docker/build/build.mjs', 'code']);
   const bundles = manifest.files.filter((path) => path.endsWith('.js') && `./${path}` !== manifest.main);
   for (const path of bundles) cpSync(path, join(directory, relative('dist', path)));
   const portable = Object.keys(manifest.dependencies).filter((name) => !NATIVE.includes(name));
@@ -85,7 +85,7 @@ export function stageExecutable(directory: string, payloadDirectory: string): st
     console.warn(
       'This Node needs shared libraries of this machine, and so will the executable. To distribute the kits, build them with a release from nodejs.org.',
     );
-  run(process.execPath, ['tests/support/run.cjs', 'docker/executable.ts']);
+  run(process.execPath, ['tests/support/run.cjs', 'docker/build/executable.ts']);
   const name = process.platform === 'win32' ? 'pyralog.exe' : 'pyralog';
   cpSync(join('dist', name), join(directory, name));
   return join(directory, name);

@@ -12,7 +12,7 @@ afterEach(() => rmSync(outdir, { recursive: true }));
 /** Runs the build as the `prepare` script of `npm COMMAND`. */
 function prepare(command: string): void {
   const env = { ...process.env, npm_command: command, npm_lifecycle_event: 'prepare' };
-  execFileSync(process.execPath, ['docker/build.mjs', 'code', '--outdir', outdir], { env });
+  execFileSync(process.execPath, ['docker/build/build.mjs', 'code', '--outdir', outdir], { env });
 }
 
 test('a rebuild replaces changed files atomically and leaves the others alone', () => {
@@ -56,5 +56,5 @@ test('npx builds if there is no build', () => {
 
 test('the prepare script calls the build directly, so that the build can recognise npx', () => {
   const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { scripts: Record<string, string> };
-  expect(scripts.prepare).toBe('node docker/build.mjs');
+  expect(scripts.prepare).toBe('node docker/build/build.mjs');
 });

@@ -1,5 +1,5 @@
 /**
- * Folders from which the package can be imported. docker/build.mjs builds it once per jest run, inside the
+ * Folders from which the package can be imported. docker/build/build.mjs builds it once per jest run, inside the
  * project, where its dependencies are found.
  */
 import { execFileSync } from 'node:child_process';
@@ -36,7 +36,7 @@ function buildOnce(target: string, build: (staging: string) => string): void {
 }
 
 function runBuild(outdir: string, ...steps: readonly string[]): void {
-  execFileSync(process.execPath, [join(root, 'docker/build.mjs'), ...steps, '--outdir', outdir]);
+  execFileSync(process.execPath, [join(root, 'docker/build/build.mjs'), ...steps, '--outdir', outdir]);
 }
 
 export function makePackageFolder(options: { readonly types: boolean }): PackageFolder {

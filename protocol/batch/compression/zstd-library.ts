@@ -1,4 +1,4 @@
-/** The files of the package for zstd. `docker/executable.ts` replaces this file: there they are built in. */
+/** The files of the package for zstd. `docker/build/executable.ts` replaces this file: there they are built in. */
 import { readFileSync } from 'node:fs';
 import { compileFunction } from 'node:vm';
 

@@ -1,4 +1,4 @@
-// Builds the package: `node docker/build.mjs [code] [types] [cache] [--outdir DIR]`. Without a step name it runs
+// Builds the package: `node docker/build/build.mjs [code] [types] [cache] [--outdir DIR]`. Without a step name it runs
 // all three. Plain JavaScript, so that it needs nothing compiled first.
 //
 // A running broker loads bundles on demand, and several builds may run at once. So unchanged files are left alone,
@@ -24,7 +24,7 @@ import { buildFeatures, LOADERS } from './features.mjs';
 import { billOfMaterials, librariesOf, licensesOf, PACKAGE_FOLDER } from './libraries.mjs';
 import { checkClasses, contentsOf } from './processes.mjs';
 
-const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
+const root = resolve(dirname(fileURLToPath(import.meta.url)), '../..');
 const require = module.createRequire(import.meta.url);
 
 /** Each bundle with its source. They are separate so that, for instance, a health check does not load the broker. */
@@ -186,7 +186,7 @@ async function buildCode(outdir) {
     sourcesContent: false,
   };
   // A feature contains the devDependencies that it imports.
-  const external = ['bundle:*', ...Object.keys(require('../package.json').dependencies)];
+  const external = ['bundle:*', ...Object.keys(require('../../package.json').dependencies)];
   const features = await buildFeatures({ ...options, external, plugins: [linkJose, linkLibraries] });
   const plugins = [linkJose, linkLibraries, features.plugin, linkBundles, inlinePino];
   const results = [
@@ -225,7 +225,7 @@ async function buildCodeCache(outdir) {
   if ('enableCompileCache' in module) return;
   await withTemporaryDirectory(async (directory) => {
     const outfile = join(directory, 'write-code-cache.cjs');
-    await build({ ...common, entryPoints: ['docker/write-code-cache.ts'], outfile });
+    await build({ ...common, entryPoints: ['docker/build/write-code-cache.ts'], outfile });
     const args = [outfile, join(outdir, 'start.js'), join(directory, 'data')];
     const options = { encoding: 'utf8', timeout: CACHE_TIMEOUT_MS };
     const { status, stdout, stderr } = spawnSync(process.execPath, args, options);

@@ -54,7 +54,7 @@ export function checkClasses(contents) {
   const listed = Object.values(PROCESSES).flat();
   const problems = [...contents.keys()]
     .filter((name) => !listed.includes(name))
-    .map((name) => `Add the bundle ${name}.js to a process in docker/processes.mjs.`);
+    .map((name) => `Add the bundle ${name}.js to a process in docker/build/processes.mjs.`);
   for (const [description, names] of Object.entries(PROCESSES)) {
     const owners = new Map();
     for (const name of names) {

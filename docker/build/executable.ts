@@ -17,7 +17,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type BuildOptions, build, type Plugin, transform } from 'esbuild';
-import { addonPath } from '../src/host/node/file-lock-addon';
+import { addonPath } from '../../src/host/node/file-lock-addon';
 import { buildFeatures } from './features.mjs';
 
 const isWindows = process.platform === 'win32';

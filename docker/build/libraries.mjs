@@ -27,7 +27,7 @@ function noticesOf(files) {
 }
 
 /** The texts for packages that name their licenses but do not include them, by their paths in the repository. */
-const SUPPLIED_LICENSES = { '@bokuweb/zstd-wasm': 'docker/zstd-wasm-license.txt' };
+const SUPPLIED_LICENSES = { '@bokuweb/zstd-wasm': 'docker/build/zstd-wasm-license.txt' };
 
 export function licensesOf(libraries) {
   const texts = libraries.map(({ files, folder, license, name, version }) => {

@@ -4,8 +4,8 @@
  * schema registry gets a cache too.
  */
 import v8 from 'node:v8';
-import type { StartArguments } from '../src/cli/start/arguments';
-import { loadToKeep } from '../src/cli/start/code-cache';
+import type { StartArguments } from '../../src/cli/start/arguments';
+import { loadToKeep } from '../../src/cli/start/code-cache';
 
 interface BrokerProgram {
   start(options: StartArguments): Promise<void>;
