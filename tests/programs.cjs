@@ -4,12 +4,9 @@
 const { spawnSync } = require('node:child_process');
 const { readFileSync } = require('node:fs');
 
-const SEEDS = '--seeds N --first N --seed N --seconds N --workers N --failures N --trace';
-
 /**
  * `build`: needs the bundles in dist/, or the listed steps of the build.
  * `args`: defaults that the user's arguments override. `flags` go to Node.
- * `options`: all that the program takes, where it does not check them itself. `N` stands for a whole number.
  */
 const COMMANDS = {
   bench: {
@@ -21,8 +18,6 @@ const COMMANDS = {
     failover: {
       file: 'tests/bench/cluster/loaded.ts',
       build: true,
-      options:
-        '--partitions COUNT,COUNT --signals SIGNAL,SIGNAL --rate N --rounds N --before N --after N --against COMMIT',
       about: 'failover and graceful shutdown with hundreds or thousands of busy partitions',
     },
     log: { file: 'tests/bench/log/figures.ts', about: 'the storage engine inside a broker' },
@@ -36,55 +31,46 @@ const COMMANDS = {
     },
     testkit: {
       file: 'tests/bench/testkit.ts',
-      options: '--rounds N --no-build',
       about: "start and reset of the Java test kit, against Spring's embedded Kafka",
     },
     security: { file: 'tests/bench/security/run.ts', build: true, about: 'the cost of TLS, SASL and ACLs' },
     age: {
       file: 'tests/bench/age/run.ts',
-      options: '--only WORD,WORD --size N',
       about: 'growth of each API, periodic task and start with the stored state',
     },
     scaling: {
       file: 'tests/bench/scaling/run.ts',
       build: true,
-      options: '--only WORD,WORD --size N',
       about: 'growth of each API with its arrays; memory limits',
     },
     cost: {
       file: 'tests/bench/cost/run.ts',
       build: true,
-      options: '--only CASE,CASE --functions N --update',
       about: 'function calls, allocations and system calls for each request, against budgets',
     },
     registry: {
       file: 'tests/bench/registry.ts',
       build: ['code', 'cache'],
-      options: '--rounds N --only PART,PART',
       about: 'start time, look-ups, load time and stalls of the schema registry',
     },
     console: {
       file: 'tests/bench/console.ts',
       build: true,
-      options: '--only WORD,WORD --records N --items N --rounds N',
       about: "the console's first page, search and lists; their effect on producers",
     },
     import: {
       file: 'tests/bench/import.ts',
       build: true,
-      options: '--mb N --partitions N --records N --rounds N',
       about: "the import of Kafka's directory against cp, and after a kill",
     },
     mirror: {
       file: 'tests/bench/mirror.ts',
       build: true,
-      options: '--records N --partitions N',
       about: 'throughput of a mirror against MirrorMaker 2, and its lag',
     },
     capacity: {
       file: 'tests/bench/capacity.ts',
       build: true,
-      options: '--memory N --kafka-heap N --only PART,PART --brokers NAME,NAME',
       about: 'producers, transactional ids and groups that fit into a container, against Kafka',
     },
     floor: { file: 'tests/bench/floor/server.ts', about: 'starts the minimal broker that --floor measures' },
@@ -97,7 +83,6 @@ const COMMANDS = {
     avro: { file: 'tests/bench/avro.ts', about: 'validating and transcoding Avro; CPU time per budget step' },
     'json-schema': {
       file: 'tests/bench/json-schema.ts',
-      options: '--against COMMIT --only WORD',
       about: 'validating records against JSON Schemas',
     },
     validation: { file: 'tests/bench/validation.ts', build: true, about: 'the cost of schema validation' },
@@ -106,75 +91,61 @@ const COMMANDS = {
   sim: {
     brokers: {
       file: 'tests/sim/brokers-sim.ts',
-      options: SEEDS,
       about: 'whole brokers with clients and faults',
     },
     moves: {
       file: 'tests/sim/brokers-sim.ts',
       args: ['--first', '1000000000'],
-      options: SEEDS,
       about: 'the same while replicas move',
     },
-    shares: { file: 'tests/sim/shares-sim.ts', options: SEEDS, about: 'the same with share groups' },
-    pressure: { file: 'tests/sim/pressure-sim.ts', options: SEEDS, about: 'the same while memory is short' },
+    shares: { file: 'tests/sim/shares-sim.ts', about: 'the same with share groups' },
+    pressure: { file: 'tests/sim/pressure-sim.ts', about: 'the same while memory is short' },
     liveness: {
       file: 'tests/sim/liveness-sim.ts',
-      options: SEEDS,
       about: 'progress while a minority has lasting faults',
     },
     scale: {
       file: 'tests/sim/scale-sim.ts',
-      options: '--brokers COUNT,COUNT --replicas N --seed N --functions N',
       about: 'growth of messages, bytes and work with the number of brokers',
     },
     operator: {
       file: 'tests/sim/operator-sim.ts',
-      options: SEEDS,
       about: 'clusters whose disks are wiped, rolled back, cloned and recovered',
     },
     copies: {
       file: 'tests/sim/copies-sim.ts',
-      options: SEEDS,
       about: 'backups, restores, exports, imports and mirrors in random order, against a model',
     },
     controls: {
       file: 'tests/sim/controls-sim.ts',
-      options: SEEDS,
       about: 'random sequences of test controls, with clients that outlive them',
     },
     registry: {
       file: 'tests/sim/registry-sim.ts',
-      options: SEEDS,
       about: "the schema registry's store, with faults and compaction",
     },
     mirror: {
       file: 'tests/sim/mirror-sim.ts',
-      options: SEEDS,
       about: 'one cluster that mirrors another, with faults on both',
     },
     storage: {
       file: 'tests/sim/storage/storage-sim.ts',
-      options: `${SEEDS} --windows --damage`,
       about: 'the log store on a disk that loses unsynced data',
     },
     raft: {
       file: 'tests/raft/raft-sim.ts',
-      options: '--seeds N --seed N --events N',
       about: 'the Raft core',
     },
     partition: {
       file: 'tests/sim/partition/partition-sim.ts',
-      options: '--seeds N --seed N --steps N',
       about: 'replicated partitions',
     },
     links: {
       file: 'tests/src/cluster/links-sim.ts',
-      options: '--seeds N --seed N',
       about: 'the connections between brokers',
     },
     transactions: {
       file: 'tests/src/coordinator/transaction/chaos-sim.ts',
-      options: '--seeds N --seed N --lines N',
       about: 'the transaction coordinator',
     },
   },
@@ -187,7 +158,6 @@ const COMMANDS = {
     lasting: {
       file: 'tests/chaos/lasting.ts',
       build: true,
-      options: '--seconds N --seed N --only FAULT,FAULT',
       about: 'lasting faults of links and disks, in network namespaces',
     },
     storage: {
@@ -218,7 +188,6 @@ const COMMANDS = {
     rolling: {
       file: 'tests/chaos/rolling.ts',
       build: true,
-      options: '--probe PATH --replicas N',
       about: 'a rolling restart under load, gated by the probe alone',
     },
     upgrade: { file: 'tests/chaos/upgrade.ts', build: true, about: 'rolling upgrades from earlier releases' },
@@ -231,28 +200,22 @@ const COMMANDS = {
   fuzz: {
     frames: {
       file: 'tests/fuzz/fuzz.ts',
-      options:
-        '--count N --first N --seed N --kinds KIND,KIND --problems N --hang-ms N --plant FAULT --oracle --verdicts FILE --write FILE',
       about: 'malformed frames',
     },
     import: {
       file: 'tests/fuzz/import.ts',
-      options: '--count N --first N',
       about: 'damaged log directories of Kafka',
     },
     unauthenticated: {
       file: 'tests/fuzz/unauthenticated-run.ts',
-      options: '--frames N --seed N --oracle',
       about: 'frames from clients that never authenticate',
     },
     search: {
       file: 'tests/fuzz/search.ts',
-      options: '--count N --seed N',
       about: "the console's search queries",
     },
     contents: {
       file: 'tests/fuzz/contents/run.ts',
-      options: '--only PARSER,PARSER --count N --first N --seed N',
       about: 'the parsers of tokens, SASL messages and other contents of requests',
     },
   },
@@ -262,8 +225,6 @@ const COMMANDS = {
     year: {
       file: 'tests/soak/year/run.ts',
       build: true,
-      options:
-        '--short --profile --memory MIB,MIB --image NAME --days N --jobs-per-day N --subtasks N --checkpoint-seconds N --busy-hours N --busy-checkpoint-seconds N --rows N --updates N --step-minutes N --idle-seconds N',
       about: 'a year of CI jobs and a CDC pipeline in a small container, in virtual time',
     },
   },
@@ -277,7 +238,6 @@ const COMMANDS = {
   mutants: {
     listed: {
       file: 'tests/mutants/run.ts',
-      options: '--only WORD --count N --seconds N --rotate N --seeds N --record',
       about: 'handwritten bugs that the simulators and tests must find',
     },
     generated: {
@@ -304,13 +264,11 @@ const COMMANDS = {
     console: {
       file: 'compat-tests/console/run.ts',
       build: true,
-      options: '--only WORD,WORD --quick',
       about: 'the console in headless Chromium',
     },
     screenshots: {
       file: 'compat-tests/console/screenshots.ts',
       build: true,
-      options: '--out FOLDER',
       about: 'pictures of the console; renews docs/guides/console.png',
     },
     kubernetes: {
@@ -332,7 +290,6 @@ const COMMANDS = {
     },
     avro: {
       file: 'tests/oracle/avro/check.ts',
-      options: '--seed N --count N',
       about: "generated Avro schemas and payloads against Apache Avro's Java classes",
     },
     s3: { file: 'compat-tests/s3/run.ts', build: true, about: 'backups to a real S3 server, with faults' },
@@ -344,7 +301,6 @@ const COMMANDS = {
     },
     protoc: {
       file: 'tests/oracle/protoc/run.ts',
-      options: '--seed N --count N',
       about: 'generated .proto files against protoc',
     },
     releases: {
@@ -359,12 +315,10 @@ const COMMANDS = {
     },
     'testkit-python': {
       file: 'compat-tests/testkit-python/run.ts',
-      options: '--quick',
       about: 'the wheels, installed into new projects',
     },
     'testkit-java': {
       file: 'compat-tests/testkit-java/run.ts',
-      options: '--only PART,PART --no-build',
       about: 'the jars, installed into new Maven and Gradle projects',
     },
     'testkit-go': { file: 'compat-tests/testkit-go/run.ts', build: true, about: 'the Go example' },
@@ -382,27 +336,12 @@ function runNode(args) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
-/** The comment at the top of the program's file, and its options. */
-function help({ file, options }) {
-  const [, header] = /^\/\*\*([\s\S]*?)\*\//.exec(readFileSync(file, 'utf8'));
-  return `${header.replace(/^ ?\*? ?/gm, '').trim()}${options ? `\n\nOptions: ${options}` : ''}`;
-}
-
-/** Returns a message about the first argument that does not fit `options`, or null. */
-function checkOptions(options, args) {
-  const values = new Map(
-    [...options.matchAll(/(--\S+)(?: ([A-Z,]+))?/g)].map(([, name, value]) => [name, value]),
-  );
-  for (let at = 0; at < args.length; at++) {
-    const name = args[at];
-    if (!values.has(name)) return `Unknown argument "${name}".`;
-    if (values.get(name) === undefined) continue;
-    const value = args[++at];
-    if (value === undefined) return `${name} needs a value.`;
-    if (values.get(name) === 'N' && !/^\d+$/.test(value))
-      return `${name} takes a whole number, not "${value}".`;
-  }
-  return null;
+/** Prints the comment at the top of the program's file. Returns whether the program can list its options itself. */
+function printHelp({ file }) {
+  const source = readFileSync(file, 'utf8');
+  const [, header] = /^\/\*\*([\s\S]*?)\*\//.exec(source);
+  console.log(`${header.replace(/^ ?\*? ?/gm, '').trim()}\n`);
+  return /\/(support\/options|seed-program)';/.test(source);
 }
 
 function fail(message) {
@@ -414,17 +353,16 @@ function main([command, ...args]) {
   const programs = COMMANDS[command];
   const isNamed = Object.hasOwn(programs, args[0]);
   const program = isNamed ? programs[args.shift()] : Object.values(programs)[0];
-  if (args.includes('--help'))
-    return console.log(isNamed ? help(program) : `${list(command)}\n\n${help(program)}`);
+  const wantsHelp = args.includes('--help');
+  if (wantsHelp && !isNamed) console.log(`${list(command)}\n`);
+  if (wantsHelp && !printHelp(program)) return;
   if (!isNamed && !program.takesNames && /^[^-]/.test(args[0] ?? ''))
     fail(`Unknown name "${args[0]}".\n${list(command)}`);
-  const problem = program.options === undefined ? null : checkOptions(program.options, args);
-  if (problem !== null) fail(`${problem}\nOptions: ${program.options}`);
   // .ci/run sets the variable once its `npm ci` has built everything.
-  if (program.build && process.env.PYRALOG_IS_BUILT !== '1')
+  if (program.build && !wantsHelp && process.env.PYRALOG_IS_BUILT !== '1')
     runNode(['docker/build/build.mjs', ...(program.build === true ? ['code'] : program.build)]);
   const runner = require.resolve('./support/run.cjs');
-  const all = [runner, program.file, ...args, ...(program.args ?? [])];
+  const all = [runner, program.file, ...(program.args ?? []), ...args];
   if (program.flags) return runNode([...program.flags, ...all]);
   // In this process, so that signals reach the program and it can stop its brokers.
   process.argv = [process.argv[0], ...all];

@@ -5,11 +5,11 @@ const run = (...args: readonly string[]) =>
 
 test.each([
   { args: ['sim', 'storge'], message: 'Unknown name "storge"' },
-  { args: ['sim', 'links', '--sedes', '2'], message: 'Unknown argument "--sedes"' },
-  { args: ['sim', '--seeds', '1', 'links'], message: 'Unknown argument "links"' },
+  { args: ['sim', 'links', '--sedes', '2'], message: "Unknown option '--sedes'" },
+  { args: ['sim', '--seeds', '1', 'links'], message: "Unexpected argument 'links'" },
   { args: ['sim', '--seeds', 'abc'], message: '--seeds takes a whole number, not "abc"' },
-  { args: ['mutants', '--cuont', '1'], message: 'Unknown argument "--cuont"' },
-  { args: ['fuzz', '--count'], message: '--count needs a value' },
+  { args: ['mutants', '--cuont', '1'], message: "Unknown option '--cuont'" },
+  { args: ['fuzz', '--count'], message: "'--count <value>' argument missing" },
 ])('$args is rejected before anything runs', ({ args, message }) => {
   expect(run(...args)).toMatchObject({ status: 2, stdout: '', stderr: expect.stringContaining(message) });
 });
@@ -21,6 +21,10 @@ test('--help prints the programs of a family, and the options of a named one', (
 
 test.each(['differential', 'mutants'])('%s --help prints its usage without a run', (command) => {
   expect(run(command, '--help')).toMatchObject({ status: 0, stdout: expect.stringContaining('--only') });
+});
+
+test('a program receives every option that it declares', () => {
+  expect(run('bench', 'cost', '--raise', ' ').stderr).toContain('--raise needs a reason');
 });
 
 test('the named program runs with its options', () => {

@@ -4,8 +4,8 @@
  * folder for pictures of the screens that need more than the shop of screenshots.ts.
  */
 import assert from 'node:assert/strict';
-import { parseArgs } from 'node:util';
 import { killBrokers } from '../../tests/support/broker-process';
+import { readOptions } from '../../tests/support/options';
 import { isInstalled } from '../process';
 import { Report } from '../report';
 import { adminCases } from './admin-cases';
@@ -19,9 +19,7 @@ import { screenCases } from './screen-cases';
 import { startClients, startShop } from './shop';
 
 async function main(): Promise<void> {
-  const { only = '', quick } = parseArgs({
-    options: { only: { type: 'string' }, quick: { type: 'boolean' } },
-  }).values;
+  const { only = '', quick } = readOptions({ only: 'text', quick: 'flag' });
   const cases = [
     ...recordCases,
     ...screenCases,

@@ -6,8 +6,8 @@ import { copyFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { killBrokers } from '../../tests/support/broker-process';
+import { readOptions } from '../../tests/support/options';
 import { launchBrowser, Tab } from './browser';
 import { startClients, startShop } from './shop';
 
@@ -46,9 +46,7 @@ async function capture(tab: Tab, file: string): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const { out = join(tmpdir(), 'pyralog-screenshots') } = parseArgs({
-    options: { out: { type: 'string' } },
-  }).values;
+  const { out = join(tmpdir(), 'pyralog-screenshots') } = readOptions({ out: 'text' });
   const [browser, broker] = await Promise.all([launchBrowser(), startShop()]);
   try {
     const clients = await startClients(broker);

@@ -18,6 +18,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { FAST_JVM, fetchLibraries, PLATFORM } from '../../src/testkits/java/build';
 import { version } from '../../src/version';
+import { readOptions } from '../../tests/support/options';
 import { writeExamples } from '../examples';
 import { run, runOk } from '../process';
 import type { Report } from '../report';
@@ -165,8 +166,8 @@ const parts: Readonly<Record<string, (report: Report) => Promise<void>>> = {
   gradle,
 };
 
-const onlyAt = process.argv.indexOf('--only');
-const chosen = onlyAt < 0 ? Object.keys(parts) : process.argv[onlyAt + 1]!.split(',');
+const { only } = readOptions({ only: 'text', 'no-build': 'flag' });
+const chosen = only?.split(',') ?? Object.keys(parts);
 
 const suite: Suite = {
   name: NAME,

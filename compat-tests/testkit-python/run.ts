@@ -19,6 +19,7 @@ import { join, resolve } from 'node:path';
 import { stagePayload } from '../../src/testkits/programs';
 import { buildWheel } from '../../src/testkits/python/build';
 import { version } from '../../src/version';
+import { readOptions } from '../../tests/support/options';
 import { writeExamples } from '../examples';
 import { type RunOptions, run, runOk } from '../process';
 import { prepareEnvironment, pythonOf } from '../python';
@@ -31,7 +32,7 @@ const KIT = resolve('src/testkits/python');
 const SMALL_WHEEL = `pyralog-${version}-py3-none-any.whl`;
 const SITE_PACKAGES = ['-c', 'import sysconfig; print(sysconfig.get_path("purelib"))'];
 
-const isQuick = process.argv.includes('--quick');
+const { quick: isQuick = false } = readOptions({ quick: 'flag' });
 const work = mkdtempSync(join(tmpdir(), 'pyralog-python-'));
 process.once('exit', () => rmSync(work, { recursive: true, force: true }));
 const wheels = isQuick ? work : resolve('dist/testkits');

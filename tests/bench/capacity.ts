@@ -8,18 +8,17 @@
 import { mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { jarFolder } from '../../compat-tests/jvm';
 import { runOk } from '../../compat-tests/process';
 import { sampleValues } from '../../src/config/sample-values';
 import { fetchKafka, formatKafka, randomId } from '../differential/peer';
 import { Client, range } from '../soak/year/client';
 import { ContainerProcess, NODE_IMAGE } from '../soak/year/container';
+import { readOptions } from '../support/options';
 import { freePorts } from '../support/ports';
 
-const text = { type: 'string' } as const;
-const { values } = parseArgs({ options: { memory: text, 'kafka-heap': text, only: text, brokers: text } });
-const memoryMib = Number(values.memory ?? 512);
+const values = readOptions({ memory: 'number', 'kafka-heap': 'number', only: 'text', brokers: 'text' });
+const memoryMib = values.memory ?? 512;
 const TOPIC = 'events';
 const PARTITIONS = range(100);
 const CONNECTIONS = 100;

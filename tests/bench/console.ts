@@ -8,7 +8,6 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
 import { launchBrowser, Tab } from '../../compat-tests/console/browser';
 import { ProduceRequest, ProduceResponse } from '../../protocol';
 import { buildBatch } from '../../protocol/batch';
@@ -18,19 +17,13 @@ import { Cluster, parseBootstrap, pause } from '../../src/client/cluster';
 import { check } from '../../src/client/errors';
 import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
 import { ConsoleClient } from '../support/console-client';
+import { readOptions } from '../support/options';
 import { median } from '../support/statistics';
 
-const { values } = parseArgs({
-  options: {
-    records: { type: 'string' },
-    rounds: { type: 'string' },
-    only: { type: 'string' },
-    items: { type: 'string' },
-  },
-});
-const RECORDS = Number(values.records ?? 10_000_000);
-const ROUNDS = Number(values.rounds ?? 9);
-const ITEMS = Number(values.items ?? 10_000);
+const values = readOptions({ only: 'text', records: 'number', items: 'number', rounds: 'number' });
+const RECORDS = values.records ?? 10_000_000;
+const ROUNDS = values.rounds ?? 9;
+const ITEMS = values.items ?? 10_000;
 const PARTITIONS = 4;
 const BATCH_RECORDS = 500;
 

@@ -11,11 +11,11 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { buildBatch, setBaseOffset } from '../../protocol/batch';
 import { IMPORT_FOLDER, importedStore } from '../../src/data-dir/location';
 import { SegmentWriter } from '../../src/migration/kafka-dir/segment-writer';
 import { kraftNode, topicRecords, writeFiles } from '../src/migration/kafka-dir/support/kafka-files';
+import { readOptions } from '../support/options';
 import { waitUntil } from '../support/wait';
 
 const WRITE_SIZE_BYTES = 1 << 20;
@@ -98,12 +98,11 @@ function timed(
 }
 
 async function main(): Promise<void> {
-  const text = { type: 'string' } as const;
-  const { values } = parseArgs({ options: { mb: text, partitions: text, records: text, rounds: text } });
+  const values = readOptions({ mb: 'number', partitions: 'number', records: 'number', rounds: 'number' });
   const shape = {
-    sizeMb: Number(values.mb ?? 1_000),
-    partitionCount: Number(values.partitions ?? 8),
-    recordsPerBatch: Number(values.records ?? 16),
+    sizeMb: values.mb ?? 1_000,
+    partitionCount: values.partitions ?? 8,
+    recordsPerBatch: values.records ?? 16,
   };
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-bench-'));
   const [directory, copy] = [join(folder, 'kafka'), join(folder, 'copy')];
@@ -115,7 +114,7 @@ async function main(): Promise<void> {
     await generate(directory, shape);
     const speeds: number[] = [];
     let peakMb = 0;
-    for (let round = 0; round < Number(values.rounds ?? 3); round++) {
+    for (let round = 0; round < (values.rounds ?? 3); round++) {
       const copied = timed('sh', ['-c', 'cp -r --reflink=never "$0" "$1" && sync', directory, copy]);
       remove(copy);
       const imported = timed(process.execPath, ['-e', WITH_USAGE, 'pyralog', 'import', directory]);

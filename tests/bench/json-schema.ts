@@ -8,7 +8,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { runOk } from '../../compat-tests/process';
-import { commandArgs, folder, runProgram } from './brokers';
+import { readOptions } from '../support/options';
+import { folder, runProgram } from './brokers';
 import { figure } from './figure';
 import { inTurns, medianOf, ratioOf, type Side } from './turns';
 
@@ -156,8 +157,8 @@ function sideOf(
 }
 
 runProgram(async () => {
-  const { after } = commandArgs();
-  const commit = after('--against', '');
+  const options = readOptions({ against: 'text', only: 'text' });
+  const commit = options.against ?? '';
   const libraries = new Map([['present', libraryOf(process.cwd(), 'present')]]);
   if (commit !== '') {
     await runOk('git', ['archive', '--output', join(folder, 'source.tar'), commit, 'src', 'tsconfig.json']);
@@ -166,7 +167,7 @@ runProgram(async () => {
   }
   console.log(`| records | MB per CPU second | ${commit} | ratio |\n| --- | --: | --: | --: |`);
   for (const [title, kind] of Object.entries(kinds)) {
-    if (!title.includes(after('--only', ''))) continue;
+    if (!title.includes(options.only ?? '')) continue;
     const sides = [...libraries].map(([name, library]) => sideOf(name, library, kind));
     const { present, other } = await inTurns(ROUND_COUNT, sides, async () => {});
     const values = [medianOf(present, 'rate'), medianOf(other, 'rate'), ratioOf(present, other, 'rate')];

@@ -7,7 +7,6 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { fetchJars, kafkaVersion, virtualMachine } from '../../compat-tests/jvm';
 import { RealKafka, whilePyralogRuns } from '../../compat-tests/moving/real-kafka';
 import { runOk } from '../../compat-tests/process';
@@ -16,13 +15,12 @@ import { deleteTopics } from '../../src/client/admin/topics';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
 import { Reader } from '../../src/client/consume/reader';
 import { BrokerProcess } from '../support/broker-process';
+import { readOptions } from '../support/options';
 import { waitUntil } from '../support/wait';
 import { JVM_FLAGS } from './kafka';
 
-const { values } = parseArgs({
-  options: { records: { type: 'string', default: '1000000' }, partitions: { type: 'string', default: '4' } },
-});
-const COUNT = Number(values.records);
+const values = readOptions({ records: 'number', partitions: 'number' });
+const COUNT = values.records ?? 1_000_000;
 const RECORD_SIZE_BYTES = 1_000;
 const RATE = 20_000;
 const WITHIN_MS = 600_000;
@@ -145,7 +143,7 @@ async function compare(folder: string, source: string, target: string): Promise<
   try {
     await pyralog(
       source,
-      `topic create backlog --partitions ${values.partitions} --config message.timestamp.type=LogAppendTime`,
+      `topic create backlog --partitions ${values.partitions ?? 4} --config message.timestamp.type=LogAppendTime`,
     );
     await produce(source, COUNT, -1);
     // Otherwise the first copy would share the disk with the write-back of the source.

@@ -14,11 +14,12 @@ import { Cluster } from '../../src/client/cluster';
 import { Producer } from '../../src/client/produce/producer';
 import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
 import { costlySchema } from '../support/costly-schema';
+import { readOptions } from '../support/options';
 import { agent, bodyOf, STALL_CASES, type Stall, type Stalls, stallsOf, statusOf } from './registry-stalls';
 
-const option = (name: string): string | undefined => process.argv.find((_, at, all) => all[at - 1] === name);
+const options = readOptions({ rounds: 'number', only: 'text', stalls: 'text' });
 
-const ROUNDS = Number(option('--rounds') ?? 11);
+const ROUNDS = options.rounds ?? 11;
 const STALL_ROUNDS = 3;
 const SCHEMAS = 10_000;
 const LOOK_UPS = 60_000;
@@ -240,7 +241,7 @@ async function main(): Promise<void> {
       full: measureFull,
       stalls: measureStalls,
     }))
-      if (option('--only')?.split(',').includes(name) ?? true) await measure();
+      if (options.only?.split(',').includes(name) ?? true) await measure();
   } finally {
     agent.destroy();
     rmSync(work, { recursive: true, force: true });
@@ -250,6 +251,6 @@ async function main(): Promise<void> {
   }
 }
 
-const stallCase = option('--stalls');
+const stallCase = options.stalls;
 if (stallCase === undefined) void main();
 else void stallsOf(stallCase).then((stalls) => console.log(JSON.stringify(stalls)));

@@ -9,14 +9,14 @@ import { runOk } from '../../compat-tests/process';
 import { unpackKit } from '../../compat-tests/testkit-java/kit';
 import { compile, fetchLibraries } from '../../src/testkits/java/build';
 import { startBrokerProcess } from '../support/broker-process';
+import { readOptions } from '../support/options';
 
 const SOURCES = resolve('compat-tests/testkit-java/bench');
 const RESETS = 15;
 const SHARE_MAX = 1 / 5;
 const RESET_MS_MAX = 30;
 
-const roundsAt = process.argv.indexOf('--rounds');
-const rounds = roundsAt < 0 ? 3 : Number(process.argv[roundsAt + 1]);
+const { rounds = 3 } = readOptions({ rounds: 'number', 'no-build': 'flag' });
 const samples = new Map<string, number[]>();
 
 function quantile(name: string, part = 0.5): number {

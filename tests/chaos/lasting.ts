@@ -14,12 +14,12 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { deleteTopics } from '../../src/client/admin/topics';
 import type { Cluster } from '../../src/client/cluster';
 import { Producer } from '../../src/client/produce/producer';
 import { TransactionSession } from '../../src/client/produce/transaction-session';
 import { SeededRandom } from '../sim/random';
+import { readOptions } from '../support/options';
 import { waitUntil } from '../support/wait';
 import { clusterAt, createTopic, type LoadOptions, persist, readEach, runMember, write } from './clients';
 import { Health } from './health';
@@ -271,9 +271,7 @@ function say(message: string): void {
 }
 
 async function main(): Promise<number> {
-  const text = { type: 'string' } as const;
-  const { values } = parseArgs({ options: { seconds: text, seed: text, only: text } });
-  const seed = Number(values.seed ?? Math.floor(Date.now() / 1000));
+  const seed = values.seed ?? Math.floor(Date.now() / 1000);
   const kinds = values.only?.split(',') ?? Object.keys(lastingFaults);
   const unknown = kinds.find((kind) => !Object.hasOwn(lastingFaults, kind));
   if (unknown !== undefined)
@@ -283,7 +281,7 @@ async function main(): Promise<number> {
   const network = new Network();
   await network.create(NODE_IDS, folder);
   const chaos = new LastingChaos(network, folder, seed);
-  const code = await chaos.run(kinds, Number(values.seconds ?? 300)).finally(() => chaos.end());
+  const code = await chaos.run(kinds, values.seconds ?? 300).finally(() => chaos.end());
   if (code === 0) rmSync(folder, { recursive: true });
   return code;
 }
@@ -300,6 +298,7 @@ function enterNamespaces(): void {
   child.once('exit', (code) => process.exit(code ?? 1));
 }
 
+const values = readOptions({ seconds: 'number', seed: 'number', only: 'text' });
 // The exit is explicit because a client that has timed out keeps retrying.
 if (process.env.CHAOS_IN_NAMESPACES === undefined) enterNamespaces();
 else void main().then((code) => process.exit(code));

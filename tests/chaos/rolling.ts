@@ -9,12 +9,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { alterConfigs, ResourceType } from '../../src/client/admin/configs';
 import { createTopics } from '../../src/client/admin/topics';
 import type { Cluster } from '../../src/client/cluster';
 import { Producer } from '../../src/client/produce/producer';
 import { Fleet } from '../support/fleet';
+import { readOptions } from '../support/options';
 import { waitUntil } from '../support/wait';
 import { clusterAt, persist, readBack, runMember, write } from './clients';
 import { Ledger } from './ledger';
@@ -173,12 +173,10 @@ async function run(replicas: number, probe: string): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const { probe = '/syncz', replicas } = parseArgs({
-    options: { probe: { type: 'string' }, replicas: { type: 'string' } },
-  }).values;
+  const { probe = '/syncz', replicas } = readOptions({ probe: 'text', replicas: 'number' });
   assert.ok(['/syncz', '/readyz'].includes(probe), '--probe: expected /syncz or /readyz');
-  assert.ok([undefined, '2', '3'].includes(replicas), '--replicas: expected 2 or 3');
-  for (const count of replicas === undefined ? [2, 3] : [Number(replicas)]) {
+  assert.ok([undefined, 2, 3].includes(replicas), '--replicas: expected 2 or 3');
+  for (const count of replicas === undefined ? [2, 3] : [replicas]) {
     console.log(`rolling restart with ${count} replicas`);
     await run(count, probe);
     console.log(`ok rolling restart with ${count} replicas`);

@@ -1,7 +1,7 @@
 /**
  * `npm run fuzz -- --count 1200000 --seed 7`: reads mutations of everything that Apache Kafka's classes
  * wrote, as the broker does. `--first N --count 1` replays a case, `--kinds request,batch` selects
- * kinds, `--inject hangs` adds a bug that must be found; for `--write` and `--verdicts` see verdicts.ts.
+ * kinds, `--plant hangs` adds a bug that must be found; for `--write` and `--verdicts` see verdicts.ts.
  * The seeds are the committed sample, or with `--oracle` the complete set of vectors (needs Java and Maven).
  * Exits with 1 when a bug is found.
  *
@@ -13,6 +13,7 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 import { apiByKey, peekApi } from '../../protocol';
 import { vectorSetOf } from '../oracle/generate';
 import type { VectorSet } from '../oracle/vectors';
+import { readOptions } from '../support/options';
 import { type Kind, loadCorpus } from './corpus';
 import { type InjectedFault, injectedFaults } from './injected-faults';
 import { allKinds, caseOf, type FuzzOptions, type FuzzReport, runFuzz } from './run';
@@ -34,28 +35,35 @@ interface Task {
 /** Large enough that garbage collections seldom fall into a measured read. */
 const YOUNG_GENERATION_MIB = 96;
 
-function parseArguments(args: readonly string[]): Arguments {
-  const value = (flag: string): string | null => {
-    const at = args.indexOf(flag);
-    return at < 0 ? null : (args[at + 1] ?? null);
-  };
-  const number = (flag: string, otherwise: number): number => Number(value(flag) ?? otherwise);
-  const injected = value('--plant');
+function parseArguments(): Arguments {
+  const options = readOptions({
+    count: 'number',
+    first: 'number',
+    seed: 'number',
+    kinds: 'text',
+    problems: 'number',
+    'hang-ms': 'number',
+    plant: 'text',
+    oracle: 'flag',
+    verdicts: 'text',
+    write: 'text',
+  });
+  const injected = options.plant ?? null;
   if (injected !== null && !(injected in injectedFaults)) throw new Error(`no fault is called ${injected}`);
-  const kinds = value('--kinds')?.split(',') ?? allKinds;
+  const kinds = options.kinds?.split(',') ?? allKinds;
   for (const kind of kinds)
     if (!allKinds.includes(kind as Kind)) throw new Error(`no kind is called ${kind}`);
   return {
-    seed: number('--seed', 1),
-    first: number('--first', 0),
-    count: number('--count', 1_200_000),
+    seed: options.seed ?? 1,
+    first: options.first ?? 0,
+    count: options.count ?? 1_200_000,
     kinds: kinds as readonly Kind[],
-    problemsMax: number('--problems', 10),
-    vectors: vectorSetOf(args),
+    problemsMax: options.problems ?? 10,
+    vectors: vectorSetOf(options),
     injected: injected as InjectedFault | null,
-    verdicts: value('--verdicts') ?? undefined,
-    write: value('--write'),
-    hangMs: number('--hang-ms', 10_000),
+    verdicts: options.verdicts,
+    write: options.write ?? null,
+    hangMs: options['hang-ms'] ?? 10_000,
   };
 }
 
@@ -138,7 +146,7 @@ function write(options: Arguments, path: string): void {
 }
 
 function main(): void {
-  const options = parseArguments(process.argv.slice(2));
+  const options = parseArguments();
   if (options.write === null) watch(options);
   else write(options, options.write);
 }

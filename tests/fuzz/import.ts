@@ -7,7 +7,6 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { batchPositions, recordsOf, stampCrc } from '../../protocol/batch';
 import { withDirectory } from '../../src/data-dir/directory';
 import { IMPORT_FOLDER } from '../../src/data-dir/location';
@@ -24,6 +23,7 @@ import {
   votersBatch,
   writeFiles,
 } from '../src/migration/kafka-dir/support/kafka-files';
+import { readOptions } from '../support/options';
 
 const METADATA_SEGMENT = `__cluster_metadata-0/${segmentName(0)}`;
 const EDGE_BYTES: readonly number[] = [0, 1, 2, 0x7f, 0x80, 0xff];
@@ -87,8 +87,8 @@ async function check(directory: string): Promise<boolean> {
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { count: { type: 'string' }, first: { type: 'string' } } });
-  const [first, count] = [Number(values.first ?? 1), Number(values.count ?? 200)];
+  const values = readOptions({ count: 'number', first: 'number' });
+  const [first, count] = [values.first ?? 1, values.count ?? 200];
   const outcomes = { imported: 0, refused: 0, failed: 0 };
   for (let seed = first; seed < first + count; seed++) {
     const { files, path } = damaged(seed);

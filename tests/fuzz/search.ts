@@ -1,6 +1,5 @@
 /** `npm run fuzz -- search`: random queries of the console against random records. Exits with 1 at the first problem. */
 import assert from 'node:assert/strict';
-import { parseArgs } from 'node:util';
 import { buildBatch, RecordCursor } from '../../protocol/batch';
 import { changeOf } from '../../src/services/console/server/changes';
 import { ConsoleError } from '../../src/services/console/server/errors';
@@ -8,9 +7,10 @@ import { jsonAt } from '../../src/services/console/server/json-path';
 import { Matcher } from '../../src/services/console/server/matcher';
 import { parseQuery } from '../../src/services/console/server/query';
 import { StoredRecord } from '../../src/services/console/server/stored-record';
+import { readOptions } from '../support/options';
 
-const { values } = parseArgs({ options: { count: { type: 'string' }, seed: { type: 'string' } } });
-let state = Number(values.seed ?? 1) >>> 0;
+const values = readOptions({ count: 'number', seed: 'number' });
+let state = values.seed ?? 1 >>> 0;
 function below(bound: number): number {
   state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
   return Math.floor((state / 2 ** 32) * bound);
@@ -121,7 +121,7 @@ function check(query: string, value: unknown, bytes: Buffer): boolean {
   return true;
 }
 
-const count = Number(values.count ?? 100_000);
+const count = values.count ?? 100_000;
 let matches = 0;
 for (let at = 0; at < count; at++) {
   const [query, value] = [randomQuery(), randomValue(3)];

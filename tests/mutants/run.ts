@@ -14,6 +14,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { build, type Plugin } from 'esbuild';
+import { readOptions } from '../support/options';
 import { CANDIDATES, type Candidate } from './candidates';
 import { readKills, writeKills } from './kills';
 import type { CheckResult, Mutant } from './mutant';
@@ -174,21 +175,24 @@ function line(result: CheckResult): string {
   return `${columns.join('  ')}\n${' '.repeat(34)}${message.split('\n')[0]!.slice(0, 140)}`;
 }
 
-const isSample = (args: readonly string[]): boolean => args.includes('--seconds') || args.includes('--count');
+const options = readOptions({
+  only: 'text',
+  count: 'number',
+  seconds: 'number',
+  rotate: 'number',
+  seeds: 'number',
+  record: 'flag',
+});
 
-function chosen(args: readonly string[]): readonly Candidate[] {
-  const after = (flag: string): string | undefined => {
-    const at = args.indexOf(flag);
-    return at < 0 ? undefined : args[at + 1];
-  };
-  const only = after('--only') ?? '';
+function chosen(): readonly Candidate[] {
+  const only = options.only ?? '';
   const matching = CANDIDATES.filter(({ mutant }) =>
     [mutant.name, mutant.file, mutant.simulation, mutant.rule].some((text) => text.includes(only)),
   );
-  const rotate = Number(after('--rotate') ?? 0);
-  if (!isSample(args)) return matching;
+  const rotate = options.rotate ?? 0;
+  if (options.seconds === undefined && options.count === undefined) return matching;
   const kills = readKills();
-  if (args.includes('--record')) return matching.filter(({ mutant }) => !kills.has(mutant.name));
+  if (options.record) return matching.filter(({ mutant }) => !kills.has(mutant.name));
   const quick = matching.filter(
     ({ mutant }) => (kills.get(mutant.name)?.seconds ?? Number.POSITIVE_INFINITY) <= SAMPLED_SECONDS_MAX,
   );
@@ -198,7 +202,7 @@ function chosen(args: readonly string[]): readonly Candidate[] {
     .map((candidate, at) => ({ candidate, place: location(at) }))
     .sort((left, right) => left.place - right.place)
     .map(({ candidate }) => candidate)
-    .slice(0, Number(after('--count') ?? quick.length));
+    .slice(0, options.count ?? quick.length);
 }
 
 /** A simulation that fails without a mutant would find every mutant, which proves nothing. */
@@ -235,14 +239,12 @@ async function inParallel(work: () => Promise<boolean>): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const args = process.argv.slice(2);
-  const numberAfter = (flag: string, otherwise: number): number =>
-    args.includes(flag) ? Number(args[args.indexOf(flag) + 1]) : otherwise;
-  const seconds = numberAfter('--seconds', Number.POSITIVE_INFINITY);
+  const seconds = options.seconds ?? Number.POSITIVE_INFINITY;
   const untilMs = performance.now() + seconds * 1000;
-  const secondsMax = seconds < SECONDS_MAX || args.includes('--count') ? SAMPLED_SECONDS_LIMIT : SECONDS_MAX;
-  const queue = chosen(args).map(({ mutant, seedsMax }, number) => {
-    return { candidate: { mutant, seedsMax: numberAfter('--seeds', seedsMax) }, number };
+  const secondsMax =
+    seconds < SECONDS_MAX || options.count !== undefined ? SAMPLED_SECONDS_LIMIT : SECONDS_MAX;
+  const queue = chosen().map(({ mutant, seedsMax }, number) => {
+    return { candidate: { mutant, seedsMax: options.seeds ?? seedsMax }, number };
   });
   const results: CheckResult[] = [];
   await inParallel(async () => {
@@ -255,7 +257,7 @@ async function main(): Promise<void> {
   });
   const isSound = await runControls(results);
   await rm(OUTPUT, { recursive: true, force: true });
-  if (args.includes('--record') && isSound) writeKills(results);
+  if (options.record && isSound) writeKills(results);
   const needed = results.flatMap(({ seedsNeeded }) => seedsNeeded ?? []).sort((left, right) => left - right);
   console.log(
     `${needed.length} of ${results.length} killed; seeds needed: ` +

@@ -78,8 +78,8 @@ export function ensureVectors(): void {
 }
 
 /** The set that a program's arguments select: the sample, or with `--oracle` the complete set, generated if needed. */
-export function vectorSetOf(args: readonly string[]): VectorSet {
-  if (!args.includes('--oracle')) return 'sample';
+export function vectorSetOf(options: { readonly oracle?: boolean }): VectorSet {
+  if (!options.oracle) return 'sample';
   ensureVectors();
   return 'oracle';
 }

@@ -3,16 +3,15 @@
  * events of that run and exits with 1; a seed always gives the same events. With `--until-failure` the
  * outcome is one line of JSON for tests/mutants/run.ts.
  */
+
+import { readOptions } from '../support/options';
 import { Simulation } from './simulation';
 
-function option(name: string, otherwise: number): number {
-  const at = process.argv.indexOf(`--${name}`);
-  return at === -1 ? otherwise : Number(process.argv[at + 1]);
-}
+const options = readOptions({ seeds: 'number', seed: 'number', events: 'number', 'until-failure': 'flag' });
 
-const first = option('seed', 1);
-const seeds = option('seeds', 4000);
-const eventCount = option('events', 2000);
+const first = options.seed ?? 1;
+const seeds = options.seeds ?? 4000;
+const eventCount = options.events ?? 2000;
 
 /** The error of the first seed that fails. */
 function firstFailure(): { readonly seed: number; readonly error: Error } | null {
@@ -39,7 +38,7 @@ function lastEvents(seed: number): string {
 
 const startedAt = process.hrtime.bigint();
 const failure = firstFailure();
-if (process.argv.includes('--until-failure')) {
+if (options['until-failure']) {
   const seedsNeeded = failure === null ? null : failure.seed - first + 1;
   process.stdout.write(`${JSON.stringify({ seedsNeeded, message: failure?.error.message ?? '' })}\n`);
 } else if (failure === null) {

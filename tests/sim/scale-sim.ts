@@ -8,8 +8,9 @@
  * Exits with 1 if a count grows faster from one size to the next than tests/sim/scale/growth.ts allows.
  */
 import { countBlocks } from '../bench/age/work';
-import { commandArgs, runProgram, UsageError } from '../bench/brokers';
+import { runProgram, UsageError } from '../bench/brokers';
 import { figure } from '../bench/figure';
+import { readOptions } from '../support/options';
 import { excessiveGrowth, PHASES, type Phase, type Sample, workOf } from './scale/growth';
 import { Meter } from './scale/meter';
 import { type Outcome, REPLICATION_FACTOR, ScaleRun } from './scale/run';
@@ -40,15 +41,13 @@ function printPhase(title: string, samples: readonly Sample[], functionCount: nu
 }
 
 async function main(): Promise<number> {
-  const { after } = commandArgs();
-  const brokerCounts = brokerCountsOf(after('--brokers', '3,10,20,50'));
-  const replicasPerBroker = Number(after('--replicas', '600'));
+  const options = readOptions({ brokers: 'text', replicas: 'number', seed: 'number', functions: 'number' });
+  const brokerCounts = brokerCountsOf(options.brokers ?? '3,10,20,50');
+  const replicasPerBroker = options.replicas ?? 600;
   const meter = new Meter(countBlocks());
   const outcomes: Outcome[] = [];
   for (const brokerCount of brokerCounts)
-    outcomes.push(
-      await new ScaleRun({ brokerCount, replicasPerBroker }, Number(after('--seed', '1')), meter).run(),
-    );
+    outcomes.push(await new ScaleRun({ brokerCount, replicasPerBroker }, options.seed ?? 1, meter).run());
   printRow(['phase', 'count', ...brokerCounts.map((count) => `${count} brokers`)]);
   printRow(['---', '---', ...brokerCounts.map(() => '--:')]);
   const failures: string[] = [];
@@ -57,7 +56,7 @@ async function main(): Promise<number> {
       brokerCount: brokerCounts[at]!,
       cost: costs[phase as Phase],
     }));
-    printPhase(title, samples, Number(after('--functions', '0')));
+    printPhase(title, samples, options.functions ?? 0);
     const problems = samples.slice(1).flatMap((large, at) => excessiveGrowth(degree, samples[at]!, large));
     failures.push(...problems.map((problem) => `${title}: ${problem}`));
   }

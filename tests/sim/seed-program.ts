@@ -6,6 +6,7 @@
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
+import { readOptions } from '../support/options';
 
 export interface SeedReport {
   /** null if the run uses real time, and so cannot be repeated exactly. */
@@ -56,22 +57,32 @@ const REPEAT_EVERY = 100;
 /** Runs allocate much short-lived memory: a larger nursery halves the time spent on garbage collection. */
 const WORKER_FLAGS = ['--enable-source-maps', '--max-semi-space-size=32'];
 
-function parseArguments(args: readonly string[], seedsDefault: number): Arguments {
-  const number = (flag: string, otherwise: number): number => {
-    const at = args.indexOf(flag);
-    return at < 0 ? otherwise : Number(args[at + 1]);
-  };
+function parseArguments({ seedsDefault, flags = [] }: SeedProgram): Arguments {
+  const own = Object.fromEntries(flags.map((flag) => [flag.slice(2), 'flag'] as const));
+  const options = readOptions({
+    seeds: 'number',
+    first: 'number',
+    seed: 'number',
+    seconds: 'number',
+    workers: 'number',
+    failures: 'number',
+    trace: 'flag',
+    step: 'number',
+    worker: 'flag',
+    'until-failure': 'flag',
+    ...own,
+  });
   return {
-    seeds: number('--seeds', seedsDefault),
-    first: number('--first', 1),
-    step: number('--step', 1),
-    seconds: number('--seconds', Number.POSITIVE_INFINITY),
-    workers: number('--workers', availableParallelism()),
-    failuresMax: number('--failures', 3),
-    seed: args.includes('--seed') ? number('--seed', 1) : null,
-    isTracing: args.includes('--trace'),
-    isWorker: args.includes('--worker'),
-    untilFailure: args.includes('--until-failure'),
+    seeds: options.seeds ?? seedsDefault,
+    first: options.first ?? 1,
+    step: options.step ?? 1,
+    seconds: options.seconds ?? Number.POSITIVE_INFINITY,
+    workers: options.workers ?? availableParallelism(),
+    failuresMax: options.failures ?? 3,
+    seed: options.seed ?? null,
+    isTracing: options.trace ?? false,
+    isWorker: options.worker ?? false,
+    untilFailure: options['until-failure'] ?? false,
   };
 }
 
@@ -139,7 +150,7 @@ function runWorkers({ file, flags = [] }: SeedProgram, options: Arguments): Prom
         '--step',
         options.workers,
         '--seeds',
-        options.seeds - at,
+        Math.max(0, options.seeds - at),
         '--failures',
         options.failuresMax,
         ...(Number.isFinite(options.seconds) ? ['--seconds', options.seconds] : []),
@@ -179,7 +190,7 @@ async function replay(program: SeedProgram, seed: number, isTracing: boolean): P
 }
 
 export async function runProgram(program: SeedProgram): Promise<void> {
-  const options = parseArguments(process.argv.slice(2), program.seedsDefault);
+  const options = parseArguments(program);
   if (options.isWorker) {
     process.send!(await runSeeds(program, options));
     return;

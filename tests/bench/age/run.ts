@@ -9,8 +9,8 @@
  * Exits with 1 if an API has no row or, apart from exceptions.ts, if a row grows by more than half or one of its
  * functions grows in step with the state.
  */
-import { parseArgs } from 'node:util';
 import { apis } from '../../../protocol';
+import { readOptions } from '../../support/options';
 import { outcomeOf } from '../scaling/target';
 import { exceptions } from './exceptions';
 import { expectedErrors, rows } from './rows';
@@ -112,8 +112,8 @@ function compare(name: string, young: Work, old: Work, addedCount = Number.POSIT
 }
 
 async function main(): Promise<boolean> {
-  const { values } = parseArgs({ options: { only: { type: 'string' }, size: { type: 'string' } } });
-  const size = Number(values.size ?? 300);
+  const values = readOptions({ only: 'text', size: 'number' });
+  const size = values.size ?? 300;
   if (!(size >= 30 && size <= 10_000 && size % 10 === 0))
     throw new Error('--size must be a multiple of 10 between 30 and 10000');
   const missing = apis.filter(({ name }) => !(name in rows)).map(({ name }) => name);

@@ -10,8 +10,9 @@
  * Exits with 1 if a partition gets no acknowledgement after the fault.
  */
 import { buildOf } from '../../support/earlier-build';
+import { readOptions } from '../../support/options';
 import { median } from '../../support/statistics';
-import { commandArgs, Nodes, PROGRAM, runProgram, UsageError } from '../brokers';
+import { Nodes, PROGRAM, runProgram, UsageError } from '../brokers';
 import { figure } from '../figure';
 import { buildGenerator, report } from '../generator';
 import { clusterAt } from '../group-load';
@@ -99,38 +100,45 @@ function cells(rounds: readonly Round[]): string[] {
   });
 }
 
-function positive(flag: string, text: string): number {
+function positive(flag: string, text: string | number): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1)
     throw new UsageError(`${flag} takes whole numbers above 0, not ${text}`);
   return value;
 }
 
-function loadsOf({ after, has } = commandArgs()): Load[] {
-  const signals = after('--signals', 'KILL,TERM').split(',');
+const options = readOptions({
+  partitions: 'text',
+  signals: 'text',
+  rate: 'number',
+  rounds: 'number',
+  before: 'number',
+  after: 'number',
+  against: 'text',
+});
+
+function loadsOf(): Load[] {
+  const signals = (options.signals ?? 'KILL,TERM').split(',');
   const unknown = signals.find((signal) => !SIGNALS.includes(signal));
   if (unknown !== undefined) throw new UsageError(`--signals takes ${SIGNALS.join(', ')}, not ${unknown}`);
-  const counts = after('--partitions', '300,3000').split(',');
+  const counts = (options.partitions ?? '300,3000').split(',');
   return counts.flatMap((count) => {
     const partitions = positive('--partitions', count);
     return signals.map((signal) => ({
       partitions,
       signal,
-      rate: positive('--rate', after('--rate', '6000')),
-      beforeSeconds: positive('--before', after('--before', '5')),
-      afterSeconds: has('--after')
-        ? positive('--after', after('--after', ''))
-        : Math.max(3, Math.ceil(partitions / 300)),
+      rate: positive('--rate', options.rate ?? 6000),
+      beforeSeconds: positive('--before', options.before ?? 5),
+      afterSeconds: positive('--after', options.after ?? Math.max(3, Math.ceil(partitions / 300))),
     }));
   });
 }
 
 async function main(): Promise<number> {
-  const { after } = commandArgs();
   const loads = loadsOf();
-  const roundCount = positive('--rounds', after('--rounds', '3'));
+  const roundCount = positive('--rounds', options.rounds ?? 3);
   const builds = new Map([['this build', PROGRAM]]);
-  for (const against of after('--against', '').split(',').filter(Boolean))
+  for (const against of (options.against ?? '').split(',').filter(Boolean))
     builds.set(against, against.endsWith('.js') ? against : await buildOf(against));
   await buildGenerator();
   const rows = [['partitions', 'signal', 'build', ...Object.values(COLUMNS)]];

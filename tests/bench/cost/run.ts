@@ -14,7 +14,7 @@
  * `--functions N` lists the N most called functions.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { parseArgs } from 'node:util';
+import { readOptions } from '../../support/options';
 import { waitUntil } from '../../support/wait';
 import { outcomeOf, times } from '../scaling/target';
 import { type Case, cases, requestsOf } from './cases';
@@ -120,14 +120,7 @@ function raised(budget: Budget, cost: Cost, raisedBecause: string): Budget {
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({
-    options: {
-      only: { type: 'string' },
-      functions: { type: 'string' },
-      update: { type: 'boolean' },
-      raise: { type: 'string' },
-    },
-  });
+  const values = readOptions({ only: 'text', functions: 'number', update: 'flag', raise: 'text' });
   if (values.raise?.trim() === '') throw new Error('--raise needs a reason');
   const names = values.only?.split(',') ?? cases.map(({ name }) => name);
   const unknown = names.find((name) => !cases.some((one) => one.name === name));
@@ -139,7 +132,7 @@ async function main(): Promise<void> {
   console.log(`${'per request'.padEnd(20)}${FIGURES.map((figure) => figure.padStart(16)).join('')}`);
   for (const one of chosen) {
     const broker = await CountedBroker.start(one.settings);
-    const cost = await measure(broker, one, Number(values.functions ?? 0)).finally(() => broker.stop());
+    const cost = await measure(broker, one, values.functions ?? 0).finally(() => broker.stop());
     let budget = budgets[one.name];
     if (values.update) budget = lowered(budget, cost);
     if (values.raise !== undefined && budget !== undefined) budget = raised(budget, cost, values.raise);

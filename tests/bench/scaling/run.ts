@@ -11,8 +11,8 @@
  * Exits with 1 after clearly superlinear growth, an
  * API without a case, an exit of the broker, or a limit that does not hold.
  */
-import { parseArgs } from 'node:util';
 import { apis } from '../../../protocol';
+import { readOptions } from '../../support/options';
 import { measureAmplification } from './amplification';
 import { measureGrowth } from './growth';
 import { measureTables } from './tables';
@@ -20,12 +20,12 @@ import { measureTables } from './tables';
 const PARTS = ['growth', 'amplification', 'tables'];
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { only: { type: 'string' }, size: { type: 'string' } } });
+  const values = readOptions({ only: 'text', size: 'number' });
   const selected = values.only?.split(',') ?? PARTS;
   const unknown = selected.find((word) => !PARTS.includes(word) && !apis.some(({ name }) => name === word));
   if (unknown !== undefined)
     throw new Error(`--only: ${unknown} is neither an API nor one of ${PARTS.join(', ')}`);
-  const size = Number(values.size ?? 1_000);
+  const size = values.size ?? 1_000;
   if (size < 1 || size > 1_000) throw new Error('--size must be between 1 and 1000');
   const parts = selected.filter((word) => PARTS.includes(word));
   const runs = (part: string): boolean => parts.length === 0 || parts.includes(part);

@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { readOptions } from '../../support/options';
 import { type Job, runJob } from './child';
 import { TARGETS } from './targets';
 
@@ -49,8 +49,7 @@ async function fuzz(job: Job): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const text = { type: 'string' } as const;
-  const { values } = parseArgs({ options: { only: text, count: text, seed: text, first: text, job: text } });
+  const values = readOptions({ only: 'text', count: 'number', first: 'number', seed: 'number', job: 'text' });
   if (values.job !== undefined) {
     process.setSourceMapsEnabled(true);
     return runJob(JSON.parse(values.job));
@@ -67,9 +66,9 @@ async function main(): Promise<void> {
     for (const name of names) {
       await fuzz({
         name,
-        seed: Number(values.seed ?? 1),
-        first: Number(values.first ?? 0),
-        count: Number(values.count ?? 10_000),
+        seed: values.seed ?? 1,
+        first: values.first ?? 0,
+        count: values.count ?? 10_000,
         progressFile: join(directory, name),
         isPrinting: false,
       });

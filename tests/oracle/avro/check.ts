@@ -7,7 +7,6 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
 import { avroFormat } from '../../../src/schema/avro';
 import { Parser } from '../../../src/schema/avro/parse';
 import { BACKGROUND_STEPS, Budget, payloadBudget } from '../../../src/schema/budget';
@@ -16,6 +15,7 @@ import type { ParsedSchema } from '../../../src/schema/format';
 import { parseJson, printJson } from '../../../src/schema/json';
 import { SeededRandom } from '../../sim/random';
 import { corrupted, generatePayload, SchemaGenerator, textOf } from '../../src/schema/avro/generate';
+import { readOptions } from '../../support/options';
 
 /** The version of Avro in Confluent 8.3. */
 const ARTIFACTS = [
@@ -198,8 +198,8 @@ function check(cases: readonly Case[]): readonly Result[] {
 }
 
 function main(): void {
-  const { values } = parseArgs({ options: { seed: { type: 'string' }, count: { type: 'string' } } });
-  const [first, count] = [Number(values.seed ?? 1), Number(values.count ?? CASES_PER_RUN)];
+  const values = readOptions({ seed: 'number', count: 'number' });
+  const [first, count] = [values.seed ?? 1, values.count ?? CASES_PER_RUN];
   const counts = new Map<string, { compared: number; differences: number }>();
   for (let done = 0; done < count; done += CASES_PER_RUN) {
     const cases = Array.from({ length: Math.min(CASES_PER_RUN, count - done) }, (_, at) =>

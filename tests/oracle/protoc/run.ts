@@ -9,7 +9,6 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import {
   createFileRegistry,
   fromBinary,
@@ -28,6 +27,7 @@ import { SchemaError } from '../../../src/schema/errors';
 import { defaultJsonName } from '../../../src/schema/protobuf/model';
 import { type ProtobufSchema, protobufFormat } from '../../../src/schema/protobuf/schema';
 import { SeededRandom } from '../../sim/random';
+import { readOptions } from '../../support/options';
 import { generateProtoFile, PROTO_REFERENCES } from '../../support/proto-files';
 import { installProtoc } from './install';
 
@@ -109,9 +109,8 @@ function compare(text: string, protoc: Protoc, registry: Registry): Outcome {
 }
 
 async function main(): Promise<void> {
-  const text = { type: 'string' } as const;
-  const { values } = parseArgs({ options: { count: text, seed: text } });
-  const [firstSeed, count] = [Number(values.seed ?? 1), Number(values.count ?? 2000)];
+  const values = readOptions({ seed: 'number', count: 'number' });
+  const [firstSeed, count] = [values.seed ?? 1, values.count ?? 2000];
   const protoc = new Protoc(process.env.PROTOC ?? (await installProtoc()));
   const counts = { accepted: 0, rejected: 0, tolerated: 0, different: 0 };
   try {

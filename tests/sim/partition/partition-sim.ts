@@ -3,16 +3,15 @@
  * violation it prints the events before it and exits with 1; a seed always replays the same events. With
  * `--until-failure` the outcome is one line of JSON for tests/mutants/run.ts.
  */
+
+import { readOptions } from '../../support/options';
 import { type ChaosStatistics, PartitionChaos } from './chaos';
 
-function option(name: string, otherwise: number): number {
-  const at = process.argv.indexOf(`--${name}`);
-  return at === -1 ? otherwise : Number(process.argv[at + 1]);
-}
+const options = readOptions({ seeds: 'number', seed: 'number', steps: 'number', 'until-failure': 'flag' });
 
-const first = option('seed', 1);
-const seeds = option('seeds', 200);
-const steps = option('steps', 400);
+const first = options.seed ?? 1;
+const seeds = options.seeds ?? 200;
+const steps = options.steps ?? 400;
 const total: Record<string, number> = {};
 
 function count(statistics: ChaosStatistics, events: number): void {
@@ -35,7 +34,7 @@ function hunt(): { readonly seed: number; readonly error: Error; readonly trace:
 
 const startedAt = process.hrtime.bigint();
 const failure = hunt();
-if (process.argv.includes('--until-failure')) {
+if (options['until-failure']) {
   const seedsNeeded = failure === null ? null : failure.seed - first + 1;
   process.stdout.write(`${JSON.stringify({ seedsNeeded, message: failure?.error.message ?? '' })}\n`);
 } else if (failure === null) {

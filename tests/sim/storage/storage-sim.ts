@@ -37,4 +37,4 @@ async function explain(seed: number): Promise<readonly string[]> {
   ];
 }
 
-void runProgram({ file: __filename, seedsDefault: 2000, flags: [DAMAGE, WINDOWS], play, summary, explain });
+void runProgram({ file: __filename, seedsDefault: 2000, flags: [WINDOWS, DAMAGE], play, summary, explain });

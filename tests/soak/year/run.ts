@@ -14,7 +14,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
+import { readOptions } from '../../support/options';
 import { AgingBroker } from './broker';
 import { CDC_TOPIC, Subtask } from './cdc-load';
 import { formatMeasure, problemsOf, recoveredDayOf, type Sample } from './checks';
@@ -182,12 +182,14 @@ function positive(name: string, value: unknown): number {
 }
 
 async function main(): Promise<void> {
-  const texts = Object.fromEntries(
-    [...Object.keys(RATES), 'memory', 'image'].map((name) => [name, { type: 'string' } as const]),
-  );
-  const values: Record<string, unknown> = parseArgs({
-    options: { ...texts, short: { type: 'boolean' }, profile: { type: 'boolean' } },
-  }).values;
+  const numbers = Object.fromEntries(Object.keys(RATES).map((name) => [name, 'number'] as const));
+  const values: Record<string, unknown> = readOptions({
+    ...numbers,
+    memory: 'text',
+    image: 'text',
+    short: 'flag',
+    profile: 'flag',
+  });
   const isShort = values.short === true;
   const rates = Object.fromEntries(
     Object.entries(RATES).map(([name, [full, short]]) => [

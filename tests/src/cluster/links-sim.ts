@@ -2,15 +2,14 @@
  * Links between brokers with faults, drawn by the seed: `--seeds N --seed FIRST`. Exits with 1 at the first
  * failure. With `--until-failure` the outcome is one line of JSON for tests/mutants/run.ts.
  */
+
+import { readOptions } from '../../support/options';
 import { runLinks } from './links-chaos';
 
-function option(name: string, otherwise: number): number {
-  const at = process.argv.indexOf(`--${name}`);
-  return at === -1 ? otherwise : Number(process.argv[at + 1]);
-}
+const options = readOptions({ seeds: 'number', seed: 'number', 'until-failure': 'flag' });
 
-const first = option('seed', 1);
-const seeds = option('seeds', 200);
+const first = options.seed ?? 1;
+const seeds = options.seeds ?? 200;
 let received = 0;
 
 function hunt(): { readonly seed: number; readonly error: Error } | null {
@@ -29,5 +28,5 @@ const words =
   failure === null ? `${seeds} seeds, ${received} messages` : `seed ${failure.seed}: ${failure.error.stack}`;
 const seedsNeeded = failure === null ? null : failure.seed - first + 1;
 const outcome = JSON.stringify({ seedsNeeded, message: failure?.error.message ?? '' });
-process.stdout.write(`${process.argv.includes('--until-failure') ? outcome : words}\n`);
+process.stdout.write(`${options['until-failure'] ? outcome : words}\n`);
 process.exitCode = failure === null ? 0 : 1;

@@ -2,12 +2,11 @@
  * Runs chaos.ts for many seeds: `--seeds N --seed FIRST`. A broken promise prints the last lines of its run
  * and exits with 1. With `--until-failure` the outcome is one line of JSON for tests/mutants/run.ts.
  */
+
+import { readOptions } from '../../../support/options';
 import { TransactionChaos } from './chaos';
 
-function option(name: string, otherwise: number): number {
-  const at = process.argv.indexOf(`--${name}`);
-  return at === -1 ? otherwise : Number(process.argv[at + 1]);
-}
+const options = readOptions({ seeds: 'number', seed: 'number', lines: 'number', 'until-failure': 'flag' });
 
 const outcomes = new Map<string, number>();
 
@@ -27,24 +26,23 @@ async function failureOf(
 }
 
 async function main(): Promise<void> {
-  const first = option('seed', 1);
-  const seeds = option('seeds', 500);
+  const first = options.seed ?? 1;
+  const seeds = options.seeds ?? 500;
   const startedMs = performance.now();
   for (let seed = first; seed < first + seeds; seed++) {
     const failure = await failureOf(seed, false);
     if (failure === null) continue;
     process.exitCode = 1;
-    if (process.argv.includes('--until-failure')) {
+    if (options['until-failure']) {
       console.log(JSON.stringify({ seedsNeeded: seed - first + 1, message: failure.error.message }));
       return;
     }
     const again = await failureOf(seed, true);
-    console.log((again?.lines ?? []).slice(-option('lines', 80)).join('\n'));
+    console.log((again?.lines ?? []).slice(-(options.lines ?? 80)).join('\n'));
     console.log(`seed ${seed}: ${failure.error.stack}`);
     return;
   }
-  if (process.argv.includes('--until-failure'))
-    console.log(JSON.stringify({ seedsNeeded: null, message: '' }));
+  if (options['until-failure']) console.log(JSON.stringify({ seedsNeeded: null, message: '' }));
   else {
     const counts = [...outcomes].map(([outcome, count]) => `${count} ${outcome}`).join(', ');
     console.log(`${seeds} seeds, ${((performance.now() - startedMs) / seeds).toFixed(0)} ms each: ${counts}`);
