@@ -71,7 +71,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   {
     name: 'a controller without clients hosts replicas',
     rule: 'progress after every fault',
-    file: 'src/broker/parts.ts',
+    file: 'src/broker/metadata-parts.ts',
     find: 'this.#topics.checkRole();',
     replace: '',
     simulation,
@@ -120,7 +120,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   {
     name: 'a restored founder elects itself before its peers can object',
     rule: 'progress after every fault',
-    file: 'src/broker/parts.ts',
+    file: 'src/broker/cluster-parts.ts',
     find: 'if (found !== undefined) await',
     replace: 'if (false) await',
     simulation,

@@ -66,8 +66,8 @@ export const ROLLBACK_MUTANTS: readonly Mutant[] = [
   {
     name: 'an orderly stop announces no generation',
     rule: 'committed entries stay',
-    file: 'src/broker/parts.ts',
-    find: 'generations.announceLast(resolve)',
+    file: 'src/broker/cluster-parts.ts',
+    find: 'this.generations.announceLast(resolve)',
     replace: 'resolve()',
     simulation: generations,
   },
