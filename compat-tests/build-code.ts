@@ -1,10 +1,4 @@
-import { runOk } from './process';
+import { ensureBuilt } from '../tests/support/fresh-build.cjs';
 
-let building: Promise<unknown> | undefined;
-
-/** Builds the bundles in dist/ once for all suites of a run, unless .ci/run has built everything. */
-export async function buildCode(): Promise<void> {
-  if (process.env.PYRALOG_IS_BUILT === '1') return;
-  building ??= runOk('npm', ['run', '--silent', 'build:code']);
-  await building;
-}
+/** Brings the bundles in dist/ up to date, for a suite that starts a broker. */
+export const buildCode = async (): Promise<void> => ensureBuilt(process.cwd());

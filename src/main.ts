@@ -47,7 +47,8 @@ const clientCommands: readonly (readonly [name: string, describe: string])[] = [
 
 const clientSide = (): Promise<typeof import('./cli/commands/commands')> => import('./cli/commands/commands');
 const brokerSide = async (): Promise<typeof import('./cli/start/start')> => {
-  if (enableCompileCache !== undefined) return import('./cli/start/start');
+  // Node applies source maps only to the files that it loads itself.
+  if (enableCompileCache !== undefined || process.sourceMapsEnabled) return import('./cli/start/start');
   const { loadCached } = await import('./cli/start/code-cache');
   return (
     (loadCached(join(__dirname, 'start.js')) as typeof import('./cli/start/start') | null) ??

@@ -3,9 +3,10 @@
 // or the options of the named program.
 const { spawnSync } = require('node:child_process');
 const { readFileSync } = require('node:fs');
+const { ensureBuilt } = require('./support/fresh-build.cjs');
 
 /**
- * `build`: needs the bundles in dist/, or the listed steps of the build.
+ * `build`: needs the bundles in dist/; a list names further steps of the build.
  * `args`: defaults that the user's arguments override. `flags` go to Node.
  */
 const COMMANDS = {
@@ -50,7 +51,7 @@ const COMMANDS = {
     },
     registry: {
       file: 'tests/bench/registry.ts',
-      build: ['code', 'cache'],
+      build: ['cache'],
       about: 'start time, look-ups, load time and stalls of the schema registry',
     },
     console: {
@@ -358,9 +359,10 @@ function main([command, ...args]) {
   if (wantsHelp && !printHelp(program)) return;
   if (!isNamed && !program.takesNames && /^[^-]/.test(args[0] ?? ''))
     fail(`Unknown name "${args[0]}".\n${list(command)}`);
-  // .ci/run sets the variable once its `npm ci` has built everything.
-  if (program.build && !wantsHelp && process.env.PYRALOG_IS_BUILT !== '1')
-    runNode(['docker/build/build.mjs', ...(program.build === true ? ['code'] : program.build)]);
+  if (program.build && !wantsHelp) {
+    ensureBuilt(process.cwd());
+    if (program.build !== true) runNode(['docker/build/build.mjs', ...program.build]);
+  }
   const runner = require.resolve('./support/run.cjs');
   const all = [runner, program.file, ...(program.args ?? []), ...args];
   if (program.flags) return runNode([...program.flags, ...all]);

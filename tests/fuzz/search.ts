@@ -10,7 +10,7 @@ import { StoredRecord } from '../../src/services/console/server/stored-record';
 import { readOptions } from '../support/options';
 
 const values = readOptions({ count: 'number', seed: 'number' });
-let state = values.seed ?? 1 >>> 0;
+let state = (values.seed ?? 1) >>> 0;
 function below(bound: number): number {
   state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
   return Math.floor((state / 2 ** 32) * bound);

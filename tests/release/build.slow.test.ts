@@ -33,6 +33,19 @@ test('a rebuild replaces changed files atomically and leaves the others alone', 
   expect(statSync(start)).toMatchObject({ ino, mtimeMs });
 });
 
+test('with source maps enabled, a stack names source files although there is a code cache', () => {
+  execFileSync(process.execPath, ['docker/build/build.mjs', 'cache']);
+  const probe = join(outdir, 'probe.cjs');
+  writeFileSync(
+    probe,
+    "require('node:net').Server.prototype.listen = () => { console.log(new Error().stack); process.exit(); };",
+  );
+  const args = ['--enable-source-maps', '-r', probe, 'dist/pyralog.js', 'start', '--memory', '--port', '0'];
+  const stack = execFileSync(process.execPath, args, { encoding: 'utf8' });
+  expect(stack).toMatch(/\.ts:\d+/);
+  expect(stack).not.toMatch(/start\.js:\d+/);
+});
+
 test('npx uses an existing build', () => {
   writeFileSync(join(outdir, 'pyralog.js'), 'built earlier');
   prepare('exec');

@@ -37,9 +37,10 @@ function mutated(source, path, { config }) {
 }
 
 module.exports = {
-  // Without the other settings of Jest: they change nothing here, and a mutant must not compile all files anew.
+  // Jest stores its coverage counters under this key too. Its other settings are left out: they change nothing here, and
+  // a mutant must not compile all files again.
   getCacheKey(source, path, options) {
-    return createHash('sha1').update(ownText).update(`\0${path}\0`).update(mutated(source, path, options)).digest('hex');
+    return createHash('sha1').update(ownText).update(`\0${path}\0${options.instrument}\0`).update(mutated(source, path, options)).digest('hex');
   },
   process(source, path, options) {
     const { code, map } = transformSync(mutated(source, path, options), {

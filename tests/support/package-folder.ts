@@ -1,10 +1,11 @@
 /**
- * Folders from which the package can be imported. docker/build/build.mjs builds it once per jest run, inside the
+ * Folders from which the package can be imported. It is copied from dist/ once per jest run, inside the
  * project, where its dependencies are found.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { builtFiles } from './fresh-build.cjs';
 
 const root = join(__dirname, '../..');
 
@@ -43,8 +44,8 @@ export function makePackageFolder(options: { readonly types: boolean }): Package
   const installed = join(runFolder(), 'node_modules/pyralog');
   const dist = join(installed, 'dist');
   buildOnce(installed, (staging) => {
-    runBuild(join(staging, 'dist'), 'code', 'cache');
-    cpSync(join(root, 'package.json'), join(staging, 'package.json'));
+    for (const file of ['package.json', ...builtFiles(root)]) cpSync(join(root, file), join(staging, file));
+    runBuild(join(staging, 'dist'), 'cache');
     return staging;
   });
   if (options.types) {

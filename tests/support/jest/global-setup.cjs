@@ -1,12 +1,14 @@
 // Runs once before the tests. The workers, and the processes that tests spawn, inherit this environment.
-const { mkdirSync, mkdtempSync, rmSync } = require('node:fs');
+const { mkdtempSync, rmSync } = require('node:fs');
 const { join } = require('node:path');
+const { ensureBuilt } = require('../fresh-build.cjs');
 
 module.exports = function globalSetup() {
-  // tests/support/package-folder.ts builds the package here on first use.
-  const dist = join(__dirname, '../../../dist');
-  mkdirSync(dist, { recursive: true });
-  const folder = mkdtempSync(join(dist, 'test-run-'));
+  const root = join(__dirname, '../../..');
+  ensureBuilt(root);
+
+  // tests/support/package-folder.ts installs the package here on first use.
+  const folder = mkdtempSync(join(root, 'dist/test-run-'));
   process.env.PYRALOG_TEST_RUN = folder;
   process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 

@@ -1,0 +1,2 @@
+export function builtFiles(root: string): string[];
+export function ensureBuilt(root: string): void;
