@@ -4,6 +4,7 @@
  * - Confluent's header holds byte 0 and the id (int32), or byte 1 and the GUID.
  * - Apicurio's header holds the id (int64).
  * - The key or value begins with what Confluent's header would hold, or with byte 0 and the id as an int64 (Apicurio 2).
+ * - It is the envelope of Apicurio's JSON converter: `{"schemaId":ID,"payload":…}`.
  *
  * For Protobuf, Confluent adds the indexes of the message, Apicurio its name, and KafkaJS nothing.
  */
@@ -48,10 +49,13 @@ const PREFIX_BYTES = { id: 5, longId: 9, guid: 17 } as const;
 const TAG_MIN = 8;
 /** Of field 1 with a length. */
 const NAME_TAG = 0x0a;
+const [OPENING_BRACE, CLOSING_BRACE] = [0x7b, 0x7d];
+const ENVELOPE_START = /^\{\s*"schemaId"\s*:\s*([1-9]\d{0,9})\s*,\s*"payload"\s*:/;
+const ENVELOPE_START_BYTES_MAX = 80;
 
-/** A quick test of undecoded records. If it is false, none of them names a schema in a header. */
-export const mayHaveFramingHeader = (records: Buffer): boolean =>
-  records.includes('_schema_id') || records.includes('apicurio.');
+/** A quick test of undecoded records. If it is false, none of them names a schema in a header or an envelope. */
+export const mayHaveHeaderOrEnvelope = (records: Buffer): boolean =>
+  records.includes('_schema_id') || records.includes('apicurio.') || records.includes('"schemaId"');
 
 /** A quick test of the key or value at this position. If it is false, its first bytes name no schema. */
 export const mayHavePrefix = (bytes: Buffer, at: number, length: number): boolean =>
@@ -62,8 +66,10 @@ export interface Frame {
   readonly schema: SchemaName;
   /** 0 if a header names the schema. */
   readonly prefixLength: number;
+  /** Only an envelope has bytes after its payload. */
+  readonly suffixLength?: number;
   /** Data without a schema that often begins like this frame. `likelihoodOf` decides such cases. */
-  readonly resembles: 'long key' | 'binary' | null;
+  readonly resembles: 'long key' | 'binary' | 'json' | null;
   /** What follows the id or GUID in Confluent's header. */
   readonly indexBytes?: Buffer;
   /** From Apicurio's headers. */
@@ -84,7 +90,8 @@ export function readFrames(
   side: Side,
   expectsSchema = false,
 ): readonly Frame[] {
-  const prefixes = readPrefixes(bytes, side, expectsSchema);
+  const prefixes =
+    bytes[0] === OPENING_BRACE ? readEnvelope(bytes) : readPrefixes(bytes, side, expectsSchema);
   if (headers.length === 0) return prefixes;
   const names = FRAMING_HEADERS[side];
   const last = (name: string): Buffer | null => headers.findLast(({ key }) => key === name)?.value ?? null;
@@ -129,6 +136,18 @@ function readPrefixes(bytes: Buffer, side: Side, allowsZero: boolean): readonly 
   return frames;
 }
 
+function readEnvelope(bytes: Buffer): readonly Frame[] {
+  const [start, id] = ENVELOPE_START.exec(bytes.toString('latin1', 0, ENVELOPE_START_BYTES_MAX)) ?? [];
+  if (start === undefined || Number(id) >= 2 ** 31) return [];
+  const end = bytes.findLastIndex((byte) => byte > 0x20);
+  if (bytes[end] !== CLOSING_BRACE) return [];
+  return [
+    { schema: Number(id), prefixLength: start.length, suffixLength: bytes.length - end, resembles: 'json' },
+  ];
+}
+
+export const isEnvelope = ({ suffixLength }: Frame): boolean => suffixLength !== undefined;
+
 /** null unless the int64 is in the range of ids. */
 function readLongId(bytes: Buffer, at: number): number | null {
   const id = bytes.readInt32BE(at + 4);
@@ -144,13 +163,15 @@ export const FIRST_MESSAGE: readonly number[] = [0];
 export interface Content {
   /** Selects the codec. */
   readonly message: MessageSelector;
-  /** The end of the key or value, which that codec reads. */
+  /** The part of the key or value that this codec reads. */
   readonly payload: Buffer;
 }
 
 /** Reads the rest of a frame, which depends on the type of its schema. @throws PayloadError */
 export function contentOf(bytes: Buffer, frame: Frame, type: SchemaType): Content {
-  const payload = bytes.subarray(frame.prefixLength);
+  const payload = bytes.subarray(frame.prefixLength, bytes.length - (frame.suffixLength ?? 0));
+  if (isEnvelope(frame) && type !== 'JSON')
+    throw new PayloadError(`a JSON envelope cannot have a schema of the type ${type}`);
   if (type === 'AVRO' && frame.isAvroJson)
     throw new PayloadError(
       "Avro's JSON encoding is not supported; set apicurio.registry.avro.encoding=BINARY in the producer",

@@ -43,7 +43,7 @@ export class RecordDecoder {
     };
   }
 
-  /** As JSON, with the dates and decimals of Connect's Avro converter. null if it names no schema, or after a report. */
+  /** As JSON, with the dates and decimals of Connect's converters. null if it names no schema, or after a report. */
   readable(record: ReadRecord, side: Side, connect: ConnectJson): Promise<Buffer | null> {
     return this.#json(record, side, connect);
   }
@@ -81,7 +81,7 @@ export class RecordDecoder {
     const json = schema.codec(message, budget).decode(payload, this.style, budget);
     // In JSON a line break is white space.
     const line = Buffer.from(json.replace(/[\r\n]+/g, ' '));
-    if (connect === undefined || schema.type !== 'AVRO') return line;
+    if (connect === undefined || schema.type === 'PROTOBUF') return line;
     if (!this.#connectSchemas.has(schema))
       this.#connectSchemas.set(schema, connectSchemaOf(schema.print('resolved', budget)));
     const connectSchema = this.#connectSchemas.get(schema);

@@ -1,4 +1,5 @@
 /** The part of a Kafka Connect schema that tells the logical types of a change event's columns. */
+import { connectTextIn } from '../../schema/connect-keyword';
 
 export interface ConnectSchema {
   readonly field?: string;
@@ -18,8 +19,19 @@ interface AvroNode {
   readonly fields?: readonly { readonly name: string; readonly type: unknown }[];
 }
 
-/** Connect's Avro converter keeps logical types in `connect.name`. undefined for a schema that has none. */
-export function connectSchemaOf(avro: string): ConnectSchema | undefined {
+/** From the text of a schema in the registry. undefined unless one of Connect's converters has registered it. */
+export function connectSchemaOf(text: string): ConnectSchema | undefined {
+  try {
+    const own = connectTextIn(text);
+    return own === null ? fromAvro(text) : (JSON.parse(own) ?? undefined);
+  } catch {
+    // The registry accepts comments in a schema. Its columns then stay as they are stored.
+    return undefined;
+  }
+}
+
+/** Connect's Avro converter keeps logical types in `connect.name`. */
+function fromAvro(avro: string): ConnectSchema | undefined {
   if (!avro.includes('"connect.name"')) return undefined;
   const named = new Map<string, ConnectSchema>();
   const shortName = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
@@ -37,10 +49,5 @@ export function connectSchemaOf(avro: string): ConnectSchema | undefined {
     if (node.name !== undefined) named.set(shortName(node.name), schema);
     return schema;
   };
-  try {
-    return convert(JSON.parse(avro));
-  } catch {
-    // The registry accepts comments in a schema. Its columns then stay as Avro has them.
-    return undefined;
-  }
+  return convert(JSON.parse(avro));
 }

@@ -1,6 +1,7 @@
 /** JSON Schema, drafts 4 to 2020-12. A payload is JSON text in UTF-8. */
 import { isUtf8 } from 'node:buffer';
 import type { Budget } from '../budget';
+import { connectTextIn } from '../connect-keyword';
 import { PayloadError } from '../errors';
 import type {
   CompatibilityOptions,
@@ -22,6 +23,7 @@ import {
 import { LayoutTree } from '../json-layout';
 import type { TagSearch } from '../tags';
 import { checkCanRead } from './compatibility';
+import { jsonSchemaOfConnect } from './connect';
 import { exampleValue } from './example';
 import { loadSchema } from './load';
 import type { SchemaNode } from './node';
@@ -45,8 +47,12 @@ class JsonSchema implements ParsedSchema, PayloadCodec {
   readonly recordName: string | null;
   /** Weak, because no cache counts its memory. */
   #layouts: WeakRef<LayoutTree> | undefined;
+  #connectRoot: WeakRef<SchemaNode> | undefined;
 
-  constructor(private readonly root: SchemaNode) {
+  constructor(
+    private readonly root: SchemaNode,
+    private readonly text: string,
+  ) {
     const title = isJsonObject(root.json) ? root.json.get('title') : null;
     this.recordName = typeof title === 'string' ? title : null;
   }
@@ -89,17 +95,28 @@ class JsonSchema implements ParsedSchema, PayloadCodec {
     return printJson(parsePayload(payload, budget), budget);
   }
 
+  /** A stored Connect schema accepts everything, but a value that does not fit it would stop a sink. */
+  #rootForWriting(budget: Budget): SchemaNode {
+    const known = this.#connectRoot?.deref();
+    if (known !== undefined) return known;
+    const connect = connectTextIn(this.text);
+    if (connect === null) return this.root;
+    const root = loadSchema({ text: jsonSchemaOfConnect(connect, budget), references: [] }, false, budget);
+    this.#connectRoot = new WeakRef(root);
+    return root;
+  }
+
   example(budget: Budget): string {
-    return printJson(exampleValue(this.root, budget) ?? null, budget);
+    return printJson(exampleValue(this.#rootForWriting(budget), budget) ?? null, budget);
   }
 
   encode(value: JsonValue, _style: JsonStyle, budget: Budget): Buffer {
-    const problem = validateValue(this.root, value, budget);
+    const problem = validateValue(this.#rootForWriting(budget), value, budget);
     if (problem !== null) throw new PayloadError(problem);
     return Buffer.from(printJson(value, budget));
   }
 }
 
 export const jsonSchemaFormat: SchemaFormat = {
-  parse: (source, { budget, isNew }) => new JsonSchema(loadSchema(source, isNew, budget)),
+  parse: (source, { budget, isNew }) => new JsonSchema(loadSchema(source, isNew, budget), source.text),
 };

@@ -171,7 +171,7 @@ export class Decoder {
     budget.checkTextLength(payload.length);
     const text = codec.decode(payload, 'readable', budget);
     budget.checkTextLength(text.length);
-    if (type === 'AVRO' && !this.#connectSchemas.has(schema))
+    if (type !== 'PROTOBUF' && !this.#connectSchemas.has(schema))
       this.#connectSchemas.set(schema, connectSchemaOf(source.text));
     const [json, connectSchema] = [Buffer.from(text), this.#connectSchemas.get(schema)];
     const decoded = {

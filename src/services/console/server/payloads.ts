@@ -89,7 +89,7 @@ export function payloadOf(
   };
   if (isDetail && stored.length <= BASE64_SIZE_BYTES_MAX) {
     payload.base64 = stored.toString('base64');
-    if (format === 'avro' && source?.equals(bytes) === false) payload.editable = source.toString();
+    if (format !== 'connect-json' && source?.equals(bytes) === false) payload.editable = source.toString();
   }
   const isJson = format !== 'binary' && format !== 'text';
   if (hasMembers && !isDetail && isTruncated && isJson && bytes.length <= SKIPPED_SIZE_BYTES_MAX)

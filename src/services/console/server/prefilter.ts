@@ -1,7 +1,7 @@
 /** Drops most records that cannot match a query, before any object is made for them. */
 import type { RecordCursor } from '../../../../protocol/batch';
 import { mayBeEnvelope } from '../../../client/cdc/logical-values';
-import { mayHaveFramingHeader, mayHavePrefix } from '../../../schema/framing';
+import { mayHaveHeaderOrEnvelope, mayHavePrefix } from '../../../schema/framing';
 import { binaryFormsOf, comparesNumbers, formsOf, holds, literalPattern, NUMBER } from './comparisons';
 import { shortNumberAt } from './json-path';
 import { keyColumnOf, type Term } from './query';
@@ -76,7 +76,7 @@ export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOp
   const find = literal ? textFinder(literal) : byNumber;
   if (find === undefined && keyTest === undefined) return undefined;
   return (records) => {
-    if (records.length > PREFILTERED_SIZE_BYTES_MAX || (hasSchemas && mayHaveFramingHeader(records)))
+    if (records.length > PREFILTERED_SIZE_BYTES_MAX || (hasSchemas && mayHaveHeaderOrEnvelope(records)))
       return () => true;
     const text = find === undefined ? '' : records.toString('latin1');
     let hit = find?.(text, records, 0) ?? 0;

@@ -2,6 +2,7 @@
  * Apicurio's artifacts as subjects. An artifact of the default group is the subject of its name, any other the
  * subject `group:name`. A schema's id serves as both its global id and its content id.
  */
+import { CONNECT_KEYWORD, connectTextIn } from '../../../schema/connect-keyword';
 import type { RegistryAction } from '../access';
 import { type Call, RawBody } from '../routing/call';
 import { authorizeReferences, readableAmong } from '../routing/permissions';
@@ -20,10 +21,6 @@ import { nextVersion } from '../state/register';
 import type { SchemaReference, StoredSchema, SubjectVersion } from '../state/types';
 
 export const ARTIFACT_EXISTS = 409;
-
-/** Kafka Connect's own schemas are stored inside a JSON Schema that accepts everything. */
-const CONNECT_KEYWORD = 'connect.schema';
-const CONNECT_PREFIX = `{"${CONNECT_KEYWORD}":"`;
 
 /** A look-up without references tries those of this many versions. */
 const REFERENCE_LISTS_MAX = 20;
@@ -89,15 +86,8 @@ export function schemaOfId(call: Call): StoredSchema {
   return readableAmong(call, holders, id).schema;
 }
 
-function connectSchemaOf({ schemaType, schema }: StoredSchema): string | null {
-  if (schemaType !== 'JSON' || !schema.startsWith(CONNECT_PREFIX)) return null;
-  try {
-    return JSON.parse(schema.slice(CONNECT_PREFIX.length - 1, -1));
-  } catch {
-    // It has other keywords too, so it is an ordinary JSON Schema.
-    return null;
-  }
-}
+const connectSchemaOf = ({ schemaType, schema }: StoredSchema): string | null =>
+  schemaType === 'JSON' ? connectTextIn(schema) : null;
 
 export const typeOf = (schema: StoredSchema): string =>
   connectSchemaOf(schema) === null ? schema.schemaType : 'KCONNECT';

@@ -9,6 +9,7 @@ import {
   FIRST_MESSAGE,
   FRAMING_HEADERS,
   type Frame,
+  isEnvelope,
   readFrames,
   type SchemaName,
 } from '../../../schema/framing';
@@ -42,6 +43,7 @@ interface Accepted {
   readonly message: MessageSelector;
   /** Of the bytes before the payload. */
   readonly length: number;
+  readonly suffixLength?: number;
 }
 
 /** Payloads of one schema and message that go to the thread together. */
@@ -133,7 +135,8 @@ export class BatchCheck {
     this.#frames.scanHeaders(headersAt, headerCount);
     const accepted = this.#frames.isSame(at, length) ? this.#last! : this.#accept(at, length);
     if (typeof accepted === 'string' || 'then' in accepted) return accepted;
-    return level === 'id' ? null : this.#checkPayload(accepted, at + accepted.length, at + length);
+    if (level === 'id') return null;
+    return this.#checkPayload(accepted, at + accepted.length, at + length - (accepted.suffixLength ?? 0));
   }
 
   #accept(at: number, length: number): Accepted | string | Wait {
@@ -156,8 +159,8 @@ export class BatchCheck {
           problem ??= accepted;
           continue;
         }
-        // Candidates depend on the payload too.
-        if (!('then' in accepted || 'candidates' in accepted.message)) {
+        // Candidates and envelopes depend on more than the prefix.
+        if (!('then' in accepted || 'candidates' in accepted.message || isEnvelope(frame))) {
           this.#last = accepted;
           this.#frames.remember(at, accepted.length);
         }
@@ -186,7 +189,9 @@ export class BatchCheck {
     try {
       const { message, payload } = contentOf(bytes, frame, schema.schemaType);
       const codec = parsed.codec(message, budget);
-      const accepted = { schema: parsed, codec, message, length: bytes.length - payload.length };
+      const { suffixLength = 0 } = frame;
+      const length = bytes.length - payload.length - suffixLength;
+      const accepted = { schema: parsed, codec, message, length, suffixLength };
       if (isByTopic) return accepted;
       const key = `${schema.context} ${schema.id} ${JSON.stringify(message)}`;
       const named = codec ?? this.#names.get(key);

@@ -39,6 +39,13 @@ const long = (number: number): Buffer => Buffer.from([0, 0, 0, 0, 0, 0, 0, numbe
 test.each<[string, 'key' | 'value', Buffer[], number[], RegExp]>([
   ['versions in ascending order, after their references', 'value', framed(3, 2, 3), [2, 1, 3], /^$/],
   ['a referenced schema once', 'value', framed(1, 3), [1, 3], /^$/],
+  [
+    "the known schemas of Apicurio's envelopes",
+    'value',
+    [2, 99].map((id) => Buffer.from(`{"schemaId":${id},"payload":{}}`)),
+    [2],
+    /^$/,
+  ],
   ['a soft-deleted schema', 'key', framed(4), [4], /^$/],
   ['nothing for long keys', 'key', [long(1), Buffer.from([0, 0, 0, 0, 9, 0, 0, 0])], [], /^$/],
   ['nothing for unknown ids', 'key', framed(5, 6, 7, 8, 9, 10), [], /^The keys of t seem .*: 5, 6, 7, 8, 9$/],

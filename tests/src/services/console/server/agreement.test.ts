@@ -36,6 +36,12 @@ let encodeAvro: (row: object) => Buffer;
 beforeAll(async () => {
   simulated = await new SimulatedConsole(1, { 'registry.port': '0' }).start();
   await simulated.cluster.until(simulated.commands.register!('rows', JSON.stringify({ schema: AVRO })));
+  const connect = JSON.stringify({
+    'connect.schema': JSON.stringify({ fields: [{ field: 'after', fields: COLUMNS }] }),
+  });
+  await simulated.cluster.until(
+    simulated.commands.register!('events', JSON.stringify({ schemaType: 'JSON', schema: connect })),
+  );
   const schema = await simulated.cluster.until(
     schemasOf(simulated.contextOf()).then((all) => all.version('rows', 'latest')),
   );
@@ -59,6 +65,7 @@ function recordOf(random: SeededRandom) {
     () => ({ value: text({ pad: 'p'.repeat(980 + random.below(8)), n, word }) }),
     () => ({ value: text({ schema: { fields: COLUMNS }, payload: row }) }),
     () => ({ value: text({ schema: { fields: [{ field: 'after', fields: COLUMNS }] }, payload: event }) }),
+    () => ({ value: text({ schemaId: 2, payload: event }) }),
     () => ({ value: frame(1, null, encodeAvro({ word, born, n })) }),
     () => ({ value: encodeAvro({ word, born, n }), headers: [idHeader] }),
   ];
@@ -153,6 +160,32 @@ test.each<[number, Decodings]>([
       });
   },
 );
+
+test("Apicurio's JSON envelope is read with its schema, and JSON that only resembles one stays as it is", async () => {
+  const payload = { op: 'c', source: { table: 't' }, after: { born: 1, price: 'BFY=' } };
+  const others = [
+    { schemaId: 99, payload: 1 },
+    { schemaId: 1, payload },
+    { schemaId: 2, payload, more: {} },
+  ].map((one) => JSON.stringify(one));
+  const texts = [
+    JSON.stringify({ schemaId: 2, payload }),
+    `${JSON.stringify({ schemaId: 2, payload }, null, 2)}\n`,
+    ...others,
+  ];
+  await simulated.cluster.until(simulated.commands.create!('envelopes', '[[1]]'));
+  const batch = buildBatch({
+    baseOffset: 0,
+    records: texts.map((text) => ({ timestamp: 1, key: null, value: Buffer.from(text) })),
+  });
+  await simulated.cluster.until(simulated.append('envelopes-0', [batch]));
+  const { records } = await simulated.cluster.until(
+    calls.records(new Input({ topic: 'envelopes', order: 'oldest' }), simulated.contextOf()),
+  );
+  for (const { change } of records.slice(0, 2))
+    expect(change?.fields.map(({ after }) => after)).toEqual(['"1970-01-02"', '11.10']);
+  expect(records.slice(2).map(({ value }) => value!.problem ?? value!.text)).toEqual(others);
+});
 
 test.each([
   ['=1+1', `"'=1+1"`],

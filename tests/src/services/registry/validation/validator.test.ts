@@ -166,6 +166,7 @@ describe('schema ids', () => {
 
   test.each<[string, (id: number) => Partial<NewRecord>]>([
     ['a prefix', (id) => ({ value: Buffer.of(0, 0, 0, 0, 0, 0, 0, 0, id) })],
+    ['an envelope', (id) => ({ value: Buffer.from(`{"schemaId":${id},"payload":{}}`) })],
     [
       'a header',
       (id) => ({
@@ -183,6 +184,18 @@ describe('schema ids', () => {
     ]);
     expect(await setup.errors(ID, [record(1), Buffer.of(2)])).toEqual([
       expect.stringMatching(/^1 .*no schema id/),
+    ]);
+  });
+
+  test("the payload in Apicurio's envelope is checked", async () => {
+    const setup = new Setup();
+    await setup.register('t-value');
+    const records = ['"a"}}', '"a"}}\n', '1}}', '"a"}]'].map((end) =>
+      Buffer.from(`{"schemaId":1,"payload":{"sku":${end}`),
+    );
+    expect(await setup.errors(PAYLOAD, records)).toEqual([
+      expect.stringMatching(/^2 .*sku/),
+      expect.stringMatching(/^3 .*no schema id/),
     ]);
   });
 

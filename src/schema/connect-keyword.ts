@@ -1,0 +1,14 @@
+/** The registry stores a Kafka Connect schema, Apicurio's type KCONNECT, as text in a keyword of a JSON Schema. */
+export const CONNECT_KEYWORD = 'connect.schema';
+const CONNECT_PREFIX = `{"${CONNECT_KEYWORD}":"`;
+
+/** The Connect schema in the text of a stored schema; null if it has none. */
+export function connectTextIn(schema: string): string | null {
+  if (!schema.startsWith(CONNECT_PREFIX)) return null;
+  try {
+    return JSON.parse(schema.slice(CONNECT_PREFIX.length - 1, -1));
+  } catch {
+    // It has other keywords too, so it is an ordinary JSON Schema.
+    return null;
+  }
+}

@@ -1,0 +1,35 @@
+import { Budget } from '../../../../src/schema/budget';
+import { parseJson } from '../../../../src/schema/json';
+import { jsonSchemaFormat } from '../../../../src/schema/json-schema';
+
+const INT = { type: 'int32' };
+const FIELDS = [
+  { field: 'a', ...INT },
+  { field: 'b', optional: true, ...INT },
+  { field: 'c', default: 1, ...INT },
+];
+
+test.each<[object, string[], string[]]>([
+  [{ type: 'int8' }, ['-128', '127'], ['128', '-129', '1.5', '"1"', 'null']],
+  [{ type: 'int64' }, ['9223372036854775807'], ['9223372036854775808']],
+  [{ type: 'string', optional: true }, ['"a"', 'null'], ['1']],
+  [{ type: 'double' }, ['1.5', '"NaN"'], ['"1.5"']],
+  [{ type: 'bytes' }, ['""', '"BFY="', `"${'A'.repeat(40_000)}"`], ['"BFY"', '1']],
+  [{ type: 'bytes', name: 'org.apache.kafka.connect.data.Decimal' }, ['"BFY="', '12.50'], ['"12.50"', '""']],
+  [{ type: 'array', items: { type: 'boolean' } }, ['[true]'], ['[1]', '{}']],
+  [{ type: 'map', keys: { type: 'string' }, values: INT }, ['{"a":1}'], ['{"a":""}', '[]']],
+  [{ type: 'map', keys: INT, values: INT }, ['[[1,2]]'], ['[[1]]', '[[1,""]]', '{}']],
+  [
+    { type: 'struct', fields: FIELDS },
+    ['{"a":1}', '{"a":1,"b":null,"c":2}'],
+    ['{}', '{"a":null}', '{"a":1,"d":1}'],
+  ],
+])('only what Connect can read as %j is encoded', (schema, valid, invalid) => {
+  const budget = new Budget(1e8);
+  const source = { text: JSON.stringify({ 'connect.schema': JSON.stringify(schema) }), references: [] };
+  const codec = jsonSchemaFormat.parse(source, { isNew: true, budget }).codec([0], budget);
+  const encode = (json: string): string => `${codec.encode(parseJson(json, budget), 'readable', budget)}`;
+  for (const json of [...valid, codec.example(budget)]) expect(encode(json)).toBe(json);
+  for (const json of invalid)
+    expect(() => encode(json)).toThrow(expect.objectContaining({ name: 'PayloadError' }));
+});
