@@ -49,7 +49,7 @@ step gate sim-copies 600 seeds 'npm run -s sim -- copies --seeds 2'
 step gate import 900 suites 'npm run -s compat -- moving import-4.4'
 
 # So does the upgrade.
-step gate upgrade 1800 suites 'npm run -s chaos -- upgrade --from ff6f9f6b'
+step gate upgrade 1800 suites 'npm run -s chaos -- upgrade --from f9bbe1c9'
 overlap upgrade chaos-storage
 step gate console 600 suites 'npm run -s compat -- console --quick'
 step gate fsync 120 one 'npm run -s chaos -- fsync'
@@ -115,7 +115,7 @@ step all testkit-go 900 suites 'npm run -s compat -- testkit-go'
 step all runtimes 900 suites 'npm run -s compat -- platforms bun deno'
 step all package-managers 900 suites 'npm run -s compat -- platforms npm pnpm yarn git-url'
 step all librdkafka-security 3600 suites 'npm run -s compat -- suites librdkafka-{acls,tls,plain,scram,oidc,unsecured-tokens}'
-step all upgrade-all 1800 suites 'npm run -s chaos -- upgrade --except ff6f9f6b'
+step all upgrade-all 1800 suites 'npm run -s chaos -- upgrade --except f9bbe1c9'
 step all chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
 step all chaos-storage-more 900 suites 'npm run -s chaos -- storage --rounds 4 --seed $SEED'
 step all chaos-transactions 900 one 'npm run -s chaos -- transactions --seconds 60'

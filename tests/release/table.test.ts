@@ -45,8 +45,13 @@ describe('the current row', () => {
   });
 });
 
-test('the table keeps the first three releases', () => {
-  expect(releases.slice(0, 3).map(({ commit }) => commit)).toEqual(['69c7f60', '8038d06', 'ff6f9f6b']);
+test('the table keeps the first four releases', () => {
+  expect(releases.slice(0, 4).map(({ commit }) => commit)).toEqual([
+    '69c7f60',
+    '8038d06',
+    'ff6f9f6b',
+    'f9bbe1c9',
+  ]);
 });
 
 test.each(earlierReleases())(

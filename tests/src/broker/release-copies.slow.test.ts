@@ -1,4 +1,4 @@
-// The cluster, the clone and the S3 backup that a release has written. release.test.ts has its single brokers.
+// The cluster, the clone and the backups that a release has written. release.test.ts has its single brokers.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -47,6 +47,11 @@ const OPTIONS: Readonly<Record<string, (files: Files, directory: string) => Prom
   cluster: async (files, directory) => ({ nodes: 3, storage: { directory: unpack(files, directory) } }),
   clone: async (files, directory) => ({ seed: unpack(files, directory) }),
   bucket: async (files, directory) => ({ storage: { directory: await restore(files, directory) } }),
+  backup: async (files, directory) => {
+    await restoreFolder(unpack(files, `${directory}-files`), directory, {}, () => {});
+    return { nodes: 3, storage: { directory } };
+  },
+  restored: async (files, directory) => ({ storage: { directory: unpack(files, directory) } }),
 };
 
 async function topicLines({ bootstrapServers }: Broker): Promise<string[]> {
@@ -129,7 +134,8 @@ async function servedText(options: BrokerOptions): Promise<string> {
 describe.each(earlierReleases().filter(({ version }) => version !== '0.1.0'))(
   'release $version',
   ({ goldenDirectory, version }) => {
-    test.each(Object.keys(OPTIONS))('its %s is served completely', async (name) => {
+    const names = version === '0.2.0' ? ['cluster', 'clone', 'bucket'] : Object.keys(OPTIONS);
+    test.each(names)('its %s is served completely', async (name) => {
       const path = join(goldenDirectory!, name);
       const text = await servedText(await OPTIONS[name]!(filesOf(path), join(scratch, version, name)));
       if (process.env.UPDATE === '1') writeFileSync(`${path}.txt`, text);

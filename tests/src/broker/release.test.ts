@@ -75,6 +75,8 @@ const BROKER = 4;
 const GROUP = 32;
 const MIRROR = 109;
 const EARLIEST = -2;
+/** A longer listing is replaced by its checksum. */
+const PARTITION_LINES_MAX = 5_000;
 /** Settings with these sources were changed: of a topic, of one broker, of all brokers, of a group. */
 const CHANGED = [1, 2, 3, 8];
 
@@ -149,7 +151,8 @@ async function partitionLines(broker: SimulatedBroker, topic: string, partition:
     topics: [{ name: topic, partitionIndexes: [partition] }],
   });
   for (const each of topics[0]!.partitions[0]!.activeProducers) lines.push(`  ${JSON.stringify(each)}`);
-  return lines;
+  if (lines.length <= PARTITION_LINES_MAX) return lines;
+  return [lines[0]!, `  ${lines.length} lines, sorted: ${bytesText(Buffer.from(lines.sort().join('\n')))}`];
 }
 
 async function configLines(broker: SimulatedBroker, resourceType: number, resourceName: string) {

@@ -2,6 +2,7 @@
 // release: `node make.cjs CHECKOUT`. Both are packed without `reserve`, which holds zeros.
 const { spawn } = require('node:child_process');
 const { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } = require('node:fs');
+const { connect } = require('node:net');
 const { tmpdir } = require('node:os');
 const { join, relative, resolve } = require('node:path');
 const { gzipSync } = require('node:zlib');
@@ -27,6 +28,11 @@ const settings = {
 
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
+const isListening = (port) =>
+  new Promise((done) => {
+    const socket = connect(Number(port), '127.0.0.1', () => socket.end(() => done(true))).on('error', () => done(false));
+  });
+
 /** A null in `config` removes that setting. */
 async function startBroker(directory, config, args = []) {
   const overrides = Object.entries({ ...settings, ...config })
@@ -34,6 +40,8 @@ async function startBroker(directory, config, args = []) {
     .flatMap((pair) => ['--override', pair.join('=')]);
   const words = ['start', '--data-dir', directory, '--admin-port', '-1', ...args, ...overrides];
   const broker = spawn(process.execPath, [join(checkout, 'dist/pyralog.js'), ...words], { stdio: 'inherit' });
+  const port = args.includes('--port') ? args[args.indexOf('--port') + 1] : /:(\d+)/.exec(config.listeners ?? settings.listeners)[1];
+  while (broker.exitCode === null && !(await isListening(port))) await pause(100);
   await pause(3000);
   return broker;
 }
@@ -178,5 +186,5 @@ async function makeDirectories(folder, config = {}, fillMore = async () => {}) {
   process.exit(0);
 }
 
-module.exports = { checkout, makeDirectories, pack, PORT, startBroker };
+module.exports = { checkout, load, makeDirectories, pack, pause, PORT, startBroker };
 if (require.main === module) void makeDirectories(__dirname);

@@ -4,7 +4,7 @@ const { execFileSync } = require('node:child_process');
 const { once } = require('node:events');
 const { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } = require('node:fs');
 const { tmpdir } = require('node:os');
-const { join } = require('node:path');
+const { basename, dirname, join } = require('node:path');
 const { alterConfig, config, fillNewerState, loadModules } = require('../commit-8038d06/make.cjs');
 const { checkout, makeDirectories, pack, PORT, startBroker } = require('../release-0.1.0/make.cjs');
 
@@ -62,7 +62,7 @@ function fillTopics(broker, replicas) {
   pyralog(broker, 'kafka-consumer-groups --group shipping --reset-offsets --to-offset 2 --topic orders:0,1 --execute');
 }
 
-async function makeCluster() {
+async function makeCluster(folder) {
   const directory = join(scratch, 'cluster');
   const args = ['--nodes', '3', '--host', '127.0.0.1', '--port', String(CLUSTER.port)];
   const brokers = await startBroker(directory, { listeners: null, ...registryOf(CLUSTER) }, args);
@@ -71,20 +71,24 @@ async function makeCluster() {
   await fillSchemas(CLUSTER);
   brokers.kill('SIGKILL');
   await once(brokers, 'exit');
-  pack(directory, Date.now(), join(__dirname, 'cluster.json.gz'));
+  pack(directory, Date.now(), join(folder, 'cluster.json.gz'));
 }
 
 /** The release's own upload, into a bucket whose objects are files. */
-async function makeBucket(directory) {
+async function makeBucket(directory, folder, uploadModule) {
   const root = join(scratch, 'bucket');
-  for (const folder of ['backups', 'chunks']) mkdirSync(join(root, folder), { recursive: true });
-  const bucket = {
-    list: async (folder) => new Map(readdirSync(join(root, folder)).map((name) => [name, statSync(join(root, folder, name)).size])),
-    put: async (key, bytes) => writeFileSync(join(root, key), bytes),
+  const created = (path) => {
+    mkdirSync(join(root, path), { recursive: true });
+    return join(root, path);
   };
-  const { uploadBackup } = loadModules(['src/object-store/backups']);
+  const bucket = {
+    list: async (path) => new Map(readdirSync(created(path)).map((name) => [name, statSync(join(root, path, name)).size])),
+    put: async (key, bytes) => writeFileSync(join(created(dirname(key)), basename(key)), bytes),
+    delete: async (key) => rmSync(join(root, key)),
+  };
+  const { uploadBackup } = loadModules([uploadModule]);
   await uploadBackup(directory, bucket, { keptCount: null, nowMs: Date.now(), staging: scratch });
-  pack(root, Date.now(), join(__dirname, 'bucket.json.gz'));
+  pack(root, Date.now(), join(folder, 'bucket.json.gz'));
 }
 
 async function fillOwn() {
@@ -103,16 +107,18 @@ async function fillOwn() {
     if (attempt === 100) throw new Error('there is no dead letter');
 }
 
-async function main() {
-  await makeCluster();
+/** Scripts for later releases pass their own folder, the module of `uploadBackup`, and a function that stores more data. */
+async function makeAll(folder, uploadModule, fillMore = async () => {}) {
+  await makeCluster(folder);
   const [source, clone] = [join(scratch, 'source'), join(scratch, 'clone')];
   running.push(await startBroker(source, { listeners: `PLAINTEXT://127.0.0.1:${SOURCE.port}`, ...registryOf(SOURCE) }));
   fillTopics(SOURCE, 1);
   await fillSchemas(SOURCE);
   pyralog(SOURCE, `clone orders users avro protobuf json --to ${clone} -r 127.0.0.1:${SOURCE.registryPort}`);
-  pack(clone, Date.now(), join(__dirname, 'clone.json.gz'));
-  await makeBucket(source);
-  await makeDirectories(__dirname, { ...config, ...registryOf(OWN), 'super.users': 'User:ANONYMOUS;User:maker' }, fillOwn);
+  pack(clone, Date.now(), join(folder, 'clone.json.gz'));
+  await makeBucket(source, folder, uploadModule);
+  await makeDirectories(folder, { ...config, ...registryOf(OWN), 'super.users': 'User:ANONYMOUS;User:maker' }, () => fillOwn().then(fillMore));
 }
 
-void main();
+module.exports = { fillSchemas, fillTopics, makeAll, OWN, pyralog, registryOf, running, scratch };
+if (require.main === module) void makeAll(__dirname, 'src/object-store/backups');
