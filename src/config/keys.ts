@@ -111,6 +111,13 @@ function outOfRange(validValues: string, value: bigint | number): string | null 
   return null;
 }
 
+/** The bound that a number exceeds; null if it is in range, or if the key has no range. */
+export function nearestInRange({ validValues }: ConfigKey, value: string): string | null {
+  if (outOfRange(validValues, Number(value)) === null) return null;
+  const [, low, high] = rangePattern.exec(validValues)!;
+  return Number(value) < Number(low) ? low! : high!;
+}
+
 function notAChoice(validValues: string, value: string): string | null {
   const match = choicePattern.exec(validValues);
   if (match === null) return null;

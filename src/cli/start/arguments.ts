@@ -7,6 +7,8 @@ export class UsageError extends Error {
 export interface StartArguments {
   readonly config?: string | undefined;
   readonly override: readonly string[];
+  /** Warn about overrides that cannot be applied, instead of failing. */
+  readonly lenient?: boolean | undefined;
   readonly host?: string | undefined;
   readonly port?: number | undefined;
   readonly dataDir?: string | undefined;
@@ -15,6 +17,8 @@ export interface StartArguments {
   readonly restPort?: number | undefined;
   /** Number of brokers in this process, all of one cluster. */
   readonly nodes?: number | undefined;
+  /** One client port for each of `nodes`, separated by commas. */
+  readonly nodePorts?: string | undefined;
   /** Like `nodes`, but with one process per broker. */
   readonly processes?: number | undefined;
   /** Serve `/test/…` on the admin port: '' for local clients only, `all` for remote ones too. */
@@ -44,6 +48,10 @@ export const startOptions = {
     array: true,
     nargs: 1,
     describe: 'key=value; overrides the properties file; may be repeated',
+  },
+  lenient: {
+    type: 'boolean',
+    describe: 'With --test-controls: warn about overrides that cannot be applied, instead of failing',
   },
   host: {
     type: 'string',
@@ -93,6 +101,10 @@ export const startOptions = {
   nodes: {
     type: 'number',
     describe: 'Run N brokers in this process, on consecutive or free ports, with data in DIR/0, DIR/1, …',
+  },
+  'node-ports': {
+    type: 'string',
+    describe: 'The client port of each node, such as 9092,9192,0; a node with 0 follows --port',
   },
   processes: {
     type: 'number',
@@ -164,6 +176,7 @@ export function readPlainStart(args: readonly string[]): StartArguments | null {
   return {
     config: given.get('config'),
     override: lists.override!,
+    lenient: given.has('lenient') || undefined,
     host: given.get('host'),
     port: numberOf('port'),
     dataDir: given.get('data-dir'),
@@ -171,6 +184,7 @@ export function readPlainStart(args: readonly string[]): StartArguments | null {
     registryPort: numberOf('registry-port'),
     restPort: numberOf('rest-port'),
     nodes: numberOf('nodes'),
+    nodePorts: given.get('node-ports'),
     env: given.get('env'),
     processes: numberOf('processes'),
     seed: lists.seed,

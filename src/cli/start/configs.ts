@@ -22,11 +22,14 @@ import type { Logger } from '../../telemetry/logger';
 import { decodeText } from '../../text/encoding';
 import { nearest } from '../../text/suggest';
 import { type StartArguments, UsageError } from './arguments';
+import { loadLeniently } from './lenient';
 
 export interface StartConfig {
   readonly config: BrokerConfig;
   /** The admin port is configured explicitly, or a program will use its test controls: the start fails without it. */
   readonly needsAdmin: boolean;
+  /** The warnings about settings, which are also logged. */
+  readonly warnings: readonly string[];
   /** Rewrites a message to use the user's names for settings: with `--env`, the variable names. */
   named(message: string): string;
 }
@@ -44,7 +47,12 @@ export function readConfigs(
   freePorts?: readonly number[],
 ): readonly StartConfig[] {
   args.override.forEach(checkOverride);
-  if (args.readyJson) checkKeys(args.override);
+  if (args.lenient && args.testControls === undefined)
+    throw new UsageError(
+      '--lenient needs --test-controls: it may ignore security settings, so it is only for tests',
+    );
+  if (args.readyJson && !args.lenient) checkKeys(args.override);
+  const fixedPorts = nodePortsOf(args);
   if (args.memory) checkMemory(args);
   if (args.processes !== undefined) checkProcesses(args);
   const file = environment?.settings ?? (args.config === undefined ? null : readFile(args.config, logger));
@@ -71,7 +79,10 @@ export function readConfigs(
   const dataDir = memory ? DEFAULT_DIRECTORY : nodesDirectory(options, file, logger);
   checkOneDirectory(dataDir, environment);
   const firstPort = options.port || DEFAULT_PORT;
-  const ports = freePorts ?? Array.from({ length: nodes }, (_, index) => firstPort + index);
+  const ports = Array.from(
+    { length: nodes },
+    (_, index) => fixedPorts[index] || (freePorts?.[index] ?? firstPort + index),
+  );
   const shared = file === null ? null : forLocalNodes(file, listener);
   return ports.map((own, index) => {
     const ofNode = [...localNodeOverrides(index, ports)].map(([key, value]) => `${key}=${value}`);
@@ -82,6 +93,15 @@ export function readConfigs(
     const ofOne = { ...options, override, port: own, dataDir: join(dataDir, String(index)) };
     return readConfig(ofOne, shared, index === 0 ? logger : null, environment);
   });
+}
+
+function nodePortsOf({ nodePorts, nodes }: StartArguments): readonly number[] {
+  if (nodePorts === undefined) return [];
+  if (nodes === undefined) throw new UsageError('--node-ports needs --nodes');
+  const ports = listElements(nodePorts);
+  if (ports.length !== nodes || !ports.every((port) => /^\d+$/.test(port)))
+    throw new UsageError(`--node-ports ${nodePorts}: expected one port for each of ${nodes} nodes`);
+  return ports.map((port) => checkedPort('--node-ports', Number(port)));
 }
 
 /** `--demo` opens the registry on its usual port, or on a free one with `--port 0`. */
@@ -246,14 +266,15 @@ function readConfig(
     file: (path: string) => decodeText(readFileSync(path), 'replace'),
   };
   const memory = nodeMemoryPlan(options);
-  const { config, errors, warnings, withoutEffect } = loadBrokerConfig({ file, overrides, sources, memory });
+  const load = options.lenient ? loadLeniently : loadBrokerConfig;
+  const { config, errors, warnings, withoutEffect } = load({ file, overrides, sources, memory });
   const named = (message: string): string => environment?.named(message, overrides) ?? message;
   for (const warning of warnings) logger?.warn(named(warning));
   if (config === null) throw new UsageError(errors.map(named).join('\n'));
   if (withoutEffect.length > 0) {
     logger?.info(`Kafka settings that have no effect in Pyralog: ${withoutEffect.map(named).join(', ')}`);
   }
-  return { config, needsAdmin, named };
+  return { config, needsAdmin, warnings: warnings.map(named), named };
 }
 
 /** The cluster id and initial users that `kafka-storage format` wrote to an unused directory. */

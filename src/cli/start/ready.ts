@@ -30,6 +30,7 @@ export function readyLine(
   brokers: readonly (Pick<RunningBroker, 'clusterId' | 'listeners' | 'nodeId'> & WithApis)[],
   admin: AdminAddress | null,
   pid: number,
+  warnings: readonly string[] = [],
 ): string {
   // A client uses one protocol for all bootstrap servers, so each node gives its first listener. A controller has none.
   const nodes = brokers.flatMap(({ apis, listeners, nodeId }) =>
@@ -50,6 +51,7 @@ export function readyLine(
     version,
     pid,
     nodes,
+    warnings: warnings.length > 0 ? warnings : undefined,
   };
   return `${JSON.stringify(ready)}\n`;
 }

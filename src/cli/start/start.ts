@@ -202,7 +202,7 @@ export async function start(args: ServiceArguments): Promise<void> {
     await seedLater(seeding);
     if (hasFailed) return;
     if (options.demo) await startDemo(() => brokers[0]!, logger);
-    if (options.readyJson) await print(readyLine(started, adminServer, process.pid));
+    if (options.readyJson) await print(readyLine(started, adminServer, process.pid, configs[0]!.warnings));
     // Data in memory ends with the process, so a graceful shutdown would only make the caller wait.
     void inputEnd?.then(() => (options.memory ? exit(0) : stop('Standard input has closed', 1, 'event')));
   } catch (error) {

@@ -24,6 +24,19 @@ test('nodes on free ports know the ports of each other', () => {
   expect(configs[1]!.value('controller.quorum.voters')).toBe('0@127.0.0.1:7001,1@127.0.0.1:7500');
 });
 
+test('nodes may have any ports, and a node with 0 gets a free one', () => {
+  const configs = configsOf('--memory --port 0 --nodes 3 --node-ports 9092,0,9000', [1, 2, 3]);
+  expect(configs.map(({ config }) => config.listeners[0]!.port)).toEqual([9092, 2, 9000]);
+});
+
+test('a lenient start returns warnings instead of failing', () => {
+  const line = '--ready-json --lenient --test-controls --override group.id=a --override log.segment.bytes=14';
+  expect(configsOf(line)[0]!.warnings).toEqual([
+    'log.segment.bytes=14 is out of range, so 1048576 is used.',
+    'Unknown configuration key group.id is ignored.',
+  ]);
+});
+
 test('in memory the journal is small, unless its size is set', () => {
   const sizeOf = (line: string) => configsOf(line)[0]!.config.value('journal.file.bytes');
   expect(sizeOf('--memory')).toBe('2097152');
@@ -31,6 +44,11 @@ test('in memory the journal is small, unless its size is set', () => {
 });
 
 test.each([
+  ['--lenient', '--lenient needs --test-controls'],
+  ['--node-ports 9092', '--node-ports needs --nodes'],
+  ['--nodes 2 --node-ports 9092', 'expected one port for each of 2 nodes'],
+  ['--nodes 2 --node-ports 9092,x', 'expected one port for each of 2 nodes'],
+  ['--nodes 2 --node-ports 9092,70000', '--node-ports 70000: expected a whole number'],
   ['--memory --data-dir d', '--memory cannot be combined with --data-dir'],
   ['--memory --override log.dir=d', '--memory cannot be combined with log.dirs or log.dir'],
   ['--memory --processes 2', '--processes --memory: this needs all brokers in one process'],
