@@ -77,6 +77,7 @@ step all sim-copies-more 1800 seeds 'npm run -s sim -- copies --seeds 6 --first 
 step all librdkafka-groups 5400 suites 'npm run -s compat -- suites librdkafka-{consumer-protocol,share-groups,share-concurrency}'
 overlap librdkafka-groups age-more
 step all mutants-more 1800 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
+step all mutants-generated 3600 one 'npm run -s mutants:generated -- --count 30 --seed $SEED --at-least 60'
 step all fuzz-contents-more 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $((SEED + 1))'
 step all fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000'
 step all fuzz-search 600 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'

@@ -244,7 +244,7 @@ const COMMANDS = {
     generated: {
       file: 'tests/mutants/generated/run.ts',
       takesNames: true,
-      about: 'a sample of generated one-line bugs; name paths to mutate only those',
+      about: 'a sample of generated one-line bugs in the code since the last release, or in the named paths',
     },
   },
   compat: {

@@ -93,8 +93,12 @@ function valueChanges(source: string, node: Node, parent: Node): Change[] {
   return [{ replacement, trigger: node.operator in BOUNDARIES ? 'equal' : 'reached' }];
 }
 
-/** The instrumented text needs a `Probes` as the global `mutantProbes`. */
-export function generate(file: string, source: string): { mutants: GeneratedMutant[]; instrumented: string } {
+/** The instrumented text needs a `Probes` as the global `mutantProbes`. It contains the mutants of `ids`, or all. */
+export function generate(
+  file: string,
+  source: string,
+  ids?: ReadonlySet<string>,
+): { mutants: GeneratedMutant[]; instrumented: string } {
   const digest = digestOf(file + source);
   const mutants: GeneratedMutant[] = [];
 
@@ -129,8 +133,9 @@ export function generate(file: string, source: string): { mutants: GeneratedMuta
       }),
     );
     mutants.push(...own);
-    let text = withOperandProbe(node, own[0]);
-    for (const { id, replacement, trigger } of own) {
+    const chosen = own.filter(({ id }) => ids?.has(id) ?? true);
+    let text = withOperandProbe(node, chosen[0]);
+    for (const { id, replacement, trigger } of chosen) {
       if (trigger === 'reached') text = `$probes.triggered.add('${id}'), ${text}`;
       if (trigger === 'truthy' || trigger === 'falsy') text = `$probes.${trigger}('${id}', (${text}))`;
       text = `($probes.active === '${id}' ? (${replacement}) : (${text}))`;

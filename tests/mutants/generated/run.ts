@@ -1,18 +1,21 @@
 /**
- * `npm run mutants:generated -- [PATH...] [--seed N] [--count N] [--tests PATH]... [--uncovered] [--fresh]`: tries a
- * random sample of generated one-line bugs, and prints the survivors and the rate for each folder.
+ * `npm run mutants:generated -- [PATH...] [--since COMMIT] [--seed N] [--count N] [--tests PATH]... [--at-least PERCENT]
+ * [--uncovered] [--fresh]`: tries a random sample of generated one-line bugs, and prints the survivors and the rate for
+ * each folder. It fails if fewer than `--at-least` are killed.
  *
- * Without a path it mutates the areas of scope.ts. `--tests` replaces the test files. `--uncovered` only lists the
- * mutants that make a difference in no test. A test file's coverage is kept until it or a source that it reaches
- * changes; `--fresh` measures it again. Code in other processes and threads is not mutated.
+ * It mutates the lines that have changed since `--since`, by default the last release; with only paths, all their lines.
+ * The tests beside a mutant's file run first. Without a path, all other tests then run for the survivors. `--tests`
+ * replaces both. `--uncovered` only lists the mutants that make a difference in no test. A test file's coverage is kept
+ * until it or the sample changes; `--fresh` measures it again. Code in other processes and threads is not mutated.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
+import { earlierReleases } from '../../support/releases';
 import { digestOf, type GeneratedMutant, generate } from './generate';
 import { JestProcess } from './jest-process';
-import { AREAS, type Area, areaOf, filesOf } from './scope';
+import { allTests, changedSince, filesOf, folderOf, testsNear, wholeFiles } from './scope';
 import { type FileCoverage, findKiller } from './trial';
 
 const CACHE = 'node_modules/.cache/pyralog/mutant-coverage';
@@ -23,6 +26,8 @@ const { values, positionals } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     count: { type: 'string', default: '100' },
+    since: { type: 'string' },
+    'at-least': { type: 'string', default: '0' },
     tests: { type: 'string', multiple: true },
     uncovered: { type: 'boolean' },
     fresh: { type: 'boolean' },
@@ -34,11 +39,6 @@ function write(path: string, text: string): void {
   writeFileSync(path, text);
 }
 
-const sourcesOf = (areas: readonly Area[]): string[] =>
-  filesOf(
-    areas.flatMap(({ sources }) => sources),
-    '.ts',
-  );
 const triggeredIn = ({ setup, tests }: FileCoverage): string[] =>
   [setup, ...tests].flatMap(({ triggered }) => triggered);
 
@@ -47,18 +47,9 @@ function describe({ file, line, original, replacement }: GeneratedMutant): strin
   return `${file}:${line}: ${short(original)} -> ${short(replacement)}`;
 }
 
-async function measure(
-  jest: JestProcess,
-  file: string,
-  all: readonly GeneratedMutant[],
-): Promise<FileCoverage> {
-  const sources = [...new Set(all.map((mutant) => mutant.file))];
-  const path = join(CACHE, `${digestOf(`${sources} ${file} ${readFileSync(file, 'utf8')}`)}.json`);
-  if (!values.fresh && existsSync(path)) {
-    const cached = JSON.parse(readFileSync(path, 'utf8')) as FileCoverage;
-    const ids = new Set(all.map(({ id }) => id));
-    if (triggeredIn(cached).every((id) => ids.has(id))) return cached;
-  }
+async function measure(jest: JestProcess, file: string, sampleDigest: string): Promise<FileCoverage> {
+  const path = join(CACHE, `${digestOf(`${sampleDigest} ${file} ${readFileSync(file, 'utf8')}`)}.json`);
+  if (!values.fresh && existsSync(path)) return JSON.parse(readFileSync(path, 'utf8')) as FileCoverage;
   const result = await jest.run({ file, mutantId: null, tests: null }, COVERAGE_TIMEOUT_MS);
   const coverage = {
     file,
@@ -73,47 +64,71 @@ async function measure(
   return coverage;
 }
 
-function printRates(
-  areas: readonly Area[],
-  mutants: readonly GeneratedMutant[],
-  found: ReadonlySet<string>,
-  verb: string,
-): void {
-  for (const area of [...areas, { name: 'all', sources: sourcesOf(areas), tests: [] }]) {
-    const files = sourcesOf([area]);
-    const own = mutants.filter(({ file }) => files.includes(file));
-    console.log(`${area.name}: ${own.filter(({ id }) => found.has(id)).length} of ${own.length} ${verb}`);
+function printRates(mutants: readonly GeneratedMutant[], found: ReadonlySet<string>, verb: string): void {
+  const folders = [...new Set(mutants.map(({ file }) => folderOf(file)))].sort();
+  for (const folder of [...folders, 'all']) {
+    const own = mutants.filter(({ file }) => folder === 'all' || folderOf(file) === folder);
+    console.log(`${folder}: ${own.filter(({ id }) => found.has(id)).length} of ${own.length} ${verb}`);
   }
+}
+
+function drawSample(): GeneratedMutant[] {
+  const paths = positionals.map((path) => relative('.', path));
+  const scope =
+    paths.length > 0 && values.since === undefined
+      ? wholeFiles(paths)
+      : changedSince(values.since ?? earlierReleases().at(-1)!.commit, paths);
+  const mutants = [...scope].flatMap(([file, lines]) =>
+    generate(file, readFileSync(file, 'utf8'), new Set()).mutants.filter(
+      ({ line }) => lines?.has(line) ?? true,
+    ),
+  );
+  console.log(`${mutants.length} mutants in ${scope.size} files`);
+  if (values.uncovered) return mutants;
+  return mutants
+    .map((mutant) => ({ ...mutant, rank: digestOf(`${values.seed} ${mutant.id}`) }))
+    .sort((left, right) => (left.rank < right.rank ? -1 : 1))
+    .slice(0, Number(values.count));
+}
+
+/** The groups of test files that run against a mutant of `file`, until one of them kills it. */
+function testsFor(file: string): string[][] {
+  if (values.tests !== undefined) return [filesOf(values.tests, '.test.ts')];
+  const near = testsNear(file);
+  return positionals.length > 0 ? [near] : [near, allTests().filter((test) => !near.includes(test))];
 }
 
 async function main(jest: JestProcess): Promise<void> {
   if (!/^[1-9]\d*$/.test(values.count))
     throw new Error(`--count takes a positive number, not "${values.count}".`);
-  const areas = positionals.length === 0 ? AREAS : positionals.map((path) => areaOf(relative('.', path)));
-  // The default areas are always instrumented, so that runs on parts of them share the coverage.
-  const all = sourcesOf([...AREAS, ...areas]).flatMap((file) => {
-    const { instrumented, mutants } = generate(file, readFileSync(file, 'utf8'));
-    write(join(jest.folder, file), instrumented);
-    return mutants;
-  });
-  const files = new Set(sourcesOf(areas));
-  const mutants = all.filter(({ file }) => files.has(file));
-  const testFiles = filesOf(values.tests ?? areas.flatMap(({ tests }) => tests), '.test.ts');
-  console.log(`${mutants.length} mutants in ${files.size} files; ${testFiles.length} test files`);
-  const coverage: FileCoverage[] = [];
-  for (const file of testFiles) coverage.push(await measure(jest, file, all));
-  const covered = new Set(coverage.flatMap(triggeredIn));
-  if (values.uncovered) {
-    for (const mutant of mutants) if (!covered.has(mutant.id)) console.log(describe(mutant));
-    return printRates(areas, mutants, covered, 'covered');
+  if (!/^\d+$/.test(values['at-least']))
+    throw new Error(`--at-least takes a percentage, not "${values['at-least']}".`);
+  const sample = drawSample();
+  const ids = new Set(sample.map(({ id }) => id));
+  for (const file of new Set(sample.map((mutant) => mutant.file)))
+    write(join(jest.folder, file), generate(file, readFileSync(file, 'utf8'), ids).instrumented);
+
+  const sampleDigest = digestOf([...ids].join());
+  const measured = new Map<string, FileCoverage>();
+  const covered = new Set<string>();
+  async function coverageOf(files: readonly string[]): Promise<FileCoverage[]> {
+    for (const file of files.filter((each) => !measured.has(each))) {
+      measured.set(file, await measure(jest, file, sampleDigest));
+      for (const id of triggeredIn(measured.get(file)!)) covered.add(id);
+    }
+    return files.map((file) => measured.get(file)!);
   }
-  const sample = mutants
-    .map((mutant) => ({ ...mutant, rank: digestOf(`${values.seed} ${mutant.id}`) }))
-    .sort((left, right) => (left.rank < right.rank ? -1 : 1))
-    .slice(0, Number(values.count));
+
+  if (values.uncovered) {
+    for (const file of new Set(sample.map((mutant) => mutant.file))) await coverageOf(testsFor(file).flat());
+    for (const mutant of sample) if (!covered.has(mutant.id)) console.log(describe(mutant));
+    return printRates(sample, covered, 'covered');
+  }
   const killed = new Set<string>();
   for (const mutant of sample) {
-    const killer = await findKiller(jest, mutant.id, coverage);
+    let killer: string | null = null;
+    for (const files of testsFor(mutant.file))
+      killer ??= await findKiller(jest, mutant.id, await coverageOf(files));
     if (killer === null)
       console.log(`${covered.has(mutant.id) ? 'SURVIVED' : 'UNCOVERED'} ${describe(mutant)}`);
     else {
@@ -121,7 +136,8 @@ async function main(jest: JestProcess): Promise<void> {
       console.log(`killed ${describe(mutant)}\n  by ${killer}`);
     }
   }
-  printRates(areas, sample, killed, 'killed');
+  printRates(sample, killed, 'killed');
+  if (100 * killed.size < Number(values['at-least']) * sample.length) process.exitCode = 1;
 }
 
 const jestProcess = new JestProcess(mkdtempSync(join(tmpdir(), 'mutants-')));

@@ -1,51 +1,61 @@
-/** The code that is mutated when no path is named, and the tests that may kill its mutants. */
+/** The code that is mutated, and the tests that may kill its mutants. */
+import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-export interface Area {
-  readonly name: string;
-  readonly sources: readonly string[];
-  /** Files and folders. Slow tests count; simulators and tests with other programs do not. */
-  readonly tests: readonly string[];
-}
+const SOURCE_FOLDERS = ['src', 'protocol', 'storage', 'raft'];
+/** Jest runs neither the console's page nor the scripts that build the test kits. */
+const OUTSIDE_JEST = /^src\/(services\/console\/page|testkits)\/|\.d\.ts$/;
 
-const folder = (name: string, ...tests: string[]): Area => ({
-  name,
-  sources: [`src/${name}`],
-  tests: [`tests/src/${name}`, ...tests],
-});
-
-const OF_ALL_PORTS = ['tests/src/services/permissions.test.ts', 'tests/src/services/admission.test.ts'];
-
-export const AREAS: readonly Area[] = [
-  folder('migration/mirror'),
-  folder('migration/clone', 'tests/src/migration/mirror'),
-  folder('migration/common', 'tests/src/migration/mirror', 'tests/src/migration/clone'),
-  folder('migration/kafka-dir'),
-  folder('services/registry', 'tests/src/services/in-broker', ...OF_ALL_PORTS),
-  folder('services/rest', ...OF_ALL_PORTS),
-  folder('services/console/server', ...OF_ALL_PORTS),
-  {
-    name: 'rollback detection',
-    sources: ['src/broker/generations.ts', 'src/base/term-ids.ts', 'src/partition/hosted/rollback-guard.ts'],
-    tests: [
-      'tests/src/broker/generations.test.ts',
-      'tests/src/broker/generations.slow.test.ts',
-      'tests/src/partition/hosted/rollback-guard.test.ts',
-    ],
-  },
-];
+/** The source files to mutate, each with its lines; null stands for all lines. */
+export type Scope = ReadonlyMap<string, ReadonlySet<number> | null>;
 
 /** The files at or below the paths whose names end in `suffix`, sorted. */
 export function filesOf(paths: readonly string[], suffix: string): string[] {
   const below = (path: string): string[] =>
     statSync(path).isDirectory() ? readdirSync(path).flatMap((name) => below(`${path}/${name}`)) : [path];
-  return [...new Set(paths.filter(existsSync).flatMap(below))].filter((file) => file.endsWith(suffix)).sort();
+  return [...new Set(paths.flatMap(below))].filter((file) => file.endsWith(suffix)).sort();
 }
 
-/** A path outside the areas gets the tests of its folder. */
-export function areaOf(path: string): Area {
-  const known = AREAS.find(({ sources }) => sources.some((source) => `${path}/`.startsWith(`${source}/`)));
-  const tests = known?.tests ?? [`tests/${statSync(path).isDirectory() ? path : dirname(path)}`];
-  return { name: path, sources: [path], tests };
+export const wholeFiles = (paths: readonly string[]): Scope =>
+  new Map(filesOf(paths, '.ts').map((file) => [file, null]));
+
+/** The lines that a diff without context adds or changes. */
+export function scopeOfDiff(diff: string): Scope {
+  const scope = new Map<string, Set<number>>();
+  for (const part of diff.split(/^diff --git /m)) {
+    const file = /^\+\+\+ (.+\.ts)$/m.exec(part)?.[1];
+    if (file === undefined || OUTSIDE_JEST.test(file)) continue;
+    const lines = [...part.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm)].flatMap(([, first, count = 1]) =>
+      Array.from({ length: Number(count) }, (_, at) => Number(first) + at),
+    );
+    if (lines.length > 0) scope.set(file, new Set(lines));
+  }
+  return scope;
 }
+
+/** What has changed between a commit and the working tree, below `paths` or in all of the source. */
+export function changedSince(commit: string, paths: readonly string[]): Scope {
+  const format = ['--unified=0', '--no-prefix', '--no-color', '--no-ext-diff', '--find-renames', '-l0'];
+  const args = ['diff', ...format, commit, '--', ...(paths.length > 0 ? paths : SOURCE_FOLDERS)];
+  return scopeOfDiff(execFileSync('git', args, { encoding: 'utf8', maxBuffer: 1 << 30 }));
+}
+
+/** The tests in the folder that mirrors a file's own, or else in the nearest one above. Slow tests count. */
+export function testsNear(file: string): string[] {
+  const folder = dirname(file);
+  if (!existsSync(`tests/${folder}`)) return testsNear(folder);
+  const own = filesOf([`tests/${folder}`], '.test.ts').filter((test) => dirname(test) === `tests/${folder}`);
+  return own.length > 0 ? own : testsNear(folder);
+}
+
+/** The tests of the source, wherever they are. */
+export const allTests = (): string[] =>
+  filesOf(
+    [...SOURCE_FOLDERS, 'parity'].map((folder) => `tests/${folder}`),
+    '.test.ts',
+  );
+
+/** The folder under which a file's mutants are counted. */
+export const folderOf = (file: string): string =>
+  /^(src\/)?((services|migration)\/)?[^/]+/.exec(dirname(file))![0];

@@ -14,6 +14,9 @@ interface Selection {
   readonly durationMs: number;
 }
 
+/** A survivor in code that every test reaches would otherwise run the whole suite. */
+const FILES_MAX = 25;
+
 const timeoutFor = (durationMs: number): number => 10_000 + 3 * durationMs;
 
 function select({ file, setup, tests }: FileCoverage, positions: readonly number[]): Selection {
@@ -55,7 +58,8 @@ export async function findKiller(
     // The second selection is for tests that depend on earlier ones.
     return some.length === 0 ? [] : [[select(file, some), select(file, all.slice(0, some.at(-1)! + 1))]];
   });
-  for (const selections of candidates.sort(([left], [right]) => left!.durationMs - right!.durationMs)) {
+  candidates.sort(([left], [right]) => left!.durationMs - right!.durationMs);
+  for (const selections of candidates.slice(0, FILES_MAX)) {
     for (const selection of selections) {
       const { failure, isConclusive } = await confirmedFailure(jest, mutantId, selection);
       if (failure !== null) return `${selection.file}: ${failure}`;
