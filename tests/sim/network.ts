@@ -351,7 +351,7 @@ export class Endpoint implements Stream {
     }
     this.peer.#pump();
     if (this.#peerEnded && this.#inbox.length === 0 && !this.#isClosed) {
-      // As in host-node.ts: a peer that has finished sending waits for nothing more.
+      // As on Node's host: a peer that has finished sending waits for nothing more.
       this.#close(null);
       const { peer } = this;
       this.network.scheduler.after(this.network.latencyMs(), peer.lifetime, () => peer.#close(null));

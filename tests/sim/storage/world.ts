@@ -1,6 +1,6 @@
 /**
  * The machine of a storage run: a simulated disk, the present process of the store, and the model of its
- * guarantees. Operations are in storage-operations.ts, the plan of a run in storage-run.ts.
+ * guarantees. Operations are in operations.ts, the plan of a run in run.ts.
  */
 import { codecsInTurns } from '../../../protocol/batch/codecs-in-turns';
 import { retryingHeldFiles } from '../../../storage/disk/held-files';
