@@ -203,7 +203,9 @@ async function buildCode(outdir) {
     writeIfChanged(path, Buffer.from(text));
   }
   const libraries = librariesOf(root, [...bundles.values()].flatMap(Object.keys));
-  writeIfChanged(join(outdir, 'licenses.txt'), Buffer.from(licensesOf(libraries)));
+  // Every artifact carries this file, and with it the notice.
+  const notice = readFileSync(join(root, 'NOTICE'), 'utf8');
+  writeIfChanged(join(outdir, 'licenses.txt'), Buffer.from(`${notice}\n\n${licensesOf(libraries)}`));
   writeIfChanged(join(outdir, 'sbom.cdx.json'), Buffer.from(billOfMaterials(root, libraries)));
 }
 

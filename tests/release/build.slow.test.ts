@@ -59,6 +59,7 @@ test('npx builds if there is no build', () => {
   // The bundle contains pino, so the package must carry its license.
   expect(readFileSync(join(outdir, 'start.js'), 'utf8')).not.toContain('require("pino")');
   expect(readFileSync(join(outdir, 'licenses.txt'), 'utf8')).toMatch(/^pino [\d.]+\n\nThe MIT License/m);
+  expect(readFileSync(join(outdir, 'licenses.txt'), 'utf8')).toContain(readFileSync('NOTICE', 'utf8'));
   const { components } = JSON.parse(readFileSync(join(outdir, 'sbom.cdx.json'), 'utf8'));
   const { dependencies, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
   for (const name of ['pino', 'jose', 'preact', '@bufbuild/protobuf', '@aws-sdk/client-s3']) {

@@ -4,6 +4,7 @@ import { run, runOk } from '../../compat-tests/process';
 
 /** What a build reads. Older commits lack some of these. */
 const BUILD_INPUTS = [
+  'NOTICE',
   'package.json',
   'tsconfig.json',
   'src',

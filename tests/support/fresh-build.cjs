@@ -5,7 +5,7 @@ const { existsSync, readdirSync, readFileSync, statSync, writeFileSync } = requi
 const { join } = require('node:path');
 
 const SOURCE_FOLDERS = ['src', 'protocol', 'storage', 'raft', 'docker/build'];
-const SOURCE_FILES = ['package.json', 'tsconfig.json', 'node_modules/.package-lock.json'];
+const SOURCE_FILES = ['NOTICE', 'package.json', 'tsconfig.json', 'node_modules/.package-lock.json'];
 
 function filesBelow(folder) {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
