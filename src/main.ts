@@ -5,6 +5,7 @@
 import module from 'node:module';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
+import { bugNotice } from './cli/parse/bug-report';
 import { completionScript, shells } from './cli/parse/completion';
 import { withoutNamingOptions } from './cli/parse/kafka-options';
 import { calledTool } from './cli/parse/kafka-tool';
@@ -176,6 +177,9 @@ function run(args: readonly string[]): Promise<void> {
   const own = withMarkedNames(withoutNamingOptions(args));
   return runCommandLine(own).catch((error: Error) => explain(error, own));
 }
+
+// Node then prints the stack and exits.
+process.on('uncaughtExceptionMonitor', () => process.stderr.write(`pyralog: ${bugNotice()}\n`));
 
 const commandArgs = process.argv.slice(2);
 const tool = calledTool([process.argv0, ...process.argv.slice(1)]);

@@ -54,6 +54,7 @@ jobs:
           version=${GITHUB_REF_NAME#v}
           mkdir -p "$RUNNER_TEMP/release/assets" "$RUNNER_TEMP/install"
           npm pack --pack-destination "$RUNNER_TEMP/release/assets"
+          (cd dist && tar -czf "$RUNNER_TEMP/release/assets/pyralog-$version-maps.tar.gz" ./*.js.map ./*/*.js.map)
           cd "$RUNNER_TEMP/install"
           npm install --prefix . "../release/assets/pyralog-$version.tgz"
           test "$(node_modules/.bin/pyralog --version)" = "$version"
@@ -122,6 +123,7 @@ jobs:
           cp dist/testkits/* dist/assets
           cd dist/executable
           archive="../assets/pyralog-${GITHUB_REF_NAME#v}-$PLATFORM"
+          tar -czf "$archive-maps.tar.gz" -C ../executable-maps .
           if [[ $RUNNER_OS == Windows ]]; then
             7z a "$archive.zip" "$PROGRAM" LICENSE licenses.txt NODE-LICENSE
           else

@@ -33,7 +33,15 @@ const THREADS = {
 };
 
 /** Removes indentation and comments. Names stay, for stack traces. */
-const COMPACT = { minifyWhitespace: true, lineLimit: 200 } as const;
+const COMPACT = {
+  minifyWhitespace: true,
+  lineLimit: 200,
+  sourcemap: 'external',
+  sourcesContent: false,
+} as const;
+
+/** Receives the source maps, which are too large to embed. */
+const mapFolder = resolve('dist/executable-maps');
 
 const zstdFolder = resolve('node_modules/@bokuweb/zstd-wasm/dist/common');
 
@@ -125,20 +133,30 @@ async function main(): Promise<void> {
     supported: { 'dynamic-import': false },
     inject: ['src/host/node/globals.ts'],
     plugins: [embed(files)],
+    outdir: mapFolder,
+    sourcesContent: false,
   } satisfies BuildOptions;
+  function write(name: string, code: string, map: string): string {
+    writeFileSync(join(mapFolder, `${name}.map`), map);
+    writeFileSync(join(folder, name), code);
+    return join(folder, name);
+  }
+  async function bundle(name: string, entry: string): Promise<string> {
+    const { outputFiles } = await build({ ...common, ...COMPACT, entryPoints: [entry], write: false });
+    const textOf = (suffix: string): string => outputFiles.find(({ path }) => path.endsWith(suffix))!.text;
+    return write(name, textOf('.js'), textOf('.map'));
+  }
   try {
-    const features = await buildFeatures({ ...common, outdir: folder });
+    mkdirSync(mapFolder, { recursive: true });
+    const features = await buildFeatures({ ...common, sourcemap: 'inline' });
     for (const { contents, path } of features.results.flatMap(({ outputFiles }) => outputFiles)) {
-      writeFileSync(path, (await transform(contents, COMPACT)).code);
-      files.set(basename(path), path);
+      const name = basename(path);
+      const { code, map } = await transform(contents, { ...COMPACT, sourcefile: name });
+      files.set(name, write(name, code, map));
     }
     common.plugins.push(features.plugin);
-    const program = join(folder, 'pyralog.js');
-    await build({ ...common, ...COMPACT, entryPoints: ['src/main.ts'], outfile: program });
-    for (const [name, entry] of Object.entries(THREADS)) {
-      await build({ ...common, ...COMPACT, entryPoints: [entry], outfile: join(folder, name) });
-      files.set(name, join(folder, name));
-    }
+    const program = await bundle('pyralog.js', 'src/main.ts');
+    for (const [name, entry] of Object.entries(THREADS)) files.set(name, await bundle(name, entry));
     const hasOwnBuilder = canBuild();
     const prepared = join(folder, 'prepared');
     const config = join(folder, 'config.json');

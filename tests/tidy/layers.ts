@@ -296,11 +296,12 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // The console's page. It runs in a browser, and takes only the API's types from the console.
   'services/console/page': ['text', 'services/console/server'],
   // Parses a command line and explains usage errors; runs nothing.
-  'cli/parse': ['text'],
+  'cli/parse': ['text', 'version'],
   // The sample data and clients of `--demo`; a bundle of its own.
   demo: ['protocol/batch', 'schema', 'telemetry', 'client'],
   // A broker in a process of its own.
   'cli/start': [
+    'cli/parse',
     'demo',
     'host/node',
     'services/standalone',
@@ -315,6 +316,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'broker',
   ],
   'cli/commands': [
+    'cli/parse',
     'protocol',
     'protocol/batch',
     'text',
@@ -540,8 +542,7 @@ export function checkLayers(source: Source): readonly Problem[] {
     else if (other === module) {
       if (libraries.includes(module) && target === module)
         report(line, `inside ${module}, import the file and not the entry point`);
-    } else if (!['base', ...allowed].includes(other))
-      report(line, `${module} may not import from ${other}`);
+    } else if (!['base', ...allowed].includes(other)) report(line, `${module} may not import from ${other}`);
     else if (libraries.includes(other) && target !== other && target !== `${other}/index`) {
       report(
         line,

@@ -1,5 +1,6 @@
 /** Output of commands: tables, JSON, and error messages that name their subject. */
 import { printable, printableJson, printableWord } from '../../text/printable';
+import { bugNotice, isBug } from '../parse/bug-report';
 
 /**
  * Resolves when `text` is written to standard output. false: the reader closed the pipe, which is not an
@@ -55,8 +56,8 @@ export function jsonText(value: unknown): string {
 /** One line for errors with a code, the stack for others, which are bugs. */
 export function errorText(error: unknown): string {
   if (!(error instanceof Error)) return `pyralog: ${String(error)}\n`;
-  const isExplained = (error as { code?: unknown }).code !== undefined;
-  return `pyralog: ${printable(String(isExplained ? error.message : error.stack))}\n`;
+  if (!isBug(error)) return `pyralog: ${printable(error.message)}\n`;
+  return `pyralog: ${printable(String(error.stack))}\n${bugNotice()}\n`;
 }
 
 /** An invalid argument. */

@@ -26,6 +26,7 @@ import { injectFaults } from '../../test-controls/fault-file';
 import { DirectoryStorage } from '../../test-controls/storage';
 import { printable } from '../../text/printable';
 import { version } from '../../version';
+import { bugNotice, isBug } from '../parse/bug-report';
 import { type StartArguments, UsageError } from './arguments';
 import { readConfigs } from './configs';
 import { containerSettings, kafkaStartupMessages } from './container-env';
@@ -296,9 +297,8 @@ function exitAfter(output: LineTarget): Exit {
 }
 
 function failureText(error: unknown, named: (message: string) => string): string {
-  // Errors with a code, and our own, have a message for the user; any other one is a bug and keeps its stack.
-  const isExplained = error instanceof UsageError || (error as { code?: unknown }).code !== undefined;
-  return isExplained ? named((error as Error).message) : String((error as Error).stack);
+  if (error instanceof UsageError || !isBug(error)) return named((error as Error).message);
+  return `${(error as Error).stack}\n${bugNotice()}`;
 }
 
 /** `open` opens the admin port if there is one; further calls return the same promise. It never rejects. */
