@@ -1,5 +1,6 @@
 /** Partition problems across the cluster. Replica faults are known only to their brokers, so those are queried. */
 
+import { json, noBody, peerCall } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
 import { integerValue } from '../config/keys';
@@ -19,7 +20,14 @@ export interface AvailabilityOptions {
   readonly metadata: () => Pick<Metadata, 'image' | 'leadership'>;
 }
 
-const FAULTS = 'partition.faults';
+/** Lists the faults of the receiver's replicas, for health checks and metrics. */
+const faultsCall = peerCall({
+  name: 'partition.faults',
+  since: '0.2.0',
+  request: noBody,
+  response: json<readonly (readonly [key: string, fault: ReplicaFault])[]>(),
+});
+
 /** A health check or a scrape does not wait longer for a broker that hangs. */
 const REQUEST_TIMEOUT_MS = 500;
 
@@ -32,11 +40,11 @@ export class Availability {
 
   constructor(options: AvailabilityOptions) {
     this.#options = options;
-    options.peers?.onRequest(FAULTS, (_from, _body, respond) => {
+    faultsCall.handle(options.peers, (_request, respond) => {
       const rows = [...options.registry.all()].flatMap(({ fault, index, topicId }) =>
-        fault === null ? [] : [[keyOf(topicId, index), fault]],
+        fault === null ? [] : [[keyOf(topicId, index), fault] as const],
       );
-      respond(Buffer.from(JSON.stringify(rows)));
+      respond(rows);
     });
   }
 
@@ -47,8 +55,8 @@ export class Availability {
     let missing = heard.length;
     if (missing === 0) done();
     for (const { identity } of heard) {
-      peers!.request(identity.nodeId, FAULTS, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) => {
-        this.#faults.set(identity.nodeId, new Map(error === null ? JSON.parse(response!.toString()) : []));
+      faultsCall.send(peers!, identity.nodeId, null, REQUEST_TIMEOUT_MS, (_error, faults) => {
+        this.#faults.set(identity.nodeId, new Map(faults));
         if (--missing === 0) done();
       });
     }

@@ -1,5 +1,13 @@
 /** The group and transaction coordinators of this broker, over the replicas of their topics. */
 
+import type {
+  AddPartitionsToTxnRequest,
+  AddPartitionsToTxnResponse,
+  InputOf,
+  WriteTxnMarkersRequest,
+  WriteTxnMarkersResponse,
+} from '../../protocol';
+import { json, peerCall } from '../cluster/peer-message';
 import type { PeerRequester } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
 import type { MemoryBudget } from '../config/memory-limits';
@@ -39,8 +47,23 @@ export interface CoordinatorsOptions {
 
 /** Version of AddPartitionsToTxn between brokers. */
 const ADD_PARTITIONS_VERSION = 5;
-const WRITE_MARKERS = 'transaction.write-markers';
-const ADD_PARTITIONS = 'transaction.add-partitions';
+
+/** Carries WriteTxnMarkers from a transaction coordinator to the leader of a partition. */
+const writeMarkersCall = peerCall({
+  name: 'transaction.write-markers',
+  since: '0.1.0',
+  request: json<WriteTxnMarkersRequest>(),
+  response: json<InputOf<typeof WriteTxnMarkersResponse> | null>(),
+});
+
+/** Carries AddPartitionsToTxn from the leader of a partition to a transaction coordinator. */
+const addPartitionsCall = peerCall({
+  name: 'transaction.add-partitions',
+  since: '0.1.0',
+  request: json<AddPartitionsToTxnRequest>(),
+  response: json<InputOf<typeof AddPartitionsToTxnResponse> | null>(),
+});
+
 /** The asking coordinator retries after this time. */
 const RESPONSE_MS_MAX = 30_000;
 
@@ -164,35 +187,26 @@ function ownBroker(services: () => BrokerServices): TransactionBrokers {
   };
 }
 
-/** Sends each request to the broker that it names, as JSON; that broker serves it like its own. */
+/** Sends each request to the broker that it names; that broker serves it like its own. */
 function allBrokers(own: TransactionBrokers, peers: PeerRequester): TransactionBrokers {
   const { nodeId: self } = peers.self;
-  const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
-  const decode = <T>(bytes: Buffer): T => JSON.parse(bytes.toString()) as T;
-  const send = <Response>(
-    nodeId: number,
-    topic: string,
-    request: unknown,
-    done: (response: Response | null) => void,
-  ): void =>
-    peers.request(nodeId, topic, encode(request), RESPONSE_MS_MAX, (error, response) =>
-      done(error === null ? decode<Response>(response!) : null),
-    );
-  peers.onRequest(WRITE_MARKERS, (_from, body, respond) =>
-    own.writeTxnMarkers(self, decode(body), 'committed', (response) => respond(encode(response))),
+  writeMarkersCall.handle(peers, (request, respond) =>
+    own.writeTxnMarkers(self, request, 'committed', respond),
   );
-  peers.onRequest(ADD_PARTITIONS, (_from, body, respond) =>
-    own.addPartitionsToTxn(self, decode(body), 'committed', (response) => respond(encode(response))),
+  addPartitionsCall.handle(peers, (request, respond) =>
+    own.addPartitionsToTxn(self, request, 'committed', respond),
   );
   return {
     ...own,
     writeTxnMarkers(nodeId, request, respondWhen, done) {
       if (nodeId === self) own.writeTxnMarkers(nodeId, request, respondWhen, done);
-      else send(nodeId, WRITE_MARKERS, request, done);
+      else
+        writeMarkersCall.send(peers, nodeId, request, RESPONSE_MS_MAX, (_error, response) => done(response));
     },
     addPartitionsToTxn(nodeId, request, respondWhen, done) {
       if (nodeId === self) own.addPartitionsToTxn(nodeId, request, respondWhen, done);
-      else send(nodeId, ADD_PARTITIONS, request, done);
+      else
+        addPartitionsCall.send(peers, nodeId, request, RESPONSE_MS_MAX, (_error, response) => done(response));
     },
   };
 }

@@ -1,18 +1,49 @@
 /** Appends the dead letters of share groups at the leader of their partition, here or on another broker. */
 import { ErrorCode } from '../../protocol';
+import { type Codec, peerCall } from '../cluster/peer-message';
 import type { PeerRequester } from '../cluster/types';
 import type { BrokerServices } from '../handlers/handler';
 import { ownedMemory } from '../partition/types';
 import type { DeadLetterRoute } from '../share/dead-letter-writer';
 
-/** Request: topic id as text, partition index (int32), record batch. Response: error code (int16). */
-const TOPIC = 'share-dead-letters';
 const INDEX_AT = 36;
 const BATCH_AT = INDEX_AT + 4;
 const TIMEOUT_MS = 10_000;
 /** A response may arrive this much later than the timeout of the append. */
 const RESPONSE_GRACE_MS = 1_000;
 const PRODUCE_VERSION = 13;
+
+/** The topic id as text, the partition index (int32), and the record batch. */
+const appendCodec: Codec<{ readonly topicId: string; readonly index: number; readonly batch: Buffer }> = {
+  encode({ batch, index, topicId }) {
+    const head = Buffer.alloc(BATCH_AT);
+    head.write(topicId, 'latin1');
+    head.writeInt32BE(index, INDEX_AT);
+    return Buffer.concat([head, batch]);
+  },
+  decode: (bytes) => ({
+    topicId: bytes.toString('latin1', 0, INDEX_AT),
+    index: bytes.readInt32BE(INDEX_AT),
+    batch: Buffer.from(bytes.subarray(BATCH_AT)),
+  }),
+};
+
+const errorCodeCodec: Codec<ErrorCode> = {
+  encode(errorCode) {
+    const bytes = Buffer.alloc(2);
+    bytes.writeInt16BE(errorCode);
+    return bytes;
+  },
+  decode: (bytes) => (bytes.length === 2 ? (bytes.readInt16BE(0) as ErrorCode) : ErrorCode.NETWORK_EXCEPTION),
+};
+
+/** Appends a share group's dead letters to a partition that the receiver leads. */
+export const deadLettersCall = peerCall({
+  name: 'share-dead-letters',
+  since: '0.2.0',
+  request: appendCodec,
+  response: errorCodeCodec,
+});
 
 /** @param peers  null for a single broker. */
 export function deadLetterRoute(
@@ -37,14 +68,9 @@ export function deadLetterRoute(
       { ordered() {}, done: ({ errorCode }) => done(errorCode) },
     );
   };
-  peers?.onRequest(TOPIC, (_from, body, respond) => {
-    const topicId = body.toString('latin1', 0, INDEX_AT);
-    appendHere(topicId, body.readInt32BE(INDEX_AT), Buffer.from(body.subarray(BATCH_AT)), (errorCode) => {
-      const response = Buffer.alloc(2);
-      response.writeInt16BE(errorCode);
-      respond(response);
-    });
-  });
+  deadLettersCall.handle(peers, ({ batch, index, topicId }, respond) =>
+    appendHere(topicId, index, batch, respond),
+  );
   return {
     append(topicId, index, batch, done) {
       const { metadata, nodeId } = services();
@@ -52,16 +78,9 @@ export function deadLetterRoute(
       const { leaderId } = metadata.leadership(topicId, index);
       if (leaderId === nodeId) return appendHere(topicId, index, batch, done);
       if (leaderId < 0 || peers === null) return done(ErrorCode.LEADER_NOT_AVAILABLE);
-      const head = Buffer.alloc(BATCH_AT);
-      head.write(topicId, 'latin1');
-      head.writeInt32BE(index, INDEX_AT);
-      peers.request(
-        leaderId,
-        TOPIC,
-        Buffer.concat([head, batch]),
-        TIMEOUT_MS + RESPONSE_GRACE_MS,
-        (_error, response) =>
-          done(response?.length === 2 ? (response.readInt16BE(0) as ErrorCode) : ErrorCode.NETWORK_EXCEPTION),
+      const timeoutMs = TIMEOUT_MS + RESPONSE_GRACE_MS;
+      deadLettersCall.send(peers, leaderId, { topicId, index, batch }, timeoutMs, (_error, errorCode) =>
+        done(errorCode ?? ErrorCode.NETWORK_EXCEPTION),
       );
     },
     createTopic(topic, validateOnly, done) {

@@ -3,6 +3,8 @@
  * continues, whereas the owner of an expired transactional id has to initialize it again. Only a leader can expire
  * anything, so a broker that needs more room sends requests to the leaders of the partitions that it follows.
  */
+
+import { type Codec, noBody, type PeerCall, peerCall } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import {
   EXPIRY_END_SHARE,
@@ -34,6 +36,7 @@ type Counted = (count: number) => void;
 interface Expirable {
   readonly table: MemoryTable;
   readonly entriesName: string;
+  readonly call: PeerCall<null, number>;
   /** Other tables cannot displace its entries while they take no more of the budget than this. */
   readonly protectedShare: number;
   readonly owner: { readonly idleMsMin: number; hasIdleIn(aheadMs: number): boolean };
@@ -51,8 +54,27 @@ const BACKOFF_MS = 1_000;
 const LOG_INTERVAL_MS = 60_000;
 const LEADER_TIMEOUT_MS = 3_000;
 
-/** The request is empty, and the response is the number of expired entries as text. Releases up to 0.2 lack it. */
-const requestTopicOf = ({ table }: Expirable): string => `memory.expire-${table.name}`;
+const countCodec: Codec<number> = {
+  encode: (count) => Buffer.from(`${count}`),
+  decode: (bytes) => Number(bytes.toString()) || 0,
+};
+
+/** Expires idle producers in the partitions that the sender replicates, and returns their number. */
+export const expireProducersCall = peerCall({
+  name: 'memory.expire-producers',
+  since: '0.3.0',
+  request: noBody,
+  response: countCodec,
+});
+
+/** Expires idle transactional ids in the partitions that the sender replicates, and returns their number. */
+const expireTransactionsCall = peerCall({
+  name: 'memory.expire-transactions',
+  since: '0.3.0',
+  request: noBody,
+  response: countCodec,
+});
+
 const always = (): boolean => true;
 
 export class EarlyExpiry {
@@ -73,6 +95,7 @@ export class EarlyExpiry {
       {
         table: memory.table('max.producer.memory.bytes'),
         entriesName: 'producers',
+        call: expireProducersCall,
         protectedShare: 0,
         owner: producers,
         expire: (isChosen, isNeeded, done) => producers.expireEarly(isChosen, isNeeded, done),
@@ -80,6 +103,7 @@ export class EarlyExpiry {
       {
         table: memory.table('max.transaction.memory.bytes'),
         entriesName: 'transactional ids',
+        call: expireTransactionsCall,
         protectedShare: 0.1,
         owner: transactions,
         expire: (isChosen, _isNeeded, done) => transactions.expireEarly(isChosen, done),
@@ -100,12 +124,8 @@ export class EarlyExpiry {
       if (host.monotonic.nowMs() >= this.#nextRunMs || this.#expirables.some(hasNewPressure)) this.#run();
     };
     for (const one of this.#expirables) {
-      peers?.onRequest(requestTopicOf(one), ({ nodeId }, _body, respond) =>
-        one.expire(
-          ({ replicas }) => replicas.includes(nodeId),
-          always,
-          (count) => respond(Buffer.from(`${count}`)),
-        ),
+      one.call.handle(peers, (_request, respond, { nodeId }) =>
+        one.expire(({ replicas }) => replicas.includes(nodeId), always, respond),
       );
     }
     this.#check();
@@ -175,13 +195,7 @@ export class EarlyExpiry {
     inOrder(
       [...leaderIds].filter((nodeId) => nodeId !== peers.self.nodeId && peers.peer(nodeId)?.isHeard === true),
       (nodeId, counted: Counted) =>
-        peers.request(
-          nodeId,
-          requestTopicOf(expirable),
-          Buffer.alloc(0),
-          LEADER_TIMEOUT_MS,
-          (_error, response) => counted(Number(response?.toString()) || 0),
-        ),
+        expirable.call.send(peers, nodeId, null, LEADER_TIMEOUT_MS, (_error, count) => counted(count ?? 0)),
       (counts) => done(counts.reduce((sum, count) => sum + count, 0)),
     );
   }

@@ -4,11 +4,18 @@
  * they hear, and object when a later process of that node has started below it.
  */
 import { type KnownCommit, readGenerations, type WitnessedGeneration, writeGenerations } from '../../storage';
+import { json, peerCall } from '../cluster/peer-message';
 import type { PeerIdentity, Peers } from '../cluster/types';
 import type { Host, Timer } from '../host/host';
 import type { Logger } from '../telemetry/logger';
 
-const ANNOUNCE = 'generation.announce';
+/** Announces the generation of the sender's directory. Returns the generation that a rollback has lost, or null. */
+const announceCall = peerCall({
+  name: 'generation.announce',
+  since: '0.2.0',
+  request: json<Announcement>(),
+  response: json<number | null>(),
+});
 
 interface Announcement {
   /** The generation that the sender found on its disk, or the one that it took after a rollback. */
@@ -56,8 +63,8 @@ export class Generations {
 
   constructor(options: GenerationsOptions) {
     this.#options = options;
-    options.peers.onRequest(ANNOUNCE, (from, body, respond) =>
-      respond(Buffer.from(JSON.stringify(this.#witness(from, JSON.parse(body.toString()))))),
+    announceCall.handle(options.peers, (announcement, respond, from) =>
+      respond(this.#witness(from, announcement)),
     );
   }
 
@@ -170,11 +177,9 @@ export class Generations {
   }
 
   #announce(nodeId: number, done: () => void): void {
-    const body = Buffer.from(JSON.stringify(this.#durable));
     this.#announcing++;
-    this.#options.peers.request(nodeId, ANNOUNCE, body, ANNOUNCE_TIMEOUT_MS, (error, response) => {
+    announceCall.send(this.#options.peers, nodeId, this.#durable, ANNOUNCE_TIMEOUT_MS, (_error, lost) => {
       this.#announcing--;
-      const lost: number | null = error === null ? JSON.parse(response!.toString()) : null;
       if (lost !== null && lost > this.#wanted.startedAt && this.#isOpen) this.#onObjection(nodeId, lost);
       done();
     });

@@ -6,8 +6,8 @@ import { type ClusterConfig, INTER_BROKER_ENDPOINT } from '../config/quorum';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { BrokerImage, EndpointImage } from '../metadata/types';
 import { decodeRebuildStep } from '../partition/copies/rebuild-codec';
-import { rebuildTopic } from '../partition/copies/rebuild-target';
-import { checksumsTopic } from '../partition/verify/verifier';
+import { rebuildCall } from '../partition/copies/rebuild-target';
+import { checksumsCall } from '../partition/verify/verifier';
 import type { Logger } from '../telemetry/logger';
 
 /** Forwarded clients, schemas, and what Kafka's coordinators send over the inter-broker listener. */
@@ -16,9 +16,9 @@ const recordTopics = /^(?:tunnel-|transaction\.|schemas\.|(?:relay|share-state|s
 export const recordTraffic: RecordTraffic = {
   includesLog: ({ topicId }) => topicId !== METADATA_TOPIC_ID,
   includesBody: (topic, body) =>
-    topic === rebuildTopic
+    topic === rebuildCall.name
       ? decodeRebuildStep(body).step.key.topicId !== METADATA_TOPIC_ID
-      : recordTopics.test(topic) || (topic === checksumsTopic && !body.includes(METADATA_TOPIC_ID)),
+      : recordTopics.test(topic) || (topic === checksumsCall.name && !body.includes(METADATA_TOPIC_ID)),
 };
 
 export const endpointNamed = ({ endpoints }: BrokerImage, name: string): EndpointImage | undefined =>

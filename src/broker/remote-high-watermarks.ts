@@ -2,6 +2,8 @@
  * High watermarks of partitions without a replica on this broker, as reported by their leaders. A group's
  * coordinator needs them to compute its lag.
  */
+
+import { json, peerCall } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import type { Metadata } from '../metadata/types';
 import type { Partitions } from '../partition/types';
@@ -12,7 +14,14 @@ export interface RemoteEndsOptions {
   readonly metadata: () => Pick<Metadata, 'leadership'>;
 }
 
-const TOPIC = 'high-watermarks';
+/** Returns the high watermarks of partitions that the receiver leads. */
+const highWatermarksCall = peerCall({
+  name: 'high-watermarks',
+  since: '0.1.0 (8038d06)',
+  request: json<readonly Name[]>(),
+  response: json<readonly number[]>(),
+});
+
 /** How long a scrape waits for an unresponsive broker. */
 const TIMEOUT_MS = 500;
 
@@ -42,10 +51,9 @@ export class RemoteHighWatermarks {
 
   constructor(options: RemoteEndsOptions) {
     this.#options = options;
-    options.peers.onRequest(TOPIC, (_from, body, respond) => {
-      const names = JSON.parse(body.toString()) as readonly Name[];
-      respond(Buffer.from(JSON.stringify(names.map((name) => endHere(options.partitions, name)))));
-    });
+    highWatermarksCall.handle(options.peers, (names, respond) =>
+      respond(names.map((name) => endHere(options.partitions, name))),
+    );
   }
 
   /** The high watermarks as of now, in the order of `names`; -1 if the leader does not respond. */
@@ -76,9 +84,8 @@ export class RemoteHighWatermarks {
   }
 
   #requestOne(leaderId: number, names: readonly Name[], done: (ends: readonly number[]) => void): void {
-    const body = Buffer.from(JSON.stringify(names));
-    this.#options.peers.request(leaderId, TOPIC, body, TIMEOUT_MS, (_error, response) =>
-      done(response === null ? [] : (JSON.parse(response.toString()) as readonly number[])),
+    highWatermarksCall.send(this.#options.peers, leaderId, names, TIMEOUT_MS, (_error, ends) =>
+      done(ends ?? []),
     );
   }
 

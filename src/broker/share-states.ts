@@ -3,6 +3,7 @@
  * moves.
  */
 import { coordinatorPartition, ErrorCode, errorOf } from '../../protocol';
+import { json, peerCall } from '../cluster/peer-message';
 import type { PeerRequester } from '../cluster/types';
 import { stateId } from '../coordinator/share-state/states';
 import type {
@@ -26,7 +27,14 @@ export interface RoutedShareStatesOptions {
   readonly peers: PeerRequester | null;
 }
 
-const TOPIC = 'share-state';
+/** Reads or changes the state of a share partition at its coordinator. */
+const shareStateCall = peerCall({
+  name: 'share-state',
+  since: '0.1.0 (8038d06)',
+  request: json<PendingRequest<StateCall>>(),
+  response: json<StateResult<StateCall>>(),
+});
+
 /** Timeout of one request to one broker. */
 const RESPONSE_MS_MAX = 10_000;
 /** Longer than a leader failover takes. */
@@ -52,10 +60,9 @@ export class RoutedShareStates implements ShareStates {
 
   constructor(options: RoutedShareStatesOptions) {
     this.#options = options;
-    options.peers?.onRequest(TOPIC, (_from, body, respond) => {
-      const { asked, call, place } = JSON.parse(body.toString()) as PendingRequest<StateCall>;
-      options.local.request(call, place, asked, (found) => respond(Buffer.from(JSON.stringify(found))));
-    });
+    shareStateCall.handle(options.peers, ({ asked, call, place }, respond) =>
+      options.local.request(call, place, asked, respond),
+    );
   }
 
   stopWaiting(): void {
@@ -110,9 +117,8 @@ export class RoutedShareStates implements ShareStates {
       done(unavailable);
       return;
     }
-    const body = Buffer.from(JSON.stringify(request));
-    peers.request(leaderId, TOPIC, body, RESPONSE_MS_MAX, (_error, response) =>
-      done(response === null ? unavailable : (JSON.parse(response.toString()) as StateResult<Call>)),
+    shareStateCall.send(peers, leaderId, request, RESPONSE_MS_MAX, (error, result) =>
+      done(error === null ? (result as StateResult<Call>) : unavailable),
     );
   }
 }

@@ -12,9 +12,11 @@ import {
   foundingOf,
 } from './formation';
 import { LinkFormatError } from './frame-reader';
+import { json, peerNotice } from './peer-message';
 import type { PeerIdentity, Peers } from './types';
 
-const TOPIC = 'cluster.forming';
+/** The sender's view of the cluster, from which nodes decide to found or join it. */
+const viewNotice = peerNotice({ name: 'cluster.forming', since: '0.1.0', body: json<FormationView>() });
 
 export type Formed = Extract<FormationStep, { clusterId: string }>;
 
@@ -57,7 +59,7 @@ export class Forming {
       expected: options.expected,
       ...(options.wantedClusterId == null ? {} : { wantedClusterId: options.wantedClusterId }),
     };
-    peers.onTold(TOPIC, (from, body) => this.#onView(decodeView(from, body)));
+    viewNotice.handle(peers, (view, from) => this.#onView(checkedView(from, view)));
     this.#decide();
   }
 
@@ -154,13 +156,12 @@ export class Forming {
   }
 
   #tell(nodeId: number): void {
-    this.#options.peers.tell(nodeId, TOPIC, Buffer.from(JSON.stringify(this.#own)));
+    viewNotice.send(this.#options.peers, nodeId, this.#own);
   }
 }
 
 /** Views are kept and read again later, so an invalid one must be rejected now. @throws LinkFormatError */
-function decodeView(from: PeerIdentity, body: Buffer): FormationView {
-  const view = JSON.parse(body.toString()) as FormationView;
+function checkedView(from: PeerIdentity, view: FormationView): FormationView {
   const isReplica = (id: ReplicaId): boolean =>
     Number.isInteger(id?.nodeId) && typeof id.incarnation === 'string';
   const isValid =

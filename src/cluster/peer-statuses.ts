@@ -3,10 +3,18 @@
  * and then only its changes. Otherwise the loss of one node would make every node send a list of all nodes to every node.
  */
 import { isUnfitReason, type UnfitReason } from '../telemetry/unfit-reasons';
+import { json, peerNotice } from './peer-message';
 import type { Peers } from './types';
 
-const WHOLE = 'cluster.fitness';
-const CHANGE = 'cluster.fitness-change';
+/** Whether the sender is fit, and which nodes it reaches. */
+const wholeNotice = peerNotice({ name: 'cluster.fitness', since: '0.3.0', body: json<Message>() });
+/** What has changed since the sender's last notice about its fitness. */
+const changeNotice = peerNotice({
+  name: 'cluster.fitness-change',
+  since: '0.3.0',
+  body: json<Message>(),
+});
+
 /** A node has links to no more than this many others. */
 const REACHED_MAX = 1_000;
 
@@ -26,7 +34,6 @@ interface Message extends Omit<Status, 'reached'> {
   readonly acceptsChanges?: boolean;
 }
 
-const encode = (message: Message): Buffer => Buffer.from(JSON.stringify(message));
 /** A reason that only a later release knows counts as none. */
 const known = (reason: unknown): UnfitReason | null => (isUnfitReason(reason) ? reason : null);
 
@@ -42,9 +49,9 @@ export class PeerStatuses {
   /** Must be called before the first contact, whose whole status would be missed. A single broker has no `peers`. */
   constructor(peers: Pick<Peers, 'onTold' | 'tell'> | null, onReported: (nodeId: number) => void) {
     this.#peers = peers;
-    for (const topic of [WHOLE, CHANGE]) {
-      peers?.onTold(topic, ({ nodeId }, body) => {
-        this.#receive(nodeId, JSON.parse(body.toString()) as Message, topic === WHOLE);
+    for (const notice of [wholeNotice, changeNotice]) {
+      notice.handle(peers, (message, { nodeId }) => {
+        this.#receive(nodeId, message, notice === wholeNotice);
         onReported(nodeId);
       });
     }
@@ -84,17 +91,22 @@ export class PeerStatuses {
 
   /** Sends each reached node what it lacks of this node's status. The callee keeps `status`. */
   publish(status: Status): void {
-    const change = encodeChange(this.#published, status);
+    const change = changeBetween(this.#published, status);
+    const sendChange = change && changeNotice.prepare(this.#peers!, change);
     this.#published = status;
-    let whole: Buffer | undefined;
+    let sendWhole: ((nodeId: number) => void) | undefined;
     for (const nodeId of status.reached.keys()) {
       const isInformed = this.#informedIds.has(nodeId);
       if (isInformed && change === null) continue;
       if (isInformed && this.#statuses.get(nodeId)?.acceptsChanges === true) {
-        this.#peers!.tell(nodeId, CHANGE, change!);
+        sendChange!(nodeId);
       } else {
-        whole ??= encode({ ...status, reached: [...status.reached], acceptsChanges: true });
-        this.#peers!.tell(nodeId, WHOLE, whole);
+        sendWhole ??= wholeNotice.prepare(this.#peers!, {
+          ...status,
+          reached: [...status.reached],
+          acceptsChanges: true,
+        });
+        sendWhole(nodeId);
         this.#informedIds.add(nodeId);
       }
     }
@@ -131,9 +143,9 @@ export class PeerStatuses {
 }
 
 /** Returns null if the two are equal. */
-function encodeChange(before: Status, after: Status): Buffer | null {
+function changeBetween(before: Status, after: Status): Message | null {
   const reached = [...after.reached].filter(([nodeId, reason]) => before.reached.get(nodeId) !== reason);
   const lost = [...before.reached.keys()].filter((nodeId) => !after.reached.has(nodeId));
   const isSame = before.reason === after.reason && before.hasController === after.hasController;
-  return isSame && reached.length + lost.length === 0 ? null : encode({ ...after, reached, lost });
+  return isSame && reached.length + lost.length === 0 ? null : { ...after, reached, lost };
 }

@@ -6,10 +6,20 @@
  * would end the next transaction. So requests are numbered, and a node rejects those that were overtaken.
  */
 import type { Fitness } from './fitness';
+import { opaque, peerCall } from './peer-message';
 import { type PeerIdentity, PeerRequestError, type PeerRequester, type Peers } from './types';
 
-/** A request is a `Header` as a line of JSON, and the body. A response is an `Outcome`, and the body. */
-const RELAY_TOPIC = 'relay';
+/**
+ * Carries a coordinator's request, directly or through a third node, behind a `Header` as a line of JSON.
+ * The response begins with an `Outcome`.
+ */
+const relayCall = peerCall({
+  name: 'relay',
+  since: '0.3.0',
+  request: opaque,
+  response: opaque,
+});
+
 const NEWLINE = 10;
 /** Beyond this many processes, the one that has been silent longest is forgotten. */
 const SENDERS_MAX = 1_000;
@@ -42,7 +52,7 @@ export class Relay implements PeerRequester {
     this.self = peers.self;
     this.#peers = peers;
     this.#routes = routes;
-    peers.onRequest(RELAY_TOPIC, (_from, bytes, respond) => {
+    relayCall.handle(peers, (bytes, respond) => {
       const bodyAt = bytes.indexOf(NEWLINE) + 1;
       const header = decodeHeader(bytes.toString('utf8', 0, bodyAt));
       if (header.toId === this.self.nodeId) this.#handle(header, bytes.subarray(bodyAt), respond);
@@ -64,7 +74,7 @@ export class Relay implements PeerRequester {
     const header: Header = { from: this.self, toId, sequence: ++this.#sequence, topic, timeoutMs };
     const head = Buffer.from(`${JSON.stringify(header)}\n`);
     const bytes = Buffer.concat([head, body]);
-    peers.request(hopId, RELAY_TOPIC, bytes, timeoutMs, (error, response) => {
+    relayCall.send(peers, hopId, bytes, timeoutMs, (error, response) => {
       if (error?.isUnsupported === true && hopId === toId) {
         this.#olderBootIds.set(toId, bootId!);
         return peers.request(toId, topic, bytes.subarray(head.length), timeoutMs, done);
@@ -84,8 +94,8 @@ export class Relay implements PeerRequester {
 
   #forward({ timeoutMs, toId }: Header, bytes: Buffer, respond: (body: Buffer) => void): void {
     if (this.#peers.peer(toId) === undefined) return respond(Buffer.of(Outcome.notHandled));
-    this.#peers.request(toId, RELAY_TOPIC, Buffer.from(bytes), timeoutMs, (error, response) => {
-      if (error === null) respond(Buffer.from(response!));
+    relayCall.send(this.#peers, toId, Buffer.from(bytes), timeoutMs, (error, response) => {
+      if (error === null) respond(Buffer.from(response));
       else respond(Buffer.of(error.code === 'NOT_SENT' ? Outcome.notHandled : Outcome.unknown));
     });
   }

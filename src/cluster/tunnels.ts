@@ -3,14 +3,15 @@
  * an older version rejects as unknown, and lasts at most as long as the contact in which it was opened.
  */
 import type { Host } from '../host/host';
-import { CHUNK_SIZE_BYTES_MAX, TUNNEL_HEADER_BYTES, Tunnel, TunnelFrame } from './tunnel';
+import { CHUNK_SIZE_BYTES_MAX, Tunnel, TunnelFrame } from './tunnel';
+import {
+  type OpenRequest,
+  openCall,
+  type ReceivedFrame,
+  toAcceptorNotice,
+  toOpenerNotice,
+} from './tunnel-messages';
 import type { PeerListener, PeerRequestError, Peers } from './types';
-
-const OPEN = 'tunnel-open';
-/** Each broker numbers the tunnels that it opens, so the two directions need topics of their own. */
-const TO_ACCEPTOR = 'tunnel-to-acceptor';
-const TO_OPENER = 'tunnel-to-opener';
-const ID_BYTES = TUNNEL_HEADER_BYTES - 1;
 
 /** Tunnels that one broker may have open to another. */
 export const TUNNELS_PER_PEER_MAX = 1_000;
@@ -56,12 +57,9 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
   constructor(options: TunnelsOptions) {
     this.#options = options;
     const { peers } = options;
-    // An empty response accepts the tunnel; any other is the reason for the rejection.
-    peers.onRequest(OPEN, ({ nodeId }, body, respond) =>
-      respond(Buffer.from(this.#accept(nodeId, body) ?? '')),
-    );
-    peers.onTold(TO_ACCEPTOR, ({ nodeId }, frame) => deliver(this.#byPeer.get(nodeId)?.accepted, frame));
-    peers.onTold(TO_OPENER, ({ nodeId }, frame) => deliver(this.#byPeer.get(nodeId)?.opened, frame));
+    openCall.handle(peers, (request, respond, { nodeId }) => respond(this.#accept(nodeId, request)));
+    toAcceptorNotice.handle(peers, (frame, { nodeId }) => deliver(this.#byPeer.get(nodeId)?.accepted, frame));
+    toOpenerNotice.handle(peers, (frame, { nodeId }) => deliver(this.#byPeer.get(nodeId)?.opened, frame));
   }
 
   /** Open tunnels, in both directions. */
@@ -87,13 +85,11 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
       return;
     }
     const id = ++this.#lastId;
-    const request = Buffer.concat([Buffer.alloc(ID_BYTES), header]);
-    request.writeUIntBE(id, 0, ID_BYTES);
-    peers.request(nodeId, OPEN, request, timeoutMs, (error, rejection) => {
+    openCall.send(peers, nodeId, { id, header }, timeoutMs, (error, rejection) => {
       // The peer may still accept it.
-      if (error?.code === 'TIMED_OUT') peers.tell(nodeId, TO_ACCEPTOR, frameOf(TunnelFrame.close, id));
+      if (error?.code === 'TIMED_OUT') toAcceptorNotice.send(peers, nodeId, { kind: TunnelFrame.close, id });
       if (error !== null) done(tunnelErrorOf(error));
-      else if (rejection!.length > 0) done(new TunnelError('UNAVAILABLE', rejection!.toString()));
+      else if (rejection !== null) done(new TunnelError('UNAVAILABLE', rejection));
       else done(this.#create(nodeId, 'opened', id));
     });
   }
@@ -121,14 +117,13 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
     return state === undefined ? [] : [...state.opened.values(), ...state.accepted.values()];
   }
 
-  #accept(nodeId: number, request: Buffer): string | null {
+  #accept(nodeId: number, request: OpenRequest | null): string | null {
     if (this.#options.peers.peer(nodeId)?.withholdsRecords === true)
       return 'it does not send records over the controller listener, which is less protected than its inter-broker listener';
-    if (request.length < ID_BYTES) return 'the request is truncated';
-    const header = request.subarray(ID_BYTES);
+    if (request === null) return 'the request is truncated';
+    const { header, id } = request;
     const sizeError = checkSize(header);
     if (sizeError !== null) return sizeError;
-    const id = request.readUIntBE(0, ID_BYTES);
     const accepted = this.#byPeer.get(nodeId)?.accepted;
     if (accepted?.has(id)) return `tunnel ${id} is already open`;
     if (accepted?.size === TUNNELS_PER_PEER_MAX)
@@ -148,9 +143,9 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
       isWaitingForRoom: false,
     };
     this.#byPeer.set(nodeId, state);
-    const topic = role === 'opened' ? TO_ACCEPTOR : TO_OPENER;
+    const notice = role === 'opened' ? toAcceptorNotice : toOpenerNotice;
     const tunnel: Tunnel = new Tunnel({
-      send: (kind, data) => peers.tell(nodeId, topic, frameOf(kind, id, data)),
+      send: (kind, data) => notice.send(peers, nodeId, { kind, id, data }),
       schedule: () => {
         state.scheduled.add(tunnel);
         this.#sendWhenRoom(nodeId, state);
@@ -190,16 +185,8 @@ function checkSize({ length }: Buffer): string | null {
 }
 
 /** Frames for unknown tunnels are ignored: they have crossed a close frame. */
-function deliver(tunnels: ReadonlyMap<number, Tunnel> | undefined, frame: Buffer): void {
-  if (frame.length < TUNNEL_HEADER_BYTES) return;
-  tunnels?.get(frame.readUIntBE(1, ID_BYTES))?.onFrame(frame[0]!, frame.subarray(TUNNEL_HEADER_BYTES));
-}
-
-function frameOf(kind: number, id: number, data: readonly Uint8Array[] = []): Buffer {
-  const frame = Buffer.concat([Buffer.alloc(TUNNEL_HEADER_BYTES), ...data]);
-  frame[0] = kind;
-  frame.writeUIntBE(id, 1, ID_BYTES);
-  return frame;
+function deliver(tunnels: ReadonlyMap<number, Tunnel> | undefined, frame: ReceivedFrame | null): void {
+  if (frame !== null) tunnels?.get(frame.id)?.onFrame(frame.kind, frame.data);
 }
 
 const tunnelErrorOf = ({ isUnsupported, message }: PeerRequestError): TunnelError =>

@@ -1,6 +1,7 @@
 // The reference pages are generated from the code, so they cannot go out of date.
 import { readFileSync } from 'node:fs';
 import { listFiles } from '../tidy/source';
+import { renderBrokerMessages } from './reference/broker-messages';
 import { renderCommands } from './reference/commands';
 import { expectGenerated, expectGeneratedPart } from './reference/generated';
 import { renderMetrics } from './reference/metrics';
@@ -17,6 +18,10 @@ test('the programs in tests/README.md match the output of `npm run docs`', () =>
 
 test('docs/reference/settings.md matches the output of `npm run docs`', () => {
   expectGenerated('docs/reference/settings.md', renderSettings());
+});
+
+test('docs/internals/broker-messages.md matches the output of `npm run docs`', () => {
+  expectGenerated('docs/internals/broker-messages.md', renderBrokerMessages());
 });
 
 // Some metrics of the process exist only on Linux.

@@ -34,6 +34,21 @@ const mayWait = [
 
 export const bans: readonly Ban[] = [
   {
+    name: 'undeclared message between brokers',
+    instead: 'declare it with peerCall or peerNotice',
+    pattern: /\b(?:peers|links|relay)[?!]?\.(?:onRequest|onTold|request|tell)\(/g,
+    where: ['src/'],
+    // These pass on messages that are declared elsewhere.
+    except: [
+      'src/cluster/peer-message.ts',
+      'src/cluster/relay.ts',
+      'src/partition/context.ts',
+      'src/services/rest/',
+    ],
+    bad: ['options.peers?.onRequest(name, take);', 'this.#peers.tell(nodeId, name, body);'],
+    good: ['spaceCall.handle(peers, take);'],
+  },
+  {
     name: 'clock',
     instead: 'take host.monotonic or host.brokerTime',
     pattern: /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bhrtime\b|\bprocess\.uptime\b/g,

@@ -1,5 +1,6 @@
 /** The free space of brokers, for the balancer and for leaders that fill a new replica. */
 import type { DiskSpace } from '../../../storage';
+import { json, noBody, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import type { Host, Timer } from '../../host/host';
 import { spareBytesOf } from '../../metadata/controller/balance';
@@ -8,7 +9,14 @@ import { defaultRaftConfig, type Pace } from '../../partition/context';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { Logger } from '../../telemetry/logger';
 
-const SPACE = 'balance.space';
+/** Measures the size and the free space of the receiver's disk. */
+const spaceCall = peerCall({
+  name: 'balance.space',
+  since: '0.2.0',
+  request: noBody,
+  response: json<DiskSpace>(),
+});
+
 const REQUEST_TIMEOUT_MS = 1_000;
 /** How long a measurement stays valid. */
 const FRESH_MS = 1_000;
@@ -46,9 +54,7 @@ export class FreeSpace {
   constructor(options: FreeSpaceOptions) {
     this.#options = options;
     const { peers } = options;
-    peers.onRequest(SPACE, (_from, _body, respond) =>
-      this.measure(peers.self.nodeId, (space) => respond(Buffer.from(JSON.stringify(space)))),
-    );
+    spaceCall.handle(peers, (_request, respond) => this.measure(peers.self.nodeId, respond));
   }
 
   close(): void {
@@ -61,10 +67,7 @@ export class FreeSpace {
     const { host, peers } = this.#options;
     if (nodeId === peers.self.nodeId)
       host.disk.space((error, space) => done(error === null ? space : UNKNOWN));
-    else
-      peers.request(nodeId, SPACE, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) =>
-        done(error === null ? JSON.parse(response!.toString()) : UNKNOWN),
-      );
+    else spaceCall.send(peers, nodeId, null, REQUEST_TIMEOUT_MS, (_error, space) => done(space ?? UNKNOWN));
   }
 
   /**

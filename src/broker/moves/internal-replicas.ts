@@ -1,4 +1,6 @@
 /** Finds the internal topics that were created with fewer replicas than configured, and could have more by now. */
+
+import { json, noBody, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import type { BrokerConfig } from '../../config/broker-config';
 import { internalFactors } from '../../metadata/internal-topics';
@@ -14,7 +16,14 @@ export interface InternalReplicasOptions {
 
 type Factors = ReadonlyMap<string, number>;
 
-const FACTORS = 'balance.internal-factors';
+/** Returns the replication factors that the receiver has configured for internal topics. */
+const factorsCall = peerCall({
+  name: 'balance.internal-factors',
+  since: '0.2.0',
+  request: noBody,
+  response: json<readonly (readonly [topicName: string, factor: number])[]>(),
+});
+
 const REQUEST_TIMEOUT_MS = 1_000;
 
 export class InternalReplicas {
@@ -22,9 +31,7 @@ export class InternalReplicas {
 
   constructor(options: InternalReplicasOptions) {
     this.#options = options;
-    options.peers.onRequest(FACTORS, (_from, _body, respond) =>
-      respond(Buffer.from(JSON.stringify([...internalFactors(options.config)]))),
-    );
+    factorsCall.handle(options.peers, (_request, respond) => respond([...internalFactors(options.config)]));
   }
 
   /**
@@ -42,8 +49,8 @@ export class InternalReplicas {
     if (![...internalFactors(config).keys()].some((name) => this.#hasFewer(name, brokerIds.length)))
       return done(new Map());
     // These are settings of brokers, which the file of a dedicated controller rarely repeats.
-    peers.request(Math.min(...brokerIds), FACTORS, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) =>
-      done(short(new Map(error === null ? JSON.parse(response!.toString()) : []))),
+    factorsCall.send(peers, Math.min(...brokerIds), null, REQUEST_TIMEOUT_MS, (_error, factors) =>
+      done(short(new Map(factors))),
     );
   }
 

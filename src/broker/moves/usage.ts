@@ -1,4 +1,6 @@
 /** Queries all partition leaders for the size and traffic of their partitions. */
+
+import { json, noBody, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import type { MonotonicClock } from '../../host/host';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
@@ -23,7 +25,14 @@ interface Sample extends Usage {
   readonly atMs: number;
 }
 
-const USAGE = 'balance.usage';
+/** Returns the size and the traffic of the partitions that the receiver leads. */
+const usageCall = peerCall({
+  name: 'balance.usage',
+  since: '0.1.0 (8038d06)',
+  request: noBody,
+  response: json<readonly Row[]>(),
+});
+
 const RESPONSE_MS = 1_000;
 /** Traffic is averaged over about this time, so that a burst moves nothing. */
 const MEMORY_MS = 300_000;
@@ -36,9 +45,7 @@ export class UsageSurvey {
 
   constructor(options: UsageSurveyOptions) {
     this.#options = options;
-    options.peers.onRequest(USAGE, (_from, _body, respond) =>
-      respond(Buffer.from(JSON.stringify(this.#ownRows()))),
-    );
+    usageCall.handle(options.peers, (_request, respond) => respond(this.#ownRows()));
   }
 
   /** `usageOf` has nothing for a partition whose leader has not responded. */
@@ -58,9 +65,7 @@ export class UsageSurvey {
       });
     };
     for (const { identity } of others) {
-      peers.request(identity.nodeId, USAGE, Buffer.alloc(0), RESPONSE_MS, (error, response) =>
-        take(error === null ? JSON.parse(response!.toString()) : []),
-      );
+      usageCall.send(peers, identity.nodeId, null, RESPONSE_MS, (_error, rows) => take(rows ?? []));
     }
     take(this.#ownRows());
   }

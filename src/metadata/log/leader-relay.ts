@@ -3,12 +3,42 @@
  * node in between is enough.
  */
 import type { Fitness } from '../../cluster/fitness';
+import { type Codec, peerNotice } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import { decodeLeaders, encodeLeaders, type LeaderNotice, type LeaderTable } from '../leaders';
 
-/** The body is the leader's node id, a byte that is 1 if earlier notices are void, and the notices. */
-const RELAYED = 'metadata.leaders-relayed';
+interface Relayed {
+  readonly leaderId: number;
+  /** Earlier notices of this leader are void. */
+  readonly isComplete: boolean;
+  readonly notices: readonly LeaderNotice[];
+}
+
 const HEADER_SIZE_BYTES = 5;
+
+const relayedCodec: Codec<Relayed> = {
+  encode({ isComplete, leaderId, notices }) {
+    const header = Buffer.alloc(HEADER_SIZE_BYTES);
+    header.writeInt32BE(leaderId);
+    header[4] = isComplete ? 1 : 0;
+    return Buffer.concat([header, encodeLeaders(notices)]);
+  },
+  decode: (bytes) => ({
+    leaderId: bytes.readInt32BE(0),
+    isComplete: bytes[4] === 1,
+    // A receiver with a link to the leader does not read them.
+    get notices() {
+      return decodeLeaders(bytes.subarray(HEADER_SIZE_BYTES));
+    },
+  }),
+};
+
+/** Partitions that a third node leads, to which the receiver has no link. */
+export const relayedNotice = peerNotice({
+  name: 'metadata.leaders-relayed',
+  since: '0.3.0',
+  body: relayedCodec,
+});
 
 export interface LeaderRelayOptions {
   readonly peers: Pick<Peers, 'onTold' | 'peer' | 'peers' | 'tell'>;
@@ -25,12 +55,12 @@ export class LeaderRelay {
   constructor(options: LeaderRelayOptions) {
     const { leaders, peers } = options;
     this.#options = options;
-    peers.onTold(RELAYED, (_from, body) => {
-      const leaderId = body.readInt32BE(0);
+    relayedNotice.handle(peers, (relayed) => {
+      const { isComplete, leaderId } = relayed;
       // A direct notice may be newer.
       if (peers.peer(leaderId)?.hearsUs === true) return;
-      const notices = decodeLeaders(body.subarray(HEADER_SIZE_BYTES));
-      if (body[4] === 1) leaders.forgetLeader(leaderId);
+      const { notices } = relayed;
+      if (isComplete) leaders.forgetLeader(leaderId);
       leaders.note(notices);
     });
   }
@@ -66,14 +96,11 @@ export class LeaderRelay {
   #send(nodeId: number, leaderId: number, notices: readonly LeaderNotice[], isComplete: boolean): void {
     const { leadersPerMessage, peers } = this.#options;
     for (let at = 0; at === 0 || at < notices.length; at += leadersPerMessage) {
-      const header = Buffer.alloc(HEADER_SIZE_BYTES);
-      header.writeInt32BE(leaderId);
-      header[4] = isComplete && at === 0 ? 1 : 0;
-      peers.tell(
-        nodeId,
-        RELAYED,
-        Buffer.concat([header, encodeLeaders(notices.slice(at, at + leadersPerMessage))]),
-      );
+      relayedNotice.send(peers, nodeId, {
+        leaderId,
+        isComplete: isComplete && at === 0,
+        notices: notices.slice(at, at + leadersPerMessage),
+      });
     }
   }
 }

@@ -12,45 +12,22 @@ import {
   MIRROR_VERSION_LEVEL,
   SHARE_VERSION_LEVEL,
 } from '../features';
-import { decodeLeaders, encodeLeaders, type LeaderNotice, type LeaderTable } from '../leaders';
+import type { LeaderNotice, LeaderTable } from '../leaders';
 import type { QuorumImage, Result } from '../types';
 import { LeaderRelay } from './leader-relay';
 import type { BrokerMetadata, MetadataPeers, Transfer } from './metadata';
+import {
+  type Decision,
+  decideCall,
+  type Has,
+  hasCall,
+  leadersNotice,
+  leadersWantedNotice,
+  lostCall,
+  quorumCall,
+  transferCall,
+} from './peer-messages';
 import { ProgressWaits } from './progress-waits';
-
-const DECIDE = 'metadata.decide';
-const HAS = 'metadata.has';
-const LEADERS = 'metadata.leaders';
-const LEADERS_WANTED = 'metadata.leaders-wanted';
-const TRANSFER = 'metadata.transfer';
-const LOST = 'metadata.lost';
-const QUORUM = 'metadata.quorum';
-
-interface Decision {
-  readonly change: string;
-  readonly request: unknown;
-  readonly timeoutMs: number;
-  /** The sender's highest `metadata.version`. Release 0.1.0 omits it. */
-  readonly level?: number;
-  /** The highest `share.version` of the sender. Releases without dead letters omit it. */
-  readonly shareLevel?: number;
-  /** Its highest `pyralog.mirror.version`. Releases without that feature omit it. */
-  readonly mirrorLevel?: number;
-}
-
-interface Decided {
-  /** null: the receiver is not the controller. */
-  readonly response: unknown;
-  /** The response may depend on all records below this offset, which the receiver must have first. */
-  readonly endOffset: number;
-}
-
-interface Has {
-  readonly endOffset: number;
-  readonly timeoutMs: number;
-  /** [topic id, partition indexes] */
-  readonly partitions: readonly (readonly [string, readonly number[]])[];
-}
 
 /** A response may arrive this much later than the timeout of the work. */
 const RESPONSE_GRACE_MS = 100;
@@ -58,8 +35,6 @@ const LEADERS_PER_MESSAGE = 2_000;
 /** The image of a broker with a bad disk stops changing. Above this limit the oldest request is left to time out. */
 const AWAITED_MAX = 10_000;
 
-const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
-const decode = (bytes: Buffer): unknown => JSON.parse(bytes.toString());
 const isPartitionName = ({ index, topicId }: PartitionName): boolean =>
   typeof topicId === 'string' && Number.isInteger(index);
 
@@ -102,8 +77,7 @@ export class MetadataLink implements MetadataPeers {
     this.#leadersPerMessage = options.leadersPerMessage ?? LEADERS_PER_MESSAGE;
     this.#fitness = fitness;
     this.relay = new LeaderRelay({ peers, fitness, leaders, leadersPerMessage: this.#leadersPerMessage });
-    peers.onRequest(DECIDE, (from, body, respond) => {
-      const decision = decode(body) as Decision;
+    decideCall.handle(peers, (decision, respond, from) => {
       const { change, request, timeoutMs } = decision;
       if (!Number.isFinite(timeoutMs)) throw new TypeError('invalid timeout');
       const isRegistration = change === 'register-broker';
@@ -113,12 +87,11 @@ export class MetadataLink implements MetadataPeers {
         const isTooOld =
           isRegistration &&
           (response as { why: Result } | null)?.why.errorCode === ErrorCode.UNSUPPORTED_VERSION;
-        respond(encode({ response, endOffset: isTooOld ? 0 : endOffset } satisfies Decided));
+        respond({ response, endOffset: isTooOld ? 0 : endOffset });
       });
     });
-    peers.onRequest(HAS, (_from, body, response) => this.#onHas(decode(body) as Has, response));
-    peers.onRequest(TRANSFER, (_from, body, respond) => {
-      const request = decode(body) as Transfer;
+    hasCall.handle(peers, (request, respond) => this.#onHas(request, () => respond(null)));
+    transferCall.handle(peers, (request, respond) => {
       // The transfer starts in a later turn, where an exception would end the process.
       if (
         !isPartitionName(request) ||
@@ -126,20 +99,17 @@ export class MetadataLink implements MetadataPeers {
         !Number.isFinite(request.timeoutMs)
       )
         throw new TypeError('invalid transfer');
-      transfer(request, (isMoved) => respond(encode(isMoved)));
+      transfer(request, respond);
     });
-    peers.onRequest(LOST, (_from, body, respond) =>
-      respond(encode(options.epochIfLost(decode(body) as PartitionName))),
-    );
-    peers.onRequest(QUORUM, (_from, _body, respond) => respond(encode(quorum())));
-    peers.onTold(LEADERS, ({ nodeId }, body) => {
-      const notices = decodeLeaders(body);
+    lostCall.handle(peers, (partition, respond) => respond(options.epochIfLost(partition)));
+    quorumCall.handle(peers, (_request, respond) => respond(quorum()));
+    leadersNotice.handle(peers, (notices, { nodeId }) => {
       leaders.note(notices);
       this.relay.forward(nodeId, notices);
     });
-    peers.onTold(LEADERS_WANTED, ({ nodeId }) => this.#tellAllLeaders(nodeId));
+    leadersWantedNotice.handle(peers, (_body, { nodeId }) => this.#tellAllLeaders(nodeId));
     // Peers connect before this broker has its metadata, so their earlier notices about leaders were ignored.
-    for (const { identity } of peers.peers()) peers.tell(identity.nodeId, LEADERS_WANTED, Buffer.alloc(0));
+    for (const { identity } of peers.peers()) leadersWantedNotice.send(peers, identity.nodeId, null);
   }
 
   isAlive(nodeId: number): boolean {
@@ -175,37 +145,26 @@ export class MetadataLink implements MetadataPeers {
       shareLevel: SHARE_VERSION_LEVEL,
       mirrorLevel: MIRROR_VERSION_LEVEL,
     };
-    const body = encode({ change, request, timeoutMs, ...levels } satisfies Decision);
-    this.#peers.request(nodeId, DECIDE, body, timeoutMs + RESPONSE_GRACE_MS, (error, result) => {
-      if (error !== null) {
-        done(error.code === 'NOT_SENT' ? null : 'lost', 0);
-        return;
-      }
-      const { response, endOffset } = decode(result!) as Decided;
-      done(response, endOffset);
+    const decision = { change, request, timeoutMs, ...levels };
+    decideCall.send(this.#peers, nodeId, decision, timeoutMs + RESPONSE_GRACE_MS, (error, decided) => {
+      if (error === null) done(decided.response, decided.endOffset);
+      else done(error.code === 'NOT_SENT' ? null : 'lost', 0);
     });
   }
 
   transfer(leaderId: number, request: Transfer, done: (isMoved: boolean) => void): void {
     const maxWaitMs = request.timeoutMs + RESPONSE_GRACE_MS;
-    this.#peers.request(leaderId, TRANSFER, encode(request), maxWaitMs, (error, response) =>
-      done(error === null && (decode(response!) as boolean)),
-    );
+    transferCall.send(this.#peers, leaderId, request, maxWaitMs, (_error, isMoved) => done(isMoved ?? false));
   }
 
   epochIfLost(nodeId: number, partition: PartitionName, done: (epoch: number | null) => void): void {
-    this.#peers.request(nodeId, LOST, encode(partition), RESPONSE_MS, (error, response) =>
-      done(error === null ? (decode(response!) as number | null) : null),
-    );
+    lostCall.send(this.#peers, nodeId, partition, RESPONSE_MS, (_error, epoch) => done(epoch));
   }
 
   describeQuorum(done: (quorum: QuorumImage | null) => void): void {
     const nodeId = this.#controllerOrNextPeer();
     if (nodeId < 0) done(null);
-    else
-      this.#peers.request(nodeId, QUORUM, Buffer.alloc(0), RESPONSE_MS, (error, response) =>
-        done(error === null ? (decode(response!) as QuorumImage | null) : null),
-      );
+    else quorumCall.send(this.#peers, nodeId, null, RESPONSE_MS, (_error, quorum) => done(quorum));
   }
 
   whenAllHave(
@@ -220,7 +179,7 @@ export class MetadataLink implements MetadataPeers {
       if (indexes === undefined) topics.set(topicId, [index]);
       else indexes.push(index);
     }
-    const body = encode({ endOffset, timeoutMs, partitions: [...topics] } satisfies Has);
+    const send = hasCall.prepare(this.#peers, { endOffset, timeoutMs, partitions: [...topics] }, timeoutMs);
     let missing = 1;
     const onResponse = (): void => {
       missing--;
@@ -229,7 +188,7 @@ export class MetadataLink implements MetadataPeers {
     for (const { identity, isHeard } of this.#peers.peers()) {
       if (!isHeard) continue;
       missing++;
-      this.#peers.request(identity.nodeId, HAS, body, timeoutMs, onResponse);
+      send(identity.nodeId, onResponse);
     }
     onResponse();
   }
@@ -252,9 +211,9 @@ export class MetadataLink implements MetadataPeers {
   /** Sends the partitions that this broker leads to one peer, or to all. */
   tellLeaders(notices: readonly LeaderNotice[], nodeId: number | null): void {
     for (let at = 0; at < notices.length; at += this.#leadersPerMessage) {
-      const body = encodeLeaders(notices.slice(at, at + this.#leadersPerMessage));
-      if (nodeId !== null) this.#peers.tell(nodeId, LEADERS, body);
-      else for (const { identity } of this.#peers.peers()) this.#peers.tell(identity.nodeId, LEADERS, body);
+      const send = leadersNotice.prepare(this.#peers, notices.slice(at, at + this.#leadersPerMessage));
+      if (nodeId !== null) send(nodeId);
+      else for (const { identity } of this.#peers.peers()) send(identity.nodeId);
     }
   }
 
@@ -301,11 +260,11 @@ export class MetadataLink implements MetadataPeers {
     };
   }
 
-  #onHas({ endOffset, partitions }: Has, respond: (body: Buffer) => void): void {
+  #onHas({ endOffset, partitions }: Has, respond: () => void): void {
     const names = partitions.flatMap(([topicId, indexes]) => indexes.map((index) => ({ topicId, index })));
     if (!Number.isInteger(endOffset) || !names.every(isPartitionName))
       throw new TypeError('invalid offset or partition');
-    if (this.#fitness.isOutdated) respond(Buffer.alloc(0));
-    else this.#progressWaits.add(endOffset, names, () => respond(Buffer.alloc(0)));
+    if (this.#fitness.isOutdated) respond();
+    else this.#progressWaits.add(endOffset, names, respond);
   }
 }

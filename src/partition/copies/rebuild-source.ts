@@ -14,8 +14,8 @@ import type { Pace } from '../context';
 import { encodeSavedState, savedStateOf } from '../log/saved-state';
 import type { RaftMember } from '../raft/member';
 import type { RaftMembership } from '../raft/membership';
-import { encodeRebuildStep, type RebuildStep } from './rebuild-codec';
-import { RebuildResponse, rebuildTopic } from './rebuild-target';
+import type { RebuildStep } from './rebuild-codec';
+import { rebuildCall } from './rebuild-target';
 
 /** Limit on concurrent copies. Each has one chunk of this size in flight. */
 const COPIES_MAX = 4;
@@ -111,14 +111,18 @@ export class RebuildSource {
       entries: readonly LogEntry[],
       next: () => void,
     ): void => {
-      const body = encodeRebuildStep(step, state, entries);
-      this.#peers.request(to.nodeId, rebuildTopic, body, RESPONSE_TIMEOUT_MS, (error, response) => {
-        const isLeader =
-          membership.member === member && member.node.term === term && member.node.role === 'leader';
-        if (error !== null || response?.[0] !== RebuildResponse.done || !isLeader)
-          return this.#end(copy, null);
-        next();
-      });
+      rebuildCall.send(
+        this.#peers,
+        to.nodeId,
+        { step, state, entries },
+        RESPONSE_TIMEOUT_MS,
+        (_error, isDone) => {
+          const isLeader =
+            membership.member === member && member.node.term === term && member.node.role === 'leader';
+          if (!isDone || !isLeader) return this.#end(copy, null);
+          next();
+        },
+      );
     };
     const finish = (): void => {
       const { state, ...rest } = edge;

@@ -3,14 +3,40 @@
  * complete.
  */
 import type { LogEdge, LogKey, LogRebuild, StoredLog } from '../../../storage';
+import { type Codec, peerCall } from '../../cluster/peer-message';
 import type { PeerIdentity } from '../../cluster/types';
 import type { RaftMembership } from '../raft/membership';
-import { decodeRebuildStep, RebuildFormatError, type RebuildStep } from './rebuild-codec';
+import { decodeRebuildStep, encodeRebuildStep, RebuildFormatError, type RebuildStep } from './rebuild-codec';
 
-export const rebuildTopic = 'partition.rebuild';
+type Piece = ReturnType<typeof decodeRebuildStep>;
 
-/** The first byte of a response. */
-export const RebuildResponse = { done: 1, refused: 2 } as const;
+/** A malformed piece is decoded as null, and refused. */
+const pieceCodec: Codec<Omit<Piece, 'state'> & { readonly state: Buffer | undefined }, Piece | null> = {
+  encode: ({ entries, state, step }) => encodeRebuildStep(step, state, entries),
+  decode(bytes) {
+    try {
+      return decodeRebuildStep(bytes);
+    } catch (error) {
+      if (error instanceof RebuildFormatError) return null;
+      throw error;
+    }
+  },
+};
+
+const Outcome = { done: 1, refused: 2 } as const;
+
+const isDoneCodec: Codec<boolean> = {
+  encode: (isDone) => Buffer.of(isDone ? Outcome.done : Outcome.refused),
+  decode: (bytes) => bytes[0] === Outcome.done,
+};
+
+/** Carries one step of the copy of a leader's log, and returns whether the follower has applied it. */
+export const rebuildCall = peerCall({
+  name: 'partition.rebuild',
+  since: '0.1.0',
+  request: pieceCodec,
+  response: isDoneCodec,
+});
 
 export interface RebuiltReplica {
   readonly log: StoredLog;
@@ -27,10 +53,6 @@ interface Copy {
   readonly rebuild: LogRebuild;
 }
 
-type Respond = (body: Buffer) => void;
-
-const onResponse = (code: number): Buffer => Buffer.from([code]);
-
 export class RebuildTarget {
   readonly #find: (key: LogKey) => RebuiltReplica | undefined;
   readonly #copies = new Map<RebuiltReplica, Copy>();
@@ -39,19 +61,9 @@ export class RebuildTarget {
     this.#find = find;
   }
 
-  take(from: PeerIdentity, body: Buffer, respond: Respond): void {
-    const reply = (isDone: boolean): void =>
-      respond(onResponse(isDone ? RebuildResponse.done : RebuildResponse.refused));
-    try {
-      this.#step(from, body, reply);
-    } catch (error) {
-      if (!(error instanceof RebuildFormatError)) throw error;
-      reply(false);
-    }
-  }
-
-  #step({ bootId }: PeerIdentity, body: Buffer, reply: (isDone: boolean) => void): void {
-    const { step, state, entries } = decodeRebuildStep(body);
+  take({ bootId }: PeerIdentity, piece: Piece | null, reply: (isDone: boolean) => void): void {
+    if (piece === null) return reply(false);
+    const { step, state, entries } = piece;
     const replica = this.#find(step.key);
     if (replica === undefined || !isWanted(replica, step)) return reply(false);
     replica.meetTerm(step.term);

@@ -6,13 +6,20 @@
 import { sameReplica } from '../../../raft';
 import type { LogKey, StoredLog } from '../../../storage';
 import { TERM_MAX } from '../../cluster/message-codec';
+import { json, peerNotice } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import type { ReplicaContext } from '../context';
 import { Deadline } from '../deadlines';
 import type { RaftMembership } from '../raft/membership';
 import type { CopiedReplica, RebuildSource } from './rebuild-source';
 
-const repairTopic = 'partition.repair';
+/** The sender's log is damaged, and needs a whole copy from the leader. */
+const repairNotice = peerNotice({
+  name: 'partition.repair',
+  since: '0.1.0',
+  body: json<PendingRequest>(),
+});
+
 const INTERVAL_MS = 500;
 
 interface PendingRequest {
@@ -53,10 +60,8 @@ export class RepairRequest extends Deadline {
     const { awaitsRepair, replicas } = membership;
     if (!awaitsRepair) return;
     const { peers, self, wheel } = this.#context;
-    const request: PendingRequest = { key: log.key, term: log.hardState.term };
-    const body = Buffer.from(JSON.stringify(request));
-    for (const nodeId of new Set([...replicas, ...this.#leaderIds]))
-      if (nodeId !== self.nodeId) peers.tell(nodeId, repairTopic, body);
+    const send = repairNotice.prepare(peers, { key: log.key, term: log.hardState.term });
+    for (const nodeId of new Set([...replicas, ...this.#leaderIds])) if (nodeId !== self.nodeId) send(nodeId);
     wheel.add(this, INTERVAL_MS);
   }
 }
@@ -67,8 +72,7 @@ export function respondToRepairs(
   find: (key: LogKey) => CopiedReplica | undefined,
   rebuilds: Pick<RebuildSource, 'want'>,
 ): void {
-  peers.onTold(repairTopic, ({ nodeId, incarnation }, body) => {
-    const { key, term } = JSON.parse(body.toString()) as PendingRequest;
+  repairNotice.handle(peers, ({ key, term }, { nodeId, incarnation }) => {
     if (!Number.isInteger(term) || term > TERM_MAX) throw new RangeError('invalid term');
     const replica = find(key);
     const member = replica?.membership.member;

@@ -1,10 +1,18 @@
 /** Queries how far the copies of a log reach on other nodes, outside of its Raft group. */
 import type { LogPosition } from '../../../raft';
 import type { LogKey, LogStore } from '../../../storage';
+import { json, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import type { PartitionReplica } from '../replica/partition';
 
-const POSITIONS = 'partition.positions';
+/** Returns how far the receiver's copies of the named logs reach. */
+const positionsCall = peerCall({
+  name: 'partition.positions',
+  since: '0.2.0',
+  request: json<readonly LogKey[]>(),
+  response: json<readonly CopyState[]>(),
+});
+
 const REQUEST_TIMEOUT_MS = 2_000;
 export const KEYS_PER_REQUEST = 2_000;
 
@@ -40,10 +48,7 @@ export function serveCopyStates(
     const { startOffset } = find(key)!;
     return { term: node.term, position, isLeader, isElected: node.role === 'leader', voterIds, startOffset };
   };
-  peers.onRequest(POSITIONS, (_from, body, respond) => {
-    const keys: readonly LogKey[] = JSON.parse(body.toString());
-    respond(Buffer.from(JSON.stringify(keys.map(stateOf))));
-  });
+  positionsCall.handle(peers, (keys, respond) => respond(keys.map(stateOf)));
 }
 
 /** Calls `done` with one state for each replica, or with null if the node does not respond. */
@@ -53,8 +58,6 @@ export function requestCopyStates(
   replicas: readonly PartitionReplica[],
   done: (states: readonly CopyState[] | null) => void,
 ): void {
-  const body = Buffer.from(JSON.stringify(replicas.map(({ log }) => log.key)));
-  peers.request(nodeId, POSITIONS, body, REQUEST_TIMEOUT_MS, (error, response) =>
-    done(error === null ? JSON.parse(response!.toString()) : null),
-  );
+  const keys = replicas.map(({ log }) => log.key);
+  positionsCall.send(peers, nodeId, keys, REQUEST_TIMEOUT_MS, (_error, states) => done(states));
 }

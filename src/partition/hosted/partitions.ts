@@ -16,7 +16,7 @@ import {
 } from '../context';
 import { EntryReads, paced } from '../copies/entry-reads';
 import { RebuildSource } from '../copies/rebuild-source';
-import { RebuildTarget, rebuildTopic } from '../copies/rebuild-target';
+import { RebuildTarget, rebuildCall } from '../copies/rebuild-target';
 import { respondToRepairs } from '../copies/repair';
 import { DeadlineWheel } from '../deadlines';
 import { parkFetch } from '../log/purgatory';
@@ -189,7 +189,7 @@ export class PartitionRegistry implements Partitions {
     const find = ({ topicId, partition }: LogKey): PartitionReplica | undefined =>
       this.get(topicId, partition);
     const target = new RebuildTarget(find);
-    peers.onRequest(rebuildTopic, (from, body, response) => target.take(from, body, response));
+    rebuildCall.handle(peers, (piece, respond, from) => target.take(from, piece, respond));
     this.#rebuilt = target;
     const source = new RebuildSource(host, peers, logger, pace);
     respondToRepairs(peers, find, source);

@@ -1,12 +1,20 @@
 /** The unclean election of a partition that has a surviving copy, on an operator's request. */
 import type { LogKey } from '../../../storage';
+import { json, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import type { Logger } from '../../telemetry/logger';
 import type { PartitionReplica } from '../replica/partition';
 import { requestCopyStates } from './copy-states';
 import { type Copy, continueFromOwnCopy } from './recovery-elections';
 
-const PROMOTE = 'partition.promote';
+/** Offers the leadership in an unclean election. Returns null if the receiver's copy is not the one to continue from. */
+const promoteCall = peerCall({
+  name: 'partition.promote',
+  since: '0.3.0',
+  request: json<LogKey>(),
+  response: json<PromotionResult | null>(),
+});
+
 const REQUEST_TIMEOUT_MS = 10_000;
 
 export interface PromotionResult {
@@ -33,9 +41,7 @@ export class Promotions {
 
   constructor(options: PromotionsOptions) {
     this.#options = options;
-    options.peers.onRequest(PROMOTE, (_from, body, respond) =>
-      this.#promoteOwn(JSON.parse(body.toString()), (result) => respond(Buffer.from(JSON.stringify(result)))),
-    );
+    promoteCall.handle(options.peers, (key, respond) => this.#promoteOwn(key, respond));
   }
 
   /** Offers the leadership to each of these brokers in turn. Only the one with the most complete copy takes it. */
@@ -50,8 +56,8 @@ export class Promotions {
     const next = (result: PromotionResult | null): void =>
       result === null ? this.promote(key, rest, done) : done(result);
     if (nodeId === peers.self.nodeId) return this.#promoteOwn(key, next);
-    peers.request(nodeId, PROMOTE, Buffer.from(JSON.stringify(key)), REQUEST_TIMEOUT_MS, (error, response) =>
-      next(error === null ? JSON.parse(response!.toString()) : unreachable(nodeId)),
+    promoteCall.send(peers, nodeId, key, REQUEST_TIMEOUT_MS, (error, result) =>
+      next(error === null ? result : unreachable(nodeId)),
     );
   }
 

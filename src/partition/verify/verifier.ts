@@ -3,6 +3,7 @@
  * between two steps: the caller passes the range that is left.
  */
 import type { LogKey } from '../../../storage';
+import { json, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import type { Host, Timer } from '../../host/host';
 import type { VerifyFinding, VerifyRange, VerifyStep } from '../../telemetry/reports';
@@ -10,7 +11,14 @@ import type { PartitionReplica } from '../replica/partition';
 import { type Checksum, comparePages, type Difference, type EntryChecksum } from './checksums';
 import { type NoPage, PageReader, type PageRequest, type ReplicaPage, unavailable } from './page-reader';
 
-export const checksumsTopic = 'partition.checksums';
+/** Returns a page of checksums of the receiver's replica, for the comparison of replicas. */
+export const checksumsCall = peerCall({
+  name: 'partition.checksums',
+  since: '0.3.0',
+  request: json<PageRequest>(),
+  response: json<ReplicaPage | NoPage>(),
+});
+
 const TIMEOUT_MS = 5_000;
 const STEPS_MAX = 8;
 
@@ -44,10 +52,9 @@ export class ReplicaVerifier {
   constructor(options: VerifierOptions) {
     this.#options = options;
     this.#reader = new PageReader(options.host, (key) => (this.#isClosed ? undefined : options.find(key)));
-    options.peers?.onRequest(checksumsTopic, (_from, body, respond) => {
-      const request = JSON.parse(body.toString()) as PageRequest;
+    checksumsCall.handle(options.peers, (request, respond) => {
       if (!Number.isInteger(request.fromIndex)) throw new RangeError('invalid index');
-      this.#reader.read(request, (page) => respond(Buffer.from(JSON.stringify(page))));
+      this.#reader.read(request, respond);
     });
   }
 
@@ -150,8 +157,8 @@ export class ReplicaVerifier {
     const silent = unavailable('it does not respond');
     if (nodeId === this.#options.nodeId) return this.#readHere(request, done);
     if (peers === null || this.#isClosed) return done(silent);
-    peers.request(nodeId, checksumsTopic, Buffer.from(JSON.stringify(request)), TIMEOUT_MS, (error, body) => {
-      if (error === null) done(JSON.parse(body!.toString()));
+    checksumsCall.send(peers, nodeId, request, TIMEOUT_MS, (error, page) => {
+      if (error === null) done(page);
       else
         done(error.isUnsupported ? { failure: 'unsupported', reason: 'it runs an older release' } : silent);
     });

@@ -1,5 +1,6 @@
 /** What a broker's schema registry asks of the leader of `_schemas-0`, and the encoding on the links between brokers. */
 import type { ErrorCode } from '../../../protocol';
+import { type Codec, json, noBody, peerCall } from '../../cluster/peer-message';
 
 /** Every request except `pass` returns the committed batches from `offset` on. */
 export type LogRequestKind =
@@ -40,13 +41,29 @@ export interface LogResponse {
   readonly batches: Buffer;
 }
 
-export const LOG_REQUEST = 'schemas.log';
-/** Asks for the names of the groups through which other schema registries elect their writer. */
-export const OTHER_REGISTRIES_REQUEST = 'schemas.other-registries';
+/** Reads or appends to `_schemas-0` at its leader. */
+export const logCall = peerCall({
+  name: 'schemas.log',
+  since: '0.2.0',
+  request: withBatches<LogRequest>(),
+  response: withBatches<LogResponse>(),
+});
+
+/** Lists the groups through which other schema registries elect their writer. Returns null while groups load. */
+export const otherRegistriesCall = peerCall({
+  name: 'schemas.other-registries',
+  since: '0.2.0',
+  request: noBody,
+  response: json<readonly string[] | null>(),
+});
 
 export const POLL_MS = 10_000;
 
 export const NO_BATCHES = Buffer.alloc(0);
+
+function withBatches<Message extends LogRequest | LogResponse>(): Codec<Message> {
+  return { encode: encodeMessage, decode: decodeMessage };
+}
 
 /** A line of JSON, then the batches. */
 export function encodeMessage({ batches, ...header }: LogRequest | LogResponse): Buffer {

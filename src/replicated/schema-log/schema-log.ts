@@ -8,13 +8,11 @@ import type { MonotonicClock } from '../../host/host';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { PartitionReplica } from '../../partition/replica/partition';
 import {
-  decodeMessage,
-  encodeMessage,
-  LOG_REQUEST,
   type LogRequest,
   type LogResponse,
+  logCall,
   NO_BATCHES,
-  OTHER_REGISTRIES_REQUEST,
+  otherRegistriesCall,
   POLL_MS,
 } from './messages';
 import { Turns } from './turns';
@@ -74,12 +72,8 @@ export class SchemaLog {
     this.otherRegistries = otherRegistries;
     this.#partitions = partitions;
     this.#turns = new Turns(clock);
-    peers?.onRequest(LOG_REQUEST, ({ nodeId }, body, respond) =>
-      this.serve(nodeId, decodeMessage(body), (response) => respond(encodeMessage(response))),
-    );
-    peers?.onRequest(OTHER_REGISTRIES_REQUEST, (_from, _body, respond) =>
-      otherRegistries((groupIds) => respond(Buffer.from(JSON.stringify(groupIds)))),
-    );
+    logCall.handle(peers, (request, respond, { nodeId }) => this.serve(nodeId, request, respond));
+    otherRegistriesCall.handle(peers, (_request, respond) => otherRegistries(respond));
   }
 
   get isClosed(): boolean {

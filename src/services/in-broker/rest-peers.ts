@@ -1,8 +1,17 @@
 /** Carries the HTTP API's requests for consumer instances over the links between brokers. */
+
+import { opaque, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import type { RestPeers } from '../rest/context';
 
-const TOPIC = 'rest-consumer';
+/** Carries a request of the HTTP API to the broker that has its consumer instance. */
+const consumerCall = peerCall({
+  name: 'rest-consumer',
+  since: '0.2.0',
+  request: opaque,
+  response: opaque,
+});
+
 /** Messages wait while more than this is unsent on the link, so that they do not delay replication for long. */
 const LINK_BACKLOG_BYTES_MAX = 256 * 1024;
 /** The response of a broker that may not send records over its link. */
@@ -24,15 +33,15 @@ export function restPeersOf(peers: Peers): RestPeers {
         const withheld = (): void => reject(new Error('the link to it is too weakly protected for records'));
         whenRoom(nodeId, () => {
           if (isWithheld(nodeId)) return withheld();
-          peers.request(nodeId, TOPIC, body, timeoutMs, (error, response) => {
-            if (error === null) return response!.length === 0 ? withheld() : resolve(Buffer.from(response!));
+          consumerCall.send(peers, nodeId, body, timeoutMs, (error, response) => {
+            if (error === null) return response.length === 0 ? withheld() : resolve(Buffer.from(response));
             if (error.isUnsupported || error.code === 'NOT_SENT') resolve(null);
             else reject(error);
           });
         });
       }),
     onRequest: (handler) =>
-      peers.onRequest(TOPIC, ({ nodeId }, body, respond) => {
+      consumerCall.handle(peers, (body, respond, { nodeId }) => {
         if (isWithheld(nodeId)) respond(WITHHELD);
         else void handler(Buffer.from(body)).then((response) => whenRoom(nodeId, () => respond(response)));
       }),

@@ -3,13 +3,7 @@ import { ErrorCode } from '../../../../protocol';
 import type { BrokerServices } from '../../../handlers/handler';
 import type { Timer } from '../../../host/host';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
-import {
-  decodeMessage,
-  encodeMessage,
-  LOG_REQUEST,
-  type LogRequest,
-  type LogResponse,
-} from '../../../replicated/schema-log/messages';
+import { type LogRequest, type LogResponse, logCall } from '../../../replicated/schema-log/messages';
 import { RegistryError, RegistryErrorCode } from '../state/errors';
 
 export type StoreServices = Pick<
@@ -51,8 +45,8 @@ export class LogClient {
     if (leaderId < 0) throw noLeader();
     const response = await this.wait<LogResponse>(timeoutMs, (resolve, reject) => {
       if (leaderId === nodeId) return schemaLog.serve(nodeId, request, resolve);
-      schemaLog.peers!.request(leaderId, LOG_REQUEST, encodeMessage(request), timeoutMs, (error, bytes) => {
-        if (error === null) return resolve(decodeMessage(bytes!));
+      logCall.send(schemaLog.peers!, leaderId, request, timeoutMs, (error, result) => {
+        if (error === null) return resolve(result);
         const message = `Broker ${leaderId} leads ${PARTITION}, and ${error.isUnsupported ? 'must be upgraded to store schemas' : 'is out of reach'}`;
         reject(
           new (error.isUnsupported ? RegistryError : TransientError)(

@@ -10,7 +10,7 @@ import {
   SCHEMAS_TOPIC_NAME,
 } from '../../../metadata/schemas-topic';
 import type { Result, TopicImage } from '../../../metadata/types';
-import { OTHER_REGISTRIES_REQUEST } from '../../../replicated/schema-log/messages';
+import { otherRegistriesCall } from '../../../replicated/schema-log/messages';
 import { RegistryErrorCode } from '../state/errors';
 import { type LogClient, type StoreServices, storeError, TransientError } from './log-client';
 
@@ -104,12 +104,8 @@ export class SchemasTopic {
       this.#client
         .wait<readonly string[] | null>(GROUPS_TIMEOUT_MS, (resolve, reject) => {
           if (id === nodeId) return schemaLog.otherRegistries(resolve);
-          schemaLog.peers!.request(
-            id,
-            OTHER_REGISTRIES_REQUEST,
-            Buffer.alloc(0),
-            GROUPS_TIMEOUT_MS,
-            (error, bytes) => (error === null ? resolve(JSON.parse(bytes!.toString())) : reject(error)),
+          otherRegistriesCall.send(schemaLog.peers!, id, null, GROUPS_TIMEOUT_MS, (error, groupIds) =>
+            error === null ? resolve(groupIds) : reject(error),
           );
         })
         .catch(() => 'unreachable');
