@@ -34,6 +34,11 @@ const COMMANDS = {
       file: 'tests/bench/testkit.ts',
       about: "start and reset of the Java test kit, against Spring's embedded Kafka",
     },
+    'live-clients': {
+      file: 'compat-tests/live-clients/bench.ts',
+      build: true,
+      about: 'the cost of a reset before each test, beside a running application',
+    },
     security: { file: 'tests/bench/security/run.ts', build: true, about: 'the cost of TLS, SASL and ACLs' },
     age: {
       file: 'tests/bench/age/run.ts',
@@ -321,6 +326,11 @@ const COMMANDS = {
     'testkit-java': {
       file: 'compat-tests/testkit-java/run.ts',
       about: 'the jars, installed into new Maven and Gradle projects',
+    },
+    'live-clients': {
+      file: 'compat-tests/live-clients/run.ts',
+      build: true,
+      about: 'clients that stay connected through test controls and restores',
     },
     'testkit-go': { file: 'compat-tests/testkit-go/run.ts', build: true, about: 'the Go example' },
     suites: { file: 'compat-tests/suites/run.ts', about: 'the test suites of franz-go and librdkafka' },

@@ -2,6 +2,7 @@
 //
 // Prints "ok NAME" or "not ok NAME: REASON" for each case and "end" last; the runner counts.
 // With "follow BOOTSTRAP GROUP TOPIC" it is one member of a group instead, see follow.go.
+// With "applications" it runs the applications of ../live-clients, see applications.go.
 package main
 
 import (
@@ -23,6 +24,10 @@ type suite struct {
 }
 
 func main() {
+	if os.Args[1] == "applications" {
+		runApplications()
+		return
+	}
 	if os.Args[1] == "follow" {
 		if err := follow(os.Args[2], os.Args[3], os.Args[4]); err != nil {
 			fmt.Fprintln(os.Stderr, err)

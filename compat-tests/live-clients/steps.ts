@@ -1,0 +1,161 @@
+/** The columns of the matrix. After each step, every application must receive the records that are sent next. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { SeededRandom } from '../../tests/sim/random';
+import type { Scenario } from './scenario';
+
+export interface Step {
+  readonly name: string;
+  readonly needsCluster?: boolean;
+  run(scenario: Scenario, random: SeededRandom): Promise<unknown>;
+}
+
+/** How many records of each partition a restore loses. */
+const LOST_COUNTS = [0, 3];
+
+/** Faults that every client is meant to retry. */
+const FAULTS = [
+  { api: 'Fetch', error: 'NOT_LEADER_OR_FOLLOWER' },
+  { api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER' },
+  { api: 'Produce', delay: '200ms' },
+  { api: 'Produce', loseAnswer: true },
+];
+
+export const STEPS: readonly Step[] = [
+  { name: 'reset', run: ({ brokers }) => brokers.control('reset') },
+  {
+    // As before and after a test that sends nothing.
+    name: 'reset-twice',
+    async run({ brokers }) {
+      await brokers.control('reset');
+      await brokers.control('reset');
+    },
+  },
+  {
+    // Beyond the session timeout, the poll interval, and the expiry of producer ids.
+    name: 'advance',
+    run: ({ brokers }, random) => brokers.control('advance', { duration: random.pick(['1m', '1h', '25h']) }),
+  },
+  {
+    name: 'freeze',
+    async run(scenario) {
+      await scenario.brokers.control('freeze');
+      await scenario.sendAndReceive();
+      await scenario.brokers.control('advance', { duration: '1m' });
+      await scenario.sendAndReceive();
+      await scenario.brokers.control('resume');
+    },
+  },
+  {
+    // The oldest snapshot is from before the applications started.
+    name: 'restore',
+    async run(scenario, random) {
+      const { brokers } = scenario;
+      await brokers.snapshot('recent');
+      await scenario.sendAndReceive();
+      scenario.allowRepeats();
+      await brokers.control('restore', { name: random.pick([...brokers.snapshots]) });
+    },
+  },
+  {
+    name: 'restore-backlog',
+    run: (scenario, random) =>
+      scenario.rewindToBacklog(
+        () => scenario.brokers.snapshot('backlog'),
+        () => scenario.brokers.control('restore', { name: 'backlog' }),
+        random.pick(LOST_COUNTS),
+      ),
+  },
+  {
+    name: 'cluster-restore',
+    run(scenario, random) {
+      const { brokers } = scenario;
+      const backup = join(brokers.options.folder, 'backup');
+      rmSync(backup, { recursive: true, force: true });
+      return scenario.rewindToBacklog(
+        () => brokers.pyralog('cluster', 'backup', backup, '-b', brokers.bootstrap),
+        async () => {
+          await brokers.kill();
+          brokers.wipe();
+          await brokers.pyralog('cluster', 'restore', backup, brokers.dataDirectory);
+          await brokers.start();
+        },
+        random.pick(LOST_COUNTS),
+      );
+    },
+  },
+  {
+    // The survivor was down while the backlog was consumed.
+    name: 'cluster-recover',
+    needsCluster: true,
+    run(scenario, random) {
+      const { brokers } = scenario;
+      const survivor = random.pick(brokers.nodeIds);
+      const lost = brokers.nodeIds.filter((nodeId) => nodeId !== survivor);
+      const directory = join(brokers.dataDirectory, String(survivor));
+      return scenario.rewindToBacklog(
+        () => brokers.control('stop-node', { node: survivor }),
+        async () => {
+          await brokers.kill();
+          for (const nodeId of lost) brokers.wipe(nodeId);
+          await brokers.pyralog('cluster', 'recover', directory, '--lost', lost.join(), '--yes');
+          await brokers.start();
+        },
+        random.pick(LOST_COUNTS),
+      );
+    },
+  },
+  {
+    name: 'restart-node',
+    async run(scenario, random) {
+      const { brokers } = scenario;
+      const node = random.pick(brokers.nodeIds);
+      await brokers.control('stop-node', { node });
+      if (brokers.nodeIds.length > 1) await scenario.sendAndReceive();
+      await brokers.control('start-node', { node });
+    },
+  },
+  {
+    name: 'fault',
+    async run(scenario, random) {
+      const { brokers, timeoutMs } = scenario;
+      const fault = random.pick(FAULTS);
+      await scenario.forAll(async (application) => {
+        const { client, name } = application;
+        const api = fault.api === 'Fetch' && client.protocol === 'share' ? 'Produce' : fault.api;
+        const { id } = await brokers.control<{ id: number }>('fault', {
+          ...fault,
+          api,
+          topic: name,
+          times: 1,
+        });
+        await scenario.expect(application, [scenario.send(application, 'own')]);
+        await brokers.control('wait-for-fault', { id, timeout: timeoutMs });
+      });
+      await brokers.control('faults');
+      await brokers.control('remove-fault');
+    },
+  },
+  {
+    name: 'clean-logs',
+    async run({ brokers }) {
+      await brokers.control('apply-retention');
+      await brokers.control('compact', { topic: '__consumer_offsets' });
+    },
+  },
+  {
+    name: 'inspect',
+    async run(scenario) {
+      const { brokers, timeoutMs } = scenario;
+      await brokers.control('record');
+      await scenario.sendAndReceive();
+      const { recording } = await brokers.control<{ recording: { api: string }[] }>('recorded');
+      // The other requests would write the records again, or act in the name of a member.
+      await brokers.control('replay', { recording: recording.filter(({ api }) => api === 'Metadata') });
+      for (const command of ['time', 'snapshots', 'explain']) await brokers.control(command);
+      await scenario.forAll(({ name }) =>
+        brokers.control('wait-for-zero-lag', { group: name, timeout: timeoutMs }),
+      );
+    },
+  },
+];
