@@ -25,16 +25,13 @@ const raised = (clock: number, period: number, minimum: number): number =>
 /** @param known  The highest values that the data shows. */
 export function floorsAt(nowMs: number, known: IdFloors): IdFloors {
   const epoch = Math.ceil((nowMs - ORIGIN_MS) / MS_PER_EPOCH) % EPOCH_CYCLE;
-  const epochAbove = (highest: number): number =>
-    raised(epoch, RECOVERY_TERM_GAP, Math.max(highest, RECOVERY_TERM_GAP));
+  const leaderEpoch = raised(epoch, RECOVERY_TERM_GAP, Math.max(known.leaderEpoch, RECOVERY_TERM_GAP));
   // In step with the epochs, because the controller derives a range of producer ids from its epoch.
-  const leaderEpoch = epochAbove(known.leaderEpoch);
   const producerId = Math.floor((leaderEpoch / RECOVERY_TERM_GAP) * IDS_PER_RECOVERY);
   const schemaTick = Math.floor(nowMs / MS_PER_SCHEMA_ID) % SCHEMA_ID_CYCLE;
   return {
     producerId: raised(producerId, IDS_PER_RECOVERY, known.producerId),
     leaderEpoch,
-    groupEpoch: epochAbove(known.groupEpoch),
     schemaId: Math.min(
       raised(schemaTick, SCHEMA_ID_CYCLE, known.schemaId + LOST_SCHEMAS_MAX),
       // Imported ids may lie near the end of their range.

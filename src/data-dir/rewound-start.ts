@@ -26,12 +26,13 @@ export async function skipIssuedIds(directory: string, { cause }: RewindMark): P
     {
       producerId,
       leaderEpoch: inspection.logs.reduce((highest, log) => Math.max(highest, log.hardState.term), 0),
-      groupEpoch: 0,
       schemaId: await storedSchemaIdMax(inspection, stored?.image.topicsByName.get(SCHEMAS_TOPIC_NAME)?.id),
       fencedProducerId: isWholeCluster ? producerId : 0,
     },
   ]);
-  const skipped = highestFloors([known, floorsAt(Date.now(), known)]);
+  // An import continues where Kafka has stopped, so the members of groups can continue too.
+  const fencedLeaderEpoch = cause === 'import' ? 0 : known.leaderEpoch;
+  const skipped = { ...highestFloors([known, floorsAt(Date.now(), known)]), fencedLeaderEpoch };
   // The clients of a Kafka without schemas hold no schema id.
   const floors = cause === 'import' && known.schemaId === 0 ? { ...skipped, schemaId: 0 } : skipped;
   // Another copy of this backup must not get the same floors, however soon it replaces this one.

@@ -5,6 +5,7 @@ import {
   type OffsetCommitResponse,
   saturate,
 } from '../../protocol';
+import { memberErrorCode, mustRejoin } from './forgotten-members';
 import { mergeCodes, offsetsToCommit, type SortedTopic, sortOut } from './groups';
 import type { Handler, RequestContext } from './handler';
 import { PendingResponse } from './pending-response';
@@ -34,6 +35,8 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
     if (context.header.apiVersion === 0)
       return { response: offsetCommit.errorResponse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
     const { groupId, generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = request;
+    if (generationId < 0 && mustRejoin(context, groupId))
+      return { response: offsetCommit.errorResponse(request, ErrorCode.UNKNOWN_MEMBER_ID, context) };
     const retentionTimeMs = saturate(request.retentionTimeMs);
     const canMissGroup = context.header.apiVersion >= 9;
     const response = new PendingResponse<Response>();
@@ -51,7 +54,8 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
       response.respond((committed) => {
         const codes: ErrorCode[] = [];
         for (const { partitions } of committed.topics)
-          for (const one of partitions) codes.push(one.errorCode);
+          for (const { errorCode } of partitions)
+            codes.push(generationId < 0 ? errorCode : memberErrorCode(context, groupId, errorCode));
         return reply(sorted, codes, context);
       }),
     );

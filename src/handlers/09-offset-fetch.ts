@@ -7,6 +7,7 @@ import {
 } from '../../protocol';
 import type { FetchedOffsets } from '../coordinator/group/types';
 import { delayed, type Protect } from './delayed';
+import { mayBeForgotten } from './forgotten-members';
 import type { Handler, RequestContext } from './handler';
 
 type Response = InputOf<typeof OffsetFetchResponse>;
@@ -77,7 +78,11 @@ function fetchGroup(
   protect: Protect,
   done: (response: GroupResponse) => void,
 ): void {
-  const { groupId, memberId, memberEpoch } = group;
+  const { groupId } = group;
+  // An error would reach the application. A forgotten member learns from its next heartbeat that it must join again.
+  const { memberId, memberEpoch } = mayBeForgotten(context, groupId)
+    ? { memberId: null, memberEpoch: -1 }
+    : group;
   const named = group.topics === null ? null : group.topics.map((topic) => nameOf(topic, context));
   const topics = named?.filter(isNamed) ?? null;
   context.broker.groups.fetchOffsets(

@@ -1,6 +1,7 @@
 import type { InputOf, JoinGroupRequest, JoinGroupResponse } from '../../protocol';
 import type { JoinedGroup } from '../coordinator/group/classic/types';
 import { delayed } from './delayed';
+import { noteJoin } from './forgotten-members';
 import { groupClient } from './groups';
 import type { Handler, RequestContext } from './handler';
 
@@ -34,7 +35,10 @@ export const joinGroup: Handler<JoinGroupRequest, Response> = {
           canSkipAssignment: apiVersion >= 9,
           reason: request.reason,
         },
-        respond((result) => responseOf(result, context)),
+        respond((result) => {
+          noteJoin(context, request.groupId, result.errorCode);
+          return responseOf(result, context);
+        }),
       );
       cancelled = respond(() => {
         parked.cancel();

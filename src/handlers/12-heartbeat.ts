@@ -1,5 +1,6 @@
 import type { HeartbeatRequest, HeartbeatResponse, InputOf } from '../../protocol';
 import { delayed } from './delayed';
+import { memberErrorCode } from './forgotten-members';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof HeartbeatResponse>;
@@ -13,11 +14,11 @@ type Response = InputOf<typeof HeartbeatResponse>;
  */
 export const heartbeat: Handler<HeartbeatRequest, Response> = {
   apiKey: 12,
-  handle: ({ groupId, generationId, memberId, groupInstanceId }, { broker }) => ({
+  handle: ({ groupId, generationId, memberId, groupInstanceId }, context) => ({
     response: delayed((respond) => {
-      broker.groups.classic.heartbeat(
+      context.broker.groups.classic.heartbeat(
         { groupId, generationId, memberId, groupInstanceId },
-        respond((errorCode) => ({ errorCode })),
+        respond((errorCode) => ({ errorCode: memberErrorCode(context, groupId, errorCode) })),
       );
     }),
   }),

@@ -10,6 +10,7 @@ import type { CommitOffsets, CommittedOffsets } from '../coordinator/group/types
 import type { JoiningClient } from '../coordinator/transaction/joining';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { delayed } from './delayed';
+import { memberErrorCode } from './forgotten-members';
 import { mergeCodes, offsetsToCommit, type SortedTopic, sortOut } from './groups';
 import type { Handler, RequestContext } from './handler';
 import { keptIn } from './internal-topics';
@@ -60,7 +61,12 @@ export const txnOffsetCommit: Handler<TxnOffsetCommitRequest, Response> = {
               commit,
               respond((committed) => {
                 const codes = codesOf(committed);
-                return reply(sorted, (at) => codes[at]!, context);
+                return reply(
+                  sorted,
+                  (at) =>
+                    commit.generationId < 0 ? codes[at]! : memberErrorCode(context, groupId, codes[at]!),
+                  context,
+                );
               }),
             );
           }),

@@ -5,6 +5,7 @@ import {
   type ShareGroupHeartbeatResponse,
 } from '../../protocol';
 import { delayed } from './delayed';
+import { heartbeatResult } from './forgotten-members';
 import { groupClient } from './groups';
 import type { Handler } from './handler';
 import { areSharesServed, isMemberId, NOT_SERVED } from './share-groups';
@@ -28,7 +29,8 @@ export const shareGroupHeartbeat: Handler<ShareGroupHeartbeatRequest, Response> 
       response: delayed((respond) => {
         context.broker.groups.share.heartbeat(
           { ...request, ...groupClient(context) },
-          respond((response) => {
+          respond((result) => {
+            const response = heartbeatResult(context, request, result);
             const topicPartitions = [...(response.assignment ?? [])].map(([topicId, partitions]) => ({
               topicId,
               partitions: [...partitions],

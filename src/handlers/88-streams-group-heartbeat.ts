@@ -10,6 +10,7 @@ import type { StreamsHeartbeatResponse } from '../coordinator/group/streams/type
 import { STREAMS_VERSION } from '../metadata/features';
 import { isInternalTopicName } from '../metadata/topic-names';
 import { delayed } from './delayed';
+import { heartbeatResult } from './forgotten-members';
 import { groupClient, isKindServed } from './groups';
 import type { Handler, RequestContext } from './handler';
 import { createMissingTopics } from './streams-topics';
@@ -49,7 +50,7 @@ export const streamsGroupHeartbeat: Handler<StreamsGroupHeartbeatRequest, Respon
       response: delayed((respond) => {
         broker.groups.streams.heartbeat(
           requested,
-          respond((response) => withTopics(response, context)),
+          respond((response) => withTopics(heartbeatResult(context, request, response), context)),
         );
       }),
     };

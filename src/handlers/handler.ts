@@ -54,6 +54,9 @@ export interface ConnectionInfo {
   activity?: ClientActivity | undefined;
   /** See `turnAway`. */
   turnAwayAtMs?: number;
+  /** See `forgotten-members.ts`: the group that has last accepted the client as a member, and the one that has rejected it. */
+  joinedGroupId?: string;
+  forgotten?: { readonly groupId: string; readonly atMs: number } | undefined;
   /**
    * The Produce requests that have started but are not ordered yet, and when the last one will be: see `pipelined`. Until
    * then, only further Produce requests may start.

@@ -9,26 +9,29 @@ export interface IdFloors {
   readonly producerId: number;
   /** The highest leader epoch of any partition. */
   readonly leaderEpoch: number;
-  /** The highest generation or epoch of any group. */
-  readonly groupEpoch: number;
   /** The highest schema id of any context. */
   readonly schemaId: number;
   /** Transactional producers with a lower id must initialize again: a part of their transaction may be lost. */
   readonly fencedProducerId?: number;
+  /**
+   * Group members that were stored up to this leader epoch must join again. It is the highest epoch in the data, and does
+   * not come from the clock, so a node that starts later than the others spares the members that have joined since.
+   */
+  readonly fencedLeaderEpoch?: number;
 }
 
-export type IdKind = Exclude<keyof IdFloors, 'fencedProducerId'>;
+export type IdKind = Exclude<keyof IdFloors, 'fencedLeaderEpoch' | 'fencedProducerId'>;
 
-export const NO_FLOORS: IdFloors = { producerId: 0, leaderEpoch: 0, groupEpoch: 0, schemaId: 0 };
+export const NO_FLOORS: IdFloors = { producerId: 0, leaderEpoch: 0, schemaId: 0 };
 
 export function highestFloors(all: readonly IdFloors[]): IdFloors {
   const highest = (kind: keyof IdFloors): number => Math.max(0, ...all.map((floors) => floors[kind] ?? 0));
   return {
     producerId: highest('producerId'),
     leaderEpoch: highest('leaderEpoch'),
-    groupEpoch: highest('groupEpoch'),
     schemaId: highest('schemaId'),
     fencedProducerId: highest('fencedProducerId'),
+    fencedLeaderEpoch: highest('fencedLeaderEpoch'),
   };
 }
 
@@ -53,20 +56,23 @@ export interface IssuedIds {
 /** Path within a data directory of the floors as JSON. The file exists only once the data has gone back in time. */
 export const ID_FLOORS_PATH = 'states/.id-floors.json';
 
+/** The floors for a file. Releases before 0.4.0 require the field `groupEpoch`. */
+export const storedFloors = (floors: IdFloors) => ({ ...floors, groupEpoch: 0 });
+
 /** @throws if the text is not the JSON of `IdFloors`. */
 export function parseIdFloors(text: string): IdFloors {
   const {
     producerId,
     leaderEpoch,
-    groupEpoch,
     schemaId = 0,
     fencedProducerId = 0,
+    fencedLeaderEpoch = 0,
   } = JSON.parse(text) as IdFloors;
   if (
-    ![producerId, leaderEpoch, groupEpoch, schemaId, fencedProducerId].every(
+    ![producerId, leaderEpoch, schemaId, fencedProducerId, fencedLeaderEpoch].every(
       (value) => Number.isSafeInteger(value) && value >= 0,
     )
   )
-    throw new Error('expected the integers producerId, leaderEpoch and groupEpoch');
-  return { producerId, leaderEpoch, groupEpoch, schemaId, fencedProducerId };
+    throw new Error('expected the integers producerId and leaderEpoch');
+  return { producerId, leaderEpoch, schemaId, fencedProducerId, fencedLeaderEpoch };
 }

@@ -45,6 +45,8 @@ export interface Outcome<Response> {
 }
 
 export interface Machine {
+  /** Called before a batch that is read from the log, with the epoch of the leader that wrote it. */
+  beginBatch?(leaderEpoch: number): void;
   /**
    * Applies one record, in log order. `offset` is the record's offset in the log. Must not fail on records
    * that operations returned. The record's memory is valid only during the call.

@@ -3,6 +3,7 @@ import {
   buildBatch,
   buildEndMarker,
   isControl,
+  leaderEpochOf,
   producerIdOf,
   readEndMarker,
   recordsOf,
@@ -31,6 +32,7 @@ export function encodeMachineBatch(outcome: Omit<Outcome<unknown>, 'response'>, 
 /** Replays one whole batch of the log into a machine. Of control batches, only transaction ends matter. */
 export function replayBatch(machine: Machine, batch: Buffer, nextOffset: number): void {
   const producerId = producerIdOf(batch, 0);
+  machine.beginBatch?.(leaderEpochOf(batch, 0));
   if (!isControl(batch, 0)) {
     for (const record of recordsOf(batch)) machine.replay(record, record.offset, producerId);
   } else if (machine.endTransaction !== undefined) {

@@ -50,6 +50,6 @@ export class IdLedger implements IssuedIds {
   /** Call when the brokers have stopped and their data is about to be replaced. */
   seal(): IdFloors {
     this.#survivors = new Set(this.#producers.keys());
-    return { ...this.#highest };
+    return { ...this.#highest, fencedLeaderEpoch: this.#highest.leaderEpoch };
   }
 }

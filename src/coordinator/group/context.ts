@@ -3,7 +3,6 @@
 import type { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { Random } from '../../host/host';
-import type { IssuedIds } from '../../host/id-floors';
 import type { MetadataImage } from '../../metadata/types';
 import type { MachineRecord } from '../../replicated/machine';
 import type { Logger } from '../../telemetry/logger';
@@ -44,8 +43,7 @@ export interface GroupContext {
   nowMs(): number;
   readonly random: Random;
   /** See `IdFloors`. */
-  readonly epochFloor?: number | undefined;
-  readonly issuedIds?: IssuedIds | undefined;
+  readonly fencedLeaderEpoch?: number | undefined;
   readonly logger: Logger;
   /** Topics, and the settings of groups. */
   image(): MetadataImage;

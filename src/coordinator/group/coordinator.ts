@@ -32,6 +32,7 @@ import {
   refusedDeletion,
 } from './offsets';
 import { pendingBytes } from './pending-offsets';
+import { maybeRemoveRewoundMembers, removeRewoundMembers } from './rewound-members';
 import { type GroupSettings, groupSettings } from './settings';
 import { type GroupKinds, GroupShard } from './shard';
 import { NEW_GROUP_BYTES } from './sizes';
@@ -53,7 +54,7 @@ import { LazyView } from './view';
 const LISTED_GROUPS_PER_TURN = 5_000;
 
 export interface GroupOperationsOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'endOfTurn' | 'idFloors' | 'issuedIds' | 'monotonic' | 'random'>;
+  readonly host: Pick<Host, 'brokerTime' | 'endOfTurn' | 'idFloors' | 'monotonic' | 'random'>;
   readonly config: BrokerConfig;
   readonly memory: MemoryBudget;
   readonly logger: Logger;
@@ -160,7 +161,6 @@ export class GroupOperations implements CommonGroups {
     }
   }
 
-  /** Partition of `__consumer_offsets` that stores a group; null before the first `attach`. */
   partitionFor(groupId: string): number | null {
     return this.#shards.partitionFor(groupId);
   }
@@ -294,8 +294,7 @@ export class GroupOperations implements CommonGroups {
       deadlines: this.#deadlines,
       nowMs: () => host.brokerTime.nowMs(),
       random: host.random,
-      epochFloor: host.idFloors?.groupEpoch,
-      issuedIds: host.issuedIds,
+      fencedLeaderEpoch: host.idFloors?.fencedLeaderEpoch,
       logger,
       image,
       run: (operation) => {
@@ -308,6 +307,7 @@ export class GroupOperations implements CommonGroups {
 
   #lead({ partitionIndex, runtime }: CoordinatorShard<GroupShard>): void {
     runtime.machine.lead();
+    removeRewoundMembers(runtime);
     const topics = this.#forgetLater.get(partitionIndex);
     this.#forgetLater.delete(partitionIndex);
     if (topics !== undefined) forgetTopics(runtime, topics);
@@ -317,9 +317,11 @@ export class GroupOperations implements CommonGroups {
     return this.#isStopping;
   }
 
-  /** The shard of a group; undefined if this node has no replica of its partition. */
+  /** The shard of a group; undefined if this node has no replica of its partition, or cannot serve the group yet. */
   runtimeOf(groupId: string): LogRuntime<GroupShard> | undefined {
-    return this.#shards.shardOf(groupId)?.runtime;
+    const runtime = this.#shards.shardOf(groupId)?.runtime;
+    const isRewound = runtime?.isReady && runtime.machine.rewoundGroupIds.has(groupId);
+    return isRewound && !maybeRemoveRewoundMembers(runtime, groupId) ? undefined : runtime;
   }
 
   /** The error for a request that cannot reach its group's state machine. */
@@ -393,7 +395,10 @@ export class GroupOperations implements CommonGroups {
     const { brokerTime } = this.#options.host;
     const { offsetsRetentionMs, retentionCheckIntervalMs } = this.settings;
     return this.#shards.repeat(retentionCheckIntervalMs, {
-      run: ({ runtime }) => sweepExpired(runtime, offsetsRetentionMs, this.#options.host.endOfTurn),
+      run: ({ runtime }) => {
+        removeRewoundMembers(runtime);
+        sweepExpired(runtime, offsetsRetentionMs, this.#options.host.endOfTurn);
+      },
       hasWorkIn: ({ runtime }, aheadMs) =>
         hasExpired(runtime.machine, offsetsRetentionMs, brokerTime.nowMs() + aheadMs),
     });

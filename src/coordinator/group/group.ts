@@ -56,6 +56,11 @@ export interface GroupKind {
   /** This node leads and has replayed the whole log: starts the member timeouts. */
   lead(table: GroupTable, group: Group): void;
   /**
+   * Records that remove at least one member of a group that is being emptied, and that fit into one batch. Until the
+   * last member goes, they are only tombstones.
+   */
+  evict(table: GroupTable, group: Group): readonly MachineRecord[];
+  /**
    * Records that remove deleted topics from a group, apart from its committed offsets. Empty if it has none
    * of them.
    */

@@ -11,7 +11,6 @@ import {
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import { Multimap } from '../multimap';
 import type { GroupContext } from './context';
-import { groupEpochOf } from './epoch-floor';
 import type { Group, GroupKind, GroupTable } from './group';
 import { OffsetStore } from './offset-store';
 import type { OffsetState } from './offsets';
@@ -35,6 +34,10 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
   readonly pendingOffsets = new PendingOffsets();
   readonly sizes = new GroupSizes();
   readonly context: GroupContext;
+  /** Groups whose members were last stored before the data went back in time: see `rewound-members.ts`. */
+  readonly rewoundGroupIds = new Set<string>();
+  /** The batch that is being replayed was written before the data went back in time. */
+  #isBatchRewound = false;
   /** See `GroupKind.topics`. */
   readonly #groupIdsByTopicId = new Multimap();
   readonly #simpleGroup: GroupKinds['simpleGroup'];
@@ -53,6 +56,15 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
   /** Estimated memory use. */
   get sizeBytes(): number {
     return this.sizes.totalBytes + this.offsets.sizeBytes + this.pendingOffsets.sizeBytes;
+  }
+
+  beginBatch(leaderEpoch: number): void {
+    const { fencedLeaderEpoch = 0 } = this.context;
+    this.#isBatchRewound = fencedLeaderEpoch > 0 && leaderEpoch <= fencedLeaderEpoch;
+  }
+
+  endBatch(): void {
+    this.#isBatchRewound = false;
   }
 
   /** Skips records of unsupported group types and of newer brokers. */
@@ -81,7 +93,9 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
         if (changesTopics) this.#indexTopics('delete', this.groups.get(groupId));
         kind?.replay(this, record);
         if (changesTopics) this.#indexTopics('add', this.groups.get(groupId));
-        this.context.issuedIds?.note('groupEpoch', groupEpochOf(record));
+        if (!this.groups.get(groupId)?.memberCount) this.rewoundGroupIds.delete(groupId);
+        else if (this.#isBatchRewound) this.rewoundGroupIds.add(groupId);
+        else if (value !== null && !changesTopics) this.rewoundGroupIds.delete(groupId);
         this.sizes.changed(this.groups.get(groupId), DECODED_FACTOR * (key.length + (value?.length ?? 0)));
       }
     }
@@ -101,6 +115,7 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
   reset(): void {
     const groups = [...this.groups.values()];
     this.groups.clear();
+    this.rewoundGroupIds.clear();
     this.#groupIdsByTopicId.clear();
     this.sizes.clear();
     this.offsets.clear();
@@ -114,7 +129,14 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
 
   /** This node leads and has replayed everything. */
   lead(): void {
-    for (const group of [...this.groups.values()]) this.#byType.get(group.type)?.lead(this, group);
+    for (const group of [...this.groups.values()])
+      if (!this.rewoundGroupIds.has(group.groupId)) this.#byType.get(group.type)?.lead(this, group);
+  }
+
+  /** See `GroupKind.evict`. */
+  evictionRecords(groupId: string): readonly MachineRecord[] {
+    const group = this.groups.get(groupId)!;
+    return this.#byType.get(group.type)!.evict(this, group);
   }
 
   /**

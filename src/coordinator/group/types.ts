@@ -184,6 +184,8 @@ export interface GroupView {
 export interface CommonGroups {
   /** The groups of this coordinator, without a copy: they may change during the iteration. */
   views(): Iterable<GroupView>;
+  /** Partition of `__consumer_offsets` that stores a group; null until this node has a replica of that topic. */
+  partitionFor(groupId: string): number | null;
 
   commitOffsets(request: CommitOffsets, done: (response: CommittedOffsets) => void): void;
   /**

@@ -8,7 +8,7 @@ import type { SavedBackup } from '../../data-dir/backup';
 import { inParallel } from '../../data-dir/files';
 import { schemaIdMaxOf } from '../../data-dir/rewound-start';
 import { buildDirectory, removeTree } from '../../data-dir/staging';
-import { highestFloors, NO_FLOORS } from '../../host/id-floors';
+import { highestFloors, NO_FLOORS, storedFloors } from '../../host/id-floors';
 import { encodeMetadataRecord } from '../../metadata/records';
 import { SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
 import { CopyError } from '../common/errors';
@@ -71,7 +71,7 @@ export function backUpCluster(
       createdMs,
       clusterId,
       voterIds,
-      floors,
+      floors: storedFloors(floors),
       records,
       omittedSettings,
       partitions,

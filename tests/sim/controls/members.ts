@@ -3,6 +3,7 @@ import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
   ErrorCode,
+  errorName,
   JoinGroupRequest,
   JoinGroupResponse,
   LeaveGroupRequest,
@@ -11,9 +12,12 @@ import {
   ShareGroupHeartbeatResponse,
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
+  SyncGroupRequest,
+  SyncGroupResponse,
 } from '../../../protocol';
 import { accept } from '../brokers/client';
 import { LostError } from '../brokers/connection';
+import { check } from '../violation';
 import { TopicClient } from './topics';
 
 const TIMEOUT_MS = 30_000;
@@ -30,9 +34,26 @@ export interface Member {
   join(): Promise<void>;
 }
 
+function checkForgotten(groupId: string, errorCode: number): void {
+  check(
+    errorCode === ErrorCode.UNKNOWN_MEMBER_ID,
+    () => `a member of ${groupId} from before the data was replaced gets ${errorName(errorCode)}`,
+  );
+}
+
+interface ClassicIdentity {
+  readonly groupId: string;
+  readonly memberId: string;
+  readonly generationId: number;
+}
+
 export class ClassicMember extends TopicClient implements Member {
-  /** Leaves again, because a restored member would delay the next rebalance until its session expires. */
+  #identity: ClassicIdentity | null = null;
+  #rewindCount = 0;
+
   async join(): Promise<void> {
+    if (this.#identity !== null) await this.insist(() => this.#leave(this.#identity!));
+    this.#rewindCount = this.model.rewindCount;
     const groupId = this.name;
     const timeouts = { sessionTimeoutMs: TIMEOUT_MS, rebalanceTimeoutMs: TIMEOUT_MS };
     const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];
@@ -52,14 +73,25 @@ export class ClassicMember extends TopicClient implements Member {
       if (joined.errorCode === ErrorCode.MEMBER_ID_REQUIRED || REJOIN.has(joined.errorCode))
         throw new LostError('joins again');
       accept(joined.errorCode, 'JoinGroup');
-      this.model.sawEpoch(`the generation of ${groupId}`, joined.generationId);
+      check(joined.members.length === 1, () => `${groupId} has kept an earlier member`);
+      this.#identity = { groupId, memberId, generationId: joined.generationId };
     });
     await this.insist(async () => {
-      const exchange = { request: LeaveGroupRequest, response: LeaveGroupResponse };
-      const body = { groupId, memberId, members: [{ memberId }] };
+      const exchange = { request: SyncGroupRequest, response: SyncGroupResponse };
+      const body = { ...this.#identity!, protocolType: 'test', protocolName: 'range', assignments: [] };
       const { errorCode } = await this.request(await this.coordinatorOf(groupId), exchange, body);
-      if (!REJOIN.has(errorCode)) accept(errorCode, 'LeaveGroup');
+      if (!REJOIN.has(errorCode)) accept(errorCode, 'SyncGroup');
     });
+  }
+
+  /** Leaves, which only a member can do. */
+  async #leave({ groupId, memberId }: ClassicIdentity): Promise<void> {
+    const exchange = { request: LeaveGroupRequest, response: LeaveGroupResponse };
+    const body = { groupId, memberId, members: [{ memberId }] };
+    const response = await this.request(await this.coordinatorOf(groupId), exchange, body);
+    const errorCode = response.members[0]?.errorCode ?? response.errorCode;
+    if (!REJOIN.has(errorCode)) accept(errorCode, 'LeaveGroup');
+    if (this.#rewindCount < this.model.rewindCount) checkForgotten(groupId, errorCode);
   }
 }
 
@@ -78,6 +110,7 @@ interface Identity {
 
 abstract class ModernMember extends TopicClient implements Member {
   #epoch = 0;
+  #rewindCount = 0;
   #assignedCount = 0;
 
   protected abstract heartbeat(node: number, identity: Identity): Promise<Heartbeat>;
@@ -98,7 +131,9 @@ abstract class ModernMember extends TopicClient implements Member {
     const isMember = response.errorCode === ErrorCode.NONE && memberEpoch !== LEAVE;
     this.#epoch = isMember ? response.memberEpoch : 0;
     this.#assignedCount = isMember ? (response.assignedCount ?? this.#assignedCount) : 0;
-    if (isMember) this.model.sawEpoch(`the member epoch in ${groupId}`, this.#epoch);
+    if (memberEpoch !== 0 && this.#rewindCount < this.model.rewindCount)
+      checkForgotten(groupId, response.errorCode);
+    this.#rewindCount = this.model.rewindCount;
   }
 }
 

@@ -15,6 +15,8 @@ export class Model {
   readonly #epochs = new Map<string, number>();
   #earlierEpochs: ReadonlyMap<string, number> = new Map();
   #valueCount = 0;
+  /** The number of resets and restores so far. */
+  rewindCount = 0;
 
   newValue(): string {
     return `v${++this.#valueCount}`;
@@ -26,6 +28,7 @@ export class Model {
 
   replaced(contents: Contents): void {
     this.contents = contents;
+    this.rewindCount++;
     this.#earlierEpochs = new Map(this.#epochs);
   }
 

@@ -13,7 +13,6 @@ test.each([
   for (const [kind, count] of [
     ['producerId', 4e6],
     ['leaderEpoch', 60],
-    ['groupEpoch', 60],
     ['schemaId', 6_000],
   ] as const) {
     expect(first[kind]).toBeGreaterThan(known[kind]);
@@ -40,9 +39,7 @@ test('floors stay within the ranges of their types', () => {
 
 test.each([2060, 2099, 9999])('a clock that shows the year %i leaves room for more epochs', (year) => {
   const floors = floorsAt(Date.UTC(year, 0, 1), ahead);
-  for (const kind of ['leaderEpoch', 'groupEpoch'] as const) {
-    expect(floors[kind]).toBeGreaterThan(ahead[kind]);
-    expect(floors[kind]).toBeLessThan(2 ** 30);
-  }
+  expect(floors.leaderEpoch).toBeGreaterThan(ahead.leaderEpoch);
+  expect(floors.leaderEpoch).toBeLessThan(2 ** 30);
   expect(floors.producerId).toBeLessThan(2 ** 52);
 });

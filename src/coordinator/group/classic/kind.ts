@@ -1,10 +1,12 @@
 /** Classic groups in `__consumer_offsets`. */
 import type { GroupRecord } from '../../../../protocol';
+import { assert } from '../../../base/assert';
 import { nothingToWrite } from '../context';
 import type { Group, GroupKind, GroupTable } from '../group';
 import { ClassicGroup } from './group';
 import { ClassicMember, keptBytes } from './member';
 import { prepareRebalance, renewSession } from './rebalance';
+import { groupRecord } from './records';
 
 type GroupMetadata = NonNullable<Extract<GroupRecord, { readonly name: 'GroupMetadata' }>['value']>;
 
@@ -20,6 +22,13 @@ export const classicKind: GroupKind = {
     } else table.put(groupOf(groupId, record.value));
   },
   lead,
+  evict({ context }, group) {
+    assert(group instanceof ClassicGroup);
+    const empty = new ClassicGroup(group.groupId, context.nowMs());
+    empty.protocolType = group.protocolType;
+    empty.generationId = group.generationId + 1;
+    return [groupRecord(empty)];
+  },
 };
 
 /** A group that has only committed offsets is a classic one, as in Kafka. */

@@ -6,7 +6,6 @@ import { logEvent } from '../../../telemetry/events';
 import { counted } from '../../../text/counted';
 import { Deadline } from '../../deadlines';
 import { type GroupContext, nothingToWrite, type Step } from '../context';
-import { aboveFloor } from '../epoch-floor';
 import { type ClassicGroup, joinError, joinedGroup, syncError } from './group';
 import { type ClassicMember, EMPTY_ASSIGNMENT, isAliveWaiting } from './member';
 import { groupRecord } from './records';
@@ -177,9 +176,7 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): Step {
     setPhase(context, group, group.rebalanceTimeoutMs, () => completeJoin(context, group));
     return nothingToWrite;
   }
-  group.generationId = aboveFloor(context, group.generationId);
   group.startGeneration(context.nowMs());
-  context.issuedIds?.note('groupEpoch', group.generationId);
   const { groupId, generationId } = group;
   if (group.members.size === 0) {
     logEvent(

@@ -8,11 +8,10 @@ import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
 import { compilePattern } from '../../../text/regex/re2';
 import { type Assignment, NOTHING } from '../assignors/assignment';
-import { isBelowFloor, nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { GroupError } from '../modern/group-error';
 import { membersWith } from '../modern/members';
-import { DATA_REPLACED, logRebalance, TOPICS_CHANGED } from '../modern/rebalance';
+import { logRebalance, TOPICS_CHANGED } from '../modern/rebalance';
 import { isTargetDue } from '../modern/target';
 import { hashOfTopics, isHashCurrent, sameNames, topicIdsOf } from '../modern/topics';
 import type { ConsumerGroup } from './group';
@@ -61,22 +60,19 @@ export function advance(
   const mustAssign =
     haveNamesChanged ||
     pattern.isKnown ||
-    isBelowFloor(context, epoch) ||
     (!isKnown && assignorOf(context, members) !== assignorOf(context, group.members));
   if (mustAssign || !isChecked) {
     const topics = [...members.values()].flatMap((member) => group.topicNamesOf(member));
     const hash = hashOfTopics(topics, image);
     checkedImage = image;
     if (mustAssign || hash !== group.topicsHash) {
-      epoch = nextGroupEpoch(context, epoch);
+      epoch++;
       records.push(epochRecord(groupId, epoch, hash));
       const cause = isNew
         ? `${changed.memberId} joined`
-        : isBelowFloor(context, group.epoch)
-          ? DATA_REPLACED
-          : mustAssign
-            ? `the subscription or assignor of ${changed.memberId} changed`
-            : TOPICS_CHANGED;
+        : mustAssign
+          ? `the subscription or assignor of ${changed.memberId} changed`
+          : TOPICS_CHANGED;
       logRebalance(context, group, cause);
     }
   }

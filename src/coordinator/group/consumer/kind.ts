@@ -1,9 +1,12 @@
 /** Consumer groups in `__consumer_offsets`. */
 import type { GroupRecord } from '../../../../protocol';
+import { assert } from '../../../base/assert';
 import type { GroupKind, GroupTable } from '../group';
 import { OWNS_NOTHING } from '../modern/owned';
+import { DATA_REWOUND } from '../modern/rebalance';
 import { ConsumerGroup } from './group';
-import { currentOf, profileOf } from './records';
+import { removeMembers } from './leave';
+import { currentOf, memberTombstones, profileOf } from './records';
 import { timeouts } from './timeouts';
 
 export const consumerKind: GroupKind = {
@@ -19,6 +22,12 @@ export const consumerKind: GroupKind = {
   replay,
   lead(table, group) {
     if (group instanceof ConsumerGroup) timeouts.scheduleTimeouts(table, group);
+  },
+  evict(table, group) {
+    assert(group instanceof ConsumerGroup);
+    const [member] = group.members.values();
+    if (group.memberCount > 1) return memberTombstones(group.groupId, member!.memberId);
+    return removeMembers(table, group, [member!], DATA_REWOUND).records;
   },
 };
 

@@ -2,7 +2,6 @@
 
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
-import { nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { GroupError } from '../modern/group-error';
@@ -41,7 +40,7 @@ export function removeMembers(
     }
   }
   const topics = left.flatMap((member) => group.topicNamesOf(member));
-  const epoch = nextGroupEpoch(context, group.epoch);
+  const epoch = group.epoch + 1;
   records.push(epochRecord(groupId, epoch, hashOfTopics(topics, context.image())));
   logRebalance(context, group, cause);
   // No member is left whose heartbeat could trigger a new target assignment.

@@ -3,7 +3,6 @@
 import type { MachineRecord } from '../../../replicated/machine';
 import { compilePattern, matchForOneTurn } from '../../../text/regex/re2';
 import { nothingToWrite, type Step } from '../context';
-import { nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { logRebalance, TOPICS_CHANGED } from '../modern/rebalance';
 import { hashOfTopics, sameNames } from '../modern/topics';
@@ -125,7 +124,7 @@ function keep(
   ]);
   const hash = hashOfTopics(names, context.image());
   if (isNew || hash !== group.topicsHash) {
-    records.push(epochRecord(groupId, nextGroupEpoch(context, group.epoch), hash));
+    records.push(epochRecord(groupId, group.epoch + 1, hash));
     logRebalance(
       context,
       group,

@@ -3,7 +3,7 @@ import { logEvent } from '../../../telemetry/events';
 import type { GroupContext } from '../context';
 
 export const TOPICS_CHANGED = 'a subscribed topic was created, deleted or got more partitions';
-export const DATA_REPLACED = 'a test replaced the data of the broker';
+export const DATA_REWOUND = 'the data has gone back in time';
 
 /** Call it before the record of the new epoch is replayed. */
 export function logRebalance(

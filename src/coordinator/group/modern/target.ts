@@ -2,7 +2,6 @@
 
 import { inHashOrder, stringHash } from '../assignors/hash-order';
 import type { GroupContext } from '../context';
-import { isBelowFloor } from '../epoch-floor';
 import type { ModernGroup, ModernMember } from './group';
 import { groupSetting } from './settings';
 
@@ -11,7 +10,7 @@ import { groupSetting } from './settings';
  * clock that was set back or frozen does not extend it.
  */
 export function isTargetDue(context: GroupContext, group: ModernGroup, nowMs: number): boolean {
-  if (context.deadlines.isFrozen || isBelowFloor(context, group.assignmentEpoch)) return true;
+  if (context.deadlines.isFrozen) return true;
   const sinceMs = nowMs - group.assignedAtMs;
   return (
     sinceMs < 0 || sinceMs >= groupSetting(context, group.groupId, `${group.type}.assignment.interval.ms`)

@@ -10,12 +10,11 @@ import { logEvent } from '../../../telemetry/events';
 import { NO_START } from '../../share-state/types';
 import { type Assignment, NOTHING, sameAssignment } from '../assignors/assignment';
 import type { Change, GroupContext } from '../context';
-import { isBelowFloor, nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_EPOCH } from '../modern/epochs';
 import { GroupError } from '../modern/group-error';
 import { isFull, knownMember } from '../modern/members';
-import { DATA_REPLACED, logRebalance, TOPICS_CHANGED } from '../modern/rebalance';
+import { logRebalance, TOPICS_CHANGED } from '../modern/rebalance';
 import { heartbeatError } from '../modern/requests';
 import { groupSetting } from '../modern/settings';
 import { isTargetDue } from '../modern/target';
@@ -114,20 +113,15 @@ function stay(
   const names = subscribedNames(group, profile);
   let { epoch } = group;
   let isNewEpoch =
-    isBelowFloor(context, epoch) ||
     !sameNames(before.subscribedTopicNames, profile.subscribedTopicNames) ||
     (group.assignmentEpoch >= epoch && isAnyUnassigned(group));
   if (isNewEpoch || !isHashCurrent(group.checkedImage, image)) {
     const hash = hashOfTopics(names, image);
     isNewEpoch ||= hash !== group.topicsHash;
     if (isNewEpoch) {
-      epoch = nextGroupEpoch(context, epoch);
+      epoch++;
       records.push(epochRecord(groupId, epoch, hash));
-      logRebalance(
-        context,
-        group,
-        rebalanceCause(context, group, before, profile, hash !== group.topicsHash),
-      );
+      logRebalance(context, group, rebalanceCause(group, before, profile, hash !== group.topicsHash));
     }
   }
   const target = reconcileTargetOf(context, group, profile, epoch, nowMs);
@@ -170,14 +164,12 @@ function stay(
 }
 
 function rebalanceCause(
-  context: GroupContext,
   group: ShareGroup,
   before: ShareMember,
   { memberId, subscribedTopicNames }: ShareMember,
   haveTopicsChanged: boolean,
 ): string {
   if (!group.members.has(memberId)) return `${memberId} joined`;
-  if (isBelowFloor(context, group.epoch)) return DATA_REPLACED;
   if (!sameNames(before.subscribedTopicNames, subscribedTopicNames))
     return `the subscription of ${memberId} changed`;
   return haveTopicsChanged ? TOPICS_CHANGED : 'the state of new partitions was initialized';

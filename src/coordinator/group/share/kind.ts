@@ -1,10 +1,13 @@
 /** Share groups in `__consumer_offsets`. */
 import type { GroupRecord } from '../../../../protocol';
+import { assert } from '../../../base/assert';
 import type { Assignment } from '../assignors/assignment';
 import type { GroupKind, GroupTable } from '../group';
+import { DATA_REWOUND } from '../modern/rebalance';
 import { ShareGroup } from './group';
+import { removeMember } from './leave';
 import { newMember } from './member';
-import { topicsRecord } from './records';
+import { memberTombstones, topicsRecord } from './records';
 import { timeouts } from './timeouts';
 import { forgetting, NO_TOPICS, topicsOf } from './topics';
 
@@ -21,6 +24,12 @@ export const shareKind: GroupKind = {
   replay,
   lead(table, group) {
     if (group instanceof ShareGroup) timeouts.scheduleTimeouts(table, group);
+  },
+  evict(table, group) {
+    assert(group instanceof ShareGroup);
+    const [member] = group.members.values();
+    if (group.memberCount > 1) return memberTombstones(group.groupId, member!.memberId);
+    return removeMember(table.context, group, member!, DATA_REWOUND).records;
   },
   topics: {
     record: 'ShareGroupStatePartitionMetadata',

@@ -1,5 +1,4 @@
 import type { Change, GroupContext } from '../context';
-import { nextGroupEpoch } from '../epoch-floor';
 import { logRebalance } from '../modern/rebalance';
 import { hashOfTopics } from '../modern/topics';
 import type { ShareGroup } from './group';
@@ -15,7 +14,7 @@ export function removeMember(
 ): Omit<Change<unknown>, 'response'> {
   const { groupId } = group;
   const left = [...group.members.values()].filter((member) => member.memberId !== memberId);
-  const epoch = nextGroupEpoch(context, group.epoch);
+  const epoch = group.epoch + 1;
   const hash = hashOfTopics(
     left.flatMap(({ subscribedTopicNames }) => subscribedTopicNames),
     context.image(),

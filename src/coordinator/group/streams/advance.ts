@@ -7,10 +7,9 @@ import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { GroupContext } from '../context';
-import { aboveFloor, isBelowFloor, nextGroupEpoch } from '../epoch-floor';
 import { GroupError } from '../modern/group-error';
 import { membersWith } from '../modern/members';
-import { DATA_REPLACED, logRebalance } from '../modern/rebalance';
+import { logRebalance } from '../modern/rebalance';
 import { isReconciled } from '../modern/reconciling-group';
 import { isTargetDue } from '../modern/target';
 import { hashOfTopics } from '../modern/topics';
@@ -85,19 +84,18 @@ export function advance(
   const hasMemberChanged = request.instanceId === null ? hasChanged : !sameForTasks(before, changed);
   const mustAssign =
     hasMemberChanged ||
-    isBelowFloor(context, stored.epoch) ||
     topicsHash !== stored.topicsHash ||
     validatedTopologyEpoch !== stored.validatedTopologyEpoch ||
     !sameConfigs(configs, stored.assignmentConfigs);
-  const epoch = mustAssign ? nextGroupEpoch(context, stored.epoch) : stored.epoch;
+  const epoch = mustAssign ? stored.epoch + 1 : stored.epoch;
   if (mustAssign) {
     const next = { ...stored, epoch, topicsHash, validatedTopologyEpoch, assignmentConfigs: configs };
     records.push(epochRecord(groupId, next));
-    logRebalance(context, group, rebalanceCause(context, group, hasMemberChanged ? changed : null, next));
+    logRebalance(context, group, rebalanceCause(group, hasMemberChanged ? changed : null, next));
   }
 
   let target: TargetTasks = group.targetOf(changed);
-  let targetEpoch = aboveFloor(context, group.assignmentEpoch);
+  let targetEpoch = group.assignmentEpoch;
   if (isNew || isInitialRebalanceDelayed(group)) {
     target = NO_TASKS;
     status.push(delayed('initial rebalance delay'));
@@ -140,7 +138,6 @@ export function advance(
 
 /** @param member  The member whose heartbeat changed its metadata, if any. */
 function rebalanceCause(
-  context: GroupContext,
   group: StreamsGroup,
   member: StreamsMember | null,
   next: StreamsGroup['stored'],
@@ -151,7 +148,6 @@ function rebalanceCause(
     const isKnown = group.members.has(memberId) || group.memberOf(instanceId) !== undefined;
     return isKnown ? `the metadata of ${memberId} changed` : `${memberId} joined`;
   }
-  if (isBelowFloor(context, stored.epoch)) return DATA_REPLACED;
   if (next.topicsHash !== stored.topicsHash)
     return 'a topic of the topology was created, deleted or got more partitions';
   return next.validatedTopologyEpoch !== stored.validatedTopologyEpoch

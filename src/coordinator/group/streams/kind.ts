@@ -1,8 +1,11 @@
 /** Streams groups in `__consumer_offsets`. */
 import type { GroupRecord, GroupRecordName } from '../../../../protocol';
+import { assert } from '../../../base/assert';
 import type { GroupKind, GroupTable } from '../group';
+import { DATA_REWOUND } from '../modern/rebalance';
 import { StreamsGroup } from './group';
-import { currentOf, epochOf, profileOf, targetOf } from './records';
+import { removeMember } from './leave';
+import { currentOf, epochOf, memberTombstones, profileOf, targetOf } from './records';
 import { OWNS_NO_TASKS } from './tasks';
 import { timeouts } from './timeouts';
 
@@ -25,6 +28,12 @@ export const streamsKind: GroupKind = {
   },
   lead(table, group) {
     if (group instanceof StreamsGroup) timeouts.scheduleTimeouts(table, group);
+  },
+  evict(table, group) {
+    assert(group instanceof StreamsGroup);
+    const [member] = group.members.values();
+    if (group.memberCount > 1) return memberTombstones(group.groupId, member!.memberId);
+    return removeMember(table, group, member!, DATA_REWOUND).records;
   },
 };
 

@@ -2,7 +2,6 @@
 
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
-import { nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { GroupError } from '../modern/group-error';
@@ -23,7 +22,7 @@ export function removeMember(
   cause = `${memberId} left`,
 ): Omit<Change<unknown>, 'response'> {
   const { groupId } = group;
-  const epoch = nextGroupEpoch(context, group.stored.epoch);
+  const epoch = group.stored.epoch + 1;
   const records: MachineRecord[] = [
     ...memberTombstones(groupId, memberId),
     epochRecord(groupId, { ...group.stored, epoch }),

@@ -1,0 +1,58 @@
+/**
+ * Leads a group member back into its group after the data has gone back in time, which ends every membership (see
+ * `coordinator/group/rewound-members.ts`). No connection outlives that either. So a client that has joined on its
+ * current connection gets exactly Kafka's responses, as do all clients of a cluster that never went back.
+ */
+import { ErrorCode } from '../../protocol';
+import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
+import { RECOVERY_TERM_GAP } from '../partition/raft/recovered';
+import type { RequestContext } from './handler';
+
+/** A client that has not joined again within this time may have changed to assigning its partitions itself. */
+const REJOIN_TIMEOUT_MS = 60_000;
+
+/** Whether the client may be a member from before the data went back in time. */
+export function mayBeForgotten({ broker, connection }: RequestContext, groupId: string): boolean {
+  if (connection.joinedGroupId === groupId) return false;
+  if (broker.host.idFloors !== undefined) return true;
+  // A node that has joined with an empty directory can tell only from the leader epochs.
+  const topic = broker.metadata.image.topicsByName.get(CONSUMER_OFFSETS_TOPIC_NAME);
+  const partition = topic && broker.partitions.get(topic.id, broker.groups.partitionFor(groupId) ?? 0);
+  return partition !== undefined && partition.leaderEpoch >= RECOVERY_TERM_GAP;
+}
+
+/** Call with the result of a request to join a group. */
+export function noteJoin({ connection }: RequestContext, groupId: string, errorCode: ErrorCode): void {
+  if (errorCode !== ErrorCode.NONE) return;
+  connection.joinedGroupId = groupId;
+  if (connection.forgotten?.groupId === groupId) connection.forgotten = undefined;
+}
+
+/** The error code for a request of a member. Kafka's GROUP_ID_NOT_FOUND is fatal for clients. */
+export function memberErrorCode(context: RequestContext, groupId: string, errorCode: ErrorCode): ErrorCode {
+  const isGroupMissing = errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
+  const isRejected =
+    isGroupMissing || errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.ILLEGAL_GENERATION;
+  if (!isRejected || !mayBeForgotten(context, groupId)) return errorCode;
+  context.connection.forgotten = { groupId, atMs: context.broker.host.monotonic.nowMs() };
+  return isGroupMissing ? ErrorCode.UNKNOWN_MEMBER_ID : errorCode;
+}
+
+/** Applies `noteJoin` or `memberErrorCode` to the heartbeat of a consumer, share or streams group. */
+export function heartbeatResult<Result extends { readonly errorCode: ErrorCode }>(
+  context: RequestContext,
+  { groupId, memberEpoch }: { readonly groupId: string; readonly memberEpoch: number },
+  result: Result,
+): Result {
+  noteJoin(context, groupId, result.errorCode);
+  if (result.errorCode === ErrorCode.NONE || memberEpoch === 0) return result;
+  return { ...result, errorCode: memberErrorCode(context, groupId, result.errorCode) };
+}
+
+/**
+ * Whether the client has learned that it is no member, and has yet to join again. Some clients, such as aiokafka, then
+ * commit their old positions without a generation, which an empty group would accept.
+ */
+export function mustRejoin({ broker, connection: { forgotten } }: RequestContext, groupId: string): boolean {
+  return forgotten?.groupId === groupId && broker.host.monotonic.nowMs() < forgotten.atMs + REJOIN_TIMEOUT_MS;
+}
