@@ -2,9 +2,11 @@
 export const CONNECT_KEYWORD = 'connect.schema';
 const CONNECT_PREFIX = `{"${CONNECT_KEYWORD}":"`;
 
+export const isConnectSchema = (schema: string): boolean => schema.startsWith(CONNECT_PREFIX);
+
 /** The Connect schema in the text of a stored schema; null if it has none. */
 export function connectTextIn(schema: string): string | null {
-  if (!schema.startsWith(CONNECT_PREFIX)) return null;
+  if (!isConnectSchema(schema)) return null;
   try {
     return JSON.parse(schema.slice(CONNECT_PREFIX.length - 1, -1));
   } catch {

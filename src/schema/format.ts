@@ -63,6 +63,8 @@ export type JsonStyle = 'wire' | 'readable';
 export interface PayloadCodec {
   /** The full name, or JSON Schema's `title`, as the subject name strategies use it. */
   readonly recordName: string | null;
+  /** The bytes that it skips, if it was selected among candidates. */
+  readonly prefixLength?: number;
   /** Returns null for a valid payload, or else the field and what is wrong with it. @throws LimitError */
   validate(bytes: Buffer, start: number, end: number, budget: Budget): string | null;
   /** Returns JSON text with exact numbers. @throws PayloadError, LimitError */

@@ -8,6 +8,7 @@
  *
  * For Protobuf, Confluent adds the indexes of the message, Apicurio its name, and KafkaJS nothing.
  */
+import type { IdForm } from '../text/framing-names';
 import { DEPTH_MAX } from './budget';
 import { PayloadError } from './errors';
 import type { MessageCandidate, MessageSelector, SchemaType } from './format';
@@ -27,28 +28,15 @@ const headerNamesOf = (side: Side) => ({
 /** All headers that affect how a key or value is read. */
 export const FRAMING_HEADERS = { key: headerNamesOf('key'), value: headerNamesOf('value') } as const;
 
-const SIDE_BY_HEADER: ReadonlyMap<string, Side> = new Map(
-  (['key', 'value'] as const).flatMap((side) =>
-    Object.values(FRAMING_HEADERS[side]).map((name) => [name, side] as const),
-  ),
-);
-
-/** Headers take precedence over a prefix, so a producer must drop those of each side that it encodes with a schema. */
-export const withoutFramingHeaders = (headers: Headers, isEncoded: (side: Side) => boolean): Headers =>
-  headers.filter(({ key }) => {
-    const side = SIDE_BY_HEADER.get(key);
-    return side === undefined || !isEncoded(side);
-  });
-
 const MAGIC_ID = 0;
-const MAGIC_GUID = 1;
+export const MAGIC_GUID = 1;
 const LONG_BYTES = 8;
 /** Each with its magic byte. */
 const PREFIX_BYTES = { id: 5, longId: 9, guid: 17 } as const;
 /** No Protobuf message begins with a smaller byte, because field numbers begin at 1. */
 const TAG_MIN = 8;
 /** Of field 1 with a length. */
-const NAME_TAG = 0x0a;
+export const NAME_TAG = 0x0a;
 const [OPENING_BRACE, CLOSING_BRACE] = [0x7b, 0x7d];
 const ENVELOPE_START = /^\{\s*"schemaId"\s*:\s*([1-9]\d{0,9})\s*,\s*"payload"\s*:/;
 const ENVELOPE_START_BYTES_MAX = 80;
@@ -64,6 +52,7 @@ export const mayHavePrefix = (bytes: Buffer, at: number, length: number): boolea
 /** One way to read a key or value. */
 export interface Frame {
   readonly schema: SchemaName;
+  readonly form: IdForm;
   /** 0 if a header names the schema. */
   readonly prefixLength: number;
   /** Only an envelope has bytes after its payload. */
@@ -99,6 +88,7 @@ export function readFrames(
   if (confluent !== null) {
     return readPrefixes(confluent, side, expectsSchema).map(({ prefixLength, schema }) => ({
       schema,
+      form: typeof schema === 'number' ? 'confluent-header' : 'confluent-header-guid',
       prefixLength: 0,
       resembles: null,
       indexBytes: confluent.subarray(prefixLength),
@@ -111,24 +101,26 @@ export function readFrames(
   const isAvroJson = last(names.encoding)?.toString() === 'JSON';
   // Kafka Streams copies headers to its output, and Confluent's serializers leave those of Apicurio in place.
   const rewritten = prefixes.map((prefix) => ({ ...prefix, resembles: prefix.resembles ?? 'binary' }));
-  return [{ schema: id, prefixLength: 0, resembles: null, messageName, isAvroJson }, ...rewritten];
+  const form = last(names.contentId) === null ? 'apicurio-header' : 'apicurio-header-content';
+  return [{ schema: id, form, prefixLength: 0, resembles: null, messageName, isAvroJson }, ...rewritten];
 }
 
 function readPrefixes(bytes: Buffer, side: Side, allowsZero: boolean): readonly Frame[] {
   if (bytes[0] === MAGIC_GUID && bytes.length >= PREFIX_BYTES.guid) {
     const guid = formatGuid(bytes.toString('hex', 1, PREFIX_BYTES.guid));
-    return [{ schema: guid, prefixLength: PREFIX_BYTES.guid, resembles: 'binary' }];
+    return [{ schema: guid, form: 'confluent-guid', prefixLength: PREFIX_BYTES.guid, resembles: 'binary' }];
   }
   if (bytes[0] !== MAGIC_ID || bytes.length < PREFIX_BYTES.id) return [];
   const frames: Frame[] = [];
   const longId = bytes.length >= PREFIX_BYTES.longId ? readLongId(bytes, 1) : null;
   if (longId !== null)
-    frames.push({ schema: longId, prefixLength: PREFIX_BYTES.longId, resembles: 'binary' });
+    frames.push({ schema: longId, form: 'apicurio', prefixLength: PREFIX_BYTES.longId, resembles: 'binary' });
   const id = bytes.readInt32BE(1);
   if (id > 0 || (id === 0 && allowsZero)) {
     const long = side === 'key' ? 'long key' : 'binary';
     frames.push({
       schema: id,
+      form: 'confluent',
       prefixLength: PREFIX_BYTES.id,
       resembles: bytes.length === LONG_BYTES ? long : null,
     });
@@ -142,11 +134,17 @@ function readEnvelope(bytes: Buffer): readonly Frame[] {
   const end = bytes.findLastIndex((byte) => byte > 0x20);
   if (bytes[end] !== CLOSING_BRACE) return [];
   return [
-    { schema: Number(id), prefixLength: start.length, suffixLength: bytes.length - end, resembles: 'json' },
+    {
+      schema: Number(id),
+      form: 'apicurio-json',
+      prefixLength: start.length,
+      suffixLength: bytes.length - end,
+      resembles: 'json',
+    },
   ];
 }
 
-export const isEnvelope = ({ suffixLength }: Frame): boolean => suffixLength !== undefined;
+export const isEnvelope = ({ form }: Frame): boolean => form === 'apicurio-json';
 
 /** null unless the int64 is in the range of ids. */
 function readLongId(bytes: Buffer, at: number): number | null {
@@ -218,7 +216,7 @@ function readMessageIndexes(bytes: Buffer): { message: readonly number[]; prefix
 }
 
 /** Apicurio writes a length and a message whose field 1 is the name. Version 3 can write the indexes after that. */
-function readMessageName(bytes: Buffer): MessageCandidate | null {
+export function readMessageName(bytes: Buffer): MessageCandidate | null {
   if (bytes[1] !== NAME_TAG) return null;
   const end = 1 + bytes[0]!;
   if (end > bytes.length || bytes[2] !== end - 3) return null;
@@ -228,16 +226,20 @@ function readMessageName(bytes: Buffer): MessageCandidate | null {
   return { message, prefixLength: end + (indexed?.prefixLength ?? 0) };
 }
 
-/** Puts the id before a payload. `messageIndexes` is null except for Protobuf. */
+export function writeMessageIndexes(indexes: readonly number[]): number[] {
+  if (indexes.length === 1 && indexes[0] === 0) return [0];
+  const bytes: number[] = [];
+  for (const index of [indexes.length, ...indexes]) {
+    let zigzag = index * 2;
+    for (; zigzag >= 0x80; zigzag >>>= 7) bytes.push((zigzag & 0x7f) | 0x80);
+    bytes.push(zigzag);
+  }
+  return bytes;
+}
+
+/** Puts Confluent's prefix before a payload. `messageIndexes` is null except for Protobuf. */
 export function frame(id: number, messageIndexes: readonly number[] | null, payload: Buffer): Buffer {
   const prefix = [MAGIC_ID, id >>> 24, (id >>> 16) & 0xff, (id >>> 8) & 0xff, id & 0xff];
-  if (messageIndexes?.length === 1 && messageIndexes[0] === 0) prefix.push(0);
-  else if (messageIndexes !== null) {
-    for (const index of [messageIndexes.length, ...messageIndexes]) {
-      let zigzag = index * 2;
-      for (; zigzag >= 0x80; zigzag >>>= 7) prefix.push((zigzag & 0x7f) | 0x80);
-      prefix.push(zigzag);
-    }
-  }
+  if (messageIndexes !== null) prefix.push(...writeMessageIndexes(messageIndexes));
   return Buffer.concat([Buffer.from(prefix), payload]);
 }

@@ -72,6 +72,14 @@ const framings: readonly [
   ],
   ['apicurio-2-message-name', 'protobuf', `00 ${LONG_ID} ${PERSON_NAME} ${PERSON}`, {}, ADA],
   ['apicurio-3-name-and-indexes', 'protobuf', `00 ID ${PERSON_NAME} 0202 ${PERSON}`, {}, ADA],
+  ['apicurio-3-first-message', 'protobuf', `00 ID 07 0a05 ${hexOf('Point')} 0802`, {}, { x: 2 }],
+  [
+    'apicurio-envelope',
+    'jsonschema',
+    `${hexOf('{"schemaId":')} NUMBER ${hexOf(',"payload":{"name":"Ada"}}')}`,
+    {},
+    ADA,
+  ],
   ['kafkajs-like-indexes', 'protobuf', '00 ID 0802 1004 1806', {}, { x: 2, y: 4, z: 6 }],
   ['kafkajs-empty', 'protobuf', '00 ID', {}, {}],
 ];
@@ -124,7 +132,12 @@ async function writeFramed([topic, format, bytes, headers]: (typeof framings)[nu
   for (const side of ['key', 'value'] as const) {
     const { guid, id } = await register(`${topic}-${side}`, format);
     const fill = (hex: string): string =>
-      base64Of(hex.replace('GUID', guid.replaceAll('-', '')).replace('ID', id.toString(16).padStart(8, '0')));
+      base64Of(
+        hex
+          .replace('NUMBER', hexOf(`${id}`))
+          .replace('GUID', guid.replaceAll('-', ''))
+          .replace('ID', id.toString(16).padStart(8, '0')),
+      );
     record[`${side}Base64`] = fill(bytes);
     for (const [name, value] of Object.entries(headers))
       record.headers.push({ name: name.replace('SIDE', side), valueBase64: fill(value) });
@@ -200,10 +213,10 @@ test('produce does not announce unencoded values when it refuses to write them',
   expect(output).not.toContain('as they are');
 });
 
-test('every writer that encodes a value drops its copied schema headers, and no others', async () => {
+test('every writer that encodes a value keeps one of its copied schema headers, with the new id', async () => {
   const { id } = await register('copies-value', 'avro');
-  const kept = ['trace', '__key_schema_id'];
-  const names = ['__value_schema_id', 'apicurio.value.globalId', ...kept];
+  const kept = ['__value_schema_id', 'trace', '__key_schema_id'];
+  const names = ['apicurio.value.globalId', ...kept];
   const copied = base64Of('00 00000001');
   const headers = names.map((name) => ({ name, value: copied }));
   const line = { value: ADA, headers: names.map((name) => ({ name, valueBase64: copied })) };
@@ -223,6 +236,117 @@ test('every writer that encodes a value drops its copied schema headers, and no 
       headers: list.map((name) => ({ name })),
     })),
   });
+});
+
+const linesOf = (text: string) =>
+  text
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+
+async function storedIn(topic: string): Promise<{ key: string; value: string; headers: string[] }[]> {
+  const { records } = await http(`${broker.restUrl}/topics/${topic}/records?format=binary`);
+  return records.map(({ headers, key, value }: { key: string; value: string; headers: object[] }) => ({
+    key,
+    value,
+    headers: [...new Set(headers.map((header) => JSON.stringify(header)))].sort(),
+  }));
+}
+
+async function postV3(topic: string, record: object) {
+  const [cluster] = (await http(`${broker.restUrl}/v3/clusters`)).data;
+  return http(
+    `${broker.restUrl}/v3/clusters/${cluster.cluster_id}/topics/${topic}/records`,
+    JSON.stringify(record),
+  );
+}
+
+test.each(framings)(
+  'every writer frames new, edited and copied records as %s',
+  async (topic, format, _bytes, _headers, json) => {
+    const [original] = await storedIn(topic);
+    const expected = topic.endsWith('copied-header') ? { ...original, headers: [] } : original;
+    const [row] = (await consoleOf(broker).call('records', { topic })).records;
+    const { message } = row!.value!;
+    const options = ['key', 'value'].flatMap((side) => [
+      `--${side}-subject=${topic}-${side}`,
+      ...(message ? [`--${side}-message=${message}`] : []),
+    ]);
+    const send = (to: string, isEdit: boolean) => {
+      const [key, value] = [row!.key!, row!.value!].map(({ framing, schemaId, text }) => ({
+        text,
+        schema: { id: schemaId!, ...(message && { message }), ...(isEdit && { framing: framing! }) },
+      }));
+      return consoleOf(broker).call('produce', { topic: to, key: key!, value: value!, headers: [] });
+    };
+
+    const line = await cli(broker, 'consume', topic, '-e', '--num', '1', '--json');
+    await produce(`${topic}-copy`, Buffer.from(line), '--json', ...options);
+    await produce(`${topic}-edit`, Buffer.alloc(0), '--no-encode');
+    await send(`${topic}-edit`, true);
+    expect([await storedIn(`${topic}-copy`), await storedIn(`${topic}-edit`)]).toEqual([
+      [expected],
+      [expected],
+    ]);
+
+    await send(topic, false);
+    await produce(topic, Buffer.from(JSON.stringify({ key: json, value: json })), '--json', ...options);
+    // The HTTP API writes only the first message of a schema.
+    const suitsHttp = (message ?? 'shop.Point') === 'shop.Point';
+    if (suitsHttp) {
+      const body = {
+        key_schema_id: row!.key!.schemaId,
+        value_schema_id: row!.value!.schemaId,
+        records: [{ key: json, value: json }],
+      };
+      await http(
+        `${broker.restUrl}/topics/${topic}`,
+        JSON.stringify(body),
+        `application/vnd.kafka.${format}.v2+json`,
+      );
+      await postV3(topic, { key: { data: json }, value: { data: json } });
+    }
+    expect((await storedIn(topic)).slice(2)).toEqual(Array(suitsHttp ? 4 : 2).fill(expected));
+    await expect(consoleOf(broker).call('produce', { topic, lines: line })).rejects.toThrow(
+      'is decoded JSON',
+    );
+  },
+);
+
+test('every writer applies a framing that is named, or refuses it', async () => {
+  const topic = 'named';
+  const { id } = await register('named-value', 'avro');
+  const text = JSON.stringify(ADA);
+  const writeAll = async (framing: string) => [
+    await produce(topic, Buffer.from(text), '--value-framing', framing),
+    (await postV3(topic, { value: { data: ADA, framing } })).message,
+    (
+      await http(
+        `${broker.restUrl}/topics/${topic}`,
+        JSON.stringify({ value_schema_id: id, value_framing: framing, records: [{ value: ADA }] }),
+        'application/vnd.kafka.avro.v2+json',
+      )
+    ).message,
+    await consoleOf(broker)
+      .call('produce', {
+        topic,
+        key: null,
+        value: { text, schema: { id, framing: framing as never } },
+        headers: [],
+      })
+      .catch(String),
+  ];
+  await writeAll('apicurio');
+  await writeAll('confluent-guid');
+  expect(await writeAll('other')).toEqual(Array(4).fill(expect.stringContaining('one of confluent,')));
+  expect(await writeAll('apicurio-json')).toEqual(Array(4).fill(expect.stringContaining('holds only JSON')));
+  const lines = await cli(broker, 'consume', topic, '-e', '--json');
+  expect(
+    linesOf(lines)
+      .map((line) => line.valueFraming)
+      .sort(),
+  ).toEqual([...Array(4).fill('apicurio'), ...Array(4).fill('confluent-guid')]);
+  expect(await produce(topic, Buffer.from(lines), '--json', '--no-encode')).toContain('is written as JSON');
 });
 
 test('no reader takes a binary key for a frame', async () => {

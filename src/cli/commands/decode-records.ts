@@ -7,12 +7,19 @@ import { RegistryError } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
 import type { JsonStyle, ParsedSchema } from '../../schema/format';
+import { framingOf } from '../../schema/frame-writer';
 import { contentOf, type Frame, readFrames, type SchemaName, type Side } from '../../schema/framing';
+import type { Framing } from '../../text/framing-names';
 import type { ShownRecord } from './record-format';
 import { commandBudget } from './registry-options';
 
 /** Reports a key or value that is left as it is. */
 export type OnUndecodable = (side: Side, message: string) => void;
+
+interface Decoded {
+  readonly json: Buffer;
+  readonly framing: Framing;
+}
 
 const REMEMBERED_MAX = 10_000;
 
@@ -36,19 +43,21 @@ export class RecordDecoder {
     const value = await this.#json(record, 'value');
     return {
       ...record,
-      key: key ?? record.key,
-      value: value ?? record.value,
+      key: key?.json ?? record.key,
+      value: value?.json ?? record.value,
       isKeyJson: key !== null,
       isValueJson: value !== null,
+      keyFraming: key?.framing,
+      valueFraming: value?.framing,
     };
   }
 
   /** As JSON, with the dates and decimals of Connect's converters. null if it names no schema, or after a report. */
-  readable(record: ReadRecord, side: Side, connect: ConnectJson): Promise<Buffer | null> {
-    return this.#json(record, side, connect);
+  async readable(record: ReadRecord, side: Side, connect: ConnectJson): Promise<Buffer | null> {
+    return (await this.#json(record, side, connect))?.json ?? null;
   }
 
-  async #json(record: ReadRecord, side: Side, connect?: ConnectJson): Promise<Buffer | null> {
+  async #json(record: ReadRecord, side: Side, connect?: ConnectJson): Promise<Decoded | null> {
     const { headers, offset, partition, topic, [side]: bytes } = record;
     if (bytes === null) return null;
     const subject = `${topic}-${side}`;
@@ -71,21 +80,23 @@ export class RecordDecoder {
     return null;
   }
 
-  async #decodeFrame(bytes: Buffer, frame: Frame, subject: string, connect?: ConnectJson): Promise<Buffer> {
+  async #decodeFrame(bytes: Buffer, frame: Frame, subject: string, connect?: ConnectJson): Promise<Decoded> {
     const name = frame.schema;
     const schema = await (typeof name === 'number'
       ? this.#byId(name, subject)
       : this.#load(name, () => this.schemas.byGuid(name)));
     const { message, payload } = contentOf(bytes, frame, schema.type);
     const budget = commandBudget('decoding');
-    const json = schema.codec(message, budget).decode(payload, this.style, budget);
+    const codec = schema.codec(message, budget);
+    const framing = framingOf(bytes, frame, schema.type, codec);
+    const json = codec.decode(payload, this.style, budget);
     // In JSON a line break is white space.
     const line = Buffer.from(json.replace(/[\r\n]+/g, ' '));
-    if (connect === undefined || schema.type === 'PROTOBUF') return line;
+    if (connect === undefined || schema.type === 'PROTOBUF') return { json: line, framing };
     if (!this.#connectSchemas.has(schema))
       this.#connectSchemas.set(schema, connectSchemaOf(schema.print('resolved', budget)));
     const connectSchema = this.#connectSchemas.get(schema);
-    return (connectSchema && connect.convert(line, connectSchema)) ?? line;
+    return { json: (connectSchema && connect.convert(line, connectSchema)) ?? line, framing };
   }
 
   async #subjectsOf(schema: SchemaName, subject: string): Promise<readonly string[]> {

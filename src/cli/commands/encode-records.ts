@@ -2,25 +2,29 @@
 
 import { isUtf8 } from 'node:buffer';
 import type { Argv } from 'yargs';
+import type { Cluster } from '../../client/cluster';
 import { RegistryError } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
+import { findTopicFraming, type SchemaLookup } from '../../client/registry/topic-framing';
 import { LimitError, PayloadError } from '../../schema/errors';
 import type { ParsedSchema } from '../../schema/format';
-import { FIRST_MESSAGE, frame, type Side, withoutFramingHeaders } from '../../schema/framing';
+import { frameRecord, type TopicFraming } from '../../schema/frame-writer';
+import { FIRST_MESSAGE, type Side } from '../../schema/framing';
 import { JsonSyntaxError, type JsonValue, parseJson } from '../../schema/json';
 import { findMessage, messagesOf } from '../../schema/message-names';
+import { EXPECTED_FRAMING, ID_FORMS, isFraming } from '../../text/framing-names';
 import type { InputRecord } from './input-records';
-import { ArgumentError } from './output';
+import { ArgumentError, tell } from './output';
 import { commandBudget, parseVersion } from './registry-options';
 
 const sides = ['key', 'value'] as const;
 
 export type SchemaArguments = {
-  readonly [name in `${Side}${'Subject' | 'Version' | 'Message'}`]: string | undefined;
+  readonly [name in `${Side}${'Subject' | 'Version' | 'Message' | 'Framing'}`]: string | undefined;
 };
 
-/** From JSON text to a framed payload; null leaves that side as it is. */
-export type Encoders = Readonly<Record<Side, ((json: Buffer) => Buffer) | null>>;
+/** Each encodes and frames the JSON that a record has on its side; null leaves that side as it is. */
+export type Encoders = Readonly<Record<Side, ((record: InputRecord) => InputRecord) | null>>;
 
 export function withSchemaOptions(command: Argv): Argv {
   for (const side of sides) {
@@ -35,28 +39,39 @@ export function withSchemaOptions(command: Argv): Argv {
         type: 'string',
         describe: 'The name of its Protobuf message',
         defaultDescription: 'the first',
+      })
+      .option(`${side}-framing`, {
+        type: 'string',
+        describe:
+          side === 'key'
+            ? 'As --value-framing, for keys'
+            : `How a value names its schema: ${Object.keys(ID_FORMS).join(', ')}`,
+        defaultDescription: "that of the copied record, or of the topic's records",
       });
   }
   return command;
 }
 
 const selects = (argv: SchemaArguments, side: Side): boolean =>
-  (argv[`${side}Subject`] ?? argv[`${side}Version`] ?? argv[`${side}Message`]) !== undefined;
+  (argv[`${side}Subject`] ?? argv[`${side}Version`] ?? argv[`${side}Message`] ?? argv[`${side}Framing`]) !==
+  undefined;
 
 export const hasSchemaOption = (argv: SchemaArguments): boolean => sides.some((side) => selects(argv, side));
 
 export async function loadEncoders(
+  cluster: Cluster,
   schemas: RegistrySchemas,
   topic: string,
   argv: SchemaArguments,
 ): Promise<Encoders> {
   return {
-    key: await loadEncoder(schemas, topic, argv, 'key'),
-    value: await loadEncoder(schemas, topic, argv, 'value'),
+    key: await loadEncoder(cluster, schemas, topic, argv, 'key'),
+    value: await loadEncoder(cluster, schemas, topic, argv, 'value'),
   };
 }
 
 async function loadEncoder(
+  cluster: Cluster,
   schemas: RegistrySchemas,
   topic: string,
   argv: SchemaArguments,
@@ -64,6 +79,9 @@ async function loadEncoder(
 ): Promise<Encoders[Side]> {
   const subject = argv[`${side}Subject`] ?? `${topic}-${side}`;
   const version = parseVersion(`--${side}-version`, argv[`${side}Version`] ?? 'latest');
+  const chosen = argv[`${side}Framing`];
+  if (chosen !== undefined && !isFraming(chosen))
+    throw new ArgumentError(`--${side}-framing ${chosen}: expected ${EXPECTED_FRAMING}`);
   const found = await schemas.client.version(subject, version).catch((error: unknown) => {
     if (error instanceof RegistryError && error.errorCode === 40401 && !selects(argv, side)) return null;
     throw error;
@@ -76,10 +94,37 @@ async function loadEncoder(
   const indexes =
     message === undefined ? FIRST_MESSAGE : messageIndexes(schema, `--${side}-message`, message);
   const codec = schema.codec(indexes, commandBudget('compiling the schema'));
-  return (json) => {
-    const payload = codec.encode(parseInput(json, side), 'readable', commandBudget('encoding'));
-    return frame(found.id, schema.type === 'PROTOBUF' ? indexes : null, payload);
+  const { guid, id, schema: text } = found;
+  const writer = { id, guid, type: schema.type, text, indexes, recordName: codec.recordName };
+  const ofTopic =
+    chosen === undefined ? await topicFraming(cluster, lookupIn(schemas, subject), topic, side) : null;
+  return (record) => {
+    const payload = codec.encode(parseInput(record[side]!, side), 'readable', commandBudget('encoding'));
+    const requested = chosen ?? record.framings?.[side] ?? null;
+    return frameRecord({ ...record, [side]: payload }, side, writer, { requested, topic: ofTopic });
   };
+}
+
+const lookupIn = (schemas: RegistrySchemas, subject: string): SchemaLookup => ({
+  subjectsOf: async (name) => (await schemas.client.versionsWith(name, subject)).map((one) => one.subject),
+  load: (name) =>
+    typeof name === 'string'
+      ? schemas.byGuid(name)
+      : schemas.byId(name, subject).catch(() => schemas.byId(name)),
+});
+
+async function topicFraming(
+  cluster: Cluster,
+  schemas: SchemaLookup,
+  topic: string,
+  side: Side,
+): Promise<TopicFraming | null> {
+  const found = await findTopicFraming({ cluster, schemas, topic, side });
+  if (found !== 'denied') return found;
+  tell(
+    `Warning: the framing of the ${side}s in ${topic} is unknown without the Read permission; set --${side}-framing\n`,
+  );
+  return null;
 }
 
 function parseInput(json: Buffer, side: Side): JsonValue {
@@ -106,11 +151,10 @@ function messageIndexes(schema: ParsedSchema, option: string, wanted: string): r
 
 /** @throws ArgumentError  with the number of the line, after the records before it. */
 export function* encodeRecords(records: Iterable<InputRecord>, encoders: Encoders): Generator<InputRecord> {
-  for (const record of records) {
-    const [key = null, value = null] = sides.map((side) => {
-      const json = record[side];
+  for (let record of records) {
+    for (const side of sides) {
       try {
-        return json === null ? null : (encoders[side]?.(json) ?? json);
+        if (record[side] !== null) record = encoders[side]?.(record) ?? record;
       } catch (error) {
         if (
           !(error instanceof PayloadError || error instanceof JsonSyntaxError || error instanceof LimitError)
@@ -119,12 +163,7 @@ export function* encodeRecords(records: Iterable<InputRecord>, encoders: Encoder
         const reason = error.message.replace(/^line 1: /, '');
         throw new ArgumentError(`Line ${record.line}: cannot encode the ${side}: ${reason}`);
       }
-    });
-    yield {
-      ...record,
-      key,
-      value,
-      headers: withoutFramingHeaders(record.headers ?? [], (side) => encoders[side] !== null),
-    };
+    }
+    yield record;
   }
 }

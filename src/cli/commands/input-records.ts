@@ -5,11 +5,15 @@ import {
   expectFields,
   type Fields,
   fieldsOf,
+  framingFields,
+  framingIn,
+  isDecodedIn,
   recordFields,
   recordOf,
   subjectOf,
 } from '../../client/produce/record-json';
 import { InputError, Utf8Stream } from '../../text/encoding';
+import type { Framing } from '../../text/framing-names';
 import { type JsonItem, JsonStream } from '../../text/json-stream';
 import { jsonBytesOf } from '../../text/json-syntax';
 import { wrongUnitOf } from '../../text/time';
@@ -32,6 +36,7 @@ export interface InputOptions {
 /** A record with the number of its line, for error messages. */
 export interface InputRecord extends ProducedRecord {
   readonly line: number;
+  readonly framings?: Readonly<Record<'key' | 'value', Framing | null>>;
 }
 
 type ToRecord = (bytes: Buffer, timestamp: number, line: number) => InputRecord;
@@ -157,13 +162,28 @@ export class InputRecords {
       const { partition } = record;
       const bytesOf = (side: 'key' | 'value'): Buffer | null => {
         const own = fields.get(side);
-        return own?.kind === 'string' && this.#options.encoded?.includes(side)
-          ? jsonBytesOf(own)
-          : record[side];
+        if (this.#options.encoded?.includes(side))
+          return own?.kind === 'string' ? jsonBytesOf(own) : record[side];
+        if (isDecodedIn(fields, record, side))
+          this.#warnOnce(
+            side,
+            line,
+            `the ${side} was decoded with a schema, but is written as JSON; encode it with --${side}-subject`,
+          );
+        return record[side];
       };
       const [key, value] = [bytesOf('key'), bytesOf('value')];
       const headers = [...(record.headers ?? []), ...this.#headers];
-      return { timestamp: this.#options.timestamp ?? record.timestamp, partition, key, value, headers, line };
+      const copy = {
+        timestamp: this.#options.timestamp ?? record.timestamp,
+        partition,
+        key,
+        value,
+        headers,
+        line,
+      };
+      if (!this.#options.encoded?.length) return copy;
+      return { ...copy, framings: { key: framingIn(fields, 'key'), value: framingIn(fields, 'value') } };
     } catch (error) {
       throw new InputError(line, (error as Error).message);
     }
@@ -212,7 +232,10 @@ function expectRecord(fields: Fields): void {
   const hasValue = fields.has('value') || fields.has('valueBase64');
   // With these fields it is a record even if another field is misspelled, which is then an error.
   if (isSeedDefinition(fields) || (fields.has('topic') && (hasValue || fields.has('tstype')))) return;
-  expectFields(fields, recordFields, fields.has('topic') ? ['ts', 'payload', 'broker'] : []);
+  expectFields(fields, recordFields, [
+    ...framingFields,
+    ...(fields.has('topic') ? ['ts', 'payload', 'broker'] : []),
+  ]);
   if (!hasValue && !(fields.has('topic') && subjectOf(fields) === 'record'))
     throw new Error('it has no value');
 }

@@ -118,14 +118,14 @@ export function runProduce(argv: ProduceArguments): Promise<void> {
   if (!encodes) return inSession(argv, (session) => produce(session, argv, null));
   return inSession(
     argv,
-    async (session) => produce(session, argv, await encodersOf(argv)),
+    async (session) => produce(session, argv, await encodersOf(session, argv)),
     isRegistrySetting,
   );
 }
 
-async function encodersOf(argv: ProduceArguments): Promise<Encoders> {
+async function encodersOf({ cluster }: Session, argv: ProduceArguments): Promise<Encoders> {
   const { topic } = argv;
-  const encoders = await withRegistry(argv, (schemas) => loadEncoders(schemas, topic, argv));
+  const encoders = await withRegistry(argv, (schemas) => loadEncoders(cluster, schemas, topic, argv));
   // A registry in the environment applies to every topic, including those without schemas.
   if (encoders.key === null && encoders.value === null && (argv.encode || hasRegistryOption(argv)))
     throw new ArgumentError(

@@ -1,5 +1,7 @@
 /** Output formats of `consume`: `%` placeholders as in kcat and rpk, or JSON. */
+
 import type { ReadRecord } from '../../client/consume/reader';
+import type { DecodedParts } from '../../client/consume/record-lines';
 import { printable } from '../../text/printable';
 import { ArgumentError } from './output';
 
@@ -8,10 +10,7 @@ export const FORMAT_HELP =
   '(-1 for null), %e leader epoch, %% a percent sign; \\n \\t \\r \\0 \\xHH';
 
 /** A record whose key or value may have been decoded to JSON text on one line. */
-export interface ShownRecord extends ReadRecord {
-  readonly isKeyJson?: boolean;
-  readonly isValueJson?: boolean;
-}
+export type ShownRecord = ReadRecord & DecodedParts;
 
 type Part = Buffer | ((record: ReadRecord) => Buffer | string);
 

@@ -1,15 +1,28 @@
 /** Prints records as the lines that `record-json.ts` reads. */
 
+import { framingInHeaders } from '../../schema/frame-writer';
+import type { Side } from '../../schema/framing';
 import { bytesJson } from '../../text/bytes-json';
+import type { Framing } from '../../text/framing-names';
 import { printableJson } from '../../text/printable';
 import type { ReadRecord } from './reader';
 
-/** The flags say that a key or value has been decoded to JSON on one line. */
-type PrintedRecord = Partial<ReadRecord> &
-  Omit<ReadRecord, 'isAppendTime' | 'leaderEpoch'> & {
-    readonly isKeyJson?: boolean;
-    readonly isValueJson?: boolean;
-  };
+export interface DecodedParts {
+  /** The flags say that a key or value has been decoded to JSON on one line. */
+  readonly isKeyJson?: boolean;
+  readonly isValueJson?: boolean;
+  readonly keyFraming?: Framing | undefined;
+  readonly valueFraming?: Framing | undefined;
+}
+
+type PrintedRecord = Partial<ReadRecord> & Omit<ReadRecord, 'isAppendTime' | 'leaderEpoch'> & DecodedParts;
+
+/** A copy needs the framing that decoding has removed, unless the headers tell it or it is the default. */
+function framingMember(record: PrintedRecord, side: Side): string {
+  const framing = side === 'key' ? record.keyFraming : record.valueFraming;
+  if (framing === undefined || framing === (framingInHeaders(record.headers, side) ?? 'confluent')) return '';
+  return `,"${side}Framing":"${framing}"`;
+}
 
 /** One line of JSON. Bytes that are not UTF-8 are in base64 under `keyBase64`, `valueBase64`. */
 export function recordJson(record: PrintedRecord): string {
@@ -22,5 +35,5 @@ export function recordJson(record: PrintedRecord): string {
     record.isValueJson ? `"value":${record.value}` : members(bytesJson('value', record.value)),
     members({ headers: headers.map(({ key, value }) => ({ name: key, ...bytesJson('value', value) })) }),
   ];
-  return `{${printableJson(json.join(','))}}\n`;
+  return `{${printableJson(json.join(','))}${framingMember(record, 'key')}${framingMember(record, 'value')}}\n`;
 }

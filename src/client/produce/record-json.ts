@@ -1,7 +1,10 @@
 /** Records as JSON objects: what `consume --json`, `kcat -J` and `rpk topic consume` print, and what people write. */
 import { isUtf8 } from 'node:buffer';
 import type { NewHeader } from '../../../protocol/batch';
+import { framingInHeaders } from '../../schema/frame-writer';
+import type { Side } from '../../schema/framing';
 import { NOT_UTF8 } from '../../text/encoding';
+import { EXPECTED_FRAMING, type Framing, isFraming } from '../../text/framing-names';
 import { type JsonNode, jsonBytesOf, membersOf, stringBytesOf } from '../../text/json-syntax';
 import { printable } from '../../text/printable';
 import { parseTimestamp, wrongUnitOf } from '../../text/time';
@@ -29,8 +32,11 @@ export const recordFields: readonly string[] = [
   'valueBase64',
   'headers',
 ];
+/** What a decoded record may say about its stored form. */
+export const framingFields: readonly string[] = ['keyFraming', 'valueFraming'];
 /** kcat's names for the timestamp and the value, and what it prints about the source. */
 const kcatFields: readonly string[] = ['ts', 'payload', 'tstype', 'broker'];
+const otherFields: readonly string[] = [...kcatFields, ...framingFields];
 const headerFields: readonly string[] = ['name', 'key', 'value', 'valueBase64'];
 
 /** @throws for another value than an object, and for a repeated field. */
@@ -83,7 +89,7 @@ export function numberOf({ end, kind, source, start }: JsonNode): number {
 
 /** @throws with the name of the field. */
 export function recordOf(fields: Fields, nowMs: number, warn: Warn): JsonRecord {
-  expectFields(fields, recordFields, kcatFields);
+  expectFields(fields, recordFields, otherFields);
   const offset = positionIn(fields, 'offset');
   const record = {
     timestamp: timestampIn(fields, offset !== null, warn) ?? nowMs,
@@ -102,6 +108,25 @@ export function recordOf(fields: Fields, nowMs: number, warn: Warn): JsonRecord 
   }
   return record;
 }
+
+/** @throws for an unknown framing. */
+export function framingIn(fields: Fields, side: Side): Framing | null {
+  const name = `${side}Framing`;
+  const node = fields.get(name);
+  if (node === undefined || node.kind === 'null') return null;
+  const text = node.kind === 'string' ? textOf(name, node) : '';
+  if (isFraming(text)) return text;
+  throw unexpected(name, EXPECTED_FRAMING, node);
+}
+
+/** Whether a key or value is written as JSON. The stored form of a record has only strings. */
+export const isJsonIn = (fields: Fields, side: Side): boolean =>
+  !['null', 'string'].includes(fields.get(side)?.kind ?? 'null');
+
+/** Whether the record itself shows that its key or value has been decoded with a schema. */
+export const isDecodedIn = (fields: Fields, { headers = [] }: ProducedRecord, side: Side): boolean =>
+  fields.has(side) &&
+  (framingIn(fields, side) !== null || (isJsonIn(fields, side) && framingInHeaders(headers, side) !== null));
 
 /** The one of these fields that is set to something other than null. */
 function oneOf(fields: Fields, names: readonly string[]): string | undefined {

@@ -26,13 +26,14 @@ export interface SchemaContent {
   /** AVRO if absent. */
   readonly schemaType?: SchemaType;
   readonly references?: readonly SchemaReference[];
+  /** Only in responses, and not in those of older registries. */
+  readonly guid?: string;
 }
 
 export interface SubjectVersion extends SchemaContent {
   readonly subject: string;
   readonly version: number;
   readonly id: number;
-  readonly guid?: string;
   readonly metadata?: object | null;
   readonly ruleSet?: object | null;
   /** Older registries do not report it. */

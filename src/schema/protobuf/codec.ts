@@ -104,6 +104,7 @@ function rootOf(file: ProtoFile): ProtoFile {
 
 const afterPrefix = (codec: PayloadCodec, length: number): PayloadCodec => ({
   ...codec,
+  prefixLength: length,
   validate: (bytes, start, end, budget) => codec.validate(bytes, start + length, end, budget),
   decode: (payload, style, budget) => codec.decode(payload.subarray(length), style, budget),
 });

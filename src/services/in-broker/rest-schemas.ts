@@ -32,10 +32,11 @@ export function restSchemasOf(
     if (!isReadable()) await registry.catchUp();
     if (!isReadable())
       throw new RegistryError(RegistryErrorCode.FORBIDDEN, `No permission to read schema ${schema.id}`);
-    return { id: schema.id, parsed: await registry.parse(schema) };
+    return { id: schema.id, guid: schema.guid, parsed: await registry.parse(schema) };
   };
   const parsedVersion = async ({ schema, subject, version }: SubjectVersion): Promise<RestSchemaVersion> => ({
     id: schema.id,
+    guid: schema.guid,
     parsed: await registry.parse(schema),
     subject,
     version,

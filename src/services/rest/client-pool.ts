@@ -4,10 +4,12 @@ import type { Cluster } from '../../client/cluster';
 import { BatchingProducer } from '../../client/produce/batching-producer';
 import type { Caller } from '../../security/principal';
 import type { RestContext } from './context';
+import { TopicFramings } from './framings';
 
 export interface PooledClient {
   readonly cluster: Cluster;
   readonly producer: BatchingProducer;
+  readonly framings: TopicFramings;
 }
 
 interface Entry extends PooledClient {
@@ -60,7 +62,13 @@ export class ClientPool {
     const cluster = newClient(this.context, caller);
     // Frees the connections of a caller that has gone.
     const timer = setTimeout(() => this.#removeIfIdle(key), IDLE_MS).unref();
-    return { cluster, producer: new BatchingProducer(cluster), users: 0, timer };
+    return {
+      cluster,
+      producer: new BatchingProducer(cluster),
+      framings: new TopicFramings(),
+      users: 0,
+      timer,
+    };
   }
 
   #removeIfIdle(key: string): void {

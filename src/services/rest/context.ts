@@ -17,6 +17,7 @@ export type TaskRunner = <Task extends RecordTask>(
 
 export interface RestSchema {
   readonly id: number;
+  readonly guid?: string | undefined;
   readonly parsed: LoadedSchema;
 }
 

@@ -1,19 +1,13 @@
 /** Converts keys, values and headers between their bytes and the JSON of requests and responses. */
 import type { NewHeader } from '../../../protocol/batch';
 import type { ReadRecord } from '../../client/consume/reader';
+import { ResponseError } from '../../client/errors';
 import { decodeFrames } from '../../client/registry/framed-records';
 import { type MemoryAccount, TEXT_FACTOR } from '../../http/memory';
 import { payloadBudget } from '../../schema/budget';
 import { LimitError, PayloadError } from '../../schema/errors';
 import type { SchemaType } from '../../schema/format';
-import {
-  type Content,
-  contentOf,
-  FIRST_MESSAGE,
-  frame,
-  readFrames,
-  type SchemaName,
-} from '../../schema/framing';
+import { type Content, contentOf, FIRST_MESSAGE, readFrames, type SchemaName } from '../../schema/framing';
 import { type JsonValue, printJson } from '../../schema/json';
 import type { LoadedSchema } from '../../schema/loaded-schema';
 import {
@@ -52,7 +46,7 @@ export const formatOf = (type: SchemaType): Format => FORMATS.find((format) => s
 const encodingOf = (format: Format): Encoding => (format in schemaTypes ? 'schema' : (format as Encoding));
 
 /** A thread that has failed or is busy is worth a retry. */
-function throwThreadError(error: Error): never {
+export function throwThreadError(error: Error): never {
   throw 'errorCode' in error ? new RestError(RestErrorCode.KAFKA_RETRIABLE_ERROR, error.message) : error;
 }
 
@@ -70,7 +64,8 @@ export async function withRegistry<T>(
     return await call(schemas);
   } catch (error) {
     const { errorCode, message } = error as { readonly errorCode?: unknown; readonly message: string };
-    if (typeof errorCode !== 'number' || error instanceof RestError) throw error;
+    if (typeof errorCode !== 'number' || error instanceof RestError || error instanceof ResponseError)
+      throw error;
     const status = String(errorCode).slice(0, 3);
     let code: number = RestErrorCode.SERIALIZATION_FAILED;
     if (status === '401' || status === '403') code = RestErrorCode.FORBIDDEN;
@@ -92,6 +87,7 @@ export interface Datum {
   readonly path: string;
 }
 
+/** Returns the payload without its frame. */
 export async function encode(
   { data, format, path, schema, sizeBytes }: Datum,
   topic: string,
@@ -117,9 +113,7 @@ export async function encode(
         ),
       );
     }
-    return schema === null
-      ? payload
-      : frame(schema.id, parsed!.type === 'PROTOBUF' ? indexes : null, payload);
+    return payload;
   } catch (error) {
     if (error instanceof PayloadError || error instanceof LimitError)
       throw badRequest(`${path}: ${error.message}`);

@@ -6,7 +6,7 @@ import type { LoadedSchema } from '../../schema/loaded-schema';
 import type { Caller } from '../../security/principal';
 import type { RestContext, RestSchemas, RestSchemaVersion } from './context';
 import { badRequest, RestError, RestErrorCode } from './errors';
-import { type Side, withRegistry } from './formats';
+import { type Side, throwThreadError, withRegistry } from './formats';
 
 export const STRATEGIES = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const;
 
@@ -38,6 +38,18 @@ export async function resolveSchema(call: Resolving, choice: SchemaChoice): Prom
   throw failure(`Schema ${schema.id} has the type ${schema.parsed.type}, not ${choice.type}`);
 }
 
+export async function recordNameOf(
+  parsed: LoadedSchema,
+  topic: string,
+  context: RestContext,
+): Promise<string | null> {
+  const message = FIRST_MESSAGE;
+  const codec = parsed.codec(message);
+  return codec === null
+    ? context.runTask(parsed, { kind: 'name', message }, topic).catch(throwThreadError)
+    : codec.recordName;
+}
+
 const failure = (message: string): RestError => new RestError(RestErrorCode.SERIALIZATION_FAILED, message);
 
 async function find(
@@ -49,10 +61,7 @@ async function find(
   const topicSubject = `${topic}-${side}`;
   const known = choice.subject ?? ((strategy ?? 'TOPIC_NAME') === 'TOPIC_NAME' ? topicSubject : null);
   const subjectOf = async (parsed: LoadedSchema): Promise<string> => {
-    const message = FIRST_MESSAGE;
-    const codec = parsed.codec(message);
-    const name =
-      codec === null ? await context.runTask(parsed, { kind: 'name', message }, topic) : codec.recordName;
+    const name = await recordNameOf(parsed, topic, context);
     if (name === null) throw badRequest(`The strategy ${strategy} needs a schema that has a name`);
     return strategy === 'RECORD_NAME' ? name : `${topic}-${name}`;
   };

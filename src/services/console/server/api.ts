@@ -7,6 +7,7 @@
  * `Failure` as its body. Times are Unix milliseconds on the broker's clock, which tests can move.
  */
 
+import type { Framing } from '../../../text/framing-names';
 import type { AdminCalls } from './admin-api';
 import type { CdcCalls, CdcStreams } from './cdc-api';
 import type { Call, Change, Decodings, Denial, Empty, Stream } from './common-api';
@@ -141,6 +142,7 @@ export interface Payload {
   isTruncated: boolean;
   sizeBytes: number;
   schemaId?: number;
+  framing?: Framing;
   /** The full name of a Protobuf message. */
   message?: string;
   /** Only for a truncated JSON value in a list: its first members. A name or JSON that is cut ends in `…`. */
@@ -314,7 +316,10 @@ export type PayloadInput =
   | null
   | { text: string }
   | { base64: string }
-  | { text: string; schema: ({ id: number } | { subject: string }) & { message?: string } };
+  | {
+      text: string;
+      schema: ({ id: number } | { subject: string }) & { message?: string; framing?: Framing };
+    };
 
 export type ProduceRequest = { topic: string } & (
   | {

@@ -7,6 +7,7 @@ import { decodeFrames } from '../../../client/registry/framed-records';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Budget, INLINE_STEPS } from '../../../schema/budget';
 import type { MessageSelector, PayloadCodec } from '../../../schema/format';
+import { framingOf } from '../../../schema/frame-writer';
 import { contentOf, type Frame, readFrames, type SchemaName, type Side } from '../../../schema/framing';
 import type { RestSchema, RestSchemas } from '../../rest/context';
 import type { Payload, RecordRow } from './api';
@@ -178,6 +179,7 @@ export class Decoder {
       bytes: json,
       format: formats[type],
       schemaId: schema.id,
+      framing: framingOf(bytes, frame, type, codec),
       ...(type === 'PROTOBUF' ? { message: codec.recordName! } : {}),
     };
     if (connectSchema === undefined) return decoded;

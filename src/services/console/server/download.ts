@@ -100,6 +100,8 @@ function decodedLine(record: StoredRecord, key: Decoded | null, value: Decoded |
     value: valueJson ?? value?.bytes ?? null,
     isKeyJson: keyJson !== null,
     isValueJson: valueJson !== null,
+    keyFraming: key?.framing,
+    valueFraming: value?.framing,
   });
 }
 

@@ -4,7 +4,7 @@ import type { Payload } from './api';
 import type { Decoding } from './common-api';
 import { membersIn } from './json-path';
 
-export interface Decoded extends Pick<Payload, 'message' | 'problem' | 'schemaId'> {
+export interface Decoded extends Pick<Payload, 'framing' | 'message' | 'problem' | 'schemaId'> {
   /** What is shown: the stored bytes, or JSON. */
   readonly bytes: Buffer;
   /** By default it is guessed from `bytes`. */

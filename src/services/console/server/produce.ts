@@ -3,10 +3,6 @@ import { CompressionCode } from '../../../../protocol/batch';
 import { type ProducedRecord, Producer } from '../../../client/produce/producer';
 import { dataSizeOf, fieldsOf, recordOf } from '../../../client/produce/record-json';
 import { RECORD_BYTES, VALUE_BYTES } from '../../../http/memory';
-import { Budget } from '../../../schema/budget';
-import { FIRST_MESSAGE, frame, withoutFramingHeaders } from '../../../schema/framing';
-import { parseJson } from '../../../schema/json';
-import { findMessage, messagesOf } from '../../../schema/message-names';
 import { Operation, Resource } from '../../../security/authorizer/actions';
 import { bytesJson } from '../../../text/bytes-json';
 import { commandLine, shellWords } from '../../../text/command-line';
@@ -15,7 +11,7 @@ import { InputError } from '../../../text/encoding';
 import { JsonStream } from '../../../text/json-stream';
 import type { Calls } from './api';
 import { type Context, connectionOptions } from './context';
-import { codecOf, PAYLOAD_STEPS, schemasOf } from './decoder';
+import { Encoder } from './encoder';
 import { ConsoleError, codeOf, invalid } from './errors';
 import { Input } from './input';
 import { HEADERS_MAX } from './stored-record';
@@ -27,13 +23,9 @@ const CHUNK_FACTOR = 100;
 const VALUES_MAX = 512 * 1024;
 const COMMAND_LENGTH_MAX = 10_000;
 const LISTED_MAX = 1_000;
+const SIDES = ['key', 'value'] as const;
 
-async function bytesOf(
-  value: unknown,
-  what: string,
-  topic: string,
-  context: Context,
-): Promise<Buffer | null> {
+function bytesOf(value: unknown, what: string): Buffer | null {
   if ((value ?? null) === null) return null;
   const input = new Input(value, what);
   if (input.has('base64')) {
@@ -43,53 +35,43 @@ async function bytesOf(
       throw invalid(`${what}: expected base64`);
     return bytes;
   }
-  if (!input.has('schema')) return Buffer.from(input.text('text'));
-  const named = new Input(input.fields.schema, 'schema');
-  const schemas = await schemasOf(context);
-  const schema = await (named.has('id')
-    ? schemas.byId(named.integer('id'), `${topic}-${what}`)
-    : schemas.version(named.name('subject'), 'latest'));
-  if (schema === null) throw new ConsoleError('not-found', `${what}: there is no such schema`);
-  const budget = new Budget(PAYLOAD_STEPS, `encoding the ${what}`);
-  const json = parseJson(input.text('text'), budget);
-  const isProtobuf = schema.parsed.type === 'PROTOBUF';
-  const indexes =
-    isProtobuf && named.has('message')
-      ? findMessage(
-          messagesOf((at) => codecOf(schema, at)),
-          named.name('message'),
-        )
-      : FIRST_MESSAGE;
-  if (typeof indexes === 'string') throw invalid(`The message of the ${what}: expected one of ${indexes}`);
-  return frame(
-    schema.id,
-    isProtobuf ? indexes : null,
-    codecOf(schema, indexes).encode(json, 'readable', budget),
-  );
+  return Buffer.from(input.text('text'));
 }
 
-async function typedRecord(input: Input, topic: string, context: Context): Promise<ProducedRecord> {
+function schemaIn(value: unknown, what: string): Input | null {
+  const input = new Input(value ?? {}, what);
+  return input.has('schema') && !input.has('base64') ? new Input(input.fields.schema, 'schema') : null;
+}
+
+/** A header can name its schema only in a prefix. */
+async function headerValue(field: unknown, encoder: Encoder): Promise<Buffer | null> {
+  const [value, schema] = [bytesOf(field, 'header'), schemaIn(field, 'header')];
+  if (schema === null) return value;
+  const prefixed = new Input({ ...schema.fields, framing: 'confluent' });
+  return (await encoder.encode({ timestamp: 0, key: null, value }, 'value', prefixed)).value;
+}
+
+async function typedRecord(input: Input, encoder: Encoder, context: Context): Promise<ProducedRecord> {
   const listed = input.list('headers', (value) => typeof value === 'object');
   if (listed.length > HEADERS_MAX) throw invalid(`headers: there are more than ${HEADERS_MAX}`);
-  const isEncoded = (side: string): boolean =>
-    input.has(side) && new Input(input.fields[side], side).has('schema');
-  const encoded = (['key', 'value'] as const).filter(isEncoded);
   const headers = [];
   for (const header of listed.map((value) => new Input(value, 'A header')))
-    headers.push({
-      key: header.name('name'),
-      value: await bytesOf(header.fields.value, 'header', topic, context),
-    });
-  return {
+    headers.push({ key: header.name('name'), value: await headerValue(header.fields.value, encoder) });
+  let record: ProducedRecord = {
     timestamp: context.nowMs,
     partition: input.has('partition') ? input.integer('partition') : null,
-    key: await bytesOf(input.fields.key, 'key', topic, context),
-    value: await bytesOf(input.fields.value, 'value', topic, context),
-    headers: withoutFramingHeaders(headers, (side) => encoded.includes(side)),
+    key: bytesOf(input.fields.key, 'key'),
+    value: bytesOf(input.fields.value, 'value'),
+    headers,
   };
+  for (const side of SIDES) {
+    const schema = schemaIn(input.fields[side], side);
+    if (schema !== null) record = await encoder.encode(record, side, schema);
+  }
+  return record;
 }
 
-async function uploadedRecords(lines: Buffer, context: Context): Promise<ProducedRecord[]> {
+async function uploadedRecords(lines: Buffer, encoder: Encoder, context: Context): Promise<ProducedRecord[]> {
   if (lines.length > LINES_SIZE_BYTES_MAX)
     throw invalid(`lines: they exceed the limit of ${LINES_SIZE_BYTES_MAX} bytes`);
   const { memory } = context;
@@ -110,9 +92,11 @@ async function uploadedRecords(lines: Buffer, context: Context): Promise<Produce
       if (records.length === 100 * LISTED_MAX)
         throw invalid(`lines: there are more than ${records.length} records`);
       try {
-        records.push(recordOf(fieldsOf(item.node), context.nowMs, () => {}));
+        const fields = fieldsOf(item.node);
+        records.push(recordOf(fields, context.nowMs, () => {}));
+        for (const side of SIDES) await encoder.checkUpload(fields, records.at(-1)!, side);
       } catch (error) {
-        throw invalid(`line ${item.line}: ${(error as Error).message}`);
+        throw new ConsoleError(codeOf(error) ?? 'invalid', `line ${item.line}: ${(error as Error).message}`);
       }
       if ((records.at(-1)!.headers?.length ?? 0) > HEADERS_MAX)
         throw invalid(`line ${item.line}: there are more than ${HEADERS_MAX} headers`);
@@ -145,9 +129,10 @@ export async function produce(input: Input, context: Context): Promise<Calls['pr
   const topic = input.name('topic');
   if (!context.permissions.may(Operation.write, Resource.topic, topic))
     throw new ConsoleError('forbidden', `${context.principal} has no Write permission on topic ${topic}`);
+  const encoder = new Encoder(context, topic);
   const records = input.has('lines')
-    ? await uploadedRecords(Buffer.from(input.text('lines')), context)
-    : [await typedRecord(input, topic, context)];
+    ? await uploadedRecords(Buffer.from(input.text('lines')), encoder, context)
+    : [await typedRecord(input, encoder, context)];
   const producer = new Producer(context.cluster, {
     topic,
     acks: -1,

@@ -2,7 +2,7 @@
 
 import type { Acknowledgement } from '../../../client/produce/batching-producer';
 import type { ApiResponse } from '../../../http/api';
-import { withoutFramingHeaders } from '../../../schema/framing';
+import type { Framing } from '../../../text/framing-names';
 import type { RestSchema } from '../context';
 import { badRequest, RestError, RestErrorCode, restErrorFor, restErrorOf } from '../errors';
 import { Fields } from '../fields';
@@ -19,6 +19,7 @@ import {
 } from '../formats';
 import { parseInTurns } from '../large-json';
 import { Pacer } from '../pacer';
+import { framingIn, RecordFramer } from '../routing/record-framer';
 import { type Call, listPieces, type RestRoute, responseOf } from '../routing/route';
 import { encodedBytesOf, readRecordList, type Write, writeAll } from '../routing/writes';
 import { resolveSchema } from '../schema-choice';
@@ -30,6 +31,8 @@ const BODY_FIELDS: readonly string[] = [
   'key_schema_id',
   'value_schema',
   'value_schema_id',
+  'key_framing',
+  'value_framing',
 ];
 const RECORD_FIELDS: readonly string[] = ['key', 'value', 'partition', 'headers', 'timestamp'];
 const DATA_PATHS: readonly string[] = ['.key', '.value'];
@@ -77,13 +80,16 @@ async function produce(call: Call): Promise<ApiResponse> {
         { key: null, value: null },
       );
     if (partition !== null && partition >= count) throw partitionNotFound(topic, partition);
+    const framings = { key: framingIn(body, 'key_framing'), value: framingIn(body, 'value_framing') };
+    if (schemaTypeOf(format) === null && (framings.key ?? framings.value) !== null)
+      throw badRequest('A framing needs a format that has a schema');
     const schemas = {
       key: await schemaOf(call, body, format, 'key'),
       value: await schemaOf(call, body, format, 'value'),
     };
     const writes = await encodeAll(
       elements,
-      { format, schemas, partition, nowMs: call.context.nowMs() },
+      { format, schemas, framings, partition, nowMs: call.context.nowMs() },
       call,
     );
     return responseFor(call, await writeAll(producer, topic, writes, call.turns), schemas);
@@ -110,6 +116,7 @@ async function schemaOf(call: Call, body: Fields, format: Format, side: Side): P
 interface Defaults {
   readonly format: Format;
   readonly schemas: Schemas;
+  readonly framings: Readonly<Record<Side, Framing | null>>;
   readonly partition: number | null;
   readonly nowMs: number;
 }
@@ -117,9 +124,11 @@ interface Defaults {
 async function encodeAll(
   elements: readonly Buffer[],
   defaults: Defaults,
-  { context: { runTask }, params, request, turns }: Call,
+  call: Call,
 ): Promise<readonly Write[]> {
-  const { format, schemas } = defaults;
+  const { context, params, request, turns } = call;
+  const { format, framings, schemas } = defaults;
+  const framer = new RecordFramer(call, params.topic!);
   const writes: Write[] = [];
   let encodedBytes = 0;
   const pacer = new Pacer(turns);
@@ -140,16 +149,18 @@ async function encodeAll(
       return encode(
         { format, schema: schemas[side], data, sizeBytes: element.length, path: fields.pathOf(side) },
         params.topic!,
-        runTask,
+        context.runTask,
       );
     };
     const timestamp = fields.timestamp('timestamp') ?? defaults.nowMs;
-    const record = {
+    let record = {
       key: await bytesOf('key'),
       value: await bytesOf('value'),
-      headers: withoutFramingHeaders(await headersOf(fields, pacer), (side) => schemas[side] !== null),
+      headers: await headersOf(fields, pacer),
       timestamp,
     };
+    for (const side of ['key', 'value'] as const)
+      if (schemas[side] !== null) record = await framer.frame(record, side, schemas[side], framings[side]);
     writes.push({ record, partition: fields.integer('partition') ?? defaults.partition });
     encodedBytes += encodedBytesOf(record, element.length);
     if (encodedBytes > 0) await request.memory.reserve('batch', encodedBytes);

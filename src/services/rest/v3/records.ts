@@ -4,7 +4,6 @@ import type { Acknowledgement } from '../../../client/produce/batching-producer'
 import type { ApiResponse } from '../../../http/api';
 import { SMALL_BODY_BYTES } from '../../../http/api-exchange';
 import { TEXT_FACTOR } from '../../../http/memory';
-import { withoutFramingHeaders } from '../../../schema/framing';
 import type { RestSchemaVersion } from '../context';
 import { writeDenial } from '../denials';
 import { badRequest, RestError, RestErrorCode, restErrorFor, restErrorOf } from '../errors';
@@ -13,6 +12,7 @@ import { encode, FORMATS, formatOf, headersOf, JSON_TYPE, type Side, schemaTypeO
 import { ObjectStream } from '../json-split';
 import { parseInTurns } from '../large-json';
 import { Pacer } from '../pacer';
+import { framingIn, RecordFramer } from '../routing/record-framer';
 import { type Call, type RestRoute, respond, responseOf } from '../routing/route';
 import { encodedBytesOf, readRecordList, type Write, writeAll } from '../routing/writes';
 import { resolveSchema, type SchemaChoice, STRATEGIES } from '../schema-choice';
@@ -25,6 +25,7 @@ const SCHEMA_FIELDS: readonly string[] = [
   'schema_id',
   'schema_version',
   'schema',
+  'framing',
 ];
 const DATA_FIELDS: readonly string[] = ['type', 'data', ...SCHEMA_FIELDS];
 const DATA_PATHS: readonly string[] = ['.key.data', '.value.data'];
@@ -42,10 +43,12 @@ class Window {
   readonly #schemas = new Map<string, Promise<RestSchemaVersion>>();
   readonly #writes: (Encoded | RestError)[] = [];
   readonly #pacer: Pacer;
+  readonly #framer: RecordFramer;
   #encodedBytes = 0;
 
   constructor(private readonly call: Call) {
     this.#pacer = new Pacer(call.turns);
+    this.#framer = new RecordFramer(call, call.params.topic_name!);
   }
 
   async parse(json: Buffer, path: string, known: readonly string[]): Promise<Fields> {
@@ -66,16 +69,17 @@ class Window {
       const headers = await headersOf(fields, this.#pacer);
       const key = await this.#encode(fields, 'key', sizeBytes);
       const value = await this.#encode(fields, 'value', sizeBytes);
-      const record = {
-        key: key?.bytes ?? null,
-        value: value?.bytes ?? null,
-        headers: withoutFramingHeaders(headers, (side) => (side === 'key' ? key : value)?.hasSchema === true),
-        timestamp,
-      };
+      let record = { key: key?.payload ?? null, value: value?.payload ?? null, headers, timestamp };
+      if (key?.schema) record = await this.#framer.frame(record, 'key', key.schema, key.framing);
+      if (value?.schema) record = await this.#framer.frame(record, 'value', value.schema, value.framing);
       const encodedBytes = this.#encodedBytes + encodedBytesOf(record, sizeBytes);
       if (encodedBytes > 0) await this.call.request.memory.reserve('batch', encodedBytes);
       this.#encodedBytes = encodedBytes;
-      this.#writes.push({ record, partition, info: { key: key?.info, value: value?.info } });
+      const info = {
+        key: key ? { ...key.info, size: record.key?.length ?? 0 } : undefined,
+        value: value ? { ...value.info, size: record.value?.length ?? 0 } : undefined,
+      };
+      this.#writes.push({ record, partition, info });
     } catch (error) {
       this.#writes.push(restErrorOf(error));
     }
@@ -108,18 +112,19 @@ class Window {
     const hasSchema = type === null || schemaTypeOf(type) !== null;
     const unused = hasSchema ? undefined : SCHEMA_FIELDS.find((name) => fields.value(name) !== null);
     if (unused !== undefined) throw badRequest(`${fields.pathOf(unused)} needs a type that has a schema`);
+    const framing = framingIn(fields, 'framing');
     const schema = hasSchema
       ? await this.#schema(this.#choiceOf(fields, side, type && schemaTypeOf(type)))
       : null;
     const format = type ?? formatOf(schema!.parsed.type);
     const datum = { format, schema, data: fields.data('data'), sizeBytes, path: fields.pathOf('data') };
-    const bytes = await encode(datum, this.call.params.topic_name!, this.call.context.runTask);
+    const payload = await encode(datum, this.call.params.topic_name!, this.call.context.runTask);
     const ofSchema = schema && {
       subject: schema.subject,
       schema_id: schema.id,
       schema_version: schema.version,
     };
-    return { bytes, hasSchema, info: { type: format.toUpperCase(), ...ofSchema, size: bytes?.length ?? 0 } };
+    return { payload, schema, framing, info: { type: format.toUpperCase(), ...ofSchema } };
   }
 
   #choiceOf(fields: Fields, side: Side, type: SchemaChoice['type']): SchemaChoice {

@@ -12,7 +12,7 @@ import { INLINE_STEPS } from '../../../schema/budget';
 import { LimitError, SchemaError } from '../../../schema/errors';
 import type { SchemaType } from '../../../schema/format';
 import { SchemaLoader } from '../../../schema/formats/loader';
-import { type LoadedSchema, PARSED_BYTES_PER_STEP } from '../../../schema/loaded-schema';
+import { PARSED_BYTES_PER_STEP } from '../../../schema/loaded-schema';
 import { BoundedCache } from '../../registry/cache';
 import { invalidSchema } from '../../registry/state/errors';
 import { contextOf, DEFAULT_CONTEXT } from '../../registry/state/names';
@@ -20,13 +20,15 @@ import type { RestSchema, RestSchemas, RestSchemaVersion } from '../../rest/cont
 
 const ENTRY_BYTES = 1_000;
 
+type Loaded = Omit<RestSchema, 'id'>;
+
 /** As in Confluent's clients, what an id or a registration resolves to is cached, whereas a version is not. */
 export class RemoteSchemas implements RestSchemas {
   readonly #client: RegistryClient;
   readonly #schemas: RegistrySchemas;
   readonly #loader = new SchemaLoader(nextTurn);
-  readonly #loaded: BoundedCache<string, LoadedSchema>;
-  readonly #loading = new Map<string, Promise<LoadedSchema>>();
+  readonly #loaded: BoundedCache<string, Loaded>;
+  readonly #loading = new Map<string, Promise<Loaded>>();
   readonly #versions: BoundedCache<string, number>;
   readonly #registered: BoundedCache<string, number>;
 
@@ -42,14 +44,14 @@ export class RemoteSchemas implements RestSchemas {
     // A registry may respond with 404 if the subject does not have the schema, so it is passed only for its context.
     const scope = contextOf(subject) === DEFAULT_CONTEXT ? undefined : subject;
     const fetch = () => this.#client.schemaById(id, { subject: scope });
-    const parsed = await orNull(this.#load(`${id} ${scope ?? ''}`, fetch, scope));
-    return parsed && { id, parsed };
+    const loaded = await orNull(this.#load(`${id} ${scope ?? ''}`, fetch, scope));
+    return loaded && { id, ...loaded };
   }
 
   async byGuid(guid: string): Promise<RestSchema | null> {
-    const parsed = await orNull(this.#load(guid, () => this.#client.schemaByGuid(guid)));
+    const loaded = await orNull(this.#load(guid, () => this.#client.schemaByGuid(guid)));
     // The response has no id, and decoding needs none.
-    return parsed && { id: -1, parsed };
+    return loaded && { id: -1, ...loaded };
   }
 
   async subjectsOf(schema: number | string, subject: string): Promise<readonly string[]> {
@@ -57,14 +59,18 @@ export class RemoteSchemas implements RestSchemas {
     return versions.map((version) => version.subject);
   }
 
-  async #load(key: string, fetch: () => Promise<SchemaContent>, subject?: string): Promise<LoadedSchema> {
+  async #load(key: string, fetch: () => Promise<SchemaContent>, subject?: string): Promise<Loaded> {
     const known = this.#loaded.get(key) ?? this.#loading.get(key);
     if (known !== undefined) return known;
     const loading = fetch().then(async (content) => {
       const type = content.schemaType ?? 'AVRO';
       const source = await this.#schemas.sourceOf(content, subject);
-      const loaded = await this.#loader.load(type, source);
-      this.#loaded.set(key, loaded, ENTRY_BYTES + source.text.length + PARSED_BYTES_PER_STEP * loaded.steps);
+      const loaded = { guid: content.guid, parsed: await this.#loader.load(type, source) };
+      this.#loaded.set(
+        key,
+        loaded,
+        ENTRY_BYTES + source.text.length + PARSED_BYTES_PER_STEP * loaded.parsed.steps,
+      );
       return loaded;
     });
     this.#loading.set(key, loading);

@@ -1,5 +1,7 @@
 // Responses of brokers that a healthy cluster rarely gives, and the pacing and memory of writes.
+
 import { ErrorCode } from '../../../../protocol';
+import { Operation } from '../../../../src/security/authorizer/actions';
 import { Turns } from '../../../../src/services/rest/pacer';
 import { FREE_BYTES, Key, NO_RIGHTS, ScriptedRest, V3 } from './scripted-rest';
 
@@ -150,6 +152,22 @@ describe('writes', () => {
   ])('%s keeps only the schema header of the %s, which it has not framed', async (line, side, body) => {
     await rest.json(line, body, line === LIST ? AVRO : {});
     expect(String(rest.produced[0]).match(/__[a-z]+_schema_id/g)).toEqual([`__${side}_schema_id`]);
+  });
+
+  test("a topic's framing is read once in five seconds, and only with the Read permission", async () => {
+    rest.scripts[Key.listOffsets] = ({ topics }: { topics: { partitions: { timestamp: number }[] }[] }) => ({
+      topics: [{ name: 't', partitions: [{ offset: Number(topics[0]!.partitions[0]!.timestamp === -1) }] }],
+    });
+    const afterMs = async (elapsedMs: number) => {
+      rest.nowMs += elapsedMs;
+      rest.results = [[{ value: Buffer.from('00000000000000000102', 'hex') }]];
+      return { size: (await rest.json(STREAM, { value: int })).value.size, fetches: rest.fetches.length };
+    };
+    expect(await afterMs(0)).toEqual({ size: 10, fetches: 1 });
+    expect(await afterMs(4_999)).toEqual({ size: 10, fetches: 1 });
+    expect(await afterMs(1)).toEqual({ size: 10, fetches: 2 });
+    rest.permissions = { ...NO_RIGHTS, sees: (operation) => operation === Operation.write };
+    expect(await afterMs(5_000)).toEqual({ size: 6, fetches: 2 });
   });
 
   test('a format without a schema ignores the schema fields', async () => {

@@ -16,6 +16,7 @@ import { TestRegistry } from '../registry/support/memory-store';
 export const Key = {
   produce: 0,
   fetch: 1,
+  listOffsets: 2,
   metadata: 3,
   offsetCommit: 8,
   offsetFetch: 9,
@@ -117,6 +118,7 @@ export class ScriptedRest {
         { groupId: 'g', topics: [{ name: 't', partitions: [{ committedOffset: 0, metadata: null }] }] },
       ],
     }),
+    [Key.listOffsets]: () => ({}),
     [Key.offsetCommit]: () => ({}),
     [Key.initProducerId]: () => ({ producerId: 1 }),
     [Key.produce]: ({

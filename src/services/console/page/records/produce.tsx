@@ -2,6 +2,7 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { commandLine } from '../../../../text/command-line';
+import { type Framing, ID_FORMS } from '../../../../text/framing-names';
 import type { Payload, PayloadInput, RecordDetail } from '../../server/api';
 import { ApiError, asApiError, call } from '../core/api';
 import { counted } from '../core/format';
@@ -21,13 +22,15 @@ interface Draft {
   /** `text`, `base64`, `int`, `long`, `null`, `subject:NAME` or `id:NUMBER`. */
   readonly encoding: string;
   readonly text: string;
+  /** Only counts with a schema. Without it, the server chooses. */
+  readonly framing?: Framing | undefined;
   /** The stored bytes, which are sent unless the user edits the draft. */
   readonly base64?: string | undefined;
 }
 
 function draftOf(payload: Payload | null): Draft {
   if (payload === null) return { encoding: 'null', text: '' };
-  const { format, base64, schemaId, isTruncated, editable } = payload;
+  const { format, base64, schemaId, isTruncated, editable, framing } = payload;
   // The shown text lacks the envelope's schema.
   const text =
     format === 'connect-json' ? new TextDecoder().decode(bytesOf(payload)) : (editable ?? payload.text);
@@ -36,7 +39,7 @@ function draftOf(payload: Payload | null): Draft {
   if (base64 !== undefined && (!isText || isTruncated || text.includes('\r')))
     return { encoding: 'base64', text: base64 };
   if (schemaId !== undefined && isJson(payload))
-    return { encoding: `id:${schemaId}`, text: indented(text), base64 };
+    return { encoding: `id:${schemaId}`, text: indented(text), framing, base64 };
   return { encoding: 'text', text, base64 };
 }
 
@@ -51,7 +54,7 @@ function base64OfInteger(text: string, bits: 32 | 64): string {
 }
 
 /** @param message  The name of a Protobuf message, or empty. */
-function inputOf({ encoding, text, base64 }: Draft, message = ''): PayloadInput {
+function inputOf({ encoding, text, framing, base64 }: Draft, message = ''): PayloadInput {
   if (base64 !== undefined) return { base64 };
   if (encoding === 'null') return null;
   if (encoding === 'base64') return { base64: text.replace(/\s/g, '') };
@@ -61,7 +64,34 @@ function inputOf({ encoding, text, base64 }: Draft, message = ''): PayloadInput 
   const schema = encoding.startsWith('id:')
     ? { id: Number(encoding.slice(3)) }
     : { subject: encoding.slice('subject:'.length) };
-  return { text, schema: { ...schema, ...(message === '' ? {} : { message }) } };
+  return { text, schema: { ...schema, ...(message === '' ? {} : { message }), ...(framing && { framing }) } };
+}
+
+interface FramingFieldProps {
+  name: string;
+  framing: Framing | undefined;
+  onChange: (framing: Framing | undefined) => void;
+}
+
+function FramingField({ name, framing, onChange }: FramingFieldProps) {
+  // A Protobuf record may have a variant that the list lacks.
+  const [original] = useState(framing);
+  const labels = {
+    '': "As the headers or the topic's records have it",
+    ...(original && { [original]: original }),
+    ...ID_FORMS,
+  };
+  return (
+    <div class="framing">
+      <small>Framing</small>
+      <Select
+        label={`Framing of ${name.toLowerCase()}`}
+        value={framing ?? ''}
+        options={Object.entries(labels)}
+        onChange={(chosen) => onChange(chosen === '' ? undefined : (chosen as Framing))}
+      />
+    </div>
+  );
 }
 
 interface DraftFieldProps {
@@ -76,7 +106,7 @@ interface DraftFieldProps {
 
 function DraftField({
   name,
-  draft: { encoding, text },
+  draft: { encoding, text, framing },
   onChange,
   schemas = [],
   otherSchemas = [],
@@ -86,7 +116,7 @@ function DraftField({
   const subject = /^subject:(.*)$/s.exec(encoding)?.[1];
   const fillExample = () =>
     call('example', { subject: subject! }).then(
-      (example) => onChange({ encoding, text: example.text }),
+      (example) => onChange({ encoding, framing, text: example.text }),
       (error) => setFailure(asApiError(error).message),
     );
   const options = [
@@ -112,6 +142,7 @@ function DraftField({
           onInput={({ currentTarget }) =>
             onChange({
               encoding: encoding === 'null' ? (schemas[0] ?? 'text') : encoding,
+              framing,
               text: currentTarget.value,
             })
           }
@@ -120,9 +151,16 @@ function DraftField({
           label={`Encoding of ${name.toLowerCase()}`}
           value={encoding}
           options={options}
-          onChange={(chosen) => onChange({ encoding: chosen, text: chosen === 'null' ? '' : text })}
+          onChange={(chosen) => onChange({ encoding: chosen, framing, text: chosen === 'null' ? '' : text })}
         />
       </div>
+      {encoding.includes(':') && (
+        <FramingField
+          name={name}
+          framing={framing}
+          onChange={(chosen) => onChange({ encoding, text, framing: chosen })}
+        />
+      )}
       {subject !== undefined && text === '' && (
         <small>
           <button type="button" class="link" onClick={() => void fillExample()}>
@@ -316,7 +354,9 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
             File
             <input type="file" onChange={(event) => setFile(event.currentTarget.files?.[0])} />
           </label>
-          <small>A download, or the output of pyralog consume --json or kcat -J. At most 8 MiB.</small>
+          <small>
+            A download as stored, or the output of pyralog consume --json or kcat -J. At most 8 MiB.
+          </small>
         </div>
       ) : (
         <>
