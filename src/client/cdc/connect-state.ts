@@ -10,13 +10,38 @@ export interface RunState {
   readonly trace: string | null;
 }
 
+export type Settings = Readonly<Record<string, string>>;
+
+export interface Connector extends RunState {
+  readonly name: string;
+  /** Tells connectors of different Connect clusters apart. */
+  readonly statusTopic: string;
+  /** null without its config. */
+  readonly kind: 'source' | 'sink' | null;
+  readonly tasks: readonly (RunState & { readonly id: number })[];
+  /** Those that it writes or reads, without its dead-letter topic. */
+  readonly topics: readonly string[];
+  /** The value of a setting that is a secret is null. */
+  readonly config: Readonly<Record<string, string | null>> | null;
+  /** The consumer group of a sink. */
+  readonly group: string | null;
+  readonly positions: readonly SourcePosition[];
+  /** Why it does not do all its work; null if nothing is known to be wrong. */
+  readonly failure: string | null;
+  /** Why its data may not arrive although it has not failed: dead letters, or overdue heartbeats. */
+  readonly warning: string | null;
+}
+
 export interface ConnectorStatus {
+  /** The time of the latest state of the connector or a task. */
+  changedMs: number;
   own: RunState | null;
   readonly tasks: Map<number, RunState>;
   readonly topics: Set<string>;
 }
 
 interface Stored {
+  readonly timestamp: number;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
 }
@@ -27,32 +52,54 @@ const TEXT_LENGTH_MAX = 32 * 1024;
 /** A record costs this much in addition to its text. */
 const ENTRY_BYTES = 300;
 
-/** The latest value of each key, within a limit. Values are parsed only at the end. */
+/** The latest value of each key, within a limit. */
 export class LatestValues {
-  readonly values = new Map<string, Buffer>();
+  readonly values = new Map<string, { readonly value: Buffer; readonly timestamp: number }>();
   isFull = false;
   #sizeBytes = 0;
 
   constructor(private readonly sizeBytesMax: number) {}
 
-  add({ key, value }: Stored): void {
+  add({ key, timestamp, value }: Stored): void {
     if (key === null || key.length > KEY_SIZE_BYTES_MAX) return;
     const name = key.toString();
     const sizeOf = (bytes: Buffer | null | undefined): number =>
       bytes ? ENTRY_BYTES + key.length + bytes.length : 0;
-    this.#sizeBytes -= sizeOf(this.values.get(name));
+    const previous = this.values.get(name)?.value;
+    if (previous && value && name.startsWith('status-task-') && isStale(value, previous)) return;
+    this.#sizeBytes -= sizeOf(previous);
     this.values.delete(name);
     if (value === null) return;
     if (this.#sizeBytes + sizeOf(value) > this.sizeBytesMax) this.isFull = true;
     else {
       this.#sizeBytes += sizeOf(value);
       // Copied, because a view would keep the whole response in memory.
-      this.values.set(name, Buffer.from(value));
+      this.values.set(name, { value: Buffer.from(value), timestamp });
     }
   }
 }
 
 const membersOf = (value: Buffer) => fieldsOf(parseOrNull(value, VALUES_MAX));
+
+/** A worker may report that it has given up a task after the next worker has started it (KAFKA-12525). */
+function isStale(status: Buffer, previous: Buffer): boolean {
+  if (!status.includes('"UNASSIGNED"')) return false;
+  const read = (value: Buffer) => {
+    const fields = membersOf(value);
+    const generation = fields.get('generation');
+    return {
+      state: textOf(fields.get('state')),
+      worker: textOf(fields.get('worker_id')),
+      generation: Number(generation && jsonBytesOf(generation)),
+    };
+  };
+  const [late, current] = [read(status), read(previous)];
+  if (late.state !== 'UNASSIGNED' || current.state !== 'RUNNING') return false;
+  return (
+    late.generation < current.generation ||
+    (late.generation === current.generation && late.worker !== current.worker)
+  );
+}
 
 /** The causes are at the end of a trace. */
 const clipped = (text: string): string =>
@@ -64,8 +111,9 @@ const clipped = (text: string): string =>
 export function statusesIn({ values }: LatestValues): Map<string, ConnectorStatus> {
   const statuses = new Map<string, ConnectorStatus>();
   const statusOf = (name: string): ConnectorStatus =>
-    statuses.get(name) ?? statuses.set(name, { own: null, tasks: new Map(), topics: new Set() }).get(name)!;
-  for (const [key, value] of values) {
+    statuses.get(name) ??
+    statuses.set(name, { changedMs: 0, own: null, tasks: new Map(), topics: new Set() }).get(name)!;
+  for (const [key, { timestamp, value }] of values) {
     const [, topic, user] = /^status-topic-([^:]+):connector-(.+)$/s.exec(key) ?? [];
     if (topic !== undefined) statusOf(user!).topics.add(topic);
     const [, own, ofTask, task] = /^status-(?:connector-(.+)|task-(.+)-(\d{1,9}))$/s.exec(key) ?? [];
@@ -73,8 +121,10 @@ export function statusesIn({ values }: LatestValues): Map<string, ConnectorStatu
     const fields = membersOf(value);
     const text = (name: string): string => clipped(textOf(fields.get(name)));
     const run = { state: text('state'), worker: text('worker_id'), trace: text('trace') || null };
-    if (own !== undefined) statusOf(own).own = run;
-    else statusOf(ofTask!).tasks.set(Number(task), run);
+    const status = statusOf(own ?? ofTask!);
+    status.changedMs = Math.max(status.changedMs, timestamp);
+    if (own !== undefined) status.own = run;
+    else status.tasks.set(Number(task), run);
   }
   return statuses;
 }
@@ -82,7 +132,7 @@ export function statusesIn({ values }: LatestValues): Map<string, ConnectorStatu
 /** The settings of each connector. */
 export function configsIn({ values }: LatestValues): Map<string, Record<string, string>> {
   const configs = new Map<string, Record<string, string>>();
-  for (const [key, value] of values) {
+  for (const [key, { value }] of values) {
     if (!key.startsWith('connector-')) continue;
     const properties = [...fieldsOf(membersOf(value).get('properties'))];
     configs.set(
@@ -102,7 +152,7 @@ export interface SourcePosition {
 /** By connector. */
 export function positionsIn({ values }: LatestValues): Map<string, SourcePosition[]> {
   const positions = new Map<string, SourcePosition[]>();
-  for (const [key, value] of values) {
+  for (const [key, { value }] of values) {
     const root = parseOrNull(Buffer.from(key), VALUES_MAX);
     const [connector, partition] =
       (root?.kind === 'array' ? root : fieldsOf(root).get('payload'))?.children ?? [];

@@ -9,17 +9,19 @@ export type Role = 'config' | 'status' | 'offsets';
 /** By topic id. null: the topic is not one of Connect's. */
 export type KnownRoles = Map<string, Role | null>;
 
-const KEYS: Readonly<Record<Role, RegExp>> = {
-  status: /^status-(?:connector|task|topic)-./s,
-  config:
-    /^(?:session-key$|(?:connector|restart-connector|commit|target-state|tasks-fencing|logger-cluster)-.|task-.+-\d+$)/s,
-  offsets: /^(?:\{"schema":null,"payload":)?\["/,
-};
-const VALUES: Readonly<Record<Role, RegExp>> = {
-  status: /"(?:worker_id|topic)":/,
-  config: /^\{"(?:properties|tasks|state|key|task-count|level|include-tasks|only-failed)[".]/,
-  offsets: /^\{/,
-};
+/** The keys and values of Connect's records. */
+const RECORDS: readonly (readonly [Role, key: RegExp, value: RegExp])[] = [
+  ['status', /^status-(?:connector|task|topic)-./s, /"(?:worker_id|topic)":/],
+  ['config', /^(?:connector-.|task-.+-\d+$)/s, /^\{"properties":/],
+  ['config', /^session-key$/, /^\{"key":/],
+  ['config', /^commit-./s, /^\{"tasks":\d+\}$/],
+  [
+    'config',
+    /^(?:restart-connector|target-state|tasks-fencing|logger-cluster)-./s,
+    /^\{"(?:state|task-count|level|include-tasks|only-failed)[".]/,
+  ],
+  ['offsets', /^(?:\{"schema":null,"payload":)?\["/, /^\{/],
+];
 const LIKELY_NAME = /connect|config|offset|status/i;
 /** For one look; a later one continues with the others if it gets the same `KnownRoles`. */
 const PROBES_MAX = 200;
@@ -27,7 +29,6 @@ const KNOWN_MAX = 20_000;
 /** What a reader holds at most, in its response and in a decompressed batch. */
 export const READ_MEMORY_BYTES = 4 * 1024 * 1024;
 const READER_OPTIONS = {
-  isolation: 'read_committed',
   waitMs: 0,
   limits: { batchSizeBytesMax: READ_MEMORY_BYTES / 2, headersMax: 100, pollRecordsMax: 200 },
 } as const;
@@ -36,18 +37,20 @@ export interface ReadOptions {
   /** Of keys and values together. */
   readonly sizeBytesMax: number;
   readonly fetchBytes: number;
+  readonly isolation?: 'read_committed' | 'read_uncommitted';
 }
 
 /** Returns false if it could not read to the end, as without the permission or behind an open transaction. */
 export async function readRanges(
   cluster: Cluster,
   ranges: readonly LogRange[],
-  { fetchBytes, sizeBytesMax }: ReadOptions,
+  { fetchBytes, isolation = 'read_committed', sizeBytesMax }: ReadOptions,
   visit: (record: ReadRecord) => void,
 ): Promise<boolean> {
   const positions = ranges.map(({ startOffset, ...range }) => ({ ...range, offset: startOffset }));
   const reader = new Reader(cluster, positions, {
     ...READER_OPTIONS,
+    isolation,
     sizeBytesMax: fetchBytes,
     partitionSizeBytesMax: fetchBytes,
   });
@@ -85,31 +88,61 @@ export interface Search {
   beforeReading?(): Promise<void>;
 }
 
+interface Candidate {
+  readonly id: string;
+  readonly name: string;
+  readonly partitions: readonly { readonly index: number }[];
+}
+
+function candidatesAmong(topics: readonly Candidate[], { known, mayBelong }: Search): Candidate[] {
+  if (known.size > KNOWN_MAX) known.clear();
+  return topics.filter(({ id, name }) => known.get(id) !== null && (mayBelong?.(name) ?? true));
+}
+
+async function probe(
+  cluster: Cluster,
+  { id, name, partitions }: Candidate,
+  { beforeReading, known }: Search,
+) {
+  const indexes = partitions.map(({ index }) => ({ topic: name, partition: index }));
+  const logs = await logRanges(cluster, indexes, availableOffsets);
+  await beforeReading?.();
+  const role = known.get(id) ?? (await roleOf(cluster, logs));
+  if (role !== undefined) known.set(id, role);
+  return { logs, role };
+}
+
+/** By its records, whatever its name; undefined while none tells. @throws ResponseError, BrokerConnectionError */
+export async function isConfigTopic(
+  cluster: Cluster,
+  topic: Candidate,
+  search: Search,
+): Promise<boolean | undefined> {
+  // Connect refuses a config topic with several partitions.
+  if (topic.partitions.length !== 1 || candidatesAmong([topic], search).length === 0) return false;
+  const role = search.known.get(topic.id) ?? (await probe(cluster, topic, search)).role;
+  return role === undefined ? undefined : role === 'config';
+}
+
 /** @param hasWorkers  Then topics with any name are tried, unless those with usual names have all roles. */
 export async function findConnectTopics(
   cluster: Cluster,
+  existing: readonly Candidate[],
   hasWorkers: boolean,
   search: Search,
 ): Promise<{ topics: ConnectTopic[]; untriedCount: number }> {
   const { known } = search;
-  if (known.size > KNOWN_MAX) known.clear();
-  const all = (await cluster.describe(null)).topics.filter(
-    ({ errorCode, id, isInternal, name }) =>
-      errorCode === 0 && !isInternal && known.get(id) !== null && (search.mayBelong?.(name) ?? true),
-  );
+  const all = candidatesAmong(existing, search);
   const found: ConnectTopic[] = [];
   let probes = 0;
   for (const isLikely of [true, false]) {
     const topics = all.filter(({ id, name }) => (known.has(id) || LIKELY_NAME.test(name)) === isLikely);
     const lacksRoles = new Set(found.map(({ role }) => role)).size < 3;
     if (!isLikely && !(hasWorkers && lacksRoles)) break;
-    for (const { id, name, partitions } of topics) {
+    for (const topic of topics) {
+      const { id, name, partitions } = topic;
       if (!known.has(id) && ++probes > PROBES_MAX) continue;
-      const indexes = partitions.map(({ index }) => ({ topic: name, partition: index }));
-      const logs = await logRanges(cluster, indexes, availableOffsets);
-      await search.beforeReading?.();
-      const role = known.get(id) ?? (await roleOf(cluster, logs));
-      if (role !== undefined) known.set(id, role);
+      const { logs, role } = await probe(cluster, topic, search);
       if (role) found.push({ name, role, logs, isPartial: logs.length < partitions.length });
     }
   }
@@ -123,8 +156,7 @@ async function roleOf(cluster: Cluster, logs: readonly LogRange[]): Promise<Role
   await readRanges(cluster, filled, { fetchBytes: 16 * 1024, sizeBytesMax: 4096 }, ({ key, value }) => {
     if (value === null || result) return;
     const [keyText, valueText] = [key?.toString('utf8', 0, 1024) ?? '', value.toString('utf8', 0, 1 << 20)];
-    const roles = Object.keys(KEYS) as Role[];
-    result = roles.find((role) => KEYS[role].test(keyText) && VALUES[role].test(valueText)) ?? null;
+    result = RECORDS.find(([, keys, values]) => keys.test(keyText) && values.test(valueText))?.[0] ?? null;
   });
   return result;
 }

@@ -7,44 +7,29 @@ import {
 } from '../../../protocol';
 import { counted } from '../../text/counted';
 import { listGroups } from '../admin/groups';
-import type { Cluster } from '../cluster';
+import type { Cluster, Topic } from '../cluster';
 import { BrokerConnectionError, check, ResponseError } from '../errors';
 import {
+  type Connector,
   type ConnectorStatus,
   configsIn,
   LatestValues,
   positionsIn,
   type RunState,
   rootCauseOf,
-  type SourcePosition,
+  type Settings,
   statusesIn,
 } from './connect-state';
 import { type ConnectTopic, findConnectTopics, readRanges, type Search } from './connect-topics';
-import { publicConfig, withoutSecrets } from './secrets';
+import { deadLetterWarning, heartbeatWarning } from './connector-flow';
+import { topicResolver } from './connector-topics';
+import { type Masker, maskerOf, publicConfig } from './secrets';
 
 export interface Worker {
   /** `host:port`, as in the status of a task. */
   readonly id: string;
   readonly group: string;
   readonly memberId: string;
-}
-
-export interface Connector extends RunState {
-  readonly name: string;
-  /** Tells connectors of different Connect clusters apart. */
-  readonly statusTopic: string;
-  /** null without its config. */
-  readonly kind: 'source' | 'sink' | null;
-  readonly tasks: readonly (RunState & { readonly id: number })[];
-  /** Those that it has written or read. */
-  readonly topics: readonly string[];
-  /** The value of a setting that may be a secret is null. */
-  readonly config: Readonly<Record<string, string | null>> | null;
-  /** The consumer group of a sink. */
-  readonly group: string | null;
-  readonly positions: readonly SourcePosition[];
-  /** Why it does not do all its work; null if nothing is known to be wrong. */
-  readonly failure: string | null;
 }
 
 export interface ConnectView {
@@ -59,6 +44,11 @@ export interface ConnectOptions extends Search {
   readonly seesAllGroups?: boolean;
   /** The connector whose source positions are wanted. */
   readonly positionsOf?: string;
+  /** By default the time of this machine. */
+  readonly nowMs?: number;
+  /** With these two, a caller that knows the permissions avoids requests that would be denied. */
+  mayRead?(topic: string): boolean;
+  seesGroup?(group: string): boolean;
   /** Called before groups or all topics are listed. */
   beforeListing?(): Promise<void>;
 }
@@ -115,8 +105,12 @@ async function mayDescribeCluster(cluster: Cluster): Promise<boolean> {
 export async function readConnect(cluster: Cluster, options: ConnectOptions): Promise<ConnectView> {
   await options.beforeListing?.();
   const workers = await listWorkers(cluster);
+  const existing = (await cluster.describe(null)).topics.filter(
+    ({ errorCode, isInternal }) => errorCode === 0 && !isInternal,
+  );
   const { topics, untriedCount } = await findConnectTopics(
     cluster,
+    existing,
     workers !== null && workers.length > 0,
     options,
   );
@@ -152,23 +146,60 @@ export async function readConnect(cluster: Cluster, options: ConnectOptions): Pr
   // MirrorMaker names its workers by their flows, such as `A->B`, and those names are not in its groups.
   const isGone = (worker: string): boolean =>
     knowsWorkers && /:\d+$/.test(worker) && !workers!.some(({ id }) => id === worker);
-  const connectors = statuses.flatMap(({ byConnector, name: statusTopic }) =>
+  const recorded = statuses.flatMap(({ byConnector, name: statusTopic }) =>
     [...byConnector].flatMap(([name, status]) => {
       if (status.own === null) return [];
       const config = nearest(configs, name, statusTopic) ?? null;
       const own = name === options.positionsOf ? (nearest(positions, name, statusTopic) ?? []) : [];
-      return {
-        ...connectorOf(name, status, config, isGone),
+      const mask = maskerOf(config ?? {});
+      const connector = {
+        ...connectorOf(name, status, config, mask, isGone),
         statusTopic,
-        positions: own.slice(0, POSITIONS_MAX),
+        // Some sources name their partition by its URL.
+        positions: own
+          .slice(0, POSITIONS_MAX)
+          .map(({ offset, partition }) => ({ partition: mask(partition), offset })),
       };
+      return { connector, mask, changedMs: status.changedMs };
     }),
   );
+  const connectors = await withFlow(cluster, existing, recorded, options, problems);
   return {
     workers: workers ?? [],
     connectors: connectors.sort((left, right) => (left.name < right.name ? -1 : 1)),
     problems,
   };
+}
+
+/** Adds what Connect does not record: the topics that settings name, and whether data arrives. */
+async function withFlow(
+  cluster: Cluster,
+  existing: readonly Topic[],
+  recorded: readonly { connector: Connector; mask: Masker; changedMs: number }[],
+  { beforeReading, mayRead = () => true, nowMs = Date.now(), seesGroup = () => true }: ConnectOptions,
+  problems: string[],
+): Promise<Connector[]> {
+  const topics = new Map(existing.map((topic) => [topic.name, topic]));
+  const topicsOf = topicResolver([...topics.keys()].sort(), () => beforeReading?.());
+  const connectors: Connector[] = [];
+  for (const { connector } of recorded) connectors.push({ ...connector, topics: await topicsOf(connector) });
+  const context = { cluster, nowMs, topics, connectors, mayRead, seesGroup };
+  for (const [at, { changedMs, mask }] of recorded.entries()) {
+    const connector = connectors[at]!;
+    await beforeReading?.();
+    try {
+      const warning = await (connector.kind === 'sink'
+        ? deadLetterWarning(context, connector, mask)
+        : heartbeatWarning(context, connector, changedMs));
+      connectors[at] = { ...connector, warning };
+    } catch (error) {
+      if (!(error instanceof BrokerConnectionError || error instanceof ResponseError)) throw error;
+      problems.push(`Not all dead letters and heartbeats could be checked: ${error.message}`);
+      // Every further attempt might wait for the same broker.
+      break;
+    }
+  }
+  return connectors;
 }
 
 /** Clusters may have connectors of the same name. Their topics then usually differ in a prefix or a suffix of their names. */
@@ -187,14 +218,15 @@ function nearest<T>(
 function connectorOf(
   name: string,
   status: ConnectorStatus,
-  config: Readonly<Record<string, string>> | null,
+  config: Settings | null,
+  mask: Masker,
   isGone: (worker: string) => boolean,
 ): Omit<Connector, 'positions' | 'statusTopic'> {
   // A worker that was killed leaves its tasks in the state RUNNING.
   const shown = ({ state, trace, worker }: RunState): RunState => ({
     state: state === 'RUNNING' && isGone(worker) ? 'LOST' : state,
     worker,
-    trace: trace && withoutSecrets(trace, config ?? {}),
+    trace: trace && mask(trace),
   });
   const own = shown(status.own!);
   const tasks = [...status.tasks]
@@ -211,6 +243,7 @@ function connectorOf(
     config: config && publicConfig(config),
     group: kind === 'sink' ? config!['consumer.override.group.id'] || `connect-${name}` : null,
     failure: failureOf(own, tasks),
+    warning: null,
   };
 }
 

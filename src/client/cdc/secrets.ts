@@ -1,63 +1,163 @@
-/** Hides the secrets of connectors. Any setting may hold one, so only those that are known to hold none are shown. */
+/** Hides the secrets of connectors in their settings and in their error messages. */
+import type { Settings } from './connect-state';
 
-const SECRET_KEY =
-  /passw|pass$|passphrase|pwd|secret|token|credential|jaas|private|auth|user\.info|(?:^|[._])(?:api|access|sas|account)[._]?key/i;
+/** Kafka prints the same in place of a password. */
+export const HIDDEN = '[hidden]';
 
-const PUBLIC_KEYS: readonly RegExp[] = [
-  /^(?:name|connector\.class|tasks\.max|topics?|topics\.regex|topic\.prefix|transforms|predicates|file)$/,
-  /^(?:slot|plugin|publication)\.name$/,
-  /^(?:exactly\.once\.support|transaction\.boundary|errors\.tolerance|errors\.deadletterqueue\.topic\.name)$/,
-  /^(?:transforms|predicates)\.[^.]+\.type$/,
-  /^(?:key|value|header)\.converter$/,
-  /\.(?:(?:in|ex)clude\.list|mode|hostname|port|dbname|ms|size|bytes|partitions|group\.id|isolation\.level)$/,
-  /\.(?:replication\.factor|cleanup\.policy|compression\.type)$/,
+/** These three match a name whose words are in lower case and separated by dots. */
+const SECRET_NAME =
+  /passw|passphrase|passcode|pwd|secret|credential|jaas|webhook|token\b|user\.?info|(?:api|access|account|private|sas)\.?key|\b(?:pass|pw|creds|sas|jwt)\b|\b(?:auth|authorization|bearer|cookie|keyfile|keytab|license|pin|salt|signature)(?:\.(?:header|value|json|base64))?$|(?:cipher|data|encryption)\.keys$|.key(?:\.(?:base64|content|data|json|pem))?$/;
+/** A setting about a secret, such as `basic.auth.credentials.source`. */
+const DESCRIPTIVE_NAME =
+  /\.(?:algorithm|arn|class|endpoint|fields?|file|format|location|mechanism|method|mode|ms|name|path|provider|region|seconds|source|type)$|token\.(?:\w+\.)?ur[il]$/;
+const RECORD_KEY_NAME =
+  /\b(?:hash|kafka|message|partition|public|record|routing|row|shard|sort|static)\.key$/;
+/** These are secrets only in the query of a URL. */
+const SECRET_PARAMETER = /^(?:key|sig|code)$/i;
+/** Nothing, a boolean, or references to config providers. */
+const PUBLIC_VALUE = /^(?:true|false|null|(?:\$\{[\w.-]+:[^{}]+\}:?){0,4})$/;
+
+/** The first group of each is a secret. */
+const CREDENTIALS: readonly RegExp[] = [
+  // The user info of a URL. People leave `@` and `/` in a password unescaped, but `host:1433;user=a@b` has none.
+  /:\/\/([^\s:/?;,"[]{0,256}(?::(?!\d{1,5}[/?;,"])[^\s@]{0,512}(?:@[^\s@/?;,"]{0,256}){0,4})?)@/dg,
+  /\b(?:thin|oci8?):[^\s/@]{1,128}\/"?([^"]{1,256}(?=")|[^\s@]{1,256})"?@/dg,
+  /\b(?:Basic|Bearer) (?![A-Za-z][a-z]*(?![\w+/=-]))([\w.~+/=-]{8,})/dg,
+  /-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----(.+?)(?:-----END|$)/dgs,
 ];
-/** A boolean, or a reference to a config provider. */
-const PUBLIC_VALUE = /^(?:true|false|\$\{[\w:./-]+\})$/;
-/** Replacing shorter ones would garble a trace, and show where they occur. */
-const SECRET_LENGTH_MIN = 3;
-/** The same for a hidden value that is probably no secret. It is replaced only as a whole word. */
-const OTHER_LENGTH_MIN = 6;
-/** Each is searched for in every trace. */
-const HIDDEN_VALUES_MAX = 200;
-const HIDDEN = '[hidden]';
+const ASSIGNMENT = /(?<![\w.-])([\w.-]{2,200})(["']?) {0,3}([=:]) {0,3}/g;
+const QUOTED = /^(?:"(?:\\.|[^"\\])*"|'(?:\\.|''|[^'\\])*'|\{(?:\}\}|[^}])*\})(?!\w)/s;
+const VALUE_LENGTH_MAX = 8_192;
 
-/** A hidden value is null. */
-export const publicConfig = (config: Readonly<Record<string, string>>): Record<string, string | null> =>
-  Object.fromEntries(
-    Object.entries(config).map(([key, value]) => [
-      key,
-      PUBLIC_VALUE.test(value) || (!SECRET_KEY.test(key) && PUBLIC_KEYS.some((known) => known.test(key)))
-        ? withoutCredentials(value)
-        : null,
+/** A message that would need more work is hidden as a whole. */
+const SECRETS_MAX = 600;
+const OCCURRENCES_MAX = 10_000;
+
+type Span = readonly [start: number, end: number];
+
+function isSecretName(name: string): boolean {
+  const words = name
+    // The alias of a transform and the name of a table say nothing about the value.
+    .replace(/^(?:transforms|predicates)\.[^.]+|\.statement\.overrides\..*/, '')
+    .slice(-200)
+    .replace(/(?<=[a-z])(?=[A-Z])|[_-]/g, '.')
+    .toLowerCase();
+  return SECRET_NAME.test(words) && !DESCRIPTIVE_NAME.test(words) && !RECORD_KEY_NAME.test(words);
+}
+
+/** The values of `password=…` and the like. In a message, a space ends a value, and a colon is only punctuation. */
+function assignedSecrets(text: string, isMessage: boolean): Span[] {
+  const spans: Span[] = [];
+  for (const { 0: whole, 1: name, 2: quote, 3: operator, index } of text.matchAll(ASSIGNMENT)) {
+    const [start, before] = [index + whole.length, text.charAt(index - 1)];
+    const isInQuery = before === '?' || before === '&';
+    if (index < (spans.at(-1)?.[1] ?? 0)) continue;
+    if (!isSecretName(name!) && !(isInQuery && SECRET_PARAMETER.test(name!))) continue;
+    // `Name: value` is an HTTP header, unlike `//host:port` and `schema.table:column`.
+    if (operator === ':' && quote === '' && (isMessage || /[/@.]/.test(before + name))) continue;
+    const rest = text.slice(start, start + VALUE_LENGTH_MAX);
+    const quoted = QUOTED.exec(rest)?.[0];
+    const bare = isMessage ? rest.split(/,?\s/, 1)[0]! : rest;
+    const separator = isInQuery ? '&' : before === ';' ? ';' : /;(?=[\w ]+=|$)/;
+    const value = quoted?.slice(1, -1) ?? bare.split(separator, 1)[0]!;
+    const at = quoted === undefined ? start : start + 1;
+    spans.push([at, at + value.length]);
+  }
+  return spans;
+}
+
+/** The secrets that their surroundings give away. */
+function credentialsIn(text: string, isMessage: boolean): Span[] {
+  const spans = CREDENTIALS.flatMap((pattern) =>
+    [...text.matchAll(pattern)].map(({ indices }) => indices![1]!),
+  );
+  return [...spans, ...assignedSecrets(text, isMessage)].filter(
+    (span) => !PUBLIC_VALUE.test(text.slice(...span)),
+  );
+}
+
+function hide(text: string, spans: readonly Span[]): string {
+  let [result, at] = ['', 0];
+  for (const [start, end] of [...spans].sort(([left], [right]) => left - right)) {
+    if (start >= at) result += text.slice(at, start) + HIDDEN;
+    at = Math.max(at, end);
+  }
+  return result + text.slice(at);
+}
+
+/** null if the whole value is a secret. */
+export const publicValue = (key: string, value: string): string | null =>
+  PUBLIC_VALUE.test(value) ? value : isSecretName(key) ? null : hide(value, credentialsIn(value, false));
+
+export const publicConfig = (config: Settings): Record<string, string | null> =>
+  Object.fromEntries(Object.entries(config).map(([key, value]) => [key, publicValue(key, value)]));
+
+/** A secret as it is, and as a URL or JSON would have it. */
+function spellingsOf(secret: string): string[] {
+  const encoded = new URLSearchParams({ s: secret }).toString().slice('s='.length);
+  const decoded = new URLSearchParams(`s=${secret.replace(/[&+]/g, encodeURIComponent)}`).get('s')!;
+  return [secret, encoded, decoded, JSON.stringify(secret).slice(1, -1)];
+}
+
+function secretsOf(config: Settings): Set<string> {
+  const secrets = Object.entries(config).flatMap(([key, value]) => [
+    ...(isSecretName(key) ? [value.trim()] : []),
+    ...credentialsIn(value, false).map((span) => value.slice(...span)),
+  ]);
+  return new Set(
+    secrets
+      .filter((secret) => !PUBLIC_VALUE.test(secret))
+      // The second is the password of `user:password`.
+      .flatMap((secret) => [secret, secret.slice(secret.indexOf(':') + 1) || secret])
+      .flatMap(spellingsOf),
+  );
+}
+
+/** What the page shows anyway: the words of the public settings, and the names of users, hosts and databases. */
+function publicWordsOf(config: Settings): Set<string> {
+  return new Set(
+    Object.entries(publicConfig(config)).flatMap(([key, value]) => [
+      ...`${key} ${value}`.split(/[^a-z]+/i),
+      ...(value !== null && /(?:user|name|prefix)$/.test(key) ? [value] : []),
     ]),
   );
+}
 
-/** Connectors quote their settings and URLs in error messages. */
-export function withoutSecrets(trace: string, config: Readonly<Record<string, string>>): string {
-  const hidden = Object.entries(publicConfig(config)).filter(([, value]) => value === null);
-  if (hidden.length > HIDDEN_VALUES_MAX) return HIDDEN;
-  const isCovered = new Uint8Array(trace.length);
-  for (const [key] of hidden) {
-    const [value, isSecret] = [config[key]!, SECRET_KEY.test(key)];
-    if (value.length < (isSecret ? SECRET_LENGTH_MIN : OTHER_LENGTH_MIN)) continue;
-    for (let at = trace.indexOf(value); at >= 0; at = trace.indexOf(value, at + value.length)) {
-      const neighbours = trace.charAt(at - 1) + trace.charAt(at + value.length);
-      if (isSecret || !/\w/.test(neighbours)) isCovered.fill(1, at, at + value.length);
+/**
+ * Whether a message quotes a secret at this position, or only has the same letters there. Hiding `postgres` in
+ * `org.postgresql` or in `user "postgres"` would tell every reader the password.
+ */
+function isQuotation(text: string, [start, end]: Span, isPublicWord: boolean): boolean {
+  const [before, after] = [text.slice(Math.max(0, start - 40), start), text.slice(end, end + 100)];
+  const secret = text.slice(start, end);
+  const isDistinctive = secret.length >= 16 || (secret.length >= 8 && !/^(?:[a-z]+|\d+)$/i.test(secret));
+  if (isDistinctive && !isPublicWord) return true;
+  if (/(?:\w[.$-]?|\.java:)$/.test(before) || /^[.$-]?\w/.test(after)) return false;
+  const isLabelled =
+    /(?:password|secret|token|identified by)(?: is| was)?[ :='"(<[]{1,4}$/i.test(before) ||
+    isSecretName(/^ for configuration ([\w.-]+)/.exec(after)?.[1] ?? '');
+  return isLabelled || (!isPublicWord && secret.length >= 3);
+}
+
+/** Hides the secrets in a message. Connectors quote their settings and URLs in their errors. */
+export type Masker = (message: string) => string;
+
+export function maskerOf(config: Settings): Masker {
+  const secrets = secretsOf(config);
+  if (secrets.size > SECRETS_MAX) return () => HIDDEN;
+  const publicWords = publicWordsOf(config);
+  return (message) => {
+    const spans = credentialsIn(message, true);
+    let occurrences = 0;
+    for (const secret of secrets) {
+      for (let at = message.indexOf(secret); at >= 0; at = message.indexOf(secret, at + secret.length)) {
+        if (++occurrences > OCCURRENCES_MAX) return HIDDEN;
+        const span = [at, at + secret.length] as const;
+        if (isQuotation(message, span, publicWords.has(secret))) spans.push(span);
+      }
     }
-  }
-  let text = '';
-  for (let at = 0; at < trace.length; at++)
-    text += !isCovered[at] ? trace[at] : isCovered[at - 1] ? '' : HIDDEN;
-  return withoutCredentials(text);
+    return hide(message, spans);
+  };
 }
 
-/** Those in URLs and in `password=…`. */
-function withoutCredentials(text: string): string {
-  return text
-    .replace(/(:\/\/)[^\s/@]{1,256}@/g, `$1${HIDDEN}@`)
-    .replace(
-      /((?:password|pwd|secret|token|key|sig)\s{0,3}=\s{0,3})(?:"[^"]{0,512}"|[^\s&;,]+)/gi,
-      `$1${HIDDEN}`,
-    );
-}
+export const withoutSecrets = (message: string, config: Settings): string => maskerOf(config)(message);

@@ -1,13 +1,20 @@
 /** Explains why a pipeline of Kafka Connect has stopped. */
 import { counted } from '../../text/counted';
 import { gatherEvents, gatherReports, joined } from '../admin/reports';
-import { type ConnectOptions, type Connector, describeWorkers, readConnect } from '../cdc/connectors';
+import type { Connector } from '../cdc/connect-state';
+import { sinksOf, usesTopic } from '../cdc/connector-topics';
+import { type ConnectOptions, describeWorkers, readConnect } from '../cdc/connectors';
 import type { Cluster } from '../cluster';
 
 const REJECTIONS_SHOWN = 5;
 
-const summaryOf = ({ failure, name, state, tasks }: Connector): string =>
-  `connector ${name}: ${failure ?? `${state}, ${counted(tasks.length, 'task')}`}`;
+function summaryOf({ failure, name, state, tasks, warning }: Connector): string {
+  const summary = `connector ${name}: ${failure ?? `${state}, ${counted(tasks.length, 'task')}`}`;
+  return warning === null ? summary : `${summary}; ${warning}`;
+}
+
+const isUnhealthy = ({ failure, state, warning }: Connector): boolean =>
+  failure !== null || warning !== null || state !== 'RUNNING';
 
 /** What each worker runs; null for any other group. */
 export async function workerLines(
@@ -30,11 +37,8 @@ export async function workerLines(
   return [...lines, ...own.map(summaryOf), ...problems];
 }
 
-const usesTopic = ({ config, topics }: Connector, topic: string): boolean =>
-  topics.includes(topic) || (!!config?.['topic.prefix'] && topic.startsWith(`${config['topic.prefix']}.`));
-
-/** The connectors that write or read the topic, or that own the group, and have stopped. */
-export async function stoppedConnectorLines(
+/** The connectors that write or read the topic, or that own the group, and have stopped or have a warning. */
+export async function unhealthyConnectorLines(
   cluster: Cluster,
   subject: { readonly topic: string } | { readonly group: string },
   options: ConnectOptions,
@@ -42,7 +46,7 @@ export async function stoppedConnectorLines(
   const { connectors } = await readConnect(cluster, options);
   return connectors
     .filter((one) => ('topic' in subject ? usesTopic(one, subject.topic) : one.group === subject.group))
-    .filter(({ failure, state }) => failure !== null || state !== 'RUNNING')
+    .filter(isUnhealthy)
     .map(summaryOf);
 }
 
@@ -83,6 +87,12 @@ export async function connectorLines(
     for (const { atMs, message } of rejections.slice(0, REJECTIONS_SHOWN).reverse())
       lines.push(`${new Date(atMs).toISOString()} ${message}`);
     if (group !== null) lines.push(...(await explainGroup(group)));
+    else
+      lines.push(
+        ...sinksOf(connectors, topics)
+          .filter(isUnhealthy)
+          .map((sink) => `sink ${summaryOf(sink)}`),
+      );
   }
   return [...lines, ...problems];
 }

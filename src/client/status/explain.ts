@@ -11,7 +11,7 @@ import { describeTransaction } from '../admin/transactions';
 import type { ConnectOptions } from '../cdc/connectors';
 import type { Cluster } from '../cluster';
 import { check, ResponseError } from '../errors';
-import { connectorLines, stoppedConnectorLines, workerLines } from './explain-connect';
+import { connectorLines, unhealthyConnectorLines, workerLines } from './explain-connect';
 import { firstRecordFinder, measureLags } from './unread';
 
 export type ExplainSubject =
@@ -50,8 +50,8 @@ export async function explain(
       ? topicLines(cluster, subject.topic)
       : transactionLines(cluster, subject.transaction));
   const events = await eventLines(cluster, subject, 'the log of the broker does not mention it');
-  const stopped = 'transaction' in subject ? [] : await stoppedConnectorLines(cluster, subject, connect);
-  return [...lines, ...stopped, ...events];
+  const connectors = 'transaction' in subject ? [] : await unhealthyConnectorLines(cluster, subject, connect);
+  return [...lines, ...connectors, ...events];
 }
 
 /** The latest events, oldest first. @param ifNone  The line that stands in for them if there are none. */

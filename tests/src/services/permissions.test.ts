@@ -3,6 +3,7 @@ import { routes as adminRoutes } from '../../../src/services/admin/router';
 import { from, portsOf, type Reply, RouteClient, securedWith } from './support/route-client';
 import {
   CLUSTER,
+  CONFIG_TOPIC,
   CONSOLE,
   createInstance,
   INSTANCE,
@@ -51,7 +52,10 @@ function allExcept(required: string): string[] {
   const all = Object.keys(NAMES).flatMap((resource) => OPERATIONS.map((one) => `${one} ${resource}`));
   // Read on any topic is enough for a consumer instance.
   const others = required === USE_INSTANCE ? ['ALL GROUP other'] : ['ALL TOPIC other', 'ALL GROUP other'];
-  return [...all.filter((one) => !excluded.includes(one)), ...others];
+  const allowed = all.filter((one) => !excluded.includes(one));
+  const [, topic] = /^\w+ TOPIC (\S+)$/.exec(required) ?? [];
+  const onNamed = allowed.flatMap((one) => (topic && one.endsWith('TOPIC') ? `${one} ${topic}` : []));
+  return [...allowed, ...onNamed, ...others];
 }
 
 /** There is one user for each set of permissions. */
@@ -117,15 +121,16 @@ beforeAll(async () => {
     topic: 'orders',
     lines: '{"key":"k","value":"paid"}\n'.repeat(2),
   });
-  await client.asRoot(`${CONSOLE}topic/create`, {
-    topic: STATUS_TOPIC,
-    configs: { 'cleanup.policy': 'compact' },
-  });
-  const status = { state: 'FAILED', trace: 'worker-trace', worker_id: 'w' };
-  await client.asRoot(`${CONSOLE}produce`, {
-    topic: STATUS_TOPIC,
-    lines: JSON.stringify({ key: 'status-connector-shop', value: JSON.stringify(status) }),
-  });
+  for (const [topic, key, value] of [
+    [STATUS_TOPIC, 'status-connector-shop', { state: 'FAILED', trace: 'worker-trace', worker_id: 'w' }],
+    [CONFIG_TOPIC, 'connector-shop', { properties: {} }],
+  ]) {
+    await client.asRoot(`${CONSOLE}topic/create`, { topic, configs: { 'cleanup.policy': 'compact' } });
+    await client.asRoot(`${CONSOLE}produce`, {
+      topic,
+      lines: JSON.stringify({ key, value: JSON.stringify(value) }),
+    });
+  }
   params.guid = (await client.asRoot('registry GET /subjects/:subject/versions/:version')).guid;
 });
 

@@ -5,7 +5,12 @@ export interface CdcCalls {
   /** From the topics of Connect that the user may read. */
   connectors: Call<
     Empty,
-    { workers: { id: string; group: string }[]; connectors: ConnectorSummary[]; problems: string[] }
+    {
+      workers: { id: string; group: string }[];
+      connectors: ConnectorSummary[];
+      problems: string[];
+      creationDenial: Denial;
+    }
   >;
   /** `statusTopic` chooses among connectors of one name. */
   connector: Call<{ connector: string; statusTopic?: string }, ConnectorDetail>;
@@ -14,6 +19,14 @@ export interface CdcCalls {
     { connector: string; worker: string; action: 'pause' | 'resume' | 'restart' },
     Change
   >;
+  /** `config` is JSON: the settings with their `name`, or `{"name": …, "config": {…}}`. */
+  'connector/create': Call<{ config: string }, Change & { connector: string }>;
+  /** Fails unless the connector's `config` is still `original`. A masked value that is unchanged keeps its secret. */
+  'connector/alter': Call<
+    { connector: string; worker: string; original: NonNullable<ConnectorDetail['config']>; config: string },
+    Change
+  >;
+  'connector/delete': Call<{ connector: string; worker: string }, Change>;
 }
 
 export interface CdcStreams {
@@ -28,17 +41,22 @@ export interface RunState {
   readonly trace: string | null;
 }
 
-interface ConnectorOutline {
+export interface ConnectorHealth {
   readonly name: string;
   readonly statusTopic: string;
-  readonly kind: 'source' | 'sink' | null;
+  readonly state: string;
   /** Why it has stopped. */
   readonly failure: string | null;
+  /** About its dead letters or its overdue heartbeats. */
+  readonly warning: string | null;
+}
+
+interface ConnectorOutline extends ConnectorHealth {
+  readonly kind: 'source' | 'sink' | null;
 }
 
 export interface ConnectorSummary extends ConnectorOutline {
   className: string | null;
-  state: string;
   tasks: number;
   runningTasks: number;
   topics: number;
@@ -46,7 +64,7 @@ export interface ConnectorSummary extends ConnectorOutline {
 
 export interface ConnectorDetail extends ConnectorOutline, RunState {
   readonly tasks: readonly (RunState & { readonly id: number })[];
-  /** A value that may be a secret is null. null without Read on the config topic. */
+  /** A value that is a secret is null, and a secret within a value is `[hidden]`. null without Read on the config topic. */
   readonly config: Readonly<Record<string, string | null>> | null;
   /** The consumer group of a sink. */
   readonly group: string | null;
@@ -54,7 +72,13 @@ export interface ConnectorDetail extends ConnectorOutline, RunState {
   readonly positions: readonly { readonly partition: string; readonly offset: string }[];
   tables: TableSummary[];
   problems: string[];
+  /** The sink connectors of its topics. */
+  sinks: ConnectorHealth[];
+  deadLetterTopic: string | null;
+  /** Of pausing, resuming and restarting. */
   denial: Denial;
+  /** Of editing and deleting. */
+  editDenial: Denial;
 }
 
 /** A value that is unknown is null. */
@@ -66,7 +90,7 @@ export interface TableSummary {
   /** Of the newest change: its record's timestamp, minus the time of its commit by the database's clock. */
   delayMs: number | null;
   lastChangeMs: number | null;
-  sinks: { group: string; lagMs: number | null }[];
+  sinks: { group: string; lagMs: number | null; connector?: string }[];
 }
 
 export interface RowPage {

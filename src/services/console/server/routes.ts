@@ -4,7 +4,9 @@ import { addAcls, explainAccess, listAcls, removeAcls } from './acls';
 import type { Calls, Streams } from './api';
 import { alterSetting, describeMirrors, listSettings } from './brokers';
 import { readRecord, readRecords, tail } from './browse';
-import { connectOptionsOf, controlConnector, describeConnector, listConnectors } from './connectors';
+import { connectOptionsOf } from './connect-access';
+import { alterConnector, controlConnector, createConnector, deleteConnector } from './connector-changes';
+import { describeConnector, listConnectors } from './connectors';
 import type { Context } from './context';
 import { download } from './download';
 import { invalid } from './errors';
@@ -73,6 +75,9 @@ export const calls: {
   connectors: listConnectors,
   connector: describeConnector,
   'connector/control': controlConnector,
+  'connector/create': createConnector,
+  'connector/alter': alterConnector,
+  'connector/delete': deleteConnector,
   acls: listAcls,
   access: explainAccess,
   'acl/add': addAcls,

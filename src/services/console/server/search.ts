@@ -1,15 +1,17 @@
 /** Searches topics, and lists the records of one key. */
 
 import { baseOffsetOf, recordCountOf } from '../../../../protocol/batch';
+import { isConfigTopic } from '../../../client/cdc/connect-topics';
 import { partitionOf } from '../../../client/produce/partitioner';
 import { heapBytesOf } from '../../../http/json';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { Operation } from '../../../security/authorizer/actions';
 import { counted } from '../../../text/counted';
 import type { RecordAddress, RecordRow, SearchLine } from './api';
+import { connectOptionsOf } from './connect-access';
 import { type Context, seesTopic } from './context';
 import { Decoder, HISTORY } from './decoder';
-import { ConsoleError, codeOf } from './errors';
+import { ConsoleError, codeOf, unlessExpected } from './errors';
 import { excerptOf, type Filter, filterOf, narrowed } from './filter';
 import { type Input, isName } from './input';
 import { meaningOf, parseQuery } from './query';
@@ -92,7 +94,8 @@ interface Search {
   readonly firstLine?: Pick<SearchLine, 'meanings' | 'tailCursor'>;
 }
 
-function readableTopics(context: Context, problems: string[]) {
+/** The topics of a search that names none. Connect's config topic is left out, because its records hold passwords. */
+async function searchedTopics(context: Context, problems: string[]) {
   const visible = [...context.broker.services.metadata.image.topicsByName.values()].filter(
     ({ isInternal, name }) => !isInternal && name !== SCHEMAS_TOPIC_NAME && seesTopic(context, name),
   );
@@ -101,7 +104,15 @@ function readableTopics(context: Context, problems: string[]) {
     problems.push(
       `Not searched: ${counted(visible.length - readable.length, 'topic')} that ${context.principal} may not read.`,
     );
-  return readable;
+  const options = connectOptionsOf(context);
+  const searched: typeof readable = [];
+  for (const topic of readable) {
+    const isConfig = await isConfigTopic(context.cluster, topic, options).catch(unlessExpected);
+    if (isConfig === null) problems.push(`Not searched: ${topic.name}, which is not available.`);
+    else if (!isConfig) searched.push(topic);
+  }
+  context.memory.release('batch');
+  return searched;
 }
 
 export async function* search(input: Input, context: Context): AsyncGenerator<SearchLine> {
@@ -115,7 +126,9 @@ export async function* search(input: Input, context: Context): AsyncGenerator<Se
   if (missing !== undefined) throw new ConsoleError('not-found', `There is no topic ${missing}`);
   const problems: string[] = [];
   const topics =
-    named.length > 0 ? named.map((topic) => topicsByName.get(topic)!) : readableTopics(context, problems);
+    named.length > 0
+      ? named.map((topic) => topicsByName.get(topic)!)
+      : await searchedTopics(context, problems);
   const indexes = input.partitions();
   const partitions = topics.flatMap(({ name, partitions: all }) =>
     all

@@ -1,4 +1,7 @@
 /** The tables behind change topics: their traffic, and their rows. */
+
+import type { Connector } from '../../../client/cdc/connect-state';
+import { sinksOf } from '../../../client/cdc/connector-topics';
 import { gapWarnings, TablePass } from '../../../client/cdc/table';
 import { Operation } from '../../../security/authorizer/actions';
 import { selectedLogs } from './browse';
@@ -25,6 +28,7 @@ const PROGRESS_INTERVAL_MS = 300;
 
 export async function measureTables(
   all: readonly string[],
+  sinks: readonly Connector[],
   context: Context,
 ): Promise<{ tables: TableSummary[]; omitted: number }> {
   const { topicsByName } = context.broker.services.metadata.image;
@@ -43,13 +47,16 @@ export async function measureTables(
     const traffic = seesTopic(context, topic, Operation.read)
       ? await measureTraffic(topic, MEASURED_BYTES / shown.length, decoder, context).catch(unlessExpected)
       : null;
+    const readers = new Map<string, TableSummary['sinks'][number]>(
+      own.map((one) => [one.group, { group: one.group, lagMs: isExact || !isMixed(one) ? one.lagMs : null }]),
+    );
+    // A sink that has failed on its first record has neither members nor offsets in its group.
+    for (const { group, name } of sinksOf(sinks, [topic]))
+      readers.set(group!, { group: group!, lagMs: readers.get(group!)?.lagMs ?? null, connector: name });
     tables.push({
       topic,
       ...(traffic ?? { table: null, changesPerSecond: null, delayMs: null, lastChangeMs: null }),
-      sinks: own.map((group) => ({
-        group: group.group,
-        lagMs: isExact || !isMixed(group) ? group.lagMs : null,
-      })),
+      sinks: [...readers.values()],
     });
   }
   return { tables, omitted: all.length - shown.length };

@@ -1,43 +1,102 @@
-import { publicConfig, withoutSecrets } from '../../../../src/client/cdc/secrets';
+import { publicValue, withoutSecrets } from '../../../../src/client/cdc/secrets';
 
-test.each([
-  ['connector.class', 'io.debezium.Postgres', true],
-  ['table.include.list', 'public.people', true],
-  ['database.password', 'hunter22', false],
-  ['database.password', ['$', '{file:/secrets:password}'].join(''), true],
-  ['connection.url', 'jdbc:postgresql://db?password=x', false],
-  ['mongodb.connection.string', 'mongodb://u:p@db', false],
-  ['producer.override.sasl.jaas.config', 'Module required password="x";', false],
-  ['secret.mode', 'x', false],
-  ['an.unknown.setting', 'x', false],
-  ['an.unknown.setting', 'true', true],
-])('%s=%s is shown: %s', (key, value, isShown) => {
-  expect(publicConfig({ [key]: value })).toEqual({ [key]: isShown ? value : null });
+const words = (text: string): string[] => text.trim().split(/\s+/);
+const REFERENCE = ['$', '{file:/secrets:password}'].join('');
+
+test.each(
+  words(`database.password database.sslpassword db.pass connection.pwd ssl.key.password ssl.keystore.key
+    producer.override.sasl.jaas.config value.converter.basic.auth.user.info bearer.auth.token splunk.hec.token
+    aws.secret.access.key aws.access.key.id camel.kamelet.aws-s3-sink.secretKey AWS_SESSION_TOKEN azblob.account.key
+    fs.azure.account.key.shop.dfs.core.windows.net gcs.credentials.json keyfile snowflake.private.key
+    snowflake.private.key.passphrase iceberg.catalog.credential datadog.api.key apikey connect.cosmos.master.key
+    azure.eventhubs.sas.key oauth2.client.secret http.headers.authorization slack.webhook.url confluent.license
+    transforms.encrypt.key transforms.encrypt.cipher_data_keys transforms.encrypt.secret redis.auth`),
+)('%s is hidden, unless it refers to a config provider', (key) => {
+  expect([publicValue(key, 'x'), publicValue(key, REFERENCE)]).toEqual([null, REFERENCE]);
+});
+
+test.each(
+  words(`database.user skipped.operations transforms.route.regex key.converter message.key.columns primary.key.mode
+    key.converter.schema.registry.url basic.auth.credentials.source s3.credentials.provider.class ssl.keystore.location
+    sasl.oauthbearer.token.endpoint.url mongodb.authsource rabbitmq.routing.key transforms.maskPassword.replacement
+    snapshot.select.statement.overrides.public.secrets an.unknown.setting`),
+)('%s is shown', (key) => {
+  expect(publicValue(key, 'x')).toBe('x');
 });
 
 test.each([
-  ['wrong password hunter22, or hunter', 'wrong password [hidden], or [hidden]'],
-  ['cannot open mongodb://u:p@db/x', 'cannot open mongodb://[hidden]@db/x'],
-  ['jdbc:x://db?user=u&password=p&ssl=1', 'jdbc:x://db?user=u&password=[hidden]&ssl=1'],
-  ['Module required password="a b";', 'Module required password=[hidden];'],
-  ['no driver for thin:scott/tiger@db', 'no driver for [hidden]'],
-  ['at io.postgresql: user "postgres"', 'at io.postgresql: user "[hidden]"'],
-  ['[hi', '[hidden]'],
-  ['table people is missing', 'table people is missing'],
-])('the trace "%s" is shown as "%s"', (trace, expected) => {
-  const config = {
-    'api.key': 'hunter',
-    'db.pass': 'hunter22',
-    'connection.url': 'thin:scott/tiger@db',
-    'database.user': 'postgres',
-    'table.include.list': 'people',
-    // These occur in the replacement.
-    token1: '[hi',
-    token2: 'dde',
-  };
-  expect(withoutSecrets(trace, config)).toBe(expected);
+  'jdbc:sqlserver://db:1433;user=me@corp;encrypt=true',
+  'http://secrets:8081,http://b:8081/a@b',
+  'public.secrets:id;public.token:id',
+  `jdbc:postgresql://db/shop?password=${REFERENCE}&ssl=true`,
+  'Basic authentication failed',
+  'SinkRecord{key=7, value=8}',
+])('%s has no secret', (text) => {
+  expect([publicValue('a', text), withoutSecrets(text, {})]).toEqual([text, text]);
 });
 
-test('credentials are removed from a setting that is shown', () => {
-  expect(publicConfig({ file: '/x?sig=abc' })).toEqual({ file: '/x?sig=[hidden]' });
+// The angle brackets enclose what is hidden.
+describe.each([
+  'mongodb+srv://<app:SECRET>@a.example/?appName=a@b',
+  'mongodb://<app:SECRET>@a:27017,b:27017/shop',
+  'amqp://<me@corp:SECRET>@mq',
+  'redis://<:SECRET>@cache',
+  'jdbc:postgresql://db/shop?user=app&password=<SECRET>&ssl=true',
+  'jdbc:sqlserver://db:1433;password=<SECRET>;encrypt=true',
+  'jdbc:sqlserver://db;PWD={<SECRET>};encrypt=true',
+  'jdbc:db2://db:50000/shop:password=<SECRET>;user=app;',
+  'jdbc:oracle:thin:app/"<SECRET>"@db:1521/shop',
+  'Endpoint=sb://bus/;SharedAccessKeyName=app;SharedAccessKey=<SECRET>',
+  'https://store/blob?sv=1&sig=<SECRET>',
+  'Module required username="app" password="<SECRET>";',
+  '{"client_email":"a@b","private_key": "<SECRET>"}',
+  '-----BEGIN RSA PRIVATE KEY-----<SECRET>-----END RSA PRIVATE KEY-----',
+])('%s', (template) => {
+  test.each(['swordfish', 'Tr1cky-pw', 'p@ss:w0rd', 'a/b+c==', 'pä$$,w(rd'])('hides %s', (secret) => {
+    const value = template.replace(/[<>]/g, '').replace('SECRET', () => secret);
+    const shown = template.replace(/<.*>/, '[hidden]');
+    expect(publicValue('connection', value)).toBe(shown);
+    expect(withoutSecrets(`cannot open ${value} now`, {})).toBe(`cannot open ${shown} now`);
+    expect(withoutSecrets(`login ${secret} failed`, { connection: value })).toBe('login [hidden] failed');
+  });
+});
+
+test.each([
+  ['Accept:text/plain|X-Api-Key: abc', 'Accept:text/plain|X-Api-Key: [hidden]'],
+  ['Bearer eyJhbGci.x-y', 'Bearer [hidden]'],
+  ['jdbc:oracle:thin:scott/tiger@db', 'jdbc:oracle:thin:scott/[hidden]@db'],
+  ['jdbc:sqlserver://db;password=a b&c;x=1', 'jdbc:sqlserver://db;password=[hidden];x=1'],
+])('the value %s is shown as %s', (value, expected) => {
+  expect(publicValue('a', value)).toBe(expected);
+});
+
+const TRACE = `io.debezium.DebeziumException: replication slot "debezium" of shop_user1 is active
+\tat io.debezium.connector.postgresql.Task.start(Task.java:123)
+Caused by: org.postgresql.util.PSQLException: password authentication failed for user "postgres" (using password: YES)`;
+
+test.each(words('postgres postgresql debezium password shop_user1 util start 123 sql is a'))(
+  'the password %s leaves no gap in a trace that would give it away, and is hidden where it is quoted',
+  (password) => {
+    const config = {
+      'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
+      'database.user': 'postgres',
+      'database.dbname': 'shop_user1',
+      'database.password': password,
+    };
+    expect(withoutSecrets(TRACE, config)).toBe(TRACE);
+    for (const text of ["wrong password '#'", 'Invalid value # for configuration database.password'])
+      expect(withoutSecrets(text.replace('#', password), config)).toBe(text.replace('#', '[hidden]'));
+  },
+);
+
+test.each([
+  [{ 'api.key': 'hunter', 'db.pass': 'hunter22' }, 'xhunter22, or hunter.', 'x[hidden], or [hidden].'],
+  [{ 'basic.auth.user.info': 'app:s3cret' }, 'app sent s3cret', 'app sent [hidden]'],
+  [{ 'sasl.jaas.config': 'M required password="s3cret";' }, "no key 's3cret'", "no key '[hidden]'"],
+  [{ password: 'a"b@c' }, 'a%22b%40c or a\\"b@c', '[hidden] or [hidden]'],
+  [{ uri: 'mongodb://u:a%40b+c@db' }, 'not a@b+c', 'not [hidden]'],
+  [{ token: '[hi', secret: 'dde' }, '[hi', '[hidden]'],
+  [{ password: ' ' }, '{password=old, user=app}', '{password=[hidden], user=app}'],
+])('with %j, the message %s is shown as %s', (config, message, expected) => {
+  expect(withoutSecrets(message, config)).toBe(expected);
 });

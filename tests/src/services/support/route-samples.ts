@@ -77,6 +77,7 @@ const unusedAcl = {
 const newUser = { user: 'unused', password: 'secret', isNew: true };
 /** `orders` is not compacted, so it cannot be one of Connect's topics. */
 export const STATUS_TOPIC = 'connect-status';
+export const CONFIG_TOPIC = 'pipelines';
 
 const consoleSamples = [
   rows(`${CONSOLE}overview`, 'DESCRIBE CLUSTER', { body: {}, reveals: 'diskTotalBytes' }),
@@ -105,6 +106,14 @@ const consoleSamples = [
     ...change({ connector: 'shop', worker: 'w', action: 'pause' }),
     status: 409,
   }),
+  rows(
+    `${CONSOLE}connector/{create,alter,delete}`,
+    `READ TOPIC ${CONFIG_TOPIC}, WRITE TOPIC ${CONFIG_TOPIC}`,
+    {
+      ...change({ connector: 'shop', worker: 'w', original: {}, config: '{}' }),
+      status: 409,
+    },
+  ),
   rows(`${CONSOLE}example`, READ_SCHEMA, { body: { subject } }),
   rows(`${CONSOLE}compatibility`, READ_SCHEMA, { body: newSchema }),
   rows(`${CONSOLE}subject/register`, 'WRITE TOPIC', change(newSchema)),

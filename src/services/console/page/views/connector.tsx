@@ -1,15 +1,16 @@
-import type { ConnectorDetail, RunState, TableSummary } from '../../server/cdc-api';
+import type { ConnectorDetail, ConnectorHealth, RunState, TableSummary } from '../../server/cdc-api';
 import { call } from '../core/api';
 import { compact, duration, NONE } from '../core/format';
 import { link, parameter } from '../core/router';
 import { useCall } from '../core/use-call';
 import { InlineJson, LongText } from '../ui/code';
 import { Badge, ChangeButton, CopyButton, FOCUSABLE } from '../ui/controls';
-import { reportChange, reportFailure } from '../ui/dialog';
+import { openDialog, reportChange, reportFailure } from '../ui/dialog';
 import { Ago, Card, Facts, GroupLink, Header, Scroller, TopicLink } from '../ui/layout';
 import { Await, Notice, Problems } from '../ui/states';
 import { type Column, Table } from '../ui/table';
 import { Explanation } from '../ui/timeline';
+import { DeleteDialog, EditDialog } from './connector-dialogs';
 import { RunBadge } from './connectors';
 
 const TABLE_COLUMNS: readonly Column<TableSummary>[] = [
@@ -26,7 +27,7 @@ const TABLE_COLUMNS: readonly Column<TableSummary>[] = [
         </a>
       ),
   },
-  { title: 'Topic', cell: (row) => <TopicLink topic={row.topic} /> },
+  { title: 'Topic', width: 240, isShrinkable: true, cell: (row) => <TopicLink topic={row.topic} /> },
   {
     title: 'Changes/s',
     hint: 'In the last minute',
@@ -49,11 +50,29 @@ const TABLE_COLUMNS: readonly Column<TableSummary>[] = [
     isOptional: true,
     cell: (row) => <Ago atMs={row.lastChangeMs} />,
   },
-  {
-    title: 'Sinks',
-    hint: 'Each group with the age of its oldest unread record',
-    cell: ({ sinks }) =>
-      sinks.map(({ group, lagMs }) => (
+];
+
+const isUnhealthy = ({ failure, warning }: ConnectorHealth): boolean => (failure ?? warning) !== null;
+
+const SinkLink = ({ name, statusTopic }: ConnectorHealth) => (
+  <a href={link(['connectors', name], { in: statusTopic })}>{name}</a>
+);
+
+/** The lag of a broken sink says nothing, so its state is shown instead. Those come first, since the cell may be cut. */
+const sinksColumn = (broken: readonly ConnectorHealth[]): Column<TableSummary> => ({
+  title: 'Sinks',
+  hint: 'Each broken sink with its state, and each other group with the age of its oldest unread record',
+  cell: ({ sinks }) => [
+    ...broken
+      .filter(({ name }) => sinks.some(({ connector }) => connector === name))
+      .map((sink) => (
+        <span key={`${sink.statusTopic}:${sink.name}`}>
+          <SinkLink {...sink} /> <RunBadge {...sink} />{' '}
+        </span>
+      )),
+    ...sinks
+      .filter(({ connector }) => !broken.some(({ name }) => name === connector))
+      .map(({ group, lagMs }) => (
         <span key={group}>
           <GroupLink group={group} />{' '}
           <Badge tone={lagMs ? 'warning' : 'plain'}>
@@ -61,8 +80,8 @@ const TABLE_COLUMNS: readonly Column<TableSummary>[] = [
           </Badge>{' '}
         </span>
       )),
-  },
-];
+  ],
+});
 
 const TASK_COLUMNS: readonly Column<ConnectorDetail['tasks'][number]>[] = [
   { title: 'Task', width: 70, cell: (row) => row.id },
@@ -85,7 +104,7 @@ function Config({ config }: Pick<ConnectorDetail, 'config'>) {
   if (config === null)
     return <p class="none">Connect's config topic cannot be read, or lacks this connector.</p>;
   const hidden = (
-    <span class="absent" title="It may be a secret">
+    <span class="absent" title="It is a secret">
       hidden
     </span>
   );
@@ -93,17 +112,38 @@ function Config({ config }: Pick<ConnectorDetail, 'config'>) {
   return <Facts of={Object.fromEntries(entries.map(([key, value]) => [key, value ?? hidden]))} />;
 }
 
+function Health({ failure, warning, deadLetterTopic, kind, sinks }: ConnectorDetail) {
+  return (
+    <>
+      {failure !== null && <Notice tone="bad">This connector has stopped: {failure}</Notice>}
+      {warning !== null && (
+        <Notice>
+          This connector is degraded: {warning.replace(/\.?$/, '.')}{' '}
+          {deadLetterTopic !== null && <TopicLink topic={deadLetterTopic} />}
+        </Notice>
+      )}
+      {kind !== 'sink' &&
+        sinks.filter(isUnhealthy).map((sink) => (
+          <Notice key={`${sink.statusTopic}:${sink.name}`} tone={sink.failure === null ? 'warning' : 'bad'}>
+            Sink <SinkLink {...sink} />: {sink.failure ?? sink.warning}
+          </Notice>
+        ))}
+    </>
+  );
+}
+
 function Details({ detail }: { detail: ConnectorDetail }) {
-  const { name, failure, problems, tables, tasks, positions, group, config } = detail;
+  const { name, problems, sinks, tables, tasks, positions, group, config } = detail;
+  const columns = [...TABLE_COLUMNS, sinksColumn(sinks.filter(isUnhealthy))];
   return (
     <Scroller label="Connector">
-      {failure !== null && <Notice tone="bad">This connector has stopped: {failure}</Notice>}
+      <Health {...detail} />
       <Problems of={problems} />
       <Card title="Tables and topics">
         {tables.length === 0 ? (
-          <p class="none">Connect has recorded no topic for this connector that you may see.</p>
+          <p class="none">This connector has no topic yet that you may see.</p>
         ) : (
-          <Table label="Tables" rows={tables} columns={TABLE_COLUMNS} keyOf={(row) => row.topic} />
+          <Table label="Tables" rows={tables} columns={columns} keyOf={(row) => row.topic} />
         )}
       </Card>
       <Trace title="Error of the connector" run={detail} />
@@ -144,7 +184,8 @@ function Details({ detail }: { detail: ConnectorDetail }) {
 
 const ACTIONS = { pause: 'Pause', resume: 'Resume', restart: 'Restart' } as const;
 
-function Controls({ detail: { name, worker, state, denial } }: { detail: ConnectorDetail }) {
+function Controls({ detail }: { detail: ConnectorDetail }) {
+  const { name, worker, state, denial, editDenial } = detail;
   const run = (action: keyof typeof ACTIONS): void =>
     void call('connector/control', { connector: name, worker, action }).then(
       (change) => reportChange(`Connect will ${action} ${name}`, change),
@@ -157,6 +198,16 @@ function Controls({ detail: { name, worker, state, denial } }: { detail: Connect
           {ACTIONS[action]}
         </ChangeButton>
       ))}
+      <ChangeButton denial={editDenial} onClick={() => openDialog(<EditDialog detail={detail} />)}>
+        Edit
+      </ChangeButton>
+      <ChangeButton
+        kind="danger"
+        denial={editDenial}
+        onClick={() => openDialog(<DeleteDialog detail={detail} />)}
+      >
+        Delete
+      </ChangeButton>
     </>
   );
 }

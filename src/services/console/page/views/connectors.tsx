@@ -1,19 +1,26 @@
-import type { ConnectorSummary } from '../../server/cdc-api';
+import type { ConnectorHealth, ConnectorSummary } from '../../server/cdc-api';
 import { counted, NONE } from '../core/format';
 import { link } from '../core/router';
 import { isRestricted } from '../core/session';
 import { useCall } from '../core/use-call';
-import { Badge, FilterBox, type Tone } from '../ui/controls';
+import { Badge, ChangeButton, FilterBox, type Tone } from '../ui/controls';
+import { openDialog } from '../ui/dialog';
 import { Header } from '../ui/layout';
 import { List } from '../ui/list';
 import { Await, Empty, Problems } from '../ui/states';
 import { type Column, numberColumn } from '../ui/table';
+import { CreateDialog } from './connector-dialogs';
 
 const TONES: Readonly<Record<string, Tone>> = { RUNNING: 'good', FAILED: 'bad', LOST: 'bad' };
 
 /** Connect reports a connector as RUNNING even if all its tasks have failed. */
-export function RunBadge({ state, failure = null }: { state: string; failure?: string | null }) {
+export function RunBadge({
+  state,
+  failure = null,
+  warning = null,
+}: { state: string } & Partial<ConnectorHealth>) {
   if (state === 'RUNNING' && failure !== null) return <Badge tone="bad">TASK FAILED</Badge>;
+  if (state === 'RUNNING' && warning !== null) return <Badge tone="warning">DEGRADED</Badge>;
   return <Badge tone={TONES[state] ?? 'warning'}>{state}</Badge>;
 }
 
@@ -32,7 +39,7 @@ const COLUMNS: readonly Column<ConnectorSummary>[] = [
     cell: (row) => `${row.runningTasks} of ${row.tasks}`,
   }),
   numberColumn('Topics', 76, (row) => row.topics, { isOptional: true }),
-  { title: 'Cause', cell: (row) => row.failure },
+  { title: 'Cause', cell: (row) => row.failure ?? row.warning },
 ];
 
 const NO_CONNECTORS = (
@@ -46,9 +53,19 @@ const NO_CONNECTORS = (
 
 export function Connectors() {
   const loaded = useCall('connectors', {}, 3000);
+  const create = (
+    <ChangeButton
+      kind="primary"
+      icon="plus"
+      denial={loaded.data?.creationDenial}
+      onClick={() => openDialog(<CreateDialog />)}
+    >
+      Create connector
+    </ChangeButton>
+  );
   return (
     <>
-      <Header title="Connectors" />
+      <Header title="Connectors" actions={create} />
       <div class="toolbar">
         <FilterBox label="Filter by name, class or state" />
       </div>
@@ -60,7 +77,9 @@ export function Connectors() {
               noun="Connector"
               all={connectors}
               columns={COLUMNS}
-              textOf={(row) => `${row.name} ${row.className} ${row.kind} ${row.state} ${row.failure ?? ''}`}
+              textOf={(row) =>
+                `${row.name} ${row.className} ${row.kind} ${row.state} ${row.failure ?? ''} ${row.warning === null ? '' : `DEGRADED ${row.warning}`}`
+              }
               keyOf={(row) => `${row.statusTopic}:${row.name}`}
               hrefOf={(row) => link(['connectors', row.name], { in: row.statusTopic })}
               empty={

@@ -84,7 +84,10 @@ export function Search() {
       {query === '' ? (
         <Scroller label="How to search">
           <Empty icon="search" title="Find a record in any topic">
-            <p>The broker searches its own logs. A record must match every term.</p>
+            <p>
+              The broker searches its own logs. A record must match every term. Internal topics and Connect's
+              config topic are searched only if you name them.
+            </p>
             <QueryHelp />
           </Empty>
         </Scroller>

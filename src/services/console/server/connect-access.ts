@@ -1,0 +1,100 @@
+/** Which of Connect's topics a user may read, and whether the user may change the settings of connectors. */
+import { isConfigTopic, READ_MEMORY_BYTES } from '../../../client/cdc/connect-topics';
+import { type ConnectOptions, STATE_BYTES } from '../../../client/cdc/connectors';
+import { Operation, Resource } from '../../../security/authorizer/actions';
+import { brokerCaller } from '../../../security/principal';
+import { CONSOLE_CLIENT_ID } from '../../../telemetry/reports';
+import { clientFor } from '../../admin/client';
+import type { Denial } from './common-api';
+import { callConnect, URL_KEY, urlDenial } from './connect-rest';
+import { type Context, seesCluster, seesTopic } from './context';
+import { denialOf } from './denials';
+import { ConsoleError } from './errors';
+
+/** Connect refuses topics that are not. */
+function isCompacted({ broker }: Context, topic: string): boolean {
+  const { config, metadata } = broker.services;
+  const policy = metadata.image.topicsByName.get(topic)?.configs.get('cleanup.policy');
+  return (policy ?? config.value('log.cleanup.policy'))?.includes('compact') === true;
+}
+
+const topicsOf = ({ broker }: Context) =>
+  [...broker.services.metadata.image.topicsByName.values()].filter(({ isInternal }) => !isInternal);
+
+export function connectOptionsOf(context: Context): ConnectOptions {
+  const mayRead = (topic: string): boolean => seesTopic(context, topic, Operation.read);
+  return {
+    known: context.samples.connectRoles,
+    nowMs: context.nowMs,
+    seesAllGroups: seesCluster(context),
+    seesGroup: (group) => context.permissions.sees(Operation.describe, Resource.group, group),
+    mayRead,
+    mayBelong: (topic) => isCompacted(context, topic) && mayRead(topic),
+    beforeListing: () => context.memory.reserveListing('groups', 'topics'),
+    beforeReading: async () => {
+      await context.memory.reserve('batch', READ_MEMORY_BYTES + STATE_BYTES);
+      if (context.isSliceOver()) await context.pause();
+    },
+  };
+}
+
+function denialOn(context: Context, configTopics: readonly string[], isLogged: boolean): Denial {
+  for (const topic of configTopics) {
+    const denial =
+      denialOf(context, 'Read', 'topic', topic, isLogged) ??
+      denialOf(context, 'Write', 'topic', topic, isLogged);
+    if (denial === null) continue;
+    return seesTopic(context, topic)
+      ? denial
+      : `${context.principal} needs Read and Write permission on every config topic of Connect`;
+  }
+  return null;
+}
+
+/** For the buttons of a page, from the config topics that have been found so far. */
+export function editDenial(context: Context): Denial {
+  const found = topicsOf(context).filter(({ id }) => context.samples.connectRoles.get(id) === 'config');
+  return (
+    denialOn(
+      context,
+      found.map(({ name }) => name),
+      false,
+    ) ?? urlDenial(context)
+  );
+}
+
+async function allConfigTopics(context: Context): Promise<string[]> {
+  const { timeoutMs } = context.cluster;
+  const cluster = clientFor(context.broker, brokerCaller, { clientId: CONSOLE_CLIENT_ID, timeoutMs });
+  const search = { ...connectOptionsOf(context), mayBelong: (topic: string) => isCompacted(context, topic) };
+  const names: string[] = [];
+  try {
+    // Without session keys, the config topic is empty until the first connector is created.
+    for (const topic of topicsOf(context))
+      if ((await isConfigTopic(cluster, topic, search)) ?? /config/i.test(topic.name)) names.push(topic.name);
+    return names;
+  } finally {
+    cluster.destroy();
+    context.memory.release('batch');
+  }
+}
+
+/**
+ * Connect's API does not name its config topic, and users can make a topic of their own look like one. So the broker
+ * finds all of them with its own permissions, and the user must be allowed to read and write each.
+ */
+export async function demandConfigAccess(context: Context): Promise<void> {
+  const { broker } = context;
+  const topics = await allConfigTopics(context);
+  const denial = denialOn(context, topics, true);
+  if (denial !== null) throw new ConsoleError('forbidden', denial);
+  if (topics.length === 0)
+    throw new ConsoleError(
+      'conflict',
+      urlDenial(context) ??
+        'No config topic of Connect was found, so your permissions on it cannot be checked',
+    );
+  const worker = await callConnect<{ kafka_cluster_id: string }>(context, 'GET', '/');
+  if (worker?.kafka_cluster_id !== broker.clusterId)
+    throw new ConsoleError('conflict', `${URL_KEY} names no Connect worker of this Kafka cluster`);
+}

@@ -1,0 +1,61 @@
+/** Turns the text of the connector editor into the settings that Connect gets. */
+import type { Settings } from '../../../client/cdc/connect-state';
+import { textOf } from '../../../client/cdc/json-fields';
+import { HIDDEN, publicValue } from '../../../client/cdc/secrets';
+import { InputError } from '../../../text/encoding';
+import { type JsonNode, JsonParser, jsonBytesOf, membersOf } from '../../../text/json-syntax';
+import { invalid } from './errors';
+
+/** Connect allows null as a value. */
+export type StoredSettings = Readonly<Record<string, string | null>>;
+
+const VALUES_MAX = 10_000;
+
+/** As they are read from the config topic. */
+export const withoutNulls = (settings: StoredSettings): Settings =>
+  Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, String(value ?? '')]));
+
+function parseObject(text: string): JsonNode {
+  const parser = new JsonParser(Buffer.from(text), true, 1, VALUES_MAX);
+  try {
+    const root = parser.value();
+    if (root.kind === 'object' && parser.peek() === undefined) return root;
+  } catch (error) {
+    throw error instanceof InputError ? invalid(`The settings are not valid JSON: ${error.message}`) : error;
+  }
+  throw invalid('The settings must be one JSON object');
+}
+
+/** Reads both forms of Connect's API: the settings alone, and `{"name": …, "config": {…}}`. Numbers keep their digits. */
+export function parseSettings(text: string): StoredSettings {
+  const outer = membersOf(parseObject(text));
+  const nested = outer.find(([name, { kind }]) => textOf(name) === 'config' && kind === 'object');
+  const rest = outer.filter((member) => member !== nested);
+  const stray = nested && rest.find(([name]) => textOf(name) !== 'name');
+  if (stray) throw invalid(`${textOf(stray[0])}: only "name" may stand beside "config"`);
+  const settings = new Map<string, string | null>();
+  for (const [name, node] of [...rest, ...(nested ? membersOf(nested[1]) : [])]) {
+    const [key, { kind }] = [textOf(name), node];
+    if (kind === 'object' || kind === 'array')
+      throw invalid(`${key}: expected a string, a number or a boolean`);
+    const value = kind === 'null' ? null : kind === 'string' ? textOf(node) : jsonBytesOf(node).toString();
+    if (settings.has(key) && settings.get(key) !== value)
+      throw invalid(`${key}: it has two different values`);
+    settings.set(key, value);
+  }
+  return Object.fromEntries(settings);
+}
+
+/** A value that is still as the console showed it becomes the stored one. Any other masked value is an error. */
+export function withStoredSecrets(edited: StoredSettings, stored: StoredSettings): StoredSettings {
+  const entries = Object.entries(edited).map(([key, value]) => {
+    const shown = Object.hasOwn(stored, key) ? publicValue(key, stored[key] ?? '') : undefined;
+    if (value === shown || (shown === null && value === HIDDEN)) return [key, stored[key]];
+    if (value?.includes(HIDDEN))
+      throw invalid(
+        `${key}: replace ${HIDDEN} with the secret. It is kept only in a setting that you leave unchanged.`,
+      );
+    return [key, value];
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,17 @@
+import { LatestValues, statusesIn } from '../../../../src/client/cdc/connect-state';
+
+test.each([
+  ['RUNNING a 5', 'UNASSIGNED b 4', 'RUNNING'],
+  ['RUNNING a 5', 'UNASSIGNED b 5', 'RUNNING'],
+  ['RUNNING a 5', 'UNASSIGNED a 5', 'UNASSIGNED'],
+  ['RUNNING a 5', 'UNASSIGNED b 6', 'UNASSIGNED'],
+  ['RUNNING a 5', 'FAILED b 1', 'FAILED'],
+  ['FAILED a 5', 'UNASSIGNED b 4', 'UNASSIGNED'],
+])('after the states, workers and generations %s and %s, a task is %s', (first, second, expected) => {
+  const values = new LatestValues(10_000);
+  for (const [state, worker, generation] of [first.split(' '), second.split(' ')]) {
+    const value = Buffer.from(JSON.stringify({ state, worker_id: worker, generation: Number(generation) }));
+    values.add({ key: Buffer.from('status-task-shop-0'), value, timestamp: 0 });
+  }
+  expect(statusesIn(values).get('shop')!.tasks.get(0)!.state).toBe(expected);
+});

@@ -1,0 +1,178 @@
+// The topics and warnings of connectors, and the views that show them. Times are minutes before the start.
+import { Producer } from '../../../../src/client/produce/producer';
+import { Input } from '../../../../src/services/console/server/input';
+import { calls, streams } from '../../../../src/services/console/server/routes';
+import { SimulatedConsole } from '../../services/console/server/simulated-console';
+
+const DEAD_LETTERS = 'errors.deadletterqueue.topic.name';
+let simulated: SimulatedConsole;
+
+const call = <Name extends keyof typeof calls>(name: Name, request: object, user?: string) =>
+  simulated.cluster.until(calls[name](new Input(request), simulated.contextOf(user)));
+const command = (name: string, subject: string, rest: string) =>
+  simulated.cluster.until(simulated.commands[name]!(subject, rest));
+const warningOf = async (connector: string, user?: string) =>
+  (await call('connector', { connector }, user)).warning;
+
+async function put(
+  topic: string,
+  ages: readonly number[],
+  key = '',
+  value = {},
+  errors: Record<string, string> = {},
+) {
+  const options = { topic, acks: -1, compression: 0, partition: 0, allowAutoTopicCreation: true } as const;
+  const producer = new Producer(simulated.clientNamed('worker'), options);
+  const record = {
+    key: Buffer.from(key),
+    value: Buffer.from(JSON.stringify(value)),
+    headers: Object.entries(errors).map(([name, text]) => ({
+      key: `__connect.errors.${name}`,
+      value: Buffer.from(text),
+    })),
+  };
+  await simulated.cluster.until(producer.start());
+  for (const age of ages)
+    await simulated.cluster.until(
+      producer.write([{ ...record, timestamp: simulated.startedMs - age * 60_000 }]),
+    );
+}
+
+async function connector(name: string, properties: object, state = 'RUNNING', age = 100): Promise<void> {
+  await put('configs', [age], `connector-${name}`, { properties });
+  await put('status', [age], `status-connector-${name}`, { state, worker_id: 'w' });
+}
+
+const compacted = (topic: string) =>
+  call('topic/create', { topic, configs: { 'cleanup.policy': 'compact' } });
+
+beforeEach(async () => {
+  simulated = await new SimulatedConsole(1).start();
+  for (const topic of ['configs', 'status']) await compacted(topic);
+});
+
+test('a connector has the topics that its settings name', async () => {
+  for (const topic of ['shop.a', 'shop.b', 'shop_c']) await put(topic, [0]);
+  for (const [settings, expected] of [
+    [{ topics: 'shop.a, later' }, ['shop.a', 'later']],
+    [{ 'topics.regex': '\\Qshop.\\E(?!a).' }, ['shop.b']],
+    [{ 'topics.regex': '(' }, []],
+    [{ 'topic.prefix': 'shop' }, ['shop.a', 'shop.b']],
+    [{ 'topic.prefix': 'shop', 'topic.delimiter': '_' }, ['shop_c']],
+    [{ topic: 'lines' }, ['lines']],
+  ] as const) {
+    await connector('c', settings);
+    expect(await call('connector', { connector: 'c' })).toMatchObject({ topics: expected });
+  }
+});
+
+test('the overview, the page of the source and explain name the same faults', async () => {
+  for (const topic of ['shop.a', 'rejected', '__debezium-heartbeat.shop']) await put(topic, [5]);
+  await connector('shop', { 'topic.prefix': 'shop', 'heartbeat.interval.ms': '10000' });
+  await connector('warehouse', { 'topics.regex': 'shop.*' }, 'FAILED');
+  await connector('archive', { topics: 'shop.a', [DEAD_LETTERS]: 'rejected' });
+  const page = await call('connector', { connector: 'shop' });
+  expect(page.tables[0]!.sinks.map((sink) => sink.connector)).toEqual(['archive', 'warehouse']);
+  for (const view of [
+    page,
+    await call('overview', {}),
+    await call('explain', { topic: 'shop.a' }),
+    await call('explain', { connector: 'shop' }),
+  ])
+    for (const fault of [
+      'it has failed',
+      'its dead-letter topic rejected has 1 record',
+      'no heartbeat for 5 minutes',
+    ])
+      expect(JSON.stringify(view)).toContain(fault);
+});
+
+test.each([
+  ['none', [5], [], 1, false],
+  ['a recent one', [], [14], 0, true],
+  ['an old one whose original is gone', [], [16], 0, false],
+  ['old records that are read now', [200, 100, 1], [100], 2, true],
+  ['nothing much newer to read', [100, 99], [100], 2, true],
+  ['much newer records have passed', [100, 1], [100], 2, false],
+  ['all records, with times in any order', [30, 100], [30, 100], 2, true],
+])('dead letters: %s', async (_, input, letters, committed, warns) => {
+  await put('in', input);
+  await put('rejected', letters);
+  await command('commit', 'connect-sink', `{"in-0":${committed}}`);
+  await connector('sink', { topics: 'in', [DEAD_LETTERS]: 'rejected' });
+  expect((await warningOf('sink')) !== null).toBe(warns);
+});
+
+test('headers tell whose dead letters a shared topic has, for a user who may read it', async () => {
+  for (const name of ['a', 'b'])
+    await connector(name, { topics: 'in', [DEAD_LETTERS]: 'rejected', password: 's3cret' });
+  for (const trace of ['x.Earlier', 'x.Refused: s3cret'])
+    await put('rejected', [1], '', {}, { 'connector.name': 'a', 'exception.stacktrace': trace });
+  await put('rejected', [0, 0, 0], '', {}, { 'connector.name': 'c' });
+  for (const rule of ['READ TOPIC configs', 'READ TOPIC status', 'DESCRIBE TOPIC rejected'])
+    await command('allow', 'reader', rule);
+  const warning = 'its shared dead-letter topic rejected has 5 records';
+  expect([await warningOf('a'), await warningOf('b'), await warningOf('a', 'reader')]).toEqual([
+    `${warning}; the last error was Refused: [hidden]`,
+    null,
+    warning,
+  ]);
+});
+
+describe('heartbeats', () => {
+  const SOURCE = { 'topic.prefix': 'shop', 'heartbeat.interval.ms': '1000' };
+  const TOPIC = '__debezium-heartbeat.shop';
+  const silenceOf = async (name: string, user?: string) =>
+    (await warningOf(name, user))?.match(/for (.*),/)?.[1];
+
+  test.each([
+    [{}, TOPIC, [9, 0.5], undefined],
+    [{}, TOPIC, [200, 180], '3 hours'],
+    [{ 'heartbeat.interval.ms': '0' }, TOPIC, [9], undefined],
+    [{ 'heartbeat.interval.ms': '60000' }, TOPIC, [2.5], undefined],
+    [{ 'topic.heartbeat.prefix': 'beat', 'topic.delimiter': '_' }, 'beat_shop', [2], '2 minutes'],
+    [{}, 'shop.snapshot', [0], undefined],
+    [{}, 'shop.snapshot', [9], 'more than 1 minute'],
+  ])('with %j and records in %s at %j, they are overdue for: %s', async (settings, topic, ages, expected) => {
+    await put(topic, ages);
+    await connector('shop', { ...SOURCE, ...settings });
+    expect(await silenceOf('shop')).toBe(expected);
+  });
+
+  test('none are expected from a new or paused source, or in a topic that the user cannot see', async () => {
+    await connector('new', SOURCE, 'RUNNING', 0);
+    await connector('paused', SOURCE, 'PAUSED');
+    await connector('shop', SOURCE);
+    for (const topic of ['configs', 'status']) await command('allow', 'reader', `READ TOPIC ${topic}`);
+    expect([await warningOf('new'), await warningOf('paused'), await warningOf('shop', 'reader')]).toEqual([
+      null,
+      null,
+      null,
+    ]);
+  });
+
+  test('sources may share a topic', async () => {
+    for (const [serverName, ages] of [
+      ['shop', [5]],
+      ['shop2', [0, 0, 0]],
+    ] as const) {
+      await connector(serverName, { ...SOURCE, 'topic.prefix': serverName, 'topic.heartbeat.name': 'beats' });
+      await put('beats', ages, JSON.stringify({ serverName }));
+    }
+    expect([await silenceOf('shop'), await silenceOf('shop2')]).toEqual(['5 minutes', undefined]);
+  });
+});
+
+test('a config topic with an unusual name and no worker is searched only if it is named', async () => {
+  for (const topic of ['pipelines', 'jobs']) await compacted(topic);
+  await put('pipelines', [0], 'connector-shop', { properties: { table: 'orders' } });
+  await put('jobs', [0], 'task-orders-1', { state: 'done' });
+  const search = async (topics: string[]) => {
+    const found: string[] = [];
+    for await (const line of streams.search(new Input({ query: 'orders', topics }), simulated.contextOf()))
+      found.push(...(line as { records: { topic: string }[] }).records.map(({ topic }) => topic));
+    return found;
+  };
+  expect(await simulated.cluster.until(search([]))).toEqual(['jobs']);
+  expect(await simulated.cluster.until(search(['pipelines']))).toEqual(['pipelines']);
+});

@@ -1,0 +1,128 @@
+// The editor's routes against a stand-in for Connect's REST API. compat-tests/console runs them against a real worker.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { publicConfig } from '../../../../../src/client/cdc/secrets';
+import { Broker } from '../../../../../src/embedded';
+import { portsOf, RouteClient, securedWith } from '../../support/route-client';
+import { CONSOLE } from '../../support/route-samples';
+
+const STORED = { name: 'c', 'connector.class': 'Sink', password: 's3cret', url: 'db://a?password=other' };
+const original = publicConfig(STORED);
+const VALIDATE = 'PUT /connector-plugins/Sink/config/validate';
+
+let broker: Broker;
+let client: RouteClient;
+let responses: Record<string, object>;
+let writes: unknown[];
+
+const connect = createServer(async (request, response) => {
+  const [route, body] = [`${request.method} ${request.url}`, await text(request)];
+  if (!(route in responses)) writes.push(route, body && JSON.parse(body));
+  response.end(JSON.stringify(responses[route] ?? {}));
+});
+
+async function send(action: string, settings: object | string, user = 'root') {
+  const config = typeof settings === 'string' ? settings : JSON.stringify(settings);
+  const body = { connector: 'c', worker: 'w', original, config };
+  return JSON.parse((await client.send(user, { route: `${CONSOLE}connector/${action}`, body })).text);
+}
+
+beforeAll(async () => {
+  await once(connect.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(connect.address() as AddressInfo).port}`;
+  broker = await Broker.start({
+    adminPort: 0,
+    config: { ...securedWith(['guest']), 'console.connect.url': url },
+  });
+  client = new RouteClient(portsOf(broker));
+  for (const topic of ['own', 'pipelines']) {
+    await client.asRoot(`${CONSOLE}topic/create`, { topic, configs: { 'cleanup.policy': 'compact' } });
+    await client.asRoot(`${CONSOLE}produce`, {
+      topic,
+      lines: JSON.stringify({ key: 'connector-c', value: '{"properties":{}}' }),
+    });
+  }
+});
+
+beforeEach(async () => {
+  writes = [];
+  responses = {
+    'GET /': { kafka_cluster_id: (await client.asRoot(`${CONSOLE}session`, {})).clusterId },
+    'GET /connectors/c/status': { connector: { worker_id: 'w' } },
+    'GET /connectors/c/config': STORED,
+    [VALIDATE]: { configs: [] },
+  };
+});
+
+afterAll(async () => {
+  client.close();
+  connect.closeAllConnections();
+  await Promise.all([broker.stop(), once(connect.close(), 'close')]);
+});
+
+test('permissions on a topic that only looks like the config topic are not enough', async () => {
+  await client.asRoot(`${CONSOLE}acl/add`, {
+    resourceType: 'TOPIC',
+    name: 'own',
+    patternType: 'LITERAL',
+    principal: 'User:guest',
+    host: '*',
+    permission: 'ALLOW',
+    operations: ['ALL'],
+  });
+  expect((await send('create', STORED, 'guest')).error.message).toContain('every config topic');
+  expect(writes).toEqual([]);
+});
+
+test.each([
+  [{ password: '[hidden]', more: 1 }, { more: '1' }],
+  [{ password: null, name: undefined }, {}],
+  [
+    { password: 'new', url: undefined },
+    { password: 'new', url: undefined },
+  ],
+])('the edit %j changes %j', async (edit, expected) => {
+  expect((await send('alter', { ...original, ...edit })).command).toContain('@connector.json');
+  expect(writes).toEqual(['PUT /connectors/c/config', { ...STORED, ...expected }]);
+});
+
+test('a connector is created with the digits of its numbers, and deleted', async () => {
+  await send('create', '{"name":"c","config":{"name":"c","connector.class":"Sink","id":9007199254740993}}');
+  await send('delete', '');
+  const config = { name: 'c', 'connector.class': 'Sink', id: '9007199254740993' };
+  expect(writes).toEqual(['POST /connectors', { name: 'c', config }, 'DELETE /connectors/c', '']);
+});
+
+test.each([
+  ['alter', { ...original, url: 'db://b?password=[hidden]' }, 'url: replace [hidden]'],
+  ['alter', { ...original, token: '[hidden]' }, 'token: replace [hidden]'],
+  ['alter', { ...original, name: 'd' }, 'cannot be renamed'],
+  ['create', { ...STORED, password: '[hidden]' }, 'password: replace [hidden]'],
+  ['create', { ...STORED, name: 'a/b' }, 'name: expected'],
+  ['create', { name: 'c' }, 'connector.class: expected'],
+  ['create', { ...STORED, topics: ['a'] }, 'topics: expected a string'],
+  ['create', { name: 'd', config: STORED }, 'name: it has two different values'],
+  ['create', { config: STORED, initial_state: 'PAUSED' }, 'initial_state: only'],
+  ['create', '{"name":', 'not valid JSON'],
+  ['create', '{} {}', 'one JSON object'],
+])('%s with %j is refused', async (action, settings, message) => {
+  expect((await send(action, settings)).error.message).toContain(message);
+  expect(writes).toEqual([]);
+});
+
+test.each([
+  [
+    VALIDATE,
+    { configs: [{ value: { name: 'url', errors: ['s3cret is wrong'] } }] },
+    'url: [hidden] is wrong',
+  ],
+  ['GET /connectors/c/config', { ...STORED, more: '1' }, 'have changed'],
+  ['GET /connectors/c/status', { connector: { worker_id: 'x' } }, 'another Connect cluster'],
+  ['GET /', { kafka_cluster_id: 'x' }, 'no Connect worker of this Kafka cluster'],
+])('nothing is saved if %s returns %j', async (route, response, message) => {
+  responses[route] = response;
+  expect((await send('alter', original)).error.message).toContain(message);
+  expect(writes).toEqual([]);
+});
