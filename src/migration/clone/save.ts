@@ -10,6 +10,7 @@ import {
   recordCountOf,
 } from '../../../protocol/batch';
 import { earliestTimestamp, latestTimestamp } from '../../client/admin/offsets';
+import { isConfigTopic } from '../../client/cdc/connect-topics';
 import type { Cluster, Topic } from '../../client/cluster';
 import { BatchKinds } from '../../client/consume/fetch-batches';
 import type { RegistryClient } from '../../client/registry/registry-client';
@@ -107,6 +108,13 @@ class CloneWriter {
       if (settings.skipped.length > 0)
         options.warn(`${topic.name}: these settings are not copied: ${settings.skipped.join(', ')}`);
       topics.set(topic.name, await this.#writeTopic(topic, settings.copied));
+      if (
+        isCompacted(settings.copied) &&
+        (await source.retrying(() => isConfigTopic(source, topic, { known: new Map() })))
+      )
+        options.warn(
+          `${topic.name} is the config topic of Kafka Connect, so the clone holds the passwords and other secrets of its connectors`,
+        );
       const { id } = await source.topic(topic.name);
       if (id !== topic.id)
         throw new CopyError(

@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ErrorCode } from '../../../../protocol';
+import { buildBatch } from '../../../../protocol/batch';
 import { readManifest } from '../../../../src/migration/clone/manifest';
 import { type CloneOptions, saveClone } from '../../../../src/migration/clone/save';
 import { checkedBatches } from '../../../../src/migration/common/batches';
@@ -30,6 +31,23 @@ describe('saveClone', () => {
   });
   const aborted = (...pairs: [number, number][]) => ({
     abortedTransactions: pairs.map(([producerId, firstOffset]) => ({ producerId, firstOffset })),
+  });
+
+  test("warns of the secrets in Connect's config topic, whatever its name", async () => {
+    const record = {
+      timestamp: 1,
+      key: Buffer.from('connector-shop'),
+      value: Buffer.from('{"properties":{}}'),
+    };
+    const configs = { 'cleanup.policy': 'compact' };
+    source.add(
+      'pipelines',
+      { log: '0:a', fetch: { records: buildBatch({ records: [record] }) } },
+      { configs },
+    );
+    source.add('configs', { log: '0:a' }, { configs });
+    await save();
+    expect(warnings).toEqual([expect.stringContaining('pipelines is the config topic of Kafka Connect')]);
   });
 
   test.each<[SourcePartition, number, number, string, number]>([
