@@ -11,6 +11,8 @@ export interface Case {
   readonly name: string;
   /** Left out by `--quick`. */
   readonly isSlow?: boolean;
+  /** By default three minutes. */
+  readonly timeoutMs?: number;
   /** Without these programs it is skipped, or fails in CI. */
   readonly programs?: readonly string[];
   /** What it needs in the shop's broker. */

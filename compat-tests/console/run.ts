@@ -12,6 +12,7 @@ import { adminCases } from './admin-cases';
 import { brokerCases } from './broker-cases';
 import { type ConsoleBroker, launchBrowser, Tab } from './browser';
 import { cdcCases } from './cdc-cases';
+import { connectorCases } from './connector-cases';
 import { decodingCases } from './decoding-cases';
 import { proxyCases } from './proxy-cases';
 import { recordCases } from './record-cases';
@@ -28,6 +29,7 @@ async function main(): Promise<void> {
     ...adminCases,
     ...proxyCases,
     ...cdcCases,
+    ...connectorCases,
   ].filter(({ name, isSlow }) => !(quick && isSlow) && only.split(',').some((word) => name.includes(word)));
   assert.notEqual(cases.length, 0, `No case has "${only}" in its title.`);
   const report = new Report('console');
@@ -38,7 +40,7 @@ async function main(): Promise<void> {
     await startClients(broker);
     return broker;
   };
-  for (const { name, programs = [], run } of cases) {
+  for (const { name, programs = [], run, timeoutMs } of cases) {
     const missing = programs.filter((program) => !isInstalled(program));
     if (missing.length > 0 && process.env.CI === undefined) {
       report.skip(name, `not installed: ${missing.join(', ')}`);
@@ -47,7 +49,7 @@ async function main(): Promise<void> {
     const tabs: Tab[] = [];
     const open = async (url: string, timezoneId?: string) =>
       tabs[tabs.push(await Tab.open(browser, url, timezoneId)) - 1]!;
-    await report.case(name, async () => {
+    const body = async () => {
       await run({
         open,
         shop: async () => {
@@ -60,7 +62,8 @@ async function main(): Promise<void> {
         tabs.flatMap(({ incidents }) => incidents),
         [],
       );
-    });
+    };
+    await report.case(name, body, timeoutMs);
     await Promise.all(tabs.map(({ page }) => page.context().close()));
   }
   await Promise.all([browser.close(), killBrokers()]);
