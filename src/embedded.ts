@@ -113,6 +113,11 @@ export interface BrokerOptions {
   readonly rest?: boolean | { readonly port: number } | undefined;
   /** Exposes the methods of `test` as `POST /test/…` on the admin port, to localhost only. */
   readonly testControls?: boolean | undefined;
+  /**
+   * For tests whose application stays connected: `test.reset` deletes the data without a restart, so offsets continue
+   * in topics that are in use, and `test.advance` keeps the sessions of running group members.
+   */
+  readonly liveClients?: boolean | undefined;
 }
 
 /** Invalid options or settings. The message has one line for each, with the allowed values. */
@@ -201,7 +206,7 @@ export interface BrokerTest {
   snapshots(): Promise<readonly string[]>;
   /** Restores a snapshot, including its clock offset. To clients this looks like a broker restart. */
   restore(name: string): Promise<void>;
-  /** Returns to the initial state: no topics, groups or faults, and real time. Deletes the stored data. */
+  /** Returns to the initial state: no topics, groups or faults, and real time. See also the option `liveClients`. */
   reset(): Promise<void>;
   /** Starts recording client requests. */
   record(): void;
@@ -274,7 +279,8 @@ export class Broker {
     this.#nodes = nodes;
     this.#admin = admin;
     this.#controls = controls;
-    this.test = controls;
+    // Warnings reach a program through its log, so the declared results are empty.
+    this.test = controls as Omit<BrokerTest, 'advance' | 'reset' | 'restore'> as BrokerTest;
   }
 
   /**
@@ -285,7 +291,10 @@ export class Broker {
    */
   static async start(options: BrokerOptions = {}): Promise<Broker> {
     // By default only errors are logged, and a control that has no effect must not go unseen.
-    const controls = new TestControls((message) => nodes.brokers[0]!.services.logger.error(message));
+    const controls = new TestControls(
+      (message) => nodes.brokers[0]!.services.logger.error(message),
+      options?.liveClients === true,
+    );
     const nodes: EmbeddedNodes = await EmbeddedNodes.start(options, controls).catch((error: Error) => {
       throw error instanceof InvalidOptionsError ? new BrokerOptionsError(error.message) : error;
     });

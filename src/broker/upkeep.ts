@@ -3,6 +3,7 @@ import { ErrorCode } from '../../protocol';
 import type { LogStore } from '../../storage';
 import { proposeLogStart } from '../partition/replica/commands';
 import type { PartitionReplica } from '../partition/replica/partition';
+import type { Partition } from '../partition/types';
 import type { Cleaner } from '../partition/upkeep/cleaner';
 import type { Housekeeping } from '../partition/upkeep/housekeeping';
 
@@ -55,6 +56,16 @@ export class Upkeep {
   /** @param topic  null: all. */
   applyRetention(topic: string | null): void {
     this.#options.housekeeping.check(this.#of(topic));
+  }
+
+  /** Unlike DeleteRecords, it also empties a compacted topic. This broker must lead the partition. */
+  deleteAllRecords(partition: Partition, done: (errorCode: ErrorCode) => void): void {
+    if (partition.startOffset === partition.highWatermark) return done(ErrorCode.NONE);
+    const replica = this.replicas().find((one) => one === partition)!;
+    // In a shared segment, the old records would hold their space, and their timestamps would decide on retention.
+    replica.log.roll();
+    const refusal = proposeLogStart(replica, replica.highWatermark, { timeoutMs: NEW_SEGMENT_WAIT_MS, done });
+    if (refusal !== ErrorCode.NONE) done(refusal);
   }
 
   /** Compacts this broker's replicas of a topic, up to the newest record. */

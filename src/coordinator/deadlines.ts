@@ -1,4 +1,4 @@
-import type { BrokerTime, Timer } from '../host/host';
+import type { BrokerTime, MemberName, Timer } from '../host/host';
 
 const NOT_WAITING = -1;
 
@@ -11,8 +11,13 @@ export class Deadline {
   position = NOT_WAITING;
   /** Called once, after the deadline has left the heap. */
   run: () => void;
+  delayMs = 0;
 
-  constructor(run: () => void) {
+  /** @param member  The group member for which it waits. */
+  constructor(
+    run: () => void,
+    readonly member: MemberName | null = null,
+  ) {
     this.run = run;
   }
 
@@ -60,6 +65,7 @@ export class DeadlineHeap {
   set(deadline: Deadline, delayMs: number): void {
     const dueMs = this.#time.elapsedMs() + Math.max(delayMs, 1);
     deadline.dueMs = dueMs;
+    deadline.delayMs = delayMs;
     this.#cancelRealTimer(deadline);
     if (deadline.position !== NOT_WAITING) {
       if (dueMs >= deadline.heapMs) return;
@@ -95,6 +101,15 @@ export class DeadlineHeap {
     if (deadline.position !== NOT_WAITING) this.#remove(deadline);
   }
 
+  /** Ends the timeouts of some members now. */
+  expire(isGone: (member: MemberName) => boolean): void {
+    for (const deadline of this.#heap.filter(({ member }) => member !== null && isGone(member))) {
+      if (!deadline.isWaiting) continue;
+      this.#remove(deadline);
+      deadline.run();
+    }
+  }
+
   /** Pending deadlines are never called. */
   close(): void {
     for (const deadline of this.#heap) deadline.position = NOT_WAITING;
@@ -110,6 +125,8 @@ export class DeadlineHeap {
     this.#timerMs = Number.POSITIVE_INFINITY;
     const nowMs = this.#time.elapsedMs();
     for (let first = this.#heap[0]; first !== undefined && first.heapMs <= nowMs; first = this.#heap[0]) {
+      if (first.dueMs <= nowMs && first.member !== null && !this.#realTimers.has(first))
+        first.dueMs = this.#time.sparedUntilMs?.(first.member, first.delayMs) || first.dueMs;
       if (first.dueMs > nowMs) {
         first.heapMs = first.dueMs;
         this.#sink(first);

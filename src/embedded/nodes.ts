@@ -75,6 +75,10 @@ export class EmbeddedNodes implements TestWorld {
     return all;
   }
 
+  get seeds(): Seeding | null {
+    return this.#seeding;
+  }
+
   get brokers(): readonly Node[] {
     return this.#brokers;
   }

@@ -24,6 +24,8 @@ const api: Rule = {
       wholeNumber(0, 65_535).allows(value.port)),
 };
 
+const flag: Rule = { expected: 'true or false', allows: (value) => typeof value === 'boolean' };
+
 const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 
 const rules: Readonly<Record<string, Rule>> = {
@@ -46,7 +48,8 @@ const rules: Readonly<Record<string, Rule>> = {
   adminPort: wholeNumber(0, 65_535),
   registry: api,
   rest: api,
-  testControls: { expected: 'true or false', allows: (value) => typeof value === 'boolean' },
+  testControls: flag,
+  liveClients: flag,
 };
 
 /** One line for each problem. Undefined options are skipped. */

@@ -15,6 +15,8 @@ const REJOIN_TIMEOUT_MS = 60_000;
 export function mayBeForgotten({ broker, connection }: RequestContext, groupId: string): boolean {
   if (connection.joinedGroupId === groupId) return false;
   if (broker.host.idFloors !== undefined) return true;
+  // A test's reset for live clients deletes the group of a member that is disconnected at that moment.
+  if (broker.host.clearedOffset !== undefined) return true;
   // A node that has joined with an empty directory can tell only from the leader epochs.
   const topic = broker.metadata.image.topicsByName.get(CONSUMER_OFFSETS_TOPIC_NAME);
   const partition = topic && broker.partitions.get(topic.id, broker.groups.partitionFor(groupId) ?? 0);

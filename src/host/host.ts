@@ -35,6 +35,17 @@ export interface BrokerTime {
   readonly isFrozen?: boolean;
   /** Calls `run` after `delayMs` of real time. Only a clock that can be frozen has it. */
   afterRealTime?(delayMs: number, run: () => void): Timer;
+  /**
+   * No client can send a heartbeat while a test advances this clock. Returns the elapsed time before which a timeout of
+   * this member must therefore not end, or 0.
+   */
+  sparedUntilMs?(member: MemberName, timeoutMs: number): number;
+}
+
+export interface MemberName {
+  readonly groupId: string;
+  /** null: any member of the group. */
+  readonly memberId: string | null;
 }
 
 /** Describes a timer that repeats to look for work, so that a test that advances time can skip idle runs. */
@@ -203,6 +214,13 @@ export interface Host {
   readonly idFloors?: IdFloors | undefined;
   /** Absent without test controls. */
   readonly issuedIds?: IssuedIds;
+  /**
+   * Absent without `--live-clients`. A test's reset has deleted the records below this offset, and fetches skip them
+   * instead of being out of range.
+   */
+  readonly clearedOffset?: ((topicId: string, partition: number) => number) | undefined;
+  /** The id that a new topic must get, because running clients know it from before a test's reset or restore. */
+  readonly keptTopicId?: (name: string) => string | undefined;
   /** This broker's part of the heap (memory-plan.ts). Absent if the host has no such limit. */
   heapLimitBytes?(): number;
   /** Clients are waiting for elections: the host should postpone its background work. Called for each partition. */

@@ -277,6 +277,7 @@ export class Connection
 
   /** TCP does not tell a close from a half-close, so the requests that have arrived get their responses. */
   onEnd(): void {
+    if (this.info.activity !== undefined) this.info.activity.endedMs = this.#context.host.monotonic.nowMs();
     if (this.#state === 'closed' || !this.#isServed) return this.#stream.destroy();
     this.#drain();
     this.proceed();

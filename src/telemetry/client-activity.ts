@@ -20,6 +20,8 @@ export class ClientActivity {
   /** Of the last request; null before the first one. */
   clientId: string | null = null;
   atMs = 0;
+  /** When the client closed its side; the connection stays open for the pending responses. */
+  endedMs: number | null = null;
   /** By API key. */
   readonly requests = new Float64Array(API_KEYS);
   /** By API key: the responses that had an error code. */

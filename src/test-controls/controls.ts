@@ -24,6 +24,8 @@ import { overview } from './overview';
 import type { Line } from './recording/lines';
 import { Recorder } from './recording/recorder';
 import { type Replayed, type ReplayMode, replay } from './recording/replay';
+import { RunningClients } from './running-clients';
+import { Settling } from './settling';
 import type { TestWorld } from './storage';
 import { type FaultWait, type LagWait, type StableWait, Waits } from './waits';
 
@@ -38,6 +40,9 @@ export interface Subject {
   readonly disk?: boolean | undefined;
 }
 
+/** The result of a command that may affect running clients; undefined if there is nothing to say. */
+export type Warned = { readonly warnings: readonly string[] } | undefined;
+
 /** Wraps the hosts and handlers of brokers to put them under test control. See `BrokerOptions`. */
 export interface Controlled {
   host(real: Host, nodeId: number): Host;
@@ -45,14 +50,6 @@ export interface Controlled {
   readonly ignoresDiskFailure: boolean;
 }
 
-/** After this many idle event loop turns, all follow-up work is considered done. */
-const STILL_TURNS = 3;
-/** While time advances, yield to clients after this many timers. */
-const TIMERS_PER_TURN = 200;
-/** Clients may keep a broker busy forever, so time advances anyway after this long. */
-const BUSY_MS_MAX = 100;
-/** Timeout for pending disk operations or a compaction to complete. */
-const QUIET_MS_MAX = 10_000;
 /** Later dates have no RFC 3339 form, and many clients cannot represent them. */
 const LATEST_TIME_MS = Date.UTC(10_000, 0) - 1;
 
@@ -72,6 +69,14 @@ export class TestControls implements Controlled {
   );
   readonly #ports = new ControlledPorts();
   readonly #disks = new Map<number, ControlledDisk>();
+  readonly #settling = new Settling({
+    disks: this.#disks,
+    host: () => this.#host,
+    brokers: () => this.#brokers.brokers,
+  });
+  readonly #clients: RunningClients;
+  /** See `FaultyOptions`. */
+  readonly #stalled = new Set<() => void>();
   /** The clock offset of each snapshot. */
   readonly #aheadMs = new Map<string, number>();
   readonly #ledger = new IdLedger();
@@ -81,34 +86,46 @@ export class TestControls implements Controlled {
   #time: MovedTime | null = null;
   #real: Host | null = null;
   #world: TestWorld | null = null;
-  #turnsPlanned = 0;
   /** Serializes commands. */
   #last: Promise<unknown> = Promise.resolve();
 
-  /** @param warn  Reports a command that succeeded, but with less effect than it asked for. */
-  constructor(private readonly warn: (message: string) => void = () => {}) {}
+  /**
+   * @param warn  Reports a command that succeeded, but with another effect than the test may expect.
+   * @param liveClients  `reset` clears without a restart, and `advance` keeps the sessions of running members.
+   */
+  constructor(
+    private readonly warn: (message: string) => void = () => {},
+    private readonly liveClients = false,
+  ) {
+    this.#clients = new RunningClients({
+      isLive: liveClients,
+      faults: this.#faults,
+      nowMs: () => this.#host.monotonic.nowMs(),
+      world: () => this.#brokers,
+    });
+  }
 
   /** See `Controlled`. */
   host(real: Host, nodeId: number): Host {
     this.#real ??= real;
-    this.#time ??= new MovedTime(real.brokerTime);
+    this.#time ??= new MovedTime(real.brokerTime, this.#clients.sparedUntilMs);
     const faults = this.#faults;
     const clock = real.monotonic;
     const disk = new ControlledDisk(real.disk, { nodeId, faults, clock });
     // A node that starts again still shares files with its snapshots.
     disk.sharesFiles = this.#disks.get(nodeId)?.sharesFiles ?? false;
     this.#disks.set(nodeId, disk);
-    const endOfTurn = (run: () => void): void => {
-      this.#turnsPlanned++;
-      real.endOfTurn(() => {
-        this.#turnsPlanned--;
-        run();
-      });
-    };
+    const endOfTurn = this.#settling.endOfTurn(real);
+    const { watch } = this.#clients;
+    const clearedOffset = this.liveClients ? this.#clients.clearedOffset : undefined;
     const network = controlledNetwork(real.network, { nodeId, ports: this.#ports, faults, clock });
     if (real.idFloors !== undefined) this.#ledger.noteFloors(real.idFloors);
-    const ids = { idFloors: this.#floors ?? real.idFloors, issuedIds: this.#ledger };
-    return { ...real, ...ids, brokerTime: this.#time, disk: disk.disk, endOfTurn, network };
+    const ids = {
+      idFloors: this.#floors ?? real.idFloors,
+      issuedIds: this.#ledger,
+      keptTopicId: watch.topicIds.idOf,
+    };
+    return { ...real, ...ids, brokerTime: this.#time, disk: disk.disk, endOfTurn, network, clearedOffset };
   }
 
   /** See `BrokerOptions`. */
@@ -122,12 +139,15 @@ export class TestControls implements Controlled {
     return faultyHandlers(recorded, {
       faults: this.#faults,
       clock: this.#host.monotonic,
-    });
+      stalled: this.#stalled,
+      onHit: (context, closesConnection) => this.#clients.faultHit(context, closesConnection),
+    }).map((handler) => this.#clients.watch.handler(handler));
   }
 
   /** Must be called once the brokers are ready. */
   serve(world: TestWorld): void {
     this.#world = world;
+    this.#clients.serve();
     this.#faults.partitionCountOf = (topic) =>
       world.brokers.find(isRunning)?.services.metadata.image.topicsByName.get(topic)?.partitions.length;
     this.#fillDisks(this.#faults.list());
@@ -227,13 +247,23 @@ export class TestControls implements Controlled {
   /** Waits for a `reset` or `restore` in progress, but not for other nodes that are starting or stopping. */
   async stopNode(nodeId: number): Promise<void> {
     await this.#last;
+    await this.#stopNode(nodeId);
+  }
+
+  async #stopNode(nodeId: number): Promise<void> {
+    this.#clients.nodeStops(nodeId);
     await this.#nodes.stop(nodeId);
   }
 
   /** See `stopNode` and `NodeControls.start`. */
   async startNode(nodeId: number): Promise<void> {
     await this.#last;
+    await this.#startNode(nodeId);
+  }
+
+  async #startNode(nodeId: number): Promise<void> {
     await this.#nodes.start(nodeId);
+    this.#clients.nodeStarted(nodeId);
     this.#fillDisks(this.#faults.list());
   }
 
@@ -242,7 +272,7 @@ export class TestControls implements Controlled {
     const disk = this.#disks.get(broker.nodeId)!;
     disk.detach();
     disk.hurry();
-    await this.#quiet([disk]);
+    await this.#settling.quiet([disk]);
     this.#ignoresDiskFailure = true;
     try {
       await broker.stop();
@@ -304,16 +334,17 @@ export class TestControls implements Controlled {
    * Runs all timers that are due within `duration` in order, each at its own time and with its follow-up
    * work. Resolves when the brokers are idle.
    */
-  advance(duration: number | string): Promise<void> {
+  advance(duration: number | string): Promise<Warned> {
     const ms = durationMs(duration);
     const expected = 'expected milliseconds, or a duration such as 30s, 2h, 7d';
     if (ms === null) throw new TestControlError(`advance: ${JSON.stringify(duration)}: ${expected}`);
-    return this.#next(() => {
+    return this.#warning(() => {
       if (this.now() + ms > LATEST_TIME_MS)
         throw new TestControlError(
           `advance: ${JSON.stringify(duration)}: the clock cannot go beyond the year 9999`,
         );
-      return this.#advance(ms);
+      const untilMs = this.#clock.elapsedMs() + ms;
+      return this.#clients.advance(untilMs, () => this.#settling.advance(this.#clock, untilMs));
     });
   }
 
@@ -341,7 +372,7 @@ export class TestControls implements Controlled {
     return this.#next(async () => {
       this.#knownTopic(topic);
       for (const { upkeep } of runningOf(this.#brokers.brokers)) upkeep.applyRetention(topic ?? null);
-      await this.#still();
+      await this.#settling.still();
     });
   }
 
@@ -373,11 +404,11 @@ export class TestControls implements Controlled {
         `snapshot: ${JSON.stringify(name)}: expected letters, digits, spaces and . _ -`,
       );
     return this.#next(async () => {
-      await this.#flushed();
+      await this.#settling.flushed();
       const disks = [...this.#disks.values()];
       for (const disk of disks) disk.hold();
       try {
-        await this.#quiet(disks);
+        await this.#settling.quiet(disks);
         await Promise.all(this.#brokers.storages.map((storage) => storage.save(name)));
         this.#aheadMs.set(name, this.#clock.aheadMs);
         for (const disk of disks) disk.sharesFiles = true;
@@ -401,34 +432,51 @@ export class TestControls implements Controlled {
   }
 
   /** Restores the saved data and clock offset. Clients see a broker restart. */
-  restore(name: string): Promise<void> {
-    return this.#next(async () => {
+  restore(name: string): Promise<Warned> {
+    return this.#warning(async () => {
       await this.checkSnapshot(name);
-      await this.#exchange(name);
+      return this.#rewind(name);
     });
   }
 
   /** Deletes all data and faults, and returns to real time. */
-  reset(): Promise<void> {
-    return this.#next(async () => {
+  reset(): Promise<Warned> {
+    return this.#warning(() => {
       this.#faults.remove();
-      await this.#exchange(null);
+      return this.liveClients ? this.#clients.clear(() => this.#recover()) : this.#rewind(null);
     });
   }
 
-  async #exchange(name: string | null): Promise<void> {
+  /** Ends the effects of removed faults, of stopped nodes and of a moved clock. */
+  async #recover(): Promise<void> {
+    for (const end of [...this.#stalled]) end();
+    for (const disk of this.#disks.values()) disk.hurry();
+    this.#clock.returnToRealTime();
+    const failedIds = [...this.#disks].filter(([, disk]) => disk.hasFailed).map(([nodeId]) => nodeId);
+    // Such a stop fails, and the start recovers the data.
+    await Promise.allSettled(failedIds.map((nodeId) => this.#stopNode(nodeId)));
+    const stopped = this.#brokers.brokers.filter((broker) => !isRunning(broker));
+    await Promise.all(stopped.map(({ nodeId }) => this.#startNode(nodeId)));
+    await this.#settling.still();
+  }
+
+  async #rewind(name: string | null): Promise<readonly string[]> {
     await this.#nodes.abandonStarts();
     this.#faults.isSuspended = true;
     this.#ignoresDiskFailure = true;
     try {
       for (const disk of this.#disks.values()) disk.hurry();
-      await this.#brokers.restart(() => this.#replaceData(name), name === null);
+      // A client that has just closed its connections must not count as running.
+      await this.#settling.still();
+      return await this.#clients.rewind(name === null ? 'reset' : 'restore', async (stopped) => {
+        await this.#brokers.restart(() => this.#replaceData(name).then(stopped), name === null);
+        for (const disk of this.#disks.values()) disk.sharesFiles = name !== null;
+      });
     } finally {
       this.#faults.isSuspended = false;
       this.#ignoresDiskFailure = false;
+      this.#fillDisks(this.#faults.list());
     }
-    for (const disk of this.#disks.values()) disk.sharesFiles = name !== null;
-    this.#fillDisks(this.#faults.list());
   }
 
   /** The brokers have stopped. */
@@ -436,7 +484,7 @@ export class TestControls implements Controlled {
     const { storages } = this.#brokers;
     const disks = [...this.#disks.values()];
     for (const disk of disks) disk.detach();
-    await this.#quiet(disks);
+    await this.#settling.quiet(disks);
     this.#disks.clear();
     this.#clock.close();
     this.#clock.setAhead(name === null ? 0 : (this.#aheadMs.get(name) ?? 0));
@@ -453,75 +501,17 @@ export class TestControls implements Controlled {
     return next;
   }
 
+  /** Like `#next`, for a command that returns warnings. */
+  async #warning(run: () => Promise<readonly string[]>): Promise<Warned> {
+    const warnings = await this.#next(run);
+    for (const warning of warnings) this.warn(warning);
+    return warnings.length === 0 ? undefined : { warnings };
+  }
+
   #knownTopic(topic: string | undefined): void {
     if (topic === undefined) return;
     const { services } = runningOf(this.#brokers.brokers)[0]!;
     if (!services.metadata.image.topicsByName.has(topic))
       throw new TestControlError(`there is no topic ${JSON.stringify(topic)}`);
-  }
-
-  async #advance(ms: number): Promise<void> {
-    const clock = this.#clock;
-    clock.moving();
-    try {
-      const untilMs = clock.elapsedMs() + ms;
-      await this.#still();
-      for (let count = 1; ; count++) {
-        clock.skipIdleChecks(untilMs);
-        if (!clock.runNext(untilMs)) break;
-        await null;
-        if (this.#isBusy || count % TIMERS_PER_TURN === 0) await this.#still();
-      }
-      clock.moveTo(untilMs);
-      await this.#compacted();
-      await this.#still();
-    } finally {
-      clock.moved();
-    }
-  }
-
-  /** Compaction pauses in real time between its steps, in which the broker seems idle. */
-  async #compacted(): Promise<void> {
-    const { monotonic } = this.#host;
-    const latestMs = monotonic.nowMs() + QUIET_MS_MAX;
-    while (this.#brokers.brokers.some(({ upkeep }) => upkeep.isCompacting) && monotonic.nowMs() < latestMs)
-      await new Promise<void>((resolve) => monotonic.after(2, resolve));
-  }
-
-  async #still(): Promise<void> {
-    const { monotonic } = this.#host;
-    const latestMs = monotonic.nowMs() + BUSY_MS_MAX;
-    for (let stillTurns = 0; stillTurns < STILL_TURNS && monotonic.nowMs() < latestMs; ) {
-      await this.#turn();
-      stillTurns = this.#isBusy ? 0 : stillTurns + 1;
-    }
-  }
-
-  get #isBusy(): boolean {
-    return this.#turnsPlanned > 0 || [...this.#disks.values()].some(({ runningCount }) => runningCount > 0);
-  }
-
-  /** With write caching, earlier client writes may not be on disk yet. */
-  async #flushed(): Promise<void> {
-    const latestMs = this.#host.monotonic.nowMs() + BUSY_MS_MAX;
-    const isDone = (): boolean =>
-      this.#brokers.brokers
-        .filter(isRunning)
-        .map(({ upkeep }) => upkeep.flush())
-        .every(Boolean);
-    while (!isDone() && this.#host.monotonic.nowMs() < latestMs) await this.#turn();
-  }
-
-  async #quiet(disks: readonly ControlledDisk[]): Promise<void> {
-    const latestMs = this.#host.monotonic.nowMs() + QUIET_MS_MAX;
-    while (disks.some(({ runningCount }) => runningCount > 0)) {
-      if (this.#host.monotonic.nowMs() > latestMs)
-        throw new TestControlError(`disk operations did not complete within ${QUIET_MS_MAX / 1000} s`);
-      await this.#turn();
-    }
-  }
-
-  #turn(): Promise<void> {
-    return new Promise((next) => this.#host.endOfTurn(next));
   }
 }

@@ -30,6 +30,8 @@ export class ControlledDisk {
   readonly disk: Disk;
   /** Files are hard-linked into a snapshot, so none may be reused for another purpose. */
   sharesFiles = false;
+  /** A fault has failed an operation, from which the broker recovers only by a restart. */
+  hasFailed = false;
   readonly #real: Disk;
   readonly #options: ControlledDiskOptions;
   #runningCount = 0;
@@ -127,6 +129,7 @@ export class ControlledDisk {
     if (operation.name === 'close') return operation.run(end);
     if (this.#isDetached) return this.#after(0, () => end(failure(operation, 'EIO')));
     const fault = faults.isEmpty ? null : faults.ofDisk(nodeId);
+    this.hasFailed ||= fault?.rule.disk === 'failing';
     if (fault === null) this.#run(operation, end);
     else if (fault.rule.disk === 'full') this.#runWhenFull(operation, end);
     else if (fault.rule.disk === 'slow') this.#after(fault.delayMs, () => this.#run(operation, end));

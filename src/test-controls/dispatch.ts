@@ -5,7 +5,7 @@ import { counted } from '../text/counted';
 import { nearest } from '../text/suggest';
 import { type Kind, words } from './commands';
 import { TestControlError } from './common/errors';
-import type { TestControls } from './controls';
+import type { TestControls, Warned } from './controls';
 
 const isTextOrNumber = (value: unknown): boolean => typeof value === 'string' || typeof value === 'number';
 
@@ -27,12 +27,12 @@ const clockOf = (controls: TestControls): Result => ({
   frozen: controls.isFrozen,
 });
 
-/** A command that returns nothing. Its result has the clock, after a message if there is one. */
+/** A command that returns at most warnings. Its result has the clock, after a message if there is one. */
 const action =
   (run: (controls: TestControls, values: Values) => unknown, message?: (values: Values) => string) =>
   async (controls: TestControls, values: Values): Promise<Result> => {
-    await run(controls, values);
-    return { ...(message && { message: message(values) }), ...clockOf(controls) };
+    const warned = (await run(controls, values)) as Warned;
+    return { ...(message && { message: message(values) }), ...clockOf(controls), ...warned };
   };
 
 const commands: Readonly<

@@ -102,7 +102,17 @@ export class Faults {
     return this.#hit((fault) => fault.subject === 'request' && isFor(fault, request));
   }
 
-  /** The same for an operation of a broker's disk. */
+  /** Whether a rule would keep all further requests like this one from their handler. It counts nothing. */
+  blocks(request: SeenRequest): boolean {
+    return [...this.#orders.values()].some(({ fault }) => {
+      const { action, rule, subject } = fault;
+      const isLasting = rule.times === undefined && (rule.probability ?? 1) === 1;
+      const drops = action === 'close' || action === 'silence' || action === 'error';
+      return subject === 'request' && isLasting && drops && isFor(fault, request);
+    });
+  }
+
+  /** Like `ofRequest`, for an operation of a broker's disk. */
   ofDisk(nodeId: number): Fault | null {
     return this.#hit(({ subject, rule }) => subject === 'disk' && (rule.node ?? nodeId) === nodeId);
   }

@@ -12,6 +12,9 @@ import { FETCH_KEY, fetchedPartitions, refusePartitions } from './partition-erro
 export interface FaultyOptions {
   readonly faults: Faults;
   readonly clock: MonotonicClock;
+  /** Gets a function for each request that a fault holds up, which ends that wait. */
+  readonly stalled: Set<() => void>;
+  onHit(context: RequestContext, closesConnection: boolean): void;
 }
 
 type Reply = unknown;
@@ -28,9 +31,7 @@ function faulty(handler: Handler, options: FaultyOptions): Handler {
     handle: (body, context) => {
       if (options.faults.isEmpty || isControlRequest(context)) return handler.handle(body, context);
       const fault = options.faults.ofRequest(seen(handler.apiKey, body, context));
-      return fault === null
-        ? handler.handle(body, context)
-        : obey(fault, handler, body, context, options.clock);
+      return fault === null ? handler.handle(body, context) : obey(fault, handler, body, context, options);
     },
     errorResponse: (body, errorCode, context) => handler.errorResponse(body, errorCode, context),
   };
@@ -78,11 +79,12 @@ function obey(
   handler: Handler,
   body: unknown,
   context: RequestContext,
-  clock: MonotonicClock,
+  options: FaultyOptions,
 ): Handled<Reply> {
+  options.onHit(context, fault.action === 'close' || fault.action === 'loseAnswer');
   const begin = (): Handled<Reply> => {
     if (fault.action === 'close') return { response: 'close' };
-    if (fault.action === 'silence') return { response: new Promise(() => {}), ordered: 'now' };
+    if (fault.action === 'silence') return silenced(context, options);
     if (fault.action === 'error') return refusePartitions(fault, handler, body, context);
     return handler.handle(body, context);
   };
@@ -97,7 +99,21 @@ function obey(
     const { response } = withPromise(handled);
     return { ...handled, response: response instanceof Promise ? response.then(end) : end(response) };
   }
-  return later(begin, end, context, fault.delayMs, clock);
+  return later(begin, end, context, fault.delayMs, options);
+}
+
+/** Responses keep their order, so the connection is of no more use, and ending the wait closes it. */
+function silenced(context: RequestContext, { onHit, stalled }: FaultyOptions): Handled<Reply> {
+  let close = (): void => {};
+  const response = new Promise<Reply>((resolve) => {
+    close = () => {
+      stalled.delete(close);
+      onHit(context, true);
+      resolve('close');
+    };
+  });
+  stalled.add(close);
+  return { response, ordered: 'now', cancelled: () => stalled.delete(close) };
 }
 
 /** The request, and those behind it on the same connection, begin after the delay. */
@@ -106,16 +122,15 @@ function later(
   end: (response: Reply) => Reply,
   { lease }: RequestContext,
   delayMs: number,
-  clock: MonotonicClock,
+  { clock, stalled }: FaultyOptions,
 ): Handled<Reply> {
   let isCancelled = false;
   let handled: Handled<Reply> | null = null;
   let release = (): void => {};
   const response = new Promise<Reply>((resolve, reject) => {
     lease.retain();
-    const timer = clock.after(delayMs, () => {
-      release = () => {};
-      lease.release();
+    const run = (): void => {
+      release();
       if (isCancelled) return;
       try {
         handled = begin();
@@ -123,8 +138,12 @@ function later(
       } catch (error) {
         reject(error as Error);
       }
-    });
+    };
+    const timer = clock.after(delayMs, run);
+    stalled.add(run);
     release = () => {
+      release = () => {};
+      stalled.delete(run);
       timer.cancel();
       lease.release();
     };

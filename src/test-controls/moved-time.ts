@@ -27,7 +27,10 @@ export class MovedTime implements BrokerTime {
   #next: { readonly dueMs: number; readonly timer: Timer } | null = null;
   #isMoving = false;
 
-  constructor(real: BrokerTime) {
+  constructor(
+    real: BrokerTime,
+    readonly sparedUntilMs: NonNullable<BrokerTime['sparedUntilMs']> = () => 0,
+  ) {
     this.#real = real;
   }
 
@@ -129,10 +132,16 @@ export class MovedTime implements BrokerTime {
 
   /** How far broker time is ahead of real time. */
   get aheadMs(): number {
-    return this.#ahead.elapsedMs;
+    return this.#ahead.unixMs;
   }
 
-  /** Call only while no broker is running: a broker must never see time go backwards. */
+  /** Sets the wall clock back to real time while brokers run. Elapsed time continues from where it is. */
+  returnToRealTime(): void {
+    this.resume();
+    this.#moveBy(-this.#ahead.unixMs, 0);
+  }
+
+  /** Call only while no broker is running: a broker must never see elapsed time go backwards. */
   setAhead(ms: number): void {
     this.#stopped = null;
     this.#ahead = { unixMs: ms, elapsedMs: ms };

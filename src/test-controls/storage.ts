@@ -11,6 +11,7 @@ import { publish, resetDirectory, syncTree } from '../data-dir/staging';
 import type { IdFloors } from '../host/id-floors';
 import { isLockName } from '../host/node/directory-lock';
 import { copyFile, rm } from '../host/node/held-files';
+import type { Reseeding } from './common/reseeding';
 
 export interface NodeStorage {
   names(): Promise<readonly string[]>;
@@ -27,6 +28,7 @@ export interface TestWorld {
   readonly brokers: readonly RunningBroker[];
   /** One for each broker. */
   readonly storages: readonly NodeStorage[];
+  readonly seeds?: Reseeding | null;
   /**
    * Stops all brokers, waits for `change`, and restarts them on the same ports.
    *

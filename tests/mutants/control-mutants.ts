@@ -80,8 +80,8 @@ export const CONTROL_MUTANTS: readonly Mutant[] = [
     name: 'a reset waits for a slow disk',
     rule: 'test controls do what they say',
     file: 'src/test-controls/controls.ts',
-    find: 'values()) disk.hurry();',
-    replace: 'values()) void disk;',
+    find: 'disk.hurry();\n      // A client',
+    replace: 'void disk;\n      // A client',
     simulation,
   },
   {
@@ -111,7 +111,7 @@ export const CONTROL_MUTANTS: readonly Mutant[] = [
   {
     name: 'advance runs every periodic check',
     rule: 'test controls do what they say',
-    file: 'src/test-controls/controls.ts',
+    file: 'src/test-controls/settling.ts',
     find: 'clock.skipIdleChecks(untilMs);',
     replace: '',
     simulation,

@@ -23,6 +23,8 @@ export interface StartArguments {
   readonly processes?: number | undefined;
   /** Serve `/test/…` on the admin port: '' for local clients only, `all` for remote ones too. */
   readonly testControls?: string | undefined;
+  /** Test controls leave running clients undisturbed. */
+  readonly liveClients?: boolean | undefined;
   readonly logLevel?: string | undefined;
   /** Sets `as.version`. */
   readonly asVersion?: string | undefined;
@@ -131,6 +133,12 @@ export const startOptions = {
     describe: 'Accept `pyralog test` commands on the admin port, from loopback or from all addresses',
     defaultDescription: '$PYRALOG_TEST_CONTROLS, or off; without a value, loopback',
   },
+  'live-clients': {
+    type: 'boolean',
+    describe:
+      'For tests whose clients stay connected: `reset` needs no restart, and `advance` keeps their sessions',
+    defaultDescription: '$PYRALOG_LIVE_CLIENTS, or off',
+  },
   'as-version': {
     type: 'string',
     describe: 'Offer only the API versions and features of a Kafka release from 2.8 to 4.4',
@@ -193,6 +201,7 @@ export function readPlainStart(args: readonly string[]): StartArguments | null {
     logLevel: given.get('log-level'),
     asVersion: given.get('as-version'),
     memory: given.has('memory') || undefined,
+    liveClients: given.has('live-clients') || undefined,
     demo: given.has('demo') || undefined,
     readyJson: given.has('ready-json') || undefined,
     exitWithStdin: given.has('exit-with-stdin') || undefined,

@@ -40,7 +40,7 @@ import { httpUrl, logStreamOf, readyLine } from './ready';
 import { serviceOf, startService } from './service';
 import type { ServiceArguments } from './service-arguments';
 import { isHangupIgnored, isRunByNpm, type Launch, ParentWatch, StopRequests } from './stop-signals';
-import { isOpenToAll, withTestControls } from './test-controls';
+import { hasLiveClients, isOpenToAll, withTestControls } from './test-controls';
 
 /**
  * A longer start opens the admin port early, to report the process as alive but not ready;
@@ -166,6 +166,7 @@ export async function start(args: ServiceArguments): Promise<void> {
       get brokers() {
         return brokers;
       },
+      seeds: seeding,
       storages: memories ?? started.map(({ directory }) => new DirectoryStorage(directory!)),
       async restart(change, needsSeeds) {
         // Clients remember the cluster id, even if the directory is now empty.
@@ -248,14 +249,16 @@ async function startDemo(broker: () => RunningBroker, logger: Logger): Promise<v
 
 /** null: test controls are disabled. */
 function controlsOf(
-  { faults, testControls }: StartArguments,
+  options: StartArguments,
   configs: readonly BrokerConfig[],
   logger: Logger,
 ): TestControls | null {
+  const { faults, testControls } = options;
+  const liveClients = hasLiveClients(options, process.env);
   if (testControls === undefined && faults === undefined) return null;
   if (testControls !== undefined && configs[0]!.value('admin.port') === '-1')
     throw new UsageError('--test-controls: there is no admin port; add --admin-port 9644');
-  const controls = new TestControls((message) => logger.warn(message));
+  const controls = new TestControls((message) => logger.warn(message), liveClients);
   controls.expectNodes(configs);
   if (faults !== undefined)
     for (const warning of injectFaults(controls, faults, readBytes(faults))) logger.warn(warning);

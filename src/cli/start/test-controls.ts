@@ -30,6 +30,22 @@ export function withTestControls(options: StartArguments, env: NodeJS.ProcessEnv
   throw new UsageError(`${VARIABLE}=${env[VARIABLE]}: expected true, loopback, all or false`);
 }
 
+/** Whether the option `--live-clients`, or else its variable, is on. @throws UsageError */
+export function hasLiveClients(
+  { liveClients, testControls }: StartArguments,
+  env: NodeJS.ProcessEnv,
+): boolean {
+  const value = env.PYRALOG_LIVE_CLIENTS?.trim().toLowerCase() || 'false';
+  if (value !== 'true' && value !== 'false')
+    throw new UsageError(`PYRALOG_LIVE_CLIENTS=${env.PYRALOG_LIVE_CLIENTS}: expected true or false`);
+  const isOn = liveClients ?? value === 'true';
+  if (isOn && testControls === undefined)
+    throw new UsageError(
+      liveClients ? '--live-clients needs --test-controls' : `PYRALOG_LIVE_CLIENTS needs ${VARIABLE}`,
+    );
+  return isOn;
+}
+
 /** Whether clients of other machines may use the controls. @throws UsageError */
 export function isOpenToAll(scope: string, config: BrokerConfig, logger: Logger): boolean {
   if (scope !== 'all' && scope !== 'token') return false;

@@ -3,7 +3,7 @@
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { MemoryBudget } from '../../config/memory-limits';
-import type { Host, Timer } from '../../host/host';
+import type { Host, MemberName, Timer } from '../../host/host';
 import { TurnQueue } from '../../host/turn-queue';
 import type { MetadataImage } from '../../metadata/types';
 import type {
@@ -159,6 +159,10 @@ export class GroupOperations implements CommonGroups {
         yield new LazyView(group, offsets);
       }
     }
+  }
+
+  expireMembers(isGone: (member: MemberName) => boolean): void {
+    this.#deadlines.expire(isGone);
   }
 
   partitionFor(groupId: string): number | null {

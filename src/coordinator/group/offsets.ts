@@ -91,6 +91,7 @@ const outdatedErrorOf = ({ transaction }: CommitOffsets): ErrorCode =>
 
 /** A missing group is created if the client commits without being a member. */
 function checkCommit(context: GroupContext, group: Group | undefined, request: CommitOffsets): ErrorCode {
+  if (request.isForced === true && group?.type !== 'share') return ErrorCode.NONE;
   if (group !== undefined) return group.admitCommit(context, request);
   if (request.generationId < 0) return ErrorCode.NONE;
   return request.canMissGroup ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.ILLEGAL_GENERATION;

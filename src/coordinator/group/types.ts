@@ -25,6 +25,7 @@
  */
 import type { ErrorCode } from '../../../protocol';
 import type { MemoryClient } from '../../config/memory-limits';
+import type { MemberName } from '../../host/host';
 import type { RecordsTransaction, RespondWhen, TransactionEnd } from '../../replicated/machine';
 
 /** As in ListGroups responses. */
@@ -59,6 +60,8 @@ export interface CommitOffsets {
    * STALE_MEMBER_EPOCH, before that ILLEGAL_GENERATION.
    */
   readonly canMissGroup: boolean;
+  /** Sent by a test control, which may commit for a group with members. */
+  readonly isForced?: boolean;
   /** The offsets take effect when this transaction commits (KIP-98). */
   readonly transaction?: RecordsTransaction | undefined;
   /** Only partitions that exist: the handler reports errors for the others. */
@@ -167,6 +170,7 @@ export interface GroupView {
   readonly memberCount: number;
   /** Committed offsets by topic and partition. */
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, { readonly offset: number }>>;
+  isSubscribed(topicName: string): boolean;
 }
 
 /**
@@ -186,6 +190,8 @@ export interface CommonGroups {
   views(): Iterable<GroupView>;
   /** Partition of `__consumer_offsets` that stores a group; null until this node has a replica of that topic. */
   partitionFor(groupId: string): number | null;
+  /** Ends the sessions of some members without waiting for their timeouts. */
+  expireMembers(isGone: (member: MemberName) => boolean): void;
 
   commitOffsets(request: CommitOffsets, done: (response: CommittedOffsets) => void): void;
   /**

@@ -9,13 +9,19 @@ export class LazyView implements GroupView {
   readonly state: string;
   readonly memberCount: number;
   readonly #store: OffsetStore;
+  readonly #group: Group;
 
   constructor(group: Group, store: OffsetStore) {
     this.groupId = group.groupId;
     this.type = group.type;
     this.state = group.state;
     this.memberCount = group.memberCount;
+    this.#group = group;
     this.#store = store;
+  }
+
+  isSubscribed(topicName: string): boolean {
+    return this.#group.isSubscribed(topicName);
   }
 
   get offsets(): GroupOffsets {

@@ -42,6 +42,7 @@ import type {
   ListedTransactions,
   TransactionCoordinator,
   TransactionFilter,
+  UnfinishedTransaction,
 } from './types';
 
 /** The leader epoch of the partition is the coordinator epoch in markers. */
@@ -497,7 +498,8 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     const { brokerTime } = this.#options.host;
     this.#timers[0] = this.#shards.repeat(abortIntervalMs, {
       run: ({ runtime }) => {
-        for (const transaction of runtime.machine.timedOut(this.#elapsedMs())) this.#abort(transaction);
+        for (const transaction of runtime.machine.timedOut(this.#elapsedMs()))
+          this.abort(transaction, `was open for more than ${transaction.timeoutMs} ms`);
       },
       // Time must not skip ahead while markers are being written: the id's expiry counts from their end.
       hasWorkIn: ({ runtime: { machine } }, aheadMs) =>
@@ -525,8 +527,13 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     return this.#options.host.brokerTime.elapsedMs();
   }
 
-  /** The transaction exceeded its timeout. */
-  #abort({ producerEpoch, producerId, timeoutMs, transactionalId }: Transaction): void {
+  unfinished(): readonly UnfinishedTransaction[] {
+    return this.#runtimes().flatMap(({ isReady, machine }) =>
+      isReady ? [...machine.transactions.inProgress()] : [],
+    );
+  }
+
+  abort({ producerEpoch, producerId, transactionalId }: UnfinishedTransaction, reason: string): void {
     this.#decide(
       transactionalId,
       (transaction, context) => {
@@ -544,7 +551,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
           this.#options.logger,
           'info',
           { kind: 'transaction', transaction: transactionalId },
-          `The transaction of transactional id ${JSON.stringify(transactionalId)} was open for more than ${timeoutMs} ms and is aborted`,
+          `The transaction of transactional id ${JSON.stringify(transactionalId)} ${reason} and is aborted`,
         );
       },
     );

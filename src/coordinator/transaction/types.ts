@@ -94,7 +94,17 @@ export interface ListedTransactions {
   }[];
 }
 
+export interface UnfinishedTransaction extends ProducerIdentity {
+  readonly transactionalId: string;
+  readonly state: TransactionState;
+  readonly startMs: number;
+}
+
 export interface TransactionCoordinator {
+  /** The transactions of this coordinator that are open, or whose markers are being written. */
+  unfinished(): readonly UnfinishedTransaction[];
+  /** Fences the producer if its transaction is still open. @param reason  Completes "The transaction …". */
+  abort(transaction: UnfinishedTransaction, reason: string): void;
   /** Of the open transactions that this broker coordinates. The age is 0 if there are none. */
   measureOpen(): { count: number; oldestAgeMs: number };
   /** CONCURRENT_TRANSACTIONS while the previous producer's transaction is aborted: the client retries. */

@@ -11,7 +11,10 @@ import { floorsAt } from '../../data-dir/clock-floors';
 import { type IdFloors, NO_FLOORS } from '../../host/id-floors';
 import { brokerCaller } from '../../security/principal';
 import type { Logger } from '../../telemetry/logger';
+import { SEED_CLIENT_ID } from '../../test-controls/common/control-client';
+import type { Remains, Reseeding } from '../../test-controls/common/reseeding';
 import { applySeeds, type SeedCounts } from './apply';
+import { refill } from './refill';
 import { applySchemaSeeds } from './schemas';
 import { noSeeds, readSeeds, readTopicSpecs } from './seeds';
 import { fileSource, objectSource, SeedError } from './sources';
@@ -65,7 +68,7 @@ export function linkRoute(broker: Pick<RunningBroker, 'nodeId' | 'connect'>): Ro
   };
 }
 
-export class Seeding {
+export class Seeding implements Reseeding {
   readonly #seeds = noSeeds(Date.now());
   /** Folders that `pyralog clone` has written. */
   readonly #clones: string[] = [];
@@ -160,15 +163,36 @@ export class Seeding {
     return this.#into({ bootstrap: [listener] }, true, broker?.services);
   }
 
-  async #into(route: Route, hasClients: boolean, services: Services | undefined): Promise<void> {
-    const cluster = new Cluster({ clientId: 'pyralog-seed', timeoutMs: TIMEOUT_MS, ...route });
+  async topicNames(): Promise<ReadonlySet<string>> {
+    const names = new Set([...this.#seeds.topics.keys(), ...this.#seeds.records.keys()]);
+    for (const folder of this.#clones) {
+      const { readManifest } = await import('../../migration/mirror/mirror');
+      for (const { name } of readManifest(folder).topics) names.add(name);
+    }
+    return names;
+  }
+
+  /** @throws SeedError */
+  reapply(broker: RunningBroker, remains: Remains): Promise<void> {
+    return this.#into(linkRoute(broker), true, broker.services, remains);
+  }
+
+  async #into(
+    route: Route,
+    hasClients: boolean,
+    services: Services | undefined,
+    remains?: Remains,
+  ): Promise<void> {
+    const cluster = new Cluster({ clientId: SEED_CLIENT_ID, timeoutMs: TIMEOUT_MS, ...route });
     try {
       // Other brokers may have joined a broker that was configured as standalone.
       if (!hasClients && (await cluster.describe([])).brokers.length > 1) return;
       // First, because topics may validate their records.
       const schemas = await applySchemaSeeds(this.#seeds.schemas, services);
-      const cloned = await this.#loadClones(cluster, hasClients);
-      const counts = await applySeeds(cluster, this.#seeds, hasClients, this.warn, route.dial !== undefined);
+      const cloned = await this.#loadClones(cluster, hasClients, remains);
+      const seeds = remains === undefined ? this.#seeds : await refill(cluster, this.#seeds, remains);
+      const counts = await applySeeds(cluster, seeds, hasClients, this.warn, route.dial !== undefined);
+      if (remains !== undefined) return;
       this.#isDone = !hasClients;
       this.logger.info(summaryOf([...cloned, counts], schemas));
     } finally {
@@ -176,11 +200,15 @@ export class Seeding {
     }
   }
 
-  async #loadClones(cluster: Cluster, hasClients: boolean): Promise<readonly SeedCounts[]> {
+  async #loadClones(
+    cluster: Cluster,
+    hasClients: boolean,
+    remains?: Remains,
+  ): Promise<readonly SeedCounts[]> {
     const counts: SeedCounts[] = [];
     for (const folder of this.#clones) {
       const { loadClone } = await import('../../migration/mirror/mirror');
-      const loading = loadClone(cluster, folder, hasClients, this.warn).catch(
+      const loading = loadClone(cluster, folder, hasClients, this.warn, remains).catch(
         (error: NodeJS.ErrnoException) => {
           throw error.code === undefined ? error : new SeedError(error.message, { cause: error });
         },

@@ -110,7 +110,7 @@ export interface MetadataOptions {
   readonly nodeId: number;
   readonly config: BrokerConfig;
   readonly memory: MemoryBudget;
-  readonly host: Pick<Host, 'idFloors' | 'monotonic' | 'random'>;
+  readonly host: Pick<Host, 'idFloors' | 'keptTopicId' | 'monotonic' | 'random'>;
   readonly logger: Logger;
   readonly runtime: Runtime<MetadataMachine>;
   /** Leader of the metadata log. */
@@ -259,7 +259,7 @@ export class BrokerMetadata implements Metadata {
     const isTaken = (id: string): boolean => this.image.topicsById.has(id);
     const named = request.topics.map((topic) => ({
       ...topic,
-      topicId: newTopicId(this.#context.random, isTaken),
+      topicId: this.#options.host.keptTopicId?.(topic.name) ?? newTopicId(this.#context.random, isTaken),
     }));
     this.#change(topicCreation, { ...request, topics: named }, request.timeoutMs, ({ topics, notices }) => {
       for (const notice of notices) this.#options.logger.warn(notice);

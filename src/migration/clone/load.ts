@@ -1,11 +1,20 @@
 /** Loads a clone into a cluster. As with other seed data, existing state is kept and an interrupted load resumes. */
 import { join } from 'node:path';
 import { ErrorCode } from '../../../protocol';
-import { batchPositions, isControl, nextOffsetOf, recordCountOf, sizeBytesOf } from '../../../protocol/batch';
+import {
+  baseOffsetOf,
+  batchPositions,
+  isControl,
+  nextOffsetOf,
+  recordCountOf,
+  sizeBytesOf,
+  stampBatch,
+} from '../../../protocol/batch';
 import { commitOffsets, committedOffsets } from '../../client/admin/groups';
 import {
   earliestTimestamp,
   latestTimestamp,
+  type Offsets,
   partitionKey,
   partitionName,
   type TopicPartition,
@@ -33,12 +42,19 @@ const ATTEMPTS = 5;
 /**
  * @param cluster  Connected with the permissions of a broker.
  * @param hasClients  Keep new topics after a failure, since clients may already use them.
+ * @param remains  After a test has emptied partitions: the offsets at which they continue, and the groups to leave alone.
  * @throws CopyError, KafkaDirectoryError, and errors of the client
  */
-export async function loadClone(cluster: Cluster, folder: string, hasClients: boolean, warn: Warn) {
+export async function loadClone(
+  cluster: Cluster,
+  folder: string,
+  hasClients: boolean,
+  warn: Warn,
+  remains?: { readonly starts: Offsets; readonly liveGroupIds: ReadonlySet<string> },
+) {
   const { groups, topics } = readManifest(folder);
   const created: string[] = [];
-  const loaded = new Set<string>();
+  const loaded = new Map<string, number>();
   let records = 0;
   try {
     for (const topic of topics) {
@@ -50,11 +66,12 @@ export async function loadClone(cluster: Cluster, folder: string, hasClients: bo
         );
       for (const [partition, cloned] of topic.partitions.entries()) {
         const at = { topic: topic.name, partition };
+        const shift = remains?.starts.get(partitionKey(at)) ?? 0;
         const path = join(folder, partitionName(at));
         const { isLoaded, recordCount } = await concerning(path, () =>
-          new PartitionLoad(cluster, at, cloned, path, warn).run(),
+          new PartitionLoad(cluster, at, cloned, path, warn, shift).run(),
         );
-        if (isLoaded) loaded.add(partitionKey(at));
+        if (isLoaded) loaded.set(partitionKey(at), shift);
         records += recordCount;
       }
     }
@@ -62,7 +79,8 @@ export async function loadClone(cluster: Cluster, folder: string, hasClients: bo
     if (!hasClients && created.length > 0) await deleteTopics(cluster, created);
     throw error;
   }
-  return { topics: created.length, records, offsets: await commitMissing(cluster, groups, loaded) };
+  const idle = groups.filter(({ group }) => remains?.liveGroupIds.has(group) !== true);
+  return { topics: created.length, records, offsets: await commitMissing(cluster, idle, loaded) };
 }
 
 async function createIfMissing(
@@ -80,16 +98,14 @@ async function createIfMissing(
   return error === null;
 }
 
-/** @param loaded  The offsets mean nothing in a partition with other records. */
-async function commitMissing(
-  cluster: Cluster,
-  groups: Manifest['groups'],
-  loaded: ReadonlySet<string>,
-): Promise<number> {
+/** @param loaded  The shift of each loaded partition. The offsets mean nothing in a partition with other records. */
+async function commitMissing(cluster: Cluster, groups: Manifest['groups'], loaded: Offsets): Promise<number> {
   let count = 0;
   for (const { group, offsets } of groups) {
     const known = new Set((await committedOffsets(cluster, group)).map(partitionKey));
-    const missing = offsets.filter((one) => loaded.has(partitionKey(one)) && !known.has(partitionKey(one)));
+    const missing = offsets
+      .filter((one) => loaded.has(partitionKey(one)) && !known.has(partitionKey(one)))
+      .map((one) => ({ ...one, offset: one.offset + loaded.get(partitionKey(one))! }));
     if (missing.length > 0) await commitOffsets(cluster, group, missing);
     count += missing.length;
   }
@@ -106,6 +122,8 @@ class PartitionLoad {
     private readonly cloned: ClonedPartition,
     private readonly path: string,
     private readonly warn: Warn,
+    /** Added to the clone's offsets. */
+    private readonly shift: number,
   ) {
     this.#reader = new PartitionReader(cluster, at);
   }
@@ -118,7 +136,10 @@ class PartitionLoad {
       throw new CopyError(`its files have ${sizeBytes} bytes, but ${this.cloned.sizeBytes} were cloned`);
     for (let attempt = 1; ; attempt++) {
       try {
-        const isLoaded = await this.#continueAt(await this.#reader.offsetAt(latestTimestamp), segments);
+        const isLoaded = await this.#continueAt(
+          (await this.#reader.offsetAt(latestTimestamp)) - this.shift,
+          segments,
+        );
         return { isLoaded, recordCount: this.#recordCount };
       } catch (error) {
         // The log has moved: a response was lost, or another broker loads the same clone.
@@ -133,7 +154,7 @@ class PartitionLoad {
     if (resumeOffset > cloned.endOffset) return false;
     if (cloned.endOffset === 0) return true;
     /** null once the log is known to hold a first part of this clone. */
-    let lastHere = resumeOffset === 0 ? null : await this.#batchBefore(resumeOffset);
+    let lastHere = resumeOffset === 0 ? null : await this.#batchBefore(resumeOffset + this.shift);
     if (lastHere === undefined) return resumeOffset === cloned.endOffset;
     let next = new Continuation(0);
     let endOffset = resumeOffset;
@@ -184,11 +205,13 @@ class PartitionLoad {
     startOffset: number,
     expiresProducers: boolean,
   ): Promise<void> {
-    const { at, cluster } = this;
+    const { at, cluster, shift } = this;
+    if (shift > 0) for (const batch of batches) stampBatch(batch, 0, baseOffsetOf(batch, 0) + shift, 0);
     const records = encodeVerbatim({
-      baseOffset,
+      baseOffset: baseOffset + shift,
       batches,
-      startOffset: startOffset > baseOffset ? startOffset : -1,
+      // A later start would put running consumers out of range.
+      startOffset: shift === 0 && startOffset > baseOffset ? startOffset : -1,
       expiresProducers,
     });
     const { errorCode, errorMessage } = await sendBatch(cluster, { ...at, records });

@@ -2,8 +2,9 @@
 
 import type { MirrorContext } from '../../broker/mirrors';
 import { loadClone } from '../clone/load';
+import { readManifest } from '../clone/manifest';
 import { Mirrors } from './live/mirrors';
 
 export const createMirrors = (context: MirrorContext): Mirrors => new Mirrors(context);
 
-export { loadClone };
+export { loadClone, readManifest };

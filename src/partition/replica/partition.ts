@@ -34,7 +34,7 @@ import type {
 import { type AppendContext, Appends } from './append';
 import { deleteRecords, proposeLogStart } from './commands';
 import type { DrivenReplica, PartitionDriver, TurnMark } from './driver';
-import { endOffsetForEpoch, fetchBatches, listOffset, readableEnd } from './reads';
+import { endOffsetForEpoch, fetchAfterGap, fetchBatches, listOffset, readableEnd } from './reads';
 import { decodeVerbatim, isVerbatim, mirroredOutcome, type VerbatimWrite, writeVerbatim } from './verbatim';
 
 /** The context shared by all partitions of a broker. */
@@ -577,7 +577,9 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
 
   fetch(request: FetchRequest, done: (outcome: FetchOutcome) => void): void {
     this.traffic.fetchRequests++;
-    fetchBatches(this, request, done);
+    const clearedOffset = this.#context.host.clearedOffset?.(this.topicId, this.index) ?? 0;
+    if (request.offset >= clearedOffset || request.offset < 0) fetchBatches(this, request, done);
+    else fetchAfterGap(this, request, clearedOffset, done);
   }
 
   /**

@@ -3,10 +3,12 @@ import { ErrorCode } from '../../../protocol';
 import {
   baseOffsetOf,
   batchEnd,
+  buildBatch,
   firstRecordAtOrAfter,
   leaderEpochOf,
   nextOffsetOf,
   recordOfMaxTimestamp,
+  setLeaderEpoch,
 } from '../../../protocol/batch';
 import { epochAfter, epochAtOffset, type StoredLog } from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
@@ -163,6 +165,22 @@ export function fetchBatches(
         buffers === result.buffers ? result.sizeBytes : buffers.reduce((sum, { length }) => sum + length, 0),
       release: () => result.release(),
     });
+  });
+}
+
+/** Reads from `offset` instead, as if compaction had removed the records before it. */
+export function fetchAfterGap(
+  side: ReadSide,
+  request: FetchRequest,
+  offset: number,
+  done: (outcome: FetchOutcome) => void,
+): void {
+  fetchBatches(side, { ...request, offset, lastFetchedEpoch: -1 }, (outcome) => {
+    if (outcome.errorCode !== ErrorCode.NONE || outcome.sizeBytes > 0) return done(outcome);
+    // Without a filler, the consumer would keep its position and its lag.
+    const filler = buildBatch({ baseOffset: offset - 1, lastOffsetDelta: 0, records: [] });
+    setLeaderEpoch(filler, 0, side.leaderEpoch);
+    done({ ...outcome, buffers: [filler], sizeBytes: filler.length });
   });
 }
 

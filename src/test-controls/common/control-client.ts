@@ -19,6 +19,7 @@ import { CONSOLE_CLIENT_ID } from '../../telemetry/reports';
 import { TestControlError } from './errors';
 
 const CLIENT_ID = 'pyralog-test-controls';
+export const SEED_CLIENT_ID = 'pyralog-seed';
 
 export const isRunning = (broker: RunningBroker): boolean => broker.notReadyReason() !== 'stopping';
 

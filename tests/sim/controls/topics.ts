@@ -57,7 +57,7 @@ export class TopicClient extends SimulatedClient {
       if (topics[0]!.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
         accept(topics[0]!.errorCode, `CreateTopics ${name}`);
     });
-    this.model.issued(`topic id ${(await this.insist(() => this.leaderOf(name)))!.topicId}`);
+    await this.insist(() => this.leaderOf(name));
   }
 
   /** @throws errors that `insist` retries */

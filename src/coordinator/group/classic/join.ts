@@ -97,7 +97,10 @@ function joinAsNew(context: GroupContext, group: ClassicGroup, request: JoinGrou
       : replaceStaticMember(context, group, known, request, memberId, respond);
   }
   if (!requiresKnownMemberId) return addMember(context, group, request, memberId, respond);
-  const deadline = new Deadline(() => context.run(() => expirePending(context, group, memberId)));
+  const deadline = new Deadline(() => context.run(() => expirePending(context, group, memberId)), {
+    groupId: group.groupId,
+    memberId,
+  });
   group.addPending(memberId, deadline);
   context.deadlines.set(deadline, request.sessionTimeoutMs);
   respond(joinError(memberId, ErrorCode.MEMBER_ID_REQUIRED));

@@ -20,7 +20,10 @@ export function renewSession(
   member: ClassicMember,
   timeoutMs = member.sessionTimeoutMs,
 ): void {
-  member.session ??= new Deadline(() => context.run(() => endSession(context, group, member)));
+  member.session ??= new Deadline(() => context.run(() => endSession(context, group, member)), {
+    groupId: group.groupId,
+    memberId: member.memberId,
+  });
   context.deadlines.set(member.session, timeoutMs);
 }
 
@@ -151,7 +154,7 @@ function setPhase(context: GroupContext, group: ClassicGroup, delayMs: number, o
 
 function phaseOf(context: GroupContext, group: ClassicGroup, onEnd: () => Step): Deadline {
   const run = (): void => context.run(onEnd);
-  if (group.phase === null) group.phase = new Deadline(run);
+  if (group.phase === null) group.phase = new Deadline(run, { groupId: group.groupId, memberId: null });
   else group.phase.run = run;
   return group.phase;
 }

@@ -11,6 +11,8 @@ export type TimeoutKind = 'session' | 'revoke' | 'join' | 'sync' | 'initial-reba
 export class MemberDeadlines {
   readonly #members = new Map<string, Map<TimeoutKind, Deadline>>();
 
+  constructor(private readonly groupId: string) {}
+
   /** Replaces a running timer of the same kind. */
   set(context: GroupContext, memberId: string, kind: TimeoutKind, delayMs: number, onEnd: () => Step): void {
     let own = this.#members.get(memberId);
@@ -20,7 +22,8 @@ export class MemberDeadlines {
     }
     const run = (): void => context.run(onEnd);
     const known = own.get(kind);
-    const deadline = known ?? new Deadline(run);
+    const deadline =
+      known ?? new Deadline(run, kind === 'initial-rebalance' ? null : { groupId: this.groupId, memberId });
     deadline.run = run;
     if (known === undefined) own.set(kind, deadline);
     if (kind === 'initial-rebalance') context.deadlines.setDelay(deadline, delayMs);

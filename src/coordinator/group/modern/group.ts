@@ -34,13 +34,14 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
   assignedAtMs = 0;
   /** Target assignment by member id. */
   readonly targets = new Map<string, Target>();
-  readonly deadlines = new MemberDeadlines();
+  readonly deadlines: MemberDeadlines;
   readonly #members = new Map<string, Member>();
   /** Member id by instance id. */
   readonly #instances = new Map<string, string>();
 
   constructor(groupId: string) {
     this.groupId = groupId;
+    this.deadlines = new MemberDeadlines(groupId);
   }
 
   abstract admitCommit(context: GroupContext, request: CommitOffsets): ErrorCode;

@@ -1,0 +1,194 @@
+/** `reset` with `--live-clients`: empties the brokers by ordinary operations, so that no client has to recover. */
+import { ErrorCode } from '../../../protocol';
+import { offsetsByKey } from '../../client/admin/offsets';
+import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
+import type { MetadataImage, TopicImage } from '../../metadata/types';
+import { TestControlError } from '../common/errors';
+import type { Reseeding } from '../common/reseeding';
+import { removeAccess, restoreConfigs, restoreQuotas } from './clear-settings';
+import { type LiveGroup, needsTopic } from './members';
+import { type Operations, type PartitionOffset, TIMEOUT_MS } from './operations';
+import type { ClientWatch } from './watch';
+
+/** How long a connected producer has to end its transaction. Kafka Streams commits every 100 ms. */
+const TRANSACTION_MS_MAX = 1_000;
+const UNFINISHED = { states: ['Ongoing', 'PrepareCommit', 'PrepareAbort'], producerIds: [], durationMs: -1 };
+
+export class Clearing {
+  /** By topic id and partition: see `Host.clearedOffset`. */
+  readonly offsets = new Map<string, number[]>();
+  /** The `#fingerprint` of each topic that holds just its seed data, at the original offsets. */
+  #seeded: ReadonlySet<string> = new Set();
+  readonly #initial: MetadataImage;
+
+  constructor(
+    private readonly watch: ClientWatch,
+    private readonly operations: Operations,
+    private readonly seeds: Reseeding | null,
+  ) {
+    this.#initial = operations.metadata.image;
+  }
+
+  /** The data was replaced. */
+  forget(): void {
+    this.offsets.clear();
+    this.#seeded = new Set();
+  }
+
+  /** All nodes must be running without faults. Returns warnings. */
+  async run(): Promise<readonly string[]> {
+    const { operations, seeds, watch } = this;
+    await this.#coordinatorsLoaded();
+    const warnings = await this.#endTransactions();
+    const groups = watch.members.survey(operations.brokers());
+    const liveGroupIds = new Set(groups.map(({ groupId }) => groupId));
+    const seedNames = (await seeds?.topicNames()) ?? new Set();
+    const used = this.#usedTopics(groups);
+    const isPristine = (topic: TopicImage): boolean => seedNames.has(topic.name) && this.#isPristine(topic);
+    await Promise.all([
+      this.#deleteGroups(liveGroupIds),
+      this.#deleteTopics(operations.topics().filter((topic) => !used.includes(topic) && !isPristine(topic))),
+    ]);
+    await restoreConfigs(operations, this.#initial, watch.originals, liveGroupIds);
+    await restoreQuotas(operations, this.#initial);
+    await removeAccess(operations, this.#initial, this.#principals());
+    const starts = (await Promise.all(used.map((topic) => this.#deleteRecords(topic)))).flat();
+    // Without an offset, a rebalance would move a consumer past the next test's records.
+    await Promise.all(
+      groups
+        .filter(({ isShare }) => !isShare)
+        .map(({ groupId, topics }) =>
+          operations.commit(
+            groupId,
+            starts.filter(({ topic }) => topics.includes(topic)),
+          ),
+        ),
+    );
+    await seeds?.reapply(operations.brokers()[0]!, { starts: offsetsByKey(starts), liveGroupIds });
+    watch.keptTopics.ids = new Set(used.filter(({ name }) => !seedNames.has(name)).map(({ id }) => id));
+    const touched = new Set([...used, ...this.#usedTopics(groups)].map(({ id }) => id));
+    const untouched = operations.topics().filter(({ id }) => !touched.has(id));
+    this.#seeded = new Set(untouched.map((topic) => this.#fingerprint(topic)));
+    for (const id of this.offsets.keys()) if (!touched.has(id)) this.offsets.delete(id);
+    return warnings;
+  }
+
+  /** After a failover, groups and transactions would otherwise be overlooked. */
+  async #coordinatorsLoaded(): Promise<void> {
+    const { operations } = this;
+    for (const name of [CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME]) {
+      const topic = operations.metadata.image.topicsByName.get(name);
+      if (topic?.partitions.some(({ index }) => operations.leaderOf(topic.id, index) === undefined))
+        await operations.rangesOf(topic);
+    }
+    for (const { services } of operations.brokers())
+      await operations.run('load the groups and transactions', (done) =>
+        services.groups.list({ states: [], types: [] }, (groups) =>
+          done([groups, ...services.transactions.list(UNFINISHED)]),
+        ),
+      );
+  }
+
+  /** An open transaction would hide the next test's records from `read_committed` consumers. */
+  async #endTransactions(): Promise<readonly string[]> {
+    const { operations, watch } = this;
+    const unfinished = () =>
+      operations
+        .brokers()
+        .flatMap(({ services: { transactions } }) =>
+          transactions.unfinished().map((transaction) => ({ ...transaction, transactions })),
+        );
+    const outcomes = unfinished().map(async ({ startMs, transactionalId }) => {
+      const current = () =>
+        unfinished().find((one) => one.transactionalId === transactionalId && one.startMs === startMs);
+      const producer = watch.links.live().find((link) => link.transactionalId === transactionalId);
+      if (
+        await operations.until(() => current() === undefined, producer === undefined ? 0 : TRANSACTION_MS_MAX)
+      )
+        return [];
+      const wasOpen = current()?.state === 'Ongoing';
+      const hasEnded = await operations.until(() => {
+        const transaction = current();
+        transaction?.transactions.abort(transaction, 'was open at a reset');
+        return transaction === undefined;
+      });
+      if (!hasEnded)
+        throw new TestControlError(
+          `cannot end the transaction of ${transactionalId} within ${TIMEOUT_MS} ms`,
+        );
+      return producer !== undefined && wasOpen
+        ? `reset aborted the open transaction of ${transactionalId}, so producer ${producer.client} is fenced as after a timeout`
+        : [];
+    });
+    return (await Promise.all(outcomes)).flat();
+  }
+
+  #usedTopics(groups: readonly LiveGroup[]): readonly TopicImage[] {
+    const { links, stalePositions } = this.watch;
+    const names = links.writtenTopics();
+    for (const { link, topic } of stalePositions.all()) if (link.isLive(links.nowMs())) names.add(topic);
+    for (const { readings } of links.live()) for (const { topic } of readings.values()) names.add(topic);
+    return this.operations
+      .topics()
+      .filter(({ name }) => names.has(name) || groups.some((group) => needsTopic(group, name)));
+  }
+
+  #principals(): ReadonlySet<string> {
+    const principals = this.watch.links.live().map(({ connection }) => connection.session.principal);
+    return new Set(principals.map(({ name, type }) => `${type}:${name}`));
+  }
+
+  /** Creating this seeded topic again would change nothing but its id. */
+  #isPristine(topic: TopicImage): boolean {
+    const { id, partitions } = topic;
+    if (this.#seeded.has(this.#fingerprint(topic))) return true;
+    const isInitial = this.#initial.topicsById.get(id)?.partitions.length === partitions.length;
+    return (
+      isInitial && partitions.every(({ index }) => this.operations.leaderOf(id, index)?.log.endOffset === 0)
+    );
+  }
+
+  /** Compaction changes only the size of a log. */
+  #fingerprint({ id, partitions }: TopicImage): string {
+    const logs = partitions.map(({ index }) => this.operations.leaderOf(id, index)?.log);
+    return JSON.stringify([id, logs.map((log) => [log?.startOffset, log?.endOffset, log?.sizeBytes])]);
+  }
+
+  /** Members that ended without leaving go too, since the next test would have to wait for their sessions. */
+  async #deleteGroups(liveGroupIds: ReadonlySet<string>): Promise<void> {
+    const { operations, watch } = this;
+    const groupIds = operations.brokers().flatMap(({ services: { groups } }) => {
+      groups.expireMembers((member) => watch.members.find(member) === undefined);
+      return Array.from(groups.views(), ({ groupId }) => groupId).filter((id) => !liveGroupIds.has(id));
+    });
+    // A group is not empty if a client has joined it just now.
+    const harmless = [ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.NON_EMPTY_GROUP];
+    await Promise.all(
+      groupIds.map((id) =>
+        operations.onCoordinator('delete', id, (groups, done) => groups.deleteGroups([id], done), harmless),
+      ),
+    );
+  }
+
+  async #deleteTopics(unused: readonly TopicImage[]): Promise<void> {
+    if (unused.length === 0) return;
+    this.watch.topicIds.forgetExisting(this.operations.metadata.image);
+    const request = { topics: unused.map(({ id }) => ({ name: null, topicId: id })), timeoutMs: TIMEOUT_MS };
+    await this.operations.run(
+      'delete the topics',
+      (done) => this.operations.metadata.deleteTopics(request, done),
+      [ErrorCode.UNKNOWN_TOPIC_ID],
+    );
+  }
+
+  /** Returns the new start of each partition. */
+  async #deleteRecords(topic: TopicImage): Promise<readonly PartitionOffset[]> {
+    const offsets = this.offsets.get(topic.id) ?? [];
+    this.offsets.set(topic.id, offsets);
+    await this.operations.onLeaders('delete the records of', topic, (log, { upkeep }, done) => {
+      offsets[log.index] = log.highWatermark;
+      upkeep.deleteAllRecords(log, (errorCode) => done([{ errorCode }]));
+    });
+    return offsets.flatMap((offset, partition) => ({ topic: topic.name, partition, offset }));
+  }
+}

@@ -1,0 +1,169 @@
+/** Operations on the brokers of this process, each sent to the node that leads its subject. */
+import { ErrorCode, errorName, errorOf } from '../../../protocol';
+import type { RunningBroker } from '../../broker/broker';
+import { byTopic, type LogRange, partitionName, type TopicPartition } from '../../client/admin/offsets';
+import type { BrokerServices } from '../../handlers/handler';
+import { keptIn, whenInternalTopic } from '../../handlers/internal-topics';
+import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../metadata/internal-topics';
+import { isProtectedSchemasTopic } from '../../metadata/schemas-topic';
+import type { Metadata, TopicImage } from '../../metadata/types';
+import type { Partition } from '../../partition/types';
+import { isRunning } from '../common/control-client';
+import { TestControlError } from '../common/errors';
+
+/** Enough for an election. */
+export const TIMEOUT_MS = 15_000;
+const POLL_MS_MAX = 20;
+
+export interface Outcome {
+  readonly errorCode: number;
+  readonly errorMessage?: string | null;
+}
+
+export type Done = (outcomes: readonly Outcome[]) => void;
+export type PartitionOffset = TopicPartition & { readonly offset: number };
+
+export class Operations {
+  constructor(readonly brokers: () => readonly RunningBroker[]) {}
+
+  /** Of the node that is furthest ahead; a stopped node still has its last image. */
+  get services(): BrokerServices {
+    const running = this.brokers().filter(isRunning);
+    return (running.length > 0 ? running : this.brokers())
+      .map(({ services }) => services)
+      .reduce((best, one) => (one.metadata.image.endOffset > best.metadata.image.endOffset ? one : best));
+  }
+
+  get metadata(): Metadata {
+    return this.services.metadata;
+  }
+
+  /** Whether every broker of the cluster runs in this process. */
+  get hasWholeCluster(): boolean {
+    return [...this.metadata.image.brokers.keys()].every((id) =>
+      this.brokers().some(({ nodeId }) => nodeId === id),
+    );
+  }
+
+  /** Without those of the coordinators and the schema registry. */
+  topics(): readonly TopicImage[] {
+    const { image } = this.metadata;
+    return [...image.topicsByName.values()].filter(
+      ({ isInternal, name }) => !isInternal && !isProtectedSchemasTopic(name, image),
+    );
+  }
+
+  leaderOf(
+    topicId: string,
+    index: number,
+  ): { readonly broker: RunningBroker; readonly log: Partition } | undefined {
+    for (const broker of this.brokers().filter(isRunning)) {
+      const log = broker.services.partitions.get(topicId, index);
+      if (log?.checkLeader(-1) === ErrorCode.NONE && log.isReady) return { broker, log };
+    }
+    return undefined;
+  }
+
+  /** Polls in real time. Returns false after the timeout. */
+  async until(holds: () => boolean | Promise<boolean>, timeoutMs = TIMEOUT_MS): Promise<boolean> {
+    const { monotonic } = this.services.host;
+    const deadlineMs = monotonic.nowMs() + timeoutMs;
+    for (let pauseMs = 1; !(await holds()); pauseMs = Math.min(2 * pauseMs, POLL_MS_MAX)) {
+      if (monotonic.nowMs() >= deadlineMs) return false;
+      await new Promise<void>((resume) => void monotonic.after(pauseMs, resume));
+    }
+    return true;
+  }
+
+  /**
+   * Repeats an operation while it fails with a retriable error.
+   *
+   * @param goal  Completes "cannot …".
+   * @param harmless  Errors that count as success.
+   * @throws TestControlError
+   */
+  async run(goal: string, operation: (done: Done) => void, harmless: readonly number[] = []): Promise<void> {
+    let failure: Outcome | undefined;
+    await this.until(async () => {
+      const outcomes = await new Promise<readonly Outcome[]>(operation);
+      failure = outcomes.find(
+        ({ errorCode }) => errorCode !== ErrorCode.NONE && !harmless.includes(errorCode),
+      );
+      return failure === undefined || errorOf(failure.errorCode)?.retriable !== true;
+    });
+    if (failure !== undefined)
+      throw new TestControlError(`cannot ${goal}: ${failure.errorMessage ?? errorName(failure.errorCode)}`);
+  }
+
+  /** Runs an operation on every partition of a topic, unless a client deletes that meanwhile. */
+  async onLeaders(
+    goal: string,
+    { id, name, partitions }: TopicImage,
+    operation: (log: Partition, broker: RunningBroker, done: Done) => void,
+  ): Promise<void> {
+    await Promise.all(
+      partitions.map(({ index }) =>
+        this.run(`${goal} ${partitionName({ topic: name, partition: index })}`, (done) => {
+          const leader = this.leaderOf(id, index);
+          if (leader !== undefined) operation(leader.log, leader.broker, done);
+          else
+            done(
+              this.metadata.image.topicsById.has(id) ? [{ errorCode: ErrorCode.LEADER_NOT_AVAILABLE }] : [],
+            );
+        }),
+      ),
+    );
+  }
+
+  async rangesOf(topic: TopicImage): Promise<readonly LogRange[]> {
+    const ranges: LogRange[] = [];
+    await this.onLeaders('read', topic, ({ highWatermark, index, startOffset }, _broker, done) => {
+      ranges.push({ topic: topic.name, partition: index, startOffset, endOffset: highWatermark });
+      done([]);
+    });
+    return ranges;
+  }
+
+  /** Like `run`, on the coordinator of a group. */
+  onCoordinator(
+    goal: string,
+    groupId: string,
+    operation: (groups: BrokerServices['groups'], done: Done) => void,
+    harmless?: readonly number[],
+  ): Promise<void> {
+    const attempt = (done: Done): void => {
+      const { services } = this;
+      const topic = services.metadata.image.topicsByName.get(CONSUMER_OFFSETS_TOPIC_NAME);
+      const leader = topic && this.leaderOf(topic.id, keptIn(topic.name, groupId, services)!);
+      if (leader === undefined) done([{ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE }]);
+      else operation(leader.broker.services.groups, done);
+    };
+    return this.run(
+      `${goal} group ${groupId}`,
+      (done) => whenInternalTopic(CONSUMER_OFFSETS_TOPIC_NAME, this.services, () => attempt(done)),
+      harmless,
+    );
+  }
+
+  /** Commits offsets, also for a group with members. */
+  async commit(groupId: string, offsets: readonly PartitionOffset[]): Promise<void> {
+    const topics = [...byTopic(offsets)].flatMap(([name, ofTopic]) => {
+      const topicId = this.metadata.image.topicsByName.get(name)?.id;
+      const partitions = ofTopic.map(({ offset, partition }) => ({
+        partitionIndex: partition,
+        committedOffset: offset,
+        committedLeaderEpoch: -1,
+        committedMetadata: null,
+      }));
+      return topicId === undefined ? [] : { name, topicId, partitions };
+    });
+    if (topics.length === 0) return;
+    const sender = { generationId: -1, memberId: '', groupInstanceId: null, isForced: true };
+    await this.onCoordinator('set the offsets of', groupId, (groups, done) =>
+      groups.commitOffsets(
+        { groupId, topics, retentionTimeMs: -1, canMissGroup: false, ...sender },
+        (response) => done(response.topics.flatMap(({ partitions }) => partitions)),
+      ),
+    );
+  }
+}

@@ -1,0 +1,207 @@
+/**
+ * Carries running consumers over a `reset` or `restore` that replaces the data, so that they get every record that is
+ * sent afterwards. Their topics exist again, their groups have offsets, and their old positions are rejected.
+ */
+import { ErrorCode } from '../../../protocol';
+import { byTopic, type LogRange, partitionKey, partitionName } from '../../client/admin/offsets';
+import type { TopicImage } from '../../metadata/types';
+import { type LiveGroup, needsTopic } from './members';
+import { type Operations, TIMEOUT_MS } from './operations';
+import type { OldPosition } from './stale-positions';
+import type { ClientWatch } from './watch';
+
+/** Below the 5 s that jest allows a hook. */
+const RETURN_MS_MAX = 3_000;
+
+export class Rewind {
+  /** The topics that running consumers use, as they were before. */
+  readonly topics: readonly TopicImage[];
+  readonly warnings: string[] = [];
+  readonly #groups: readonly LiveGroup[];
+  /** Those from an earlier rewind have been waited for and reported already. */
+  readonly #positions = new Map<OldPosition, 'polling' | 'idle' | 'earlier'>();
+
+  /** Call before the brokers stop. */
+  constructor(
+    private readonly watch: ClientWatch,
+    private readonly operations: Operations,
+  ) {
+    this.#groups = watch.members
+      .survey(operations.brokers())
+      .filter(({ members }) => [...members.values()].some(({ link }) => !link.isInProcess));
+    this.#notePositions();
+    const read = new Set(Array.from(this.#positions.keys(), ({ topic }) => topic));
+    this.topics = operations
+      .topics()
+      .filter(({ name }) => read.has(name) || this.#groups.some((group) => needsTopic(group, name)));
+    const written = watch.links.writtenTopics();
+    watch.topicIds.forgetExisting(operations.metadata.image);
+    watch.topicIds.keep([...this.topics, ...operations.topics().filter(({ name }) => written.has(name))]);
+  }
+
+  /** The running consumers, or those of one topic. */
+  clients(topic?: string): readonly string[] {
+    const members = this.#groups
+      .filter(({ topics }) => topic === undefined || topics.includes(topic))
+      .flatMap((group) => [...group.members.values()]);
+    const readers = [...this.#positions.keys()].filter((one) => one.topic === (topic ?? one.topic));
+    return [...new Set([...members, ...readers].map(({ link }) => link.client))];
+  }
+
+  #notePositions(): void {
+    const { links, stalePositions } = this.watch;
+    const nowMs = links.nowMs();
+    for (const position of stalePositions.all())
+      if (links.hasClient(position.link.client)) this.#positions.set(position, 'earlier');
+    const all = links.live().filter(({ isInProcess }) => !isInProcess);
+    const { topicsByName } = this.operations.metadata.image;
+    for (const link of all)
+      for (const [key, { activeUntilMs, offset, partition, topic }] of link.readings) {
+        const leader = this.operations.leaderOf(topicsByName.get(topic)?.id ?? '', partition);
+        const leaderId = leader?.broker.nodeId;
+        const hasFollowedLeader =
+          link.nodeId !== leaderId &&
+          all.some(
+            ({ client, nodeId, readings }) =>
+              client === link.client && nodeId === leaderId && readings.has(key),
+          );
+        if (hasFollowedLeader) continue;
+        const offsetMax = Math.max(offset, leader?.log.highWatermark ?? Number.POSITIVE_INFINITY);
+        const state = nowMs < (activeUntilMs ?? link.activeUntilMs) ? 'polling' : 'idle';
+        this.#positions.set({ link, topic, partition, offsetMin: offset, offsetMax }, state);
+      }
+  }
+
+  /** Call when the brokers run on the new data, before they serve clients. */
+  async prepare(): Promise<void> {
+    const { keptTopics, links, stalePositions } = this.watch;
+    stalePositions.clear();
+    keptTopics.ids.clear();
+    for (const link of links.live()) link.readings.clear();
+    if (this.topics.length === 0) return;
+    if (!this.operations.hasWholeCluster)
+      return this.#warn(this.clients(), 'some brokers run in other processes');
+    const prepared = await Promise.all(
+      this.topics.map((topic) => this.#prepareTopic(topic).catch(this.#failed)),
+    );
+    const logs = new Map(prepared.flat().map((log) => [partitionKey(log), log]));
+    for (const position of this.#positions.keys()) {
+      const log = logs.get(partitionKey(position));
+      if (log !== undefined) stalePositions.add(position, log);
+    }
+    await Promise.all(
+      this.#groups.map((group) => {
+        const read = [...logs.values()].filter(({ topic }) => group.topics.includes(topic));
+        if (read.length === 0) return null;
+        return (group.isShare ? this.#startShares(group, read) : this.#commitMissing(group, read)).catch(
+          this.#failed,
+        );
+      }),
+    );
+  }
+
+  /**
+   * Waits for the consumers that were polling. Later they are recognized only by their client id, which a consumer of
+   * the next test may share.
+   */
+  async awaitConsumers(): Promise<void> {
+    const atRisk = (...states: readonly string[]): readonly OldPosition[] =>
+      [...this.#positions].flatMap(([position, state]) =>
+        states.includes(state) && this.watch.stalePositions.isAtRisk(position) ? position : [],
+      );
+    await this.operations.until(() => atRisk('polling').length === 0, RETURN_MS_MAX);
+    // A consumer whose position has been rejected is known by its connection.
+    const late = atRisk('polling', 'idle').filter(({ link }) => !link.isOpen);
+    for (const [client, position] of new Map(late.map((one) => [one.link.client, one])))
+      this.#warn(
+        [client],
+        `it has not fetched ${partitionName(position)} again yet, and can be told from new consumers only if its client.id is unique`,
+      );
+  }
+
+  async #prepareTopic({ configs, id, name, partitions }: TopicImage): Promise<readonly LogRange[]> {
+    const { operations } = this;
+    const find = (): TopicImage | undefined => operations.metadata.image.topicsByName.get(name);
+    if (find() === undefined) {
+      const topic = {
+        name,
+        numPartitions: partitions.length,
+        replicationFactor: partitions[0]!.replicas.length,
+        assignments: null,
+        configs: Array.from(configs, ([key, value]) => ({ name: key, value })),
+      };
+      const request = { topics: [topic], validateOnly: false, timeoutMs: TIMEOUT_MS, isAutomatic: true };
+      await operations.run(`create topic ${name}`, (done) => operations.metadata.createTopics(request, done));
+      this.watch.keptTopics.ids.add(id);
+    }
+    const topic = find()!;
+    if (topic.id !== id || topic.partitions.length < partitions.length)
+      this.#warn(this.clients(name), `topic ${name} has another id or fewer partitions now`);
+    return operations.rangesOf(topic);
+  }
+
+  /** Where a group has no valid offset, it gets the one that `auto.offset.reset` would choose at this moment. */
+  async #commitMissing({ groupId, startsAtEarliest }: LiveGroup, logs: readonly LogRange[]): Promise<void> {
+    const known = new Map<string, number>();
+    await this.operations.onCoordinator('read the offsets of', groupId, (groups, done) =>
+      groups.fetchOffsets(
+        { groupId, memberId: null, memberEpoch: -1, requireStable: false, topics: null },
+        (response) => {
+          for (const { name, partitions } of response.topics)
+            for (const { committedOffset, partitionIndex } of partitions)
+              known.set(partitionKey({ topic: name, partition: partitionIndex }), committedOffset);
+          done([response]);
+        },
+      ),
+    );
+    const offsets = logs
+      .filter((log) => {
+        const offset = known.get(partitionKey(log)) ?? -1;
+        return offset < log.startOffset || offset > log.endOffset;
+      })
+      .map((log) => ({ ...log, offset: startsAtEarliest ? log.startOffset : log.endOffset }));
+    await this.operations.commit(groupId, offsets);
+  }
+
+  async #startShares({ groupId }: LiveGroup, logs: readonly LogRange[]): Promise<void> {
+    const { operations } = this;
+    const known = new Set<string>();
+    await operations.onCoordinator(
+      'read the offsets of',
+      groupId,
+      ({ share }, done) =>
+        share.describeOffsets({ groupId, topics: null }, (response) => {
+          for (const { partitions, topicName } of response.topics)
+            for (const { partitionIndex, startOffset } of partitions)
+              if (startOffset >= 0) known.add(partitionKey({ topic: topicName, partition: partitionIndex }));
+          done([response, ...response.topics.flatMap(({ partitions }) => partitions)]);
+        }),
+      [ErrorCode.GROUP_ID_NOT_FOUND],
+    );
+    const topics = [...byTopic(logs.filter((log) => !known.has(partitionKey(log))))].map(
+      ([topicName, missing]) => ({
+        topicName,
+        partitions: missing.map(({ endOffset, partition }) => ({
+          partitionIndex: partition,
+          startOffset: endOffset,
+        })),
+      }),
+    );
+    if (topics.length === 0) return;
+    await operations.onCoordinator('set the offsets of', groupId, ({ share }, done) =>
+      share.alterOffsets({ groupId, topics }, (response) =>
+        done([response, ...response.topics.flatMap(({ partitions }) => partitions)]),
+      ),
+    );
+  }
+
+  /** The data has been replaced as requested, so the command still succeeds. */
+  readonly #failed = (error: Error): [] => {
+    this.#warn(this.clients(), error.message);
+    return [];
+  };
+
+  #warn(clients: readonly string[], reason: string): void {
+    for (const client of clients) this.warnings.push(`Consumer ${client} may miss records: ${reason}`);
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Positions that consumers keep in memory from before a rewind. Once the log has grown again, such a position looks
+ * valid and skips records. So the first fetch from it is treated as out of range, and if the consumer then asks for the
+ * latest offset, it gets the one at which the log ended after the rewind.
+ */
+import { type LogRange, partitionKey, type TopicPartition } from '../../client/admin/offsets';
+import type { Link } from './links';
+
+export interface OldPosition extends TopicPartition {
+  /** The connection on which the consumer was last seen. */
+  link: Link;
+  /** The position is between the last fetch offset and the end of the old log, inclusive. */
+  readonly offsetMin: number;
+  readonly offsetMax: number;
+}
+
+interface Pending {
+  readonly log: LogRange;
+  readonly positions: Set<OldPosition>;
+}
+
+const isWithin = ({ endOffset, startOffset }: LogRange, offset: number): boolean =>
+  startOffset <= offset && offset <= endOffset;
+
+export class StalePositions {
+  /** By `partitionKey`. */
+  readonly #pending = new Map<string, Pending>();
+
+  get isEmpty(): boolean {
+    return this.#pending.size === 0;
+  }
+
+  /** @param log  The partition after the rewind. */
+  add(position: OldPosition, log: LogRange): void {
+    const key = partitionKey(position);
+    if (!this.#pending.has(key)) this.#pending.set(key, { log, positions: new Set() });
+    this.#pending.get(key)!.positions.add(position);
+  }
+
+  /** The positions whose consumers have not fetched from the new log yet. */
+  all(): readonly OldPosition[] {
+    return [...this.#pending.values()].flatMap(({ positions }) => [...positions]);
+  }
+
+  /** Whether the consumer may still be outside the log as it was after the rewind. */
+  isAtRisk(position: OldPosition): boolean {
+    const pending = this.#pending.get(partitionKey(position));
+    if (pending?.positions.has(position) !== true) return false;
+    return !isWithin(pending.log, position.offsetMin) || !isWithin(pending.log, position.offsetMax);
+  }
+
+  clear(): void {
+    this.#pending.clear();
+  }
+
+  /** Whether a connection may begin to read a partition at this offset. */
+  admits(link: Link, key: string, offset: number): boolean {
+    const pending = this.#pending.get(key);
+    if (pending === undefined) return true;
+    const ofClient = [...pending.positions].filter((one) => one.link.client === link.client);
+    const own = ofClient.find((one) => one.link === link);
+    const candidates = own === undefined ? ofClient.filter((one) => !one.link.isOpen) : [own];
+    const match = candidates.find(({ offsetMax, offsetMin }) => offsetMin <= offset && offset <= offsetMax);
+    const isSafe = isWithin(pending.log, offset);
+    if (match !== undefined && !isSafe) {
+      match.link = link;
+      return false;
+    }
+    const settled = isSafe ? (match ?? candidates[0]) : own;
+    if (settled !== undefined) pending.positions.delete(settled);
+    if (pending.positions.size === 0) this.#pending.delete(key);
+    return true;
+  }
+
+  /** The latest offset for a client that is replacing a rejected position; undefined for any other. */
+  latestFor({ client }: Link, key: string): number | undefined {
+    const pending = this.#pending.get(key);
+    const isRejected = [...(pending?.positions ?? [])].some(
+      ({ link }) => link.client === client && link.isOpen,
+    );
+    return isRejected ? pending?.log.endOffset : undefined;
+  }
+}

@@ -1,0 +1,22 @@
+/** The topic ids that running clients hold at a rewind. franz-go never accepts another id for a name that it knows. */
+import type { MetadataImage, TopicImage } from '../../metadata/types';
+
+const NAMES_MAX = 10_000;
+
+export class TopicIds {
+  /** By name, oldest first. */
+  readonly #ids = new Map<string, string>();
+
+  /** See `Host.keptTopicId`. */
+  readonly idOf = (name: string): string | undefined => this.#ids.get(name);
+
+  keep(topics: readonly TopicImage[]): void {
+    for (const { id, name } of topics) this.#ids.set(name, id);
+    for (const name of this.#ids.keys()) if (this.#ids.size > NAMES_MAX) this.#ids.delete(name);
+  }
+
+  /** Call before topics may be deleted: an id is used again only once. */
+  forgetExisting({ topicsByName }: MetadataImage): void {
+    for (const name of this.#ids.keys()) if (topicsByName.has(name)) this.#ids.delete(name);
+  }
+}

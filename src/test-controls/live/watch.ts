@@ -1,0 +1,254 @@
+/** Wraps the handlers to learn which clients are running, and what they use. */
+import {
+  asOffset,
+  asTimestamp,
+  type CreateTopicsRequest,
+  type CreateTopicsResponse,
+  ErrorCode,
+  type FetchRequest,
+  type LeaveGroupRequest,
+  type ListOffsetsRequest,
+  type ListOffsetsResponse,
+  type OffsetFetchRequest,
+} from '../../../protocol';
+import { earliestTimestamp, latestTimestamp, partitionKey } from '../../client/admin/offsets';
+import { IN_PROCESS_LISTENER } from '../../config/in-process-listener';
+import type { Handled, Handler, RequestContext } from '../../handlers/handler';
+import { findTopic } from '../../handlers/topics';
+import { handledLater, withPromise } from '../../handlers/with-promise';
+import type { TopicImage } from '../../metadata/types';
+import { isControlRequest, SEED_CLIENT_ID } from '../common/control-client';
+import { KeptTopics } from './kept-topics';
+import { Links } from './links';
+import { Members } from './members';
+import type { Operations } from './operations';
+import { StalePositions } from './stale-positions';
+import { TopicIds } from './topic-ids';
+
+const Key = {
+  produce: 0,
+  fetch: 1,
+  listOffsets: 2,
+  metadata: 3,
+  offsetCommit: 8,
+  offsetFetch: 9,
+  joinGroup: 11,
+  heartbeat: 12,
+  leaveGroup: 13,
+  syncGroup: 14,
+  createTopics: 19,
+  deleteTopics: 20,
+  offsetForLeaderEpoch: 23,
+  addPartitionsToTxn: 24,
+  addOffsetsToTxn: 25,
+  txnOffsetCommit: 28,
+  alterConfigs: 33,
+  incrementalAlterConfigs: 44,
+  consumerGroupHeartbeat: 68,
+  shareGroupHeartbeat: 76,
+  shareFetch: 78,
+  streamsGroupHeartbeat: 88,
+} as const;
+
+const WATCHED_KEYS: ReadonlySet<number> = new Set(Object.values(Key));
+/** A consumer that polls sends its next fetch within this time after a response. */
+const FETCH_GAP_MS = 1_000;
+
+interface MemberRequest {
+  readonly groupId: string;
+  readonly memberId: string;
+  /** Absent in the classic protocol; negative to leave. */
+  readonly memberEpoch?: number;
+}
+
+interface TransactionRequest {
+  readonly transactionalId?: string | null;
+  readonly v3AndBelowTransactionalId?: string;
+}
+
+export class ClientWatch {
+  readonly links: Links;
+  readonly members: Members;
+  readonly keptTopics: KeptTopics;
+  readonly stalePositions = new StalePositions();
+  readonly topicIds = new TopicIds();
+  /** By id: topics as they were before the first request that could alter them. */
+  originals: ReadonlyMap<string, TopicImage> = new Map();
+  #gate: Promise<unknown> | null = null;
+  #openGate = (): void => {};
+
+  /** @param clears  Also watch what only a clear needs. */
+  constructor(
+    operations: Operations,
+    nowMs: () => number,
+    private readonly clears: boolean,
+  ) {
+    this.links = new Links(nowMs);
+    this.members = new Members(this.links);
+    this.keptTopics = new KeptTopics(operations);
+  }
+
+  /** Clients' requests wait until `releaseRequests`. */
+  holdRequests(): void {
+    this.#gate = new Promise<void>((resolve) => {
+      this.#openGate = resolve;
+    });
+  }
+
+  releaseRequests(): void {
+    this.#gate = null;
+    this.#openGate();
+  }
+
+  handler(inner: Handler): Handler {
+    if (!WATCHED_KEYS.has(inner.apiKey)) return inner;
+    return {
+      apiKey: inner.apiKey,
+      handle: (body, context) => {
+        const { connection, header, lease } = context;
+        if (header.clientId === SEED_CLIENT_ID || isControlRequest(context))
+          return inner.handle(body, context);
+        if (this.#gate === null || connection.listenerName === IN_PROCESS_LISTENER)
+          return this.#handle(inner, body, context);
+        lease.retain();
+        return handledLater(
+          this.#gate.then(() => this.#handle(inner, body, context)).finally(() => lease.release()),
+        );
+      },
+      errorResponse: (body, errorCode, context) => inner.errorResponse(body, errorCode, context),
+    };
+  }
+
+  #handle(inner: Handler, body: unknown, context: RequestContext): Handled<unknown> {
+    switch (inner.apiKey) {
+      case Key.fetch:
+        return inner.handle(this.#fetch(body as FetchRequest, context), context);
+      case Key.listOffsets:
+        return this.#listOffsets(body as ListOffsetsRequest, context, inner.handle(body, context));
+      case Key.createTopics:
+        if (this.keptTopics.ids.size === 0) break;
+        return withResponse<CreateTopicsResponse>(inner.handle(body, context), (response) =>
+          this.keptTopics.adopt(body as CreateTopicsRequest, response),
+        );
+      case Key.deleteTopics:
+        this.topicIds.forgetExisting(context.broker.metadata.image);
+        break;
+      case Key.joinGroup:
+      case Key.syncGroup:
+      case Key.heartbeat:
+      case Key.consumerGroupHeartbeat:
+      case Key.shareGroupHeartbeat:
+      case Key.streamsGroupHeartbeat: {
+        const { groupId, memberEpoch, memberId } = body as MemberRequest;
+        const heartbeatKey = memberEpoch === undefined ? Key.heartbeat : inner.apiKey;
+        if ((memberEpoch ?? 0) < 0) this.members.left(groupId, memberId);
+        else this.members.seen(groupId, memberId, heartbeatKey, this.links.of(context));
+        break;
+      }
+      case Key.leaveGroup: {
+        const request = body as LeaveGroupRequest;
+        for (const { memberId } of context.header.apiVersion < 3 ? [request] : request.members)
+          this.members.left(request.groupId, memberId);
+        break;
+      }
+      case Key.offsetFetch: {
+        const { groupId, groups } = body as OffsetFetchRequest;
+        this.members.fetchedOffsets(groups[0]?.groupId ?? groupId, this.links.of(context));
+        break;
+      }
+      case Key.alterConfigs:
+      case Key.incrementalAlterConfigs:
+        if (this.clears) this.#noteOriginals(context);
+        break;
+      default:
+        this.#noteWriter(body as TransactionRequest, context);
+    }
+    return inner.handle(body, context);
+  }
+
+  #noteOriginals({ broker }: RequestContext): void {
+    const topics = [...broker.metadata.image.topicsById];
+    this.originals = new Map(topics.map(([id, topic]) => [id, this.originals.get(id) ?? topic]));
+  }
+
+  /** The topics that it writes are in the activity of its connection. */
+  #noteWriter(request: TransactionRequest, context: RequestContext): void {
+    const link = this.links.of(context);
+    link.transactionalId =
+      request.transactionalId ?? request.v3AndBelowTransactionalId ?? link.transactionalId;
+  }
+
+  /** Returns the request to serve, in which stale positions are out of range. */
+  #fetch(request: FetchRequest, context: RequestContext): FetchRequest {
+    // A client that does not wait for records only inspects the log.
+    if (request.maxWaitMs <= 0) return request;
+    const link = this.links.of(context);
+    link.activeUntilMs = this.links.nowMs() + request.maxWaitMs + FETCH_GAP_MS;
+    const activeUntilMs = request.sessionEpoch >= 0 ? null : link.activeUntilMs;
+    for (const forgotten of request.forgottenTopicsData) {
+      const topic = findTopic(context, forgotten)?.name ?? '';
+      for (const partition of forgotten.partitions) {
+        const reading = link.readings.get(partitionKey({ topic, partition }));
+        if (reading !== undefined) reading.activeUntilMs = link.activeUntilMs;
+      }
+    }
+    const stale: unknown[] = [];
+    for (const named of request.topics) {
+      const topic = findTopic(context, named);
+      for (const requested of named.partitions) {
+        const { fetchOffset, partition } = requested;
+        if (topic?.partitions[partition] === undefined) continue;
+        const reading = { topic: topic.name, partition, offset: asOffset(fetchOffset), activeUntilMs };
+        const key = partitionKey(reading);
+        if (link.readings.has(key) || this.stalePositions.admits(link, key, reading.offset))
+          this.links.noteReading(link, key, reading);
+        else stale.push(requested);
+      }
+    }
+    if (stale.length === 0) return request;
+    const topics = request.topics.map((topic) => ({
+      ...topic,
+      partitions: topic.partitions.map((one) => (stale.includes(one) ? { ...one, fetchOffset: -1 } : one)),
+    }));
+    return { ...request, topics };
+  }
+
+  #listOffsets(
+    request: ListOffsetsRequest,
+    context: RequestContext,
+    handled: Handled<unknown>,
+  ): Handled<unknown> {
+    const link = this.links.of(context);
+    const first = request.topics[0]?.partitions[0];
+    this.members.listedOffsets(link, asTimestamp(first?.timestamp ?? 0) === earliestTimestamp);
+    if (this.stalePositions.isEmpty) return handled;
+    const latest = new Map<string, number | undefined>();
+    for (const { name, partitions } of request.topics)
+      for (const { partitionIndex, timestamp } of partitions) {
+        const key = partitionKey({ topic: name, partition: partitionIndex });
+        if (asTimestamp(timestamp) === latestTimestamp)
+          latest.set(key, this.stalePositions.latestFor(link, key));
+      }
+    return withResponse<ListOffsetsResponse>(handled, (response) => ({
+      ...response,
+      topics: response.topics.map(({ name, partitions }) => ({
+        name,
+        partitions: partitions.map((one) => {
+          const offset = latest.get(partitionKey({ topic: name, partition: one.partitionIndex }));
+          if (offset === undefined || one.errorCode !== ErrorCode.NONE) return one;
+          return context.header.apiVersion === 0 ? { ...one, oldStyleOffsets: [offset] } : { ...one, offset };
+        }),
+      })),
+    }));
+  }
+}
+
+function withResponse<Response>(
+  handled: Handled<unknown>,
+  change: (response: Response) => unknown,
+): Handled<unknown> {
+  const response = Promise.resolve(withPromise(handled).response).then((result) =>
+    result === null || result === 'close' ? result : change(result as Response),
+  );
+  return { ...handled, response };
+}

@@ -1,0 +1,146 @@
+/** Decides what `reset`, `restore` and `advance` do to clients that keep running, and what the test is told. */
+import type { RequestContext } from '../handlers/handler';
+import type { MemberName } from '../host/host';
+import { TestControlError } from './common/errors';
+import type { Faults } from './faults';
+import { Clearing } from './live/clear';
+import { RECONNECT_MS } from './live/links';
+import type { SeenMember } from './live/members';
+import { Operations } from './live/operations';
+import { Rewind } from './live/rewind';
+import { ClientWatch } from './live/watch';
+import type { TestWorld } from './storage';
+
+const OPTION = '--live-clients (liveClients in Node and Java, live_clients in Python)';
+const CLIENTS_SHOWN = 5;
+
+export interface RunningClientsOptions {
+  /** The option `--live-clients`. */
+  readonly isLive: boolean;
+  readonly faults: Faults;
+  /** Monotonic. */
+  nowMs(): number;
+  world(): TestWorld;
+}
+
+export class RunningClients {
+  readonly watch: ClientWatch;
+  readonly #operations = new Operations(() => this.options.world().brokers);
+  /** null without the option. */
+  #clearing: Clearing | null = null;
+  /** Where the last `advance` ended or will end, in elapsed broker time, and when it began, in real time. */
+  #jump: { readonly untilMs: number; readonly atMs: number } | null = null;
+  readonly #evicted = new Set<string>();
+  /** The commands that have recommended the option. */
+  readonly #advised = new Set<string>();
+
+  constructor(private readonly options: RunningClientsOptions) {
+    this.watch = new ClientWatch(this.#operations, options.nowMs, options.isLive);
+  }
+
+  /** Call once the brokers are ready. */
+  serve(): void {
+    if (this.options.isLive)
+      this.#clearing = new Clearing(this.watch, this.#operations, this.options.world().seeds ?? null);
+  }
+
+  /** See `Host`. */
+  readonly clearedOffset = (topicId: string, partition: number): number =>
+    this.#clearing?.offsets.get(topicId)?.[partition] ?? 0;
+
+  /** See `BrokerTime`. */
+  readonly sparedUntilMs = (name: MemberName, timeoutMs: number): number => {
+    const member = this.#jump === null ? undefined : this.watch.members.find(name);
+    if (member === undefined || this.#isCutOff(name.groupId, member)) return 0;
+    const { atMs, untilMs } = this.#jump!;
+    const leftMs = timeoutMs - Math.max(0, atMs - member.lastSeenMs);
+    if (leftMs <= 0) return 0;
+    if (this.options.isLive) return untilMs + leftMs;
+    this.#evicted.add(member.link.client);
+    return 0;
+  };
+
+  /** A test that blocks the heartbeats of a member wants its session to end. */
+  #isCutOff(groupId: string, { heartbeatKey, link }: SeenMember): boolean {
+    return this.options.faults.blocks({
+      apiKey: heartbeatKey,
+      clientId: link.connection.activity?.clientId ?? null,
+      connection: link.connection.id,
+      node: link.nodeId,
+      info: () => ({ topics: new Map(), groups: new Set([groupId]), transactions: new Set() }),
+    });
+  }
+
+  faultHit(context: RequestContext, closesConnection: boolean): void {
+    this.watch.members.disturbed();
+    if (closesConnection) this.watch.links.of(context).interrupt(this.options.nowMs() + RECONNECT_MS);
+  }
+
+  nodeStops(nodeId: number): void {
+    this.watch.members.survey(this.#operations.brokers());
+    this.watch.members.disturbed();
+    this.watch.links.nodeStops(nodeId);
+  }
+
+  nodeStarted(nodeId: number): void {
+    this.watch.members.disturbed();
+    this.watch.links.nodeStarted(nodeId);
+  }
+
+  /** Returns warnings, as do `rewind` and `clear`. */
+  async advance(untilMs: number, moveClock: () => Promise<void>): Promise<readonly string[]> {
+    this.watch.members.survey(this.#operations.brokers());
+    this.#jump = { untilMs, atMs: this.options.nowMs() };
+    this.#evicted.clear();
+    await moveClock();
+    if (!this.options.isLive) this.#jump = null;
+    return this.#advise('advance', 'ended the sessions of', [...this.#evicted]);
+  }
+
+  /** @param restart  Restarts the brokers on other data, and calls `stopped` in between. */
+  async rewind(
+    command: 'reset' | 'restore',
+    restart: (stopped: () => void) => Promise<void>,
+  ): Promise<readonly string[]> {
+    const { watch } = this;
+    const rewind = new Rewind(watch, this.#operations);
+    this.#jump = null;
+    this.#clearing?.forget();
+    watch.links.nodeStops();
+    try {
+      await restart(() => {
+        if (rewind.topics.length > 0) watch.holdRequests();
+      });
+      await rewind.prepare();
+    } finally {
+      watch.links.nodeStarted();
+      watch.releaseRequests();
+    }
+    await rewind.awaitConsumers();
+    const advice =
+      command === 'reset' ? this.#advise(command, 'restarted the broker under', rewind.clients()) : [];
+    return [...advice, ...rewind.warnings];
+  }
+
+  /** @param recover  Removes the faults and starts all nodes. */
+  async clear(recover: () => Promise<void>): Promise<readonly string[]> {
+    const operations = this.#operations;
+    if (!operations.hasWholeCluster)
+      throw new TestControlError('reset: --live-clients needs all brokers of the cluster in one process');
+    await recover();
+    const warnings = await this.#clearing!.run();
+    // A disk that was full takes records again only after the store's next check.
+    const problems = () => operations.brokers().flatMap(({ services }) => services.diskProblem() ?? []);
+    if (await operations.until(() => problems().length === 0)) return warnings;
+    throw new TestControlError(`reset: ${problems()[0]}`);
+  }
+
+  #advise(command: string, effect: string, clients: readonly string[]): readonly string[] {
+    if (clients.length === 0 || this.#advised.has(command)) return [];
+    this.#advised.add(command);
+    const more = clients.length > CLIENTS_SHOWN ? ` and ${clients.length - CLIENTS_SHOWN} more` : '';
+    return [
+      `${command} ${effect} running consumers (${clients.slice(0, CLIENTS_SHOWN).join(', ')}${more}), which need time to recover and may get records twice. If the application stays connected, use ${OPTION}`,
+    ];
+  }
+}
