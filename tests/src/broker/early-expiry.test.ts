@@ -308,3 +308,38 @@ test('a producer is not idle while its partition cannot take a retry', async () 
   expect(await cluster.read()).toBe('first once second');
   await cluster.eventually(() => cluster.replicaOn(leaderId)!.producers.isEmpty, 15_000);
 });
+
+test('early expiry is logged when it happens, at most once a minute, through several floods', async () => {
+  await restartWithLimits({
+    'max.transaction.memory.bytes': '10000',
+    'transactional.id.expiration.min.ms': '10000',
+  });
+  const warnings = () => broker.lines.filter((line) => line.includes('expired early'));
+  await flood((at) => init(`first-${at}`));
+  expect(warnings()).toEqual([]);
+  const counts: number[] = [];
+  for (const round of 'abcd') {
+    await pass(25_000);
+    expect(await flood((at) => init(`${round}-${at}`))).toBeGreaterThan(0);
+    counts.push(warnings().length);
+  }
+  expect([counts[0], counts[1], counts[3]]).toEqual([1, 1, 2]);
+  expect(warnings()[0]).toMatch(
+    /max\.transaction\.memory\.bytes \(10000\).* transactional ids expired early: (\d+) now, \1 since/,
+  );
+});
+
+test('nothing expires early until a table is nine tenths full', async () => {
+  await restartWithLimits({ 'max.transaction.memory.bytes': '30000' });
+  const table = broker.broker.services.memory.table('max.transaction.memory.bytes');
+  let count = 0;
+  const fillTo = async (share: number): Promise<void> => {
+    while (table.usedBytes < share * table.bytes && table.expiredEarlyCount === 0)
+      await init(`id-${count++}`);
+    await pass(2 * IDLE_MS);
+  };
+  await fillTo(0.86);
+  expect(table.expiredEarlyCount).toBe(0);
+  await fillTo(0.91);
+  expect(table.usedBytes).toBeLessThanOrEqual(0.85 * table.bytes);
+});

@@ -79,3 +79,54 @@ test('the report warns from 80% of the budget, and of an explicit limit', () => 
     'max.topic.memory.bytes is 80% used (80 of 100 bytes).',
   ]);
 });
+
+test.each([
+  { key: GROUPS, addedBytes: 900, pressures: 0 },
+  { key: GROUPS, addedBytes: 901, pressures: 1 },
+  { key: REQUESTS, addedBytes: 901, pressures: 0 },
+])('$addedBytes bytes of $key start $pressures runs of early expiry', ({ addedBytes, key, pressures }) => {
+  const { budget } = newBudget();
+  let count = 0;
+  budget.onPressure = () => count++;
+  budget.table(key).check(addedBytes);
+  expect(count).toBe(pressures);
+});
+
+test.each([
+  { limit: '-1', refusedBytes: 500, groups: 450, topics: 450 },
+  { limit: '-1', refusedBytes: 501, groups: -50, topics: -50 },
+  { limit: '400', refusedBytes: 150, groups: -40, topics: -50 },
+  { limit: '0', refusedBytes: 1, groups: 300, topics: -50 },
+])('expiry makes room for a refused request of at most half the budget: %j', (one) => {
+  const { budget } = newBudget({ [GROUPS]: one.limit });
+  const [groups, topics] = [budget.table(GROUPS, () => 300), budget.table(TOPICS, () => 500)];
+  expect(groups.check(one.refusedBytes)).not.toBeNull();
+  expect([groups.bytesAbove(0.85), topics.bytesAbove(0.85)]).toEqual([one.groups, one.topics]);
+});
+
+test.each([
+  [50, 50],
+  [900, 200],
+])('%i packable bytes admit %i more into a full budget', (packableBytes, admittedBytes) => {
+  const table = newBudget().budget.table(GROUPS, () => 1_000);
+  const fits = (bytes: number): boolean => table.check(bytes, false, undefined, packableBytes) === null;
+  expect([fits(admittedBytes), fits(admittedBytes + 1)]).toEqual([true, false]);
+});
+
+test("a client's reserve is renewed each time the pressure has ended", () => {
+  let usedBytes = 0;
+  const table = newBudget().budget.table(GROUPS, () => usedBytes);
+  const client = { header: { clientId: null }, connection: { remoteAddress: 'a' } };
+  const fits = [1_000, 1_000, 0, 1_000, 1_000].map((bytes) => {
+    usedBytes = bytes;
+    return table.check(5, false, client) === null;
+  });
+  expect(fits).toEqual([true, false, true, true, false]);
+});
+
+test('the report neither warns of an empty table nor names requests as the largest', () => {
+  const { budget } = newBudget({ [GROUPS]: '0' });
+  budget.table(REQUESTS, () => 100);
+  budget.table(TOPICS, () => 10);
+  expect([budget.report().warnings, budget.largest.name]).toEqual([[], 'topics']);
+});

@@ -209,3 +209,24 @@ test.each([
   expect(await isAnswered(produceOld(broker, setOf(1, none, ['a'])))).toBe(isServed);
   expect(await isAnswered(fetchFrom(broker, 't', 0, { version: 3 }))).toBe(isServed);
 });
+
+test('a topic that compresses with zstd rejects an old fetch even while it is empty', async () => {
+  const broker = await start({}, { 'compression.type': 'zstd' });
+  const errorAt = async (offset: number) =>
+    errorName((await fetchFrom(broker, 't', offset, { version: 3 })).errorCode);
+  expect([await errorAt(0), await errorAt(5)]).toEqual([
+    'UNSUPPORTED_COMPRESSION_TYPE',
+    'OFFSET_OUT_OF_RANGE',
+  ]);
+});
+
+test.each([
+  ['an unknown topic', 'other', setOf(1, none, ['a']), 'UNKNOWN_TOPIC_OR_PARTITION', []],
+  ['null', 't', null, 'INVALID_RECORD', []],
+  ['an empty set', 't', Buffer.alloc(0), 'NONE', []],
+  ['a batch of format 2', 't', batch(['a']), 'NONE', ['0:a']],
+])('an old Produce request with %s', async (_, topic, records, error, stored) => {
+  const broker = await start();
+  expect(errorName((await produceTo(broker, topic, records, { version: 2 })).errorCode)).toBe(error);
+  expect(texts((await fetchFrom(broker, 't', 0)).records)).toEqual(stored);
+});
