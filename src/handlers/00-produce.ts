@@ -261,7 +261,7 @@ class Produce {
     partition.append(
       {
         records: data.records ?? empty,
-        validated: this.#validated?.get(data.records ?? empty),
+        validated: this.#validated?.get(data.records ?? empty) ?? 'not-tried',
         lease: this.#context.lease,
         acks: this.#acks,
         timeoutMs: Math.max(this.#request.timeoutMs, timeoutMsMin),

@@ -33,6 +33,7 @@ import type { MirrorMetrics } from '../telemetry/mirrors';
 import type { FitnessView } from '../telemetry/unfit-reasons';
 import type { FetchSessions } from './fetch/fetch-sessions';
 import type { PendingResponse } from './pending-response';
+import type { RequestOrder } from './request-order';
 
 export interface RequestHeader {
   readonly apiKey: number;
@@ -57,11 +58,7 @@ export interface ConnectionInfo {
   /** See `forgotten-members.ts`: the group that has last accepted the client as a member, and the one that has rejected it. */
   joinedGroupId?: string;
   forgotten?: { readonly groupId: string; readonly atMs: number } | undefined;
-  /**
-   * The Produce requests that have started but are not ordered yet, and when the last one will be: see `pipelined`. Until
-   * then, only further Produce requests may start.
-   */
-  producing?: { count: number; sizeBytes: number; ordered: Promise<void>; isClosing: boolean } | undefined;
+  readonly order: Readonly<RequestOrder>;
 }
 
 export interface BrokerServices {

@@ -4,7 +4,6 @@
  */
 import type { ProduceRequest } from '../../protocol';
 import {
-  type BatchResult,
   CompressionCode,
   compressionCodeOf,
   compressionOf,
@@ -14,7 +13,7 @@ import {
   zstdFrameAt,
 } from '../../protocol/batch';
 import { validationOf } from '../partition/settings';
-import type { Partition } from '../partition/types';
+import type { EarlyValidation, Partition } from '../partition/types';
 import { thisBroker } from '../security/principal';
 import { delayed } from './delayed';
 import type { Handled, RequestContext } from './handler';
@@ -23,15 +22,9 @@ import { withoutRepeats } from './repeated-partitions';
 import { findTopic } from './topics';
 import { handledLater, withPromise } from './with-promise';
 
-/** The results by the `records` of the request. A batch without a result is validated when it is appended. */
-export type Validated = ReadonlyMap<Buffer, BatchResult | null> | null;
+/** By the `records` of the request; null if no thread has seen any of them. */
+export type Validated = ReadonlyMap<Buffer, EarlyValidation> | null;
 
-/**
- * A connection has two requests in validation, so that a thread need not wait for the event loop, and more while they are
- * this few and small. Further ones would only make other clients wait longer for a thread.
- */
-const WINDOW_COUNT = 8;
-const WINDOW_SIZE_BYTES = 128 << 10;
 /** A single request up to this size does not wait behind those of heavy clients. */
 const SMALL_SIZE_BYTES_MAX = 16 << 10;
 /** Against the frame's upper bound of 128 KiB for each block, which is twice the size of the blocks that franz-go writes. */
@@ -43,48 +36,39 @@ export function pipelined<Response>(
   context: RequestContext,
   append: (request: ProduceRequest, context: RequestContext, validated: Validated) => Handled<Response>,
 ): Handled<Response> {
-  const { connection, broker } = context;
+  const { order } = context.connection;
   let sizeBytes = 0;
   for (const { partitionData } of request.topicData)
     for (const { records } of partitionData) sizeBytes += records?.length ?? 0;
   const batches = sizeBytes < OFFLOADED_SIZE_BYTES_MIN ? null : offloadedBatches(request, context);
-  if (batches === null && connection.producing === undefined) return append(request, context, null);
+  if (batches === null && !order.isPipelining) return append(request, context, null);
 
-  connection.producing ??= { count: 0, sizeBytes: 0, ordered: Promise.resolve(), isClosing: false };
-  const { producing } = connection;
-  const previous = producing.ordered;
+  const previous = order.whenPipelineOrdered();
   const appendUnlessClosing = (validated: Validated): Handled<Response> => {
     // A failure with acks 0 closes the connection, and the requests behind it are dropped.
-    if (producing.isClosing) return { response: 'close' };
+    if (order.isClosing) return { response: 'close' };
     const appended = append(request, context, validated);
-    producing.isClosing = appended.response === 'close';
+    if (appended.response === 'close') order.closePipeline();
     return appended;
   };
   const appending = delayed<Handled<Response>>((respond) => {
     const appendNext = (validated: Validated): void =>
       void previous.then(respond(() => appendUnlessClosing(validated)));
     if (batches === null) return appendNext(null);
-    broker.host.codecs.validateAhead(batches, (results) =>
-      appendNext(new Map(batches.map(({ records }, at) => [records, results[at]!]))),
+    context.broker.host.codecs.validateAhead(batches, (results) =>
+      appendNext(new Map(batches.map(({ records }, at) => [records, results[at] ?? 'needs-thread']))),
     );
   });
   const handled = handledLater(appending);
   const { response } = withPromise(handled);
-  const leave = (): void => {
-    producing.sizeBytes -= sizeBytes;
-    if (--producing.count === 0 && !producing.isClosing) connection.producing = undefined;
-  };
-  producing.count++;
-  producing.sizeBytes += sizeBytes;
-  producing.ordered = handled.ordered.then(leave, leave);
-  const hasRoom = producing.count < WINDOW_COUNT && producing.sizeBytes < WINDOW_SIZE_BYTES;
-  const next = hasRoom ? 'now' : previous;
+  const left = order.joinPipeline(sizeBytes, handled.ordered);
+  const next = order.hasRoomInPipeline ? 'now' : previous;
   return {
     ...handled,
     // The response makes the connection look at its waiting requests, so this one must have left by then.
-    response: Promise.allSettled([response, producing.ordered]).then(() => response),
+    response: Promise.allSettled([response, left]).then(() => response),
     // Work that no thread takes must not pile up here, outside the budget of a turn.
-    ordered: batches === null ? producing.ordered : next,
+    ordered: batches === null ? left : next,
   };
 }
 
@@ -113,7 +97,7 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
     }
   }
   if (sizeBytes <= codecs.hereSizeBytesMax && found.every(isCheap)) return null;
-  const mayQueue = sizeBytes > SMALL_SIZE_BYTES_MAX || connection.producing !== undefined;
+  const mayQueue = sizeBytes > SMALL_SIZE_BYTES_MAX || connection.order.isPipelining;
   if (hasTimeQuota(context) || !codecs.offloads(sizeBytes, mayQueue)) return null;
   const nowMs = brokerTime.nowMs();
   return found.map(({ partition: { topicName, index, config }, records }) => ({

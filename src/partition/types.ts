@@ -26,6 +26,15 @@ export interface Lease {
 /** A lease for memory that is never reused. */
 export const ownedMemory: Lease = { retain() {}, release() {} };
 
+/** What `Codecs.validateAhead` has done with a batch before its append. */
+export type EarlyValidation =
+  /** It has accepted or rejected the batch. */
+  | BatchResult
+  /** It has not seen the batch, which the append validates itself. */
+  | 'not-tried'
+  /** It has given up, because the batch was too large or its thread failed. The event loop must not try either. */
+  | 'needs-thread';
+
 export interface AppendRequest {
   /** The `records` field of a produce request: a view of the frame that `lease` protects. */
   readonly records: Buffer;
@@ -38,8 +47,8 @@ export interface AppendRequest {
   readonly apiVersion: number;
   /** `client`: fully validated. `coordinator`: written by this broker; control batches are allowed. */
   readonly origin: 'client' | 'coordinator';
-  /** The result of `Codecs.validateAhead`, if the caller has used that. */
-  readonly validated?: BatchResult | null | undefined;
+  /** The default is `not-tried`. */
+  readonly validated?: EarlyValidation;
   /** The batch may skip offsets. Brokers need that for seed data; a client could use up all offsets with it. */
   readonly allowsGaps?: boolean;
   /**

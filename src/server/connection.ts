@@ -1,6 +1,6 @@
 /**
- * One client connection. Requests start in the order of their arrival, each when the ordered stage of the
- * previous one is over, and their responses keep that order. Responses that are ready together are sent in one
+ * One client connection. Requests start in the order of their arrival, each when `RequestOrder` allows it,
+ * and their responses keep that order. Responses that are ready together are sent in one
  * write, right after the current callback: waiting for another turn of the event loop would add a tenth to
  * the time of a small request.
  *
@@ -93,8 +93,6 @@ export class Connection
   readonly #context: ConnectionContext;
   readonly #inbox: Inbox;
   readonly #outbox: Outbox;
-  /** The last started request is still in its ordered stage. */
-  #isOrdering = false;
   #isPaused = false;
   #isWaitingForRoom = false;
   /** Nothing is read and no request starts. null: the client was never above its quota. */
@@ -260,11 +258,11 @@ export class Connection
 
   /** No request waits to start, or for a thread before its records can be appended. */
   get #isDrained(): boolean {
-    return this.#inbox.count === 0 && (this.info.producing?.count ?? 0) === 0;
+    return this.#inbox.count === 0 && this.info.order.isPipelineEmpty;
   }
 
   get #hasWaitingProduce(): boolean {
-    if (this.info.producing !== undefined) return true;
+    if (this.info.order.isPipelining) return true;
     for (let slot = this.#inbox.first; slot !== null; slot = slot.next) {
       if (isProduce(slot)) return this.#isServed;
     }
@@ -356,12 +354,13 @@ export class Connection
   #startRequests(): void {
     const inbox = this.#inbox;
     const { turns } = this.#context;
+    const { order } = this.info;
     const isServed = this.#isServed;
     while (
       inbox.count > 0 &&
       !this.#pause?.isOn &&
-      !this.#isOrdering &&
-      (this.info.producing === undefined || isProduce(inbox.first!)) &&
+      !order.isBlocked &&
+      (!order.isPipelining || isProduce(inbox.first!)) &&
       (isServed || (this.#mayBeBroker && this.#isOfLogin(inbox.first!.frame!))) &&
       this.#outbox.count < this.#context.requestsPerConnectionMax &&
       this.#hasRoomForResponse()
@@ -378,7 +377,7 @@ export class Connection
       this.#context.unauthenticated.update(this);
     }
     if (inbox.invalidFrame === null || inbox.count > 0 || this.#dropsRequests) return;
-    if (!isServed || this.#pause?.isOn || this.#isOrdering) return;
+    if (!isServed || this.#pause?.isOn || order.isBlocked) return;
     this.#logClose(inbox.invalidFrame);
     this.#reject(slotOf(null, 0));
   }
@@ -425,13 +424,13 @@ export class Connection
       },
     );
     if (ordered === 'now') return;
-    this.#isOrdering = true;
+    this.info.order.block();
     (ordered ?? finished).then(this.#onOrdered, this.#onOrdered);
   }
 
   #listen(slot: Slot, response: PendingResponse<unknown>, throttleTimeMs: number): void {
     const { ordered } = slot.request!;
-    this.#isOrdering = ordered !== 'now';
+    if (ordered !== 'now') this.info.order.block();
     if (ordered instanceof Promise) ordered.then(this.#onOrdered, this.#onOrdered);
     response.listen((result, hasFailed) => {
       this.#settled = added(this.#settled, { slot, result, hasFailed, throttleTimeMs });
@@ -453,7 +452,7 @@ export class Connection
         this.#fail(error);
         if (slot.buffers === null) this.#finish(slot, null, 0);
       }
-      if (request.ordered === undefined) this.#isOrdering = false;
+      if (request.ordered === undefined) this.info.order.unblock();
     }
   }
 
@@ -464,7 +463,7 @@ export class Connection
     this.#outbox.add(slot);
     this.#context.turns.spend(this, 0, 0);
     if (typeof step !== 'function') return this.#finishToken(slot, step, sasl.failureDelayMs);
-    this.#isOrdering = true;
+    this.info.order.block();
     this.notify(() =>
       step((result) => {
         this.notify(() => this.#finishToken(slot, result, sasl.failureDelayMs));
@@ -488,7 +487,7 @@ export class Connection
   }
 
   readonly #onOrdered = (): void => {
-    this.#isOrdering = false;
+    this.info.order.unblock();
     if (this.#inbox.count > 0) this.touch();
     this.proceed();
   };

@@ -5,6 +5,7 @@ import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
 import type { ListenerConfig } from '../config/listeners';
 import { PEER_LISTENER } from '../config/quorum';
 import type { BrokerServices, ConnectionInfo, Handler } from '../handlers/handler';
+import { RequestOrder } from '../handlers/request-order';
 import type { Listener, Stream, StreamHandler, Timer } from '../host/host';
 import { type ClientSession, inProcessSession } from '../security/listeners/session';
 import { type Caller, thisBroker } from '../security/principal';
@@ -288,7 +289,15 @@ function infoOf(
   session: ClientSession,
 ): ConnectionInfo {
   const addresses = { remoteAddress, remotePort, localAddress, localPort };
-  return { id, listenerName: name, securityProtocol, ...addresses, session, activity: undefined };
+  return {
+    id,
+    listenerName: name,
+    securityProtocol,
+    ...addresses,
+    session,
+    order: new RequestOrder(),
+    activity: undefined,
+  };
 }
 
 function inProcessInfo(id: number, { principal, clientAddress }: Caller): ConnectionInfo {
@@ -303,6 +312,7 @@ function inProcessInfo(id: number, { principal, clientAddress }: Caller): Connec
     localAddress: '127.0.0.1',
     localPort: 0,
     session: inProcessSession(principal),
+    order: new RequestOrder(),
     activity: undefined,
   };
 }

@@ -140,14 +140,14 @@ export class Appends {
     } else if (isMarker) {
       if (this.#side.config.timestampType === 'LogAppendTime') markLogAppendTime(request.records);
       this.#appendValid(request, request.records, headerOf(request.records, 0), -1, listener);
-    } else if (request.validated) {
+    } else if (typeof request.validated === 'object') {
       return this.#checkSchemas(request, request.validated, listener);
     } else {
       const { records, apiVersion } = request;
       const { validatedHereSizeBytesMax } = this.#context.host.codecs;
       const usual = this.#validationFor(this.#side.config);
       const validation = request.allowsGaps ? { ...usual, allowsGaps: true } : usual;
-      if (request.validated === null) return this.#appendLarge(request, validation, listener);
+      if (request.validated === 'needs-thread') return this.#appendLarge(request, validation, listener);
       const result = validateSmallBatch(
         records,
         validation,
