@@ -27,7 +27,11 @@ export class CodecPool {
 
   /** Starts another thread, unless one is idle or starting. */
   grow(): void {
-    if (this.workers.some(({ isReady, taskCount }) => isReady === (taskCount === 0))) return;
+    for (const { isReady, taskCount } of this.workers) {
+      const isIdle = isReady && taskCount === 0;
+      const isStarting = !isReady && taskCount > 0;
+      if (isIdle || isStarting) return;
+    }
     const stopped = this.workers.find(({ isReady }) => !isReady);
     if (stopped === undefined || this.nowMs() < this.#mayGrowAtMs) return;
     stopped.submit({ kind: 'validate', bytes: new Uint8Array(), batches: [], sizeBytesMax: 0 }, (error) => {

@@ -81,7 +81,7 @@ const RETRY_PAUSE_MS = 100;
 /** Limits for one poll; the record that reaches one of them is returned. */
 const POLL_RECORDS_MAX = 10_000;
 const POLL_SIZE_BYTES_MAX = 1024 * 1024;
-/** The objects of a header, which may have only two bytes in its batch. */
+/** The heap that one decoded record header takes. It is counted, because a header may have only two bytes on the wire. */
 const HEADER_BYTES = 200;
 
 /** The response for one partition, still compressed: decompressed batches may be a thousand times larger. */

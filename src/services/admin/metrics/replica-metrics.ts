@@ -8,6 +8,9 @@ import { SPELLINGS } from './spellings';
 import type { Survey, SurveyedPartition } from './survey';
 import { partitionSamples } from './topic-metrics';
 
+/** Counting is much cheaper than writing a sample, which is the unit in which a scrape measures its work. */
+const PARTITIONS_PER_STEP = 8;
+
 type Name = readonly [name: string, help: string];
 
 export function* replicaFamilies(services: BrokerServices, survey: Survey): Generator<Family> {
@@ -15,11 +18,8 @@ export function* replicaFamilies(services: BrokerServices, survey: Survey): Gene
   for (const [name, help, value] of gauges) {
     yield { name, help, type: 'gauge', samples: partitionSamples(survey, value) };
   }
-  const sums = counts.map(() => 0);
-  for (const [at, [name, help]] of counts.entries()) {
-    // The first family computes all sums; the others are created after its samples have been consumed.
-    const samples = at === 0 ? countAll(survey, sums) : [{ value: sums[at]! }];
-    yield { name, help, type: 'gauge', samples };
+  for (const [name, help, isCounted] of counts) {
+    yield { name, help, type: 'gauge', samples: countOf(survey, isCounted) };
   }
   const { inSyncExpansions, inSyncShrinks } = services.counters;
   for (const [suffix, type] of SPELLINGS) {
@@ -39,12 +39,18 @@ export function* replicaFamilies(services: BrokerServices, survey: Survey): Gene
   }
 }
 
-function* countAll({ partitions }: Survey, sums: number[]): Generator<Sample | null> {
+/** Yields null now and then, so that the scrape can pause in a long list of partitions. */
+function* countOf(
+  { partitions }: Survey,
+  isCounted: (partition: SurveyedPartition) => boolean,
+): Generator<Sample | null> {
+  let value = 0;
+  let visitedCount = 0;
   for (const partition of partitions) {
-    for (const [at, [, , isCounted]] of counts.entries()) if (isCounted(partition)) sums[at]! += 1;
-    yield null;
+    if (isCounted(partition)) value++;
+    if (++visitedCount % PARTITIONS_PER_STEP === 0) yield null;
   }
-  yield { value: sums[0]! };
+  yield { value };
 }
 
 function* controllerFamilies({ metadata, nodeId }: BrokerServices, { topics }: Survey): Generator<Family> {

@@ -49,7 +49,7 @@ test('each listed metric has its type, its labels and a sample', () => {
   ).toEqual(expected);
 });
 
-test('those with a reason for their absence are absent', () => {
+test('the scrape has none of the metrics and labels that dashboards.txt lists as missing', () => {
   const entries = absent.flatMap((section) => section.split('\n').slice(1));
   expect(entries.length).toBeGreaterThan(100);
   const surprises = entries.filter((line) => {
