@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replayOnCluster } from '../../tests/support/admin-cluster';
 import { securedListener } from '../../tests/support/secured-listener';
-import { replay, runOwn, withoutApis } from '../../tests/support/tool-script';
+import { recordedPart, replay, runOwn } from '../../tests/support/tool-script';
 import { fetchJars } from '../jvm';
 import { freshTopic, type Suite, type SuiteContext } from '../suite';
 import { optionsOf } from './options';
@@ -82,7 +82,7 @@ async function compare(server: ToolServer, name: string, { bootstrap, report }: 
     prefix: `${runs}-theirs-`,
     run: (...args) => server.run(...args),
   });
-  if (isRecording) writeFileSync(file, withoutApis(theirs));
+  if (isRecording) writeFileSync(file, recordedPart(theirs));
   // Scripts leave out what tools log. It tells why a record is missing in a later command.
   const logged: string[] = [];
   const ours = await replay(script, {

@@ -1,5 +1,5 @@
 /**
- * Documentation of the broker keys, for DescribeConfigs. Keys that are topic defaults are documented in topic-keys.ts.
+ * Documentation of the broker keys, for DescribeConfigs. Keys that are topic defaults take the text of their topic key.
  * The texts are one string that is parsed only when a client requests them, so that they do not slow down the start.
  */
 import { withoutEffectHere } from './served-keys';
@@ -443,9 +443,6 @@ transactional.id.expiration.ms Idle time after which a transactional id expires.
 unclean.leader.election.interval.ms Interval between checks for partitions that need an unclean leader.
 unstable.api.versions.enable Whether versions under development are offered.
 unstable.feature.versions.enable Whether feature levels under development may be used.
-write.caching Whether topics that do not say otherwise acknowledge records before they are on stable storage.
-write.caching.max.bytes Bytes of a partition that write.caching acknowledges before they are fsynced.
-write.caching.max.ms How long a record that write.caching has acknowledged may wait for its fsync.
 leader.replication.throttled.rate Bytes per second that throttled leaders may send during a reassignment.
 follower.replication.throttled.rate Bytes per second that throttled followers may take during a reassignment.
 replica.alter.log.dirs.io.max.bytes.per.second Bytes per second that moves between log directories may take.${WITHOUT_EFFECT}

@@ -1,5 +1,6 @@
 /** Broker keys that only Pyralog has. */
 import { type BrokerKeyRow, listElements } from './keys';
+import { ownTopicRows } from './own-topic-keys';
 
 export const DRAINED_BROKERS = 'cluster.drained.brokers';
 
@@ -131,8 +132,13 @@ export const ownKeys = [
   ['cluster.tls.optional', 'BOOLEAN', 'false', '', 'read-only'],
   // Sum over all partitions of a broker. Above it the oldest closed segments are deleted. -1: no limit.
   ['log.total.retention.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
-  // Topic defaults.
-  ['write.caching', 'BOOLEAN', 'false', '', 'cluster-wide'],
-  ['write.caching.max.bytes', 'INT', '262144', '[1,...]', 'cluster-wide'],
-  ['write.caching.max.ms', 'INT', '100', '[1,...,60000]', 'cluster-wide'],
+  ...ownTopicRows.map(
+    ([name, type, defaultValue, validValues]): BrokerKeyRow => [
+      name,
+      type,
+      defaultValue,
+      validValues,
+      'cluster-wide',
+    ],
+  ),
 ] as const satisfies readonly BrokerKeyRow[];

@@ -5,6 +5,7 @@
 
 import type { ConfigKey } from './keys';
 import { mirrorTopicKeys } from './mirror-config';
+import { ownTopicRows } from './own-topic-keys';
 import { schemaValidationKeys } from './schema-validation';
 
 export interface TopicKey extends ConfigKey {
@@ -29,35 +30,7 @@ type Row = readonly [
 const maxLong = '9223372036854775807';
 const throttled = '[partitionId]:[brokerId],[partitionId]:[brokerId],...';
 
-/** Topic keys that only Pyralog has. */
-const ownRows: readonly Row[] = [
-  [
-    'write.caching',
-    'BOOLEAN',
-    'false',
-    '',
-    'write.caching',
-    'Acknowledges records before they are on stable storage. A crash may lose what write.caching.max.ms and write.caching.max.bytes allow. Applies only to topics with one replica.',
-  ],
-  [
-    'write.caching.max.bytes',
-    'INT',
-    '262144',
-    '[1,...]',
-    'write.caching.max.bytes',
-    'Bytes of a partition that write.caching acknowledges before they are fsynced; beyond them records wait for the fsync.',
-  ],
-  [
-    'write.caching.max.ms',
-    'INT',
-    '100',
-    '[1,...,60000]',
-    'write.caching.max.ms',
-    'How long records that write.caching acknowledged may wait for their fsync; while it takes longer, new ones wait for it.',
-  ],
-];
-
-export const ownTopicKeys: ReadonlySet<string> = new Set(ownRows.map(([name]) => name));
+export const ownTopicKeys: ReadonlySet<string> = new Set(ownTopicRows.map(([name]) => name));
 
 const rows: readonly Row[] = [
   [
@@ -356,7 +329,16 @@ const rows: readonly Row[] = [
     'unclean.leader.election.enable',
     'No effect: a replica that may lack acknowledged records never leads.',
   ],
-  ...ownRows,
+  ...ownTopicRows.map(
+    ([name, type, defaultValue, validValues, text]): Row => [
+      name,
+      type,
+      defaultValue,
+      validValues,
+      name,
+      text,
+    ],
+  ),
 ];
 
 const fallbacks: Record<string, TopicKey['fallbacks']> = {

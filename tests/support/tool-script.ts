@@ -22,6 +22,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Terminal } from '../../src/cli/kafka-tools/shell/terminal';
 import { runNamed } from '../../src/cli/kafka-tools/tools';
+import { ownTopicKeys } from '../../src/config/topic-keys';
 import { CERTIFICATES } from './certificates';
 import { freePort } from './ports';
 
@@ -157,8 +158,11 @@ function settled({ code, stderr, stdout }: ToolOutcome, world: ScriptWorld, fold
   return `${output}${end}${errors}${code === 0 ? '' : `exit ${code}\n`}`;
 }
 
-/** Recordings have four of the APIs: new ones come with every version of the broker. */
-export const withoutApis = (text: string): string => text.replace(/^\t\w+\((?![0-3]\))\d+\): .*\n/gm, '');
+/** Recordings need Java, so they omit the lists that grow with Pyralog: all APIs but four, and its own topic settings. */
+export const recordedPart = (text: string): string =>
+  text
+    .replace(/^\t\w+\((?![0-3]\))\d+\): .*\n/gm, '')
+    .replace(/^ {2}([\w.]+)=.* sensitive=.*\n/gm, (line, name) => (ownTopicKeys.has(name) ? '' : line));
 
 /** Tools with parts tell a mistake after a text that differs with every option. */
 const withoutUsage = (text: string): string =>

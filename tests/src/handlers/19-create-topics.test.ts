@@ -1,4 +1,5 @@
 import { CreateTopicsRequest, CreateTopicsResponse, ErrorCode, type InputOf } from '../../../protocol';
+import { topicKeys } from '../../../src/config/topic-keys';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
 
@@ -126,7 +127,7 @@ test('version 5 returns every effective config with its source and its exact val
     { name: 't', configs: [{ name: 'retention.ms', value: '9223372036854775807' }] },
   ]);
   const configs = new Map(created!.configs!.map((config) => [config.name, config]));
-  expect(configs.size).toBe(40);
+  expect(configs.size).toBe(topicKeys.length);
   expect(configs.get('retention.ms')).toMatchObject({ value: '9223372036854775807', configSource: 1 });
   expect(configs.get('cleanup.policy')).toMatchObject({ value: 'delete', configSource: 5, readOnly: false });
 });

@@ -1,4 +1,5 @@
 import { DescribeConfigsRequest, DescribeConfigsResponse, ErrorCode } from '../../../protocol';
+import { topicKeys } from '../../../src/config/topic-keys';
 import { alterConfigs } from '../../support/configs';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 import { createTopic } from '../../support/topics';
@@ -30,7 +31,7 @@ test('every version returns every effective setting of a topic', async () => {
   for (const version of servedVersions(32)) {
     const { errorCode, configs } = await request(version, 't', null);
     expect(errorCode).toBe(0);
-    expect(configs).toHaveLength(40);
+    expect(configs).toHaveLength(topicKeys.length);
     const byName = new Map(configs.map((config) => [config.name, config]));
     expect(byName.get('cleanup.policy')).toMatchObject({
       value: 'compact',
@@ -55,7 +56,7 @@ test('returns only the requested keys; an empty list requests all', async () => 
   const names = async (keys: readonly string[]) =>
     (await request(4, 't', keys)).configs.map(({ name }) => name);
   expect(await names(['retention.ms', 'no.such.key'])).toEqual(['retention.ms']);
-  expect(await names([])).toHaveLength(40);
+  expect(await names([])).toHaveLength(topicKeys.length);
 });
 
 test('an unknown topic is an error, not an empty list', async () => {

@@ -4,7 +4,6 @@ import { ResourceType } from '../../../config/config-entry';
 import { MIRROR_RESOURCE_TYPE, mirrorTopicKeys } from '../../../config/mirror-config';
 import { ownKeys } from '../../../config/own-keys';
 import { schemaValidationKeys } from '../../../config/schema-validation';
-import { ownTopicKeys } from '../../../config/topic-keys';
 import { METADATA_VERSION } from '../../../metadata/features';
 import type { ClusterImage } from '../../../metadata/image';
 import { encodeMetadataRecord, type MetadataRecord } from '../../../metadata/records';
@@ -29,7 +28,6 @@ export interface ExportedMetadata {
 const KAFKA_3_9_LEVEL = 21;
 
 const isOwnKey = (name: string): boolean =>
-  ownTopicKeys.has(name) ||
   ownKeys.some(([own]) => own === name) ||
   [...schemaValidationKeys, ...mirrorTopicKeys].some((key) => key.name === name);
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Terminal } from '../../../../src/cli/kafka-tools/shell/terminal';
 import { runNamed } from '../../../../src/cli/kafka-tools/tools';
 import { Broker } from '../../../../src/embedded';
-import { replay, runOwn, withoutApis } from '../../../support/tool-script';
+import { recordedPart, replay, runOwn } from '../../../support/tool-script';
 
 let broker: Broker;
 beforeAll(async () => {
@@ -23,7 +23,7 @@ test.each(readdirSync(folder))('%s', async (name) => {
   const file = join(folder, name);
   const script = readFileSync(file, 'utf8');
   const world = { bootstrap: broker.bootstrapServers, prefix: prefixOf(name), run: runOwn };
-  const text = withoutApis(await replay(script, world));
+  const text = recordedPart(await replay(script, world));
   // The others are recorded with Kafka's tools: `UPDATE=1 npm run compat -- kafka-tools`.
   if (process.env.UPDATE === '1' && !name.startsWith('kafka-')) writeFileSync(file, text);
   expect(text).toBe(script);
