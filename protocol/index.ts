@@ -1,14 +1,6 @@
 /**
  * Public interface of `protocol/`: encodes and decodes messages, without I/O or broker state.
- *
- * To add or change an API:
- * 1. `messages/NN-name.ts`: request and response with the versions of Apache's definition; versions that
- * Kafka's release does not advertise have a schema only.
- * 2. `api-keys.ts`: one row; `served` and `advertised` differ from the schema only with a reason.
- * 3. This file: export both names.
- * 4. `tests/protocol/testdata/`: a compact sample of the messages that Kafka's own code encodes (`UPDATE=1
- * npm run oracle`).
- * 5. The handler's header comment and test, and the generated `docs/reference/protocol-support.md`.
+ * docs/internals/recipes.md has the steps for a new API or version.
  */
 
 export { addressText, hostForClient } from './address';
