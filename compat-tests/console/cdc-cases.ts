@@ -69,6 +69,10 @@ async function checkRows(
     const topic = `${name}.public.people`;
     await showsRows(tab, `topics/${topic}/rows`, after);
     await tab.inspect(`rows-${name}`);
+    await tab.enter('Look up a key', 'id=20');
+    await tab.sees('footer', /^1 row/);
+    await tab.sees(tab.rows('Rows'), 'person 10');
+    await tab.inspect(`rows-${name}-key`);
     await showsRows(tab, `topics/${topic}/rows?at=@${at}`, before);
     const printed = await pyralog(broker, 'consume', topic, '--table', '--registry', registry);
     assert.equal(

@@ -1,20 +1,27 @@
 /** `pyralog consume --table`: prints the rows of a change topic as JSON, sorted by key. */
+import { tmpdir } from 'node:os';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describeConfigs, ResourceType } from '../../client/admin/configs';
 import { logRanges } from '../../client/admin/offsets';
 import { ConnectJson } from '../../client/cdc/logical-values';
-import { gapWarnings, type TableOptions, TablePass } from '../../client/cdc/table';
+import { TableFold } from '../../client/cdc/table';
+import type { Part } from '../../client/cdc/table-records';
+import { SortingStore } from '../../client/cdc/table-stores';
 import type { Cluster } from '../../client/cluster';
 import type { ReadRecord } from '../../client/consume/reader';
 import { ResponseError } from '../../client/errors';
-import { readFrames } from '../../schema/framing';
+import { readFrames, type Side } from '../../schema/framing';
 import { printable, printableJson } from '../../text/printable';
 import { consumeRecords, type Ending } from './consume-records';
 import type { RecordDecoder } from './decode-records';
+import { FileSorter } from './file-sorter';
 import { ArgumentError, tell, write } from './output';
 
-/** A larger table takes several passes over the topic. */
-const PASS_BYTES = 64 * 1024 * 1024;
-const ROWS_PER_WRITE = 1_000;
+/** A larger table is sorted in a temporary file. */
+const ROWS_SIZE_BYTES_MAX = 32 * 1024 * 1024;
+const SORT_SIZE_BYTES_MAX = 16 * 1024 * 1024;
+const KEY_CHANGES_SIZE_BYTES_MAX = 64 * 1024 * 1024;
+const WRITE_LENGTH = 64 * 1024;
 
 async function isCompacted(cluster: Cluster, name: string): Promise<boolean | null> {
   try {
@@ -38,71 +45,75 @@ export async function printTable(
     topic,
     partition: index,
   }));
-  const compacted = atMs === null ? null : await isCompacted(cluster, topic);
-  const warnings = new Set(gapWarnings(await logRanges(cluster, partitions), atMs !== null, compacted));
-  const options = {
-    atMs: atMs ?? Number.POSITIVE_INFINITY,
-    sizeBytesMax: PASS_BYTES,
-    hasPartitions: partitions.length > 1,
-  };
-  let after: string | null = null;
-  do {
-    const pass = await readPass(cluster, topic, { ...options, after }, decoder, ending);
+  const sorter = new FileSorter(tmpdir(), SORT_SIZE_BYTES_MAX);
+  const table = new TableFold(new SortingStore(sorter, ROWS_SIZE_BYTES_MAX), {
+    atMs,
+    isCompacted: await isCompacted(cluster, topic),
+    isTrimmed: (await logRanges(cluster, partitions)).some(({ startOffset }) => startOffset > 0),
+    keyChangesSizeBytesMax: KEY_CHANGES_SIZE_BYTES_MAX,
+  });
+  try {
+    await readTopic(cluster, topic, table, decoder, ending);
     // After an interrupt, the rows would be those of an arbitrary moment.
-    if (ending.isReached) {
-      process.exitCode ||= ending.signalCode;
-      return;
-    }
-    const { next, rows, warnings: more } = pass.finish();
-    for (const warning of more) warnings.add(warning);
-    for (let at = 0; at < rows.length && !ending.isReached; at += ROWS_PER_WRITE) {
-      const lines = ending
-        .take(rows.slice(at, at + ROWS_PER_WRITE))
-        .map(
-          ({ columns }) =>
-            `{${printableJson([...columns].map(([name, json]) => `${JSON.stringify(name)}:${json}`).join())}}\n`,
-        );
-      if (!(await write(lines.join('')))) ending.stop();
-    }
-    after = next;
-  } while (after !== null && !ending.isReached);
-  for (const warning of warnings) tell(`Warning: ${printable(warning)}\n`);
+    if (!ending.isReached) await printRows(table, ending);
+    process.exitCode ||= ending.signalCode;
+  } finally {
+    sorter.clear();
+  }
 }
 
-async function readPass(
+async function printRows(table: TableFold, ending: Ending): Promise<void> {
+  let [lines, length] = [[] as string[], 0];
+  const flush = async (): Promise<void> => {
+    if (!(await write(ending.take(lines).join('')))) ending.stop();
+    [lines, length] = [[], 0];
+    // Writes to a file never wait, and a signal is only handled between turns of the event loop.
+    await nextTurn();
+  };
+  for (const { json } of table.rows()) {
+    lines.push(`${printableJson(json)}\n`);
+    length += json.length;
+    if (length < WRITE_LENGTH) continue;
+    await flush();
+    if (ending.isReached) break;
+  }
+  if (lines.length > 0) await flush();
+  for (const warning of table.warnings()) tell(`Warning: ${printable(warning)}\n`);
+  if (table.isFlattened)
+    tell('Note: Debezium has flattened these rows, so they do not reflect any TRUNCATE.\n');
+}
+
+async function partOf(
+  record: ReadRecord,
+  side: Side,
+  decoder: RecordDecoder | null,
+  connect: ConnectJson,
+): Promise<Part | null> {
+  const bytes = record[side];
+  if (bytes === null) return null;
+  const json = (await decoder?.readable(record, side, connect)) ?? connect.unwrap(bytes);
+  if (json !== null) return { bytes: json, schema: connect.schemaOf(json) };
+  // A long begins like the id of a schema.
+  const namesSchema =
+    side === 'value' &&
+    readFrames(bytes, record.headers, side).some(
+      (frame) => frame.resembles === null && (frame.prefixLength === 0 || bytes.length !== 8),
+    );
+  if (namesSchema && decoder === null)
+    throw new ArgumentError(
+      `The values of ${record.topic} name a schema: specify the registry with --registry URL`,
+    );
+  return { bytes, isUnreadable: namesSchema };
+}
+
+async function readTopic(
   cluster: Cluster,
   topic: string,
-  options: TableOptions,
+  table: TableFold,
   decoder: RecordDecoder | null,
   ending: Ending,
-): Promise<TablePass> {
-  const [pass, connect] = [new TablePass(options), new ConnectJson()];
-  const readable = async (
-    record: ReadRecord,
-    side: 'key' | 'value',
-  ): Promise<Buffer | null | 'unreadable'> => {
-    const bytes = record[side];
-    if (bytes === null) return null;
-    const json = (await decoder?.readable(record, side, connect)) ?? connect.unwrap(bytes);
-    if (json !== null || side === 'key') return json ?? bytes;
-    // A long begins like the id of a schema.
-    const frames = readFrames(bytes, record.headers, side);
-    if (
-      frames.every(
-        ({ prefixLength, resembles }) => resembles !== null || (prefixLength > 0 && bytes.length === 8),
-      )
-    )
-      return bytes;
-    if (decoder !== null) return 'unreadable';
-    throw new ArgumentError(`The values of ${topic} name a schema: specify the registry with --registry URL`);
-  };
-  const add = async (records: readonly ReadRecord[]): Promise<boolean> => {
-    for (const record of records) {
-      const key = (await readable(record, 'key')) as Buffer | null;
-      if (pass.wants(key)) pass.add({ ...record, key, value: await readable(record, 'value') });
-    }
-    return true;
-  };
+): Promise<void> {
+  const connect = new ConnectJson();
   const what = {
     topics: [topic],
     partitions: undefined,
@@ -111,6 +122,15 @@ async function readPass(
     isolation: 'read_committed',
     group: null,
   } as const;
-  await consumeRecords(cluster, what, add, ending.withoutCount());
-  return pass;
+  const add = async (records: readonly ReadRecord[]): Promise<boolean> => {
+    for (const record of records)
+      table.add(
+        record,
+        await partOf(record, 'key', decoder, connect),
+        await partOf(record, 'value', decoder, connect),
+      );
+    return true;
+  };
+  do await consumeRecords(cluster, what, add, ending.withoutCount());
+  while (!ending.isReached && table.maybeRestart());
 }

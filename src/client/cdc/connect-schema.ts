@@ -7,6 +7,10 @@ export interface ConnectSchema {
   readonly parameters?: { readonly scale?: string };
   readonly fields?: readonly ConnectSchema[];
   readonly items?: ConnectSchema | undefined;
+  readonly optional?: boolean;
+  readonly default?: unknown;
+  /** The Avro decoder turns such values into text, but not their default. */
+  readonly isAvroLogicalType?: boolean;
   /** Decoded Avro has bytes as Latin-1 text; Connect's JSON has them in base64. */
   readonly hasLatin1Bytes?: boolean;
 }
@@ -16,7 +20,7 @@ interface AvroNode {
   readonly logicalType?: string;
   readonly 'connect.name'?: string;
   readonly items?: unknown;
-  readonly fields?: readonly { readonly name: string; readonly type: unknown }[];
+  readonly fields?: readonly { readonly name: string; readonly type: unknown; readonly default?: unknown }[];
 }
 
 /** From the text of a schema in the registry. undefined unless one of Connect's converters has registered it. */
@@ -42,8 +46,15 @@ function fromAvro(avro: string): ConnectSchema | undefined {
     const schema = {
       // The Avro decoder has already turned Avro's own logical types into text.
       name: node.logicalType === undefined ? node['connect.name'] : undefined,
-      fields: node.fields?.map((field) => ({ ...convert(field.type), field: field.name })) ?? [],
+      fields:
+        node.fields?.map((field) => ({
+          ...convert(field.type),
+          field: field.name,
+          optional: Array.isArray(field.type),
+          default: field.default,
+        })) ?? [],
       items: node.items === undefined ? undefined : convert(node.items),
+      isAvroLogicalType: node.logicalType !== undefined,
       hasLatin1Bytes: true,
     };
     if (node.name !== undefined) named.set(shortName(node.name), schema);

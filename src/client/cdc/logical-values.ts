@@ -27,6 +27,7 @@ export class ConnectJson {
   /** Recent envelopes up to their payloads. Most of a record is its schema, which need not be parsed again. */
   #heads: { readonly bytes: Buffer; readonly schema: ConnectSchema | null }[] = [];
   readonly #fields = new WeakMap<object, ReadonlyMap<unknown, ConnectSchema>>();
+  #latest: { readonly json: Buffer; readonly schema: ConnectSchema | undefined } | null = null;
 
   /** @param valuesMax  JSON with more values is not read. */
   constructor(private readonly valuesMax = Number.POSITIVE_INFINITY) {}
@@ -35,7 +36,7 @@ export class ConnectJson {
   unwrap(bytes: Buffer): Buffer | null {
     if (!mayBeEnvelope(bytes)) return null;
     const envelope = this.#afterKnownHead(bytes) ?? this.#parse(bytes);
-    return envelope && Buffer.from(this.#readable(envelope.payload, envelope.schema));
+    return envelope && this.#json(envelope.payload, envelope.schema ?? undefined);
   }
 
   /** Why `unwrap` may have refused an envelope. */
@@ -48,7 +49,17 @@ export class ConnectJson {
   /** For JSON whose schema is elsewhere, as with Avro. null if it has too many values. */
   convert(json: Buffer, schema: ConnectSchema): Buffer | null {
     const root = parseOrNull(json, this.valuesMax);
-    return root && Buffer.from(this.#readable(root, schema));
+    return root && this.#json(root, schema);
+  }
+
+  /** The schema of the latest result of `unwrap` or `convert`; undefined for any other bytes. */
+  schemaOf(json: Buffer | null): ConnectSchema | undefined {
+    return this.#latest?.json === json ? this.#latest.schema : undefined;
+  }
+
+  #json(node: JsonNode, schema: ConnectSchema | undefined): Buffer {
+    this.#latest = { json: Buffer.from(this.#readable(node, schema)), schema };
+    return this.#latest.json;
   }
 
   #afterKnownHead(bytes: Buffer) {

@@ -30,8 +30,8 @@ export interface CdcCalls {
 }
 
 export interface CdcStreams {
-  /** One page of the rows of a change topic, by key. `at` is a time as in `RecordsRequest`, and by default now. */
-  rows: Stream<{ topic: string; at?: string; cursor?: string } & Decodings, RowsLine>;
+  /** One page of the rows of a change topic, by key. `at` is a time as in `RecordsRequest`, and by default now. `key` looks up rows, as in `id=7`. */
+  rows: Stream<{ topic: string; at?: string; key?: string; cursor?: string } & Decodings, RowsLine>;
 }
 
 export interface RunState {
@@ -101,6 +101,8 @@ export interface RowPage {
   next: string | null;
   /** Why the rows may differ from the table. */
   warnings: string[];
+  /** Prints all rows of that time. */
+  command: string;
 }
 
 /** The last line has the page. */

@@ -112,6 +112,11 @@ export class Decoder {
     return frames.length === 0 ? this.#unwrapped(bytes) : this.#withSchema(bytes, frames, record.topic, side);
   }
 
+  /** Connect's schema for the latest result of `decode`, if it has one. */
+  schemaOf({ bytes }: Decoded): ConnectSchema | undefined {
+    return this.#connect.schemaOf(bytes);
+  }
+
   #unwrapped(bytes: Buffer): Decoded {
     if (bytes.length > PARSED_SIZE_BYTES_MAX)
       return mayBeEnvelope(bytes) ? { bytes, problem: UNCONVERTED } : { bytes };

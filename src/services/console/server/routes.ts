@@ -17,10 +17,10 @@ import type { Input } from './input';
 import { readOutcomes } from './outcomes';
 import { listClients, overview } from './overview';
 import { produce } from './produce';
+import { readRows } from './rows';
 import { history, search } from './search';
 import { checkSchema, configureSubject, deleteSubject, exampleOf, registerSchema } from './subject-changes';
 import { describeSubject, listSubjects } from './subjects';
-import { readRows } from './tables';
 import { READING_COMMANDS } from './test-controls';
 import {
   addTopic,

@@ -1,18 +1,15 @@
-/** The tables behind change topics: their traffic, and their rows. */
+/** The tables behind change topics, and their traffic. */
 
 import type { Connector } from '../../../client/cdc/connect-state';
 import { sinksOf } from '../../../client/cdc/connector-topics';
-import { gapWarnings, TablePass } from '../../../client/cdc/table';
 import { Operation } from '../../../security/authorizer/actions';
-import { selectedLogs } from './browse';
-import type { RowsLine, TableSummary } from './cdc-api';
-import { eventIn, shortJson, shortText } from './changes';
+import type { TableSummary } from './cdc-api';
+import { eventIn, shortText } from './changes';
 import { type Context, seesTopic } from './context';
-import { Decoder, PARSED_SIZE_BYTES_MAX, PARSED_VALUES_MAX } from './decoder';
-import { ConsoleError, invalid, unlessExpected } from './errors';
+import { Decoder } from './decoder';
+import { unlessExpected } from './errors';
 import { groupSummaries } from './group-list';
-import type { Input } from './input';
-import { logRanges, partitionsOf, spanOf } from './ranges';
+import { logRanges, partitionsOf } from './ranges';
 import { Meter, scan } from './scan';
 
 const TABLES_MAX = 50;
@@ -21,10 +18,6 @@ const MEASURED_BYTES = 8 * 1024 * 1024;
 const RATE_WINDOW_MS = 60_000;
 /** Each costs a report from every broker. */
 const LAG_QUERIES_MAX = 10;
-const ROWS_MAX = 200;
-const COLUMNS_MAX = 100;
-const PASS_BYTES = 3 * 1024 * 1024;
-const PROGRESS_INTERVAL_MS = 300;
 
 export async function measureTables(
   all: readonly string[],
@@ -100,86 +93,4 @@ async function measureTraffic(topic: string, budgetBytes: number, decoder: Decod
     traffic.changesPerSecond! += (1000 * count) / measuredMs;
   }
   return problems.length > 0 ? { ...traffic, changesPerSecond: null } : traffic;
-}
-
-/** Reads the whole topic for each page, and reports its progress meanwhile. */
-export async function* readRows(input: Input, context: Context): AsyncGenerator<RowsLine> {
-  const point = input.point('at', context.nowMs, 'end');
-  if (point.kind !== 'time' && (point.kind !== 'end' || point.minus > 0))
-    throw invalid('at: expected a time, such as @-15m');
-  const { config, host, metadata } = context.broker.services;
-  const topic = input.name('topic');
-  const decoder = new Decoder(context, input);
-  const options = {
-    isBackward: false,
-    showHidden: false,
-    expected: 1_000,
-    isLent: true,
-    waitsForQuota: true,
-    isExhausted: () => false,
-  };
-  let after = input.has('cursor') ? input.text('cursor') : null;
-  let progressMs = host.monotonic.nowMs() + PROGRESS_INTERVAL_MS;
-  for (;;) {
-    const problems: string[] = [];
-    const logs = await selectedLogs(input, context, problems);
-    if (problems.length > 0) throw new ConsoleError('unavailable', problems[0]!);
-    const policy =
-      metadata.image.topicsByName.get(topic)?.configs.get('cleanup.policy') ??
-      config.value('log.cleanup.policy');
-    const gaps = gapWarnings(logs, point.kind === 'time', policy?.includes('compact') === true);
-    const totalSpan = spanOf(logs);
-    const pass = new TablePass({
-      after,
-      atMs: point.kind === 'time' ? point.timestampMs : Number.POSITIVE_INFINITY,
-      sizeBytesMax: PASS_BYTES,
-      valuesMax: PARSED_VALUES_MAX,
-      hasPartitions: logs.length > 1,
-    });
-    await context.memory.reserve('records', PASS_BYTES);
-    for (const log of logs) {
-      for await (const record of scan(context, log, options, new Meter())) {
-        if (host.monotonic.nowMs() >= progressMs) {
-          yield { fraction: 1 - spanOf(logs) / totalSpan };
-          await context.memory.reserve('records', PASS_BYTES);
-          progressMs = host.monotonic.nowMs() + PROGRESS_INTERVAL_MS;
-        }
-        if (record.kind !== 'record') continue;
-        const key = (await decoder.decode(record, 'key'))?.bytes ?? null;
-        if (key !== null && key.length > PARSED_SIZE_BYTES_MAX / 16)
-          throw invalid(`The key at offset ${record.offset} is too large; use pyralog consume --table`);
-        if (!pass.wants(key)) continue;
-        const value = await decoder.decode(record, 'value');
-        const isUnreadable =
-          value !== null && (value.problem !== undefined || value.bytes.length > PARSED_SIZE_BYTES_MAX);
-        const { offset, partition, timestamp } = record;
-        pass.add({
-          partition,
-          offset,
-          timestamp,
-          key,
-          value: isUnreadable ? 'unreadable' : (value?.bytes ?? null),
-        });
-      }
-    }
-    const { next, rows, warnings } = pass.finish(ROWS_MAX);
-    after = next;
-    if (rows.length === 0 && next !== null) continue;
-    const names = [...new Set(rows.flatMap(({ columns }) => [...columns.keys()]))];
-    const shown = names.slice(0, COLUMNS_MAX);
-    const omitted =
-      names.length > COLUMNS_MAX ? [`Only ${COLUMNS_MAX} of ${names.length} columns are shown.`] : [];
-    const page = {
-      columns: shown.map(shortText),
-      rows: rows.map(({ columns, offset, partition }) => ({
-        partition,
-        offset,
-        values: shown.map((name) => (columns.has(name) ? shortJson(columns.get(name)!) : null)),
-      })),
-      next,
-      warnings: [...gaps, ...warnings, ...omitted],
-    };
-    yield { fraction: 1, page };
-    return;
-  }
 }

@@ -1,72 +1,166 @@
-import { TablePass, type TableRecord } from '../../../../src/client/cdc/table';
+import { readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { gunzipSync } from 'node:zlib';
+import { FileSorter } from '../../../../src/cli/commands/file-sorter';
+import { ConnectJson } from '../../../../src/client/cdc/logical-values';
+import { TableFold, type TableOptions } from '../../../../src/client/cdc/table';
+import { keyMatcher } from '../../../../src/client/cdc/table-lookup';
+import type { Part, TableRecord } from '../../../../src/client/cdc/table-records';
+import { RangeStore, type RowStore, SortingStore } from '../../../../src/client/cdc/table-stores';
 import { SeededRandom } from '../../../sim/random';
+import { checkTable, RECORDING, type TableCase } from '../../../support/table-values';
 
+type Value = Buffer | null | 'unreadable';
+type TestRecord = TableRecord & { readonly key: Buffer | null; readonly value: Value };
+
+const PLACEHOLDER = '__debezium_unavailable_value';
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
-const change = (op: string, after: object | null, timeMs = 1, table = 't'): Buffer =>
-  json({ op, after, source: { table, ts_ms: timeMs } });
+const change = (op: string, after: object | null, timeMs = 1, table = 't', lsn?: number): Buffer =>
+  json({ op, after, source: { table, ts_ms: timeMs, lsn } });
 
-/** Reads all passes. */
-function tableOf(records: readonly TableRecord[], atMs = Number.POSITIVE_INFINITY, sizeBytesMax = 1e6) {
-  const [rows, warnings] = [[] as object[], new Set<string>()];
-  const hasPartitions = records.some(({ partition }) => partition > 0);
-  let [after, passes] = [null as string | null, 0];
+function fold(records: readonly TestRecord[], store: RowStore, options: Partial<TableOptions> = {}) {
+  const table = new TableFold(store, {
+    atMs: null,
+    isCompacted: null,
+    isTrimmed: false,
+    keyChangesSizeBytesMax: 1e7,
+    ...options,
+  });
+  const connect = new ConnectJson();
+  const partOf = (value: Value): Part | null => {
+    if (value === 'unreadable') return { bytes: Buffer.of(0), isUnreadable: true };
+    const bytes = value && (connect.unwrap(value) ?? value);
+    return bytes && { bytes, schema: connect.schemaOf(bytes) };
+  };
+  let reads = 0;
   do {
-    const pass: TablePass = new TablePass({ after, atMs, sizeBytesMax, hasPartitions, valuesMax: 100 });
-    for (const record of records) if (pass.wants(record.key)) pass.add(record);
-    const result = pass.finish();
-    for (const { columns } of result.rows)
-      rows.push(Object.fromEntries([...columns].map(([name, value]) => [name, JSON.parse(value)])));
-    for (const warning of result.warnings) warnings.add(warning);
-    [after, passes] = [result.next, passes + 1];
-  } while (after !== null);
-  return { rows, warnings: [...warnings], passes };
+    reads++;
+    for (const record of records) {
+      const key = partOf(record.key);
+      if (table.wants(record, key)) table.add(record, key, partOf(record.value));
+    }
+  } while (table.maybeRestart());
+  return { lines: Array.from(table.rows(), (row) => row.json), warnings: table.warnings(), reads };
 }
 
-test.each([1, 2, 3, 4, 5, 6])(
-  'the rows equal a model of the table, at any time and in little memory: seed %i',
-  (seed) => {
-    const random = new SeededRandom(seed);
-    const [model, records] = [new Map<number, object>(), [] as TableRecord[]];
-    const atMs = seed % 2 === 0 ? 400 : 600;
-    let expected: object[] = [];
-    for (let timeMs = 1; timeMs <= 600; timeMs++) {
-      const id = random.below(120);
-      // A new partition moves some keys.
-      const partition = id % (1 + (seed % 3) + Number(timeMs > 300 && seed > 3));
-      const write = (key: Buffer | null, value: Buffer | null): number =>
-        records.push({ partition, offset: records.length, timestamp: timeMs, key, value });
-      if (timeMs === 100) {
-        model.clear();
-        write(null, change('t', null, timeMs));
-      } else if (model.has(id) && random.chance(0.3)) {
-        model.delete(id);
-        write(json({ id }), change('d', null, timeMs));
-        if (random.chance(0.5)) write(json({ id }), null);
-      } else {
-        write(json({ id }), change(model.has(id) ? 'u' : 'c', { id, timeMs }, timeMs));
-        model.set(id, { id, timeMs });
-      }
-      if (timeMs === atMs)
-        expected = [...model].sort(([left], [right]) => left - right).map(([, row]) => row);
-    }
-    const { passes, rows } = tableOf(
-      records.toSorted((left, right) => right.partition - left.partition),
-      atMs,
-      12_000,
+/** Reads the table as the command does and as the console does, each in little memory, and checks that they agree. */
+function tableOf(records: readonly TestRecord[], options: Partial<TableOptions> = {}, sizeBytesMax = 6_000) {
+  const sorter = new FileSorter(tmpdir(), sizeBytesMax);
+  const whole = fold(records, new SortingStore(sorter, sizeBytesMax), options);
+  sorter.clear();
+  const hasPartitions = records.some(({ partition }) => partition > 0);
+  const pages: (typeof whole)[] = [];
+  let after: string | null = null;
+  do {
+    const store: RangeStore = new RangeStore({ after, sizeBytesMax, hasPartitions });
+    pages.push(fold(records, store, options));
+    after = store.lastId;
+  } while (after !== null);
+  expect(pages.flatMap(({ lines }) => lines)).toEqual(whole.lines);
+  if (pages.length === 1) expect(pages[0]!.warnings).toEqual(whole.warnings);
+  return { ...whole, rows: whole.lines.map((line) => JSON.parse(line)), pages: pages.length };
+}
+
+interface Recorded extends TableCase {
+  records: (Omit<TableRecord, 'headers'> & {
+    key: string | null;
+    value: string | null;
+    headers: { name: string; value: string }[];
+  })[];
+}
+
+const recorded: Recorded[] = JSON.parse(gunzipSync(readFileSync(RECORDING)).toString());
+
+test.each(recorded.map((one) => [one.topic, one] as const))(
+  'what Debezium wrote to %s',
+  (topic, expected) => {
+    const bytesOf = (text: string | null) => (text === null ? null : Buffer.from(text));
+    const records = expected.records.map((record) => ({
+      ...record,
+      key: bytesOf(record.key),
+      value: bytesOf(record.value),
+      headers: record.headers.map(({ name, value }) => ({ key: name, value: bytesOf(value) })),
+    }));
+    const { lines, warnings } = tableOf(
+      records,
+      { isCompacted: false },
+      topic.includes('large') ? 400_000 : 10_000,
     );
-    expect(rows).toEqual(expected);
-    expect(passes).toBeGreaterThan(3);
+    expect(checkTable(expected, lines, warnings)).toBe(expected.isEqual);
   },
 );
 
+/** Two tables in one topic. Ten changes share a commit time, and no update has the large column. */
+function randomHistory(seed: number, atMs: number) {
+  const random = new SeededRandom(seed);
+  const tables = { a: new Map<number, object>(), b: new Map<number, object>() };
+  const records: TestRecord[] = [];
+  let expected: object[] = [];
+  for (let lsn = 1; lsn <= 400; lsn++) {
+    const [table, id, newId] = [random.pick(['a', 'b'] as const), random.below(40), random.below(40)];
+    const [model, timeMs] = [tables[table], Math.ceil(lsn / 10)];
+    // A new partition moves some keys.
+    const partitions = 1 + (seed % 3) + Number(lsn > 200 && seed > 3);
+    const write = (op: string, at: number, after: object | null, header = 'other'): void => {
+      const record = {
+        partition: at % partitions,
+        timestamp: lsn,
+        key: op === 't' ? null : json({ id: at }),
+        headers: [{ key: header, value: null }],
+      };
+      records.push({ ...record, offset: records.length, value: change(op, after, timeMs, table, lsn) });
+      if (op === 'd' && random.chance(0.5)) records.push({ ...record, offset: records.length, value: null });
+    };
+    const old = model.get(id);
+    if (lsn === 105 || lsn === 155) {
+      model.clear();
+      write('t', id, null);
+    } else if (old === undefined) {
+      model.set(id, { id, lsn, large: `value ${lsn}` });
+      write('c', id, model.get(id)!);
+    } else if (random.chance(0.5)) {
+      model.set(id, { ...old, lsn });
+      write('u', id, { id, lsn, large: PLACEHOLDER });
+    } else if (model.has(newId) || seed > 3) {
+      model.delete(id);
+      write('d', id, null);
+    } else {
+      model.set(newId, { ...old, id: newId, lsn }).delete(id);
+      write('d', id, null, '__debezium.newkey');
+      write('c', newId, { id: newId, lsn, large: PLACEHOLDER }, '__debezium.oldkey');
+    }
+    if (timeMs === atMs)
+      expected = [...tables.a, ...tables.b].sort(([left], [right]) => left - right).map(([, row]) => row);
+  }
+  return { expected, records: records.sort((left, right) => right.partition - left.partition) };
+}
+
+test.each([1, 2, 3, 4, 5, 6])(
+  'the rows equal a model of the tables, at any time and in little memory: seed %i',
+  (seed) => {
+    const atMs = seed % 2 === 0 ? 25 : 40;
+    const { expected, records } = randomHistory(seed, atMs);
+    const { pages, reads, rows, warnings } = tableOf(records, { atMs, isCompacted: false }, 10_000);
+    expect(rows).toEqual(expected);
+    expect(warnings).toEqual([expect.stringMatching(/^Several tables share/)]);
+    expect(reads).toBe(seed > 3 ? 1 : 2);
+    expect(pages).toBeGreaterThan(2);
+  },
+);
+
+test('key changes beyond the limit leave their placeholders, with a warning', () => {
+  const { warnings } = tableOf(randomHistory(1, 40).records, { keyChangesSizeBytesMax: 20_000 }, 1e6);
+  expect(warnings.join()).toContain('did not send them again');
+});
+
 const KEY = json({ id: 1 });
 
-test.each<[string, [Buffer | null, TableRecord['value']][], object[], RegExp?]>([
+test.each<[string, [key: Buffer | null, value: Value, partition?: number][], object[], ...RegExp[]]>([
   [
     'a large value that PostgreSQL did not send again',
     [
       [KEY, change('c', { text: 'long', n: 1 })],
-      [KEY, change('u', { text: '__debezium_unavailable_value', n: 2 })],
+      [KEY, change('u', { text: PLACEHOLDER, n: 2 })],
     ],
     [{ text: 'long', n: 2 }],
   ],
@@ -84,9 +178,9 @@ test.each<[string, [Buffer | null, TableRecord['value']][], object[], RegExp?]>(
     'a flattened row that lacks a large value',
     [
       [KEY, json({ a: 'long' })],
-      [KEY, json({ a: '__debezium_unavailable_value', b: '__debezium_unavailable_value' })],
+      [KEY, json({ a: PLACEHOLDER, b: PLACEHOLDER })],
     ],
-    [{ id: 1, a: 'long', b: '__debezium_unavailable_value' }],
+    [{ id: 1, a: 'long', b: PLACEHOLDER }],
     /did not send them again/,
   ],
   [
@@ -121,6 +215,7 @@ test.each<[string, [Buffer | null, TableRecord['value']][], object[], RegExp?]>(
     ],
     [{ id: 1 }, { key: 1 }],
     /may appear twice/,
+    /no complete snapshot/,
   ],
   ['flattened rows without a key', [[null, json([1])]], [{ '(value)': [1] }], /Without a key/],
   ['a logical message', [[KEY, change('m', null)]], []],
@@ -132,11 +227,167 @@ test.each<[string, [Buffer | null, TableRecord['value']][], object[], RegExp?]>(
       [null, change('d', null)],
     ],
     [{ n: 1 }],
+    /have no key/,
     /Without a key, 1 record/,
   ],
-])('the rows of %s', (_title, pairs, rows, warning = undefined) => {
-  const table = tableOf(
-    pairs.map(([key, value], offset) => ({ key, value, offset, partition: 0, timestamp: 1 })),
+  [
+    'a TRUNCATE of the same time in another partition, without positions',
+    [
+      [KEY, change('c', { n: 1 }), 1],
+      [null, change('t', null)],
+    ],
+    [],
+    /order of changes .* 1 row/,
+  ],
+  [
+    'a key with changes of the same time in two partitions',
+    [
+      [KEY, change('c', { n: 1 }), 1],
+      [KEY, change('u', { n: 2 })],
+    ],
+    [{ n: 2 }],
+    /order of changes/,
+  ],
+  [
+    'a large value whose key returns to a partition',
+    [
+      [KEY, change('c', { a: 'old' }, 1)],
+      [KEY, change('u', { a: 'new' }, 2), 1],
+      [KEY, change('u', { a: PLACEHOLDER }, 3)],
+    ],
+    [{ a: 'old' }],
+    /order of changes/,
+  ],
+  [
+    'a TRUNCATE that waited for a lock',
+    [
+      [KEY, change('c', { n: 1 }, 9, 't', 1), 1],
+      [null, change('t', null, 5, 't', 2)],
+    ],
+    [],
+  ],
+  [
+    'a database whose positions began again',
+    [
+      [null, change('t', null, 1, 't', 900)],
+      [KEY, change('c', { n: 1 }, 2, 't', 1), 1],
+    ],
+    [{ n: 1 }],
+  ],
+  [
+    'an insert that is delivered twice',
+    [
+      [KEY, change('c', { n: 1 }, 1, 't', 1)],
+      [KEY, change('c', { n: 1 }, 1, 't', 1)],
+    ],
+    [{ n: 1 }],
+  ],
+  [
+    'a key that is not unique',
+    [
+      [KEY, change('c', { n: 1 }, 1, 't', 1)],
+      [KEY, change('c', { n: 2 }, 1, 't', 2)],
+      [KEY, change('d', null, 1, 't', 3)],
+    ],
+    [],
+    /For 1 key, an insert replaced/,
+  ],
+  [
+    'a second snapshot',
+    [
+      [KEY, change('r', { n: 1 }, 1, 't', 1)],
+      [json({ id: 2 }), change('r', { n: 2 }, 2, 't', 5)],
+    ],
+    [{ n: 1 }, { n: 2 }],
+    /later snapshot lacks 1 row/,
+  ],
+  [
+    'a tombstone for a key of two tables',
+    [
+      [KEY, json({ __table: 'a' })],
+      [KEY, json({ __table: 'b' })],
+      [KEY, null],
+    ],
+    [],
+    /Several tables share 1 key/,
+  ],
+  [
+    'events that a transform has flattened since',
+    [
+      [KEY, change('c', { id: 1, n: 1 })],
+      [KEY, json({ n: 2, __table: 't' })],
+    ],
+    [{ id: 1, n: 2, __table: 't' }],
+  ],
+  [
+    'an event without its source',
+    [[KEY, json({ op: 'd', after: null })]],
+    [{ id: 1, op: 'd', after: null }],
+    /cannot be read as rows/,
+  ],
+  [
+    'an envelope whose schema is unknown',
+    [[KEY, json({ schemaId: 1, payload: null })]],
+    [{ id: 1, schemaId: 1, payload: null }],
+    /--registry/,
+  ],
+])('the rows of %s', (_title, records, rows, ...warnings) => {
+  expect(tableOf(numbered(records), { valuesMax: 100, isCompacted: false })).toMatchObject({
+    rows,
+    warnings: warnings.map((pattern) => expect.stringMatching(pattern)),
+  });
+});
+
+function numbered(records: readonly [Buffer | null, Value, number?][]): TestRecord[] {
+  return records.map(([key, value, partition = 0], offset) => ({
+    key,
+    value,
+    offset,
+    partition,
+    timestamp: offset,
+    headers: [],
+  }));
+}
+
+test('a default is no longer doubted once its column has had a NULL', () => {
+  const schema = {
+    name: 'db.t.Value',
+    fields: [{ field: 'day', name: 'io.debezium.time.Date', optional: true, default: 0 }],
+  };
+  const warningsOf = (...days: (number | null)[]) =>
+    tableOf(numbered(days.map((day, id) => [json({ id }), json({ schema, payload: { day } })]))).warnings
+      .length;
+  expect([warningsOf(5), warningsOf(5, 0), warningsOf(0, null)]).toEqual([0, 1, 0]);
+});
+
+test('tables that share a key may lose rows to compaction, and must fit into memory together', () => {
+  const records = numbered(['a', 'b'].map((table) => [KEY, change('u', { table }, 1, table)]));
+  expect(tableOf(records, { isCompacted: true }).warnings).toEqual([
+    expect.stringMatching(/^The topic is compacted.*equal keys/),
+    expect.stringMatching(/^Several tables/),
+  ]);
+  expect(() => tableOf(records, {}, 600)).toThrow(
+    '2 tables or partitions, which exceed the limit of 600 bytes',
   );
-  expect(table).toMatchObject({ rows, warnings: warning ? [expect.stringMatching(warning)] : [] });
+});
+
+test.each([
+  ['7', [1, 2]],
+  ['7, us', [2]],
+  ['id = 70', [3]],
+  ['region=7', []],
+  ['{ "region": "eu", "id": 7 }', [1]],
+  ['a,b=ü', [0]],
+])('a look-up of %s', (query, expected) => {
+  const keys = [
+    Buffer.from('a,b=ü'),
+    json({ id: 7, region: 'eu' }),
+    json({ id: 7, region: 'us' }),
+    json({ id: 70, region: 'eu' }),
+    null,
+  ];
+  const { rows } = tableOf(numbered(keys.map((key, n) => [key, json({ n })])), {
+    matches: keyMatcher(query),
+  });
+  expect(rows.map(({ n }) => n)).toEqual(expected);
 });

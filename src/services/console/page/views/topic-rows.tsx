@@ -1,6 +1,5 @@
 /** The table that a change topic describes. */
 import { useEffect, useState } from 'preact/hooks';
-import { commandLine } from '../../../../text/command-line';
 import type { RowPage } from '../../server/cdc-api';
 import { ApiError, asApiError, lines } from '../core/api';
 import { counted } from '../core/format';
@@ -25,8 +24,14 @@ interface Reading {
 }
 
 function useRows(topic: string): Reading {
-  const [at, cursor] = [parameter('at'), parameter('cursor')];
-  const request = { topic, ...(at && { at }), ...(cursor && { cursor }), ...decodings() };
+  const [at, key, cursor] = [parameter('at'), parameter('key'), parameter('cursor')];
+  const request = {
+    topic,
+    ...(at && { at }),
+    ...(key && { key }),
+    ...(cursor && { cursor }),
+    ...decodings(),
+  };
   const [reading, setReading] = useState<Reading>({ fraction: 0 });
   useEffect(() => {
     const controller = new AbortController();
@@ -48,7 +53,15 @@ function useRows(topic: string): Reading {
 
 function Rows({ topic, page: { columns: names, rows } }: { topic: string; page: RowPage }) {
   const address = parseAddress(parameter('record'));
-  const keyOf = (row: Row): string => addressOf({ topic, ...row });
+  const recordOf = (row: Row): string => addressOf({ topic, ...row });
+  // Equal rows of a table without a key share their last record.
+  const keyOf = (row: Row): string => {
+    const at = rows.indexOf(row);
+    const first = rows.findIndex(
+      ({ offset, partition }) => offset === row.offset && partition === row.partition,
+    );
+    return at === first ? recordOf(row) : `${recordOf(row)} ${at}`;
+  };
   const columns = names.map(
     (name, at): Column<Row> => ({
       title: name || '""',
@@ -65,7 +78,7 @@ function Rows({ topic, page: { columns: names, rows } }: { topic: string; page: 
         rows={rows}
         columns={columns}
         keyOf={keyOf}
-        hrefOf={(row) => linkHere({ record: keyOf(row) })}
+        hrefOf={(row) => linkHere({ record: recordOf(row) })}
         selected={parameter('record')}
       />
       {address && <RecordPanel address={address} onSearch={(q) => go(link(['topics', topic], { q }))} />}
@@ -75,10 +88,17 @@ function Rows({ topic, page: { columns: names, rows } }: { topic: string; page: 
 
 export function TopicRows({ topic }: { topic: string }) {
   const { error, fraction, page } = useRows(topic);
-  const [at, isLater] = [parameter('at'), parameter('cursor') !== ''];
+  const [at, key, isLater] = [parameter('at'), parameter('key'), parameter('cursor') !== ''];
   return (
     <>
       <div class="toolbar roomy">
+        <Box
+          isMain
+          label="Look up a key"
+          placeholder="Look up a key: 42, or id=42, region=eu"
+          value={key}
+          onCommit={(text) => go(linkHere({ key: text, cursor: null, record: null }))}
+        />
         <Box
           label="Time, such as @-15m or @2026-05-01 12:00"
           placeholder="Now, or @-15m"
@@ -86,12 +106,8 @@ export function TopicRows({ topic }: { topic: string }) {
           onCommit={(time) => go(linkHere({ at: time, cursor: null, record: null }))}
         />
         <Button onClick={refresh}>Refresh</Button>
-        <span class="muted">The last state of each key, without deleted rows</span>
         <div class="actions">
-          <CopyButton
-            label="Copy the command that prints all current rows"
-            text={commandLine('consume', [topic], ['--table'])}
-          />
+          {page && <CopyButton label="Copy the command that prints all rows" text={page.command} />}
         </div>
       </div>
       <Problems of={page?.warnings ?? []} />
@@ -102,7 +118,10 @@ export function TopicRows({ topic }: { topic: string }) {
           {error ? (
             <Failed error={error} />
           ) : page ? (
-            <Empty icon="topics" title={isLater ? 'No further rows' : 'No rows'} />
+            <Empty
+              icon="topics"
+              title={isLater ? 'No further rows' : key ? 'No row has this key' : 'No rows'}
+            />
           ) : (
             <Loading />
           )}
@@ -119,6 +138,9 @@ export function TopicRows({ topic }: { topic: string }) {
         )}
         {isLater && <a href={linkHere({ cursor: null })}>First page</a>}
         {page?.next && <a href={linkHere({ cursor: page.next })}>Next page</a>}
+        <span class="muted">
+          The last state of each key. Debezium omits TRUNCATE by default, and from flattened rows.
+        </span>
         <div class="actions">
           <DecodingChoice />
         </div>

@@ -70,6 +70,7 @@ test('a cursor opens no other topic, and does not tell whether it exists', async
         `User:alice has no Read permission on topic ${other}`,
       ]);
     }
+    await expect(user.stream('rows', { topic: other, key: '1' })).rejects.toThrow('forbidden');
     await expect(user.call('outline', { topic: other })).rejects.toThrow('forbidden');
   }
 });

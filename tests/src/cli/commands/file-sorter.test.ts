@@ -1,0 +1,30 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { FileSorter } from '../../../../src/cli/commands/file-sorter';
+import { SeededRandom } from '../../../sim/random';
+
+const directory = mkdtempSync(join(tmpdir(), 'pyralog-sorter-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+test.each([1, 20_000, 1e7])('sorts stably in %i bytes of memory, in a file without a name', (memoryBytes) => {
+  const [random, sorter] = [new SeededRandom(memoryBytes), new FileSorter(directory, memoryBytes)];
+  const items = Array.from({ length: 300 }, (_, at): [string, string] => [
+    random.pick(['a', '\n', '\0', 'ÿ', '\u0100']).repeat(random.below(3)),
+    `${at} 🦊\n`.repeat(random.pick([0, 1, 2, 200])),
+  ]);
+  sorter.add('cleared', 'text');
+  sorter.clear();
+  for (const item of items) sorter.add(...item);
+  expect([...sorter.sorted()]).toEqual(
+    items.toSorted(([left], [right]) => Number(left > right) - Number(left < right)),
+  );
+  // Windows may list a deleted file until it is closed.
+  if (process.platform !== 'win32') expect(readdirSync(directory)).toEqual([]);
+  sorter.clear();
+});
+
+test('names the directory that cannot be written', () => {
+  const sorter = new FileSorter(join(directory, 'absent'), 1);
+  expect(() => sorter.add('key', 'text')).toThrow(/at least 1 MiB in .*absent: ENOENT.* Set (TMPDIR|TEMP) /);
+});
