@@ -103,6 +103,8 @@ step all s3 900 suites 'npm run -s compat -- s3'
 step all capacity 3600 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s bench -- capacity --memory 256 --only compaction && npm run -s bench -- capacity'
 overlap capacity wine
 step all console-all 1800 suites '.ci/servers && npm run -s compat -- console'
+step all cdc-rows 1800 suites '.ci/servers && npm run -s compat -- cdc-rows --seed $SEED'
+step all table 600 one 'npm run -s bench -- table --rows 40000'
 step all old-clients 1800 suites 'npm run -s compat -- old-clients kafka-node kafka-python-2'
 step all wine 2700 suites 'npm run -s compat -- platforms wine'
 

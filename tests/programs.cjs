@@ -64,6 +64,7 @@ const COMMANDS = {
       build: true,
       about: "the console's first page, search and lists; their effect on producers",
     },
+    table: { file: 'tests/bench/table.ts', build: true, about: 'CPU time and memory of consume --table' },
     import: {
       file: 'tests/bench/import.ts',
       build: true,
@@ -271,6 +272,11 @@ const COMMANDS = {
       file: 'compat-tests/console/run.ts',
       build: true,
       about: 'the console in headless Chromium',
+    },
+    'cdc-rows': {
+      file: 'compat-tests/cdc-rows/run.ts',
+      build: true,
+      about: 'the rows of change topics against PostgreSQL and MariaDB, through Debezium',
     },
     screenshots: {
       file: 'compat-tests/console/screenshots.ts',

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { freePort } from '../../tests/support/ports';
 import { runOk } from '../process';
 
 /** A PostgreSQL server with logical decoding, made by Debian's pg_virtualenv. */
@@ -15,8 +16,12 @@ export class Postgres {
 
   static async start(): Promise<Postgres> {
     // The server runs as long as this command, which ends when its input is closed.
-    const args = ['-o', 'wal_level=logical', 'sh', '-c', 'env; echo ready; cat'];
-    const child = spawn('pg_virtualenv', args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    const command = ['sh', '-c', 'env; echo ready; cat'];
+    const settings = ['wal_level=logical', 'max_replication_slots=40', 'max_wal_senders=40'];
+    // With a temporary directory and a port of its own, it can run beside other servers.
+    const args = ['-t', ...settings.flatMap((setting) => ['-o', setting]), ...command];
+    const env = { ...process.env, PGPORT: String(await freePort()) };
+    const child = spawn('pg_virtualenv', args, { env, stdio: ['pipe', 'pipe', 'inherit'] });
     const environment: Record<string, string> = {};
     for await (const line of createInterface({ input: child.stdout })) {
       if (line === 'ready') return new Postgres(child, environment);
