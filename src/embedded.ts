@@ -329,7 +329,7 @@ export class Broker {
     return this.#running.map((running) => {
       const { apis, listeners, nodeId } = running;
       const { host, port } = listeners[0]!;
-      const stop = (): Promise<void> => this.#controls.stopNode(nodeId);
+      const stop = async (): Promise<void> => void (await this.#controls.stopNode(nodeId));
       const [registryUrl, restUrl] = [apis.registry?.url ?? null, apis.rest?.url ?? null];
       return {
         nodeId,

@@ -245,9 +245,10 @@ export class TestControls implements Controlled {
   }
 
   /** Waits for a `reset` or `restore` in progress, but not for other nodes that are starting or stopping. */
-  async stopNode(nodeId: number): Promise<void> {
+  async stopNode(nodeId: number): Promise<Warned> {
     await this.#last;
     await this.#stopNode(nodeId);
+    return this.#report(this.#clients.stopWarnings());
   }
 
   async #stopNode(nodeId: number): Promise<void> {
@@ -503,7 +504,10 @@ export class TestControls implements Controlled {
 
   /** Like `#next`, for a command that returns warnings. */
   async #warning(run: () => Promise<readonly string[]>): Promise<Warned> {
-    const warnings = await this.#next(run);
+    return this.#report(await this.#next(run));
+  }
+
+  #report(warnings: readonly string[]): Warned {
     for (const warning of warnings) this.warn(warning);
     return warnings.length === 0 ? undefined : { warnings };
   }

@@ -72,8 +72,8 @@ const commands: Readonly<
     message: await controls.waitForZeroLag(group as string, options),
   }),
   'stop-node': async (controls, { node }) => {
-    await controls.stopNode(node as number);
-    return { message: `Stopped node ${node}` };
+    const warned = await controls.stopNode(node as number);
+    return { message: `Stopped node ${node}`, ...warned };
   },
   'start-node': async (controls, { node }) => {
     await controls.startNode(node as number);

@@ -5,7 +5,7 @@ import { TestControlError } from './common/errors';
 import type { Faults } from './faults';
 import { Clearing } from './live/clear';
 import { RECONNECT_MS } from './live/links';
-import type { SeenMember } from './live/members';
+import { clientsOf, type SeenMember } from './live/members';
 import { Operations } from './live/operations';
 import { Rewind } from './live/rewind';
 import { ClientWatch } from './live/watch';
@@ -31,7 +31,7 @@ export class RunningClients {
   /** Where the last `advance` ended or will end, in elapsed broker time, and when it began, in real time. */
   #jump: { readonly untilMs: number; readonly atMs: number } | null = null;
   readonly #evicted = new Set<string>();
-  /** The commands that have recommended the option. */
+  /** The commands that have warned about running consumers. */
   readonly #advised = new Set<string>();
 
   constructor(private readonly options: RunningClientsOptions) {
@@ -82,6 +82,13 @@ export class RunningClients {
     this.watch.links.nodeStops(nodeId);
   }
 
+  /** Some clients give up their partitions without a commit when they cannot reach their coordinator. */
+  stopWarnings(): readonly string[] {
+    return this.options.isLive
+      ? this.#advise('stop-node', 'disconnected', clientsOf(this.watch.members.live()))
+      : [];
+  }
+
   nodeStarted(nodeId: number): void {
     this.watch.members.disturbed();
     this.watch.links.nodeStarted(nodeId);
@@ -116,6 +123,7 @@ export class RunningClients {
       watch.links.nodeStarted();
       watch.releaseRequests();
     }
+    if (this.options.isLive) await rewind.awaitMembers();
     await rewind.awaitConsumers();
     const advice =
       command === 'reset' ? this.#advise(command, 'restarted the broker under', rewind.clients()) : [];
@@ -138,9 +146,10 @@ export class RunningClients {
   #advise(command: string, effect: string, clients: readonly string[]): readonly string[] {
     if (clients.length === 0 || this.#advised.has(command)) return [];
     this.#advised.add(command);
+    const advice = this.options.isLive ? '' : `. If the application stays connected, use ${OPTION}`;
     const more = clients.length > CLIENTS_SHOWN ? ` and ${clients.length - CLIENTS_SHOWN} more` : '';
     return [
-      `${command} ${effect} running consumers (${clients.slice(0, CLIENTS_SHOWN).join(', ')}${more}), which need time to recover and may get records twice. If the application stays connected, use ${OPTION}`,
+      `${command} ${effect} running consumers (${clients.slice(0, CLIENTS_SHOWN).join(', ')}${more}), which need time to recover and may get records twice${advice}`,
     ];
   }
 }

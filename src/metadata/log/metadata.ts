@@ -257,10 +257,11 @@ export class BrokerMetadata implements Metadata {
     done: (results: readonly CreatedTopic[]) => void,
   ): void {
     const isTaken = (id: string): boolean => this.image.topicsById.has(id);
-    const named = request.topics.map((topic) => ({
-      ...topic,
-      topicId: this.#options.host.keptTopicId?.(topic.name) ?? newTopicId(this.#context.random, isTaken),
-    }));
+    const named = request.topics.map((topic) => {
+      const keptId = this.#options.host.keptTopicId?.(topic.name);
+      const isKept = keptId !== undefined && !isTaken(keptId);
+      return { ...topic, topicId: isKept ? keptId : newTopicId(this.#context.random, isTaken) };
+    });
     this.#change(topicCreation, { ...request, topics: named }, request.timeoutMs, ({ topics, notices }) => {
       for (const notice of notices) this.#options.logger.warn(notice);
       done(topics);

@@ -22,6 +22,8 @@ export interface Reading {
 export class Link {
   /** Names the client in messages, and identifies it on its next connection. Several clients may share it. */
   readonly client: string;
+  /** The Java client gives each consumer its own id. */
+  readonly isClientUnique: boolean;
   readonly nodeId: number;
   readonly connection: ConnectionInfo;
   /** By `partitionKey`. */
@@ -38,6 +40,8 @@ export class Link {
     this.nodeId = broker.nodeId;
     this.connection = connection;
     this.#activities = broker.counters.clients;
+    const software = connection.activity && this.#activities.open.get(connection.activity)?.software;
+    this.isClientUnique = software?.name === 'apache-kafka-java';
   }
 
   get isOpen(): boolean {

@@ -6,6 +6,8 @@ import { type Link, type Links, RECONNECT_MS } from './links';
 
 /** Ids that were not used for this long are forgotten. It is the highest session timeout by default. */
 const SILENCE_MS_MAX = 30 * 60_000;
+/** Beyond this, the oldest member id of a connection is forgotten. */
+const IDS_PER_LINK_MAX = 256;
 
 export interface SeenMember {
   readonly link: Link;
@@ -20,6 +22,8 @@ export interface LiveGroup {
   /** By member id; '' is a client that is joining and has no id yet. */
   readonly members: Map<string, SeenMember>;
   isShare: boolean;
+  /** Like `topics`, the number of its running members. */
+  memberCount: number;
   /** The subscribed topics, as of the last `survey` at which the coordinator knew members. */
   topics: readonly string[];
   /** Its consumers were seen to apply `auto.offset.reset=earliest`. */
@@ -30,6 +34,7 @@ export interface LiveGroup {
 
 export class Members {
   readonly #groups = new Map<string, LiveGroup>();
+  readonly #idsByLink = new WeakMap<Link, (readonly [groupId: string, memberId: string])[]>();
   #additionsUntilSweep = 0;
   #disturbedUntilMs = 0;
 
@@ -39,6 +44,7 @@ export class Members {
     const known = this.#groups.get(groupId)?.members.get(memberId);
     if (known === undefined && this.#additionsUntilSweep-- <= 0)
       this.#additionsUntilSweep = this.live().reduce((sum, { members }) => sum + members.size, 0);
+    if (known?.link !== link) this.#limit(link, groupId, memberId);
     const { members } = this.#groups.get(groupId) ?? this.#add(groupId);
     if (known === undefined) {
       // The new id replaces one that this client had before it joined again.
@@ -113,6 +119,7 @@ export class Members {
       for (const view of services.groups.views()) {
         const group = this.#groups.get(view.groupId);
         if (group === undefined || view.memberCount === 0) continue;
+        group.memberCount = Math.min(view.memberCount, group.members.size);
         group.isShare = view.type === 'share';
         const topics = names.filter((name) => view.isSubscribed(name));
         // A group that is forming again has no subscriptions yet.
@@ -122,11 +129,22 @@ export class Members {
     return groups;
   }
 
+  #limit(link: Link, groupId: string, memberId: string): void {
+    const ids = (this.#idsByLink.get(link) ?? []).filter(
+      ([group, id]) => this.#groups.get(group)?.members.get(id)?.link === link,
+    );
+    this.#idsByLink.set(link, ids);
+    if (ids.push([groupId, memberId]) <= IDS_PER_LINK_MAX) return;
+    const [group, id] = ids.shift()!;
+    this.#groups.get(group)!.members.delete(id);
+  }
+
   #add(groupId: string): LiveGroup {
     const group = {
       groupId,
       members: new Map(),
       isShare: false,
+      memberCount: 0,
       topics: [],
       startsAtEarliest: false,
       startingClient: null,
@@ -141,6 +159,10 @@ export class Members {
     return link.isLive(nowMs) || (nowMs < this.#disturbedUntilMs && this.links.hasClient(link.client));
   }
 }
+
+export const clientsOf = (groups: readonly LiveGroup[]): readonly string[] => [
+  ...new Set(groups.flatMap(({ members }) => Array.from(members.values(), ({ link }) => link.client))),
+];
 
 /** Kafka Streams names its internal topics after its group, and fails if one of them disappears. */
 export const needsTopic = ({ groupId, topics }: LiveGroup, name: string): boolean =>

@@ -5,13 +5,15 @@
 import { ErrorCode } from '../../../protocol';
 import { byTopic, type LogRange, partitionKey, partitionName } from '../../client/admin/offsets';
 import type { TopicImage } from '../../metadata/types';
-import { type LiveGroup, needsTopic } from './members';
+import { clientsOf, type LiveGroup, needsTopic } from './members';
 import { type Operations, TIMEOUT_MS } from './operations';
 import type { OldPosition } from './stale-positions';
 import type { ClientWatch } from './watch';
 
 /** Below the 5 s that jest allows a hook. */
 const RETURN_MS_MAX = 3_000;
+/** A member learns that it must join again from its next heartbeat, by default within 5 s. */
+const REJOIN_MS_MAX = 12_000;
 
 export class Rewind {
   /** The topics that running consumers use, as they were before. */
@@ -41,11 +43,9 @@ export class Rewind {
 
   /** The running consumers, or those of one topic. */
   clients(topic?: string): readonly string[] {
-    const members = this.#groups
-      .filter(({ topics }) => topic === undefined || topics.includes(topic))
-      .flatMap((group) => [...group.members.values()]);
+    const groups = this.#groups.filter(({ topics }) => topic === undefined || topics.includes(topic));
     const readers = [...this.#positions.keys()].filter((one) => one.topic === (topic ?? one.topic));
-    return [...new Set([...members, ...readers].map(({ link }) => link.client))];
+    return [...new Set([...clientsOf(groups), ...readers.map(({ link }) => link.client)])];
   }
 
   #notePositions(): void {
@@ -107,7 +107,11 @@ export class Rewind {
   async awaitConsumers(): Promise<void> {
     const atRisk = (...states: readonly string[]): readonly OldPosition[] =>
       [...this.#positions].flatMap(([position, state]) =>
-        states.includes(state) && this.watch.stalePositions.isAtRisk(position) ? position : [],
+        states.includes(state) &&
+        !position.link.isClientUnique &&
+        this.watch.stalePositions.isAtRisk(position)
+          ? position
+          : [],
       );
     await this.operations.until(() => atRisk('polling').length === 0, RETURN_MS_MAX);
     // A consumer whose position has been rejected is known by its connection.
@@ -116,6 +120,23 @@ export class Rewind {
       this.#warn(
         [client],
         `it has not fetched ${partitionName(position)} again yet, and can be told from new consumers only if its client.id is unique`,
+      );
+  }
+
+  /** A member that reads a new record before it has joined again would read it a second time afterwards. */
+  async awaitMembers(): Promise<void> {
+    const late = (): readonly LiveGroup[] => {
+      const views = this.operations.brokers().flatMap(({ services }) => [...services.groups.views()]);
+      const live = this.watch.members.live();
+      return this.#groups.filter((group) => {
+        const view = views.find(({ groupId }) => groupId === group.groupId);
+        return live.includes(group) && (view?.state !== 'Stable' || view.memberCount < group.memberCount);
+      });
+    };
+    await this.operations.until(() => late().length === 0, REJOIN_MS_MAX);
+    for (const group of late())
+      this.warnings.push(
+        `Group ${group.groupId} has not formed again within ${REJOIN_MS_MAX / 1000} s, so its consumers (${clientsOf([group]).join(', ')}) may get records twice`,
       );
   }
 

@@ -4,6 +4,8 @@ import {
   ConsumerGroupHeartbeatResponse,
   ErrorCode,
   errorName,
+  HeartbeatRequest,
+  HeartbeatResponse,
   JoinGroupRequest,
   JoinGroupResponse,
   LeaveGroupRequest,
@@ -32,6 +34,10 @@ export interface Member {
   readonly name: string;
   /** Resolves when the group has formed and this member has its assignment. */
   join(): Promise<void>;
+  /** Whether the coordinator accepts its next heartbeat. */
+  isMember(): Promise<boolean | null>;
+  /** Disconnects without leaving. */
+  close(): void;
 }
 
 function checkForgotten(groupId: string, errorCode: number): void {
@@ -84,6 +90,19 @@ export class ClassicMember extends TopicClient implements Member {
     });
   }
 
+  isMember(): Promise<boolean | null> {
+    return this.insist(async () => {
+      const exchange = { request: HeartbeatRequest, response: HeartbeatResponse };
+      const { errorCode } = await this.request(
+        await this.coordinatorOf(this.name),
+        exchange,
+        this.#identity!,
+      );
+      if (!REJOIN.has(errorCode)) accept(errorCode, 'Heartbeat');
+      return errorCode === ErrorCode.NONE;
+    });
+  }
+
   /** Leaves, which only a member can do. */
   async #leave({ groupId, memberId }: ClassicIdentity): Promise<void> {
     const exchange = { request: LeaveGroupRequest, response: LeaveGroupResponse };
@@ -121,6 +140,11 @@ abstract class ModernMember extends TopicClient implements Member {
       await this.#send(this.#epoch);
       if (this.#assignedCount === 0) throw new LostError('no assignment yet');
     });
+  }
+
+  async isMember(): Promise<boolean> {
+    await this.insist(() => this.#send(this.#epoch));
+    return this.#epoch > 0;
   }
 
   async #send(memberEpoch: number): Promise<void> {

@@ -9,7 +9,7 @@ import { check, Violation } from '../violation';
 import { Steps } from './steps';
 
 const STEP_COUNT = 40;
-const STEP_MS_MAX = 20_000;
+const STEP_MS_MAX = 40_000;
 
 function planOf(seed: number, random: SeededRandom): Plan {
   const count = random.pick([1, 1, 3]);

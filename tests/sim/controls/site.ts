@@ -15,7 +15,7 @@ import { Lifetime } from '../scheduler';
 const TURN_MS = 0.2;
 
 export class Site implements TestWorld {
-  readonly controls = new TestControls();
+  readonly controls: TestControls;
   readonly storages: readonly MemoryStorage[];
   brokers: readonly RunningBroker[] = [];
   /** Called before each timer of broker time. */
@@ -23,7 +23,11 @@ export class Site implements TestWorld {
   readonly #scene: Scene;
   readonly #hosts: readonly Host[];
 
-  constructor(scene: Scene) {
+  constructor(
+    scene: Scene,
+    readonly hasLiveClients: boolean,
+  ) {
+    this.controls = new TestControls((message) => scene.note(() => message), hasLiveClients);
     const { plan, world } = scene;
     this.#scene = scene;
     const lifetime = new Lifetime();
@@ -48,6 +52,7 @@ export class Site implements TestWorld {
   }
 
   async startNode(index: number): Promise<void> {
+    this.storages[index]!.reopen();
     const started = await this.#start(index);
     this.brokers = this.brokers.with(index, started);
   }

@@ -1,9 +1,11 @@
 /** The steps of a run: each uses a control or a client, updates the model, and checks the brokers against it. */
 import { ErrorCode, errorName } from '../../../protocol';
+import { RECONNECT_MS } from '../../../src/test-controls/live/links';
 import { ResponseError } from '../brokers/client';
 import { LostError } from '../brokers/connection';
 import type { Scene } from '../brokers/scene';
 import { check } from '../violation';
+import { GroupListener, Listener } from './listener';
 import { ClassicMember, ConsumerMember, type Member, ShareMember, StreamsMember } from './members';
 import { EMPTY, Model, type Topic } from './model';
 import { IdempotentProducer, TransactionalProducer } from './producers';
@@ -26,6 +28,7 @@ export class Steps {
   readonly #producers: readonly IdempotentProducer[];
   readonly #cashier: TransactionalProducer;
   readonly #members: readonly Member[];
+  readonly #listeners: readonly Listener[];
 
   /** By name, each with its relative frequency. */
   readonly all: Readonly<Record<string, readonly [number, () => Promise<void>]>> = {
@@ -42,12 +45,19 @@ export class Steps {
     freeze: [2, async () => this.#site.controls.freeze()],
     resume: [1, async () => this.#site.controls.resume()],
     advance: [2, () => this.#advance()],
+    'advance beside a member': [2, () => this.#advanceBesideMember()],
+    'replace while consumers lag': [2, () => this.#replaceWhileLagging()],
+    'replace with a stopped node': [1, () => this.#replaceWithStoppedNode()],
   };
 
   constructor(scene: Scene) {
     const model = this.#model;
     this.#scene = scene;
-    this.#site = new Site(scene);
+    this.#site = new Site(scene, scene.world.random.chance(0.5));
+    const hasApplication = scene.world.random.chance(0.7);
+    this.#listeners = hasApplication
+      ? [Listener, GroupListener].map((Type) => new Type(scene, Type.name, model))
+      : [];
     this.#admin = new TopicClient(scene, 'admin', model);
     this.#producers = ['first', 'second'].map((name) => new IdempotentProducer(scene, name, model));
     this.#cashier = new TransactionalProducer(scene, 'cashier', model);
@@ -59,6 +69,7 @@ export class Steps {
   async start(): Promise<void> {
     await this.#site.start();
     await this.#createTopics();
+    for (const listener of this.#listeners) await listener.start();
   }
 
   #pick<T>(choices: readonly T[]): T {
@@ -78,7 +89,44 @@ export class Steps {
 
   async #send(): Promise<void> {
     await this.#pick(this.#producers).send();
+    for (const listener of this.#listeners) listener.expect(this.#model.contents.orders.at(-1)!);
     await this.#verify('orders');
+    await this.#verifyListeners();
+  }
+
+  async #verifyListeners(): Promise<void> {
+    await Promise.all(this.#listeners.map((listener) => listener.verify(!this.#site.hasLiveClients)));
+  }
+
+  /** The log grows past their positions before they fetch again. */
+  async #replaceWhileLagging(): Promise<void> {
+    await this.#verifyListeners();
+    for (const listener of this.#listeners) listener.isPaused = true;
+    for (let count = this.#pick([0, 2]); count > 0; count--) await this.#send();
+    await this.#replace();
+    for (let count = this.#pick([1, 4]); count > 0; count--) await this.#send();
+    for (const listener of this.#listeners) listener.isPaused = false;
+    await this.#verifyListeners();
+  }
+
+  async #replaceWithStoppedNode(): Promise<void> {
+    await this.#site.controls.stopNode(this.#pick(this.#scene.plan.nodes).nodeId);
+    await this.#replace();
+  }
+
+  async #advanceBesideMember(): Promise<void> {
+    const [member, isKilled] = [this.#pick(this.#members), this.#pick([false, false, true])];
+    await member.join();
+    if (isKilled) {
+      member.close();
+      await this.#scene.pause(RECONNECT_MS);
+    }
+    await this.#advance(this.#pick([HOUR_MS, MONTH_MS]));
+    const isKept = this.#site.hasLiveClients && !isKilled;
+    check(
+      (await member.isMember()) === isKept,
+      () => `${member.name} has ${isKept ? 'lost' : 'kept'} its session`,
+    );
   }
 
   async #commit(): Promise<void> {
@@ -100,7 +148,9 @@ export class Steps {
     this.#scene.note(() => (name === null ? 'reset' : `restore ${name}`));
     await (name === null ? controls.reset() : controls.restore(name));
     controls.removeFault();
-    this.#model.replaced(name === null ? EMPTY : this.#model.snapshots.get(name)!);
+    for (const listener of this.#listeners) listener.forget();
+    if (name === null && this.#site.hasLiveClients) this.#model.contents = EMPTY;
+    else this.#model.replaced(name === null ? EMPTY : this.#model.snapshots.get(name)!);
     this.#cashier.interrupt();
     if (name === null) await this.#createTopics();
     await this.#verify('orders');
@@ -143,9 +193,8 @@ export class Steps {
     }
   }
 
-  async #advance(): Promise<void> {
+  async #advance(durationMs = this.#pick([1, HOUR_MS, MONTH_MS, 12 * MONTH_MS])): Promise<void> {
     const site = this.#site;
-    const durationMs = this.#pick([1, HOUR_MS, MONTH_MS, 12 * MONTH_MS]);
     let leftCount = TIMERS_MAX * site.brokers.length;
     site.onTimer = () => check(leftCount-- > 0, () => `advance by ${durationMs} ms runs too many timers`);
     await site.controls.advance(durationMs);
@@ -157,6 +206,8 @@ export class Steps {
       this.#cashier.expire();
     }
     await this.#verify('orders');
+    // An evicted consumer, or one whose records have expired, chooses a new position.
+    await Promise.all(this.#listeners.map((listener) => listener.resume()));
     // Every transaction has timed out.
     if (durationMs >= HOUR_MS) await this.#verify('payments');
   }

@@ -1,0 +1,59 @@
+import type { Link } from '../../../../src/test-controls/live/links';
+import { StalePositions } from '../../../../src/test-controls/live/stale-positions';
+
+const at = { topic: 'orders', partition: 0 };
+const KEY = 'orders 0';
+const linkOf = (client: string, isOpen = true) => ({ client, isOpen }) as Link;
+
+/** The log has the offsets 2 to 4 after the rewind. */
+function withPositions(...ranges: readonly (readonly [number, number])[]): StalePositions {
+  const stale = new StalePositions();
+  for (const [offsetMin, offsetMax] of ranges)
+    stale.add(
+      { ...at, link: linkOf('app', false), offsetMin, offsetMax },
+      { ...at, startOffset: 2, endOffset: 4 },
+    );
+  return stale;
+}
+
+test('only an old position outside the new log is rejected', () => {
+  const rejected = [0, 1, 2, 3, 4, 5, 6, 7].filter(
+    (offset) => !withPositions([1, 6]).admits(linkOf('app'), KEY, offset),
+  );
+  expect(rejected).toEqual([1, 5, 6]);
+  expect(withPositions([1, 6]).admits(linkOf('other'), KEY, 5)).toBe(true);
+  expect(withPositions([1, 6]).admits(linkOf('app'), 'orders 1', 5)).toBe(true);
+});
+
+test('a position is at risk if it may be outside the new log', () => {
+  const stale = withPositions([1, 3], [2, 4], [3, 5]);
+  const positions = stale.all();
+  expect(positions.map((one) => stale.isAtRisk(one))).toEqual([true, false, true]);
+  stale.clear();
+  expect(stale.isAtRisk(positions[0]!)).toBe(false);
+});
+
+test('the latest offset is that of the rewind only from the rejection to the next fetch', () => {
+  const [stale, link] = [withPositions([6, 6]), linkOf('app')];
+  expect(stale.latestFor(link, KEY)).toBeUndefined();
+  stale.admits(link, KEY, 6);
+  expect([stale.latestFor(linkOf('app'), KEY), stale.latestFor(linkOf('other'), KEY)]).toEqual([
+    4,
+    undefined,
+  ]);
+  expect(stale.admits(link, KEY, 4)).toBe(true);
+  expect([stale.latestFor(link, KEY), stale.isEmpty]).toEqual([undefined, true]);
+});
+
+test('consumers that share a client id are corrected one by one', () => {
+  const stale = withPositions([6, 6], [6, 6]);
+  const fetches = [linkOf('app'), linkOf('app'), linkOf('app')].map((link) => [
+    stale.admits(link, KEY, 6),
+    stale.admits(link, KEY, 4),
+  ]);
+  expect(fetches).toEqual([
+    [false, true],
+    [false, true],
+    [true, true],
+  ]);
+});

@@ -1,0 +1,326 @@
+// What the controls keep and remove. `npm run sim -- controls` covers random sequences, clusters and all group types.
+import {
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponse,
+  ErrorCode,
+  FetchRequest,
+  FetchResponse,
+} from '../../../protocol';
+import { CompressionCode } from '../../../protocol/batch';
+import { type Acl, createAcls, describeAcls } from '../../../src/client/admin/acls';
+import { alterConfigs, describeConfigs, ResourceType } from '../../../src/client/admin/configs';
+import { commitOffsets, committedOffsets, listGroups } from '../../../src/client/admin/groups';
+import { logRanges } from '../../../src/client/admin/offsets';
+import {
+  alterCredentials,
+  alterQuotas,
+  describeCredentials,
+  describeQuotas,
+} from '../../../src/client/admin/quotas';
+import { createTopic } from '../../../src/client/admin/topics';
+import { Cluster } from '../../../src/client/cluster';
+import { Producer } from '../../../src/client/produce/producer';
+import { Broker, type BrokerOptions } from '../../../src/embedded';
+import type { TestControls } from '../../../src/test-controls/controls';
+import { say } from '../../../src/test-controls/dispatch';
+import { CommittedReader } from '../../support/committed-reader';
+
+let broker: Broker;
+let clients: Cluster[];
+let admin: Cluster;
+let app: Cluster;
+
+function connect(clientId: string): Cluster {
+  clients.push(new Cluster({ bootstrap: [broker], clientId, timeoutMs: 20_000 }));
+  return clients.at(-1)!;
+}
+
+async function start(options: BrokerOptions): Promise<void> {
+  const config = { 'offsets.topic.num.partitions': 1, ...options.config };
+  broker = await Broker.start({ log: 'silent', ...options, config });
+  clients = [];
+  [admin, app] = [connect('admin'), connect('app')];
+}
+
+afterEach(async () => {
+  await Promise.all(clients.map((client) => client.close()));
+  await broker.stop();
+});
+
+const warningsOf = async (command: string, values = {}) =>
+  (await say(broker.test as unknown as TestControls, command, values)).warnings;
+
+async function send(client: Cluster, topic: string, value: string): Promise<void> {
+  const producer = new Producer(client, {
+    topic,
+    acks: -1,
+    compression: CompressionCode.none,
+    partition: 0,
+    allowAutoTopicCreation: true,
+  });
+  await producer.start();
+  await producer.write([{ key: Buffer.from(value), value: Buffer.from(value), timestamp: Date.now() }]);
+}
+
+async function sendAndClose(topic: string): Promise<void> {
+  const client = connect('once');
+  await send(client, topic, 'once');
+  await client.close();
+}
+
+async function fetch(client: Cluster, topic: string, fetchOffset: number) {
+  const topics = [{ topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] }];
+  const { responses } = await (await client.any()).send(
+    { request: FetchRequest, response: FetchResponse, versionMax: 12 },
+    { maxWaitMs: 1, minBytes: 1, topics, forgottenTopicsData: [] },
+  );
+  const { errorCode, records } = responses[0]!.partitions[0]!;
+  const values: string[] = [];
+  const next = new CommittedReader(({ value }) => values.push(String(value))).take({
+    abortedTransactions: [],
+    buffers: [records!],
+  });
+  return { errorCode, values, next };
+}
+
+const heartbeat = async (client: Cluster, groupId: string, memberEpoch = 0) =>
+  (await client.coordinator(groupId)).send(
+    { request: ConsumerGroupHeartbeatRequest, response: ConsumerGroupHeartbeatResponse },
+    {
+      groupId,
+      memberId: 'member',
+      memberEpoch,
+      subscribedTopicNames: ['orders'],
+      rebalanceTimeoutMs: 30_000,
+      topicPartitions: [],
+    },
+  );
+
+const create = (name: string, partitions = 1) =>
+  createTopic(connect('admin'), { name, partitions, replicationFactor: 1, configs: [] }, false);
+const groupIds = async () => (await listGroups(connect('admin'))).map(({ group }) => group).sort();
+const offsetsOf = async (group: string) =>
+  (await committedOffsets(connect('admin'), group)).map(({ offset }) => offset);
+
+/** The start and end of the first partition of each topic. */
+async function logs() {
+  const client = connect('admin');
+  const topics = (await client.describe(null)).topics.filter(({ name }) => !name.startsWith('__'));
+  const ranges = await logRanges(
+    client,
+    topics.map(({ name }) => ({ topic: name, partition: 0 })),
+  );
+  return Object.fromEntries(
+    ranges.map(({ endOffset, startOffset, topic }) => [topic, [startOffset, endOffset]]),
+  );
+}
+
+describe('with live clients', () => {
+  test('reset empties what is in use, and deletes the rest', async () => {
+    await start({ liveClients: true });
+    for (const topic of ['orders', 'read', 'unused', 'live-store-changelog', 'killed-store-changelog'])
+      await sendAndClose(topic);
+    await send(app, 'written', 'a');
+    await fetch(app, 'read', 0);
+    const { memberEpoch } = await heartbeat(app, 'live');
+    const killed = connect('killed');
+    await heartbeat(killed, 'killed');
+    await killed.close();
+    await commitOffsets(admin, 'idle', [{ topic: 'orders', partition: 0, offset: 1 }]);
+
+    expect(await warningsOf('reset')).toBeUndefined();
+    expect(await logs()).toEqual({
+      orders: [1, 1],
+      read: [1, 1],
+      written: [1, 1],
+      'live-store-changelog': [1, 1],
+    });
+    expect([await groupIds(), await offsetsOf('live')]).toEqual([['live'], [1]]);
+    expect((await heartbeat(app, 'live', memberEpoch)).errorCode).toBe(ErrorCode.NONE);
+    expect((await heartbeat(connect('killed'), 'killed', 2)).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  });
+
+  test('a consumer that lags skips the deleted records without an error', async () => {
+    await start({ liveClients: true });
+    for (const value of ['a', 'b']) await send(app, 'orders', value);
+    await broker.test.reset();
+    expect(await fetch(app, 'orders', 0)).toEqual({ errorCode: 0, values: [], next: 2 });
+    await send(app, 'orders', 'c');
+    expect(await fetch(app, 'orders', 0)).toEqual({ errorCode: 0, values: ['c'], next: 3 });
+  });
+
+  test.each([1, 3])('seeds return on %d nodes, after the old end of a topic in use', async (nodes) => {
+    const seed = ['orders', 'unused'].flatMap((topic) => [
+      { topic, configs: { 'cleanup.policy': 'compact' } },
+      { topic, key: 'a', value: 'a' },
+      { topic, key: 'b', value: 'b' },
+      { group: `of-${topic}`, topic, offset: 1 },
+    ]);
+    await start({ liveClients: true, nodes, seed });
+    for (const offset of [3, 6]) {
+      await sendAndClose('unused');
+      await send(app, 'orders', 'c');
+      await broker.test.reset();
+      expect(await logs()).toEqual({ orders: [offset, offset + 2], unused: [0, 2] });
+      expect([await offsetsOf('of-orders'), await offsetsOf('of-unused')]).toEqual([[offset + 1], [1]]);
+    }
+    const { id } = await admin.topic('unused');
+    await broker.test.reset();
+    expect((await connect('admin').topic('unused')).id).toBe(id);
+  });
+
+  test('reset restores settings, quotas and the clock, and keeps only the access of running clients', async () => {
+    const config = {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:ANONYMOUS',
+    };
+    await start({
+      liveClients: true,
+      config,
+      seed: [{ topic: 'orders', configs: { 'min.insync.replicas': 1 } }],
+    });
+    await send(app, 'orders', 'a');
+    const resources = [
+      { type: ResourceType.topic, name: 'orders' },
+      { type: ResourceType.broker, name: '' },
+    ];
+    const before = await describeConfigs(admin, resources);
+    for (const resource of resources)
+      await alterConfigs(admin, resource, [{ operation: 'set', key: 'compression.type', value: 'gzip' }]);
+    await alterQuotas(admin, [{ type: 'client-id', name: 'app' }], [['producer_byte_rate', 1]]);
+    const secret = {
+      mechanism: 1,
+      iterations: 4096,
+      salt: Buffer.alloc(16),
+      saltedPassword: Buffer.alloc(32),
+    };
+    await alterCredentials(admin, {
+      deletions: [],
+      upsertions: ['ANONYMOUS', 'bob'].map((name) => ({ name, ...secret })),
+    });
+    const needed: Acl = {
+      resourceType: 'TOPIC',
+      name: 'orders',
+      patternType: 'LITERAL',
+      principal: 'User:ANONYMOUS',
+      host: '*',
+      operation: 'READ',
+      permission: 'ALLOW',
+    };
+    await createAcls(admin, [
+      needed,
+      { ...needed, permission: 'DENY' },
+      { ...needed, principal: 'User:bob' },
+    ]);
+    await broker.test.advance('1d');
+
+    await broker.test.reset();
+    expect(await describeConfigs(admin, resources)).toEqual(before);
+    expect(await describeQuotas(admin, [], false)).toEqual([]);
+    expect(await describeAcls(admin, [{}])).toEqual([needed]);
+    expect((await describeCredentials(admin, [])).map(({ user }) => user)).toEqual(['ANONYMOUS']);
+    expect(broker.test.now()).toBeLessThanOrEqual(Date.now());
+  });
+
+  test.each([{ silence: true }, { delay: '1h' }])(
+    'reset ends the wait of a request with the fault %j',
+    async (rule) => {
+      await start({ liveClients: true });
+      await send(app, 'orders', 'a');
+      const id = broker.test.fault({ api: 'Produce', ...rule });
+      const sending = send(app, 'orders', 'b');
+      await broker.test.waitForFault(id);
+      await broker.test.reset();
+      await sending;
+      expect((await logs()).orders![1]).toBe(2);
+    },
+  );
+
+  test('advance ends the session of a member whose heartbeats a fault blocks', async () => {
+    await start({ liveClients: true });
+    const { memberEpoch } = await heartbeat(app, 'live');
+    await heartbeat(app, 'blocked');
+    broker.test.fault({ group: 'blocked', silence: true });
+    expect(await warningsOf('advance', { duration: '1h' })).toBeUndefined();
+    broker.test.removeFault();
+    expect((await heartbeat(app, 'live', memberEpoch)).errorCode).toBe(ErrorCode.NONE);
+    expect((await heartbeat(app, 'blocked', memberEpoch)).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  });
+
+  test('stop-node warns about running members, and reset starts the node with their group', async () => {
+    await start({ liveClients: true });
+    await heartbeat(app, 'live');
+    expect(await warningsOf('stop-node', { node: 1 })).toEqual([
+      expect.stringMatching(/"app".*may get records twice/),
+    ]);
+    await broker.test.reset();
+    expect(await groupIds()).toEqual(['live']);
+  });
+});
+
+test.each([true, false])(
+  'a topic that outlives a reset can be created once more (liveClients: %s)',
+  async (liveClients) => {
+    await start({ liveClients });
+    await create('orders', 2);
+    await heartbeat(app, 'live');
+    await broker.test.reset();
+    await expect(create('orders', 1)).rejects.toThrow('a running client uses it');
+    await create('orders', 3);
+    expect((await connect('admin').topic('orders')).partitions).toHaveLength(3);
+    await expect(create('orders', 3)).rejects.toMatchObject({ code: 'TOPIC_ALREADY_EXISTS' });
+  },
+);
+
+describe('without the option', () => {
+  test('reset keeps nothing for clients that have ended or left', async () => {
+    await start({});
+    await send(app, 'orders', 'a');
+    await fetch(app, 'orders', 1);
+    await heartbeat(app, 'killed');
+    const { id } = await app.topic('orders');
+    await app.close();
+    await heartbeat(admin, 'left');
+    await heartbeat(admin, 'left', -1);
+    expect(await warningsOf('reset')).toBeUndefined();
+    expect([await logs(), await groupIds()]).toEqual([{}, []]);
+    await create('orders');
+    expect((await connect('admin').topic('orders')).id).not.toBe(id);
+  });
+
+  test('the topic of a running producer goes, and gets its id back when it is created again', async () => {
+    await start({});
+    await send(app, 'orders', 'a');
+    const { id } = await app.topic('orders');
+    await broker.test.reset();
+    await broker.test.reset();
+    expect(await logs()).toEqual({});
+    await create('orders');
+    expect((await connect('admin').topic('orders')).id).toBe(id);
+  });
+
+  test.each([
+    ['reset', {}],
+    ['advance', { duration: '1m' }],
+  ])('%s names a disturbed member and the option, once', async (command, values) => {
+    await start({});
+    await heartbeat(app, 'live');
+    expect(await warningsOf(command, values)).toEqual([
+      expect.stringMatching(/"app" at 127.*--live-clients/),
+    ]);
+    await heartbeat(connect('app'), 'live');
+    expect(await warningsOf(command, values)).toBeUndefined();
+  });
+
+  test('restore names a consumer that does not return, and still rejects its position later', async () => {
+    await start({ seed: [{ topic: 'orders' }] });
+    await broker.test.snapshot('empty');
+    await sendAndClose('orders');
+    await fetch(app, 'orders', 1);
+    expect(await warningsOf('restore', { name: 'empty' })).toEqual([
+      expect.stringMatching(/"app".*may miss records.*orders-0/),
+    ]);
+    await sendAndClose('orders');
+    expect((await fetch(connect('app'), 'orders', 1)).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
+  });
+});
