@@ -7,3 +7,11 @@ exports.placeOrder = async (kafka, order) => {
     await producer.disconnect();
   }
 };
+
+exports.startShipping = async (kafka, ship) => {
+  const consumer = kafka.consumer({ groupId: 'shipping', maxWaitTimeInMs: 100 });
+  await consumer.connect();
+  await consumer.subscribe({ topic: 'orders' });
+  await consumer.run({ eachMessage: async ({ message }) => ship(String(message.value)) });
+  return consumer;
+};

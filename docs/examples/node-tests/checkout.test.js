@@ -1,32 +1,37 @@
 const { Kafka, logLevel } = require('kafkajs');
 const { Broker } = require('pyralog');
-const { placeOrder } = require('./checkout');
+const { placeOrder, startShipping } = require('./checkout');
 
 let broker;
 let kafka;
+let shipping;
+let shipped;
+
+beforeAll(async () => {
+  broker = await Broker.start({ liveClients: true, seed: [{ topic: 'orders', partitions: 1 }] });
+  kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
+  shipping = await startShipping(kafka, (order) => shipped.push(order));
+});
 
 beforeEach(async () => {
-  broker = await Broker.start({ seed: [{ topic: 'orders', partitions: 1 }] });
-  kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
+  await broker.test.reset();
+  shipped = [];
 });
 
-afterEach(() => broker.stop());
+afterAll(async () => {
+  await shipping.disconnect();
+  await broker.stop();
+});
 
-async function countOrders() {
-  const admin = kafka.admin();
-  await admin.connect();
-  const [{ high }] = await admin.fetchTopicOffsets('orders');
-  await admin.disconnect();
-  return Number(high);
-}
-
-test('an order is stored', async () => {
+test('an order is shipped', async () => {
   await placeOrder(kafka, 'two shirts');
-  expect(await countOrders()).toBe(1);
+  await broker.test.waitForZeroLag('shipping');
+  expect(shipped.length).toBe(1);
 });
 
-test('an order is stored once if the response is lost', async () => {
+test('an order is shipped once if the response is lost', async () => {
   broker.test.fault({ api: 'Produce', loseAnswer: true, times: 1 });
   await placeOrder(kafka, 'two shirts');
-  expect(await countOrders()).toBe(1);
+  await broker.test.waitForZeroLag('shipping');
+  expect(shipped.length).toBe(1);
 });
