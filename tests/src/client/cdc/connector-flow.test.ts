@@ -127,6 +127,7 @@ describe('heartbeats', () => {
 
   test.each([
     [{}, TOPIC, [9, 0.5], undefined],
+    [{}, TOPIC, [0.5, 9], undefined],
     [{}, TOPIC, [200, 180], '3 hours'],
     [{ 'heartbeat.interval.ms': '0' }, TOPIC, [9], undefined],
     [{ 'heartbeat.interval.ms': '60000' }, TOPIC, [2.5], undefined],

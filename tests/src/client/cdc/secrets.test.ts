@@ -100,3 +100,9 @@ test.each([
 ])('with %j, the message %s is shown as %s', (config, message, expected) => {
   expect(withoutSecrets(message, config)).toBe(expected);
 });
+
+test('a message that would take too long to search is hidden as a whole', () => {
+  const many = Object.fromEntries(Array.from({ length: 601 }, (_, at) => [`password${at}`, `p${at}`]));
+  expect(withoutSecrets('failed', many)).toBe('[hidden]');
+  expect(withoutSecrets('a'.repeat(10_001), { password: 'a' })).toBe('[hidden]');
+});
