@@ -36,10 +36,11 @@ func runApplications() {
 func startApplication(name, kind, bootstrap string) *application {
 	options := []kgo.Opt{
 		kgo.SeedBrokers(strings.Split(bootstrap, ",")...),
-		kgo.ClientID(name),
-		kgo.ConsumerGroup(name),
 		kgo.ConsumeTopics(name),
 		kgo.WithLogger(kgo.BasicLogger(os.Stderr, kgo.LogLevelInfo, func() string { return name + " " })),
+	}
+	if kind != "franz-go-none" {
+		options = append(options, kgo.ConsumerGroup(name))
 	}
 	if kind == "franz-go-consumer" {
 		options = append(options, kgo.ServerSideBalancer())

@@ -15,6 +15,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -63,7 +64,6 @@ class Application {
   Application(String name, String kind, String bootstrap) {
     this.name = name;
     settings.put("bootstrap.servers", bootstrap);
-    settings.put("client.id", name);
     producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     if (kind.endsWith("-consumer")) settings.put("group.protocol", "consumer");
     if (kind.endsWith("-streams")) settings.put("group.protocol", "streams");
@@ -87,6 +87,11 @@ class Application {
       case "java-classic", "java-consumer" -> {
         var consumer = new KafkaConsumer<String, String>(consumerSettings());
         consumer.subscribe(List.of(name));
+        pollForever(consumer::poll);
+      }
+      case "java-none" -> {
+        var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        consumer.assign(consumer.partitionsFor(name).stream().map(one -> new TopicPartition(name, one.partition())).toList());
         pollForever(consumer::poll);
       }
       case "java-share" -> {

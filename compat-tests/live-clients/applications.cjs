@@ -6,7 +6,6 @@ const { Kafka } = require('kafkajs');
 function startApplication(name, bootstrap) {
   const kafka = new Kafka({
     brokers: bootstrap.split(','),
-    clientId: name,
     logCreator:
       () =>
       ({ log }) =>

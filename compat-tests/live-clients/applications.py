@@ -15,10 +15,11 @@ import kafka
 class Application:
     """Runs the `consume` and `produce` of a subclass, each in a thread."""
 
-    def __init__(self, name, bootstrap, settings=None):
+    def __init__(self, name, bootstrap, protocol):
         self.name = name
         self.bootstrap = bootstrap
-        self.settings = settings or {}
+        self.protocol = protocol
+        self.group = None if protocol == "none" else name
         self.outbox = queue.Queue()
         self.resume = threading.Semaphore(0)
         self.paused = set()
@@ -46,11 +47,18 @@ class Application:
 
 class Librdkafka(Application):
     def connection(self):
-        return {"bootstrap.servers": self.bootstrap, "client.id": self.name}
+        return {"bootstrap.servers": self.bootstrap, "logger": logging.getLogger("librdkafka")}
 
     def consume(self):
-        consumer = confluent_kafka.Consumer({**self.connection(), **self.settings, "group.id": self.name})
-        consumer.subscribe([self.name])
+        # It requires a group id even if it does not join.
+        settings = {**self.connection(), "group.id": self.name}
+        if self.group is None:
+            consumer = confluent_kafka.Consumer(settings)
+            partitions = consumer.list_topics(self.name).topics[self.name].partitions
+            consumer.assign([confluent_kafka.TopicPartition(self.name, index) for index in partitions])
+        else:
+            consumer = confluent_kafka.Consumer({**settings, "group.protocol": self.protocol})
+            consumer.subscribe([self.name])
         while True:
             message = consumer.poll(1)
             if message is None:
@@ -76,10 +84,10 @@ class Librdkafka(Application):
 
 class KafkaPython(Application):
     def connection(self):
-        return {"bootstrap_servers": self.bootstrap.split(","), "client_id": self.name}
+        return {"bootstrap_servers": self.bootstrap.split(",")}
 
     def consume(self):
-        consumer = kafka.KafkaConsumer(self.name, group_id=self.name, **self.connection())
+        consumer = kafka.KafkaConsumer(self.name, group_id=self.group, **self.connection())
         while True:
             try:
                 for message in consumer:
@@ -96,7 +104,7 @@ class KafkaPython(Application):
 
 class Aiokafka(KafkaPython):
     async def consume(self):
-        async with aiokafka.AIOKafkaConsumer(self.name, group_id=self.name, **self.connection()) as consumer:
+        async with aiokafka.AIOKafkaConsumer(self.name, group_id=self.group, **self.connection()) as consumer:
             async for message in consumer:
                 await asyncio.to_thread(self.handle, message.value)
 
@@ -106,12 +114,7 @@ class Aiokafka(KafkaPython):
                 await producer.send_and_wait(self.name, await asyncio.to_thread(self.outbox.get))
 
 
-KINDS = {
-    "librdkafka-classic": Librdkafka,
-    "librdkafka-consumer": lambda *args: Librdkafka(*args, {"group.protocol": "consumer"}),
-    "kafka-python": KafkaPython,
-    "aiokafka": Aiokafka,
-}
+LIBRARIES = {"librdkafka": Librdkafka, "kafka-python": KafkaPython, "aiokafka": Aiokafka}
 
 
 def main():
@@ -120,7 +123,8 @@ def main():
     for line in sys.stdin:
         name, command, *args = line.split()
         if command == "start":
-            applications[name] = KINDS[args[0]](name, args[1])
+            library, protocol = args[0].rsplit("-", 1)
+            applications[name] = LIBRARIES[library](name, args[1], protocol)
         elif command == "send":
             applications[name].outbox.put(args[0].encode())
         elif command == "resume":

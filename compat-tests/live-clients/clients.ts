@@ -6,7 +6,8 @@ export interface Client {
   readonly name: string;
   readonly runtime: RuntimeName;
   readonly library: string;
-  readonly protocol: 'classic' | 'consumer' | 'share' | 'streams';
+  /** `none`: the consumer reads all partitions without a group. */
+  readonly protocol: 'classic' | 'consumer' | 'share' | 'streams' | 'none';
   /** Where it begins by default in a partition without a committed offset. */
   readonly offsetReset: 'earliest' | 'latest';
 }
@@ -18,7 +19,7 @@ const LIBRARIES: readonly Library[] = [
     name: 'java',
     runtime: 'java',
     library: 'Java',
-    protocols: ['classic', 'consumer', 'share'],
+    protocols: ['classic', 'consumer', 'share', 'none'],
     offsetReset: 'latest',
   },
   {
@@ -46,23 +47,29 @@ const LIBRARIES: readonly Library[] = [
     name: 'librdkafka',
     runtime: 'python',
     library: 'librdkafka',
-    protocols: ['classic', 'consumer'],
+    protocols: ['classic', 'consumer', 'none'],
     offsetReset: 'latest',
   },
   {
     name: 'kafka-python',
     runtime: 'python',
     library: 'kafka-python',
-    protocols: ['classic'],
+    protocols: ['classic', 'none'],
     offsetReset: 'latest',
   },
-  { name: 'aiokafka', runtime: 'python', library: 'aiokafka', protocols: ['classic'], offsetReset: 'latest' },
+  {
+    name: 'aiokafka',
+    runtime: 'python',
+    library: 'aiokafka',
+    protocols: ['classic', 'none'],
+    offsetReset: 'latest',
+  },
   { name: 'kafkajs', runtime: 'node', library: 'kafkajs', protocols: ['classic'], offsetReset: 'latest' },
   {
     name: 'franz-go',
     runtime: 'go',
     library: 'franz-go',
-    protocols: ['classic', 'consumer'],
+    protocols: ['classic', 'consumer', 'none'],
     offsetReset: 'earliest',
   },
 ];

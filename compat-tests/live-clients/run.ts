@@ -64,6 +64,8 @@ type Options = ReturnType<typeof parseOptions>;
 
 const totals = { passed: 0, failed: 0 };
 
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+
 function fail(subject: string, reason: string): void {
   totals.failed++;
   console.log(`  not ok ${subject}: ${reason.replace('\nlast state', '')}`);
@@ -94,12 +96,15 @@ async function runStep(scenario: Scenario, step: Step, random: SeededRandom): Pr
   const { applications, brokers, problems } = scenario;
   const title = `${brokers.options.name} ${step.name}`;
   const startMs = performance.now();
+  scenario.slowest = { name: '', waitMs: 0 };
   await step.run(scenario, random);
   await scenario.sendAndReceive(random.pick(RECORD_COUNTS));
+  if (brokers.options.isLive) await scenario.checkRepeats();
   const passed = scenario.applications.length;
   totals.passed += passed;
+  const { name, waitMs } = scenario.slowest;
   console.log(
-    `${title}: ${passed} of ${applications.length} clients in ${((performance.now() - startMs) / 1000).toFixed(1)} s`,
+    `${title}: ${passed} of ${applications.length} clients in ${seconds(performance.now() - startMs)}; ${name} took ${seconds(waitMs)}`,
   );
   for (const warning of brokers.warnings.splice(0)) console.log(`  warning: ${warning}`);
   for (const application of applications)

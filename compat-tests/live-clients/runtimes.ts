@@ -1,6 +1,6 @@
 /**
  * The processes that run the applications, one for each language. An application is a consumer and a producer of one
- * library. Its name is also its client id, its group and its topic. A process reads commands from its standard input,
+ * library. Its name is also its group and its topic. A process reads commands from its standard input,
  * and exits when that closes:
  *
  *   NAME start CLIENT BOOTSTRAP

@@ -6,7 +6,11 @@ import { waitUntil } from '../../tests/support/wait';
 import type { Brokers } from './brokers';
 import type { Application } from './runtimes';
 
-const START_TIMEOUT_MS = 300_000;
+const START_TIMEOUT_MS = 240_000;
+
+type Backlogs = ReadonlyMap<Application, readonly string[]>;
+
+const isMember = ({ client }: Application): boolean => client.protocol !== 'none';
 
 const listed = (values: readonly string[]): string =>
   `${values.slice(0, 6).join(', ')}${values.length > 6 ? ', …' : ''}`;
@@ -17,6 +21,8 @@ export class Scenario {
   /** The values that may arrive only once with `--live-clients`. */
   #unique = new Map<Application, string[]>();
   #valueCount = 0;
+  /** The longest wait for records, until the caller clears it. */
+  slowest = { name: '', waitMs: 0 };
 
   constructor(
     readonly brokers: Brokers,
@@ -37,21 +43,16 @@ export class Scenario {
     );
   }
 
-  /** A consumer that begins at the latest offset has a position in each partition once a whole round arrives. */
-  async waitUntilConsuming(): Promise<void> {
+  /** Runs one of the waits of the test controls for each group. */
+  async waitForGroups(command: string, timeout = this.timeoutMs): Promise<void> {
     await this.forAll(async (application) => {
-      const { name, received } = application;
-      await this.brokers.control('wait-for-stable-group', { group: name, timeout: START_TIMEOUT_MS });
-      const rounds: string[][] = [];
-      const isConsuming = async (): Promise<boolean> => {
-        if (application.failure !== null) return true;
-        if (rounds.some((round) => round.every((value) => received.has(value)))) return true;
-        rounds.push(await this.#write(application, 'first', 1));
-        return false;
-      };
-      await waitUntil('its first records', isConsuming, { timeoutMs: START_TIMEOUT_MS, intervalMs: 1000 });
-      await this.expect(application, rounds.at(-1) ?? []);
+      if (isMember(application)) await this.brokers.control(command, { group: application.name, timeout });
     });
+  }
+
+  async waitUntilConsuming(): Promise<void> {
+    await this.waitForGroups('wait-for-stable-group', START_TIMEOUT_MS);
+    await this.forAll((application) => this.#waitForPositions(application));
   }
 
   /**
@@ -64,7 +65,14 @@ export class Scenario {
       // The application's producer need not be idempotent, so its record may be in the log twice.
       this.#unique.set(application, [...(this.#unique.get(application) ?? []), ...values]);
       await this.expect(application, [...values, this.send(application, 'own')]);
-      if (!this.brokers.options.isLive) return;
+    });
+  }
+
+  /** A member that has lost its place repeats records only once it has joined again, and before it gets newer ones. */
+  async checkRepeats(): Promise<void> {
+    await this.waitForGroups('wait-for-stable-group');
+    await this.sendAndReceive();
+    await this.forAll(async (application) => {
       const repeated = this.#unique.get(application)!.filter((value) => application.received.get(value)! > 1);
       if (repeated.length > 0)
         throw new Error(`received ${repeated.length} records twice: ${listed(repeated)}`);
@@ -78,20 +86,16 @@ export class Scenario {
     return value;
   }
 
-  /** The records so far may arrive again, because their commits have been undone. */
+  /** The records so far may arrive again, because their commits were undone or could not be sent. */
   allowRepeats(): void {
     this.#unique.clear();
   }
 
   /**
-   * Calls `save` while each consumer has a backlog, lets the consumers work through that and further records, and calls
-   * `restore`. The results of that work are then lost, so the backlog must arrive again.
+   * Calls `save` while each consumer has a backlog, and lets the consumers work through that and `lostCount` further
+   * records in each partition. Going back to what was saved loses the results of that work.
    */
-  async rewindToBacklog(
-    save: () => Promise<unknown>,
-    restore: () => Promise<unknown>,
-    count: number,
-  ): Promise<void> {
+  async saveWithBacklog(save: () => Promise<unknown>, lostCount: number): Promise<Backlogs> {
     const backlogs = new Map<Application, string[]>();
     await this.forAll((application) => this.#waitForOffsets(application));
     await this.forAll(async (application) => {
@@ -99,32 +103,63 @@ export class Scenario {
       backlogs.set(application, await this.#write(application, 'backlog', 5));
     });
     await save();
-    this.allowRepeats();
     await this.forAll(async (application) => {
       application.command('resume');
-      // Without further records, the consumer's position is still valid in the restored log.
-      const lost = await this.#write(application, 'lost', count);
+      const lost = await this.#write(application, 'lost', lostCount);
       await this.expect(application, [...backlogs.get(application)!, ...lost]);
     });
+    this.allowRepeats();
     for (const { received } of this.applications) received.clear();
-    await restore();
-    await this.sendAndReceive(count + 1);
-    await this.forAll((application) => this.expect(application, backlogs.get(application)!));
+    return backlogs;
+  }
+
+  /** Only a group has an offset to return to. */
+  async expectAgain(backlogs: Backlogs): Promise<void> {
+    await this.forAll((application) =>
+      this.expect(application, isMember(application) ? backlogs.get(application)! : []),
+    );
+  }
+
+  /**
+   * Sends `count` records to each partition of a cluster that was restored while it was down, and so knows nothing of
+   * the positions in its consumers' memory. One without a group may miss them, but must continue.
+   */
+  async sendAfterLoss(count: number): Promise<void> {
+    await this.forAll(async (application) => {
+      const values = await this.#write(application, 'test', count);
+      await (isMember(application) ? this.expect(application, values) : this.#waitForPositions(application));
+    });
   }
 
   async expect(application: Application, values: readonly string[], intervalMs = 50): Promise<void> {
     const missing = (): string[] => values.filter((value) => !application.received.has(value));
+    const startMs = performance.now();
     await waitUntil('its records', () => application.failure !== null || missing().length === 0, {
       timeoutMs: this.timeoutMs,
       intervalMs,
       state: () => `missed ${missing().length} of ${values.length}: ${listed(missing())}`,
     });
     if (application.failure !== null) throw new Error(application.failure);
+    const waitMs = performance.now() - startMs;
+    if (waitMs > this.slowest.waitMs) this.slowest = { name: application.client.name, waitMs };
+  }
+
+  /** A consumer that begins at the latest offset has a position in each partition once a whole round arrives. */
+  async #waitForPositions(application: Application): Promise<void> {
+    const rounds: string[][] = [];
+    const isConsuming = async (): Promise<boolean> => {
+      if (application.failure !== null) return true;
+      if (rounds.some((round) => round.every((value) => application.received.has(value)))) return true;
+      rounds.push(await this.#write(application, 'first', 1));
+      return false;
+    };
+    await waitUntil('its first records', isConsuming, { timeoutMs: START_TIMEOUT_MS, intervalMs: 1000 });
+    await this.expect(application, rounds.at(-1) ?? []);
   }
 
   /** A group that begins at the latest offset has no backlog before its first commit. */
   async #waitForOffsets({ client, name }: Application): Promise<void> {
-    if (client.offsetReset === 'earliest') return;
+    if (client.offsetReset === 'earliest' || client.protocol === 'none') return;
     await this.brokers.withClient(async (cluster) => {
       const { partitions } = await cluster.topic(name);
       const group = await findGroup(cluster, name);

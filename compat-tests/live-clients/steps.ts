@@ -10,8 +10,10 @@ export interface Step {
   run(scenario: Scenario, random: SeededRandom): Promise<unknown>;
 }
 
-/** How many records of each partition a restore loses. */
+/** How many records of each partition a restore loses. With none, the consumers' positions remain valid. */
 const LOST_COUNTS = [0, 3];
+/** How many are written next. With more than were lost, those positions look valid again. */
+const REFILL_COUNTS = [1, 5];
 
 /** Faults that every client is meant to retry. */
 const FAULTS = [
@@ -20,6 +22,25 @@ const FAULTS = [
   { api: 'Produce', delay: '200ms' },
   { api: 'Produce', loseAnswer: true },
 ];
+
+interface Recovery {
+  save(): Promise<unknown>;
+  /** Runs while the brokers are down, and returns the output of its command. */
+  repair(): Promise<string>;
+}
+
+async function loseCluster(
+  scenario: Scenario,
+  random: SeededRandom,
+  { repair, save }: Recovery,
+): Promise<void> {
+  const backlogs = await scenario.saveWithBacklog(save, random.pick(LOST_COUNTS));
+  await scenario.brokers.kill();
+  await repair();
+  await scenario.brokers.start();
+  await scenario.sendAfterLoss(random.pick(REFILL_COUNTS));
+  await scenario.expectAgain(backlogs);
+}
 
 export const STEPS: readonly Step[] = [
   { name: 'reset', run: ({ brokers }) => brokers.control('reset') },
@@ -59,12 +80,16 @@ export const STEPS: readonly Step[] = [
   },
   {
     name: 'restore-backlog',
-    run: (scenario, random) =>
-      scenario.rewindToBacklog(
-        () => scenario.brokers.snapshot('backlog'),
-        () => scenario.brokers.control('restore', { name: 'backlog' }),
+    async run(scenario, random) {
+      const { brokers } = scenario;
+      const backlogs = await scenario.saveWithBacklog(
+        () => brokers.snapshot('backlog'),
         random.pick(LOST_COUNTS),
-      ),
+      );
+      await brokers.control('restore', { name: 'backlog' });
+      await scenario.sendAndReceive(random.pick(REFILL_COUNTS));
+      await scenario.expectAgain(backlogs);
+    },
   },
   {
     name: 'cluster-restore',
@@ -72,16 +97,13 @@ export const STEPS: readonly Step[] = [
       const { brokers } = scenario;
       const backup = join(brokers.options.folder, 'backup');
       rmSync(backup, { recursive: true, force: true });
-      return scenario.rewindToBacklog(
-        () => brokers.pyralog('cluster', 'backup', backup, '-b', brokers.bootstrap),
-        async () => {
-          await brokers.kill();
+      return loseCluster(scenario, random, {
+        save: () => brokers.pyralog('cluster', 'backup', backup, '-b', brokers.bootstrap),
+        repair() {
           brokers.wipe();
-          await brokers.pyralog('cluster', 'restore', backup, brokers.dataDirectory);
-          await brokers.start();
+          return brokers.pyralog('cluster', 'restore', backup, brokers.dataDirectory);
         },
-        random.pick(LOST_COUNTS),
-      );
+      });
     },
   },
   {
@@ -93,16 +115,13 @@ export const STEPS: readonly Step[] = [
       const survivor = random.pick(brokers.nodeIds);
       const lost = brokers.nodeIds.filter((nodeId) => nodeId !== survivor);
       const directory = join(brokers.dataDirectory, String(survivor));
-      return scenario.rewindToBacklog(
-        () => brokers.control('stop-node', { node: survivor }),
-        async () => {
-          await brokers.kill();
+      return loseCluster(scenario, random, {
+        save: () => brokers.control('stop-node', { node: survivor }),
+        repair() {
           for (const nodeId of lost) brokers.wipe(nodeId);
-          await brokers.pyralog('cluster', 'recover', directory, '--lost', lost.join(), '--yes');
-          await brokers.start();
+          return brokers.pyralog('cluster', 'recover', directory, '--lost', lost.join(), '--yes');
         },
-        random.pick(LOST_COUNTS),
-      );
+      });
     },
   },
   {
@@ -113,6 +132,9 @@ export const STEPS: readonly Step[] = [
       await brokers.control('stop-node', { node });
       if (brokers.nodeIds.length > 1) await scenario.sendAndReceive();
       await brokers.control('start-node', { node });
+      await scenario.sendAndReceive();
+      // franz-go gives up its partitions without a commit when it cannot reach its coordinator.
+      scenario.allowRepeats();
     },
   },
   {
@@ -146,16 +168,14 @@ export const STEPS: readonly Step[] = [
   {
     name: 'inspect',
     async run(scenario) {
-      const { brokers, timeoutMs } = scenario;
+      const { brokers } = scenario;
       await brokers.control('record');
       await scenario.sendAndReceive();
       const { recording } = await brokers.control<{ recording: { api: string }[] }>('recorded');
       // The other requests would write the records again, or act in the name of a member.
       await brokers.control('replay', { recording: recording.filter(({ api }) => api === 'Metadata') });
       for (const command of ['time', 'snapshots', 'explain']) await brokers.control(command);
-      await scenario.forAll(({ name }) =>
-        brokers.control('wait-for-zero-lag', { group: name, timeout: timeoutMs }),
-      );
+      await scenario.waitForGroups('wait-for-zero-lag');
     },
   },
 ];
