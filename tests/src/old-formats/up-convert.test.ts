@@ -106,7 +106,7 @@ test.each<[string, Buffer, RegExp, Partial<ValidateConfig>?]>([
     { decompressedSizeBytesMax: 133 },
   ],
   ['an inner message at the limit', wrapped(gzip, one), /^NONE/, { decompressedSizeBytesMax: 134 }],
-])('the result for %s', (...[, messages, expected, config]) => {
+])('the result for %s', (_, messages, expected, config = {}) => {
   const result = convert(messages, config);
   const message = result.errorCode === 0 ? '' : result.errorMessage;
   expect(`${errorName(result.errorCode as ErrorCode)}: ${message}`).toMatch(expected);
