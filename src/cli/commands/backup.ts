@@ -18,14 +18,12 @@ import { printable } from '../../text/printable';
 import { type BucketArguments, isBucketAddress, withBucket, withBucketOptions } from './bucket-options';
 import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError, jsonText, tableText, tell, write } from './output';
-import { nodeIdsOf, telling } from './rescue';
+import { nodeIdsOf, telling, warn } from './rescue';
 import { defaultBootstrap, inSession, type SessionArguments, withSessionOptions } from './session';
 
 /** A restore has the stores of all nodes open at once. */
 const NODES_MAX = 100;
 const NODE_ID_MAX = 2 ** 31 - 2;
-
-export const warn = (message: string): void => tell(`pyralog: warning: ${printable(message)}\n`);
 
 /** @throws ArgumentError */
 export function checkCount(option: string, value: number | undefined): void {

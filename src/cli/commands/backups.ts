@@ -6,11 +6,11 @@ import { chooseBackup, isSameHistory, listBackups, timeOf } from '../../data-dir
 import { deleteBackups, readSummaries } from '../../data-dir/s3/prune';
 import { listFolders, verifyFolder } from '../../migration/backup/folders';
 import { printable } from '../../text/printable';
-import { checkCount, warn } from './backup';
+import { checkCount } from './backup';
 import { type BucketArguments, isBucketAddress, withBucket, withBucketOptions } from './bucket-options';
 import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError, jsonText, tableText, write } from './output';
-import { telling } from './rescue';
+import { telling, warn } from './rescue';
 
 interface BackupsArguments extends BucketArguments {
   readonly address: string;

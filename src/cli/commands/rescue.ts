@@ -1,9 +1,14 @@
 import type { Argv } from 'yargs';
+import type { OpenedDirectory } from '../../data-dir/directory';
 import { carryOut, surveyDirectory } from '../../data-dir/recover';
 import type { RecoveryOutcome } from '../../data-dir/recovery-plan';
 import type { SurveyedStep } from '../../data-dir/recovery-survey';
+import { withCorrectedOffsets } from '../../migration/backup/group-offsets';
+import { printable } from '../../text/printable';
 import { dryRunOption } from './dry-run';
 import { ArgumentError, errorText, tableText, tell, write } from './output';
+
+export const warn = (message: string): void => tell(`pyralog: warning: ${printable(message)}\n`);
 
 export async function telling(work: () => Promise<unknown>): Promise<void> {
   try {
@@ -91,7 +96,7 @@ export const runRecover = (argv: {
     if (both !== undefined)
       throw new ArgumentError(`Node ${both} is named as lost, so its copies cannot be kept`);
     const isConfirmed = argv.yes && !argv.dryRun;
-    const recover = async (steps: readonly SurveyedStep[]): Promise<unknown> => {
+    const recover = async (steps: readonly SurveyedStep[], opened: OpenedDirectory): Promise<unknown> => {
       if (steps.length === 0) {
         // The metadata of this node may be out of date, so its logs are marked all the same.
         if (isConfirmed && lost.length > 0) await carryOut(argv.dir, steps, lost);
@@ -104,7 +109,7 @@ export const runRecover = (argv: {
         return write(
           'Acknowledged records, topics and settings may be lost. Nothing was changed: --yes does it\n',
         );
-      await carryOut(argv.dir, steps, lost);
+      await carryOut(argv.dir, await withCorrectedOffsets(opened, steps, warn), lost);
       if (steps.some(({ endOffset, outcome }) => outcome === 'dropped' && endOffset))
         await write(`The replaced copies are kept: see pyralog stray list ${argv.dir}\n`);
       const warning = lost.length === 0 ? '' : `. Nodes ${argv.lost} may only return with empty directories`;

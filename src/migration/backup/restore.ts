@@ -23,6 +23,7 @@ import { replayGroups } from '../kafka-dir/groups';
 import { withNewStores } from '../kafka-dir/new-stores';
 import { batchesOf } from '../kafka-dir/record-batches';
 import { TransactionOutcomes } from '../kafka-dir/transactions';
+import { correctionOf } from './group-offsets';
 import { type Layout, type LayoutOptions, planLayout } from './layout';
 import { type BackupManifest, metadataOf, type SavedPartition, savedBatches } from './manifest';
 
@@ -130,15 +131,15 @@ class ClusterLoad {
 
   async #groupRecords(saved: SavedPartition): Promise<readonly MachineRecord[][]> {
     const { offsets, others } = await replayGroups(savedBatches(this.#options.folder, saved), () => false);
-    const records = offsets.flatMap(({ committed, group, partition, topic }) => {
-      const endOffset = this.#endOffsets.get(partitionKey({ topic, partition }));
+    const records = offsets.flatMap((one) => {
+      const endOffset = this.#endOffsets.get(partitionKey(one));
       if (endOffset === undefined) return [];
-      if (committed.offset <= endOffset) return offsetRecord(group, topic, partition, committed);
-      this.#options.warn(
-        `Group ${group} had committed offset ${committed.offset} of ${partitionName({ topic, partition })}, which ends at ${endOffset}. It continues from there`,
+      return (
+        correctionOf(one, endOffset, this.#options.warn) ??
+        offsetRecord(one.group, one.topic, one.partition, one.committed)
       );
-      return offsetRecord(group, topic, partition, { ...committed, offset: endOffset });
     });
+    // The first start removes the members among `others`: see `coordinator/group/rewound-members.ts`.
     return [...others, ...records].map((record) => [record]);
   }
 
