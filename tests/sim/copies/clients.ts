@@ -6,6 +6,7 @@ import { partitionName, type TopicPartition } from '../../../src/client/admin/of
 import type { Cluster } from '../../../src/client/cluster';
 import { check } from '../../../src/client/errors';
 import { type ProducerIdentity, sendBatch } from '../../../src/client/produce/send-batch';
+import { Members } from './members';
 import type { ModelRecord } from './model';
 
 export class SequencedProducer {
@@ -46,6 +47,7 @@ export class SequencedProducer {
 }
 
 export class Clients {
+  readonly members = new Members();
   readonly producers: SequencedProducer[] = [];
   readonly #issued = new Set<string>();
   readonly #leaderEpochs = new Map<string, number>();

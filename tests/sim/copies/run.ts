@@ -30,6 +30,7 @@ const config = {
   'journal.file.bytes': 1 << 20,
   'offsets.topic.num.partitions': 1,
   'transaction.state.log.num.partitions': 2,
+  'group.initial.rebalance.delay.ms': 0,
   'auto.create.topics.enable': false,
 };
 
@@ -82,6 +83,7 @@ class Run {
     write: [8, () => this.#write()],
     transaction: [4, () => this.#inTransaction(async () => {})],
     'commit offset': [3, () => this.#commitOffset()],
+    'join groups': [3, () => this.#clients.members.join(this.#site.cluster)],
     'register schema': [3, () => this.#registerSchema()],
     'delete records': [2, () => this.#deleteRecords()],
     'replace topic': [1, () => this.#replaceTopic(this.random.pick(['events', 'table', 'other']))],
@@ -294,6 +296,8 @@ class Run {
     // In the copy of a directory, a transaction stays open until its timeout or its next producer.
     if (kind === 'directory') await this.#openSession();
     await this.check(true);
+    // An import keeps the members, as if Kafka had restarted.
+    if (kind !== 'export') await this.#clients.members.expect(this.#site.cluster, 'UNKNOWN_MEMBER_ID');
   }
 
   /** The clients move to another cluster, and so start again. */

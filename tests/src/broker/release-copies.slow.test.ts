@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { ConfigResourceTypes, ConfigSource, Kafka, logLevel } from 'kafkajs';
+import { listGroups } from '../../../src/client/admin/groups';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
 import { Reader } from '../../../src/client/consume/reader';
 import { restoreBackup } from '../../../src/data-dir/s3/backups';
@@ -11,6 +12,7 @@ import type { Bucket } from '../../../src/data-dir/s3/bucket';
 import { Broker, type BrokerOptions } from '../../../src/embedded';
 import { restoreFolder } from '../../../src/migration/backup/folders';
 import { earlierReleases } from '../../support/releases';
+import { waitUntil } from '../../support/wait';
 
 type Files = ReadonlyMap<string, Buffer>;
 
@@ -154,4 +156,29 @@ test("version 1 of a cluster's backup is restored completely", async () => {
   expect(await servedText({ nodes: 3, storage: { directory } })).toBe(
     readFileSync(join(__dirname, 'testdata/release-0.2.0/cluster.txt'), 'utf8'),
   );
+});
+
+test.each([
+  ['release-0.3.0/backup', 5],
+  ['release-0.2.0/crashed', 6],
+])('no member in %s survives its restore', async (name, groupCount) => {
+  const directory = join(scratch, `${name}-restored`);
+  const backup = unpack(filesOf(join(__dirname, 'testdata', name)), join(scratch, name));
+  const { layout } = await restoreFolder(backup, directory, {}, () => {});
+  const broker = await Broker.start({ nodes: layout?.nodeIds.length, storage: { directory } });
+  const cluster = new Cluster({
+    bootstrap: parseBootstrap(broker.bootstrapServers)!,
+    clientId: 'test',
+    timeoutMs: 60_000,
+  });
+  try {
+    const groups = await waitUntil('all groups', async () => {
+      const listed = await listGroups(cluster);
+      return listed.length === groupCount ? listed : null;
+    });
+    expect(groups.filter(({ state }) => state !== 'Empty')).toEqual([]);
+  } finally {
+    await cluster.close();
+    await broker.stop();
+  }
 });

@@ -1,0 +1,240 @@
+import {
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponse,
+  ErrorCode,
+  errorName,
+  HeartbeatRequest,
+  HeartbeatResponse,
+  IncrementalAlterConfigsRequest,
+  IncrementalAlterConfigsResponse,
+  OffsetCommitRequest,
+  OffsetCommitResponse,
+  OffsetFetchRequest,
+  OffsetFetchResponse,
+  ShareGroupHeartbeatRequest,
+  ShareGroupHeartbeatResponse,
+  StreamsGroupHeartbeatRequest,
+  StreamsGroupHeartbeatResponse,
+} from '../../../../protocol';
+import { type IdFloors, NO_FLOORS } from '../../../../src/host/id-floors';
+import { RECOVERY_TERM_GAP } from '../../../../src/partition/raft/recovered';
+import { commitOffsets, committedOffsets, Member, startGroupBroker } from '../../../support/groups';
+import { elapse } from '../../../support/memory-client';
+import { type SimulatedBroker, startOn } from '../../../support/simulated-broker';
+import { joiningStreams } from '../../../support/streams-members';
+import { createTopic } from '../../../support/topics';
+
+const groupId = 'g';
+const config = { 'offsets.topic.num.partitions': '1', 'share.coordinator.state.topic.num.partitions': '1' };
+const REWOUND: IdFloors = { ...NO_FLOORS, leaderEpoch: RECOVERY_TERM_GAP, fencedLeaderEpoch: 1 };
+
+interface Identity {
+  readonly memberId: string;
+  readonly memberEpoch: number;
+}
+/** Epoch 0 joins. */
+type Heartbeat = (
+  broker: SimulatedBroker,
+  member: Identity,
+) => Promise<{ errorCode: number; memberId: string | null; memberEpoch: number }>;
+
+const classic =
+  (groupInstanceId: string | null): Heartbeat =>
+  async (broker, member) => {
+    if (member.memberEpoch === 0) {
+      const { generationId, memberId } = await (
+        await Member.connect(broker, groupId, { groupInstanceId })
+      ).alone();
+      return { errorCode: ErrorCode.NONE, memberId, memberEpoch: generationId };
+    }
+    const request = { groupId, groupInstanceId, memberId: member.memberId, generationId: member.memberEpoch };
+    return { ...member, ...(await broker.request(HeartbeatRequest, HeartbeatResponse, 4, request)) };
+  };
+
+const consumer =
+  (instanceId: string | null): Heartbeat =>
+  (broker, member) =>
+    broker.request(ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, 1, {
+      ...member,
+      groupId,
+      instanceId,
+      rebalanceTimeoutMs: 60_000,
+      subscribedTopicNames: ['t'],
+      topicPartitions: [],
+    });
+
+const HEARTBEATS: Readonly<Record<string, Heartbeat>> = {
+  classic: classic(null),
+  'static classic': classic('instance'),
+  consumer: consumer(null),
+  'static consumer': consumer('instance'),
+  share: (broker, member) =>
+    broker.request(ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse, 1, {
+      ...member,
+      groupId,
+      subscribedTopicNames: ['t'],
+    }),
+  streams: (broker, member) =>
+    broker.request(StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse, 0, {
+      ...member,
+      groupId,
+      endpointInformationEpoch: 0,
+      ...(member.memberEpoch === 0 && joiningStreams('t', groupId)),
+    }),
+};
+
+async function start(): Promise<SimulatedBroker> {
+  const broker = await startGroupBroker(config);
+  await createTopic(broker, 't');
+  return broker;
+}
+
+async function restart({ machine, world }: SimulatedBroker, idFloors?: IdFloors): Promise<SimulatedBroker> {
+  machine.crash('process');
+  machine.host = { ...machine.host, idFloors };
+  const broker = await startOn(world, machine, config);
+  await elapse(world, 1_000);
+  return broker;
+}
+
+async function join(broker: SimulatedBroker, kind: string, name = 'member'): Promise<Identity> {
+  const { errorCode, memberEpoch, memberId } = await HEARTBEATS[kind]!(broker, {
+    memberId: name,
+    memberEpoch: 0,
+  });
+  expect(errorName(errorCode)).toBe('NONE');
+  return { memberId: memberId!, memberEpoch };
+}
+
+const heartbeat = async (broker: SimulatedBroker, kind: string, member: Identity): Promise<string> =>
+  errorName((await HEARTBEATS[kind]!(broker, member)).errorCode);
+
+const groupsOf = ({ broker }: SimulatedBroker): string[] =>
+  Array.from(broker.services.groups.views(), ({ state, type }) => `${type} ${state}`);
+
+describe.each(Object.keys(HEARTBEATS))('a %s member', (kind) => {
+  test('must join again after a rewind, and only once', async () => {
+    let broker = await start();
+    const old = await join(broker, kind);
+    broker = await restart(broker, REWOUND);
+    expect(groupsOf(broker)).toEqual([`${kind.replace('static ', '')} Empty`]);
+    expect(await heartbeat(broker, kind, old)).toBe('UNKNOWN_MEMBER_ID');
+    const member = await join(broker, kind);
+    // A node that starts later takes a higher floor from its clock.
+    broker = await restart(broker, { ...REWOUND, leaderEpoch: REWOUND.leaderEpoch + 60 });
+    expect(await heartbeat(broker, kind, member)).toBe('NONE');
+  });
+
+  test('of a group that the data lacks gets no fatal error, even from a node without floors', async () => {
+    const member = { memberId: 'member', memberEpoch: 5 };
+    const broker = await restart(await start(), REWOUND);
+    expect(await heartbeat(broker, kind, member)).toBe('UNKNOWN_MEMBER_ID');
+    expect(await heartbeat(await restart(broker), kind, member)).toBe('UNKNOWN_MEMBER_ID');
+  });
+});
+
+test.each(['consumer', 'share', 'streams'])(
+  'the removal of all members of a %s group is stored',
+  async (kind) => {
+    const broker = await start();
+    for (const name of ['a', 'b', 'c']) await join(broker, kind, name);
+    expect(groupsOf(await restart(await restart(broker, REWOUND)))).toEqual([`${kind} Empty`]);
+  },
+);
+
+test('the floors of an import, or of an earlier release, remove no member', async () => {
+  const broker = await start();
+  const member = await join(broker, 'consumer');
+  expect(
+    await heartbeat(await restart(broker, { ...REWOUND, fencedLeaderEpoch: 0 }), 'consumer', member),
+  ).toBe('NONE');
+});
+
+test('a group is not served until its log accepts the removal of the members', async () => {
+  let broker = await start();
+  const member = await join(broker, 'consumer');
+  const limitBatches = (value: string) =>
+    broker.request(IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1, {
+      resources: [
+        {
+          resourceType: 2,
+          resourceName: '__consumer_offsets',
+          configs: [{ name: 'max.message.bytes', value, configOperation: 0 }],
+        },
+      ],
+      validateOnly: false,
+    });
+  await limitBatches('1');
+  broker = await restart(broker, REWOUND);
+  expect(await heartbeat(broker, 'consumer', member)).toBe('NOT_COORDINATOR');
+  await limitBatches('100000');
+  expect(await heartbeat(broker, 'consumer', member)).toBe('UNKNOWN_MEMBER_ID');
+});
+
+describe('offsets', () => {
+  async function rewound(kind: string) {
+    const broker = await start();
+    await commitOffsets(broker, groupId, 't', { 0: 3 });
+    const member = await join(broker, kind);
+    return { broker: await restart(broker, REWOUND), member };
+  }
+  const commitWithoutGeneration = async (broker: SimulatedBroker, group = groupId): Promise<string> =>
+    errorName((await commitOffsets(broker, group, 't', { 0: 9 }))[0]!);
+
+  test.each(['classic', 'consumer', 'streams'])(
+    'a rejected %s member cannot commit its position, but a tool can',
+    async (kind) => {
+      const { broker, member } = await rewound(kind);
+      await heartbeat(broker, kind, member);
+      expect(await commitWithoutGeneration(broker)).toBe('UNKNOWN_MEMBER_ID');
+      expect(await committedOffsets(broker, groupId)).toEqual(['t-0: 3']);
+      expect(await commitWithoutGeneration(broker, 'other')).toBe('NONE');
+      await broker.reconnect('10.0.0.9');
+      expect(await commitWithoutGeneration(broker)).toBe('NONE');
+    },
+  );
+
+  test.each([
+    [8, 'ILLEGAL_GENERATION'],
+    [9, 'UNKNOWN_MEMBER_ID'],
+  ])(
+    'OffsetCommit v%d to a lost group gets %s, which blocks commits for a minute',
+    async (version, expected) => {
+      const broker = await restart(await start(), REWOUND);
+      const { topics } = await broker.request(OffsetCommitRequest, OffsetCommitResponse, version, {
+        groupId,
+        memberId: 'member',
+        generationIdOrMemberEpoch: 5,
+        topics: [
+          { name: 't', partitions: [{ partitionIndex: 0, committedOffset: 9, committedMetadata: '' }] },
+        ],
+      });
+      expect(errorName(topics[0]!.partitions[0]!.errorCode)).toBe(expected);
+      expect(await commitWithoutGeneration(broker)).toBe('UNKNOWN_MEMBER_ID');
+      await elapse(broker.world, 60_000);
+      expect(await commitWithoutGeneration(broker)).toBe('NONE');
+    },
+  );
+
+  test("a forgotten member may read them, and gets Kafka's responses once it has joined again", async () => {
+    const { broker, member } = await rewound('consumer');
+    const fetch = async (): Promise<string> => {
+      const { groups } = await broker.request(OffsetFetchRequest, OffsetFetchResponse, 9, {
+        groups: [{ ...member, groupId, topics: null }],
+      });
+      return errorName(groups[0]!.errorCode);
+    };
+    await heartbeat(broker, 'consumer', member);
+    expect(await fetch()).toBe('NONE');
+    await join(broker, 'consumer');
+    expect(await fetch()).toBe('STALE_MEMBER_EPOCH');
+    await heartbeat(broker, 'consumer', { ...member, memberEpoch: -1 });
+    expect(await heartbeat(broker, 'consumer', member)).toBe('UNKNOWN_MEMBER_ID');
+    expect(await commitWithoutGeneration(broker)).toBe('NONE');
+  });
+
+  test('a new member of the wrong type still gets a fatal error', async () => {
+    const { broker } = await rewound('consumer');
+    expect(await heartbeat(broker, 'share', { memberId: 'new', memberEpoch: 0 })).toBe('GROUP_ID_NOT_FOUND');
+  });
+});
