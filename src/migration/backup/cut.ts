@@ -65,7 +65,7 @@ export async function newestMetadata(cluster: Cluster): Promise<MetadataReport> 
   return newest;
 }
 
-async function attemptCut(cluster: Cluster): Promise<Cut> {
+export async function attemptCut(cluster: Cluster): Promise<Cut> {
   const commits = async (action: 'pause' | 'resume') =>
     joined(await gatherReports(cluster, 'backup-commits', { action })).sort(
       (left, right) => left.partition - right.partition,
@@ -94,14 +94,15 @@ const roundOf = ({ isInternal, name }: TopicImage): number =>
 async function rangesOf(cluster: Cluster, topics: readonly TopicImage[]): Promise<CutPartition[]> {
   const partitions: CutPartition[] = [];
   for (const round of [...new Set(topics.map(roundOf))].sort()) {
-    // Of two brokers that claim a partition, the one with the higher end offset is its leader.
-    const reports = joined(await gatherReports(cluster, 'partitions', {})).sort((a, b) => a[3] - b[3]);
-    const ranges = new Map(
-      reports.map(([topic, partition, startOffset, highWatermark, , , , damagedEndOffset]) => [
-        partitionKey({ topic, partition }),
-        { startOffset, endOffset: damagedEndOffset ?? highWatermark },
-      ]),
-    );
+    // Of two brokers that claim a partition, the one with the higher high watermark is its leader, and comes last.
+    const reports = joined(await gatherReports(cluster, 'partitions', {}))
+      .map(([topic, partition, startOffset, highWatermark, , , , damagedEndOffset]) => ({
+        key: partitionKey({ topic, partition }),
+        highWatermark,
+        range: { startOffset, endOffset: damagedEndOffset ?? highWatermark },
+      }))
+      .sort((left, right) => left.highWatermark - right.highWatermark);
+    const ranges = new Map(reports.map(({ key, range }) => [key, range]));
     for (const { id: topicId, name: topic, partitions: all } of topics.filter(
       (one) => roundOf(one) === round,
     )) {

@@ -50,7 +50,7 @@ export function backUpCluster(
     const kept = cut.partitions.filter(({ topicId }) => topicsById.has(topicId));
     const partitions = kept.map((partition) => copies.saved.get(partition)!);
     const problems = [
-      ...kept.flatMap((partition) => copies.problems.get(partition) ?? []),
+      ...kept.flatMap((partition) => copies.problems.get(partition)!),
       ...(await problemsOfDeletions(staged, kept, partitions, warn)),
     ];
     const records = [...cut.metadata.records];

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { baseOffsetOf } from '../../../../protocol/batch';
 import { aclCommand } from '../../../../src/cli/commands/acl';
 import { alterConfigs } from '../../../../src/client/admin/configs';
 import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
@@ -9,6 +10,7 @@ import { TransactionSession } from '../../../../src/client/produce/transaction-s
 import { ResourceType } from '../../../../src/config/config-entry';
 import { withoutCompaction } from '../../../../src/migration/backup/hold';
 import { metadataOf, readBackupManifest } from '../../../../src/migration/backup/manifest';
+import { intactBatches } from '../../../../src/migration/backup/salvage';
 import { SequencedProducer } from '../../../sim/copies/clients';
 import { runCommand } from '../../../support/admin-broker';
 import { damageLargest, useSites } from '../../../support/backup-sites';
@@ -271,4 +273,42 @@ test('commits continue after a backup that was killed during its pause', async (
   await session.commit();
   expect(await read('t')).toEqual(['1']);
   expect(await requestReport(cluster, 1, 'backup-commits', { action: 'resume' })).not.toEqual(before);
+});
+
+test('a copy leaves out the batches from its end offset on', async () => {
+  const { cluster, create, write } = await start('data');
+  await create('t');
+  await write('t', ['a', 'b', 'c', 'd']);
+  const offsets: number[] = [];
+  const range = { startOffset: 1, endOffset: 3 };
+  for await (const batches of intactBatches(cluster, { topic: 't', partition: 0 }, range, () => {}))
+    offsets.push(...batches.map((batch) => baseOffsetOf(batch, 0)));
+  expect(offsets).toEqual([1, 2]);
+});
+
+test('a restore aborts an open transaction, and says so', async () => {
+  const { address, cluster, create, write } = await start('data');
+  const at = { topic: 't', partition: 0 };
+  await create('t');
+  const session = await TransactionSession.open(cluster, 'id', 600_000);
+  await session.include(at);
+  await new SequencedProducer(session).send(cluster, at, 'key', 'open');
+  await write('t', ['plain']);
+  await run(`backup @backup -b ${address}`);
+  expect(await run('restore @backup @new')).toContain('Aborted 1 open transaction\n');
+  expect(await (await start('new')).read('t')).toEqual(['plain']);
+});
+
+test('the manifest has the highest schema id and leader epoch, in a form that release 0.3.0 restores', async () => {
+  const { address, create, write } = await start('data');
+  await create('_schemas', 1, 1, 'compact');
+  await write('_schemas', ['{"id":41}', '{"id":7}']);
+  await create('t');
+  await write('t', ['{"id":99}']);
+  await run(`backup @backup -b ${address}`);
+  expect((await readBackupManifest(path('backup'))).floors).toMatchObject({
+    schemaId: 41,
+    leaderEpoch: 1,
+    groupEpoch: 0,
+  });
 });
