@@ -104,7 +104,7 @@ export const CONTROL_MUTANTS: readonly Mutant[] = [
     name: 'the assignment interval never ends on a frozen clock',
     rule: 'test controls do what they say',
     file: 'src/coordinator/group/modern/target.ts',
-    find: 'context.deadlines.isFrozen || ',
+    find: 'if (context.deadlines.isFrozen) return true;',
     replace: '',
     simulation,
   },

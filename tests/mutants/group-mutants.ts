@@ -76,7 +76,7 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
     name: 'partitions of a member that has left are not assigned anew',
     rule: 'each partition finds an owner',
     file: 'src/coordinator/group/consumer/leave.ts',
-    find: 'const epoch = nextGroupEpoch(context, group.epoch);',
+    find: 'const epoch = group.epoch + 1;',
     replace: 'const { epoch } = group;',
     simulation,
   },
