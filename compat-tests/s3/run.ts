@@ -190,7 +190,7 @@ async function run({ report }: SuiteContext): Promise<void> {
     await check('a restored broker has all records', async () => {
       assert.match(
         await pyralog(['cluster', 'restore', ADDRESS, join(folder, 'restored')]),
-        /^Backup \w+ is restored and verified.*\n$/,
+        /^Backup \w+ is restored and verified.*\nRunning consumers .*\n$/,
       );
       const restored = await startOn(join(folder, 'restored'));
       const read = await pyralog(['consume', 'orders', '-e', '-b', restored.address]).finally(() =>

@@ -18,7 +18,7 @@ import { printable } from '../../text/printable';
 import { type BucketArguments, isBucketAddress, withBucket, withBucketOptions } from './bucket-options';
 import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError, jsonText, tableText, tell, write } from './output';
-import { nodeIdsOf, telling, warn } from './rescue';
+import { CONSUMERS_NOTICE, nodeIdsOf, telling, warn } from './rescue';
 import { defaultBootstrap, inSession, type SessionArguments, withSessionOptions } from './session';
 
 /** A restore has the stores of all nodes open at once. */
@@ -239,6 +239,7 @@ export const runRestore = (argv: RestoreArguments): Promise<void> =>
       ]);
       await write(tableText(['NODE', 'VOTER', 'DATA DIRECTORY'], rows));
     }
+    await write(CONSUMERS_NOTICE);
     tellProblems(restored, 'restored');
   });
 

@@ -10,6 +10,10 @@ import { ArgumentError, errorText, tableText, tell, write } from './output';
 
 export const warn = (message: string): void => tell(`pyralog: warning: ${printable(message)}\n`);
 
+/** A consumer without a group keeps its position, and so can skip records. */
+export const CONSUMERS_NOTICE =
+  'Running consumers will join their groups again, and may get records twice. Restart consumers without a group\n';
+
 export async function telling(work: () => Promise<unknown>): Promise<void> {
   try {
     await work();
@@ -112,6 +116,7 @@ export const runRecover = (argv: {
       await carryOut(argv.dir, await withCorrectedOffsets(opened, steps, warn), lost);
       if (steps.some(({ endOffset, outcome }) => outcome === 'dropped' && endOffset))
         await write(`The replaced copies are kept: see pyralog stray list ${argv.dir}\n`);
+      await write(CONSUMERS_NOTICE);
       const warning = lost.length === 0 ? '' : `. Nodes ${argv.lost} may only return with empty directories`;
       return write(`Recovered. Do the same on every other survivor, then start them${warning}\n`);
     };

@@ -208,6 +208,7 @@ test.each([
   const output =
     (await run(kind === 'a cluster' ? `backup @backup -b ${original.address}` : 'backup @data @backup')) +
     (await run('restore @backup @new'));
+  expect(output).toContain('Restart consumers without a group');
   // Warnings begin with an exclamation mark.
   expect(output).not.toMatch(/^(?:!|exit)/m);
   await original.stop();
