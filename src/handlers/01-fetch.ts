@@ -296,7 +296,7 @@ class Fetch {
           isolation: this.#isolation,
           currentLeaderEpoch,
           lastFetchedEpoch,
-          readsFollowers: this.#readsFollowers,
+          readsFollowers: this.#readsFollowers && !this.#needsLeader(part.partition, part.offset),
         };
         if (this.#converter === null) part.partition.fetch(read, (outcome) => took(part, outcome));
         else this.#readConverted(part, read, took);
@@ -378,6 +378,14 @@ class Fetch {
   get #readsFollowers(): boolean {
     const { broker, header } = this.#context;
     return header.apiVersion >= 11 && broker.fitness.reason === null;
+  }
+
+  /**
+   * A consumer without a rack takes this broker for the leader, and would give up its position on OFFSET_OUT_OF_RANGE,
+   * although a follower may only be behind. aiokafka would also send ListOffsets here until its metadata expires.
+   */
+  #needsLeader(partition: Partition, offset: number): boolean {
+    return this.#request.rackId === '' && (offset < partition.startOffset || offset > partition.endOffset);
   }
 
   #release(): void {

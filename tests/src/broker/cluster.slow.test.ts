@@ -10,6 +10,7 @@ import {
   ElectLeadersRequest,
   ElectLeadersResponse,
   errorName,
+  ErrorCode,
   FetchRequest,
   FetchResponse,
   IncrementalAlterConfigsRequest,
@@ -482,6 +483,30 @@ test('a consumer is directed to the replica in its rack, which serves it', async
   };
   expect(await fetch(leaderId)).toEqual({ preferredReadReplica: near, hasRecords: false });
   expect(await fetch(near)).toEqual({ preferredReadReplica: -1, hasRecords: true });
+});
+
+test('a follower sends a consumer that takes it for the leader there, instead of resetting its offset', async () => {
+  const cluster = await started();
+  await create(cluster, 1, 't', 1);
+  const leaderId = await leaderOf(cluster, 1, 't', 0);
+  await produce(cluster, leaderId, 't', 0, 'a');
+  await cluster.pass(1_000);
+  const followerId = (leaderId % 3) + 1;
+  const errorOf = async (nodeId: number, fetchOffset: number, rackId = '') => {
+    const { responses } = await cluster.request(nodeId, FetchRequest, FetchResponse, 11, {
+      maxWaitMs: 0,
+      minBytes: 1,
+      rackId,
+      topics: [{ topic: 't', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] }],
+    });
+    return responses[0]!.partitions[0]!.errorCode;
+  };
+  for (const offset of [0, 1]) expect(await errorOf(followerId, offset)).toBe(ErrorCode.NONE);
+  for (const offset of [-1, 2]) {
+    expect(await errorOf(followerId, offset)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    expect(await errorOf(followerId, offset, 'a rack')).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
+    expect(await errorOf(leaderId, offset)).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
+  }
 });
 
 test.each([
