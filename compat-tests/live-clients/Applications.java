@@ -24,8 +24,6 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.kstream.KStream;
-import org.apache.logging.log4j.Level;
-import org.apache.logging.log4j.core.config.Configurator;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.event.ConsumerStoppedEvent;
 import org.springframework.kafka.listener.ContainerProperties;
@@ -35,7 +33,6 @@ import org.springframework.kafka.listener.MessageListener;
 /** The applications in Java. They follow the commands that runtimes.ts describes. */
 public class Applications {
   public static void main(String[] args) throws Exception {
-    Configurator.setRootLevel(Level.INFO);
     var applications = new HashMap<String, Application>();
     var input = new BufferedReader(new InputStreamReader(System.in));
     for (String line = input.readLine(); line != null; line = input.readLine()) {

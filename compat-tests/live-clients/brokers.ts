@@ -31,6 +31,8 @@ export class Brokers {
   readonly usedControls = new Set<string>();
   /** The warnings of the test controls, until the caller takes them. */
   readonly warnings: string[] = [];
+  /** Some warnings are given only once. */
+  readonly allWarnings: string[] = [];
   #process: BrokerProcess | null = null;
 
   /** A single broker begins in memory, as in the test kits. A cluster needs directories to recover from. */
@@ -95,6 +97,7 @@ export class Brokers {
     const result = (await response.json()) as Result & { error?: string; warnings?: string[] };
     if (!response.ok) throw new Error(`${command}: ${result.error}`);
     this.warnings.push(...(result.warnings ?? []));
+    this.allWarnings.push(...(result.warnings ?? []));
     return result;
   }
 

@@ -5,70 +5,91 @@ export type RuntimeName = 'java' | 'python' | 'node' | 'go';
 export interface Client {
   readonly name: string;
   readonly runtime: RuntimeName;
-  readonly library: string;
   /** `none`: the consumer reads all partitions without a group. */
   readonly protocol: 'classic' | 'consumer' | 'share' | 'streams' | 'none';
   /** Where it begins by default in a partition without a committed offset. */
   readonly offsetReset: 'earliest' | 'latest';
 }
 
-type Library = Omit<Client, 'protocol'> & { readonly protocols: readonly Client['protocol'][] };
+export const hasGroup = ({ protocol }: Pick<Client, 'protocol'>): boolean => protocol !== 'none';
 
-const LIBRARIES: readonly Library[] = [
+interface Library extends Omit<Client, 'protocol'> {
+  readonly title: string;
+  /** What precedes its version in the file that pins it. */
+  readonly versionPrefix: string;
+  readonly protocols: readonly Client['protocol'][];
+}
+
+export const LIBRARIES: readonly Library[] = [
   {
     name: 'java',
     runtime: 'java',
-    library: 'Java',
+    title: 'Java',
+    versionPrefix: '<kafka.version>',
     protocols: ['classic', 'consumer', 'share', 'none'],
     offsetReset: 'latest',
   },
   {
     name: 'spring',
     runtime: 'java',
-    library: 'Spring listener',
+    title: 'Spring listener',
+    versionPrefix: '<spring-kafka.version>',
     protocols: ['classic', 'consumer'],
     offsetReset: 'latest',
   },
   {
     name: 'stateless',
     runtime: 'java',
-    library: 'Kafka Streams, stateless',
+    title: 'Kafka Streams, stateless',
+    versionPrefix: '<kafka.version>',
     protocols: ['classic', 'streams'],
     offsetReset: 'earliest',
   },
   {
     name: 'stateful',
     runtime: 'java',
-    library: 'Kafka Streams, stateful',
+    title: 'Kafka Streams, stateful',
+    versionPrefix: '<kafka.version>',
     protocols: ['classic', 'streams'],
     offsetReset: 'earliest',
   },
   {
     name: 'librdkafka',
     runtime: 'python',
-    library: 'librdkafka',
+    title: 'librdkafka (confluent-kafka)',
+    versionPrefix: 'confluent-kafka==',
     protocols: ['classic', 'consumer', 'none'],
     offsetReset: 'latest',
   },
   {
     name: 'kafka-python',
     runtime: 'python',
-    library: 'kafka-python',
+    title: 'kafka-python',
+    versionPrefix: 'kafka-python==',
     protocols: ['classic', 'none'],
     offsetReset: 'latest',
   },
   {
     name: 'aiokafka',
     runtime: 'python',
-    library: 'aiokafka',
+    title: 'aiokafka',
+    versionPrefix: 'aiokafka==',
     protocols: ['classic', 'none'],
     offsetReset: 'latest',
   },
-  { name: 'kafkajs', runtime: 'node', library: 'kafkajs', protocols: ['classic'], offsetReset: 'latest' },
+  {
+    name: 'kafkajs',
+    runtime: 'node',
+    title: 'kafkajs',
+    versionPrefix: '"version": "',
+    protocols: ['classic'],
+    offsetReset: 'latest',
+  },
   {
     name: 'franz-go',
     runtime: 'go',
-    library: 'franz-go',
+    title: 'franz-go',
+    versionPrefix: 'franz-go v',
     protocols: ['classic', 'consumer', 'none'],
     offsetReset: 'earliest',
   },

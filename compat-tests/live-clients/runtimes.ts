@@ -32,6 +32,7 @@ const RUNTIMES: Record<RuntimeName, { prepare?(): Promise<void>; command(folder:
     // Kafka Streams keeps its state in the temporary directory.
     command: (folder) => [
       'java',
+      '-Dlog.level=info',
       `-Djava.io.tmpdir=${folder}`,
       ...virtualMachine(SUITE, 768),
       source('Applications.java'),

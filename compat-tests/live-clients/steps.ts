@@ -1,4 +1,5 @@
 /** The columns of the matrix. After each step, every application must receive the records that are sent next. */
+import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SeededRandom } from '../../tests/sim/random';
@@ -36,7 +37,7 @@ async function loseCluster(
 ): Promise<void> {
   const backlogs = await scenario.saveWithBacklog(save, random.pick(LOST_COUNTS));
   await scenario.brokers.kill();
-  await repair();
+  assert.match(await repair(), /may get records twice.*without a group/s);
   await scenario.brokers.start();
   await scenario.sendAfterLoss(random.pick(REFILL_COUNTS));
   await scenario.expectAgain(backlogs);
@@ -134,7 +135,8 @@ export const STEPS: readonly Step[] = [
       await brokers.control('start-node', { node });
       await scenario.sendAndReceive();
       // franz-go gives up its partitions without a commit when it cannot reach its coordinator.
-      scenario.allowRepeats();
+      if (brokers.allWarnings.some((warning) => /^stop-node .*may get records twice/.test(warning)))
+        scenario.allowRepeats();
     },
   },
   {

@@ -4,6 +4,7 @@ import { listFiles } from '../tidy/source';
 import { renderBrokerMessages } from './reference/broker-messages';
 import { renderCommands } from './reference/commands';
 import { expectGenerated, expectGeneratedPart } from './reference/generated';
+import { renderLiveClients } from './reference/live-clients';
 import { renderMetrics } from './reference/metrics';
 import { renderPrograms } from './reference/programs';
 import { renderSettings } from './reference/settings';
@@ -14,6 +15,10 @@ test('the commands in docs/reference/cli.md match the output of `npm run docs`',
 
 test('the programs in tests/README.md match the output of `npm run docs`', () => {
   expectGeneratedPart('tests/README.md', 'programs', renderPrograms());
+});
+
+test('the clients in docs/reference/live-clients.md match the output of `npm run docs`', () => {
+  expectGeneratedPart('docs/reference/live-clients.md', 'clients', renderLiveClients());
 });
 
 test('docs/reference/settings.md matches the output of `npm run docs`', () => {
