@@ -1,6 +1,6 @@
 /** `reset` with `--live-clients`: empties the brokers by ordinary operations, so that no client has to recover. */
 import { ErrorCode } from '../../../protocol';
-import { offsetsByKey } from '../../client/admin/offsets';
+import { offsetsByKey, partitionKey } from '../../client/admin/offsets';
 import { ResourceType } from '../../config/config-entry';
 import { resourceKey } from '../../metadata/image';
 import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
@@ -8,12 +8,14 @@ import type { MetadataImage, TopicImage } from '../../metadata/types';
 import { TestControlError } from '../common/errors';
 import type { Reseeding } from '../common/reseeding';
 import { removeAccess, restoreConfigs, restoreQuotas } from './clear-settings';
-import { type LiveGroup, needsTopic } from './members';
+import { clientsOf, type LiveGroup, needsTopic } from './members';
 import { type Operations, type PartitionOffset, TIMEOUT_MS } from './operations';
 import type { ClientWatch } from './watch';
 
 /** How long a connected producer has to end its transaction. Kafka Streams commits every 100 ms. */
 const TRANSACTION_MS_MAX = 1_000;
+/** How long a consumer may take from fetching its group's offsets to fetching records. */
+const STARTING_MS_MAX = 2_000;
 const UNFINISHED = { states: ['Ongoing', 'PrepareCommit', 'PrepareAbort'], producerIds: [], durationMs: -1 };
 
 export class Clearing {
@@ -66,6 +68,10 @@ export class Clearing {
           ),
         ),
     );
+    await operations.until(
+      () => !groups.some((group) => this.#isStarting(group, groups, starts)),
+      STARTING_MS_MAX,
+    );
     await seeds?.reapply(operations.brokers()[0]!, { starts: offsetsByKey(starts), liveGroupIds });
     watch.keptTopics.ids = new Set(used.filter(({ name }) => !seedNames.has(name)).map(({ id }) => id));
     const touched = new Set([...used, ...this.#usedTopics(groups)].map(({ id }) => id));
@@ -73,6 +79,20 @@ export class Clearing {
     this.#seeded = new Set(untouched.map((topic) => this.#fingerprint(topic)));
     for (const id of this.offsets.keys()) if (!touched.has(id)) this.offsets.delete(id);
     return warnings;
+  }
+
+  /** A consumer that has just found no committed offset would look up the latest one after the test has sent. */
+  #isStarting(group: LiveGroup, all: readonly LiveGroup[], starts: readonly PartitionOffset[]): boolean {
+    const { links } = this.watch;
+    if (links.nowMs() > group.startedMs + STARTING_MS_MAX) return false;
+    const clients = clientsOf([group]);
+    const own = links.live().filter(({ client }) => clients.includes(client));
+    // A fetch names no group, so the groups that share a client id are counted together.
+    const sharing = all.filter((other) => clientsOf([other]).some((client) => clients.includes(client)));
+    return starts.some((start) => {
+      const readerCount = own.filter(({ readings }) => readings.has(partitionKey(start))).length;
+      return readerCount < sharing.filter(({ topics }) => topics.includes(start.topic)).length;
+    });
   }
 
   /** After a failover, groups and transactions would otherwise be overlooked. */

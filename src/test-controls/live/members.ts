@@ -30,6 +30,8 @@ export interface LiveGroup {
   startsAtEarliest: boolean;
   /** The client that has just fetched the committed offsets, and will look up the missing ones next. */
   startingClient: string | null;
+  /** When a member last fetched the committed offsets. */
+  startedMs: number;
 }
 
 export class Members {
@@ -74,15 +76,16 @@ export class Members {
 
   fetchedOffsets(groupId: string, { client }: Link): void {
     const group = this.#groups.get(groupId);
-    if (group !== undefined) group.startingClient = client;
+    if (group === undefined || !clientsOf([group]).includes(client)) return;
+    group.startingClient = client;
+    group.startedMs = this.links.nowMs();
   }
 
   listedOffsets({ client }: Link, isEarliest: boolean): void {
     for (const group of this.#groups.values()) {
       if (group.startingClient !== client) continue;
       group.startingClient = null;
-      if ([...group.members.values()].some(({ link }) => link.client === client))
-        group.startsAtEarliest = isEarliest;
+      group.startsAtEarliest = isEarliest;
     }
   }
 
@@ -148,6 +151,7 @@ export class Members {
       topics: [],
       startsAtEarliest: false,
       startingClient: null,
+      startedMs: Number.NEGATIVE_INFINITY,
     };
     this.#groups.set(groupId, group);
     return group;

@@ -102,7 +102,7 @@ export class Steps {
   async #replaceWhileLagging(): Promise<void> {
     await this.#verifyListeners();
     for (const listener of this.#listeners) listener.isPaused = true;
-    for (let count = this.#pick([0, 2]); count > 0; count--) await this.#send();
+    for (let count = this.#pick([0, 2, 3]); count > 0; count--) await this.#send();
     await this.#replace();
     for (let count = this.#pick([1, 4]); count > 0; count--) await this.#send();
     for (const listener of this.#listeners) listener.isPaused = false;
@@ -144,7 +144,8 @@ export class Steps {
   async #replace(): Promise<void> {
     const { controls } = this.#site;
     const names = [...this.#model.snapshots.keys()];
-    const name = this.#pick([null, ...names, ...names]);
+    const name =
+      this.#site.hasLiveClients && this.#pick([true, false]) ? null : this.#pick([null, ...names, ...names]);
     this.#scene.note(() => (name === null ? 'reset' : `restore ${name}`));
     await (name === null ? controls.reset() : controls.restore(name));
     controls.removeFault();
@@ -152,7 +153,10 @@ export class Steps {
     if (name === null && this.#site.hasLiveClients) this.#model.contents = EMPTY;
     else this.#model.replaced(name === null ? EMPTY : this.#model.snapshots.get(name)!);
     this.#cashier.interrupt();
-    if (name === null) await this.#createTopics();
+    if (name === null) {
+      await this.#createTopics();
+      await this.#verify('payments');
+    }
     await this.#verify('orders');
   }
 

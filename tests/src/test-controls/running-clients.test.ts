@@ -24,6 +24,7 @@ import { Broker, type BrokerOptions } from '../../../src/embedded';
 import type { TestControls } from '../../../src/test-controls/controls';
 import { say } from '../../../src/test-controls/dispatch';
 import { CommittedReader } from '../../support/committed-reader';
+import { waitUntil } from '../../support/wait';
 
 let broker: Broker;
 let clients: Cluster[];
@@ -138,6 +139,22 @@ describe('with live clients', () => {
     expect([await groupIds(), await offsetsOf('live')]).toEqual([['live'], [1]]);
     expect((await heartbeat(app, 'live', memberEpoch)).errorCode).toBe(ErrorCode.NONE);
     expect((await heartbeat(connect('killed'), 'killed', 2)).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  });
+
+  test('reset waits for a consumer that is choosing its first position', async () => {
+    await start({ liveClients: true });
+    await create('orders');
+    await heartbeat(app, 'live');
+    await committedOffsets(app, 'live');
+    const order: string[] = [];
+    const resetting = broker.test.reset().then(() => order.push('reset'));
+    await waitUntil(
+      'the offsets of the group',
+      async () => (await committedOffsets(admin, 'live')).length > 0,
+    );
+    order.push('fetch');
+    await Promise.all([fetch(app, 'orders', 0), resetting]);
+    expect(order).toEqual(['fetch', 'reset']);
   });
 
   test('a consumer that lags skips the deleted records without an error', async () => {

@@ -1,4 +1,4 @@
-import { isOpenToAll, withTestControls } from '../../../../src/cli/start/test-controls';
+import { hasLiveClients, isOpenToAll, withTestControls } from '../../../../src/cli/start/test-controls';
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { lineLogger } from '../../../support/fixtures';
 
@@ -36,4 +36,17 @@ test('other machines need admin.token, unless the scope is all', () => {
   expect(log).toEqual([]);
   expect(isOpen('all')).toBe(true);
   expect(log).toEqual([expect.stringContaining('Anyone who reaches the admin port')]);
+});
+
+test('--live-clients overrides its variable, and needs the test controls', () => {
+  const isOn = (liveClients?: boolean, variable?: string) =>
+    hasLiveClients({ override: [], testControls: '', liveClients }, { PYRALOG_LIVE_CLIENTS: variable });
+  expect([isOn(), isOn(true), isOn(undefined, 'TRUE'), isOn(false, 'true')]).toEqual([
+    false,
+    true,
+    true,
+    false,
+  ]);
+  expect(() => isOn(undefined, 'yes')).toThrow('expected true or false');
+  expect(() => hasLiveClients({ override: [], liveClients: true }, {})).toThrow('needs --test-controls');
 });

@@ -59,6 +59,15 @@ test.each(['in memory', 'after a reset', 'after a restart without the clone'])(
   },
 );
 
+test('a reset for live clients appends the clone again to a topic in use', async () => {
+  const here = await sites.start({ registry: true, seed, liveClients: true });
+  const producer = new SequencedProducer(await requestProducerId(here.client));
+  await producer.send(here.client, at, 'b', 'before');
+  await here.broker.test.reset();
+  await producer.send(here.client, at, 'c', 'after');
+  expect(await read(here, 'first')).toBe('2..4 2:a=1 3:c=after');
+});
+
 test('start --seed issues no producer id of the source', async () => {
   const ports = ['--port', '0', '--admin-port', '0', '--registry-port', '0'];
   const broker = await startBrokerProcess({ args: [...ports, '--data-dir', create(), '--seed', seed] });
