@@ -8,10 +8,14 @@ const MARK = '\0';
 /** Has no effect, except that a preceding list or optional value ends at it. */
 const END_OF_OPTIONS = '--help=false';
 
+/** No option begins with a digit, but yargs would read a value such as `-15m` as the options 1, 5 and m. */
+const markedIfNegative = (word: string): string =>
+  /^-\.?\d/.test(word) && !/^-\d*\.?\d+$/.test(word) ? MARK + word : word;
+
 export function withMarkedNames(args: readonly string[]): readonly string[] {
   const at = args.indexOf('--');
-  if (at < 0) return args;
-  const options = args.slice(0, at);
+  if (at < 0) return args.map(markedIfNegative);
+  const options = args.slice(0, at).map(markedIfNegative);
   if (options.includes('--help') || options.includes('-h')) return options;
   const names = args.slice(at + 1).map((name) => (needsSeparator(name) ? MARK + name : name));
   return [...options, END_OF_OPTIONS, ...names];

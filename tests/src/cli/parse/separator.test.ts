@@ -20,3 +20,25 @@ test.each([
     .parseSync();
   expect(argv).toMatchObject({ names, json: true });
 });
+
+test.each(['-15m', '-1h30m', '-1.5h', '-.5d', '-2 h', '-100', '-1,2'])(
+  '%s is a value wherever it stands',
+  (value) => {
+    const argv = yargs([
+      ...withMarkedNames(['run', '--at', value, '-e', '-o', value, '--list', value, '-n', '-1', value]),
+    ])
+      .middleware(removeMarks, true)
+      .command('run <time>', '', (own) =>
+        own
+          .positional('time', { type: 'string' })
+          .string(['at', 'o', 'list'])
+          .array('list')
+          .boolean('e')
+          .number('n'),
+      )
+      .strict()
+      .fail(false)
+      .parseSync();
+    expect(argv).toMatchObject({ at: value, o: value, list: [value], n: -1, time: value });
+  },
+);
