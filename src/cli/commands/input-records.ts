@@ -17,7 +17,7 @@ import type { Framing } from '../../text/framing-names';
 import { type JsonItem, JsonStream } from '../../text/json-stream';
 import { jsonBytesOf } from '../../text/json-syntax';
 import { wrongUnitOf } from '../../text/time';
-import { LineSplitter } from './lines';
+import { LineSplitter, TextLines } from './lines';
 import { ArgumentError } from './output';
 import { unescaped } from './record-format';
 
@@ -56,7 +56,7 @@ export class InputRecords {
   readonly #headers: readonly NewHeader[];
   readonly #json = new JsonStream();
   readonly #text = new Utf8Stream(true);
-  readonly #lines: LineSplitter;
+  readonly #lines: LineSplitter | TextLines;
   /** null until the first JSON value, or the first thing that is not one, has arrived. */
   #format: 'json' | 'text' | null;
   #held: Buffer[] = [];
@@ -78,7 +78,8 @@ export class InputRecords {
     });
     this.#fromText = textReader(options, this.#headers);
     const { delimiter, json, key, keyDelimiter, nullOnEmpty, timestamp = 0 } = options;
-    this.#lines = new LineSplitter(unescaped(delimiter ?? '\\n'));
+    this.#lines =
+      delimiter === undefined ? new TextLines('as-first-line') : new LineSplitter(unescaped(delimiter));
     // Options for splitting a line imply text input.
     const splits = nullOnEmpty || [delimiter, key, keyDelimiter].some((option) => option !== undefined);
     this.#format = json && !splits ? null : 'text';
@@ -189,7 +190,7 @@ export class InputRecords {
     }
   }
 
-  /** Unless `-D` sets the delimiter, a byte order mark and a carriage return before a line feed are not data. */
+  /** Unless `-D` sets the delimiter, a byte order mark and the carriage return of a line end are not data. */
   *#textRecords(chunk: Buffer, isLast: boolean, nowMs: number): Generator<InputRecord> {
     const isRaw = this.#options.delimiter !== undefined;
     // A blank line is not JSON, so it cannot be a value that is encoded.
@@ -204,9 +205,14 @@ export class InputRecords {
           line,
           'sent as text, because --json reads records only if the input begins with one, and without -k, -K and -Z',
         );
-      const own = !isRaw && bytes.at(-1) === CARRIAGE_RETURN ? bytes.subarray(0, -1) : bytes;
-      if (skipsBlanks && own.every((byte) => byte === SPACE || byte === TAB)) continue;
-      yield this.#fromText(own, this.#options.timestamp ?? nowMs, line);
+      if (!isRaw && bytes.includes(CARRIAGE_RETURN))
+        this.#warnOnce(
+          'return',
+          line,
+          'a carriage return is sent as data, because the first line ends in a line feed',
+        );
+      if (skipsBlanks && bytes.every((byte) => byte === SPACE || byte === TAB)) continue;
+      yield this.#fromText(bytes, this.#options.timestamp ?? nowMs, line);
     }
   }
 

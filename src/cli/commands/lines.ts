@@ -41,3 +41,41 @@ export class LineSplitter {
     return rest.length === 0 ? [] : [rest];
   }
 }
+
+const [LF, CR] = [0x0a, 0x0d];
+
+/** Splits text at LF, CR LF and CR. A line is returned as soon as it has ended. */
+export class TextLines {
+  readonly #splitter = new LineSplitter(Buffer.of(LF));
+  /** Whether a CR alone ends a line; null until that is known. */
+  #endsAtCr: boolean | null;
+  #isAfterCr = false;
+
+  /** @param loneCr  `as-first-line`: a CR alone is data, unless the first line ends in one. */
+  constructor(loneCr: 'always' | 'as-first-line' = 'always') {
+    this.#endsAtCr = loneCr === 'always' ? true : null;
+  }
+
+  add(chunk: Buffer): Buffer[] {
+    return this.#splitter.add(this.#endsAtCr === false ? chunk : this.#withLineFeeds(chunk)).map(withoutCr);
+  }
+
+  end(): Buffer[] {
+    return this.#splitter.end().map(withoutCr);
+  }
+
+  #withLineFeeds(chunk: Buffer): Buffer {
+    if (this.#endsAtCr && !this.#isAfterCr && !chunk.includes(CR)) return chunk;
+    const bytes = Buffer.allocUnsafe(chunk.length);
+    let length = 0;
+    for (const byte of chunk) {
+      if (this.#isAfterCr || byte === LF) this.#endsAtCr ??= byte !== LF;
+      const isLineEnd = byte === CR && this.#endsAtCr !== false;
+      if (!(this.#isAfterCr && byte === LF)) bytes[length++] = isLineEnd ? LF : byte;
+      this.#isAfterCr = isLineEnd;
+    }
+    return bytes.subarray(0, length);
+  }
+}
+
+const withoutCr = (line: Buffer): Buffer => (line[line.length - 1] === CR ? line.subarray(0, -1) : line);

@@ -89,7 +89,7 @@ export function produceCommand(command: Argv): Argv {
       alias: 'D',
       type: 'string',
       describe: 'Separator between records',
-      defaultDescription: 'the end of a line, \\n or \\r\\n',
+      defaultDescription: 'the end of a line, \\n, \\r\\n or \\r',
     })
     .option('null-on-empty', {
       alias: 'Z',

@@ -55,8 +55,7 @@ export class LineReader {
   /** @throws JavaError  for a line that lacks a required separator */
   take(bytes: Uint8Array): LineRecord {
     this.#line++;
-    const whole = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    const line = whole[whole.length - 1] === 13 ? whole.subarray(0, -1) : whole;
+    const line = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     const [headers, afterHeaders] = this.#cut(line, line, 'parse.headers', 'headers.delimiter');
     const [key, value] = this.#cut(line, afterHeaders, 'parse.key', 'key.separator');
     return {

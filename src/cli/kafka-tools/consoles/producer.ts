@@ -4,7 +4,7 @@ import type { Cluster } from '../../../client/cluster';
 import { AuthenticationError, ResponseError } from '../../../client/errors';
 import { type ProducedRecord, Producer } from '../../../client/produce/producer';
 import { unappliedWarning } from '../../../client/unapplied-settings';
-import { LineSplitter } from '../../commands/lines';
+import { TextLines } from '../../commands/lines';
 import { exceptionText, JavaError, traceText } from '../java/errors';
 import { isEnabled, warnOfUnapplied } from '../shell/client-settings';
 import {
@@ -191,7 +191,7 @@ async function sendAll(
   isSync: boolean,
   terminal: Terminal,
 ): Promise<void> {
-  const lines = new LineSplitter(Buffer.from('\n'));
+  const lines = new TextLines();
   const send = async (some: readonly Uint8Array[]): Promise<void> => {
     const records: ProducedRecord[] = [];
     try {

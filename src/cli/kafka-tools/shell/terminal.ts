@@ -1,5 +1,5 @@
 /** The standard streams of a tool. */
-import { LineSplitter } from '../../commands/lines';
+import { TextLines } from '../../commands/lines';
 import { tell, write } from '../../commands/output';
 
 export interface Terminal {
@@ -43,7 +43,7 @@ export function padded(cells: readonly (string | number)[], widths: readonly num
 
 /** The lines of standard input, read on demand. */
 export async function* inputLines(terminal: Terminal): AsyncGenerator<string, void> {
-  const splitter = new LineSplitter(Buffer.from('\n'));
+  const splitter = new TextLines();
   const texts = (lines: readonly Uint8Array[]): string[] => lines.map((line) => Buffer.from(line).toString());
   for await (const chunk of terminal.input) yield* texts(splitter.add(Buffer.from(chunk)));
   yield* texts(splitter.end());

@@ -29,6 +29,16 @@ test('lines of Windows: neither the carriage return nor the byte order mark is d
   expect(values(['one\r'], { delimiter: '\\n' })).toEqual(['one\r']);
 });
 
+test('lines may end in a carriage return alone, and one within a line is reported', () => {
+  for (const bytes of [Buffer.from('a\rb\r\rc\r'), Buffer.from('\ufeffa\rb\r\n\nc', 'utf16le')])
+    expect([values(bytes), warnings]).toEqual([['a', 'b', '', 'c'], []]);
+  expect(values(Buffer.from('{"value":"a"}\r{"value":"b"}\r'), { json: true })).toEqual(['a', 'b']);
+  expect([values(['a', 'b\rc']), warnings]).toEqual([
+    ['a', 'b\rc'],
+    [expect.stringMatching(/^Line 2: a carriage/)],
+  ]);
+});
+
 test('text with the byte order mark of UTF-16 becomes UTF-8, unless -D sets the delimiter', () => {
   const little = Buffer.from('\ufeffa\r\nb', 'utf16le');
   for (const bytes of [little, Buffer.from(little).swap16()]) {

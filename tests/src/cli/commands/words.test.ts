@@ -1,5 +1,5 @@
 // Parsers and formats of the command line: places in a log, formats of records, lines, tables.
-import { LineSplitter } from '../../../../src/cli/commands/lines';
+import { LineSplitter, TextLines } from '../../../../src/cli/commands/lines';
 import { errorText, jsonText, tableText } from '../../../../src/cli/commands/output';
 import { parsePoint } from '../../../../src/cli/commands/points';
 import { recordFormat, unescaped } from '../../../../src/cli/commands/record-format';
@@ -154,3 +154,21 @@ test('errors: one line for those with a code, the stack for others', () => {
   expect(errorText(Object.assign(new Error('no'), { code: 'X' }))).toBe('pyralog: no\n');
   expect(errorText(new Error('no'))).toMatch(/^pyralog: Error: no\n {4}at /);
 });
+
+test.each(['always', 'as-first-line'] as const)(
+  'every mixture of line ends is split alike wherever it is cut: %s',
+  (mode) => {
+    for (let number = 0; number < 3 ** 5; number++) {
+      const text = `${number
+        .toString(3)
+        .padStart(5, '0')
+        .replace(/./g, (digit) => 'a\r\n'[Number(digit)]!)}z`;
+      const expected = text.split(mode === 'always' || /^a*\r[^\n]/.test(text) ? /\r\n|\r|\n/ : /\r?\n/);
+      for (let cut = 0; cut < text.length; cut++) {
+        const lines = new TextLines(mode);
+        const found = [text.slice(0, cut), text.slice(cut)].flatMap((part) => lines.add(Buffer.from(part)));
+        expect([text, ...found, ...lines.end()].join()).toBe([text, ...expected].join());
+      }
+    }
+  },
+);
