@@ -1,32 +1,53 @@
-// The JavaScript examples of README.md run as they are shown, by Node alone, with the package installed.
+// The examples of README.md run as they are shown, with the package installed, and against the demo that it offers.
 import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
 import { makePackageFolder, type PackageFolder, runIn } from '../support/package-folder';
 
-const examples = [...readFileSync('README.md', 'utf8').matchAll(/```js\n([\s\S]*?)```/g)].map(
-  ([, text]) => text!,
-);
+const readme = readFileSync('README.md', 'utf8');
+const examples = [...readme.matchAll(/```js\n([\s\S]*?)```/g)].map(([, text]) => text!);
 let folder: PackageFolder;
+let demo: BrokerProcess;
 
-beforeAll(() => {
+beforeAll(async () => {
   folder = makePackageFolder({ types: false });
+  demo = await startBrokerProcess({
+    args: ['--demo', '--port', '0', '--admin-port', '0', '--registry-port', '0'],
+  });
 });
-afterAll(() => folder.remove());
+afterAll(async () => {
+  await demo.stop();
+  folder.remove();
+});
 
 function run(name: string, text: string): string {
   return runIn(folder, process.execPath, folder.write(name, text));
 }
 
-test('a kafkajs producer, with the address of a broker in the place of localhost:9092', () => {
+const shell = (line: string): string =>
+  runIn(
+    folder,
+    'sh',
+    '-c',
+    `${line.replace('npx pyralog', `"${process.execPath}" "${resolve('dist/pyralog.js')}"`)} -b ${demo.address}`,
+  );
+
+test('the commands print what is shown, and the record of the kafkajs example follows theirs', () => {
+  const lines = /```console\n(.*?)```/s.exec(readme)![1]!.split('\n');
+  const commands = lines.filter((line) => line.startsWith('$ ')).map((line) => line.slice(2));
+  const shown = lines.filter((line) => !line.startsWith('$ ')).join('\n');
+  expect(commands.map(shell).join('')).toBe(shown);
+
   const example = examples.find((text) => text.includes('kafkajs'))!;
   expect(example).toContain("'localhost:9092'");
-  const text = [
-    "import { Broker as Own } from 'pyralog';",
-    'const own = await Own.start();',
-    example.replace("'localhost:9092'", 'own.bootstrapServers'),
-    'await own.stop();',
-    "console.log('sent');",
-  ].join('\n');
-  expect(run('kafkajs.mjs', text)).toContain('sent');
+  run('kafkajs.mjs', example.replace('localhost:9092', demo.address));
+  expect(shell(commands.at(-1)!)).toBe(shown.repeat(2));
+});
+
+test('the demo accepts the record of the Python example, in the topic that the example reads', () => {
+  const [, written, value, read] = /\.send\("(.*?)", b"(.*?)"\).*KafkaConsumer\("(.*?)"/s.exec(readme)!;
+  shell(`echo '${value}' | npx pyralog produce ${written} -k python`);
+  expect(shell(`npx pyralog consume ${read} -e -f '%k %v,'`)).toContain(`python ${value},`);
 });
 
 test('the example of an embedded broker prints its address', () => {
