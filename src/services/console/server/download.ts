@@ -1,9 +1,11 @@
 /** Downloads of records: as they are stored, or decoded as JSON Lines or CSV. */
 import { isUtf8 } from 'node:buffer';
 import { recordJson } from '../../../client/consume/record-lines';
+import { isJsonText } from '../../../text/json-check';
 import type { DownloadFormat } from './api';
 import { selectedLogs } from './browse';
 import type { Context } from './context';
+import { CsvTable } from './csv';
 import { Decoder } from './decoder';
 import { ConsoleError, invalid } from './errors';
 import { filterOf, narrowed } from './filter';
@@ -18,53 +20,8 @@ const FORMATS: readonly DownloadFormat[] = ['stored', 'decoded', 'csv'];
 /** A byte can become six characters of two bytes each. */
 const TEXT_FACTOR = 12;
 const PIECE_LENGTH = 64 * 1024;
-const CSV_COLUMNS: readonly string[] = [
-  'topic',
-  'partition',
-  'offset',
-  'timestamp',
-  'key',
-  'value',
-  'headers',
-];
-
-/** A spreadsheet would evaluate such text, also after blanks or in its full-width form. */
-const FORMULA = /^[\s\p{Cc}\p{Cf}]*[=+\-@\uff1d\uff0b\uff0d\uff20]|^[\t\r\n]/u;
-const NUMBER = /^-?\d+(?:\.\d+)?$/;
-
-/** RFC 4180. Every cell is quoted, so that no other separator can start a cell within users' text. */
-export function csvCell(text: string | null): string {
-  if (text === null) return '';
-  return `"${FORMULA.test(text) && !NUMBER.test(text) ? "'" : ''}${text.replaceAll('"', '""')}"`;
-}
-
-/** A row may have line breaks, so it travels as a JSON string. */
-const csvLine = (cells: readonly (string | null)[]): string =>
-  `${JSON.stringify(cells.map(csvCell).join())}\n`;
-
-function cellOf(decoded: Decoded | null): string | null {
-  if (decoded === null) return null;
-  const { bytes, format = formatOf(bytes) } = decoded;
-  return format === 'binary' || !isUtf8(bytes) ? `0x${bytes.toString('hex')}` : bytes.toString();
-}
-
-function csvRow(record: StoredRecord, key: Decoded | null, value: Decoded | null): string {
-  const { headers, offset, partition, timestamp, topic } = record;
-  const date = new Date(timestamp < 0 ? Number.NaN : timestamp);
-  const named = headers.map((header) => ({
-    name: header.key,
-    value: cellOf(header.value && { bytes: header.value }),
-  }));
-  return csvLine([
-    topic,
-    `${partition}`,
-    `${offset}`,
-    Number.isNaN(date.getTime()) ? `${timestamp}` : date.toISOString(),
-    cellOf(key),
-    cellOf(value),
-    headers.length === 0 ? null : JSON.stringify(named),
-  ]);
-}
+/** If none of this many values is a change event, the records are read only once. */
+const PROBED_VALUES = 100;
 
 /** The JSON on one line; null for text and bytes. Stored JSON is checked, since a line must stay one JSON value. */
 function jsonOf(decoded: Decoded | null): Buffer | null {
@@ -72,19 +29,8 @@ function jsonOf(decoded: Decoded | null): Buffer | null {
   const { bytes, format = formatOf(bytes) } = decoded;
   if (format === 'binary' || format === 'text' || !isUtf8(bytes)) return null;
   const text = bytes.toString();
-  const isValid = format === 'json' || format === 'number' ? isJson(text) : true;
+  const isValid = format === 'json' || format === 'number' ? isJsonText(text) : true;
   return isValid ? Buffer.from(text.replace(/[\r\n\t]+/g, ' ')) : null;
-}
-
-function isJson(text: string): boolean {
-  // Parsing a text with millions of values would take more memory than the request has reserved.
-  if (text.length > 256 * 1024) return false;
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function decodedLine(record: StoredRecord, key: Decoded | null, value: Decoded | null): string {
@@ -105,12 +51,33 @@ function decodedLine(record: StoredRecord, key: Decoded | null, value: Decoded |
   });
 }
 
+async function* matches(
+  ranges: Awaited<ReturnType<typeof narrowed>>,
+  filter: ReturnType<typeof filterOf>,
+  context: Context,
+): AsyncGenerator<StoredRecord> {
+  const options = {
+    isBackward: false,
+    showHidden: false,
+    expected: 1_000,
+    isLent: true,
+    waitsForQuota: true,
+    prefilter: filter.prefilter,
+    mayMatch: filter.mayMatch,
+    isExhausted: () => false,
+  };
+  for (const range of ranges)
+    for await (const record of scan(context, { ...range }, options, new Meter()))
+      if (record.kind === 'record' && (await filter.matches(record))) yield record;
+}
+
 /** Leaves out the records of transactions that are aborted or still open. Fails at its end if it may be incomplete. */
 export async function* download(input: Input, context: Context): AsyncGenerator<string> {
   const format = input.choice('format', FORMATS);
   const terms = parseQuery(input.has('query') ? input.text('query') : '');
   const decoder = new Decoder(context, input);
-  const filter = filterOf(terms, decoder, [input.name('topic')], context);
+  const newFilter = () => filterOf(terms, decoder, [input.name('topic')], context);
+  const filter = newFilter();
   const problems: string[] = [];
   const logs = await selectedLogs(input, context, problems);
   if (problems.length > 0) throw new ConsoleError('unavailable', problems[0]!);
@@ -125,6 +92,10 @@ export async function* download(input: Input, context: Context): AsyncGenerator<
       `The record at offset ${offset} exceeds the limit of ${sizeBytesMax} bytes for a download; use pyralog consume --json`,
     );
   };
+  const report = (problem: string): void => {
+    problems[0] ??= problem;
+  };
+  const csv = format === 'csv' ? new CsvTable(report) : null;
   const lineOf = async (record: StoredRecord): Promise<string> => {
     if (record.headerCount > HEADERS_MAX)
       throw invalid(`The record at offset ${record.offset} has more than ${HEADERS_MAX} headers`);
@@ -132,29 +103,27 @@ export async function* download(input: Input, context: Context): AsyncGenerator<
     if (format === 'stored') return recordJson(record);
     const [key, value] = [await decoder.decode(record, 'key'), await decoder.decode(record, 'value')];
     await reserve((key?.bytes.length ?? 0) + (value?.bytes.length ?? 0), record);
-    if (value?.problem !== undefined && problems.length === 0)
-      problems.push(`Some values are not decoded, the first at offset ${record.offset}: ${value.problem}`);
-    return (format === 'csv' ? csvRow : decodedLine)(record, key, value);
+    if (value?.problem !== undefined)
+      report(`Some values are not decoded, the first at offset ${record.offset}: ${value.problem}`);
+    return csv?.row(record, key, value) ?? decodedLine(record, key, value);
   };
-  const options = {
-    isBackward: false,
-    showHidden: false,
-    expected: 1_000,
-    isLent: true,
-    waitsForQuota: true,
-    prefilter: filter.prefilter,
-    mayMatch: filter.mayMatch,
-    isExhausted: () => false,
-  };
-  let piece = format === 'csv' ? csvLine(CSV_COLUMNS) : '';
-  for (const range of await narrowed(selected, terms, context)) {
-    for await (const record of scan(context, range, options, new Meter())) {
-      if (record.kind !== 'record' || !(await filter.matches(record))) continue;
-      piece += await lineOf(record);
-      if (piece.length < PIECE_LENGTH) continue;
-      yield piece;
-      piece = '';
+  const ranges = await narrowed(selected, terms, context);
+  if (csv !== null) {
+    let probed = 0;
+    for await (const record of matches(ranges, newFilter(), context)) {
+      // The second pass fails at such a record, after it has sent those before it.
+      if (record.sizeBytes > sizeBytesMax) break;
+      await reserve(record.sizeBytes, record);
+      csv.addColumnsOf(await decoder.decode(record, 'value'));
+      if (record.value !== null && ++probed === PROBED_VALUES && !csv.hasChanges) break;
     }
+  }
+  let piece = csv?.header() ?? '';
+  for await (const record of matches(ranges, filter, context)) {
+    piece += await lineOf(record);
+    if (piece.length < PIECE_LENGTH) continue;
+    yield piece;
+    piece = '';
   }
   if (piece !== '') yield piece;
   const [missed] = filter.problems?.() ?? [];

@@ -6,8 +6,8 @@ import { parseJson } from '../../../../../src/schema/json';
 import { jsonLines, searchTerm } from '../../../../../src/services/console/page/core/json';
 import type { Payload, RecordRow, SearchLine } from '../../../../../src/services/console/server/api';
 import type { Decodings } from '../../../../../src/services/console/server/common-api';
+import { csvCell } from '../../../../../src/services/console/server/csv';
 import { schemasOf } from '../../../../../src/services/console/server/decoder';
-import { csvCell } from '../../../../../src/services/console/server/download';
 import { Input } from '../../../../../src/services/console/server/input';
 import { calls, streams } from '../../../../../src/services/console/server/routes';
 import { SeededRandom } from '../../../../sim/random';
@@ -185,6 +185,49 @@ test("Apicurio's JSON envelope is read with its schema, and JSON that only resem
   for (const { change } of records.slice(0, 2))
     expect(change?.fields.map(({ after }) => after)).toEqual(['"1970-01-02"', '11.10']);
   expect(records.slice(2).map(({ value }) => value!.problem ?? value!.text)).toEqual(others);
+});
+
+async function downloadOf(topic: string, format: string, values: readonly (string | null)[]) {
+  await simulated.cluster.until(simulated.commands.create!(topic, '[[1]]'));
+  const records = values.map((text) => ({
+    timestamp: 1,
+    key: null,
+    value: text === null ? null : Buffer.from(text),
+  }));
+  await simulated.cluster.until(simulated.append(`${topic}-0`, [buildBatch({ baseOffset: 0, records })]));
+  const text = (await streamed<string>('download', { topic, format })).join('');
+  return text
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+}
+
+test('a large value is downloaded as JSON if it is JSON, and otherwise as a string', async () => {
+  const [valid, invalid] = [`[${'1,'.repeat(150_000)}1]`, `[${'1,'.repeat(150_000)}]`];
+  const lines = await downloadOf('large', 'decoded', [valid, invalid]);
+  expect(lines.map(({ value }) => value.length)).toEqual([150_001, invalid.length]);
+});
+
+test('CSV has the columns of change events, also those that appear late', async () => {
+  const event = (op: string, before: object | null, after: object | null): string =>
+    JSON.stringify({ op, source: { table: 't' }, before, after });
+  const lines: string[] = await downloadOf('events', 'csv', [
+    ...Array(120).fill(event('c', null, { id: 1 })),
+    event('d', { id: 1 }, null),
+    null,
+    event('u', null, { id: null, note: '=a"b' }),
+  ]);
+  expect([lines[0]!, ...lines.slice(-4)].map((line) => line.split(',').slice(-5).join())).toEqual([
+    '"operation","table","after.id","after.note","before.id"',
+    '"create","t","1",,',
+    '"delete","t",,,"1"',
+    ',,,,',
+    `"update","t",,"'=a""b",`,
+  ]);
+  const dense = event('c', null, { id: Array(60_000).fill(1) });
+  await expect(downloadOf('dense', 'csv', [event('c', null, { id: 1 }), dense])).rejects.toThrow(
+    'offset 1 is complete only',
+  );
 });
 
 test.each([
