@@ -40,6 +40,8 @@ export const decodingCases: readonly Case[] = [
       const { tab } = await shop();
       await tab.visit('topics/long?view=fields');
       await tab.counts(tab.rows().filter({ hasText: /p…\s*1234567\s*$/ }), 3);
+      await tab.visit('topics/long?q=1234567');
+      await tab.sees('mark', '1234567');
     },
   },
   {
@@ -48,7 +50,8 @@ export const decodingCases: readonly Case[] = [
     async run({ shop }) {
       const { tab } = await shop();
       await tab.visit('topics/wrapped?q=11.10');
-      await tab.sees('mark', '11.10');
+      await tab.sees(tab.rows(), '11.10');
+      assert.equal((await tab.rows().textContent())!.split('11.10').length, 2, 'the value is shown once');
       await tab.inspect('match');
       assert.equal(await drag(tab, 'th', 60), 60);
       await tab.rows().click();
@@ -68,6 +71,47 @@ export const decodingCases: readonly Case[] = [
       const [name, content] = await download(tab, 'Download');
       assert.equal(name, 'wrapped.csv');
       assert.match(content, /^"topic",.*\r\n"wrapped","0","0",".*","'=1\+1","\{""price"":11\.10,.*\r\n$/);
+    },
+  },
+  {
+    name: 'decoding: an edited record keeps its framing, unless another is chosen',
+    seed: [
+      {
+        id: 900,
+        subject: 'framed-value',
+        schema: '{"type":"record","name":"Row","fields":[{"name":"n","type":"int"}]}',
+      },
+      {
+        topic: 'framed',
+        key: 'k',
+        valueBase64: 'Ag==',
+        headers: [{ name: 'apicurio.value.globalId', valueBase64: 'AAAAAAAAA4Q=' }],
+      },
+    ],
+    async run({ shop }) {
+      const { tab } = await shop();
+      const edit = async (n: number): Promise<string> => {
+        await tab.visit(`topics/framed?q=value.n:${n}`);
+        await tab
+          .rows()
+          .filter({ hasText: `{n: ${n}}` })
+          .click();
+        await tab.click('Edit and resend');
+        await tab.page
+          .getByLabel('Value', { exact: true })
+          .last()
+          .fill(`{"n":${n + 1}}`);
+        return tab.page.getByLabel('Framing of value').inputValue();
+      };
+      assert.equal(await edit(1), 'apicurio-header');
+      await tab.inspect('framing');
+      await tab.click('Send');
+      await tab.sees('.toast', 'Wrote offset 1');
+      assert.equal(await edit(2), 'apicurio-header');
+      await tab.choose('Framing of value', "Confluent's prefix");
+      await tab.click('Send');
+      await tab.sees('.toast', 'Wrote offset 2');
+      assert.equal(await edit(3), 'confluent');
     },
   },
   {

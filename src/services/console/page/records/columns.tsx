@@ -13,6 +13,7 @@ export type View = 'values' | 'fields' | 'changes';
 /** The columns are chosen from this many rows. */
 const SAMPLE_ROWS = 100;
 const FIELDS_MAX = 16;
+const VISIBLE_LENGTH = 100;
 const CHARACTER_WIDTH = 7.3;
 
 const KINDS = {
@@ -82,9 +83,22 @@ function fieldColumns(sample: readonly RecordRow[]): Column<RecordRow>[] {
   ];
 }
 
+/** A value whose match lies beyond what its cell can show begins near that match. */
+function Value({ row: { match, value } }: { row: RecordRow }) {
+  if (match?.place !== 'value' || value?.text.slice(0, VISIBLE_LENGTH).includes(match.text))
+    return <InlinePayload payload={value} />;
+  return (
+    <code>
+      {oneLine(match.before)}
+      <mark>{oneLine(match.text)}</mark>
+      {oneLine(match.after)}
+    </code>
+  );
+}
+
 const valueCell = (row: RecordRow) => (
   <>
-    <Kind row={row} /> {!isMarker(row) && <InlinePayload payload={row.value} />}
+    <Kind row={row} /> {!isMarker(row) && <Value row={row} />}
   </>
 );
 
@@ -126,20 +140,6 @@ function changeColumns(sample: readonly RecordRow[]): Column<RecordRow>[] {
     },
   ];
 }
-
-const MATCH_COLUMN: Column<RecordRow> = {
-  title: 'Match',
-  width: 340,
-  isOptional: true,
-  cell: ({ match }) =>
-    match && (
-      <code title={`In the ${match.place}`}>
-        {oneLine(match.before)}
-        <mark>{oneLine(match.text)}</mark>
-        {oneLine(match.after)}
-      </code>
-    ),
-};
 
 export const hasChanges = (rows: readonly RecordRow[]): boolean =>
   rows.slice(0, SAMPLE_ROWS).some(({ change }) => change !== undefined);
@@ -188,7 +188,6 @@ export function recordColumns(
       cell: (row) => row.offset,
     },
   ];
-  if (sample.some(({ match }) => match)) position.push(MATCH_COLUMN);
   if (view === 'changes') return [...position, ...changeColumns(sample)];
   const key: Column<RecordRow> = {
     title: 'Key',
