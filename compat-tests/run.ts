@@ -1,5 +1,7 @@
 /** Tests real clients against one broker: `npm run compat -- [NAME...] [--except NAME,NAME]`. */
 
+import { debeziumAdviceSuite } from './apicurio-v2/advice';
+import { debeziumEditsSuite } from './apicurio-v2/edits';
 import { debeziumAvroSuite } from './apicurio-v2/suite';
 import { apicurioSuite } from './apicurio-v3/suite';
 import { clusterSuite } from './cluster/suite';
@@ -51,6 +53,8 @@ const suites: readonly Suite[] = [
   connectSuite,
   debeziumSuite,
   debeziumAvroSuite,
+  debeziumEditsSuite,
+  debeziumAdviceSuite,
   apicurioSuite,
   registrySuite,
   pyralogSuite,

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { buildBroker, withRegistry } from '../apicurio-v2/registry';
+import { buildBroker, type RegistryUnderTest, withRegistry } from '../apicurio-v2/registry';
 import { fetchJars, virtualMachine } from '../jvm';
 import { runOk } from '../process';
+import type { Report } from '../report';
 import { type Suite, sourceFolder } from '../suite';
 
 const PERSON = '{"home": {"city": "London"}}';
@@ -18,6 +19,41 @@ const EXPECTED: Readonly<Record<string, string>> = {
   'protobuf found by content': 'file',
 };
 
+/** Topics, each with the settings of its serializers. */
+const FRAMINGS: readonly string[] = [
+  'defaults',
+  'headers,headers.enabled=true',
+  'long-id,id-handler=io.apicurio.registry.serde.Legacy8ByteIdHandler',
+  'indexes,serde.send-indexes=true,serde.read-indexes=true,serde.send-type-ref=false,serde.read-type-ref=false',
+];
+
+async function checkFramings({ bootstrap, url }: RegistryUnderTest, report: Report): Promise<void> {
+  const program = [...virtualMachine('apicurio-v3'), join(sourceFolder('apicurio-v3'), 'Framings.java')];
+  const java = (action: string) =>
+    runOk('java', [...program, action, bootstrap, `${url}/apis/registry/v3`, ...FRAMINGS]);
+  const pyralog = (args: readonly string[], input = '') =>
+    runOk(process.execPath, ['dist/pyralog.js', ...args, '-b', bootstrap, '-r', url], { input });
+  const topics = FRAMINGS.map((words) => words.split(',')[0]!);
+  assert.equal(await java('write'), '');
+  for (const topic of topics) {
+    const copy = (await pyralog(['consume', topic, '-e', '--json'])).replaceAll('first', 'edited');
+    await pyralog(
+      ['produce', topic, '--json', '--key-message=Mixin', '--value-message=Mixin'],
+      `${copy}{"partition":0,"key":{"name":"new"},"value":{"name":"new"}}`,
+    );
+  }
+  const lines = (await java('read')).split('\n');
+  for (const topic of topics)
+    await report.case(`${topic}: the deserializer reads edited and new records like its own`, async () => {
+      const read = lines.filter((line) => line.startsWith(`${topic}: `));
+      assert.match(read[0]!, /Mixin \[first\]$/);
+      assert.deepEqual(
+        read,
+        ['first', 'edited', 'new'].map((name) => read[0]!.replaceAll('first', name)),
+      );
+    });
+}
+
 /** Version 3 of Apicurio's serializers, which its converters wrap, against `/apis/registry/v3`. */
 export const apicurioSuite: Suite = {
   name: 'apicurio',
@@ -29,7 +65,8 @@ export const apicurioSuite: Suite = {
     await fetchJars('apicurio-v3');
   },
   run: ({ report }) =>
-    withRegistry(async ({ url }) => {
+    withRegistry(async (registry) => {
+      const { url } = registry;
       const program = [join(sourceFolder('apicurio-v3'), 'Serdes.java'), `${url}/apis/registry/v3`];
       const output = await runOk('java', [...virtualMachine('apicurio-v3'), ...program], {
         timeoutMs: 240_000,
@@ -39,5 +76,6 @@ export const apicurioSuite: Suite = {
         const line = lines.find((each) => each.startsWith(`${name}: `));
         await report.case(name, async () => assert.equal(line, `${name}: ${result}`));
       }
+      await checkFramings(registry, report);
     }),
 };

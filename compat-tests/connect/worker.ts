@@ -69,6 +69,12 @@ export class Worker {
     await this.untilRunning(name);
   }
 
+  /** Restarts the failed tasks of a connector. The worker refuses that while it rebalances. */
+  async restart(name: string): Promise<void> {
+    const url = `${this.#url}/connectors/${name}/restart?includeTasks=true&onlyFailed=true`;
+    await this.#until(`${name} to restart`, async () => (await fetch(url, { method: 'POST' })).ok);
+  }
+
   async untilRunning(name: string): Promise<void> {
     await this.#until(`${name} to run`, async () => {
       const response = await fetch(`${this.#url}/connectors/${name}/status`);
