@@ -281,7 +281,12 @@ test.each(framings)(
     };
 
     const line = await cli(broker, 'consume', topic, '-e', '--num', '1', '--json');
-    await produce(`${topic}-copy`, Buffer.from(line), '--json', ...options);
+    await produce(
+      `${topic}-copy`,
+      Buffer.from(line),
+      '--json',
+      ...options.filter((option) => !option.includes('-message=')),
+    );
     await produce(`${topic}-edit`, Buffer.alloc(0), '--no-encode');
     await send(`${topic}-edit`, true);
     expect([await storedIn(`${topic}-copy`), await storedIn(`${topic}-edit`)]).toEqual([

@@ -8,7 +8,14 @@ import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
 import type { JsonStyle, ParsedSchema } from '../../schema/format';
 import { framingOf } from '../../schema/frame-writer';
-import { contentOf, type Frame, readFrames, type SchemaName, type Side } from '../../schema/framing';
+import {
+  contentOf,
+  FIRST_MESSAGE,
+  type Frame,
+  readFrames,
+  type SchemaName,
+  type Side,
+} from '../../schema/framing';
 import type { Framing } from '../../text/framing-names';
 import type { ShownRecord } from './record-format';
 import { commandBudget } from './registry-options';
@@ -19,6 +26,8 @@ export type OnUndecodable = (side: Side, message: string) => void;
 interface Decoded {
   readonly json: Buffer;
   readonly framing: Framing;
+  /** Unless it is the first of its Protobuf schema. */
+  readonly message?: string;
 }
 
 const REMEMBERED_MAX = 10_000;
@@ -49,6 +58,8 @@ export class RecordDecoder {
       isValueJson: value !== null,
       keyFraming: key?.framing,
       valueFraming: value?.framing,
+      keyMessage: key?.message,
+      valueMessage: value?.message,
     };
   }
 
@@ -92,6 +103,8 @@ export class RecordDecoder {
     const json = codec.decode(payload, this.style, budget);
     // In JSON a line break is white space.
     const line = Buffer.from(json.replace(/[\r\n]+/g, ' '));
+    if (schema.type === 'PROTOBUF' && codec.recordName !== schema.codec(FIRST_MESSAGE, budget).recordName)
+      return { json: line, framing, message: codec.recordName! };
     if (connect === undefined || schema.type === 'PROTOBUF') return { json: line, framing };
     if (!this.#connectSchemas.has(schema))
       this.#connectSchemas.set(schema, connectSchemaOf(schema.print('resolved', budget)));

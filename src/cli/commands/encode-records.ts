@@ -7,7 +7,6 @@ import { RegistryError } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
 import { findTopicFraming, type SchemaLookup } from '../../client/registry/topic-framing';
 import { LimitError, PayloadError } from '../../schema/errors';
-import type { ParsedSchema } from '../../schema/format';
 import { frameRecord, type TopicFraming } from '../../schema/frame-writer';
 import { FIRST_MESSAGE, type Side } from '../../schema/framing';
 import { JsonSyntaxError, type JsonValue, parseJson } from '../../schema/json';
@@ -38,7 +37,7 @@ export function withSchemaOptions(command: Argv): Argv {
       .option(`${side}-message`, {
         type: 'string',
         describe: 'The name of its Protobuf message',
-        defaultDescription: 'the first',
+        defaultDescription: 'that of the copied record, or the first',
       })
       .option(`${side}-framing`, {
         type: 'string',
@@ -91,16 +90,22 @@ async function loadEncoder(
   const message = argv[`${side}Message`];
   if (message !== undefined && schema.type !== 'PROTOBUF')
     throw new ArgumentError(`--${side}-message: the schema of ${subject} is ${schema.type}, not PROTOBUF`);
-  const indexes =
-    message === undefined ? FIRST_MESSAGE : messageIndexes(schema, `--${side}-message`, message);
-  const codec = schema.codec(indexes, commandBudget('compiling the schema'));
+  const budget = commandBudget('listing the messages');
+  const messages = schema.type === 'PROTOBUF' ? messagesOf((indexes) => schema.codec(indexes, budget)) : null;
+  const named = message === undefined ? null : findMessage(messages!, message);
+  if (typeof named === 'string')
+    throw new ArgumentError(`--${side}-message ${message}: expected one of ${named}`);
   const { guid, id, schema: text } = found;
-  const writer = { id, guid, type: schema.type, text, indexes, recordName: codec.recordName };
   const ofTopic =
     chosen === undefined ? await topicFraming(cluster, lookupIn(schemas, subject), topic, side) : null;
   return (record) => {
+    const stored = record.stored?.[side];
+    // A copy to a schema without the record's message takes the first, if the JSON fits it.
+    const indexes = named ?? messages?.get(stored?.message ?? '') ?? FIRST_MESSAGE;
+    const codec = schema.codec(indexes, commandBudget('compiling the schema'));
+    const writer = { id, guid, type: schema.type, text, indexes, recordName: codec.recordName };
     const payload = codec.encode(parseInput(record[side]!, side), 'readable', commandBudget('encoding'));
-    const requested = chosen ?? record.framings?.[side] ?? null;
+    const requested = chosen ?? stored?.framing ?? null;
     return frameRecord({ ...record, [side]: payload }, side, writer, { requested, topic: ofTopic });
   };
 }
@@ -137,16 +142,6 @@ function parseInput(json: Buffer, side: Side): JsonValue {
     if (error instanceof JsonSyntaxError && side === 'key' && !/^\s*["[{]/.test(text)) return text;
     throw error;
   }
-}
-
-function messageIndexes(schema: ParsedSchema, option: string, wanted: string): readonly number[] {
-  const budget = commandBudget('listing the messages');
-  const found = findMessage(
-    messagesOf((indexes) => schema.codec(indexes, budget)),
-    wanted,
-  );
-  if (typeof found === 'string') throw new ArgumentError(`${option} ${wanted}: expected one of ${found}`);
-  return found;
 }
 
 /** @throws ArgumentError  with the number of the line, after the records before it. */

@@ -8,6 +8,7 @@ import {
   framingFields,
   framingIn,
   isDecodedIn,
+  messageIn,
   recordFields,
   recordOf,
   subjectOf,
@@ -36,7 +37,8 @@ export interface InputOptions {
 /** A record with the number of its line, for error messages. */
 export interface InputRecord extends ProducedRecord {
   readonly line: number;
-  readonly framings?: Readonly<Record<'key' | 'value', Framing | null>>;
+  /** What a decoded record says about its stored form. */
+  readonly stored?: Readonly<Record<'key' | 'value', { framing: Framing | null; message: string | null }>>;
 }
 
 type ToRecord = (bytes: Buffer, timestamp: number, line: number) => InputRecord;
@@ -184,7 +186,11 @@ export class InputRecords {
         line,
       };
       if (!this.#options.encoded?.length) return copy;
-      return { ...copy, framings: { key: framingIn(fields, 'key'), value: framingIn(fields, 'value') } };
+      const storedOf = (side: 'key' | 'value') => ({
+        framing: framingIn(fields, side),
+        message: messageIn(fields, side),
+      });
+      return { ...copy, stored: { key: storedOf('key'), value: storedOf('value') } };
     } catch (error) {
       throw new InputError(line, (error as Error).message);
     }

@@ -13,15 +13,22 @@ export interface DecodedParts {
   readonly isValueJson?: boolean;
   readonly keyFraming?: Framing | undefined;
   readonly valueFraming?: Framing | undefined;
+  /** The name of a Protobuf message, which may be left out for the first of its schema. */
+  readonly keyMessage?: string | undefined;
+  readonly valueMessage?: string | undefined;
 }
 
 type PrintedRecord = Partial<ReadRecord> & Omit<ReadRecord, 'isAppendTime' | 'leaderEpoch'> & DecodedParts;
 
 /** A copy needs the framing that decoding has removed, unless the headers tell it or it is the default. */
-function framingMember(record: PrintedRecord, side: Side): string {
-  const framing = side === 'key' ? record.keyFraming : record.valueFraming;
-  if (framing === undefined || framing === (framingInHeaders(record.headers, side) ?? 'confluent')) return '';
-  return `,"${side}Framing":"${framing}"`;
+function framingToPrint(
+  { headers }: PrintedRecord,
+  side: Side,
+  framing: Framing | undefined,
+): Framing | undefined {
+  return framing === undefined || framing === (framingInHeaders(headers, side) ?? 'confluent')
+    ? undefined
+    : framing;
 }
 
 /** One line of JSON. Bytes that are not UTF-8 are in base64 under `keyBase64`, `valueBase64`. */
@@ -33,7 +40,13 @@ export function recordJson(record: PrintedRecord): string {
     members({ topic, partition, offset, timestamp }),
     record.isKeyJson ? `"key":${record.key}` : members(bytesJson('key', record.key)),
     record.isValueJson ? `"value":${record.value}` : members(bytesJson('value', record.value)),
-    members({ headers: headers.map(({ key, value }) => ({ name: key, ...bytesJson('value', value) })) }),
+    members({
+      headers: headers.map(({ key, value }) => ({ name: key, ...bytesJson('value', value) })),
+      keyFraming: framingToPrint(record, 'key', record.keyFraming),
+      keyMessage: record.keyMessage,
+      valueFraming: framingToPrint(record, 'value', record.valueFraming),
+      valueMessage: record.valueMessage,
+    }),
   ];
-  return `{${printableJson(json.join(','))}${framingMember(record, 'key')}${framingMember(record, 'value')}}\n`;
+  return `{${printableJson(json.join(','))}}\n`;
 }

@@ -33,7 +33,7 @@ export const recordFields: readonly string[] = [
   'headers',
 ];
 /** What a decoded record may say about its stored form. */
-export const framingFields: readonly string[] = ['keyFraming', 'valueFraming'];
+export const framingFields: readonly string[] = ['keyFraming', 'valueFraming', 'keyMessage', 'valueMessage'];
 /** kcat's names for the timestamp and the value, and what it prints about the source. */
 const kcatFields: readonly string[] = ['ts', 'payload', 'tstype', 'broker'];
 const otherFields: readonly string[] = [...kcatFields, ...framingFields];
@@ -117,6 +117,14 @@ export function framingIn(fields: Fields, side: Side): Framing | null {
   const text = node.kind === 'string' ? textOf(name, node) : '';
   if (isFraming(text)) return text;
   throw unexpected(name, EXPECTED_FRAMING, node);
+}
+
+export function messageIn(fields: Fields, side: Side): string | null {
+  const name = `${side}Message`;
+  const node = fields.get(name);
+  if (node === undefined || node.kind === 'null') return null;
+  if (node.kind === 'string') return textOf(name, node);
+  throw unexpected(name, 'the name of a Protobuf message', node);
 }
 
 /** Whether a key or value is written as JSON. The stored form of a record has only strings. */

@@ -48,6 +48,8 @@ function decodedLine(record: StoredRecord, key: Decoded | null, value: Decoded |
     isValueJson: valueJson !== null,
     keyFraming: key?.framing,
     valueFraming: value?.framing,
+    keyMessage: key?.message,
+    valueMessage: value?.message,
   });
 }
 

@@ -396,7 +396,7 @@ describe('a broker without security', () => {
     );
   });
 
-  test('an edited Protobuf record keeps its message, and loses a header with a schema id', async () => {
+  test('an edited Protobuf record keeps its message, and its header names the new schema', async () => {
     const schema =
       'syntax = "proto3"; package shop; message Item { int32 id = 1; } message Order { int32 id = 1; }';
     await register('proto-value', { schemaType: 'PROTOBUF', schema });
@@ -410,8 +410,8 @@ describe('a broker without security', () => {
       });
     await send('Order');
     expect(await api.call('record', { topic: 'proto', partition: 0, offset: 0 })).toMatchObject({
-      value: { message: 'shop.Order', text: '{"id":7}' },
-      headers: [],
+      value: { message: 'shop.Order', text: '{"id":7}', framing: 'confluent-header' },
+      headers: [{ name: '__value_schema_id' }],
     });
     await expect(send('Bill')).rejects.toThrow('expected one of shop.Item, shop.Order');
   });
