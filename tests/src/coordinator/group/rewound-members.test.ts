@@ -238,3 +238,11 @@ describe('offsets', () => {
     expect(await heartbeat(broker, 'share', { memberId: 'new', memberEpoch: 0 })).toBe('GROUP_ID_NOT_FOUND');
   });
 });
+
+test.each([
+  ['a restart', 'GROUP_ID_NOT_FOUND', undefined],
+  ["a test's reset", 'UNKNOWN_MEMBER_ID', { ...REWOUND, leaderEpoch: 1 }],
+])('after %s, a member of a missing group gets %s', async (_name, expected, floors) => {
+  const broker = await restart(await start(), floors);
+  expect(await heartbeat(broker, 'consumer', { memberId: 'member', memberEpoch: 5 })).toBe(expected);
+});
