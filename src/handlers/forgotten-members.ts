@@ -10,6 +10,9 @@ import type { RequestContext } from './handler';
 
 /** A client that has not joined again within this time may have changed to assigning its partitions itself. */
 const REJOIN_TIMEOUT_MS = 60_000;
+/** How long Kafka Streams gets to leave its group after a rejected commit. */
+const LEAVE_TIMEOUT_MS = 10_000;
+const OFFSET_COMMIT_KEY = 8;
 
 /** Whether the client may be a member from before the data went back in time. */
 export function mayBeForgotten({ broker, connection }: RequestContext, groupId: string): boolean {
@@ -36,7 +39,8 @@ export function memberErrorCode(context: RequestContext, groupId: string, errorC
   const isRejected =
     isGroupMissing || errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.ILLEGAL_GENERATION;
   if (!isRejected || !mayBeForgotten(context, groupId)) return errorCode;
-  context.connection.forgotten = { groupId, atMs: context.broker.host.monotonic.nowMs() };
+  const byCommit = context.header.apiKey === OFFSET_COMMIT_KEY;
+  context.connection.forgotten = { groupId, atMs: context.broker.host.monotonic.nowMs(), byCommit };
   return isGroupMissing ? ErrorCode.UNKNOWN_MEMBER_ID : errorCode;
 }
 
@@ -57,4 +61,12 @@ export function heartbeatResult<Result extends { readonly errorCode: ErrorCode }
  */
 export function mustRejoin({ broker, connection: { forgotten } }: RequestContext, groupId: string): boolean {
   return forgotten?.groupId === groupId && broker.host.monotonic.nowMs() < forgotten.atMs + REJOIN_TIMEOUT_MS;
+}
+
+/**
+ * Whether a commit has just been rejected, upon which Kafka Streams leaves its group and joins again. If a heartbeat is
+ * rejected while it leaves, it loses its subscription and fails for good. An outage makes the two arrive together.
+ */
+export function isLeavingAfterCommit({ broker, connection: { forgotten } }: RequestContext): boolean {
+  return forgotten?.byCommit === true && broker.host.monotonic.nowMs() < forgotten.atMs + LEAVE_TIMEOUT_MS;
 }

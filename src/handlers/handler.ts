@@ -57,7 +57,7 @@ export interface ConnectionInfo {
   turnAwayAtMs?: number;
   /** See `forgotten-members.ts`: the group that has last accepted the client as a member, and the one that has rejected it. */
   joinedGroupId?: string;
-  forgotten?: { readonly groupId: string; readonly atMs: number } | undefined;
+  forgotten?: { readonly groupId: string; readonly atMs: number; readonly byCommit: boolean } | undefined;
   readonly order: Readonly<RequestOrder>;
 }
 

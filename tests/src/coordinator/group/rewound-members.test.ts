@@ -109,6 +109,16 @@ async function join(broker: SimulatedBroker, kind: string, name = 'member'): Pro
 const heartbeat = async (broker: SimulatedBroker, kind: string, member: Identity): Promise<string> =>
   errorName((await HEARTBEATS[kind]!(broker, member)).errorCode);
 
+async function commitAsMember(broker: SimulatedBroker, version: number): Promise<string> {
+  const { topics } = await broker.request(OffsetCommitRequest, OffsetCommitResponse, version, {
+    groupId,
+    memberId: 'member',
+    generationIdOrMemberEpoch: 5,
+    topics: [{ name: 't', partitions: [{ partitionIndex: 0, committedOffset: 9, committedMetadata: '' }] }],
+  });
+  return errorName(topics[0]!.partitions[0]!.errorCode);
+}
+
 const groupsOf = ({ broker }: SimulatedBroker): string[] =>
   Array.from(broker.services.groups.views(), ({ state, type }) => `${type} ${state}`);
 
@@ -201,15 +211,7 @@ describe('offsets', () => {
     'OffsetCommit v%d to a lost group gets %s, which blocks commits for a minute',
     async (version, expected) => {
       const broker = await restart(await start(), REWOUND);
-      const { topics } = await broker.request(OffsetCommitRequest, OffsetCommitResponse, version, {
-        groupId,
-        memberId: 'member',
-        generationIdOrMemberEpoch: 5,
-        topics: [
-          { name: 't', partitions: [{ partitionIndex: 0, committedOffset: 9, committedMetadata: '' }] },
-        ],
-      });
-      expect(errorName(topics[0]!.partitions[0]!.errorCode)).toBe(expected);
+      expect(await commitAsMember(broker, version)).toBe(expected);
       expect(await commitWithoutGeneration(broker)).toBe('UNKNOWN_MEMBER_ID');
       await elapse(broker.world, 60_000);
       expect(await commitWithoutGeneration(broker)).toBe('NONE');
@@ -245,4 +247,17 @@ test.each([
 ])('after %s, a member of a missing group gets %s', async (_name, expected, floors) => {
   const broker = await restart(await start(), floors);
   expect(await heartbeat(broker, 'consumer', { memberId: 'member', memberEpoch: 5 })).toBe(expected);
+});
+
+test('a streams member whose commit was rejected gets time to leave before its heartbeat is rejected', async () => {
+  const broker = await restart(await start(), REWOUND);
+  const send = (memberEpoch: number) => heartbeat(broker, 'streams', { memberId: 'member', memberEpoch });
+  await commitAsMember(broker, 9);
+  expect(await send(5)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+  await elapse(broker.world, 10_000);
+  expect([await send(5), await send(5)]).toEqual(['UNKNOWN_MEMBER_ID', 'UNKNOWN_MEMBER_ID']);
+  await commitAsMember(broker, 9);
+  expect(await send(-1)).toBe('UNKNOWN_MEMBER_ID');
+  await commitAsMember(broker, 9);
+  expect(await send((await join(broker, 'streams')).memberEpoch)).toBe('NONE');
 });
