@@ -29,6 +29,7 @@ import { unpackKit } from './kit';
 const NAME = 'testkit-java';
 const PAGE = 'docs/start/java-tests.md';
 const [BOOT_3, BOOT_4] = ['3.5.16', '4.2.0'];
+const BOOT_TOO_OLD = '3.0.13';
 const GRADLE = 'gradle=9';
 /** What the scripts of Maven and Gradle call. */
 const PROGRAMS = 'java mvn sh bash basename cat dirname expr ls readlink sed tr uname which xargs'.split(' ');
@@ -67,7 +68,7 @@ function newProject(name: string, sources: readonly string[]): string {
   return project;
 }
 
-async function maven(report: Report, project: string, boot: string, artifact: string): Promise<void> {
+function writePom(project: string, boot: string, artifact: string): void {
   const starter = (name: string): string => `org.springframework.boot:spring-boot-starter${name}`;
   const libraries = {
     'pyralog-junit': [
@@ -75,9 +76,9 @@ async function maven(report: Report, project: string, boot: string, artifact: st
       'org.junit.platform:junit-platform-launcher',
       'org.apache.kafka:kafka-clients',
     ],
-    [BOOT_3]: [starter(''), 'org.springframework.kafka:spring-kafka', starter('-test')],
-    [BOOT_4]: [starter('-kafka'), starter('-test')],
-  }[artifact === 'pyralog-junit' ? artifact : boot]!.map((id) => {
+    3: [starter(''), 'org.springframework.kafka:spring-kafka', starter('-test')],
+    4: [starter('-kafka'), starter('-test')],
+  }[artifact === 'pyralog-junit' ? artifact : boot[0]!]!.map((id) => {
     const [group, name] = id.split(':');
     return `<dependency><groupId>${group}</groupId><artifactId>${name}</artifactId></dependency>`;
   });
@@ -89,8 +90,30 @@ async function maven(report: Report, project: string, boot: string, artifact: st
     join(project, 'pom.xml'),
     `<project><modelVersion>4.0.0</modelVersion><parent>${parent}</parent><artifactId>shop</artifactId>\n${fromPage}</project>\n`,
   );
-  const args = ['-B', '-q', '--strict-checksums', `-Dmaven.repo.local=${localRepository}`, 'test'];
-  await runTests(report, project, 'mvn', args, 'target/surefire-reports');
+}
+
+const MAVEN_TEST = ['-B', '-q', '--strict-checksums', `-Dmaven.repo.local=${localRepository}`, 'test'];
+
+async function maven(report: Report, project: string, boot: string, artifact: string): Promise<void> {
+  writePom(project, boot, artifact);
+  await runTests(report, project, 'mvn', MAVEN_TEST, 'target/surefire-reports');
+}
+
+async function checkOldBoot(): Promise<void> {
+  const cwd = newProject('old', ['old']);
+  writePom(cwd, BOOT_TOO_OLD, 'pyralog-spring-dropin');
+  const failure = async (): Promise<string> => {
+    const { code, stdout } = await run('mvn', MAVEN_TEST, { cwd, env, timeoutMs: 300_000 });
+    assert.equal(code, 1, stdout);
+    return stdout;
+  };
+  assert.match(await failure(), /dropin needs .*Spring Boot 3\.3.* this project has 3\.0\./);
+  const test = join(cwd, 'src/test/java/kit/OldBootTest.java');
+  writeFileSync(
+    test,
+    readFileSync(test, 'utf8').replace('@EmbeddedKafka', '@pyralog.spring.EmbeddedPyralog'),
+  );
+  assert.match(await failure(), /@EmbeddedPyralog needs .*Spring Boot 3\.2.* this project has 3\.0\./);
 }
 
 async function gradle(report: Report): Promise<void> {
@@ -163,6 +186,7 @@ const parts: Readonly<Record<string, (report: Report) => Promise<void>>> = {
   boot3: (report) =>
     maven(report, newProject('boot3', [...SPRING_TESTS, 'dropin']), BOOT_3, 'pyralog-spring-dropin'),
   dropin: (report) => maven(report, newProject('dropin', ['dropin']), BOOT_4, 'pyralog-spring-dropin'),
+  old: (report) => report.case('an unsupported release of Spring Boot is named', checkOldBoot, 600_000),
   gradle,
 };
 

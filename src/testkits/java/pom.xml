@@ -44,6 +44,10 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+    </dependency>
     <!-- Spring's annotations refer to it, and javac warns if it is missing. -->
     <dependency>
       <groupId>com.google.code.findbugs</groupId>

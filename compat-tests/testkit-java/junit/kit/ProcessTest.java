@@ -88,6 +88,23 @@ class ProcessTest {
     }
 
     @Test
+    void anExecutableThatCannotStartIsReplacedByNode(@TempDir Path cache, @TempDir Path bin) throws Exception {
+        Map<String, String> env = Map.of("PYRALOG_CACHE", cache.toString(), "PATH", bin.toString());
+        Path executable = kill(runner("kafka-clients", env));
+        Path node = Path.of(System.getenv("TEST_NODE"));
+        // A missing dynamic loader, a missing library, and a crash.
+        for (String script : List.of("#!/absent/loader", "#!/bin/sh\nexit 127", "#!/bin/sh\nkill -9 $$")) {
+            Files.delete(executable);
+            assertTrue(Files.writeString(executable, script + "\n").toFile().setExecutable(true));
+            String error = new String(runner("kafka-clients", env).getErrorStream().readAllBytes());
+            assertTrue(error.matches("(?s).*executable does not run on this system.*It needs Node 20.*"), error);
+            Path link = Files.createSymbolicLink(bin.resolve("node"), node);
+            assertEquals(node.toRealPath(), kill(runner("kafka-clients", env)));
+            Files.delete(link);
+        }
+    }
+
+    @Test
     void withoutTheExecutableAndNodeItSaysWhatToDo() throws Exception {
         String error = new String(runner("pyralog-executable", Map.of()).getErrorStream().readAllBytes());
         assertTrue(error.contains("on the class path, or Node 20 or newer on the PATH"), error);

@@ -81,14 +81,27 @@ class AttributesTest {
     }
 
     @Test
+    void attributesWithoutEffectGetAWarning() {
+        with(Map.of("zookeeperPort", 2181, "zkSessionTimeout", 1, "zkConnectionTimeout", 1, "count", 10), broker ->
+                assertThat(broker.pyralog().warnings()).hasSize(4).contains(
+                        "The attribute zookeeperPort has no effect: Pyralog has no ZooKeeper.",
+                        "count=10 is out of range, so 9 brokers are started."));
+    }
+
+    @Test
+    void withoutKraftAPortThatIsTakenFailsTheStart() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            int port = taken.getLocalPort();
+            assertThatThrownBy(() -> with(Map.of("ports", new int[] {port}, "kraft", false), broker -> { }))
+                    .hasMessageContaining(String.valueOf(port));
+        }
+    }
+
+    @Test
     void whatCannotBeAppliedIsRejected() {
         Map.<Map<String, Object>, String>of(
-                Map.of("zookeeperPort", 2181), "Remove the attribute zookeeperPort: Pyralog has no ZooKeeper",
-                Map.of("zkSessionTimeout", 1), "Remove the attribute zkSessionTimeout",
+                properties("num.partition=3"), "did you mean num.partitions?",
                 Map.of("count", 2, "ports", new int[] {9092}), "expected one for each of 2 brokers",
-                Map.of("count", 2, "ports", new int[] {9092, 9094}), "expected all 0, or consecutive ports",
-                Map.of("count", 2, "brokerProperties", new String[] {"listeners=A://:9092"}), "cannot share a port",
-                Map.of("ports", new int[] {9092}, "brokerProperties", new String[] {"listeners=A://:1"}), "contradicts",
                 Map.of("brokerPropertiesLocation", "classpath:absent"), "Cannot read brokerPropertiesLocation",
                 Map.of("topics", new String[] {"no spaces"}), "no spaces",
                 properties("num.partitions=many"), "num.partitions")

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /** The child process. It exits when its standard input closes, which the system does when this JVM ends. */
 final class BrokerProcess {
@@ -20,25 +21,50 @@ final class BrokerProcess {
     /** The broker gives itself 10 s. */
     private static final int STOP_SECONDS = 15;
     private static final String ERROR_PREFIX = "pyralog: ";
+    private static final String NODE = "Node 20 or newer on the PATH or in PYRALOG_NODE.";
 
     private final Process process;
     private final Thread logReader;
     private final Deque<String> log = new ArrayDeque<>();
+    private final Map<String, Object> ready;
 
-    BrokerProcess(List<String> arguments) {
-        try {
-            List<String> command = new ArrayList<>(Program.command());
-            command.addAll(List.of("start", "--ready-json", "--exit-with-stdin"));
-            for (String argument : arguments) {
-                // Java passes quotation marks to Windows as they are, and Node would remove them.
-                command.add(Program.PLATFORM.startsWith("win32") ? escapeQuotes(argument) : argument);
-            }
-            process = new ProcessBuilder(command).start();
-        } catch (IOException e) {
-            throw new PyralogException("Cannot run the broker: " + e.getMessage() + ". It needs pyralog-executable for "
-                    + Program.PLATFORM + " on the class path, or Node 20 or newer on the PATH or in PYRALOG_NODE.", e);
+    private BrokerProcess(List<String> program, List<String> arguments, Duration timeout) throws IOException {
+        List<String> command = new ArrayList<>(program);
+        command.addAll(List.of("start", "--ready-json", "--exit-with-stdin"));
+        for (String argument : arguments) {
+            // Java passes quotation marks to Windows as they are, and Node would remove them.
+            command.add(Program.PLATFORM.startsWith("win32") ? escapeQuotes(argument) : argument);
         }
+        process = new ProcessBuilder(command).start();
         logReader = daemon("pyralog-log", this::readLog);
+        ready = awaitReady(timeout);
+    }
+
+    /** Returns when the broker is ready. Node takes over if this system cannot run the executable, as on Alpine. */
+    static BrokerProcess start(List<String> arguments, Duration timeout, Consumer<String> warn) {
+        String failure;
+        try {
+            return new BrokerProcess(Program.command(), arguments, timeout);
+        } catch (IOException e) {
+            if (!Program.usesOwnExecutable()) {
+                throw new PyralogException("Cannot run the broker: " + e.getMessage() + "\nIt needs "
+                        + "pyralog-executable for " + Program.PLATFORM + " on the class path, or " + NODE, e);
+            }
+            failure = "The broker's executable does not run on this system: " + e.getMessage();
+        }
+        try {
+            BrokerProcess broker = new BrokerProcess(Program.portable(), arguments, timeout);
+            warn.accept(failure + "\nThe broker runs on Node instead. Set PYRALOG_NODE=node to skip the executable.");
+            return broker;
+        } catch (IOException e) {
+            throw new PyralogException(
+                    failure + "\nThe fallback failed too: " + e.getMessage() + "\nIt needs " + NODE, e);
+        }
+    }
+
+    /** The fields of the ready line. */
+    Map<String, Object> ready() {
+        return ready;
     }
 
     private static String escapeQuotes(String argument) {
@@ -46,8 +72,12 @@ final class BrokerProcess {
         return isLegacy ? argument.replaceAll("(\\\\*)\"", "$1$1\\\\\"") : argument;
     }
 
-    /** Returns the fields of the ready line. The process has ended if this throws. */
-    Map<String, Object> awaitReady(Duration timeout) {
+    /**
+     * The process has ended if this throws.
+     *
+     * @throws IOException if the program has exited without a message of the broker, as for a missing library
+     */
+    private Map<String, Object> awaitReady(Duration timeout) throws IOException {
         FutureTask<String> firstLine = new FutureTask<>(process.inputReader(StandardCharsets.UTF_8)::readLine);
         daemon("pyralog-ready", firstLine);
         boolean isReady = false;
@@ -55,11 +85,15 @@ final class BrokerProcess {
             String line = firstLine.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (line == null) {
                 stop();
-                throw new PyralogException(startFailure());
+                List<String> causes = causes();
+                if (causes.isEmpty()) {
+                    throw new IOException(withLog("it " + state()));
+                }
+                throw new PyralogException(String.join("\n", causes));
             }
-            Map<String, Object> ready = Json.read(line);
+            Map<String, Object> fields = Json.read(line);
             isReady = true;
-            return ready;
+            return fields;
         } catch (TimeoutException | ExecutionException e) {
             throw new PyralogException(withLog("The broker was not ready within " + timeout.toMillis() + " ms"), e);
         } catch (InterruptedException e) {
@@ -72,12 +106,11 @@ final class BrokerProcess {
         }
     }
 
-    private String startFailure() {
-        List<String> causes = log().stream()
+    private List<String> causes() {
+        return log().stream()
                 .filter(line -> line.startsWith(ERROR_PREFIX))
                 .map(line -> line.substring(ERROR_PREFIX.length()))
                 .toList();
-        return causes.isEmpty() ? withLog("The broker " + state()) : String.join("\n", causes);
     }
 
     String state() {

@@ -20,16 +20,23 @@ final class Program {
     private Program() {
     }
 
-    static synchronized List<String> command() throws IOException {
+    /** Whether {@link #command} is the kit's own executable, which {@link #portable} can replace. */
+    static boolean usesOwnExecutable() {
+        return variable("PYRALOG_EXECUTABLE") == null && variable("PYRALOG_NODE") == null
+                && Program.class.getResource(resourceName(PLATFORM, "index")) != null;
+    }
+
+    static List<String> command() throws IOException {
+        if (usesOwnExecutable()) {
+            String name = PLATFORM.startsWith("win32") ? "pyralog.exe" : "pyralog";
+            return List.of(unpack(PLATFORM).resolve(name).toString());
+        }
         String executable = variable("PYRALOG_EXECUTABLE");
-        if (executable != null) {
-            return List.of(executable);
-        }
+        return executable == null ? portable() : List.of(executable);
+    }
+
+    static List<String> portable() throws IOException {
         String node = variable("PYRALOG_NODE");
-        Path own = node == null ? unpack(PLATFORM) : null;
-        if (own != null) {
-            return List.of(own.resolve(PLATFORM.startsWith("win32") ? "pyralog.exe" : "pyralog").toString());
-        }
         Path portable = unpack(PORTABLE);
         if (portable == null) {
             throw new IOException("pyralog-portable is not on the class path");
@@ -49,7 +56,7 @@ final class Program {
     }
 
     /** Returns null if no jar has this program. */
-    private static Path unpack(String name) throws IOException {
+    private static synchronized Path unpack(String name) throws IOException {
         List<String> index;
         try (InputStream in = resource(name, "index")) {
             if (in == null) {
@@ -106,7 +113,11 @@ final class Program {
     }
 
     private static InputStream resource(String name, String file) {
-        return Program.class.getResourceAsStream("/META-INF/pyralog/" + name + "/" + file);
+        return Program.class.getResourceAsStream(resourceName(name, file));
+    }
+
+    private static String resourceName(String name, String file) {
+        return "/META-INF/pyralog/" + name + "/" + file;
     }
 
     /** Not the temporary directory, where another user could plant a program of the same name. */

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 
 /** A broker or a cluster in a child process, which never outlives this JVM. Its addresses never change. */
 public final class PyralogBroker implements Controls, AutoCloseable {
@@ -19,6 +21,7 @@ public final class PyralogBroker implements Controls, AutoCloseable {
     private final Map<String, Object> ready;
     private final String adminToken;
     private final Path folder;
+    private final Set<String> warnings = new CopyOnWriteArraySet<>();
 
     /** One broker of the cluster. A URL is null if its service is off. */
     public record Node(int nodeId, String host, int port, String registryUrl, String restUrl) {
@@ -27,8 +30,9 @@ public final class PyralogBroker implements Controls, AutoCloseable {
     private PyralogBroker(PyralogOptions options, Path folder) throws IOException {
         this.folder = folder;
         adminToken = options.adminToken();
-        process = new BrokerProcess(options.prepare(folder));
-        ready = process.awaitReady(options.startTimeout());
+        options.warnings().forEach(this::warn);
+        process = BrokerProcess.start(options.prepare(folder), options.startTimeout(), this::warn);
+        ready = reportWarnings(process.ready());
     }
 
     public static PyralogBroker start() {
@@ -100,6 +104,21 @@ public final class PyralogBroker implements Controls, AutoCloseable {
         return process.log();
     }
 
+    /** The warnings about options and test controls since the start. They also go to the logger {@code pyralog}. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    private Map<String, Object> reportWarnings(Map<String, Object> response) {
+        Json.list(response.getOrDefault("warnings", List.of()), String.class::cast).forEach(this::warn);
+        return response;
+    }
+
+    private void warn(String message) {
+        warnings.add(message);
+        System.getLogger("pyralog").log(System.Logger.Level.WARNING, message);
+    }
+
     @Override
     public void reset() {
         Controls.super.reset();
@@ -119,6 +138,10 @@ public final class PyralogBroker implements Controls, AutoCloseable {
                     state.isEmpty() ? "no groups, open transactions, rejected records or faults" : state);
         } catch (PyralogException e) {
             text = e.getMessage();
+        }
+        // A warning is logged once, often during an earlier test, and Gradle shows no log by default.
+        for (String warning : warnings) {
+            text += text.contains(warning) ? "" : "\nwarning: " + warning;
         }
         failure.addSuppressed(new Explanation(text));
     }
@@ -142,7 +165,7 @@ public final class PyralogBroker implements Controls, AutoCloseable {
             try (OutputStream out = http.getOutputStream()) {
                 out.write(body);
             }
-            return result(http);
+            return reportWarnings(result(http));
         } catch (IOException e) {
             throw new PyralogException(process.withLog(command + ": the broker " + process.state()), e);
         }

@@ -135,6 +135,9 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
         if (annotation.rest()) {
             result.rest();
         }
+        if (annotation.liveClients()) {
+            result.liveClients();
+        }
         return result.args(annotation.args());
     }
 

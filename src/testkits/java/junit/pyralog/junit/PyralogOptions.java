@@ -5,19 +5,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The options of a broker. By default it is one node, in memory, on free ports of 127.0.0.1. */
 public final class PyralogOptions {
     private final Map<String, String> config = new LinkedHashMap<>();
     private final List<String> seedLines = new ArrayList<>();
     private final List<String> further = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private int nodes = 1;
     private int port;
+    private String nodePorts;
+    private boolean hasLiveClients;
     private Path dataParent;
     private Duration startTimeout = Duration.ofSeconds(60);
 
@@ -30,6 +35,25 @@ public final class PyralogOptions {
     /** The port of the first node; the others take the ports after it. 0 picks free ports. */
     public PyralogOptions port(int first) {
         port = first;
+        nodePorts = null;
+        return this;
+    }
+
+    /** Starts one node on each of these ports. 0 picks a free port. */
+    public PyralogOptions ports(int... ports) {
+        nodes(ports.length).port(ports.length == 1 ? ports[0] : 0);
+        if (ports.length > 1) {
+            nodePorts = Arrays.stream(ports).mapToObj(String::valueOf).collect(Collectors.joining(","));
+        }
+        return this;
+    }
+
+    /**
+     * For an application that stays connected between tests. A reset then clears the broker without restarting it or
+     * rewinding offsets, and advancing the clock keeps the sessions of live consumers.
+     */
+    public PyralogOptions liveClients() {
+        hasLiveClients = true;
         return this;
     }
 
@@ -82,6 +106,16 @@ public final class PyralogOptions {
         return this;
     }
 
+    /** Adds to {@link PyralogBroker#warnings}. It is for adapters that cannot translate all of their options. */
+    public PyralogOptions warning(String message) {
+        warnings.add(message);
+        return this;
+    }
+
+    List<String> warnings() {
+        return warnings;
+    }
+
     Duration startTimeout() {
         return startTimeout;
     }
@@ -106,6 +140,12 @@ public final class PyralogOptions {
                 dataParent == null ? List.of("--memory") : List.of("--data-dir", folder.resolve("data").toString()));
         if (nodes != 1) {
             arguments.addAll(List.of("--nodes", String.valueOf(nodes)));
+        }
+        if (nodePorts != null) {
+            arguments.addAll(List.of("--node-ports", nodePorts));
+        }
+        if (hasLiveClients) {
+            arguments.add("--live-clients");
         }
         if (!config.containsKey("admin.port") && !has("--admin-port")) {
             arguments.addAll(List.of("--admin-port", "0"));

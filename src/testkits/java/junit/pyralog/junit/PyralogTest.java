@@ -36,6 +36,9 @@ public @interface PyralogTest {
 
     boolean rest() default false;
 
+    /** See {@link PyralogOptions#liveClients}. */
+    boolean liveClients() default false;
+
     /** Further arguments for {@code pyralog start}. */
     String[] args() default {};
 }

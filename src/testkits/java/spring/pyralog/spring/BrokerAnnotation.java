@@ -14,7 +14,7 @@ import org.springframework.core.annotation.AnnotationAttributes;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
-import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.util.SystemPropertyUtils;
 import pyralog.junit.PyralogException;
 
 /** Reads the attributes by name, because those of {@code @EmbeddedKafka} differ between its releases. */
@@ -22,33 +22,39 @@ final class BrokerAnnotation {
     private static final List<String> ZOOKEEPER = List.of("zookeeperPort", "zkConnectionTimeout", "zkSessionTimeout");
     private static final List<String> APPLIED = List.of("value", "count", "controlledShutdown", "ports", "partitions",
             "topics", "brokerProperties", "brokerPropertiesLocation", "bootstrapServersProperty", "adminTimeout",
-            "kraft");
+            "kraft", "liveClients");
 
     private BrokerAnnotation() {
     }
 
-    /** Call this before {@link EmbeddedPyralogBroker} is loaded, which would fail with an obscure error. */
-    static void checkSpringKafka() {
-        if (!EmbeddedKafkaBroker.class.isInterface()) {
-            throw new PyralogException("@EmbeddedPyralog needs spring-kafka-test 3.1 (Spring Boot 3.2) or newer");
-        }
-    }
-
     static EmbeddedPyralogBroker brokerOf(Annotation annotation, Function<String, String> placeholders) {
         AnnotationAttributes attributes = AnnotationUtils.getAnnotationAttributes(null, annotation);
-        for (String name : attributes.keySet()) {
-            Object byDefault = AnnotationUtils.getDefaultValue(annotation, name);
-            if (!APPLIED.contains(name) && !Objects.deepEquals(attributes.get(name), byDefault)) {
-                String reason = ZOOKEEPER.contains(name) ? "Pyralog has no ZooKeeper" : "Pyralog does not support it";
-                throw new PyralogException("Remove the attribute " + name + ": " + reason);
-            }
-        }
         int count = attributes.<Integer>getNumber("count");
         String[] topics = Arrays.stream(attributes.getStringArray("topics")).map(placeholders).toArray(String[]::new);
         EmbeddedPyralogBroker broker =
                 new EmbeddedPyralogBroker(count, attributes.<Integer>getNumber("partitions"), topics)
-                        .adminTimeout(attributes.<Integer>getNumber("adminTimeout"))
-                        .brokerProperties(settingsOf(attributes, placeholders));
+                        .adminTimeout(attributes.<Integer>getNumber("adminTimeout"));
+        for (String name : attributes.keySet()) {
+            Object byDefault = AnnotationUtils.getDefaultValue(annotation, name);
+            if (!APPLIED.contains(name) && !Objects.deepEquals(attributes.get(name), byDefault)) {
+                String reason = ZOOKEEPER.contains(name) ? "Pyralog has no ZooKeeper." : "Pyralog does not support it.";
+                broker.warn("The attribute " + name + " has no effect: " + reason);
+            }
+        }
+        if (!(annotation instanceof EmbeddedPyralog own)) {
+            broker.lenient();
+        } else if (own.liveClients()) {
+            broker.liveClients();
+        }
+        // Without an application context, placeholders remain for the system properties to resolve.
+        broker.applyLiveClientsProperty(SystemPropertyUtils.resolvePlaceholders(
+                placeholders.apply("${" + EmbeddedPyralogBroker.LIVE_CLIENTS + ":false}")));
+        broker.kraft(!Boolean.FALSE.equals(attributes.get("kraft")));
+        if (attributes.getBoolean("controlledShutdown")) {
+            broker.brokerProperty("controlled.shutdown.enable", true);
+        }
+        String location = placeholders.apply(attributes.getString("brokerPropertiesLocation"));
+        broker.brokerProperties(settingsOf(placeholders, location, attributes.getStringArray("brokerProperties")));
         int[] ports = (int[]) attributes.get("ports");
         if (!Arrays.equals(ports, new int[] {0})) {
             broker.kafkaPorts(ports);
@@ -57,17 +63,15 @@ final class BrokerAnnotation {
         return property.isBlank() ? broker : broker.brokerListProperty(property);
     }
 
-    private static Map<String, String> settingsOf(
-            AnnotationAttributes attributes, Function<String, String> placeholders) {
+    /** The lines override the resource at the location, which may be blank. */
+    static Map<String, String> settingsOf(Function<String, String> placeholders, String location, String... lines) {
         Properties properties = new Properties();
-        properties.put("controlled.shutdown.enable", String.valueOf(attributes.getBoolean("controlledShutdown")));
-        String location = placeholders.apply(attributes.getString("brokerPropertiesLocation"));
         try {
             if (!location.isBlank()) {
                 PropertiesLoaderUtils.loadProperties(new DefaultResourceLoader().getResource(location))
                         .forEach((key, value) -> properties.put(key, placeholders.apply((String) value)));
             }
-            for (String line : attributes.getStringArray("brokerProperties")) {
+            for (String line : lines) {
                 properties.load(new StringReader(placeholders.apply(line)));
             }
         } catch (IOException e) {

@@ -18,7 +18,7 @@ final class BrokerCustomizerFactory implements ContextCustomizerFactory {
         if (annotation == null) {
             return null;
         }
-        BrokerAnnotation.checkSpringKafka();
+        SpringKafkaVersion.check("@EmbeddedPyralog");
         return new Customizer(annotation);
     }
 

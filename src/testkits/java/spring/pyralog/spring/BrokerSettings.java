@@ -1,38 +1,40 @@
 package pyralog.spring;
 
-import java.nio.file.Path;
-import java.util.Arrays;
+import java.io.File;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import pyralog.junit.PyralogException;
+import java.util.function.Predicate;
 import pyralog.junit.PyralogOptions;
 
-/** Translates the ports and properties of Spring's embedded Kafka, and adds the defaults that it has. */
+/** Translates the properties of Spring's embedded Kafka, and adds the defaults that it has. */
 final class BrokerSettings {
-    private BrokerSettings() {
+    private static final String JAAS_FILE = "java.security.auth.login.config";
+
+    private final Map<String, String> settings = new TreeMap<>();
+    private final PyralogOptions options = new PyralogOptions();
+
+    BrokerSettings(Map<String, String> properties) {
+        properties.forEach((key, value) -> settings.put(key, value.strip()));
     }
 
-    static PyralogOptions optionsOf(int[] ports, int partitions, Map<String, String> properties) {
+    /** The arguments are those of {@link BrokerListeners}, and the default number of partitions. */
+    PyralogOptions toOptions(int[] ports, boolean needsPorts, int partitions) {
         int count = ports.length;
-        Map<String, String> settings = new TreeMap<>(properties);
-        PyralogOptions options = new PyralogOptions().nodes(count).port(firstPort(ports, settings));
-        String directory = settings.getOrDefault("log.dirs", settings.get("log.dir"));
-        settings.keySet().removeAll(Arrays.asList("port", "log.dirs", "log.dir"));
-        if (directory != null) {
-            if (directory.contains(",")) {
-                throw new PyralogException("log.dirs=" + directory + ": only one data directory is supported");
-            }
-            options.onDisk(Path.of(directory.strip()));
-        }
+        ignore(key -> !key.matches("\\w[^=\\s]*"), "it is not the name of a setting");
+        ignore(key -> key.matches("process\\.roles|controller\\.quorum\\.(voters|bootstrap\\.servers)"),
+                "the kit forms the cluster");
+        ignore(key -> key.matches("(node|broker)\\.id") && (count > 1 || settings.get(key).startsWith("-")),
+                "the brokers are numbered from 0");
         if (count == 1 && !settings.containsKey("broker.id")) {
             settings.putIfAbsent("node.id", "0");
         }
-        // Spring's KRaft broker defines these two listeners, so tests name them without declaring them.
-        String listeners = settings.getOrDefault("listeners", "");
-        if (listeners.contains("EXTERNAL://") && listeners.contains("CONTROLLER://")) {
-            settings.putIfAbsent("listener.security.protocol.map", "EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT");
-            settings.putIfAbsent("controller.listener.names", "CONTROLLER");
-            settings.putIfAbsent("inter.broker.listener.name", "EXTERNAL");
+        options.ports(new BrokerListeners(settings, options::warning).resolve(ports, needsPorts));
+        applyDirectory();
+        // Spring's broker runs in this JVM, and so reads its JAAS file.
+        String protocols = settings.get("listeners") + settings.get("listener.security.protocol.map");
+        if (protocols.contains("SASL_")) {
+            settings.computeIfAbsent(JAAS_FILE, System::getProperty);
         }
         settings.putIfAbsent("num.partitions", String.valueOf(partitions));
         settings.putIfAbsent("group.initial.rebalance.delay.ms", "0");
@@ -42,22 +44,27 @@ final class BrokerSettings {
         return options;
     }
 
-    private static int firstPort(int[] ports, Map<String, String> settings) {
-        for (int node = 1; node < ports.length; node++) {
-            if (ports[node] != (ports[0] == 0 ? 0 : ports[0] + node)) {
-                throw new PyralogException(
-                        "ports " + Arrays.toString(ports) + ": expected all 0, or consecutive ports");
-            }
+    private void ignore(Predicate<String> isIgnored, String reason) {
+        for (String key : settings.keySet().stream().filter(isIgnored).toList()) {
+            settings.remove(key);
+            options.warning(key + " is ignored: " + reason + ".");
         }
-        // As in the releases of Kafka that had this setting, it counts only if nothing else names a port.
-        String port = settings.get("port");
-        if (ports[0] != 0 || port == null || settings.containsKey("listeners")) {
-            return ports[0];
+    }
+
+    private void applyDirectory() {
+        String[] paths = settings.getOrDefault("log.dirs", settings.getOrDefault("log.dir", "")).split(",", 2);
+        settings.keySet().removeAll(List.of("log.dirs", "log.dir"));
+        if (paths.length > 1) {
+            options.warning("Only the first data directory is used, not " + paths[1] + ".");
         }
-        try {
-            return Integer.parseInt(port.strip());
-        } catch (NumberFormatException e) {
-            throw new PyralogException("port=" + port + ": expected a whole number", e);
+        if (paths[0].isEmpty()) {
+            return;
+        }
+        File directory = new File(paths[0].strip());
+        if (directory.mkdirs() || directory.isDirectory() && directory.canWrite()) {
+            options.onDisk(directory.toPath());
+        } else {
+            options.warning("The directory " + directory + " is not writable, so the data is kept in memory.");
         }
     }
 }

@@ -31,7 +31,7 @@ public @interface EmbeddedPyralog {
     /** Sets {@code controlled.shutdown.enable}. */
     boolean controlledShutdown() default false;
 
-    /** One port for each broker: all 0 for free ports, or consecutive numbers. */
+    /** One port for each broker; 0 picks a free one. */
     int[] ports() default {0};
 
     /** The number of partitions of {@link #topics}, and the default of {@code num.partitions}. */
@@ -52,15 +52,18 @@ public @interface EmbeddedPyralog {
     /** The time limit for adding topics, in seconds. */
     int adminTimeout() default 10;
 
-    /** Both values give the same broker, which needs no ZooKeeper and honors {@link #ports}. */
+    /** See {@link pyralog.junit.PyralogOptions#liveClients}. */
+    boolean liveClients() default false;
+
+    /** If false, a port that is taken fails the start. Otherwise the broker uses a free one. */
     boolean kraft() default true;
 
-    /** Any other value is rejected, since there is no ZooKeeper. */
+    /** It has no effect, since there is no ZooKeeper. */
     int zookeeperPort() default 0;
 
-    /** Any other value is rejected, since there is no ZooKeeper. */
+    /** It has no effect, since there is no ZooKeeper. */
     int zkConnectionTimeout() default 18_000;
 
-    /** Any other value is rejected, since there is no ZooKeeper. */
+    /** It has no effect, since there is no ZooKeeper. */
     int zkSessionTimeout() default 18_000;
 }

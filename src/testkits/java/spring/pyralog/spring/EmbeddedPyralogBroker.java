@@ -2,6 +2,7 @@ package pyralog.spring;
 
 import java.lang.annotation.Annotation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,13 +29,21 @@ import pyralog.junit.PyralogOptions;
 
 /** Takes the place of {@code EmbeddedKafkaKraftBroker}. {@link #pyralog} has the test controls. */
 public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
+    /** The property that sets {@link #liveClients} where no attribute can. */
+    static final String LIVE_CLIENTS = "pyralog.liveClients";
+    /** The limit of {@code pyralog start --nodes}. */
+    private static final int NODES_MAX = 9;
     private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofSeconds(60);
 
     private final int count;
     private final int partitions;
     private final Set<String> topics;
     private final Map<String, String> properties = new HashMap<>();
+    private final List<String> warnings = new ArrayList<>();
     private int[] ports;
+    private boolean isKraft = true;
+    private boolean isLenient;
+    private boolean hasLiveClients;
     private String brokerListProperty = "spring.kafka.bootstrap-servers";
     private Duration adminTimeout = Duration.ofSeconds(DEFAULT_ADMIN_TIMEOUT);
     private volatile PyralogBroker broker;
@@ -62,6 +71,32 @@ public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
         return running;
     }
 
+    /** See {@link PyralogOptions#liveClients}. */
+    public EmbeddedPyralogBroker liveClients() {
+        checkNotStarted();
+        hasLiveClients = true;
+        return this;
+    }
+
+    void applyLiveClientsProperty(String value) {
+        Assert.isTrue(value.strip().matches("(?i)true|false"), LIVE_CLIENTS + "=" + value + ": expected true or false");
+        hasLiveClients |= Boolean.parseBoolean(value.strip());
+    }
+
+    /** Settings that cannot be applied get a warning, since they were written for Kafka. */
+    void lenient() {
+        isLenient = true;
+    }
+
+    /** Spring's KRaft broker ignores fixed ports, so its tests also start while those are taken. */
+    void kraft(boolean value) {
+        isKraft = value;
+    }
+
+    void warn(String message) {
+        warnings.add(message);
+    }
+
     void explainFailure(Throwable failure) {
         PyralogBroker running = broker;
         if (running != null) {
@@ -74,16 +109,30 @@ public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
         if (broker != null) {
             return;
         }
-        PyralogOptions options = BrokerSettings.optionsOf(ports, partitions, properties);
-        // Seeds need no admin client, and survive a reset.
-        for (String topic : topics) {
-            options.seed(Map.of("topic", topic, "partitions", partitions, "replicas", count));
-        }
+        PyralogOptions options = options();
         broker = ClientClasses.loadDuring(() -> PyralogBroker.start(options));
         String named = System.getProperty(BROKER_LIST_PROPERTY, brokerListProperty);
         for (String property : List.of(SPRING_EMBEDDED_KAFKA_BROKERS, brokerListProperty, named)) {
             System.setProperty(property, broker.bootstrapServers());
         }
+    }
+
+    private PyralogOptions options() {
+        int nodes = Math.min(count, NODES_MAX);
+        PyralogOptions options =
+                new BrokerSettings(properties).toOptions(Arrays.copyOf(ports, nodes), !isKraft, partitions);
+        warnings.forEach(options::warning);
+        if (nodes < count) {
+            options.warning("count=" + count + " is out of range, so " + nodes + " brokers are started.");
+        }
+        // Seeds need no admin client, and survive a reset.
+        for (String topic : topics) {
+            options.seed(Map.of("topic", topic, "partitions", partitions, "replicas", nodes));
+        }
+        if (isLenient) {
+            options.args("--lenient");
+        }
+        return hasLiveClients ? options.liveClients() : options;
     }
 
     @Override

@@ -64,7 +64,7 @@ final class EmbeddedPyralogExtension implements TestInstancePreConstructCallback
         if (annotation == null) {
             return context.getParent().flatMap(EmbeddedPyralogExtension::brokerOf);
         }
-        BrokerAnnotation.checkSpringKafka();
+        SpringKafkaVersion.check("@EmbeddedPyralog");
         Store store = context.getStore(NAMESPACE);
         return Optional.of(store.getOrComputeIfAbsent(annotation, Running::new, Running.class).broker);
     }

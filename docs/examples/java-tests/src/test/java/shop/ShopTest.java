@@ -19,7 +19,7 @@ import pyralog.spring.EmbeddedPyralogBroker;
     "spring.kafka.producer.transaction-id-prefix=checkout-",
     "spring.kafka.consumer.isolation-level=read-committed",
     "spring.kafka.consumer.auto-offset-reset=earliest"})
-@EmbeddedPyralog(topics = "orders")
+@EmbeddedPyralog(topics = "orders", liveClients = true)
 class ShopTest {
     @Autowired EmbeddedPyralogBroker embedded;
     @Autowired KafkaTemplate<String, String> kafka;
@@ -28,6 +28,7 @@ class ShopTest {
     @Test
     void anOrderIsShippedOnceThoughTheLeaderChanges() {
         PyralogBroker broker = embedded.pyralog();
+        broker.reset();
         int fault = broker.fault(Fault.on("Produce").error("NOT_LEADER_OR_FOLLOWER").times(1));
 
         kafka.executeInTransaction(transaction -> transaction.send("orders", "two shirts"));
