@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"os"
 	"os/exec"
@@ -24,6 +25,11 @@ type Broker struct {
 
 // Args are the arguments of a test control, or its result.
 type Args map[string]any
+
+// LiveClients is the flag of StartBroker for an application that stays connected between subtests.
+// "reset" then clears the broker without restarting it or rewinding offsets, and "advance" keeps the
+// sessions of live consumers.
+const LiveClients = "--live-clients"
 
 // StartBroker starts a broker in memory for one test. The flags go to pyralog start.
 // If the test fails, the broker's explanation is logged.
@@ -48,8 +54,8 @@ func launch(flags ...string) (broker *Broker, stop func() error, err error) {
 	line := "start --memory --port 0 --ready-json --exit-with-stdin --host 127.0.0.1 --test-controls --log-level warn"
 	program := cmp.Or(os.Getenv("PYRALOG_EXECUTABLE"), "pyralog")
 	cmd := exec.Command(program, append(strings.Fields(line), flags...)...)
-	var log bytes.Buffer
-	cmd.Stderr = &log
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
 	// The broker exits when this pipe closes, also if the test process is killed.
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
@@ -65,7 +71,7 @@ func launch(flags ...string) (broker *Broker, stop func() error, err error) {
 	stop = func() error {
 		stdin.Close()
 		if err := cmd.Wait(); err != nil {
-			return fmt.Errorf("%s: %w\n%s", program, err, &log)
+			return fmt.Errorf("%s: %w\n%s", program, err, &stderr)
 		}
 		return nil
 	}
@@ -86,6 +92,11 @@ func (b *Broker) Control(t testing.TB, command string, args Args) Args {
 	var result Args
 	if err := b.post(command, args, &result); err != nil {
 		t.Fatal(err)
+	}
+	warnings, _ := result["warnings"].([]any)
+	for _, warning := range warnings {
+		// t.Log would hide it if this test passes, and the broker does not repeat it for the one that fails.
+		log.Printf("%s: pyralog: %s", t.Name(), warning)
 	}
 	return result
 }

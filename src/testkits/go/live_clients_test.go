@@ -1,0 +1,49 @@
+package orders
+
+import (
+	"context"
+	"log"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// ship sends an order, and expects the client's group to read and commit it at this offset.
+func ship(t *testing.T, client *kgo.Client, offset int64) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	must(t, client.ProduceSync(ctx, kgo.StringRecord("two shirts")).FirstErr())
+	fetches := client.PollFetches(ctx)
+	must(t, fetches.Err())
+	if records := fetches.Records(); len(records) != 1 || records[0].Offset != offset {
+		t.Fatalf("got %v", records)
+	}
+	must(t, client.CommitUncommittedOffsets(ctx))
+}
+
+func TestAnApplicationStaysConnected(t *testing.T) {
+	t.Parallel()
+	broker := StartBroker(t, LiveClients)
+	client := newClient(t, broker, kgo.ConsumerGroup("shipping"), kgo.ConsumeTopics("orders"))
+	for offset := range int64(3) {
+		ship(t, client, offset)
+		broker.Control(t, "reset", nil)
+		broker.Control(t, "advance", Args{"duration": "1m"})
+	}
+}
+
+func TestWithoutLiveClientsAWarningNamesTheFlag(t *testing.T) {
+	var output strings.Builder
+	log.SetOutput(&output)
+	defer log.SetOutput(os.Stderr)
+	broker := StartBroker(t)
+	ship(t, newClient(t, broker, kgo.ConsumerGroup("shipping"), kgo.ConsumeTopics("orders")), 0)
+	broker.Control(t, "advance", Args{"duration": "1m"})
+	if !strings.Contains(output.String(), LiveClients) {
+		t.Fatalf("got %q", &output)
+	}
+}
