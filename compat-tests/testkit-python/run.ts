@@ -49,6 +49,7 @@ async function newProject(name: string, wanted: readonly string[]): Promise<Proj
   mkdirSync(cwd);
   cpSync(join(sourceFolder(NAME), 'project'), cwd, { recursive: true });
   writeExamples('docs/start/python-tests.md', 'python', cwd);
+  cpSync('docs/examples/python-tests', join(cwd, 'tutorial'), { recursive: true });
   const bin = join(cwd, '.venv', 'bin');
   const [tools, python] = [pythonOf(NAME), join(bin, 'python')];
   await runOk(tools, ['-m', 'venv', '--without-pip', '.venv'], { cwd });
@@ -117,6 +118,7 @@ async function checkSmallWheel(report: Report): Promise<void> {
     checkSources(report, project),
     pytest(report, 'small wheel', project, isQuick ? ['-m', 'not slow'] : []),
   ]);
+  await pytest(report, 'tutorial', { ...project, cwd: join(project.cwd, 'tutorial') }, ['./test_orders.py']);
   if (isQuick) await printTimes(project);
 }
 
@@ -138,6 +140,24 @@ async function checkPlatformWheel(report: Report): Promise<void> {
   });
   await pytest(report, 'platform wheel', project, []);
   await printTimes(project);
+  await report.case('platform wheel: Node replaces an executable that cannot start', () =>
+    checkFallback(project),
+  );
+}
+
+async function checkFallback(project: Project): Promise<void> {
+  const executable = join((await runOk('python', SITE_PACKAGES, project)).trim(), 'pyralog/_program/pyralog');
+  const withNode = { ...project, env: { ...project.env, PYRALOG_NODE: process.execPath } };
+  // A crash, a missing library, and a missing dynamic loader.
+  for (const script of ['#!/bin/sh\nkill -9 $$', '#!/bin/sh\nexit 127', '#!/absent/loader']) {
+    writeFileSync(executable, `${script}\n`);
+    const failed = await run('python', ['script.py'], project);
+    assert.match(failed.stderr, /StartError: .*does not run on this system.*\nThe fallback needs Node 20/);
+    const { stdout, stderr } = await run('python', ['-W', 'error', 'script.py'], withNode);
+    assert.match(stdout, /^127\.0\.0\.1:\d+\n$/, stderr);
+    assert.match(stderr, /PyralogWarning: .*\nThe broker runs on Node instead/);
+  }
+  assert.ok((await runOk('pyralog', ['--version'], withNode)).includes(version));
 }
 
 const suite: Suite = {
@@ -147,7 +167,7 @@ const suite: Suite = {
   broker: null,
   prepare: async () => {
     await prepareEnvironment(NAME);
-    if (isQuick) buildWheel(await stagePayload(join(work, 'payload')), 'any', wheels, version);
+    if (isQuick) buildWheel([await stagePayload(join(work, 'payload'))], 'any', wheels, version);
     else await runOk('npm', ['run', '--silent', 'testkits', '--', 'python'], { timeoutMs: 600_000 });
   },
   run: async ({ report }) => {

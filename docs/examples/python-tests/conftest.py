@@ -3,4 +3,4 @@ import pytest
 
 @pytest.fixture(scope="session")
 def pyralog_options() -> dict[str, object]:
-    return {"seed": [{"topic": "orders", "configs": {"max.message.bytes": 1000}}]}
+    return {"live_clients": True, "seed": [{"topic": "orders", "configs": {"max.message.bytes": 1000}}]}

@@ -13,21 +13,28 @@ const NOTICE = /^(?:LICENSE|NODE-LICENSE|licenses\.txt)$/;
 export function buildPython({ executable, payloadDirectory, outDirectory, version }: KitInputs): void {
   for (const name of readdirSync(outDirectory)) if (name.endsWith('.whl')) rmSync(join(outDirectory, name));
   const platform = platformTag(readFileSync(executable), process.platform, process.arch);
-  buildWheel(dirname(executable), platform, outDirectory, version);
-  buildWheel(payloadDirectory, 'any', outDirectory, version);
+  // The JavaScript is the fallback where the executable cannot start.
+  buildWheel([dirname(executable), payloadDirectory], platform, outDirectory, version);
+  buildWheel([payloadDirectory], 'any', outDirectory, version);
 }
 
-/** @param program  A directory with the executable or the payload. */
-export function buildWheel(program: string, platform: string, outDirectory: string, version: string): void {
+/** @param programs  Directories with the executable or the payload. */
+export function buildWheel(
+  programs: readonly string[],
+  platform: string,
+  outDirectory: string,
+  version: string,
+): void {
   const python = buildEnvironment();
   const project = mkdtempSync(join(tmpdir(), 'pyralog-wheel-'));
   try {
     for (const name of ['pyproject.toml', 'hatch_build.py', 'src'])
       cpSync(join(SOURCES, name), join(project, name), { recursive: true });
-    for (const name of readdirSync(program)) {
-      const folder = NOTICE.test(name) ? project : join(project, 'src', 'pyralog', '_program');
-      cpSync(join(program, name), join(folder, name), { recursive: true });
-    }
+    for (const program of programs)
+      for (const name of readdirSync(program)) {
+        const folder = NOTICE.test(name) ? project : join(project, 'src', 'pyralog', '_program');
+        cpSync(join(program, name), join(folder, name), { recursive: true });
+      }
     run(python, ['-m', 'hatchling', 'build', '--target', 'wheel', '--directory', outDirectory], project, {
       PYRALOG_WHEEL_PLATFORM: platform,
       PYRALOG_WHEEL_VERSION: version,

@@ -2,6 +2,16 @@
 
 from ._broker import Broker, Node
 from ._controls import Duration, Fault, Replay
-from ._errors import ControlError, PyralogError, StartError
+from ._errors import ControlError, PyralogError, PyralogWarning, StartError
 
-__all__ = ["Broker", "ControlError", "Duration", "Fault", "Node", "PyralogError", "Replay", "StartError"]
+__all__ = [
+    "Broker",
+    "ControlError",
+    "Duration",
+    "Fault",
+    "Node",
+    "PyralogError",
+    "PyralogWarning",
+    "Replay",
+    "StartError",
+]

@@ -12,8 +12,9 @@ from pathlib import Path
 from typing import Any, TypeAlias
 from urllib.parse import urlsplit
 
+from ._command import with_program
 from ._controls import Controls
-from ._errors import ControlError, PyralogError
+from ._errors import ControlError, PyralogError, warn
 from ._process import BrokerProcess
 from ._seed import Seed, seed_arguments, seed_sources
 
@@ -54,6 +55,8 @@ class Broker(Controls):
             JSON Lines files with them.
         registry: Serves the schema registry at `registry_url`.
         rest: Serves the HTTP API at `rest_url`.
+        live_clients: For an application that stays connected between tests. `reset` then clears the broker
+            without restarting it or rewinding offsets, and `advance` keeps the sessions of live consumers.
         host: The address to listen on.
         port: The port of the first broker; 0 picks free ports.
         data_dir: Stores the data in this directory instead of memory.
@@ -69,6 +72,7 @@ class Broker(Controls):
         seed: Seed | None = None,
         registry: bool = False,
         rest: bool = False,
+        live_clients: bool = False,
         host: str = "127.0.0.1",
         port: int = 0,
         data_dir: _Path | None = None,
@@ -92,6 +96,8 @@ class Broker(Controls):
             arguments += ["--registry-port", "0"]
         if rest:
             arguments += ["--rest-port", "0"]
+        if live_clients:
+            arguments += ["--live-clients"]
         if "admin.port" not in settings and not _has_option(args, "--admin-port"):
             arguments += ["--admin-port", "0"]
         if "PYRALOG_LOG_LEVEL" not in os.environ and not _has_option(args, "--log-level"):
@@ -108,16 +114,20 @@ class Broker(Controls):
         """Returns when clients can connect. Raises `StartError` with the broker's message."""
         if self._running is not None:
             raise PyralogError("The broker is already running")
+        self._running = with_program(self._launch)
+        atexit.register(self.stop)
+        _show_warnings(self._running.ready)
+        return self
+
+    def _launch(self, program: Sequence[str]) -> _Running:
         with ExitStack() as cleanup:
             directory = Path(tempfile.mkdtemp(prefix="pyralog-"))
             cleanup.callback(shutil.rmtree, directory, ignore_errors=True)
             arguments = [*self._arguments, *seed_arguments(self._seeds, directory)]
-            process = BrokerProcess(arguments, directory / "log")
+            process = BrokerProcess(program, arguments, directory / "log")
             cleanup.callback(process.stop)
             ready = process.wait_until_ready(self._start_timeout)
-            self._running = _Running(process, ready, cleanup.pop_all(), os.getpid())
-        atexit.register(self.stop)
-        return self
+            return _Running(process, ready, cleanup.pop_all(), os.getpid())
 
     def stop(self) -> None:
         """Does nothing if the broker is not running, or in a forked child of the process that started it."""
@@ -211,8 +221,15 @@ class Broker(Controls):
             state = f"did not respond: {error}" if code is None else f"has exited with code {code}"
             raise ControlError("\n".join([f"{command}: the broker {state}", *self.log()[-20:]])) from error
         if status == 200:
-            return json.loads(body)
+            result = json.loads(body)
+            _show_warnings(result)
+            return result
         raise ControlError(json.loads(body)["error"] if body.startswith("{") else body.strip())
+
+
+def _show_warnings(response: Mapping[str, Any]) -> None:
+    for message in response.get("warnings", ()):
+        warn(message)
 
 
 def _has_option(args: Sequence[str], name: str) -> bool:

@@ -3,24 +3,42 @@
 import os
 import shutil
 import sys
+from collections.abc import Callable
 from pathlib import Path
+from typing import TypeVar
 
-from ._errors import StartError
+from ._errors import StartError, warn
 
 _PROGRAM = Path(__file__).parent / "_program"
+_Result = TypeVar("_Result")
 
 
-def command() -> list[str]:
-    """Returns the start of a command line that runs `pyralog`."""
+class ProgramError(StartError):
+    """The program could not be run, or has exited without a message of the broker."""
+
+
+def with_program(run: Callable[[list[str]], _Result]) -> _Result:
+    """Calls `run` with the start of a command line for `pyralog`.
+
+    If it raises `ProgramError` for the wheel's executable, it is called again with Node.
+    """
     if chosen := os.environ.get("PYRALOG_EXECUTABLE"):
-        return [chosen]
+        return run([chosen])
     executable = _PROGRAM / ("pyralog.exe" if sys.platform == "win32" else "pyralog")
-    if executable.is_file():
-        return [str(executable)]
     node = os.environ.get("PYRALOG_NODE") or shutil.which("node")
-    if node is None:
+    if executable.is_file():
+        try:
+            return run([str(executable)])
+        except ProgramError as error:
+            failure = f"The broker's executable does not run on this system: {error}"
+        if node is None:
+            raise StartError(
+                f"{failure}\nThe fallback needs Node 20 or newer on the PATH or in PYRALOG_NODE."
+            )
+        warn(f"{failure}\nThe broker runs on Node instead.")
+    elif node is None:
         raise StartError(
             "This wheel of pyralog needs Node 20 or newer, and there is no node on the PATH. "
             "Install the wheel for your platform, which needs no Node, or set PYRALOG_NODE."
         )
-    return [node, str(_PROGRAM / "pyralog.js")]
+    return run([node, str(_PROGRAM / "pyralog.js")])

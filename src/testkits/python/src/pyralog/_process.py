@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ._command import command
+from ._command import ProgramError
 from ._errors import StartError
 
 _FAILURE_PREFIX = "pyralog: "
@@ -43,8 +43,8 @@ else:
 class BrokerProcess:
     """Logs to a file: unlike a pipe, it needs no reader and cannot fill up."""
 
-    def __init__(self, arguments: Sequence[str], log: Path) -> None:
-        line = [*command(), "start", "--ready-json", "--exit-with-stdin", *arguments]
+    def __init__(self, program: Sequence[str], arguments: Sequence[str], log: Path) -> None:
+        line = [*program, "start", "--ready-json", "--exit-with-stdin", *arguments]
         self._log = log
         self._log_start = 0
         with _inputs_lock:
@@ -63,7 +63,7 @@ class BrokerProcess:
         except BaseException as error:
             self._close_input()
             if isinstance(error, OSError):
-                raise StartError(f"Cannot run {line[0]}: {error.strerror}") from error
+                raise ProgramError(f"Cannot run {line[0]}: {error.strerror}") from error
             raise
         finally:
             os.close(reading_end)
@@ -88,17 +88,19 @@ class BrokerProcess:
         if is_late.is_set():
             raise StartError("\n".join([f"The broker was not ready after {timeout} s", *self.log()]))
         if not line:
-            raise StartError(self._failure())
+            raise self._failure()
         try:
             return dict(json.loads(line))
         except (TypeError, ValueError):
             raise StartError(f"Expected the broker's addresses, but it printed {line!r}") from None
 
-    def _failure(self) -> str:
+    def _failure(self) -> StartError:
         code = self._process.wait()
         log = self.log()
         causes = [line.removeprefix(_FAILURE_PREFIX) for line in log if line.startswith(_FAILURE_PREFIX)]
-        return "\n".join(causes or [f"The broker exited with code {code}", *log])
+        if causes:
+            return StartError("\n".join(causes))
+        return ProgramError("\n".join([f"The broker exited with code {code}", *log]))
 
     @property
     def is_running(self) -> bool:
