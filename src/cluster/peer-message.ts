@@ -82,7 +82,7 @@ export function peerCall<Request, Response, Decoded>(
 }
 
 /** A message without a response, which may be lost. See `Peers.tell`. */
-interface PeerNotice<Body, Decoded> {
+export interface PeerNotice<Body, Decoded> {
   send(peers: Pick<Peers, 'tell'>, nodeId: number, body: Body): void;
   /** Encodes the body once, and returns a function that sends it to a node. */
   prepare(peers: Pick<Peers, 'tell'>, body: Body): (nodeId: number) => void;
