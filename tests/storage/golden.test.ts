@@ -17,7 +17,7 @@ import {
   TOPIC,
 } from './store-fixture';
 
-// Release 0.1.0 wrote these directories, and every later version must read them. `UPDATE=1` writes them
+// Release 0.1.0 wrote these directories, and every later version must read them. `UPDATE=format` writes them
 // again, which is only allowed together with a new format version.
 const ROOT = path.join(__dirname, 'testdata', 'format-2');
 const DOCUMENT = path.join(__dirname, '..', '..', 'docs', 'internals', 'storage-format.md');
@@ -131,7 +131,7 @@ function describeStore(store: LogStore, queue: Queue): string {
   return `${lines.join('\n')}\n`;
 }
 
-if (process.env.UPDATE === '1') {
+if (process.env.UPDATE === 'format') {
   rmSync(ROOT, { recursive: true, force: true });
   for (const [name, disk] of makeDirectories()) {
     save(name, disk);

@@ -140,7 +140,7 @@ describe.each(earlierReleases().filter(({ version }) => version !== '0.1.0'))(
     test.each(names)('its %s is served completely', async (name) => {
       const path = join(goldenDirectory!, name);
       const text = await servedText(await OPTIONS[name]!(filesOf(path), join(scratch, version, name)));
-      if (process.env.UPDATE === '1') writeFileSync(`${path}.txt`, text);
+      if (process.env.UPDATE === 'golden') writeFileSync(`${path}.txt`, text);
       expect(text).toBe(readFileSync(`${path}.txt`, 'utf8'));
     });
   },

@@ -261,7 +261,7 @@ async function describeNewerContents(broker: SimulatedBroker): Promise<string> {
 }
 
 function expectAsRecorded(path: string, text: string): void {
-  if (process.env.UPDATE === '1') writeFileSync(`${path}.txt`, text);
+  if (process.env.UPDATE === 'golden') writeFileSync(`${path}.txt`, text);
   expect(withSortedProducers(text)).toBe(
     withSortedProducers(withoutFillers(readFileSync(`${path}.txt`, 'utf8'))),
   );
