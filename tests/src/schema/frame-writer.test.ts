@@ -82,6 +82,8 @@ test('headers keep their order, and name the new schema and encoding', () => {
     header('trace', 'y'),
   ];
   expect(framed(AVRO, {}, headersWith(1, 'JSON')).headers).toEqual(headersWith(7, 'BINARY'));
+  expect(framed({ ...AVRO, type: 'JSON' }, {}, [globalId(1)]).headers).toEqual([globalId(7)]);
+  expect(framed(AVRO, {}, [header('__value_schema_id', '\0'.repeat(5))]).value).toEqual(PAYLOAD);
 });
 
 test("a record gets the Java class of the topic's records if it has their type and names no class", () => {

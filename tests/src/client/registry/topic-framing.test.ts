@@ -16,6 +16,11 @@ const CASES: readonly [topic: string, partitions: (string | null)[][], framing: 
   ['a-tie', [[LONG, SHORT]], 'apicurio'],
   ['another-serializer-since', [times(40, SHORT), times(8, LONG)], 'apicurio'],
   ['mostly-empty-partitions', [[], [], [], [], [], [LONG]], 'apicurio'],
+  [
+    'the-four-longest-partitions',
+    [[SHORT], ...Array(4).fill([null, LONG]), ...Array(6).fill([SHORT])],
+    'apicurio',
+  ],
   ['some-tombstones', [[...times(40, SHORT), ...times(8, LONG), ...times(20, null)]], 'apicurio'],
   ['many-tombstones', [[LONG, ...times(1_100, null)]], 'apicurio'],
 ];
@@ -69,4 +74,16 @@ test.each([...CASES, ['missing', [], null]])('the framing of the topic %s', asyn
     framing && expect.objectContaining({ framing }),
   );
   expect(await findTopicFraming({ cluster, schemas, topic, side: 'key' })).toBeNull();
+});
+
+test('a schema that the registry denies is skipped, and a failure of the registry is reported', async () => {
+  const find = (errorCode: number) =>
+    findTopicFraming({
+      cluster,
+      topic: 'a-tie',
+      side: 'value',
+      schemas: { ...schemas, subjectsOf: () => Promise.reject({ errorCode }) },
+    });
+  expect(await find(40301)).toMatchObject({ framing: 'confluent' });
+  await expect(find(50001)).rejects.toEqual({ errorCode: 50001 });
 });
