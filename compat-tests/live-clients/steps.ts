@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { SeededRandom } from '../../tests/sim/random';
 import type { Scenario } from './scenario';
 
@@ -15,6 +16,8 @@ export interface Step {
 const LOST_COUNTS = [0, 3];
 /** How many are written next. With more than were lost, those positions look valid again. */
 const REFILL_COUNTS = [1, 5];
+/** Clients then have commits waiting, and regard their sessions as expired. */
+const LONG_OUTAGE_MS = 50_000;
 
 /** Faults that every client is meant to retry. */
 const FAULTS = [
@@ -41,6 +44,20 @@ async function loseCluster(
   await scenario.brokers.start();
   await scenario.sendAfterLoss(random.pick(REFILL_COUNTS));
   await scenario.expectAgain(backlogs);
+}
+
+function restoreBackup(scenario: Scenario, random: SeededRandom, outageMs: number): Promise<void> {
+  const { brokers } = scenario;
+  const backup = join(brokers.options.folder, 'backup');
+  rmSync(backup, { recursive: true, force: true });
+  return loseCluster(scenario, random, {
+    save: () => brokers.pyralog('cluster', 'backup', backup, '-b', brokers.bootstrap),
+    async repair() {
+      await delay(outageMs);
+      brokers.wipe();
+      return brokers.pyralog('cluster', 'restore', backup, brokers.dataDirectory);
+    },
+  });
 }
 
 export const STEPS: readonly Step[] = [
@@ -92,21 +109,8 @@ export const STEPS: readonly Step[] = [
       await scenario.expectAgain(backlogs);
     },
   },
-  {
-    name: 'cluster-restore',
-    run(scenario, random) {
-      const { brokers } = scenario;
-      const backup = join(brokers.options.folder, 'backup');
-      rmSync(backup, { recursive: true, force: true });
-      return loseCluster(scenario, random, {
-        save: () => brokers.pyralog('cluster', 'backup', backup, '-b', brokers.bootstrap),
-        repair() {
-          brokers.wipe();
-          return brokers.pyralog('cluster', 'restore', backup, brokers.dataDirectory);
-        },
-      });
-    },
-  },
+  { name: 'cluster-restore', run: (scenario, random) => restoreBackup(scenario, random, 0) },
+  { name: 'long-outage', run: (scenario, random) => restoreBackup(scenario, random, LONG_OUTAGE_MS) },
   {
     // The survivor was down while the backlog was consumed.
     name: 'cluster-recover',
