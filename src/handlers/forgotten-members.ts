@@ -14,8 +14,9 @@ const REJOIN_TIMEOUT_MS = 60_000;
 const LEAVE_TIMEOUT_MS = 10_000;
 const OFFSET_COMMIT_KEY = 8;
 
-/** Whether the client may be a member from before the data went back in time. */
+/** Whether the client may be a member from before the data went back in time, or from before a jump of the clock. */
 export function mayBeForgotten({ broker, connection }: RequestContext, groupId: string): boolean {
+  if (connection.wasEvictedByTest) return true;
   if (connection.joinedGroupId === groupId) return false;
   if (broker.host.idFloors !== undefined) return true;
   // A test's reset for live clients deletes the group of a member that is disconnected at that moment.

@@ -58,6 +58,8 @@ export interface ConnectionInfo {
   /** See `forgotten-members.ts`: the group that has last accepted the client as a member, and the one that has rejected it. */
   joinedGroupId?: string;
   forgotten?: { readonly groupId: string; readonly atMs: number; readonly byCommit: boolean } | undefined;
+  /** A test has advanced the clock past the session of a running member on this connection. */
+  wasEvictedByTest?: boolean;
   readonly order: Readonly<RequestOrder>;
 }
 

@@ -13,6 +13,7 @@ import type { TestWorld } from './storage';
 
 const OPTION = '--live-clients (liveClients in Node and Java, live_clients in Python)';
 const CLIENTS_SHOWN = 5;
+const CLASSIC_HEARTBEAT_KEY = 12;
 
 export interface RunningClientsOptions {
   /** The option `--live-clients`. */
@@ -57,6 +58,8 @@ export class RunningClients {
     if (leftMs <= 0) return 0;
     if (this.options.isLive) return untilMs + leftMs;
     this.#evicted.add(member.link.client);
+    // With the newer protocols, Kafka's errors are fatal for a member that is just fetching its offsets.
+    if (member.heartbeatKey !== CLASSIC_HEARTBEAT_KEY) member.link.connection.wasEvictedByTest = true;
     return 0;
   };
 

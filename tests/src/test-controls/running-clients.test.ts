@@ -5,6 +5,8 @@ import {
   ErrorCode,
   FetchRequest,
   FetchResponse,
+  OffsetFetchRequest,
+  OffsetFetchResponse,
 } from '../../../protocol';
 import { CompressionCode } from '../../../protocol/batch';
 import { type Acl, createAcls, describeAcls } from '../../../src/client/admin/acls';
@@ -341,3 +343,37 @@ describe('without the option', () => {
     expect((await fetch(connect('app'), 'orders', 1)).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE);
   });
 });
+
+// After 30 days its group has expired too.
+test.each(['1m', '30d'])(
+  'a member whose session ends in an advance of %s gets no fatal error',
+  async (duration) => {
+    await start({});
+    await send(app, 'orders', 'a');
+    const member = { groupId: 'shipping', memberId: 'member' };
+    const coordinator = await app.retrying(() => app.coordinator(member.groupId));
+    const sendHeartbeat = (memberEpoch: number) =>
+      coordinator.send(
+        { request: ConsumerGroupHeartbeatRequest, response: ConsumerGroupHeartbeatResponse },
+        {
+          ...member,
+          memberEpoch,
+          rebalanceTimeoutMs: 60_000,
+          subscribedTopicNames: ['orders'],
+          topicPartitions: [],
+        },
+      );
+    const memberEpoch = await waitUntil('the member to join', async () => {
+      const response = await sendHeartbeat(0);
+      return response.errorCode === ErrorCode.NONE && response.memberEpoch;
+    });
+
+    await broker.test.advance(duration);
+    const { groups } = await coordinator.send(
+      { request: OffsetFetchRequest, response: OffsetFetchResponse },
+      { groups: [{ ...member, memberEpoch, topics: null }] },
+    );
+    expect(groups[0]!.errorCode).toBe(ErrorCode.NONE);
+    expect((await sendHeartbeat(memberEpoch)).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  },
+);
