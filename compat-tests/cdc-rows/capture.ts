@@ -101,6 +101,7 @@ export async function capture(
       postgres: await captureTables('postgres', postgresSource(postgres), setting),
       mariadb: await captureTables('mariadb', mariaDbSource(mariaDb, bootstrap), setting),
     };
+    await snapshotAgain(postgresSource(postgres), setting);
     await report.case('TRUNCATE stops a connector whose topic is compacted', () =>
       truncateCompacted(postgresSource(postgres), setting),
     );
@@ -147,6 +148,20 @@ async function untilWritten(worker: Worker, name: string, topic: string): Promis
     admin.disconnect(),
   );
   if (outcome instanceof Error) throw outcome;
+}
+
+/** Adds a new snapshot of the altered table to the topic of the first pipeline. */
+async function snapshotAgain(source: Source, { registry, worker }: Setting): Promise<void> {
+  await worker.connect('again', {
+    ...source.settings('again'),
+    ...settingsOf(PIPELINES[0]!, registry),
+    'table.include.list': 'public.altered,public.finished',
+    'transforms.route.regex': '.*finished',
+    'transforms.route.replacement': 'finished-again',
+    // Connectors with the same topic prefix would wait for each other's JMX names.
+    'custom.metric.tags': 'run=again',
+  });
+  await untilWritten(worker, 'again', 'finished-again');
 }
 
 async function truncateCompacted(source: Source, { registry, worker }: Setting): Promise<void> {

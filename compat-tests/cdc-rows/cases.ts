@@ -19,7 +19,8 @@ function expectationOf(pipeline: Pipeline, table: string): Expectation {
   if (converter === 'string') return warns('cannot be read as rows');
   switch (table) {
     case 'altered':
-      return warns('columns of the table have changed');
+      // The first pipeline takes a new snapshot.
+      return pipeline === PIPELINES[0] ? EQUAL : warns('columns of the table have changed');
     case 'large_arrays':
       return warns('a large array in');
     case 'defaults':

@@ -213,7 +213,7 @@ export class ChangeReader {
     if (fields === null)
       columns.set('(value)', root?.kind === 'array' ? `${jsonBytesOf(root)}` : jsonOf(bytes));
     for (const [name, json] of fields ?? []) if (name !== '__deleted') columns.set(name, json);
-    return { ...deletion, columns };
+    return { ...deletion, columns, isFromDebezium: isFromDebezium && fields !== null };
   }
 
   /** An event removes a copy of its old row and adds a copy of its new one. Any other record is a row of its own. */
