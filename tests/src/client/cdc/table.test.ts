@@ -218,6 +218,49 @@ test.each<[string, [key: Buffer | null, value: Value, partition?: number][], obj
     /no complete snapshot/,
   ],
   ['flattened rows without a key', [[null, json([1])]], [{ '(value)': [1] }], /Without a key/],
+  [
+    'equal rows without a key around a TRUNCATE',
+    [
+      [null, change('c', { n: 1 }, 1)],
+      [null, change('c', { n: 1 }, 3)],
+      [null, change('t', null, 2), 1],
+    ],
+    [{ n: 1 }],
+    /have no key/,
+  ],
+  [
+    'documents with different fields',
+    [
+      [KEY, change('c', { _id: 1 })],
+      [json({ id: 2 }), change('c', { _id: 2, n: 1 })],
+    ],
+    [{ _id: 1 }, { _id: 2, n: 1 }],
+  ],
+  [
+    'fields that are named like those of an event',
+    [[KEY, json({ op: 'add', after: 1 })]],
+    [{ id: 1, op: 'add', after: 1 }],
+  ],
+  ['text that begins like JSON', [[KEY, Buffer.from('{a')]], [{ id: 1, '(value)': '{a' }]],
+  [
+    'a large array that another database has set to null',
+    [
+      [KEY, change('c', { a: ['x'.repeat(300)], b: 1 })],
+      [KEY, change('u', { a: null, b: PLACEHOLDER })],
+    ],
+    [{ a: null, b: 1 }],
+  ],
+  [
+    'a row after a tombstone for two tables',
+    [
+      [KEY, json({ __table: 'a' })],
+      [KEY, json({ __table: 'b' })],
+      [KEY, null],
+      [KEY, json({ __table: 'a' })],
+    ],
+    [{ id: 1, __table: 'a' }],
+    /Several tables share/,
+  ],
   ['a logical message', [[KEY, change('m', null)]], []],
   ['an unreadable value', [[KEY, 'unreadable']], [{ id: 1 }], /could not be decoded/],
   [
