@@ -312,3 +312,11 @@ test('the manifest has the highest schema id and leader epoch, in a form that re
     groupEpoch: 0,
   });
 });
+
+test('a cluster that is restored on other nodes does not know the original ones', async () => {
+  await run(`backup @backup -b ${(await start('data', { nodes: 3 })).address}`);
+  await run('restore @backup @new --node-ids 5');
+  await run(`backup @again -b ${(await start('new', { config: { 'node.id': 5 } })).address}`);
+  const manifest = await readBackupManifest(path('again'));
+  expect([[...metadataOf(manifest).image.brokers.keys()], manifest.voterIds]).toEqual([[5], [5]]);
+});

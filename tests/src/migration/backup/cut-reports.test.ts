@@ -1,6 +1,11 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { zeroUuid } from '../../../../protocol';
+import { NO_FLOORS } from '../../../../src/host/id-floors';
 import { encodeMetadataRecord, type MetadataRecord } from '../../../../src/metadata/records';
 import { attemptCut, newestMetadata } from '../../../../src/migration/backup/cut';
+import { backUpCluster } from '../../../../src/migration/backup/save';
 import type { CommitsReport } from '../../../../src/telemetry/reports';
 import { withReportingCluster } from '../../../support/reporting-cluster';
 
@@ -23,6 +28,7 @@ function metadataWith(topics: Readonly<Record<string, number>>) {
   return {
     clusterId: 'id',
     endOffset: 1,
+    omittedSettings: [],
     records: records.map((one) => encodeMetadataRecord(one).toString('base64')),
   };
 }
@@ -97,4 +103,22 @@ test.each([
       ({ message }) => message,
     ),
   ).toBe(expected);
+});
+
+test('a backup names what its cut still lacks after the timeout', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'pyralog-cut-'));
+  let nowMs = 0;
+  jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  const { problems } = await withReportingCluster(
+    (_nodeId, { action, name }) => {
+      if (action === 'resume') nowMs += 60_000;
+      if (name === 'backup-hold') return { isHeld: true, compactedTopics: [], floors: NO_FLOORS };
+      return name === 'backup-metadata' ? metadataWith({ t: 1, __transaction_state: 1 }) : [];
+    },
+    (cluster) => backUpCluster(cluster, join(folder, 'backup'), () => {}),
+  ).finally(() => rmSync(folder, { recursive: true }));
+  expect(problems).toEqual([
+    expect.stringContaining('t-0 is missing'),
+    expect.stringContaining('Transactions may be incomplete'),
+  ]);
 });

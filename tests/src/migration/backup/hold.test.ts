@@ -39,3 +39,17 @@ test.each([
 test('only brokers that have gone back in time identify a history', () => {
   expect(rewindsOfBrokers([HELD, { ...HELD, floors: { ...NO_FLOORS, producerId: 7 } }])).toEqual([7]);
 });
+
+test('the hold is renewed during the work, and not after it', async () => {
+  const [started, cleared] = [jest.spyOn(globalThis, 'setInterval'), jest.spyOn(globalThis, 'clearInterval')];
+  const actions: unknown[] = [];
+  await withReportingCluster(
+    (nodeId, { action }) => {
+      if (nodeId === 0) actions.push(action);
+      return HELD;
+    },
+    (cluster) => withoutCompaction(cluster, async () => (started.mock.lastCall![0] as () => unknown)()),
+  );
+  expect(actions).toEqual(['begin', 'renew', 'renew', 'end']);
+  expect(cleared).toHaveBeenCalledWith(started.mock.results.at(-1)!.value);
+});
