@@ -100,8 +100,8 @@ export class Verifications {
     const verification = this.#byProducer.get(producerId);
     if (verification === undefined) return;
     // The marker that ends a transaction carries the next transaction's epoch, and may overtake that
-    // transaction's first batch.
-    if (marker !== null && verification.bumpsEpoch && verification.producerEpoch === producerEpoch) return;
+    // transaction's first batch. So may the older one that aborts a transaction of a restored snapshot.
+    if (marker !== null && verification.bumpsEpoch && verification.producerEpoch >= producerEpoch) return;
     this.#byProducer.delete(producerId);
   }
 

@@ -79,6 +79,14 @@ test('a verification ends with a marker, unless that one ended the transaction b
   expect(producer.write(1, 0, next)).toBe('NONE 2');
 });
 
+test('a verification outlasts the marker of a much older transaction, as after a restore', () => {
+  const producer = writer(true);
+  producer.write(0, 0, producer.begin(0, 0));
+  const next = producer.begin(5, 0);
+  expect(producer.end(1)).toBe('NONE 1');
+  expect(producer.write(5, 0, next)).toBe('NONE 2');
+});
+
 test('a verification that no batch has followed is forgotten', () => {
   const producer = writer();
   const verification = producer.begin(0, 0)!;
