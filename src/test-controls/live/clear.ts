@@ -211,7 +211,12 @@ export class Clearing {
   async #deleteRecords(topic: TopicImage): Promise<readonly PartitionOffset[]> {
     const offsets = this.offsets.get(topic.id) ?? [];
     this.offsets.set(topic.id, offsets);
+    const ends: number[] = [];
     await this.operations.onLeaders('delete the records of', topic, (log, { upkeep }, done) => {
+      // Records that are appended but not committed yet must go too. A new leader may lack some.
+      const end = Math.min(ends[log.index] ?? log.endOffset, log.endOffset);
+      ends[log.index] = end;
+      if (log.highWatermark < end) return done([{ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS }]);
       offsets[log.index] = log.highWatermark;
       upkeep.deleteAllRecords(log, (errorCode) => done([{ errorCode }]));
     });

@@ -22,6 +22,7 @@ import {
 import { createTopic } from '../../../src/client/admin/topics';
 import { Cluster } from '../../../src/client/cluster';
 import { Producer } from '../../../src/client/produce/producer';
+import { TransactionSession } from '../../../src/client/produce/transaction-session';
 import { Broker, type BrokerOptions } from '../../../src/embedded';
 import type { TestControls } from '../../../src/test-controls/controls';
 import { say } from '../../../src/test-controls/dispatch';
@@ -39,7 +40,11 @@ function connect(clientId: string): Cluster {
 }
 
 async function start(options: BrokerOptions): Promise<void> {
-  const config = { 'offsets.topic.num.partitions': 1, ...options.config };
+  const config = {
+    'offsets.topic.num.partitions': 1,
+    'transaction.state.log.num.partitions': 1,
+    ...options.config,
+  };
   broker = await Broker.start({ log: 'silent', ...options, config });
   clients = [];
   [admin, app] = [connect('admin'), connect('app')];
@@ -53,13 +58,19 @@ afterEach(async () => {
 const warningsOf = async (command: string, values = {}) =>
   (await say(broker.test as unknown as TestControls, command, values)).warnings;
 
-async function send(client: Cluster, topic: string, value: string): Promise<void> {
+async function send(
+  client: Cluster,
+  topic: string,
+  value: string,
+  transaction?: TransactionSession,
+): Promise<void> {
   const producer = new Producer(client, {
     topic,
     acks: -1,
     compression: CompressionCode.none,
     partition: 0,
     allowAutoTopicCreation: true,
+    transaction,
   });
   await producer.start();
   await producer.write([{ key: Buffer.from(value), value: Buffer.from(value), timestamp: Date.now() }]);
@@ -159,6 +170,25 @@ describe('with live clients', () => {
     expect(order).toEqual(['fetch', 'reset']);
   });
 
+  test('reset aborts open transactions, but gives a connected producer time to commit', async () => {
+    await start({ liveClients: true });
+    const begin = async (client: Cluster, id: string) => {
+      const transaction = await TransactionSession.open(client, id, 600_000);
+      await send(client, 'orders', id, transaction);
+      return transaction;
+    };
+    const killed = connect('killed');
+    await begin(killed, 'killed');
+    await killed.close();
+    const [busy, stuck] = [await begin(connect('busy'), 'busy'), await begin(app, 'stuck')];
+    const warnings = warningsOf('reset');
+    await waitUntil('the first abort marker', async () => (await logs()).orders![1]! > 3);
+    await busy.commit();
+    expect(await warnings).toEqual([expect.stringMatching(/transaction of stuck.*"app"/)]);
+    await expect(stuck.commit()).rejects.toThrow();
+    expect(await logs()).toEqual({ orders: [6, 6] });
+  });
+
   test('a consumer that lags skips the deleted records without an error', async () => {
     await start({ liveClients: true });
     for (const value of ['a', 'b']) await send(app, 'orders', value);
@@ -184,7 +214,9 @@ describe('with live clients', () => {
       expect([await offsetsOf('of-orders'), await offsetsOf('of-unused')]).toEqual([[offset + 1], [1]]);
     }
     const { id } = await admin.topic('unused');
+    await app.close();
     await broker.test.reset();
+    expect((await logs()).orders).toEqual([0, 2]);
     expect((await connect('admin').topic('unused')).id).toBe(id);
   });
 
