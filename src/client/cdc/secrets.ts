@@ -4,14 +4,19 @@ import type { Settings } from './connect-state';
 /** Kafka prints the same in place of a password. */
 export const HIDDEN = '[hidden]';
 
-/** These three match a name whose words are in lower case and separated by dots. */
+/** These patterns match a name whose words are in lower case and separated by dots. */
 const SECRET_NAME =
-  /passw|passphrase|passcode|pwd|secret|credential|jaas|webhook|token\b|user\.?info|(?:api|access|account|private|sas)\.?key|\b(?:pass|pw|creds|sas|jwt)\b|\b(?:auth|authorization|bearer|cookie|keyfile|keytab|license|pin|salt|signature)(?:\.(?:header|value|json|base64))?$|(?:cipher|data|encryption)\.keys$|.key(?:\.(?:base64|content|data|json|pem))?$/;
+  /passw|passphrase|passcode|pwd|secret|credential|jaas|webhook|token\b|user\.?info|(?:api|access|account|app|application|auth|encryption|license|master|private|sas|shared|signing|subscription)\.?key|\b(?:pass|pw|creds|sas|jwt)\b|\b(?:auth|authorization|bearer|cookie|keyfile|keytab|license|pin|salt|signature)(?:\.(?:header|value|json|base64))?$|(?:cipher|data|encryption)\.keys$/;
+const KEY_NAME = /.key(?:\.(?:base64|content|data|json|pem))?$/;
 /** A setting about a secret, such as `basic.auth.credentials.source`. */
 const DESCRIPTIVE_NAME =
   /\.(?:algorithm|arn|class|endpoint|fields?|file|format|location|mechanism|method|mode|ms|name|path|provider|region|seconds|source|type)$|token\.(?:\w+\.)?ur[il]$/;
 const RECORD_KEY_NAME =
-  /\b(?:hash|kafka|message|partition|public|record|routing|row|shard|sort|static)\.key$/;
+  /\b(?:event|hash|kafka|message|partition|public|record|routing|row|shard|sort|static)\.key$/;
+/** Such as `order_key` or `orderKey`, which SQL, lists of fields and quoted rows are full of. */
+const KEY_COLUMN = /\wkey$/i;
+/** Lists of `field:name`, `field:type` or `table:column`, in which `password` is only the name of a field. */
+const FIELD_LIST_NAME = /^transforms\..+\.(?:renames|spec)$|^message\.key\.columns$/;
 /** These are secrets only in the query of a URL. */
 const SECRET_PARAMETER = /^(?:key|sig|code)$/i;
 /** Nothing, a boolean, or references to config providers. */
@@ -35,14 +40,15 @@ const OCCURRENCES_MAX = 10_000;
 
 type Span = readonly [start: number, end: number];
 
-function isSecretName(name: string): boolean {
+function isSecretName(name: string, mayBeColumn = false): boolean {
   const words = name
     // The alias of a transform and the name of a table say nothing about the value.
     .replace(/^(?:transforms|predicates)\.[^.]+|\.statement\.overrides\..*/, '')
     .slice(-200)
     .replace(/(?<=[a-z])(?=[A-Z])|[_-]/g, '.')
     .toLowerCase();
-  return SECRET_NAME.test(words) && !DESCRIPTIVE_NAME.test(words) && !RECORD_KEY_NAME.test(words);
+  const isKey = KEY_NAME.test(words) && !(mayBeColumn && KEY_COLUMN.test(name));
+  return (isKey || SECRET_NAME.test(words)) && !DESCRIPTIVE_NAME.test(words) && !RECORD_KEY_NAME.test(words);
 }
 
 /** The values of `password=…` and the like. In a message, a space ends a value, and a colon is only punctuation. */
@@ -52,7 +58,8 @@ function assignedSecrets(text: string, isMessage: boolean): Span[] {
     const [start, before] = [index + whole.length, text.charAt(index - 1)];
     const isInQuery = before === '?' || before === '&';
     if (index < (spans.at(-1)?.[1] ?? 0)) continue;
-    if (!isSecretName(name!) && !(isInQuery && SECRET_PARAMETER.test(name!))) continue;
+    const mayBeColumn = !isInQuery && before !== ';';
+    if (!isSecretName(name!, mayBeColumn) && !(isInQuery && SECRET_PARAMETER.test(name!))) continue;
     // `Name: value` is an HTTP header, unlike `//host:port` and `schema.table:column`.
     if (operator === ':' && quote === '' && (isMessage || /[/@.]/.test(before + name))) continue;
     const rest = text.slice(start, start + VALUE_LENGTH_MAX);
@@ -85,9 +92,12 @@ function hide(text: string, spans: readonly Span[]): string {
   return result + text.slice(at);
 }
 
+const credentialsInSetting = (key: string, value: string): Span[] =>
+  FIELD_LIST_NAME.test(key) ? [] : credentialsIn(value, false);
+
 /** null if the whole value is a secret. */
 export const publicValue = (key: string, value: string): string | null =>
-  PUBLIC_VALUE.test(value) ? value : isSecretName(key) ? null : hide(value, credentialsIn(value, false));
+  PUBLIC_VALUE.test(value) ? value : isSecretName(key) ? null : hide(value, credentialsInSetting(key, value));
 
 export const publicConfig = (config: Settings): Record<string, string | null> =>
   Object.fromEntries(Object.entries(config).map(([key, value]) => [key, publicValue(key, value)]));
@@ -102,7 +112,7 @@ function spellingsOf(secret: string): string[] {
 function secretsOf(config: Settings): Set<string> {
   const secrets = Object.entries(config).flatMap(([key, value]) => [
     ...(isSecretName(key) ? [value.trim()] : []),
-    ...credentialsIn(value, false).map((span) => value.slice(...span)),
+    ...credentialsInSetting(key, value).map((span) => value.slice(...span)),
   ]);
   return new Set(
     secrets

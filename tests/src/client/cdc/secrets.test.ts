@@ -19,7 +19,7 @@ test.each(
   words(`database.user skipped.operations transforms.route.regex key.converter message.key.columns primary.key.mode
     key.converter.schema.registry.url basic.auth.credentials.source s3.credentials.provider.class ssl.keystore.location
     sasl.oauthbearer.token.endpoint.url mongodb.authsource rabbitmq.routing.key transforms.maskPassword.replacement
-    snapshot.select.statement.overrides.public.secrets an.unknown.setting`),
+    snapshot.select.statement.overrides.public.secrets transforms.outbox.table.field.event.key an.unknown.setting`),
 )('%s is shown', (key) => {
   expect(publicValue(key, 'x')).toBe('x');
 });
@@ -30,10 +30,20 @@ test.each([
   'public.secrets:id;public.token:id',
   `jdbc:postgresql://db/shop?password=${REFERENCE}&ssl=true`,
   'Basic authentication failed',
+  'SELECT * FROM a JOIN b ON a.order_key = b.order_key WHERE CUSTKEY=7',
+  'Struct{orderKey=7,name=Ada}',
   'SinkRecord{key=7, value=8}',
 ])('%s has no secret', (text) => {
   expect([publicValue('a', text), withoutSecrets(text, {})]).toEqual([text, text]);
 });
+
+test.each(words('transforms.rename.renames transforms.cast.spec message.key.columns'))(
+  '%s only names fields',
+  (key) => {
+    expect(publicValue(key, 'token:string')).toBe('token:string');
+    expect(withoutSecrets('not a string', { [key]: 'token:string' })).toBe('not a string');
+  },
+);
 
 // The angle brackets enclose what is hidden.
 describe.each([
@@ -47,6 +57,9 @@ describe.each([
   'jdbc:db2://db:50000/shop:password=<SECRET>;user=app;',
   'jdbc:oracle:thin:app/"<SECRET>"@db:1521/shop',
   'Endpoint=sb://bus/;SharedAccessKeyName=app;SharedAccessKey=<SECRET>',
+  'https://store/rows?user_key=<SECRET>',
+  'Host=a;DeviceKey=<SECRET>',
+  '{"license_key":"<SECRET>"}',
   'https://store/blob?sv=1&sig=<SECRET>',
   'Module required username="app" password="<SECRET>";',
   '{"client_email":"a@b","private_key": "<SECRET>"}',
