@@ -28,7 +28,7 @@ export interface Connector extends RunState {
   readonly positions: readonly SourcePosition[];
   /** Why it does not do all its work; null if nothing is known to be wrong. */
   readonly failure: string | null;
-  /** Why its data may not arrive although it has not failed: dead letters, or overdue heartbeats. */
+  /** Why its data may not arrive although it has not failed: tasks that do not run, dead letters, or overdue heartbeats. */
   readonly warning: string | null;
 }
 

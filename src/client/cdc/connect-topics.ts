@@ -112,15 +112,24 @@ async function probe(
   return { logs, role };
 }
 
-/** By its records, whatever its name; undefined while none tells. @throws ResponseError, BrokerConnectionError */
+/** Recognizes a topic by its records; undefined if none could be read. @throws ResponseError, BrokerConnectionError */
+export async function topicRole(
+  cluster: Cluster,
+  topic: Candidate,
+  search: Search,
+): Promise<Role | null | undefined> {
+  if (candidatesAmong([topic], search).length === 0) return null;
+  return search.known.get(topic.id) ?? (await probe(cluster, topic, search)).role;
+}
+
+/** Like `topicRole`, but reads fewer topics. */
 export async function isConfigTopic(
   cluster: Cluster,
   topic: Candidate,
   search: Search,
 ): Promise<boolean | undefined> {
   // Connect refuses a config topic with several partitions.
-  if (topic.partitions.length !== 1 || candidatesAmong([topic], search).length === 0) return false;
-  const role = search.known.get(topic.id) ?? (await probe(cluster, topic, search)).role;
+  const role = topic.partitions.length === 1 ? await topicRole(cluster, topic, search) : null;
   return role === undefined ? undefined : role === 'config';
 }
 

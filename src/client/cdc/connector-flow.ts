@@ -17,8 +17,10 @@ const GROUP_SIZE_BYTES_MAX = 32_767;
 const MISSED_HEARTBEATS_MAX = 3;
 /** On an idle MySQL server, Debezium may send a heartbeat only every 48 seconds, whatever its interval. */
 const SILENCE_MS_MIN = 60_000;
-/** The offsets at the end of a partition that are read. The second is for a topic that connectors share. */
-const TAILS: readonly number[] = [2, 200];
+/** A rebalance or a restart leaves tasks unassigned for a moment. */
+const TASK_START_MS_MAX = 60_000;
+/** How many offsets are read at the end of each partition. The last one may be a transaction marker. */
+const TAIL_OFFSETS = { own: 2, shared: 200 } as const;
 /** A source that writes in transactions may commit its heartbeats much later. */
 const READ = {
   fetchBytes: 256 * 1024,
@@ -26,12 +28,27 @@ const READ = {
   isolation: 'read_uncommitted',
 } as const;
 
+interface DeadLetter {
+  readonly timestamp: number;
+  readonly trace: string | undefined;
+}
+
+interface DeadLetters {
+  readonly count: number;
+  /** By the name of the sink. */
+  readonly newest: ReadonlyMap<string, DeadLetter>;
+  /** If false, a sink that is missing from `newest` may have recent dead letters too. */
+  readonly isWhole: boolean;
+}
+
 export interface FlowContext {
   readonly cluster: Cluster;
   readonly nowMs: number;
   /** Those that the client may describe, by name. */
   readonly topics: ReadonlyMap<string, Topic>;
   readonly connectors: readonly Connector[];
+  /** By topic, so that a topic is read once however many sinks share it. */
+  readonly deadLetters: Map<string, DeadLetters>;
   mayRead(topic: string): boolean;
   seesGroup(group: string): boolean;
 }
@@ -52,26 +69,18 @@ const errorHeaderOf = ({ headers }: ReadRecord, name: string): string | undefine
     .findLast(({ key }) => String(key) === `__connect.errors.${name}`)
     ?.value?.toString('utf8', 0, 32_768);
 
-/** The newest of what `pick` returns for the last records of each log. */
-async function newestIn<T extends { readonly timestamp: number }>(
+/** Visits the last records of each log. Returns false if it could not read them all. */
+async function readTails(
   { cluster, mayRead }: FlowContext,
   logs: readonly LogRange[],
-  pick: (record: ReadRecord) => T | null,
-): Promise<T | 'none' | 'unreadable'> {
-  if (!logs.every(({ topic }) => mayRead(topic))) return 'unreadable';
-  for (const tail of TAILS) {
-    let newest = null as T | null;
-    const ranges = logs.map((log) => ({
-      ...log,
-      startOffset: Math.max(log.startOffset, log.endOffset - tail),
-    }));
-    const isWhole = await readRanges(cluster, ranges, READ, (record) => {
-      if (newest === null || record.timestamp >= newest.timestamp) newest = pick(record) ?? newest;
-    });
-    if (!isWhole) return 'unreadable';
-    if (newest !== null) return newest;
-  }
-  return 'none';
+  offsets: number,
+  visit: (record: ReadRecord) => void,
+): Promise<boolean> {
+  const ranges = logs.map((log) => ({
+    ...log,
+    startOffset: Math.max(log.startOffset, log.endOffset - offsets),
+  }));
+  return logs.every(({ topic }) => mayRead(topic)) && readRanges(cluster, ranges, READ, visit);
 }
 
 async function positionsOf({ cluster, seesGroup }: FlowContext, group: string) {
@@ -86,43 +95,66 @@ async function positionsOf({ cluster, seesGroup }: FlowContext, group: string) {
 }
 
 /**
- * A dead letter has the timestamp of the original record, so an old one may have been written just now. It is a thing
- * of the past only once the sink has gone on to much newer records, in each partition that it may have come from.
+ * A dead letter has the timestamp of the original record, so an old one may have been written just now. The warning
+ * ends only once the sink has read much newer records in each partition that the original may have come from.
  */
-async function hasMovedOn(context: FlowContext, sink: Connector, letterMs: number, letterCount: number) {
+async function hasMovedOn(context: FlowContext, sink: Connector, letterMs: number, letterCountMin: number) {
   const untilMs = letterMs + DEAD_LETTER_WINDOW_MS;
   if (context.nowMs < untilMs || letterMs < 0) return false;
   const positions = await positionsOf(context, sink.group!);
   const readCount = [...positions.values()].reduce((sum, offset) => sum + offset, 0);
-  if (readCount > 0 && letterCount >= readCount) return false;
+  if (readCount > 0 && letterCountMin >= readCount) return false;
   const partitions = partitionsOf(context, sink.topics);
   const first = await availableOffsets(context.cluster, partitions, letterMs);
-  const later = await availableOffsets(context.cluster, partitions, untilMs);
-  return partitions.map(partitionKey).every((key) => {
+  const next = await availableOffsets(context.cluster, partitions, letterMs + 1);
+  // This finds no partition if the original has been deleted, or follows a record with a later timestamp.
+  const matching = partitions.filter((one) => first.get(partitionKey(one)) !== next.get(partitionKey(one)));
+  const origins = matching.length > 0 ? matching : partitions;
+  const later = await availableOffsets(context.cluster, origins, untilMs);
+  return origins.map(partitionKey).every((key) => {
     const offset = later.get(key) ?? -1;
     return (first.get(key) ?? -1) === offset || (offset >= 0 && (positions.get(key) ?? 0) > offset);
   });
 }
 
-export async function deadLetterWarning(
+/** A record without headers counts for each of the sinks. */
+async function readDeadLetters(
+  context: FlowContext,
+  topic: string,
+  sinks: readonly Connector[],
+): Promise<DeadLetters> {
+  const logs = await logsOf(context, topic);
+  const newest = new Map<string, DeadLetter>();
+  const visit = (record: ReadRecord): void => {
+    const sender = errorHeaderOf(record, 'connector.name');
+    const letter = { timestamp: record.timestamp, trace: errorHeaderOf(record, 'exception.stacktrace') };
+    for (const { name } of sinks)
+      if ((sender ?? name) === name && letter.timestamp >= (newest.get(name) ?? letter).timestamp)
+        newest.set(name, letter);
+  };
+  let isWhole = await readTails(context, logs, TAIL_OFFSETS.own, visit);
+  if (isWhole && newest.size < sinks.length)
+    isWhole = await readTails(context, logs, TAIL_OFFSETS.shared, visit);
+  const count = logs.reduce((sum, { endOffset, startOffset }) => sum + endOffset - startOffset, 0);
+  return { count, newest, isWhole };
+}
+
+async function deadLetterWarning(
   context: FlowContext,
   sink: Connector,
   mask: Masker,
 ): Promise<string | null> {
+  const { connectors, deadLetters } = context;
   const topic = deadLetterTopicOf(sink);
   if (topic === null) return null;
-  const logs = await logsOf(context, topic);
-  const count = logs.reduce((sum, { endOffset, startOffset }) => sum + endOffset - startOffset, 0);
-  const letter = await newestIn(context, logs, (record) =>
-    (errorHeaderOf(record, 'connector.name') ?? sink.name) === sink.name
-      ? { timestamp: record.timestamp, trace: errorHeaderOf(record, 'exception.stacktrace') }
-      : null,
-  );
-  if (letter === 'none') return null;
-  const isShared = context.connectors.some((other) => other !== sink && deadLetterTopicOf(other) === topic);
+  const sinks = connectors.filter((other) => deadLetterTopicOf(other) === topic);
+  if (!deadLetters.has(topic)) deadLetters.set(topic, await readDeadLetters(context, topic, sinks));
+  const { count, isWhole, newest } = deadLetters.get(topic)!;
+  const isShared = sinks.length > 1;
   const warning = `its ${isShared ? 'shared ' : ''}dead-letter topic ${topic} has ${counted(count, 'record')}`;
-  if (letter === 'unreadable') return warning;
-  if (await hasMovedOn(context, sink, letter.timestamp, count)) return null;
+  const letter = newest.get(sink.name);
+  if (letter === undefined) return isWhole ? null : warning;
+  if (await hasMovedOn(context, sink, letter.timestamp, isShared ? 1 : count)) return null;
   return letter.trace === undefined
     ? warning
     : `${warning}; the last error was ${rootCauseOf(mask(letter.trace))}`;
@@ -137,40 +169,92 @@ function ageText(ms: number): string {
   return minutes < 120 ? counted(minutes, 'minute') : counted(Math.floor(minutes / 60), 'hour');
 }
 
-/** @param startedMs  When the state of the source or of one of its tasks last changed. */
-export async function heartbeatWarning(
+async function lastHeartbeatMs(
   context: FlowContext,
   source: Connector,
-  startedMs: number,
-): Promise<string | null> {
-  const intervalMs = Number(source.config?.['heartbeat.interval.ms']);
-  if (!(intervalMs > 0) || source.state !== 'RUNNING' || source.failure !== null) return null;
-  const silenceMsMax = Math.max(MISSED_HEARTBEATS_MAX * intervalMs, SILENCE_MS_MIN);
-  const dueMs = Math.floor(context.nowMs - silenceMsMax);
+): Promise<number | 'none' | 'unreadable'> {
   const topic = heartbeatTopicOf(source);
+  const isShared = Boolean(source.config?.['topic.heartbeat.name']);
   const others = context.connectors
     .filter((other) => heartbeatTopicOf(other) === topic)
     .map(serverNameOf)
     .filter((name) => !serverNameOf(source).includes(name));
-  // The key of a heartbeat holds the server's name, whatever the converter.
-  const isOwn = (key: Buffer | null): boolean =>
-    !source.config?.['topic.heartbeat.name'] ||
-    (key?.includes(serverNameOf(source)) === true && !others.some((name) => key.includes(name)));
-  const last = await newestIn(context, await logsOf(context, topic), ({ key, timestamp }) =>
-    isOwn(key) ? { timestamp } : null,
-  );
-  const warning = (age: string): string =>
-    `it has sent no heartbeat for ${age}, although heartbeat.interval.ms is ${intervalMs}`;
-  if (typeof last !== 'string')
-    return last.timestamp < dueMs ? warning(ageText(context.nowMs - last.timestamp)) : null;
-  // The first snapshot has no heartbeats, and a transform may route them elsewhere. Then any record is a sign of life.
-  if (startedMs >= dueMs) return null;
-  for (const name of new Set([topic, ...source.topics])) {
-    // A topic that the client cannot see may exist all the same.
-    if (!context.topics.has(name) && !(await isAbsent(context, name))) return null;
-    if (name === topic && last === 'none') continue;
-    const offsets = await availableOffsets(context.cluster, partitionsOf(context, [name]), dueMs);
-    if ([...offsets.values()].some((offset) => offset >= 0)) return null;
+  const offsets = TAIL_OFFSETS[isShared ? 'shared' : 'own'];
+  let lastMs = -1;
+  const isWhole = await readTails(context, await logsOf(context, topic), offsets, ({ key, timestamp }) => {
+    // The key of a heartbeat holds the server's name, whatever the converter.
+    if (!isShared || (key?.includes(serverNameOf(source)) && !others.some((name) => key.includes(name))))
+      lastMs = Math.max(lastMs, timestamp);
+  });
+  if (!isWhole) return 'unreadable';
+  return lastMs < 0 ? 'none' : lastMs;
+}
+
+async function hasRecordsSince(
+  context: FlowContext,
+  topics: Iterable<string>,
+  sinceMs: number,
+): Promise<boolean> {
+  for (const topic of topics) {
+    const offsets = await availableOffsets(context.cluster, partitionsOf(context, [topic]), sinceMs);
+    if ([...offsets.values()].some((offset) => offset >= 0)) return true;
   }
-  return warning(`more than ${ageText(silenceMsMax)}`);
+  return false;
+}
+
+/** A snapshot has no heartbeats, and a transform may route them elsewhere, so the source's other records count too. */
+async function heartbeatWarning(
+  context: FlowContext,
+  source: Connector,
+  changedMs: number,
+): Promise<string | null> {
+  const intervalMs = Number(source.config?.['heartbeat.interval.ms']);
+  const isStreaming = source.config?.['snapshot.mode']?.toLowerCase() !== 'initial_only';
+  if (!(intervalMs > 0 && isStreaming && isRunning(source))) return null;
+  const silenceMsMax = Math.max(MISSED_HEARTBEATS_MAX * intervalMs, SILENCE_MS_MIN);
+  const dueMs = Math.floor(context.nowMs - silenceMsMax);
+  const last = await lastHeartbeatMs(context, source);
+  const isKnown = typeof last === 'number';
+  if ((isKnown ? last : changedMs) >= dueMs) return null;
+  const topics = new Set([heartbeatTopicOf(source), ...source.topics]);
+  if (isKnown) {
+    // Where shards are merged into one topic, the others keep writing to it.
+    for (const other of context.connectors)
+      if (other !== source && other.kind !== 'sink') for (const topic of other.topics) topics.delete(topic);
+  } else {
+    // A topic that the client cannot see may exist all the same.
+    for (const topic of topics)
+      if (!context.topics.has(topic) && !(await isAbsent(context, topic))) return null;
+  }
+  if (last !== 'unreadable') topics.delete(heartbeatTopicOf(source));
+  if (await hasRecordsSince(context, topics, dueMs)) return null;
+  const age = isKnown ? ageText(context.nowMs - last) : `more than ${ageText(silenceMsMax)}`;
+  return `it has sent no heartbeat for ${age}, although heartbeat.interval.ms is ${intervalMs}`;
+}
+
+const isRunning = ({ failure, state }: Connector): boolean => state === 'RUNNING' && failure === null;
+
+/** After a worker has shut down, Connect by default waits five minutes before it reassigns the worker's tasks. */
+function taskWarning({ nowMs }: FlowContext, connector: Connector, changedMs: number): string | null {
+  if (!isRunning(connector) || nowMs - changedMs < TASK_START_MS_MAX) return null;
+  const idle = connector.tasks.find(({ state }) => state !== 'RUNNING');
+  if (idle !== undefined) return `task ${idle.id} is ${idle.state}`;
+  // MirrorMaker has no tasks while there is nothing to mirror.
+  const needsTasks = connector.config?.['connector.class']?.includes('Mirror') === false;
+  return needsTasks && connector.tasks.length === 0 ? 'it has no tasks' : null;
+}
+
+/** @param changedMs  When the state of the connector or of one of its tasks last changed. */
+export async function flowWarning(
+  context: FlowContext,
+  connector: Connector,
+  mask: Masker,
+  changedMs: number,
+): Promise<string | null> {
+  return (
+    taskWarning(context, connector, changedMs) ??
+    (connector.kind === 'sink'
+      ? deadLetterWarning(context, connector, mask)
+      : heartbeatWarning(context, connector, changedMs))
+  );
 }

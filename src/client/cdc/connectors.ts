@@ -21,7 +21,7 @@ import {
   statusesIn,
 } from './connect-state';
 import { type ConnectTopic, findConnectTopics, readRanges, type Search } from './connect-topics';
-import { deadLetterWarning, heartbeatWarning } from './connector-flow';
+import { flowWarning } from './connector-flow';
 import { topicResolver } from './connector-topics';
 import { type Masker, maskerOf, publicConfig } from './secrets';
 
@@ -183,15 +183,12 @@ async function withFlow(
   const topicsOf = topicResolver([...topics.keys()].sort(), () => beforeReading?.());
   const connectors: Connector[] = [];
   for (const { connector } of recorded) connectors.push({ ...connector, topics: await topicsOf(connector) });
-  const context = { cluster, nowMs, topics, connectors, mayRead, seesGroup };
+  const context = { cluster, nowMs, topics, connectors, deadLetters: new Map(), mayRead, seesGroup };
   for (const [at, { changedMs, mask }] of recorded.entries()) {
     const connector = connectors[at]!;
     await beforeReading?.();
     try {
-      const warning = await (connector.kind === 'sink'
-        ? deadLetterWarning(context, connector, mask)
-        : heartbeatWarning(context, connector, changedMs));
-      connectors[at] = { ...connector, warning };
+      connectors[at] = { ...connector, warning: await flowWarning(context, connector, mask, changedMs) };
     } catch (error) {
       if (!(error instanceof BrokerConnectionError || error instanceof ResponseError)) throw error;
       problems.push(`Not all dead letters and heartbeats could be checked: ${error.message}`);

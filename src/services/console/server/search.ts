@@ -1,7 +1,7 @@
 /** Searches topics, and lists the records of one key. */
 
 import { baseOffsetOf, recordCountOf } from '../../../../protocol/batch';
-import { isConfigTopic } from '../../../client/cdc/connect-topics';
+import { topicRole } from '../../../client/cdc/connect-topics';
 import { partitionOf } from '../../../client/produce/partitioner';
 import { heapBytesOf } from '../../../http/json';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
@@ -94,7 +94,7 @@ interface Search {
   readonly firstLine?: Pick<SearchLine, 'meanings' | 'tailCursor'>;
 }
 
-/** The topics of a search that names none. Connect's config topic is left out, because its records hold passwords. */
+/** The topics of a search that names none. Connect's settings hold passwords, and its error traces may quote them. */
 async function searchedTopics(context: Context, problems: string[]) {
   const visible = [...context.broker.services.metadata.image.topicsByName.values()].filter(
     ({ isInternal, name }) => !isInternal && name !== SCHEMAS_TOPIC_NAME && seesTopic(context, name),
@@ -107,9 +107,12 @@ async function searchedTopics(context: Context, problems: string[]) {
   const options = connectOptionsOf(context);
   const searched: typeof readable = [];
   for (const topic of readable) {
-    const isConfig = await isConfigTopic(context.cluster, topic, options).catch(unlessExpected);
-    if (isConfig === null) problems.push(`Not searched: ${topic.name}, which is not available.`);
-    else if (!isConfig) searched.push(topic);
+    const hasSecrets = await topicRole(context.cluster, topic, options).then(
+      (role) => role === 'config' || role === 'status',
+      unlessExpected,
+    );
+    if (hasSecrets === null) problems.push(`Not searched: ${topic.name}, which is not available.`);
+    else if (!hasSecrets) searched.push(topic);
   }
   context.memory.release('batch');
   return searched;

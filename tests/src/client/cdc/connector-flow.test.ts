@@ -103,6 +103,36 @@ test.each([
   expect((await warningOf('sink')) !== null).toBe(warns);
 });
 
+test('an old dead letter is not kept current by a quiet table, or by the dead letters of another sink', async () => {
+  await put('in', [100, 1]);
+  await put('quiet', [99]);
+  await put('rejected', [100], '', {}, { 'connector.name': 'a' });
+  await put('rejected', [1, 1, 1], '', {}, { 'connector.name': 'b' });
+  await command('commit', 'connect-a', '{"in-0":2,"quiet-0":1}');
+  for (const name of ['a', 'b']) await connector(name, { topics: 'in,quiet', [DEAD_LETTERS]: 'rejected' });
+  expect([await warningOf('a'), await warningOf('b')]).toEqual([null, expect.stringContaining('4 records')]);
+});
+
+test('the dead letters of a deleted sink do not hide those before them', async () => {
+  for (const name of ['a', 'deleted']) await put('rejected', [1, 1], '', {}, { 'connector.name': name });
+  await connector('a', { topics: 'in', [DEAD_LETTERS]: 'rejected' });
+  expect(await warningOf('a')).toContain('4 records');
+});
+
+test.each([
+  ['Jdbc', ['RUNNING', 'UNASSIGNED'], 2, 'task 1 is UNASSIGNED'],
+  ['Jdbc', ['RUNNING', 'UNASSIGNED'], 0, null],
+  ['Jdbc', ['RUNNING'], 2, null],
+  ['Jdbc', ['FAILED'], 2, null],
+  ['Jdbc', [], 2, 'it has no tasks'],
+  ['MirrorCheckpointConnector', [], 2, null],
+])('%s with the tasks %j for %d minutes has the warning: %s', async (plugin, states, age, expected) => {
+  await connector('c', { 'connector.class': plugin });
+  for (const [id, state] of states.entries())
+    await put('status', [age], `status-task-c-${id}`, { state, worker_id: 'w' });
+  expect(await warningOf('c')).toBe(expected);
+});
+
 test('headers tell whose dead letters a shared topic has, for a user who may read it', async () => {
   for (const name of ['a', 'b'])
     await connector(name, { topics: 'in', [DEAD_LETTERS]: 'rejected', password: 's3cret' });
@@ -132,6 +162,7 @@ describe('heartbeats', () => {
     [{ 'heartbeat.interval.ms': '0' }, TOPIC, [9], undefined],
     [{ 'heartbeat.interval.ms': '60000' }, TOPIC, [2.5], undefined],
     [{ 'topic.heartbeat.prefix': 'beat', 'topic.delimiter': '_' }, 'beat_shop', [2], '2 minutes'],
+    [{ 'snapshot.mode': 'initial_only' }, TOPIC, [9], undefined],
     [{}, 'shop.snapshot', [0], undefined],
     [{}, 'shop.snapshot', [9], 'more than 1 minute'],
   ])('with %j and records in %s at %j, they are overdue for: %s', async (settings, topic, ages, expected) => {
@@ -152,6 +183,19 @@ describe('heartbeats', () => {
     ]);
   });
 
+  test('a later snapshot or rerouted heartbeats count, unless another source writes the same topic', async () => {
+    await put(TOPIC, [9]);
+    await put('routed', [0]);
+    for (const [name, expected] of [
+      ['shop', undefined],
+      ['shard', '9 minutes'],
+    ] as const) {
+      await connector(name, { ...SOURCE, 'topic.prefix': name });
+      await put('status', [9], `status-topic-routed:connector-${name}`, { topic: {} });
+      expect(await silenceOf('shop')).toBe(expected);
+    }
+  });
+
   test('sources may share a topic', async () => {
     for (const [serverName, ages] of [
       ['shop', [5]],
@@ -164,9 +208,11 @@ describe('heartbeats', () => {
   });
 });
 
-test('a config topic with an unusual name and no worker is searched only if it is named', async () => {
+test('config and status topics with unusual names and no worker are searched only if they are named', async () => {
   for (const topic of ['pipelines', 'jobs']) await compacted(topic);
   await put('pipelines', [0], 'connector-shop', { properties: { table: 'orders' } });
+  await call('topic/create', { topic: 'states', partitions: 5, configs: { 'cleanup.policy': 'compact' } });
+  await put('states', [0], 'status-task-shop-0', { trace: 'db/orders?password=s3cret', worker_id: 'w' });
   await put('jobs', [0], 'task-orders-1', { state: 'done' });
   const search = async (topics: string[]) => {
     const found: string[] = [];
@@ -175,5 +221,6 @@ test('a config topic with an unusual name and no worker is searched only if it i
     return found;
   };
   expect(await simulated.cluster.until(search([]))).toEqual(['jobs']);
-  expect(await simulated.cluster.until(search(['pipelines']))).toEqual(['pipelines']);
+  for (const topic of ['pipelines', 'states'])
+    expect(await simulated.cluster.until(search([topic]))).toEqual([topic]);
 });

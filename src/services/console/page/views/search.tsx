@@ -86,7 +86,7 @@ export function Search() {
           <Empty icon="search" title="Find a record in any topic">
             <p>
               The broker searches its own logs. A record must match every term. Internal topics and Connect's
-              config topic are searched only if you name them.
+              config and status topics are searched only if you name them.
             </p>
             <QueryHelp />
           </Empty>
