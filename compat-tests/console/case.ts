@@ -5,6 +5,8 @@ export interface Context {
   shop(): Promise<{ broker: ConsoleBroker; tab: Tab }>;
   /** A new tab for another broker, or in another time zone than UTC. */
   open(url: string, timezoneId?: string): Promise<Tab>;
+  /** Runs `cleanUp` after the case. Unlike a `finally` block, it also runs when the case times out. */
+  defer(cleanUp: () => Promise<void>): void;
 }
 
 export interface Case {

@@ -144,7 +144,7 @@ export const cdcCases: readonly Case[] = [
     name: 'Debezium: the rows equal the table, and the overview says why a connector has stopped',
     isSlow: true,
     programs: ['java', 'mvn', 'pg_virtualenv', 'psql'],
-    async run({ open }) {
+    async run({ defer, open }) {
       for (const suite of ['connect', 'apicurio-v2']) await fetchJars(suite);
       const [restPort, registryPort] = await freePorts(2);
       const registry = `http://127.0.0.1:${registryPort}`;
@@ -157,35 +157,32 @@ export const cdcCases: readonly Case[] = [
         new Worker(broker.address, 'pipeline', ['apicurio-v2']),
         await Postgres.start(),
       ];
-      try {
-        await database.run(`CREATE TABLE people (id int PRIMARY KEY, name text, balance numeric(8, 2), born date);
+      defer(() => worker.dispose());
+      defer(() => database.stop());
+      await database.run(`CREATE TABLE people (id int PRIMARY KEY, name text, balance numeric(8, 2), born date);
           CREATE PUBLICATION dbz_publication FOR TABLE people;
           INSERT INTO people VALUES (1, 'Ada', 12.50, '1815-12-10'), (2, 'Zoë "Z"', 11.10, '1991-12-23');`);
-        await worker.start(restPort);
-        const source = (name: string) => ({ ...connector(name, database), 'slot.name': name });
-        const withSchemas = {
-          'key.converter.schemas.enable': 'true',
-          'value.converter.schemas.enable': 'true',
-        };
-        await worker.connect('json', { ...source('json'), ...withSchemas });
-        await worker.connect('avro', { ...source('avro'), ...converters(registry, 'AvroConverter', {}) });
-        const file = join(temporaryFolder(), 'sink');
-        await worker.connect('sink', {
-          'connector.class': 'FileStreamSink',
-          file,
-          topics: 'json.public.people',
-        });
-        const tab = await open(broker.url);
-        await checkRows(tab, broker, database, registry);
-        await checkConnectors(tab, database);
-        await checkFailure(tab, broker, database);
-        await worker.kill();
-        await tab.visit('connectors');
-        await tab.sees(tab.rows('Connectors'), 'json LOST', 'has left its group');
-      } finally {
-        await worker.dispose();
-        await database.stop();
-      }
+      await worker.start(restPort);
+      const source = (name: string) => ({ ...connector(name, database), 'slot.name': name });
+      const withSchemas = {
+        'key.converter.schemas.enable': 'true',
+        'value.converter.schemas.enable': 'true',
+      };
+      await worker.connect('json', { ...source('json'), ...withSchemas });
+      await worker.connect('avro', { ...source('avro'), ...converters(registry, 'AvroConverter', {}) });
+      const file = join(temporaryFolder(), 'sink');
+      await worker.connect('sink', {
+        'connector.class': 'FileStreamSink',
+        file,
+        topics: 'json.public.people',
+      });
+      const tab = await open(broker.url);
+      await checkRows(tab, broker, database, registry);
+      await checkConnectors(tab, database);
+      await checkFailure(tab, broker, database);
+      await worker.kill();
+      await tab.visit('connectors');
+      await tab.sees(tab.rows('Connectors'), 'json LOST', 'has left its group');
     },
   },
 ];

@@ -87,7 +87,7 @@ async function checkSecrets({ address, folder, tab }: Pipeline): Promise<void> {
   await tab.visit('search?q=Tr1cky&topics=pipeline-config');
   await tab.sees(tab.rows(), 'connector-shop');
   await tab.visit('search');
-  await tab.sees('main', 'config topic');
+  await tab.sees('main', 'config and status topics');
   await tab.inspect('search-help');
   const clone = ['dist/pyralog.js', 'clone', '*', '--to', join(folder, 'clone'), '-b', address];
   const { stderr } = await run(process.execPath, clone);
@@ -164,26 +164,23 @@ export const connectorCases: readonly Case[] = [
     // Heartbeats are overdue only after a minute.
     timeoutMs: 600_000,
     programs: ['java', 'mvn', 'pg_virtualenv', 'psql'],
-    async run({ open }) {
+    async run({ defer, open }) {
       await fetchJars('connect');
       const port = await freePort();
       const connectUrl = `http://127.0.0.1:${port}`;
       const { address, url } = await startBroker([], overrides(`console.connect.url=${connectUrl}`));
       const [worker, database] = [new Worker(address, 'pipeline'), await Postgres.start()];
-      try {
-        await database.run(`CREATE TABLE people (id int PRIMARY KEY, name text);
+      defer(() => worker.dispose());
+      defer(() => database.stop());
+      await database.run(`CREATE TABLE people (id int PRIMARY KEY, name text);
           CREATE ROLE debezium LOGIN REPLICATION PASSWORD 'Tr1cky-pw';
           GRANT SELECT ON people TO debezium;
           CREATE PUBLICATION dbz_publication FOR TABLE people;
           INSERT INTO people VALUES (1, 'Ada'), (2, 'Grace');`);
-        await worker.start(port);
-        const pipeline = { tab: await open(url), address, connectUrl, database, folder: temporaryFolder() };
-        for (const check of [checkEditor, checkSecrets, checkBrokenPipeline, checkRepair])
-          await check(pipeline);
-      } finally {
-        await worker.dispose();
-        await database.stop();
-      }
+      await worker.start(port);
+      const pipeline = { tab: await open(url), address, connectUrl, database, folder: temporaryFolder() };
+      for (const check of [checkEditor, checkSecrets, checkBrokenPipeline, checkRepair])
+        await check(pipeline);
     },
   },
 ];

@@ -40,6 +40,7 @@ async function main(): Promise<void> {
     await startClients(broker);
     return broker;
   };
+  const cleanUps: (() => Promise<void>)[] = [];
   for (const { name, programs = [], run, timeoutMs } of cases) {
     const missing = programs.filter((program) => !isInstalled(program));
     if (missing.length > 0 && process.env.CI === undefined) {
@@ -52,6 +53,7 @@ async function main(): Promise<void> {
     const body = async () => {
       await run({
         open,
+        defer: (cleanUp) => void cleanUps.push(cleanUp),
         shop: async () => {
           shop ??= start();
           const broker = await shop;
@@ -64,6 +66,7 @@ async function main(): Promise<void> {
       );
     };
     await report.case(name, body, timeoutMs);
+    while (cleanUps.length > 0) await cleanUps.shift()!();
     await Promise.all(tabs.map(({ page }) => page.context().close()));
   }
   await Promise.all([browser.close(), killBrokers()]);
