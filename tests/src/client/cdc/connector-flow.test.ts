@@ -95,6 +95,7 @@ test.each([
   ['nothing much newer to read', [100, 99], [100], 2, true],
   ['much newer records have passed', [100, 1], [100], 2, false],
   ['all records, with times in any order', [30, 100], [30, 100], 2, true],
+  ['all records, the last of them much older', [100, 30, 101, 102], [100, 30, 101, 102], 4, true],
 ])('dead letters: %s', async (_, input, letters, committed, warns) => {
   await put('in', input);
   await put('rejected', letters);
@@ -204,6 +205,7 @@ describe('heartbeats', () => {
       await connector(serverName, { ...SOURCE, 'topic.prefix': serverName, 'topic.heartbeat.name': 'beats' });
       await put('beats', ages, JSON.stringify({ serverName }));
     }
+    await put('beats', [0], JSON.stringify({ serverName: 'standalone' }));
     expect([await silenceOf('shop'), await silenceOf('shop2')]).toEqual(['5 minutes', undefined]);
   });
 });
