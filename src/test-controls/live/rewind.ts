@@ -20,8 +20,7 @@ export class Rewind {
   readonly topics: readonly TopicImage[];
   readonly warnings: string[] = [];
   readonly #groups: readonly LiveGroup[];
-  /** Those from an earlier rewind have been waited for and reported already. */
-  readonly #positions = new Map<OldPosition, 'polling' | 'idle' | 'earlier'>();
+  readonly #positions: OldPosition[] = [];
 
   /** Call before the brokers stop. */
   constructor(
@@ -32,7 +31,7 @@ export class Rewind {
       .survey(operations.brokers())
       .filter(({ members }) => [...members.values()].some(({ link }) => !link.isInProcess));
     this.#notePositions();
-    const read = new Set(Array.from(this.#positions.keys(), ({ topic }) => topic));
+    const read = new Set(this.#positions.map(({ topic }) => topic));
     this.topics = operations
       .topics()
       .filter(({ name }) => read.has(name) || this.#groups.some((group) => needsTopic(group, name)));
@@ -44,15 +43,15 @@ export class Rewind {
   /** The running consumers, or those of one topic. */
   clients(topic?: string): readonly string[] {
     const groups = this.#groups.filter(({ topics }) => topic === undefined || topics.includes(topic));
-    const readers = [...this.#positions.keys()].filter((one) => one.topic === (topic ?? one.topic));
+    const readers = this.#positions.filter((one) => one.topic === (topic ?? one.topic));
     return [...new Set([...clientsOf(groups), ...readers.map(({ link }) => link.client)])];
   }
 
   #notePositions(): void {
     const { links, stalePositions } = this.watch;
     const nowMs = links.nowMs();
-    for (const position of stalePositions.all())
-      if (links.hasClient(position.link.client)) this.#positions.set(position, 'earlier');
+    for (const position of stalePositions.carriedOver())
+      if (links.hasClient(position.link.client)) this.#positions.push(position);
     const all = links.live().filter(({ isInProcess }) => !isInProcess);
     const { topicsByName } = this.operations.metadata.image;
     for (const link of all)
@@ -68,7 +67,7 @@ export class Rewind {
         if (hasFollowedLeader) continue;
         const offsetMax = Math.max(offset, leader?.log.highWatermark ?? Number.POSITIVE_INFINITY);
         const state = nowMs < (activeUntilMs ?? link.activeUntilMs) ? 'polling' : 'idle';
-        this.#positions.set({ link, topic, partition, offsetMin: offset, offsetMax }, state);
+        this.#positions.push({ link, topic, partition, offsetMin: offset, offsetMax, state });
       }
   }
 
@@ -85,7 +84,7 @@ export class Rewind {
       this.topics.map((topic) => this.#prepareTopic(topic).catch(this.#failed)),
     );
     const logs = new Map(prepared.flat().map((log) => [partitionKey(log), log]));
-    for (const position of this.#positions.keys()) {
+    for (const position of this.#positions) {
       const log = logs.get(partitionKey(position));
       if (log !== undefined) stalePositions.add(position, log);
     }
@@ -106,16 +105,14 @@ export class Rewind {
    */
   async awaitConsumers(): Promise<void> {
     const atRisk = (...states: readonly string[]): readonly OldPosition[] =>
-      [...this.#positions].flatMap(([position, state]) =>
-        states.includes(state) &&
-        !position.link.isClientUnique &&
-        this.watch.stalePositions.isAtRisk(position)
-          ? position
-          : [],
+      this.#positions.filter(
+        (one) =>
+          states.includes(one.state) && !one.link.isClientUnique && this.watch.stalePositions.isAtRisk(one),
       );
     await this.operations.until(() => atRisk('polling').length === 0, RETURN_MS_MAX);
     // A consumer whose position has been rejected is known by its connection.
     const late = atRisk('polling', 'idle').filter(({ link }) => !link.isOpen);
+    for (const position of late) position.state = 'reported';
     for (const [client, position] of new Map(late.map((one) => [one.link.client, one])))
       this.#warn(
         [client],

@@ -12,6 +12,10 @@ export interface OldPosition extends TopicPartition {
   /** The position is between the last fetch offset and the end of the old log, inclusive. */
   readonly offsetMin: number;
   readonly offsetMax: number;
+  /** The consumer has been told that it is out of range, and may have no position at all. */
+  isRejected?: boolean;
+  /** `reported`: a warning has named the consumer, and no further rewind waits for it. */
+  state: 'polling' | 'idle' | 'reported';
 }
 
 interface Pending {
@@ -25,6 +29,8 @@ const isWithin = ({ endOffset, startOffset }: LogRange, offset: number): boolean
 export class StalePositions {
   /** By `partitionKey`. */
   readonly #pending = new Map<string, Pending>();
+
+  constructor(private readonly nowMs: () => number) {}
 
   get isEmpty(): boolean {
     return this.#pending.size === 0;
@@ -42,10 +48,22 @@ export class StalePositions {
     return [...this.#pending.values()].flatMap(({ positions }) => [...positions]);
   }
 
+  /** Like `all`, for the next rewind. Meanwhile a consumer may have moved into the new log without fetching from it. */
+  carriedOver(): readonly OldPosition[] {
+    return [...this.#pending.values()].flatMap(({ log, positions }) =>
+      Array.from(positions, (one) => ({
+        ...one,
+        offsetMin: Math.min(one.offsetMin, log.startOffset),
+        offsetMax: Math.max(one.offsetMax, log.endOffset),
+      })),
+    );
+  }
+
   /** Whether the consumer may still be outside the log as it was after the rewind. */
   isAtRisk(position: OldPosition): boolean {
     const pending = this.#pending.get(partitionKey(position));
     if (pending?.positions.has(position) !== true) return false;
+    if (position.isRejected === true) return true;
     return !isWithin(pending.log, position.offsetMin) || !isWithin(pending.log, position.offsetMax);
   }
 
@@ -64,6 +82,7 @@ export class StalePositions {
     const isSafe = isWithin(pending.log, offset);
     if (match !== undefined && !isSafe) {
       match.link = link;
+      match.isRejected = true;
       return false;
     }
     const settled = isSafe ? (match ?? candidates[0]) : own;
@@ -76,7 +95,7 @@ export class StalePositions {
   latestFor({ client }: Link, key: string): number | undefined {
     const pending = this.#pending.get(key);
     const isRejected = [...(pending?.positions ?? [])].some(
-      ({ link }) => link.client === client && link.isOpen,
+      (one) => one.isRejected === true && one.link.client === client && one.link.isLive(this.nowMs()),
     );
     return isRejected ? pending?.log.endOffset : undefined;
   }

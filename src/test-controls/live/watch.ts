@@ -70,7 +70,7 @@ export class ClientWatch {
   readonly links: Links;
   readonly members: Members;
   readonly keptTopics: KeptTopics;
-  readonly stalePositions = new StalePositions();
+  readonly stalePositions = new StalePositions(() => this.links.nowMs());
   readonly topicIds = new TopicIds();
   /** By id: topics as they were before the first request that could alter them. */
   originals: ReadonlyMap<string, TopicImage> = new Map();

@@ -3,14 +3,14 @@ import { StalePositions } from '../../../../src/test-controls/live/stale-positio
 
 const at = { topic: 'orders', partition: 0 };
 const KEY = 'orders 0';
-const linkOf = (client: string, isOpen = true) => ({ client, isOpen }) as Link;
+const linkOf = (client: string, isOpen = true) => ({ client, isOpen, isLive: () => true }) as unknown as Link;
 
 /** The log has the offsets 2 to 4 after the rewind. */
 function withPositions(...ranges: readonly (readonly [number, number])[]): StalePositions {
-  const stale = new StalePositions();
+  const stale = new StalePositions(() => 0);
   for (const [offsetMin, offsetMax] of ranges)
     stale.add(
-      { ...at, link: linkOf('app', false), offsetMin, offsetMax },
+      { ...at, link: linkOf('app', false), offsetMin, offsetMax, state: 'polling' },
       { ...at, startOffset: 2, endOffset: 4 },
     );
   return stale;
@@ -56,4 +56,13 @@ test('consumers that share a client id are corrected one by one', () => {
     [false, true],
     [true, true],
   ]);
+});
+
+test('a second rewind keeps a rejection, and covers the offsets that the first has given out', () => {
+  const [first, second, link] = [withPositions([1, 1]), withPositions(), linkOf('app')];
+  first.admits(link, KEY, 1);
+  Object.assign(link, { isOpen: false });
+  second.add(first.carriedOver()[0]!, { ...at, startOffset: 0, endOffset: 1 });
+  expect(second.latestFor(linkOf('app'), KEY)).toBe(1);
+  expect(second.admits(linkOf('app'), KEY, 4)).toBe(false);
 });
