@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { Budget } from '../budget';
 import { connectTextIn } from '../connect-keyword';
+import { checkConnectValue, connectExample } from '../connect-values';
 import { PayloadError } from '../errors';
 import type {
   CompatibilityOptions,
@@ -23,7 +24,6 @@ import {
 import { LayoutTree } from '../json-layout';
 import type { TagSearch } from '../tags';
 import { checkCanRead } from './compatibility';
-import { jsonSchemaOfConnect } from './connect';
 import { exampleValue } from './example';
 import { loadSchema } from './load';
 import type { SchemaNode } from './node';
@@ -47,7 +47,7 @@ class JsonSchema implements ParsedSchema, PayloadCodec {
   readonly recordName: string | null;
   /** Weak, because no cache counts its memory. */
   #layouts: WeakRef<LayoutTree> | undefined;
-  #connectRoot: WeakRef<SchemaNode> | undefined;
+  #connect: WeakRef<{ readonly schema: JsonValue }> | undefined;
 
   constructor(
     private readonly root: SchemaNode,
@@ -96,22 +96,27 @@ class JsonSchema implements ParsedSchema, PayloadCodec {
   }
 
   /** A stored Connect schema accepts everything, but a value that does not fit it would stop a sink. */
-  #rootForWriting(budget: Budget): SchemaNode {
-    const known = this.#connectRoot?.deref();
-    if (known !== undefined) return known;
-    const connect = connectTextIn(this.text);
-    if (connect === null) return this.root;
-    const root = loadSchema({ text: jsonSchemaOfConnect(connect, budget), references: [] }, false, budget);
-    this.#connectRoot = new WeakRef(root);
-    return root;
+  #connectSchema(budget: Budget): JsonValue {
+    const known = this.#connect?.deref();
+    if (known !== undefined) return known.schema;
+    const text = connectTextIn(this.text);
+    if (text === null) return null;
+    const schema = parseJson(text, budget);
+    this.#connect = new WeakRef({ schema });
+    return schema;
   }
 
   example(budget: Budget): string {
-    return printJson(exampleValue(this.#rootForWriting(budget), budget) ?? null, budget);
+    const connect = this.#connectSchema(budget);
+    return connect === null
+      ? printJson(exampleValue(this.root, budget) ?? null, budget)
+      : connectExample(connect);
   }
 
   encode(value: JsonValue, _style: JsonStyle, budget: Budget): Buffer {
-    const problem = validateValue(this.#rootForWriting(budget), value, budget);
+    const connect = this.#connectSchema(budget);
+    if (connect !== null) checkConnectValue(connect, value, budget);
+    const problem = validateValue(this.root, value, budget);
     if (problem !== null) throw new PayloadError(problem);
     return Buffer.from(printJson(value, budget));
   }

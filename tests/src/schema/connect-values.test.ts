@@ -1,6 +1,6 @@
-import { Budget } from '../../../../src/schema/budget';
-import { parseJson } from '../../../../src/schema/json';
-import { jsonSchemaFormat } from '../../../../src/schema/json-schema';
+import { Budget } from '../../../src/schema/budget';
+import { parseJson } from '../../../src/schema/json';
+import { jsonSchemaFormat } from '../../../src/schema/json-schema';
 
 const INT = { type: 'int32' };
 const FIELDS = [
@@ -10,7 +10,7 @@ const FIELDS = [
 ];
 
 test.each<[object, string[], string[]]>([
-  [{ type: 'int8' }, ['-128', '127'], ['128', '-129', '1.5', '"1"', 'null']],
+  [{ type: 'int8' }, ['-128', '127'], ['128', '-129', '1.5', '1.0', '"1"', 'null']],
   [{ type: 'int64' }, ['9223372036854775807'], ['9223372036854775808']],
   [{ type: 'string', optional: true }, ['"a"', 'null'], ['1']],
   [{ type: 'double' }, ['1.5', '"NaN"'], ['"1.5"']],
@@ -18,7 +18,7 @@ test.each<[object, string[], string[]]>([
   [{ type: 'bytes', name: 'org.apache.kafka.connect.data.Decimal' }, ['"BFY="', '12.50'], ['"12.50"', '""']],
   [{ type: 'array', items: { type: 'boolean' } }, ['[true]'], ['[1]', '{}']],
   [{ type: 'map', keys: { type: 'string' }, values: INT }, ['{"a":1}'], ['{"a":""}', '[]']],
-  [{ type: 'map', keys: INT, values: INT }, ['[[1,2]]'], ['[[1]]', '[[1,""]]', '{}']],
+  [{ type: 'map', keys: INT, values: INT }, ['[[1,2]]'], ['[[1]]', '[[1,""]]', '[["",1]]', '{}']],
   [
     { type: 'struct', fields: FIELDS },
     ['{"a":1}', '{"a":1,"b":null,"c":2}'],
