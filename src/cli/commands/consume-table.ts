@@ -80,7 +80,9 @@ async function printRows(table: TableFold, ending: Ending): Promise<void> {
   if (lines.length > 0) await flush();
   for (const warning of table.warnings()) tell(`Warning: ${printable(warning)}\n`);
   if (table.isFlattened)
-    tell('Note: Debezium has flattened these rows, so they do not reflect any TRUNCATE.\n');
+    tell(
+      'Note: Debezium has flattened these rows, so they reflect no TRUNCATE, and no DELETE if the transform drops deletions.\n',
+    );
 }
 
 async function partOf(

@@ -104,14 +104,30 @@ export function inheritValues(later: Version, earlier: Version): void {
   later.hasPlaceholders = [...columns.values()].some(isUnavailable);
 }
 
+/** Whether `later` is another row with the key of `earlier`, and not a change of it. */
+function overwrites(later: Version, earlier: Version): boolean {
+  const { committedAtMs, operation, partition, position, row } = later;
+  // In another partition, a deletion may have preceded the insert.
+  if (earlier.row === null || partition !== earlier.partition) return false;
+  if (operation !== 'create' && operation !== 'snapshot') return false;
+  // A connector that restarts sends inserts again, but with their old positions and commit times.
+  if (position === null || earlier.position === null)
+    return (
+      operation === 'create' &&
+      earlier.operation !== 'snapshot' &&
+      (earlier.committedAtMs ?? Number.POSITIVE_INFINITY) < (committedAtMs ?? 0)
+    );
+  const order = comparePositions(earlier, later);
+  // The rows of one snapshot share a position, and so may those of one COPY.
+  return order === 0
+    ? operation === earlier.operation && row !== earlier.row
+    : operation === 'create' && order < 0;
+}
+
 /** Makes `later` the result of both. */
 function supersede(later: Version, earlier: Version): void {
-  // In another partition, a deletion may have preceded the insert.
-  const insertsAgain =
-    later.operation === 'create' && earlier.row !== null && later.partition === earlier.partition;
   if (later.copies !== undefined) later.copies += earlier.copies!;
-  // A connector that restarts sends inserts again, but with their old positions.
-  else if (insertsAgain && comparePositions(earlier, later) < 0) later.overwritten = stampOf(earlier);
+  else if (overwrites(later, earlier)) later.overwritten = stampOf(earlier);
   else if (earlier.overwritten) later.overwritten ??= earlier.overwritten;
   if (earlier.isShared) later.isShared = true;
   later.lacksInsert &&= earlier.lacksInsert === true;

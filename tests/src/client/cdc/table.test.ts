@@ -381,6 +381,94 @@ test.each<[string, [key: Buffer | null, value: Value, partition?: number][], obj
   });
 });
 
+test.each<[string, [op: string, timeMs: number, lsn?: number][], boolean]>([
+  [
+    'one snapshot',
+    [
+      ['r', 1, 5],
+      ['r', 1, 5],
+    ],
+    true,
+  ],
+  [
+    'one COPY',
+    [
+      ['c', 1, 5],
+      ['c', 1, 5],
+    ],
+    true,
+  ],
+  [
+    'two inserts without positions',
+    [
+      ['c', 1],
+      ['c', 2],
+    ],
+    true,
+  ],
+  [
+    'two snapshots',
+    [
+      ['r', 1, 5],
+      ['r', 2, 6],
+    ],
+    false,
+  ],
+  [
+    'an insert and an incremental snapshot',
+    [
+      ['c', 1, 5],
+      ['r', 2],
+    ],
+    false,
+  ],
+  [
+    'an insert during a snapshot',
+    [
+      ['r', 1],
+      ['c', 2],
+    ],
+    false,
+  ],
+  [
+    'a snapshot at the position of an insert',
+    [
+      ['c', 1, 5],
+      ['r', 1, 5],
+    ],
+    false,
+  ],
+  [
+    'a replay',
+    [
+      ['c', 2, 6],
+      ['c', 1, 5],
+    ],
+    false,
+  ],
+  [
+    'a replay without positions',
+    [
+      ['u', 1],
+      ['c', 1],
+    ],
+    false,
+  ],
+  [
+    'two updates',
+    [
+      ['u', 1, 5],
+      ['u', 1, 5],
+    ],
+    false,
+  ],
+])('whether different rows of one key from %s are reported', (_title, events, isReported) => {
+  const records = numbered(events.map(([op, timeMs, lsn], n) => [KEY, change(op, { n }, timeMs, 't', lsn)]));
+  expect(tableOf(records).warnings).toEqual(
+    isReported ? [expect.stringContaining('the key is not unique')] : [],
+  );
+});
+
 function numbered(records: readonly [Buffer | null, Value, number?][]): TestRecord[] {
   return records.map(([key, value, partition = 0], offset) => ({
     key,

@@ -139,7 +139,8 @@ export function TopicRows({ topic }: { topic: string }) {
         {isLater && <a href={linkHere({ cursor: null })}>First page</a>}
         {page?.next && <a href={linkHere({ cursor: page.next })}>Next page</a>}
         <span class="muted">
-          The last state of each key. Debezium omits TRUNCATE by default, and from flattened rows.
+          The last state of each key. Debezium omits TRUNCATE by default, and from flattened rows, which may
+          also lack deletions.
         </span>
         <div class="actions">
           <DecodingChoice />
