@@ -6,6 +6,7 @@ import {
   expectFields,
   type Fields,
   fieldsOf,
+  isDecodedIn,
   type JsonRecord,
   numberOf,
   recordOf,
@@ -128,7 +129,13 @@ function add(seeds: Seeds, node: JsonNode, where: string, warn: Warn): void {
     if (!fields.has('partition') && (seeds.topics.get(topic)?.partitions ?? 1) > 1)
       warn('partition', `no partition is named, so the offset is committed only for partition 0 of ${topic}`);
   } else if (subject === 'record') {
-    const { offset, partition, timestamp } = recordOf(fields, seeds.nowMs, warn);
+    const record = recordOf(fields, seeds.nowMs, warn);
+    const { offset, partition, timestamp } = record;
+    if (isDecodedIn(fields, record, 'key') || isDecodedIn(fields, record, 'value'))
+      warn(
+        'decoded',
+        'the record was decoded with a schema, but is stored as JSON; save it with consume --json --no-decode',
+      );
     const summary: RecordSummary = seeds.records.get(topic) ?? {
       checksum: 0,
       ends: new Map(),

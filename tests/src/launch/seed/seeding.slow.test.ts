@@ -190,6 +190,7 @@ test('seeds that a topic will delete, restamp or apply to one partition only get
       '{"topic":"stamped","configs":{"message.timestamp.type":"LogAppendTime"}}',
       `{"topic":"stamped",${old}}`,
       '{"group":"g","topic":"kept","offset":0}',
+      '{"topic":"kept","value":{"id":1},"valueFraming":"apicurio"}',
     ],
     async () => {},
   );
@@ -197,6 +198,7 @@ test('seeds that a topic will delete, restamp or apply to one partition only get
   expect(log).not.toContain('seeds.jsonl:3');
   expect(log).toContain('seeds.jsonl:5: the timestamp is replaced');
   expect(log).toContain('seeds.jsonl:6: no partition is named');
+  expect(log).toContain('seeds.jsonl:7: the record was decoded with a schema');
 });
 
 test('a client cannot skip offsets', async () => {
