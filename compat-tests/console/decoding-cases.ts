@@ -74,6 +74,33 @@ export const decodingCases: readonly Case[] = [
     },
   },
   {
+    name: "decoding: an edited or new record of Connect's JSON is checked against its schema",
+    seed: [{ topic: 'checked', value: { schema: { type: 'int32' }, payload: 1 } }],
+    async run({ shop }) {
+      const { tab } = await shop();
+      const send = async (text: string): Promise<void> => {
+        await tab.sees('dialog', "Connect's JSON");
+        await tab.page.getByLabel('Value', { exact: true }).last().fill(text);
+        await tab.click('Send');
+      };
+      await tab.visit('topics/checked');
+      await tab.rows().click();
+      await tab.click('Edit and resend');
+      await send('{"schema":{"type":"int32"},"payload":null}');
+      await tab.sees('dialog', 'Choose Text to send it unchecked');
+      await tab.inspect('connect-json');
+      await send('{"schema":{"type":"int32"},"payload":2}');
+      await tab.sees('.toast', 'Wrote offset 1');
+      await tab.visit('topics/checked');
+      await tab.click('Produce');
+      await send('3');
+      await tab.sees('dialog', 'expected {"schema"');
+      await tab.choose('Encoding of value', 'Text');
+      await tab.click('Send');
+      await tab.sees('.toast', 'Wrote offset 2');
+    },
+  },
+  {
     name: 'decoding: an edited record keeps its framing, unless another is chosen',
     seed: [
       {

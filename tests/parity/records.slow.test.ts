@@ -263,7 +263,7 @@ async function postV3(topic: string, record: object) {
 
 test.each(framings)(
   'every writer frames new, edited and copied records as %s',
-  async (topic, format, _bytes, _headers, json) => {
+  async (topic, format, _bytes, headers, json) => {
     const [original] = await storedIn(topic);
     const expected = topic.endsWith('copied-header') ? { ...original, headers: [] } : original;
     const [row] = (await consoleOf(broker).call('records', { topic })).records;
@@ -312,9 +312,12 @@ test.each(framings)(
       await postV3(topic, { key: { data: json }, value: { data: json } });
     }
     expect((await storedIn(topic)).slice(2)).toEqual(Array(suitsHttp ? 4 : 2).fill(expected));
-    await expect(consoleOf(broker).call('produce', { topic, lines: line })).rejects.toThrow(
-      'is decoded JSON',
-    );
+    const uploaded = await consoleOf(broker)
+      .call('produce', { topic, lines: line })
+      .then(async () => (await storedIn(topic)).at(-1), String);
+    // Decoding does not change JSON whose schema is named in a header.
+    const isAsStored = format === 'jsonschema' && Object.keys(headers).length > 0;
+    expect(uploaded).toEqual(isAsStored ? expected : expect.stringContaining('is decoded JSON'));
   },
 );
 

@@ -2,14 +2,13 @@
 
 import type { Cluster } from '../../client/cluster';
 import { BatchingProducer } from '../../client/produce/batching-producer';
-import type { Caller } from '../../security/principal';
+import { brokerCaller, type Caller } from '../../security/principal';
 import type { RestContext } from './context';
 import { TopicFramings } from './framings';
 
 export interface PooledClient {
   readonly cluster: Cluster;
   readonly producer: BatchingProducer;
-  readonly framings: TopicFramings;
 }
 
 interface Entry extends PooledClient {
@@ -27,6 +26,7 @@ export const newClient = (context: RestContext, caller: Caller): Cluster =>
   context.clientFor(caller, { clientId: CLIENT_ID, timeoutMs: context.settings.brokerTimeoutMs });
 
 export class ClientPool {
+  readonly framings = new TopicFramings();
   /** Least recently used first. */
   readonly #entries = new Map<string, Entry>();
   #isClosed = false;
@@ -35,7 +35,9 @@ export class ClientPool {
 
   /** Not for long polls, which would delay the caller's other requests. */
   async use<T>(caller: Caller, work: (client: PooledClient) => Promise<T>): Promise<T> {
-    const key = JSON.stringify([caller.principal.type, caller.principal.name, caller.clientAddress]);
+    const { clientAddress, principal } = caller;
+    // No user gets the broker's own client, whatever the user's name is.
+    const key = JSON.stringify([caller === brokerCaller, principal.type, principal.name, clientAddress]);
     const entry = this.#entries.get(key) ?? this.#create(key, caller);
     this.#entries.delete(key);
     this.#entries.set(key, entry);
@@ -62,13 +64,7 @@ export class ClientPool {
     const cluster = newClient(this.context, caller);
     // Frees the connections of a caller that has gone.
     const timer = setTimeout(() => this.#removeIfIdle(key), IDLE_MS).unref();
-    return {
-      cluster,
-      producer: new BatchingProducer(cluster),
-      framings: new TopicFramings(),
-      users: 0,
-      timer,
-    };
+    return { cluster, producer: new BatchingProducer(cluster), users: 0, timer };
   }
 
   #removeIfIdle(key: string): void {

@@ -6,30 +6,29 @@ import { chargedCodecs } from '../../http/charged-codecs';
 import type { MemoryAccount } from '../../http/memory';
 import type { TopicFraming } from '../../schema/frame-writer';
 import type { Side } from '../../schema/framing';
-import { Operation, Resource } from '../../security/authorizer/actions';
-import type { Permissions } from '../../security/authorizer/permissions';
 import type { RestSchemas } from './context';
 
 const BATCH_SIZE_BYTES_MAX = 16 * 1024 * 1024;
 const FETCH_SIZE_BYTES_MAX = 256 * 1024;
 const CACHED_MS = 5_000;
-const CACHED_MAX = 200;
+const CACHED_MAX = 2_000;
 
-export interface Requester {
+export interface FramingReader {
   readonly cluster: Cluster;
   readonly codecs: Codecs;
   readonly memory: MemoryAccount;
-  readonly permissions: Permissions;
   readonly schemas: RestSchemas;
 }
 
-/** Reads the topic with the requester's permissions, and within its memory. */
+/**
+ * A producer often has no Read permission, so `cluster` and `schemas` have the broker's own permissions. Call this only
+ * for a principal that may write to the topic. null also stands for a topic that a standalone proxy may not read.
+ */
 export async function readTopicFraming(
-  { cluster, codecs, memory, permissions, schemas }: Requester,
+  { cluster, codecs, memory, schemas }: FramingReader,
   topic: string,
   side: Side,
-): ReturnType<typeof findTopicFraming> {
-  if (!permissions.sees(Operation.read, Resource.topic, topic)) return 'denied';
+): Promise<TopicFraming | null> {
   const subject = `${topic}-${side}`;
   const find = () =>
     findTopicFraming({
@@ -56,27 +55,32 @@ export async function readTopicFraming(
         sizeBytesMax: FETCH_SIZE_BYTES_MAX,
       },
     });
-  return memory.retrying(find).finally(() => memory.release('fetch'));
+  const found = await memory.retrying(find).finally(() => memory.release('fetch'));
+  return found === 'denied' ? null : found;
 }
 
-/** Remembers one caller's results for a few seconds, so that a stream of requests does not read the topic for each. */
-export class TopicFramings {
-  readonly #entries = new Map<
-    string,
-    { readonly untilMs: number; readonly found: ReturnType<typeof findTopicFraming> }
-  >();
+type Lookup = Promise<TopicFraming | null>;
 
-  async get(requester: Requester, topic: string, side: Side): Promise<TopicFraming | null> {
+/** Reads each side of a topic at most once in a few seconds, however many requests write to it. */
+export class TopicFramings {
+  readonly #entries = new Map<string, { untilMs: number; readonly found: Lookup }>();
+
+  constructor(private readonly nowMs = () => performance.now()) {}
+
+  async get(topic: string, side: Side, read: () => Lookup): Lookup {
     const key = `${side} ${topic}`;
     const cached = this.#entries.get(key);
-    // A failure belongs to the request that met it, and a topic without a framing may have one by now.
-    let result = cached && cached.untilMs > performance.now() ? await cached.found.catch(() => null) : null;
-    if (result === null) {
-      if (this.#entries.size >= CACHED_MAX) this.#entries.clear();
-      const found = readTopicFraming(requester, topic, side);
-      this.#entries.set(key, { untilMs: performance.now() + CACHED_MS, found });
-      result = await found;
+    // The read of another request can fail for its own reasons, such as its memory limit.
+    if (cached !== undefined && cached.untilMs > this.nowMs()) return cached.found.catch(read);
+    this.#entries.delete(key);
+    if (this.#entries.size >= CACHED_MAX) this.#entries.delete(this.#entries.keys().next().value!);
+    const entry = { untilMs: this.nowMs() + CACHED_MS, found: read() };
+    this.#entries.set(key, entry);
+    try {
+      return await entry.found;
+    } catch (error) {
+      entry.untilMs = 0;
+      throw error;
     }
-    return result === 'denied' ? null : result;
   }
 }

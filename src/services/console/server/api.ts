@@ -314,7 +314,8 @@ export interface DownloadRequest extends Decodings {
 /** `schema`: JSON, encoded with that schema or with the latest version of that subject; for Protobuf as `message`, or else as the first message. */
 export type PayloadInput =
   | null
-  | { text: string }
+  /** With `isConnectJson`, a key or value must have a `payload` that fits its `schema`. */
+  | { text: string; isConnectJson?: boolean }
   | { base64: string }
   | {
       text: string;

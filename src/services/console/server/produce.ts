@@ -11,10 +11,11 @@ import { InputError } from '../../../text/encoding';
 import { JsonStream } from '../../../text/json-stream';
 import type { Calls } from './api';
 import { type Context, connectionOptions } from './context';
-import { Encoder } from './encoder';
+import { encode, encodeConnectJson } from './encoder';
 import { ConsoleError, codeOf, invalid } from './errors';
 import { Input } from './input';
 import { HEADERS_MAX } from './stored-record';
+import { UploadCheck } from './upload-check';
 
 const LINES_SIZE_BYTES_MAX = 8 * 1024 * 1024;
 const CHUNK_SIZE_BYTES = 16 * 1024;
@@ -44,19 +45,19 @@ function schemaIn(value: unknown, what: string): Input | null {
 }
 
 /** A header can name its schema only in a prefix. */
-async function headerValue(field: unknown, encoder: Encoder): Promise<Buffer | null> {
+async function headerValue(field: unknown, topic: string, context: Context): Promise<Buffer | null> {
   const [value, schema] = [bytesOf(field, 'header'), schemaIn(field, 'header')];
   if (schema === null) return value;
   const prefixed = new Input({ ...schema.fields, framing: 'confluent' });
-  return (await encoder.encode({ timestamp: 0, key: null, value }, 'value', prefixed)).value;
+  return (await encode({ timestamp: 0, key: null, value }, 'value', prefixed, topic, context)).value;
 }
 
-async function typedRecord(input: Input, encoder: Encoder, context: Context): Promise<ProducedRecord> {
+async function typedRecord(input: Input, topic: string, context: Context): Promise<ProducedRecord> {
   const listed = input.list('headers', (value) => typeof value === 'object');
   if (listed.length > HEADERS_MAX) throw invalid(`headers: there are more than ${HEADERS_MAX}`);
   const headers = [];
   for (const header of listed.map((value) => new Input(value, 'A header')))
-    headers.push({ key: header.name('name'), value: await headerValue(header.fields.value, encoder) });
+    headers.push({ key: header.name('name'), value: await headerValue(header.fields.value, topic, context) });
   let record: ProducedRecord = {
     timestamp: context.nowMs,
     partition: input.has('partition') ? input.integer('partition') : null,
@@ -66,16 +67,19 @@ async function typedRecord(input: Input, encoder: Encoder, context: Context): Pr
   };
   for (const side of SIDES) {
     const schema = schemaIn(input.fields[side], side);
-    if (schema !== null) record = await encoder.encode(record, side, schema);
+    if (schema !== null) record = await encode(record, side, schema, topic, context);
+    else if (new Input(input.fields[side] ?? {}).flag('isConnectJson'))
+      record = { ...record, [side]: encodeConnectJson(record[side]!, side) };
   }
   return record;
 }
 
-async function uploadedRecords(lines: Buffer, encoder: Encoder, context: Context): Promise<ProducedRecord[]> {
+async function uploadedRecords(lines: Buffer, topic: string, context: Context): Promise<ProducedRecord[]> {
   if (lines.length > LINES_SIZE_BYTES_MAX)
     throw invalid(`lines: they exceed the limit of ${LINES_SIZE_BYTES_MAX} bytes`);
   const { memory } = context;
   const stream = new JsonStream(Math.min(memory.valuesMax, VALUES_MAX));
+  const upload = new UploadCheck(context, topic);
   let recordsBytes = 0;
   const records: ProducedRecord[] = [];
   for (let at = 0; at < lines.length; at += CHUNK_SIZE_BYTES) {
@@ -94,7 +98,7 @@ async function uploadedRecords(lines: Buffer, encoder: Encoder, context: Context
       try {
         const fields = fieldsOf(item.node);
         records.push(recordOf(fields, context.nowMs, () => {}));
-        for (const side of SIDES) await encoder.checkUpload(fields, records.at(-1)!, side);
+        for (const side of SIDES) await upload.check(fields, records.at(-1)!, side);
       } catch (error) {
         throw new ConsoleError(codeOf(error) ?? 'invalid', `line ${item.line}: ${(error as Error).message}`);
       }
@@ -129,10 +133,9 @@ export async function produce(input: Input, context: Context): Promise<Calls['pr
   const topic = input.name('topic');
   if (!context.permissions.may(Operation.write, Resource.topic, topic))
     throw new ConsoleError('forbidden', `${context.principal} has no Write permission on topic ${topic}`);
-  const encoder = new Encoder(context, topic);
   const records = input.has('lines')
-    ? await uploadedRecords(Buffer.from(input.text('lines')), encoder, context)
-    : [await typedRecord(input, encoder, context)];
+    ? await uploadedRecords(Buffer.from(input.text('lines')), topic, context)
+    : [await typedRecord(input, topic, context)];
   const producer = new Producer(context.cluster, {
     topic,
     acks: -1,

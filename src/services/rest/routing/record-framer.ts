@@ -3,11 +3,14 @@ import type { NewRecord } from '../../../../protocol/batch';
 import { PayloadError } from '../../../schema/errors';
 import { frameRecord, type TopicFraming, type WriterSchema } from '../../../schema/frame-writer';
 import { FIRST_MESSAGE, type Side } from '../../../schema/framing';
+import { Operation, Resource } from '../../../security/authorizer/actions';
+import { brokerCaller } from '../../../security/principal';
 import { EXPECTED_FRAMING, type Framing, isFraming } from '../../../text/framing-names';
 import type { RestSchema } from '../context';
 import { badRequest } from '../errors';
 import type { Fields } from '../fields';
 import { withRegistry } from '../formats';
+import { readTopicFraming } from '../framings';
 import { recordNameOf } from '../schema-choice';
 import type { Call } from './route';
 
@@ -35,7 +38,8 @@ export class RecordFramer {
   ): Promise<R> {
     if (record[side] === null) return record;
     const writer = this.#writers.get(schema) ?? (await this.#writerOf(schema));
-    const topic = requested === null ? await this.#topicFraming(side) : null;
+    if (requested === null) this.#ofTopic[side] ??= this.#topicFraming(side);
+    const topic = requested === null ? await this.#ofTopic[side]! : null;
     try {
       return frameRecord(record, side, writer, { requested, topic });
     } catch (error) {
@@ -58,17 +62,20 @@ export class RecordFramer {
     return writer;
   }
 
-  #topicFraming(side: Side): Promise<TopicFraming | null> {
-    const { caller, clients, context, permissions, request } = this.call;
-    this.#ofTopic[side] ??= clients.use(caller, ({ cluster, framings }) =>
-      withRegistry(context.schemasFor(caller), (schemas) =>
-        framings.get(
-          { cluster, codecs: context.codecs, memory: request.memory, permissions, schemas },
-          this.topic,
-          side,
+  async #topicFraming(side: Side): Promise<TopicFraming | null> {
+    const { clients, context, permissions, request } = this.call;
+    // The broker will reject the record, and the response must reveal nothing about the topic.
+    if (!permissions.sees(Operation.write, Resource.topic, this.topic)) return null;
+    return clients.framings.get(this.topic, side, () =>
+      clients.use(brokerCaller, ({ cluster }) =>
+        withRegistry(context.schemasFor(brokerCaller), (schemas) =>
+          readTopicFraming(
+            { cluster, codecs: context.codecs, memory: request.memory, schemas },
+            this.topic,
+            side,
+          ),
         ),
       ),
     );
-    return this.#ofTopic[side];
   }
 }

@@ -154,7 +154,7 @@ describe('writes', () => {
     expect(String(rest.produced[0]).match(/__[a-z]+_schema_id/g)).toEqual([`__${side}_schema_id`]);
   });
 
-  test("a topic's framing is read once in five seconds, and only with the Read permission", async () => {
+  test("a topic's framing is read once in five seconds, also without the Read permission", async () => {
     rest.scripts[Key.listOffsets] = ({ topics }: { topics: { partitions: { timestamp: number }[] }[] }) => ({
       topics: [{ name: 't', partitions: [{ offset: Number(topics[0]!.partitions[0]!.timestamp === -1) }] }],
     });
@@ -167,7 +167,11 @@ describe('writes', () => {
     expect(await afterMs(4_999)).toEqual({ size: 10, fetches: 1 });
     expect(await afterMs(1)).toEqual({ size: 10, fetches: 2 });
     rest.permissions = { ...NO_RIGHTS, sees: (operation) => operation === Operation.write };
-    expect(await afterMs(5_000)).toEqual({ size: 6, fetches: 2 });
+    expect(await afterMs(5_000)).toEqual({ size: 10, fetches: 3 });
+    rest.permissions = NO_RIGHTS;
+    rest.nowMs += 5_000;
+    await rest.json(STREAM, { value: int });
+    expect(rest.fetches).toHaveLength(3);
   });
 
   test('a format without a schema ignores the schema fields', async () => {

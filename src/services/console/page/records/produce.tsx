@@ -16,10 +16,14 @@ import { bytesOf, isJson } from './payload';
 
 const IMPORT_BYTES_MAX = 8 * 1024 * 1024;
 const OTHER_SUBJECTS_MAX = 500;
+const PLACEHOLDERS: Readonly<Record<string, string>> = {
+  null: 'null',
+  'connect-json': '{"schema": …, "payload": …}',
+};
 
 /** A key or value in the form. */
 interface Draft {
-  /** `text`, `base64`, `int`, `long`, `null`, `subject:NAME` or `id:NUMBER`. */
+  /** `text`, `base64`, `int`, `long`, `null`, `connect-json`, `subject:NAME` or `id:NUMBER`. */
   readonly encoding: string;
   readonly text: string;
   /** Only counts with a schema. Without it, the server chooses. */
@@ -40,7 +44,7 @@ function draftOf(payload: Payload | null): Draft {
     return { encoding: 'base64', text: base64 };
   if (schemaId !== undefined && isJson(payload))
     return { encoding: `id:${schemaId}`, text: indented(text), framing, base64 };
-  return { encoding: 'text', text, base64 };
+  return { encoding: format === 'connect-json' ? format : 'text', text, base64 };
 }
 
 /** Big-endian, as Kafka's serializers write numbers. */
@@ -59,6 +63,7 @@ function inputOf({ encoding, text, framing, base64 }: Draft, message = ''): Payl
   if (encoding === 'null') return null;
   if (encoding === 'base64') return { base64: text.replace(/\s/g, '') };
   if (encoding === 'text') return { text };
+  if (encoding === 'connect-json') return { text, isConnectJson: true };
   if (encoding === 'int' || encoding === 'long')
     return { base64: base64OfInteger(text.trim(), encoding === 'int' ? 32 : 64) };
   const schema = encoding.startsWith('id:')
@@ -126,7 +131,11 @@ function DraftField({
     ['long', 'Long (64 bits)'],
     ['null', 'Null'],
     ...[...new Set([...schemas, ...otherSchemas])].map(
-      (each) => [each, each.replace('id:', 'Schema ').replace('subject:', 'Schema ')] as const,
+      (each) =>
+        [
+          each,
+          each === 'connect-json' ? "Connect's JSON" : each.replace(/^(?:id|subject):/, 'Schema '),
+        ] as const,
     ),
   ] as const;
   return (
@@ -137,7 +146,7 @@ function DraftField({
           rows={rows}
           data-first={rows > 1 || undefined}
           spellcheck={false}
-          placeholder={encoding === 'null' ? 'null' : encoding.includes(':') ? 'JSON' : 'empty'}
+          placeholder={PLACEHOLDERS[encoding] ?? (encoding.includes(':') ? 'JSON' : 'empty')}
           value={text}
           onInput={({ currentTarget }) =>
             onChange({
@@ -249,8 +258,16 @@ function looksLikeBrokenJson({ encoding, text }: Draft): boolean {
   }
 }
 
-export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDetail }) {
+interface ProduceDialogProps {
+  topic: string;
+  from?: RecordDetail;
+  /** If so, the newest records tell whether a new one should be Connect's JSON. */
+  mayRead?: boolean;
+}
+
+export function ProduceDialog({ topic, from, mayRead }: ProduceDialogProps) {
   const subjects = useCall('subjects', hasSchemas.value ? {} : null).data?.subjects ?? [];
+  const newest = useCall('records', mayRead ? { topic, limit: 5 } : null).data?.records ?? [];
   const [source, setSource] = useState<'form' | 'file'>('form');
   const [file, setFile] = useState<File>();
   const kept = from === undefined && lastDraft.peek()?.topic === topic ? lastDraft.peek() : null;
@@ -265,6 +282,7 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
 
   const schemasOf = (part: 'key' | 'value'): string[] => [
     ...(original?.[part].encoding.startsWith('id:') ? [original[part].encoding] : []),
+    ...([from, ...newest].some((row) => row?.[part]?.format === 'connect-json') ? ['connect-json'] : []),
     ...subjects
       .filter(({ subject }) => subject === `${topic}-${part}`)
       .map(({ subject }) => `subject:${subject}`),

@@ -179,7 +179,9 @@ export function Topic({ topic, tab }: { topic: string; tab: string }) {
       kind="primary"
       icon="plus"
       denial={outline.data.denials.produce}
-      onClick={() => openDialog(<ProduceDialog topic={topic} />)}
+      onClick={() =>
+        openDialog(<ProduceDialog topic={topic} mayRead={outline.data!.denials.download === null} />)
+      }
     >
       Produce
     </ChangeButton>

@@ -1,0 +1,74 @@
+/** An upload is written as it is, so a decoded download would stop the consumers of a topic whose records have schemas. */
+import { mayBeEnvelope } from '../../../client/cdc/logical-values';
+import type { ProducedRecord } from '../../../client/produce/producer';
+import { type Fields, isDecodedIn, isJsonIn } from '../../../client/produce/record-json';
+import { readFrames, type Side } from '../../../schema/framing';
+import { Operation } from '../../../security/authorizer/actions';
+import { readRecords } from './browse';
+import { type Context, seesTopic } from './context';
+import { hasSchemas, schemasOf } from './decoder';
+import { topicFraming } from './encoder';
+import { invalid, unlessExpected } from './errors';
+import { Input } from './input';
+
+const SAMPLES = 5;
+
+export class UploadCheck {
+  readonly #results = new Map<string, boolean>();
+
+  constructor(
+    private readonly context: Context,
+    private readonly topic: string,
+  ) {}
+
+  /** @throws ConsoleError */
+  async check(fields: Fields, record: ProducedRecord, side: Side): Promise<void> {
+    const bytes = record[side];
+    const isDecoded = isDecodedIn(fields, record, side);
+    if (bytes === null || !(isDecoded || (fields.has('offset') && isJsonIn(fields, side)))) return;
+    const lacksSchema =
+      ((await this.#expectsFraming(side, isDecoded)) && !(await this.#namesJsonSchema(record, side))) ||
+      (!mayBeEnvelope(bytes) && (await this.#hasConnectJson(side)));
+    if (lacksSchema)
+      throw invalid(
+        `the ${side} is decoded JSON, but the consumers of ${this.topic} expect a schema. Download the records as stored, and upload that file`,
+      );
+  }
+
+  /** A topic with plain JSON may have a subject too, so that counts only if the record is known to have had a schema. */
+  #expectsFraming(side: Side, isDecoded: boolean): Promise<boolean> {
+    const { context, topic } = this;
+    return this.#once(`framing ${side} ${isDecoded}`, async () => {
+      if (!hasSchemas(context)) return false;
+      if (isDecoded && (await (await schemasOf(context)).version(`${topic}-${side}`, 'latest'))) return true;
+      return (await topicFraming(context, topic, side)) !== null;
+    });
+  }
+
+  /** JSON is its own stored form if a header or its envelope names a JSON Schema. */
+  async #namesJsonSchema(record: ProducedRecord, side: Side): Promise<boolean> {
+    const name = readFrames(record[side]!, record.headers ?? [], side)[0]?.schema;
+    if (name === undefined) return false;
+    return this.#once(`schema ${name}`, async () => {
+      const schemas = await schemasOf(this.context);
+      const schema = await (typeof name === 'string'
+        ? schemas.byGuid(name)
+        : schemas.byId(name, `${this.topic}-${side}`));
+      return schema?.parsed.type === 'JSON';
+    });
+  }
+
+  #hasConnectJson(side: Side): Promise<boolean> {
+    const { context, topic } = this;
+    return this.#once(`connect ${side}`, async () => {
+      if (!seesTopic(context, topic, Operation.read)) return false;
+      const page = await readRecords(new Input({ topic, limit: SAMPLES }), context).catch(unlessExpected);
+      return page?.records.some((row) => row[side]?.format === 'connect-json') === true;
+    });
+  }
+
+  async #once(key: string, find: () => Promise<boolean>): Promise<boolean> {
+    if (!this.#results.has(key)) this.#results.set(key, await find());
+    return this.#results.get(key)!;
+  }
+}

@@ -1,0 +1,86 @@
+import type { PayloadInput } from '../../../../../src/services/console/server/api';
+import { readRecords } from '../../../../../src/services/console/server/browse';
+import { Input } from '../../../../../src/services/console/server/input';
+import { produce } from '../../../../../src/services/console/server/produce';
+import { SimulatedConsole } from './simulated-console';
+
+const simulated = new SimulatedConsole(1, { 'registry.port': '0' });
+const run = <T>(work: Promise<T>): Promise<T> => simulated.cluster.until(work);
+const command = (name: string, target: string, rest: string) => run(simulated.commands[name]!(target, rest));
+const send = (topic: string, value: PayloadInput, user?: string) =>
+  run(produce(new Input({ topic, value }), simulated.contextOf(user)));
+const newestIn = async (topic: string) =>
+  (await run(readRecords(new Input({ topic }), simulated.contextOf()))).records[0]!.value;
+
+const SCHEMA = {
+  type: 'struct',
+  fields: [
+    { field: 'id', type: 'int32' },
+    { field: 'photo', type: 'bytes', optional: true },
+  ],
+};
+const WRAPPED = { schema: SCHEMA, payload: { id: 1 } };
+const headersOf = (id: number) => [
+  { name: 'apicurio.value.globalId', valueBase64: Buffer.of(0, 0, 0, 0, 0, 0, 0, id).toString('base64') },
+];
+
+beforeAll(async () => {
+  await simulated.start();
+  for (const topic of ['avro', 'json', 'empty', 'plain', 'wrapped']) await command('create', topic, '[[1]]');
+  await command('register', 'avro-value', '{"schema":"\\"int\\""}');
+  await command('register', 'json-value', '{"schema":"{}","schemaType":"JSON"}');
+  await command('register', 'empty-value', '{"schema":"\\"int\\""}');
+  await send('avro', { text: '1', schema: { id: 1, framing: 'apicurio-header' } });
+  await send('json', { text: '1', schema: { id: 2, framing: 'apicurio-header' } });
+  await send('wrapped', { text: JSON.stringify(WRAPPED) });
+});
+
+test("a user without the Read permission writes the topic's framing", async () => {
+  await command('allow', 'writer', 'WRITE TOPIC avro');
+  await send('avro', { text: '2', schema: { subject: 'avro-value' } }, 'writer');
+  expect(await newestIn('avro')).toMatchObject({ text: '2', framing: 'apicurio-header' });
+});
+
+test.each<[string, object, boolean]>([
+  ['avro', { value: 1 }, false],
+  ['avro', { value: 1, headers: headersOf(1) }, false],
+  ['avro', { valueBase64: 'Ag==', headers: headersOf(1) }, true],
+  ['empty', { value: 1, valueFraming: 'apicurio' }, false],
+  ['plain', { value: 1, valueFraming: 'apicurio' }, true],
+  ['json', { value: 1 }, false],
+  ['json', { value: 1, headers: headersOf(2) }, true],
+  ['json', { value: { schemaId: 2, payload: 1 } }, true],
+  ['wrapped', { value: WRAPPED.payload }, false],
+  ['wrapped', { value: WRAPPED }, true],
+])('an upload to the topic %s of %j is accepted: %s', async (topic, line, isAccepted) => {
+  const input = new Input({ topic, lines: JSON.stringify({ offset: 0, ...line }) });
+  expect(await run(produce(input, simulated.contextOf())).then(({ count }) => count, String)).toEqual(
+    isAccepted ? 1 : expect.stringContaining('line 1: the value is decoded JSON'),
+  );
+});
+
+test.each([
+  ['a row', WRAPPED],
+  ['no schema', { schema: null, payload: [1] }],
+  ['a large value', { schema: SCHEMA, payload: { id: 1, photo: 'A'.repeat(900_000) } }],
+])("Connect's JSON with %s is written without white space", async (_, json) => {
+  await send('wrapped', { text: JSON.stringify(json, null, 2), isConnectJson: true });
+  expect(await newestIn('wrapped')).toMatchObject({
+    format: 'connect-json',
+    sizeBytes: JSON.stringify(json).length,
+  });
+});
+
+test.each<[object | string, RegExp]>([
+  [{ schema: SCHEMA, payload: { id: null } }, /\bid\b/],
+  [{ schema: SCHEMA, payload: { id: 1, name: 'Ada' } }, /name/],
+  [{ schema: { type: 'int' }, payload: 1 }, /one of the types/],
+  [{ schema: {}, payload: 1 }, /one of the types/],
+  [{ ...WRAPPED, extra: 1 }, /expected \{"schema"/],
+  [WRAPPED.payload, /expected \{"schema"/],
+  ['{"schema":', /Choose Text/],
+])("%j is refused as Connect's JSON, and accepted as text", async (json, reason) => {
+  const text = typeof json === 'string' ? json : JSON.stringify(json);
+  await expect(send('wrapped', { text, isConnectJson: true })).rejects.toThrow(reason);
+  expect(await send('wrapped', { text })).toMatchObject({ count: 1 });
+});

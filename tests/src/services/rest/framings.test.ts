@@ -1,0 +1,76 @@
+import { type Acl, createAcls } from '../../../../src/client/admin/acls';
+import { Cluster } from '../../../../src/client/cluster';
+import { Broker } from '../../../../src/embedded';
+import { TopicFramings } from '../../../../src/services/rest/framings';
+
+test.each([null, { framing: 'apicurio' } as const])(
+  'the result %j is shared for five seconds',
+  async (result) => {
+    let [nowMs, reads] = [0, 0];
+    const framings = new TopicFramings(() => nowMs);
+    const get = () =>
+      framings.get('t', 'value', async () => {
+        reads++;
+        return result;
+      });
+    expect(await Promise.all([get(), get()])).toEqual([result, result]);
+    nowMs = 4_999;
+    await get();
+    expect(reads).toBe(1);
+    nowMs = 5_000;
+    await get();
+    expect(reads).toBe(2);
+  },
+);
+
+test('a failed read fails only its own request, and is not remembered', async () => {
+  const framings = new TopicFramings(() => 0);
+  const fail = () => framings.get('t', 'value', () => Promise.reject('busy')).catch(String);
+  const succeed = () => framings.get('t', 'value', async () => null);
+  expect(await Promise.all([fail(), succeed()])).toEqual(['busy', null]);
+  expect([await succeed(), await fail()]).toEqual([null, null]);
+});
+
+test("a producer without the Read permission writes the topic's framing, and still cannot read", async () => {
+  const value = Buffer.from('00000000000000000102', 'hex');
+  const broker = await Broker.start({
+    registry: true,
+    rest: true,
+    config: {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': 'true',
+    },
+    seed: [
+      { id: 1, subject: 't-value', schema: '"int"' },
+      { topic: 't', value },
+    ],
+  });
+  const cluster = new Cluster({
+    bootstrap: [{ host: '127.0.0.1', port: broker.port }],
+    clientId: 'test',
+    timeoutMs: 30_000,
+  });
+  try {
+    const acl: Acl = {
+      principal: 'User:ANONYMOUS',
+      operation: 'WRITE',
+      resourceType: 'TOPIC',
+      name: 't',
+      host: '*',
+      patternType: 'LITERAL',
+      permission: 'ALLOW',
+    };
+    await createAcls(cluster, [acl]);
+    const { clusterId } = await cluster.describe([]);
+    const response = await fetch(`${broker.restUrl}/v3/clusters/${clusterId}/topics/t/records`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '{"value":{"data":2}}',
+    });
+    expect(await response.json()).toMatchObject({ error_code: 200, value: { size: value.length } });
+    expect((await fetch(`${broker.restUrl}/topics/t/records?format=binary`)).status).toBe(403);
+  } finally {
+    cluster.destroy();
+    await broker.stop();
+  }
+});
