@@ -1,8 +1,6 @@
 /** `reset` with `--live-clients`: empties the brokers by ordinary operations, so that no client has to recover. */
 import { ErrorCode } from '../../../protocol';
 import { offsetsByKey, partitionKey } from '../../client/admin/offsets';
-import { ResourceType } from '../../config/config-entry';
-import { resourceKey } from '../../metadata/image';
 import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
 import type { MetadataImage, TopicImage } from '../../metadata/types';
 import { TestControlError } from '../common/errors';
@@ -148,10 +146,8 @@ export class Clearing {
   #usedTopics(groups: readonly LiveGroup[]): readonly TopicImage[] {
     const { links, stalePositions } = this.watch;
     const names = links.writtenTopics();
-    for (const { groupId } of groups) {
-      const settings = this.operations.metadata.image.resources.get(resourceKey(ResourceType.group, groupId));
-      names.add(settings?.configs.get('errors.deadletterqueue.topic.name') ?? '');
-    }
+    for (const { groupId } of groups)
+      names.add(this.operations.groupSetting(groupId, 'errors.deadletterqueue.topic.name') ?? '');
     for (const { link, topic } of stalePositions.all()) if (link.isLive(links.nowMs())) names.add(topic);
     for (const { readings } of links.live()) for (const { topic } of readings.values()) names.add(topic);
     return this.operations

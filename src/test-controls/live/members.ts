@@ -30,7 +30,7 @@ export interface LiveGroup {
   startsAtEarliest: boolean;
   /** The client that has just fetched the committed offsets, and will look up the missing ones next. */
   startingClient: string | null;
-  /** When a member last fetched the committed offsets. */
+  /** When a member last found a partition without a committed offset. */
   startedMs: number;
 }
 
@@ -74,11 +74,11 @@ export class Members {
       if (id === memberId || (link === leaving.link && lastSeenMs <= leaving.firstSeenMs)) members.delete(id);
   }
 
-  fetchedOffsets(groupId: string, { client }: Link): void {
+  fetchedOffsets(groupId: string, { client }: Link, hasFoundAll: boolean): void {
     const group = this.#groups.get(groupId);
     if (group === undefined || !clientsOf([group]).includes(client)) return;
-    group.startingClient = client;
-    group.startedMs = this.links.nowMs();
+    group.startingClient = hasFoundAll ? null : client;
+    if (!hasFoundAll) group.startedMs = this.links.nowMs();
   }
 
   listedOffsets({ client }: Link, isEarliest: boolean): void {

@@ -2,8 +2,10 @@
 import { ErrorCode, errorName, errorOf } from '../../../protocol';
 import type { RunningBroker } from '../../broker/broker';
 import { byTopic, type LogRange, partitionName, type TopicPartition } from '../../client/admin/offsets';
+import { ResourceType } from '../../config/config-entry';
 import type { BrokerServices } from '../../handlers/handler';
 import { keptIn, whenInternalTopic } from '../../handlers/internal-topics';
+import { resourceKey } from '../../metadata/image';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../metadata/internal-topics';
 import { isProtectedSchemasTopic } from '../../metadata/schemas-topic';
 import type { Metadata, TopicImage } from '../../metadata/types';
@@ -43,6 +45,14 @@ export class Operations {
     return [...this.metadata.image.brokers.keys()].every((id) =>
       this.brokers().some(({ nodeId }) => nodeId === id),
     );
+  }
+
+  /** undefined unless it is set for this group. */
+  groupSetting(groupId: string, key: string): string | undefined {
+    return this.metadata.image.resources
+      .get(resourceKey(ResourceType.group, groupId))
+      ?.configs.get(key)
+      ?.trim();
   }
 
   /** Without those of the coordinators and the schema registry. */

@@ -10,6 +10,7 @@ import {
   type ListOffsetsRequest,
   type ListOffsetsResponse,
   type OffsetFetchRequest,
+  type OffsetFetchResponse,
 } from '../../../protocol';
 import { earliestTimestamp, latestTimestamp, partitionKey } from '../../client/admin/offsets';
 import { IN_PROCESS_LISTENER } from '../../config/in-process-listener';
@@ -151,11 +152,8 @@ export class ClientWatch {
           this.members.left(request.groupId, memberId);
         break;
       }
-      case Key.offsetFetch: {
-        const { groupId, groups } = body as OffsetFetchRequest;
-        this.members.fetchedOffsets(groups[0]?.groupId ?? groupId, this.links.of(context));
-        break;
-      }
+      case Key.offsetFetch:
+        return this.#offsetFetch(body as OffsetFetchRequest, context, inner.handle(body, context));
       case Key.alterConfigs:
       case Key.incrementalAlterConfigs:
         if (this.clears) this.#noteOriginals(context);
@@ -211,6 +209,22 @@ export class ClientWatch {
       partitions: topic.partitions.map((one) => (stale.includes(one) ? { ...one, fetchOffset: -1 } : one)),
     }));
     return { ...request, topics };
+  }
+
+  #offsetFetch(
+    { groupId, groups }: OffsetFetchRequest,
+    context: RequestContext,
+    handled: Handled<unknown>,
+  ): Handled<unknown> {
+    const link = this.links.of(context);
+    return withResponse<Partial<OffsetFetchResponse>>(handled, (response) => {
+      const topics = response.groups?.[0]?.topics ?? response.topics ?? [];
+      const hasFoundAll =
+        topics.length > 0 &&
+        topics.every(({ partitions }) => partitions.every((one) => one.committedOffset >= 0));
+      this.members.fetchedOffsets(groups[0]?.groupId ?? groupId, link, hasFoundAll);
+      return response;
+    });
   }
 
   #listOffsets(

@@ -7,18 +7,21 @@ import {
   FetchResponse,
   OffsetFetchRequest,
   OffsetFetchResponse,
+  ShareGroupHeartbeatRequest,
+  ShareGroupHeartbeatResponse,
 } from '../../../protocol';
 import { CompressionCode } from '../../../protocol/batch';
 import { type Acl, createAcls, describeAcls } from '../../../src/client/admin/acls';
 import { alterConfigs, describeConfigs, ResourceType } from '../../../src/client/admin/configs';
 import { commitOffsets, committedOffsets, listGroups } from '../../../src/client/admin/groups';
-import { logRanges } from '../../../src/client/admin/offsets';
+import { endOffsets, logRanges, startOffsets } from '../../../src/client/admin/offsets';
 import {
   alterCredentials,
   alterQuotas,
   describeCredentials,
   describeQuotas,
 } from '../../../src/client/admin/quotas';
+import { shareOffsets } from '../../../src/client/admin/share-groups';
 import { createTopic } from '../../../src/client/admin/topics';
 import { Cluster } from '../../../src/client/cluster';
 import { Producer } from '../../../src/client/produce/producer';
@@ -361,6 +364,47 @@ describe('without the option', () => {
     ]);
     await heartbeat(connect('app'), 'live');
     expect(await warningsOf(command, values)).toBeUndefined();
+  });
+
+  test.each([
+    ['earliest', startOffsets, endOffsets, 0],
+    ['latest', endOffsets, startOffsets, 1],
+  ])(
+    'a group that started at the %s offset does so after each reset',
+    async (_policy, lookUp, inspect, offset) => {
+      await start({ seed: [{ topic: 'orders', value: 'a' }] });
+      for (const list of [lookUp, inspect]) {
+        const client = connect('app');
+        await heartbeat(client, 'live');
+        await committedOffsets(client, 'live');
+        await list(client, [{ topic: 'orders', partition: 0 }]);
+        await broker.test.reset();
+        expect(await offsetsOf('live')).toEqual([offset]);
+      }
+    },
+  );
+
+  test.each([
+    ['latest', [1]],
+    ['earliest', []],
+  ])('restore gives a share group with %s the offsets %j', async (value, offsets) => {
+    await start({
+      seed: [{ topic: 'orders', value: 'a' }],
+      config: { 'share.coordinator.state.topic.num.partitions': 1 },
+    });
+    await alterConfigs(admin, { type: ResourceType.group, name: 'live' }, [
+      { operation: 'set', key: 'share.auto.offset.reset', value },
+    ]);
+    await broker.test.snapshot('backlog');
+    const join = async () =>
+      (await connect('app').coordinator('live')).send(
+        { request: ShareGroupHeartbeatRequest, response: ShareGroupHeartbeatResponse },
+        { groupId: 'live', memberId: 'member', memberEpoch: 0, subscribedTopicNames: ['orders'] },
+      );
+    await join();
+    await broker.test.restore('backlog');
+    await join();
+    expect((await shareOffsets(connect('admin'), 'live')).map(({ offset }) => offset)).toEqual(offsets);
   });
 
   test('restore names a consumer that does not return, and still rejects its position later', async () => {
