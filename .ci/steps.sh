@@ -29,9 +29,11 @@ step gate sim-moves 600 seeds 'npm run -s sim -- moves --seeds 5'
 step gate sim-shares 600 seeds 'npm run -s sim -- shares --seeds 5'
 step gate sim-storage 600 seeds 'npm run -s sim -- storage --seeds 120'
 
-# The differential test mostly waits too.
+# The differential test and the live clients mostly wait too.
 step gate differential 1800 suites 'npm run -s differential -- --seed 2'
 overlap differential import
+step gate live-clients 1500 suites 'npm run -s compat -- live-clients --setups plain1,live1 --steps reset,advance,restore-backlog,cluster-restore'
+overlap live-clients import
 step gate sim-liveness 600 seeds 'npm run -s sim -- liveness --seeds 10'
 step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 12'
 step gate sim-controls 600 seeds 'npm run -s sim -- controls --seeds 7'
@@ -112,6 +114,7 @@ step all wine 2700 suites 'npm run -s compat -- platforms wine'
 step all node-24 1800 suites 'npm run -s test:nodes -- 24 --of-node'
 step all bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
 step all clients-all 3600 suites 'npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus'
+step all live-clients-all 3600 suites 'npm run -s compat -- live-clients --seed $SEED'
 step all testkit-python 1200 suites 'npm run -s compat -- testkit-python'
 step all testkit-java 2400 suites 'npm run -s compat -- testkit-java'
 step all testkit-go 900 suites 'npm run -s compat -- testkit-go'
