@@ -10,6 +10,7 @@ import threading
 import aiokafka
 import confluent_kafka
 import kafka
+from kafka.protocol.api_header import ResponseClassRegistry
 
 
 class Application:
@@ -117,7 +118,15 @@ class Aiokafka(KafkaPython):
 LIBRARIES = {"librdkafka": Librdkafka, "kafka-python": KafkaPython, "aiokafka": Aiokafka}
 
 
+def create_response_classes():
+    """kafka-python creates these on first use. If two threads race, it can never parse that response again."""
+    for response in list(ResponseClassRegistry._response_class_registry.values()):
+        for version in range(response.max_version + 1):
+            response[version]
+
+
 def main():
+    create_response_classes()
     logging.basicConfig(level=logging.INFO, format="%(threadName)s %(levelname)s %(name)s %(message)s")
     applications = {}
     for line in sys.stdin:
