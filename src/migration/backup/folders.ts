@@ -10,7 +10,7 @@ import { CLUSTER_BACKUP_FILE } from '../../data-dir/location';
 import { readBackupProblems } from '../../data-dir/rewind';
 import { buildDirectory } from '../../data-dir/staging';
 import { verifyReport } from '../../data-dir/verify';
-import { concerning, isExpected, KafkaDirectoryError, someOf } from '../kafka-dir/errors';
+import { concerning, KafkaDirectoryError, someOf } from '../kafka-dir/errors';
 import type { Layout, LayoutOptions } from './layout';
 import { type BackupManifest, readBackupManifest, type SavedPartition, savedBatches } from './manifest';
 import { restoreCluster } from './restore';
@@ -60,7 +60,6 @@ async function recordedProblems(folder: string): Promise<readonly string[]> {
   try {
     return isOfCluster(folder) ? (await readBackupManifest(folder)).problems : readBackupProblems(folder);
   } catch (error) {
-    if (!isExpected(error as Error)) throw error;
     return [(error as Error).message];
   }
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { Members } from '../../../sim/copies/members';
 import { useSites } from '../../../support/backup-sites';
 
 const { run, start } = useSites();
@@ -41,8 +42,20 @@ beforeEach(async () => {
   });
 });
 afterEach(async () => {
+  objects.clear();
+  downloads.length = 0;
   jest.restoreAllMocks();
   await once(server.close(), 'close');
+});
+
+test.each(['cluster', 'directory'])('no member survives the restore of a %s from a bucket', async (kind) => {
+  const members = new Members();
+  const { address, cluster } = await start('data');
+  await members.join(cluster);
+  await run(kind === 'cluster' ? `backup s3://b -b ${address}` : 'backup @data s3://b');
+  expect(await run('restore s3://b @new')).toContain('may get records twice');
+  await members.expect((await start('new')).cluster, 'UNKNOWN_MEMBER_ID');
+  await members.expect(cluster, 'NONE');
 });
 
 test('the backups of a cluster are uploaded, listed, verified, restored and pruned', async () => {

@@ -41,6 +41,12 @@ test('backups are listed by the time of their newest file that is not empty', as
   expect(await list(join(folder, 'a'))).toEqual([newest]);
 });
 
+test('a manifest that fails in an unforeseen way is listed with a problem too', async () => {
+  const nested = '['.repeat(100_000) + ']'.repeat(100_000);
+  writeFileSync(join(folder, 'pyralog-backup.json'), `{"version":1,"records":${nested}}`);
+  expect(await listFolders(folder)).toMatchObject([{ problems: [expect.any(String)] }]);
+});
+
 test.each([{ brokerIds: [1] }, { voterIds: [1] }, { replicationFactor: 1 }])(
   'the backup of one directory refuses %j',
   (options) => {

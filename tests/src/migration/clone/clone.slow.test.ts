@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Cluster, parseBootstrap } from '../../../../src/client/cluster';
 import { requestProducerId } from '../../../../src/client/produce/send-batch';
 import { SequencedProducer } from '../../../sim/copies/clients';
+import { Members } from '../../../sim/copies/members';
 import { startBrokerProcess } from '../../../support/broker-process';
 import { waitUntil } from '../../../support/wait';
 import { create } from '../kafka-dir/support/work';
@@ -58,6 +59,15 @@ test.each(['in memory', 'after a reset', 'after a restart without the clone'])(
     expect(await register(here, 'long')).toBeGreaterThan(schemaId);
   },
 );
+
+test('the members of the source get no fatal error from a clone, and join again', async () => {
+  const members = new Members();
+  await members.join(source.client);
+  const { client } = await sites.start({ registry: true, seed });
+  await members.expect(client, 'UNKNOWN_MEMBER_ID');
+  await members.join(client);
+  await members.expect(client, 'NONE');
+});
 
 test('a reset for live clients appends the clone again to a topic in use', async () => {
   const here = await sites.start({ registry: true, seed, liveClients: true });
