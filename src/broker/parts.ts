@@ -42,6 +42,7 @@ import { BrokerCluster } from './cluster';
 import { ClusterParts } from './cluster-parts';
 import { Coordinators } from './coordinators';
 import { EarlyExpiry } from './early-expiry';
+import { epochEndOffsets } from './epoch-end-offsets';
 import { InProcessClients } from './in-process-clients';
 import { MetadataParts, type MetadataPartsOptions } from './metadata-parts';
 import { LazyMirrors } from './mirrors';
@@ -438,6 +439,7 @@ export class BrokerParts {
         partitionsMax: sessionPartitionsMax(config, host),
         below: (bound) => host.random.below(bound),
       }),
+      epochEndOffsets: epochEndOffsets(peers, this.#registry, metadata),
       endOffsets: (partitions, done) => {
         if (this.remoteHighWatermarks !== null) this.remoteHighWatermarks.request(partitions, done);
         else done(partitions.map((partition) => endHere(this.#registry, partition)));

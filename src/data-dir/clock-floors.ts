@@ -5,12 +5,8 @@
  */
 import type { IdFloors } from '../host/id-floors';
 import { IDS_PER_RECOVERY } from '../metadata/controller/producer-ids';
-import { RECOVERY_TERM_GAP } from '../partition/raft/recovered';
+import { clockEpoch, RECOVERY_TERM_GAP } from '../partition/raft/recovered';
 
-const ORIGIN_MS = Date.UTC(2025, 0, 1);
-export const MS_PER_EPOCH = 1_000;
-/** Epochs are int32, and floors are permanent. So their clock wraps around, first in 2059, however wrong the date is. */
-const EPOCH_CYCLE = 2 ** 30;
 /** Schemas are registered in bursts, and their ids need no order. So their clock is fast, and wraps around. */
 const MS_PER_SCHEMA_ID = 10;
 const SCHEMA_ID_CYCLE = 2 ** 24;
@@ -24,7 +20,7 @@ const raised = (clock: number, period: number, minimum: number): number =>
 
 /** @param known  The highest values that the data shows. */
 export function floorsAt(nowMs: number, known: IdFloors): IdFloors {
-  const epoch = Math.ceil((nowMs - ORIGIN_MS) / MS_PER_EPOCH) % EPOCH_CYCLE;
+  const epoch = clockEpoch(nowMs);
   const leaderEpoch = raised(epoch, RECOVERY_TERM_GAP, Math.max(known.leaderEpoch, RECOVERY_TERM_GAP));
   // In step with the epochs, because the controller derives a range of producer ids from its epoch.
   const producerId = Math.floor((leaderEpoch / RECOVERY_TERM_GAP) * IDS_PER_RECOVERY);

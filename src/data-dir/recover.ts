@@ -1,7 +1,7 @@
 /** `cluster recover` on a data directory of the file system. `recovery-survey.ts` decides, `recovery-steps.ts` writes. */
 import { nodeDisk } from '../../storage';
 import { monotonicMs, nodeHost } from '../host/node/host';
-import { type OpenedDirectory, withDirectory } from './directory';
+import { withDirectory } from './directory';
 import { storeDirectory } from './location';
 import type { RecoveryStep } from './recovery-plan';
 import { applyRecovery } from './recovery-steps';
@@ -17,12 +17,12 @@ import { markRewound } from './rewind';
 export function surveyDirectory(
   directory: string,
   lost: readonly number[],
-  work: (steps: readonly SurveyedStep[], opened: OpenedDirectory) => Promise<unknown>,
+  work: (steps: readonly SurveyedStep[]) => Promise<unknown>,
   preferred: readonly number[] = [],
   metadataFrom: number | null = null,
 ): Promise<unknown> {
   return withDirectory(directory, async (opened) =>
-    work(await surveyRecovery(opened, lost, preferred, metadataFrom), opened),
+    work(await surveyRecovery(opened, lost, preferred, metadataFrom)),
   );
 }
 

@@ -5,7 +5,6 @@
 import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import { hostsOf, originOf, targetOf, without } from '../metadata/transitions';
 import type { MetadataImage } from '../metadata/types';
-import type { MachineRecord } from '../replicated/machine';
 
 /**
  * `kept`: this copy becomes the only voter. `dropped`: another one does. `gone`: no copy is left. `moved`: the
@@ -22,8 +21,6 @@ export interface RecoveryStep {
   readonly outcome: RecoveryOutcome;
   /** The highest term of the group that the metadata knows. */
   readonly knownTerm: number;
-  /** They are appended to a log that is kept. */
-  readonly records?: readonly MachineRecord[] | undefined;
 }
 
 export interface Survivor {

@@ -2,7 +2,6 @@
  * Writes a recovery into the store of a stopped node. It may be interrupted at any point and repeated: each
  * phase is durable before the next begins, and the metadata log, from which the plan is made, changes last.
  */
-import { buildBatch } from '../../protocol/batch';
 import { bootstrapMembership, encodeMembership } from '../../raft';
 import {
   type Disk,
@@ -52,10 +51,7 @@ export async function applyRecovery(
     await write(async (store) => {
       for (const step of phase) {
         if (step.outcome === 'dropped' || step.outcome === 'moved') markDropped(store, step);
-        else if (step.outcome === 'kept') {
-          makeOnlyVoter(store, step);
-          appendRecords(store.log(step)!, step);
-        }
+        else if (step.outcome === 'kept') makeOnlyVoter(store, step);
       }
     });
     const dropped = phase.filter(({ outcome }) => outcome === 'dropped');
@@ -151,23 +147,4 @@ function makeOnlyVoter(store: LogStore, step: RecoveryStep): void {
       bytes,
     },
   ]);
-}
-
-function appendRecords(log: StoredLog, { records = [] }: RecoveryStep): void {
-  for (const record of records) {
-    const { endOffset: baseOffset, lastIndex, lastTerm: term } = log;
-    const timestamp = Date.now();
-    const bytes = buildBatch({ baseOffset, leaderEpoch: term, records: [{ ...record, timestamp }] });
-    log.append([
-      {
-        index: lastIndex + 1,
-        term,
-        kind: EntryKind.batch,
-        baseOffset,
-        nextOffset: baseOffset + 1,
-        maxTimestamp: timestamp,
-        bytes,
-      },
-    ]);
-  }
 }

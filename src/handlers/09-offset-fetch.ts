@@ -9,6 +9,7 @@ import type { FetchedOffsets } from '../coordinator/group/types';
 import { delayed, type Protect } from './delayed';
 import { mayBeForgotten } from './forgotten-members';
 import type { Handler, RequestContext } from './handler';
+import { fetchSurvivingOffsets } from './rewound-offsets';
 
 type Response = InputOf<typeof OffsetFetchResponse>;
 type GroupResponse = NonNullable<Response['groups']>[number];
@@ -85,13 +86,15 @@ function fetchGroup(
     : group;
   const named = group.topics === null ? null : group.topics.map((topic) => nameOf(topic, context));
   const topics = named?.filter(isNamed) ?? null;
-  context.broker.groups.fetchOffsets(
+  fetchSurvivingOffsets(
+    context.broker,
     { groupId, memberId, memberEpoch, requireStable, topics },
-    protect((fetched) => {
+    protect,
+    (fetched) => {
       if (fetched.errorCode !== ErrorCode.NONE) done(failed(group, fetched.errorCode, context));
       else if (named === null) done({ groupId, topics: withIds(fetched.topics, context) });
       else done({ groupId, topics: merge(named, fetched.topics) });
-    }),
+    },
   );
 }
 

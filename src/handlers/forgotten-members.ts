@@ -1,13 +1,16 @@
 /**
  * Leads a group member back into its group after the data has gone back in time, which ends every membership (see
  * `coordinator/group/rewound-members.ts`). No connection outlives that either. So a client that has joined on its
- * current connection gets exactly Kafka's responses, as do all clients of a cluster that never went back.
+ * current connection gets exactly Kafka's responses, as do all clients of a cluster that has not gone back recently.
  */
 import { ErrorCode } from '../../protocol';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
-import { RECOVERY_TERM_GAP } from '../partition/raft/recovered';
-import type { RequestContext } from './handler';
+import { clockEpoch, RECOVERY_TERM_GAP } from '../partition/raft/recovered';
+import type { Partition } from '../partition/types';
+import type { BrokerServices, RequestContext } from './handler';
 
+/** Members are expected back for this long: a restored cluster may run for days before clients are sent to it. */
+const RETURN_TIMEOUT_MS = 7 * 86_400_000;
 /** A client that has not joined again within this time may have changed to assigning its partitions itself. */
 const REJOIN_TIMEOUT_MS = 60_000;
 /** How long Kafka Streams gets to leave its group after a rejected commit. */
@@ -18,13 +21,24 @@ const OFFSET_COMMIT_KEY = 8;
 export function mayBeForgotten({ broker, connection }: RequestContext, groupId: string): boolean {
   if (connection.wasEvictedByTest) return true;
   if (connection.joinedGroupId === groupId) return false;
-  if (broker.host.idFloors !== undefined) return true;
   // A test's reset for live clients deletes the group of a member that is disconnected at that moment.
   if (broker.host.clearedOffset !== undefined) return true;
-  // A node that has joined with an empty directory can tell only from the leader epochs.
-  const topic = broker.metadata.image.topicsByName.get(CONSUMER_OFFSETS_TOPIC_NAME);
-  const partition = topic && broker.partitions.get(topic.id, broker.groups.partitionFor(groupId) ?? 0);
-  return partition !== undefined && partition.leaderEpoch >= RECOVERY_TERM_GAP;
+  const { brokerTime, idFloors, issuedIds } = broker.host;
+  // A test's reset does not take its epochs from the clock.
+  if (idFloors !== undefined && (issuedIds !== undefined || idFloors.leaderEpoch < RECOVERY_TERM_GAP))
+    return true;
+  // The epoch tells when the data went back in time, even to a node that has joined with an empty directory.
+  const epoch = offsetsLogOf(broker, groupId)?.leaderEpoch ?? 0;
+  return epoch >= Math.max(RECOVERY_TERM_GAP, clockEpoch(brokerTime.nowMs() - RETURN_TIMEOUT_MS));
+}
+
+/** The partition of `__consumer_offsets` that stores a group. */
+export function offsetsLogOf(
+  { groups, metadata, partitions }: BrokerServices,
+  groupId: string,
+): Partition | undefined {
+  const topic = metadata.image.topicsByName.get(CONSUMER_OFFSETS_TOPIC_NAME);
+  return topic && partitions.get(topic.id, groups.partitionFor(groupId) ?? 0);
 }
 
 /** Call with the result of a request to join a group. */

@@ -114,6 +114,11 @@ export interface BrokerServices {
    * partition, in order.
    */
   joinTransaction(request: JoinTransaction, done: (errorCodes: readonly ErrorCode[]) => void): void;
+  /** The offsets of `Partition.endOffsetForEpoch`, wherever the leaders are; null if no leader responds. */
+  epochEndOffsets(
+    queries: readonly (readonly [topicId: string, index: number, epoch: number])[],
+    done: (offsets: readonly (number | null)[]) => void,
+  ): void;
   /** High watermarks of partitions, wherever their leaders are; -1 if the leader does not respond. */
   endOffsets(
     partitions: readonly (readonly [topicId: string, index: number])[],

@@ -260,6 +260,8 @@ export interface Partition {
    * for an unknown epoch, which ends at the end of the log.
    */
   endOffsetForEpoch(epoch: number): { readonly epoch: number; readonly endOffset: number };
+  /** The leader epoch in which `offset` was written; undefined if the log begins after it. */
+  epochAt(offset: number): number | undefined;
   /**
    * Moves the start of the log to `offset` (-1: the high watermark) on every replica. Calls `done` when that
    * is durable, or after `timeoutMs` with REQUEST_TIMED_OUT. The start never moves back.

@@ -13,6 +13,7 @@ import {
 } from '../coordinator/share-state/types';
 import type { Host } from '../host/host';
 import type { MetadataImage } from '../metadata/types';
+import { lastEpochBeforeJump, RECOVERY_TERM_GAP } from '../partition/raft/recovered';
 import type { Partition } from '../partition/types';
 import type { DeadLetterWriter } from './dead-letter-writer';
 import { acknowledge, release } from './partition/acknowledge';
@@ -202,7 +203,7 @@ export class ServedPartition {
       failed(refusal);
     };
     const { leaderEpoch } = this;
-    this.#options.states.request('read', this.place, { leaderEpoch }, (response) => {
+    this.#readState((response) => {
       const { found } = response;
       if (found === null) {
         const { errorCode, errorMessage } = storedError(response);
@@ -221,6 +222,21 @@ export class ServedPartition {
         this.#writeDeadLetters();
         this.wake();
       });
+    });
+  }
+
+  /** After a recovery, the state may refer to lost records. The group would skip the new records at their offsets. */
+  #readState(done: (response: StateResult<'read'>) => void): void {
+    const { leaderEpoch, log, place } = this;
+    const { states } = this.#options;
+    if (leaderEpoch < RECOVERY_TERM_GAP) return states.request('read', place, { leaderEpoch }, done);
+    states.request('summarize', place, null, ({ errorCode, errorMessage, found }) => {
+      if (found === null) return done({ errorCode, errorMessage, found });
+      const { endOffset } = log.endOffsetForEpoch(lastEpochBeforeJump(found.leaderEpoch));
+      // Epoch 0: no leader has used the state since its start offset was set.
+      const hasJumped = found.leaderEpoch > 0 && endOffset >= 0;
+      const truncation = hasJumped ? { leaderEpoch: found.leaderEpoch, endOffset } : undefined;
+      states.request('read', place, { leaderEpoch, truncation }, done);
     });
   }
 

@@ -1,9 +1,7 @@
 import type { Argv } from 'yargs';
-import type { OpenedDirectory } from '../../data-dir/directory';
 import { carryOut, surveyDirectory } from '../../data-dir/recover';
 import type { RecoveryOutcome } from '../../data-dir/recovery-plan';
 import type { SurveyedStep } from '../../data-dir/recovery-survey';
-import { withCorrectedOffsets } from '../../migration/backup/group-offsets';
 import { printable } from '../../text/printable';
 import { dryRunOption } from './dry-run';
 import { ArgumentError, errorText, tableText, tell, write } from './output';
@@ -100,7 +98,7 @@ export const runRecover = (argv: {
     if (both !== undefined)
       throw new ArgumentError(`Node ${both} is named as lost, so its copies cannot be kept`);
     const isConfirmed = argv.yes && !argv.dryRun;
-    const recover = async (steps: readonly SurveyedStep[], opened: OpenedDirectory): Promise<unknown> => {
+    const recover = async (steps: readonly SurveyedStep[]): Promise<unknown> => {
       if (steps.length === 0) {
         // The metadata of this node may be out of date, so its logs are marked all the same.
         if (isConfirmed && lost.length > 0) await carryOut(argv.dir, steps, lost);
@@ -113,7 +111,7 @@ export const runRecover = (argv: {
         return write(
           'Acknowledged records, topics and settings may be lost. Nothing was changed: --yes does it\n',
         );
-      await carryOut(argv.dir, await withCorrectedOffsets(opened, steps, warn), lost);
+      await carryOut(argv.dir, steps, lost);
       if (steps.some(({ endOffset, outcome }) => outcome === 'dropped' && endOffset))
         await write(`The replaced copies are kept: see pyralog stray list ${argv.dir}\n`);
       await write(CONSUMERS_NOTICE);

@@ -23,6 +23,7 @@ import { type CoordinatorShard, CoordinatorShards } from '../shards';
 import type { Change, GroupContext, Step } from './context';
 import { type DeletedTopicName, deleteGroup } from './expiry';
 import { GroupMemory } from './memory';
+import type { GroupOffsets } from './offset-store';
 import {
   commitErrorOf,
   commitOffsets,
@@ -211,6 +212,10 @@ export class GroupOperations implements CommonGroups {
       done,
       (errorCode) => done({ errorCode: commitErrorOf(errorCode), topics: [] }),
     );
+  }
+
+  storedOffsets(groupId: string): GroupOffsets | undefined {
+    return this.#shards.shardOf(groupId)?.runtime.machine.offsets.group(groupId);
   }
 
   deleteOffsets(request: DeleteOffsets, done: (response: DeletedOffsets) => void): void {

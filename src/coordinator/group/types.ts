@@ -27,6 +27,7 @@ import type { ErrorCode } from '../../../protocol';
 import type { MemoryClient } from '../../config/memory-limits';
 import type { MemberName } from '../../host/host';
 import type { RecordsTransaction, RespondWhen, TransactionEnd } from '../../replicated/machine';
+import type { CommittedOffset } from './offset-records';
 
 /** As in ListGroups responses. */
 export type GroupType = 'classic' | 'consumer' | 'share' | 'streams';
@@ -205,6 +206,8 @@ export interface CommonGroups {
     done: (errorCode: ErrorCode) => void,
   ): void;
   fetchOffsets(request: FetchOffsets, done: (response: FetchedOffsets) => void): void;
+  /** Includes offsets whose records are not committed yet. */
+  storedOffsets(groupId: string): ReadonlyMap<string, ReadonlyMap<number, CommittedOffset>> | undefined;
   deleteOffsets(request: DeleteOffsets, done: (response: DeletedOffsets) => void): void;
 
   /** Groups of this coordinator. Filters ignore case; empty ones match all, unknown names none. */

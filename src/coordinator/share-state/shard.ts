@@ -4,7 +4,7 @@ import { decodeShareStateRecord, encodeShareStateRecord } from '../../../protoco
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import { Multimap } from '../multimap';
 import { addBatch, combined, cutBefore } from './batches';
-import { NO_START, type SharePartitionId, type StateBatch, type StateCalls } from './types';
+import { DeliveryState, NO_START, type SharePartitionId, type StateBatch, type StateCalls } from './types';
 
 export interface KeptState {
   readonly place: SharePartitionId;
@@ -171,6 +171,21 @@ export function snapshotRecord(state: Snapshot): MachineRecord {
 
 export const tombstone = (sharePartition: SharePartitionId): MachineRecord =>
   encodeShareStateRecord('ShareSnapshot', sharePartition, null);
+
+/** The state without anything about the offsets from `endOffset` on. */
+export function truncated(state: KeptState, endOffset: number): KeptState {
+  if (state.startOffset === NO_START) return state;
+  const batches = state.batches
+    .filter(({ firstOffset }) => firstOffset < endOffset)
+    .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, endOffset - 1) }));
+  const deliveryCompleteCount = batches
+    .filter(
+      ({ deliveryState }) =>
+        deliveryState === DeliveryState.acknowledged || deliveryState === DeliveryState.archived,
+    )
+    .reduce((count, { firstOffset, lastOffset }) => count + lastOffset - firstOffset + 1, 0);
+  return { ...state, startOffset: Math.min(state.startOffset, endOffset), batches, deliveryCompleteCount };
+}
 
 /** The record for a state change: an update, or a snapshot after enough updates since the last one. */
 export function changeRecord(

@@ -12,7 +12,15 @@ import type { Logger } from '../../telemetry/logger';
 import { coordinatorErrorOf } from '../errors';
 import { CoordinatorShards } from '../shards';
 import { firstNeededOffset, forgetTopics, prune, restingStates, snapshotResting } from './pruning';
-import { BATCH_BYTES, changeRecord, ShareStateShard, snapshotRecord, stateBytes, tombstone } from './shard';
+import {
+  BATCH_BYTES,
+  changeRecord,
+  ShareStateShard,
+  snapshotRecord,
+  stateBytes,
+  tombstone,
+  truncated,
+} from './shard';
 import {
   NO_START,
   type SharePartitionId,
@@ -210,7 +218,7 @@ const stepsWith = (updatesMax: number): Steps => ({
     return done([snapshotRecord(state)]);
   },
 
-  read(shard, sharePartition, { leaderEpoch }, nowMs) {
+  read(shard, sharePartition, { leaderEpoch, truncation }, nowMs) {
     const state = shard.get(sharePartition);
     if (state === undefined) {
       return refusal(
@@ -219,18 +227,15 @@ const stepsWith = (updatesMax: number): Steps => ({
       );
     }
     if (state.newestLeaderEpoch > leaderEpoch) return refusal(ErrorCode.FENCED_LEADER_EPOCH);
-    const { batches, deliveryCompleteCount, startOffset, stateEpoch } = state;
+    const isTruncated = truncation?.leaderEpoch === state.leaderEpoch;
+    const kept = isTruncated ? truncated(state, truncation.endOffset) : state;
+    const { batches, deliveryCompleteCount, startOffset, stateEpoch } = kept;
+    const change = { leaderEpoch, startOffset, deliveryCompleteCount, batches: [] };
+    // Only a snapshot can remove batches.
     const records =
-      state.newestLeaderEpoch === leaderEpoch
+      state.leaderEpoch === leaderEpoch
         ? []
-        : [
-            changeRecord(
-              state,
-              { leaderEpoch, startOffset, deliveryCompleteCount, batches: [] },
-              updatesMax,
-              nowMs,
-            ),
-          ];
+        : [changeRecord(kept, change, isTruncated ? 0 : updatesMax, nowMs)];
     return {
       records,
       response: {

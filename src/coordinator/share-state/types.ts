@@ -43,7 +43,11 @@ export interface StateCalls {
   };
   /** A read fences earlier leaders. */
   read: {
-    readonly asked: { readonly leaderEpoch: number };
+    readonly asked: {
+      readonly leaderEpoch: number;
+      /** The log has lost the records from `endOffset` on that the leader of `leaderEpoch` may have delivered. */
+      readonly truncation?: { readonly leaderEpoch: number; readonly endOffset: number } | undefined;
+    };
     readonly answer: {
       readonly stateEpoch: number;
       readonly startOffset: number;

@@ -23,7 +23,6 @@ import { replayGroups } from '../kafka-dir/groups';
 import { withNewStores } from '../kafka-dir/new-stores';
 import { batchesOf } from '../kafka-dir/record-batches';
 import { TransactionOutcomes } from '../kafka-dir/transactions';
-import { correctionOf } from './group-offsets';
 import { type Layout, type LayoutOptions, planLayout } from './layout';
 import { type BackupManifest, metadataOf, type SavedPartition, savedBatches } from './manifest';
 
@@ -70,6 +69,9 @@ export async function restoreCluster(
 const imageOf = ({ image }: MetadataMachine, { partition, topicId }: LogKey): PartitionImage =>
   image.topicsById.get(topicId)!.partitions[partition]!;
 
+/** In ascending order of leader epochs. See `batchesOf` for units. */
+type UnitsByEpoch = readonly (readonly [leaderEpoch: number, units: readonly MachineRecord[][]])[];
+
 interface LoadOptions extends RestoredCluster {
   readonly folder: string;
   readonly metadata: MetadataMachine;
@@ -104,7 +106,7 @@ class ClusterLoad {
       value: encodeMetadataRecord(record),
     }));
     // One batch, as for any snapshot.
-    await this.#writeRecords({ topicId: METADATA_TOPIC_ID, partition: 0 }, layout.voterIds, [records]);
+    await this.#writeRecords({ topicId: METADATA_TOPIC_ID, partition: 0 }, layout.voterIds, [[1, [records]]]);
     const { size } = this.#outcomes.aborted;
     if (size > 0) warn(`Aborted ${counted(size, 'open transaction')}`);
   }
@@ -129,28 +131,31 @@ class ClusterLoad {
     await loader.finish(endOffset + markers.length, Math.max(loader.term, 1) + 1);
   }
 
-  async #groupRecords(saved: SavedPartition): Promise<readonly MachineRecord[][]> {
+  async #groupRecords(saved: SavedPartition): Promise<UnitsByEpoch> {
     const { offsets, others } = await replayGroups(savedBatches(this.#options.folder, saved), () => false);
-    const records = offsets.flatMap((one) => {
-      const endOffset = this.#endOffsets.get(partitionKey(one));
-      if (endOffset === undefined) return [];
-      return (
-        correctionOf(one, endOffset, this.#options.warn) ??
-        offsetRecord(one.group, one.topic, one.partition, one.committed)
-      );
-    });
     // The first start removes the members among `others`: see `coordinator/group/rewound-members.ts`.
-    return [...others, ...records].map((record) => [record]);
+    const units = new Map([[1, others.map((record) => [record])]]);
+    for (const { batchEpoch, committed, group, partition, topic } of offsets) {
+      const endOffset = this.#endOffsets.get(partitionKey({ topic, partition }));
+      if (endOffset === undefined) continue;
+      const isBeyondEnd = committed.offset > endOffset;
+      const offset = isBeyondEnd ? endOffset : committed.offset;
+      if (isBeyondEnd)
+        this.#options.warn(
+          `Group ${group} had committed offset ${committed.offset} of ${partitionName({ topic, partition })}, which ends at ${endOffset}. It continues from there`,
+        );
+      // The epoch tells whether the offset is older than an earlier recovery: see `handlers/rewound-offsets.ts`.
+      if (!units.has(batchEpoch)) units.set(batchEpoch, []);
+      units.get(batchEpoch)!.push([offsetRecord(group, topic, partition, { ...committed, offset })]);
+    }
+    return [...units].sort(([left], [right]) => left - right);
   }
 
-  async #writeRecords(
-    key: LogKey,
-    nodeIds: readonly number[],
-    units: readonly MachineRecord[][],
-  ): Promise<void> {
+  async #writeRecords(key: LogKey, nodeIds: readonly number[], records: UnitsByEpoch): Promise<void> {
     const loader = this.#loader(key, nodeIds, 0);
-    for (const batch of batchesOf(units, this.#nowMs, 1)) await loader.add(batch);
-    await loader.finish(loader.nextOffset, 2);
+    for (const [epoch, units] of records)
+      for (const batch of batchesOf(units, this.#nowMs, epoch, loader.nextOffset)) await loader.add(batch);
+    await loader.finish(loader.nextOffset, Math.max(loader.term, 1) + 1);
   }
 
   /** The nodes register themselves when they start. */

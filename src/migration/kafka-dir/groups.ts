@@ -4,6 +4,7 @@ import {
   batchPositions,
   isControl,
   isTransactional,
+  leaderEpochOf,
   producerIdOf,
   readEndMarker,
   recordsOf,
@@ -18,6 +19,8 @@ export interface GroupOffset {
   readonly topic: string;
   readonly partition: number;
   readonly committed: Omit<CommittedOffset, 'recordOffset'>;
+  /** The leader epoch of the batch in `__consumer_offsets`. */
+  readonly batchEpoch: number;
 }
 
 export interface GroupState {
@@ -58,7 +61,10 @@ export async function replayGroups(
       const record = decoded(key, value, offset);
       if (record?.name === 'OffsetCommit' || record?.name === 'LegacyOffsetCommit') {
         // Both types of key have the same body.
-        target.set(key.toString('latin1', 2), { recordOffset: offset, state: offsetOf(record) });
+        target.set(key.toString('latin1', 2), {
+          recordOffset: offset,
+          state: offsetOf(record, leaderEpochOf(batches, at)),
+        });
         continue;
       }
       const id = key.toString('latin1');
@@ -93,7 +99,10 @@ function decoded(key: Buffer, value: Buffer | null, offset: number): GroupRecord
   }
 }
 
-function offsetOf(record: Extract<GroupRecord, { name: `${string}OffsetCommit` }>): GroupOffset | null {
+function offsetOf(
+  record: Extract<GroupRecord, { name: `${string}OffsetCommit` }>,
+  batchEpoch: number,
+): GroupOffset | null {
   if (record.value === null) return null;
   const { commitTimestamp, metadata, offset } = record.value;
   const current = record.name === 'OffsetCommit' ? record.value : null;
@@ -106,5 +115,5 @@ function offsetOf(record: Extract<GroupRecord, { name: `${string}OffsetCommit` }
     expireTimestampMs: current?.expireTimestamp ?? -1,
     topicId: current?.topicId ?? zeroUuid,
   };
-  return { ...record.key, committed };
+  return { ...record.key, committed, batchEpoch };
 }

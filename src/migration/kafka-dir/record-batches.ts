@@ -4,13 +4,14 @@ import type { MachineRecord } from '../../replicated/machine';
 /** Well below the default `max.message.bytes`. */
 const BATCH_SIZE_BYTES = 256 << 10;
 
-/** Consecutive batches from offset 0 on. The records of a unit stay in one batch. */
+/** Consecutive batches from `startOffset` on. The records of a unit stay in one batch. */
 export function* batchesOf(
   units: Iterable<readonly MachineRecord[]>,
   timestamp: number,
   leaderEpoch: number,
+  startOffset = 0,
 ): Generator<Buffer> {
-  let baseOffset = 0;
+  let baseOffset = startOffset;
   let records: (MachineRecord & { readonly timestamp: number })[] = [];
   let sizeBytes = 0;
   for (const unit of units) {

@@ -90,6 +90,10 @@ export class RemotePartition implements Partition {
     done({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, offset: -1, timestamp: -1, leaderEpoch: -1 });
   }
 
+  epochAt(): undefined {
+    return undefined;
+  }
+
   endOffsetForEpoch(): { readonly epoch: number; readonly endOffset: number } {
     return { epoch: -1, endOffset: -1 };
   }

@@ -8,6 +8,18 @@ import type { HardState, StoredLog } from '../../../storage';
  */
 export const RECOVERY_TERM_GAP = 1_000_000;
 
+/** Elections take a log from `epoch` no further than this. A higher epoch shows that its data has gone back in time. */
+export const lastEpochBeforeJump = (epoch: number): number => epoch + RECOVERY_TERM_GAP / 2;
+
+const ORIGIN_MS = Date.UTC(2025, 0, 1);
+export const MS_PER_EPOCH = 1_000;
+/** Epochs are int32, and floors are permanent. So their clock wraps around, first in 2059, however wrong the date is. */
+const EPOCH_CYCLE = 2 ** 30;
+
+/** Data that goes back in time at this moment continues above this leader epoch: see `data-dir/clock-floors.ts`. */
+export const clockEpoch = (nowMs: number): number =>
+  Math.ceil((nowMs - ORIGIN_MS) / MS_PER_EPOCH) % EPOCH_CYCLE;
+
 /**
  * The floor (see `Node.setFloor`) of a replica whose term shows a recovery, or null. Only logs that contain the
  * recovery reach it, so a dropped copy neither starts the group again nor acts on an earlier membership.

@@ -1,6 +1,14 @@
 import { ErrorCode } from '../../../protocol';
 import type { HardState, LogPosition, ReplicaId } from '../../../raft';
-import type { AbortedTransaction, LogEdge, LogRebuild, LogStore, SavedAt, StoredLog } from '../../../storage';
+import {
+  type AbortedTransaction,
+  epochAtOffset,
+  type LogEdge,
+  type LogRebuild,
+  type LogStore,
+  type SavedAt,
+  type StoredLog,
+} from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
 import { PartitionTraffic } from '../../telemetry/counters';
 import type { Logger } from '../../telemetry/logger';
@@ -595,6 +603,10 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     done: (outcome: OffsetOutcome) => void,
   ): void {
     listOffset(this, request, done);
+  }
+
+  epochAt(offset: number): number | undefined {
+    return epochAtOffset(this.log.epochs, offset);
   }
 
   endOffsetForEpoch(epoch: number): { readonly epoch: number; readonly endOffset: number } {

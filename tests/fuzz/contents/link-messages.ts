@@ -53,6 +53,7 @@ const BODIES: readonly (readonly [topic: string, body: unknown])[] = [
   ['metadata.transfer', { topicId: TOPIC_ID, index: 0, nodeId: 2, timeoutMs: 50 }],
   ['metadata.lost', { topicId: TOPIC_ID, index: 0 }],
   ['high-watermarks', [[TOPIC_ID, 0]]],
+  ['epoch-end-offsets', [[TOPIC_ID, 0, 1]]],
   ['generation.announce', { startedAt: 1, generation: 2, metadataIndex: 0 }],
   ['share-state', { call: 'read', place: { groupId: 'g', ...key }, asked: { leaderEpoch: 0 } }],
   [

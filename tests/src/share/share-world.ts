@@ -6,6 +6,7 @@ import { ResourceType } from '../../../src/config/config-entry';
 import { DeadlineHeap } from '../../../src/coordinator/deadlines';
 import { LocalShareStates } from '../../../src/coordinator/share-state/states';
 import { NO_START, type SharePartitionId } from '../../../src/coordinator/share-state/types';
+import type { IdFloors } from '../../../src/host/id-floors';
 import { SHARE_VERSION } from '../../../src/metadata/features';
 import { emptyImage, ImageEdit } from '../../../src/metadata/image';
 import type { MetadataRecord } from '../../../src/metadata/records';
@@ -98,8 +99,9 @@ export class ShareWorld {
     this.partitions.pass(40);
   }
 
-  restart(kind: 'power' | 'process'): void {
+  restart(kind: 'power' | 'process', idFloors?: IdFloors): void {
     this.partitions.crash(kind);
+    Object.assign(this.partitions.machine.host, { idFloors });
     this.#start();
   }
 

@@ -17,16 +17,20 @@ import {
   StreamsGroupHeartbeatResponse,
 } from '../../../../protocol';
 import { type IdFloors, NO_FLOORS } from '../../../../src/host/id-floors';
-import { RECOVERY_TERM_GAP } from '../../../../src/partition/raft/recovered';
+import { clockEpoch } from '../../../../src/partition/raft/recovered';
 import { commitOffsets, committedOffsets, Member, startGroupBroker } from '../../../support/groups';
 import { elapse } from '../../../support/memory-client';
 import { type SimulatedBroker, startOn } from '../../../support/simulated-broker';
 import { joiningStreams } from '../../../support/streams-members';
-import { createTopic } from '../../../support/topics';
+import { createTopic, someTimeMs } from '../../../support/topics';
 
 const groupId = 'g';
 const config = { 'offsets.topic.num.partitions': '1', 'share.coordinator.state.topic.num.partitions': '1' };
-const REWOUND: IdFloors = { ...NO_FLOORS, leaderEpoch: RECOVERY_TERM_GAP, fencedLeaderEpoch: 1 };
+const REWOUND: IdFloors = { ...NO_FLOORS, leaderEpoch: clockEpoch(someTimeMs), fencedLeaderEpoch: 1 };
+const restoredDaysAgo = (days: number): IdFloors => ({
+  ...REWOUND,
+  leaderEpoch: clockEpoch(someTimeMs - days * 86_400_000),
+});
 
 interface Identity {
   readonly memberId: string;
@@ -243,6 +247,8 @@ describe('offsets', () => {
 
 test.each([
   ['a restart', 'GROUP_ID_NOT_FOUND', undefined],
+  ['six days on restored data', 'UNKNOWN_MEMBER_ID', restoredDaysAgo(6)],
+  ['eight days on restored data', 'GROUP_ID_NOT_FOUND', restoredDaysAgo(8)],
   ["a test's reset", 'UNKNOWN_MEMBER_ID', { ...REWOUND, leaderEpoch: 1 }],
 ])('after %s, a member of a missing group gets %s', async (_name, expected, floors) => {
   const broker = await restart(await start(), floors);

@@ -1,0 +1,78 @@
+/**
+ * A recovery continues each log from a different copy, so a committed offset may refer to records that are lost. Its
+ * group would skip the new records at those offsets. Leader epochs jump when data goes back in time, so every node can
+ * tell from its logs which offsets are older than that, and where a partition ended at that time.
+ */
+import { ErrorCode } from '../../protocol';
+import type { CommittedOffset } from '../coordinator/group/offset-records';
+import type { FetchedOffsets, FetchOffsets } from '../coordinator/group/types';
+import { clockEpoch, lastEpochBeforeJump, RECOVERY_TERM_GAP } from '../partition/raft/recovered';
+import type { Partition } from '../partition/types';
+import type { Protect } from './delayed';
+import { offsetsLogOf } from './forgotten-members';
+import type { BrokerServices } from './handler';
+
+/** For this long after its start, a coordinator waits for leaders. Later, one offline partition must not stop a group. */
+const LEADER_WAIT_MS = 120_000;
+
+/** Like `GroupCoordinator.fetchOffsets`, but no offset is beyond the records that have survived since its commit. */
+export function fetchSurvivingOffsets(
+  broker: BrokerServices,
+  request: FetchOffsets,
+  protect: Protect,
+  done: (response: FetchedOffsets) => void,
+): void {
+  const log = offsetsLogOf(broker, request.groupId);
+  const limit = (fetched: FetchedOffsets): void => {
+    const older = log === undefined ? [] : offsetsBeforeJump(broker, log, request.groupId, fetched);
+    if (older.length === 0) return done(fetched);
+    const apply = (ends: readonly (number | null)[]): void => {
+      // Only tools request all offsets of a group, and they need not wait.
+      const waits =
+        request.topics !== null && broker.host.brokerTime.nowMs() < broker.startedAtMs + LEADER_WAIT_MS;
+      if (waits && ends.includes(null))
+        return done({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, topics: [] });
+      const endOffsets = new Map(older.map(({ partition }, at) => [partition, ends[at]]));
+      const topics = fetched.topics.map((topic) => ({
+        ...topic,
+        partitions: topic.partitions.map((partition) => {
+          const endOffset = endOffsets.get(partition) ?? -1;
+          if (endOffset < 0 || partition.committedOffset <= endOffset) return partition;
+          return { ...partition, committedOffset: endOffset, committedLeaderEpoch: -1 };
+        }),
+      }));
+      done({ ...fetched, topics });
+    };
+    broker.epochEndOffsets(
+      older.map(({ query }) => query),
+      protect(apply),
+    );
+  };
+  broker.groups.fetchOffsets(request, protect(limit));
+}
+
+function offsetsBeforeJump(broker: BrokerServices, log: Partition, groupId: string, fetched: FetchedOffsets) {
+  if (log.leaderEpoch < RECOVERY_TERM_GAP) return [];
+  const stored = broker.groups.storedOffsets(groupId);
+  return fetched.topics.flatMap(({ name, partitions }) => {
+    const topic = broker.metadata.image.topicsByName.get(name);
+    return partitions.flatMap((partition) => {
+      const index = partition.partitionIndex;
+      const committed = stored?.get(name)?.get(index);
+      if (committed === undefined || topic?.partitions[index] === undefined) return [];
+      const epoch = epochMaxAtCommit(committed, log);
+      return epoch < log.leaderEpoch ? { partition, query: [topic.id, index, epoch] as const } : [];
+    });
+  });
+}
+
+/**
+ * An upper bound on the leader epoch of the consumed partition; many clients do not commit that epoch. Epochs stay
+ * behind the clock, except after a recovery, which moves those of `__consumer_offsets` ahead as well.
+ */
+const epochMaxAtCommit = (committed: CommittedOffset, log: Partition): number =>
+  Math.max(
+    committed.leaderEpoch,
+    clockEpoch(committed.commitTimestampMs),
+    lastEpochBeforeJump(log.epochAt(committed.recordOffset) ?? log.leaderEpoch),
+  );
