@@ -15,7 +15,7 @@ test.each<[string, unknown, string | RegExp]>([
   [
     'an unknown name',
     { partitions: 1 },
-    'option partitions: unknown option; valid options: nodes, port, host, storage, config, log, seed, adminPort, registry, rest, testControls',
+    'option partitions: unknown option; valid options: nodes, port, host, storage, config, log, seed, adminPort, registry, rest, testControls, liveClients',
   ],
   [
     'a key of the configuration',
