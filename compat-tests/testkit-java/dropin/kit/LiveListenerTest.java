@@ -18,7 +18,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import pyralog.junit.PyralogBroker;
 import pyralog.spring.EmbeddedPyralogBroker;
 
-@SpringBootTest(properties = {"pyralog.liveClients=true", "spring.kafka.consumer.auto-offset-reset=earliest"})
+@SpringBootTest(properties = {"pyralog.live-clients=true", "spring.kafka.consumer.auto-offset-reset=earliest"})
 @EmbeddedKafka(topics = "orders")
 @DirtiesContext
 class LiveListenerTest {

@@ -47,8 +47,8 @@ final class BrokerAnnotation {
             broker.liveClients();
         }
         // Without an application context, placeholders remain for the system properties to resolve.
-        broker.applyLiveClientsProperty(SystemPropertyUtils.resolvePlaceholders(
-                placeholders.apply("${" + EmbeddedPyralogBroker.LIVE_CLIENTS + ":false}")));
+        broker.applyLiveClientsProperty(
+                name -> SystemPropertyUtils.resolvePlaceholders(placeholders.apply("${" + name + ":false}")));
         broker.kraft(!Boolean.FALSE.equals(attributes.get("kraft")));
         if (attributes.getBoolean("controlledShutdown")) {
             broker.brokerProperty("controlled.shutdown.enable", true);

@@ -29,8 +29,8 @@ import pyralog.junit.PyralogOptions;
 
 /** Takes the place of {@code EmbeddedKafkaKraftBroker}. {@link #pyralog} has the test controls. */
 public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
-    /** The property that sets {@link #liveClients} where no attribute can. */
-    static final String LIVE_CLIENTS = "pyralog.liveClients";
+    /** The property that sets {@link #liveClients} where no attribute can, also in Spring Boot's spelling. */
+    private static final List<String> LIVE_CLIENTS = List.of("pyralog.liveClients", "pyralog.live-clients");
     /** The limit of {@code pyralog start --nodes}. */
     private static final int NODES_MAX = 9;
     private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofSeconds(60);
@@ -78,9 +78,12 @@ public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
         return this;
     }
 
-    void applyLiveClientsProperty(String value) {
-        Assert.isTrue(value.strip().matches("(?i)true|false"), LIVE_CLIENTS + "=" + value + ": expected true or false");
-        hasLiveClients |= Boolean.parseBoolean(value.strip());
+    void applyLiveClientsProperty(Function<String, String> valueOf) {
+        for (String name : LIVE_CLIENTS) {
+            String value = valueOf.apply(name).strip();
+            Assert.isTrue(value.matches("(?i)true|false"), name + "=" + value + ": expected true or false");
+            hasLiveClients |= Boolean.parseBoolean(value);
+        }
     }
 
     /** Settings that cannot be applied get a warning, since they were written for Kafka. */

@@ -35,7 +35,7 @@ public final class GlobalBroker {
         option.apply("broker.properties.location").ifPresent(
                 location -> broker.brokerProperties(BrokerAnnotation.settingsOf(Function.identity(), location)));
         parameters.apply(EmbeddedKafkaBroker.BROKER_LIST_PROPERTY).ifPresent(broker::brokerListProperty);
-        parameters.apply(EmbeddedPyralogBroker.LIVE_CLIENTS).ifPresent(broker::applyLiveClientsProperty);
+        broker.applyLiveClientsProperty(name -> parameters.apply(name).orElse("false"));
         broker.afterPropertiesSet();
         // A test may launch a test run of its own.
         EmbeddedPyralogBroker outer = current;
