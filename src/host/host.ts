@@ -220,7 +220,7 @@ export interface Host {
    */
   readonly clearedOffset?: ((topicId: string, partition: number) => number) | undefined;
   /** The id that a new topic must get, because running clients know it from before a test's reset or restore. */
-  readonly keptTopicId?: (name: string) => string | undefined;
+  readonly keptTopicId?: (name: string, partitionCount: number) => string | undefined;
   /** This broker's part of the heap (memory-plan.ts). Absent if the host has no such limit. */
   heapLimitBytes?(): number;
   /** Clients are waiting for elections: the host should postpone its background work. Called for each partition. */

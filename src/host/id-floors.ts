@@ -47,7 +47,9 @@ export interface TransactionalProducer {
 export interface IssuedIds {
   note(kind: IdKind, value: number): void;
   noteProducer(transactionalId: string, producer: TransactionalProducer): void;
-  /** The producer from before the data was replaced, until `adopted` is called. */
+  /** These transactional ids are about to expire. */
+  noteExpiry(idle: Iterable<{ readonly transactionalId: string }>): void;
+  /** The producer from before the data was replaced or a jump of the clock expired its id, until `adopted` is called. */
   survivor(transactionalId: string): TransactionalProducer | undefined;
   /** The new data has the surviving producer now. */
   adopted(transactionalId: string): void;

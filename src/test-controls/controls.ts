@@ -79,7 +79,7 @@ export class TestControls implements Controlled {
   readonly #stalled = new Set<() => void>();
   /** The clock offset of each snapshot. */
   readonly #aheadMs = new Map<string, number>();
-  readonly #ledger = new IdLedger();
+  readonly #ledger = new IdLedger(() => this.#clients.isSparing);
   /** undefined until the data has been replaced. */
   #floors: IdFloors | undefined;
   #ignoresDiskFailure = false;

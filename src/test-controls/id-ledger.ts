@@ -18,6 +18,9 @@ export class IdLedger implements IssuedIds {
   readonly #producers = new Map<string, TransactionalProducer>();
   #survivors = new Set<string>();
 
+  /** @param survivesExpiry  Whether a producer may continue if its transactional id expires now. */
+  constructor(private readonly survivesExpiry: () => boolean = () => false) {}
+
   note(kind: IdKind, value: number): void {
     if (value > this.#highest[kind]) this.#highest[kind] = value;
   }
@@ -36,7 +39,14 @@ export class IdLedger implements IssuedIds {
     for (const id of this.#producers.keys()) {
       if (this.#producers.size === TRANSACTIONAL_IDS_MAX) break;
       this.#producers.delete(id);
+      this.#survivors.delete(id);
     }
+  }
+
+  noteExpiry(idle: Iterable<{ readonly transactionalId: string }>): void {
+    if (!this.survivesExpiry()) return;
+    for (const { transactionalId } of idle)
+      if (this.#producers.has(transactionalId)) this.#survivors.add(transactionalId);
   }
 
   survivor(transactionalId: string): TransactionalProducer | undefined {

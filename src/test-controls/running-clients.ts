@@ -32,7 +32,7 @@ export class RunningClients {
   /** Where the last `advance` ended or will end, in elapsed broker time, and when it began, in real time. */
   #jump: { readonly untilMs: number; readonly atMs: number } | null = null;
   readonly #evicted = new Set<string>();
-  /** The commands that have warned about running consumers. */
+  /** The commands that have warned about running consumers, and the warnings about producers. */
   readonly #advised = new Set<string>();
 
   constructor(private readonly options: RunningClientsOptions) {
@@ -48,6 +48,11 @@ export class RunningClients {
   /** See `Host`. */
   readonly clearedOffset = (topicId: string, partition: number): number =>
     this.#clearing?.offsets.get(topicId)?.[partition] ?? 0;
+
+  /** Whether the clock has been advanced, and running clients must not suffer from that. */
+  get isSparing(): boolean {
+    return this.options.isLive && this.#jump !== null;
+  }
 
   /** See `BrokerTime`. */
   readonly sparedUntilMs = (name: MemberName, timeoutMs: number): number => {
@@ -114,6 +119,7 @@ export class RunningClients {
   ): Promise<readonly string[]> {
     const { watch } = this;
     const rewind = new Rewind(watch, this.#operations);
+    const risks = this.#producerRisks();
     this.#jump = null;
     this.#clearing?.forget();
     watch.links.nodeStops();
@@ -130,7 +136,17 @@ export class RunningClients {
     await rewind.awaitConsumers();
     const advice =
       command === 'reset' ? this.#advise(command, 'restarted the broker under', rewind.clients()) : [];
-    return [...advice, ...rewind.warnings];
+    return [...advice, ...risks, ...rewind.warnings];
+  }
+
+  #producerRisks(): readonly string[] {
+    const warnings = this.watch.links
+      .live()
+      .filter(({ isOpen, restartRisk }) => isOpen && restartRisk !== null)
+      .map(({ client, restartRisk }) => `Producer ${client} ${restartRisk}`);
+    const fresh = [...new Set(warnings)].filter((warning) => !this.#advised.has(warning));
+    for (const warning of fresh) this.#advised.add(warning);
+    return fresh;
   }
 
   /** @param recover  Removes the faults and starts all nodes. */

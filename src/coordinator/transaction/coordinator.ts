@@ -495,7 +495,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
 
   #planSweeps(): void {
     const { abortIntervalMs, idExpirationIntervalMs, idExpirationMs } = this.#settings;
-    const { brokerTime } = this.#options.host;
+    const { brokerTime, issuedIds } = this.#options.host;
     this.#timers[0] = this.#shards.repeat(abortIntervalMs, {
       run: ({ runtime }) => {
         for (const transaction of runtime.machine.timedOut(this.#elapsedMs()))
@@ -506,7 +506,10 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
         machine.endings.size > 0 || machine.timedOut(this.#elapsedMs() + aheadMs).length > 0,
     });
     this.#timers[1] = this.#shards.repeat(idExpirationIntervalMs, {
-      run: ({ runtime }) => expireTransactionalIds(runtime, idExpirationMs),
+      run: ({ runtime }) => {
+        issuedIds?.noteExpiry(runtime.machine.transactions.idleAt(brokerTime.nowMs() - idExpirationMs));
+        expireTransactionalIds(runtime, idExpirationMs);
+      },
       hasWorkIn: ({ runtime }, aheadMs) =>
         hasIdleIds(runtime.machine, brokerTime.nowMs() + aheadMs - idExpirationMs),
     });

@@ -258,7 +258,11 @@ export class BrokerMetadata implements Metadata {
   ): void {
     const isTaken = (id: string): boolean => this.image.topicsById.has(id);
     const named = request.topics.map((topic) => {
-      const keptId = this.#options.host.keptTopicId?.(topic.name);
+      const count = topic.assignments?.length || topic.numPartitions;
+      const keptId = this.#options.host.keptTopicId?.(
+        topic.name,
+        count === -1 ? this.#context.config.numPartitions : count,
+      );
       const isKept = keptId !== undefined && !isTaken(keptId);
       return { ...topic, topicId: isKept ? keptId : newTopicId(this.#context.random, isTaken) };
     });

@@ -195,12 +195,7 @@ export class Clearing {
   async #deleteTopics(unused: readonly TopicImage[]): Promise<void> {
     if (unused.length === 0) return;
     this.watch.topicIds.forgetExisting(this.operations.metadata.image);
-    const request = { topics: unused.map(({ id }) => ({ name: null, topicId: id })), timeoutMs: TIMEOUT_MS };
-    await this.operations.run(
-      'delete the topics',
-      (done) => this.operations.metadata.deleteTopics(request, done),
-      [ErrorCode.UNKNOWN_TOPIC_ID],
-    );
+    await this.operations.deleteTopics(unused);
   }
 
   /** Returns the new start of each partition. */

@@ -1,10 +1,12 @@
 /** Topics that a reset would have deleted if no running client used them. */
 import { type CreateTopicsRequest, type CreateTopicsResponse, ErrorCode } from '../../../protocol';
 import { ResourceType } from '../../config/config-entry';
-import type { AlteredResource } from '../../metadata/types';
+import type { AlteredResource, TopicImage } from '../../metadata/types';
 import { type Operations, type Outcome, TIMEOUT_MS } from './operations';
+import type { TopicIds } from './topic-ids';
 
 type Created = CreateTopicsResponse['topics'][number];
+type Create = (request: CreateTopicsRequest) => Promise<CreateTopicsResponse>;
 
 /** Replaces all settings of a resource. */
 export const withConfigs = (
@@ -22,27 +24,39 @@ export const withConfigs = (
 export class KeptTopics {
   ids = new Set<string>();
 
-  constructor(private readonly operations: Operations) {}
+  /** @param mayReplace  A topic that cannot be altered as requested is deleted first, which disturbs its clients. */
+  constructor(
+    private readonly operations: Operations,
+    private readonly topicIds: TopicIds,
+    private readonly mayReplace: boolean,
+  ) {}
 
-  async adopt(request: CreateTopicsRequest, response: CreateTopicsResponse): Promise<CreateTopicsResponse> {
+  async adopt(
+    request: CreateTopicsRequest,
+    response: CreateTopicsResponse,
+    create: Create,
+  ): Promise<CreateTopicsResponse> {
     return {
       ...response,
-      topics: await Promise.all(response.topics.map((one) => this.#adopt(request, one))),
+      topics: await Promise.all(response.topics.map((one) => this.#adopt(request, one, create))),
     };
   }
 
-  async #adopt({ topics, validateOnly }: CreateTopicsRequest, result: Created): Promise<Created> {
-    const { metadata } = this.operations;
+  async #adopt(request: CreateTopicsRequest, result: Created, create: Create): Promise<Created> {
+    const { topics, validateOnly } = request;
+    const { config, metadata } = this.operations.services;
     const { name } = result;
     const kept = metadata.image.topicsByName.get(name);
     if (result.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS || kept === undefined || !this.ids.has(kept.id))
       return result;
-    const { assignments, configs, numPartitions, replicationFactor } = topics.find(
-      (one) => one.name === name,
-    )!;
+    const wanted = topics.find((one) => one.name === name)!;
+    const { assignments, configs, numPartitions, replicationFactor } = wanted;
     const [keptCount, keptFactor] = [kept.partitions.length, kept.partitions[0]!.replicas.length];
-    const count = numPartitions === -1 ? keptCount : numPartitions;
+    const defaultCount = this.mayReplace ? config.numPartitions : keptCount;
+    const count = numPartitions === -1 ? defaultCount : numPartitions;
     if (count < keptCount || assignments.length > 0 || ![-1, keptFactor].includes(replicationFactor)) {
+      if (this.mayReplace && !validateOnly && (await this.#maybeDelete(kept)))
+        return (await create({ ...request, topics: [wanted] })).topics[0]!;
       const errorMessage = `Topic '${name}' has outlived the reset with other partitions or replicas, because a running client uses it.`;
       return { ...result, errorMessage };
     }
@@ -63,5 +77,21 @@ export class KeptTopics {
     if (outcome!.errorCode !== ErrorCode.NONE) return { ...result, ...outcome };
     if (!validateOnly) this.ids.delete(kept.id);
     return { ...result, ...outcome, topicId: kept.id, numPartitions: count, replicationFactor: keptFactor };
+  }
+
+  /** A topic that has been written since the reset stays. */
+  async #maybeDelete(topic: TopicImage): Promise<boolean> {
+    const { operations } = this;
+    const isEmpty = topic.partitions.every(
+      ({ index }) => operations.leaderOf(topic.id, index)?.log.endOffset === 0,
+    );
+    if (!isEmpty) return false;
+    this.ids.delete(topic.id);
+    this.topicIds.forgetExisting(operations.metadata.image);
+    await operations.deleteTopics([topic]);
+    operations.services.logger.warn(
+      `Topic ${topic.name} is created again with other partitions or replicas, so consumers that have run since before the reset may miss its records.`,
+    );
+    return true;
   }
 }

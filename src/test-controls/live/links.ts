@@ -10,6 +10,14 @@ const IDLE_MS_MIN = 15_000;
 /** How long the topics of such a producer count as used. */
 const DORMANT_MS = 30 * 60_000;
 
+/** What a restart does to some producers, and no broker can prevent. Each completes "Producer X …". */
+export const RestartRisk = {
+  unacknowledged:
+    'may lose its next records: with acks=0, it can write to the closed connection without an error',
+  staleCoordinator:
+    'may hang when it next sends offsets to a transaction: librdkafka can lose the group coordinator in a restart, unless metadata.recovery.strategy is none',
+} as const;
+
 /** The last Fetch request that named a partition. Times are on the monotonic clock. */
 export interface Reading {
   readonly topic: string;
@@ -24,6 +32,7 @@ export class Link {
   readonly client: string;
   /** The Java client gives each consumer its own id. */
   readonly isClientUnique: boolean;
+  readonly isLibrdkafka: boolean;
   readonly nodeId: number;
   readonly connection: ConnectionInfo;
   /** By `partitionKey`. */
@@ -31,6 +40,8 @@ export class Link {
   activeUntilMs = 0;
   /** The last one that it has used. */
   transactionalId: string | null = null;
+  /** One of `RestartRisk`. */
+  restartRisk: string | null = null;
   /** Set if a control closed the connection, so that its client is expected back. */
   expectedUntilMs = 0;
   #activities: ClientActivities | null;
@@ -42,6 +53,7 @@ export class Link {
     this.#activities = broker.counters.clients;
     const software = connection.activity && this.#activities.open.get(connection.activity)?.software;
     this.isClientUnique = software?.name === 'apache-kafka-java';
+    this.isLibrdkafka = /rdkafka|^confluent-kafka/.test(software?.name ?? '');
   }
 
   get isOpen(): boolean {

@@ -125,6 +125,13 @@ export class Operations {
     );
   }
 
+  async deleteTopics(topics: readonly TopicImage[]): Promise<void> {
+    const request = { topics: topics.map(({ id }) => ({ name: null, topicId: id })), timeoutMs: TIMEOUT_MS };
+    await this.run('delete the topics', (done) => this.metadata.deleteTopics(request, done), [
+      ErrorCode.UNKNOWN_TOPIC_ID,
+    ]);
+  }
+
   async rangesOf(topic: TopicImage): Promise<readonly LogRange[]> {
     const ranges: LogRange[] = [];
     await this.onLeaders('read', topic, ({ highWatermark, index, startOffset }, _broker, done) => {

@@ -10,8 +10,9 @@ import { type Operations, TIMEOUT_MS } from './operations';
 import type { OldPosition } from './stale-positions';
 import type { ClientWatch } from './watch';
 
-/** Below the 5 s that jest allows a hook. */
+/** Together, these two stay below the 5 s that jest allows a hook. */
 const RETURN_MS_MAX = 3_000;
+const RESUME_MS_MAX = 750;
 /** A member learns that it must join again from its next heartbeat, by default within 5 s. */
 const REJOIN_MS_MAX = 12_000;
 
@@ -110,13 +111,16 @@ export class Rewind {
           states.includes(one.state) && !one.link.isClientUnique && this.watch.stalePositions.isAtRisk(one),
       );
     await this.operations.until(() => atRisk('polling').length === 0, RETURN_MS_MAX);
-    // A consumer whose position has been rejected is known by its connection.
-    const late = atRisk('polling', 'idle').filter(({ link }) => !link.isOpen);
+    // A consumer whose position has been rejected is known by its connection, but not every client chooses another.
+    await this.operations.until(() => !atRisk('polling').some(({ link }) => link.isOpen), RESUME_MS_MAX);
+    const late = atRisk('polling', 'idle').filter(({ link, state }) => !link.isOpen || state === 'polling');
     for (const position of late) position.state = 'reported';
     for (const [client, position] of new Map(late.map((one) => [one.link.client, one])))
       this.#warn(
         [client],
-        `it has not fetched ${partitionName(position)} again yet, and can be told from new consumers only if its client.id is unique`,
+        position.isRejected === true
+          ? `it got OFFSET_OUT_OF_RANGE for ${partitionName(position)}, and has not continued at another offset yet`
+          : `it has not fetched ${partitionName(position)} again yet, and can be told from new consumers only if its client.id is unique`,
       );
   }
 

@@ -5,13 +5,17 @@ const NAMES_MAX = 10_000;
 
 export class TopicIds {
   /** By name, oldest first. */
-  readonly #ids = new Map<string, string>();
+  readonly #ids = new Map<string, { readonly id: string; readonly partitionCount: number }>();
 
-  /** See `Host.keptTopicId`. */
-  readonly idOf = (name: string): string | undefined => this.#ids.get(name);
+  /** See `Host.keptTopicId`. Under the same id, librdkafka would keep writing to partitions that are gone. */
+  readonly idOf = (name: string, partitionCount: number): string | undefined => {
+    const kept = this.#ids.get(name);
+    return kept !== undefined && partitionCount >= kept.partitionCount ? kept.id : undefined;
+  };
 
   keep(topics: readonly TopicImage[]): void {
-    for (const { id, name } of topics) this.#ids.set(name, id);
+    for (const { id, name, partitions } of topics)
+      this.#ids.set(name, { id, partitionCount: partitions.length });
     for (const name of this.#ids.keys()) if (this.#ids.size > NAMES_MAX) this.#ids.delete(name);
   }
 

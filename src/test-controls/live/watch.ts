@@ -20,7 +20,7 @@ import { handledLater, withPromise } from '../../handlers/with-promise';
 import type { TopicImage } from '../../metadata/types';
 import { isControlRequest, SEED_CLIENT_ID } from '../common/control-client';
 import { KeptTopics } from './kept-topics';
-import { Links } from './links';
+import { Links, RestartRisk } from './links';
 import { Members } from './members';
 import type { Operations } from './operations';
 import { StalePositions } from './stale-positions';
@@ -62,7 +62,8 @@ interface MemberRequest {
   readonly memberEpoch?: number;
 }
 
-interface TransactionRequest {
+interface WriterRequest {
+  readonly acks?: number;
   readonly transactionalId?: string | null;
   readonly v3AndBelowTransactionalId?: string;
 }
@@ -86,7 +87,7 @@ export class ClientWatch {
   ) {
     this.links = new Links(nowMs);
     this.members = new Members(this.links);
-    this.keptTopics = new KeptTopics(operations);
+    this.keptTopics = new KeptTopics(operations, this.topicIds, !clears);
   }
 
   /** Clients' requests wait until `releaseRequests`. */
@@ -129,7 +130,12 @@ export class ClientWatch {
       case Key.createTopics:
         if (this.keptTopics.ids.size === 0) break;
         return withResponse<CreateTopicsResponse>(inner.handle(body, context), (response) =>
-          this.keptTopics.adopt(body as CreateTopicsRequest, response),
+          this.keptTopics.adopt(
+            body as CreateTopicsRequest,
+            response,
+            async (request) =>
+              (await withPromise(inner.handle(request, context)).response) as CreateTopicsResponse,
+          ),
         );
       case Key.deleteTopics:
         this.topicIds.forgetExisting(context.broker.metadata.image);
@@ -159,7 +165,7 @@ export class ClientWatch {
         if (this.clears) this.#noteOriginals(context);
         break;
       default:
-        this.#noteWriter(body as TransactionRequest, context);
+        this.#noteWriter(body as WriterRequest, context);
     }
     return inner.handle(body, context);
   }
@@ -170,10 +176,13 @@ export class ClientWatch {
   }
 
   /** The topics that it writes are in the activity of its connection. */
-  #noteWriter(request: TransactionRequest, context: RequestContext): void {
+  #noteWriter(request: WriterRequest, context: RequestContext): void {
     const link = this.links.of(context);
     link.transactionalId =
       request.transactionalId ?? request.v3AndBelowTransactionalId ?? link.transactionalId;
+    if (request.acks === 0) link.restartRisk = RestartRisk.unacknowledged;
+    if (context.header.apiKey === Key.txnOffsetCommit && link.isLibrdkafka)
+      link.restartRisk = RestartRisk.staleCoordinator;
   }
 
   /** Returns the request to serve, in which stale positions are out of range. */

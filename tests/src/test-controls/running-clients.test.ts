@@ -1,5 +1,7 @@
 // What the controls keep and remove. `npm run sim -- controls` covers random sequences, clusters and all group types.
 import {
+  ApiVersionsRequest,
+  ApiVersionsResponse,
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
   ErrorCode,
@@ -9,6 +11,8 @@ import {
   OffsetFetchResponse,
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
+  TxnOffsetCommitRequest,
+  TxnOffsetCommitResponse,
 } from '../../../protocol';
 import { CompressionCode } from '../../../protocol/batch';
 import { type Acl, createAcls, describeAcls } from '../../../src/client/admin/acls';
@@ -319,14 +323,112 @@ test.each([true, false])(
     await create('orders', 2);
     await heartbeat(app, 'live');
     await broker.test.reset();
-    await expect(create('orders', 1)).rejects.toThrow('a running client uses it');
+    if (liveClients) await expect(create('orders', 1)).rejects.toThrow('a running client uses it');
     await create('orders', 3);
     expect((await connect('admin').topic('orders')).partitions).toHaveLength(3);
     await expect(create('orders', 3)).rejects.toMatchObject({ code: 'TOPIC_ALREADY_EXISTS' });
   },
 );
 
+test.each([
+  [true, 'committed'],
+  [false, 'INVALID_PRODUCER_ID_MAPPING'],
+])(
+  'with liveClients %s, a transaction after an advance of 8 days ends as %s',
+  async (liveClients, outcome) => {
+    await start({ liveClients });
+    const transaction = await TransactionSession.open(app, 'shop', 60_000);
+    await broker.test.advance('8d');
+    const committing = send(app, 'orders', 'a', transaction).then(() => transaction.commit());
+    expect(
+      await committing.then(
+        () => 'committed',
+        ({ code }) => code,
+      ),
+    ).toBe(outcome);
+  },
+);
+
 describe('without the option', () => {
+  test.each([
+    ['consumer', 1],
+    ['consumer', -1],
+    ['producer', 1],
+    ['producer', -1],
+  ])(
+    'the topic of a running %s can shrink to one partition (requested: %d), under a new id',
+    async (role, count) => {
+      await start({});
+      await create('orders', 2);
+      await (role === 'consumer' ? heartbeat(app, 'live') : send(app, 'orders', 'a'));
+      const before = await app.topic('orders');
+      await broker.test.reset();
+      await create('orders', count);
+      const after = await connect('admin').topic('orders');
+      expect(after.partitions).toHaveLength(1);
+      expect(after.id).not.toBe(before.id);
+    },
+  );
+
+  test('a kept topic with new records is not replaced', async () => {
+    await start({});
+    await create('orders', 2);
+    await heartbeat(app, 'live');
+    await broker.test.reset();
+    await sendAndClose('orders');
+    await expect(create('orders', 1)).rejects.toMatchObject({ code: 'TOPIC_ALREADY_EXISTS' });
+    expect(await logs()).toEqual({ orders: [0, 1] });
+  });
+
+  test('reset names a connected producer that asks for no acknowledgements', async () => {
+    await start({ seed: [{ topic: 'orders' }] });
+    await send(admin, 'orders', 'a');
+    const producer = new Producer(app, {
+      topic: 'orders',
+      acks: 0,
+      compression: CompressionCode.none,
+      partition: 0,
+      allowAutoTopicCreation: false,
+    });
+    await producer.start();
+    await producer.write([{ key: null, value: null, timestamp: Date.now() }]);
+    await waitUntil('the record', async () => (await logs()).orders![1] === 2);
+    expect(await warningsOf('reset')).toEqual([expect.stringMatching(/^Producer "app".*acks=0/)]);
+    expect(await warningsOf('reset')).toBeUndefined();
+  });
+
+  test('reset names a librdkafka producer that sends offsets to its transactions', async () => {
+    await start({});
+    for (const name of ['confluent-kafka-python', 'apache-kafka-java']) {
+      const connection = await connect(name).any();
+      await connection.send(
+        { request: ApiVersionsRequest, response: ApiVersionsResponse },
+        { clientSoftwareName: name, clientSoftwareVersion: '1' },
+      );
+      await connection.send(
+        { request: TxnOffsetCommitRequest, response: TxnOffsetCommitResponse },
+        { transactionalId: name, groupId: 'live', producerId: 0, producerEpoch: 0, topics: [] },
+      );
+    }
+    expect(await warningsOf('reset')).toEqual([
+      expect.stringMatching(/"confluent-kafka-python".*metadata.recovery.strategy/),
+    ]);
+  });
+
+  test('reset names a consumer that gives up when its position is rejected', async () => {
+    await start({});
+    await sendAndClose('orders');
+    await fetch(app, 'orders', 1);
+    const warnings = warningsOf('reset');
+    await waitUntil('the rejection', () =>
+      fetch(app, 'orders', 1).then(
+        ({ errorCode }) => errorCode === ErrorCode.OFFSET_OUT_OF_RANGE,
+        () => false,
+      ),
+    );
+    expect(await warnings).toContainEqual(expect.stringMatching(/"app".*OFFSET_OUT_OF_RANGE for orders-0/));
+  });
+
   test('reset keeps nothing for clients that have ended or left', async () => {
     await start({});
     await send(app, 'orders', 'a');
