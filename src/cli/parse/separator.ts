@@ -12,11 +12,13 @@ const END_OF_OPTIONS = '--help=false';
 const markedIfNegative = (word: string): string =>
   /^-\.?\d/.test(word) && !/^-\d*\.?\d+$/.test(word) ? MARK + word : word;
 
+/** yargs reads `-K::` as an option with its value, but kcat's usual `-K:` as two options. */
+const withExplicitValue = (word: string): string => word.replace(/^(-[a-z])([^a-z\d=])$/i, '$1=$2');
+
 export function withMarkedNames(args: readonly string[]): readonly string[] {
   const at = args.indexOf('--');
-  if (at < 0) return args.map(markedIfNegative);
-  const options = args.slice(0, at).map(markedIfNegative);
-  if (options.includes('--help') || options.includes('-h')) return options;
+  const options = (at < 0 ? args : args.slice(0, at)).map(markedIfNegative).map(withExplicitValue);
+  if (at < 0 || options.includes('--help') || options.includes('-h')) return options;
   const names = args.slice(at + 1).map((name) => (needsSeparator(name) ? MARK + name : name));
   return [...options, END_OF_OPTIONS, ...names];
 }

@@ -42,3 +42,12 @@ test.each(['-15m', '-1h30m', '-1.5h', '-.5d', '-2 h', '-100', '-1,2'])(
     expect(argv).toMatchObject({ at: value, o: value, list: [value], n: -1, time: value });
   },
 );
+
+test.each([...':|,;_-#\t ', '::', '\\t'])('the delimiter %j may be attached to its option', (value) => {
+  const args = withMarkedNames([`-K${value}`, 'orders']);
+  expect(
+    yargs([...args])
+      .string('K')
+      .parseSync(),
+  ).toMatchObject({ K: value, _: ['orders'] });
+});
