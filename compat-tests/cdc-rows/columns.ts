@@ -59,6 +59,8 @@ export const ALL_TYPES: Readonly<Record<Dialect, Columns>> = {
   mariadb: {
     ...COMMON,
     number_unsigned: ['int unsigned', oneOf('4294967295', '0')],
+    unsigned_bigint: ['bigint unsigned', oneOf('18446744073709551615', '1')],
+    time_long: ['time', oneOf('838:59:59', '-100:00:01', '24:00:00')],
     number_year: ['year', oneOf('1999', '2155')],
     text_enum: ["enum('sad', 'glad')", oneOf('sad', 'glad')],
     text_set: ["set('a', 'b')", oneOf('', 'a', 'a,b')],

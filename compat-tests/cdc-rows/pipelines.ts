@@ -106,6 +106,7 @@ export const topicOf = ({ dialect, name }: Pipeline, table: string): string =>
 export const settingsOf = ({ converter, name, transform }: Pipeline, registry: string): Config => ({
   'topic.prefix': name,
   'skipped.operations': 'none',
+  'bigint.unsigned.handling.mode': 'precise',
   'topic.creation.default.partitions': '3',
   'topic.creation.default.replication.factor': '1',
   transforms: 'route',

@@ -19,12 +19,14 @@ export interface Spelling {
 const withoutZeros = (text: string): string => text.replace(/(\.\d*?)0*$/, '$1').replace(/\.$/, '');
 
 function timeOf(kind: string, count: bigint): string {
+  if (kind === 'time' && count < 0n) return `-${timeOf(kind, -count)}`;
   const micros = kind === 'date' ? count * 86_400_000_000n : count;
   const fraction = ((micros % 1_000_000n) + 1_000_000n) % 1_000_000n;
   const text =
     new Date(Number((micros - fraction) / 1_000n)).toISOString().slice(0, 20) +
     `${fraction}`.padStart(6, '0');
-  return kind === 'date' ? text.slice(0, 10) : text.slice(kind === 'time' ? 11 : 0);
+  if (kind === 'time') return `${micros / 3_600_000_000n}`.padStart(2, '0') + text.slice(13);
+  return kind === 'date' ? text.slice(0, 10) : text;
 }
 
 function jsonOf(value: unknown): unknown {
@@ -37,6 +39,9 @@ function canonicalValue(kind: string, value: unknown, spelling: Spelling | null)
   if (typeof value === 'boolean') return value ? '1' : '0';
   if (typeof value !== 'string') return value;
   if (kind === 'number') return withoutZeros(value);
+  // Without a schema, such a number is base64, whatever `decimal.handling.mode` says.
+  if (kind === 'unsigned' && spelling?.hasNumericTimes)
+    return String(BigInt(`0x${Buffer.from(value, 'base64').toString('hex')}`));
   if (kind === 'bytes')
     return spelling === null
       ? value.slice(2).toLowerCase()

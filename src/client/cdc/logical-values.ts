@@ -12,6 +12,11 @@ const ZEROS_MAX = 20;
 const DEPTH_MAX = 16;
 /** Fractional digits of a second, by the start of the type's name. */
 const precisions: Readonly<Record<string, number>> = { '': 3, Micro: 6, Nano: 9 };
+/** What Debezium writes for PostgreSQL's infinite dates and timestamps. */
+const INFINITIES: Readonly<Record<string, readonly string[]>> = {
+  Date: ['2146033979', '-2147472691'],
+  Timestamp: ['9223372036854775807', '-9223372036854775808', '9223372036825200000', '-9223372036832400000'],
+};
 
 const ENVELOPE_START = /^\s*\{\s*"(?:schema|payload)"\s*:/;
 const START_LENGTH = 32;
@@ -127,15 +132,26 @@ function logicalValue(node: JsonNode, schema: ConnectSchema): string | null {
   const digits = jsonBytesOf(node).toString('latin1', 0, 21);
   const [, unit = '', kind] = /^(Micro|Nano|)(Date|Timestamp|Time)$/.exec(type) ?? [];
   if (kind === undefined || !/^-?\d{1,19}$/.test(digits)) return null;
-  const perSecond = 10n ** BigInt(precisions[unit]!);
-  const value = BigInt(digits) * (kind === 'Date' ? 86_400n * perSecond : 1n);
-  const fraction = ((value % perSecond) + perSecond) % perSecond;
-  const date = new Date(Number((value - fraction) / perSecond) * 1000);
+  const [count, precision] = [BigInt(digits), precisions[unit]!];
+  if (INFINITIES[kind]?.includes(digits)) return count < 0n ? '"-infinity"' : '"infinity"';
+  if (kind === 'Time') return `"${clockOf(count, precision)}"`;
+  const perDay = kind === 'Date' ? 1n : 86_400n * 10n ** BigInt(precision);
+  const time = ((count % perDay) + perDay) % perDay;
+  const date = new Date(Number((count - time) / perDay) * 86_400_000);
   if (Number.isNaN(date.getTime())) return null;
-  const [day, time] = date.toISOString().slice(0, -5).split('T');
-  const clock = `${time}${fraction === 0n ? '' : `.${`${fraction}`.padStart(precisions[unit]!, '0')}`}`;
-  if (kind === 'Time') return day === '1970-01-01' ? `"${clock}"` : null;
-  return kind === 'Date' ? `"${day}"` : `"${day}T${clock}"`;
+  const [day] = date.toISOString().split('T');
+  return kind === 'Date' ? `"${day}"` : `"${day}T${clockOf(time, precision)}"`;
+}
+
+/** PostgreSQL's times include 24:00:00, and MySQL's range from -838:59:59 to 838:59:59. */
+function clockOf(count: bigint, precision: number): string {
+  if (count < 0n) return `-${clockOf(-count, precision)}`;
+  const perSecond = 10n ** BigInt(precision);
+  const [seconds, fraction] = [count / perSecond, count % perSecond];
+  const clock = [seconds / 3_600n, (seconds / 60n) % 60n, seconds % 60n]
+    .map((part) => `${part}`.padStart(2, '0'))
+    .join(':');
+  return fraction === 0n ? clock : `${clock}.${`${fraction}`.padStart(precision, '0')}`;
 }
 
 /** @param bytes  A big-endian number in two's complement. */

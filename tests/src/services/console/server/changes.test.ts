@@ -104,7 +104,9 @@ test.each<[string, unknown, string | null, string?]>([
   ['time.Timestamp', 1_000, '"1970-01-01T00:00:01"'],
   ['time.MicroTimestamp', -1, '"1969-12-31T23:59:59.999999"'],
   ['time.NanoTime', 1, '"00:00:00.000000001"'],
-  ['time.Time', 86_400_000, null],
+  ['time.Time', 86_400_000, '"24:00:00"'],
+  ['time.MicroTime', 3_020_399_000_000, '"838:59:59"'],
+  ['time.MicroTime', -360_001_500_000, '"-100:00:01.500000"'],
   ['data.Decimal', '/w==', '-0.01', '2'],
   ['data.Decimal', 'AA==', '0.0', '1'],
   ['data.Decimal', 'AQA=', '256', '0'],
@@ -130,6 +132,19 @@ test.each<[string, unknown, string | null, string?]>([
   expect(changeOf(null, part({ schema, payload: event('c', null, { n }) }), null, 3)!.fields[0]!.after).toBe(
     expected ?? JSON.stringify(n),
   );
+});
+
+test.each([
+  ['Date', '2146033979', 'infinity'],
+  ['Date', '-2147472691', '-infinity'],
+  ['Timestamp', '9223372036825200000', 'infinity'],
+  ['Timestamp', '-9223372036832400000', '-infinity'],
+  ['MicroTimestamp', '9223372036854775807', 'infinity'],
+  ['MicroTimestamp', '-9223372036854775808', '-infinity'],
+  ['Timestamp', '2146033979', '1970-01-25T20:07:13.979'],
+])('the %s %s is %s', (type, digits, expected) => {
+  const json = new ConnectJson().convert(Buffer.from(digits), { name: `io.debezium.time.${type}` });
+  expect(String(json)).toBe(`"${expected}"`);
 });
 
 test("an Avro schema gives its Connect names to columns, except where Avro's own type applies", () => {
