@@ -15,7 +15,6 @@ const DEAD_LETTER_WINDOW_MS = 15 * 60_000;
 /** Kafka's strings have a 16-bit length, and a setting may be longer. */
 const GROUP_SIZE_BYTES_MAX = 32_767;
 const MISSED_HEARTBEATS_MAX = 3;
-/** On an idle MySQL server, Debezium may send a heartbeat only every 48 seconds, whatever its interval. */
 const SILENCE_MS_MIN = 60_000;
 /** A rebalance or a restart leaves tasks unassigned for a moment. */
 const TASK_START_MS_MAX = 60_000;
@@ -211,7 +210,9 @@ async function heartbeatWarning(
   const intervalMs = Number(source.config?.['heartbeat.interval.ms']);
   const isStreaming = source.config?.['snapshot.mode']?.toLowerCase() !== 'initial_only';
   if (!(intervalMs > 0 && isStreaming && isRunning(source))) return null;
-  const silenceMsMax = Math.max(MISSED_HEARTBEATS_MAX * intervalMs, SILENCE_MS_MIN);
+  // On an idle MySQL server, Debezium sends a heartbeat only after 80% of this interval, by default a minute.
+  const keepAliveMs = Number(source.config?.['connect.keep.alive.interval.ms']) || 0;
+  const silenceMsMax = Math.max(MISSED_HEARTBEATS_MAX * intervalMs, keepAliveMs, SILENCE_MS_MIN);
   const dueMs = Math.floor(context.nowMs - silenceMsMax);
   const last = await lastHeartbeatMs(context, source);
   const isKnown = typeof last === 'number';

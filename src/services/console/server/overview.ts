@@ -1,6 +1,7 @@
 /** The cluster as a whole: its brokers, its clients, and what is wrong now. */
 
 import { type Gathered, gatherEvents, gatherReports, joined } from '../../../client/admin/reports';
+import { describeWorkers } from '../../../client/cdc/connectors';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { mergeClients } from '../../../telemetry/merge-clients';
 import type { GroupReport, Reports } from '../../../telemetry/reports';
@@ -9,7 +10,7 @@ import { counted } from '../../../text/counted';
 import type { BrokerSummary, Calls, Overview, Problem } from './api';
 import { connectorProblems } from './connectors';
 import { advertisedAddress, type Context, clientListenerOf, seesCluster, seesTopic } from './context';
-import { ConsoleError } from './errors';
+import { ConsoleError, unlessExpected } from './errors';
 import { groupSummaries } from './group-list';
 import type { Input } from './input';
 import { openTransactions } from './transactions';
@@ -215,14 +216,11 @@ async function recentProblems(
   const unstable = [...rebalances].filter(
     ([group, count]) => count >= (limits.get(group) ?? Number.POSITIVE_INFINITY),
   );
-  return [
-    ...problems.values(),
-    ...unstable.map(
-      ([group, count]): Problem => ({
-        level: 'warn',
-        message: `Group ${group} has rebalanced ${count} times in five minutes.`,
-        group,
-      }),
-    ),
-  ];
+  for (const [group, count] of unstable.slice(0, LISTED_MAX)) {
+    // Connect's workers rebalance whenever a connector is created, changed or deleted.
+    if (await describeWorkers(cluster, group).catch(unlessExpected)) continue;
+    const message = `Group ${group} has rebalanced ${count} times in five minutes.`;
+    problems.set(`rebalance ${group}`, { level: 'warn', message, group });
+  }
+  return [...problems.values()];
 }

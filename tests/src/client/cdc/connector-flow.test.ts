@@ -87,6 +87,19 @@ test('the overview, the page of the source and explain name the same faults', as
       expect(JSON.stringify(view)).toContain(fault);
 });
 
+test("the overview warns of the rebalances of consumers, but not of those of Connect's workers", async () => {
+  await command('worker', 'connect', 'http://w:8083/');
+  await command('heartbeat', 'billing', 'consumer a 0 status');
+  for (const group of ['connect', 'billing'])
+    for (let at = 0; at < 6; at++)
+      await command(
+        'event',
+        'info',
+        JSON.stringify({ kind: 'rebalance', group, message: `rebalance ${at}` }),
+      );
+  expect((await call('overview', {})).problems.map(({ group }) => group)).toEqual(['billing']);
+});
+
 test.each([
   ['none', [5], [], 1, false],
   ['a recent one', [], [14], 0, true],
@@ -162,6 +175,8 @@ describe('heartbeats', () => {
     [{}, TOPIC, [200, 180], '3 hours'],
     [{ 'heartbeat.interval.ms': '0' }, TOPIC, [9], undefined],
     [{ 'heartbeat.interval.ms': '60000' }, TOPIC, [2.5], undefined],
+    [{ 'connect.keep.alive.interval.ms': '300000' }, TOPIC, [4], undefined],
+    [{ 'connect.keep.alive.interval.ms': '300000' }, TOPIC, [6], '6 minutes'],
     [{ 'topic.heartbeat.prefix': 'beat', 'topic.delimiter': '_' }, 'beat_shop', [2], '2 minutes'],
     [{ 'snapshot.mode': 'initial_only' }, TOPIC, [9], undefined],
     [{}, 'shop.snapshot', [0], undefined],
