@@ -17,6 +17,8 @@ const RECORD_KEY_NAME =
 const KEY_COLUMN = /\wkey$/i;
 /** Lists of `field:name`, `field:type` or `table:column`, in which `password` is only the name of a field. */
 const FIELD_LIST_NAME = /^transforms\..+\.(?:renames|spec)$|^message\.key\.columns$/;
+/** Settings that name users, hosts, databases, tables or topics. People reuse such names as passwords. */
+const NAMING_SETTING = /(?:user|name|prefix|list|host|database|db|schema|table|topics?)$/;
 /** These are secrets only in the query of a URL. */
 const SECRET_PARAMETER = /^(?:key|sig|code)$/i;
 /** Nothing, a boolean, or references to config providers. */
@@ -37,6 +39,8 @@ const VALUE_LENGTH_MAX = 8_192;
 /** A message that would need more work is hidden as a whole. */
 const SECRETS_MAX = 600;
 const OCCURRENCES_MAX = 10_000;
+/** How many passwords are looked for in the other settings of their connector. */
+const REPEATED_PASSWORDS_MAX = 20;
 
 type Span = readonly [start: number, end: number];
 
@@ -99,8 +103,28 @@ const credentialsInSetting = (key: string, value: string): Span[] =>
 export const publicValue = (key: string, value: string): string | null =>
   PUBLIC_VALUE.test(value) ? value : isSecretName(key) ? null : hide(value, credentialsInSetting(key, value));
 
-export const publicConfig = (config: Settings): Record<string, string | null> =>
-  Object.fromEntries(Object.entries(config).map(([key, value]) => [key, publicValue(key, value)]));
+/** Whether a text is unlikely to contain this secret by chance. */
+const isDistinctive = (secret: string): boolean =>
+  secret.length >= 16 || (secret.length >= 8 && !/^(?:[a-z]+|\d+)$/i.test(secret));
+
+const namesIn = (value: string): string[] => [value, ...value.split(/[^\w-]+/)];
+
+/** Also hides a password where another setting repeats it, as a command line or an SQL statement may. */
+export function publicConfig(config: Settings): Record<string, string | null> {
+  const shown = Object.entries(config).map(([key, value]) => [key, publicValue(key, value)] as const);
+  const names = shown.flatMap(([key, value]) => (value && NAMING_SETTING.test(key) ? [value] : []));
+  const passwords = shown
+    .filter(([key, value]) => value === null && /pass|pwd|secret|token/i.test(key))
+    .map(([key]) => config[key]!.trim())
+    .filter(isDistinctive)
+    // One may contain another. The order of the settings must not matter, because the editor compares the results.
+    .sort((left, right) => right.length - left.length || (left < right ? -1 : 1))
+    .slice(0, REPEATED_PASSWORDS_MAX)
+    .filter((password) => !names.some((name) => name.includes(password)));
+  const masked = (value: string): string =>
+    passwords.reduce((text, password) => text.replaceAll(password, HIDDEN), value);
+  return Object.fromEntries(shown.map(([key, value]) => [key, value && masked(value)]));
+}
 
 /** A secret as it is, and as a URL or JSON would have it. */
 function spellingsOf(secret: string): string[] {
@@ -123,12 +147,12 @@ function secretsOf(config: Settings): Set<string> {
   );
 }
 
-/** What the page shows anyway: the words of the public settings, and the names of users, hosts and databases. */
+/** What the page shows anyway: the words and names in the public settings. */
 function publicWordsOf(config: Settings): Set<string> {
   return new Set(
     Object.entries(publicConfig(config)).flatMap(([key, value]) => [
       ...`${key} ${value}`.split(/[^a-z]+/i),
-      ...(value !== null && /(?:user|name|prefix)$/.test(key) ? [value] : []),
+      ...namesIn(value ?? ''),
     ]),
   );
 }
@@ -140,8 +164,7 @@ function publicWordsOf(config: Settings): Set<string> {
 function isQuotation(text: string, [start, end]: Span, isPublicWord: boolean): boolean {
   const [before, after] = [text.slice(Math.max(0, start - 40), start), text.slice(end, end + 100)];
   const secret = text.slice(start, end);
-  const isDistinctive = secret.length >= 16 || (secret.length >= 8 && !/^(?:[a-z]+|\d+)$/i.test(secret));
-  if (isDistinctive && !isPublicWord) return true;
+  if (isDistinctive(secret) && !isPublicWord) return true;
   if (/(?:\w[.$-]?|\.java:)$/.test(before) || /^[.$-]?\w/.test(after)) return false;
   const isLabelled =
     /(?:password|secret|token|identified by)(?: is| was)?[ :='"(<[]{1,4}$/i.test(before) ||

@@ -74,6 +74,7 @@ export async function createConnector(
   await demandConfigAccess(context);
   const config = withStoredSecrets(parseSettings(input.text('config')), {});
   const name = config.name ?? '';
+  if (name === '') throw invalid('name: it is missing; add a setting such as "name": "shop"');
   // Connect would create such a connector, and then reject the requests that change or delete it.
   if (!isPathSegment(name) || name !== name.trim() || /[/\\%]/.test(name))
     throw invalid('name: expected a name without /, \\, % or surrounding spaces');

@@ -1,7 +1,7 @@
 /** Turns the text of the connector editor into the settings that Connect gets. */
 import type { Settings } from '../../../client/cdc/connect-state';
 import { textOf } from '../../../client/cdc/json-fields';
-import { HIDDEN, publicValue } from '../../../client/cdc/secrets';
+import { HIDDEN, publicConfig } from '../../../client/cdc/secrets';
 import { InputError } from '../../../text/encoding';
 import { type JsonNode, JsonParser, jsonBytesOf, membersOf } from '../../../text/json-syntax';
 import { invalid } from './errors';
@@ -48,8 +48,9 @@ export function parseSettings(text: string): StoredSettings {
 
 /** A value that is still as the console showed it becomes the stored one. Any other masked value is an error. */
 export function withStoredSecrets(edited: StoredSettings, stored: StoredSettings): StoredSettings {
+  const masked = new Map(Object.entries(publicConfig(withoutNulls(stored))));
   const entries = Object.entries(edited).map(([key, value]) => {
-    const shown = Object.hasOwn(stored, key) ? publicValue(key, stored[key] ?? '') : undefined;
+    const shown = masked.get(key);
     if (value === shown || (shown === null && value === HIDDEN)) return [key, stored[key]];
     if (value?.includes(HIDDEN))
       throw invalid(

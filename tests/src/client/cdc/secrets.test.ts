@@ -1,4 +1,4 @@
-import { publicValue, withoutSecrets } from '../../../../src/client/cdc/secrets';
+import { publicConfig, publicValue, withoutSecrets } from '../../../../src/client/cdc/secrets';
 
 const words = (text: string): string[] => text.trim().split(/\s+/);
 const REFERENCE = ['$', '{file:/secrets:password}'].join('');
@@ -112,6 +112,25 @@ test.each([
   [{ password: ' ' }, '{password=old, user=app}', '{password=[hidden], user=app}'],
 ])('with %j, the message %s is shown as %s', (config, message, expected) => {
   expect(withoutSecrets(message, config)).toBe(expected);
+});
+
+describe.each([
+  ['file', '/srv/#/rows', true],
+  ['database.initial.statements', "CALL login('#')", true],
+  ['http.url', 'https://chat/bot#/send', true],
+  ['database.include.list', 'other,#', false],
+  ['table.include.list', '#.orders', false],
+])('a password that %s repeats', (key, template, isHidden) => {
+  test.each(['shop1', 'shop_2024', 'hunter2xyz'])(
+    '%s cannot be found by comparing it with a trace',
+    (password) => {
+      const value = template.replace('#', password);
+      const config = { password, [key]: value };
+      const expected = isHidden && password !== 'shop1' ? template.replace('#', '[hidden]') : value;
+      expect(publicConfig(config)).toEqual({ password: null, [key]: expected });
+      expect(withoutSecrets(`cannot use ${value}`, config)).toBe(`cannot use ${expected}`);
+    },
+  );
 });
 
 test('a message that would take too long to search is hidden as a whole', () => {

@@ -8,7 +8,14 @@ import { Broker } from '../../../../../src/embedded';
 import { portsOf, RouteClient, securedWith } from '../../support/route-client';
 import { CONSOLE } from '../../support/route-samples';
 
-const STORED = { name: 'c', 'connector.class': 'Sink', password: 's3cret', url: 'db://a?password=other' };
+const STORED = {
+  name: 'c',
+  'connector.class': 'Sink',
+  password: 's3cret',
+  url: 'db://a?password=other',
+  'proxy.password': 'Tr1cky-pw',
+  login: 'app/Tr1cky-pw',
+};
 const original = publicConfig(STORED);
 const VALIDATE = 'PUT /connector-plugins/Sink/config/validate';
 
@@ -101,6 +108,7 @@ test.each([
   ['alter', { ...original, name: 'd' }, 'cannot be renamed'],
   ['create', { ...STORED, password: '[hidden]' }, 'password: replace [hidden]'],
   ['create', { ...STORED, name: 'a/b' }, 'name: expected'],
+  ['create', { ...STORED, name: undefined }, 'name: it is missing'],
   ['create', { name: 'c' }, 'connector.class: expected'],
   ['create', { ...STORED, topics: ['a'] }, 'topics: expected a string'],
   ['create', { name: 'd', config: STORED }, 'name: it has two different values'],
