@@ -1,5 +1,7 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +35,8 @@ import org.springframework.kafka.listener.MessageListener;
 /** The applications in Java. They follow the commands that runtimes.ts describes. */
 public class Applications {
   public static void main(String[] args) throws Exception {
+    // Streams applications that start together would race to create it, and the loser would fail.
+    Files.createDirectories(Path.of(System.getProperty("java.io.tmpdir"), "kafka-streams"));
     var applications = new HashMap<String, Application>();
     var input = new BufferedReader(new InputStreamReader(System.in));
     for (String line = input.readLine(); line != null; line = input.readLine()) {

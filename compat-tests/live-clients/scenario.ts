@@ -144,11 +144,13 @@ export class Scenario {
   async expect(application: Application, values: readonly string[], intervalMs = 50): Promise<void> {
     const missing = (): string[] => values.filter((value) => !application.received.has(value));
     const startMs = performance.now();
-    await waitUntil('its records', () => application.failure !== null || missing().length === 0, {
-      timeoutMs: this.timeoutMs,
-      intervalMs,
-      state: () => `missed ${missing().length} of ${values.length}: ${listed(missing())}`,
-    });
+    // Each record restarts the timeout: while a node is down, kafkajs may take seconds for each.
+    for (let count = values.length; count > 0 && application.failure === null; count = missing().length)
+      await waitUntil('its records', () => application.failure !== null || missing().length < count, {
+        timeoutMs: this.timeoutMs,
+        intervalMs,
+        state: () => `missed ${missing().length} of ${values.length}: ${listed(missing())}`,
+      });
     if (application.failure !== null) throw new Error(application.failure);
     const waitMs = performance.now() - startMs;
     if (waitMs > this.slowest.waitMs) this.slowest = { name: application.client.name, waitMs };
