@@ -208,12 +208,19 @@ export class ChangeReader {
       root === null && bytes.length > 2 * this.valuesMax && /^\s*\{/.test(bytes.toString('latin1', 0, 32));
     const columns = new Map(this.#keyColumns(key));
     if (value.isUnreadable || isTooComplex) return { ...deletion, columns, isUnreadable: true };
-    if (fields?.size === 2 && fields.has('schemaId') && fields.has('payload')) this.warnings.add('enveloped');
-    if (isMangledEvent(bytes, fields)) this.warnings.add('mangled');
+    const isEnveloped = fields?.size === 2 && fields.has('schemaId') && fields.has('payload');
+    // The schema of a row tells that fields such as `op` are its columns.
+    const isMangled = tableInSchema(value) === undefined && isMangledEvent(bytes, fields);
+    if (isEnveloped) this.warnings.add('enveloped');
+    if (isMangled) this.warnings.add('mangled');
     if (fields === null)
       columns.set('(value)', root?.kind === 'array' ? `${jsonBytesOf(root)}` : jsonOf(bytes));
     for (const [name, json] of fields ?? []) if (name !== '__deleted') columns.set(name, json);
-    return { ...deletion, columns, isFromDebezium: isFromDebezium && fields !== null };
+    return {
+      ...deletion,
+      columns,
+      isFromDebezium: isFromDebezium && fields !== null && !isEnveloped && !isMangled,
+    };
   }
 
   /** An event removes a copy of its old row and adds a copy of its new one. Any other record is a row of its own. */

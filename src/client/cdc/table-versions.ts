@@ -109,6 +109,8 @@ function overwrites(later: Version, earlier: Version): boolean {
   const { committedAtMs, operation, partition, position, row } = later;
   // In another partition, a deletion may have preceded the insert.
   if (earlier.row === null || partition !== earlier.partition) return false;
+  // A flattened row is known to be an insert only if it comes from a change of its key.
+  if (operation === 'put') return later.keyChange !== undefined && row !== null && row !== earlier.row;
   if (operation !== 'create' && operation !== 'snapshot') return false;
   // A connector that restarts sends inserts again, but with their old positions and commit times.
   if (position === null || earlier.position === null)

@@ -40,7 +40,12 @@ function fold(records: readonly TestRecord[], store: RowStore, options: Partial<
       if (table.wants(record, key)) table.add(record, key, partOf(record.value));
     }
   } while (table.maybeRestart());
-  return { lines: Array.from(table.rows(), (row) => row.json), warnings: table.warnings(), reads };
+  return {
+    lines: Array.from(table.rows(), (row) => row.json),
+    warnings: table.warnings(),
+    reads,
+    isFlattened: table.isFlattened,
+  };
 }
 
 /** Reads the table as the command does and as the console does, each in little memory, and checks that they agree. */
@@ -467,6 +472,40 @@ test.each<[string, [op: string, timeMs: number, lsn?: number][], boolean]>([
   expect(tableOf(records).warnings).toEqual(
     isReported ? [expect.stringContaining('the key is not unique')] : [],
   );
+});
+
+test('a flattened row that moves to an occupied key is reported, as with a deferrable primary key', () => {
+  const warningsOf = (header: string, value: Value) => {
+    const [first, second] = numbered([
+      [KEY, json({ n: 1 })],
+      [KEY, value],
+    ]);
+    return tableOf([
+      first!,
+      { ...second!, headers: [{ key: `__debezium.${header}`, value: null }] },
+    ]).warnings.join();
+  };
+  expect(warningsOf('oldkey', json({ n: 2 }))).toContain('an insert replaced');
+  expect(warningsOf('oldkey', json({ n: 1 }))).toBe('');
+  expect(warningsOf('newkey', json({ __deleted: 'true' }))).toBe('');
+});
+
+test.each([
+  [{ schema: { name: 'db.t.Value' }, payload: { op: 'c', after: 'x' } }, true],
+  [{ schema: { name: 'db.t.Envelope' }, payload: { op: 'c', after: 'x' } }, false],
+  [{ schemaId: 1, payload: {} }, false],
+])('%j is a flattened row: %s', (value, isRow) => {
+  const headers = [{ key: '__debezium.context.taskId', value: null }];
+  const { isFlattened, warnings } = tableOf([{ ...numbered([[KEY, json(value)]])[0]!, headers }]);
+  expect([isFlattened, warnings.length]).toEqual([isRow, isRow ? 0 : 1]);
+});
+
+test('after retention, a row that begins with an update is not blamed on the snapshot', () => {
+  const { warnings } = tableOf(numbered([[KEY, change('u', { n: 1 })]]), {
+    isCompacted: false,
+    isTrimmed: true,
+  });
+  expect(warnings).toEqual([expect.stringMatching(/^The oldest records were deleted/)]);
 });
 
 function numbered(records: readonly [Buffer | null, Value, number?][]): TestRecord[] {
