@@ -20,6 +20,13 @@ const CONVERTERS: readonly (readonly [name: string, converter: string, options: 
   ['envelope', 'ExtJsonConverter', {}],
 ];
 
+const JSON_CONVERTERS: Config = {
+  'key.converter': 'org.apache.kafka.connect.json.JsonConverter',
+  'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
+  'key.converter.schemas.enable': 'true',
+  'value.converter.schemas.enable': 'true',
+};
+
 export const debeziumEditsSuite: Suite = {
   ...debeziumAvroSuite,
   name: 'debezium-edits',
@@ -33,6 +40,9 @@ export const debeziumEditsSuite: Suite = {
         await report.case(`${name}: the sink reads the record of every writer`, () =>
           check(pipeline, name, converters(pipeline.registryUrl, converter, options), join(folder, name)),
         );
+      await report.case("JsonConverter: the sink reads the console's edited and new records", () =>
+        check(pipeline, 'json', JSON_CONVERTERS, join(folder, 'json'), CONSOLE_WRITERS),
+      );
       rmSync(folder, { recursive: true });
     }),
 };
@@ -44,10 +54,17 @@ type Writer = (pipeline: Pipeline, topic: string, edit: Edit) => Promise<unknown
 async function viaConsole({ adminPort }: Pipeline, topic: string, edit: Edit, isNew: boolean) {
   const client = new ConsoleClient(adminPort);
   const record = await client.call('record', { topic, partition: 0, offset: 0 });
-  const inputOf = ({ editable, framing, schemaId, text }: Payload, side: string): PayloadInput => ({
-    text: edit(editable ?? text),
-    schema: isNew ? { subject: `${topic}-${side}` } : { id: schemaId!, framing: framing! },
-  });
+  const inputOf = (
+    { base64, editable, format, framing, schemaId, text }: Payload,
+    side: string,
+  ): PayloadInput => {
+    if (format === 'connect-json') {
+      const stored = atob(base64!);
+      return { text: edit(isNew ? JSON.stringify(JSON.parse(stored).payload) : stored), isConnectJson: true };
+    }
+    const schema = isNew ? { subject: `${topic}-${side}` } : { id: schemaId!, framing: framing! };
+    return { text: edit(editable ?? text), schema };
+  };
   const headers = isNew
     ? []
     : record.headers.map(({ name, value }) => ({ name, value: { base64: value!.base64! } }));
@@ -72,9 +89,13 @@ async function http(url: string, body?: string, type = 'application/json') {
   return result;
 }
 
-const WRITERS: Readonly<Record<string, Writer>> = {
+const CONSOLE_WRITERS: Readonly<Record<string, Writer>> = {
   'edit and resend': (pipeline, topic, edit) => viaConsole(pipeline, topic, edit, false),
   'new in the console': (pipeline, topic, edit) => viaConsole(pipeline, topic, edit, true),
+};
+
+const WRITERS: Readonly<Record<string, Writer>> = {
+  ...CONSOLE_WRITERS,
   produce: async (pipeline, topic, edit) =>
     pipeline.pyralog(['produce', topic, '-K', '|'], edit(await firstOf(pipeline, topic, '-f', '%k|%v'))),
   'copy to an empty topic': async (pipeline, topic, edit) =>
@@ -103,7 +124,13 @@ const WRITERS: Readonly<Record<string, Writer>> = {
   },
 };
 
-async function check(pipeline: Pipeline, name: string, config: Config, file: string): Promise<void> {
+async function check(
+  pipeline: Pipeline,
+  name: string,
+  config: Config,
+  file: string,
+  writers = WRITERS,
+): Promise<void> {
   const { database, pyralog, worker } = pipeline;
   const topic = `${name}.public.people`;
   await pyralog(['topic', 'create', topic, `${topic}.copy`, '--partitions', '1']);
@@ -123,7 +150,7 @@ async function check(pipeline: Pipeline, name: string, config: Config, file: str
   await expectRow(1, 'Ada');
   const withoutId: Edit = (json) => json.replaceAll('"id":1', '"id":null');
   await assert.rejects(viaConsole(pipeline, topic, withoutId, false), /\bid\b/);
-  for (const [at, [title, write]] of Object.entries(WRITERS).entries()) {
+  for (const [at, [title, write]] of Object.entries(writers).entries()) {
     await write(pipeline, topic, (json) =>
       json.replaceAll('"id":1', `"id":${at + 2}`).replace('"Ada"', `"${title}"`),
     );

@@ -93,8 +93,8 @@ export const decodingCases: readonly Case[] = [
       await tab.sees('.toast', 'Wrote offset 1');
       await tab.visit('topics/checked');
       await tab.click('Produce');
-      await send('3');
-      await tab.sees('dialog', 'expected {"schema"');
+      await send('"three"');
+      await tab.sees('dialog', 'expected a whole number');
       await tab.choose('Encoding of value', 'Text');
       await tab.click('Send');
       await tab.sees('.toast', 'Wrote offset 2');
@@ -124,6 +124,10 @@ export const decodingCases: readonly Case[] = [
           .filter({ hasText: `{n: ${n}}` })
           .click();
         await tab.click('Edit and resend');
+        const field = tab.page.getByRole('textbox', { name: 'Value', exact: true });
+        assert.equal(await field.evaluate((area) => Reflect.get(area, 'selectionStart')), 0);
+        await tab.page.getByRole('textbox', { name: 'Key', exact: true }).fill('{\n"id": 1\n}');
+        await tab.counts(tab.page.locator('textarea[rows="3"]'), 1);
         await tab.page
           .getByLabel('Value', { exact: true })
           .last()

@@ -314,7 +314,7 @@ export interface DownloadRequest extends Decodings {
 /** `schema`: JSON, encoded with that schema or with the latest version of that subject; for Protobuf as `message`, or else as the first message. */
 export type PayloadInput =
   | null
-  /** With `isConnectJson`, a key or value must have a `payload` that fits its `schema`. */
+  /** With `isConnectJson`, a key or value is checked against its own `schema`, or gets that of the topic's records. */
   | { text: string; isConnectJson?: boolean }
   | { base64: string }
   | {

@@ -1,10 +1,9 @@
 /** Encodes the JSON keys and values that the user has typed. */
 import type { ProducedRecord } from '../../../client/produce/producer';
 import { Budget } from '../../../schema/budget';
-import { checkConnectValue } from '../../../schema/connect-values';
 import { frameRecord, type TopicFraming } from '../../../schema/frame-writer';
 import { FIRST_MESSAGE, type Side } from '../../../schema/framing';
-import { isJsonObject, parseJson, printJson } from '../../../schema/json';
+import { parseJson } from '../../../schema/json';
 import { findMessage, messagesOf } from '../../../schema/message-names';
 import { everyRight } from '../../../security/authorizer/permissions';
 import { brokerCaller } from '../../../security/principal';
@@ -14,7 +13,7 @@ import { clientFor } from '../../admin/client';
 import { readTopicFraming } from '../../rest/framings';
 import type { Context } from './context';
 import { codecOf, PAYLOAD_STEPS, schemasOf } from './decoder';
-import { ConsoleError, codeOf, invalid } from './errors';
+import { ConsoleError, invalid } from './errors';
 import type { Input } from './input';
 
 /** @param named  The schema, its message and the framing. */
@@ -73,26 +72,6 @@ export async function topicFraming(
     );
   } finally {
     cluster.destroy();
-  }
-}
-
-/**
- * Checks the payload of Connect's JSON against the schema beside it. The result has no white space, as from the
- * converter, so that an equal key has equal bytes.
- */
-export function encodeConnectJson(json: Buffer, side: Side): Buffer {
-  const budget = new Budget(PAYLOAD_STEPS, `checking the ${side}`);
-  try {
-    const envelope = parseJson(json, budget);
-    if (!isJsonObject(envelope) || envelope.size !== 2 || !envelope.has('schema') || !envelope.has('payload'))
-      throw invalid('expected {"schema": …, "payload": …}');
-    checkConnectValue(envelope.get('schema'), envelope.get('payload')!, budget);
-    return Buffer.from(printJson(envelope, budget));
-  } catch (error) {
-    if (codeOf(error) === null) throw error;
-    throw invalid(
-      `The ${side} cannot be sent as Connect's JSON: ${(error as Error).message}. Choose Text to send it unchecked`,
-    );
   }
 }
 

@@ -10,8 +10,9 @@ import { counted } from '../../../text/counted';
 import { InputError } from '../../../text/encoding';
 import { JsonStream } from '../../../text/json-stream';
 import type { Calls } from './api';
+import { encodeConnectJson } from './connect-json';
 import { type Context, connectionOptions } from './context';
-import { encode, encodeConnectJson } from './encoder';
+import { encode } from './encoder';
 import { ConsoleError, codeOf, invalid } from './errors';
 import { Input } from './input';
 import { HEADERS_MAX } from './stored-record';
@@ -69,7 +70,7 @@ async function typedRecord(input: Input, topic: string, context: Context): Promi
     const schema = schemaIn(input.fields[side], side);
     if (schema !== null) record = await encode(record, side, schema, topic, context);
     else if (new Input(input.fields[side] ?? {}).flag('isConnectJson'))
-      record = { ...record, [side]: encodeConnectJson(record[side]!, side) };
+      record = { ...record, [side]: await encodeConnectJson(record[side]!, side, topic, context) };
   }
   return record;
 }

@@ -3,15 +3,11 @@ import { mayBeEnvelope } from '../../../client/cdc/logical-values';
 import type { ProducedRecord } from '../../../client/produce/producer';
 import { type Fields, isDecodedIn, isJsonIn } from '../../../client/produce/record-json';
 import { readFrames, type Side } from '../../../schema/framing';
-import { Operation } from '../../../security/authorizer/actions';
-import { readRecords } from './browse';
-import { type Context, seesTopic } from './context';
+import { newestConnectJson } from './connect-json';
+import type { Context } from './context';
 import { hasSchemas, schemasOf } from './decoder';
 import { topicFraming } from './encoder';
 import { invalid, unlessExpected } from './errors';
-import { Input } from './input';
-
-const SAMPLES = 5;
 
 export class UploadCheck {
   readonly #results = new Map<string, boolean>();
@@ -60,11 +56,9 @@ export class UploadCheck {
 
   #hasConnectJson(side: Side): Promise<boolean> {
     const { context, topic } = this;
-    return this.#once(`connect ${side}`, async () => {
-      if (!seesTopic(context, topic, Operation.read)) return false;
-      const page = await readRecords(new Input({ topic, limit: SAMPLES }), context).catch(unlessExpected);
-      return page?.records.some((row) => row[side]?.format === 'connect-json') === true;
-    });
+    return this.#once(`connect ${side}`, () =>
+      newestConnectJson(context, topic, side).catch(unlessExpected).then(Boolean),
+    );
   }
 
   async #once(key: string, find: () => Promise<boolean>): Promise<boolean> {

@@ -1,6 +1,6 @@
 /** The dialog that writes records to a topic. */
 import { signal } from '@preact/signals';
-import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { commandLine } from '../../../../text/command-line';
 import { type Framing, ID_FORMS } from '../../../../text/framing-names';
 import type { Payload, PayloadInput, RecordDetail } from '../../server/api';
@@ -16,9 +16,10 @@ import { bytesOf, isJson } from './payload';
 
 const IMPORT_BYTES_MAX = 8 * 1024 * 1024;
 const OTHER_SUBJECTS_MAX = 500;
+const GROWN_ROWS_MAX = 5;
 const PLACEHOLDERS: Readonly<Record<string, string>> = {
   null: 'null',
-  'connect-json': '{"schema": …, "payload": …}',
+  'connect-json': 'JSON',
 };
 
 /** A key or value in the form. */
@@ -118,6 +119,9 @@ function DraftField({
   rows = 1,
 }: DraftFieldProps) {
   const [failure, setFailure] = useState('');
+  const area = useRef<HTMLTextAreaElement>(null);
+  // The focus would otherwise scroll a long text to its end.
+  useLayoutEffect(() => area.current?.setSelectionRange(0, 0), []);
   const subject = /^subject:(.*)$/s.exec(encoding)?.[1];
   const fillExample = () =>
     call('example', { subject: subject! }).then(
@@ -142,8 +146,9 @@ function DraftField({
     <>
       <div class="draft">
         <textarea
+          ref={area}
           aria-label={name}
-          rows={rows}
+          rows={Math.max(rows, text.split('\n', GROWN_ROWS_MAX).length)}
           data-first={rows > 1 || undefined}
           spellcheck={false}
           placeholder={PLACEHOLDERS[encoding] ?? (encoding.includes(':') ? 'JSON' : 'empty')}
@@ -267,7 +272,7 @@ interface ProduceDialogProps {
 
 export function ProduceDialog({ topic, from, mayRead }: ProduceDialogProps) {
   const subjects = useCall('subjects', hasSchemas.value ? {} : null).data?.subjects ?? [];
-  const newest = useCall('records', mayRead ? { topic, limit: 5 } : null).data?.records ?? [];
+  const newest = useCall('records', mayRead ? { topic, limit: 15 } : null).data?.records ?? [];
   const [source, setSource] = useState<'form' | 'file'>('form');
   const [file, setFile] = useState<File>();
   const kept = from === undefined && lastDraft.peek()?.topic === topic ? lastDraft.peek() : null;

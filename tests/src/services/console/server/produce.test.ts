@@ -59,6 +59,16 @@ test.each<[string, object, boolean]>([
   );
 });
 
+test("a bare payload gets the schema of the topic's records, if the user can see one", async () => {
+  const value = { text: '{"id": 2}', isConnectJson: true };
+  await send('wrapped', { text: '{"schema":null,"payload":null}' });
+  const { command: line } = await send('wrapped', value);
+  expect(line).toContain(JSON.stringify(JSON.stringify({ schema: SCHEMA, payload: { id: 2 } })));
+  await expect(send('plain', value)).rejects.toThrow('no schema was found');
+  await command('allow', 'writer', 'WRITE TOPIC wrapped');
+  await expect(send('wrapped', value, 'writer')).rejects.toThrow('no schema was found');
+});
+
 test.each([
   ['a row', WRAPPED],
   ['no schema', { schema: null, payload: [1] }],
@@ -76,11 +86,12 @@ test.each<[object | string, RegExp]>([
   [{ schema: SCHEMA, payload: { id: 1, name: 'Ada' } }, /name/],
   [{ schema: { type: 'int' }, payload: 1 }, /one of the types/],
   [{ schema: {}, payload: 1 }, /one of the types/],
-  [{ ...WRAPPED, extra: 1 }, /expected \{"schema"/],
-  [WRAPPED.payload, /expected \{"schema"/],
+  [{ ...WRAPPED, extra: 1 }, /payload.id/],
+  [{ id: 'one' }, /payload.id/],
   ['{"schema":', /Choose Text/],
 ])("%j is refused as Connect's JSON, and accepted as text", async (json, reason) => {
   const text = typeof json === 'string' ? json : JSON.stringify(json);
+  await send('wrapped', { text: JSON.stringify(WRAPPED) });
   await expect(send('wrapped', { text, isConnectJson: true })).rejects.toThrow(reason);
   expect(await send('wrapped', { text })).toMatchObject({ count: 1 });
 });
