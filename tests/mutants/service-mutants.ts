@@ -38,8 +38,8 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
     name: 'HTTP callers with one name and different addresses share a client, and so its host ACLs',
     rule: 'rights are asked first',
     file: 'src/services/rest/client-pool.ts',
-    find: 'caller.principal.name, caller.clientAddress]',
-    replace: 'caller.principal.name]',
+    find: 'principal.name, clientAddress]',
+    replace: 'principal.name]',
     simulation: 'tests/src/services/rest/consumers.test.ts',
   },
   {
