@@ -376,6 +376,9 @@ describe('clone', () => {
       });
       await responses.next();
       await rewrite(...records);
+      // The test controls reject a client's old position until it has read from a valid one. Kafka would not.
+      if (records.length > 0)
+        await new PartitionReader(source.client, { topic: 'orders', partition: 0 }).read(0, 2, {}).next();
       return responses.next();
     };
     await expect(readAcross()).rejects.toThrow('orders-0, offset 1: the partition was truncated');
