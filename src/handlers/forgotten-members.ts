@@ -71,7 +71,7 @@ export function heartbeatResult<Result extends { readonly errorCode: ErrorCode }
 }
 
 /**
- * Whether the client has learned that it is no member, and has yet to join again. Some clients, such as aiokafka, then
+ * Whether the client has learned that it is not a member, and has yet to join again. Some clients, such as aiokafka, then
  * commit their old positions without a generation, which an empty group would accept.
  */
 export function mustRejoin({ broker, connection: { forgotten } }: RequestContext, groupId: string): boolean {
