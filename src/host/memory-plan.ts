@@ -42,6 +42,8 @@ type Part = keyof typeof PARTS;
 export interface MemoryPlan extends Readonly<Record<Part, number>> {
   /** The broker's part of V8's old generation. */
   readonly heapBytes: number;
+  /** The client connections for which there is room. */
+  readonly connectionCount: number;
   /** The one large batch that is being validated. */
   readonly decompressedBatchBytes: number;
   /** The most threads that work on compressed batches of ordinary size. */
@@ -81,6 +83,7 @@ export function planMemory(memory: ProcessMemory, brokers = 1): MemoryPlan {
   const spareCores = Math.max(0, (memory.cores ?? 1) - 1) / brokers;
   return {
     ...parts,
+    connectionCount: Math.floor(Math.max(usableBytes - 100 * MIB, usableBytes / 4) / (128 * 1024)),
     codecThreadCount: Math.floor(
       Math.min(spareCores, usableBytes / BYTES_PER_CODEC_THREAD, CODEC_THREADS_MAX),
     ),
@@ -99,6 +102,7 @@ const bounded = (bytes: number, bytesMax: number): number =>
 /** For brokers without a machine of their own, such as simulated ones. Every setting has its documented default. */
 export const DEFAULT_MEMORY_PLAN: MemoryPlan = {
   ...planMemory({ totalBytes: 2 ** 34, heapLimitBytes: 2 ** 32, isHeapLimitSet: false }),
+  connectionCount: 2 ** 31 - 1,
   recentBatchesBytes: -1,
   decompressedBatchBytes: 128 * MIB,
 };

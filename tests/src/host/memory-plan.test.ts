@@ -20,6 +20,7 @@ test('the parts of all brokers fit into the container together', () => {
     for (let mib = 48 + 64 * brokers; mib < 100_000; mib = Math.ceil(mib * 1.1)) {
       const {
         cacheBytes,
+        connectionCount: _count,
         fetchedBytes,
         linkBacklogBytes: _counted,
         replayBytes,
