@@ -95,8 +95,8 @@ export interface JournalConfig {
    */
   readonly recycledSizeBytesMax?: number;
   /**
-   * Limit for bytes read for consumers but not sent yet. Beyond it, the first read of a fetch returns little
-   * and the others nothing. Defaults to 64 MiB.
+   * What readers allow themselves in results that are not released. Read-ahead takes up to a quarter as much, and
+   * stops when half is in use. Defaults to 128 MiB.
    */
   readonly unsentSizeBytesMax?: number;
   /** Small journal writes and cached reads block the event loop while their mean duration is at most this. Defaults to 0: never. */
@@ -111,6 +111,8 @@ export interface ReadRequest {
   readonly sizeBytesMax: number;
   /** The first batch is returned whatever its size. */
   readonly atLeastOne: boolean;
+  /** Called before memory is taken for a batch above `sizeBytesMax`. If it returns false, the result is empty. */
+  readonly admitsBatch?: ((sizeBytes: number) => boolean) | undefined;
 }
 
 /** Batches read for a fetch, in offset order and contiguous as on disk. */

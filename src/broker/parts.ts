@@ -18,6 +18,7 @@ import type { BrokerMetadata } from '../metadata/log/metadata';
 import { snapshotRecords } from '../metadata/log/snapshot';
 import { readStoredSettings } from '../metadata/log/stored-settings';
 import { isInternalTopicName, METADATA_TOPIC_ID } from '../metadata/topic-names';
+import { FetchMemory, fetchMemoryBytes } from '../partition/fetch-memory';
 import { PartitionRegistry } from '../partition/hosted/partitions';
 import { ProducerMemory } from '../partition/producers/producer-memory';
 import { Cleaner } from '../partition/upkeep/cleaner';
@@ -434,6 +435,7 @@ export class BrokerParts {
         otherRegistries: (done) => listRegistryGroups(groups, done),
       }),
       joinTransaction: (request, done) => joinTransaction(brokers, request, done),
+      fetchMemory: new FetchMemory(host, fetchMemoryBytes(config)),
       fetchSessions: new FetchSessions({
         slotsMax: config.int('max.incremental.fetch.session.cache.slots'),
         partitionsMax: sessionPartitionsMax(config, host),

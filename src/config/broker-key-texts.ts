@@ -88,7 +88,7 @@ early.start.listeners Listeners that accept connections before authorization is 
 errors.deadletterqueue.auto.create.topics.enable Whether the dead-letter topic of a share group is created when it is first needed.
 errors.deadletterqueue.topic.name.prefix Prefix that the name of a dead-letter topic must have. Empty: any name.
 fetch.max.bytes Maximum size of a fetch response, whatever the client requests.
-fetch.unsent.bytes Maximum bytes of fetched records waiting to be sent; above it, a response has 256 KiB or one batch. The default is lower with little memory.
+fetch.unsent.bytes Maximum bytes of fetched records waiting to be sent, up to three quarters of socket.unsent.response.bytes. Each response gets a share of what is free. The default is lower with little memory.
 fetch.purgatory.purge.interval.requests Requests after which waiting fetches are swept.
 follower.fetch.last.tiered.offset.enable Whether a new follower begins where tiered data ends.
 group.consumer.assignment.interval.ms Minimum time between two assignments of a consumer group.

@@ -110,7 +110,7 @@ export const ownKeys = [
   // Large batches that are kept in memory for fetches. -1: see host/memory-plan.ts.
   ['journal.recent.bytes', 'LONG', '-1', '[-1,...]', 'read-only'],
   // Records that were read for consumers but not yet sent. Above this limit, fetch responses are shortened.
-  ['fetch.unsent.bytes', 'LONG', '67108864', '[1048576,...]', 'read-only'],
+  ['fetch.unsent.bytes', 'LONG', '134217728', '[1048576,...]', 'read-only'],
   ['journal.spare.bytes', 'LONG', '4294967296', '[0,...]', 'read-only'],
   // Between brokers: heartbeat interval, timeout after which a silent broker counts as down, and send queue
   // size in bytes.

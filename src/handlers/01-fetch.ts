@@ -1,6 +1,7 @@
 import { asOffset, ErrorCode, type FetchRequest, type FetchResponse, type InputOf } from '../../protocol';
 import type { TopicImage } from '../metadata/types';
 import type { RecordConverter } from '../old-formats/converter';
+import { ResponseBudget } from '../partition/fetch-memory';
 import type {
   FetchOutcome,
   Isolation,
@@ -55,7 +56,8 @@ interface Part {
  * Fetch: v0-18.
  *
  * Behaviour: returns whole batches, and at least one if there is any, whatever the size limits. Waits until
- * min_bytes are available, a partition has an error, or max_wait is over. In a fetch session (KIP-227) an
+ * min_bytes are available, a partition has an error, or max_wait is over. While memory is short, a response is
+ * smaller or earlier than requested. In a fetch session (KIP-227) an
  * incremental fetch reads all partitions of the session and returns those that changed. Up to v3 the
  * records are converted to an old format, without headers and transaction markers; zstd gets
  * UNSUPPORTED_COMPRESSION_TYPE. Up to v2 a message that exceeds the partition's limit is cut off.
@@ -123,14 +125,18 @@ function isUnknown({ partition, missing }: Part): boolean {
  * One request in progress: parks while its partitions have too little data, then reads them in order.
  */
 class Fetch {
-  readonly #request: FetchRequest;
+  readonly #maxWaitMs: number;
+  readonly #rackId: string;
   readonly #context: RequestContext;
   readonly #plan: Plan;
   /** null unless the client needs an old record format. */
   readonly #converter: RecordConverter | null;
   readonly #isolation: Isolation;
   readonly #isFollower: boolean;
-  readonly #parts: Part[] = [];
+  #parts: Part[] = [];
+  readonly #budget: ResponseBudget;
+  /** The first partition whose records the budget had no room for. */
+  #skipped: Partition | null = null;
   readonly #sizeBytesMax: number;
   readonly #sizeBytesMin: number;
   #resolve: ((response: Response | Promise<never>) => void) | null = null;
@@ -138,7 +144,9 @@ class Fetch {
   #parked: ParkedFetch | null = null;
 
   constructor(request: FetchRequest, context: RequestContext, plan: Plan, converter: RecordConverter | null) {
-    this.#request = request;
+    this.#maxWaitMs = request.maxWaitMs;
+    this.#rackId = request.rackId;
+    this.#budget = new ResponseBudget(context.broker.fetchMemory);
     this.#context = context;
     this.#plan = plan;
     this.#converter = converter;
@@ -150,12 +158,12 @@ class Fetch {
     // Kafka brokers cannot follow this one: their fetches get NOT_LEADER_OR_FOLLOWER.
     this.#isFollower = Math.max(request.replicaId, request.replicaState.replicaId) >= 0;
     if (plan.kind === 'incremental') this.#addFromSession(plan.session);
-    else this.#addRequested();
+    else this.#addRequested(request);
   }
 
-  #addRequested(): void {
+  #addRequested({ topics }: FetchRequest): void {
     const isByTopicId = this.#context.header.apiVersion >= 13;
-    for (const topic of this.#request.topics) {
+    for (const topic of topics) {
       const found = findTopic(this.#context, topic);
       const mayRead = this.#mayRead(found?.name ?? topic.topic);
       for (const requested of topic.partitions) {
@@ -225,18 +233,19 @@ class Fetch {
   }
 
   run(): Handled<Response> {
-    const finish = (): void => this.#finish();
     if (this.#hasTooLittle())
-      this.#fetch('nothing', () => (this.#isEnough() ? this.#fetch('data', finish) : this.#park()));
-    else this.#fetch('data', () => (this.#isEnough() ? this.#finish() : this.#park()));
+      this.#fetch('nothing', () => (this.#isEnough() ? this.#respond() : this.#park()));
+    else this.#read(() => (this.#isEnough() ? this.#finish() : this.#park()));
     const sent = (): void => this.#release();
-    if (this.#response !== null) return { response: this.#response, sent };
+    const ready = this.#response;
+    this.#response = null;
+    if (ready !== null) return { response: ready, sent };
     const response = new Promise<Response>((resolve) => {
       this.#resolve = resolve;
     });
     const cancelled = (): void => {
       if (this.#parked === null) return;
-      this.#parked.cancel();
+      this.#unpark();
       this.#resolve?.(nothing);
     };
     return { response, cancelled, sent };
@@ -245,12 +254,41 @@ class Fetch {
   /** Checked before the first read, because data below min_bytes would be read in vain. */
   #hasTooLittle(): boolean {
     // With min_bytes 1 there is no such data.
-    if (this.#request.maxWaitMs <= 0 || this.#sizeBytesMin <= 1) return false;
+    if (this.#maxWaitMs <= 0 || this.#sizeBytesMin <= 1) return false;
     let sizeBytes = 0;
     for (const { offset, partition } of this.#parts) {
       if (partition !== undefined) sizeBytes += partition.readableSizeBytes(offset, this.#isolation);
     }
     return sizeBytes < this.#sizeBytesMin;
+  }
+
+  #respond(): void {
+    this.#unpark();
+    this.#read(() => this.#finish());
+  }
+
+  /** Reads within the response's share of the memory. Without room for a batch, it waits and responds later. */
+  #read(done: () => void): void {
+    const budget = this.#budget;
+    let wantedBytes = 0;
+    for (const { requested } of this.#parts) wantedBytes += Math.max(0, requested.partitionMaxBytes);
+    budget.begin(Math.min(this.#sizeBytesMax, wantedBytes));
+    this.#skipped = null;
+    this.#fetch('data', () => {
+      budget.end();
+      if (this.#skipped === null || !budget.shouldWait) return done();
+      this.#release();
+      this.#parked = budget.wait(() => this.#respond());
+    });
+  }
+
+  /** A session rotates its partitions itself. Without one, short responses would always serve the same partitions. */
+  #firstPosition(): number {
+    const skipped = this.#context.connection.skippedPartition;
+    if (skipped === undefined || this.#plan.kind === 'incremental') return 0;
+    const isSkipped = ({ partition }: Part): boolean =>
+      partition?.index === skipped.index && partition.topicName === skipped.topicName;
+    return Math.max(0, this.#parts.findIndex(isSkipped));
   }
 
   /**
@@ -259,14 +297,18 @@ class Fetch {
    */
   #fetch(what: 'data' | 'nothing', done: () => void): void {
     let remaining = what === 'data' ? this.#sizeBytesMax : 0;
-    let atLeastOne = what === 'data';
+    const budget = this.#budget;
+    const first = this.#firstPosition();
     let next = 0;
     let isLooping = false;
     let isWaiting = false;
     const took = (part: Part, outcome: FetchOutcome): void => {
       part.outcome = outcome;
-      remaining -= part.storedSizeBytes ?? outcome.sizeBytes;
-      if (outcome.sizeBytes > 0) atLeastOne = false;
+      const sizeBytes = part.storedSizeBytes ?? outcome.sizeBytes;
+      if (sizeBytes > 0) budget.add(outcome.sizeBytes);
+      else if (budget.isBelow(Math.min(remaining, part.requested.partitionMaxBytes)))
+        this.#noteSkipped(part, outcome);
+      remaining -= sizeBytes;
       isWaiting = false;
       if (!isLooping) loop();
     };
@@ -280,7 +322,7 @@ class Fetch {
     const readParts = (): void => {
       isLooping = true;
       while (!isWaiting && next < this.#parts.length) {
-        const part = this.#parts[next++]!;
+        const part = this.#parts[(first + next++) % this.#parts.length]!;
         if (part.partition === undefined) continue;
         part.preferredReplica = this.#preferredReplica(part);
         if (part.preferredReplica !== null) {
@@ -291,8 +333,9 @@ class Fetch {
         const { currentLeaderEpoch, lastFetchedEpoch, partitionMaxBytes } = part.requested;
         const read = {
           offset: part.offset,
-          sizeBytesMax: Math.max(0, Math.min(remaining, partitionMaxBytes)),
-          atLeastOne,
+          sizeBytesMax: Math.max(0, Math.min(remaining, partitionMaxBytes, budget.leftBytes)),
+          atLeastOne: what === 'data' && budget.needsFirstBatch,
+          admitsBatch: budget.admitsBatch,
           isolation: this.#isolation,
           currentLeaderEpoch,
           lastFetchedEpoch,
@@ -305,6 +348,13 @@ class Fetch {
       if (!isWaiting) done();
     };
     loop();
+  }
+
+  /** The remaining partitions are not read: most reads would only find that their batch does not fit either. */
+  #noteSkipped({ offset, partition }: Part, { highWatermark, lastStableOffset }: FetchOutcome): void {
+    if (offset >= (this.#isolation === 'read_committed' ? lastStableOffset : highWatermark)) return;
+    this.#skipped ??= partition!;
+    this.#budget.leftBytes = 0;
   }
 
   #readConverted(part: Part, read: PartitionRead, took: (part: Part, outcome: FetchOutcome) => void): void {
@@ -326,7 +376,7 @@ class Fetch {
    * fetch again without pause.
    */
   #isEnough(): boolean {
-    if (this.#request.maxWaitMs <= 0) return true;
+    if (this.#maxWaitMs <= 0 || this.#skipped !== null) return true;
     let sizeBytes = 0;
     let count = 0;
     for (const part of this.#parts) {
@@ -356,22 +406,29 @@ class Fetch {
         isolation: this.#isolation,
         sizeBytesMin: this.#sizeBytesMin,
         readsFollowers: this.#readsFollowers,
-        waitMs: this.#request.maxWaitMs,
+        waitMs: this.#maxWaitMs,
       },
       () => {
         isWoken = true;
-        this.#parked = null;
-        this.#fetch('data', () => this.#finish());
+        this.#respond();
       },
     );
-    if (!isWoken) this.#parked = parked;
+    if (isWoken) return;
+    this.#parked = parked;
+    this.#context.connection.endLongPoll = () => this.#respond();
+  }
+
+  #unpark(): void {
+    this.#parked?.cancel();
+    this.#parked = null;
+    this.#context.connection.endLongPoll = undefined;
   }
 
   /** An offset out of range is answered here, not sent to another replica. */
   #preferredReplica({ offset, partition }: Part): number | null {
     if (partition === undefined || !this.#readsFollowers) return null;
     if (offset < partition.startOffset || offset > partition.highWatermark) return null;
-    return nearbyReplica(partition, this.#request.rackId, this.#context.broker);
+    return nearbyReplica(partition, this.#rackId, this.#context.broker);
   }
 
   /** From v11 on consumers may read from followers (KIP-392). On an unfit broker they might never get a new record. */
@@ -385,7 +442,7 @@ class Fetch {
    * although a follower may only be behind. aiokafka would also send ListOffsets here until its metadata expires.
    */
   #needsLeader(partition: Partition, offset: number): boolean {
-    return this.#request.rackId === '' && (offset < partition.startOffset || offset > partition.endOffset);
+    return this.#rackId === '' && (offset < partition.startOffset || offset > partition.endOffset);
   }
 
   #release(): void {
@@ -393,6 +450,7 @@ class Fetch {
       part.outcome?.release();
       part.outcome = null;
     }
+    this.#budget.release();
   }
 
   #finish(): void {
@@ -400,14 +458,21 @@ class Fetch {
       const response =
         (this.#context.broker.quotas.isActive ? this.#throttled() : null) ??
         (this.#plan.kind === 'incremental' ? this.#finishIncremental() : this.#finishFull());
-      this.#response = response;
-      this.#resolve?.(response);
+      const skipped = this.#skipped;
+      this.#context.connection.skippedPartition =
+        skipped === null ? undefined : { topicName: skipped.topicName, index: skipped.index };
+      // This object lives until the client has read the response, and keeps only what it must release then.
+      this.#parts = this.#parts.filter(({ outcome }) => outcome !== null && outcome.sizeBytes > 0);
+      if (this.#resolve === null) this.#response = response;
+      else this.#resolve(response);
+      this.#resolve = null;
     } catch (error) {
       this.#fail(error);
     }
   }
 
   #fail(error: unknown): void {
+    this.#release();
     // A later call comes from a timer, a read or a commit, which has other requests to complete.
     if (this.#resolve === null) throw error;
     this.#resolve(Promise.reject(unlessFatal(error)));

@@ -5,6 +5,7 @@ import {
   type ShareFetchRequest,
   type ShareFetchResponse,
 } from '../../protocol';
+import { ResponseBudget } from '../partition/fetch-memory';
 import type { ParkedFetch } from '../partition/types';
 import { ShareError } from '../share/partition/types';
 import { type Fetched, unfetched } from '../share/share-fetch';
@@ -76,6 +77,7 @@ class ShareFetching {
   readonly #request: ShareFetchRequest;
   readonly #member: { readonly groupId: string; readonly memberId: string };
   readonly #context: RequestContext;
+  readonly #budget: ResponseBudget;
   #parked: ParkedFetch | null = null;
   #fetched: readonly Fetched[] = [];
   #isCancelled = false;
@@ -88,6 +90,7 @@ class ShareFetching {
     this.#request = request;
     this.#member = member;
     this.#context = context;
+    this.#budget = new ResponseBudget(context.broker.fetchMemory);
   }
 
   run(): Handled<Response> {
@@ -118,6 +121,7 @@ class ShareFetching {
       sent: () => {
         for (const { release } of this.#fetched) release();
         this.#fetched = [];
+        this.#budget.release();
       },
     };
   }
@@ -187,6 +191,7 @@ class ShareFetching {
         batchSize,
         sizeBytesMax,
         waitMs: maxWaitMs,
+        budget: this.#budget,
         recordCountMax: maxRecords,
         isStrict: shareAcquireMode === RECORD_LIMIT,
         sizeBytesMin: Math.min(minBytes, sizeBytesMax),
@@ -194,11 +199,13 @@ class ShareFetching {
       (fetched) => {
         isDone = true;
         this.#parked = null;
+        this.#context.connection.endLongPoll = undefined;
         this.#fetched = [...fetched, ...failed];
         done();
       },
     );
     if (isDone) return;
+    this.#context.connection.endLongPoll = parked.finish;
     this.#parked = {
       cancel: () => {
         parked.cancel();

@@ -12,6 +12,7 @@ import type { PartitionProblem } from '../metadata/availability';
 import type { MetadataRecord } from '../metadata/records';
 import type { Metadata } from '../metadata/types';
 import type { RecordConverter } from '../old-formats/converter';
+import type { FetchMemory } from '../partition/fetch-memory';
 import type { Lease, Partitions } from '../partition/types';
 import type { CompactionHolds } from '../partition/upkeep/compaction-holds';
 import type { ReplicaVerifier } from '../partition/verify/verifier';
@@ -60,6 +61,10 @@ export interface ConnectionInfo {
   forgotten?: { readonly groupId: string; readonly atMs: number; readonly byCommit: boolean } | undefined;
   /** A test has advanced the clock past the session of a running member on this connection. */
   wasEvictedByTest?: boolean;
+  /** Set while a fetch of this connection waits for records: makes it respond now. */
+  endLongPoll?: (() => void) | undefined;
+  /** The first partition that the last Fetch left out for lack of memory. The next one begins there. */
+  skippedPartition?: { readonly topicName: string; readonly index: number } | undefined;
   readonly order: Readonly<RequestOrder>;
 }
 
@@ -94,6 +99,7 @@ export interface BrokerServices {
   readonly compactionHolds: CompactionHolds;
   /** The committed metadata, as the records of a snapshot. */
   metadataSnapshot(): Iterable<MetadataRecord>;
+  readonly fetchMemory: FetchMemory;
   readonly fetchSessions: FetchSessions;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;

@@ -98,8 +98,12 @@ export interface Stream {
   readonly peerCertificate: Buffer | null;
   /** False for a plaintext connection on a listener where TLS is optional. Known when the first data arrives. */
   readonly hasTls?: boolean;
-  /** The buffers must not change until `written` is called. Writes keep their order. */
-  write(buffers: readonly Uint8Array[], written: () => void): void;
+  /**
+   * The buffers must not change until `written` is called. Writes keep their order.
+   *
+   * @param copySizeBytesMax  The most that TLS encrypts at a time. The connection keeps the memory of that copy.
+   */
+  write(buffers: readonly Uint8Array[], written: () => void, copySizeBytesMax?: number): void;
   /**
    * Writes small buffers at once, in order with other writes, if that needs no waiting. They may change afterwards.
    * Returns false if it has written nothing: use `write` then.

@@ -89,7 +89,7 @@ export function planMemory(memory: ProcessMemory, brokers = 1): MemoryPlan {
     ),
     heapBytes,
     decompressedBatchBytes: bounded(Math.min(leftBytes, memory.totalBytes / brokers / 4), 2 ** 31 - 1),
-    fetchedBytes: bounded(parts.unsentResponsesBytes / 2, 64 * MIB),
+    fetchedBytes: bounded(parts.unsentResponsesBytes * 0.75, 128 * MIB),
     linkBacklogBytes: bounded(Math.max(usableBytes / 6, 32 * MIB), 256 * MIB),
     replayBytes: bounded(usableBytes / 5, 2048 * MIB),
     cacheBytes: bounded(heapBytes / 50, 64 * MIB),

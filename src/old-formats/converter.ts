@@ -2,7 +2,7 @@
  * The entry point of the bundle that serves record formats 0 and 1 to clients; logs hold format 2 only. Load it with
  * `import()`.
  *
- * One conversion runs at a time, in short steps, so only one batch is decompressed. Results count towards
+ * One conversion runs at a time, in short steps, so only one batch is decompressed. Produced batches count towards
  * `max.request.memory.bytes` until the response is sent.
  */
 import { ErrorCode, type ProduceRequest } from '../../protocol';
@@ -12,7 +12,7 @@ import type { Host } from '../host/host';
 import { validationOf } from '../partition/settings';
 import type { FetchOutcome, FetchRequest, Partition } from '../partition/types';
 import type { Logger } from '../telemetry/logger';
-import { type DownConverted, downConvert } from './down-convert';
+import { downConvert } from './down-convert';
 import { MAGIC_AT } from './message-set';
 import { upConvert } from './up-convert';
 
@@ -46,9 +46,6 @@ export interface OldFetch {
  * @param storedSizeBytes  The size before the conversion.
  */
 type Fetched = (outcome: FetchOutcome, offset: number, storedSizeBytes?: number) => void;
-
-/** Above this share of the memory for requests, a fetch returns one batch only. */
-const FETCH_MEMORY_SHARE = 0.5;
 
 export class RecordConverter {
   readonly #host: Host;
@@ -135,12 +132,11 @@ export class RecordConverter {
   /** Like `Partition.fetch`. The outcome is no larger than the stored batches, or than the first converted one. */
   fetch(partition: Partition, request: OldFetch, done: Fetched): void {
     const { apiVersion, partitionMaxBytes, read } = request;
-    const hasRoom = this.#memory.usedBytes < this.#memory.bytes * FETCH_MEMORY_SHARE;
-    const sizeBytesMax = hasRoom ? read.sizeBytesMax : 0;
+    const { sizeBytesMax } = read;
     // Before KIP-74 each partition returns something, so that its consumer notices a message that is too large.
     const isOwnLimit = sizeBytesMax > 0 && sizeBytesMax === partitionMaxBytes;
     const atLeastOne = read.atLeastOne || (apiVersion < 3 && isOwnLimit);
-    partition.fetch({ ...read, sizeBytesMax, atLeastOne }, (stored) => {
+    partition.fetch({ ...read, atLeastOne }, (stored) => {
       if (stored.errorCode === ErrorCode.NONE && partition.config!.compressionType === 'zstd') {
         stored.release();
         done(failed(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE), read.offset);
@@ -167,17 +163,13 @@ export class RecordConverter {
       // The client cannot move past batches that it does not get, such as transaction markers.
       if (result.sizeBytes === 0 && result.nextOffset > read.offset)
         return this.fetch(partition, { ...request, read: { ...read, offset: result.nextOffset } }, done);
+      const { buffers, sizeBytes } = result;
+      const converted = { ...stored, buffers, sizeBytes, release() {} };
+      if (sizeBytes > stored.sizeBytes && read.admitsBatch?.(sizeBytes) === false)
+        return done({ ...converted, buffers: [], sizeBytes: 0 }, read.offset);
       partition.traffic.fetchedMessagesConverted += result.recordCount;
-      done(this.#held(stored, result), read.offset, stored.sizeBytes);
+      done(converted, read.offset, stored.sizeBytes);
     });
-  }
-
-  #held(stored: FetchOutcome, { buffers, sizeBytes }: DownConverted): FetchOutcome {
-    this.#heldBytes += sizeBytes;
-    const release = (): void => {
-      this.#heldBytes -= sizeBytes;
-    };
-    return { ...stored, buffers, sizeBytes, release };
   }
 
   #notConverted({ index, topicName }: Partition, offset: number, error: unknown): FetchOutcome {

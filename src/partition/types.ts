@@ -150,6 +150,8 @@ export interface FetchRequest {
   readonly sizeBytesMax: number;
   /** The first non-empty partition of a fetch returns its first batch whatever its size (KIP-74). */
   readonly atLeastOne: boolean;
+  /** Called before memory is taken for a batch above `sizeBytesMax`. If it returns false, the result is empty. */
+  readonly admitsBatch?: ((sizeBytes: number) => boolean) | undefined;
   readonly isolation: Isolation;
   /** -1 or 0: not checked. */
   readonly currentLeaderEpoch: number;

@@ -66,6 +66,7 @@ const HELLO_SIZE_BYTES_MAX = 4096;
 const DRAIN_MS_MAX = 30_000;
 
 const PRODUCE_KEY = 0;
+const FETCH_KEY = 1;
 const SASL_HANDSHAKE_KEY = 17;
 const SASL_AUTHENTICATE_KEY = 36;
 
@@ -95,6 +96,8 @@ export class Connection
   readonly #outbox: Outbox;
   #isPaused = false;
   #isWaitingForRoom = false;
+  /** The first request of the inbox waits for `RequestMemory`. */
+  #awaitsMemory = false;
   /** Nothing is read and no request starts. null: the client was never above its quota. */
   #pause: Pause | null = null;
   /** Results that the next flush encodes: they arrive inside a commit, where no other request may start. */
@@ -152,7 +155,15 @@ export class Connection
   }
 
   get blockedSizeBytes(): number {
-    return this.#context.isOpen && !this.#outbox.isAppending ? this.#inbox.heldSizeBytes : 0;
+    return this.#awaitsBroker ? 0 : this.#inbox.heldSizeBytes;
+  }
+
+  get #awaitsBroker(): boolean {
+    return !this.#context.isOpen || this.awaitsTurn || this.#awaitsMemory || this.#outbox.awaitsLog;
+  }
+
+  unblock(): void {
+    if (this.#inbox.count > 0) this.info.endLongPoll?.();
   }
 
   get hasQueuedRequest(): boolean {
@@ -160,7 +171,8 @@ export class Connection
   }
 
   get isHeldBack(): boolean {
-    return this.#isWaitingForRoom;
+    const isPolling = this.info.endLongPoll !== undefined;
+    return this.#isWaitingForRoom || (this.#isPaused && this.#awaitsBroker && !isPolling);
   }
 
   get unsentSizeBytes(): number {
@@ -301,6 +313,7 @@ export class Connection
     this.#drainTimer?.cancel();
     this.#pause?.cancel();
     if (this.#isWaitingForRoom) this.#stopWaiting();
+    this.#context.requestMemory.forget(this.info);
     this.#inbox.close();
     // Running requests keep their frames until they finish.
     this.#outbox.close();
@@ -359,6 +372,7 @@ export class Connection
     while (
       inbox.count > 0 &&
       !this.#pause?.isOn &&
+      !this.#awaitsMemory &&
       !order.isBlocked &&
       (!order.isPipelining || isProduce(inbox.first!)) &&
       (isServed || (this.#mayBeBroker && this.#isOfLogin(inbox.first!.frame!))) &&
@@ -372,6 +386,8 @@ export class Connection
       this.#start(inbox.take());
       if (inbox.count === 0 && inbox.hasBacklog) this.#fillInbox();
     }
+    if (inbox.count > 0 && !this.#awaitsMemory && !this.awaitsTurn)
+      this.#context.requestMemory.forget(this.info);
     if (this.#isPending) {
       this.#isPending = !this.isAuthenticated;
       this.#context.unauthenticated.update(this);
@@ -403,6 +419,7 @@ export class Connection
       return this.#reject(slot);
     }
     const { request } = slot;
+    if (request === null) return this.#waitForMemory(slot);
     const { response, ordered } = request;
     slot.apiKey = request.api.key;
     if (slot.apiKey === PRODUCE_KEY) this.#awaitsAcks = (request.body as ProduceRequest).acks !== 0;
@@ -411,6 +428,11 @@ export class Connection
     this.#context.turns.spend(this, slot.handledUs - slot.startedUs, slot.frame!.buffer.length);
     this.#outbox.add(slot);
     const throttleTimeMs = this.#context.quotas.isActive && isCharged ? this.#charge(slot) : 0;
+    if (slot.apiKey === FETCH_KEY) {
+      // A decoded Fetch has no views of its frame, and long polls must not keep producers from being read.
+      this.#inbox.release(slot);
+      if (this.#context.inFlight.hasWaiters) this.unblock();
+    }
     if (response instanceof PendingResponse) return this.#listen(slot, response, throttleTimeMs);
     if (!(response instanceof Promise)) return this.#finish(slot, response, throttleTimeMs);
     const finished = response.then(
@@ -426,6 +448,15 @@ export class Connection
     if (ordered === 'now') return;
     this.info.order.block();
     (ordered ?? finished).then(this.#onOrdered, this.#onOrdered);
+  }
+
+  #waitForMemory(slot: Slot): void {
+    this.#inbox.putBack(slot);
+    this.#awaitsMemory = true;
+    this.#context.requestMemory.wait(this.info, () => {
+      this.#awaitsMemory = false;
+      this.begin();
+    });
   }
 
   #listen(slot: Slot, response: PendingResponse<unknown>, throttleTimeMs: number): void {
@@ -497,6 +528,7 @@ export class Connection
     const request = slot.request!;
     if (this.#state === 'closed') {
       this.#inbox.release(slot);
+      request.releaseMemory?.();
       return this.notify(request.sent);
     }
     let buffers: readonly Uint8Array[] | null = null;
@@ -622,6 +654,8 @@ export class Connection
       return false;
     }
     if (this.#isWaitingForRoom) this.#stopWaiting();
+    // What is read ahead from a client with a quota would hold shared memory throughout its next pause.
+    if (this.#pause !== null && this.#inbox.count > 0) return false;
     return !needsReservation || this.#inbox.reserve(this);
   }
 

@@ -7,6 +7,7 @@ import type { Logger } from '../telemetry/logger';
 import type { Dispatcher } from './dispatch';
 import type { FramesInFlight } from './frames-in-flight';
 import type { ReceiveBudget } from './receive-budget';
+import type { RequestMemory } from './request-memory';
 import type { TurnBudget } from './turn-budget';
 import type { UnauthenticatedConnections } from './unauthenticated';
 import type { UnsentResponses } from './unsent-responses';
@@ -20,6 +21,7 @@ export interface ServerContext {
   readonly framePool: FramePool;
   readonly inFlight: FramesInFlight;
   readonly receiveBudget: ReceiveBudget;
+  readonly requestMemory: RequestMemory;
   readonly turns: TurnBudget;
   readonly unsent: UnsentResponses;
   readonly quotas: ClientQuotas;

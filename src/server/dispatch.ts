@@ -25,7 +25,7 @@ import { noteRejectedRecords } from '../handlers/rejected-records';
 import { releaseOf } from '../handlers/releases';
 import { errorText, logText } from './log-text';
 import { permissionsAt } from './permissions';
-import { type AbortConnection, RequestMemory, RequestMemoryError } from './request-memory';
+import { type RequestMemory, RequestMemoryError } from './request-memory';
 import { errorCounter } from './response-errors';
 
 /** A request that gets no response: the connection is closed. The message has the reason. */
@@ -41,11 +41,16 @@ export interface StartedRequest extends Handled<unknown> {
   readonly context: RequestContext;
   /** Version of the response: that of the request, or 0 for an ApiVersions request of a later version. */
   readonly responseVersion: number;
+  /** Call it once, when this object is dropped. */
+  readonly releaseMemory?: (() => void) | undefined;
 }
 
 export interface Dispatcher {
-  /** @throws RefusedRequestError  Unknown API key, unsupported version, or invalid header or body. */
-  start(frame: Frame, connection: ConnectionInfo): StartedRequest;
+  /**
+   * @returns null if the request has to wait for `RequestMemory`.
+   * @throws RefusedRequestError  Unknown API key, unsupported version, or invalid header or body.
+   */
+  start(frame: Frame, connection: ConnectionInfo): StartedRequest | null;
   /**
    * Logs the error of a handler with its stack, and returns the API's error response, or `'close'` if that
    * fails too.
@@ -64,13 +69,12 @@ export const API_VERSIONS_KEY = 18;
 export function dispatcher(
   handlers: readonly Handler[],
   services: BrokerServices,
-  abort: AbortConnection,
+  memory: RequestMemory,
 ): Dispatcher {
   const { authorizer } = services;
   const byKey: (Handler | undefined)[] = [];
   for (const handler of authorizer === null ? handlers : guarded(handlers)) byKey[handler.apiKey] = handler;
   const permissionsOf = permissionsAt(services);
-  const memory = new RequestMemory(services, abort);
   const clientIds = new RecentText();
   const responseMemory = new SmallBuffers();
   const countErrors = errorCounter(services.counters);
@@ -99,7 +103,7 @@ export function dispatcher(
   };
 
   /** @throws DecodeError, RefusedRequestError */
-  const begin = (frame: Frame, connection: ConnectionInfo): StartedRequest => {
+  const begin = (frame: Frame, connection: ConnectionInfo): StartedRequest | null => {
     const { apiKey, apiVersion } = peekApi(frame.buffer);
     const result = connection.session.checkApi(apiKey);
     if (result !== null && result.errorCode === undefined) throw new RefusedRequestError(result.reason);
@@ -123,11 +127,15 @@ export function dispatcher(
     const header = decodeRequestHeader(frame.buffer, headerVersion, clientIds);
     const permissions = permissionsOf(connection, api.name);
     const context: RequestContext = { header, connection, permissions, lease: frame, broker: services };
-    services.counters.requests[apiKey]! += 1;
     const { activity } = connection;
+    if (activity !== undefined) activity.clientId = header.clientId ?? '';
+    const body = isServed
+      ? memory.decode(api.request, apiVersion, frame.buffer, header.bodyOffset, connection)
+      : null;
+    if (body === undefined) return null;
+    services.counters.requests[apiKey]! += 1;
     if (activity !== undefined) {
       activity.requests[apiKey]! += 1;
-      activity.clientId = header.clientId ?? '';
       if (apiVersion < api.current[0]) activity.usedRemovedVersion(apiKey, apiVersion);
     }
     if (!isServed) {
@@ -140,7 +148,6 @@ export function dispatcher(
         response: unsupportedApiVersions(release),
       };
     }
-    const body = memory.decode(api.request, apiVersion, frame.buffer, header.bodyOffset);
     const responseVersion = apiVersion;
     if (result !== null) {
       services.logger.warn(
@@ -150,10 +157,22 @@ export function dispatcher(
       return { api, handler, body, context, responseVersion, response, closes: true };
     }
     const { costBytes } = memory;
-    const { response, ordered, cancelled, closes, sent: ownSent } = handle(api, handler, body, context);
-    const sent = costBytes === 0 ? ownSent : memory.hold(costBytes, connection, ownSent);
+    const { response, ordered, cancelled, closes, sent } = handle(api, handler, body, context);
+    const releaseMemory = costBytes === 0 ? undefined : memory.hold(costBytes, connection);
     // Hot path: a spread would add a tenth to the cost of a small request.
-    return { api, handler, body, context, responseVersion, response, ordered, cancelled, closes, sent };
+    return {
+      api,
+      handler,
+      body,
+      context,
+      responseVersion,
+      response,
+      ordered,
+      cancelled,
+      closes,
+      sent,
+      releaseMemory,
+    };
   };
 
   const handle = (api: Api, handler: Handler, body: unknown, context: RequestContext): Handled<unknown> => {

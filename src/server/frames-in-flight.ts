@@ -5,8 +5,10 @@
 import type { MonotonicClock, Timer } from '../host/host';
 
 export interface RequestHolder {
-  /** Bytes of its requests that wait for its own client: behind a quota, an unread response or a long poll. */
+  /** Bytes of its requests that wait for its own client: behind a quota, an unread response or a rebalance. */
   readonly blockedSizeBytes: number;
+  /** Ends a long poll that other requests wait behind. */
+  unblock(): void;
   /** Logs the reason and closes the connection at once. */
   abort(reason: string): void;
 }
@@ -28,6 +30,10 @@ export class FramesInFlight {
 
   get isFull(): boolean {
     return this.#sizeBytes >= this.sizeBytesMax;
+  }
+
+  get hasWaiters(): boolean {
+    return this.#waiting.size > 0;
   }
 
   add(sizeBytes: number): void {
@@ -62,6 +68,7 @@ export class FramesInFlight {
       holder,
       sizeBytes: holder.blockedSizeBytes,
     })).sort((a, b) => b.sizeBytes - a.sizeBytes);
+    for (const { holder } of largestFirst) holder.unblock();
     let blockedSizeBytes = largestFirst.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     for (const { holder, sizeBytes } of largestFirst) {
       if (blockedSizeBytes <= this.sizeBytesMax / 2) return;

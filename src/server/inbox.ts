@@ -121,6 +121,14 @@ export class Inbox {
     return slot;
   }
 
+  /** Undoes `take`. */
+  putBack(slot: Slot): void {
+    this.#waiting.unshift(slot);
+    this.count++;
+    this.#waitingSizeBytes += slot.frame!.buffer.length;
+    this.context.counters.requestsWaiting++;
+  }
+
   /** Releases the frame of a request. May be repeated. */
   release(slot: Slot): void {
     const { frame } = slot;

@@ -7,6 +7,7 @@ import type { UnsentResponses } from './unsent-responses';
 /** The objects that stay in memory with a response until the socket has taken it. */
 const RESPONSE_OVERHEAD_BYTES = 1024;
 const PRODUCE_KEY = 0;
+const FETCH_KEY = 1;
 
 export interface OutboxOwner {
   /** Runs a callback of a handler. Never throws. */
@@ -38,9 +39,11 @@ export class Outbox {
     private readonly owner: OutboxOwner,
   ) {}
 
-  /** A Produce request is running, so the connection waits for the log. */
-  get isAppending(): boolean {
-    return this.#slots.toArray().some(({ apiKey, buffers }) => apiKey === PRODUCE_KEY && buffers === null);
+  /** A Produce or Fetch request is running, whose end depends on the broker alone. */
+  get awaitsLog(): boolean {
+    return this.#slots
+      .toArray()
+      .some(({ apiKey, buffers }) => (apiKey === PRODUCE_KEY || apiKey === FETCH_KEY) && buffers === null);
   }
 
   add(slot: Slot): void {
@@ -77,10 +80,11 @@ export class Outbox {
     if (buffers.length === 0) this.#notifySent(first);
     else if (this.#discards || this.stream.tryWrite?.(buffers)) this.#written(first, sizeBytes);
     else {
-      this.stream.write(buffers, () => {
+      const written = (): void => {
         this.#written(first, sizeBytes);
         this.owner.proceed();
-      });
+      };
+      this.stream.write(buffers, written, this.total.copySizeBytesMax);
     }
     if (this.isEnded) this.stream.end();
   }
@@ -102,6 +106,7 @@ export class Outbox {
     for (const { buffers, request } of slots) {
       if (buffers === null || request === null) continue;
       this.counters.responsesWaiting--;
+      request.releaseMemory?.();
       this.owner.notify(request.sent);
     }
     for (const { buffers, request } of slots) if (buffers === null) this.owner.notify(request?.cancelled);
@@ -120,6 +125,7 @@ export class Outbox {
     this.counters.answered(slot.apiKey, slot);
     // The slot stays until the socket has taken the response. The memory of the request need not.
     slot.sent = slot.request?.sent;
+    slot.request?.releaseMemory?.();
     slot.request = null;
     slot.buffers = null;
   }

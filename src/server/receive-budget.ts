@@ -5,7 +5,7 @@
 import type { MonotonicClock, Timer } from '../host/host';
 
 export interface Receiver {
-  /** It is not read because of `queued.request.bytes`, which is not its client's fault. */
+  /** The broker does not read it, for a reason that is not its client's fault. */
   readonly isHeldBack: boolean;
   resumeIfRoom(): void;
   /** Logs the reason and closes the connection at once, which releases its reservation. */

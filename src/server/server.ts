@@ -16,6 +16,7 @@ import { FramesInFlight } from './frames-in-flight';
 import { errorText } from './log-text';
 import { brokerCheck } from './permissions';
 import { ReceiveBudget } from './receive-budget';
+import { RequestMemory } from './request-memory';
 import { TurnBudget } from './turn-budget';
 import { UnauthenticatedConnections } from './unauthenticated';
 import { UnsentResponses } from './unsent-responses';
@@ -100,12 +101,14 @@ class RunningServer implements Server {
     counters.connections = this.#connections;
     this.#admission = new Admission(services, (connection) => this.#admit(connection));
     const incompleteSizeBytesMax = config.int('socket.incomplete.request.bytes');
+    const requestMemory = new RequestMemory(services, (info, reason) => this.#abort(info, reason));
     this.#context = {
       host,
       logger,
       counters,
       quotas,
-      dispatcher: dispatcher(handlers, services, (info, reason) => this.#abort(info, reason)),
+      dispatcher: dispatcher(handlers, services, requestMemory),
+      requestMemory,
       framePool: new FramePool({
         pooledSizeBytesMax: config.memory.framePoolBytes,
         scarceSizeBytes: config.queuedRequestSizeBytesMax + incompleteSizeBytesMax,
@@ -117,6 +120,7 @@ class RunningServer implements Server {
         host.monotonic,
         config.int('socket.unsent.response.bytes'),
         this.#connections,
+        services.fetchMemory,
       ),
       unauthenticated: new UnauthenticatedConnections(services),
       requestSizeBytesMax: config.requestSizeBytesMax,
@@ -297,6 +301,8 @@ function infoOf(
     session,
     order: new RequestOrder(),
     activity: undefined,
+    endLongPoll: undefined,
+    skippedPartition: undefined,
   };
 }
 
@@ -314,5 +320,7 @@ function inProcessInfo(id: number, { principal, clientAddress }: Caller): Connec
     session: inProcessSession(principal),
     order: new RequestOrder(),
     activity: undefined,
+    endLongPoll: undefined,
+    skippedPartition: undefined,
   };
 }

@@ -59,6 +59,12 @@ export class SlotQueue {
     this.#last = slot;
   }
 
+  unshift(slot: Slot): void {
+    slot.next = this.first;
+    this.first = slot;
+    this.#last ??= slot;
+  }
+
   /** Removes the slots up to and including `last`. They stay linked to each other. */
   removeThrough(last: Slot): void {
     this.first = last.next;

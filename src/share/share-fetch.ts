@@ -2,6 +2,7 @@
 import { ErrorCode, errorOf } from '../../protocol';
 import type { SharePartitionId } from '../coordinator/share-state/types';
 import type { Host, Timer } from '../host/host';
+import type { ResponseBudget } from '../partition/fetch-memory';
 import type { FetchOutcome, Isolation, ParkedFetch, Partitions } from '../partition/types';
 import { acquire } from './partition/acquire';
 import { type Acquired, ShareError } from './partition/types';
@@ -21,6 +22,8 @@ export interface FetchRequest {
   readonly sizeBytesMin: number;
   readonly sizeBytesMax: number;
   readonly waitMs: number;
+  /** The caller releases it when the response is sent, or the fetch is cancelled. */
+  readonly budget: ResponseBudget;
 }
 
 export interface Fetched extends TopicPartitionId {
@@ -131,15 +134,20 @@ export class ShareFetch {
     this.#stopWaiting();
     this.#dropFenced();
     const ready = this.#ready();
-    let sizeBytes = 0;
-    for (const { log, share } of ready)
-      sizeBytes += log.readableSizeBytes(share!.fetchOffset(), this.#isolation);
+    const sizeBytes = this.#readableSizeBytes(ready);
     // A timer may fire slightly early; a wait for the remaining time would end immediately.
     const isLate = this.#context.host.monotonic.nowMs() > this.#untilMs - 1;
     const isEnough = ready.length > 0 && sizeBytes >= Math.max(1, this.#request.sizeBytesMin);
     if (this.#served.length === 0 || isEnough || isLate) this.#read(ready);
     else this.#wait(ready);
   };
+
+  #readableSizeBytes(ready: readonly ServedPartition[]): number {
+    let sizeBytes = 0;
+    for (const { log, share } of ready)
+      sizeBytes += log.readableSizeBytes(share!.fetchOffset(), this.#isolation);
+    return sizeBytes;
+  }
 
   #wait(ready: readonly ServedPartition[]): void {
     const { host, partitions } = this.#context;
@@ -180,10 +188,10 @@ export class ShareFetch {
   #read(ready: readonly ServedPartition[]): void {
     this.#isReading = true;
     this.#stopWaiting();
-    const { recordCountMax, sizeBytesMax } = this.#request;
+    const { budget, recordCountMax, sizeBytesMax } = this.#request;
+    budget.begin(sizeBytesMax);
     const fetched: Fetched[] = [];
     let count = 0;
-    let isAny = false;
     const next = (from: number): void => {
       let at = from;
       // Another member may have begun to read a partition since.
@@ -191,7 +199,7 @@ export class ShareFetch {
         fetched.push(unfetched(ready[at]!.place, null));
       const served = ready[at];
       if (served === undefined) {
-        this.#response(fetched);
+        this.#endRead(fetched);
         return;
       }
       const fetchOffset = served.share!.fetchOffset();
@@ -201,15 +209,17 @@ export class ShareFetch {
           offset: fetchOffset,
           sizeBytesMax: Math.min(
             Math.floor(sizeBytesMax / ready.length),
+            budget.leftBytes,
             served.sizeBytesFor(fetchOffset, recordCountMax - count),
           ),
-          atLeastOne: !isAny,
+          atLeastOne: budget.needsFirstBatch,
+          admitsBatch: budget.admitsBatch,
           isolation: this.#isolation,
           currentLeaderEpoch: -1,
           lastFetchedEpoch: -1,
         },
         (outcome) => {
-          isAny ||= outcome.sizeBytes > 0;
+          budget.add(outcome.sizeBytes);
           const own = this.#take(served, outcome, fetchOffset, recordCountMax - count);
           for (const { firstOffset, lastOffset } of own.acquired) count += lastOffset - firstOffset + 1;
           fetched.push(own);
@@ -219,6 +229,19 @@ export class ShareFetch {
       );
     };
     next(0);
+  }
+
+  #endRead(fetched: readonly Fetched[]): void {
+    const { budget } = this.#request;
+    budget.end();
+    if (this.#done === null) budget.release();
+    if (this.#done === null || !budget.shouldWait || this.#readableSizeBytes(this.#ready()) === 0)
+      return this.#response(fetched);
+    const waiting = budget.wait(() => {
+      this.#dropFenced();
+      this.#read(this.#ready());
+    });
+    this.#waits.push(() => waiting.cancel());
   }
 
   #take(

@@ -64,7 +64,10 @@ export class SharePartitions {
     return served;
   }
 
-  fetch(request: FetchRequest, done: (partitions: readonly Fetched[]) => void): ParkedFetch {
+  fetch(
+    request: FetchRequest,
+    done: (partitions: readonly Fetched[]) => void,
+  ): ParkedFetch & { finish(): void } {
     const { host, partitions } = this.#options;
     const fetch = new ShareFetch(
       { host, partitions: partitions(), source: this.#options },
@@ -77,6 +80,7 @@ export class SharePartitions {
     this.#waiting.add(fetch);
     fetch.run((sharePartition) => this.serve(sharePartition));
     return {
+      finish: () => fetch.finish(),
       cancel: () => {
         this.#waiting.delete(fetch);
         fetch.cancel();

@@ -96,6 +96,11 @@ export class Arena {
     this.#freeCountMax = Math.max(1, Math.floor(options.freeSizeBytesMax / options.slabSizeBytes));
   }
 
+  /** More slabs are in use than writes alone would need. */
+  get isOverused(): boolean {
+    return this.usedSizeBytes > (this.#freeCountMax + 1) * this.slabSizeBytes;
+  }
+
   /** Adds a use to a slab that has at least `sizeBytes` free and returns it. The caller then calls `fill`. */
   take(sizeBytes: number): Slab {
     let slab = this.#current;

@@ -26,8 +26,8 @@ import { findBatchOfMaxTimestamp, findByTimestamp } from './time-lookup';
 /** Up to this size, a read starts too early rather than first finding the exact position in the row file. */
 const SLACK_SIZE_BYTES = 131_072;
 const READ_SIZE_BYTES_MIN = 4096;
-/** Limit of a read while unsent responses use all memory that is allowed for them. */
-const SHORT_SIZE_BYTES = 262_144;
+/** While buffers are scarce, batches that fill less of theirs are copied out: readers count only the batches. */
+const FILLED_SHARE_MIN = 0.7;
 
 /** Larger reads use the thread pool, where the copy runs beside the sending of the previous response. */
 const BLOCKING_SIZE_BYTES_MAX = 524_288;
@@ -117,10 +117,6 @@ export class LogFileReader implements LogReader {
     const head = log.tail[log.tailHead];
     const at = head === undefined || offset < head.baseOffset ? -1 : tailAtOffset(log, offset);
     if (at >= 0 && !log.tail[at]!.isInFileOnly) return done(null, this.#readMemory(log, bounded, at));
-    if (this.#buffers.isFull) {
-      if (!request.atLeastOne) return done(null, EMPTY);
-      bounded.sizeBytesMax = Math.min(request.sizeBytesMax, SHORT_SIZE_BYTES);
-    }
     if (at < 0) this.#readFile(log, bounded, done);
     else this.#readBypassed(log, at, bounded, done);
   }
@@ -229,11 +225,17 @@ export class LogFileReader implements LogReader {
       if (entry.kind !== EntryKind.batch || entry.nextOffset <= request.offset) continue;
       if (entry.nextOffset > request.endOffset) break;
       const isFree = buffers.length === 0 && request.atLeastOne;
-      if (!isFree && sizeBytes + entry.length > request.sizeBytesMax) break;
+      const isBeyond = sizeBytes + entry.length > request.sizeBytesMax;
+      if (isBeyond && (!isFree || request.admitsBatch?.(entry.length) === false)) break;
       sizeBytes += entry.length;
       if (entry.slab === null) {
         // This memory belongs to the caller of `append`, who may reuse it as soon as the entry is stored.
         buffers.push(Buffer.from(entry.bytes!));
+        continue;
+      }
+      if (this.#arena.isOverused) {
+        // Readers that have stalled keep whole slabs in use for a few batches each.
+        buffers.push(Buffer.from(entry.view(ROW_SIZE_BYTES)));
         continue;
       }
       buffers.push(entry.view(ROW_SIZE_BYTES));
@@ -329,14 +331,7 @@ export class LogFileReader implements LogReader {
     request: ReadRequest,
     done: LogDone<ReadResult>,
     aheadSizeBytes = 0,
-    hasWaited = false,
   ): void {
-    if (this.#buffers.isExhausted && !hasWaited) {
-      if (!request.atLeastOne) return done(null, EMPTY);
-      return this.#buffers.whenRoom(() =>
-        this.#readData(log, segment, from, slackSizeBytes, request, done, 0, true),
-      );
-    }
     const end = from.end ?? readableSizeBytes(log, segment);
     const left = end - from.position;
     const wantedSizeBytes = Math.min(
@@ -410,7 +405,7 @@ export class LogFileReader implements LogReader {
         return this.#failed(log, segment, request, damage, done);
       }
       const again = { offset: walk.nextOffset, position: from.position + walk.from, slot: rows?.slot, end };
-      return this.#readData(log, segment, again, walk.neededSizeBytes, request, done);
+      return this.#readAgain(log, segment, again, walk.neededSizeBytes, request, done);
     }
     if (walk.damage !== null) {
       const damage = new CorruptEntryError(segment.dataPath, from.position + walk.damagedAt, walk.damage);
@@ -435,17 +430,46 @@ export class LogFileReader implements LogReader {
     }
     if (!isChecked) segment.checked.add(from.position + walk.from, from.position + walk.to, nowMs);
     segment.addCursor({ offset: walk.nextOffset, position: from.position + walk.to, slot: rows?.slot });
-    const release = once(() => this.#buffers.give(buffer));
-    const found = {
-      buffers: [bytes.subarray(walk.from, walk.to)],
-      sizeBytes: walk.to - walk.from,
-      release,
-    };
+    const found = this.#resultOf(bytes.subarray(walk.from, walk.to), buffer);
     const rest = { ...request, offset: walk.nextOffset };
     if (read.isPart) return this.#readOn(log, found, rest, done);
     if (walk.damage === null && rest.offset < endOffset && !segment.isDropped)
       this.#readAhead(log, segment, from.position + walk.to, Math.min(read.aheadSizeBytes, left - walk.to));
     done(null, this.#withTail(log, found, rest));
+  }
+
+  /** Reads from the batch at `from`, which the last read has cut off. */
+  #readAgain(
+    log: Log,
+    segment: Segment,
+    from: Border,
+    batchSizeBytes: number,
+    request: ReadRequest,
+    done: LogDone<ReadResult>,
+  ): void {
+    const isBeyond = batchSizeBytes > request.sizeBytesMax;
+    if (isBeyond && request.admitsBatch?.(batchSizeBytes) === false) return done(null, EMPTY);
+    const isOnlyBatch = isBeyond && from.offset === request.offset;
+    this.#readData(
+      log,
+      segment,
+      from,
+      batchSizeBytes,
+      isOnlyBatch ? { ...request, sizeBytesMax: 0 } : request,
+      done,
+    );
+  }
+
+  /** Takes over `buffer`, of which `batches` is a part. */
+  #resultOf(batches: Buffer, buffer: Buffer): ReadResult {
+    const sizeBytes = batches.length;
+    const release = once(() => this.#buffers.give(buffer));
+    if (!this.#buffers.isFull || sizeBytes >= buffer.length * FILLED_SHARE_MIN)
+      return { buffers: [batches], sizeBytes, release };
+    const copy = Buffer.allocUnsafeSlow(sizeBytes);
+    copy.set(batches);
+    release();
+    return { buffers: [copy], sizeBytes, release: nothing };
   }
 
   /** Adds the batches after `found`, as far as they can be read. */

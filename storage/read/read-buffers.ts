@@ -13,8 +13,6 @@ export const READ_BUFFER_SIZE_BYTES_MAX = 2 << 20;
 /** Memory that the pool always keeps. With 8 MiB, it kept growing for half an hour of mixed load. */
 const KEPT_SIZE_BYTES_MIN = 1 << 20;
 const KEPT_MS = 120_000;
-/** If no read could begin for this long, stalled consumers hold the memory. They must not stop the others. */
-const WAIT_MS_MAX = 500;
 
 /** The size of the buffer that `take` returns. */
 export function bufferSizeBytesFor(sizeBytes: number): number {
@@ -32,23 +30,14 @@ export class ReadBuffers {
   #usedSizeBytes = 0;
   /** Largest recent value of `#usedSizeBytes`. */
   #usedMostSizeBytes = 0;
-  readonly #ceilingBytes: number;
-  /** The memory of stalled consumers, which does not count against the ceiling. */
-  #stalledSizeBytes = 0;
-  readonly #waiting: (() => void)[] = [];
-  #waitTimer: { cancel(): void } | null = null;
-  #isResuming = false;
-  /** Even short reads of many consumers add up. While this is true, a read should go through `whenRoom`. */
-  isExhausted = false;
 
   /** @param usedSizeBytesMax  From this size on `isFull` is true. `take` still succeeds. */
   constructor(usedSizeBytesMax: number, timers: LogStoreOptions['timers']) {
     this.#usedSizeBytesMax = usedSizeBytesMax;
-    this.#ceilingBytes = Math.max(2 * usedSizeBytesMax, 4 * READ_BUFFER_SIZE_BYTES_MAX);
     this.#timers = timers;
   }
 
-  /** If true, reads should return less. */
+  /** If true, nothing should be read ahead, and no result should keep a buffer that it does not fill. */
   get isFull(): boolean {
     return this.#usedSizeBytes >= this.#usedSizeBytesMax;
   }
@@ -57,7 +46,6 @@ export class ReadBuffers {
   take(sizeBytes: number): Buffer {
     const size = bufferSizeBytesFor(sizeBytes);
     this.#usedSizeBytes += size;
-    if (this.#usedSizeBytes >= this.#ceilingBytes) this.isExhausted ||= !this.#hasRoom;
     this.#usedMostSizeBytes = Math.max(this.#usedMostSizeBytes, this.#usedSizeBytes);
     const kept = this.#free.get(size)?.pop();
     if (kept === undefined) return Buffer.allocUnsafeSlow(size);
@@ -70,11 +58,6 @@ export class ReadBuffers {
     this.#usedSizeBytes -= size;
     // The last buffers may come back after `stop`, which must not start a timer again.
     if (this.#isStopped) return;
-    if (this.#stalledSizeBytes > this.#usedSizeBytes) this.#stalledSizeBytes = this.#usedSizeBytes;
-    if (this.isExhausted && !this.#isResuming && this.#hasRoom) {
-      this.#isResuming = true;
-      this.#resumeAfter(0);
-    }
     if (size > READ_BUFFER_SIZE_BYTES_MAX) return discard(buffer);
     if (this.#keptSizeBytes + size > this.#roomSizeBytes) return;
     const free = this.#free.get(size);
@@ -84,34 +67,8 @@ export class ReadBuffers {
     if (this.#timer === null && this.#keptSizeBytes > KEPT_SIZE_BYTES_MIN) this.#watch();
   }
 
-  /** Calls `read` later, after those that have waited longer. */
-  whenRoom(read: () => void): void {
-    if (this.#isStopped) return read();
-    this.#waiting.push(read);
-    if (this.#waitTimer === null) this.#resumeAfter(WAIT_MS_MAX);
-  }
-
-  get #hasRoom(): boolean {
-    return this.#usedSizeBytes - this.#stalledSizeBytes < this.#ceilingBytes;
-  }
-
-  #resumeAfter(delayMs: number): void {
-    this.#waitTimer?.cancel();
-    this.#waitTimer = this.#timers.after(delayMs, () => {
-      this.#isResuming = true;
-      if (delayMs > 0) this.#stalledSizeBytes = this.#usedSizeBytes;
-      while (this.#waiting.length > 0 && this.#hasRoom) this.#waiting.shift()!();
-      this.#isResuming = false;
-      this.#waitTimer = null;
-      this.isExhausted = !this.#hasRoom;
-      if (this.#waiting.length > 0) this.#resumeAfter(WAIT_MS_MAX);
-    });
-  }
-
   stop(): void {
     this.#isStopped = true;
-    this.#waitTimer?.cancel();
-    for (const read of this.#waiting.splice(0)) read();
     this.#timer?.cancel();
     this.#timer = null;
     this.#free.clear();

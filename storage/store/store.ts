@@ -36,7 +36,7 @@ const SLAB_SIZE_BYTES_MAX = 4 << 20;
 const OPEN_FILES_MAX = 256;
 /** A file with room for fewer large batches is not recycled. */
 const RECYCLED_BATCHES_MIN = 8;
-const UNSENT_SIZE_BYTES_MAX = 64 << 20;
+const UNSENT_SIZE_BYTES_MAX = 128 << 20;
 
 /** The state that opening the directory found or created. */
 export interface StoreStart {
@@ -131,7 +131,7 @@ export class Store implements LogStore {
       ended,
     );
     const unsentSizeBytesMax = options.journal.unsentSizeBytesMax ?? UNSENT_SIZE_BYTES_MAX;
-    const buffers = new ReadBuffers(unsentSizeBytesMax, timers);
+    const buffers = new ReadBuffers(unsentSizeBytesMax / 2, timers);
     const ahead = new ReadAhead(buffers, unsentSizeBytesMax / 4, timers);
     const pieceSizeBytes = options.readPieceSizeBytes ?? READ_BUFFER_SIZE_BYTES_MAX;
     const reader = new LogFileReader(

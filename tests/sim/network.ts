@@ -198,6 +198,8 @@ interface Write {
   readonly written: () => void;
 }
 
+const sizeBytesOf = ({ buffers }: Write): number => buffers.reduce((sum, { length }) => sum + length, 0);
+
 export class Endpoint implements Stream {
   readonly peerCertificate = null;
   peer!: Endpoint;
@@ -295,6 +297,8 @@ export class Endpoint implements Stream {
 
   #pump(): void {
     while (this.#outbox.length > 0 && this.peer.#unreadSizeBytes < WINDOW_SIZE_BYTES) {
+      // A larger write cannot complete while the peer does not read.
+      if (this.peer.#isPaused && sizeBytesOf(this.#outbox[0]!) > WINDOW_SIZE_BYTES) break;
       const write = this.#outbox.shift()!;
       const bytes = write.early ?? Buffer.concat(write.buffers);
       for (const piece of this.#pieces(bytes)) this.#send(piece);

@@ -6,6 +6,7 @@ import type { PeerListener } from '../../src/cluster/types';
 import { defaultBrokerConfig } from '../../src/config/broker-config';
 import type { BrokerServices } from '../../src/handlers/handler';
 import { nodeHost } from '../../src/host/node/host';
+import { FetchMemory, fetchMemoryBytes } from '../../src/partition/fetch-memory';
 import { ListenerSecurity } from '../../src/security/listeners/listener-security';
 import { createServer, type Server } from '../../src/server/server';
 import { BrokerCounters } from '../../src/telemetry/counters';
@@ -53,6 +54,7 @@ export async function startLinked(
     quotas: clientQuotas(config, host),
     security: new ListenerSecurity({ config, host, logger, credentialOf: () => undefined }),
     acceptPeer: (stream, hello) => links.accept(stream, hello),
+    fetchMemory: new FetchMemory(host, fetchMemoryBytes(config)),
     shares: noShares(),
     memory: testBudget(),
   } as Partial<BrokerServices> as BrokerServices;

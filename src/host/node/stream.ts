@@ -65,6 +65,7 @@ export interface ClusterServices {
 interface Unwritten {
   readonly buffers: readonly Uint8Array[];
   readonly written: () => void;
+  readonly pieceSizeBytes: number;
   /** Index of the first unwritten buffer, and how many of its bytes are written. */
   next: number;
   skipped: number;
@@ -170,13 +171,22 @@ export class NodeStream implements Stream {
     this.#socket.resume();
   }
 
-  write(buffers: readonly Uint8Array[], written: () => void): void {
+  write(
+    buffers: readonly Uint8Array[],
+    written: () => void,
+    copySizeBytesMax = Number.POSITIVE_INFINITY,
+  ): void {
     let sizeBytes = 0;
     for (const buffer of buffers) sizeBytes += buffer.length;
     this.#isBulk = sizeBytes * this.#byteCost > LARGE_SIZE_BYTES;
     const fitsTurn = !this.#isBulk || this.#isAmongBulk();
-    if (fitsTurn && this.#unwritten.length === 0) return this.#handOver(buffers, written);
-    this.#unwritten.push({ buffers, written, next: 0, skipped: 0 });
+    let pieceSizeBytes = fitsTurn ? Number.POSITIVE_INFINITY : TURN_SIZE_BYTES / this.#byteCost;
+    if (this.hasTls) pieceSizeBytes = Math.min(pieceSizeBytes, copySizeBytesMax);
+    // Node would join the writes that wait in the socket, and encrypt them together.
+    const joinedBytes = sizeBytes + (this.hasTls ? this.#socket.writableLength : 0);
+    if (joinedBytes <= pieceSizeBytes && this.#unwritten.length === 0)
+      return this.#handOver(buffers, written);
+    this.#unwritten.push({ buffers, written, pieceSizeBytes, next: 0, skipped: 0 });
     if (this.#unwritten.length === 1) this.#writeTurn();
   }
 
@@ -226,7 +236,7 @@ export class NodeStream implements Stream {
 
   readonly #writeTurn = (): void => {
     const first = this.#unwritten[0]!;
-    const piece = takePiece(first, TURN_SIZE_BYTES / this.#byteCost);
+    const piece = takePiece(first);
     const isLast = first.next === first.buffers.length;
     this.#handOver(piece, () => {
       if (isLast) this.#unwritten.shift();
@@ -272,9 +282,9 @@ export class NodeStream implements Stream {
 }
 
 /** Takes the next bytes of a write, up to the limit of a turn. */
-function takePiece(write: Unwritten, sizeBytesMax: number): Uint8Array[] {
+function takePiece(write: Unwritten): Uint8Array[] {
   const piece: Uint8Array[] = [];
-  for (let left = sizeBytesMax; left > 0 && write.next < write.buffers.length; ) {
+  for (let left = write.pieceSizeBytes; left > 0 && write.next < write.buffers.length; ) {
     const buffer = write.buffers[write.next]!;
     const part = buffer.subarray(write.skipped, write.skipped + left);
     piece.push(part);

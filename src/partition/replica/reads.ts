@@ -133,10 +133,10 @@ export function fetchBatches(
     return;
   }
 
-  const { sizeBytesMax, atLeastOne } = request;
+  const { sizeBytesMax, atLeastOne, admitsBatch } = request;
   // The bounds must not be newer than the bytes, so they are taken before the read.
   const { highWatermark, lastStableOffset, startOffset } = side;
-  side.log.read({ offset, endOffset, sizeBytesMax, atLeastOne }, (error, result) => {
+  side.log.read({ offset, endOffset, sizeBytesMax, atLeastOne, admitsBatch }, (error, result) => {
     if (error !== null) return done(refusedFetch(side, storageErrorCode(error)));
     let buffers = withoutFillers(result.buffers);
     if (buffers.length === 0 && result.sizeBytes > 0) {

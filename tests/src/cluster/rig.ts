@@ -6,6 +6,7 @@ import { PeerLinks, type PeerLinksOptions } from '../../../src/cluster/peers';
 import type { RaftMessage } from '../../../src/cluster/types';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import type { BrokerServices } from '../../../src/handlers/handler';
+import { FetchMemory, fetchMemoryBytes } from '../../../src/partition/fetch-memory';
 import { ListenerSecurity } from '../../../src/security/listeners/listener-security';
 import { createServer } from '../../../src/server/server';
 import { BrokerCounters } from '../../../src/telemetry/counters';
@@ -81,6 +82,7 @@ export class LinkedNode {
       counters: new BrokerCounters(),
       quotas: clientQuotas(config, host),
       acceptPeer: (stream, hello) => this.links.accept(stream, hello),
+      fetchMemory: new FetchMemory(host, fetchMemoryBytes(config)),
       shares: noShares(),
       memory: testBudget(),
     } as Partial<BrokerServices> as BrokerServices;

@@ -142,15 +142,6 @@ test('batches count towards the size of a response as they are stored, even if t
   expect(responses[0]!.partitions.filter(({ records }) => records!.length > 0)).toHaveLength(2);
 });
 
-test('while unsent records fill their memory, a fetch returns one batch', async () => {
-  const broker = await start({ 'max.request.memory.bytes': '100000' });
-  for (const text of 'ab') await produceTo(broker, 't', batch([text.repeat(100)]));
-  const read = async () => oldTexts((await fetchFrom(broker, 't', 0, { version: 3 })).records);
-  expect(await read()).toHaveLength(2);
-  broker.broker.services.memory.table('max.request.memory.bytes', () => 50_000);
-  expect(await read()).toHaveLength(1);
-});
-
 test('a long poll of an old client ends with the next record', async () => {
   const broker = await start();
   const client = await broker.connect();

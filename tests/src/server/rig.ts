@@ -4,6 +4,7 @@ import { clientQuotas } from '../../../src/broker/quotas';
 import { defaultBrokerConfig, LiveBrokerConfig } from '../../../src/config/broker-config';
 import type { BrokerServices, Handled, Handler } from '../../../src/handlers/handler';
 import type { Host, Network, Stream, StreamHandler } from '../../../src/host/host';
+import { FetchMemory, fetchMemoryBytes } from '../../../src/partition/fetch-memory';
 import type { ClientQuotas } from '../../../src/quotas/client-quotas';
 import { ListenerSecurity } from '../../../src/security/listeners/listener-security';
 import type { ClientSession } from '../../../src/security/listeners/session';
@@ -141,6 +142,8 @@ export async function startServer(
     counters,
     quotas,
     security,
+    fetchMemory: new FetchMemory(host, fetchMemoryBytes(config)),
+    authorizer: null,
     shares: noShares(),
     memory: testBudget(config),
   } as BrokerServices;

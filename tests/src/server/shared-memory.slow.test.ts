@@ -4,6 +4,7 @@ import { clientQuotas } from '../../../src/broker/quotas';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import type { BrokerServices, Handler } from '../../../src/handlers/handler';
 import { nodeHost } from '../../../src/host/node/host';
+import { FetchMemory, fetchMemoryBytes } from '../../../src/partition/fetch-memory';
 import { ListenerSecurity } from '../../../src/security/listeners/listener-security';
 import { createServer } from '../../../src/server/server';
 import { BrokerCounters } from '../../../src/telemetry/counters';
@@ -33,6 +34,7 @@ test('over real sockets, clients that fill each shared limit are closed and a pr
     counters: new BrokerCounters(),
     quotas: clientQuotas(config, host),
     security: new ListenerSecurity({ config, host, logger, credentialOf: () => undefined }),
+    fetchMemory: new FetchMemory(host, fetchMemoryBytes(config)),
     shares: noShares(),
     memory: testBudget(),
   } as Partial<BrokerServices> as BrokerServices;

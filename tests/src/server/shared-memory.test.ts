@@ -9,6 +9,7 @@ import {
   ProduceRequest,
 } from '../../../protocol';
 import type { Handler } from '../../../src/handlers/handler';
+import { FetchLoop } from '../../support/fetch-loop';
 import { Member, startGroupBroker } from '../../support/groups';
 import { elapse, elapseUntil, type MemoryClient } from '../../support/memory-client';
 import { startSimulatedBroker } from '../../support/simulated-broker';
@@ -37,6 +38,15 @@ async function connectMany(rig: Pick<Rig, 'connect'>, count: number): Promise<Me
   const clients: MemoryClient[] = [];
   while (clients.length < count) clients.push(await rig.connect());
   return clients;
+}
+
+function longPoll(partitionCount: number) {
+  const partitions = Array.from({ length: partitionCount }, (_, partition) => ({
+    partition,
+    fetchOffset: 0,
+    partitionMaxBytes: 1,
+  }));
+  return { maxWaitMs: 2 ** 30, minBytes: 1, topics: [{ topic: 't', partitions }] };
 }
 
 const closedCount = (clients: readonly MemoryClient[]): number =>
@@ -106,7 +116,7 @@ describe('socket.incomplete.request.bytes', () => {
 describe('queued.request.bytes', () => {
   const limit = { 'queued.request.bytes': String(MIB) };
 
-  test('requests that are blocked behind a long poll give way to those of other clients', async () => {
+  test('requests that are blocked behind one without an end give way to those of other clients', async () => {
     const rig = await startServer([produced, quick, scripted(60).handler], limit);
     const [blocked, polling, producer, other] = await connectMany(rig, 4);
     for (const client of [blocked!, polling!]) client.send(DescribeClusterRequest, 1, cluster);
@@ -120,6 +130,44 @@ describe('queued.request.bytes', () => {
     expect(producer!.frames).toHaveLength(0);
     await pass(rig, 3_500);
     expect([blocked!.isClosed, polling!.isClosed, producer!.frames.length]).toEqual([true, false, 1]);
+  });
+
+  test('long polls end early for the requests behind them while others wait', async () => {
+    const broker = await startSimulatedBroker(limit);
+    await createTopic(broker, 't');
+    const [blocked, polling, producer] = await connectMany(broker, 3);
+    for (const client of [blocked!, blocked!, blocked!, polling!]) client.send(FetchRequest, 12, longPoll(1));
+    blocked!.sendBytes(produceRequest(2 * MIB));
+    await pass(broker, 500);
+    producer!.sendBytes(produceRequest(400 * KIB));
+    await pass(broker, 3_500);
+    expect([blocked!, polling!, producer!].map(({ frames }) => frames.length)).toEqual([4, 0, 1]);
+  });
+
+  test('long polls do not count', async () => {
+    const broker = await startSimulatedBroker(limit);
+    await createTopic(broker, 't');
+    const [producer, ...consumers] = await connectMany(broker, 40);
+    for (const client of consumers) client.send(FetchRequest, 12, longPoll(900));
+    await pass(broker, 100);
+    producer!.sendBytes(produceRequest(400 * KIB));
+    await pass(broker, 100);
+    expect(producer!.frames).toHaveLength(1);
+  });
+
+  test('producers that wait for their turn are not closed', async () => {
+    const rig = await startServer([produced], limit);
+    const clients = await connectMany(rig, 40);
+    // Each turn of the event loop takes seconds, and has time for one costly request.
+    let readCount = 0;
+    const { monotonic } = rig.host;
+    Object.assign(rig.host, {
+      endOfTurn: (run: () => void) => monotonic.after(4_000, run),
+      monotonic: { ...monotonic, nowMs: () => monotonic.nowMs() + 20 * readCount++ },
+    });
+    for (const client of clients) client.sendBytes(produceRequest(100 * KIB));
+    await pass(rig, 10_000);
+    expect([rig.counters.requestsWaiting > 10, closedCount(clients)]).toEqual([true, 0]);
   });
 
   test('producers that wait for a slow log are not closed', async () => {
@@ -206,28 +254,53 @@ describe('socket.unsent.response.bytes', () => {
   });
 });
 
-test('a long poll that fills max.request.memory.bytes gives way to the retry of a smaller request', async () => {
-  const broker = await startSimulatedBroker({ 'max.request.memory.bytes': String(MIB) });
-  await createTopic(broker, 't');
-  const [polling, rejected] = [await broker.connect(), await broker.connect()];
-  polling.send(FetchRequest, 12, {
-    maxWaitMs: 2 ** 30,
-    minBytes: 1,
-    topics: [
-      {
-        topic: 't',
-        partitions: Array.from({ length: 2_400 }, (_, partition) => ({
-          partition,
-          fetchOffset: 0,
-          partitionMaxBytes: 1,
-        })),
-      },
-    ],
+describe('max.request.memory.bytes', () => {
+  const limit = { 'max.request.memory.bytes': String(MIB) };
+  const metadata = (count: number) => ({ topics: Array(count).fill({ name: 't' }) });
+
+  test('a long poll that fills it ends early for another request', async () => {
+    const broker = await startSimulatedBroker(limit);
+    await createTopic(broker, 't');
+    const polling = await broker.connect();
+    polling.send(FetchRequest, 12, longPoll(2_400));
+    await pass(broker, 3_500);
+    expect(polling.frames).toHaveLength(0);
+    expect((await broker.request(MetadataRequest, MetadataResponse, 9, metadata(400))).topics).toHaveLength(
+      1,
+    );
+    await pass(broker, 20);
+    expect([polling.frames.length, polling.isClosed, broker.lines]).toEqual([1, false, []]);
   });
-  await pass(broker, 3_500);
-  const request = { topics: Array(400).fill({ name: 't' }) };
-  rejected.send(MetadataRequest, 9, request);
-  await pass(broker, 100);
-  expect([rejected.isClosed, polling.isClosed]).toEqual([true, true]);
-  expect((await broker.request(MetadataRequest, MetadataResponse, 9, request)).topics).toHaveLength(1);
+
+  test('idle consumers of many partitions take turns without a busy loop, and delay no other request', async () => {
+    const broker = await startSimulatedBroker(limit);
+    await createTopic(broker, 't');
+    const [other, ...clients] = await connectMany(broker, 16);
+    const consumers = clients.map(
+      (client) => new FetchLoop(client, { topic: 't', partitionCount: 500, maxWaitMs: 60_000 }),
+    );
+    const untilMs = broker.world.scheduler.nowMs + 2_200;
+    await FetchLoop.run(broker.world, consumers, () => broker.world.scheduler.nowMs > untilMs);
+    const counts = consumers.map(({ fetchCount }) => fetchCount);
+    expect(Math.min(...counts)).toBeGreaterThanOrEqual(3);
+    expect(Math.max(...counts)).toBeLessThanOrEqual(5);
+    other!.send(MetadataRequest, 9, metadata(400));
+    await elapseUntil(broker.world, () => other!.frames.length === 1, 20);
+    for (const client of clients) client.close();
+    await pass(broker, 100);
+    expect(broker.broker.services.memory.table('max.request.memory.bytes').usedBytes).toBe(0);
+  });
+
+  test('a request without an end gives way after 30 seconds', async () => {
+    const { handler, started } = scripted(3);
+    const rig = await startServer([handler], limit);
+    const clients = await connectMany(rig, 2);
+    for (const client of clients) {
+      client.send(MetadataRequest, 9, metadata(2_000));
+      await pass(rig, 14_000);
+    }
+    expect([started.length, closedCount(clients)]).toEqual([1, 0]);
+    await pass(rig, 3_000);
+    expect(clients.map(({ isClosed }) => isClosed)).toEqual([true, false]);
+  });
 });

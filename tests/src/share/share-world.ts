@@ -10,6 +10,7 @@ import type { IdFloors } from '../../../src/host/id-floors';
 import { SHARE_VERSION } from '../../../src/metadata/features';
 import { emptyImage, ImageEdit } from '../../../src/metadata/image';
 import type { MetadataRecord } from '../../../src/metadata/records';
+import { FetchMemory, ResponseBudget } from '../../../src/partition/fetch-memory';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import { type DeadLetterRoute, DeadLetterWriter } from '../../../src/share/dead-letter-writer';
 import type { AcknowledgedBatch, ShareError } from '../../../src/share/partition/types';
@@ -109,8 +110,9 @@ export class ShareWorld {
     const response = new Reply<readonly Fetched[]>();
     const partitions = [{ topicId: TOPIC_ID, partition: 0 }];
     const limits = { recordCountMax: 500, batchSize: 500, isStrict: false, sizeBytesMin: 1 };
+    const budget = new ResponseBudget(new FetchMemory(this.partitions.machine.host, 128 << 20));
     this.shares.fetch(
-      { groupId: 'g', memberId, partitions, ...limits, sizeBytesMax: 1 << 20, waitMs: 0, ...request },
+      { groupId: 'g', memberId, partitions, ...limits, sizeBytesMax: 1 << 20, waitMs: 0, budget, ...request },
       response.take,
     );
     return response;

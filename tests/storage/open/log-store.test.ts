@@ -97,26 +97,44 @@ test('a read of many megabytes takes several reads of the file and also continue
   expect(Buffer.concat(read(large * 3.9)).equals(all.subarray(0, large * 3.5))).toBe(true);
 });
 
-test('reads return less while unsent responses use all the memory allowed for them', () => {
-  const { disk, queue } = memoryDisk();
-  const first = openStore(disk, queue);
-  appendStored(first.store, queue, 12, { valueSizeBytes: 200_000 });
-  closeStore(first.store, queue);
-  const journal = { ...JOURNAL, unsentSizeBytesMax: 1_000_000 };
-  const log = openStore(disk, queue, { journal }).store.log(KEY)!;
-  const unsent: (() => void)[] = [];
-  const countRead = (atLeastOne: boolean): number => {
-    let count = 0;
-    log.read({ offset: 0, endOffset: 12, sizeBytesMax: 1_500_000, atLeastOne }, (_error, result) => {
-      count = Math.floor(result.sizeBytes / 200_000);
-      unsent.push(() => result.release());
-    });
-    queue.settle();
-    return count;
-  };
-  expect([countRead(true), countRead(true), countRead(false)]).toEqual([7, 1, 0]);
-  for (const send of unsent.splice(0)) send();
-  expect(countRead(false)).toBe(7);
+describe('the memory of reads', () => {
+  function reader(source: 'memory' | 'file') {
+    const { disk, queue } = memoryDisk();
+    const options = { journal: { ...JOURNAL, unsentSizeBytesMax: 200_000 } };
+    let { store } = openStore(disk, queue, options);
+    appendStored(store, queue, 2, { valueSizeBytes: 9_000 });
+    if (source === 'file') {
+      closeStore(store, queue);
+      store = openStore(disk, queue, options).store;
+    }
+    return (admitsBatch?: (sizeBytes: number) => boolean): readonly Buffer[] => {
+      let buffers: readonly Buffer[] = [];
+      const request = { offset: 0, endOffset: 2, sizeBytesMax: 100, atLeastOne: true, admitsBatch };
+      store.log(KEY)!.read(request, (_error, result) => {
+        buffers = result.buffers;
+      });
+      queue.settle();
+      return buffers;
+    };
+  }
+
+  test.each(['memory', 'file'] as const)(
+    'a batch above the limit is read from %s only if it is admitted',
+    (source) => {
+      const read = reader(source);
+      const sizeBytes = read()[0]!.length;
+      expect(read((neededBytes) => neededBytes === sizeBytes)).toHaveLength(1);
+      expect(read(() => false)).toHaveLength(0);
+    },
+  );
+
+  test('once many results are not released, further ones keep no more than their batches', () => {
+    const read = reader('file');
+    const batches = Array.from({ length: 10 }, () => read()[0]!);
+    const [first, last] = [batches[0]!, batches[9]!];
+    expect([first.buffer.byteLength, last.buffer.byteLength]).toEqual([16_384, first.length]);
+    expect(last.equals(first)).toBe(true);
+  });
 });
 
 describe('append', () => {

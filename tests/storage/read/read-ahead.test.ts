@@ -144,23 +144,3 @@ describe('memory', () => {
     expect(buffers.isFull).toBe(false);
   });
 });
-
-test.each(['take their responses', 'are stalled'])(
-  'many consumers that %s are served in turns of bounded memory',
-  (kind) => {
-    const { log, queue, size } = oldRecords(1 << 20);
-    const results: { sizeBytes: number; release(): void }[] = [];
-    for (let consumer = 0; consumer < 100; consumer++)
-      log.read({ offset: 0, endOffset: 1, sizeBytesMax: size, atLeastOne: true }, (_error, result) =>
-        results.push(result),
-      );
-    queue.settle();
-    const turns: number[] = [];
-    while (results.length > 0) {
-      turns.push(results.filter(({ sizeBytes }) => sizeBytes === size).length);
-      for (const result of results.splice(0)) if (kind !== 'are stalled') result.release();
-      queue.pass(kind === 'are stalled' ? 500 : 1);
-    }
-    expect(turns).toEqual([32, 32, 32, 4]);
-  },
-);
