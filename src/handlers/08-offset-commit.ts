@@ -22,7 +22,7 @@ type Requested = OffsetCommitRequest['topics'][number];
  * response is sent once the offsets are stored, so that a later OffsetFetch on the connection returns them.
  * If its leader epoch shows that an offset is from a deleted topic of that name, a member gets
  * OFFSET_OUT_OF_RANGE; for other clients it is stored without the epoch.
- * As in Kafka without ZooKeeper, v0 gets UNSUPPORTED_VERSION. The commit time of v1 is ignored.
+ * Version 0, which Kafka stores in ZooKeeper, is a commit without membership. The commit time of v1 is ignored.
  * Versions: v1 members; v2-4 retention time; v6 leader epoch; v7 static members; v9 GROUP_ID_NOT_FOUND
  * (ILLEGAL_GENERATION before); v10 topic ids.
  */
@@ -32,8 +32,6 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
     const sorted = sortOut(request.topics, (requested) => findTopic(context, requested));
     const topics = offsetsToCommit(sorted);
     if (topics.length === 0) return { response: reply(sorted, [], context) };
-    if (context.header.apiVersion === 0)
-      return { response: offsetCommit.errorResponse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
     const { groupId, generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = request;
     if (generationId < 0 && mustRejoin(context, groupId))
       return { response: offsetCommit.errorResponse(request, ErrorCode.UNKNOWN_MEMBER_ID, context) };

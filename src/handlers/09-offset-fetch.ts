@@ -34,15 +34,13 @@ interface RequestedGroup {
  * OffsetFetch: v0-10.
  *
  * Behaviour: an unknown group, topic or partition has offset -1 and no error; null topics ask for all
- * committed offsets. As in Kafka without ZooKeeper, v0 gets UNSUPPORTED_VERSION.
+ * committed offsets.
  * Versions: v2 null topics and a group error (on each partition before); v5 leader epoch; v7 stable offsets
  * only; v8 several groups; v9 member and epoch; v10 topic ids, UNKNOWN_TOPIC_ID.
  */
 export const offsetFetch: Handler<OffsetFetchRequest, Response> = {
   apiKey: 9,
   handle(request, context) {
-    if (context.header.apiVersion === 0)
-      return { response: offsetFetch.errorResponse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
     const groups = requestedGroups(request, context);
     const responses: GroupResponse[] = new Array(groups.length);
     if (groups.length === 0) return { response: reply(responses, context) };

@@ -191,3 +191,15 @@ test('after a topic was recreated, every commit is either stored or rejected', a
     }
   }
 });
+
+test('version 0 commits and fetches the same offsets as later versions', async () => {
+  expect(await commit(0, { groupId: 'g', topics: [{ name: 't', partitions: [part(1, 3)] }] })).toEqual([
+    't: 1=0',
+  ]);
+  expect(await committedOffsets(broker, 'g')).toEqual(['t-1: 3']);
+  const { topics } = await broker.request(OffsetFetchRequest, OffsetFetchResponse, 0, {
+    groupId: 'g',
+    topics: [{ name: 't', partitionIndexes: [1] }],
+  });
+  expect(topics[0]!.partitions).toMatchObject([{ errorCode: 0, committedOffset: 3 }]);
+});
