@@ -16,7 +16,7 @@ export function checkBrokerTogether(value: (key: string) => string | null): stri
   const least = (keys: readonly string[], low: number, isUnlimited: boolean): void => {
     const key = keys.find((name) => value(name) !== null)!;
     const text = value(key)!;
-    if (integerValue(text) >= low || (isUnlimited && integerValue(text) === -1)) return;
+    if (integerValue(text) >= low || (isUnlimited && integerValue(text) < 0)) return;
     const expected = `${isUnlimited ? '-1 (unlimited) or ' : ''}at least ${low}`;
     problems.push(`Invalid value ${text} for configuration ${key}: expected ${expected}`);
   };

@@ -1,9 +1,12 @@
 /** Broker settings from a properties file, `--override`, the metadata log and Kafka's defaults. */
+
 import type { JournalConfig } from '../../storage';
 import { DEFAULT_MEMORY_PLAN, type MemoryPlan } from '../host/memory-plan';
 import { addressCounts, checkBrokerTogether } from './broker-checks';
 import { brokerKeyRows } from './broker-keys';
+import { ignoredClasses } from './built-in-classes';
 import { javaProperty } from './java-options';
+import { defaultInRelease, keyInRelease, removedBrokerRows } from './kafka-3-keys';
 import {
   booleanValue,
   type ConfigKey,
@@ -47,7 +50,7 @@ export interface BrokerConfig {
   readonly cluster: ClusterConfig | null;
   /** Listeners for clients; none on a node that is a controller only. */
   readonly listeners: readonly ListenerConfig[];
-  /** If null, each client gets the address that it connected to. */
+  /** If null, `listeners` are advertised. */
   readonly advertisedListeners: readonly ListenerConfig[] | null;
   /** The listener through which other brokers reach this one if it has no dedicated listener for them. */
   readonly interBrokerListenerName: string;
@@ -113,10 +116,12 @@ type BuiltConfig =
   | { readonly errors: null; readonly config: BrokerConfig };
 
 export const brokerKeys: ReadonlyMap<string, ConfigKey> = new Map(
-  [...brokerKeyRows, ...ownKeys].map(([name, type, defaultValue, validValues, updateMode]) => [
-    name,
-    { name, type, defaultValue, validValues, updateMode },
-  ]),
+  [...brokerKeyRows, ...removedBrokerRows, ...ownKeys].map(
+    ([name, type, defaultValue, validValues, updateMode]) => [
+      name,
+      { name, type, defaultValue, validValues, updateMode },
+    ],
+  ),
 );
 
 /** Settings whose default is smaller on a machine with little memory. */
@@ -177,7 +182,7 @@ export function loadBrokerConfig(input: BrokerConfigInput): LoadedBrokerConfig {
   const settings = withCurrentAuthorizer(withMinorRelease(filled), warnings);
   errors.push(...problems, ...unresolvedSecrets(merged, sources !== undefined));
   for (const [name, value] of settings) {
-    const key = brokerKeys.get(baseKeyOfListenerKey(name) ?? name);
+    const key = keyInRelease(brokerKeys.get(baseKeyOfListenerKey(name) ?? name), settings.get('as.version'));
     if (key === undefined) {
       if (!isForeignKey(name)) warnings.push(`Unknown configuration key ${shownKey(name)} is ignored.`);
       continue;
@@ -194,7 +199,7 @@ export function loadBrokerConfig(input: BrokerConfigInput): LoadedBrokerConfig {
     ([name, value]) => /ssl\.keystore\.(?:location|key)$/.test(name) && value.trim() !== '',
   );
   errors.push(...unsupportedSecuritySettings(settings, defaultOf, usesTls), ...misplaced.errors);
-  warnings.push(...misplaced.warnings);
+  warnings.push(...misplaced.warnings, ...ignoredClasses(settings));
   const notes = {
     warnings,
     withoutEffect: withoutEffectHere([...(file ?? []), ...overrides].map(([name]) => name)),
@@ -276,7 +281,7 @@ export class LiveBrokerConfig {
     const valid = (layer: ReadonlyMap<string, string>): ReadonlyMap<string, string> =>
       new Map(
         [...layer].filter(([name, value]) => {
-          const key = brokerKeys.get(name);
+          const key = keyInRelease(brokerKeys.get(name), this.#current.value('as.version'));
           const wrong = key === undefined ? null : checkValue(key, value);
           if (wrong !== null) problems.push(wrong);
           return wrong === null;
@@ -317,9 +322,11 @@ function buildConfig(
   dynamic: DynamicSettings,
 ): BuiltConfig {
   const { environmentVariable, memory, settings: set, shippedKeys } = fixed;
+  const release = set.get('as.version');
   const defaultValue = (key: string): string | null => {
     const part = plannedKeys.get(key);
-    return part === undefined ? (brokerKeys.get(key)?.defaultValue ?? null) : String(memory[part]);
+    if (part !== undefined) return String(memory[part]);
+    return defaultInRelease(key, release) ?? brokerKeys.get(key)?.defaultValue ?? null;
   };
   const value = (key: string): string | null =>
     dynamic.broker.get(key) ?? dynamic.cluster.get(key) ?? set.get(key) ?? defaultValue(key);

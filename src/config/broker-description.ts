@@ -1,13 +1,15 @@
 /** Broker settings as DescribeConfigs shows them. */
+
 import { withoutUserInfo } from '../text/url';
 import { type BrokerConfig, brokerKeys } from './broker-config';
 import { brokerKeyTexts } from './broker-key-texts';
 import { brokerSynonyms } from './broker-synonyms';
 import { type ConfigEntry, ConfigSource, type ConfigSynonym } from './config-entry';
 import { dynamicKey, updateModeOf } from './dynamic-broker-keys';
+import { isBeforeKafka4, removedKeys } from './kafka-3-keys';
 import { configTypeCode, shownValue } from './keys';
 import { baseKeyOfListenerKey } from './listener-keys';
-import { topicKeys } from './topic-keys';
+import { topicKeyByName } from './topic-keys';
 
 /** Internal keys of Kafka: shown only if they are set. */
 const hiddenKeys: ReadonlySet<string> = new Set([
@@ -49,7 +51,9 @@ const hiddenKeys: ReadonlySet<string> = new Set([
 export function describeBroker(config: BrokerConfig, withDocumentation: boolean): readonly ConfigEntry[] {
   const { dynamic, settings } = config;
   const names = new Set([...settings.keys(), ...dynamic.cluster.keys(), ...dynamic.broker.keys()]);
-  for (const name of brokerKeys.keys()) if (!hiddenKeys.has(name)) names.add(name);
+  const hasRemovedKeys = isBeforeKafka4(config.value('as.version'));
+  for (const name of brokerKeys.keys())
+    if (!hiddenKeys.has(name) && (hasRemovedKeys || !removedKeys.has(name))) names.add(name);
   const texts = withDocumentation ? documentation() : null;
   return [...names]
     .sort()
@@ -100,7 +104,7 @@ function entryOf(
 
 function documentation(): ReadonlyMap<string, string> {
   const texts = new Map(brokerKeyTexts());
-  for (const { synonym, documentation: text } of topicKeys) {
+  for (const { synonym, documentation: text } of topicKeyByName.values()) {
     if (synonym !== null) texts.set(synonym, `Default for topics that do not override it. ${text}`);
   }
   return texts;

@@ -16,12 +16,12 @@ admin.security.listener The listener whose certificate the admin port presents; 
 admin.security.protocol SSL serves the admin port over HTTPS.
 admin.token Bearer token that the admin port requires in the Authorization header, except for its probes.
 advertised.direct.networks IPv4 ranges of clients that are told the address at which their connection arrived, in place of this broker's advertised listener; a range after ! is excluded.
-advertised.listeners Addresses that clients are told to connect to. By default, each client gets the address at which its connection arrived.
+advertised.listeners Addresses that clients are told to connect to. By default those in listeners; for a listener without a host, the address at which the connection arrived.
 allow.everyone.if.no.acl.found Whether everyone may access a resource that has no ACLs.
 alter.config.policy.class.name Class that may veto changes of settings.
 alter.log.dirs.replication.quota.window.num Number of samples kept for the rate of moves between log directories.
 alter.log.dirs.replication.quota.window.size.seconds Length of a sample of the rate of moves between log directories.
-as.version Offers only the API versions and features of a Kafka release from 2.8 to 4.4.
+as.version Offers only the API versions, features and topic settings of a Kafka release from 2.8 to 4.4.
 authentication.pending.bytes Memory of all connections that have not authenticated; above it the oldest are closed. The default is lower with little memory.
 authentication.timeout.ms Time in which a connection must complete its TLS handshake and SASL authentication.
 authorizer.class.name Turns on ACLs when set to Kafka's StandardAuthorizer; empty for no authorization.

@@ -2,8 +2,10 @@
  * Checks dynamic broker settings (KIP-226): which keys may change at run time, for which brokers, and to
  * which values.
  */
+
 import { checkBrokerTogether } from './broker-checks';
 import { type BrokerConfig, brokerKeys, type DynamicSettings } from './broker-config';
+import { keyInRelease } from './kafka-3-keys';
 import { type ConfigKey, checkValue, type UpdateMode } from './keys';
 import { baseKeyOfListenerKey, listenerKey } from './listener-keys';
 import { declaredListeners, overrideOf } from './listener-overrides';
@@ -87,7 +89,7 @@ export function checkDynamicSettings(
       (name) => name.startsWith('ssl.') && updateModeOf(name) === 'per-broker',
       'These settings can be changed for single listeners only, as listener.name.<listener>.<key>',
     ) ??
-    firstWrongValue(values) ??
+    firstWrongValue(values, config.value('as.version')) ??
     (changed === 'broker'
       ? null
       : listed(isOfOneBroker, 'These settings can be changed for single brokers only, by broker id')) ??
@@ -102,9 +104,9 @@ export function checkDynamicSettings(
   return checkBrokerTogether(textOf)[0] ?? null;
 }
 
-function firstWrongValue(values: ReadonlyMap<string, string>): string | null {
+function firstWrongValue(values: ReadonlyMap<string, string>, release: string | null): string | null {
   for (const [name, value] of values) {
-    const key = dynamicKey(name) ?? dynamicKey(baseKeyOfListenerKey(name) ?? name);
+    const key = keyInRelease(dynamicKey(name) ?? dynamicKey(baseKeyOfListenerKey(name) ?? name), release);
     const wrong = key === undefined ? null : checkValue(key, value);
     if (wrong !== null) return wrong;
   }

@@ -121,6 +121,9 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
   };
 }
 
+/** '' for a wildcard address, at which no client can reach a listener. */
+export const namedHost = (host: string): string => (/^[0.:]*$/.test(host) ? '' : host);
+
 const ipVersionOf = (host: string): 4 | 6 | null =>
   /^\d+(?:\.\d+){3}$/.test(host) ? 4 : host.includes(':') ? 6 : null;
 

@@ -4,15 +4,11 @@ import type { WriteCaching } from '../../storage';
 import type { BrokerConfig } from './broker-config';
 import { brokerSynonyms } from './broker-synonyms';
 import { type ConfigEntry, ConfigSource, type ConfigSynonym } from './config-entry';
+import { isBeforeKafka4, keyInRelease } from './kafka-3-keys';
 import { booleanValue, checkValue, configTypeCode, integerValue, listElements, shownValue } from './keys';
-import { MIRROR_NAME, mirrorTopicKeys } from './mirror-config';
-import {
-  checkSchemaValidation,
-  type PartValidation,
-  resolveSchemaValidation,
-  schemaValidationKeys,
-} from './schema-validation';
-import { type TopicKey, topicKeyByName, topicKeys } from './topic-keys';
+import { MIRROR_NAME } from './mirror-config';
+import { checkSchemaValidation, type PartValidation, resolveSchemaValidation } from './schema-validation';
+import { removedTopicKeys, type TopicKey, topicKeyByName, topicKeys } from './topic-keys';
 
 export type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
@@ -41,6 +37,7 @@ export interface TopicConfig {
   readonly timestampType: 'CreateTime' | 'LogAppendTime';
   readonly timestampBeforeMaxMs: number;
   readonly timestampAfterMaxMs: number;
+  readonly allowsDownConversion: boolean;
   /** Limits on records that are acknowledged before fsync and may be lost; null if write caching is off. */
   readonly writeCaching: WriteCaching | null;
   /** Limit on a record of a compressed batch. */
@@ -53,8 +50,13 @@ export interface TopicConfig {
   readonly mirrorName: string | null;
 }
 
+const topicKeyOf = (name: string, broker: BrokerConfig): TopicKey | undefined =>
+  keyInRelease(topicKeyByName.get(name), broker.value('as.version'));
+
 function effectiveValue(key: TopicKey, overrides: ReadonlyMap<string, string>, broker: BrokerConfig): string {
-  return overrides.get(key.name) ?? inheritedValue(key, broker);
+  const value = overrides.get(key.name) ?? inheritedValue(key, broker);
+  // In the broker's settings every negative time means that there is no limit.
+  return key.name === 'retention.ms' && integerValue(value) < -1 ? '-1' : value;
 }
 
 function inheritedValue(key: TopicKey, broker: BrokerConfig): string {
@@ -74,12 +76,24 @@ export function resolveTopicConfig(
 ): TopicConfig {
   const text = (name: string): string => effectiveValue(topicKeyByName.get(name)!, overrides, broker);
   const integer = (name: string): number => integerValue(text(name));
+  const isSet = (name: string): boolean => {
+    const key = topicKeyOf(name, broker);
+    if (key === undefined) return false;
+    return (
+      overrides.has(name) ||
+      (key.synonym !== null && brokerSynonyms(key.synonym, broker)[0]?.source !== ConfigSource.default)
+    );
+  };
+  const difference = 'message.timestamp.difference.max.ms';
+  const timestampLimit = (name: string): number =>
+    integer(isSet(difference) && !isSet(name) ? difference : name);
+  const conversion = 'message.downconversion.enable';
   const policies = listElements(text('cleanup.policy'));
   return {
     cleanupPolicies: { delete: policies.includes('delete'), compact: policies.includes('compact') },
     retentionMs: integer('retention.ms'),
     retentionBytes: integer('retention.bytes'),
-    segmentSizeBytes: integer('segment.bytes'),
+    segmentSizeBytes: integer(isSet('internal.segment.bytes') ? 'internal.segment.bytes' : 'segment.bytes'),
     segmentMs: integer('segment.ms'),
     segmentJitterMs: integer('segment.jitter.ms'),
     fileDeleteDelayMs: integer('file.delete.delay.ms'),
@@ -96,8 +110,9 @@ export function resolveTopicConfig(
       zstd: integer('compression.zstd.level'),
     },
     timestampType: text('message.timestamp.type') as TopicConfig['timestampType'],
-    timestampBeforeMaxMs: integer('message.timestamp.before.max.ms'),
-    timestampAfterMaxMs: integer('message.timestamp.after.max.ms'),
+    timestampBeforeMaxMs: timestampLimit('message.timestamp.before.max.ms'),
+    timestampAfterMaxMs: timestampLimit('message.timestamp.after.max.ms'),
+    allowsDownConversion: !isSet(conversion) || booleanValue(text(conversion)),
     writeCaching: booleanValue(text('write.caching'))
       ? { msMax: integer('write.caching.max.ms'), sizeBytesMax: integer('write.caching.max.bytes') }
       : null,
@@ -127,7 +142,7 @@ export function checkTopicConfigs(
 ): string | null {
   const values = new Map<string, string>();
   for (const { name, value } of configs) {
-    const key = topicKeyByName.get(name);
+    const key = topicKeyOf(name, broker);
     if (key === undefined) return `Unknown topic config name: ${name}`;
     if (value === null) return `Null value not supported for topic configs: ${name}`;
     const wrong = checkValue(key, value);
@@ -179,14 +194,13 @@ export function topicDescriber(
   broker: BrokerConfig,
   form: 'written' | 'understood',
 ): (overrides: ReadonlyMap<string, string>) => readonly ConfigEntry[] {
-  const inherited = topicKeys.map((key) => entryOf(key, NOTHING_SET, broker, form));
+  const always = isBeforeKafka4(broker.value('as.version')) ? [...topicKeys, ...removedTopicKeys] : topicKeys;
+  const others = [...topicKeyByName.values()].filter((key) => !always.includes(key));
+  const inherited = always.map((key) => entryOf(key, NOTHING_SET, broker, form));
   return (overrides) =>
     overrides.size === 0
       ? inherited
-      : [
-          ...topicKeys,
-          ...[...schemaValidationKeys, ...mirrorTopicKeys].filter(({ name }) => overrides.has(name)),
-        ].map((key, at) =>
+      : [...always, ...others.filter(({ name }) => overrides.has(name))].map((key, at) =>
           overrides.has(key.name) ? entryOf(key, overrides, broker, form) : inherited[at]!,
         );
 }

@@ -3,6 +3,7 @@
  * `synonym` is the broker key that supplies the default; `fallbacks` are the same setting in coarser units.
  */
 
+import { removedTopicRows } from './kafka-3-keys';
 import type { ConfigKey } from './keys';
 import { mirrorTopicKeys } from './mirror-config';
 import { ownTopicRows } from './own-topic-keys';
@@ -21,7 +22,7 @@ export interface TopicKey extends ConfigKey {
 type Row = readonly [
   name: string,
   type: ConfigKey['type'],
-  defaultValue: string,
+  defaultValue: string | null,
   validValues: string,
   synonym: string | null,
   documentation: string,
@@ -351,19 +352,36 @@ const fallbacks: Record<string, TopicKey['fallbacks']> = {
   'segment.jitter.ms': [['log.roll.jitter.hours', 3_600_000]],
 };
 
-export const topicKeys: readonly TopicKey[] = rows.map(
-  ([name, type, defaultValue, validValues, synonym, documentation]) => ({
-    name,
-    type,
-    defaultValue,
-    validValues,
-    updateMode: 'cluster-wide',
-    synonym,
-    fallbacks: fallbacks[name] ?? [],
-    documentation,
-  }),
+const keyOf = ([name, type, defaultValue, validValues, synonym, documentation]: Row): TopicKey => ({
+  name,
+  type,
+  defaultValue,
+  validValues,
+  updateMode: 'cluster-wide',
+  synonym,
+  fallbacks: fallbacks[name] ?? [],
+  documentation,
+});
+
+export const topicKeys: readonly TopicKey[] = rows.map(keyOf);
+
+export const removedTopicKeys: readonly TopicKey[] = removedTopicRows.map(
+  ([name, type, defaultValue, validValues, text]) =>
+    keyOf([name, type, defaultValue, validValues, `log.${name}`, text]),
 );
 
+const internalSegmentKey = keyOf([
+  'internal.segment.bytes',
+  'INT',
+  null,
+  '[1,...]',
+  null,
+  'For tests: replaces segment.bytes, and may be below its minimum.',
+]);
+
+/** Besides `topicKeys` it has the keys that are described only where they are set. */
 export const topicKeyByName: ReadonlyMap<string, TopicKey> = new Map(
-  [...topicKeys, ...schemaValidationKeys, ...mirrorTopicKeys].map((key) => [key.name, key]),
+  [...topicKeys, ...removedTopicKeys, internalSegmentKey, ...schemaValidationKeys, ...mirrorTopicKeys].map(
+    (key) => [key.name, key],
+  ),
 );

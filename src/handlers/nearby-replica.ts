@@ -1,11 +1,9 @@
 /** Which replica a consumer should read from (KIP-392). */
 
 import { ErrorCode } from '../../protocol';
+import { isRackAwareSelector } from '../config/built-in-classes';
 import type { FetchOutcome, Partition } from '../partition/types';
 import type { BrokerServices } from './handler';
-
-/** The only selector that Kafka ships; any other is a Java class of the user. */
-const RACK_AWARE = 'RackAwareReplicaSelector';
 
 /**
  * Node id of an in-sync replica in the consumer's rack. Null if the consumer should read here: this replica
@@ -14,7 +12,7 @@ const RACK_AWARE = 'RackAwareReplicaSelector';
 export function nearbyReplica(partition: Partition, rackId: string, broker: BrokerServices): number | null {
   if (rackId === '' || !partition.isLeader || partition.replicas.length === 1) return null;
   const { config, fitness, metadata, nodeId } = broker;
-  if (config.rack === rackId || !(config.value('replica.selector.class') ?? '').endsWith(RACK_AWARE))
+  if (config.rack === rackId || !isRackAwareSelector(config.value('replica.selector.class') ?? ''))
     return null;
   const { brokers } = metadata.image;
   const isNearby = (id: number): boolean => id !== nodeId && brokers.get(id)?.rack === rackId;

@@ -1,8 +1,10 @@
 /** The settings that a copied topic takes from its source. */
+
 import { DescribeConfigsRequest, DescribeConfigsResponse, ErrorCode } from '../../../protocol';
 import type { Cluster } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { ConfigSource, ResourceType } from '../../config/config-entry';
+import { removedKeys } from '../../config/kafka-3-keys';
 import { checkValue, listElements } from '../../config/keys';
 import { isLocalTopicKey, mirrorTopicKeys } from '../../config/mirror-config';
 import { topicKeyByName } from '../../config/topic-keys';
@@ -38,7 +40,8 @@ export function sourceSettingsOf(described: readonly DescribedSetting[]): Source
   for (const { configSource, name, value } of described) {
     if (value === null || (configSource !== ConfigSource.topic && !ALWAYS_COPIED.has(name))) continue;
     if (mirrorTopicKeys.some((key) => key.name === name)) continue;
-    const key = topicKeyByName.get(name);
+    // The copy may be served with any `as.version`.
+    const key = removedKeys.has(name) ? undefined : topicKeyByName.get(name);
     const isOfTiers = /^(?:remote|local\.retention)\./.test(name);
     if (key === undefined || isOfTiers || isLocalTopicKey(name) || checkValue(key, value) !== null)
       skipped.push(name);

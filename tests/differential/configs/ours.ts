@@ -1,9 +1,11 @@
 /** The verdict of this project on a properties file, in the form of the judge's. */
+
 import { type BrokerConfig, brokerKeys, loadBrokerConfig } from '../../../src/config/broker-config';
 import { shownValue } from '../../../src/config/keys';
 import type { ListenerConfig } from '../../../src/config/listeners';
 import { PropertiesError, readProperties } from '../../../src/config/properties';
 import { describeTopicConfigs } from '../../../src/config/topic-config';
+import { releaseNames } from '../../../src/handlers/releases';
 import type { Values } from './compare';
 import { environment } from './faults';
 
@@ -15,7 +17,11 @@ export function ourResult(file: Buffer): OurResult {
   try {
     const { values } = readProperties(file);
     const sources = { variable: (name: string) => environment[name], file: () => '' };
-    const { config, errors } = loadBrokerConfig({ file: values, overrides: new Map(), sources });
+    const { config, errors } = loadBrokerConfig({
+      file: values,
+      overrides: new Map([['as.version', releaseNames.at(-1)!]]),
+      sources,
+    });
     return config === null ? { refused: errors } : { values: valuesOf(config) };
   } catch (error) {
     if (!(error instanceof PropertiesError)) throw error;

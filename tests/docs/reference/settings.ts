@@ -9,7 +9,7 @@ import { ownKeys } from '../../../src/config/own-keys';
 import { schemaValidationKeys } from '../../../src/config/schema-validation';
 
 import { withoutEffectHere } from '../../../src/config/served-keys';
-import { topicKeys } from '../../../src/config/topic-keys';
+import { removedTopicKeys, topicKeys } from '../../../src/config/topic-keys';
 import { code, table } from './table';
 
 const updates = { 'read-only': 'restart', 'per-broker': 'per broker', 'cluster-wide': 'cluster-wide' };
@@ -25,7 +25,7 @@ function keyCells({ defaultValue, name, type, validValues }: ConfigKey): string[
 function brokerTable(keys: readonly ConfigKey[]): string {
   const texts = brokerKeyTexts();
   const rows = keys.map((key) => {
-    const topicKey = topicKeys.find(({ synonym }) => synonym === key.name);
+    const topicKey = [...topicKeys, ...removedTopicKeys].find(({ synonym }) => synonym === key.name);
     const text = topicKey ? `Default of the topic setting ${code(topicKey.name)}.` : texts.get(key.name);
     if (text === undefined) throw new Error(`${key.name} has no description in broker-key-texts.ts`);
     return [...keyCells(key), updates[key.updateMode], text];
@@ -64,6 +64,13 @@ ${brokerTable(all.filter(({ name }) => !own.has(name) && !ignored.has(name)))}
 ## Topic settings
 
 ${entityTable(topicKeys)}
+
+### Settings of Kafka 3
+
+Unless \`as.version\` is 4.0 or later, topics also accept these settings, and \`segment.bytes\` from 14. With an earlier
+\`as.version\`, \`message.timestamp.after.max.ms\` has no limit by default.
+
+${entityTable(removedTopicKeys)}
 
 ### Schema validation
 

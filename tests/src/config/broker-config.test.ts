@@ -39,7 +39,7 @@ test('errors have key, value and range', () => {
   });
   expect(errors).toEqual([
     'Invalid value many for configuration num.partitions: Not a number of type INT',
-    'Invalid value 10 for configuration log.segment.bytes: Value must be at least 1048576',
+    'Invalid value 10 for configuration log.segment.bytes: Value must be at least 14',
     'Invalid value maybe for configuration auto.create.topics.enable: Expected value to be either true or false',
     'Invalid value delete,shrink for configuration log.cleanup.policy: String must be one of: compact, delete',
     'Invalid value brotli for configuration compression.type: String must be one of: uncompressed, zstd, lz4, snappy, gzip, producer',

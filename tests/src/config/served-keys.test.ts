@@ -41,7 +41,9 @@ test('the list of served keys has those that the source reads', () => {
     }
   }
   const ofTopics = readFileSync('src/config/topic-config.ts', 'utf8');
-  const read1 = new Set([...ofTopics.matchAll(/(?:text|integer)\('([a-z.]+)'\)/g)].map(([, name]) => name!));
+  const read1 = new Set(
+    [...ofTopics.matchAll(/(?:text|integer|timestampLimit)\('([a-z.]+)'\)/g)].map(([, name]) => name!),
+  );
   for (const { name, synonym, fallbacks } of topicKeys.filter((key) => read1.has(key.name))) {
     for (const key of [synonym ?? name, ...fallbacks.map(([fallback]) => fallback)]) add(key);
   }

@@ -33,14 +33,11 @@ test('accepts the topic settings that known tools send', () => {
 
 test('refuses unknown keys, null and invalid values, with the key in the message', () => {
   expect(check({ 'no.such.key': '1' })).toBe('Unknown topic config name: no.such.key');
-  expect(check({ 'message.format.version': '2.8' })).toBe(
-    'Unknown topic config name: message.format.version',
-  );
   expect(check({ 'retention.ms': null })).toBe('Null value not supported for topic configs: retention.ms');
   expect(check({ 'retention.ms': '-2' })).toBe(
     'Invalid value -2 for configuration retention.ms: Value must be at least -1',
   );
-  expect(check({ 'segment.bytes': '1000' })).toContain('at least 1048576');
+  expect(check({ 'segment.bytes': '13' })).toContain('at least 14');
   expect(check({ 'min.cleanable.dirty.ratio': '1.5' })).toContain('no more than 1');
   expect(check({ 'remote.storage.enable': 'true' })).toContain('tiered storage is not supported');
   expect(check({ 'leader.replication.throttled.replicas': 'x' })).toContain('partition:broker pairs');
@@ -145,4 +142,16 @@ test('compaction lags are compared with what the broker has for those that a top
   expect(isTaken({ [minimum]: '1000', [maximum]: '2000' })).toBe(true);
   expect(isTaken({}, lags('5', '4'))).toBe(true);
   expect(isTaken({ 'retention.ms': '5' }, lags('5', '4'))).toBe(false);
+});
+
+test.each(['ms', 'minutes', 'hours'])('any negative log.retention.%s means no limit', (unit) => {
+  expect(
+    resolveTopicConfig(new Map(), defaultBrokerConfig({ [`log.retention.${unit}`]: '-5' })).retentionMs,
+  ).toBe(-1);
+});
+
+test('internal.segment.bytes replaces segment.bytes', () => {
+  const values = { 'internal.segment.bytes': '100', 'segment.bytes': '2000000' };
+  expect(check(values)).toBeNull();
+  expect(resolveTopicConfig(new Map(Object.entries(values)), broker).segmentSizeBytes).toBe(100);
 });

@@ -1,6 +1,7 @@
 /** The target assignment of a consumer group for its current epoch. */
 
 import type { BrokerConfig } from '../../../config/broker-config';
+import { consumerAssignors } from '../../../config/built-in-classes';
 import { listElements } from '../../../config/keys';
 import type { MachineRecord } from '../../../replicated/machine';
 import { logEvent } from '../../../telemetry/events';
@@ -20,17 +21,11 @@ import { targetEpochRecord, targetRecord } from './records';
  * cannot run here.
  */
 export function servedAssignors(config: BrokerConfig): readonly string[] {
-  const names = listElements(config.value('group.consumer.assignors')!)
-    .map((name) => classNames.get(name) ?? name)
-    .filter((name) => assignors.has(name));
+  const names = listElements(config.value('group.consumer.assignors')!).flatMap(
+    (name) => consumerAssignors.get(name) ?? [],
+  );
   return names.length === 0 ? ['uniform'] : names;
 }
-
-const KAFKA_CLASSES = 'org.apache.kafka.coordinator.group.assignor';
-const classNames: ReadonlyMap<string, string> = new Map([
-  [`${KAFKA_CLASSES}.UniformAssignor`, 'uniform'],
-  [`${KAFKA_CLASSES}.RangeAssignor`, 'range'],
-]);
 
 /** The assignor that most members request, else the broker's first. */
 export function assignorOf({ config }: GroupContext, members: ReadonlyMap<string, ConsumerMember>): string {

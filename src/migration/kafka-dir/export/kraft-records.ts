@@ -1,9 +1,14 @@
 /** The metadata log of an exported broker, in records that Kafka 3.9 and later read. */
+
 import { encodeMetadataRecord as encodeKafkaRecord } from '../../../../protocol';
+import { brokerKeys } from '../../../config/broker-config';
 import { ResourceType } from '../../../config/config-entry';
+import { removedKeys } from '../../../config/kafka-3-keys';
+import { checkValue } from '../../../config/keys';
 import { MIRROR_RESOURCE_TYPE, mirrorTopicKeys } from '../../../config/mirror-config';
 import { ownKeys } from '../../../config/own-keys';
 import { schemaValidationKeys } from '../../../config/schema-validation';
+import { topicKeyByName } from '../../../config/topic-keys';
 import { METADATA_VERSION } from '../../../metadata/features';
 import type { ClusterImage } from '../../../metadata/image';
 import { encodeMetadataRecord, type MetadataRecord } from '../../../metadata/records';
@@ -31,6 +36,12 @@ const isOwnKey = (name: string): boolean =>
   ownKeys.some(([own]) => own === name) ||
   [...schemaValidationKeys, ...mirrorTopicKeys].some((key) => key.name === name);
 
+/** Kafka 4 cannot load a value that only Kafka 3 accepts. */
+function isExported(name: string, value: string): boolean {
+  const key = topicKeyByName.get(name) ?? brokerKeys.get(name);
+  return !isOwnKey(name) && !removedKeys.has(name) && (key === undefined || checkValue(key, value) === null);
+}
+
 /** The values of the records, in units that must stay in one batch. */
 export function kraftRecords(
   { image, nextProducerId, nodeId, topics }: ExportedMetadata,
@@ -49,7 +60,7 @@ export function kraftRecords(
     }
     const isOfAllBrokers = resourceType === ResourceType.broker && resourceName === '';
     for (const [name, value] of configs) {
-      if (isOfAllBrokers && !isOwnKey(name))
+      if (isOfAllBrokers && isExported(name, value))
         general.push({ kind: 'resource-config', resourceType, resourceName, name, value });
       else skipped.add(name);
     }
@@ -60,7 +71,7 @@ export function kraftRecords(
   const ofTopics = topics.map(({ leaderEpochs, topic: { configs, id: topicId, name: topicName } }) => {
     const records: MetadataRecord[] = [{ kind: 'topic', name: topicName, topicId }];
     for (const [name, value] of configs) {
-      if (!isOwnKey(name)) records.push({ kind: 'topic-config', topicName, name, value });
+      if (isExported(name, value)) records.push({ kind: 'topic-config', topicName, name, value });
       else if (!isInternalTopicName(topicName)) skipped.add(name);
     }
     // As after a shutdown: the controller elects the broker when it registers.
@@ -78,7 +89,7 @@ export function kraftRecords(
   });
   if (skipped.size > 0) {
     warn(
-      `Skipping the settings that only Pyralog has, and those of single brokers, groups and client metrics: ${someOf([...skipped])}`,
+      `Skipping the settings that only Pyralog has or Kafka 4 rejects, and those of single brokers, groups and client metrics: ${someOf([...skipped])}`,
     );
   }
   return [...general.map((record) => [encodeMetadataRecord(record)]), ...ofTopics];

@@ -30,9 +30,9 @@ test('nodes may have any ports, and a node with 0 gets a free one', () => {
 });
 
 test('a lenient start returns warnings instead of failing', () => {
-  const line = '--ready-json --lenient --test-controls --override group.id=a --override log.segment.bytes=14';
+  const line = '--ready-json --lenient --test-controls --override group.id=a --override log.segment.bytes=10';
   expect(configsOf(line)[0]!.warnings).toEqual([
-    'log.segment.bytes=14 is out of range, so 1048576 is used.',
+    'log.segment.bytes=10 is out of range, so 1048576 is used.',
     'Unknown configuration key group.id is ignored.',
   ]);
 });

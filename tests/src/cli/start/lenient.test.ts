@@ -7,9 +7,9 @@ const load = (overrides: Readonly<Record<string, string>>) =>
 test.each([
   ['group.id', 'test', 'test', 'Unknown configuration key group.id is ignored'],
   ['num.io.threads', '2', '2', 'num.io.threads has no effect'],
-  ['log.segment.bytes', '1024', '1048576', 'log.segment.bytes=1024 is out of range, so 1048576 is used'],
+  ['log.segment.bytes', '10', '1048576', 'log.segment.bytes=10 is out of range, so 1048576 is used'],
   ['compression.lz4.level', '99', '17', 'so 17 is used'],
-  ['log.retention.ms', '-2', null, 'log.retention.ms is ignored. Invalid value -2'],
+  ['log.retention.ms', '0', null, 'log.retention.ms is ignored. Invalid value 0'],
   ['compression.type', 'none', 'producer', 'compression.type is ignored'],
   ['inter.broker.listener.name', 'EXTERNAL', null, 'inter.broker.listener.name is ignored'],
   ['advertised.listeners', 'SSL://localhost:1', null, 'advertised.listeners is ignored'],

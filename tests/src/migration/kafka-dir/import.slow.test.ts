@@ -161,7 +161,7 @@ test("the first start imports Kafka's data, later ones keep it, and an export ha
     { config: AUTHORIZER },
   );
   const log = lines.join('\n');
-  expect(log).toContain('Skipping the setting message.format.version of topic plain');
+  expect(log).toContain('Skipping the setting confluent.tier.enable of topic plain');
   expect(log).toContain('Group g had committed offset 99 of compacted-0, which ends at 30');
   expect(log).toMatch(
     /Imported 4 topics with 4 partitions .*, 1 group, 1 ACL, 1 SCRAM credential, 1 quota\./,

@@ -102,7 +102,7 @@ test('a broker keeps its records, offsets and settings, and both directions repo
     /of empty-0, which ends at 40/,
     /of compacted-0, which ends at 30/,
     /^Kafka had 1 ACL,/,
-    /message.format.version/,
+    /confluent.tier.enable/,
   );
 
   const result = await exported(dataDirectory);

@@ -178,7 +178,7 @@ const [BEGIN, ABORT] = [23, 25].map((type) => Buffer.from([1, type, 0, 0]));
 /** One broker with a log start inside a batch, gaps, and transactions and group offsets in every state. */
 export const sampleBroker = (moreRecords: readonly Buffer[] = []): Files => ({
   ...kraftNode([
-    ...topicRecords('plain', { 'retention.ms': '-1', 'message.format.version': '3.0' }),
+    ...topicRecords('plain', { 'retention.ms': '-1', 'confluent.tier.enable': 'false' }),
     ...topicRecords('compacted', { 'cleanup.policy': 'compact' }),
     ...['txn', 'empty', 'deleted', '__consumer_offsets', '__transaction_state'].flatMap((name) =>
       topicRecords(name),

@@ -1,0 +1,75 @@
+/**
+ * The settings that Kafka 4 has removed or changed. As with API versions, those of Kafka 3.9 are accepted unless
+ * `as.version` is 4.0 or later. Its defaults apply only if `as.version` names an earlier release.
+ */
+import type { BrokerKeyRow, ConfigKey } from './keys';
+
+const MAX_LONG = '9223372036854775807';
+
+/** Removed topic keys. Each has a broker key with the prefix `log.`. */
+export const removedTopicRows = [
+  [
+    'message.downconversion.enable',
+    'BOOLEAN',
+    'true',
+    '',
+    'Whether consumers of record formats 0 and 1 are served.',
+  ],
+  [
+    'message.format.version',
+    'STRING',
+    '3.0-IV1',
+    '',
+    'No effect, as in Kafka 3: records are stored in format 2.',
+  ],
+  [
+    'message.timestamp.difference.max.ms',
+    'LONG',
+    MAX_LONG,
+    '[0,...]',
+    'The value of message.timestamp.before.max.ms and message.timestamp.after.max.ms where they are not set.',
+  ],
+] as const;
+
+export const removedBrokerRows = removedTopicRows.map(
+  ([name, type, defaultValue, validValues]): BrokerKeyRow => [
+    `log.${name}`,
+    type,
+    defaultValue,
+    validValues,
+    'cluster-wide',
+  ],
+);
+
+export const removedKeys: ReadonlySet<string> = new Set(
+  [...removedTopicRows, ...removedBrokerRows].map(([name]) => name),
+);
+
+const widerRanges: ReadonlyMap<string, string> = new Map([
+  ['segment.bytes', '[14,...]'],
+  ['log.segment.bytes', '[14,...]'],
+]);
+
+const earlierDefaults: ReadonlyMap<string, string> = new Map([
+  ['log.message.timestamp.after.max.ms', MAX_LONG],
+]);
+
+/** The value of `as.version`. */
+type AsVersion = string | null | undefined;
+
+export const isBeforeKafka4 = (release: AsVersion): boolean => Number.parseInt(release ?? '', 10) < 4;
+
+/** The key with the values that the release accepts; undefined if the release does not know it. */
+export function keyInRelease<Key extends ConfigKey>(
+  key: Key | undefined,
+  release: AsVersion,
+): Key | undefined {
+  if (key === undefined) return undefined;
+  if (release && !isBeforeKafka4(release)) return removedKeys.has(key.name) ? undefined : key;
+  const validValues = widerRanges.get(key.name);
+  return validValues === undefined ? key : { ...key, validValues };
+}
+
+/** undefined if the broker key has the default of Kafka 4. */
+export const defaultInRelease = (name: string, release: AsVersion): string | undefined =>
+  earlierDefaults.has(name) && isBeforeKafka4(release) ? earlierDefaults.get(name) : undefined;

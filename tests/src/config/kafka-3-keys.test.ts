@@ -1,0 +1,60 @@
+import { defaultBrokerConfig } from '../../../src/config/broker-config';
+import { checkDynamicSettings } from '../../../src/config/dynamic-broker-keys';
+import {
+  checkTopicConfigs,
+  describeTopicConfigs,
+  resolveTopicConfig,
+} from '../../../src/config/topic-config';
+
+type Settings = Record<string, string>;
+
+const releases: readonly Settings[] = [{}, { 'as.version': '3.9' }, { 'as.version': '4.0' }];
+const brokers = releases.map((release) => defaultBrokerConfig(release));
+const UNLIMITED = Number.MAX_SAFE_INTEGER;
+
+test.each([
+  ['message.timestamp.difference.max.ms', '1000'],
+  ['message.format.version', '2.8-IV1'],
+  ['message.downconversion.enable', 'false'],
+  ['segment.bytes', '14'],
+])('%s=%s is accepted unless as.version is 4.0 or later', (name, value) => {
+  expect(brokers.map((broker) => checkTopicConfigs([{ name, value }], broker))).toEqual([
+    null,
+    null,
+    expect.stringContaining(name),
+  ]);
+  expect(describeTopicConfigs(new Map([[name, value]]), brokers[0]!)).toContainEqual(
+    expect.objectContaining({ name, value }),
+  );
+});
+
+test("the same holds for the broker's default, in the file and at run time", () => {
+  const small = { 'log.segment.bytes': '1024' };
+  expect(resolveTopicConfig(new Map(), defaultBrokerConfig(small)).segmentSizeBytes).toBe(1024);
+  expect(() => defaultBrokerConfig({ ...small, 'as.version': '4.0' })).toThrow('at least 1048576');
+  const layers = { broker: new Map(), cluster: new Map(Object.entries(small)) };
+  expect(brokers.map((broker) => checkDynamicSettings(layers, 'cluster', broker) === null)).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});
+
+test('only an earlier release describes removed settings that are not set', () => {
+  const described = brokers.map((broker) =>
+    describeTopicConfigs(new Map(), broker).some(({ name }) => name === 'message.format.version'),
+  );
+  expect(described).toEqual([false, true, false]);
+});
+
+test.each<[Settings, Settings, number[]]>([
+  [{}, {}, [UNLIMITED, 3_600_000]],
+  [{ 'as.version': '3.9' }, {}, [UNLIMITED, UNLIMITED]],
+  [{}, { 'message.timestamp.difference.max.ms': '5' }, [5, 5]],
+  [{ 'log.message.timestamp.difference.max.ms': '5' }, { 'message.timestamp.after.max.ms': '7' }, [5, 7]],
+  [{ 'log.message.timestamp.before.max.ms': '7' }, { 'message.timestamp.difference.max.ms': '5' }, [7, 5]],
+  [{ 'log.message.timestamp.difference.max.ms': '5', 'as.version': '4.0' }, {}, [UNLIMITED, 3_600_000]],
+])('a broker with %j and a topic with %j limit timestamps to %j', (broker, topic, limits) => {
+  const config = resolveTopicConfig(new Map(Object.entries(topic)), defaultBrokerConfig(broker));
+  expect([config.timestampBeforeMaxMs, config.timestampAfterMaxMs]).toEqual(limits);
+});
