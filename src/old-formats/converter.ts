@@ -47,13 +47,20 @@ export interface OldFetch {
  */
 type Fetched = (outcome: FetchOutcome, offset: number, storedSizeBytes?: number) => void;
 
+/** Conversions that have not started. */
+type Queue = (() => void)[];
+
+/** Up to this size, a Produce request without compression is converted beside the running conversion. */
+const SMALL_REQUEST_BYTES = 16 << 10;
+
 export class RecordConverter {
   readonly #host: Host;
   readonly #logger: Logger;
   readonly #memory: MemoryTable;
   #heldBytes = 0;
-  /** The first one is running. */
-  readonly #queue: (() => void)[] = [];
+  readonly #producers: Queue = [];
+  readonly #consumers: Queue = [];
+  #isRunning = false;
 
   constructor(broker: { readonly host: Host; readonly logger: Logger; readonly memory: MemoryBudget }) {
     this.#host = broker.host;
@@ -72,7 +79,8 @@ export class RecordConverter {
     const release = (): void => {
       this.#heldBytes -= held.bytes;
     };
-    this.#run(this.#convertTopics(topics, find, results, held), (topicData, error) => {
+    const queue = isSmallAndPlain(topics) ? null : this.#producers;
+    this.#run(queue, this.#convertTopics(topics, find, results, held), (topicData, error) => {
       if (topicData !== null) return done({ topicData, results, release });
       this.#logger.error({ error: String(error) }, 'Could not convert a message set');
       for (const { partitionData } of topics)
@@ -137,9 +145,10 @@ export class RecordConverter {
     const isOwnLimit = sizeBytesMax > 0 && sizeBytesMax === partitionMaxBytes;
     const atLeastOne = read.atLeastOne || (apiVersion < 3 && isOwnLimit);
     partition.fetch({ ...read, atLeastOne }, (stored) => {
-      if (stored.errorCode === ErrorCode.NONE && partition.config!.compressionType === 'zstd') {
+      const errorCode = stored.errorCode === ErrorCode.NONE ? checkTopic(partition) : ErrorCode.NONE;
+      if (errorCode !== ErrorCode.NONE) {
         stored.release();
-        done(failed(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE), read.offset);
+        done(failed(errorCode), read.offset);
       } else if (stored.sizeBytes === 0) done(stored, read.offset);
       else this.#convertStored(partition, request, stored, done);
     });
@@ -155,7 +164,8 @@ export class RecordConverter {
       isLimitHard,
       decompressedSizeBytesMax: partition.config!.maxDecompressedBatchSizeBytes,
     } as const;
-    this.#run(downConvert(stored.buffers, conversion, this.#host.codecs), (result, error) => {
+    const steps = downConvert(stored.buffers, conversion, this.#host.codecs);
+    this.#run(this.#consumers, steps, (result, error) => {
       stored.release();
       if (result === null) return done(this.#notConverted(partition, read.offset, error), read.offset);
       if (result.sizeBytes === 0 && result.isAtZstd)
@@ -182,11 +192,22 @@ export class RecordConverter {
     return failed(isTooLarge ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.CORRUPT_MESSAGE);
   }
 
-  /** Runs the steps after all earlier conversions, one in each turn. The result is null if a step has thrown. */
-  #run<Result>(steps: Generator<Step, Result>, done: (result: Result | null, error: unknown) => void): void {
+  /** Producers and consumers take turns, so that neither waits for the backlog of the other. */
+  #startNext(previous: Queue): void {
+    const other = previous === this.#producers ? this.#consumers : this.#producers;
+    const next = other.shift() ?? previous.shift();
+    this.#isRunning = next !== undefined;
+    if (next !== undefined) this.#host.endOfTurn(next);
+  }
+
+  /** Runs the steps, one in each turn, after the earlier conversions of `queue`. The result is null if a step has thrown. */
+  #run<Result>(
+    queue: Queue | null,
+    steps: Generator<Step, Result>,
+    done: (result: Result | null, error: unknown) => void,
+  ): void {
     const finish = (result: Result | null, error: unknown): void => {
-      this.#queue.shift();
-      if (this.#queue.length > 0) this.#host.endOfTurn(this.#queue[0]!);
+      if (queue !== null) this.#startNext(queue);
       done(result, error);
     };
     const advance = (): void => {
@@ -200,8 +221,25 @@ export class RecordConverter {
       else if (step.value === undefined) this.#host.endOfTurn(advance);
       else step.value(advance);
     };
-    if (this.#queue.push(advance) === 1) this.#host.endOfTurn(advance);
+    if (queue === null) return this.#host.endOfTurn(advance);
+    queue.push(advance);
+    if (!this.#isRunning) this.#startNext(queue);
   }
+}
+
+/** Only the first message of a set is ever decompressed. Its codec is in the attributes, which follow the magic. */
+function isSmallAndPlain(topics: Topics): boolean {
+  const sets = topics.flatMap(({ partitionData }) => partitionData.flatMap(({ records }) => records ?? []));
+  return (
+    sets.reduce((sum, { length }) => sum + length, 0) <= SMALL_REQUEST_BYTES &&
+    sets.every((set) => set[MAGIC_AT + 1] === 0)
+  );
+}
+
+/** The error for every old consumer of the topic, or NONE. */
+function checkTopic({ config }: Partition): ErrorCode {
+  if (config!.compressionType === 'zstd') return ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;
+  return config!.allowsDownConversion ? ErrorCode.NONE : ErrorCode.UNSUPPORTED_VERSION;
 }
 
 const failed = (errorCode: ErrorCode): FetchOutcome => ({

@@ -1,4 +1,5 @@
 // Old clients against a whole broker. `npm run differential -- --release 3.9` compares the details with Kafka.
+
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
@@ -12,6 +13,7 @@ import {
 import { CompressionCode } from '../../../protocol/batch';
 import type { RequestContext } from '../../../src/handlers/handler';
 import { reportClients } from '../../../src/handlers/report-clients';
+import { RecordConverter } from '../../../src/old-formats/converter';
 import { downConvert } from '../../../src/old-formats/down-convert';
 import { ClusterWorld } from '../../support/cluster-world';
 import { decodeReply, elapse, elapseUntil } from '../../support/memory-client';
@@ -220,4 +222,43 @@ test.each([
   const broker = await start();
   expect(errorName((await produceTo(broker, topic, records, { version: 2 })).errorCode)).toBe(error);
   expect(texts((await fetchFrom(broker, 't', 0)).records)).toEqual(stored);
+});
+
+test('message.downconversion.enable=false rejects old consumers only', async () => {
+  const broker = await start({}, { 'message.downconversion.enable': 'false' });
+  expect(await produceOld(broker, setOf(1, none, ['a']))).toBe('NONE');
+  expect(errorName((await fetchFrom(broker, 't', 0, { version: 3 })).errorCode)).toBe('UNSUPPORTED_VERSION');
+  expect(texts((await fetchFrom(broker, 't', 0, { version: 4 })).records)).toEqual(['0:a']);
+});
+
+test.each([
+  ['plain', none, 0],
+  ['compressed', gzip, 1],
+])('a small %s set does not wait for the backlog of old consumers', async (_, codec, fetchesBefore) => {
+  const broker = await start();
+  await produceOld(broker, setOf(1, none, new Array(10_000).fill('a')));
+  const { metadata, partitions } = broker.broker.services;
+  const partition = partitions.get(metadata.image.topicsByName.get('t')!.id, 0)!;
+  const converter = new RecordConverter(broker.broker.services);
+  const order: string[] = [];
+  const read = {
+    offset: 0,
+    sizeBytesMax: 1 << 20,
+    atLeastOne: true,
+    isolation: 'read_uncommitted',
+    currentLeaderEpoch: -1,
+    lastFetchedEpoch: -1,
+  } as const;
+  for (let count = 0; count < 4; count++)
+    converter.fetch(partition, { read, apiVersion: 3, partitionMaxBytes: 1 << 20 }, () =>
+      order.push('fetch'),
+    );
+  const topics = [{ name: 't', topicId: '', partitionData: [{ index: 0, records: setOf(1, codec, ['b']) }] }];
+  converter.convertProduce(
+    topics,
+    () => partition,
+    () => order.push('produce'),
+  );
+  await elapseUntil(broker.world, () => order.length === 5);
+  expect(order.indexOf('produce')).toBe(fetchesBefore);
 });
