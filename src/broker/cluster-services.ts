@@ -22,6 +22,7 @@ import type { BrokerCounters } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
 import { isOutdated } from '../telemetry/unfit-reasons';
 import type { BrokerCluster } from './cluster';
+import { ControllerSettings } from './controller-settings';
 import type { HostedTopics } from './hosted-topics';
 import { Balancer } from './moves/balancer';
 import { FreeSpace } from './moves/free-space';
@@ -44,6 +45,7 @@ export interface ClusterServicesOptions {
   /** Disconnects the clients whose requests wait for the start of this broker. */
   readonly closeWaitingClients: () => void;
   readonly onPeerDiskFull: () => void;
+  readonly onControllerSettings: () => void;
   readonly metadata: () => BrokerMetadata;
   readonly isController: () => boolean;
   readonly topics: HostedTopics;
@@ -69,7 +71,13 @@ const FAREWELL_MS_MAX = 250;
  */
 const HAND_OVER_MS_MAX = 3_000;
 
+const balanceIntervalMs = (config: BrokerConfig): number | null =>
+  config.bool('auto.leader.rebalance.enable')
+    ? 1000 * config.int('leader.imbalance.check.interval.seconds')
+    : null;
+
 export class ClusterServices {
+  readonly controllerSettings: ControllerSettings;
   readonly link: MetadataLink;
   readonly reassignmentReporter: ReassignmentReporter;
   readonly throttle: Throttle;
@@ -110,7 +118,12 @@ export class ClusterServices {
       fence: (brokerId, incarnation) =>
         metadata().fence({ brokerId, incarnation }, FAREWELL_MS_MAX, () => {}),
     });
-    const isBalanced = config.bool('auto.leader.rebalance.enable');
+    this.controllerSettings = new ControllerSettings({
+      config,
+      peers,
+      controllerId: () => metadata().controllerId,
+      onChanged: options.onControllerSettings,
+    });
     this.#transfers = new Transfers(host.monotonic);
     this.#succession = new Succession({
       nodeId: config.nodeId,
@@ -124,7 +137,7 @@ export class ClusterServices {
       registry,
       transfers: this.#transfers,
       clock: host.monotonic,
-      balanceIntervalMs: isBalanced ? 1000 * config.int('leader.imbalance.check.interval.seconds') : null,
+      balanceIntervalMs: balanceIntervalMs(config),
     });
     this.reassignmentReporter = new ReassignmentReporter({
       fitness,
@@ -184,6 +197,7 @@ export class ClusterServices {
     cluster.listen({
       onPeerUp: (peer) => {
         this.link.onPeerUp(peer);
+        this.controllerSettings.onPeerUp(peer.nodeId);
         // This broker may have been removed meanwhile: then the metadata log is not sent to it.
         this.#registerAgain();
       },
@@ -214,6 +228,11 @@ export class ClusterServices {
     });
   }
 
+  onSettingsChanged(): void {
+    this.balancer.hurry();
+    this.#leaderships.setBalanceInterval(balanceIntervalMs(this.#options.config));
+  }
+
   /** See `Metadata`. An unfit broker stays listed while it leads a partition, even if it is fenced. */
   isOffline(nodeId: number): boolean {
     const { fitness, metadata } = this.#options;
@@ -228,6 +247,7 @@ export class ClusterServices {
   #onFitnessChecked(): void {
     const { fitness, leaders, metadata, registry } = this.#options;
     this.link.onChecked();
+    this.controllerSettings.refresh();
     if (fitness.isOutdated) this.#options.closeWaitingClients();
     const unfitIds = [...metadata().image.nodes.keys()].filter((id) => fitness.reasonOf(id) !== null);
     const hasFitBroker = fitness.reason === null || fitness.fitBrokerId >= 0;

@@ -160,6 +160,7 @@ export class MetadataParts {
       clusterParts.linkAccess.onAclsLoaded();
       await this.clusterServices?.whenFounded();
       await clusterParts.cluster.whenLinksSettled();
+      await new Promise<void>((resolve) => this.clusterServices!.controllerSettings.load(resolve));
       // The image is complete only now.
       this.#applyFirstBrokerSettings(clusterParts.cluster, closeClients);
     }
@@ -218,6 +219,9 @@ export class MetadataParts {
       leaders: this.#leaders,
       metadata: () => this.metadata,
       fitness,
+      onControllerSettings: () => {
+        if (this.#isFollowing) this.#applyChangedBrokerSettings();
+      },
       onPeerDiskFull: () => housekeeping.hurry(),
       closeWaitingClients: this.#options.closeWaitingClients,
       isController: () => this.#runtime.isReady,
@@ -337,7 +341,7 @@ export class MetadataParts {
     const before = defaults();
     this.#applyBrokerSettings();
     this.#options.security.tls.reload();
-    this.clusterServices?.balancer.hurry();
+    this.clusterServices?.onSettingsChanged();
     // Changed defaults affect all topics that do not set them.
     if (defaults() !== before) this.#topics.configureAll();
   }
@@ -347,7 +351,10 @@ export class MetadataParts {
     const { committedImage } = this.machine;
     const problems = live.apply({
       broker: configsOf(committedImage, ResourceType.broker, String(config.nodeId)),
-      cluster: configsOf(committedImage, ResourceType.broker, ''),
+      cluster: new Map([
+        ...(this.clusterServices?.controllerSettings.values ?? []),
+        ...configsOf(committedImage, ResourceType.broker, ''),
+      ]),
     });
     for (const problem of problems) {
       levels

@@ -7,6 +7,7 @@ import {
 } from '../../protocol';
 import { automaticTopic } from '../metadata/internal-topics';
 import type { CreatedTopic, TopicImage } from '../metadata/types';
+import { logEvent } from '../telemetry/events';
 import { clusterOperations, topicOperations } from './authorized-operations';
 import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
@@ -20,6 +21,7 @@ type Requested = NonNullable<MetadataRequest['topics']>[number];
 
 /** How long the response waits for a topic that the request creates. The topic is created even if this runs out. */
 const autoCreateTimeoutMs = 5_000;
+const WARNING_INTERVAL_MS = 10_000;
 
 /**
  * Metadata: v0-13.
@@ -119,9 +121,19 @@ function create(
     { topics, validateOnly: false, timeoutMs: autoCreateTimeoutMs, isAutomatic: true, origin },
     (results) => {
       const failures = results.filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
+      if (failures.length > 0) logFailure(failures[0]!, context);
       done(new Map(failures.map((result) => [result.name, result])));
     },
   );
+}
+
+/** The response has no field for the reason. Clients retry quickly, so the line is not repeated each time. */
+function logFailure({ errorMessage, name }: CreatedTopic, { broker }: RequestContext): void {
+  const nowMs = broker.host.monotonic.nowMs();
+  const isDue = nowMs >= (broker.nextCreationWarningMs ?? nowMs);
+  if (isDue) broker.nextCreationWarningMs = nowMs + WARNING_INTERVAL_MS;
+  const message = `Topic '${name}' could not be created automatically: ${errorMessage}`;
+  logEvent(broker.logger, isDue ? 'warn' : 'debug', { kind: 'broker', topic: name }, message);
 }
 
 function respondToRequested(
@@ -154,11 +166,10 @@ function respondToRequested(
 function missingCode(name: string, failure: CreatedTopic | undefined, { broker }: RequestContext): number {
   if (topicNameProblem(name) !== null) return ErrorCode.INVALID_TOPIC_EXCEPTION;
   if (broker.fitness.isOutdated) return ErrorCode.LEADER_NOT_AVAILABLE;
-  // The topic may still be created: UNKNOWN_TOPIC_OR_PARTITION makes the client retry.
-  const mayFollow: readonly ErrorCode[] = [ErrorCode.REQUEST_TIMED_OUT, ErrorCode.THROTTLING_QUOTA_EXCEEDED];
-  return failure === undefined || mayFollow.includes(failure.errorCode)
-    ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-    : failure.errorCode;
+  // As in Kafka, the client retries whatever the cause: more brokers may start. Only a limit is reported to it.
+  const isAtLimit =
+    failure?.errorCode === ErrorCode.POLICY_VIOLATION || failure?.errorCode === ErrorCode.KAFKA_STORAGE_ERROR;
+  return isAtLimit ? failure.errorCode : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 function failed(name: string | null, topicId: string, errorCode: number): TopicResponse {

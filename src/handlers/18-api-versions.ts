@@ -8,7 +8,8 @@ import {
 import { servedFeatures } from '../metadata/features';
 import type { Handler, RequestContext } from './handler';
 import { type Release, releaseOf, type VersionRange } from './releases';
-import { servedKeys } from './served-keys';
+import { controllerKeys, servedKeys } from './served-keys';
+import { isAtController } from './voters';
 
 type Response = InputOf<typeof ApiVersionsResponse>;
 
@@ -17,7 +18,7 @@ const softwareName = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 /**
  * ApiVersions: v0-5.
  *
- * Behaviour: lists exactly the APIs that this broker supports. A request above v5 gets UNSUPPORTED_VERSION in
+ * Behaviour: lists exactly the APIs that this listener supports. A request above v5 gets UNSUPPORTED_VERSION in
  * a v0 response that lists only ApiVersions, so that the client can retry with a lower version. A malformed
  * client software name or version is INVALID_REQUEST.
  * Versions: v3 flexible (except the response header), features; v4 also features whose lowest level is 0; v5
@@ -45,7 +46,9 @@ export const apiVersions: Handler<ApiVersionsRequest, Response> = {
     return {
       response: {
         errorCode: ErrorCode.NONE,
-        apiKeys: servedKeys.flatMap((apiKey) => advertised(apiKey, release)),
+        apiKeys: (isAtController(context) ? controllerKeys : servedKeys).flatMap((apiKey) =>
+          advertised(apiKey, release),
+        ),
         supportedFeatures: byName(
           servedFeatures
             .filter(({ isOnDemand, name }) => !isOnDemand || features.has(name))

@@ -9,7 +9,7 @@ import { METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import type { QuorumImage } from '../metadata/types';
 import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
-import { controllerAddress, isAtController } from './voters';
+import { controllerAddress } from './voters';
 
 type Response = InputOf<typeof DescribeQuorumResponse>;
 type PartitionResponse = Response['topics'][number]['partitions'][number];
@@ -75,7 +75,7 @@ function refused(request: DescribeQuorumRequest, errorCode: number, errorMessage
 }
 
 function describe(quorum: QuorumImage, context: RequestContext): Response {
-  const { advertisedEndpoint, host, metadata } = context.broker;
+  const { host, metadata } = context.broker;
   const nowMs = host.brokerTime.nowMs();
   const { highWatermark, leaderEpoch, leaderId, replicas } = quorum;
   const states = replicas.map(({ endOffset, incarnation, isConnected, nodeId }) => ({
@@ -86,13 +86,9 @@ function describe(quorum: QuorumImage, context: RequestContext): Response {
     lastFetchTimestamp: isConnected ? nowMs : -1,
     lastCaughtUpTimestamp: isConnected && endOffset >= highWatermark ? nowMs : -1,
   }));
-  const nodes = replicas.map(({ nodeId }) => {
-    const endpoint = isAtController(context)
-      ? controllerAddress(nodeId, context)
-      : advertisedEndpoint(nodeId, context.connection);
-    const listeners = endpoint === null ? [] : [{ name: context.connection.listenerName, ...endpoint }];
-    return { nodeId, listeners };
-  });
+  const nodes = replicas
+    .filter(({ isVoter }) => isVoter)
+    .map(({ nodeId }) => ({ nodeId, listeners: listenersOf(nodeId, context) }));
   return {
     errorCode: ErrorCode.NONE,
     errorMessage: '',
@@ -115,4 +111,14 @@ function describe(quorum: QuorumImage, context: RequestContext): Response {
     ],
     nodes,
   };
+}
+
+/** A voter without a controller listener is shown with the listener that received the request. */
+function listenersOf(nodeId: number, context: RequestContext) {
+  const { broker, connection } = context;
+  const { cluster } = broker.config;
+  const address = cluster === null ? null : controllerAddress(nodeId, context);
+  if (address !== null) return [{ name: cluster!.links.name, ...address }];
+  const endpoint = broker.advertisedEndpoint(nodeId, connection);
+  return endpoint === null ? [] : [{ name: connection.listenerName, ...endpoint }];
 }

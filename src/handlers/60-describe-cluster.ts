@@ -20,7 +20,7 @@ const controllerEndpoints = 2;
  *
  * Behaviour: lists the brokers that have the client's listener. On a controller's listener a request for
  * controller endpoints gets the voters and the nodes with `process.roles=controller`, which
- * `--bootstrap-controller` of Kafka's tools needs; elsewhere it gets MISMATCHED_ENDPOINT_TYPE. An unknown type is
+ * `--bootstrap-controller` of Kafka's tools needs. The other kind of listener returns MISMATCHED_ENDPOINT_TYPE. An unknown type is
  * UNSUPPORTED_ENDPOINT_TYPE. A tagged field of Pyralog's own requests a report for `explain` or the console.
  * Versions: v1 endpoint type; v2 fenced brokers.
  */
@@ -35,10 +35,11 @@ export const describeCluster: Handler<DescribeClusterRequest, Response> = {
       });
       return { response: report(reportQuery, context).then(respond) };
     }
-    if (endpointType === controllerEndpoints && !isAtController(context)) {
-      return {
-        response: describeCluster.errorResponse(request, ErrorCode.MISMATCHED_ENDPOINT_TYPE, context),
-      };
+    if (endpointType === (isAtController(context) ? brokerEndpoints : controllerEndpoints)) {
+      const errorCode =
+        context.header.apiVersion === 0 ? ErrorCode.INVALID_REQUEST : ErrorCode.MISMATCHED_ENDPOINT_TYPE;
+      const errorMessage = endpointMessage(ErrorCode.MISMATCHED_ENDPOINT_TYPE, endpointType);
+      return { response: { ...describeCluster.errorResponse(request, errorCode, context), errorMessage } };
     }
     if (endpointType !== brokerEndpoints && endpointType !== controllerEndpoints) {
       return {
@@ -95,8 +96,10 @@ function controllersOf(context: RequestContext): Nodes {
 }
 
 function endpointMessage(errorCode: number, endpointType: number): string | null {
+  const [reached, wanted] =
+    endpointType === brokerEndpoints ? ['CONTROLLER', 'BROKER'] : ['BROKER', 'CONTROLLER'];
   if (errorCode === ErrorCode.MISMATCHED_ENDPOINT_TYPE)
-    return 'The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type CONTROLLER';
+    return `The request was sent to an endpoint of type ${reached}, but we wanted an endpoint of type ${wanted}`;
   if (errorCode === ErrorCode.UNSUPPORTED_ENDPOINT_TYPE) return `Unsupported endpoint type ${endpointType}`;
   return null;
 }

@@ -12,7 +12,7 @@ import { delayed } from './delayed';
 import type { BrokerServices } from './handler';
 
 /**
- * Sends the changes to the controller, except for TLS settings that do not work. Only this broker can try those: the
+ * Sends the changes to the controller, except for broker settings that do not work. Only this broker can check those: the
  * controller does not have its files.
  */
 export function alterSettings(
@@ -22,21 +22,24 @@ export function alterSettings(
   isForAllNodes = false,
 ): Promise<readonly Result[]> {
   const { config, metadata, nodeId, security } = broker;
-  const { accepted, settings } = previewBrokerSettings(metadata.image, resources, nodeId, config);
+  const { results: checked, settings } = previewBrokerSettings(metadata.image, resources, nodeId, config);
+  const accepted = resources.filter((resource) => checked.get(resource)?.errorCode === ErrorCode.NONE);
   const affecting = new Set(accepted.filter((resource) => mayAffectTls(resource, broker)));
   const problem = affecting.size === 0 ? null : security.tls.check(withDynamicSettings(config, settings));
-  const isRejected = (resource: AlteredResource): boolean => problem !== null && affecting.has(resource);
-  const forwarded = resources.filter((resource) => !isRejected(resource));
+  const rejected = new Map(
+    isForAllNodes ? [] : [...checked].filter(([, { errorCode }]) => errorCode !== ErrorCode.NONE),
+  );
+  if (problem !== null)
+    for (const resource of affecting) rejected.set(resource, refused(ErrorCode.INVALID_REQUEST, problem));
+  const forwarded = resources.filter((resource) => !rejected.has(resource));
   return delayed((respond) => {
     metadata.alterConfigs(
-      { resources: forwarded, validateOnly, isForAllNodes },
+      { resources: forwarded, validateOnly, isForAllNodes, isCheckedByBroker: !isForAllNodes },
       respond((results) => {
         // As in Kafka, setting a location to the value that it has reloads the file.
         if (affecting.size > 0 && problem === null && !validateOnly) security.tls.reload();
         const remaining = results.values();
-        return resources.map((resource) =>
-          isRejected(resource) ? refused(ErrorCode.INVALID_REQUEST, problem!) : remaining.next().value!,
-        );
+        return resources.map((resource) => rejected.get(resource) ?? remaining.next().value!);
       }),
     );
   });

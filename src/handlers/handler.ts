@@ -77,6 +77,8 @@ export interface BrokerServices {
   httpMemory?: object;
   /** Set by the first request that needs it: see `converterOf`. */
   converter?: RecordConverter;
+  /** Until this monotonic time, Metadata logs no further warning about a topic that it could not create. */
+  nextCreationWarningMs?: number;
   readonly metadata: Metadata;
   readonly partitions: Partitions;
   /** The problems of all partitions of the cluster, null for a healthy one; `refresh` asks the other brokers first. */

@@ -1,6 +1,7 @@
 /** Shared by the handlers for metadata quorum voters. */
 
 import { ErrorCode, hostForClient, type RemoveRaftVoterRequest, zeroUuid } from '../../protocol';
+import { namedHost } from '../config/listeners';
 import { type BrokerAddress, PEER_LISTENER } from '../config/quorum';
 import { refused } from '../metadata/api-error';
 import type { Result, VoterChange } from '../metadata/types';
@@ -12,15 +13,23 @@ export const isAtController = ({ broker, connection }: RequestContext): boolean 
   connection.listenerName === PEER_LISTENER &&
   broker.config.listeners.every(({ name }) => name !== PEER_LISTENER);
 
-/** The controller listener address of a node, for a tool connected to a controller listener; null if it has none. */
+/** The address of a node's controller listener; null if it has none. */
 export function controllerAddress(
   nodeId: number,
-  { broker, connection }: RequestContext,
+  { broker, connection: { localAddress, localPort } }: RequestContext,
 ): BrokerAddress | null {
-  if (nodeId === broker.nodeId) return { host: connection.localAddress, port: connection.localPort };
-  const configured = broker.config.cluster?.voters.find((voter) => voter.nodeId === nodeId);
-  if (configured === undefined) return broker.advertisedEndpoint(nodeId, connection);
-  return { host: hostForClient(configured.host, connection.localAddress), port: configured.port };
+  const { cluster } = broker.config;
+  const ownHost = cluster?.advertisedPeer?.host ?? namedHost(cluster?.peerListener?.host ?? '');
+  if (nodeId === broker.nodeId) {
+    const { endpoints = [] } = broker.metadata.image.nodes.get(nodeId) ?? {};
+    const own = endpoints.find(({ listenerName }) => listenerName === PEER_LISTENER);
+    if (own !== undefined) return { host: ownHost || localAddress, port: own.port };
+  }
+  const voter = cluster?.voters.find((one) => one.nodeId === nodeId);
+  if (voter === undefined)
+    return broker.advertisedEndpoint(nodeId, { listenerName: PEER_LISTENER, localAddress, localPort });
+  // Only a listener on all addresses can be reached at another one than the configured one.
+  return { host: ownHost === '' ? hostForClient(voter.host, localAddress) : voter.host, port: voter.port };
 }
 
 export async function changeVoter(

@@ -1,5 +1,5 @@
 /** Topics that the broker creates for itself, as Kafka does, with their own partition counts and settings. */
-import type { BrokerConfig } from '../config/broker-config';
+import type { BrokerConfig, IntegerKey } from '../config/broker-config';
 import { SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from './schemas-topic';
 import type { CreatableTopic } from './types';
 
@@ -98,6 +98,16 @@ export function automaticTopic(name: string, config: BrokerConfig): CreatableTop
         ],
       };
     default:
-      return { name, numPartitions: -1, replicationFactor: -1, assignments: null, configs: [] };
+      return {
+        name,
+        numPartitions: ownCount('num.partitions', config),
+        replicationFactor: ownCount('default.replication.factor', config),
+        assignments: null,
+        configs: [],
+      };
   }
 }
+
+/** -1, which selects the controller's value, unless the user has set the key for this broker. */
+const ownCount = (key: IntegerKey, config: BrokerConfig): number =>
+  config.isSet(key) && !config.shippedKeys.has(key) ? config.int(key) : -1;

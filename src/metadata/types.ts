@@ -348,6 +348,7 @@ export interface Metadata {
       readonly resources: readonly AlteredResource[];
       readonly validateOnly: boolean;
       readonly isForAllNodes?: boolean;
+      readonly isCheckedByBroker?: boolean;
     },
     done: (results: readonly Result[]) => void,
   ): void;

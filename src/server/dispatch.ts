@@ -23,6 +23,8 @@ import { guarded } from '../handlers/access/table';
 import type { BrokerServices, ConnectionInfo, Handled, Handler, RequestContext } from '../handlers/handler';
 import { noteRejectedRecords } from '../handlers/rejected-records';
 import { releaseOf } from '../handlers/releases';
+import { controllerKeys } from '../handlers/served-keys';
+import { isAtController } from '../handlers/voters';
 import { errorText, logText } from './log-text';
 import { permissionsAt } from './permissions';
 import { type RequestMemory, RequestMemoryError } from './request-memory';
@@ -127,6 +129,10 @@ export function dispatcher(
     const header = decodeRequestHeader(frame.buffer, headerVersion, clientIds);
     const permissions = permissionsOf(connection, api.name);
     const context: RequestContext = { header, connection, permissions, lease: frame, broker: services };
+    if (isAtController(context) && !controllerKeys.includes(apiKey))
+      throw new RefusedRequestError(
+        `${api.name} is not supported on a controller listener; connect to a broker`,
+      );
     const { activity } = connection;
     if (activity !== undefined) activity.clientId = header.clientId ?? '';
     const body = isServed

@@ -4,6 +4,7 @@
  *     alone                                    # first lines only: no scenario runs in parallel
  *     config key=value key=value               # first lines only: separate brokers with these settings
  *     nodes 3                                  # first lines only: clusters of brokers 1 to 3
+ *     node 3 key=value key=                    # first lines only: settings of one node; `key=` removes one
  *     for codec in none gzip                   # ... end; $codec in between, also as the name of a client
  *     a Produce v3,9 { ... }                   # connection a (opened on first use) sends it in both versions
  *     a Metadata each { ... }                  # versions: v4  v4,9  v4-9  v9+  lowest  middle  highest  edges  each
@@ -76,7 +77,7 @@ export type Step =
 export interface Scenario {
   readonly name: string;
   readonly isAlone: boolean;
-  /** Settings of the brokers beyond `broker.properties`. */
+  /** Settings of the brokers beyond `broker.properties`. Those of one node begin with its id and a colon. */
   readonly config: readonly string[];
   /** Number of brokers in each of the two clusters. */
   readonly nodeCount: number;
@@ -94,12 +95,14 @@ const VERSIONS = /^(v[\d$][\w$,+-]*|lowest|middle|highest|edges|each)$/;
 export function parseScenario(name: string, text: string): Scenario {
   const lines = logicalLines(name, text);
   let isAlone = false;
-  let config: readonly string[] = [];
+  const config: string[] = [];
   let nodeCount = 1;
   for (; lines.length > 0; lines.shift()) {
     const { text: head } = lines[0]!;
+    const words = head.split(/\s+/).slice(1);
     if (head === 'alone') isAlone = true;
-    else if (head.startsWith('config ')) config = head.split(/\s+/).slice(1);
+    else if (head.startsWith('config ')) config.push(...words);
+    else if (/^node \d /.test(head)) config.push(...words.slice(1).map((text) => `${words[0]}:${text}`));
     else if (/^nodes \d$/.test(head)) nodeCount = Number(head.slice(6));
     else break;
   }

@@ -171,12 +171,21 @@ async function prepare(
   nodeCount: number,
 ): Promise<Prepared> {
   const ports = await freePorts(2 * nodeCount);
-  const controllers = ports.filter((_, at) => at % 2 === 1).map((port) => `127.0.0.1:${port}`);
+  const nodeIds = Array.from({ length: nodeCount }, (_, at) => at + 1);
+  const dedicatedIds = nodeIds.filter((id) => config.includes(`${id}:process.roles=controller`));
+  const controllers = (dedicatedIds.length > 0 ? dedicatedIds : nodeIds).map(
+    (id) => `127.0.0.1:${ports[2 * id - 1]}`,
+  );
   const template = readFileSync(join(process.cwd(), 'tests/differential/broker.properties'), 'utf8');
-  const files = controllers.map((_, at) => {
-    const folder = join(home, `node-${at + 1}`);
+  const files = nodeIds.map((id, at) => {
+    const folder = join(home, `node-${id}`);
     mkdirSync(join(folder, 'data'), { recursive: true });
-    const text = [template, ...(nodeCount === 1 ? [] : clusterConfig), ...config, '']
+    const text = linesOf(id, [
+      ...template.split('\n'),
+      ...(nodeCount === 1 ? [] : clusterConfig),
+      ...config,
+      '',
+    ])
       .join('\n')
       .replaceAll('NODE_ID', String(at + 1))
       .replaceAll('ALL_CONTROLLERS', controllers.join(','))
@@ -187,8 +196,21 @@ async function prepare(
     writeFileSync(file, text);
     return file;
   });
-  const addresses = ports.filter((_, at) => at % 2 === 0).map((port) => ({ host: '127.0.0.1', port }));
-  return { files, addresses, controllers, dialect: { ports, dataFolder: home, firstLeaderEpoch } };
+  const addresses = nodeIds.map((id, at) => {
+    const isController = dedicatedIds.includes(id);
+    return { host: '127.0.0.1', port: ports[2 * at + Number(isController)]!, isController };
+  });
+  const dialect = { ports, dataFolder: home, firstLeaderEpoch };
+  // Scenarios with dedicated controllers have a static quorum.
+  return { files, addresses, controllers: dedicatedIds.length > 0 ? [] : controllers, dialect };
+}
+
+/** The lines of one node's file; see `Scenario.config`. */
+function linesOf(nodeId: number, all: readonly string[]): readonly string[] {
+  const own = all
+    .map((line) => line.replace(new RegExp(`^${nodeId}:`), ''))
+    .filter((line) => !/^\d:/.test(line));
+  return own.filter((line, at) => !own.includes(`${line.split('=')[0]}=`, at));
 }
 
 /** One process, which may be stopped and started again. It logs to `broker.log` beside its properties file. */

@@ -296,7 +296,7 @@ async function runAll(
 
 /** In a cluster each scenario finds its own coordinators. */
 async function untilReady(broker: Broker): Promise<void> {
-  const { addresses } = broker;
+  const addresses = broker.addresses.filter(({ isController }) => !isController);
   if (addresses.length === 1) return untilCoordinators(await open(broker));
   for (const { host, port } of addresses) {
     await untilTogether(await Connection.open(host, port), addresses.length);

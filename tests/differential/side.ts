@@ -35,6 +35,8 @@ import { type Expression, ScenarioSyntaxError } from './values';
 export interface Address {
   readonly host: string;
   readonly port: number;
+  /** The listener of a dedicated controller. */
+  readonly isController?: boolean;
 }
 
 /** The broker or cluster of a side. */
@@ -204,9 +206,9 @@ export class Side implements Names {
 
   /** Every node knows the topics, and the leaders serve. */
   async #areSettled(topics: readonly string[], arePresent: boolean): Promise<boolean> {
-    for (const [at] of this.peer.addresses.entries()) {
+    for (const [at, { isController }] of this.peer.addresses.entries()) {
       const nodeId = at + 1;
-      if (this.#gone.has(nodeId)) continue;
+      if (isController || this.#gone.has(nodeId)) continue;
       const metadata = await this.#sendPlain(
         MetadataRequest,
         MetadataResponse,

@@ -18,11 +18,12 @@ export interface LeadershipsOptions {
 export class Leaderships {
   readonly #options: LeadershipsOptions;
   #timer: Timer | null = null;
+  #balanceIntervalMs: number | null = null;
   #isClosed = false;
 
   constructor(options: LeadershipsOptions) {
     this.#options = options;
-    this.#planBalance();
+    this.setBalanceInterval(options.balanceIntervalMs);
   }
 
   close(): void {
@@ -64,9 +65,15 @@ export class Leaderships {
     over(false);
   }
 
-  #planBalance(): void {
-    const { balanceIntervalMs, clock, nodeId, registry, succession, transfers } = this.#options;
-    if (balanceIntervalMs === null) return;
+  setBalanceInterval(intervalMs: number | null): void {
+    if (intervalMs === this.#balanceIntervalMs) return;
+    this.#balanceIntervalMs = intervalMs;
+    this.#timer?.cancel();
+    if (intervalMs !== null && !this.#isClosed) this.#planBalance(intervalMs);
+  }
+
+  #planBalance(balanceIntervalMs: number): void {
+    const { clock, nodeId, registry, succession, transfers } = this.#options;
     this.#timer = clock.after(balanceIntervalMs, () => {
       if (this.#isClosed) return;
       for (const replica of registry.all()) {
@@ -74,7 +81,7 @@ export class Leaderships {
         if (replica.isLeader && preferred !== nodeId && succession.mayLead(replica, preferred))
           transfers.move(replica, preferred, balanceIntervalMs, () => {});
       }
-      this.#planBalance();
+      this.#planBalance(balanceIntervalMs);
     });
   }
 }

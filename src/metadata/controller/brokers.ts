@@ -1,6 +1,8 @@
 /** Controller operations on brokers and feature levels. */
+
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
+import { namedHost } from '../../config/listeners';
 import { INTER_BROKER_ENDPOINT, PEER_LISTENER } from '../../config/quorum';
 import { refused } from '../api-error';
 import { initialFeatureLevels, SHARE_VERSION } from '../features';
@@ -141,7 +143,7 @@ export function endpointsOf(
   const ofClients = (advertisedListeners ?? listeners).map(({ name, securityProtocol, host, port }) => ({
     listenerName: name,
     securityProtocol,
-    host: anyAddresses.includes(host) ? '' : host,
+    host: namedHost(host),
     port: portOf(name, port),
   }));
   // Other brokers use the first endpoint, unless there is a dedicated inter-broker listener.
@@ -168,5 +170,3 @@ export function endpointsOf(
     })),
   ];
 }
-
-const anyAddresses: readonly string[] = ['', '0.0.0.0', '::'];

@@ -26,6 +26,8 @@ export interface AlterConfigs {
   readonly nodeId: number;
   /** The client is connected to a controller listener, where it can alter the settings of every registered node. */
   readonly isForAllNodes?: boolean;
+  /** That broker has checked the values of broker resources against its file, which the controller does not have. */
+  readonly isCheckedByBroker?: boolean;
   readonly resources: readonly AlteredResource[];
   readonly validateOnly: boolean;
 }
@@ -40,17 +42,17 @@ export function alterConfigs(
   return { records: [...mirrorLevelRecords(state.image, records), ...records], response: verdicts };
 }
 
-/** The broker resources that the controller would accept, and the settings of broker `nodeId` afterwards. */
+/** The results of the broker resources, and the settings of broker `nodeId` afterwards. */
 export function previewBrokerSettings(
   image: MetadataImage,
   all: readonly AlteredResource[],
   nodeId: number,
   config: BrokerConfig,
-): { readonly accepted: readonly AlteredResource[]; readonly settings: DynamicSettings } {
+): { readonly results: ReadonlyMap<AlteredResource, Result>; readonly settings: DynamicSettings } {
   const resources = all.filter(({ type }) => type === ResourceType.broker);
   const { brokerLayers, verdicts } = planRequest(image, { nodeId, resources, validateOnly: true }, config);
   return {
-    accepted: resources.filter((_, at) => verdicts[at]!.errorCode === ErrorCode.NONE),
+    results: new Map(resources.map((resource, at) => [resource, verdicts[at]!])),
     settings: brokerLayers,
   };
 }
@@ -75,7 +77,10 @@ function planRequest(image: MetadataImage, request: AlterConfigs, config: Broker
     const layers = isOfOther
       ? { ...brokerLayers, broker: configsOf(image, ResourceType.broker, resource.name) }
       : brokerLayers;
-    const planned = planChanges(image, resource, wrongName, config, layers);
+    const isChecked = request.isCheckedByBroker === true && resource.type === ResourceType.broker;
+    const planned = planChanges(image, resource, wrongName, (values) =>
+      isChecked ? null : checkValues(image, resource, values, config, layers),
+    );
     if ('errorCode' in planned) return planned;
     if (!request.validateOnly) records.push(...planned.records);
     // Settings of one broker and of all brokers must be consistent, also if one request changes both.
@@ -101,8 +106,7 @@ function planChanges(
   image: MetadataImage,
   resource: AlteredResource,
   wrongName: ApiError | null,
-  broker: BrokerConfig,
-  brokerLayers: DynamicSettings,
+  check: (values: ReadonlyMap<string, string>) => ApiError | null,
 ): PlannedChanges | Result {
   const { type, name, changes, replacesAll } = resource;
   if (type === MIRROR_RESOURCE_TYPE) {
@@ -124,7 +128,7 @@ function planChanges(
     else after.set(change.name, value);
   }
   if (wrongName !== null) return wrongName;
-  const problem = checkValues(image, resource, after, broker, brokerLayers);
+  const problem = check(after);
   if (problem !== null) return problem;
   if (type === ResourceType.topic && !image.topicsByName.has(name)) {
     return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`);
