@@ -4,6 +4,7 @@ import type { RecordConverter } from '../old-formats/converter';
 import { ResponseBudget } from '../partition/fetch-memory';
 import type {
   FetchOutcome,
+  FetchPosition,
   Isolation,
   ParkedFetch,
   Partition,
@@ -396,9 +397,13 @@ class Fetch {
   #park(): void {
     this.#release();
     let isWoken = false;
-    const positions: { partition: Partition; offset: number }[] = [];
-    for (const { partition, offset } of this.#parts) {
-      if (partition !== undefined) positions.push({ partition, offset });
+    const positions: FetchPosition[] = [];
+    for (const { partition, offset, requested } of this.#parts) {
+      if (partition === undefined) continue;
+      // As in Kafka, a partition counts up to its own limit, unless the consumer is behind the last segment.
+      const limit = Math.max(1, requested.partitionMaxBytes);
+      const isLimited = limit < this.#sizeBytesMin && offset >= (partition.segments.at(-1)?.baseOffset ?? 0);
+      positions.push({ partition, offset, sizeBytesMax: isLimited ? limit : this.#sizeBytesMin });
     }
     const parked = this.#context.broker.partitions.parkFetch(
       {

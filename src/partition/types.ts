@@ -8,6 +8,7 @@
 
 import type { ErrorCode } from '../../protocol';
 import type { BatchResult } from '../../protocol/batch';
+import type { SegmentInfo } from '../../storage';
 import type { MemoryClient } from '../config/memory-limits';
 import type { TopicConfig } from '../config/topic-config';
 import type { PartitionTraffic } from '../telemetry/counters';
@@ -248,6 +249,8 @@ export interface Partition {
   fetch(request: FetchRequest, done: (outcome: FetchOutcome) => void): void;
   /** Bytes that a fetch at `offset` could return now, without a read: compared with min_bytes. */
   readableSizeBytes(offset: number, isolation: Isolation): number;
+  /** Oldest first; empty on a broker without a replica. */
+  readonly segments: readonly SegmentInfo[];
   /** ListOffsets: `timestamp` is a time, or one of the negative constants in `Timestamp` (`reads.ts`). */
   listOffset(
     request: {
@@ -300,6 +303,13 @@ export interface ParkedFetch {
   cancel(): void;
 }
 
+export interface FetchPosition {
+  readonly partition: Partition;
+  readonly offset: number;
+  /** No more of its bytes count towards `sizeBytesMin`. */
+  readonly sizeBytesMax?: number;
+}
+
 export interface Partitions {
   /** undefined when this broker has no replica. */
   get(topicId: string, index: number): Partition | undefined;
@@ -311,7 +321,7 @@ export interface Partitions {
    */
   parkFetch(
     request: {
-      readonly positions: readonly { readonly partition: Partition; readonly offset: number }[];
+      readonly positions: readonly FetchPosition[];
       readonly isolation: Isolation;
       readonly sizeBytesMin: number;
       readonly waitMs: number;

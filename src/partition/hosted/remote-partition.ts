@@ -82,6 +82,10 @@ export class RemotePartition implements Partition {
     });
   }
 
+  get segments(): Partition['segments'] {
+    return [];
+  }
+
   readableSizeBytes(): number {
     return 0;
   }

@@ -26,8 +26,7 @@ export class Watchers {
       if (park.isolation !== isolation || offset >= toOffset || park.isWoken) continue;
       // The fetch begins within the new batches, so fewer bytes count for it. Half is a guess; waking too
       // early does no harm.
-      if (offset > fromOffset) park.missingSizeBytes -= Math.max(1, Math.floor(sizeBytes / 2));
-      else park.missingSizeBytes -= sizeBytes;
+      watcher.count(offset > fromOffset ? Math.max(1, Math.floor(sizeBytes / 2)) : sizeBytes);
       if (park.missingSizeBytes <= 0) wakeLater(park, woken);
     }
   }
@@ -72,7 +71,15 @@ class Watcher {
     readonly park: FetchPark,
     readonly watchers: Watchers,
     readonly offset: number,
+    /** How many more bytes of this partition count for the fetch. */
+    private roomBytes: number,
   ) {}
+
+  count(sizeBytes: number): void {
+    const countedBytes = Math.min(sizeBytes, this.roomBytes);
+    this.roomBytes -= countedBytes;
+    this.park.missingSizeBytes -= countedBytes;
+  }
 }
 
 /** A partition in which fetches can be parked. */
@@ -97,8 +104,9 @@ export class FetchPark extends Deadline implements ParkedFetch {
     this.#wake = wake;
   }
 
-  watch(partition: Watched, offset: number): void {
-    const watcher = new Watcher(this, partition.watchers, offset);
+  watch(partition: Watched, offset: number, sizeBytesMax: number): void {
+    const watcher = new Watcher(this, partition.watchers, offset, sizeBytesMax);
+    watcher.count(partition.readableSizeBytes(offset, this.isolation));
     partition.watchers.add(watcher);
     this.#watchers.push(watcher);
   }
@@ -136,20 +144,17 @@ export function parkFetch(
   wake: () => void,
 ): ParkedFetch {
   const { positions, isolation, sizeBytesMin, waitMs, readsFollowers } = request;
-  let readableSizeBytes = 0;
   let hasNews = waitMs <= 0 || positions.length === 0;
   for (const { partition, offset } of positions) {
-    readableSizeBytes += partition.readableSizeBytes(offset, isolation);
     const refusal = readsFollowers === true ? partition.checkReplica(-1) : partition.checkLeader(-1);
     hasNews ||= refusal !== ErrorCode.NONE;
     hasNews ||= offset < partition.startOffset || offset > partition.endOffset;
   }
-  const park = new FetchPark(wheel, isolation, sizeBytesMin - readableSizeBytes, wake);
-  if (hasNews || park.missingSizeBytes <= 0) {
-    park.wake();
-    return park;
-  }
-  for (const { partition, offset } of positions) park.watch(partition as Watched, offset);
-  wheel.add(park, waitMs);
+  const park = new FetchPark(wheel, isolation, sizeBytesMin, wake);
+  if (!hasNews)
+    for (const { partition, offset, sizeBytesMax = sizeBytesMin } of positions)
+      park.watch(partition as Watched, offset, sizeBytesMax);
+  if (hasNews || park.missingSizeBytes <= 0) park.wake();
+  else wheel.add(park, waitMs);
   return park;
 }

@@ -594,6 +594,10 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
    * An estimate, and never 0 when there is something, for offsets older than the newest 512 committed
    * batches.
    */
+  get segments(): MachinePartition['segments'] {
+    return this.log.segments;
+  }
+
   readableSizeBytes(offset: number, isolation: Isolation): number {
     return this.#partitionLog.sizeBetween(offset, readableEnd(this, isolation));
   }

@@ -431,3 +431,28 @@ test('a parked fetch is cancelled when its connection closes', async () => {
   client.close();
   await elapseUntil(broker.world, () => cancel.mock.calls.length === 1, 1_000);
 });
+
+test.each([
+  ['1048576', 0],
+  ['200', 1],
+])(
+  'with segments of %s bytes, a partition whose limit is below min_bytes causes %i early responses',
+  async (size, count) => {
+    await createTopic(broker, 'limited', { configs: { 'segment.bytes': size } });
+    const write = async (): Promise<void> => {
+      for (let at = 0; at < 4; at++) await produceTo(broker, 'limited', batch(['x'.repeat(100)]));
+    };
+    await write();
+    const client = await broker.connect();
+    const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 200 }];
+    client.send(FetchRequest, 12, {
+      maxWaitMs: 5_000,
+      minBytes: 500,
+      topics: [{ topic: 'limited', partitions }],
+    });
+    await write();
+    await elapse(broker.world, 1_000);
+    expect(client.frames).toHaveLength(count);
+    await elapseUntil(broker.world, () => client.frames.length === 1, 5_000);
+  },
+);
