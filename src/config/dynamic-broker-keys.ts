@@ -6,7 +6,7 @@
 import { checkBrokerTogether } from './broker-checks';
 import { type BrokerConfig, brokerKeys, type DynamicSettings } from './broker-config';
 import { keyInRelease } from './kafka-3-keys';
-import { type ConfigKey, checkValue, type UpdateMode } from './keys';
+import { type ConfigKey, checkValue, listElements, type UpdateMode } from './keys';
 import { baseKeyOfListenerKey, listenerKey } from './listener-keys';
 import { declaredListeners, overrideOf } from './listener-overrides';
 import { isFixedSecurityKey, isLoginKey } from './security-settings';
@@ -24,11 +24,10 @@ const throttleKeys: ReadonlyMap<string, ConfigKey> = new Map(
 );
 
 /** Dynamic in Kafka, but Pyralog reads them only at startup. */
-const fixedHere: ReadonlySet<string> = new Set([
-  'listeners',
-  'listener.security.protocol.map',
-  'cordoned.log.dirs',
-]);
+const fixedHere: ReadonlySet<string> = new Set(['listeners', 'listener.security.protocol.map']);
+
+/** The reverse: it has no effect in the file, which the controller cannot see. */
+export const CORDONED_DIRECTORIES = 'cordoned.log.dirs';
 
 /** Listener keys that may have one value for all brokers. */
 const clusterWideListenerKeys: readonly string[] = [
@@ -97,6 +96,7 @@ export function checkDynamicSettings(
       (name) => isNew(name) && (isFixedSecurityKey(name) || (isLoginKey(name) && !isInEffect(name))),
       'These security settings are read only from the configuration file; change it and restart the broker',
     ) ??
+    (isNew(CORDONED_DIRECTORIES) ? checkCordoned(values.get(CORDONED_DIRECTORIES) ?? '', config) : null) ??
     firstUnusedLimit(names.filter(isNew), [...declaredListeners(config.value), ...registeredListeners]);
   if (wrong !== null) return wrong;
   const textOf = (key: string): string | null =>
@@ -111,6 +111,11 @@ function firstWrongValue(values: ReadonlyMap<string, string>, release: string | 
     if (wrong !== null) return wrong;
   }
   return null;
+}
+
+function checkCordoned(value: string, { logDir }: BrokerConfig): string | null {
+  if (value.trim() === '*' || listElements(value).every((path) => path === logDir)) return null;
+  return `Invalid value ${value} for configuration ${CORDONED_DIRECTORIES}: expected * or the data directory, ${logDir}`;
 }
 
 /** Finds a connection limit for a listener that does not exist, or whose name is spelled differently. */

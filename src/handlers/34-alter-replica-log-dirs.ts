@@ -4,6 +4,7 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
+import { isCordoned } from '../metadata/cordoned';
 import type { Handler, RequestContext } from './handler';
 import { findTopic } from './topics';
 
@@ -44,8 +45,9 @@ function respond(
 }
 
 function move(path: string, name: string, index: number, context: RequestContext): number {
-  const { host, partitions } = context.broker;
+  const { host, metadata, nodeId, partitions } = context.broker;
   if (path !== host.disk.location) return ErrorCode.LOG_DIR_NOT_FOUND;
+  if (isCordoned(metadata.image, nodeId)) return ErrorCode.INVALID_REPLICA_ASSIGNMENT;
   const topic = findTopic(context, { name });
   const partition = topic && partitions.get(topic.id, index);
   return partition === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NONE;

@@ -4,6 +4,7 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
+import { isCordoned } from '../metadata/cordoned';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { Partition } from '../partition/types';
 import { delayed } from './delayed';
@@ -23,7 +24,7 @@ type TopicResponse = Response['results'][number]['topics'][number];
 export const describeLogDirs: Handler<DescribeLogDirsRequest, Response> = {
   apiKey: 35,
   handle(request, context) {
-    const { availability, host } = context.broker;
+    const { availability, host, metadata, nodeId } = context.broker;
     const { disk } = host;
     return {
       response: delayed((respond) => {
@@ -38,7 +39,7 @@ export const describeLogDirs: Handler<DescribeLogDirsRequest, Response> = {
                 topics: describeTopics(request, context),
                 totalBytes,
                 usableBytes,
-                isCordoned: false,
+                isCordoned: isCordoned(metadata.image, nodeId),
               };
               const response = { errorCode: ErrorCode.NONE, results: [directory] };
               if (!request.includeProblems) return response;

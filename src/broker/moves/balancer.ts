@@ -2,6 +2,7 @@
  * Runs on the controller: starts the reassignments that `planMoves` proposes, a few at a time. Each round
  * starts from the metadata, so the next controller continues where this one stops.
  */
+
 import { ErrorCode } from '../../../protocol';
 import type { DiskSpace } from '../../../storage';
 import type { Peers } from '../../cluster/types';
@@ -9,6 +10,7 @@ import type { BrokerConfig } from '../../config/broker-config';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import type { MonotonicClock, Timer } from '../../host/host';
 import { type BalancedBroker, type BalancedPartition, planMoves } from '../../metadata/controller/balance';
+import { isCordoned } from '../../metadata/cordoned';
 import { servesMoves } from '../../metadata/features';
 import { isMoving, targetOf } from '../../metadata/transitions';
 import type { Metadata, Reassignment } from '../../metadata/types';
@@ -132,6 +134,7 @@ export class Balancer {
       id,
       rack,
       space: this.#spaces.get(id),
+      isCordoned: isCordoned(metadata().image, id),
       isAlive: !isFenced && awayMs(id) === 0 && !isOutdated(id),
       isLeaving: drained.includes(id) || (awayMsMax >= 0 && awayMs(id) > awayMsMax),
     }));

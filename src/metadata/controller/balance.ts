@@ -7,6 +7,8 @@ export interface BalancedBroker {
   readonly isAlive: boolean;
   /** The broker is being drained, or has been down for too long. */
   readonly isLeaving: boolean;
+  /** The broker keeps its replicas, but takes no others. */
+  readonly isCordoned?: boolean | undefined;
   /** Absent or -1: unknown, and assumed to be enough. */
   readonly space?: DiskSpace | undefined;
 }
@@ -108,8 +110,9 @@ class Plan {
       this.#held.set(id, 0);
       this.#led.set(id, 0);
     }
-    for (const { id, space } of brokers)
-      if (space !== undefined && space.totalBytes >= 0)
+    for (const { id, isCordoned, space } of brokers)
+      if (isCordoned === true) this.#roomBytes.set(id, -1);
+      else if (space !== undefined && space.totalBytes >= 0)
         this.#roomBytes.set(id, space.usableBytes - spareBytesOf(space));
     for (const { adding = [], sizeBytes } of partitions) this.#reserve(adding, sizeBytes);
     const meanOf = (field: 'sizeBytes' | 'bytesPerSecond', totalMin: number): number =>

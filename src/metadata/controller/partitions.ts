@@ -1,7 +1,9 @@
 /** Controller operation that adds partitions to topics (KIP-195). */
+
 import { ErrorCode } from '../../../protocol';
 import type { MutationOrigin } from '../../quotas/client-quotas';
 import { type ApiError, refused } from '../api-error';
+import { uncordonedBrokers } from '../cordoned';
 import type { MetadataRecord } from '../records';
 import { checkSchemasPartitions } from '../schemas-topic';
 import { targetOf } from '../transitions';
@@ -96,7 +98,7 @@ function replicasOf(
   const newCount = count - topic.partitions.length;
   const replicationFactor = targetOf(topic.partitions[0]!).length;
   if (assignments === null) {
-    const brokers = placeable(image.brokers, config, replicationFactor, isUnfit);
+    const brokers = placeable(uncordonedBrokers(image), config, replicationFactor, isUnfit);
     if (replicasMax(brokers) < replicationFactor) return tooFewBrokers(replicationFactor, brokers);
     return placeElectable(brokers, newCount, replicationFactor, random.below(brokers.length), reaches);
   }

@@ -4,6 +4,7 @@ import { ErrorCode, zeroUuid } from '../../../protocol';
 import { checkTopicConfigs } from '../../config/topic-config';
 import type { MutationOrigin } from '../../quotas/client-quotas';
 import { type ApiError, refused } from '../api-error';
+import { uncordonedBrokers } from '../cordoned';
 import { servesMoves } from '../features';
 import type { MetadataRecord } from '../records';
 import { checkSchemasPartitions, isProtectedSchemasTopic } from '../schemas-topic';
@@ -173,7 +174,7 @@ function chooseReplicas(
   }
   const partitionCount = topic.numPartitions === -1 ? config.numPartitions : topic.numPartitions;
   const wanted = topic.replicationFactor === -1 ? config.defaultReplicationFactor : topic.replicationFactor;
-  const brokers = placeable(state.image.brokers, config, wanted, isUnfit);
+  const brokers = placeable(uncordonedBrokers(state.image), config, wanted, isUnfit);
   const possible = replicasMax(brokers);
   let replicationFactor = wanted;
   if (wanted > possible) {

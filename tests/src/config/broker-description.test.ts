@@ -137,6 +137,6 @@ testOracle('type, update mode and sensitivity of every key are those of Kafka', 
       );
     })
     .map(({ name }) => name);
-  const fixedHere = ['cordoned.log.dirs', 'listener.security.protocol.map', 'listeners'];
+  const fixedHere = ['listener.security.protocol.map', 'listeners'];
   expect(differing).toEqual([...fixedHere, ...ownKeys.map(([name]) => name)].sort());
 });

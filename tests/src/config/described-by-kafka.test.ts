@@ -105,7 +105,7 @@ test('a broker describes the same settings as Kafka, and its own', () => {
   expect(names('+')).toEqual([...leftOut, ...laterBrokerKeys, ...ownKeys.map(([name]) => name)].sort());
   expect(names('-')).toEqual([]);
   // Read-only here, dynamic in Kafka.
-  const fixed = ['cordoned.log.dirs', 'listener.security.protocol.map'];
+  const fixed = ['listener.security.protocol.map'];
   expect([names('<'), names('>')]).toEqual([fixed, fixed]);
   for (const line of found.filter((text) => text.startsWith('<'))) {
     expect(found).toContain(line.replace('<', '>').replace(' dynamic ', ' fixed '));

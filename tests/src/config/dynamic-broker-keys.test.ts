@@ -23,7 +23,7 @@ test('only some keys can be changed at run time', () => {
     'These settings cannot be changed while the broker runs: num.partitions, log.retention.hours',
   );
   expect(ofAll({ 'journal.file.bytes': '1048576' })).toMatch(/cannot be changed/);
-  for (const key of ['listeners', 'listener.security.protocol.map', 'cordoned.log.dirs']) {
+  for (const key of ['listeners', 'listener.security.protocol.map']) {
     expect(ofOne({ [key]: '' })).toMatch(/cannot be changed/);
     expect(updateModeOf(key)).toBe('read-only');
   }
