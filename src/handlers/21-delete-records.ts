@@ -32,6 +32,17 @@ export const deleteRecords: Handler<DeleteRecordsRequest, Response> = {
   }),
 };
 
+/** As in Kafka, only the last entry for a partition counts. */
+function lastEntries({ topics }: DeleteRecordsRequest): DeleteRecordsRequest['topics'] {
+  const byName = new Map<string, Map<number, Requested>>();
+  for (const { name, partitions } of topics) {
+    const last = byName.get(name) ?? new Map<number, Requested>();
+    for (const partition of partitions) last.set(partition.partitionIndex, partition);
+    byName.set(name, last);
+  }
+  return [...byName].map(([name, last]) => ({ name, partitions: [...last.values()] }));
+}
+
 /** One request in progress: counts the partitions whose new start is not durable yet. */
 class DeleteRecords {
   readonly #request: DeleteRecordsRequest;
@@ -46,7 +57,7 @@ class DeleteRecords {
   }
 
   run(): Handled<Response> {
-    const topics = this.#request.topics
+    const topics = lastEntries(this.#request)
       .filter(({ partitions }) => partitions.length > 0)
       .map(({ name, partitions }) => {
         const responses: PartitionResponse[] = new Array(partitions.length);

@@ -106,3 +106,12 @@ test('results have the order of the request; topics without partitions are left 
     },
   ]);
 });
+
+test('only the last entry for a partition counts', async () => {
+  const topics = [4, 1].map((offset) => ({ name: 't', partitions: [{ partitionIndex: 0, offset }] }));
+  const response = await broker.request(DeleteRecordsRequest, DeleteRecordsResponse, 2, {
+    topics,
+    timeoutMs: 5_000,
+  });
+  expect(response.topics).toMatchObject([{ partitions: [{ errorCode: 0, lowWatermark: 1 }] }]);
+});
