@@ -138,6 +138,16 @@ describe('intended differences', () => {
     }
   });
 
+  test('each difference in the manual has one of the accepted reasons', () => {
+    const page = readFileSync(join(__dirname, '../../docs/reference/differences.md'), 'utf8');
+    const tables = page.split('\n\n').filter((block) => block.startsWith('| what | Kafka'));
+    const reason =
+      /\| (?:Raft|durability|security|limit|Kafka bug|compatibility|invisible|missing)\b[^|]*\|$/;
+    const rows = tables.flatMap((table) => table.trim().split('\n').slice(2));
+    expect(rows).not.toEqual([]);
+    expect(rows.filter((row) => !reason.test(row))).toEqual([]);
+  });
+
   test.each([
     ['an unintended difference', [difference], 'Metadata v4 nothing: * -> * sometimes', false],
     ['a line that nothing needs', [], 'Metadata v4 nothing: * -> *', false],
