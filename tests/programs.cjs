@@ -21,6 +21,11 @@ const COMMANDS = {
       build: true,
       about: 'failover and graceful shutdown with hundreds or thousands of busy partitions',
     },
+    rolling: {
+      file: 'tests/bench/cluster/rolling.ts',
+      build: true,
+      about: "a rolling restart under Kafka's Java producer, beside Apache Kafka",
+    },
     log: { file: 'tests/bench/log/figures.ts', about: 'the storage engine inside a broker' },
     append: { file: 'tests/bench/log/storage-append.ts', about: 'the storage engine alone, on a directory' },
     profile: { file: 'tests/bench/profile.ts', build: true, about: 'where the CPU time goes; needs perf' },

@@ -115,6 +115,11 @@ export class KafkaCluster implements Brokers {
     return this.#start(this.#nodes);
   }
 
+  /** Resolves when the node has shut down gracefully. */
+  async terminate(id: number): Promise<void> {
+    await this.#nodes[id - 1]!.process.kill('SIGTERM');
+  }
+
   /** Kills a node, unless it is dead already, and starts it again. */
   async restart(id: number): Promise<void> {
     const node = this.#nodes[id - 1]!;

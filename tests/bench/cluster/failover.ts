@@ -9,6 +9,7 @@ import {
   OffsetCommitResponse,
 } from '../../../protocol';
 import { commitOffsets, committedOffsets, type GroupMembership } from '../../../src/client/admin/groups';
+import { electPreferredLeaders } from '../../../src/client/admin/membership';
 import { createTopics } from '../../../src/client/admin/topics';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
 import { GroupMember } from '../../../src/client/consume/group-member';
@@ -57,6 +58,24 @@ export async function untilWhole(cluster: Cluster, isWhole: boolean): Promise<vo
   };
   const description = `every partition to have ${isWhole ? 'all replicas in sync' : 'a leader'}`;
   await waitUntil(description, isReady, { timeoutMs: IN_SYNC_WITHIN_MS });
+}
+
+/** Waits for all replicas to be in sync, and then returns the leaderships of `written` to their preferred replicas. */
+export async function restoreLeaders(addresses: string): Promise<void> {
+  const cluster = clusterAt(addresses);
+  const isRestored = async (): Promise<boolean> => {
+    const { partitions } = (await cluster.describe(['written'])).topics[0]!;
+    if (partitions.some(({ inSyncReplicas, replicas }) => inSyncReplicas.length < replicas.length))
+      return false;
+    if (partitions.every(({ leaderId, replicas }) => leaderId === replicas[0])) return true;
+    await electPreferredLeaders(cluster);
+    return false;
+  };
+  await waitUntil('the preferred replicas to lead', isRestored, {
+    timeoutMs: IN_SYNC_WITHIN_MS,
+    intervalMs: 200,
+  });
+  await cluster.close();
 }
 
 export interface Gap {

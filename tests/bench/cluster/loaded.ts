@@ -3,24 +3,28 @@
  * partition has a producer with its own connection. Every round starts a new cluster.
  *
  *   npm run bench -- failover [--partitions 300,3000] [--signals KILL,TERM] [--rate 6000] [--rounds 3]
- *     [--before 5] [--after 3] [--against COMMIT,…]
+ *     [--before 5] [--after 3] [--return 5] [--against COMMIT,…] [--node VERSION]
  *
- * `--before` and `--after` are the seconds of load around the signal; by default `--after` grows with the partitions.
+ * Every figure is a partition's longest gap between two acknowledgements, in one phase of a round: the start of the load
+ * on the cold cluster, the last second before the signal, the signal, and after TERM the return of the broker and of its
+ * leaderships. `--before`, `--after` and `--return` are seconds of load; by default the last two grow with the partitions.
+ * `--return 0` leaves the broker stopped.
  * `--against` also takes the path of a built `pyralog.js`, and alternates between the builds.
- * Exits with 1 if a partition gets no acknowledgement after the fault.
+ * Exits with 1 if a partition gets no acknowledgement after the fault, or the return takes longer than the load.
  */
+import { setTimeout as pause } from 'node:timers/promises';
 import { buildOf } from '../../support/earlier-build';
 import { readOptions } from '../../support/options';
-import { median } from '../../support/statistics';
-import { Nodes, PROGRAM, runProgram, UsageError } from '../brokers';
-import { figure } from '../figure';
+import { Nodes, PROGRAM, runProgram, selectBrokerNode, UsageError } from '../brokers';
 import { buildGenerator, report } from '../generator';
 import { clusterAt } from '../group-load';
-import { busiest, type Gap, highest, makeTopic, untilWhole } from './failover';
+import { busiest, type Gap, makeTopic, restoreLeaders, untilWhole } from './failover';
+import { GapTable, longestGaps, type Timeline } from './gaps';
 
 const SIGNALS = ['KILL', 'TERM', 'STOP'];
 /** As in the Java client. With the generator's 1 s, thousands of writers give up and dial again before their turn. */
 const DIAL_TIMEOUT = '--dial-timeout=10s';
+const CALM_MS = 1_000;
 
 interface Load {
   readonly partitions: number;
@@ -29,34 +33,12 @@ interface Load {
   readonly rate: number;
   readonly beforeSeconds: number;
   readonly afterSeconds: number;
+  readonly returnSeconds: number;
 }
 
-/** Milliseconds. The first two are of the partitions that the signalled broker led. */
-interface Round {
-  readonly medianMs: number;
-  readonly longestMs: number;
-  /** The longest pause of the median partition that kept its leader. */
-  readonly othersMs: number;
-  /** The longest pause of any partition before the signal. */
-  readonly beforeMs: number;
-}
-
-interface Outcome {
-  readonly round: Round;
-  /** What was not acknowledged after the fault, or null. */
-  readonly failure: string | null;
-}
-
-function failureOf(found: Readonly<Record<string, unknown>>, signal: string): string | null {
-  const silentCount = found.never_acked_again as number;
-  if (silentCount > 0) return `${silentCount} partitions got no acknowledgement after the signal`;
-  // A broker that stops still acknowledges. A partition that fails afterwards shows in the batch that its writer gave up.
-  const recordCount = (found.unknown_present as number) + (found.unknown_absent as number);
-  return signal === 'TERM' && recordCount > 0 ? `${recordCount} records were never acknowledged` : null;
-}
-
-async function measure(program: string, load: Load): Promise<Outcome> {
-  const { afterSeconds, beforeSeconds, partitions, rate, signal } = load;
+/** Adds the phases of one round to `table`. Returns what has failed, or null. */
+async function measure(build: string, program: string, load: Load, table: GapTable): Promise<string | null> {
+  const { afterSeconds, beforeSeconds, partitions, rate, returnSeconds, signal } = load;
   const nodes = await Nodes.place('loaded', 3, ['auto.leader.rebalance.enable=false'], 3, program);
   await nodes.start();
   const cluster = clusterAt(nodes.addresses);
@@ -64,40 +46,46 @@ async function measure(program: string, load: Load): Promise<Outcome> {
   await untilWhole(cluster, true);
   const id = await busiest(cluster);
   await cluster.close();
+  const seconds = beforeSeconds + afterSeconds + returnSeconds;
   const writes = ['failover', '--client', 'raw', '--topic', 'written', '--rate', String(rate)];
-  const times = ['--duration', `${beforeSeconds + afterSeconds}s`, '--at', `${beforeSeconds}s`];
-  const args = [...writes, ...times, DIAL_TIMEOUT, `--kill-cmd=kill -${signal} ${nodes.pid(id)}`];
-  const found = await report(args, { addresses: nodes.addresses, pids: [] });
+  const args = [...writes, '--duration', `${seconds}s`, '--ack-times', DIAL_TIMEOUT];
+  const [found, { signalMs, restartMs, restoredMs }] = await Promise.all([
+    report(args, { addresses: nodes.addresses, pids: [] }),
+    disturb(nodes, id, load),
+  ]);
   await nodes.end('SIGKILL');
   await nodes.remove();
-  const gaps = found.partitions as readonly Gap[];
-  // After SIGTERM the broker goes on acknowledging, so the first acknowledgement says nothing.
-  const waitMs = (gap: Gap): number =>
-    signal === 'TERM' ? gap.longest_gap_ms : (gap.first_ack_ms ?? Number.POSITIVE_INFINITY);
-  const moved = gaps.filter((gap) => gap.leader_from === id).map(waitMs);
-  const round = {
-    medianMs: median(moved),
-    longestMs: highest(moved),
-    othersMs: median(gaps.filter((gap) => gap.leader_from !== id).map((gap) => gap.longest_gap_ms)),
-    beforeMs: found.longest_gap_before_kill_ms as number,
-  };
-  return { round, failure: failureOf(found, signal) };
+  const startMs = found.start_unix_ms as number;
+  const endMs = startMs + 1000 * seconds;
+  const timeline: Timeline = { startMs, endMs, ackMs: found.ack_ms as number[][] };
+  const isLed = (found.partitions as readonly Gap[]).map((gap) => gap.leader_from === id);
+  const add = (phase: string, fromMs: number, toMs: number): void =>
+    table.add([String(partitions), phase, build], longestGaps(timeline, fromMs, toMs), isLed);
+  add('cold cluster', startMs, signalMs - CALM_MS);
+  add('no fault', signalMs - CALM_MS, signalMs);
+  add(`SIG${signal}`, signalMs, restartMs);
+  if (returnSeconds > 0) add('return', restartMs, Number.POSITIVE_INFINITY);
+  // A partition that stays silent shows in the batch that its writer gave up.
+  const recordCount = (found.unknown_present as number) + (found.unknown_absent as number);
+  if (recordCount > 0) return `${recordCount} records were never acknowledged`;
+  return restoredMs > endMs ? 'the load ended before the leaderships had returned; raise --return' : null;
 }
 
-const COLUMNS: Readonly<Record<keyof Round, string>> = {
-  medianMs: 'median partition',
-  longestMs: 'slowest partition',
-  othersMs: 'pause of the other partitions',
-  beforeMs: 'longest pause before',
-};
-
-/** The median over the rounds, and their range. */
-function cells(rounds: readonly Round[]): string[] {
-  return (Object.keys(COLUMNS) as (keyof Round)[]).map((column) => {
-    const values = rounds.map((round) => round[column]);
-    const range = ` (${figure(Math.min(...values))} to ${figure(Math.max(...values))})`;
-    return `${figure(median(values))} ms${values.length > 1 ? range : ''}`;
-  });
+/** Sends the signal, and brings the broker back if the load says so. Returns the Unix time of each step. */
+async function disturb(
+  nodes: Nodes,
+  id: number,
+  { afterSeconds, beforeSeconds, returnSeconds, signal }: Load,
+) {
+  await pause(1000 * beforeSeconds);
+  const signalMs = Date.now();
+  const exited = nodes.end(`SIG${signal}` as NodeJS.Signals, [id]);
+  if (returnSeconds === 0) return { signalMs, restartMs: Number.POSITIVE_INFINITY, restoredMs: 0 };
+  await Promise.all([exited, pause(1000 * afterSeconds)]);
+  const restartMs = Date.now();
+  await nodes.start([id]);
+  await restoreLeaders(nodes.addresses);
+  return { signalMs, restartMs, restoredMs: Date.now() };
 }
 
 function positive(flag: string, text: string | number): number {
@@ -114,7 +102,9 @@ const options = readOptions({
   rounds: 'number',
   before: 'number',
   after: 'number',
+  return: 'number',
   against: 'text',
+  node: 'text',
 });
 
 function loadsOf(): Load[] {
@@ -130,6 +120,10 @@ function loadsOf(): Load[] {
       rate: positive('--rate', options.rate ?? 6000),
       beforeSeconds: positive('--before', options.before ?? 5),
       afterSeconds: positive('--after', options.after ?? Math.max(3, Math.ceil(partitions / 300))),
+      returnSeconds:
+        signal !== 'TERM' || options.return === 0
+          ? 0
+          : positive('--return', options.return ?? Math.max(5, Math.ceil(partitions / 100))),
     }));
   });
 }
@@ -141,23 +135,20 @@ async function main(): Promise<number> {
   for (const against of (options.against ?? '').split(',').filter(Boolean))
     builds.set(against, against.endsWith('.js') ? against : await buildOf(against));
   await buildGenerator();
-  const rows = [['partitions', 'signal', 'build', ...Object.values(COLUMNS)]];
+  if (options.node !== undefined) await selectBrokerNode(options.node);
+  const table = new GapTable(['partitions', 'phase', 'build']);
   const failures: string[] = [];
-  for (const load of loads) {
-    const rounds = new Map([...builds.keys()].map((name) => [name, [] as Round[]]));
-    for (let count = 0; count < roundCount; count++) {
+  // The signals alternate too, so that a change in the machine's speed affects all of them.
+  for (let count = 0; count < roundCount; count++) {
+    for (const load of loads) {
       for (const [name, program] of count % 2 === 0 ? builds : [...builds].reverse()) {
-        const { round, failure } = await measure(program, load);
-        rounds.get(name)!.push(round);
-        const title = `${load.partitions} partitions, ${load.signal}, ${name}`;
-        console.error(`${title}: ${cells([round]).join(', ')}`);
-        if (failure !== null) failures.push(`${title}: ${failure}`);
+        const failure = await measure(name, program, load, table);
+        if (failure !== null)
+          failures.push(`${load.partitions} partitions, ${load.signal}, ${name}: ${failure}`);
       }
     }
-    for (const [name, all] of rounds) rows.push([String(load.partitions), load.signal, name, ...cells(all)]);
   }
-  rows.splice(1, 0, ['--:', '---', '---', ...Object.keys(COLUMNS).map(() => '--:')]);
-  for (const row of rows) console.log(`| ${row.join(' | ')} |`);
+  console.log(table.toString());
   for (const failure of failures) console.error(`FAILED ${failure}`);
   return failures.length === 0 ? 0 : 1;
 }

@@ -160,6 +160,10 @@ type leader struct {
 	addr      string
 }
 
+func hostPort(host string, port int32) string {
+	return net.JoinHostPort(host, strconv.Itoa(int(port)))
+}
+
 func allLed(leaders []leader) bool {
 	for _, l := range leaders {
 		if l.addr == "" {
@@ -192,7 +196,7 @@ func (c *conn) leaders(topic string) ([]leader, error) {
 	}
 	addrs := make(map[int32]string)
 	for _, b := range resp.Brokers {
-		addrs[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+		addrs[b.NodeID] = hostPort(b.Host, b.Port)
 	}
 	leaders := make([]leader, len(t.Partitions))
 	for _, p := range t.Partitions {
