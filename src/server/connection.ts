@@ -89,6 +89,7 @@ export class Connection
   lastActiveMs: number;
   virtualUs: number;
   lightTurn = -1;
+  recentUs = 0;
   awaitsTurn = false;
   readonly #stream: Stream;
   readonly #context: ConnectionContext;

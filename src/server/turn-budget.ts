@@ -23,6 +23,14 @@ const LIGHT_US_MAX = 200;
 /** A request this small causes little later work. It may take longer, as it does while its code is not optimized yet. */
 const SMALL_SIZE_BYTES_MAX = 2048;
 const SMALL_LIGHT_US_MAX = 1000;
+/**
+ * A handler's time includes any pause of the process: garbage collection, compilation, or a wait for a core. A connection
+ * that paid for such a pause would wait until all others had used as much, which takes light ones seconds. So a request is
+ * charged at most a multiple of its connection's recent charges, or what its size explains.
+ */
+const CHARGE_GROWTH_MAX = 2;
+const CHARGE_DECAY = 0.8;
+const EXPLAINED_US_PER_BYTE = 0.1;
 
 /** A connection. Only the budget writes its fields. */
 export interface TurnTaker {
@@ -30,6 +38,8 @@ export interface TurnTaker {
   virtualUs: number;
   /** The turn of its last request if that was light, else Infinity. It starts as -1. */
   lightTurn: number;
+  /** The highest of its charges, each reduced by `CHARGE_DECAY` for every later request. It starts as 0. */
+  recentUs: number;
   awaitsTurn: boolean;
   /** Starts its waiting requests. Must not throw. */
   begin(): void;
@@ -60,10 +70,17 @@ export class TurnBudget {
 
   /** A turn ends here only once it has had some work, so that a lone small request needs no callback. */
   spend(taker: TurnTaker, handlerUs: number, sizeBytes: number): void {
-    const costUs = Math.max(REQUEST_US_MIN, handlerUs);
+    const elapsedUs = Math.max(REQUEST_US_MIN, handlerUs);
+    const plausibleUs = Math.max(
+      LIGHT_US_MAX,
+      CHARGE_GROWTH_MAX * taker.recentUs,
+      EXPLAINED_US_PER_BYTE * sizeBytes,
+    );
+    const costUs = Math.min(elapsedUs, plausibleUs);
+    taker.recentUs = Math.max(costUs, CHARGE_DECAY * taker.recentUs);
     taker.virtualUs = Math.max(taker.virtualUs, this.virtualUs) + costUs;
     this.virtualUs += costUs / (this.#waiting.length + 1);
-    this.#spentUs += costUs;
+    this.#spentUs += elapsedUs;
     const isLight = costUs <= (sizeBytes <= SMALL_SIZE_BYTES_MAX ? SMALL_LIGHT_US_MAX : LIGHT_US_MAX);
     taker.lightTurn = isLight ? this.#turn : Number.POSITIVE_INFINITY;
     if (this.#isRenewalPlanned || this.#spentUs < TURN_US_MIN) return;

@@ -20,16 +20,21 @@ function eventLoop() {
       const client = {
         virtualUs: budget.virtualUs,
         lightTurn: -1,
+        recentUs: 0,
+        /** Added to the next request. */
+        pauseUs: 0,
         awaitsTurn: false,
         waitingCount,
         usedUs: 0,
         begin(): void {
           for (; client.waitingCount > 0; client.waitingCount--) {
             if (!budget.admits(client)) return budget.wait(client);
-            nowUs += requestUs;
-            client.usedUs += requestUs;
+            const elapsedUs = requestUs + client.pauseUs;
+            client.pauseUs = 0;
+            nowUs += elapsedUs;
+            client.usedUs += elapsedUs;
             started.push(client);
-            budget.spend(client, requestUs, sizeBytes);
+            budget.spend(client, elapsedUs, sizeBytes);
           }
         },
       };
@@ -110,7 +115,7 @@ test.each([
 ])('of pipelined requests of %d µs and %d bytes, %d start in each turn', (requestUs, sizeBytes, count) => {
   const loop = eventLoop();
   loop.connect(requestUs, 1000, sizeBytes);
-  expect(loop.run(3)).toHaveLength(count);
+  expect(loop.run(5)).toHaveLength(count);
 });
 
 test.each([150, 190])(
@@ -127,3 +132,33 @@ test.each([150, 190])(
     expect(clients[0]!.usedUs / clients[1]!.usedUs).toBeLessThan(1.2);
   },
 );
+
+test.each([1, 2])(
+  'a light client does not pay for pauses of the process in %d of its requests',
+  (pauseCount) => {
+    const loop = eventLoop();
+    const clients = Array.from({ length: 100 }, () => loop.connect(200, Number.POSITIVE_INFINITY, 200));
+    const unlucky = clients[50]!;
+    loop.run(50);
+    const overtakenBy = (): number => {
+      let count = 0;
+      for (let started = loop.run(1); !started.includes(unlucky); started = loop.run(1))
+        count += started.length;
+      return count;
+    };
+    for (let at = 0; at < pauseCount; at++) {
+      unlucky.pauseUs = 20_000;
+      overtakenBy();
+    }
+    expect(overtakenBy()).toBeLessThan(10 * clients.length);
+  },
+);
+
+test('a client whose small requests are costly every other time gets no more than its share', () => {
+  const loop = eventLoop();
+  const [steady, uneven] = [loop.connect(2000), loop.connect(1500, Number.POSITIVE_INFINITY, 100)];
+  for (let turn = 0, count = 0; turn < 3000; turn++) {
+    if (loop.run(1).includes(uneven) && ++count % 2 === 0) uneven.pauseUs = 20_000;
+  }
+  expect(uneven.usedUs / steady.usedUs).toBeLessThan(1.2);
+});
