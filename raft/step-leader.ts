@@ -175,6 +175,8 @@ export function finishTransfer<E extends Entry>(raft: Raft<E>, target: ReplicaId
   raft.progress = raft.progress.filter(({ id }) => !sameReplica(id, target));
   becomeFollower(raft, raft.term + 1, null);
   raft.transferTarget = raft.votedFor = target;
+  // A target that is merely slow must not be deposed by the replica that wanted to give up the leadership.
+  raft.electionElapsedTicks = -2 * raft.config.electionTicks;
   const { self, term } = raft;
   sendAfterAppend(raft, { kind: 'vote-response', from: self, to: target, term, granted: true }, 0);
 }

@@ -76,3 +76,15 @@ test('a new partition stops waiting for its first replica when that one dies', (
   expect(cluster.elected().leaderId).toBe(2);
   expect(cluster.scheduler.nowMs - diedMs).toBeLessThan(100);
 });
+
+test('a former leader does not campaign against a successor whose disk is slow', () => {
+  const cluster = new PartitionCluster();
+  cluster.create();
+  const leader = cluster.elected();
+  cluster.pass(100);
+  const { disk } = cluster.node(2).machine;
+  disk.faults.stuckUntilMs = cluster.world.scheduler.nowMs + 450;
+  leader.transferLeadership(2);
+  cluster.pass(1_500);
+  expect([leader.leaderId, leader.leaderEpoch]).toEqual([2, 2]);
+});
