@@ -20,13 +20,12 @@ import type { PartitionReplica } from '../partition/replica/partition';
 import type { Partition } from '../partition/types';
 import type { BrokerCounters } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
-import { isOutdated } from '../telemetry/unfit-reasons';
+import { isFault, isOutdated } from '../telemetry/unfit-reasons';
 import type { BrokerCluster } from './cluster';
 import { ControllerSettings } from './controller-settings';
 import type { HostedTopics } from './hosted-topics';
 import { Balancer } from './moves/balancer';
 import { FreeSpace } from './moves/free-space';
-import { Leaderships } from './moves/leaderships';
 import { returnPermits } from './moves/permit-return';
 import { ReassignmentReporter } from './moves/reassignment-reporter';
 import { Succession } from './moves/succession';
@@ -63,13 +62,8 @@ export interface ClusterServicesOptions {
 /** A founding broker that has not registered by then must have died since. */
 const FOUNDERS_WAIT_MS_MAX = 500;
 
-/** Part of the one-second shutdown budget, for each of the two steps here. */
+/** Part of the one-second shutdown budget, for each of the two steps here. Transfers take longer while they progress. */
 const FAREWELL_MS_MAX = 250;
-/**
- * Leadership transfers may exceed that budget while they make progress. With the wait for permits, a stop still ends
- * within the 10 s after which container runtimes kill a process.
- */
-const HAND_OVER_MS_MAX = 3_000;
 
 const balanceIntervalMs = (config: BrokerConfig): number | null =>
   config.bool('auto.leader.rebalance.enable')
@@ -88,7 +82,6 @@ export class ClusterServices {
   readonly #options: ClusterServicesOptions;
   readonly #sessions: BrokerSessions;
   readonly #transfers: Transfers;
-  readonly #leaderships: Leaderships;
   readonly #missedStarts: MissedStarts;
   readonly #succession: Succession;
   /** The brokers with outdated metadata that no client needs, as of the last check. */
@@ -128,12 +121,6 @@ export class ClusterServices {
     this.#succession = new Succession({
       nodeId: config.nodeId,
       fitness,
-      registry,
-      transfers: this.#transfers,
-    });
-    this.#leaderships = new Leaderships({
-      succession: this.#succession,
-      nodeId: config.nodeId,
       registry,
       transfers: this.#transfers,
       clock: host.monotonic,
@@ -230,15 +217,15 @@ export class ClusterServices {
 
   onSettingsChanged(): void {
     this.balancer.hurry();
-    this.#leaderships.setBalanceInterval(balanceIntervalMs(this.#options.config));
+    this.#succession.setBalanceInterval(balanceIntervalMs(this.#options.config));
   }
 
-  /** See `Metadata`. An unfit broker stays listed while it leads a partition, even if it is fenced. */
+  /** See `Metadata`. A faulty broker stays listed while it leads a partition, even if it is fenced. */
   isOffline(nodeId: number): boolean {
     const { fitness, metadata } = this.#options;
     const broker = metadata().image.brokers.get(nodeId);
     if (broker === undefined) return true;
-    if (fitness.reasonOf(nodeId) !== null) return this.#withdrawnIds.includes(nodeId);
+    if (isFault(fitness.reasonOf(nodeId))) return this.#withdrawnIds.includes(nodeId);
     if (broker.isFenced) return true;
     // A broker without a controller may be the one that is cut off: its clients must still find the others.
     return this.#sessions.isGone(nodeId) && !fitness.isReachedByPeer(nodeId) && metadata().controllerId >= 0;
@@ -264,7 +251,6 @@ export class ClusterServices {
 
   /** Announces the leaderships that this broker gains or loses to all other brokers, which do the same. */
   onLeadershipChanged(partition: PartitionReplica): void {
-    this.#transfers.noteLeadership(partition);
     if (partition.topicId === METADATA_TOPIC_ID) return;
     this.reassignmentReporter.note(partition);
     if (this.#changed.size === 0) this.#options.host.endOfTurn(() => this.#tellChanged());
@@ -274,8 +260,8 @@ export class ClusterServices {
   /** For a partition that this broker leads. `done` when the other replica leads, or will not. */
   transfer({ topicId, index, nodeId, timeoutMs }: Transfer, done: (isMoved: boolean) => void): void {
     const replica = this.#options.registry.get(topicId, index);
-    if (replica === undefined || !this.#succession.mayLead(replica, nodeId)) done(false);
-    else this.#transfers.move(replica, nodeId, timeoutMs, done);
+    if (replica === undefined) done(false);
+    else this.#succession.move(replica, nodeId, timeoutMs, done);
   }
 
   /** See `MemberOwner`. The leader of the metadata log has the newest metadata once it has replayed that log. */
@@ -345,7 +331,7 @@ export class ClusterServices {
     const own = this.#registration;
     this.#registration = null;
     if (own === null) return;
-    const { cluster, host, logger, metadata } = this.#options;
+    const { cluster, fitness, host, logger, metadata } = this.#options;
     const { reassignmentReporter } = this;
     host.onFailover?.();
     reassignmentReporter.beginLeaving();
@@ -356,8 +342,9 @@ export class ClusterServices {
       ),
     );
     reassignmentReporter.close();
+    fitness.onStopping();
     const stalledMsMax = FAREWELL_MS_MAX * cluster.links.slowdown;
-    await new Promise<void>((resolve) => this.#leaderships.handOver(stalledMsMax, HAND_OVER_MS_MAX, resolve));
+    await new Promise<void>((resolve) => this.#succession.whenHandedOver(stalledMsMax, resolve));
     await new Promise<void>((resolve) => {
       const { id: brokerId, incarnation } = own;
       this.#options.metadata().fence({ brokerId, incarnation }, FAREWELL_MS_MAX, resolve);
@@ -372,7 +359,7 @@ export class ClusterServices {
     this.throttle.close();
     this.balancer.close();
     this.#thirdVoter?.close();
-    this.#leaderships.close();
+    this.#succession.close();
     this.#transfers.close();
   }
 

@@ -8,6 +8,7 @@ import type { Logger } from '../telemetry/logger';
 import {
   cannotWrite,
   type FitnessView,
+  isFault,
   isOutdated,
   type UnfitReason,
   unfitTexts,
@@ -51,6 +52,7 @@ export class Fitness implements FitnessView {
   /** For each node that only peers reach, how long that has been so. */
   #unlinkedMs = new Map<number, number>();
   #hasRegistered = false;
+  #isStopping = false;
   #cutOffMs = 0;
   #cutOffReason: UnfitReason | null = null;
   #loggedReason: UnfitReason | null = null;
@@ -74,11 +76,11 @@ export class Fitness implements FitnessView {
   }
 
   get reason(): UnfitReason | null {
-    return this.#options.disk.fault ?? this.#cutOffReason;
+    return this.#options.disk.fault ?? this.#cutOffReason ?? (this.#isStopping ? 'stopping' : null);
   }
 
   get isOutdated(): boolean {
-    if (!this.shouldBeAvoided) return false;
+    if (!isFault(this.reason) || !this.shouldBeAvoided) return false;
     // A full disk stores changes of the metadata only while its reserve lasts.
     return this.#cutOffReason !== null || isOutdated(this.reason) || this.#cluster!.hasUnstoredMetadata();
   }
@@ -138,7 +140,7 @@ export class Fitness implements FitnessView {
   /** How well a node could lead a Raft group with these voters. */
   rankOf(nodeId: number, voterIds: readonly number[]): LeaderRank {
     const reason = this.reasonOf(nodeId);
-    if (cannotWrite(reason)) return LeaderRank.unable;
+    if (cannotWrite(reason) || reason === 'stopping') return LeaderRank.unable;
     const reached = voterIds.filter((id) => this.reaches(nodeId, id)).map((id) => this.reasonOf(id));
     const writers = reached.filter((one) => !cannotWrite(one)).length;
     if (2 * writers > voterIds.length) return reason === null ? LeaderRank.fit : LeaderRank.writable;
@@ -162,6 +164,12 @@ export class Fitness implements FitnessView {
     this.#hasRegistered = true;
     this.#cutOffMs = 0;
     this.#cutOffReason = null;
+    this.#publish();
+  }
+
+  /** This node is about to exit. A fault still takes precedence as its reason, because peers must know of it. */
+  onStopping(): void {
+    this.#isStopping = true;
     this.#publish();
   }
 
@@ -222,7 +230,7 @@ export class Fitness implements FitnessView {
     if (reason !== this.#loggedReason) {
       this.#loggedReason = reason;
       if (reason === null) logger.info('This broker is fit again');
-      else
+      else if (isFault(reason))
         logger.warn(
           `This broker is unfit, because it ${unfitTexts[reason]}. It gives up the leaderships that another broker can take`,
         );
@@ -246,7 +254,7 @@ export class Fitness implements FitnessView {
 
 /** A leadership moves only to a node with a higher rank, or for another purpose to one with the same. */
 export const LeaderRank = {
-  /** It cannot write, or cannot be elected. */
+  /** It cannot write, cannot be elected, or is about to exit. */
   unable: 0,
   /** It can serve reads and deletions, but no majority has space for records. */
   electable: 1,

@@ -7,10 +7,11 @@ export const unfitTexts = {
   'disk-stalled': 'has a stalled disk',
   isolated: 'is cut off from the controller',
   fenced: 'is fenced by the controller',
+  stopping: 'is shutting down',
 } as const;
 
 export type UnfitReason = keyof typeof unfitTexts;
-export type DiskFault = Exclude<UnfitReason, 'isolated' | 'fenced'>;
+export type DiskFault = Exclude<UnfitReason, 'isolated' | 'fenced' | 'stopping'>;
 
 /** What a broker knows about its own fitness and that of the others. */
 export interface FitnessView {
@@ -36,8 +37,11 @@ export const unfitMessage = (nodeId: number, reason: UnfitReason): string =>
 export const isUnfitReason = (value: unknown): value is UnfitReason =>
   typeof value === 'string' && Object.hasOwn(unfitTexts, value);
 
+/** A graceful shutdown is routine, and must raise no alarm. */
+export const isFault = (reason: string | null): boolean => reason !== null && reason !== 'stopping';
+
 export const cannotWrite = (reason: string | null): reason is DiskFault =>
   reason === 'disk-full' || reason === 'disk-failed' || reason === 'disk-stalled';
 
 /** Whether the broker may miss changes of the metadata. A full disk still stores them. */
-export const isOutdated = (reason: UnfitReason | null): boolean => reason !== null && reason !== 'disk-full';
+export const isOutdated = (reason: UnfitReason | null): boolean => isFault(reason) && reason !== 'disk-full';

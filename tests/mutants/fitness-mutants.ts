@@ -121,9 +121,9 @@ export const FITNESS_MUTANTS: readonly Mutant[] = [
   {
     name: 'an unfit broker gets its preferred leaderships back',
     rule,
-    file: 'src/broker/moves/leaderships.ts',
-    find: ' && succession.mayLead(replica, preferred)',
-    replace: '',
+    file: 'src/broker/moves/succession.ts',
+    find: 'this.#mayLead(replica, nodeId) ? [nodeId] : []',
+    replace: '[nodeId]',
     simulation: cluster,
   },
   {

@@ -1,5 +1,6 @@
-/** Moves leaderships away from brokers that are unfit, and keeps them from moving there. */
+/** Decides where leaderships go: away from brokers that are unfit or stopping, and back to the preferred replicas. */
 import { type Fitness, LeaderRank } from '../../cluster/fitness';
+import type { MonotonicClock, Timer } from '../../host/host';
 import { METADATA_TOPIC_ID } from '../../metadata/topic-names';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { PartitionReplica } from '../../partition/replica/partition';
@@ -9,21 +10,105 @@ export interface SuccessionOptions {
   readonly nodeId: number;
   readonly fitness: Pick<Fitness, 'rankOf' | 'reaches' | 'reason' | 'reasonOf' | 'unlinkedIds'>;
   readonly registry: Pick<PartitionRegistry, 'all'>;
-  readonly transfers: Pick<Transfers, 'hurry' | 'moveToAny'>;
+  readonly transfers: Pick<Transfers, 'moveToAny'>;
+  readonly clock: MonotonicClock;
+  /** `leader.imbalance.check.interval.seconds`; null: no rebalancing (`auto.leader.rebalance.enable`). */
+  readonly balanceIntervalMs: number | null;
 }
 
 const TRANSFER_TIMEOUT_MS = 1_000;
+/** With the wait for permits, a stop still ends within the 10 s after which container runtimes kill a process. */
+const STOP_TIMEOUT_MS = 3_000;
+/** After its last transfer, a stopping broker names the new leaders to its clients for this long. */
+const REDIRECT_MS = 100;
+const STOP_CHECK_MS = 25;
 
 export class Succession {
   readonly #options: SuccessionOptions;
   readonly #moving = new Set<PartitionReplica>();
+  #movedAtMs = Number.NEGATIVE_INFINITY;
+  #balanceTimer: Timer | null = null;
+  #balanceIntervalMs: number | null = null;
+  #isClosed = false;
 
   constructor(options: SuccessionOptions) {
     this.#options = options;
+    this.setBalanceInterval(options.balanceIntervalMs);
+  }
+
+  setBalanceInterval(intervalMs: number | null): void {
+    if (intervalMs === this.#balanceIntervalMs) return;
+    this.#balanceIntervalMs = intervalMs;
+    this.#balanceTimer?.cancel();
+    if (intervalMs !== null && !this.#isClosed) this.#planBalance(intervalMs);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#balanceTimer?.cancel();
+  }
+
+  /** See `Transfers.move`. It also fails if `nodeId` would be a worse leader when the transfer begins. */
+  move(replica: PartitionReplica, nodeId: number, timeoutMs: number, done: (isMoved: boolean) => void): void {
+    const successors = (): number[] => (this.#mayLead(replica, nodeId) ? [nodeId] : []);
+    this.#options.transfers.moveToAny(replica, successors, timeoutMs, done);
+  }
+
+  /** For a stopping broker: `done` when its transfers have ended, none has succeeded for `stalledMsMax`, or time is up. */
+  whenHandedOver(stalledMsMax: number, done: () => void): void {
+    const { clock } = this.#options;
+    const startMs = clock.nowMs();
+    const check = (): void => {
+      // A transfer may have failed, or a leadership may have been on its way here.
+      if (this.#moving.size === 0) this.handOver();
+      const endMs =
+        this.#moving.size === 0
+          ? this.#movedAtMs + REDIRECT_MS
+          : Math.max(this.#movedAtMs, startMs) + stalledMsMax;
+      if (clock.nowMs() >= Math.min(endMs, startMs + STOP_TIMEOUT_MS)) done();
+      else clock.after(STOP_CHECK_MS, check);
+    };
+    check();
+  }
+
+  /** Called periodically while a broker is unfit or a link is broken: a fit leader may depend on followers that cannot write. */
+  handOver(): void {
+    const { clock, fitness, registry, transfers } = this.#options;
+    const timeoutMs = fitness.reason === 'stopping' ? STOP_TIMEOUT_MS : TRANSFER_TIMEOUT_MS;
+    for (const replica of registry.all()) {
+      if (!replica.isLeader || this.#moving.has(replica)) continue;
+      const successors = (): number[] => this.#betterLeaders(replica);
+      if (successors().length === 0) continue;
+      this.#moving.add(replica);
+      transfers.moveToAny(replica, successors, timeoutMs, (isMoved) => {
+        this.#moving.delete(replica);
+        if (isMoved) this.#movedAtMs = clock.nowMs();
+        else if (replica.isLeader && this.#isStuck(replica) && successors().length > 0)
+          replica.membership.member!.stepDown();
+      });
+    }
+  }
+
+  /** Without a working disk or majority, a leader may never bring a successor up to date. */
+  #isStuck(replica: PartitionReplica): boolean {
+    const { reason } = this.#options.fitness;
+    return this.#rankOf(replica) === LeaderRank.unable && reason !== 'disk-full' && reason !== 'stopping';
+  }
+
+  #planBalance(balanceIntervalMs: number): void {
+    const { clock, nodeId, registry } = this.#options;
+    this.#balanceTimer = clock.after(balanceIntervalMs, () => {
+      for (const replica of registry.all()) {
+        const preferred = replica.replicas[0]!;
+        if (replica.isLeader && preferred !== nodeId)
+          this.move(replica, preferred, balanceIntervalMs, () => {});
+      }
+      this.#planBalance(balanceIntervalMs);
+    });
   }
 
   /** Whether the leadership of `replica` may move to `nodeId` to balance the load or on request. */
-  mayLead(replica: PartitionReplica, nodeId: number): boolean {
+  #mayLead(replica: PartitionReplica, nodeId: number): boolean {
     const { fitness } = this.#options;
     // A leader with a broken link would cut off a replica, and a controller a whole broker.
     const followers = replica.membership.node?.state.progress ?? [];
@@ -33,30 +118,10 @@ export class Succession {
   }
 
   /** The other replicas, the fittest first, and then in the order of the assignment as in an election. */
-  successorsOf(replica: PartitionReplica): number[] {
+  #successorsOf(replica: PartitionReplica): number[] {
     return replica.replicas
       .filter((id) => id !== this.#options.nodeId)
       .sort((left, right) => this.#rankOf(replica, right) - this.#rankOf(replica, left));
-  }
-
-  /** Called periodically while a broker is unfit or a link is broken: a fit leader may depend on followers that cannot write. */
-  handOver(): void {
-    const { fitness, registry, transfers } = this.#options;
-    const countBefore = this.#moving.size;
-    for (const replica of registry.all()) {
-      if (!replica.isLeader || this.#moving.has(replica)) continue;
-      const successors = this.#betterLeaders(replica);
-      if (successors.length === 0) continue;
-      this.#moving.add(replica);
-      transfers.moveToAny(replica, successors, TRANSFER_TIMEOUT_MS, () => {
-        this.#moving.delete(replica);
-        // Without a working disk or majority, a leader may never bring a successor up to date.
-        const isStuck = this.#rankOf(replica) === LeaderRank.unable && fitness.reason !== 'disk-full';
-        if (replica.isLeader && isStuck && this.#betterLeaders(replica).length > 0)
-          replica.membership.member!.stepDown();
-      });
-    }
-    if (this.#moving.size > countBefore) transfers.hurry();
   }
 
   #betterLeaders(replica: PartitionReplica): number[] {
@@ -65,7 +130,7 @@ export class Succession {
       return replica.topicId === METADATA_TOPIC_ID
         ? this.#betterControllers(replica)
         : this.#betterLinked(replica);
-    return this.successorsOf(replica).filter((id) => this.#rankOf(replica, id) > own);
+    return this.#successorsOf(replica).filter((id) => this.#rankOf(replica, id) > own);
   }
 
   /** Without a link to one replica, every commit waits for the slowest disk of the others. */
@@ -73,8 +138,8 @@ export class Succession {
     const { fitness } = this.#options;
     const unlinkedIds = fitness.unlinkedIds.filter((id) => replica.replicas.includes(id));
     if (unlinkedIds.length === 0) return [];
-    return this.successorsOf(replica).filter(
-      (id) => this.mayLead(replica, id) && unlinkedIds.some((other) => fitness.reaches(id, other)),
+    return this.#successorsOf(replica).filter(
+      (id) => this.#mayLead(replica, id) && unlinkedIds.some((other) => fitness.reaches(id, other)),
     );
   }
 

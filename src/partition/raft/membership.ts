@@ -181,12 +181,6 @@ export class RaftMembership implements MemberOwner {
     return node.isTermCommitted && this.#announcedTerm === node.state.term;
   }
 
-  /** Every entry that was appended here is committed. */
-  get isCommitted(): boolean {
-    const { node } = this;
-    return node !== null && node.commitIndex === node.lastIndex;
-  }
-
   get isHandingOver(): boolean {
     return this.node?.isHandingOver === true;
   }

@@ -502,10 +502,6 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     return this.membership.isReady;
   }
 
-  get isCommitted(): boolean {
-    return this.membership.isCommitted;
-  }
-
   get isInUse(): boolean {
     return this.membership.isInUse;
   }

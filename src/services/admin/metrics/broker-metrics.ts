@@ -1,7 +1,7 @@
 /** State of the broker as a whole. */
 
 import type { RunningBroker } from '../../../broker/broker';
-import { cannotWrite, unfitTexts } from '../../../telemetry/unfit-reasons';
+import { cannotWrite, isFault, unfitTexts } from '../../../telemetry/unfit-reasons';
 import { type Family, single } from './exposition';
 import { SPELLINGS } from './spellings';
 
@@ -26,10 +26,12 @@ export function* brokerFamilies(broker: RunningBroker | null): Generator<Family>
     name: 'pyralog_broker_unfit',
     help: '1 for the reason why this broker is unfit to lead and to serve clients',
     type: 'gauge',
-    samples: Object.keys(unfitTexts).map((one) => ({
-      labels: { reason: one },
-      value: one === reason ? 1 : 0,
-    })),
+    samples: Object.keys(unfitTexts)
+      .filter(isFault)
+      .map((one) => ({
+        labels: { reason: one },
+        value: one === reason ? 1 : 0,
+      })),
   };
   const unclean = 'Unclean leader elections that were requested through this broker';
   const elections = broker?.services.counters.uncleanElections ?? 0;

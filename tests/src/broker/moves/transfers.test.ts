@@ -1,4 +1,3 @@
-import { Leaderships } from '../../../../src/broker/moves/leaderships';
 import { Transfers } from '../../../../src/broker/moves/transfers';
 import { textBatch } from '../../../support/fixtures';
 import { PartitionCluster } from '../../../support/partition-cluster';
@@ -22,27 +21,47 @@ function started() {
       [1, 3],
     ]);
   };
-  return { cluster, busy, idle, clock, transfers: new Transfers(clock), leaveBehind };
+  return { cluster, busy, idle, transfers: new Transfers(clock), leaveBehind };
 }
 
-test('a hand-over takes another successor if the first falls behind before its turn', () => {
-  const { cluster, busy, idle, clock, transfers, leaveBehind } = started();
-  const registry = cluster.node(1).partitions!;
-  const leaderships = new Leaderships({
-    nodeId: 1,
-    registry,
-    transfers,
-    succession: { mayLead: () => true, successorsOf: ({ replicas }) => replicas.filter((id) => id !== 1) },
-    clock,
-    balanceIntervalMs: null,
-  });
-  let isDone = false;
-  leaderships.handOver(250, 3_000, () => {
-    isDone = true;
-  });
+test('a transfer takes another successor if the first falls behind before its turn', () => {
+  const { cluster, busy, transfers, leaveBehind } = started();
+  const results: boolean[] = [];
+  transfers.moveToAny(
+    busy,
+    () => [2, 3],
+    3_000,
+    (isMoved) => results.push(isMoved),
+  );
   leaveBehind();
-  cluster.until(() => isDone);
-  expect([busy.leaderId, idle.leaderId]).toEqual([3, 3]);
+  cluster.pass(50);
+  expect([results, busy.leaderId]).toEqual([[true], 3]);
+});
+
+test('a transfer ends at once if no successor is acceptable when its turn comes', () => {
+  const { cluster, busy, transfers } = started();
+  const results: boolean[] = [];
+  let successors = [2];
+  transfers.moveToAny(
+    busy,
+    () => successors,
+    3_000,
+    (isMoved) => results.push(isMoved),
+  );
+  successors = [];
+  cluster.pass(20);
+  expect([results, busy.leaderId]).toEqual([[false], 1]);
+});
+
+test('a transfer to a replica that never catches up ends at its timeout', () => {
+  const { cluster, busy, transfers, leaveBehind } = started();
+  leaveBehind();
+  const results: boolean[] = [];
+  transfers.move(busy, 2, 300, (isMoved) => results.push(isMoved));
+  cluster.pass(290);
+  expect(results).toEqual([]);
+  cluster.pass(20);
+  expect(results).toEqual([false]);
 });
 
 test('a transfer to a replica that lags does not delay idle partitions, and is retried', () => {
@@ -75,17 +94,24 @@ test('a partition in use does not wait for idle transfers that have begun', () =
 });
 
 test.each([
-  [40, 4],
-  [96, 10],
-])('a broker in a hurry with %i partitions in use transfers %i at a time', (count, expected) => {
+  [600_000, 4, 4],
+  [400, 5, 32],
+])('with a timeout of %i ms, 64 slow transfers all succeed, %i to %i at a time', (timeoutMs, min, max) => {
   const { cluster, transfers } = started();
-  const indexes = Array.from({ length: count }, (_, at) => at + 2);
+  const indexes = Array.from({ length: 64 }, (_, at) => at + 2);
   for (const index of indexes) cluster.create(index);
-  const busy = indexes.map((index) => cluster.elected(index));
-  for (const replica of busy) cluster.request(replica, textBatch('a=1'));
+  const replicas = indexes.map((index) => cluster.elected(index));
+  for (const replica of replicas.slice(32)) cluster.request(replica, textBatch('a=1'));
   cluster.pass(100);
-  for (const replica of busy) transfers.move(replica, 2, 3_000, () => {});
-  transfers.hurry();
-  cluster.until(() => busy.some(({ isHandingOver }) => isHandingOver));
-  expect(busy.filter(({ isHandingOver }) => isHandingOver)).toHaveLength(expected);
+  for (const { machine } of cluster.nodes) machine.disk.faults.latencyMs = 15;
+  const results: boolean[] = [];
+  for (const replica of replicas) transfers.move(replica, 2, timeoutMs, (isMoved) => results.push(isMoved));
+  let peakCount = 0;
+  cluster.until(() => {
+    peakCount = Math.max(peakCount, replicas.filter(({ isHandingOver }) => isHandingOver).length);
+    return results.length === replicas.length;
+  });
+  expect(results).not.toContain(false);
+  expect(peakCount).toBeGreaterThanOrEqual(min);
+  expect(peakCount).toBeLessThanOrEqual(max);
 });
