@@ -474,6 +474,8 @@ export interface LogStore {
   flushAll(): void;
   /** Rejects appends from now on, as if a check had found no free space, until one finds enough. */
   assumeFull(): void;
+  /** Releases the descriptors of the segment files that are not in use. */
+  closeIdleFiles(): void;
   /** Bytes that were appended and are not durable yet. The broker limits what it accepts by this. */
   readonly pendingSizeBytes: number;
   /** `close` was called. */

@@ -1,9 +1,14 @@
-/** Limits the number of open files, so that thousands of logs do not use up the descriptors. */
+/**
+ * Keeps the files of thousands of logs within a number of descriptors. While all are in use, further files wait to be
+ * opened, so a user must not keep one file while it waits for another.
+ */
 import { assert } from '../../src/base/assert';
 import { type Disk, DiskError, type DiskFile, type OpenOptions } from './disk';
 
 interface PooledFile {
   readonly key: string;
+  readonly path: string;
+  readonly options: OpenOptions;
   file: DiskFile | null;
   users: number;
   waiting: Use[];
@@ -15,21 +20,33 @@ interface PooledFile {
 /** The key of a direct file. No path of a file looks like this. */
 const directKey = (path: string): string => `${path}/direct`;
 
+const descriptorsOf = ({ options }: PooledFile): number => (options.direct === true ? 2 : 1);
+
+/** Idle files are closed above this share of the limit, so that an open seldom waits for a close. */
+const KEPT_SHARE = 7 / 8;
+
 export type Use = (error: DiskError | null, file: DiskFile) => void;
 
 export class FilePool {
   readonly #disk: Disk;
-  readonly #openCountMax: number;
-  /** In order of last use, the oldest first. */
+  readonly #descriptorsMax: number;
+  /** Descriptors of the files that are open, or are being opened or closed. */
+  #takenCount = 0;
+  /** Descriptors that all of `#files` need. */
+  #neededCount = 0;
+  /** The files that wait for a descriptor, oldest first. */
+  readonly #unopened = new Set<PooledFile>();
+  /** The open files without a user, longest idle first. */
+  readonly #idle = new Set<PooledFile>();
   readonly #files = new Map<string, PooledFile>();
   #closing = 0;
   #whenClosed: (() => void) | null = null;
   /** `closeAll` has finished. */
   #isClosed = false;
 
-  constructor(disk: Disk, openCountMax: number) {
+  constructor(disk: Disk, descriptorsMax: number) {
     this.#disk = disk;
-    this.#openCountMax = openCountMax;
+    this.#descriptorsMax = descriptorsMax;
   }
 
   /**
@@ -48,8 +65,7 @@ export class FilePool {
   #use(key: string, path: string, options: OpenOptions, use: Use): void {
     const known = this.#files.get(key);
     if (known !== undefined) {
-      this.#files.delete(key);
-      this.#files.set(key, known);
+      this.#idle.delete(known);
       known.users++;
       if (known.file !== null) use(null, known.file);
       else known.waiting.push(use);
@@ -59,13 +75,39 @@ export class FilePool {
     if (this.#isClosed)
       return use(new DiskError('EOTHER', 'open', path, 'the store is closed'), undefined as never);
     const isForgotten = this.#whenClosed !== null;
-    const pooled: PooledFile = { key, file: null, users: 1, waiting: [use], isForgotten, whenClosed: [] };
+    const pooled: PooledFile = {
+      key,
+      path,
+      options,
+      file: null,
+      users: 1,
+      waiting: [use],
+      isForgotten,
+      whenClosed: [],
+    };
     this.#files.set(key, pooled);
-    this.#disk.open(path, options, (error, file) => {
+    this.#neededCount += descriptorsOf(pooled);
+    this.#unopened.add(pooled);
+    this.#openWaiting();
+    this.#evict();
+  }
+
+  #openWaiting(): void {
+    for (const pooled of this.#unopened) {
+      if (this.#takenCount + descriptorsOf(pooled) > this.#descriptorsMax) return;
+      this.#unopened.delete(pooled);
+      this.#takenCount += descriptorsOf(pooled);
+      this.#open(pooled);
+    }
+  }
+
+  #open(pooled: PooledFile): void {
+    this.#disk.open(pooled.path, pooled.options, (error, file) => {
       const waiting = pooled.waiting;
       pooled.waiting = [];
       if (error !== null) {
-        if (this.#files.get(key) === pooled) this.#files.delete(key);
+        this.#remove(pooled);
+        this.#release(pooled);
         for (const each of waiting) each(error, file);
         for (const each of pooled.whenClosed) each();
         return this.#checkClosed();
@@ -73,7 +115,6 @@ export class FilePool {
       pooled.file = file;
       for (const each of waiting) each(null, file);
     });
-    this.#evict();
   }
 
   /** Ends one use. Must not be called after an error. */
@@ -90,8 +131,13 @@ export class FilePool {
     assert(pooled !== undefined && pooled.users > 0);
     pooled.users--;
     if (pooled.users > 0) return;
-    if (pooled.isForgotten) this.#close(pooled);
-    else if (this.#files.size > this.#openCountMax) this.#evict();
+    if (pooled.isForgotten) return this.#close(pooled);
+    this.#idle.add(pooled);
+    this.#evict();
+  }
+
+  closeIdle(): void {
+    for (const pooled of this.#idle) this.#close(pooled);
   }
 
   /** Closes `path` as soon as it is unused, then calls `done`. */
@@ -129,22 +175,32 @@ export class FilePool {
   }
 
   #evict(): void {
-    if (this.#files.size <= this.#openCountMax) return;
-    for (const pooled of this.#files.values()) {
-      if (pooled.users > 0 || pooled.file === null) continue;
-      this.#close(pooled);
-      if (this.#files.size <= this.#openCountMax) return;
+    while (this.#neededCount > KEPT_SHARE * this.#descriptorsMax && this.#idle.size > 0) {
+      const [oldest] = this.#idle;
+      this.#close(oldest!);
     }
   }
 
-  #close(pooled: PooledFile): void {
+  #remove(pooled: PooledFile): void {
     this.#files.delete(pooled.key);
+    this.#idle.delete(pooled);
+    this.#neededCount -= descriptorsOf(pooled);
+  }
+
+  #release(pooled: PooledFile): void {
+    this.#takenCount -= descriptorsOf(pooled);
+    this.#openWaiting();
+  }
+
+  #close(pooled: PooledFile): void {
+    this.#remove(pooled);
     const file = pooled.file;
     if (file === null) return;
     this.#closing++;
     // All data that must be durable is synced already, so an error here does no harm.
     file.close(() => {
       this.#closing--;
+      this.#release(pooled);
       for (const each of pooled.whenClosed) each();
       this.#checkClosed();
     });

@@ -63,6 +63,7 @@ export class Store implements LogStore {
   readonly #closing: Closing;
   readonly #commit: GroupCommit;
   readonly #faults: Faults;
+  readonly #files: FilePool;
   readonly #lazyWriter: LazyWriter;
   readonly #memory: LazyMemory;
   readonly #space: SpaceWatch;
@@ -86,6 +87,7 @@ export class Store implements LogStore {
       unwrittenSizeBytes: () => this.#commit.pendingSizeBytes + this.#memory.unwrittenSizeBytes,
     });
     const files = new FilePool(disk, disk.openFilesMax ?? OPEN_FILES_MAX);
+    this.#files = files;
     const journal = new Journal(disk, this.#journalOptions(start, space));
     const slabSizeBytes = Math.min(SLAB_SIZE_BYTES_MAX, 2 * journal.writeSizeBytesMax);
     const arena = new Arena(disk, { slabSizeBytes, freeSizeBytesMax: lazySizeBytesMax, timers });
@@ -219,6 +221,10 @@ export class Store implements LogStore {
 
   assumeFull(): void {
     this.#space.assumeFull();
+  }
+
+  closeIdleFiles(): void {
+    this.#files.closeIdle();
   }
 
   get pendingSizeBytes(): number {

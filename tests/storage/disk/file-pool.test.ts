@@ -1,5 +1,5 @@
 import type { DiskFile } from '../../../storage/disk/disk';
-import { FilePool } from '../../../storage/disk/file-pool';
+import { FilePool, type Use } from '../../../storage/disk/file-pool';
 import { memoryDisk } from '../store-fixture';
 
 /** A pool over a disk that counts open files. */
@@ -40,7 +40,35 @@ test('hundreds of files need only a few descriptors', () => {
     pool.use(`f${number}`, true, () => pool.done(`f${number}`));
     queue.settle();
   }
-  expect(counts.most).toBeLessThanOrEqual(5);
+  expect(counts.most).toBeLessThanOrEqual(4);
+});
+
+test.each([
+  ['buffered', 8],
+  ['direct', 4],
+])('%s files that are needed all at once wait for descriptors, also behind missing ones', (kind, most) => {
+  const { pool, queue, counts } = countedPool(8);
+  const paths = Array.from({ length: 60 }, (_, at) => `f${at}`);
+  const existing = paths.slice(20);
+  for (const path of existing) pool.use(path, true, () => pool.done(path));
+  queue.settle();
+  expect(counts.now).toBe(7);
+  pool.closeIdle();
+  queue.settle();
+  expect(counts.now).toBe(0);
+  counts.most = 0;
+  const used: string[] = [];
+  for (const path of paths) {
+    const use: Use = (error) => void (error === null && used.push(path));
+    if (kind === 'direct') pool.useDirect(path, use);
+    else pool.use(path, false, use);
+  }
+  for (const path of existing) {
+    queue.settle();
+    if (kind === 'direct') pool.doneDirect(path);
+    else pool.done(path);
+  }
+  expect([used, counts.most]).toEqual([existing, most]);
 });
 
 test('a file in use stays open until its last user is done', () => {
