@@ -39,6 +39,6 @@ WORKDIR /var/lib/kafka
 VOLUME /var/lib/kafka/data
 EXPOSE 9092
 HEALTHCHECK --interval=3s --timeout=5s --start-period=60s \
-  CMD curl -fs "http://localhost:${KAFKA_ADMIN_PORT:-9644}/readyz" || curl -fsk "https://localhost:${KAFKA_ADMIN_PORT:-9644}/readyz"
+  CMD curl -fs "http://localhost:${KAFKA_ADMIN_PORT:-9644}/healthz" || curl -fsk "https://localhost:${KAFKA_ADMIN_PORT:-9644}/healthz"
 ENTRYPOINT ["/entrypoint.sh"]
 CMD ["/etc/kafka/docker/run"]

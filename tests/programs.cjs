@@ -116,6 +116,10 @@ const COMMANDS = {
       file: 'tests/sim/liveness-sim.ts',
       about: 'progress while a minority has lasting faults',
     },
+    shortage: {
+      file: 'tests/sim/shortage-sim.ts',
+      about: 'full service after a shortage of descriptors, memory or threads',
+    },
     scale: {
       file: 'tests/sim/scale-sim.ts',
       about: 'growth of messages, bytes and work with the number of brokers',

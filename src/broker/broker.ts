@@ -25,6 +25,7 @@ import { type LogLevel, LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
 import { unfitTexts } from '../telemetry/unfit-reasons';
 import { DiskHealth, failureNotice } from './disk-health';
+import { DiskRetries } from './disk-retries';
 import { DiskWatchdog } from './disk-watchdog';
 import { type LoadMirrors, withoutMirrors } from './mirrors';
 import { BrokerParts } from './parts';
@@ -129,9 +130,12 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
   const { controls } = given;
   const events: EventLog = new EventLog(given.config.nodeId, () => host.brokerTime.nowMs());
   const levels = new LogLevels(given.logger, given.logLevel, events);
+  const below = controls?.host(given.host, given.config.nodeId) ?? given.host;
+  const stallTimeoutMs = given.config.int('disk.stall.timeout.ms');
+  const retries = new DiskRetries(below.monotonic, levels.named('storage'), stallTimeoutMs);
   const options = {
     ...given,
-    host: controls?.host(given.host, given.config.nodeId) ?? given.host,
+    host: { ...below, disk: retries.wrap(below.disk) },
     config: live.config,
     logger: levels.named('broker'),
   };
@@ -150,14 +154,14 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     rules: () => parts.acls,
   });
   const driver = new PartitionDriver(host, replicasPerTurn);
-  // A single broker has no other that could take over.
-  const watchdog = config.cluster && new DiskWatchdog(config.int('disk.stall.timeout.ms'));
-  const trouble = new DiskHealth(watchdog);
-  const disk = watchdog?.watch(host.disk) ?? host.disk;
+  const watchdog = new DiskWatchdog(stallTimeoutMs, config.cluster === null ? host.monotonic : null);
+  const trouble = new DiskHealth(watchdog, retries);
+  const disk = watchdog.watch(host.disk);
   const store = await Promise.race([
     openStore({ ...options, host: { ...host, disk }, logger: levels.named('storage') }, driver, trouble),
     trouble.lost,
   ]);
+  retries.releaseDescriptors = () => store.closeIdleFiles();
   const parts = new BrokerParts({
     host,
     config,
@@ -175,7 +179,10 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     authorizer,
   });
   const close = (): Promise<void> =>
-    Promise.race([parts.close(), trouble.lost]).finally(() => host.codecs.close?.());
+    Promise.race([parts.close(), trouble.lost]).finally(() => {
+      retries.close();
+      host.codecs.close?.();
+    });
   const { services } = parts;
   const server =
     options.server === null
@@ -280,7 +287,7 @@ async function openStore(
         onStorageFailed: (log, error) => {
           driver.storeEvents.onStorageFailed(log, error);
           if (log === null) trouble.failed(error);
-          else if (config.cluster !== null) trouble.logFailed(log, error);
+          else trouble.logFailed(log, error);
           // The storage itself logs when the disk is full and when it has space again.
           if (log !== null || error.code !== 'ENOSPC') logger.error(failureNotice(log, error));
         },

@@ -3,21 +3,28 @@
  * operation would prove nothing, because on a slow disk it may be queued behind hundreds of others.
  */
 import type { Disk, DiskFile, Done } from '../../storage';
+import type { MonotonicClock } from '../host/host';
 
 /** A stalled disk must work for this long before it is trusted again. */
 const RECOVERY_MS = 2_000;
 
 export class DiskWatchdog {
   readonly #timeoutMs: number;
+  readonly #clock: MonotonicClock | null;
   #inFlightCount = 0;
+  #silentSinceMs = 0;
   #silentMs = 0;
   #recoveryLeftMs = 0;
 
-  constructor(timeoutMs: number) {
+  /** @param clock  Replaces `advance` in a single broker, which has no periodic check and no leaderships to lose. */
+  constructor(timeoutMs: number, clock: MonotonicClock | null = null) {
+    this.#clock = clock;
     this.#timeoutMs = timeoutMs;
   }
 
   get isStalled(): boolean {
+    if (this.#clock !== null)
+      return this.#inFlightCount > 0 && this.#clock.nowMs() - this.#silentSinceMs > this.#timeoutMs;
     return this.#recoveryLeftMs > 0;
   }
 
@@ -66,9 +73,9 @@ export class DiskWatchdog {
   }
 
   #watched<T>(done: Done<T>): Done<T> {
-    this.#inFlightCount++;
+    if (this.#inFlightCount++ === 0) this.#silentSinceMs = this.#clock?.nowMs() ?? 0;
     return (error, value) => {
-      this.#inFlightCount--;
+      if (--this.#inFlightCount > 0) this.#silentSinceMs = this.#clock?.nowMs() ?? 0;
       this.#silentMs = 0;
       done(error, value);
     };

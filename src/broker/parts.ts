@@ -392,6 +392,7 @@ export class BrokerParts {
         snapshotRecords({ ...this.#opened.machine, image: this.#opened.machine.committedImage }),
       startedAtMs: host.brokerTime.nowMs(),
       diskProblem: () => trouble.words,
+      diskReport: () => trouble.report(host.disk),
       fitness: this.#fitness,
       clientMetrics: new ClientMetrics({
         clientSizeBytesMax: config.int('telemetry.client.bytes'),

@@ -31,6 +31,7 @@ import type { EventLog } from '../telemetry/events';
 import type { LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
 import type { MirrorMetrics } from '../telemetry/mirrors';
+import type { DiskReport } from '../telemetry/reports';
 import type { FitnessView } from '../telemetry/unfit-reasons';
 import type { FetchSessions } from './fetch/fetch-sessions';
 import type { PendingResponse } from './pending-response';
@@ -111,6 +112,8 @@ export interface BrokerServices {
   readonly startedAtMs: number;
   /** Why the disk takes no writes; null if it does. */
   diskProblem(): string | null;
+  /** The same with its remedy, for health checks. */
+  diskReport(): Promise<DiskReport | null>;
   readonly fitness: FitnessView;
   readonly security: ListenerSecurity;
   readonly quotas: ClientQuotas;

@@ -48,6 +48,7 @@ const reporters: Reporters = {
   clients: ({ topic }, context) => (seesCluster(context) ? reportClients(topic, context) : null),
   status: (_query, context) => (seesCluster(context) ? reportStatus(context) : null),
   memory: (_query, context) => (seesCluster(context) ? context.broker.memory.report() : null),
+  disk: (_query, context) => (seesCluster(context) ? context.broker.diskReport() : null),
   unfit: (_query, context) => (seesCluster(context) ? reportUnfit(context) : []),
   strays: (_query, context) => (seesCluster(context) ? reportStrays(context) : []),
   partitions: reportPartitions,

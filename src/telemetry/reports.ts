@@ -17,6 +17,8 @@ export interface Reports {
   clients: { query: { topic?: string }; report: ConnectionsReport[] | null };
   status: { query: object; report: StatusReport | null };
   memory: { query: object; report: MemoryReport | null };
+  /** null if the broker's disk takes appends, and without Describe on the cluster. */
+  disk: { query: object; report: DiskReport | null };
   /** The nodes that the broker knows to be unfit. Empty without Describe on the cluster. */
   unfit: { query: object; report: { id: number; reason: UnfitReason; message: string }[] };
   /** The logs that the broker has set aside. Empty without Describe on the cluster. */
@@ -55,6 +57,12 @@ export interface Reports {
     report: (readonly [name: string, id: string, partitions: number])[] | null;
   };
   'verify-step': { query: { topicId: string; partition: number } & VerifyRange; report: VerifyStep | null };
+}
+
+export interface DiskReport {
+  readonly message: string;
+  /** What ends the problem. `wait`: a stall or a shortage, which may pass. */
+  readonly remedy: 'restart' | 'space' | 'wait';
 }
 
 export interface StrayReport {

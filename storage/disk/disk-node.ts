@@ -31,7 +31,10 @@ const MAPPED_CODES: Readonly<Record<string, DiskErrorCode>> = {
   EPERM: 'EACCES',
   EINVAL: 'EINVAL',
   EMFILE: 'EMFILE',
-  ENFILE: 'EMFILE',
+  ENFILE: 'ENFILE',
+  ENOMEM: 'ENOMEM',
+  ENOBUFS: 'ENOMEM',
+  EAGAIN: 'EAGAIN',
   ENOTDIR: 'ENOTDIR',
 };
 
@@ -386,7 +389,7 @@ class NodeDisk implements Disk {
     const refuses = process.platform === 'win32';
     fs.open(absolute, fs.constants.O_RDONLY, (error, descriptor) => {
       if (error !== null)
-        return passTo(done, 'syncDirectory', at)(refuses && error.code !== 'ENOENT' ? null : error);
+        return passTo(done, 'openDirectory', at)(refuses && error.code !== 'ENOENT' ? null : error);
       this.device.syncsInFlight++;
       fs.fsync(descriptor, (syncError) => {
         this.device.syncsInFlight--;

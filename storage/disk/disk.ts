@@ -5,6 +5,7 @@
  *
  * Paths are relative to the data directory and use `/`.
  */
+import type { ShortageCode } from '../../src/base/shortage';
 import type { BlockingLimit } from './blocking';
 
 export type DiskErrorCode =
@@ -17,7 +18,7 @@ export type DiskErrorCode =
   /** Another program may hold the file. See held-files.ts. */
   | 'EBUSY'
   | 'EINVAL'
-  | 'EMFILE'
+  | ShortageCode
   | 'ENOTDIR'
   | 'EOTHER';
 
@@ -90,7 +91,7 @@ export interface Disk {
   borrowAligned?(sizeBytes: number): Buffer;
   /** Frees borrowed memory. No view of it may be used afterwards. */
   giveBack?(memory: Buffer): void;
-  /** Number of files that should be open at once; undefined if unknown. */
+  /** Number of descriptors that segment files may take; undefined if unknown. A direct file takes two. */
   readonly openFilesMax?: number | undefined;
   open(path: string, options: OpenOptions, done: Done<DiskFile>): void;
   /** Also creates missing parents. No error if the directory exists. */
@@ -100,6 +101,6 @@ export interface Disk {
   rename(from: string, to: string, done: Done): void;
   /** Removes a file or an empty directory. */
   remove(path: string, done: Done): void;
-  /** Makes created, renamed and removed names of a directory durable. */
+  /** Makes created, renamed and removed names of a directory durable. An error before the sync has the operation `openDirectory`. */
   syncDirectory(path: string, done: Done): void;
 }

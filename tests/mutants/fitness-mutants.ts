@@ -106,8 +106,8 @@ export const FITNESS_MUTANTS: readonly Mutant[] = [
     name: 'a broker with a failed disk stays fit',
     rule,
     file: 'src/broker/disk-health.ts',
-    find: "!this.isFull)) return 'disk-failed';",
-    replace: '!this.isFull)) return null;',
+    find: "!== null) return 'disk-failed';",
+    replace: '!== null) return null;',
     simulation,
   },
   {

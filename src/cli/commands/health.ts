@@ -52,9 +52,9 @@ function addressOf({ bootstrap, host, port }: HealthArguments): Address | null {
 }
 
 /**
- * Healthy: the broker responds to ApiVersions and Metadata, and every partition in its metadata has a leader. Other
- * problems of partitions, and memory that is nearly used up, are reported but do not fail the check: a restart of this
- * broker would not solve them.
+ * Healthy: the broker responds to ApiVersions and Metadata, its disk works, and every partition in its metadata has a
+ * leader. A full disk, other problems of partitions, and memory that is nearly used up are reported but do not fail the
+ * check: a restart of this broker would not solve them.
  */
 export async function runHealth(argv: HealthArguments): Promise<void> {
   const { json, timeout: timeoutMs } = argv;
@@ -87,6 +87,8 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
     for (const { partitions } of view.topics)
       leaderless += partitions.filter(({ leaderId }) => leaderId < 0).length;
     if (leaderless > 0) problem = `${leaderless} partitions have no leader`;
+    const disk = await requestReport(cluster, null, 'disk', {});
+    if (disk && disk.remedy !== 'space') problem = printable(disk.message);
   } catch (error) {
     if (error instanceof AuthenticationError) problem = error.words;
     else problem = error instanceof Error ? error.message : String(error);

@@ -33,14 +33,29 @@ export interface AdminSource {
   readonly process: ProcessWatch;
 }
 
-const PATHS: readonly string[] = ['/livez', '/readyz', '/syncz', '/metrics', '/version'];
+const PATHS: readonly string[] = ['/livez', '/readyz', '/healthz', '/syncz', '/metrics', '/version'];
 
 export const index = (): HttpResponse => textResponse(200, `${PATHS.join('\n')}\n`);
 
 export const notFound = (path: string): HttpResponse =>
   textResponse(404, `${path} is not served; there are: ${PATHS.join(' ')}\n`);
 
-export const liveness = (): HttpResponse => textResponse(200, 'live\n');
+/** 503 only if nothing but a restart makes the broker write again. */
+export async function liveness(source: AdminSource): Promise<HttpResponse> {
+  const disk = await source.brokers()[0]?.services.diskReport();
+  return disk?.remedy === 'restart'
+    ? textResponse(503, `needs a restart: ${disk.message}\n`)
+    : textResponse(200, 'live\n');
+}
+
+/**
+ * For Docker's one health check, which both delays dependent services and may restart the container. It is readiness,
+ * except that it passes on a full disk, which no restart cures.
+ */
+export async function containerHealth(source: AdminSource): Promise<HttpResponse> {
+  const disk = await source.brokers()[0]?.services.diskReport();
+  return disk?.remedy === 'space' ? textResponse(200, `${disk.message}\n`) : readiness(source);
+}
 
 /** 200 if the broker is fully available, otherwise 503 with the reason. */
 export function readiness(source: AdminSource): HttpResponse {

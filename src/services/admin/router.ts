@@ -59,6 +59,7 @@ export const routes: readonly Route[] = [
   // Container probes send no token.
   get('/livez', [], admin.liveness),
   get('/readyz', [], admin.readiness),
+  get('/healthz', [], admin.containerHealth),
   get('/syncz', [], admin.syncState),
   {
     ...get('/metrics', ['admin-token'], (context) =>

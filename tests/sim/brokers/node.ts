@@ -2,6 +2,7 @@
 import { type RunningBroker, startBroker } from '../../../src/broker/broker';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import type { MemoryBudget } from '../../../src/config/memory-limits';
+import type { Host } from '../../../src/host/host';
 import type { Logger } from '../../../src/telemetry/logger';
 import { SimulatedMachine } from '../host';
 import { check, Violation } from '../violation';
@@ -9,6 +10,9 @@ import type { NodePlan } from './plan';
 import type { Scene } from './scene';
 
 const RESTART_MS_MAX = 100;
+
+/** Adds faults to the host of each process. */
+export type WrapHost = (host: Host, nodeId: number) => Host;
 
 export class SimulatedNode {
   machine: SimulatedMachine;
@@ -29,6 +33,7 @@ export class SimulatedNode {
   constructor(
     scene: Scene,
     readonly plan: NodePlan,
+    private readonly wrapHost: WrapHost = (host) => host,
   ) {
     this.#scene = scene;
     this.machine = new SimulatedMachine(scene.world, { address: plan.address });
@@ -61,7 +66,7 @@ export class SimulatedNode {
     this.starts++;
     const startedMs = this.#scene.world.scheduler.nowMs;
     startBroker({
-      host: this.machine.host,
+      host: this.wrapHost(this.machine.host, this.plan.nodeId),
       loadMirrors: () => import('../../../src/migration/mirror/mirror'),
       config: defaultBrokerConfig({
         'node.id': String(this.plan.nodeId),

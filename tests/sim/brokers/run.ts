@@ -16,7 +16,7 @@ import { describeReplicas, InsideCheck } from './inside';
 import { Ledger } from './ledger';
 import { Member } from './member';
 import { Mover } from './mover';
-import { SimulatedNode } from './node';
+import { SimulatedNode, type WrapHost } from './node';
 import { drawPlan, type Plan } from './plan';
 import type { Share } from './positions';
 import { ShortLivedProducer } from './pressure';
@@ -36,6 +36,7 @@ export interface RunOptions {
   readonly isTracing?: boolean;
   /** Replaces parts of the drawn plan, to make a failing run smaller. */
   readonly plan?: Partial<Plan>;
+  readonly wrapHost?: WrapHost;
   /** Runs when the clients of the storm have finished, before the final checks. */
   readonly afterStorm?: (scene: Scene, nodes: readonly SimulatedNode[]) => Promise<void>;
 }
@@ -92,7 +93,7 @@ class Run {
   #failure: unknown = null;
   #isDone = false;
 
-  constructor({ seed, isTracing = false, plan: changes, afterStorm }: RunOptions) {
+  constructor({ seed, isTracing = false, plan: changes, afterStorm, wrapHost }: RunOptions) {
     this.#afterStorm = afterStorm;
     const world = createWorld(seed);
     world.scheduler.tracesBytes = true;
@@ -100,7 +101,7 @@ class Run {
     const draw = seed < CHANGING_SEED_MIN || changes?.nodes !== undefined ? drawPlan : drawChangingPlan;
     const plan = { ...draw(seed, world.random.split()), ...changes };
     this.scene = new Scene(world, plan, new Ledger(), isTracing);
-    this.nodes = plan.nodes.map((node) => new SimulatedNode(this.scene, node));
+    this.nodes = plan.nodes.map((node) => new SimulatedNode(this.scene, node, wrapHost));
     this.storm = new Storm(this.scene, this.nodes);
     this.#shareGroups = plan.shareGroups.map(
       (group, at) => new ShareGroup(this.scene, this.nodes, `queue-${at + 1}`, group),

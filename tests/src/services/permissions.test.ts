@@ -229,6 +229,7 @@ describe('with admin.token and a read-only console', () => {
     expect(statuses).toEqual({
       'GET /livez': [200, 200, 200],
       'GET /readyz': [200, 200, 200],
+      'GET /healthz': [200, 200, 200],
       'GET /syncz': [200, 200, 200],
       'GET /metrics': [200, 401, 200],
       'GET /version': [200, 401, 200],

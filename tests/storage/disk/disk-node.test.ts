@@ -287,7 +287,7 @@ test('errors carry the code and the operation', async () => {
   expect(await open('there/under', 'exclusive')).toBe(isWindows ? 'ENOENT open' : 'ENOTDIR open');
   expect(await codeOf(call((done: Done<string[]>) => disk.list('absent', done)))).toBe('ENOENT list');
   expect(await codeOf(call((done: Done) => disk.remove('full', done)))).toBe('EOTHER remove');
-  expect(await codeOf(call((done: Done) => disk.syncDirectory('absent', done)))).toBe('ENOENT syncDirectory');
+  expect(await codeOf(call((done: Done) => disk.syncDirectory('absent', done)))).toBe('ENOENT openDirectory');
 });
 
 describe('a file that another program holds', () => {

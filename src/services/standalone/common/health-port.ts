@@ -1,4 +1,4 @@
-/** `/livez` and `/readyz` for a service in the image, whose health check asks the admin port. */
+/** `/livez`, `/readyz` and `/healthz` for a service in the image, whose health check asks the admin port. */
 import { createServer } from 'node:http';
 import { listenAtAll } from '../../../http/listen';
 
@@ -7,7 +7,8 @@ export async function openHealthPort(port: number, isReady: () => boolean): Prom
   const servers = await listenAtAll({ host: '', port }, () =>
     createServer(({ url }, response) => {
       if (url === '/livez') response.end('live\n');
-      else if (url !== '/readyz') response.writeHead(404).end('only /livez and /readyz exist\n');
+      else if (url !== '/readyz' && url !== '/healthz')
+        response.writeHead(404).end('only /livez, /readyz and /healthz exist\n');
       else if (isReady()) response.end('ready\n');
       else response.writeHead(503).end('starting\n');
     }),

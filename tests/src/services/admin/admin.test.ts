@@ -145,7 +145,8 @@ test('pieces do not grow with the number of partitions', async () => {
 }, 60_000);
 
 test('live at once, ready only between start and stop', async () => {
-  expect(bodyOf(liveness, null)).toBe('200 live\n');
+  const live = await liveness({ brokers: () => [], process: watch });
+  expect(bodyOf(() => live, null)).toBe('200 live\n');
   expect(bodyOf(readiness, null)).toBe('503 starting\n');
   expect(bodyOf(metrics, null)).toContain('process_resident_memory_bytes');
   const world = new BrokerWorld();
@@ -159,7 +160,7 @@ test('live at once, ready only between start and stop', async () => {
   expect(bodyOf(readiness, world)).toBe('503 stopping\n');
   await world.until(stopping);
   expect(bodyOf(() => notFound('/nothing'), world)).toBe(
-    '404 /nothing is not served; there are: /livez /readyz /syncz /metrics /version\n',
+    '404 /nothing is not served; there are: /livez /readyz /healthz /syncz /metrics /version\n',
   );
 });
 

@@ -59,7 +59,7 @@ const plainText = typed('text/plain');
 const json = (status: number, value: object) =>
   typed('application/json')(status, `${JSON.stringify(value)}\n`);
 const notFound = (path: string) =>
-  plainText(404, `${path} is not served; there are: /livez /readyz /syncz /metrics /version\n`);
+  plainText(404, `${path} is not served; there are: /livez /readyz /healthz /syncz /metrics /version\n`);
 const notAllowed = { status: 405, headers: { allow: 'GET, HEAD' }, body: '' };
 const unauthorized = {
   status: 401,
@@ -69,7 +69,7 @@ const unauthorized = {
 const controlsOff = json(404, { error: 'this broker was started without --test-controls' });
 
 test.each([
-  ['GET /', plainText(200, '/livez\n/readyz\n/syncz\n/metrics\n/version\n')],
+  ['GET /', plainText(200, '/livez\n/readyz\n/healthz\n/syncz\n/metrics\n/version\n')],
   ['GET /livez?a=%&b=/?', plainText(200, 'live\n')],
   ['HEAD /readyz', plainText(503, '')],
   ['HEAD /unknown', plainText(404, '')],
@@ -93,6 +93,7 @@ test.each([
   ['GET /livez', '', plainText(200, 'live\n')],
   ['GET /livez', 'an ignored body', plainText(200, 'live\n')],
   ['GET /readyz', '', plainText(503, 'starting\n')],
+  ['GET /healthz', '', plainText(503, 'starting\n')],
   ['GET /syncz', '', plainText(503, 'starting\n')],
   ['POST /livez', '', notAllowed],
   ['GET /', '', unauthorized],

@@ -1,0 +1,106 @@
+/** One seed of the shortage simulation: some calls fail during a storm, then many for seconds, and then none. */
+import { SHORTAGES, type ShortageCode } from '../../../src/base/shortage';
+import { Administrator } from '../brokers/administrator';
+import type { SimulatedNode } from '../brokers/node';
+import { drawPlan, type Plan } from '../brokers/plan';
+import type { Target } from '../brokers/producer';
+import { Reader } from '../brokers/reader';
+import { runBrokers } from '../brokers/run';
+import type { Scene } from '../brokers/scene';
+import { inTime, PROGRESS_MS_MAX } from '../liveness/in-time';
+import { Probe } from '../liveness/probe';
+import { TransactionProbe } from '../liveness/transaction-probe';
+import { SeededRandom } from '../random';
+import type { SeedReport } from '../seed-program';
+import { CALLS, type Call, withShortage } from './host';
+
+const CODES = Object.keys(SHORTAGES) as ShortageCode[];
+const TOPIC = 'written';
+/** A batch of this size goes straight into its segment, so its acknowledgement needs new files. */
+const LARGE_SIZE_BYTES = 150_000;
+
+/** Without other faults of disks, so that any error in a broker's log fails the run. */
+function drawShortagePlan(seed: number, random: SeededRandom): Plan {
+  const plan = drawPlan(seed, random, random.pick([1, 3]));
+  return { ...plan, faultEveryMs: { ...plan.faultEveryMs, diskError: 0, fullDisk: 0 } };
+}
+
+async function untilReady(scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> {
+  for (const node of nodes) {
+    while (node.broker?.notReadyReason() !== null || (await node.broker.replicasBehind()).length > 0)
+      await scene.pause(50);
+  }
+}
+
+async function createTargets(scene: Scene, nodes: readonly SimulatedNode[], name: string): Promise<Target[]> {
+  const topic = { name, partitions: 3, replicas: nodes.length, configs: {} };
+  await new Administrator(scene, `creator-of-${name}`).create(topic);
+  const { id, partitions } = nodes.flatMap(
+    ({ broker }) => broker?.services.metadata.image.topicsByName.get(name) ?? [],
+  )[0]!;
+  return partitions.map(({ index }) => {
+    const location = { topicId: id, index };
+    return { topicName: name, ...location, ledger: scene.ledger.partition(name, location) };
+  });
+}
+
+export async function runShortage(seed: number, isTracing = false): Promise<SeedReport> {
+  const random = new SeededRandom(seed);
+  const plan = drawShortagePlan(seed, random);
+  const nodeIds = plan.nodes.map(({ nodeId }) => nodeId);
+  const counts: Record<string, number> = {};
+  let failing = { rate: random.pick([0.02, 0.1]), calls: CALLS as readonly Call[], nodeIds };
+
+  const afterStorm = async (scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> => {
+    const states = (): string =>
+      nodes
+        .map(({ broker }) => (broker === null ? 'starting' : (broker.notReadyReason() ?? 'ready')))
+        .join('; ');
+    await inTime(
+      scene,
+      untilReady(scene, nodes),
+      'the brokers are not ready after the storm',
+      states,
+      30_000,
+    );
+    const targets = await createTargets(scene, nodes, TOPIC);
+    const durationMs = random.pick([300, 3_000, 12_000]);
+    const write = (name: string, to: readonly Target[]): Promise<unknown> => {
+      const probe = new Probe(scene, name, random.pick(nodeIds), () => nodeIds, durationMs + PROGRESS_MS_MAX);
+      return Promise.all(to.map((target) => probe.write(target, LARGE_SIZE_BYTES)));
+    };
+    failing = {
+      rate: random.pick([0.5, 1, 1]),
+      calls: CALLS.filter(() => random.chance(0.6)),
+      nodeIds: random.chance(0.7) ? nodeIds : [random.pick(nodeIds)],
+    };
+    scene.note(() => `a shortage of ${durationMs} ms begins: ${JSON.stringify(failing)}`);
+    const during = write('during', targets);
+    if (random.chance(0.3)) random.pick(nodes).crash('process');
+    await scene.pause(durationMs);
+    failing.rate = 0;
+    scene.note(() => 'the shortage ends');
+    const serve = async (): Promise<void> => {
+      await Promise.all([during, untilReady(scene, nodes)]);
+      await write('after', [...targets, ...(await createTargets(scene, nodes, 'later'))]);
+      await new TransactionProbe(scene, 'transactions', () => nodeIds).commit(targets, 'positions');
+      await new Reader(scene, 'shortage-auditor').readAll(TOPIC);
+    };
+    await inTime(scene, serve(), 'full service does not return', states);
+  };
+
+  const { failure, lines, traceHash } = await runBrokers({
+    seed,
+    isTracing,
+    plan,
+    afterStorm,
+    wrapHost: (host, nodeId) =>
+      withShortage(host, (call) => {
+        if (!failing.nodeIds.includes(nodeId) || !failing.calls.includes(call)) return null;
+        if (!random.chance(failing.rate)) return null;
+        counts[call] = (counts[call] ?? 0) + 1;
+        return random.pick(CODES);
+      }),
+  });
+  return { counts, failure, lines, traceHash };
+}

@@ -1,0 +1,92 @@
+import { SHORTAGES, type ShortageCode } from '../../../src/base/shortage';
+import { DiskRetries } from '../../../src/broker/disk-retries';
+import type { Disk, DiskFile, Done } from '../../../storage';
+import { createWorld, SimulatedMachine } from '../../sim/host';
+import { withShortage } from '../../sim/shortage/host';
+import { lineLogger } from '../../support/fixtures';
+import { elapse } from '../../support/memory-client';
+
+type Submit = (disk: Disk, file: DiskFile, done: Done<unknown>) => void;
+
+async function retried() {
+  const world = createWorld(1);
+  const machine = new SimulatedMachine(world);
+  const lines: string[] = [];
+  const system = { code: null as ShortageCode | null };
+  const retries = new DiskRetries(machine.host.monotonic, lineLogger(lines), 5_000);
+  const disk = retries.wrap(withShortage(machine.host, () => system.code).disk);
+  let file!: DiskFile;
+  disk.open('file', { create: 'if-missing' }, (_error, opened) => {
+    file = opened;
+  });
+  await elapse(world, 10);
+  const results: string[] = [];
+  const run = (submit: Submit): void => submit(disk, file, (error) => results.push(error?.code ?? 'done'));
+  const wait = (ms: number): Promise<void> => elapse(world, ms, 100);
+  return { faults: machine.disk.faults, lines, results, retries, run, system, wait };
+}
+
+const calls = {
+  space: (disk, _, done) => disk.space(done),
+  open: (disk, _, done) => disk.open('other', { create: 'if-missing' }, done),
+  makeDirectory: (disk, _, done) => disk.makeDirectory('logs', done),
+  list: (disk, _, done) => disk.list('', done),
+  rename: (disk, _, done) => disk.rename('file', 'other', done),
+  remove: (disk, _, done) => disk.remove('file', done),
+  openDirectory: (disk, _, done) => disk.syncDirectory('', done),
+  read: (_, file, done) => file.read(0, Buffer.alloc(1), done),
+  write: (_, file, done) => file.write(0, [Buffer.alloc(1)], done),
+  truncate: (_, file, done) => file.truncate(0, done),
+  size: (_, file, done) => file.size(done),
+} satisfies Record<string, Submit>;
+
+describe.each(Object.keys(SHORTAGES) as ShortageCode[])('%s', (code) => {
+  test.each(Object.entries(calls))('%s waits until the shortage has passed', async (name, submit) => {
+    const { lines, results, retries, run, system, wait } = await retried();
+    system.code = code;
+    run(submit);
+    await wait(4_000);
+    expect(retries.lastingCause).toBeNull();
+    await wait(2_000);
+    const cause = expect.stringMatching(`: ${name} \\S*: ${code}$`);
+    expect([results, retries.lastingCause]).toEqual([[], cause]);
+    system.code = null;
+    await wait(300);
+    expect([results, retries.lastingCause]).toEqual([['done'], null]);
+    expect(lines).toEqual([cause, expect.stringContaining('have completed')]);
+  });
+
+  test.each<['sync' | 'syncDirectory' | 'close', Submit]>([
+    ['sync', (_, file, done) => file.sync(done)],
+    ['syncDirectory', calls.openDirectory],
+    ['close', (_, file, done) => file.close(done)],
+  ])('a failed %s is not repeated', async (operation, submit) => {
+    const { faults, results, run, wait } = await retried();
+    faults.failNext.push({ operation, path: /^/, code });
+    run(submit);
+    await wait(300);
+    expect(results).toEqual([code]);
+  });
+});
+
+test.each(['EMFILE', 'ENFILE'] as const)('idle descriptors are released after %s', async (code) => {
+  const { results, retries, run, system, wait } = await retried();
+  system.code = code;
+  retries.releaseDescriptors = () => {
+    system.code = null;
+  };
+  run(calls.open);
+  await wait(100);
+  expect(results).toEqual(['done']);
+});
+
+test('nothing is repeated after the close', async () => {
+  const { results, retries, run, system, wait } = await retried();
+  system.code = 'ENOMEM';
+  run(calls.write);
+  await wait(100);
+  retries.close();
+  system.code = null;
+  await wait(1_000);
+  expect(results).toEqual([]);
+});
