@@ -5,6 +5,7 @@ export * from './disk/disk';
 export { MemoryDisk } from './disk/disk-memory';
 export { nodeDisk } from './disk/disk-node';
 export { HELD_HINT, heldPauseMs, mayBeHeld } from './disk/held-files';
+export { descriptorsPerBroker } from './disk/open-files';
 export * from './errors';
 export { ChunkChecksum } from './format/chunk-checksum';
 export { checksumOfChunks, joinChunks, ListEncoder, sizeOfChunks } from './format/chunks';

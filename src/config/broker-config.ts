@@ -1,6 +1,7 @@
 /** Broker settings from a properties file, `--override`, the metadata log and Kafka's defaults. */
 
 import type { JournalConfig } from '../../storage';
+import { type DescriptorPlan, planDescriptors } from '../base/descriptor-plan';
 import { DEFAULT_MEMORY_PLAN, type MemoryPlan } from '../host/memory-plan';
 import { addressCounts, checkBrokerTogether } from './broker-checks';
 import { brokerKeyRows } from './broker-keys';
@@ -76,6 +77,7 @@ export interface BrokerConfig {
   readonly journal: JournalConfig;
   /** The defaults of buffer sizes come from it. Where a setting exists, read the setting. */
   readonly memory: MemoryPlan;
+  readonly descriptors: DescriptorPlan;
   readonly connectionsPerAddressOverrides: ReadonlyMap<string, number>;
   /** Values from the file and the overrides. */
   readonly settings: ReadonlyMap<string, string>;
@@ -101,6 +103,8 @@ export interface BrokerConfigInput {
   readonly overrides: ReadonlyMap<string, string>;
   /** Used by `config.providers`. If absent, variables in settings are left unresolved. */
   readonly sources?: ConfigSources;
+  /** The file descriptors that this broker may use; unlimited by default. */
+  readonly descriptorCount?: number;
   readonly memory?: MemoryPlan;
 }
 
@@ -207,7 +211,14 @@ export function loadBrokerConfig(input: BrokerConfigInput): LoadedBrokerConfig {
   if (errors.length > 0) return { errors, config: null, ...notes };
   const shippedKeys = new Set(file === null ? [...shipped.keys()].filter((key) => !overrides.has(key)) : []);
   const environmentVariable: ConfigSources['variable'] = (name) => sources?.variable(name);
-  const built = buildConfig({ settings, shippedKeys, environmentVariable, memory }, NOTHING_DYNAMIC);
+  const apiPorts = ['registry.port', 'rest.port'].filter(
+    (key) => integerValue(settings.get(key) ?? '-1') >= 0,
+  );
+  const descriptors = planDescriptors(input.descriptorCount ?? Number.POSITIVE_INFINITY, apiPorts.length);
+  const built = buildConfig(
+    { descriptors, settings, shippedKeys, environmentVariable, memory },
+    NOTHING_DYNAMIC,
+  );
   const coordinator = settings.get('zookeeper.connect');
   if (coordinator !== undefined && built.config?.cluster === null) {
     warnings.push(
@@ -318,12 +329,13 @@ export function defaultBrokerConfig(overrides: Readonly<Record<string, string>> 
 }
 
 function buildConfig(
-  fixed: Pick<BrokerConfig, 'environmentVariable' | 'memory' | 'settings' | 'shippedKeys'>,
+  fixed: Pick<BrokerConfig, 'descriptors' | 'environmentVariable' | 'memory' | 'settings' | 'shippedKeys'>,
   dynamic: DynamicSettings,
 ): BuiltConfig {
-  const { environmentVariable, memory, settings: set, shippedKeys } = fixed;
+  const { descriptors, environmentVariable, memory, settings: set, shippedKeys } = fixed;
   const release = set.get('as.version');
   const defaultValue = (key: string): string | null => {
+    if (key === 'max.connections') return String(Math.min(memory.connectionCount, descriptors.connections));
     const part = plannedKeys.get(key);
     if (part !== undefined) return String(memory[part]);
     return defaultInRelease(key, release) ?? brokerKeys.get(key)?.defaultValue ?? null;
@@ -392,6 +404,7 @@ function buildConfig(
     },
     connectionsPerAddressOverrides: addressCounts(value('max.connections.per.ip.overrides')!),
     memory,
+    descriptors,
     settings: set,
     shippedKeys,
     dynamic,

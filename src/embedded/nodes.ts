@@ -1,5 +1,7 @@
 /** The brokers of one `Broker` object: their startup, storage and restarts. */
+
 import { join } from 'node:path';
+import { descriptorsPerBroker } from '../../storage';
 import type { BrokerOptions, RunningBroker } from '../broker/broker';
 import { type BrokerConfig, loadBrokerConfig } from '../config/broker-config';
 import { storeDirectory } from '../data-dir/location';
@@ -216,7 +218,8 @@ function configOf(options: NodesOptions): BrokerConfig {
     for (const [key, value] of Object.entries(IN_MEMORY_DEFAULTS))
       overrides.set(key, overrides.get(key) ?? value);
   const memory = nodeMemoryPlan(options);
-  const { config, errors, warnings } = loadBrokerConfig({ file: null, overrides, memory });
+  const descriptorCount = descriptorsPerBroker(options.nodes);
+  const { config, errors, warnings } = loadBrokerConfig({ file: null, overrides, memory, descriptorCount });
   // Unlike a file, which may be shared with other brokers, these keys are for this one, so an unknown key is
   // an error.
   problems.push(...warnings.map((message) => message.replace(' is ignored.', '')), ...(errors ?? []));

@@ -37,6 +37,8 @@ export interface ApiServerOptions<Client> {
   /** Whose share the request uses. null: it is a probe, which is always served. */
   principalOf(client: Client, request: IncomingMessage): string | null;
   readonly limits?: Partial<ApiLimits>;
+  /** The descriptors that the port may take. Few of them also lower the limit on requests. */
+  readonly connectionsMax?: number;
 }
 
 export interface ApiServer {
@@ -63,6 +65,8 @@ const KEEP_ALIVE_MS = 75_000;
 /** @throws AdminListenError */
 export async function startApiServer<Client>(options: ApiServerOptions<Client>): Promise<ApiServer> {
   const limits = { ...limitsOf(options.memory()), ...options.limits };
+  const { connectionsMax = Number.POSITIVE_INFINITY } = options;
+  limits.requestsMax = Math.min(limits.requestsMax, Math.floor(connectionsMax / CONNECTIONS_PER_REQUEST));
   const requests = new Shares(() => limits.requestsMax);
   const connections = new Connections(Math.ceil(CONNECTIONS_PER_REQUEST * limits.requestsMax));
   const admit = async (request: IncomingMessage, response: ServerResponse, client: Client): Promise<void> => {

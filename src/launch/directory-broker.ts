@@ -48,7 +48,8 @@ export async function startInDirectory(
     if (initialFloors !== undefined && !hasIdentity(directory) && readIdFloors(directory) === undefined)
       await saveIdFloors(directory, initialFloors);
     const idFloors = await idFloorsOf(directory, rest.logger);
-    const host = { ...nodeHost(nodeDisk(directory, monotonicMs), rest.config.memory), idFloors, onFailover };
+    const disk = nodeDisk(directory, monotonicMs, rest.config.descriptors.segmentFiles);
+    const host = { ...nodeHost(disk, rest.config.memory), idFloors, onFailover };
     broker = await startBroker({ host, ...rest });
   } catch (error) {
     lock.release();

@@ -1,13 +1,23 @@
 /** Decides whether a new connection is served, waits or is rejected. */
+import { decodeRequestHeader } from '../../protocol';
+import { HEALTH_CLIENT_ID } from '../config/health-client';
 import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
 import type { Timer } from '../host/host';
 import type { Connection } from './connection';
 import { ConnectionLimits } from './connection-limits';
 
-/** Limit on the waiting connections of a listener, and on all that are about to be rejected. */
-const HELD_COUNT_MAX = 1_000;
+/** Connections that are not served may take this much memory on top of those that are. */
+const HELD_MEMORY_SHARE = 1 / 8;
+/** The part of them that is kept for those on trial, so that other brokers get through full queues. */
+const TRIAL_SHARE = 1 / 4;
 /** Time that a connection over its per-address limit gets to identify itself as another broker. */
 const TRIAL_MS = 500;
+/** The same when its queue is full. It allows for TLS and SASL on a busy broker, and slows clients that reconnect. */
+const OVERFLOW_TRIAL_MS = 2_000;
+const OVERFLOW_WARNING_INTERVAL_MS = 10_000;
+/** This many health checks are served above the broker's limit, each for a limited time. */
+const HEALTH_CHECKS_MAX = 4;
+const HEALTH_CHECK_MS = 10_000;
 /** How often waiting connections check whether a limit was raised. */
 const RECHECK_MS = 1_000;
 
@@ -20,7 +30,21 @@ interface Queue {
   timer: Timer | null;
 }
 
+interface Rejection {
+  readonly reason: string;
+  /** The client has exceeded no limit of its own, but the queue was full. */
+  readonly isOverflow?: boolean;
+}
+
 type Services = Pick<BrokerServices, 'acceptPeer' | 'config' | 'counters' | 'host' | 'logger' | 'quotas'>;
+
+function isOfHealthCheck(frame: Buffer): boolean {
+  try {
+    return decodeRequestHeader(frame, 1).clientId === HEALTH_CLIENT_ID;
+  } catch {
+    return false;
+  }
+}
 
 export class Admission {
   readonly #services: Services;
@@ -28,14 +52,24 @@ export class Admission {
   readonly #limits: ConnectionLimits;
   /** By listener name. */
   readonly #queues = new Map<string, Queue>();
-  /** Connections over a per-address limit. They are closed unless their first bytes identify them as brokers. */
-  readonly #onTrial = new Set<Connection>();
+  /** Closed unless their first bytes identify them as brokers. Oldest first. */
+  readonly #onTrial = new Map<Connection, Rejection & { readonly timer: Timer }>();
+  readonly #healthChecks = new Map<Connection, Timer>();
+  readonly #trialCountMax: number;
+  /** For each listener. */
+  readonly #waitingCountMax: number;
+  #overflowWarnedMs = Number.NEGATIVE_INFINITY;
 
   /** @param admitted  Called before the first request of a connection starts. */
   constructor(services: Services, admitted: (connection: Connection) => void) {
     this.#services = services;
     this.#admitted = admitted;
     this.#limits = new ConnectionLimits(services);
+    const { cluster, descriptors, listeners, memory } = services.config;
+    const heldCountMax = Math.min(descriptors.heldConnections, memory.connectionCount * HELD_MEMORY_SHARE);
+    const listenerCount = listeners.length + (cluster?.peerListener ? 1 : 0);
+    this.#trialCountMax = Math.ceil(heldCountMax * TRIAL_SHARE);
+    this.#waitingCountMax = Math.max(1, Math.floor((heldCountMax - this.#trialCountMax) / listenerCount));
   }
 
   /** Returns null if the connection is rejected. Connections of other brokers are served even while they are held. */
@@ -45,16 +79,22 @@ export class Admission {
     const ofAddress = this.#limits.exceededByAddress(remoteAddress);
     if (ofAddress !== null)
       return acceptPeer === null
-        ? this.#reject(info, ofAddress)
-        : this.#rejectLater(info, ofAddress, TRIAL_MS, create);
+        ? this.#reject(info, { reason: ofAddress })
+        : this.#rejectLater(create(true), { reason: ofAddress }, TRIAL_MS);
     const delayMs = quotas.isActive ? quotas.addresses.connect(remoteAddress, host.monotonic.nowMs()) : 0;
     // Closing it immediately would make the client retry in a tight loop.
     if (delayMs > 0)
-      return this.#rejectLater(info, 'it exceeds its connection_creation_rate quota', delayMs, create);
+      return this.#rejectLater(
+        create(true),
+        { reason: 'it exceeds its connection_creation_rate quota' },
+        delayMs,
+      );
     const queue = this.#queueOf(listenerName);
     const { size } = queue.waiting;
-    if (size === HELD_COUNT_MAX)
-      return this.#reject(info, `${size} connections already wait on listener ${listenerName}`);
+    if (size >= this.#waitingCountMax) {
+      const reason = `${size} connections already wait on listener ${listenerName}`;
+      return this.#rejectLater(create(true), { reason, isOverflow: true }, OVERFLOW_TRIAL_MS);
+    }
     const obstacle = size === 0 ? this.#obstacle(listenerName, queue) : null;
     const isHeld = size > 0 || obstacle !== null;
     const connection = create(isHeld);
@@ -64,15 +104,38 @@ export class Admission {
     return connection;
   }
 
+  /**
+   * Admits a held connection of `pyralog health` above the broker's limit, because a broker that is merely full should not
+   * be restarted. Any client can claim to be one, so all other limits apply.
+   */
+  maybeAdmitHealthCheck(connection: Connection, firstFrame: Buffer): boolean {
+    const { listenerName, remoteAddress } = connection.info;
+    const trial = this.#onTrial.get(connection);
+    const limits = this.#limits;
+    if (!isOfHealthCheck(firstFrame) || this.#healthChecks.size >= HEALTH_CHECKS_MAX) return false;
+    if ((trial !== undefined && !trial.isOverflow) || limits.exceededByBroker(listenerName) === null)
+      return false;
+    if (limits.exceededByAddress(remoteAddress) ?? limits.exceededByListener(listenerName)) return false;
+    this.withdraw(connection);
+    const timer = this.#services.host.monotonic.after(HEALTH_CHECK_MS, () => connection.destroy());
+    this.#healthChecks.set(connection, timer);
+    limits.add(connection.info);
+    this.#admitted(connection);
+    return true;
+  }
+
   /** A connection that was not admitted has closed, or belongs to another broker now. */
   withdraw(connection: Connection): void {
+    this.#onTrial.get(connection)?.timer.cancel();
     this.#onTrial.delete(connection);
     this.#queues.get(connection.info.listenerName)?.waiting.delete(connection);
   }
 
   /** An admitted connection has closed, or belongs to another broker now. */
-  release({ info }: Connection): void {
-    this.#limits.remove(info);
+  release(connection: Connection): void {
+    this.#healthChecks.get(connection)?.cancel();
+    this.#healthChecks.delete(connection);
+    this.#limits.remove(connection.info);
     for (const [listenerName, queue] of this.#queues) this.#advance(listenerName, queue);
   }
 
@@ -82,7 +145,7 @@ export class Admission {
       timer?.cancel();
       for (const connection of waiting) connection.destroy();
     }
-    for (const connection of this.#onTrial) connection.destroy();
+    for (const connection of this.#onTrial.keys()) connection.destroy();
   }
 
   #queueOf(listenerName: string): Queue {
@@ -103,7 +166,7 @@ export class Admission {
     const obstacle =
       leftMs > 0
         ? `connections to listener ${listenerName} exceed max.connection.creation.rate`
-        : this.#limits.exceededByListener(listenerName);
+        : (this.#limits.exceededByListener(listenerName) ?? this.#limits.exceededByBroker(listenerName));
     if (obstacle === null) return null;
     queue.timer?.cancel();
     queue.timer = monotonic.after(leftMs > 0 ? leftMs : RECHECK_MS, () => this.#advance(listenerName, queue));
@@ -119,7 +182,7 @@ export class Admission {
         this.#admit(connection, queue);
         connection.admit();
       } else {
-        this.#reject(connection.info, ofAddress);
+        this.#reject(connection.info, { reason: ofAddress });
         connection.destroy();
       }
     }
@@ -133,26 +196,38 @@ export class Admission {
     this.#admitted(connection);
   }
 
-  #rejectLater(
-    info: ConnectionInfo,
-    reason: string,
-    delayMs: number,
-    create: (isHeld: boolean) => Connection,
-  ): Connection | null {
-    if (this.#onTrial.size === HELD_COUNT_MAX) return this.#reject(info, reason);
-    const connection = create(true);
-    this.#onTrial.add(connection);
-    this.#services.host.monotonic.after(delayMs, () => {
-      if (!this.#onTrial.has(connection)) return;
-      this.#reject(info, reason);
-      connection.destroy();
-    });
+  #rejectLater(connection: Connection, rejection: Rejection, delayMs: number): Connection {
+    if (this.#onTrial.size >= this.#trialCountMax) this.#endTrial(this.#oldestOfBusiestSource());
+    const timer = this.#services.host.monotonic.after(delayMs, () => this.#endTrial(connection));
+    this.#onTrial.set(connection, { ...rejection, timer });
     return connection;
   }
 
-  #reject({ remoteAddress }: ConnectionInfo, reason: string): null {
-    this.#services.counters.connectionsRefused++;
-    this.#services.logger.warn(`Refusing a connection from ${remoteAddress}: ${reason}`);
+  /** A client that keeps connecting displaces its own connections, and not a broker's that is still authenticating. */
+  #oldestOfBusiestSource(): Connection {
+    const bySource = new Map<string, Connection[]>();
+    for (const connection of this.#onTrial.keys()) {
+      const source = `${connection.info.listenerName} ${connection.info.remoteAddress}`;
+      if (!bySource.has(source)) bySource.set(source, []);
+      bySource.get(source)!.push(connection);
+    }
+    return [...bySource.values()].reduce((most, one) => (one.length > most.length ? one : most))[0]!;
+  }
+
+  #endTrial(connection: Connection): void {
+    this.#reject(connection.info, this.#onTrial.get(connection)!);
+    this.withdraw(connection);
+    connection.destroy();
+  }
+
+  #reject({ remoteAddress }: ConnectionInfo, { isOverflow, reason }: Rejection): null {
+    const { counters, host, logger } = this.#services;
+    counters.connectionsRefused++;
+    if (isOverflow) {
+      if (host.monotonic.nowMs() - this.#overflowWarnedMs < OVERFLOW_WARNING_INTERVAL_MS) return null;
+      this.#overflowWarnedMs = host.monotonic.nowMs();
+    }
+    logger.warn(`Refusing a connection from ${remoteAddress}: ${reason}`);
     return null;
   }
 }

@@ -1,5 +1,6 @@
 /** Counts connections and compares them with the limits of their address, their listener and the broker. */
 import type { BrokerConfig } from '../config/broker-config';
+import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
 import { integerValue } from '../config/keys';
 import { listenerKey } from '../config/listener-keys';
 import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
@@ -8,7 +9,8 @@ import { Rate } from '../quotas/rate';
 import type { Logger } from '../telemetry/logger';
 
 const RATE_KEY = 'max.connection.creation.rate';
-/** The default of the limits. */
+const FILE_LIMIT = 'the limit on open files (ulimit -n)';
+/** Kafka's default of the limits. */
 const UNLIMITED = 2 ** 31 - 1;
 
 export class ConnectionLimits {
@@ -29,6 +31,11 @@ export class ConnectionLimits {
     this.#network = host.network;
     this.#logger = logger;
     this.#resolveOverrides();
+    const { connectionsMax, descriptors } = config;
+    if (connectionsMax > descriptors.connections && connectionsMax !== UNLIMITED)
+      logger.warn(
+        `max.connections=${connectionsMax} cannot be reached: ${FILE_LIMIT} allows ${descriptors.connections} connections`,
+      );
   }
 
   /** Describes the limit that one more connection from `address` would exceed; null if there is none. */
@@ -40,13 +47,32 @@ export class ConnectionLimits {
     return (this.#counts.get(address) ?? 0) < countMax ? null : `max.connections.per.ip=${countMax} are open`;
   }
 
-  /** Describes the limit of the listener or the broker that one more connection would exceed; null if there is none. */
+  /** Describes the limit of the listener that one more connection would exceed; null if there is none. */
   exceededByListener(listenerName: string): string | null {
     const key = listenerKey(listenerName, 'max.connections');
     const countMax = this.#limitOf(key);
-    if ((this.#listenerCounts.get(listenerName) ?? 0) >= countMax) return `${key}=${countMax} are open`;
-    const { connectionsMax } = this.#config;
-    return this.#total < connectionsMax ? null : `max.connections=${connectionsMax} are open`;
+    return (this.#listenerCounts.get(listenerName) ?? 0) < countMax ? null : `${key}=${countMax} are open`;
+  }
+
+  /**
+   * The same for the limit of the broker. Its default counts only sockets: in-process clients are bounded by their HTTP
+   * port, and the console should work while an application leaks connections.
+   */
+  exceededByBroker(listenerName: string): string | null {
+    const { connectionsMax, defaultValue, descriptors } = this.#config;
+    const limit = `max.connections=${connectionsMax}`;
+    const isDefault = String(connectionsMax) === defaultValue('max.connections');
+    if (!isDefault && this.#total >= connectionsMax) return `${limit} are open`;
+    const socketCount = this.#total - (this.#listenerCounts.get(IN_PROCESS_LISTENER) ?? 0);
+    if (
+      listenerName === IN_PROCESS_LISTENER ||
+      socketCount < Math.min(connectionsMax, descriptors.connections)
+    )
+      return null;
+    const cause = connectionsMax < descriptors.connections ? 'the memory (total.memory.bytes)' : FILE_LIMIT;
+    return isDefault
+      ? `${limit} are open, which is all that ${cause} allows`
+      : `${socketCount} of ${limit} are open, which is all that ${cause} allows`;
   }
 
   /** Counts a new connection towards the creation rates (KIP-612), and returns how long it must wait. */

@@ -34,6 +34,8 @@ import type { ResponseHolder } from './unsent-responses';
 export interface ConnectionContext extends ServerContext {
   /** Called once: the stream has ended, or belongs to another broker now. */
   connectionClosed(connection: Connection): void;
+  /** See `Admission`. */
+  maybeAdmitHealthCheck(connection: Connection, firstFrame: Buffer): boolean;
 }
 
 /** How far the broker has closed the connection. The state only moves down this list, and may skip steps. */
@@ -223,6 +225,7 @@ export class Connection
 
   #divert(frame: Frame): boolean {
     if (this.#handOver(frame)) return true;
+    if (this.isHeld && this.#context.maybeAdmitHealthCheck(this, frame.buffer)) this.isHeld = false;
     this.#mayBeBroker = this.#isOfLogin(frame);
     return false;
   }

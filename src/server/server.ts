@@ -127,6 +127,7 @@ class RunningServer implements Server {
       requestsPerConnectionMax: config.int('queued.max.requests'),
       isOpen: false,
       connectionClosed: (connection) => this.#forget(connection),
+      maybeAdmitHealthCheck: (connection, frame) => this.#admission.maybeAdmitHealthCheck(connection, frame),
       acceptPeer: services.acceptPeer,
       connectionEnded: ({ id }) => services.shares.sessions.connectionClosed(id),
       isBroker: brokerCheck(services),

@@ -6,12 +6,13 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { assert } from '../../src/base/assert';
+import { planDescriptors } from '../../src/base/descriptor-plan';
 import type { BlockingLimit } from './blocking';
 import type { Disk, DiskErrorCode, DiskFile, DiskSpace, Done, OpenOptions } from './disk';
 import { DiskError } from './disk';
 import { COMPARED_SIZE_BYTES_MIN, DurableWays } from './durable-ways';
 import { mayBeHeld, retryingHeldFiles } from './held-files';
-import { openFilesMax } from './open-files';
+import { descriptorsPerBroker, OPEN_FILES_ON_WINDOWS } from './open-files';
 import { Volume } from './volume';
 
 /** The size of a page, and the largest logical block of today's devices. */
@@ -283,13 +284,15 @@ class NodeDisk implements Disk {
   constructor(
     private readonly root: string,
     nowMs: () => number,
+    private readonly segmentFiles: number | undefined,
   ) {
     this.device = { ways: new DurableWays(nowMs), syncsInFlight: 0 };
     this.volume = new Volume(root);
   }
 
   get openFilesMax(): number {
-    return openFilesMax();
+    if (process.platform === 'win32') return OPEN_FILES_ON_WINDOWS;
+    return this.segmentFiles ?? planDescriptors(descriptorsPerBroker()).segmentFiles;
   }
 
   get location(): string {
@@ -419,8 +422,9 @@ function openOne(
  * EINVAL. There is nothing to close but the files.
  *
  * @param nowMs  Monotonic clock that measures writes.
+ * @param segmentFiles  See `DescriptorPlan`. The default suits the only store of a process.
  */
-export function nodeDisk(rootDirectory: string, nowMs: () => number): Disk {
-  const disk = new NodeDisk(path.resolve(rootDirectory), nowMs);
+export function nodeDisk(rootDirectory: string, nowMs: () => number, segmentFiles?: number): Disk {
+  const disk = new NodeDisk(path.resolve(rootDirectory), nowMs, segmentFiles);
   return retryingHeldFiles(disk, (delayMs, run) => setTimeout(run, delayMs));
 }

@@ -1,35 +1,55 @@
-/**
- * How many files a store keeps open. Opening and closing a file takes longer than writing a batch, so thousands of logs
- * are faster with their files open.
- */
+/** Finds the limit on open files of this process. */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 
-/** Descriptors that are left for connections, which need one each. */
-const DESCRIPTORS_LEFT = 8192;
-const OPEN_FILES_MIN = 256;
-const OPEN_FILES_MAX = 16_384;
-/** A Windows process has 8,192 descriptors for the files of all its brokers. Sockets need none. */
-const OPEN_FILES_ON_WINDOWS = 768;
+/** What Node, its threads and the listeners take. */
+const RUNTIME_COUNT = 64;
+/** Assumed if the limit cannot be read: the lowest hard limit that Linux has by default. */
+const UNKNOWN_LIMIT = 4096;
 /** The lowest default of `kern.maxfilesperproc`, which macOS enforces whatever `ulimit` says. */
-const DESCRIPTORS_MAX_ON_MACOS = 10_240;
+const LIMIT_ON_MACOS = 10_240;
+/** Node raises its soft limit to at most this. */
+const RAISED_LIMIT = 1 << 20;
 const COMMAND_MS_MAX = 5_000;
 
-/** Node has already raised the limit of this process as far as the system allows. */
-export function openFilesMax(platform: NodeJS.Platform = process.platform): number {
-  if (platform === 'win32') return OPEN_FILES_ON_WINDOWS;
+/** A Windows process has 8,192 descriptors for the files of all its brokers. Sockets need none. */
+export const OPEN_FILES_ON_WINDOWS = 768;
+
+/** The descriptors that each broker of this process may use for files and sockets; Infinity on Windows. */
+export function descriptorsPerBroker(brokers = 1, platform: NodeJS.Platform = process.platform): number {
+  return Math.floor((limitOf(platform) - RUNTIME_COUNT) / brokers);
+}
+
+function limitOf(platform: NodeJS.Platform): number {
+  if (platform === 'win32') return Number.POSITIVE_INFINITY;
   try {
-    const limit = platform === 'linux' ? limitOfLinux() : Math.min(limitOfShell(), DESCRIPTORS_MAX_ON_MACOS);
-    return Math.max(OPEN_FILES_MIN, Math.min(OPEN_FILES_MAX, limit - DESCRIPTORS_LEFT));
+    const limit = platform === 'linux' ? raisedLimitOfLinux() : limitOfShell();
+    return (platform === 'darwin' ? Math.min(limit, LIMIT_ON_MACOS) : limit) || UNKNOWN_LIMIT;
   } catch {
-    return OPEN_FILES_MIN;
+    return UNKNOWN_LIMIT;
   }
 }
 
-const limitOfLinux = (): number =>
-  Number(/^Max open files +(\d+)/m.exec(fs.readFileSync('/proc/self/limits', 'latin1'))?.[1] ?? 0);
+/** Node raises the soft limit when it starts. Another runtime, or a program that embeds Node, may not. */
+function raisedLimitOfLinux(): number {
+  const [, soft, hard] = /^Max open files +(\d+) +(\d+)/m.exec(
+    fs.readFileSync('/proc/self/limits', 'latin1'),
+  )!;
+  const wanted = Math.min(Number(hard), RAISED_LIMIT);
+  // Node's search for the highest limit can end one below it.
+  if (Number(soft) >= wanted - 1) return Number(soft);
+  try {
+    run('prlimit', `--pid=${process.pid}`, `--nofile=${wanted}:`);
+    return wanted;
+  } catch {
+    return Number(soft);
+  }
+}
 
 function limitOfShell(): number {
-  const text = execFileSync('/bin/sh', ['-c', 'ulimit -n'], { encoding: 'latin1', timeout: COMMAND_MS_MAX });
-  return text.startsWith('unlimited') ? Number.POSITIVE_INFINITY : Number(text) || 0;
+  const text = run('/bin/sh', '-c', 'ulimit -n');
+  return text.startsWith('unlimited') ? Number.POSITIVE_INFINITY : Number(text);
 }
+
+const run = (program: string, ...args: string[]): string =>
+  execFileSync(program, args, { encoding: 'latin1', stdio: 'pipe', timeout: COMMAND_MS_MAX });

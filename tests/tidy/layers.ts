@@ -301,6 +301,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   demo: ['protocol/batch', 'schema', 'telemetry', 'client'],
   // A broker in a process of its own.
   'cli/start': [
+    'storage',
     'cli/parse',
     'demo',
     'host/node',

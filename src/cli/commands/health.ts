@@ -6,6 +6,7 @@ import { requestReport } from '../../client/admin/reports';
 import { Cluster, parseBootstrap } from '../../client/cluster';
 import type { Address } from '../../client/connection';
 import { AuthenticationError } from '../../client/errors';
+import { HEALTH_CLIENT_ID } from '../../config/health-client';
 import type { MemoryReport } from '../../config/memory-limits';
 import type { PartitionProblem } from '../../metadata/availability';
 import { printable } from '../../text/printable';
@@ -79,7 +80,7 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
   let respondedMs: number | null = null;
   try {
     const protection = await protectionOf(argv);
-    cluster = new Cluster({ ...protection, bootstrap: [address], clientId: 'pyralog-health', timeoutMs });
+    cluster = new Cluster({ ...protection, bootstrap: [address], clientId: HEALTH_CLIENT_ID, timeoutMs });
     const view = await cluster.describe(null);
     respondedMs = performance.now();
     partitionProblems = await problemsOf(cluster, view);

@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { descriptorsPerBroker } from '../../../storage';
 import {
   type BrokerConfig,
   brokerKeys,
@@ -267,7 +268,14 @@ function readConfig(
   };
   const memory = nodeMemoryPlan(options);
   const load = options.lenient ? loadLeniently : loadBrokerConfig;
-  const { config, errors, warnings, withoutEffect } = load({ file, overrides, sources, memory });
+  const descriptorCount = descriptorsPerBroker(options.nodes);
+  const { config, errors, warnings, withoutEffect } = load({
+    file,
+    overrides,
+    sources,
+    memory,
+    descriptorCount,
+  });
   const named = (message: string): string => environment?.named(message, overrides) ?? message;
   for (const warning of warnings) logger?.warn(named(warning));
   if (config === null) throw new UsageError(errors.map(named).join('\n'));

@@ -1,5 +1,6 @@
-import { InitProducerIdRequest } from '../../../protocol';
+import { encodeRequest, InitProducerIdRequest } from '../../../protocol';
 import type { Handler } from '../../../src/handlers/handler';
+import { DEFAULT_MEMORY_PLAN } from '../../../src/host/memory-plan';
 import { elapse, elapseUntil, MemoryClient } from '../../support/memory-client';
 import { idempotent, producerId, type Rig, startServer } from './rig';
 
@@ -65,3 +66,70 @@ test.each([
   await elapse(rig.world, 2_100, 50);
   expect(servedCount(clients)).toBe(13);
 });
+
+/** Of 160 descriptors, 50 are for clients that are served, 7 for those that wait, and 3 for those on trial. */
+const FEW = { descriptorCount: 160 };
+const openCount = (clients: readonly MemoryClient[]): number =>
+  clients.filter(({ isClosed }) => !isClosed).length;
+
+test.each([
+  [FEW, {}, 50, /max.connections=50 are open, .* open files/],
+  [
+    FEW,
+    { 'max.connections': '500' },
+    50,
+    /cannot be reached.*\n.*50 of max.connections=500 are open, .* open files/,
+  ],
+  [
+    { memory: { ...DEFAULT_MEMORY_PLAN, connectionCount: 80 } },
+    {},
+    80,
+    /max.connections=80 are open, .* memory/,
+  ],
+])('a leak stays within the resources of the machine (%#)', async (resources, settings, count, warning) => {
+  const rig = await startServer([quick], settings, undefined, resources);
+  const clients = await connectMany(rig, 9092, 100);
+  expect([servedCount(clients), openCount(clients)]).toEqual([count, count + 10]);
+  await elapse(rig.world, 2_100, 100);
+  expect([openCount(clients), rig.counters.connectionsRefused]).toEqual([count + 7, 93 - count]);
+  expect(rig.lines.join('\n')).toMatch(warning);
+  expect(rig.lines.filter((line) => line.startsWith('Refusing'))).toHaveLength(1);
+});
+
+test('a client that keeps connecting does not end the trial of another address', async () => {
+  const rig = await startServer([quick], {}, undefined, FEW);
+  await connectMany(rig, 9092, 60);
+  const other = await rig.connect('192.0.2.9');
+  const later = await connectMany(rig, 9092, 10);
+  expect([other.isClosed, openCount(later)]).toEqual([false, 2]);
+});
+
+async function healthChecks(rig: Rig, count: number): Promise<MemoryClient[]> {
+  const clients: MemoryClient[] = [];
+  const header = { correlationId: 1, clientId: 'pyralog-health' };
+  while (clients.length < count) {
+    clients.push(await rig.connect());
+    clients.at(-1)!.sendBytes(Buffer.concat(encodeRequest(InitProducerIdRequest, 4, header, idempotent)));
+    await elapse(rig.world, 10);
+  }
+  return clients;
+}
+
+test.each([50, 70])('beside %d clients, a few health checks are served for a limited time', async (count) => {
+  const rig = await startServer([quick], {}, undefined, FEW);
+  await connectMany(rig, 9092, count);
+  for (let round = 0; round < 2; round++) {
+    const checks = await healthChecks(rig, 5);
+    expect(servedCount(checks)).toBe(4);
+    await elapse(rig.world, 10_100, 100);
+    expect(openCount(checks.slice(0, 4))).toBe(0);
+  }
+});
+
+test.each(['max.connections.per.ip', 'listener.name.plaintext.max.connections'])(
+  '%s applies to health checks',
+  async (key) => {
+    const rig = await startServer([quick], { 'max.connections': '1', [key]: '1' });
+    expect(servedCount(await healthChecks(rig, 2))).toBe(1);
+  },
+);

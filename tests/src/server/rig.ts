@@ -1,7 +1,11 @@
 /** A server with handlers that the test finishes itself. */
 import { readFileSync } from 'node:fs';
 import { clientQuotas } from '../../../src/broker/quotas';
-import { defaultBrokerConfig, LiveBrokerConfig } from '../../../src/config/broker-config';
+import {
+  type BrokerConfigInput,
+  LiveBrokerConfig,
+  loadBrokerConfig,
+} from '../../../src/config/broker-config';
 import type { BrokerServices, Handled, Handler } from '../../../src/handlers/handler';
 import type { Host, Network, Stream, StreamHandler } from '../../../src/host/host';
 import { FetchMemory, fetchMemoryBytes } from '../../../src/partition/fetch-memory';
@@ -110,6 +114,7 @@ export async function startServer(
   handlers: readonly Handler[],
   overrides: Record<string, string> = {},
   sessionOf?: () => ClientSession,
+  resources: Partial<BrokerConfigInput> = {},
 ): Promise<Rig> {
   const world = createWorld(1);
   const machine = new SimulatedMachine(world);
@@ -122,7 +127,13 @@ export async function startServer(
     error: collect,
     child: () => logger,
   };
-  const live = new LiveBrokerConfig(defaultBrokerConfig(overrides));
+  const loaded = loadBrokerConfig({
+    file: null,
+    overrides: new Map(Object.entries(overrides)),
+    ...resources,
+  });
+  if (loaded.config === null) throw new Error(loaded.errors.join('\n'));
+  const live = new LiveBrokerConfig(loaded.config);
   const { config } = live;
   const counters = new BrokerCounters();
   let accept: (stream: Stream) => StreamHandler | null;

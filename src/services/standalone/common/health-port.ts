@@ -1,6 +1,9 @@
 /** `/livez`, `/readyz` and `/healthz` for a service in the image, whose health check asks the admin port. */
 import { createServer } from 'node:http';
+import { Connections } from '../../../http/connections';
 import { listenAtAll } from '../../../http/listen';
+
+const CONNECTIONS_MAX = 32;
 
 /** @throws AdminListenError */
 export async function openHealthPort(port: number, isReady: () => boolean): Promise<() => void> {
@@ -13,6 +16,8 @@ export async function openHealthPort(port: number, isReady: () => boolean): Prom
       else response.writeHead(503).end('starting\n');
     }),
   );
+  const connections = new Connections(CONNECTIONS_MAX);
+  for (const server of servers) connections.watch(server);
   return () => {
     for (const server of servers) server.close().closeAllConnections();
   };

@@ -1,6 +1,8 @@
 /** The HTTP listeners of a registry or proxy, and their security. */
+
 import { hostname } from 'node:os';
 import { addressText } from '../../../../protocol';
+import { descriptorsPerBroker } from '../../../../storage';
 import { listElements } from '../../../config/keys';
 import { nodeMemoryPlan } from '../../../host/node/heap';
 import { ownersFiles } from '../../../host/node/owners-files';
@@ -104,6 +106,8 @@ export class Listeners {
         at,
         api: apiOf(at.scheme),
         logger,
+        // The other half is for connections to brokers and for health checks.
+        connectionsMax: descriptorsPerBroker() / 2 / this.endpoints.length,
         memory: () => this.memory,
         principalOf: ({ caller }) => principalText(caller.principal),
         createServer: (listener) => security.createServer(listener),
