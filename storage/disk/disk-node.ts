@@ -19,6 +19,8 @@ import { Volume } from './volume';
 const ALIGNMENT_BYTES = 4096;
 /** Number of buffers that every POSIX system accepts in one call. */
 const VECTOR_LENGTH_MAX = 1024;
+/** Each takes a descriptor, and one write may create the segments of thousands of logs. */
+const DIRECTORY_SYNCS_MAX = 16;
 
 const MAPPED_CODES: Readonly<Record<string, DiskErrorCode>> = {
   ENOENT: 'ENOENT',
@@ -280,6 +282,8 @@ class NodeDisk implements Disk {
 
   private readonly device: Device;
   private readonly volume: Volume;
+  private directorySyncCount = 0;
+  private readonly waitingDirectorySyncs: (() => void)[] = [];
 
   constructor(
     private readonly root: string,
@@ -386,6 +390,19 @@ class NodeDisk implements Disk {
   }
 
   syncDirectory(at: string, done: Done): void {
+    if (this.directorySyncCount === DIRECTORY_SYNCS_MAX) {
+      this.waitingDirectorySyncs.push(() => this.syncDirectory(at, done));
+      return;
+    }
+    this.directorySyncCount++;
+    this.syncDirectoryNow(at, (error) => {
+      this.directorySyncCount--;
+      this.waitingDirectorySyncs.shift()?.();
+      done(error);
+    });
+  }
+
+  private syncDirectoryNow(at: string, done: Done): void {
     const absolute = this.inside('syncDirectory', at, done);
     if (absolute === null) return;
     // Windows cannot sync a directory, and does not need to: NTFS journals directory entries.
