@@ -5,6 +5,7 @@
  */
 import { AssertionError } from 'node:assert/strict';
 import { assert } from '../src/base/assert';
+import { BufferView } from '../src/base/buffer-internals';
 import { readSource } from './compile-read';
 import { sizeSource, writeSource } from './compile-write';
 import { DecodeError, EncodeError } from './errors';
@@ -13,7 +14,6 @@ import { layoutOf, type StructLayout } from './layout';
 import { RecentText, RecentUuid } from './recent';
 import type { Fields, InputOf, Message, ValueOf } from './schema';
 import * as types from './types';
-import { BufferView } from './views';
 
 type Parts = Uint8Array | readonly Uint8Array[];
 

@@ -3,11 +3,11 @@
  * reader's memory (`StreamHandler.readBuffer`), so most frames are never copied.
  */
 import { assert } from '../src/base/assert';
+import { BufferView } from '../src/base/buffer-internals';
 import { FrameSizeError } from './errors';
 import type { FramePool, Memory } from './frame-pool';
 import { FRAME_MEMORY } from './frame-pool';
 import { readInt32 } from './types';
-import { BufferView } from './views';
 
 const LENGTH_PREFIX_BYTES = 4;
 /** Smallest buffer for an incomplete frame. Busy connections use larger ones. */

@@ -1,4 +1,4 @@
-import { BufferView } from './views';
+import { BufferView } from '../src/base/buffer-internals';
 
 /** As in Node's own pool: one buffer that stays in use holds no more than this. */
 const SLAB_SIZE_BYTES = 8192;

@@ -3,6 +3,7 @@
  * done so (`compile-read.ts` for whole runs of fields at once). Sizes are in bytes. Writers return the
  * position after the value.
  */
+import { readHex, readUtf8, writeLatin1, writeUtf8 } from '../src/base/buffer-internals';
 import type { Int64 } from './int64';
 import type { UnknownTaggedField } from './schema';
 
@@ -12,14 +13,6 @@ const SAFE_HIGH_MIN = -0x20_0000;
 const SAFE_HIGH_MAX = 0x1f_ffff;
 /** For shorter strings a loop over the characters is faster than a call into the runtime. */
 const SHORT_TEXT = 24;
-
-/** The fast paths of Node's Buffer behind `toString` and `write`; the type package leaves them out. */
-interface RawBuffer extends Buffer {
-  hexSlice(start: number, end: number): string;
-  utf8Slice(start: number, end: number): string;
-  utf8Write(text: string, start: number, sizeBytes: number): number;
-  latin1Write(text: string, start: number, sizeBytes: number): number;
-}
 
 export function readInt16(b: Uint8Array, p: number): number {
   return ((b[p]! << 24) | (b[p + 1]! << 16)) >> 16;
@@ -53,13 +46,13 @@ export function readFloat64(b: Buffer, p: number): number {
 
 /** Canonical text: 8-4-4-4-12 lower-case hex digits. */
 export function readUuid(b: Buffer, p: number): string {
-  const hex = (b as RawBuffer).hexSlice(p, p + 16);
+  const hex = readHex(b, p, p + 16);
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
 }
 
 /** UTF-8; malformed sequences become U+FFFD. */
 export function readText(b: Buffer, p: number, sizeBytes: number): string {
-  return sizeBytes === 0 ? '' : (b as RawBuffer).utf8Slice(p, p + sizeBytes);
+  return sizeBytes === 0 ? '' : readUtf8(b, p, p + sizeBytes);
 }
 
 export function writeInt16(b: Uint8Array, p: number, value: number): number {
@@ -138,12 +131,12 @@ export function textSize(text: string): number {
 /** `sizeBytes` is `textSize(text)`. */
 export function writeText(b: Buffer, p: number, text: string, sizeBytes: number): number {
   if (sizeBytes > SHORT_TEXT) {
-    if (sizeBytes === text.length) (b as RawBuffer).latin1Write(text, p, sizeBytes);
-    else (b as RawBuffer).utf8Write(text, p, sizeBytes);
+    if (sizeBytes === text.length) writeLatin1(b, text, p, sizeBytes);
+    else writeUtf8(b, text, p, sizeBytes);
     return p + sizeBytes;
   }
   if (sizeBytes !== text.length) {
-    (b as RawBuffer).utf8Write(text, p, sizeBytes);
+    writeUtf8(b, text, p, sizeBytes);
     return p + sizeBytes;
   }
   for (let i = 0; i < sizeBytes; i += 1) b[p + i] = text.charCodeAt(i);

@@ -3,6 +3,7 @@
  * are dropped and counted, and the next line that gets through reports the count.
  */
 import { fstatSync, writeSync } from 'node:fs';
+import { maybeStopBlocking } from './stdio-internals';
 
 export interface LineTarget {
   /** false: the line is dropped. Never waits. */
@@ -95,14 +96,11 @@ export class FileTarget implements LineTarget {
 export function standardOutput(
   stream: typeof process.stdout | typeof process.stderr = process.stdout,
 ): LineTarget {
-  const stdout = stream as typeof process.stdout & {
-    readonly _handle?: { setBlocking?(isBlocking: boolean): void };
-  };
-  const kind = fstatSync(stdout.fd);
-  if (!stdout.isTTY && !kind.isFIFO() && !kind.isSocket()) return new FileTarget(stdout.fd);
+  const kind = fstatSync(stream.fd);
+  if (!stream.isTTY && !kind.isFIFO() && !kind.isSocket()) return new FileTarget(stream.fd);
   // Node's terminal writes block, and a terminal stalls while its user selects text or has pressed Ctrl-S.
-  stdout._handle?.setBlocking?.(false);
-  return new StreamTarget(stdout);
+  maybeStopBlocking(stream);
+  return new StreamTarget(stream);
 }
 
 export class LogOutput {

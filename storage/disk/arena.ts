@@ -3,14 +3,8 @@
  * them. So each user counts as one use of the slab, and its memory is free after the last one.
  */
 import { assert } from '../../src/base/assert';
+import { BufferView } from '../../src/base/buffer-internals';
 import type { Disk } from './disk';
-
-/** The constructor that `subarray` ends in. */
-const BufferView = Reflect.get(Buffer, Symbol.species) as new (
-  memory: ArrayBufferLike,
-  position: number,
-  sizeBytes: number,
-) => Buffer;
 
 class WritableSlab {
   readonly memory: Buffer;
