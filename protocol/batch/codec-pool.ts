@@ -1,11 +1,11 @@
 /** The threads for batches of ordinary size. They start one by one as the load requires, and no task waits for a start. */
-import type { CodecWorker, OnResponse } from './codec-worker';
+import { type CodecWorker, EMPTY_TASK, type OnResponse } from './codec-worker';
 import type { CodecTask } from './codecs-thread';
 
 /** A thread has its next tasks at hand while the event loop is busy. Further tasks wait here, without a copy of their bytes. */
 const TASKS_PER_THREAD = 8;
 /** The time before another attempt if a thread could not start. */
-const RETRY_MS = 60_000;
+const RETRY_MS = 5_000;
 
 export class CodecPool {
   readonly #queue: { readonly create: () => CodecTask; readonly onResponse: OnResponse }[] = [];
@@ -34,7 +34,7 @@ export class CodecPool {
     }
     const stopped = this.workers.find(({ isReady }) => !isReady);
     if (stopped === undefined || this.nowMs() < this.#mayGrowAtMs) return;
-    stopped.submit({ kind: 'validate', bytes: new Uint8Array(), batches: [], sizeBytesMax: 0 }, (error) => {
+    stopped.submit(EMPTY_TASK, (error) => {
       if (error !== null) this.#mayGrowAtMs = this.nowMs() + RETRY_MS;
       this.#dispatch();
     });

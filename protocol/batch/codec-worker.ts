@@ -18,36 +18,53 @@ export type OnResponse = (error: Error | null, response: CodecResponse | null) =
 /** The thread keeps no objects between tasks, so a larger young generation would only hold more garbage. */
 const YOUNG_GENERATION_MB = 3;
 
+/** Its response shows that a thread has loaded its program. */
+export const EMPTY_TASK: CodecTask = {
+  kind: 'validate',
+  bytes: new Uint8Array(),
+  batches: [],
+  sizeBytesMax: 0,
+};
+
 export class CodecWorker {
   /** The running thread has responded, so a task need not wait for its start. */
   isReady = false;
   #thread: Worker | null = null;
   /** In task order, which is also the order of the results. */
   readonly #waiting: OnResponse[] = [];
+  /** They keep their bytes until the thread has started, so that the caller can do the work if it does not. */
+  #unposted: CodecTask[] = [];
   #idle: NodeJS.Timeout | null = null;
   #isClosed = false;
 
   constructor(
     private readonly program: Program,
     private readonly idleMs: number,
+    private readonly onFailure: (error: Error) => void,
   ) {}
 
   get taskCount(): number {
     return this.#waiting.length;
   }
 
-  /** Takes over the whole ArrayBuffer of `task.bytes`, unless that is shared. */
+  /** Takes over the whole ArrayBuffer of `task.bytes`, unless that is shared or the thread cannot start. */
   submit(task: CodecTask, onResponse: OnResponse): void {
-    const isShared = task.bytes.buffer instanceof SharedArrayBuffer;
     try {
       this.#thread ??= this.#begin();
-      const { buffer } = task.bytes;
-      this.#thread.postMessage(task, buffer.byteLength === 0 || isShared ? [] : [buffer as ArrayBuffer]);
+      if (this.isReady) this.#post(task);
+      else this.#unposted.push(task);
       this.#waiting.push(onResponse);
     } catch (error) {
       // The system may allow no further thread.
+      this.onFailure(error as Error);
       setImmediate(onResponse, error as Error, null);
     }
+  }
+
+  #post(task: CodecTask): void {
+    const { buffer } = task.bytes;
+    const isMoved = buffer.byteLength > 0 && !(buffer instanceof SharedArrayBuffer);
+    this.#thread!.postMessage(task, isMoved ? [buffer as ArrayBuffer] : []);
   }
 
   /** Ends the thread as soon as it is idle. Later tasks still work. */
@@ -66,12 +83,22 @@ export class CodecWorker {
     const ended = (error: Error): void => {
       if (this.#thread !== thread) return;
       const waiting = this.#waiting.splice(0);
+      this.#unposted = [];
+      this.onFailure(error);
       this.#endIfIdle();
       for (const onResponse of waiting) onResponse(error, null);
     };
     thread.on('message', (response: CodecResponse) => {
-      if (this.#thread === thread) this.#onResponse(response);
+      if (this.#thread !== thread) return;
+      if (this.isReady) return this.#onResponse(response);
+      this.isReady = true;
+      try {
+        for (const task of this.#unposted.splice(0)) this.#post(task);
+      } catch (error) {
+        ended(error as Error);
+      }
     });
+    thread.postMessage(EMPTY_TASK);
     thread.on('error', ended);
     thread.on('exit', () => ended(new Error('a worker thread for compression has exited')));
     thread.unref();
@@ -80,7 +107,6 @@ export class CodecWorker {
 
   #onResponse(response: CodecResponse): void {
     const onResponse = this.#waiting.shift()!;
-    this.isReady = true;
     if (this.#isClosed) this.#endIfIdle();
     else if (this.#idle === null) this.#idle = setTimeout(this.#endIfIdle, this.idleMs).unref();
     else this.#idle.refresh();

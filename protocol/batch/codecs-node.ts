@@ -13,6 +13,7 @@ import type { CodecDone, Codecs, ProducedBatch } from './codecs';
 import { codecsInTurns } from './codecs-in-turns';
 import type { CodecResponse, CodecTask } from './codecs-thread';
 import type { CompressionCode } from './compression/compression';
+import { CompressionError } from './compression/error';
 import { keepZstdLibrary } from './compression/zstd';
 import { embeddedFile } from './embedded-files';
 import { validateBatch } from './validate';
@@ -32,6 +33,7 @@ const LARGE_IDLE_MS = 5000;
 const POOL_IDLE_MS = 60_000;
 /** Delay, so that this work does not slow down startup. */
 const KEPT_MS = 1000;
+const WARNING_INTERVAL_MS = 60_000;
 const PROGRAM = 'codecs.js';
 
 export interface PoolOptions {
@@ -62,13 +64,30 @@ class ThreadCodecs implements Codecs {
   readonly #large: CodecWorker;
   /** Start the validation of one large batch each. One runs at a time, because each copies its batch. */
   readonly #produced: (() => void)[] = [];
+  /** Does the work of a thread that cannot start. The next task tries the thread again. */
+  readonly #here = codecsInTurns(setImmediate, LIMITS);
+  #warn: (error: Error) => void = () => {};
+  #warnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(program: Program, { nowMs, threadCountMax }: PoolOptions) {
-    const workers = Array.from({ length: threadCountMax }, () => new CodecWorker(program, POOL_IDLE_MS));
+    const workers = Array.from(
+      { length: threadCountMax },
+      () => new CodecWorker(program, POOL_IDLE_MS, this.#onFailure),
+    );
     this.#pool = new CodecPool(workers, nowMs);
-    this.#large = new CodecWorker(program, LARGE_IDLE_MS);
+    this.#large = new CodecWorker(program, LARGE_IDLE_MS, this.#onFailure);
     this.#nowMs = nowMs;
   }
+
+  onThreadFailure(warn: (error: Error) => void): void {
+    this.#warn = warn;
+  }
+
+  readonly #onFailure = (error: Error): void => {
+    if (this.#nowMs() - this.#warnedMs < WARNING_INTERVAL_MS) return;
+    this.#warnedMs = this.#nowMs();
+    this.#warn(error);
+  };
 
   offloads(sizeBytes: number, mayQueue: boolean): boolean {
     if (!this.#load.add(sizeBytes, this.#nowMs())) return false;
@@ -88,9 +107,15 @@ class ThreadCodecs implements Codecs {
     );
   }
 
-  #convert(task: CodecTask, plainSizeBytes: number, done: CodecDone): void {
-    const onResponse: OnResponse = (error, response) =>
-      done(error, error === null ? bufferOf(response!.bytes!) : (undefined as never));
+  #convert(task: Exclude<CodecTask, { kind: 'validate' }>, plainSizeBytes: number, done: CodecDone): void {
+    const onResponse: OnResponse = (error, response) => {
+      const { bound, bytes, code, kind } = task;
+      if (error === null) done(null, bufferOf(response!.bytes!));
+      // Bytes that have moved to a thread are gone.
+      else if (bytes.length === 0 || error instanceof CompressionError) done(error, undefined as never);
+      else if (kind === 'compress') this.#here.compress(code, bound, bufferOf(bytes), done);
+      else this.#here.decompress(code, bufferOf(bytes), bound!, done);
+    };
     if (plainSizeBytes <= this.validatedHereSizeBytesMax && this.#pool.isReady)
       this.#pool.submit(() => task, onResponse);
     else this.#large.submit(task, onResponse);

@@ -42,6 +42,8 @@ export interface Codecs extends CodecLimits {
    * result is null is unchanged, and needs `validate`: it was too large, or its thread failed.
    */
   validateAhead(batches: readonly ProducedBatch[], done: (results: (BatchResult | null)[]) => void): void;
+  /** Calls `warn`, at most once a minute, when a thread cannot start or has failed. */
+  onThreadFailure?(warn: (error: Error) => void): void;
   /** Ends the threads as soon as they are idle. Later tasks still work. */
   close?(): void;
 }

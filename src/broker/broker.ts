@@ -140,6 +140,11 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     logger: levels.named('broker'),
   };
   const { abandoned, host, config, logger, replicasPerTurn } = options;
+  host.codecs.onThreadFailure?.(({ message }) =>
+    logger.warn(
+      `A compression thread is unavailable, and the main thread does its work until it starts: ${message}`,
+    ),
+  );
   const security = new ListenerSecurity({
     config,
     host,

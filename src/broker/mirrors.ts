@@ -5,6 +5,7 @@ import type { Stream, StreamHandler } from '../host/host';
 import type { PartitionReplica } from '../partition/replica/partition';
 import type { Logger } from '../telemetry/logger';
 import type { MirrorMetrics } from '../telemetry/mirrors';
+import { loadCode } from './load-code';
 
 /** What mirrors need of their broker. */
 export interface MirrorContext {
@@ -47,7 +48,7 @@ export class LazyMirrors {
     );
     if (!isNeeded) return;
     this.#isLoading = true;
-    this.load().then(
+    loadCode(this.load, context.services.host.monotonic, context.logger).then(
       ({ createMirrors }) => {
         this.#mirrors = createMirrors(context);
         this.#isLoading = false;

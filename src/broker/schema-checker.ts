@@ -2,6 +2,7 @@
 import { ErrorCode } from '../../protocol';
 import type { BrokerServices } from '../handlers/handler';
 import type { SchemaChecker } from '../partition/schema-check';
+import { loadCode } from './load-code';
 
 export type LoadSchemaChecker = (services: BrokerServices) => Promise<SchemaChecker>;
 
@@ -12,7 +13,7 @@ export function lazySchemaChecker(services: () => BrokerServices, load = loadNot
   let loading: Promise<void> | null = null;
   const start = async (): Promise<void> => {
     try {
-      checker = await load(services());
+      checker = await loadCode(() => load(services()), services().host.monotonic, services().logger);
     } catch (error) {
       const errorMessage = `Schema validation cannot be loaded: ${(error as Error).message}`;
       services().logger.error(errorMessage);

@@ -10,6 +10,7 @@ import {
   unwatchFile,
   watchFile,
 } from 'node:fs';
+import { isShortage, SHORTAGE_RETRY_MS } from '../../base/shortage';
 import type { OwnersFiles } from '../host';
 
 const LOOK_MS = 5_000;
@@ -22,14 +23,34 @@ export const ownersFiles: OwnersFiles = {
     return readAtMost(path, sizeBytesMax);
   },
   watch(path, changed) {
+    let retry: NodeJS.Timeout | undefined;
+    // A change is reported only once, so the report waits until the file can be read.
+    const report = (): void => {
+      clearTimeout(retry);
+      if (isOpeningRefused(path)) retry = setTimeout(report, SHORTAGE_RETRY_MS).unref();
+      else changed();
+    };
     const onLook: StatsListener = (now, before) => {
       const isSame = now.mtimeMs === before.mtimeMs && now.size === before.size && now.ino === before.ino;
-      if (!isSame && now.ino !== 0) changed();
+      if (!isSame && now.ino !== 0) report();
     };
     watchFile(path, { interval: LOOK_MS, persistent: false }, onLook);
-    return () => unwatchFile(path, onLook);
+    return () => {
+      clearTimeout(retry);
+      unwatchFile(path, onLook);
+    };
   },
 };
+
+/** Whether the system lacks the descriptor or the memory to open the file. */
+function isOpeningRefused(path: string): boolean {
+  try {
+    closeSync(openSync(path, constants.O_RDONLY | constants.O_NONBLOCK));
+    return false;
+  } catch (error) {
+    return isShortage(error);
+  }
+}
 
 /** Files in /proc are regular and have the size 0, yet some block or yield gigabytes. */
 function readAtMost(path: string, sizeBytesMax: number): Buffer {

@@ -115,7 +115,11 @@ export async function startAdmin(
       async handle(request, peer) {
         if (loadConsole === undefined || !isForConsole(request, brokers()))
           return serve(context, logger, request, peer);
-        loading ??= loadConsole({ ...context, logger });
+        loading ??= loadConsole({ ...context, logger }).catch((error) => {
+          // The cause may pass, as a shortage of descriptors does.
+          loading = null;
+          throw error;
+        });
         loaded = await loading;
         return loaded.handle(request, peer);
       },

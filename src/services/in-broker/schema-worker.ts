@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { embeddedFile } from '../../../protocol/batch';
+import { isShortage, SHORTAGE_RETRY_MS } from '../../base/shortage';
 import type { MemoryPlan } from '../../host/memory-plan';
 import type { JobResult, Job as RegistryJob } from '../registry/job';
 import { RegistryError, RegistryErrorCode } from '../registry/state/errors';
@@ -19,6 +20,8 @@ export interface WorkerLimits {
 }
 
 const DEFAULT_LIMITS = { jobsMax: 256, timeoutMs: 30_000, idleMs: 10_000 };
+/** After about 10 s without a thread, jobs fail at their first attempt instead of waiting. */
+const START_RETRIES_MAX = 40;
 
 /** An ordinary record or schema of 1 MiB needs this much. Threads run only while there is costly work. */
 const HEAP_MB_MIN = 48;
@@ -49,6 +52,7 @@ export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobR
   /** By topic, in the order of their turns. None is empty, and the first job of the first one is running. */
   readonly #queues = new Map<string, Queued<Job, Result>[]>();
   #jobCount = 0;
+  #startRetries = 0;
   #thread: Worker | null = null;
   /** The timeout of the running job, or of the idle thread. */
   #timer: NodeJS.Timeout | undefined;
@@ -97,7 +101,7 @@ export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobR
       this.#thread ??= this.#startThread();
       this.#thread.postMessage(queue[0]!.job);
     } catch (error) {
-      this.#fail(`has failed: ${(error as Error).message}`);
+      this.#retryOrFail(error as Error);
     }
   }
 
@@ -114,16 +118,25 @@ export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobR
       },
     });
     thread.on('message', (result: Result) => {
+      this.#startRetries = 0;
       if (this.#thread === thread) this.#finish(({ resolve }) => resolve(result));
     });
     thread.on('error', (error: NodeJS.ErrnoException) => {
       if (this.#thread !== thread) return;
       if (error.code === 'ERR_WORKER_OUT_OF_MEMORY')
         this.#fail(`has used up its ${heapMbMax} MiB of memory; try again, or give the server more memory`);
-      else this.#fail(`has failed: ${error.message}`);
+      else this.#retryOrFail(error);
     });
     thread.unref();
     return thread;
+  }
+
+  #retryOrFail(error: Error): void {
+    if (!isShortage(error)) return this.#fail(`has failed: ${error.message}`);
+    if (this.#startRetries++ >= START_RETRIES_MAX)
+      return this.#fail(`cannot start: ${error.message}; try again`);
+    this.#endThread();
+    this.#timer = setTimeout(() => this.#startNext(), SHORTAGE_RETRY_MS);
   }
 
   /** Time and memory depend on the machine and its load, so their lack is never blamed on the schema or record. */

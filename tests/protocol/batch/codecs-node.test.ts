@@ -134,12 +134,15 @@ test('a small buffer that shares its memory is copied to the thread', async () =
   expect(shared).toHaveLength(100);
 });
 
-test('if the thread cannot start, waiting tasks fail', async () => {
+test('if the thread cannot start, its tasks run on this thread, with one warning', async () => {
   const codecs = nodeCodecs(resolve('package.json'));
-  const work = responseOf(codecs, (each, done) =>
-    each.compress(CompressionCode.lz4, null, Buffer.from(text), done),
-  );
-  await expect(work).rejects.toThrow();
+  const warn = jest.fn();
+  codecs.onThreadFailure!(warn);
+  const { lz4 } = CompressionCode;
+  const packed = await responseOf(codecs, (each, done) => each.compress(lz4, null, Buffer.from(text), done));
+  const plain = await responseOf(codecs, (each, done) => each.decompress(lz4, packed, text.length, done));
+  expect(plain.equals(text)).toBe(true);
+  expect(warn).toHaveBeenCalledTimes(1);
 });
 
 test('if the thread cannot start, batches are validated on this thread', async () => {
@@ -285,7 +288,7 @@ describe('the pool', () => {
     expect(results.at(-1)).toMatchObject([{ errorCode: 0 }]);
   });
 
-  test('a thread that cannot start is tried again only after a minute', async () => {
+  test('a thread that cannot start is tried again only after 5 s', async () => {
     codecs = nodeCodecs(resolve('package.json'), { threadCountMax: 2, nowMs: () => nowMs });
     codecs.offloads(HEAVY_SIZE_BYTES, true);
     await nextTurn();
@@ -294,7 +297,7 @@ describe('the pool', () => {
       expect(codecs.offloads(HEAVY_SIZE_BYTES, true)).toBe(false);
       await nextTurn();
       expect(threads).toHaveLength(threadCount);
-      nowMs += 60_000;
+      nowMs += 5_000;
     }
   });
 
