@@ -35,6 +35,7 @@ overlap differential import
 step gate live-clients 1500 suites 'npm run -s compat -- live-clients --setups plain1,live1 --steps reset,advance,restore-backlog,cluster-restore'
 overlap live-clients import
 step gate sim-liveness 600 seeds 'npm run -s sim -- liveness --seeds 10'
+step gate sim-shortage 600 seeds 'npm run -s sim -- shortage --seeds 10'
 step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 12'
 step gate sim-controls 600 seeds 'npm run -s sim -- controls --seeds 7'
 step gate sim-registry 600 seeds 'npm run -s sim -- registry --seeds 6'

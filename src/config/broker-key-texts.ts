@@ -83,7 +83,7 @@ delegation.token.secret.key Secret for creating and verifying delegation tokens.
 delete.records.purgatory.purge.interval.requests Requests after which waiting record deletions are swept.
 delete.topic.enable Whether topics may be deleted.
 disk.blocking.ms Mean duration up to which small journal writes and reads from the page cache block the event loop instead of using a thread; 0: never. Brokers of a cluster never block.
-disk.stall.timeout.ms Time in which no pending write completes, after which a broker of a cluster gives up its leaderships.
+disk.stall.timeout.ms Time in which no pending write completes, after which a broker is not ready and gives up its leaderships.
 early.start.listeners Listeners that accept connections before authorization is ready.
 errors.deadletterqueue.auto.create.topics.enable Whether the dead-letter topic of a share group is created when it is first needed.
 errors.deadletterqueue.topic.name.prefix Prefix that the name of a dead-letter topic must have. Empty: any name.
