@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- security [--rounds 5] [--only WORD] [--alone]`: what TLS, logins and ACLs cost, in
- * turns with Apache Kafka unless `--alone`. Both brokers have the same settings, certificate and rules. Needs Go and Linux,
+ * `npm run bench -- security [--rounds 5] [--only WORD] [--alone | --against COMMIT]`: what TLS, logins and ACLs cost, in
+ * turns with Apache Kafka or another commit. Both brokers have the same settings, certificate and rules. Needs Go and Linux,
  * and Java and Maven for Kafka.
  */
 
@@ -14,6 +14,7 @@ import {
 } from '../../../compat-tests/security/protected-broker';
 import { startBrokerProcess } from '../../support/broker-process';
 import { certificatePath } from '../../support/certificates';
+import { buildOf } from '../../support/earlier-build';
 import { freePorts } from '../../support/ports';
 import { cache, commandArgs, folder, restDisk, runProgram, warmPageCache } from '../brokers';
 import { buildGo } from '../generator';
@@ -71,11 +72,15 @@ const portsFrom = (first: number): Ports => ({
 });
 const settingsFrom = (first: number) => protectedSettings(String(first), String(first + 1), portsFrom(first));
 
-async function ours(): Promise<Baseline> {
+async function ours(name: string, build: string): Promise<Baseline> {
   const port = await firstPort();
   const settings = [...settingsFrom(port), 'controller.listener.names=CONTROLLER', 'admin.port=-1'];
-  const args = ['--data-dir', join(folder, 'ours'), ...settings.flatMap((pair) => ['--override', pair])];
-  const { child } = await startBrokerProcess({ args, port });
+  const args = [
+    '--data-dir',
+    join(folder, `ours-${port}`),
+    ...settings.flatMap((pair) => ['--override', pair]),
+  ];
+  const { child } = await startBrokerProcess({ args, port, command: [process.execPath, build, 'start'] });
   const open = `127.0.0.1:${port}`;
   await admitAlice(open, topics);
   await runOk(process.execPath, [
@@ -88,7 +93,7 @@ async function ours(): Promise<Baseline> {
     '-b',
     open,
   ]);
-  return { name: OURS, pid: child.pid!, ports: portsFrom(port) };
+  return { name, pid: child.pid!, ports: portsFrom(port) };
 }
 
 async function kafka(): Promise<Baseline> {
@@ -122,8 +127,10 @@ runProgram(async () => {
   const args = commandArgs();
   await buildGo('tests/bench/security/load', program);
   const decisionNs = decisionCostNs();
-  const baselines = [await ours()];
-  if (!args.has('--alone')) baselines.push(await kafka());
+  const baselines = [await ours(OURS, 'dist/pyralog.js')];
+  const commit = args.after('--against', '');
+  if (commit !== '') baselines.push(await ours(commit, await buildOf(commit, 'build')));
+  else if (!args.has('--alone')) baselines.push(await kafka());
 
   const other = baselines[1]?.name ?? '';
   const shares: string[] = [];
