@@ -1,0 +1,64 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, Socket } from 'node:net';
+import { createServer as createTlsServer, TLSSocket } from 'node:tls';
+import {
+  changeRequestCert,
+  disableReadAhead,
+  moveConnection,
+  socketBelow,
+} from '../../../../src/host/node/socket-internals';
+
+const opened: Socket[] = [];
+afterEach(() => {
+  for (const socket of opened.splice(0)) socket.on('error', () => {}).destroy();
+});
+
+/** The server's side of a connection whose client has sent "hello". */
+async function accept(): Promise<Socket> {
+  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
+  client.write('hello');
+  const [socket] = await once(server, 'connection');
+  server.close();
+  opened.push(client, socket);
+  return socket;
+}
+
+const firstText = async (socket: Socket): Promise<string> => String(await once(socket.resume(), 'data'));
+
+test('a connection moves into a new socket', async () => {
+  const { handle, socket } = moveConnection(await accept(), (options) => new Socket(options))!;
+  expect([await firstText(socket), typeof handle.fd]).toEqual(['hello', 'number']);
+});
+
+test('a connection stays in its socket if Node hides the handle or ignores the option', async () => {
+  expect(moveConnection({} as Socket, (options) => new Socket(options))).toBeNull();
+  const accepted = await accept();
+  expect(moveConnection(accepted, () => new Socket())).toBeNull();
+  expect(await firstText(accepted)).toBe('hello');
+});
+
+test('without read-ahead, one unread chunk fills a socket', () => {
+  const socket = new Socket();
+  disableReadAhead(socket);
+  expect(socket.push('x')).toBe(false);
+  expect(() => disableReadAhead({} as Socket)).not.toThrow();
+});
+
+test('the socket below TLS is found, with or without the help of Node', async () => {
+  const [other, below] = [await accept(), await accept()];
+  const secure = new TLSSocket(below, { isServer: true });
+  opened.unshift(secure);
+  expect(socketBelow(secure, new Map()) === below).toBe(true);
+  const { localAddress, remoteAddress, remotePort } = secure;
+  const accepted = new Map([other, below].map((socket) => [socket, null]));
+  expect(socketBelow({ localAddress, remoteAddress, remotePort } as Socket, accepted) === below).toBe(true);
+});
+
+test('requestCert is changed, or the change is refused', () => {
+  const server = createTlsServer({ requestCert: false });
+  changeRequestCert(server, true);
+  expect(server).toHaveProperty('requestCert', true);
+  expect(() => changeRequestCert({}, true)).toThrow('changing ssl.client.auth needs a restart');
+});
