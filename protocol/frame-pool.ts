@@ -63,6 +63,7 @@ export interface FramePoolOptions {
 export class FramePool {
   /** Idle readers read into this. A reader must move the bytes out before another reader reads. */
   readonly landing = Buffer.allocUnsafeSlow(FRAME_MEMORY.landingSizeBytes);
+  readonly shortLanding = this.landing.subarray(0, CLASS_SIZE_BYTES_MIN);
   readonly landingMemory = this.landing.buffer;
   private readonly free = new Map<number, Buffer[]>();
   private pooled = 0;

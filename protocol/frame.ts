@@ -65,6 +65,8 @@ function copiedFrame(bytes: Buffer): Frame {
 export interface FrameReaderOptions {
   /** `socket.request.max.bytes`; a longer frame is refused as soon as its size is known. */
   readonly frameSizeBytesMax: number;
+  /** The first read after a pause is short, so that little is held if the rest of its frame has to wait. */
+  readonly savesMemory?: boolean;
 }
 
 /**
@@ -130,8 +132,9 @@ export class FrameReader {
     else if (pending === 0) this.prepareEmpty();
     else this.preparePartial(pending);
     if (this.memory === null) {
-      this.lentSizeBytes = this.pool.landing.length;
-      return this.pool.landing;
+      const landing = this.options.savesMemory === true ? this.pool.shortLanding : this.pool.landing;
+      this.lentSizeBytes = landing.length;
+      return landing;
     }
     const { bytes } = this.memory;
     const end = this.ownSizeBytes >= 0 ? Math.min(bytes.length, this.ownSizeBytes) : bytes.length;
@@ -283,7 +286,9 @@ export class FrameReader {
     const sizeBytes = wholeSizeBytes - LENGTH_PREFIX_BYTES;
     const payload = received.subarray(LENGTH_PREFIX_BYTES);
     const trusted = this.isBusy ? OWN_MEMORY_SIZE_BYTES_TRUSTED : OWN_MEMORY_SIZE_BYTES_FIRST;
-    const first = Math.min(sizeBytes, Math.max(trusted, payload.length * OWN_MEMORY_GROWTH));
+    const ample = Math.max(trusted, payload.length * OWN_MEMORY_GROWTH);
+    // Under pressure the rest of the frame may not be read for a long time, on any number of connections.
+    const first = Math.min(sizeBytes, this.pool.isScarce ? payload.length + 1 : ample);
     this.moveTo(this.pool.take(first), payload);
     this.ownSizeBytes = sizeBytes;
   }

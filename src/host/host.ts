@@ -118,6 +118,8 @@ export interface Stream {
 }
 
 export interface StreamHandler {
+  /** An accepted TLS stream gets small read buffers, and needs more system calls. */
+  readonly savesMemory?: boolean;
   /**
    * Returns the buffer for the next read, at least one byte, so that frames need not be copied. It belongs to
    * the reader until the next `onData` or `onClose`. Several streams may get the same buffer: a stream that

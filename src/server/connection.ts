@@ -153,6 +153,10 @@ export class Connection
     return isAuthenticated(this.info.session) && !(this.#awaitsTls && this.#stream.hasTls === false);
   }
 
+  get savesMemory(): boolean {
+    return this.#inbox.savesMemory;
+  }
+
   get memorySizeBytes(): number {
     return this.#inbox.memorySizeBytes + this.#outbox.unsentSizeBytes;
   }

@@ -29,6 +29,8 @@ export interface ServerContext {
   readonly requestSizeBytesMax: number;
   /** Limit on the unanswered requests of one connection. Above it the socket is not read. */
   readonly requestsPerConnectionMax: number;
+  /** So many connections are open that the buffers of further ones should be small. */
+  isCrowded(): boolean;
   /** False while the broker starts: requests wait. */
   isOpen: boolean;
   /** See `BrokerServices`. */

@@ -12,8 +12,10 @@ const WAITING_COUNT_MAX = 512;
 const WAITING_SIZE_BYTES_MAX = 8 * 1024 * 1024;
 /** Short reads keep the reader on its smallest buffers. */
 const UNAUTHENTICATED_READ_SIZE_BYTES = 8 * 1024;
-/** Bytes of a request that are read without a reservation. A size field alone reserves nothing. */
-const UNRESERVED_SIZE_BYTES_MAX = 32 * 1024;
+/** Requests up to this size need no reservation. */
+const SMALL_SIZE_BYTES_MAX = 32 * 1024;
+/** Bytes of a larger request that are read without a reservation. A size field alone reserves nothing. */
+const UNRESERVED_SIZE_BYTES_MAX = 8 * 1024;
 
 export class Inbox {
   /** Number of waiting requests. */
@@ -24,6 +26,8 @@ export class Inbox {
   invalidFrame: string | null = null;
   /** The reader may hold more complete frames. True only while requests are waiting. */
   hasBacklog = false;
+  /** The broker was crowded when the connection arrived. */
+  readonly savesMemory: boolean;
   readonly #reader: FrameReader;
   readonly #waiting = new SlotQueue();
   #waitingSizeBytes = 0;
@@ -36,6 +40,7 @@ export class Inbox {
     private readonly session: ClientSession,
     private readonly divert: (frame: Frame) => boolean,
   ) {
+    this.savesMemory = context.isCrowded();
     this.#reader = new FrameReader(context.framePool, this);
   }
 
@@ -68,7 +73,10 @@ export class Inbox {
 
   /** The rest of the next request may only be read with a reservation. */
   get needsReservation(): boolean {
-    return this.#reader.pendingSizeBytes > UNRESERVED_SIZE_BYTES_MAX && this.#reader.incompleteSizeBytes > 0;
+    return (
+      this.#reader.pendingSizeBytes > UNRESERVED_SIZE_BYTES_MAX &&
+      this.#reader.incompleteSizeBytes > SMALL_SIZE_BYTES_MAX
+    );
   }
 
   /** Returns whether the reservation is granted. May be repeated. */

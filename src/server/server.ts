@@ -73,6 +73,9 @@ export class ListenError extends Error {
 /** Interval of the sweep without an idle timeout. */
 const sweepMs = 150_000;
 
+/** Of the connections that the memory has room for. */
+const CROWDED_SHARE = 1 / 16;
+
 /** Far above the ids that the host gives to sockets. */
 const inProcessIdMin = 2 ** 32;
 
@@ -125,6 +128,7 @@ class RunningServer implements Server {
       unauthenticated: new UnauthenticatedConnections(services),
       requestSizeBytesMax: config.requestSizeBytesMax,
       requestsPerConnectionMax: config.int('queued.max.requests'),
+      isCrowded: () => this.#connections.size > config.memory.connectionCount * CROWDED_SHARE,
       isOpen: false,
       connectionClosed: (connection) => this.#forget(connection),
       maybeAdmitHealthCheck: (connection, frame) => this.#admission.maybeAdmitHealthCheck(connection, frame),

@@ -303,3 +303,17 @@ test('tiny frames that are kept among the traffic of others hold a limited amoun
   for (const reader of [waiting!, other!]) reader.close();
   expect(pool.usedSizeBytes).toBe(0);
 });
+
+test('under pressure, a reader that saves memory holds 16 KiB of a large frame until it reads on', () => {
+  const pool = new FramePool({ pooledSizeBytesMax: 0, scarceSizeBytes: 0 });
+  const { length } = pool.take(1).bytes;
+  const reader = new FrameReader(pool, { frameSizeBytesMax: LIMIT, savesMemory: true });
+  const payload = Buffer.alloc(200_000, 'abcdefg');
+  const bytes = framed(payload);
+  const sizeBytes = bytes.copy(reader.readBuffer());
+  reader.advance(sizeBytes);
+  // Node takes the next buffer even if the socket is paused.
+  reader.readBuffer();
+  expect(pool.usedSizeBytes - length).toBe(16_384);
+  expect(feedAll(reader, bytes.subarray(sizeBytes))[0]!.buffer.equals(payload)).toBe(true);
+});

@@ -3,6 +3,7 @@ import type { ServerOpts, Socket } from 'node:net';
 import type { ConnectionOptions, SecureContextOptions, Server, TLSSocket } from 'node:tls';
 import type { TlsSettings } from '../host';
 import { isOfTls13, opensslCiphers } from './ciphers';
+import { changeRequestCert, socketBelow } from './socket-internals';
 import { Alert, rejectWithAlert, trafficSecretOf } from './tls-alert';
 import { type Trust, trustOf } from './trust';
 
@@ -17,6 +18,8 @@ export class TlsHandshakeError extends Error {
 
 /** Receives the outcome of one handshake, in exactly one call. */
 export interface Handshake {
+  /** See `StreamHandler`. */
+  readonly savesMemory?: boolean;
   done(socket: TLSSocket | Socket): void;
   /** null if the peer disconnected, as connect-only health checks do. */
   failed(error: TlsHandshakeError | null): void;
@@ -59,14 +62,12 @@ export function createSecureServer(
   let policy: ClientPolicy;
   const setPolicy = ({ clientCertificates, trusted }: TlsSettings): void => {
     policy = { clientCertificates, trust: trusted === null ? null : trustOf(trusted) };
-    const requestCert = clientCertificates !== 'none';
-    // Node reads this property for each new connection.
-    Object.assign(server, { requestCert });
     server.off('keylog', keepSecret);
-    if (requestCert) server.on('keylog', keepSecret);
+    if (clientCertificates !== 'none') server.on('keylog', keepSecret);
   };
   setPolicy(settings);
-  server.on('connection', (socket: Socket) => {
+  const ownListeners = server.listeners('connection');
+  server.removeAllListeners('connection').on('connection', (socket: Socket) => {
     const handshake = accept(socket);
     if (handshake === null) {
       socket.destroy();
@@ -75,28 +76,50 @@ export function createSecureServer(
     waiting.set(socket, handshake);
     // An error with the reason may still follow.
     socket.on('close', () => setImmediate(() => take(socket)?.failed(null)));
+    for (const listener of ownListeners) {
+      if (handshake.savesMemory === true) afterFirstBytes(socket, () => listener.call(server, socket));
+      else listener.call(server, socket);
+    }
   });
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => {
-    take(below(socket))?.failed(error.code === 'ECONNRESET' ? null : new TlsHandshakeError(reasonOf(error)));
+    take(socketBelow(socket, waiting))?.failed(
+      error.code === 'ECONNRESET' ? null : new TlsHandshakeError(reasonOf(error)),
+    );
     socket.destroy();
   });
   server.on('secureConnection', (socket) => {
-    const handshake = take(below(socket));
+    const below = socketBelow(socket, waiting);
+    const handshake = take(below);
     const secret = secrets.get(socket);
     secrets.delete(socket);
     const rejection = checkClient(socket, policy, nowMs());
     if (handshake === undefined) socket.destroy();
     else if (rejection === null) handshake.done(socket);
     else {
-      rejectWithAlert(socket, below(socket), rejection.alert, secret);
+      rejectWithAlert(socket, below, rejection.alert, secret);
       handshake.failed(new TlsHandshakeError(rejection.reason));
     }
   });
   const replace = (next: TlsSettings): void => {
     server.setSecureContext(contextOptions(next));
+    const requestCert = next.clientCertificates !== 'none';
+    if (requestCert !== (policy.clientCertificates !== 'none')) changeRequestCert(server, requestCert);
     setPolicy(next);
   };
   return { server, replace };
+}
+
+/**
+ * If TLS does the first read of a socket, it keeps a buffer of 64 KiB, and decrypts that much even for a paused stream. If
+ * it finds bytes that were read before, its buffers have 16 KiB.
+ */
+function afterFirstBytes(socket: Socket, startTls: () => void): void {
+  if (socket.readableLength > 0) return startTls();
+  socket.on('error', () => {});
+  socket.once('data', (first: Buffer) => {
+    socket.pause().unshift(first);
+    startTls();
+  });
 }
 
 interface ClientPolicy {
@@ -193,9 +216,6 @@ function contextOptions({ own, trusted, versions, ciphers }: TlsSettings): Secur
     allowPartialTrustChain: true,
   } as SecureContextOptions;
 }
-
-/** The accepted socket, for which Node has no public name. Bun uses one socket for both layers. */
-const below = (socket: TLSSocket): Socket => (socket as { readonly _parent?: Socket })._parent ?? socket;
 
 function reasonOf({ code, message, reason }: NodeJS.ErrnoException & { reason?: string }): string {
   if (code === 'ERR_SSL_HTTP_REQUEST') return 'an HTTP request on a TLS listener';

@@ -4,16 +4,17 @@ import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Stream, StreamHandler } from '../host';
 import { type Handshake, TlsHandshakeError } from './secure-server';
+import { disableReadAhead, moveConnection, type SocketHandle } from './socket-internals';
 
 /** Creates a socket that reads into the handler's buffers. Node takes them only in the constructor. */
 export function socketReadingInto(
   handler: StreamHandler,
   heard: (sizeBytes: number) => void,
-  handle?: unknown,
+  otherOptions: SocketConstructorOpts = {},
 ): Socket {
   let socket: Socket | undefined;
   const options = {
-    handle,
+    ...otherOptions,
     onread: {
       // Node requests a buffer after every read, even if the handler has just destroyed the stream and released its
       // memory. It ignores null.
@@ -49,11 +50,6 @@ const TLS_COST = 4;
 
 /** `tryWrite` copies what a full socket does not take, so it leaves larger writes to `write`. */
 const DIRECT_SIZE_BYTES_MAX = 16 * 1024;
-
-/** Node's handle of a TCP socket. `fd` is negative once it is closed, and always on Windows. */
-interface SocketHandle {
-  readonly fd?: number;
-}
 
 /** Shared by all streams of one network. */
 export interface ClusterServices {
@@ -112,13 +108,10 @@ export class NodeStream implements Stream {
   }
 
   startAccepted(handler: StreamHandler): void {
-    const handle = (this.#socket as unknown as { readonly _handle?: SocketHandle | null })._handle;
-    // Moves the accepted handle into a new socket that reads into the handler's buffers. If Node has no such
-    // handle, the data is copied instead. Bun has one, but it cannot be moved.
-    if (handle !== undefined && handle !== null && process.versions.bun === undefined) {
-      this.#socket = socketReadingInto(handler, this.#read, handle);
-      this.#socket.setNoDelay(true);
-      this.#handle = handle;
+    const moved = moveConnection(this.#socket, (options) => socketReadingInto(handler, this.#read, options));
+    if (moved !== null) {
+      this.#socket = moved.socket.setNoDelay(true);
+      this.#handle = moved.handle;
     } else {
       const socket = this.#socket;
       socket.on('data', (chunk) => deliver(socket, handler, chunk));
@@ -129,6 +122,7 @@ export class NodeStream implements Stream {
   shakeHands(handler: StreamHandler): Handshake {
     this.#readsAfterHandshake = true;
     return {
+      savesMemory: handler.savesMemory === true,
       done: (socket) => {
         const isRead = this.#readsAfterHandshake;
         this.#readsAfterHandshake = null;
@@ -153,6 +147,7 @@ export class NodeStream implements Stream {
       this.#byteCost = TLS_COST;
       this.peerCertificate = socket.getPeerX509Certificate()?.raw ?? null;
     }
+    disableReadAhead(socket);
     socket.on('data', (chunk) => {
       this.#read(chunk.length);
       deliver(socket, handler, chunk);

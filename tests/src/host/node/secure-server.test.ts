@@ -1,8 +1,9 @@
-import { type AddressInfo, connect as connectPlainly } from 'node:net';
-import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
+import { type AddressInfo, connect as connectPlainly, type Socket } from 'node:net';
+import { type ConnectionOptions, connect, TLSSocket } from 'node:tls';
 import type { Listener, Stream, TlsSettings } from '../../../../src/host/host';
 import { nodeHost } from '../../../../src/host/node/host';
 import { createSecureServer } from '../../../../src/host/node/secure-server';
+import { disableReadAhead } from '../../../../src/host/node/socket-internals';
 import type { Disk } from '../../../../storage';
 import { certificateText } from '../../../support/certificates';
 import { waitUntil } from '../../../support/wait';
@@ -70,6 +71,60 @@ function exchange(port: number, text: string, options: ConnectionOptions = {}): 
     socket.write(text);
   });
 }
+
+test('TLS is given no more than copySizeBytesMax at a time, also of writes that follow each other', async () => {
+  const { listener, streams } = await echo(settings);
+  const socket = connect({ host: '127.0.0.1', port: listener.port, ca: authority });
+  opened.push(() => socket.destroy());
+  await new Promise((resolve) => socket.once('data', resolve).write('x'));
+  const { write } = TLSSocket.prototype;
+  let mostBytes = 0;
+  const spy = jest.spyOn(TLSSocket.prototype, 'write').mockImplementation(function (
+    this: TLSSocket,
+    ...args
+  ) {
+    mostBytes = Math.max(mostBytes, this.writableLength + args[0].length);
+    return write.apply(this, args);
+  });
+  opened.push(() => spy.mockRestore());
+  const sent = [30_000, 30_000, 30_000, 30_000, 900_000, 5].map((sizeBytes, at) =>
+    Buffer.alloc(sizeBytes, at),
+  );
+  const received: Buffer[] = [];
+  socket.on('data', (chunk) => received.push(chunk));
+  for (const buffer of sent) streams[0]!.write([buffer], () => {}, 32_768);
+  streams[0]!.end();
+  await new Promise((resolve) => socket.on('close', resolve));
+  expect(Buffer.concat(received).equals(Buffer.concat(sent))).toBe(true);
+  // One piece is being written, and the next may wait unencrypted.
+  expect(mostBytes).toBe(60_000);
+});
+
+test('a paused connection that saves memory decrypts one record at a time', async () => {
+  const secured: Socket[] = [];
+  let failedCount = 0;
+  const handshake = {
+    savesMemory: true,
+    done: (socket: Socket) => secured.push(socket.on('error', () => {})),
+    failed: () => failedCount++,
+  };
+  const { server } = createSecureServer(settings, {}, () => handshake, Date.now);
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const { port } = server.address() as AddressInfo;
+  const client = connect({ host: '127.0.0.1', port, ca: authority }).on('error', () => {});
+  opened.push(
+    () => client.destroy(),
+    () => secured[0]?.destroy(),
+    () => server.close(),
+  );
+  await waitUntil('the handshake', () => secured.length === 1);
+  disableReadAhead(secured[0]!);
+  client.write(Buffer.alloc(200_000));
+  await waitUntil('the first record', () => secured[0]!.readableLength > 0);
+  expect(secured[0]!.readableLength).toBe(16_384);
+  connectPlainly(port, '127.0.0.1').end();
+  await waitUntil('the end of a connection without data', () => failedCount === 1);
+});
 
 test('data of any size goes both ways, over both versions', async () => {
   const { listener, streams } = await echo(settings);
