@@ -20,7 +20,8 @@ export function updateFeatures(
   const isRelease = updates.some(({ name }) => name === METADATA_VERSION);
   for (const update of updates) {
     const { name, level } = update;
-    if (isRelease && level === 1 && impliedFeatures.includes(name)) continue;
+    // These are never finalized, so level 0 is what they already have.
+    if (impliedFeatures.includes(name) && (level === 0 || (isRelease && level === 1))) continue;
     const present = image.features.get(name) ?? 0;
     const wrong = checkUpdate(update, present);
     if (wrong !== null) return { records: [], response: wrong };

@@ -54,6 +54,11 @@ test('the update for a whole release may name the features of Kafka that need no
   expect(update([to(2, 'upgrade', 'kraft.version'), to(33)], 25)).toEqual(['INVALID_UPDATE_VERSION']);
 });
 
+test('a feature of Kafka that is never finalized here can be disabled', () => {
+  expect(update([to(0, 'safe-downgrade', 'eligible.leader.replicas.version')], 33)).toEqual(['NONE']);
+  expect(update([to(0, 'safe-downgrade', 'nope')], 33)).toEqual(['INVALID_UPDATE_VERSION']);
+});
+
 test('one invalid update prevents all others', () => {
   expect(update([to(33), to(1, 'upgrade', 'nope')], 25)).toEqual(['INVALID_UPDATE_VERSION']);
 });
