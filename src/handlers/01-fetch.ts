@@ -214,9 +214,9 @@ class Fetch {
 
   /** Checked again on each request of a session. An unknown topic id needs no permission. */
   #mayRead(name: string): boolean {
-    const { permissions } = this.#context;
+    const { header, permissions } = this.#context;
     if (this.#isFollower) return permissions.may(Operation.clusterAction, Resource.cluster, CLUSTER_NAME);
-    return name === '' || permissions.may(Operation.read, Resource.topic, name);
+    return (name === '' && header.apiVersion >= 13) || permissions.may(Operation.read, Resource.topic, name);
   }
 
   #partition(topic: TopicImage | undefined, index: number): Partition | undefined {

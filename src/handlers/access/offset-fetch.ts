@@ -42,7 +42,7 @@ interface Split {
 
 function split(topics: RequestedTopics, context: RequestContext): Split {
   if (topics === null) return { allowed: null, refused: [] };
-  const required = topicPermission(describe)(null, context);
+  const required = topicPermission(describe, 10)(null, context);
   const isAllowed = (topic: NonNullable<RequestedTopics>[number]): boolean => {
     const needed = required(topic);
     return needed === null || context.permissions.may(...needed);

@@ -26,5 +26,5 @@ const ofTransaction = whole((request: ProduceRequest) =>
 export const produceGuard = all(
   toldByClosing,
   ofTransaction,
-  each('topicData', 'responses', topicPermission(write)),
+  each('topicData', 'responses', topicPermission(write, 13)),
 );

@@ -3,11 +3,18 @@ import type { RequestContext } from '../handler';
 import { findTopic, type TopicReference } from '../topics';
 import type { RequiredPermission } from './guard';
 
-/** An unknown topic id needs no permission: it reveals nothing, and the handler reports it as unknown. */
+/**
+ * An unknown topic id needs no permission: it reveals nothing, and the handler reports it as unknown.
+ *
+ * @param idsSince  The first version of the request that has ids instead of names.
+ */
 export const topicPermission =
-  (operation: number) =>
+  (operation: number, idsSince = Infinity) =>
   (_request: unknown, context: RequestContext) =>
   (reference: TopicReference): RequiredPermission => {
-    const name = reference.name || reference.topic || findTopic(context, reference)?.name;
+    const name =
+      context.header.apiVersion >= idsSince
+        ? findTopic(context, reference)?.name
+        : (reference.name ?? reference.topic ?? '');
     return name === undefined ? null : [operation, Resource.topic, name];
   };

@@ -61,6 +61,7 @@ async function refusalOf(
   key: number,
   version: number,
   isForAll: boolean,
+  requestedName = name,
 ): Promise<{ readonly answer: unknown; readonly codes: readonly number[] }> {
   const { world } = broker;
   let client = clients.get(broker);
@@ -70,7 +71,7 @@ async function refusalOf(
     await logIn(world, client, alice);
   }
   const { request, response } = apiByKey(key)!;
-  client.send(request, version, requestOf(request, version, { name, topicId, isForAll }));
+  client.send(request, version, requestOf(request, version, { name: requestedName, topicId, isForAll }));
   const frame = await nextFrame(world, client);
   if (frame === null) return { answer: 'closed', codes: [] };
   const answer = decodeReply(response, version, frame);
@@ -215,4 +216,23 @@ test('permissions on groups and transactions reveal nothing about a topic', asyn
     }
   }
   expect([...refusing]).toEqual(expect.arrayContaining([8, 9, 24, 28, 76, 88, 90, 91, 92]));
+});
+
+test('an empty topic name needs permission like any other, and an unknown topic id needs none', async () => {
+  const side = await startWith(false);
+  const errors = async (key: number, version: number) =>
+    (await refusalOf(side, key, version, false, '')).codes.map(errorName);
+  for (const [key, version] of [
+    [0, 12],
+    [1, 12],
+    [2, 7],
+    [21, 2],
+    [37, 3],
+    [61, 0],
+  ] as const)
+    expect([key, await errors(key, version)]).toEqual([
+      key,
+      expect.arrayContaining(['TOPIC_AUTHORIZATION_FAILED']),
+    ]);
+  for (const key of [0, 1]) expect(await errors(key, 13)).toContain('UNKNOWN_TOPIC_ID');
 });
