@@ -33,7 +33,13 @@ import { ConsumerGroup } from './group';
 import { replaceStatic } from './heartbeat';
 import { removeMembers } from './leave';
 import { type ConsumerMember, newMember } from './member';
-import { canDowngrade, downgradeRecords, startClassic, writtenAssignment } from './migrate';
+import {
+  allowsMixedGroups,
+  canDowngrade,
+  downgradeRecords,
+  startClassic,
+  writtenAssignment,
+} from './migrate';
 import { timeouts } from './timeouts';
 
 const PROTOCOL_TYPE = 'consumer';
@@ -58,6 +64,7 @@ function join(table: GroupTable, request: JoinGroup, respond: (joined: JoinedGro
     respond(joinError(memberId, errorCode));
     return nothingToWrite;
   };
+  if (!allowsMixedGroups(context)) return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   const isNew = request.memberId === '';
   const memberId = isNew ? uuidToBase64(randomUuid(context.random)) : request.memberId;
   const membersMax = context.config.int('group.consumer.max.size');

@@ -39,6 +39,9 @@ function isAllowed({ config }: GroupContext, direction: Direction): boolean {
   return policy === 'bidirectional' || policy === direction;
 }
 
+export const allowsMixedGroups = (context: GroupContext): boolean =>
+  isAllowed(context, 'upgrade') || isAllowed(context, 'downgrade');
+
 /** A consumer group with the members and assignments of a classic group, and the records of the upgrade. */
 export function upgraded(
   context: GroupContext,
