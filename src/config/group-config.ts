@@ -167,6 +167,34 @@ const rows: readonly Row[] = [
   ],
 ];
 
+/** Internal keys of Kafka: described only for a group that sets them. */
+const internalRows: readonly Row[] = [
+  ['consumer.assignor.offload.enable', 'BOOLEAN', 'true', '', 'Has no effect.'],
+  ['share.assignor.offload.enable', 'BOOLEAN', 'true', '', 'Has no effect.'],
+  [
+    'streams.acceptable.recovery.lag',
+    'LONG',
+    '10000',
+    '[0,...]',
+    'Records that a task of this streams group may be behind and still count as caught up.',
+  ],
+  ['streams.assignor.offload.enable', 'BOOLEAN', 'true', '', 'Has no effect.'],
+  [
+    'streams.num.warmup.replicas',
+    'INT',
+    '2',
+    '[0,...]',
+    'Has no effect: the assignor uses no warm-up tasks.',
+  ],
+  [
+    'streams.task.offset.interval.ms',
+    'INT',
+    '60000',
+    '[1,...]',
+    'Interval between reports of task offsets by members of this streams group.',
+  ],
+];
+
 const withoutSynonym: readonly string[] = [
   'errors.deadletterqueue.copy.record.enable',
   'errors.deadletterqueue.topic.name',
@@ -180,7 +208,7 @@ function synonymOf(name: string): string | null {
   return withoutSynonym.includes(name) ? null : `group.${name}`;
 }
 
-export const groupKeys: readonly GroupKey[] = rows.map(
+export const groupKeys: readonly GroupKey[] = [...rows, ...internalRows].map(
   ([name, type, defaultValue, validValues, documentation]) => ({
     name,
     type,
@@ -215,6 +243,7 @@ function whatIsUnfit(name: string, value: string, broker: BrokerConfig): string 
     if (!known.includes(value)) return `${name} is ${value}, but must be one of ${known.join(', ')}`;
   }
   const elements = name === 'streams.rack.aware.assignment.tags' ? listElements(value) : [];
+  if (elements.includes('')) return `${name} has an empty tag: ${value}`;
   return new Set(elements).size < elements.length ? `${name} names a tag twice: ${value}` : null;
 }
 
@@ -251,13 +280,14 @@ export function checkGroupConfigs(values: ReadonlyMap<string, string>, broker: B
   return null;
 }
 
-/** All group settings with their effective values, by name. */
+/** All group settings with their effective values. */
 export function describeGroup(
   overrides: ReadonlyMap<string, string>,
   broker: BrokerConfig,
   withDocumentation: boolean,
 ): readonly ConfigEntry[] {
-  return groupKeys.map((key) => {
+  const shown = groupKeys.filter(({ name }) => overrides.has(name) || rows.some(([other]) => other === name));
+  return shown.map((key) => {
     const value = shownValue(key, groupConfigValue(key.name, overrides, broker));
     const inherited =
       key.synonym === null

@@ -85,6 +85,7 @@ export const servedKeys: ReadonlySet<string> = new Set([
   'group.streams.min.assignment.interval.ms',
   'group.streams.min.heartbeat.interval.ms',
   'group.streams.min.session.timeout.ms',
+  'group.streams.min.task.offset.interval.ms',
   'group.streams.num.standby.replicas',
   'group.streams.rack.aware.assignment.tags',
   'group.streams.session.timeout.ms',

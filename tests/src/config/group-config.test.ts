@@ -25,6 +25,7 @@ test('group settings must be within the limits of the broker', () => {
     ['streams.session.timeout.ms', '45000', '60000'],
     ['streams.heartbeat.interval.ms', '5000', '15000'],
     ['streams.num.standby.replicas', '0', '2'],
+    ['streams.num.warmup.replicas', '0', '20'],
     ['streams.assignment.interval.ms', '0', '15000'],
   ];
   for (const [key, low, high] of bounds) {
@@ -121,7 +122,7 @@ testOracle('the table has the group keys of Kafka', () => {
   const info = new Map(
     (JSON.parse(readOracle('group-configs.json')) as Fact[]).map((fact) => [fact.name, fact]),
   );
-  expect(groupKeys).toHaveLength(21);
+  expect(groupKeys).toHaveLength(27);
   for (const { name, type, defaultValue, validValues, synonym } of groupKeys) {
     const fact = info.get(name)!;
     const valid = name === 'share.auto.offset.reset' ? '' : (fact.validValues ?? '');
@@ -133,4 +134,18 @@ testOracle('the table has the group keys of Kafka', () => {
       fact.serverDefaultName,
     ]);
   }
+});
+
+test('an internal setting is checked, and described only where it is set', () => {
+  const name = 'streams.task.offset.interval.ms';
+  expect(check({ [name]: '15000' })).toBeNull();
+  expect(check({ [name]: '14999' })).toContain('group.streams.min.task.offset.interval.ms');
+  const described = (set: Record<string, string>) =>
+    describeGroup(values(set), defaultBrokerConfig(), false).find((entry) => entry.name === name)?.value;
+  expect([described({}), described({ [name]: '15000' })]).toEqual([undefined, '15000']);
+});
+
+test('a list of rack tags may be empty, but a tag may not', () => {
+  const isValid = (tags: string) => check({ 'streams.rack.aware.assignment.tags': tags }) === null;
+  expect(['', 'a,b', 'a,,b', 'a, '].map(isValid)).toEqual([true, true, false, false]);
 });

@@ -4,6 +4,8 @@ import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
 } from '../../../protocol';
+import { ResourceType } from '../../../src/config/config-entry';
+import { alterConfigs } from '../../support/configs';
 import { startGroupBroker } from '../../support/groups';
 import { elapse } from '../../support/memory-client';
 import { setQuotas } from '../../support/quotas';
@@ -109,4 +111,13 @@ test('is refused where groups of this kind are off', async () => {
     errorCode: ErrorCode.UNSUPPORTED_VERSION,
     errorMessage: expect.stringContaining('group.coordinator.rebalance.protocols'),
   });
+});
+
+test("members get their group's own settings for task offsets", async () => {
+  const broker = await startGroupBroker(atOnce);
+  await createTopic(broker, 't');
+  const own = { 'streams.task.offset.interval.ms': '20000', 'streams.acceptable.recovery.lag': '7' };
+  expect(await alterConfigs(broker, ResourceType.group, 'g', own)).toBe(ErrorCode.NONE);
+  const joined = await beat(broker, 1, joiningStreams('t', 'g'));
+  expect(joined).toMatchObject({ taskOffsetIntervalMs: 20_000, acceptableRecoveryLag: 7 });
 });

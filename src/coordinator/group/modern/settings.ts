@@ -6,7 +6,7 @@ import { configsOf } from '../../../metadata/image';
 import type { GroupContext } from '../context';
 
 /**
- * The group's own value of an INT setting, else the broker's. The value is clamped to the broker's bounds,
+ * The group's own value of a numeric setting, else the broker's. The value is clamped to the broker's bounds,
  * which may have been tightened since it was set.
  *
  * @param name  The group-level name, such as `consumer.session.timeout.ms`.

@@ -28,7 +28,6 @@ export function responseTo(
   },
   advanced: Advanced,
 ): { readonly response: StreamsHeartbeatResponse; readonly endpointsEpoch: number } {
-  const { config } = context;
   const { groupId } = group;
   const { configured, member } = advanced;
   const haveTasksChanged = !sameOwnedTasks(before.member.assigned, member.assigned);
@@ -48,8 +47,8 @@ export function responseTo(
       memberId: member.memberId,
       memberEpoch: member.memberEpoch,
       heartbeatIntervalMs: groupSetting(context, groupId, 'streams.heartbeat.interval.ms'),
-      taskOffsetIntervalMs: config.int('group.streams.task.offset.interval.ms'),
-      acceptableRecoveryLag: config.int('group.streams.acceptable.recovery.lag'),
+      taskOffsetIntervalMs: groupSetting(context, groupId, 'streams.task.offset.interval.ms'),
+      acceptableRecoveryLag: groupSetting(context, groupId, 'streams.acceptable.recovery.lag'),
       status: [...advanced.status, ...statusOf(group, request, advanced)],
       tasks:
         request.memberEpoch === 0 || haveTasksChanged
