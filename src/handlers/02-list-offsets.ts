@@ -14,6 +14,8 @@ type Response = InputOf<typeof ListOffsetsResponse>;
 type PartitionResponse = Response['topics'][number]['partitions'][number];
 type Requested = ListOffsetsRequest['topics'][number]['partitions'][number];
 
+const DEBUGGING_REPLICA_ID = -2;
+
 /**
  * First version with each special timestamp: latest, earliest, max timestamp, earliest local, latest tiered,
  * earliest pending upload.
@@ -32,6 +34,7 @@ const specialSince: Readonly<Record<number, number>> = {
  *
  * Behaviour: finds offsets by record, not by batch, and supports all special timestamps. A new leader returns
  * OFFSET_NOT_AVAILABLE until its first commit. A partition that is named twice gets INVALID_REQUEST.
+ * With the replica id -2, which is for debugging, a follower responds too.
  * Version 0 returns a list of offsets, in Kafka those at which segments begin; here it has the offset that later
  * versions find, or else the end of the log, and then the start of the log.
  * Versions: v1 one offset, with its timestamp; v2 isolation; v4 leader epoch; v5 OFFSET_NOT_AVAILABLE; v7, v8, v9, v11 new special timestamps.
@@ -97,11 +100,14 @@ class ListOffsets {
       return;
     }
     this.#pending++;
-    partition.listOffset({ timestamp, isolation: this.#isolation, currentLeaderEpoch }, (outcome) =>
-      this.#protect(() => {
-        into[at] = this.#response(requested, partition, outcome);
-        if (--this.#pending === 0) this.#resolve?.();
-      })(),
+    const readsFollowers = this.#request.replicaId === DEBUGGING_REPLICA_ID;
+    partition.listOffset(
+      { timestamp, isolation: this.#isolation, currentLeaderEpoch, readsFollowers },
+      (outcome) =>
+        this.#protect(() => {
+          into[at] = this.#response(requested, partition, outcome);
+          if (--this.#pending === 0) this.#resolve?.();
+        })(),
     );
   }
 

@@ -257,6 +257,8 @@ export interface Partition {
       readonly timestamp: number;
       readonly isolation: Isolation;
       readonly currentLeaderEpoch: number;
+      /** Any replica responds, from what it knows to be committed. */
+      readonly readsFollowers?: boolean;
     },
     done: (outcome: OffsetOutcome) => void,
   ): void;

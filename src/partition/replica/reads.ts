@@ -224,10 +224,13 @@ function offsetOutcome(errorCode: ErrorCode, offset = -1, timestamp = -1, leader
 /** See `Partition.listOffset`. The handler checks which special timestamps the request version supports. */
 export function listOffset(
   side: ReadSide,
-  request: { readonly timestamp: number; readonly isolation: Isolation; readonly currentLeaderEpoch: number },
+  request: Parameters<Partition['listOffset']>[0],
   done: (outcome: OffsetOutcome) => void,
 ): void {
-  const fenced = side.checkLeader(request.currentLeaderEpoch);
+  const { currentLeaderEpoch, readsFollowers } = request;
+  const fenced = readsFollowers
+    ? side.checkReplica(currentLeaderEpoch)
+    : side.checkLeader(currentLeaderEpoch);
   if (fenced !== ErrorCode.NONE) {
     done(offsetOutcome(fenced));
     return;
@@ -243,16 +246,17 @@ export function listOffset(
       return;
     default:
   }
-  if (!side.isReady) {
+  if (!side.isReady && !readsFollowers) {
     done(offsetOutcome(ErrorCode.OFFSET_NOT_AVAILABLE));
     return;
   }
+  const endOffset = readableEnd(side, request.isolation);
   if (request.timestamp === Timestamp.latest) {
-    latestOffset(side, request.isolation, done);
+    if (readsFollowers) done(offsetOutcome(ErrorCode.NONE, endOffset, -1, side.leaderEpoch));
+    else latestOffset(side, request.isolation, done);
     return;
   }
 
-  const endOffset = readableEnd(side, request.isolation);
   const isMax = request.timestamp === Timestamp.max;
   const { startOffset } = side;
   const found = (error: Error | null, batch: Buffer | null) => {

@@ -131,12 +131,21 @@ test('a follower serves consumers that may read from it, and wakes them after a 
   expect(recordsIn(cluster.fetch(follower, 0, { readsFollowers: true }))).toBe('NOT_LEADER_OR_FOLLOWER');
 });
 
-function latest(cluster: PartitionCluster, replica: PartitionReplica): string {
+function latest(cluster: PartitionCluster, replica: PartitionReplica, readsFollowers = false): string {
   const response = new Reply<{ errorCode: number; offset: number }>();
-  replica.listOffset({ timestamp: -1, isolation: 'read_uncommitted', currentLeaderEpoch: -1 }, response.take);
+  replica.listOffset(
+    { timestamp: -1, isolation: 'read_uncommitted', currentLeaderEpoch: -1, readsFollowers },
+    response.take,
+  );
   cluster.until(() => response.isThere);
   return `${errorName(response.value!.errorCode)} ${response.value!.offset}`;
 }
+
+test('a follower lists its offsets only for a client that wants those of any replica', () => {
+  const cluster = started();
+  expect(latest(cluster, cluster.replica(3))).toBe('NOT_LEADER_OR_FOLLOWER -1');
+  expect(latest(cluster, cluster.replica(3), true)).toBe('NONE 1');
+});
 
 // A new leader has the entries, but does not know which of them are committed.
 test('a new leader does not know the end of the log until it has committed an entry of its own term', () => {
