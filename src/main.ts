@@ -127,7 +127,7 @@ async function runCommandLine(args: readonly string[]): Promise<void> {
     commandLine.command(
       usage,
       describe,
-      async (command) => (await clientSide()).declareCommand(nameOf(usage), command as Argv),
+      async (command) => (await clientSide()).prepareCommand(nameOf(usage), command as Argv),
       async (argv) => (await clientSide()).runCommand(nameOf(usage), argv),
     );
   }

@@ -2,14 +2,21 @@
  * V8 lets each thread leave 64 MiB of unused buffers before it collects them, and malloc keeps what it once had. Without
  * a lower limit, the threads that work on large batches would fill a small container with garbage.
  */
-import { runInNewContext } from 'node:vm';
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { type Collector, loadCollector, loadV8 } from './v8-internals';
 
 const CONTAINER_SHARE = 1 / 32;
-/** Above this, V8's own limits are low enough. */
-const GROWTH_BYTES_MAX = 32 * 1024 * 1024;
+/** With more memory, V8's own limits are low enough. */
+export const SMALL_MEMORY_BYTES = 1024 ** 3;
 
-/** On demand, because every command imports this library. */
-const loadV8 = (): typeof import('node:v8') => require('node:v8');
+const MEMORY_KEY = 'pyralog.memoryBytes';
+
+/** Applies to the limiters that are created afterwards, also in new threads. */
+export const setProcessMemory = (bytes: number): void => setEnvironmentData(MEMORY_KEY, bytes);
+
+/** Infinity until it is set. */
+export const processMemoryBytes = (): number =>
+  (getEnvironmentData(MEMORY_KEY) as number | undefined) ?? Number.POSITIVE_INFINITY;
 
 /**
  * Returns a function to call between pieces of work. It collects this thread's garbage if the memory has grown too much
@@ -17,12 +24,9 @@ const loadV8 = (): typeof import('node:v8') => require('node:v8');
  *
  * @param scope  `all` includes the heap, and suits threads whose heap is small between tasks.
  */
-export function garbageLimiter(
-  scope: 'all' | 'buffers',
-  containerBytes = process.constrainedMemory(),
-): () => void {
-  const growthBytes = (containerBytes || Number.POSITIVE_INFINITY) * CONTAINER_SHARE;
-  if (growthBytes > GROWTH_BYTES_MAX) return () => {};
+export function garbageLimiter(scope: 'all' | 'buffers', containerBytes = processMemoryBytes()): () => void {
+  if (containerBytes > SMALL_MEMORY_BYTES) return () => {};
+  const growthBytes = containerBytes * CONTAINER_SHARE;
   const { getHeapStatistics } = loadV8();
   const usedBytes = (): number => {
     const { external_memory, used_heap_size } = getHeapStatistics();
@@ -35,24 +39,27 @@ export function garbageLimiter(
     lowestBytes = Math.min(lowestBytes, bytes);
     if (bytes - lowestBytes < growthBytes) return;
     collect ??= loadCollector();
-    collect({ type: 'minor' });
+    collect('young');
     // A full collection takes far longer.
     if (scope === 'buffers' && usedBytes() - lowestBytes < growthBytes * 0.75) return;
-    // Since Node 22, this flavor also returns the heap's free pages to the system.
-    if (scope === 'all') collect({ type: 'major', flavor: 'last-resort' });
-    collect();
+    collect(scope === 'all' ? 'thorough' : 'full');
     lowestBytes = usedBytes();
   };
 }
 
-type Collector = (...options: { readonly type: 'major' | 'minor'; readonly flavor?: string }[]) => void;
+const TRAFFIC_BYTES_PER_CHECK = 1024 * 1024;
 
-function loadCollector(): Collector {
-  loadV8().setFlagsFromString('--expose-gc');
-  const gc = runInNewContext('gc') as Collector;
-  return (...options) => {
-    gc(...options);
-    // Buffers are freed in the background, and count until the next collection has waited for that.
-    gc({ type: 'minor' });
+/**
+ * Returns a function to call with the size of each read and write of a socket. It allows twice the usual growth, because
+ * buffers that are in use come and go with the traffic too.
+ */
+export function trafficGarbageLimiter(containerBytes = processMemoryBytes()): (sizeBytes: number) => void {
+  const limit = garbageLimiter('buffers', 2 * containerBytes);
+  let uncheckedBytes = 0;
+  return (sizeBytes) => {
+    uncheckedBytes += sizeBytes;
+    if (uncheckedBytes < TRAFFIC_BYTES_PER_CHECK) return;
+    uncheckedBytes = 0;
+    limit();
   };
 }

@@ -15,7 +15,13 @@ export { stampLz4Header } from './compression/lz4';
 export { frameAt as zstdFrameAt } from './compression/zstd-frames';
 export { crc32c } from './crc32c';
 export { embeddedFile } from './embedded-files';
-export { garbageLimiter } from './garbage';
+export {
+  garbageLimiter,
+  processMemoryBytes,
+  SMALL_MEMORY_BYTES,
+  setProcessMemory,
+  trafficGarbageLimiter,
+} from './garbage';
 export {
   type BatchShape,
   buildBatch,
@@ -38,6 +44,7 @@ export {
   recordOfMaxTimestamp,
   recordsOf,
 } from './records';
+export { openCollectorFlag } from './v8-internals';
 export { markLogAppendTime, validateBatch, validateSmallBatch, withAppendTime } from './validate';
 export { AppendErrorCode } from './validate-errors';
 export type { BatchContents, BatchResult, ValidateConfig } from './verdict';

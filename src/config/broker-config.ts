@@ -2,7 +2,7 @@
 
 import type { JournalConfig } from '../../storage';
 import { type DescriptorPlan, planDescriptors } from '../base/descriptor-plan';
-import { DEFAULT_MEMORY_PLAN, type MemoryPlan } from '../host/memory-plan';
+import { DEFAULT_MEMORY_PLAN, type MemoryPlan, TOTAL_BYTES_MIN } from '../host/memory-plan';
 import { addressCounts, checkBrokerTogether } from './broker-checks';
 import { brokerKeyRows } from './broker-keys';
 import { ignoredClasses } from './built-in-classes';
@@ -105,7 +105,8 @@ export interface BrokerConfigInput {
   readonly sources?: ConfigSources;
   /** The file descriptors that this broker may use; unlimited by default. */
   readonly descriptorCount?: number;
-  readonly memory?: MemoryPlan;
+  /** Plans for the value of `total.memory.bytes`, which is null if it is not set. */
+  readonly memory?: (totalBytes: number | null) => MemoryPlan;
 }
 
 export type LoadedBrokerConfig = BuiltConfig & {
@@ -170,7 +171,7 @@ function isOfSeveral(overrides: ReadonlyMap<string, string>): boolean {
 }
 
 export function loadBrokerConfig(input: BrokerConfigInput): LoadedBrokerConfig {
-  const { file, overrides, sources, memory = DEFAULT_MEMORY_PLAN } = input;
+  const { file, overrides, sources } = input;
   const errors: string[] = [];
   const shipped = new Map(isOfSeveral(overrides) ? shippedClusterValues : shippedValues);
   // The shipped directory is a default, and log.dirs would override log.dir.
@@ -208,7 +209,11 @@ export function loadBrokerConfig(input: BrokerConfigInput): LoadedBrokerConfig {
     warnings,
     withoutEffect: withoutEffectHere([...(file ?? []), ...overrides].map(([name]) => name)),
   };
+  const totalBytes = Number(settings.get('total.memory.bytes') ?? -1);
+  if (totalBytes >= 0 && totalBytes < TOTAL_BYTES_MIN)
+    errors.push(`total.memory.bytes=${totalBytes}: a broker needs at least ${TOTAL_BYTES_MIN} bytes`);
   if (errors.length > 0) return { errors, config: null, ...notes };
+  const memory = input.memory?.(totalBytes < 0 ? null : totalBytes) ?? DEFAULT_MEMORY_PLAN;
   const shippedKeys = new Set(file === null ? [...shipped.keys()].filter((key) => !overrides.has(key)) : []);
   const environmentVariable: ConfigSources['variable'] = (name) => sources?.variable(name);
   const apiPorts = ['registry.port', 'rest.port'].filter(

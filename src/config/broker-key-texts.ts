@@ -11,6 +11,7 @@ add.partitions.to.txn.retry.backoff.max.ms Maximum backoff between attempts to a
 add.partitions.to.txn.retry.backoff.ms Initial backoff between attempts to add partitions to a transaction.
 admin.allowed.hosts Public DNS names that requests to the admin port may have in their Host header; * allows all.
 admin.host Address of the admin port; empty for all interfaces. With TLS, SASL, an authorizer or only loopback listeners it defaults to localhost, unless admin.token is set.
+admin.metrics.empty.group.offsets Maximum number of offsets of groups without members in a scrape; the groups that committed last come first.
 admin.port HTTP port for health checks, metrics and the console, which can read, write and delete records (see console.mode); -1 turns it off.
 admin.security.listener The listener whose certificate the admin port presents; by default the first one with TLS.
 admin.security.protocol SSL serves the admin port over HTTPS.
@@ -428,6 +429,7 @@ super.users Users who may do everything, separated by semicolons: User:admin;Use
 telemetry.client.bytes Memory for the metrics that one client has pushed.
 telemetry.max.bytes Maximum size of a client's metrics report.
 telemetry.total.bytes Memory for the metrics that all clients have pushed. The default is lower with little memory.
+total.memory.bytes Memory from which the sizes of the heap and all buffers are derived, for all brokers that start together; -1 for that of the container or machine.
 transaction.abort.timed.out.transaction.cleanup.interval.ms Interval between checks for timed-out transactions.
 transaction.max.timeout.ms Maximum transaction timeout that a producer may request.
 transaction.partition.verification.enable Whether transactional batches are checked against their coordinator.

@@ -82,6 +82,8 @@ export class MemoryBudget {
   onPressure: (() => void) | null = null;
   /** The size of the last growth that was refused only because the budget is full. Early expiry makes room for it. */
   refusedBytes = 0;
+  /** The share of `wholeBytes` that connections have borrowed. */
+  lentShare = 0;
   readonly #options: MemoryBudgetOptions;
   #heapBytes: number | null = null;
 
@@ -104,8 +106,12 @@ export class MemoryBudget {
     return this.#heapBytes;
   }
 
+  get wholeBytes(): number {
+    return this.heapBytes * BUDGET_SHARE;
+  }
+
   get bytes(): number {
-    return Math.floor(this.heapBytes * BUDGET_SHARE);
+    return Math.floor(this.wholeBytes * (1 - this.lentShare));
   }
 
   /** Includes the tables that have a limit of their own, since they are in the same heap. */
@@ -245,8 +251,10 @@ export class MemoryTable {
     this.refusedCount++;
     let message = `Memory limit reached: ${this.key} is ${this.bytes}, about ${this.usedBytes} bytes are in use, and the request needs ${addedBytes} more.`;
     if (this.isShared) {
-      const { bytes, largest } = this.#budget;
+      const { bytes, largest, lentShare } = this.#budget;
       message += ` All tables share ${bytes} bytes; the largest is "${largest.name}" with ${largest.usedBytes}.`;
+      if (lentShare > 0)
+        message += ` Connections have lowered this budget by ${Math.ceil(100 * lentShare)}%.`;
     }
     const nowMs = this.#options.host.monotonic.nowMs();
     if (nowMs >= this.#nextWarningMs) {

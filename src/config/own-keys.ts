@@ -39,6 +39,7 @@ export const ownKeys = [
   ['admin.port', 'INT', '-1', '[-1,...,65535]', 'read-only'],
   ['admin.host', 'STRING', '', '', 'read-only'],
   ['admin.allowed.hosts', 'LIST', '', '', 'read-only'],
+  ['admin.metrics.empty.group.offsets', 'INT', '10000', '[0,...]', 'cluster-wide'],
   ['admin.token', 'PASSWORD', null, '', 'read-only'],
   ['admin.security.protocol', 'STRING', 'PLAINTEXT', '[PLAINTEXT, SSL]', 'read-only'],
   ['admin.security.listener', 'STRING', '', '', 'read-only'],
@@ -90,6 +91,8 @@ export const ownKeys = [
   ['max.decompressed.batch.bytes', 'INT', '-1', '[-1,...]', 'cluster-wide'],
   ['max.incremental.fetch.session.partitions', 'INT', '500000', '[0,...]', 'read-only'],
   ['max.describe.configs.entries', 'INT', '1000000', '[1000,...]', 'read-only'],
+  // -1: the limit of the container, or the memory of the machine.
+  ['total.memory.bytes', 'LONG', '-1', '[-1,...]', 'read-only'],
   // See memory-limits.ts. -1: the table shares the memory budget.
   ['max.group.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
   ['max.metadata.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],

@@ -1,6 +1,7 @@
 /** The brokers of one `Broker` object: their startup, storage and restarts. */
 
 import { join } from 'node:path';
+import { setProcessMemory } from '../../protocol/batch';
 import { descriptorsPerBroker } from '../../storage';
 import type { BrokerOptions, RunningBroker } from '../broker/broker';
 import { type BrokerConfig, loadBrokerConfig } from '../config/broker-config';
@@ -55,10 +56,12 @@ export class EmbeddedNodes implements TestWorld {
     this.#options = options;
     this.#seeding = seeding;
     this.#shared = shared;
+    const { storageBytes, totalBytes } = this.#firstConfig().memory;
+    setProcessMemory(nodes * totalBytes);
     this.storages = Array.from({ length: nodes }, (_, index) =>
       isDirectory(storage)
         ? new DirectoryStorage(nodes === 1 ? storage.directory : join(storage.directory, String(index)))
-        : newMemoryStorage(storage === 'memory' ? undefined : storage.memoryBytesMax),
+        : newMemoryStorage(storageBytes),
     );
   }
 
@@ -122,8 +125,7 @@ export class EmbeddedNodes implements TestWorld {
     const { nodes = 1, storage } = this.#options;
     if (!isDirectory(storage)) return;
     const { importData, warnings } = await checkDirectory({
-      // The ports of a cluster are not known yet, and do not matter here.
-      config: nodes === 1 ? this.#configOf({}) : this.#configAt(0, [9092]),
+      config: this.#firstConfig(),
       directory: storage.directory,
       nodes: nodes === 1 ? null : nodes,
       spell: startCall,
@@ -151,6 +153,11 @@ export class EmbeddedNodes implements TestWorld {
       await this.#startCluster(ports, seeding);
       this.#ports = ports;
     });
+  }
+
+  /** For use before the ports of a cluster are known. */
+  #firstConfig(): BrokerConfig {
+    return (this.#options.nodes ?? 1) === 1 ? this.#configOf({}) : this.#configAt(0, [9092]);
   }
 
   #configOf(own: NodesOptions): BrokerConfig {
@@ -217,8 +224,10 @@ function configOf(options: NodesOptions): BrokerConfig {
   if (!isDirectory(options.storage))
     for (const [key, value] of Object.entries(IN_MEMORY_DEFAULTS))
       overrides.set(key, overrides.get(key) ?? value);
-  const memory = nodeMemoryPlan(options);
-  const descriptorCount = descriptorsPerBroker(options.nodes);
+  const { nodes, storage = 'memory' } = options;
+  const need = storage === 'memory' ? 'planned' : isDirectory(storage) ? 0 : storage.memoryBytesMax;
+  const memory = (totalBytes: number | null) => nodeMemoryPlan({ nodes, totalBytes, storage: need });
+  const descriptorCount = descriptorsPerBroker(nodes);
   const { config, errors, warnings } = loadBrokerConfig({ file: null, overrides, memory, descriptorCount });
   // Unlike a file, which may be shared with other brokers, these keys are for this one, so an unknown key is
   // an error.

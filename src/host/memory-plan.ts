@@ -4,11 +4,34 @@ const MIB = 1024 * 1024;
 
 /** Node's code, stacks and young generation, and the kernel's memory for sockets and files. */
 export const RUNTIME_BYTES = 48 * MIB;
+/** With less, the process is killed after the first megabytes of records. */
+export const TOTAL_BYTES_MIN = 64 * MIB;
 const HEAP_SHARE = 0.5;
 /** Smaller buffers would not hold a batch of the default size. */
 const PART_BYTES_MIN = MIB;
 
-/** A codec thread takes about a sixteenth of this. A container of 256 MiB has no room for one. */
+/** Data in memory takes this share, and the broker divides the rest as if its container were smaller. */
+const STORAGE_SHARE = 0.5;
+/** Less would not hold the journal and the reserve for a full disk. */
+const STORAGE_BYTES_MIN = 32 * MIB;
+const STORAGE_BYTES_MAX = 1024 * MIB;
+
+/** Averages with ordinary traffic. Node keeps buffers for each TLS connection, also while it is idle. */
+export const CONNECTION_BYTES = 48 * 1024;
+export const TLS_CONNECTION_BYTES = 96 * 1024;
+/** What a connection counts during a SASL login. After a restart, all clients log in at once. */
+const LOGIN_BYTES = 24 * 1024;
+const CONNECTIONS_BYTES_MIN = 12 * MIB;
+/** The heap of a busy process without stored state. */
+const BASE_HEAP_BYTES = 40 * MIB;
+/** The most that connections may borrow of `stateHeapBytes`. */
+export const LENT_SHARE_MAX = 0.8;
+
+/** A backup or health check that runs by `exec` in the broker's container. */
+export const COMMAND_BYTES = 32 * MIB;
+
+export const CODEC_THREAD_BYTES = 25 * MIB;
+/** A container of 256 MiB has no room for one. */
 const BYTES_PER_CODEC_THREAD = 400 * MIB;
 /** One event loop cannot keep more of them busy. */
 const CODEC_THREADS_MAX = 8;
@@ -22,7 +45,6 @@ const PARTS = {
   incompleteRequestsBytes: [0.03, 256 * MIB],
   /** Free read buffers of connections. */
   framePoolBytes: [0.02, 32 * MIB],
-  unauthenticatedBytes: [0.02, 64 * MIB],
   /** Includes `fetchedBytes`. */
   unsentResponsesBytes: [0.08, 256 * MIB],
   /** Batches that are in the journal and not yet in their segments. */
@@ -38,12 +60,35 @@ const PARTS = {
 
 type Part = keyof typeof PARTS;
 
+/**
+ * The parts that Kafka clients can fill at the same time. The frame pool is within them. The HTTP APIs take
+ * their parts from the connections, if they are on.
+ */
+const TRAFFIC_PARTS: readonly Part[] = [
+  'queuedRequestsBytes',
+  'incompleteRequestsBytes',
+  'unsentResponsesBytes',
+  'lazyBatchesBytes',
+  'recentBatchesBytes',
+  'keyMapBytes',
+];
+
 /** The memory of one broker. */
 export interface MemoryPlan extends Readonly<Record<Part, number>> {
+  /** The broker's part of the container or machine. */
+  readonly totalBytes: number;
+  /** The capacity of the storage in memory; 0 on a disk. */
+  readonly storageBytes: number;
   /** The broker's part of V8's old generation. */
   readonly heapBytes: number;
-  /** The client connections for which there is room. */
+  /** The part of `heapBytes` that grows with the stored state. */
+  readonly stateHeapBytes: number;
+  /** What connections can use whatever the broker stores. See `ConnectionMemory`. */
+  readonly connectionsBytes: number;
+  /** The client connections for which there is room without TLS and with little stored state. */
   readonly connectionCount: number;
+  /** Within the memory of the connections. */
+  readonly unauthenticatedBytes: number;
   /** The one large batch that is being validated. */
   readonly decompressedBatchBytes: number;
   /** The most threads that work on compressed batches of ordinary size. */
@@ -69,26 +114,52 @@ export interface ProcessMemory {
   readonly cores?: number;
 }
 
+/** The bytes that each broker stores in memory, or `planned` to leave that to the plan. */
+export type StorageNeed = number | 'planned';
+
 /** @param brokers  The number of brokers in the process. */
-export function planMemory(memory: ProcessMemory, brokers = 1): MemoryPlan {
-  const usableBytes = Math.max(memory.totalBytes - RUNTIME_BYTES, memory.totalBytes / 2) / brokers;
+export function planMemory(memory: ProcessMemory, brokers = 1, storage: StorageNeed = 0): MemoryPlan {
+  const ownBytes = Math.max(memory.totalBytes - RUNTIME_BYTES, memory.totalBytes / 2) / brokers;
+  const storageShareBytes = ownBytes * STORAGE_SHARE;
+  const storageBytes =
+    storage === 'planned'
+      ? bounded(Math.max(storageShareBytes, STORAGE_BYTES_MIN), STORAGE_BYTES_MAX)
+      : storage;
+  const usableBytes = ownBytes - Math.min(storageBytes, storageShareBytes);
   const heapShare = memory.isHeapLimitSet ? 1 : HEAP_SHARE;
   const heapBytes = Math.floor(Math.min(memory.heapLimitBytes / brokers, usableBytes * heapShare));
   const parts = {} as Record<Part, number>;
   let leftBytes = usableBytes - Math.min(heapBytes, usableBytes * HEAP_SHARE);
+  // Even beside the HTTP APIs and the largest batch, something is left for connections.
+  leftBytes -= bounded(usableBytes * 0.02, 64 * MIB);
   for (const [name, [share, bytesMax]] of Object.entries(PARTS)) {
     parts[name as Part] = bounded(usableBytes * share, bytesMax);
     leftBytes -= parts[name as Part];
   }
   const spareCores = Math.max(0, (memory.cores ?? 1) - 1) / brokers;
+  const codecThreadCount = Math.floor(
+    Math.min(spareCores, usableBytes / BYTES_PER_CODEC_THREAD, CODEC_THREADS_MAX),
+  );
+  const decompressedBatchBytes = bounded(Math.min(leftBytes, memory.totalBytes / brokers / 4), 2 ** 31 - 1);
+  const reservedBytes =
+    heapBytes +
+    TRAFFIC_PARTS.reduce((sum, name) => sum + parts[name], 0) +
+    codecThreadCount * CODEC_THREAD_BYTES +
+    Math.max(COMMAND_BYTES / brokers, decompressedBatchBytes);
+  const connectionsBytes = Math.floor(Math.max(usableBytes - reservedBytes, CONNECTIONS_BYTES_MIN));
+  const stateHeapBytes = bounded(heapBytes - BASE_HEAP_BYTES / brokers, heapBytes);
+  const connectionCount = Math.floor((connectionsBytes + LENT_SHARE_MAX * stateHeapBytes) / CONNECTION_BYTES);
   return {
     ...parts,
-    connectionCount: Math.floor(Math.max(usableBytes - 100 * MIB, usableBytes / 4) / (128 * 1024)),
-    codecThreadCount: Math.floor(
-      Math.min(spareCores, usableBytes / BYTES_PER_CODEC_THREAD, CODEC_THREADS_MAX),
-    ),
+    totalBytes: Math.floor(memory.totalBytes / brokers),
+    storageBytes,
+    connectionsBytes,
+    connectionCount,
+    unauthenticatedBytes: bounded(connectionCount * LOGIN_BYTES, 64 * MIB),
+    codecThreadCount,
     heapBytes,
-    decompressedBatchBytes: bounded(Math.min(leftBytes, memory.totalBytes / brokers / 4), 2 ** 31 - 1),
+    stateHeapBytes,
+    decompressedBatchBytes,
     fetchedBytes: bounded(parts.unsentResponsesBytes * 0.75, 128 * MIB),
     linkBacklogBytes: bounded(Math.max(usableBytes / 6, 32 * MIB), 256 * MIB),
     replayBytes: bounded(usableBytes / 5, 2048 * MIB),
@@ -102,6 +173,7 @@ const bounded = (bytes: number, bytesMax: number): number =>
 /** For brokers without a machine of their own, such as simulated ones. Every setting has its documented default. */
 export const DEFAULT_MEMORY_PLAN: MemoryPlan = {
   ...planMemory({ totalBytes: 2 ** 34, heapLimitBytes: 2 ** 32, isHeapLimitSet: false }),
+  connectionsBytes: Number.POSITIVE_INFINITY,
   connectionCount: 2 ** 31 - 1,
   recentBatchesBytes: -1,
   decompressedBatchBytes: 128 * MIB,

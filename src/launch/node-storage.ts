@@ -7,8 +7,6 @@ import { nodeHost } from '../host/node/host';
 import { MemoryStorage } from '../test-controls/storage';
 import { startInDirectory } from './directory-broker';
 
-const DEFAULT_MEMORY_BYTES_MAX = 1024 ** 3;
-
 /** Settings for a broker in memory, unless the user has chosen others. */
 export const IN_MEMORY_DEFAULTS = {
   // A journal in memory protects nothing, and its files are written in full when they are created: small ones
@@ -19,7 +17,7 @@ export const IN_MEMORY_DEFAULTS = {
   'journal.recent.bytes': String(4 * 1024 * 1024),
 };
 
-export const newMemoryStorage = (sizeBytesMax = DEFAULT_MEMORY_BYTES_MAX): MemoryStorage =>
+export const newMemoryStorage = (sizeBytesMax: number): MemoryStorage =>
   new MemoryStorage(() => new MemoryDisk((run) => void setImmediate(run), sizeBytesMax));
 
 export interface StoredBroker extends RunningBroker {

@@ -36,7 +36,10 @@ interface Rejection {
   readonly isOverflow?: boolean;
 }
 
-type Services = Pick<BrokerServices, 'acceptPeer' | 'config' | 'counters' | 'host' | 'logger' | 'quotas'>;
+type Services = Pick<
+  BrokerServices,
+  'acceptPeer' | 'config' | 'counters' | 'host' | 'logger' | 'memory' | 'quotas'
+>;
 
 function isOfHealthCheck(frame: Buffer): boolean {
   try {

@@ -7,6 +7,7 @@ import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
 import type { Network } from '../host/host';
 import { Rate } from '../quotas/rate';
 import type { Logger } from '../telemetry/logger';
+import { ConnectionMemory } from './connection-memory';
 
 const RATE_KEY = 'max.connection.creation.rate';
 const FILE_LIMIT = 'the limit on open files (ulimit -n)';
@@ -17,6 +18,7 @@ export class ConnectionLimits {
   readonly #config: BrokerConfig;
   readonly #network: Network;
   readonly #logger: Logger;
+  readonly #memory: ConnectionMemory;
   readonly #counts = new Map<string, number>();
   readonly #listenerCounts = new Map<string, number>();
   /** By the key of their limit. */
@@ -26,7 +28,13 @@ export class ConnectionLimits {
   #overrides: ReadonlyMap<string, number> | null = null;
   #byAddress = new Map<string, number>();
 
-  constructor({ config, host, logger }: Pick<BrokerServices, 'config' | 'host' | 'logger'>) {
+  constructor({
+    config,
+    host,
+    logger,
+    memory,
+  }: Pick<BrokerServices, 'config' | 'host' | 'logger' | 'memory'>) {
+    this.#memory = new ConnectionMemory(config, memory);
     this.#config = config;
     this.#network = host.network;
     this.#logger = logger;
@@ -68,7 +76,9 @@ export class ConnectionLimits {
       listenerName === IN_PROCESS_LISTENER ||
       socketCount < Math.min(connectionsMax, descriptors.connections)
     )
-      return null;
+      return this.#memory.hasRoom(listenerName)
+        ? null
+        : `${socketCount} of ${limit} are open, and TLS, stored state or the HTTP APIs leave no memory (total.memory.bytes) for more`;
     const cause = connectionsMax < descriptors.connections ? 'the memory (total.memory.bytes)' : FILE_LIMIT;
     return isDefault
       ? `${limit} are open, which is all that ${cause} allows`
@@ -85,12 +95,14 @@ export class ConnectionLimits {
 
   add({ listenerName, remoteAddress }: ConnectionInfo): void {
     this.#total++;
+    this.#memory.count(listenerName, 1);
     count(this.#counts, remoteAddress, 1);
     count(this.#listenerCounts, listenerName, 1);
   }
 
   remove({ listenerName, remoteAddress }: ConnectionInfo): void {
     this.#total--;
+    this.#memory.count(listenerName, -1);
     count(this.#counts, remoteAddress, -1);
     count(this.#listenerCounts, listenerName, -1);
   }

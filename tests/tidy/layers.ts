@@ -281,6 +281,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   ],
   embedded: [
     'protocol',
+    'protocol/batch',
     'storage',
     'text',
     'host',
@@ -304,6 +305,8 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'storage',
     'cli/parse',
     'demo',
+    'protocol/batch',
+    'host',
     'host/node',
     'services/standalone',
     'protocol',
@@ -317,6 +320,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'broker',
   ],
   'cli/commands': [
+    'host/node',
     'cli/parse',
     'protocol',
     'protocol/batch',
@@ -456,9 +460,13 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   // Only for what it computes: random numbers come from the host.
   'node:crypto': ['src/security/'],
   // A library is loaded a second time.
-  'node:v8': ['protocol/batch/garbage.ts'],
-  'node:vm': ['protocol/batch/garbage.ts', 'protocol/batch/compression/zstd-library.ts'],
-  'node:worker_threads': ['protocol/batch/codec-worker.ts', 'protocol/batch/codecs-thread.ts'],
+  'node:v8': ['protocol/batch/v8-internals.ts'],
+  'node:vm': ['protocol/batch/v8-internals.ts', 'protocol/batch/compression/zstd-library.ts'],
+  'node:worker_threads': [
+    'protocol/batch/garbage.ts',
+    'protocol/batch/codec-worker.ts',
+    'protocol/batch/codecs-thread.ts',
+  ],
   'node:zlib': ['protocol/batch/'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
   'node:net': worldFiles.network,

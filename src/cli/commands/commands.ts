@@ -16,6 +16,7 @@ import { perfCommand } from './perf';
 import { produceCommand, runProduce } from './produce';
 import { quotaCommand } from './quota';
 import { schemaCommand } from './schema';
+import { fitIntoSmallContainer } from './small-container';
 import { strayCommand } from './stray';
 import { testCommand } from './test';
 import { topicCommand } from './topic';
@@ -51,6 +52,12 @@ const commands: Readonly<Record<string, Command>> = {
   export: { declare: exportCommand, run: runExport },
   test: { declare: testCommand, run: null },
 };
+
+/** For the command that this process runs. */
+export function prepareCommand(name: string, command: Argv): Argv {
+  fitIntoSmallContainer();
+  return declareCommand(name, command);
+}
 
 export function declareCommand(name: string, command: Argv): Argv {
   return commands[name]!.declare(command);

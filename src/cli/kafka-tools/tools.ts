@@ -1,4 +1,5 @@
 /** Kafka's command-line tools by name, built on this project's client. Loaded on demand. */
+import { fitIntoSmallContainer } from '../commands/small-container';
 import { aclsTool } from './admin/acls';
 import { delegationTokensTool } from './admin/delegation-tokens';
 import { featuresTool } from './admin/features';
@@ -115,6 +116,7 @@ function runClass(
 
 /** Runs a tool as the main program of this process. */
 export async function runKafkaTool(name: string, args: readonly string[]): Promise<void> {
+  fitIntoSmallContainer();
   process.exitCode = await runNamed(name, args);
 }
 

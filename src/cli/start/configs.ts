@@ -266,7 +266,8 @@ function readConfig(
     variable: (name: string) => process.env[name],
     file: (path: string) => decodeText(readFileSync(path), 'replace'),
   };
-  const memory = nodeMemoryPlan(options);
+  const memory = (totalBytes: number | null) =>
+    nodeMemoryPlan({ ...options, totalBytes, storage: options.memory ? 'planned' : 0 });
   const load = options.lenient ? loadLeniently : loadBrokerConfig;
   const descriptorCount = descriptorsPerBroker(options.nodes);
   const { config, errors, warnings, withoutEffect } = load({

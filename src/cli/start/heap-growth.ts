@@ -47,14 +47,39 @@ export class HeapGrowth {
   }
 }
 
-/**
- * Calls `run` after each full collection with its start time, in milliseconds since the start of the process.
- */
-export function afterEachCollection(run: (atMs: number) => void): void {
+/** Of the process's memory, for both halves of the young generation. */
+const YOUNG_SHARE = 1 / 32;
+/** V8 never lets them grow beyond this. */
+const YOUNG_BYTES_MAX = 128 * 1024 * 1024;
+
+/** V8 sizes the young generation for the machine if the limit is on a parent cgroup or in a setting. */
+export class YoungGrowth {
+  readonly bytesMax: number;
+  readonly isLimited: boolean;
+  /** By which V8 multiplies the size when many objects survive. With enough memory, it is large almost from the start. */
+  factor: number;
+
+  constructor(totalBytes: number) {
+    this.bytesMax = totalBytes * YOUNG_SHARE;
+    this.isLimited = this.bytesMax < YOUNG_BYTES_MAX;
+    this.factor = this.isLimited ? 1 : 8;
+  }
+
+  /** Returns whether `factor` has changed for a young generation of `sizeBytes`. */
+  maybeAdjust(sizeBytes: number): boolean {
+    const before = this.factor;
+    this.factor = 2 * sizeBytes <= this.bytesMax ? 2 : 1;
+    return this.factor !== before;
+  }
+}
+
+/** `onFull` gets the start time of a full collection, in milliseconds since the start of the process. */
+export function afterEachCollection(onFull: (atMs: number) => void, onYoung = (): void => {}): void {
   const observer = new PerformanceObserver((list) => {
     for (const entry of list.getEntries()) {
       const { kind } = (entry as typeof entry & { readonly detail: { readonly kind: number } }).detail;
-      if (kind === constants.NODE_PERFORMANCE_GC_MAJOR) run(entry.startTime);
+      if (kind === constants.NODE_PERFORMANCE_GC_MAJOR) onFull(entry.startTime);
+      else if (kind === constants.NODE_PERFORMANCE_GC_MINOR) onYoung();
     }
   });
   observer.observe({ entryTypes: ['gc'] });

@@ -1,7 +1,35 @@
-/** Checks whether the memory limit of a container or service manager is sufficient. */
+/** Checks at the start whether the memory is sufficient, and logs what the broker assumes. */
+import type { BrokerConfig } from '../../config/broker-config';
+import { TOTAL_BYTES_MIN } from '../../host/memory-plan';
+import { availableMemory } from '../../host/node/heap';
+import type { Logger } from '../../telemetry/logger';
+import { UsageError } from './arguments';
 
-/** With less, the process is silently killed after the first megabytes of records. */
-const MEMORY_MIB_MIN = 64;
+const mibOf = (bytes: number): number => Math.floor(bytes / 1024 / 1024);
+
+const MEMORY_MIB_MIN = mibOf(TOTAL_BYTES_MIN);
+
+/** @throws UsageError */
+export function checkMemory(
+  config: BrokerConfig,
+  processes: number | undefined,
+  logger: Logger | null,
+): void {
+  const available = availableMemory();
+  const setBytes = config.int('total.memory.bytes');
+  const { bytes, source } = setBytes < 0 ? available : { bytes: setBytes, source: 'total.memory.bytes' };
+  const problem = memoryProblem(Math.min(bytes, available.bytes), processes);
+  if (problem !== null) throw new UsageError(problem);
+  const { heapBytes, storageBytes } = config.memory;
+  const storage = storageBytes > 0 ? `, and stores up to ${mibOf(storageBytes)} MiB` : '';
+  logger?.info(
+    `Planning for ${mibOf(bytes)} MiB (${source}): a broker has a heap of ${mibOf(heapBytes)} MiB${storage}`,
+  );
+  if (mibOf(bytes) > mibOf(available.bytes))
+    logger?.warn(
+      `total.memory.bytes exceeds ${available.source} (${mibOf(available.bytes)} MiB), so the process may be killed under load`,
+    );
+}
 
 /**
  * Returns the problem with a limit, or null.
@@ -9,7 +37,7 @@ const MEMORY_MIB_MIN = 64;
  * @param processes   Brokers that share the limit.
  */
 export function memoryProblem(limitBytes: number, processes = 1): string | null {
-  const limitMib = Math.floor(limitBytes / 1024 / 1024);
+  const limitMib = mibOf(limitBytes);
   if (limitBytes === 0 || limitMib >= MEMORY_MIB_MIN * processes) return null;
   const who = processes === 1 ? 'a broker needs' : `${processes} brokers need`;
   return `The memory limit of this process is ${limitMib} MiB: ${who} at least ${MEMORY_MIB_MIN * processes}`;

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { setFlagsFromString } from 'node:v8';
 import { addressText } from '../../../protocol';
 import type { BrokerOptions, RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
@@ -28,13 +28,13 @@ import { printable } from '../../text/printable';
 import { version } from '../../version';
 import { bugNotice, isBug } from '../parse/bug-report';
 import { type StartArguments, UsageError } from './arguments';
+import { tuneCollector } from './collector';
 import { readConfigs } from './configs';
 import { containerSettings, kafkaStartupMessages } from './container-env';
 import { checkDirectoryOf } from './data-directory';
 import { checkDemo, withDemo } from './demo-options';
-import { afterEachCollection, HeapGrowth } from './heap-growth';
 import { logLevelOf } from './log-level';
-import { memoryProblem } from './memory-limit';
+import { checkMemory } from './memory-limit';
 import { OtherProcesses, obeyFirst, ownIndex, reportServing } from './processes';
 import { httpUrl, logStreamOf, readyLine } from './ready';
 import { serviceOf, startService } from './service';
@@ -48,26 +48,9 @@ import { hasLiveClients, isOpenToAll, withTestControls } from './test-controls';
  */
 const ADMIN_EARLY_MS = 300;
 
-/**
- * Buffers of requests and decompressed batches lie outside V8's heap but count as its garbage: by default V8
- * collected a heap of 10 MB eight times a second. Here the heap grows as `heap-growth.ts` decides, and the
- * young generation is large from the start. Not for embedded brokers, whose program has its own settings.
- */
-function tuneCollector(processes: number | undefined): void {
-  const growth = new HeapGrowth(nodeMemoryPlan({ processes }).heapBytes);
-  const allow = (): void => setFlagsFromString(`--heap-growing-percent=${growth.percent}`);
-  allow();
-  setFlagsFromString('--semi-space-growth-factor=8');
-  afterEachCollection((atMs) => {
-    growth.collected(atMs, getHeapStatistics().used_heap_size);
-    allow();
-  });
-}
-
 export async function start(args: ServiceArguments): Promise<void> {
   // A changed V8 flag voids the code cache of Node's own modules, which then take three times as long to load.
   if (args.adminPort !== -1 || args.registryPort !== undefined || args.restPort !== undefined) loadHttp();
-  tuneCollector(args.processes);
   // The broker's own log levels, which clients may change, decide what is written.
   const stream = logStreamOf(args);
   const output = standardOutput(stream);
@@ -96,12 +79,15 @@ export async function start(args: ServiceArguments): Promise<void> {
     const logLevel = logLevelOf(options.logLevel, process.env);
     levels.setLevel(ROOT_LOGGER, logLevel);
     const service = serviceOf(args, process.env, logger);
-    if (service !== null) return serving([await startService(service, args, process.env, logger)]);
-    const problem = memoryProblem(process.constrainedMemory() ?? 0, options.processes);
-    if (problem !== null) throw new UsageError(problem);
+    if (service !== null) {
+      tuneCollector(nodeMemoryPlan(), 1, logger);
+      return serving([await startService(service, args, process.env, logger)]);
+    }
     const environment = containerSettings(options, process.env, logger);
     const all = readConfigs(options, environment, index === 0 ? logger : null);
     named = all[0]!.named;
+    checkMemory(all[0]!.config, options.processes, index === 0 ? logger : null);
+    tuneCollector(all[0]!.config.memory, options.nodes ?? 1, logger);
     checkDemo(options, all[0]!.config);
     const importData =
       index === 0 && !options.memory
@@ -129,7 +115,7 @@ export async function start(args: ServiceArguments): Promise<void> {
       first,
       configs.map(({ config }) => config.nodeId),
     );
-    const memories = options.memory ? configs.map(() => newMemoryStorage()) : null;
+    const memories = options.memory ? configs.map(() => newMemoryStorage(first.memory.storageBytes)) : null;
     const startOne = (
       at: number,
       more: Pick<BrokerOptions, 'beforeClients' | 'abandoned'>,

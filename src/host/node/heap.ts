@@ -1,7 +1,8 @@
 /** Finds out how much memory this process may use. */
 import { availableParallelism, totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
-import { type MemoryPlan, planMemory } from '../memory-plan';
+import { type MemoryPlan, planMemory, type StorageNeed } from '../memory-plan';
+import { cgroupLimitBytes } from './cgroup';
 
 const MIB = 1024 * 1024;
 /** By default, V8's young generation is at most this share of the whole heap. */
@@ -12,12 +13,22 @@ export interface MemorySharing {
   readonly processes?: number | undefined;
   /** Brokers in this process. */
   readonly nodes?: number | undefined;
+  /** The value of `total.memory.bytes`, if it is set. */
+  readonly totalBytes?: number | null;
+  readonly storage?: StorageNeed;
 }
 
-export function nodeMemoryPlan({ processes = 1, nodes = 1 }: MemorySharing = {}): MemoryPlan {
+export function availableMemory(): { readonly bytes: number; readonly source: string } {
   // Without a limit, Node returns undefined, 0 or about 2^64, depending on its version.
-  const totalBytes =
-    Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY) / processes;
+  const limitBytes = Math.min(cgroupLimitBytes(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  return limitBytes < totalmem()
+    ? { bytes: limitBytes, source: "the cgroup's memory limit" }
+    : { bytes: totalmem(), source: "the machine's memory" };
+}
+
+export function nodeMemoryPlan(sharing: MemorySharing = {}): MemoryPlan {
+  const { processes = 1, nodes = 1, storage } = sharing;
+  const totalBytes = (sharing.totalBytes ?? availableMemory().bytes) / processes;
   const options = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
   const major = Number.parseInt(process.versions.node, 10);
   return planMemory(
@@ -27,6 +38,7 @@ export function nodeMemoryPlan({ processes = 1, nodes = 1 }: MemorySharing = {})
       ...oldGeneration(getHeapStatistics().heap_size_limit, options, major),
     },
     nodes,
+    storage,
   );
 }
 

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import { nodeCodecs } from '../../../protocol/batch';
+import { nodeCodecs, trafficGarbageLimiter } from '../../../protocol/batch';
 import type { Disk } from '../../../storage';
 import type { Host, Listener, MonotonicClock, Network, Random, Timer, TlsSettings } from '../host';
 import { realProcess } from './globals';
@@ -100,7 +100,7 @@ export function nodeRandom(): Random {
 
 function nodeNetwork(onAccepted: () => void): Network {
   let nextStreamId = 1;
-  const clusterServices: ClusterServices = { smallReads: 0 };
+  const clusterServices: ClusterServices = { smallReads: 0, onTransfer: trafficGarbageLimiter() };
   const lookupOnce = sharedLookup(lookup);
   return {
     checkTls,

@@ -55,6 +55,8 @@ const DIRECT_SIZE_BYTES_MAX = 16 * 1024;
 export interface ClusterServices {
   /** Number of reads from streams whose last write was not large. */
   smallReads: number;
+  /** Called with the size of each read and write. */
+  onTransfer(sizeBytes: number): void;
 }
 
 /** A write that takes several turns, or waits behind such a write. */
@@ -173,6 +175,7 @@ export class NodeStream implements Stream {
   ): void {
     let sizeBytes = 0;
     for (const buffer of buffers) sizeBytes += buffer.length;
+    this.#clusterServices.onTransfer(sizeBytes);
     this.#isBulk = sizeBytes * this.#byteCost > LARGE_SIZE_BYTES;
     const fitsTurn = !this.#isBulk || this.#isAmongBulk();
     let pieceSizeBytes = fitsTurn ? Number.POSITIVE_INFINITY : TURN_SIZE_BYTES / this.#byteCost;
@@ -208,6 +211,7 @@ export class NodeStream implements Stream {
   }
 
   readonly #read = (sizeBytes: number): void => {
+    this.#clusterServices.onTransfer(sizeBytes);
     if (!this.#isBulk) this.#clusterServices.smallReads++;
     this.#readSizeBytes += sizeBytes * this.#byteCost;
     if (this.#readSizeBytes < READ_SIZE_BYTES_MAX) return;

@@ -1,6 +1,6 @@
 /** Reads the batches of one partition as they are stored, as a consumer without a group. */
 import { ErrorCode, ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol';
-import { baseOffsetOf, nextOffsetOf } from '../../../protocol/batch';
+import { baseOffsetOf, nextOffsetOf, processMemoryBytes } from '../../../protocol/batch';
 import { partitionName, type TopicPartition } from '../../client/admin/offsets';
 import type { Cluster } from '../../client/cluster';
 import type { ClientConnection } from '../../client/connection';
@@ -14,7 +14,8 @@ import { checkedBatches } from './batches';
 import { compareBatches } from './compare';
 import { CopyError } from './errors';
 
-const FETCH_SIZE_BYTES = 4 << 20;
+/** A backup holds about a dozen responses or copies of them at once. */
+const fetchSizeBytes = (): number => Math.floor(Math.min(4 << 20, processMemoryBytes() / 1024));
 /** Kafka also returns nothing for a moment after an election. */
 const EMPTY_FETCHES_MAX = 3;
 const EMPTY_WAIT_MS = 200;
@@ -70,7 +71,7 @@ export class PartitionReader {
   async *read(
     fromOffset: number,
     endOffset: number,
-    { isComplete = false, sizeBytes = FETCH_SIZE_BYTES } = {},
+    { isComplete = false, sizeBytes = fetchSizeBytes() } = {},
   ): AsyncGenerator<FetchedBatches> {
     let lastBatch: Buffer | undefined;
     for (let offset = fromOffset, emptyCount = 0; offset < endOffset; ) {

@@ -88,7 +88,7 @@ export class Operations {
   /**
    * Repeats an operation while it fails with a retriable error.
    *
-   * @param goal  Completes "cannot …".
+   * @param goal  Completes "cannot ...".
    * @param harmless  Errors that count as success.
    * @throws TestControlError
    */

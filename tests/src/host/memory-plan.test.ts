@@ -4,7 +4,7 @@ import {
   loadBrokerConfig,
   withDynamicSettings,
 } from '../../../src/config/broker-config';
-import { planMemory, RUNTIME_BYTES } from '../../../src/host/memory-plan';
+import { CODEC_THREAD_BYTES, COMMAND_BYTES, planMemory, RUNTIME_BYTES } from '../../../src/host/memory-plan';
 
 const MIB = 2 ** 20;
 
@@ -20,6 +20,10 @@ test('the parts of all brokers fit into the container together', () => {
     for (let mib = 48 + 64 * brokers; mib < 100_000; mib = Math.ceil(mib * 1.1)) {
       const {
         cacheBytes,
+        unauthenticatedBytes: _ofConnections,
+        connectionsBytes: _shared,
+        stateHeapBytes: _inHeap,
+        totalBytes: _total,
         connectionCount: _count,
         fetchedBytes,
         linkBacklogBytes: _counted,
@@ -34,6 +38,52 @@ test('the parts of all brokers fit into the container together', () => {
       expect(cacheBytes).toBeLessThan(parts.heapBytes / 20);
     }
   }
+});
+
+test.each([
+  [256, 0],
+  [512, 'planned'],
+] as const)(
+  'from %d MiB on, connections, threads and a command fit beside full buffers and storage %s',
+  (mibMin, storage) => {
+    for (let mib: number = mibMin; mib < 100_000; mib = Math.ceil(mib * 1.1)) {
+      const plan = planMemory({ ...container(mib), cores: 16 }, 1, storage);
+      const requests = plan.queuedRequestsBytes + plan.incompleteRequestsBytes + plan.unsentResponsesBytes;
+      const logs = plan.lazyBatchesBytes + plan.recentBatchesBytes + plan.keyMapBytes + plan.storageBytes;
+      const programs = RUNTIME_BYTES + COMMAND_BYTES + plan.codecThreadCount * CODEC_THREAD_BYTES;
+      expect(plan.heapBytes + plan.connectionsBytes + requests + logs + programs).toBeLessThanOrEqual(
+        mib * MIB,
+      );
+    }
+  },
+);
+
+test('the limits that stored data depends on are those of earlier releases', () => {
+  const limitsMib = (mib: number) => {
+    const { decompressedBatchBytes, heapBytes, replayBytes } = planMemory(container(mib));
+    return [heapBytes, decompressedBatchBytes, replayBytes].map((bytes) => Math.round(bytes / MIB));
+  };
+  expect([256, 512].map(limitsMib)).toEqual([
+    [104, 12, 42],
+    [232, 28, 93],
+  ]);
+});
+
+test('storage in memory takes half, between 32 MiB and 1 GiB, unless its size is given', () => {
+  const storageMib = (mib: number, brokers: number) =>
+    planMemory(container(mib), brokers, 'planned').storageBytes / MIB;
+  expect([storageMib(512, 1), storageMib(512, 4), storageMib(128, 3), storageMib(16_384, 3)]).toEqual([
+    232, 58, 32, 1024,
+  ]);
+  expect(planMemory(container(512), 1, 400 * MIB)).toMatchObject({
+    storageBytes: 400 * MIB,
+    heapBytes: 116 * MIB,
+  });
+});
+
+test('a total that is too small for a broker is refused', () => {
+  const { errors } = loadBrokerConfig({ file: null, overrides: new Map([['total.memory.bytes', '512']]) });
+  expect(errors).toEqual(['total.memory.bytes=512: a broker needs at least 67108864 bytes']);
 });
 
 test('a heap limit that the user set applies as far as the container allows', () => {
@@ -51,7 +101,7 @@ test('with plenty of memory, every setting has its documented default', () => {
 test('defaults follow the plan, also after a dynamic change, and settings override them', () => {
   const memory = planMemory(container(256));
   const overrides = new Map([['fetch.unsent.bytes', '99000000']]);
-  const loaded = loadBrokerConfig({ file: null, overrides, memory }).config!;
+  const loaded = loadBrokerConfig({ file: null, overrides, memory: () => memory }).config!;
   expect(loaded.int('log.cleaner.dedupe.buffer.size')).toBe(memory.keyMapBytes);
   const cluster = new Map([['log.cleaner.dedupe.buffer.size', '88000000']]);
   const config = withDynamicSettings(loaded, { broker: new Map(), cluster });

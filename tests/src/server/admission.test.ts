@@ -81,10 +81,23 @@ test.each([
     /cannot be reached.*\n.*50 of max.connections=500 are open, .* open files/,
   ],
   [
-    { memory: { ...DEFAULT_MEMORY_PLAN, connectionCount: 80 } },
+    { memory: () => ({ ...DEFAULT_MEMORY_PLAN, connectionCount: 80 }) },
     {},
     80,
     /max.connections=80 are open, .* memory/,
+  ],
+  [
+    {
+      memory: () => ({
+        ...DEFAULT_MEMORY_PLAN,
+        connectionCount: 80,
+        connectionsBytes: 3 << 20,
+        stateHeapBytes: 1,
+      }),
+    },
+    {},
+    64,
+    /64 of max.connections=80 are open, .* no memory/,
   ],
 ])('a leak stays within the resources of the machine (%#)', async (resources, settings, count, warning) => {
   const rig = await startServer([quick], settings, undefined, resources);

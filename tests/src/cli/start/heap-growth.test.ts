@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { afterEachCollection, HeapGrowth } from '../../../../src/cli/start/heap-growth';
+import { afterEachCollection, HeapGrowth, YoungGrowth } from '../../../../src/cli/start/heap-growth';
 
 test('the limit settles at about ten seconds between collections, within bounds', () => {
   const growth = new HeapGrowth(4e9);
@@ -38,6 +38,19 @@ test.each([10, 30, 60])(
     expect((live * growth.percent) / 100).toBeCloseTo(12.5, 0);
   },
 );
+
+test.each([
+  [256, 8],
+  [1000, 16],
+])('in %d MiB the young generation stops growing at %d MiB', (totalMib, youngMib) => {
+  const growth = new YoungGrowth(totalMib << 20);
+  let [sizeMib, flag] = [2, growth.factor];
+  for (let collection = 0; collection < 10; collection++) {
+    sizeMib *= flag;
+    if (growth.maybeAdjust(sizeMib << 20)) flag = growth.factor;
+  }
+  expect(sizeMib).toBe(youngMib);
+});
 
 test('full collections are reported, those of the young generation are not', async () => {
   setFlagsFromString('--expose-gc');

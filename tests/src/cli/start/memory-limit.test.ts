@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { memoryProblem } from '../../../../src/cli/start/memory-limit';
+import { startBrokerProcess } from '../../../support/broker-process';
 
 test('a limit that the first records would reach is refused', () => {
   const mib = 1024 * 1024;
@@ -10,4 +12,19 @@ test('a limit that the first records would reach is refused', () => {
   expect(memoryProblem(200 * mib, 4)).toBe(
     'The memory limit of this process is 200 MiB: 4 brokers need at least 256',
   );
+});
+
+test('a broker plans its heap and its storage in memory for total.memory.bytes, and logs that', async () => {
+  const args = ['--memory', '--port=0', '--admin-port=-1', `--override=total.memory.bytes=${2 ** 29}`];
+  const broker = await startBrokerProcess({ args });
+  await broker.kill();
+  expect(broker.log()).toContain(
+    'Planning for 512 MiB (total.memory.bytes): a broker has a heap of 116 MiB, and stores up to 232 MiB',
+  );
+  expect(broker.log()).not.toContain('NODE_OPTIONS');
+});
+
+test("the broker's bundle is Latin-1: one other character in a comment doubles the heap that its source takes", () => {
+  const lines = readFileSync('dist/start.js', 'utf8').split('\n');
+  expect(lines.filter((line) => /[\u0100-\uffff]/.test(line))).toEqual([]);
 });

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { oldGeneration } from '../../../../src/host/node/heap';
 
 const MIB = 2 ** 20;
@@ -17,3 +18,10 @@ test.each([
     expect([Math.floor(heapLimitBytes / MIB), isHeapLimitSet]).toEqual([old, isSet]);
   },
 );
+
+test('the young generation of this Node is no larger than assumed', () => {
+  const args = ['--max-old-space-size=4096', '-p', 'String(v8.getHeapStatistics().heap_size_limit)'];
+  const wholeBytes = Number(execFileSync(process.execPath, args));
+  const { heapLimitBytes } = oldGeneration(wholeBytes, '', Number.parseInt(process.versions.node, 10));
+  expect(heapLimitBytes).toBeLessThanOrEqual(4096 * MIB);
+});

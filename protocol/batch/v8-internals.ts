@@ -1,0 +1,53 @@
+/** The uses of V8's flags, which any release of Node may rename or remove. */
+import { measureMemory, runInNewContext } from 'node:vm';
+
+/** On demand, because every command imports this library. */
+export const loadV8 = (): typeof import('node:v8') => require('node:v8');
+
+/**
+ * Sets a numeric flag of the collector, and returns a function that changes it; null if V8 lacks the flag. V8 does not
+ * throw for an unknown flag, but the tag of its code cache depends on the values of the known ones.
+ */
+export function openCollectorFlag(name: string, initial: number): ((value: number) => void) | null {
+  const { cachedDataVersionTag, setFlagsFromString } = loadV8();
+  const set = (value: number): void => setFlagsFromString(`--${name}=${value}`);
+  try {
+    set(initial + 1);
+    const tag = cachedDataVersionTag();
+    set(initial);
+    return cachedDataVersionTag() === tag ? null : set;
+  } catch {
+    // Other runtimes implement only a part of node:v8.
+    return null;
+  }
+}
+
+/** `thorough` also returns the heap's free pages to the system, since Node 22. */
+export type Collector = (extent: 'young' | 'full' | 'thorough') => void;
+
+/** Returns a function that collects this thread's garbage: at once, or soon if V8 does not expose its collector. */
+export function loadCollector(globalName = 'gc'): Collector {
+  try {
+    loadV8().setFlagsFromString('--expose-gc');
+    const gc = runInNewContext(globalName) as (options?: object) => void;
+    return (extent) => {
+      if (extent === 'thorough') gc({ type: 'major', flavor: 'last-resort' });
+      // Node 20 takes any options for a minor collection.
+      if (extent === 'young') gc({ type: 'minor' });
+      else gc();
+      // Buffers are freed in the background, and count until the next collection has waited for that.
+      gc({ type: 'minor' });
+    };
+  } catch {
+    return requestCollection;
+  }
+}
+
+/** An eager measurement starts a full collection. */
+const requestCollection: Collector = (extent) => {
+  try {
+    if (extent !== 'young') measureMemory({ execution: 'eager' }).catch(() => {});
+  } catch {
+    // Other runtimes keep their own schedule.
+  }
+};

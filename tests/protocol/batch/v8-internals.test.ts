@@ -1,0 +1,45 @@
+import { spawnSync } from 'node:child_process';
+import { buildSync } from 'esbuild';
+import { openCollectorFlag } from '../../../protocol/batch/v8-internals';
+
+/** In a new process, because a changed flag would apply to the other tests of this one. */
+function run(program: string): string {
+  const contents = `import { loadCollector, openCollectorFlag } from './protocol/batch/v8-internals';
+    import { getHeapSpaceStatistics } from 'node:v8';
+    ${program}`;
+  const stdin = { contents, resolveDir: process.cwd() };
+  const { outputFiles } = buildSync({ stdin, bundle: true, platform: 'node', write: false });
+  return spawnSync(process.execPath, { input: outputFiles[0]!.text, encoding: 'utf8' }).stdout.trim();
+}
+
+test('this Node has the flag that limits the old generation, and an unknown flag is detected', () => {
+  expect(openCollectorFlag('heap-growing-percent', 0)).not.toBeNull();
+  expect(run(`console.log(String(openCollectorFlag('no-such-flag', 2)));`)).toBe('null');
+});
+
+test('the young generation grows only while its flag allows that', () => {
+  const output = run(`const setFactor = openCollectorFlag('semi-space-growth-factor', 1);
+    const isLargeAfterWork = () => {
+      Array.from({ length: 600_000 }, (_, index) => ({ index }));
+      return getHeapSpaceStatistics().find((space) => space.space_name === 'new_space').space_size > 12 << 20;
+    };
+    const before = isLargeAfterWork();
+    setFactor(8);
+    console.log([before, isLargeAfterWork()].join());`);
+  expect(output).toBe('false,true');
+});
+
+test.each([
+  ["V8's function", 'gc', 'at once'],
+  ['the fallback', 'missing', 'later'],
+])('%s collects garbage', (_, name, expected) => {
+  const output = run(`globalThis.registry = new FinalizationRegistry(() => process.exit(console.log(when)));
+    let when = 'later';
+    registry.register(new ArrayBuffer(8 << 20));
+    setTimeout(() => {}, 7_000);
+    setImmediate(() => {
+      loadCollector('${name}')('thorough');
+      if (process.memoryUsage().arrayBuffers < 8 << 20) when = 'at once';
+    });`);
+  expect(output).toBe(expected);
+});
