@@ -170,7 +170,10 @@ export interface GroupView {
   readonly state: string;
   readonly memberCount: number;
   /** Committed offsets by topic and partition. */
-  readonly offsets: ReadonlyMap<string, ReadonlyMap<number, { readonly offset: number }>>;
+  readonly offsets: ReadonlyMap<
+    string,
+    ReadonlyMap<number, { readonly offset: number; readonly commitTimestampMs: number }>
+  >;
   isSubscribed(topicName: string): boolean;
 }
 

@@ -1,6 +1,7 @@
 /** Metrics of the consumer groups that the brokers of this process coordinate, with the names of kafka_exporter. */
 import type { RunningBroker } from '../../../broker/broker';
 import type { GroupView } from '../../../coordinator/group/types';
+import { ExportedGroups } from './exported-groups';
 import { type Family, type Sample, single } from './exposition';
 
 interface PartitionKey {
@@ -13,26 +14,29 @@ interface PartitionKey {
 }
 
 export function* groupFamilies(brokers: readonly RunningBroker[]): Generator<Family> {
-  const byState = new Map<string, number>();
-  yield {
-    name: 'kafka_consumergroup_members',
-    help: 'Members of the group',
-    type: 'gauge',
-    samples: each(brokers, function* ({ groupId, memberCount, state }) {
-      byState.set(state, (byState.get(state) ?? 0) + 1);
-      yield { labels: { consumergroup: groupId }, value: memberCount };
-    }),
-  };
-  yield* stateFamilies(byState);
+  const groups = new ExportedGroups(brokers[0]!.services.config.int('admin.metrics.empty.group.offsets'));
+  function* members(): Generator<Sample | null> {
+    yield* groups.choose(brokers);
+    for (const { group } of groups.values())
+      yield { labels: { consumergroup: group.groupId }, value: group.memberCount };
+  }
+  yield gauge('kafka_consumergroup_members', 'Members of the group', members());
+  yield* stateFamilies(groups.countByState);
+  yield single(
+    'pyralog_consumergroup_omitted',
+    'gauge',
+    'Empty groups without series of their own, because of admin.metrics.empty.group.offsets',
+    groups.omittedCount,
+  );
   const byPartition = (value: (topicPartition: PartitionKey) => number): Iterable<Sample> =>
-    each(brokers, function* (group, broker) {
+    each(groups, function* (group, broker) {
       for (const topicPartition of placesOf(broker, group)) {
         const { topic, partition } = topicPartition;
         yield { labels: { consumergroup: group.groupId, topic, partition }, value: value(topicPartition) };
       }
     });
   const byTopic = (value: (topicPartition: PartitionKey) => number): Iterable<Sample> =>
-    each(brokers, function* (group, broker) {
+    each(groups, function* (group, broker) {
       const sums = new Map<string, number>();
       for (const topicPartition of placesOf(broker, group))
         sums.set(topicPartition.topic, (sums.get(topicPartition.topic) ?? 0) + value(topicPartition));
@@ -67,7 +71,7 @@ function* stateFamilies(byState: ReadonlyMap<string, number>): Generator<Family>
   }
 }
 
-const gauge = (name: string, help: string, samples: Iterable<Sample>): Family => ({
+const gauge = (name: string, help: string, samples: Family['samples']): Family => ({
   name,
   help,
   type: 'gauge',
@@ -75,18 +79,11 @@ const gauge = (name: string, help: string, samples: Iterable<Sample>): Family =>
 });
 
 function* each(
-  brokers: readonly RunningBroker[],
+  groups: ExportedGroups,
   samples: (group: GroupView, broker: RunningBroker) => Iterable<Sample>,
 ): Generator<Sample> {
-  // During a scrape a group may be created again or move to another broker, and its offsets may change.
-  const seen = new Set<string>();
-  for (const broker of brokers) {
-    for (const group of broker.services.groups.views()) {
-      if (seen.has(group.groupId)) continue;
-      seen.add(group.groupId);
-      yield* [...samples(group, broker)];
-    }
-  }
+  // The offsets of a group may change while its samples are written.
+  for (const { broker, group } of groups.values()) yield* [...samples(group, broker)];
 }
 
 function* placesOf(broker: RunningBroker, group: GroupView): Generator<PartitionKey> {

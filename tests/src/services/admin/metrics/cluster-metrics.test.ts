@@ -118,6 +118,22 @@ test('the coordinator of a group knows the ends of partitions that others have',
   expect(lag()).toBe(12);
 }, 30_000);
 
+test('of the groups without members, those that committed last have series, and all are counted', async () => {
+  const cluster = new ClusterWorld({ config: { 'admin.metrics.empty.group.offsets': '4' } });
+  await cluster.start();
+  await create(cluster, 'orders', 2, 3);
+  await create(cluster, '__consumer_offsets', 1, 3);
+  for (const group of 'abcdefgb') {
+    await commit(cluster, group, 'orders', [0, 0]);
+    await cluster.pass(10);
+  }
+  const pages = scrapesOf(cluster);
+  const groups = pages.flatMap(({ samples }) => samples.flatMap(({ labels }) => labels.consumergroup ?? []));
+  expect(new Set(groups)).toEqual(new Set('bg'));
+  expect(sumOf(pages, 'pyralog_consumergroup_omitted')).toBe(5);
+  expect(sumOf(pages, 'kafka_coordinator_group_groupmetadatamanager_numgroupsempty')).toBe(7);
+}, 30_000);
+
 test('several brokers in one process tell of all partitions and groups on one page', async () => {
   const cluster = new ClusterWorld();
   await cluster.start();
