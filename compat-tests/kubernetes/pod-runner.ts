@@ -16,12 +16,14 @@ interface Variable {
   readonly value?: string;
   readonly valueFrom?: {
     readonly fieldRef?: { readonly fieldPath: string };
+    readonly resourceFieldRef?: { readonly resource: string };
     readonly configMapKeyRef?: { readonly name: string; readonly key: string };
     readonly secretKeyRef?: { readonly name: string; readonly key: string };
   };
 }
 
 interface Container {
+  readonly resources: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly command: readonly string[];
   readonly args?: readonly string[];
   readonly env: readonly Variable[];
@@ -179,8 +181,13 @@ export class PodRunner {
     return running;
   }
 
-  async #valueOf({ metadata }: Pod, { valueFrom }: Variable): Promise<string> {
-    const { configMapKeyRef, fieldRef, secretKeyRef } = valueFrom!;
+  async #valueOf({ metadata, spec }: Pod, { valueFrom }: Variable): Promise<string> {
+    const { configMapKeyRef, fieldRef, resourceFieldRef, secretKeyRef } = valueFrom!;
+    if (resourceFieldRef !== undefined) {
+      const [kind, name] = resourceFieldRef.resource.split('.');
+      const [, number, unit] = /^(\d+)([MG])i$/.exec(spec.containers[0]!.resources[kind!]![name!]!)!;
+      return String(Number(number) * 2 ** (unit === 'M' ? 20 : 30));
+    }
     if (configMapKeyRef !== undefined) {
       const { data } = await this.#get<{ data: Record<string, string> }>(
         `configmaps/${configMapKeyRef.name}`,

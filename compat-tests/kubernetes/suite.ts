@@ -258,6 +258,27 @@ async function runCases(plane: ControlPlane, folder: string, report: Report): Pr
     const pattern = /--override=(?:registry\.port=8081|rest\.port=8082)"| port: 808[12]$/gm;
     assert.equal(stdout.match(pattern)?.length, 6, stdout + stderr);
   });
+  await check(
+    'brokers plan for the memory limit, else for the request, unless the total is set',
+    async () => {
+      for (const [values, expected] of [
+        [{}, ['bytes=$(MEMORY_BYTES)', 'requests.memory']],
+        [{ resources: { limits: { memory: '1Gi' } } }, ['bytes=$(MEMORY_BYTES)', 'limits.memory']],
+        [{ config: { 'total.memory.bytes': 300_000_000 } }, ['bytes=300000000']],
+        [{ resources: { requests: { memory: null } } }, []],
+      ]) {
+        const { code, stderr, stdout } = await plane.helm(
+          ['template', CHART, '-f', '-'],
+          JSON.stringify(values),
+        );
+        assert.equal(code, 0, stderr);
+        assert.deepEqual(
+          [...(stdout.match(/(?<=total\.memory\.)[^"]+|(?<=resource: )[\w.]+/g) ?? [])],
+          expected,
+        );
+      }
+    },
+  );
   await check('only an installation permits founding, and each release has its own id', () =>
     permitsFounding(plane),
   );

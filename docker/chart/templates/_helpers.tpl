@@ -42,6 +42,9 @@ controller.quorum.voters: {{ join "," $voters }}
 cluster.founding.nodes: $(FOUNDING_NODES)
 initial.cluster.id: {{ include "pyralog.clusterId" . | quote }}
 admin.port: {{ $ports.admin | quote }}
+{{- if include "pyralog.memoryResource" . }}
+total.memory.bytes: $(MEMORY_BYTES)
+{{- end }}
 {{- range $api, $number := pick $ports "registry" "rest" }}
 {{ $api }}.port: {{ $number | quote }}
 {{- end }}
@@ -49,6 +52,16 @@ admin.port: {{ $ports.admin | quote }}
 config.providers: env
 config.providers.env.class: org.apache.kafka.common.config.provider.EnvVarConfigProvider
 {{- end }}
+{{- end -}}
+
+{{/* The resource that the brokers plan for; empty if there is none, or if the user has set the total. */}}
+{{- define "pyralog.memoryResource" -}}
+{{- if has "total.memory.bytes" (keys .Values.config .Values.secretConfig) -}}
+{{- else if ((.Values.resources).limits).memory -}}
+limits.memory
+{{- else if ((.Values.resources).requests).memory -}}
+requests.memory
+{{- end -}}
 {{- end -}}
 
 {{/* A value of `config` as text. Helm would print large numbers with an exponent. */}}

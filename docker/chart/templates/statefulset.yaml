@@ -94,6 +94,11 @@ spec:
             - name: FOUNDING_NODES
               valueFrom:
                 configMapKeyRef: { name: {{ $name }}-founding, key: nodes }
+            {{- with include "pyralog.memoryResource" . }}
+            - name: MEMORY_BYTES
+              valueFrom:
+                resourceFieldRef: { resource: {{ . }}, divisor: "1" }
+            {{- end }}
             - name: PYRALOG_BOOTSTRAP
               value: $(POD_NAME).{{ include "pyralog.domain" . }}:{{ .Values.ports.client }}
             {{- range $index, $key := $secretKeys }}
