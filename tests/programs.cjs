@@ -238,6 +238,11 @@ const COMMANDS = {
   soak: {
     mixed: { file: 'tests/soak/soak.ts', about: 'an hour of mixed load; then counts every record' },
     overload: { file: 'tests/soak/overload.ts', about: 'more clients than a broker can serve' },
+    crowd: {
+      file: 'tests/soak/crowd/run.ts',
+      build: true,
+      about: 'hundreds of real clients on a broker in a small container',
+    },
     year: {
       file: 'tests/soak/year/run.ts',
       build: true,

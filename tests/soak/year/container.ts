@@ -17,6 +17,7 @@ export interface ContainerOptions {
 }
 
 export class ContainerProcess extends BrokerProcess {
+  readonly containerName: string;
   readonly #signal: (signal: NodeJS.Signals) => void;
 
   constructor({ command, folder, image, memoryMib, mounts = [] }: ContainerOptions) {
@@ -32,6 +33,7 @@ export class ContainerProcess extends BrokerProcess {
       args: command,
       timeoutMs: 240_000,
     });
+    this.containerName = name;
     // Killing the engine's client would leave the container running.
     this.#signal = (signal) => void spawnSync(engine(), ['kill', `--signal=${signal}`, name]);
     const end = (): void => this.#signal('SIGKILL');
