@@ -118,7 +118,7 @@ const COMMANDS = {
     },
     shortage: {
       file: 'tests/sim/shortage-sim.ts',
-      about: 'full service after a shortage of descriptors, memory or threads',
+      about: 'full service after a shortage of descriptors or memory',
     },
     scale: {
       file: 'tests/sim/scale-sim.ts',

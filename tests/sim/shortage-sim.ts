@@ -1,4 +1,4 @@
-/** `npm run sim -- shortage`: brokers are in full service within 10 s after a shortage of descriptors, memory or threads. */
+/** `npm run sim -- shortage`: brokers are in full service within 10 s after a shortage of descriptors or memory. */
 import { runProgram } from './seed-program';
 import { CALLS } from './shortage/host';
 import { runShortage } from './shortage/run';

@@ -1,4 +1,4 @@
-/** A host whose calls fail without any effect while the system is short of descriptors, memory or threads. */
+/** A host whose calls fail without any effect while the system is short of descriptors or memory. */
 import type { ShortageCode } from '../../../src/base/shortage';
 import type { Host, Network } from '../../../src/host/host';
 import { type Disk, DiskError, type DiskFile, type Done } from '../../../storage';
@@ -16,10 +16,8 @@ export const CALLS = [
   'write',
   'truncate',
   'size',
-  'lookup',
   'connect',
   'accept',
-  'thread',
 ] as const;
 export type Call = (typeof CALLS)[number];
 
@@ -31,13 +29,6 @@ export function withShortage(host: Host, shortage: Shortage): Host {
     ...host,
     disk: shortDisk(host, shortage),
     network: shortNetwork(host, shortage),
-    codecs: {
-      ...host.codecs,
-      validateAhead: (batches, done) =>
-        shortage('thread') === null
-          ? host.codecs.validateAhead(batches, done)
-          : host.afterCall(() => done(batches.map(() => null))),
-    },
   };
 }
 
@@ -77,8 +68,7 @@ function shortDisk({ afterCall, disk }: Host, shortage: Shortage): Disk {
 
 function shortNetwork({ afterCall, network }: Host, shortage: Shortage): Network {
   return {
-    lookup: (name, done) =>
-      shortage('lookup') === null ? network.lookup(name, done) : afterCall(() => done([])),
+    lookup: (name, done) => network.lookup(name, done),
     // Node closes a connection for which it has no descriptor.
     listen: (at, accept, done) =>
       network.listen(at, (stream) => (shortage('accept') === null ? accept(stream) : null), done),
