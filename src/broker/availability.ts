@@ -5,6 +5,8 @@ import type { Peers } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
 import { integerValue } from '../config/keys';
 import { diagnose, type PartitionProblem } from '../metadata/availability';
+import { undrained } from '../metadata/controller/placement';
+import { Racks } from '../metadata/racks';
 import { originOf } from '../metadata/transitions';
 import type { Metadata } from '../metadata/types';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
@@ -67,6 +69,7 @@ export class Availability {
     const { config } = this.#options;
     const metadata = this.#options.metadata();
     const { brokers, topicsByName } = metadata.image;
+    const racks = new Racks(undrained(brokers, config));
     const inherited = config.int('min.insync.replicas');
     for (const { configs, id, name, partitions } of topicsByName.values()) {
       const own = configs.get('min.insync.replicas');
@@ -81,7 +84,7 @@ export class Availability {
           permitHolder: transition?.permit?.nodeId ?? -1,
           faultOf: (nodeId: number) => this.#faultOf(nodeId, id, index),
         };
-        const diagnosis = diagnose(state, brokers.size);
+        const diagnosis = diagnose(state, brokers.size, racks);
         yield diagnosis && { topic: name, partition: index, leaderId, ...diagnosis };
       }
     }

@@ -1,7 +1,8 @@
-/** Finds out why a partition takes no writes or has only one copy. Status, health and metrics all report this. */
+/** Finds out why a partition takes no writes or is at risk. Status, health and metrics all report this. */
 
 import type { ReplicaFault } from '../partition/types';
 import { cannotWrite, unfitTexts } from '../telemetry/unfit-reasons';
+import type { Racks } from './racks';
 
 export interface PartitionState {
   /** Excludes replicas that a reassignment is still adding. */
@@ -18,8 +19,14 @@ export interface PartitionState {
 
 export interface Diagnosis {
   /** `degraded`: a replica on a running broker has a fault, and enough others remain. */
-  readonly effect: 'no-writes' | 'one-copy' | 'degraded';
-  readonly reason: ReplicaFault | 'no-leader' | 'below-min-insync' | 'one-replica' | 'one-in-sync';
+  readonly effect: 'no-writes' | 'one-copy' | 'degraded' | 'at-risk';
+  readonly reason:
+    | ReplicaFault
+    | 'no-leader'
+    | 'below-min-insync'
+    | 'one-replica'
+    | 'one-in-sync'
+    | 'shared-rack';
   /** Human-readable. */
   readonly message: string;
 }
@@ -45,7 +52,7 @@ export const awaitsLostDisk = ({ message, reason }: Diagnosis): boolean =>
   reason === 'no-leader' && message.includes(faultTexts.empty);
 
 /** null for a healthy partition. One copy is a problem only where there are several brokers. */
-export function diagnose(state: PartitionState, brokerCount: number): Diagnosis | null {
+export function diagnose(state: PartitionState, brokerCount: number, racks?: Racks): Diagnosis | null {
   const { faultOf, inSyncReplicas, leaderId, permitHolder, replicas } = state;
   const result = (effect: Diagnosis['effect'], reason: Diagnosis['reason'], summary: string): Diagnosis => {
     const causes = replicas.flatMap((id) => causeOf(state, id) ?? []);
@@ -79,7 +86,11 @@ export function diagnose(state: PartitionState, brokerCount: number): Diagnosis 
       ? result('one-copy', 'one-replica', 'replication factor 1')
       : result('one-copy', 'one-in-sync', 'only the leader is in sync');
   }
-  return fault === undefined ? null : result('degraded', fault, `${copies} of ${replicas.length} copies`);
+  if (fault !== undefined) return result('degraded', fault, `${copies} of ${replicas.length} copies`);
+  const risk = racks?.avoidableRisk(replicas) ?? null;
+  return risk === null
+    ? null
+    : result('at-risk', 'shared-rack', `${risk} replicas, so its loss would stop writes`);
 }
 
 function causeOf({ faultOf, inSyncReplicas, leaderId }: PartitionState, nodeId: number): string | null {

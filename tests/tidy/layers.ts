@@ -340,7 +340,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'test-controls',
   ],
   // The command lines of Kafka's own tools, over the same client.
-  'cli/kafka-tools': ['protocol', 'text', 'protocol/batch', 'config', 'client', 'cli/commands'],
+  'cli/kafka-tools': ['protocol', 'text', 'protocol/batch', 'config', 'metadata', 'client', 'cli/commands'],
   main: ['version', 'text', 'cli/parse', 'cli/start', 'cli/commands', 'cli/kafka-tools'],
 };
 

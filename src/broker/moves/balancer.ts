@@ -18,6 +18,7 @@ import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { Logger } from '../../telemetry/logger';
 import type { FreeSpace } from './free-space';
 import { InternalReplicas } from './internal-replicas';
+import { RackWarnings } from './rack-warnings';
 import { type Usage, UsageSurvey } from './usage';
 
 export interface BalancerOptions {
@@ -44,6 +45,7 @@ const SLACK_COUNT = 8;
 export class Balancer {
   readonly #options: BalancerOptions;
   readonly #survey: UsageSurvey;
+  readonly #rackWarnings: RackWarnings;
   readonly #internalReplicas: InternalReplicas;
   /**
    * Delay until the next round if internal topics need more replicas but cannot get them yet, for example
@@ -62,6 +64,7 @@ export class Balancer {
   constructor(options: BalancerOptions) {
     this.#options = options;
     this.#survey = new UsageSurvey(options);
+    this.#rackWarnings = new RackWarnings(options.config, options.logger);
     this.#internalReplicas = new InternalReplicas(options);
     this.#wait(false);
   }
@@ -94,6 +97,7 @@ export class Balancer {
     const { isController, metadata } = this.#options;
     this.#timer = null;
     this.#isHurried = false;
+    if (isController()) this.#rackWarnings.check(metadata());
     if (!isController() || !servesMoves(metadata().image.features)) return this.#wait(false);
     const brokers = this.#brokers();
     const takerIds = brokers.filter(({ isAlive, isLeaving }) => isAlive && !isLeaving).map(({ id }) => id);

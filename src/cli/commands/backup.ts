@@ -163,6 +163,11 @@ export const restoreCommand = (command: Argv) =>
       describe: 'Ids of the brokers, as 1,2,3',
       defaultDescription: 'as in the backup',
     })
+    .option('racks', {
+      type: 'string',
+      describe: 'The broker.rack of each broker, as a,b,c',
+      defaultDescription: 'as in the backup',
+    })
     .option('voters', {
       type: 'string',
       describe: 'Ids of the voters of the metadata quorum',
@@ -185,13 +190,20 @@ interface RestoreArguments extends BucketArguments {
   readonly backup?: string | undefined;
   readonly nodes?: number | undefined;
   readonly nodeIds?: string | undefined;
+  readonly racks?: string | undefined;
   readonly skipDamaged?: boolean | undefined;
   readonly voters?: string | undefined;
   readonly replicationFactor?: number | undefined;
   readonly staging?: string | undefined;
 }
 
-function layoutOptions({ nodeIds, nodes, replicationFactor, voters }: RestoreArguments): LayoutOptions {
+function layoutOptions({
+  nodeIds,
+  nodes,
+  racks,
+  replicationFactor,
+  voters,
+}: RestoreArguments): LayoutOptions {
   const idsOf = (option: string, text: string | undefined): number[] | undefined => {
     if (text === undefined) return undefined;
     const ids = nodeIdsOf(option, text);
@@ -205,6 +217,7 @@ function layoutOptions({ nodeIds, nodes, replicationFactor, voters }: RestoreArg
   checkCount('--replication-factor', replicationFactor);
   const options = {
     brokerIds: idsOf('--node-ids', nodeIds),
+    racks: racks?.split(',').map((rack) => rack.trim()),
     voterIds: idsOf('--voters', voters),
     replicationFactor,
   };

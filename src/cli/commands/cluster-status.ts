@@ -7,6 +7,7 @@ import { pause } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import { awaitsLostDisk, type PartitionProblem } from '../../metadata/availability';
+import { Racks } from '../../metadata/racks';
 import type { StrayLog } from '../../metadata/strays';
 import { problemRows, problemsOf } from './partition-problems';
 import type { Session } from './session';
@@ -53,6 +54,8 @@ export async function watch(
 
 async function showProblems({ line, table }: Session, problems: readonly PartitionProblem[]): Promise<void> {
   if (problems.length > 0) await table(['TOPIC', 'PARTITIONS', 'PROBLEM', 'REASON'], problemRows(problems));
+  if (problems.some(({ reason }) => reason === 'shared-rack'))
+    await line('To spread the replicas over the racks, run: pyralog cluster balance');
   if (problems.some(awaitsLostDisk))
     await line(
       'If a broker with an empty replica has lost its disk for good, give up the records that only that disk had: pyralog cluster abandon TOPIC --partitions PARTITIONS',
@@ -158,6 +161,8 @@ async function showStatus(
   const underReplicated = partitions.filter(
     ({ adding, inSyncReplicas, replicas }) => inSyncReplicas.length < replicas.length - adding.length,
   ).length;
+  const voterIds = all.filter(({ isVoter }) => isVoter).map(({ id }) => id);
+  const quorumWarning = new Racks(all).quorumWarning(voterIds) ?? undefined;
   await session.show(
     {
       nodes,
@@ -169,6 +174,7 @@ async function showStatus(
       problems,
       unfit,
       strays,
+      quorumWarning,
     },
     async () => {
       await session.table(
@@ -176,6 +182,7 @@ async function showStatus(
         nodes.map((node) => Object.values(node)),
       );
       await showUnfit(session, unfit);
+      if (quorumWarning !== undefined) await session.line(quorumWarning);
       for (const id of unresponsive) await session.line(`Broker ${id} does not respond to this client`);
       await session.line(
         `${partitions.length} partitions: ${leaderless} without a leader, ${underReplicated} under-replicated, ${moves.length} moving`,

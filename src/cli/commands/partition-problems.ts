@@ -34,7 +34,12 @@ function visibleProblems({ brokers, topics }: ClusterView): readonly PartitionPr
   );
 }
 
-const effectTexts = { 'no-writes': 'no writes', 'one-copy': 'one copy', degraded: 'degraded' } as const;
+const effectTexts = {
+  'no-writes': 'no writes',
+  'one-copy': 'one copy',
+  degraded: 'degraded',
+  'at-risk': 'at risk',
+} as const;
 
 type Row = readonly [topic: string, partitions: string, effect: string, message: string];
 

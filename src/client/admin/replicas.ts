@@ -159,34 +159,3 @@ export async function alterLogDir(
   for (const { errorCode } of results.flatMap(({ partitions }) => partitions))
     check(errorCode, `Log directory ${path} of broker ${brokerId}`);
 }
-
-/**
- * Proposes replicas for the partitions of a topic. Leaders rotate over the brokers, and the replicas of a partition
- * are in as many racks as possible.
- *
- * @param replicationFactor  At most the number of brokers.
- * @param start  The index of the first leader, so that small topics do not all land on one broker.
- */
-export function placeReplicas(
-  brokers: readonly { readonly id: number; readonly rack: string | null }[],
-  partitionCount: number,
-  replicationFactor: number,
-  start: number,
-): readonly (readonly number[])[] {
-  const load = new Map(brokers.map(({ id }) => [id, 0]));
-  return Array.from({ length: partitionCount }, (_, partition) => {
-    const first = (start + partition) % brokers.length;
-    const [leader, ...others] = [...brokers.slice(first), ...brokers.slice(0, first)];
-    const chosen = [leader!];
-    const inRack = (rack: string | null): number => chosen.filter((one) => one.rack === rack).length;
-    while (chosen.length < replicationFactor) {
-      others.sort(
-        (left, right) => inRack(left.rack) - inRack(right.rack) || load.get(left.id)! - load.get(right.id)!,
-      );
-      const follower = others.shift()!;
-      load.set(follower.id, load.get(follower.id)! + 1);
-      chosen.push(follower);
-    }
-    return chosen.map(({ id }) => id);
-  });
-}

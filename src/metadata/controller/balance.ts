@@ -1,9 +1,8 @@
 /** Plans replica and leader moves. Used by both the controller and the command line. */
 import type { DiskSpace } from '../../../storage';
+import { type RackedBroker, Racks } from '../racks';
 
-export interface BalancedBroker {
-  readonly id: number;
-  readonly rack: string | null;
+export interface BalancedBroker extends RackedBroker {
   readonly isAlive: boolean;
   /** The broker is being drained, or has been down for too long. */
   readonly isLeaving: boolean;
@@ -66,7 +65,7 @@ interface Item {
   replicas: readonly number[];
 }
 
-/** Only `factorOf` changes the number of replicas. Balancing moves never reduce the number of racks. */
+/** Only `factorOf` changes the number of replicas. Balancing moves never make racks more crowded. */
 export function planMoves(
   brokers: readonly BalancedBroker[],
   partitions: readonly BalancedPartition[],
@@ -89,6 +88,8 @@ const replaced = (replicas: readonly number[], from: number, to: number): readon
 
 class Plan {
   readonly #brokers: ReadonlyMap<number, BalancedBroker>;
+  /** Without the leaving brokers, whose replicas must not keep others out of a rack. */
+  readonly #racks: Racks;
   readonly #options: PlanOptions;
   /** Heaviest first. */
   readonly #movable: readonly Item[];
@@ -105,6 +106,7 @@ class Plan {
     options: PlanOptions,
   ) {
     this.#brokers = new Map(brokers.map((broker) => [broker.id, broker]));
+    this.#racks = new Racks(brokers.filter(({ isLeaving }) => !isLeaving));
     this.#options = options;
     for (const { id } of brokers.filter(({ isAlive, isLeaving }) => isAlive && !isLeaving)) {
       this.#held.set(id, 0);
@@ -168,10 +170,10 @@ class Plan {
   spreadOverRacks(): void {
     for (const item of this.#movable) {
       if (this.#isFull) return;
-      if (this.#rackCount(item.replicas) === item.replicas.length) continue;
+      if (this.#racks.crowding(item.replicas) === 0) continue;
       for (const from of [...item.replicas].reverse()) {
         const replicas = this.#bestWithout(item, from);
-        if (this.#rackCount(replicas) > this.#rackCount(item.replicas)) this.#move(item, replicas);
+        if (this.#racks.crowding(replicas) < this.#racks.crowding(item.replicas)) this.#move(item, replicas);
       }
     }
   }
@@ -181,7 +183,7 @@ class Plan {
       const { replicas } = item;
       if (!replicas.includes(from) || replicas.includes(to) || !this.#fits(item, to)) return null;
       const next = replaced(replicas, from, to);
-      return this.#rackCount(next) < this.#rackCount(replicas) ? null : next;
+      return this.#racks.crowding(next) > this.#racks.crowding(replicas) ? null : next;
     });
   }
 
@@ -219,7 +221,7 @@ class Plan {
     return this.#moved.size >= this.#options.movesMax;
   }
 
-  /** Drops a replica that is down, leaving or behind; otherwise keeps the preferred leader and the most racks. */
+  /** Drops a replica that is down, leaving or behind; otherwise a follower in the most crowded rack. */
   #bestWithOneLess({ partition, replicas }: Item): readonly number[] {
     const choices = replicas.map((id, at) => ({
       next: replicas.filter((other) => other !== id),
@@ -231,7 +233,7 @@ class Plan {
       (left, right) =>
         left.isSound - right.isSound ||
         left.isPreferred - right.isPreferred ||
-        this.#rackCount(right.next) - this.#rackCount(left.next) ||
+        this.#racks.crowding(left.next) - this.#racks.crowding(right.next) ||
         right.weight - left.weight,
     )[0]!.next;
   }
@@ -240,7 +242,7 @@ class Plan {
     return this.#best(item, (to) => replaced(item.replicas, from, to));
   }
 
-  /** With the most racks, then on the emptiest broker; unchanged if every broker has a replica or no room. */
+  /** In the least crowded rack, then on the emptiest broker; unchanged if every broker has a replica or no room. */
   #best(item: Item, withBroker: (to: number) => readonly number[]): readonly number[] {
     const { replicas } = item;
     const choices = [...this.#held]
@@ -248,7 +250,7 @@ class Plan {
       .map(([to, weight]) => ({ next: withBroker(to), weight }))
       .sort(
         (left, right) =>
-          this.#rackCount(right.next) - this.#rackCount(left.next) || left.weight - right.weight,
+          this.#racks.crowding(left.next) - this.#racks.crowding(right.next) || left.weight - right.weight,
       );
     return choices[0]?.next ?? replicas;
   }
@@ -263,11 +265,6 @@ class Plan {
       const roomBytes = this.#roomBytes.get(id);
       if (roomBytes !== undefined) this.#roomBytes.set(id, roomBytes - sizeBytes);
     }
-  }
-
-  /** A broker without a rack counts as a rack of its own. */
-  #rackCount(replicas: readonly number[]): number {
-    return new Set(replicas.map((id) => this.#brokers.get(id)?.rack ?? id)).size;
   }
 
   #move(item: Item, replicas: readonly number[]): void {

@@ -100,7 +100,8 @@ function replicasOf(
   if (assignments === null) {
     const brokers = placeable(uncordonedBrokers(image), config, replicationFactor, isUnfit);
     if (replicasMax(brokers) < replicationFactor) return tooFewBrokers(replicationFactor, brokers);
-    return placeElectable(brokers, newCount, replicationFactor, random.below(brokers.length), reaches);
+    const start = random.below(brokers.length) + brokers.length * count;
+    return placeElectable(brokers, newCount, replicationFactor, start, reaches);
   }
   if (assignments.length !== newCount) {
     return wrong(`${newCount} partitions are to be added, and ${assignments.length} are assigned.`);

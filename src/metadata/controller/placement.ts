@@ -3,12 +3,11 @@ import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import { type ApiError, refused } from '../api-error';
+import { minorityOf, type RackedBroker, Racks } from '../racks';
 
-export interface PlacementBroker {
-  readonly id: number;
-  readonly rack: string | null;
+export interface PlacementBroker extends RackedBroker {
   /** The broker is unavailable. */
-  readonly isFenced: boolean;
+  readonly isFenced?: boolean;
 }
 
 /**
@@ -21,17 +20,24 @@ export function replicasMax(brokers: readonly PlacementBroker[]): number {
   return Math.min(brokers.length, Math.max(0, 2 * presentCount - 1));
 }
 
-/** Brokers that are unfit or being drained get new replicas only where the others are too few. */
+export function undrained(
+  brokers: ReadonlyMap<number, PlacementBroker>,
+  config: Pick<BrokerConfig, 'value'>,
+): readonly PlacementBroker[] {
+  const drained = drainedBrokers(config.value(DRAINED_BROKERS));
+  return [...brokers.values()].filter(({ id }) => !drained.includes(id));
+}
+
+/** Omits brokers that are being drained, and marks unfit ones as unavailable, unless the others are too few. */
 export function placeable(
   brokers: ReadonlyMap<number, PlacementBroker>,
   config: Pick<BrokerConfig, 'value'>,
   replicationFactor: number,
   isUnfit: (nodeId: number) => boolean = () => false,
 ): readonly PlacementBroker[] {
-  const drained = drainedBrokers(config.value(DRAINED_BROKERS));
-  const staying = [...brokers.values()].filter(({ id }) => !drained.includes(id));
-  const fit = staying.filter(({ id }) => !isUnfit(id));
-  if (replicasMax(fit) >= replicationFactor) return fit;
+  const staying = undrained(brokers, config);
+  const marked = staying.map((broker) => (isUnfit(broker.id) ? { ...broker, isFenced: true } : broker));
+  if (replicasMax(marked) >= replicationFactor) return marked;
   return replicasMax(staying) >= replicationFactor ? staying : [...brokers.values()];
 }
 
@@ -44,8 +50,8 @@ export function tooFewBrokers(wanted: number, brokers: readonly PlacementBroker[
 /**
  * `[partition] -> node ids, preferred leader first`. Leaders take turns from `start` on; the distance to the
  * other replicas grows by one each round, so that the partitions of a dead leader spread over all other
- * brokers (as in Kafka's StripedReplicaPlacer). Brokers alternate between racks, so that replicas are in
- * different racks as far as possible. Unavailable brokers come last, and only where the others are too few.
+ * brokers (as in Kafka's StripedReplicaPlacer). Each follower goes to a rack that has the fewest replicas so far.
+ * Unavailable brokers get a minority of the replicas at most, and only where the others are too few or share a rack.
  *
  * @param brokers             Any order.
  * @param replicationFactor   At most `replicasMax(brokers)`.
@@ -57,23 +63,50 @@ export function placeReplicas(
   replicationFactor: number,
   start: number,
 ): readonly (readonly number[])[] {
-  const ring = alternateRacks(brokers.filter(({ isFenced }) => !isFenced));
-  const absent = alternateRacks(brokers.filter(({ isFenced }) => isFenced));
-  const presentFactor = Math.min(replicationFactor, ring.length);
-  const placed: number[][] = [];
-  for (let partition = 0; partition < partitionCount; partition++) {
-    const leaderAt = (start + partition) % ring.length;
+  const racks = new Racks(brokers);
+  const present = new Racks(brokers.filter(({ isFenced }) => !isFenced));
+  const ring = present.alternating;
+  const absent = new Racks(brokers.filter(({ isFenced }) => isFenced)).alternating;
+  const followerCounts = new Map(ring.map((id) => [id, 0]));
+  return Array.from({ length: partitionCount }, (_, partition) => {
+    const replicas = [ring[(start + partition) % ring.length]!];
+    if (replicationFactor === 1) return replicas;
     const shift = Math.floor(partition / ring.length);
-    const replicas = [ring[leaderAt]!];
-    for (let follower = 0; follower < presentFactor - 1; follower++) {
-      const distance = 1 + ((shift + follower) % (ring.length - 1));
-      replicas.push(ring[(leaderAt + distance) % ring.length]!);
+    const followers = rotated(rotated(ring, start + partition).slice(1), shift);
+    let absentLeft = minorityOf(replicationFactor);
+    while (replicas.length < replicationFactor) {
+      const candidates = absentLeft > 0 ? followers.concat(rotated(absent, partition)) : followers;
+      let next = cheapest(candidates, replicas, (id) => racks.neighbours(replicas, id));
+      if (absent.includes(next)) absentLeft--;
+      else {
+        // The ring chooses only the rack. With racks of different sizes, it would favour some of their brokers.
+        const members = rotated(present.membersWith(next), Math.floor(start / brokers.length) + shift);
+        next = cheapest(members, replicas, (id) => followerCounts.get(id)!);
+        followerCounts.set(next, followerCounts.get(next)! + 1);
+      }
+      replicas.push(next);
     }
-    for (let at = 0; replicas.length < replicationFactor; at++)
-      replicas.push(absent[(partition + at) % absent.length]!);
-    placed.push(replicas);
+    return replicas;
+  });
+}
+
+const rotated = (ids: readonly number[], by: number): readonly number[] =>
+  ids.map((_, at) => ids[(at + by) % ids.length]!);
+
+/** The first of the candidates that are not taken and have the lowest cost. */
+function cheapest(
+  candidates: readonly number[],
+  taken: readonly number[],
+  costOf: (id: number) => number,
+): number {
+  let best = { id: -1, cost: Number.POSITIVE_INFINITY };
+  for (const id of candidates) {
+    if (taken.includes(id)) continue;
+    const cost = costOf(id);
+    if (cost === 0) return id;
+    if (cost < best.cost) best = { id, cost };
   }
-  return placed;
+  return best.id;
 }
 
 /**
@@ -100,24 +133,4 @@ export function placeElectable(
     remaining.splice(links.indexOf(Math.min(...links)), 1);
   }
   return placeReplicas(brokers, partitionCount, replicationFactor, start);
-}
-
-/** Ids in an order that alternates between racks as long as possible; by id within a rack. */
-function alternateRacks(brokers: readonly PlacementBroker[]): readonly number[] {
-  const racks = new Map<string, number[]>();
-  for (const broker of [...brokers].sort((left, right) => left.id - right.id)) {
-    // A broker without a rack counts as a rack of its own.
-    const rack = broker.rack === null ? `\u0000${broker.id}` : broker.rack;
-    const members = racks.get(rack);
-    if (members === undefined) racks.set(rack, [broker.id]);
-    else members.push(broker.id);
-  }
-  const order: number[] = [];
-  for (let round = 0; order.length < brokers.length; round++) {
-    for (const members of racks.values()) {
-      const id = members[round];
-      if (id !== undefined) order.push(id);
-    }
-  }
-  return order;
 }

@@ -192,7 +192,9 @@ function chooseReplicas(
         `Topic '${topic.name}' gets ${replicationFactor} of the ${wanted} requested replicas: there are not enough brokers.`,
       );
   }
-  return placeElectable(brokers, partitionCount, replicationFactor, random.below(brokers.length), reaches);
+  // The first leader is random, and successive topics begin with different followers within each rack.
+  const start = random.below(brokers.length) + brokers.length * state.image.topicsById.size;
+  return placeElectable(brokers, partitionCount, replicationFactor, start, reaches);
 }
 
 function* recordsOf(

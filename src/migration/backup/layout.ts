@@ -1,10 +1,14 @@
 /** Decides which nodes a restored cluster has, and where its replicas are. */
 import { RescueError } from '../../data-dir/errors';
+import { placeReplicas } from '../../metadata/controller/placement';
+import { type RackedBroker, Racks } from '../../metadata/racks';
 import { counted } from '../../text/counted';
 
 /** What is absent stays as it was in the cluster that was backed up. */
 export interface LayoutOptions {
   readonly brokerIds?: readonly number[] | undefined;
+  /** One for each broker, in their order. */
+  readonly racks?: readonly string[] | undefined;
   /** With other brokers, the default is the first three of them. A voter that is not a broker is only a controller. */
   readonly voterIds?: readonly number[] | undefined;
   readonly replicationFactor?: number | undefined;
@@ -21,20 +25,27 @@ const VOTERS_DEFAULT = 3;
 
 /** @throws RescueError */
 export function planLayout(
-  saved: Pick<Layout, 'replicas' | 'voterIds'> & { readonly brokerIds: readonly number[] },
+  saved: Pick<Layout, 'replicas' | 'voterIds'> & { readonly brokers: readonly RackedBroker[] },
   options: LayoutOptions,
 ): Layout {
-  const { brokerIds = saved.brokerIds, replicationFactor } = options;
+  const savedRacks = new Map(saved.brokers.map(({ id, rack }) => [id, rack]));
+  const { brokerIds = [...savedRacks.keys()].sort((a, b) => a - b), replicationFactor } = options;
   const { length } = brokerIds;
   if (replicationFactor !== undefined && replicationFactor > length)
     throw new RescueError(`${replicationFactor} replicas do not fit on ${counted(length, 'broker')}`);
+  if (options.racks !== undefined && options.racks.length !== length)
+    throw new RescueError(`Name one rack for each of the brokers ${brokerIds.join(', ')}`);
+  const brokers = brokerIds.map((id, at) => ({
+    id,
+    rack: options.racks?.[at] ?? savedRacks.get(id) ?? null,
+  }));
+  const racks = new Racks(brokers);
   const voterIds = options.voterIds ?? options.brokerIds?.slice(0, VOTERS_DEFAULT) ?? saved.voterIds;
-  const isSame = length === saved.brokerIds.length && brokerIds.every((id) => saved.brokerIds.includes(id));
+  const isSame = length === savedRacks.size && brokerIds.every((id) => savedRacks.has(id));
   const replicas = saved.replicas.map((before, at) => {
     const count = replicationFactor ?? Math.min(before.length, length);
-    return isSame && count === before.length && before.every((id) => brokerIds.includes(id))
-      ? before
-      : Array.from({ length: count }, (_, next) => brokerIds[(at + next) % length]!);
+    const fits = isSame && count === before.length && before.every((id) => brokerIds.includes(id));
+    return fits && racks.avoidableRisk(before) === null ? before : placeReplicas(brokers, 1, count, at)[0]!;
   });
   return { nodeIds: [...new Set([...brokerIds, ...voterIds])].sort((a, b) => a - b), voterIds, replicas };
 }

@@ -50,7 +50,7 @@ export async function restoreCluster(
   const { clusterId, floors, omittedSettings, partitions, voterIds } = manifest;
   const metadata = metadataOf(manifest);
   const replicas = partitions.map((saved) => targetOf(imageOf(metadata, saved)));
-  const layout = planLayout({ brokerIds: [...metadata.image.brokers.keys()], voterIds, replicas }, options);
+  const layout = planLayout({ brokers: [...metadata.image.brokers.values()], voterIds, replicas }, options);
   const nodes = layout.nodeIds.map((nodeId) => ({
     nodeId,
     path: layout.nodeIds.length === 1 ? to : join(to, String(nodeId)),

@@ -6,11 +6,11 @@ import {
   alterReassignments,
   listReassignments,
   type PartitionResult,
-  placeReplicas,
 } from '../../../client/admin/replicas';
 import type { Cluster } from '../../../client/cluster';
 import { check } from '../../../client/errors';
 import { randomOctets } from '../../../client/random';
+import { placeReplicas } from '../../../metadata/controller/placement';
 import { JavaError, sentenceOf, TerseError, traceText } from '../java/errors';
 import { parseInteger } from '../java/numbers';
 import { exitCodeOf, serverOrControllerOptions, withAdmin } from '../shell/admin';

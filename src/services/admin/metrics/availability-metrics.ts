@@ -5,7 +5,7 @@ import { type Family, type Sample, single } from './exposition';
 /** @param brokers  Those of this process; not empty. */
 export function* availabilityFamilies(brokers: readonly RunningBroker[]): Generator<Family> {
   const { availability, metadata } = brokers[0]!.services;
-  const counts = { 'no-writes': 0, 'one-copy': 0, degraded: 0 };
+  const counts = { 'no-writes': 0, 'one-copy': 0, degraded: 0, 'at-risk': 0 };
   function* samples(): Generator<Sample | null> {
     for (const problem of availability.problems()) {
       // Reported by one broker, so that sums are correct: the leader, else the controller. Without either, by
@@ -22,7 +22,7 @@ export function* availabilityFamilies(brokers: readonly RunningBroker[]): Genera
   }
   yield {
     name: 'pyralog_partition_problem',
-    help: '1 for each partition that rejects writes, has a single copy or has a faulty replica, with the reason',
+    help: '1 for each partition that rejects writes, has a single copy or a faulty replica, or depends on one rack, with the reason',
     type: 'gauge',
     samples: samples(),
   };

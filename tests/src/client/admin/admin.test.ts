@@ -7,7 +7,6 @@ import {
   parseOperation,
 } from '../../../../src/client/admin/acls';
 import { describeFeatures, UpgradeType, updateFeatures } from '../../../../src/client/admin/features';
-import { placeReplicas } from '../../../../src/client/admin/replicas';
 import { describeTokens } from '../../../../src/client/admin/tokens';
 import { createTopics } from '../../../../src/client/admin/topics';
 import { describeProducers, hangingAmong, writeAbortMarker } from '../../../../src/client/admin/transactions';
@@ -72,17 +71,6 @@ test('a dry run of a feature update changes no level', async () => {
 
 test('a token request on an unauthenticated connection is an error', async () => {
   await expect(describeTokens(admin.cluster, [])).rejects.toThrow(/\(DELEGATION_TOKEN_\w+\)/);
-});
-
-test('proposed replicas span the racks, and leaders and replicas are spread evenly', () => {
-  const brokers = ['a', 'a', 'b', 'b', 'c', 'c'].map((rack, id) => ({ id, rack }));
-  const placed = placeReplicas(brokers, 12, 3, 5);
-  for (const replicas of placed)
-    expect(replicas.map((id) => brokers[id]!.rack).sort()).toEqual(['a', 'b', 'c']);
-  for (const { id } of brokers) {
-    expect(placed.filter(([leader]) => leader === id)).toHaveLength(2);
-    expect(placed.filter((replicas) => replicas.includes(id))).toHaveLength(6);
-  }
 });
 
 describe('load tests', () => {

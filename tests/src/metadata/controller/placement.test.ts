@@ -17,14 +17,26 @@ test('leaders take turns, and followers shift with each round', () => {
   ]);
 });
 
-test('replicas of a partition are in different racks', () => {
-  const cluster = brokers('a', 'a', 'b', 'b', 'c', 'c');
-  const rackOf = (id: number) => cluster[id - 1]!.rack;
-  for (let start = 0; start < 6; start++) {
-    for (const replicas of placeReplicas(cluster, 6, 3, start)) {
-      expect(new Set(replicas.map(rackOf)).size).toBe(3);
+test.each(['aabbcc', 'aaaaabc', 'aaabbccd'])(
+  'the brokers of each of the racks %s get equal shares',
+  (names) => {
+    const cluster = brokers(...names);
+    const count = 30 * cluster.length;
+    const ofOneTopic = placeReplicas(cluster, count, 3, 5);
+    const ofManyTopics = ofOneTopic.flatMap((_, start) => placeReplicas(cluster, 1, 3, start));
+    for (const placed of [ofOneTopic, ofManyTopics]) {
+      const shareOf = (id: number) => placed.filter((replicas) => replicas.includes(id)).length;
+      for (const { id, rack } of cluster) {
+        expect(placed.filter(([leader]) => leader === id)).toHaveLength(30);
+        expect(Math.abs(shareOf(id) - shareOf(names.indexOf(rack!) + 1))).toBeLessThanOrEqual(1);
+      }
     }
-  }
+  },
+);
+
+test('racks that are down get replicas, but no majority', () => {
+  const cluster = brokers('a', 'a', 'a', 'b', 'c').map((one) => ({ ...one, isFenced: one.rack !== 'a' }));
+  expect(placeReplicas(cluster, 2, 3, 0).join(' ')).toBe('1,4,2 2,5,1');
 });
 
 test('any number of brokers, partitions and replicas: distinct brokers, leaders spread evenly', () => {

@@ -1,7 +1,8 @@
 import { type LayoutOptions, planLayout } from '../../../../src/migration/backup/layout';
 
 // Node 9 is only a controller, and broker 7 has been removed.
-const saved = { brokerIds: [1, 2, 3], voterIds: [9], replicas: [[3, 2, 1], [1], [7, 1]] };
+const brokers = [1, 2, 3].map((id) => ({ id, rack: null }));
+const saved = { brokers, voterIds: [9], replicas: [[3, 2, 1], [1], [7, 1]] };
 
 test.each<[LayoutOptions, string]>([
   [{}, 'nodes 1,2,3,9, voters 9: 3,2,1 1 3,1'],
@@ -9,6 +10,7 @@ test.each<[LayoutOptions, string]>([
   [{ brokerIds: [1, 2] }, 'nodes 1,2, voters 1,2: 1,2 2 1,2'],
   [{ brokerIds: [1, 2, 4] }, 'nodes 1,2,4, voters 1,2,4: 1,2,4 2 4,1'],
   [{ brokerIds: [1, 2, 3, 4] }, 'nodes 1,2,3,4, voters 1,2,3: 1,2,3 2 3,4'],
+  [{ brokerIds: [1, 2, 3, 4], racks: [...'abbc'] }, 'nodes 1,2,3,4, voters 1,2,3: 1,2,4 2 4,2'],
   [{ voterIds: [0], replicationFactor: 3 }, 'nodes 0,1,2,3, voters 0: 3,2,1 2,3,1 3,1,2'],
 ])('the layout for %j', (options, expected) => {
   const { nodeIds, replicas, voterIds } = planLayout(saved, options);
@@ -17,4 +19,8 @@ test.each<[LayoutOptions, string]>([
 
 test('more replicas than brokers are refused', () => {
   expect(() => planLayout(saved, { replicationFactor: 4 })).toThrow('4 replicas do not fit on 3 brokers');
+});
+
+test('too few racks are refused', () => {
+  expect(() => planLayout(saved, { racks: ['a'] })).toThrow('one rack for each of the brokers 1, 2, 3');
 });

@@ -1,0 +1,32 @@
+import { MovingCluster } from '../../../support/moving-cluster';
+
+test('replicas that depend on one rack are reported, until rebalancing has spread them', async () => {
+  const cluster = await MovingCluster.with(
+    [
+      [1, 2, 3],
+      [2, 3, 4],
+    ],
+    {
+      nodeIds: [1, 2, 3, 4],
+      config: { 'cluster.balance.interval.ms': '200' },
+      configOf: (nodeId) => ({ 'broker.rack': 'aabc'[nodeId - 1]! }),
+    },
+  );
+  const problems = () => [...cluster.broker(1).services.availability.problems()].filter(Boolean);
+  expect(problems()).toMatchObject([
+    {
+      partition: 0,
+      effect: 'at-risk',
+      reason: 'shared-rack',
+      message: expect.stringContaining('rack a has 2 of 3'),
+    },
+  ]);
+  await cluster.pass(1_000);
+  const warnings = cluster.running.flatMap(({ lines }) =>
+    lines.filter((line) => line.includes('loss of a rack')),
+  );
+  expect(warnings).toHaveLength(2);
+  await cluster.set('brokers', { 'cluster.balance': 'true' });
+  await cluster.eventually(() => problems().length === 0);
+  expect(cluster.partition.replicas).toEqual([1, 4, 3]);
+});
