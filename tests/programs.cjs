@@ -112,6 +112,7 @@ const COMMANDS = {
     },
     shares: { file: 'tests/sim/shares-sim.ts', about: 'the same with share groups' },
     pressure: { file: 'tests/sim/pressure-sim.ts', about: 'the same while memory is short' },
+    stops: { file: 'tests/sim/stops-sim.ts', about: 'stops that `cluster can-stop` allows, beside faults' },
     liveness: {
       file: 'tests/sim/liveness-sim.ts',
       about: 'progress while a minority has lasting faults',

@@ -8,7 +8,7 @@ import { diagnose, type PartitionProblem } from '../metadata/availability';
 import { undrained } from '../metadata/controller/placement';
 import { Racks } from '../metadata/racks';
 import { originOf } from '../metadata/transitions';
-import type { Metadata } from '../metadata/types';
+import type { Metadata, TopicImage } from '../metadata/types';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
 import type { ReplicaFault } from '../partition/types';
 import { cannotWrite, type FitnessView } from '../telemetry/unfit-reasons';
@@ -33,7 +33,7 @@ const faultsCall = peerCall({
 /** A health check or a scrape does not wait longer for a broker that hangs. */
 const REQUEST_TIMEOUT_MS = 500;
 
-const keyOf = (topicId: string, index: number): string => `${topicId}/${index}`;
+export const keyOf = (topicId: string, index: number): string => `${topicId}/${index}`;
 
 export class Availability {
   readonly #options: AvailabilityOptions;
@@ -70,9 +70,9 @@ export class Availability {
     const metadata = this.#options.metadata();
     const { brokers, topicsByName } = metadata.image;
     const racks = new Racks(undrained(brokers, config));
-    const inherited = config.int('min.insync.replicas');
-    for (const { configs, id, name, partitions } of topicsByName.values()) {
-      const own = configs.get('min.insync.replicas');
+    for (const topic of topicsByName.values()) {
+      const { id, name, partitions } = topic;
+      const minInSyncCount = this.minInSyncCountOf(topic);
       for (const partition of partitions) {
         const { index, transition } = partition;
         const { inSyncReplicas, leaderId } = metadata.leadership(id, index);
@@ -80,9 +80,9 @@ export class Availability {
           replicas: originOf(partition),
           leaderId,
           inSyncReplicas,
-          minInSyncCount: own === undefined ? inherited : integerValue(own),
+          minInSyncCount,
           permitHolder: transition?.permit?.nodeId ?? -1,
-          faultOf: (nodeId: number) => this.#faultOf(nodeId, id, index),
+          faultOf: (nodeId: number) => this.faultOf(nodeId, id, index),
         };
         const diagnosis = diagnose(state, brokers.size, racks);
         yield diagnosis && { topic: name, partition: index, leaderId, ...diagnosis };
@@ -90,7 +90,12 @@ export class Availability {
     }
   }
 
-  #faultOf(nodeId: number, topicId: string, index: number): ReplicaFault | 'down' | null {
+  minInSyncCountOf({ configs }: TopicImage): number {
+    const own = configs.get('min.insync.replicas');
+    return own === undefined ? this.#options.config.int('min.insync.replicas') : integerValue(own);
+  }
+
+  faultOf(nodeId: number, topicId: string, index: number): ReplicaFault | 'down' | null {
     const { config, fitness, peers, registry } = this.#options;
     const reason = fitness.reasonOf(nodeId);
     if (reason === 'disk-stalled') return reason;

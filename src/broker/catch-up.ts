@@ -1,6 +1,6 @@
 /**
- * Detects when the replicas of this broker have caught up after its start, so that the next broker of a
- * rolling restart may stop. The result never reverts: otherwise one broker that lags could make all of them
+ * Detects when the replicas of this broker have caught up after its start, for the readiness probe `/syncz`.
+ * The result never reverts: otherwise one broker that lags could make all of them
  * unready.
  */
 import { sameReplica } from '../../raft';
@@ -97,8 +97,10 @@ export class CatchUp {
     if (replica === undefined) return false;
     if (replica.isReady) return true;
     const { inSyncReplicas, leaderId } = metadata.leadership(topicId, index);
-    if (leaderId < 0 || !inSyncReplicas.includes(config.nodeId) || replica.fault !== null) return false;
-    // A new leader counts every connected replica as in sync at first, so the offsets are compared too.
+    if (leaderId < 0 || !inSyncReplicas.includes(config.nodeId)) return false;
+    // A full disk still serves reads and deletions, and whether clients should avoid it is a matter of fitness.
+    if (replica.fault !== null && replica.fault !== 'disk-full') return false;
+    // A leader of release 0.3.0 or earlier counts every connected replica as in sync at first, so the offsets are compared too.
     return targetOffset >= 0 && replica.highWatermark >= targetOffset;
   }
 

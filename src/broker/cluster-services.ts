@@ -406,7 +406,7 @@ export class ClusterServices {
 
   /** null if others need not be told anything. */
   #noticeOf(partition: Partition): LeaderNotice | null {
-    const { topicId, index, leaderId, leaderEpoch, inSyncReplicas } = partition;
+    const { topicId, index, leaderId, leaderEpoch, reportedInSync: inSyncReplicas } = partition;
     if (partition.isLeader) {
       return partition.isReady ? { topicId, index, leaderId, leaderEpoch, inSyncReplicas } : null;
     }

@@ -320,5 +320,6 @@ export class HostedTopics {
 const assignmentOf = (partition: PartitionImage): Assignment => ({
   replicas: hostsOf(partition),
   replicationFactor: Math.min(originOf(partition).length, targetOf(partition).length),
+  adding: partition.transition?.adding,
   floor: partition.transition?.floor ?? null,
 });

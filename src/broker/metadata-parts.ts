@@ -72,7 +72,7 @@ export class MetadataParts {
   /** null: a single broker. */
   readonly clusterServices: ClusterServices | null = null;
   readonly #options: MetadataPartsOptions;
-  readonly #leaders = new LeaderTable();
+  readonly leaders = new LeaderTable();
   readonly #topics: HostedTopics;
   /** This broker's replica of the metadata log. */
   readonly #replica: PartitionReplica;
@@ -87,7 +87,7 @@ export class MetadataParts {
   constructor(options: MetadataPartsOptions) {
     const { clusterParts, config, coordinators, host, levels, registry, replicasPerTurn, services, voters } =
       options;
-    const leaders = this.#leaders;
+    const leaders = this.leaders;
     this.#options = options;
     this.machine = new MetadataMachine(options.clusterId, (_image, delta) => this.#onImage(delta));
     this.strays = new StrayLogs({
@@ -216,7 +216,7 @@ export class MetadataParts {
       host,
       config,
       registry,
-      leaders: this.#leaders,
+      leaders: this.leaders,
       metadata: () => this.metadata,
       fitness,
       onControllerSettings: () => {
@@ -247,7 +247,7 @@ export class MetadataParts {
       memory: services.memory,
       runtime: this.#runtime,
       partitions: registry,
-      leaders: this.#leaders,
+      leaders: this.leaders,
       peers: clusterServices?.link ?? null,
       controllerId: () => replica.leaderId,
       confirmLeadership: (done) => replica.membership.confirmLeadership(done),

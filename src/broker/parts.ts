@@ -53,6 +53,7 @@ import { endHere, type RemoteHighWatermarks } from './remote-high-watermarks';
 import { replicaFitness } from './replica-fitness';
 import { lazySchemaChecker } from './schema-checker';
 import { ServedPartitions } from './served-partitions';
+import { StopCheck } from './stop-check';
 import { TokenSweep } from './token-sweep';
 import { Upkeep } from './upkeep';
 import { replicaVerifier } from './verification';
@@ -310,6 +311,8 @@ export class BrokerParts {
       producerMemory,
       schemaChecker: lazySchemaChecker(() => this.services, loadSchemaChecker),
       replicaLagMsMax: config.int('replica.lag.time.max.ms'),
+      announcedInSync: ({ partition, topicId }) =>
+        this.#metadataParts?.leaders.get(topicId, partition)?.inSyncReplicas,
       mayDeferCommits: !config.value('replica.selector.class'),
       onLeadershipChanged: (partition) => {
         this.#coordinators.shares.onLeadershipChanged(partition);
@@ -378,6 +381,8 @@ export class BrokerParts {
     const { brokers, groups, shareStates, shares, transactions } = this.#coordinators;
     const metadata = (): BrokerMetadata => this.services.metadata;
     const peers = cluster?.links ?? null;
+    const ofReplicas = { fitness: this.#fitness, config, peers, registry: this.#registry, metadata };
+    const availability = new Availability(ofReplicas);
     return {
       nodeId: config.nodeId,
       config,
@@ -410,13 +415,8 @@ export class BrokerParts {
       // Set when the metadata log opens. With a getter, V8 would look up every service in a hash table.
       metadata: null!,
       partitions: cluster === null ? this.#registry : new ServedPartitions(this.#registry, metadata),
-      availability: new Availability({
-        fitness: this.#fitness,
-        config,
-        peers,
-        registry: this.#registry,
-        metadata,
-      }),
+      availability,
+      stopCheck: new StopCheck({ ...ofReplicas, availability, clock: host.monotonic }),
       groups,
       transactions,
       shareStates,

@@ -15,6 +15,10 @@ export function replicaFitness(
   const overrunSizeBytes = Math.max(OVERRUN_SIZE_BYTES_MIN, 3 * queuedRequestSizeBytesMax);
   return {
     isFit: (nodeId) => fitness.reasonOf(nodeId) === null,
+    hasBrokenDisk: (nodeId) => {
+      const reason = fitness.reasonOf(nodeId);
+      return reason === 'disk-failed' || reason === 'disk-stalled';
+    },
     isMajorityFull: (nodeIds) => {
       let fullCount = 0;
       for (const nodeId of nodeIds) if (fitness.reasonOf(nodeId) === 'disk-full') fullCount++;

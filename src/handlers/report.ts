@@ -50,6 +50,7 @@ const reporters: Reporters = {
   memory: (_query, context) => (seesCluster(context) ? context.broker.memory.report() : null),
   disk: (_query, context) => (seesCluster(context) ? context.broker.diskReport() : null),
   unfit: (_query, context) => (seesCluster(context) ? reportUnfit(context) : []),
+  'stop-check': ({ node }, context) => (seesCluster(context) ? reportStopCheck(Number(node), context) : null),
   strays: (_query, context) => (seesCluster(context) ? reportStrays(context) : []),
   partitions: reportPartitions,
   groups: reportGroups,
@@ -175,6 +176,19 @@ function reportUnfit({ broker }: RequestContext): Reports['unfit']['report'] {
     const reason = broker.fitness.reasonOf(id);
     return reason === null ? [] : { id, reason, message: unfitMessage(id, reason) };
   });
+}
+
+function reportStopCheck(
+  nodeId: number,
+  { broker }: RequestContext,
+): Promise<Reports['stop-check']['report']> {
+  const nodeIds = [...broker.metadata.image.nodes.keys()].sort((left, right) => left - right);
+  return delayed((respond) =>
+    broker.stopCheck.check(
+      nodeId,
+      respond((obstacles) => ({ nodeIds, obstacles })),
+    ),
+  );
 }
 
 function reportStrays({ broker, permissions }: RequestContext): Reports['strays']['report'] {

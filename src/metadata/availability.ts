@@ -36,7 +36,7 @@ export interface PartitionProblem extends Diagnosis {
   readonly partition: number;
 }
 
-const faultTexts: Readonly<Record<ReplicaFault | 'down', string>> = {
+export const faultTexts: Readonly<Record<ReplicaFault | 'down', string>> = {
   down: 'is down',
   'disk-full': unfitTexts['disk-full'],
   'disk-failed': unfitTexts['disk-failed'],

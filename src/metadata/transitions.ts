@@ -15,6 +15,13 @@ export const AS_CREATED: Transition = {
 export const without = (nodeIds: readonly number[], others: readonly number[]): readonly number[] =>
   others.length === 0 ? nodeIds : nodeIds.filter((id) => !others.includes(id));
 
+/** Sorts node ids as in `replicas`, with any others last. Allocates nothing if they are all of the replicas. */
+export function inOrderOf(replicas: readonly number[], nodeIds: readonly number[]): readonly number[] {
+  if (nodeIds.length <= 1) return nodeIds;
+  if (nodeIds.length === replicas.length && nodeIds.every((id) => replicas.includes(id))) return replicas;
+  return [...replicas.filter((id) => nodeIds.includes(id)), ...without(nodeIds, replicas)];
+}
+
 /** The replicas before the move. */
 export const originOf = ({ replicas, transition = AS_CREATED }: PartitionImage): readonly number[] =>
   without(replicas, transition.adding);

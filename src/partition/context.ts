@@ -34,6 +34,8 @@ export interface Assignment {
   readonly replicas: readonly number[];
   /** The number of replicas, excluding those that a reassignment adds temporarily. */
   readonly replicationFactor: number;
+  /** The nodes that a reassignment is adding. */
+  readonly adding?: readonly number[] | undefined;
   /** See `Node.setFloor`. */
   readonly floor: LogPosition | null;
 }
@@ -54,6 +56,8 @@ export interface ReplicaContext {
   readonly memberships: SharedMemberships;
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMsMax: number;
+  /** The in-sync replicas that a leader of the partition has announced last, if this process has heard of any. */
+  readonly announcedInSync?: ((key: LogKey) => readonly number[] | undefined) | undefined;
   /** See `Node.deferCommit`. False if consumers are sent to followers (KIP-392), which need each commit at once. */
   readonly mayDeferCommits: boolean;
 }
@@ -61,6 +65,8 @@ export interface ReplicaContext {
 /** The fitness of brokers, as replicas use it. */
 export interface ReplicaFitness {
   isFit(nodeId: number): boolean;
+  /** Its disk has failed or stalled. A full disk is not broken: it still stores the entries that free space. */
+  hasBrokenDisk(nodeId: number): boolean;
   /**
    * Most of these nodes have a full disk. A batch that they do not store would block the entry that frees their space.
    * So their leader rejects new batches, and they use their reserve for those that it has accepted already.

@@ -219,7 +219,10 @@ export interface Partition {
   readonly sizeBytes: number;
   /** Node ids. */
   readonly replicas: readonly number[];
+  /** Only voters. */
   readonly inSyncReplicas: readonly number[];
+  /** The in-sync replicas as clients see them: also those that a reassignment has added, and that do not vote yet. */
+  readonly reportedInSync: readonly number[];
   /** The fetch handler counts `bytesOut` when it responds; the partition counts the rest. */
   readonly traffic: PartitionTraffic;
 

@@ -21,6 +21,8 @@ export interface Reports {
   disk: { query: object; report: DiskReport | null };
   /** The nodes that the broker knows to be unfit. Empty without Describe on the cluster. */
   unfit: { query: object; report: { id: number; reason: UnfitReason; message: string }[] };
+  /** Concerns the whole cluster. `nodeIds` are all its nodes. null without Describe on the cluster. */
+  'stop-check': { query: { node: string }; report: { nodeIds: number[]; obstacles: StopObstacle[] } | null };
   /** The logs that the broker has set aside. Empty without Describe on the cluster. */
   strays: { query: object; report: StrayReport[] };
   /** The partitions that the broker leads. */
@@ -63,6 +65,15 @@ export interface DiskReport {
   readonly message: string;
   /** What ends the problem. `wait`: a stall or a shortage, which may pass. */
   readonly remedy: 'restart' | 'space' | 'wait';
+}
+
+/** A partition that would take no writes if a node stopped. */
+export interface StopObstacle {
+  readonly topic: string;
+  readonly partition: number;
+  readonly message: string;
+  /** It needs the node even while all its replicas are healthy. */
+  readonly isUnavoidable: boolean;
 }
 
 export interface StrayReport {

@@ -35,6 +35,7 @@ export type Rule =
   | 'removed entries stay removed'
   | 'rights are asked first'
   | 'secrets stay secret'
+  | 'signals can be trusted'
   | 'stored bytes stay as they are'
   | 'synced before acknowledged'
   | 'terms never go back'

@@ -40,8 +40,8 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: 'a leader without enough copies takes batches',
     rule: 'synced before acknowledged',
     file: 'src/partition/replica/append.ts',
-    find: 'const hasCopies = acks !== -1 || membership.inSyncReplicas.length >= this.copiesMin;',
-    replace: 'const hasCopies = acks !== -1 || membership.inSyncReplicas.length > 0;',
+    find: 'const hasCopies = acks !== -1 || membership.copyCount >= this.copiesMin;',
+    replace: 'const hasCopies = acks !== -1 || membership.copyCount > 0;',
     simulation: clients,
   },
   {

@@ -4,6 +4,7 @@ import { upgradeFeatures } from '../../client/admin/membership';
 import { backupCommand, restoreCommand, runBackup, runRestore } from './backup';
 import { backupsCommand } from './backups';
 import { abandon, abandonCommand } from './cluster-abandon';
+import { canStop, canStopOptions } from './cluster-can-stop';
 import { add, balance, drain, remove } from './cluster-changes';
 import { status } from './cluster-status';
 import { verify, verifyCommand } from './cluster-verify';
@@ -25,6 +26,12 @@ export function clusterCommand(command: Argv): Argv {
       'Show nodes, their replicas, and reassignments in progress',
       withSessionOptions,
       (argv) => inSession(argv, status),
+    )
+    .command(
+      'can-stop <node>',
+      'Check that every partition stays writable if a node stops now',
+      (own) => ofNode(own).options(canStopOptions),
+      (argv) => inSession(argv, (session) => canStop(session, argv)),
     )
     .command('verify [topics..]', 'Compare the contents of all replicas by checksum', verifyCommand, (argv) =>
       inSession(argv, (session) => verify(session, argv.topics ?? [])),

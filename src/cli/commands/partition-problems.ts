@@ -41,17 +41,17 @@ const effectTexts = {
   'at-risk': 'at risk',
 } as const;
 
+type Listed = Omit<PartitionProblem, 'reason'>;
 type Row = readonly [topic: string, partitions: string, effect: string, message: string];
 
 /** One row for all partitions of a topic that have the same problem; the worst come first. */
-export function problemRows(problems: readonly PartitionProblem[]): readonly Row[] {
-  const groups = new Map<string, PartitionProblem[]>();
+export function problemRows(problems: readonly Listed[]): readonly Row[] {
+  const groups = new Map<string, Listed[]>();
   for (const problem of problems) {
     const key = `${problem.topic} ${problem.message}`;
     if (groups.get(key)?.push(problem) === undefined) groups.set(key, [problem]);
   }
-  const rank = ([first]: readonly PartitionProblem[]): number =>
-    Object.keys(effectTexts).indexOf(first!.effect);
+  const rank = ([first]: readonly Listed[]): number => Object.keys(effectTexts).indexOf(first!.effect);
   return [...groups.values()]
     .sort((left, right) => rank(left) - rank(right))
     .map((group) => {

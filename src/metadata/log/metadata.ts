@@ -51,7 +51,7 @@ import type { LeaderTable } from '../leaders';
 import { encodeMetadataRecord } from '../records';
 import { newTopicId } from '../topic-id';
 import { METADATA_TOPIC_ID } from '../topic-names';
-import { hostsOf, originOf } from '../transitions';
+import { hostsOf, inOrderOf, originOf } from '../transitions';
 import type {
   AlteredCredentials,
   AlteredTokens,
@@ -209,9 +209,11 @@ export class BrokerMetadata implements Metadata {
     const offlineReplicas = replicas.some(isOffline) ? replicas.filter(isOffline) : NO_REPLICAS;
     const leadership = this.#leadership(topicId, partitionIndex, offlineReplicas);
     const permit = partition?.transition?.permit;
-    return permit?.nodeId === leadership.leaderId
-      ? { ...leadership, inSyncReplicas: [permit.nodeId] }
-      : leadership;
+    const inSyncReplicas =
+      permit?.nodeId === leadership.leaderId
+        ? [permit.nodeId]
+        : inOrderOf(replicas, leadership.inSyncReplicas);
+    return inSyncReplicas === leadership.inSyncReplicas ? leadership : { ...leadership, inSyncReplicas };
   }
 
   #leadership(topicId: string, partitionIndex: number, offlineReplicas: readonly number[]): LeadershipImage {
@@ -222,7 +224,7 @@ export class BrokerMetadata implements Metadata {
     if (isNewest && partition.leaderId >= 0) {
       const { leaderId, leaderEpoch } = partition;
       // Until the new leader has announced itself, the previous leader's in-sync replicas are the best guess.
-      const known = leaderId === nodeId ? partition.inSyncReplicas : (told?.inSyncReplicas ?? NO_REPLICAS);
+      const known = leaderId === nodeId ? partition.reportedInSync : (told?.inSyncReplicas ?? NO_REPLICAS);
       const inSyncReplicas = known.includes(leaderId) ? known : [...known, leaderId];
       return { leaderId, leaderEpoch, inSyncReplicas, offlineReplicas };
     }

@@ -11,6 +11,7 @@ import {
   fullPace,
   noPeers,
   type Pace,
+  type ReplicaContext,
   type ReplicaFitness,
   replicaPeersOf,
 } from '../context';
@@ -58,6 +59,7 @@ export interface RegistryOptions {
   readonly fitness?: ReplicaFitness;
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMsMax?: number;
+  readonly announcedInSync?: ReplicaContext['announcedInSync'];
   /** See `ReplicaContext`. Defaults to false. */
   readonly mayDeferCommits?: boolean;
   /** Limit on replicas per event loop turn. By default each kind of work has its own limit. */
@@ -165,6 +167,7 @@ export class PartitionRegistry implements Partitions {
         options.historyKeeper?.onReplaced(replica);
       },
       replicaLagMsMax: options.replicaLagMsMax ?? 30_000,
+      announcedInSync: options.announcedInSync,
       mayDeferCommits: options.mayDeferCommits ?? false,
       raftConfig: options.raftConfig ?? defaultRaftConfig,
       memberships: new SharedMemberships(),

@@ -42,6 +42,7 @@ export class RemotePartition implements Partition {
   readonly highWatermark = -1;
   readonly lastStableOffset = -1;
   readonly sizeBytes = 0;
+  readonly reportedInSync: readonly number[];
   readonly caughtUpReplicas: readonly number[] = [];
   readonly traffic = new PartitionTraffic();
 
@@ -53,6 +54,7 @@ export class RemotePartition implements Partition {
     this.leaderId = topicPartition.leaderId;
     this.leaderEpoch = topicPartition.leaderEpoch;
     this.inSyncReplicas = topicPartition.inSyncReplicas;
+    this.reportedInSync = topicPartition.inSyncReplicas;
   }
 
   append(_request: AppendRequest, listener: AppendListener): void {

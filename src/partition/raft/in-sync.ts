@@ -1,9 +1,9 @@
 /** The leader's view of its followers' logs, and the appends that it may acknowledge as a result. */
 import { ErrorCode } from '../../../protocol';
 import { NOTHING } from '../../base/lists';
-import type { MonotonicClock } from '../../host/host';
-import type { RaftNode } from '../context';
+import type { RaftNode, ReplicaContext } from '../context';
 import type { Acks } from '../log/acks';
+import type { PartitionLog } from '../log/partition-log';
 import type { ReplicaInfo } from '../types';
 
 type Progress = RaftNode['state']['progress'][number];
@@ -16,65 +16,97 @@ interface Lag {
 }
 
 /**
- * The in-sync replicas as a leader sees them: itself, and the connected voters that keep up. A voter that is
- * behind has `lagMsMax` to reach the index that was committed when it fell behind. If it does not, it is out
- * of sync until it has everything that is committed.
+ * The in-sync replicas as a leader sees them: itself, and the connected replicas that keep up. A replica enters the set
+ * when it has everything that is committed. Once it is behind, it has `replica.lag.time.max.ms` to reach the index that
+ * was committed then, or no time at all if its disk is broken. A new leader continues with its predecessor's set.
  */
 export class InSyncReplicas {
   #nodeIds: readonly number[] = NOTHING;
-  readonly #lagMsMax: number;
-  readonly #clock: Pick<MonotonicClock, 'nowMs'>;
+  #voterIds: readonly number[] = NOTHING;
+  readonly #context: ReplicaContext;
   #term = 0;
   #lags: readonly Lag[] = NOTHING;
 
-  constructor(lagMsMax: number, clock: Pick<MonotonicClock, 'nowMs'>) {
-    this.#lagMsMax = lagMsMax;
-    this.#clock = clock;
+  constructor(context: ReplicaContext) {
+    this.#context = context;
   }
 
-  /** A new array after each change. */
+  /** Includes the learners that a reassignment is adding. A new array after each change. */
   get nodeIds(): readonly number[] {
     return this.#nodeIds;
   }
 
-  update(leader: RaftNode): void {
-    // A new leader does not know which replicas were in sync: every connected one gets the time to catch up.
-    const { term } = leader.state;
+  /** Those of `nodeIds` that vote, and so can become the leader. */
+  get voterIds(): readonly number[] {
+    return this.#voterIds;
+  }
+
+  /**
+   * The number of copies that a new batch can expect. Before its first commit, a leader may not have heard from any
+   * follower, which is no reason to reject a batch: its acknowledgement waits for the copies.
+   */
+  copyCount(leader: RaftNode): number {
+    if (leader.isTermCommitted) return this.#nodeIds.length;
+    const { progress, self } = leader.state;
+    return progress.filter((one) => one.id.nodeId === self.nodeId || (one.isConnected && votes(one))).length;
+  }
+
+  /** @param adding  See `Assignment`. */
+  update(leader: RaftNode, log: PartitionLog, adding: readonly number[]): void {
+    const { progress: all, self, term } = leader.state;
     const isNew = this.#term !== term;
     if (isNew) this.#lags = NOTHING;
     this.#term = term;
     // A leader without followers is the only replica in sync.
-    if (!isNew && leader.state.progress.length === 1 && this.#nodeIds.length === 1) return;
+    if (!isNew && all.length === 1 && this.#nodeIds.length === 1) return;
+    const before = isNew ? this.#inherited(leader, log) : this.#nodeIds;
     const nodeIds: number[] = [];
-    for (const progress of leader.state.progress) {
+    let learnerIds: readonly number[] = NOTHING;
+    for (const progress of all) {
       const { nodeId } = progress.id;
-      if (this.#isInSync(leader, progress, isNew || this.#nodeIds.includes(nodeId))) nodeIds.push(nodeId);
+      const isVoter = votes(progress);
+      if (nodeId === self.nodeId) nodeIds.push(nodeId);
+      else if (
+        (isVoter || adding.includes(nodeId)) &&
+        this.#keepsUp(leader, progress, before.includes(nodeId))
+      ) {
+        nodeIds.push(nodeId);
+        if (!isVoter) learnerIds = [...learnerIds, nodeId];
+      }
     }
     const isSame =
       nodeIds.length === this.#nodeIds.length && nodeIds.every((id, at) => id === this.#nodeIds[at]);
     // A copy, because an array that grew has reserved memory for more.
     if (!isSame) this.#nodeIds = nodeIds.slice();
+    this.#voterIds =
+      learnerIds.length === 0 ? this.#nodeIds : nodeIds.filter((id) => !learnerIds.includes(id));
   }
 
-  #isInSync(leader: RaftNode, progress: Progress, was: boolean): boolean {
-    const { id, matchIndex } = progress;
-    if (id.nodeId === leader.state.self.nodeId) return true;
-    if (!progress.isConnected || !(progress.isVoter || progress.isOutgoing)) return false;
-    const { commitIndex } = leader;
+  /** Without an announcement, as after a restart of all brokers, only the replicas of an empty partition are known to lack nothing. */
+  #inherited(leader: RaftNode, log: PartitionLog): readonly number[] {
+    const all = leader.state.progress.map(({ id }) => id.nodeId);
+    return this.#context.announcedInSync?.(log.stored.key) ?? (log.endOffset === 0 ? all : NOTHING);
+  }
+
+  #keepsUp(leader: RaftNode, { id, isConnected, lostIndex, matchIndex }: Progress, was: boolean): boolean {
+    if (!isConnected) return false;
+    const { fitness, host, replicaLagMsMax } = this.#context;
+    // The commit index of a new leader may be outdated.
+    const index = Math.max(leader.commitIndex, leader.state.termStartIndex);
     const lag = this.#lags.find(({ nodeId }) => nodeId === id.nodeId);
-    if (matchIndex < commitIndex) {
-      if (!was || matchIndex < progress.lostIndex) return false;
+    if (matchIndex < index) {
+      if (!was || matchIndex < lostIndex || fitness?.hasBrokenDisk(id.nodeId) === true) return false;
       if (lag !== undefined && matchIndex < lag.index)
-        return this.#clock.nowMs() - lag.sinceMs < this.#lagMsMax;
+        return host.monotonic.nowMs() - lag.sinceMs < replicaLagMsMax;
     }
     if (lag !== undefined) this.#lags = this.#lags.filter((each) => each !== lag);
-    if (matchIndex < commitIndex) {
-      const behind = { nodeId: id.nodeId, index: commitIndex, sinceMs: this.#clock.nowMs() };
-      this.#lags = [...this.#lags, behind];
-    }
+    if (matchIndex < index)
+      this.#lags = [...this.#lags, { nodeId: id.nodeId, index, sinceMs: host.monotonic.nowMs() }];
     return true;
   }
 }
+
+const votes = ({ isOutgoing, isVoter }: Progress): boolean => isVoter || isOutgoing;
 
 /** The nodes in `inSyncIds` that have all entries up to `index`. */
 export function caughtUpNodes(

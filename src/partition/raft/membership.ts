@@ -68,6 +68,7 @@ export class RaftMembership implements MemberOwner {
   readonly #bootstrapVoters: readonly ReplicaId[] | null;
   #replicas: readonly number[];
   #replicationFactor: number;
+  #adding: readonly number[] = NOTHING;
   #assignedFloor: LogPosition | null = null;
   /** See `raiseFloor`. */
   #ownFloor: LogPosition | null = null;
@@ -103,7 +104,7 @@ export class RaftMembership implements MemberOwner {
     this.#replicationFactor = replicas.length;
     this.#bootstrapVoters = bootstrapVoters;
     this.#owner = owner;
-    this.#inSync = new InSyncReplicas(context.replicaLagMsMax, context.host.monotonic);
+    this.#inSync = new InSyncReplicas(context);
   }
 
   /** null while the log is being opened, while it is damaged, and after the partition was deleted. */
@@ -187,8 +188,18 @@ export class RaftMembership implements MemberOwner {
 
   /** Node ids. Only a leader knows them. */
   get inSyncReplicas(): readonly number[] {
-    if (this.#member?.node.state.role === 'leader') return this.#inSync.nodeIds;
+    if (this.#member?.node.state.role === 'leader') return this.#inSync.voterIds;
     return this.isLeader ? [this.#context.self.nodeId] : [];
+  }
+
+  /** See `Partition`. */
+  get reportedInSync(): readonly number[] {
+    return this.node?.role === 'leader' ? this.#inSync.nodeIds : this.inSyncReplicas;
+  }
+
+  /** Leaders only. See `InSyncReplicas.copyCount`. */
+  get copyCount(): number {
+    return this.#inSync.copyCount(this.#member!.node);
   }
 
   /** See `Partition`. */
@@ -292,9 +303,10 @@ export class RaftMembership implements MemberOwner {
     this.#damage = null;
   }
 
-  assign({ floor, replicas, replicationFactor }: Assignment): void {
+  assign({ adding = NOTHING, floor, replicas, replicationFactor }: Assignment): void {
     this.#replicas = replicas;
     this.#replicationFactor = replicationFactor;
+    this.#adding = adding;
     this.#assignedFloor = floor;
     this.#hasAssignment = true;
     this.node?.setFloor(this.floor);
@@ -463,7 +475,7 @@ export class RaftMembership implements MemberOwner {
     const { state } = node;
     const isLeader = state.role === 'leader';
     const hadLed = this.#wasLeader;
-    if (isLeader) this.#inSync.update(node);
+    if (isLeader) this.#inSync.update(node, this.#log, this.#adding);
     const isNew = state.term !== this.#seenTerm || isLeader !== hadLed;
     if (isNew) {
       this.#follow();

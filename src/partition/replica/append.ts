@@ -361,7 +361,7 @@ export class Appends {
     if (!isAdmitted || log.isQuarantined) return ErrorCode.KAFKA_STORAGE_ERROR;
     const membership = this.#membership;
     if (membership.node?.state.role !== 'leader') return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-    const hasCopies = acks !== -1 || membership.inSyncReplicas.length >= this.copiesMin;
+    const hasCopies = acks !== -1 || membership.copyCount >= this.copiesMin;
     return hasCopies ? ErrorCode.NONE : ErrorCode.NOT_ENOUGH_REPLICAS;
   }
 

@@ -209,7 +209,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     log.advance(state.log.commitIndex, membership.listener);
     log.tellStored();
     if (state.role === 'leader') {
-      const inSyncCount = leadsAlone ? 1 : membership.inSyncReplicas.length;
+      const inSyncCount = leadsAlone ? 1 : membership.copyCount;
       // Followers can commit without this disk. Producers then wait for it, or their batches would pile up here.
       const isAhead =
         state.log.durableIndex < state.log.commitIndex && this.#context.fitness?.isBacklogged() === true;
@@ -512,6 +512,10 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
 
   get inSyncReplicas(): readonly number[] {
     return this.membership.inSyncReplicas;
+  }
+
+  get reportedInSync(): readonly number[] {
+    return this.membership.reportedInSync;
   }
 
   get caughtUpReplicas(): readonly number[] {

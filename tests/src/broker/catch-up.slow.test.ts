@@ -78,3 +78,34 @@ test.each([
   await untilInSync(cluster, 5);
   expect(cluster.replicaOn(5)!.endOffset).toBe(1);
 });
+
+test.each([
+  ['stopped', 1],
+  ['killed', 1],
+  ['stopped', 0],
+])(
+  'equal replicas catch up when all disks are full and the brokers were %s (share of space kept: %d)',
+  async (how, share) => {
+    const nodeIds = [1, 2, 3];
+    const cluster = await MovingCluster.with([nodeIds, [2, 3, 1]], { nodeIds });
+    await cluster.write('a');
+    await cluster.pass(500);
+    for (const { machine } of cluster.running)
+      machine.disk.faults.spaceSizeBytes = share * machine.disk.usedSizeBytes();
+    for (let count = 0; count < 3; count++) await cluster.write('x'.repeat(200_000));
+    await cluster.pass(2_000);
+    for (const nodeId of nodeIds) {
+      if (how === 'killed') cluster.crash(nodeId, 'process');
+      else await cluster.stop(nodeId).catch(() => cluster.crash(nodeId, 'process'));
+    }
+    await cluster.start();
+    await cluster.pass(2_000);
+    for (const nodeId of nodeIds) {
+      expect(cluster.broker(nodeId).services.fitness).toMatchObject({
+        reason: 'disk-full',
+        shouldBeAvoided: false,
+      });
+      await untilInSync(cluster, nodeId);
+    }
+  },
+);
