@@ -62,8 +62,6 @@ export class RegistrationError extends Error {
 
 /** A controller that rejects a registration would also reject an immediate retry. */
 const REGISTRATION_PAUSE_MS = 1_000;
-const NO_CONTROLLER_ADVICE =
-  ' A controller needs a majority of the voters. If most of them have lost their disks, stop the other nodes (with the Helm chart: maintenance=true) and run pyralog cluster recover.';
 
 export class MetadataParts {
   readonly machine: MetadataMachine;
@@ -295,13 +293,22 @@ export class MetadataParts {
             reject(new RegistrationError(`This broker cannot be registered in the metadata log: ${why}`));
           } else {
             logger.warn(
-              `Waiting for the controller, which has not registered this broker: ${refused.message}${this.metadata.controllerId < 0 ? NO_CONTROLLER_ADVICE : ''}`,
+              `Waiting for the controller, which has not registered this broker: ${refused.message}${this.metadata.controllerId < 0 ? ` ${this.#adviceWithoutController()}` : ''}`,
             );
             this.#registrationPause = host.monotonic.after(REGISTRATION_PAUSE_MS, attempt);
           }
         });
       attempt();
     });
+  }
+
+  /** A recovery can lose records, so it is suggested only when missing links cannot be the cause. */
+  #adviceWithoutController(): string {
+    const { config, fitness } = this.#options;
+    const unlinked = this.metadata.voterIds.filter((id) => !fitness.reaches(config.nodeId, id));
+    return unlinked.length > 0
+      ? `This node has no link with these voters: ${unlinked.join(', ')}. Start them. If they are running, look for rejected logins and certificates in their logs and in this one.`
+      : 'A controller needs a majority of the voters. If most of them have lost their disks, stop the other nodes (with the Helm chart: maintenance=true) and run pyralog cluster recover.';
   }
 
   #onImage(delta: ImageDelta): void {

@@ -206,6 +206,8 @@ export class BrokerParts {
    * @param closeClients  Closes the connections that those listeners have accepted.
    */
   async start(listeners: readonly BoundListener[], closeClients: () => void): Promise<void> {
+    // First, because an expired certificate keeps a broker from joining.
+    this.#options.security.warnings.start();
     const founding = await (this.#clusterParts?.join(listeners) ?? this.#foundingAlone());
     if (this.#isClosed) return;
     await this.#openMetadata(founding);

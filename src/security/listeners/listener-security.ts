@@ -8,6 +8,7 @@ import { type LinkLogins, linkLogins, withOwnUsers } from '../sasl/link-login';
 import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/mechanisms';
 import { ScramDecoys, type ScramUsers } from '../sasl/scram-decoys';
 import { hasTls, TlsListeners } from '../tls/tls-listeners';
+import { CredentialWarnings } from './credential-warnings';
 import { SaslSession, type SaslSessionOptions } from './sasl-session';
 import { brokersOnly, CertificateSession, type ClientSession, openSession } from './session';
 
@@ -19,6 +20,7 @@ export type OpenSession = (stream: Stream) => ClientSession;
 export class ListenerSecurity {
   readonly tls: TlsListeners;
   readonly logins: LinkLogins;
+  readonly warnings: CredentialWarnings;
   readonly #decoys: ScramDecoys;
   readonly #options: ListenerSecurityOptions;
   /** By `keyOf`. */
@@ -33,6 +35,7 @@ export class ListenerSecurity {
     this.#decoys = new ScramDecoys(host.random, options.scramUsers);
     this.logins = linkLogins(options);
     this.tls = new TlsListeners({ config, files: host.files, checkTls: host.network?.checkTls, logger });
+    this.warnings = new CredentialWarnings(options, this.tls, this.logins);
     const peerListener = config.cluster?.peerListener ?? null;
     try {
       for (const listener of [...config.listeners, ...(peerListener === null ? [] : [peerListener])])
@@ -66,6 +69,7 @@ export class ListenerSecurity {
   }
 
   close(): void {
+    this.warnings.close();
     this.tls.close();
     for (const mechanisms of this.#mechanisms.values()) mechanisms.close();
   }

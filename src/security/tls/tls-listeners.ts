@@ -12,6 +12,7 @@ import { unsupportedSecuritySettings } from '../../config/security-settings';
 import type { Host, Listener, Network, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
 import { alteredFingerprint, filesFor, loggedMessage, mayQuoteVariable } from './altered-values';
+import { type CertificateExpiry, expiriesOf } from './expiry';
 import type { PrincipalRules } from './principal-rules';
 import {
   checkAlteredKey,
@@ -107,6 +108,12 @@ export class TlsListeners {
     return found;
   }
 
+  /** By listener name. */
+  get expiries(): ReadonlyMap<string, readonly CertificateExpiry[]> {
+    // Later entries win, and those of the listeners themselves are always up to date.
+    return new Map([...this.#all()].reverse().map((tls) => [tls.listenerName, tls.expiries]));
+  }
+
   get isUsed(): boolean {
     return this.#all().length > 0;
   }
@@ -172,6 +179,7 @@ export class WatchedTls {
   #applied: string | null;
   /** By path: the function that stops watching it. */
   readonly #watched = new Map<string, () => void>();
+  #expiries: readonly CertificateExpiry[] | null = null;
   /** null until `watch`. */
   #replace: ((settings: TlsSettings) => void) | null = null;
 
@@ -182,6 +190,15 @@ export class WatchedTls {
     [this.settings, this.rules] = this.#read(options.config);
     this.alteredFingerprint = alteredFingerprint(options.config, listener.name);
     this.#applied = this.alteredFingerprint;
+  }
+
+  get listenerName(): string {
+    return this.#listener.name;
+  }
+
+  get expiries(): readonly CertificateExpiry[] {
+    this.#expiries ??= expiriesOf(this.settings);
+    return this.#expiries;
   }
 
   /** @param replace  Throws if the new settings do not fit together. */
@@ -242,6 +259,7 @@ export class WatchedTls {
     if (JSON.stringify(settings) === JSON.stringify(this.settings)) return false;
     this.#replace?.(settings);
     this.settings = settings;
+    this.#expiries = null;
     return true;
   }
 

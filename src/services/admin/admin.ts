@@ -5,6 +5,7 @@ import { type HttpResponse, JSON_CONTENT_TYPE, textResponse, uncachedResponse } 
 import { version } from '../../version';
 import { availabilityFamilies } from './metrics/availability-metrics';
 import { brokerFamilies } from './metrics/broker-metrics';
+import { certificateFamilies } from './metrics/certificate-metrics';
 import { clientMetricFamilies } from './metrics/client-metrics';
 import { connectionFamilies } from './metrics/connection-metrics';
 import { EXPOSITION_CONTENT_TYPE, expositionOf, type Family } from './metrics/exposition';
@@ -119,6 +120,7 @@ function* families(source: AdminSource): Generator<Family> {
     yield* transactionFamilies(brokers.map(({ services }) => services));
     yield* requestFamilies(broker.services.counters);
     yield* connectionFamilies(broker.services);
+    yield* certificateFamilies(broker.services);
     yield* quotaFamilies(broker.services);
     yield* clientMetricFamilies(brokers.map(({ services }) => services));
     yield* metadataLogFamilies(broker.services);

@@ -11,6 +11,7 @@ import { code, table } from './table';
 const labelsWithoutSamples: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^kafka_server_(produce|fetch|request|controllermutation)_/, ['user', 'client_id']],
   [/^pyralog_partition_problem$/, ['topic', 'partition', 'effect', 'reason']],
+  [/^pyralog_certificate_/, ['listener', 'store', 'subject']],
   [/^nodejs_gc_/, ['kind']],
 ];
 
