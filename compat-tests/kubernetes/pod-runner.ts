@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { BrokerProcess } from '../../tests/support/broker-process';
 import { waitUntil } from '../../tests/support/wait';
+import { runOk } from '../process';
 import type { ControlPlane } from './control-plane';
 
 interface Variable {
@@ -55,6 +56,9 @@ interface Pod {
 interface RunningPod {
   readonly pod: Pod;
   readonly process: BrokerProcess;
+  readonly variables: Readonly<Record<string, string>>;
+  /** Replaces the pod's DNS names and mount paths. */
+  localize(word: string): string;
   isReady: boolean;
 }
 
@@ -107,6 +111,16 @@ export class PodRunner {
     await this.#until(`a new ${name}`, () => this.events.includes(`start ${name}`, before));
   }
 
+  /** Like `kubectl exec`. */
+  exec(name: string, line: string): Promise<string> {
+    const { localize, variables } = this.get(name)!;
+    const [program, ...args] = line.split(' ').map(localize);
+    const env = { ...variables, PYRALOG_BOOTSTRAP: localize(variables.PYRALOG_BOOTSTRAP!) };
+    return program === 'pyralog'
+      ? runOk(process.execPath, ['dist/pyralog.js', ...args], { env })
+      : runOk(program!, args, { env });
+  }
+
   untilReady(...names: string[]): Promise<unknown> {
     return this.#until(`${names} to be ready`, () => names.every((name) => this.get(name)?.isReady));
   }
@@ -154,16 +168,19 @@ export class PodRunner {
       `([\\w-]+)\\.${pod.spec.subdomain}\\.${this.#namespace}\\.svc\\.cluster\\.local`,
       'g',
     );
-    let argv = [...command, ...args, '--override=admin.host=POD_IP'].map((word) =>
-      expand(word)
-        .replace(dnsName, (_all, podName) => podAddress(podName))
-        .replaceAll('://:', '://POD_IP:')
-        .replaceAll('POD_IP', podAddress(name)),
+    const folders: [mountPath: string, folder: string][] = [];
+    for (const mount of volumeMounts)
+      folders.push([
+        mount.mountPath,
+        await this.#mount(pod.spec.volumes.find((volume) => volume.name === mount.name)!),
+      ]);
+    const localize = (word: string): string =>
+      folders
+        .reduce((text, [mountPath, folder]) => text.replace(mountPath, folder), word)
+        .replace(dnsName, (_all, podName) => podAddress(podName));
+    const argv = [...command, ...args, '--override=admin.host=POD_IP'].map((word) =>
+      localize(expand(word)).replaceAll('://:', '://POD_IP:').replaceAll('POD_IP', podAddress(name)),
     );
-    for (const mount of volumeMounts) {
-      const folder = await this.#mount(pod.spec.volumes.find((volume) => volume.name === mount.name)!);
-      argv = argv.map((word) => word.replace(mount.mountPath, folder));
-    }
     const isBroker = argv[0] === EXECUTABLE;
     assert.doesNotMatch(argv.join(' '), /\.svc\b/, 'a DNS name belongs to no pod');
     const running = {
@@ -174,6 +191,8 @@ export class PodRunner {
         args: isBroker ? argv.slice(1) : args,
         env: variables,
       }),
+      variables,
+      localize,
       isReady: false,
     };
     this.#running.set(uid, running);

@@ -17,6 +17,7 @@ const CHART = 'docker/chart';
 const EARLIER_RELEASE = 'ff6f9f6b';
 const CASE_TIMEOUT_MS = 420_000;
 const PARTITIONS = 3;
+const DATA = '/var/lib/kafka/data/pyralog';
 
 /** A release named `pyralog` in a namespace of its own, whose pods run as processes. */
 class Release {
@@ -75,6 +76,7 @@ class Release {
 const secretRef = (key: string) => ({ name: 'credentials', key });
 
 const plainValues = {
+  backupClaim: 'shared',
   config: {
     'offsets.topic.num.partitions': 3,
     'log.retention.ms': 86_400_000_000,
@@ -110,6 +112,7 @@ async function upgradesUnderLoad(release: Release): Promise<void> {
   const writers = ledger.acknowledged.map((_, partition) =>
     write(load, partition, { acks: -1, batchRecords: 10, recordsPerS: 100 }),
   );
+  await release.pods.exec('pyralog-0', 'pyralog cluster can-stop 2 --wait');
   const before = release.pods.events.length;
   const upgrade = release.apply({ ...plainValues, podAnnotations: { revision: '2' } }).finally(() => {
     isOver = true;
@@ -163,21 +166,37 @@ async function recovers(release: Release): Promise<void> {
   const { pods } = release;
   await release.apply({ ...grownValues, maintenance: true }, { waits: false });
   await Promise.all(PODS.map((name) => pods.replace(name, { isWiped: name !== 'pyralog-2' })));
-  const directory = join(pods.volumeOf('pyralog-2'), 'pyralog');
-  await runOk(process.execPath, [
-    'dist/pyralog.js',
-    'cluster',
-    'recover',
-    directory,
-    '--lost',
-    '0,1',
-    '--yes',
-  ]);
+  await pods.exec('pyralog-2', `pyralog cluster recover ${DATA} --lost 0,1 --yes`);
   await release.apply(grownValues, { waits: false });
   // The rolling update replaces the last pod, and then waits for it.
   for (const name of PODS.slice(0, -1)) await pods.replace(name);
   await pods.untilReady(...PODS);
   assert.equal(await release.pyralog('consume greetings -e'), 'hello\n');
+}
+
+/** The steps of docs/operate/kubernetes.md, with three voters and an observer. */
+async function restores(release: Release): Promise<void> {
+  const { pods } = release;
+  const names = [...PODS, 'pyralog-3'];
+  const values = { ...plainValues, replicas: names.length };
+  await release.pyralog('produce greetings', {}, 'saved\n');
+  await pods.exec('pyralog-0', 'pyralog cluster backup /backups/monday');
+  await release.pyralog('produce greetings', {}, 'not saved\n');
+  await pods.exec('pyralog-0', 'pyralog cluster backups verify /backups/monday');
+  await release.apply({ ...values, maintenance: true }, { waits: false });
+  await Promise.all(names.map((name) => pods.replace(name)));
+  for (const [id, name] of names.entries()) {
+    await pods.exec(name, `mv ${DATA} ${DATA}.old`);
+    await pods.exec(
+      name,
+      `pyralog cluster restore /backups/monday ${DATA} --only-node ${id} --restore-id first`,
+    );
+  }
+  await release.apply(values, { waits: false });
+  for (const name of names.slice(0, -1)) await pods.replace(name);
+  await pods.untilReady(...names);
+  await pods.exec('pyralog-0', 'pyralog cluster verify');
+  assert.equal(await release.pyralog('consume greetings -e'), '<hello>\nsaved\n');
 }
 
 async function upgradesEarlierChart(release: Release, folder: string): Promise<void> {
@@ -287,6 +306,7 @@ async function runCases(plane: ControlPlane, folder: string, report: Report): Pr
     await check('three pods form a cluster, with settings, seeds and a secret', () => installs(plain));
     await check('an upgrade replaces one pod at a time and loses no record', () => upgradesUnderLoad(plain));
     await check('a fourth pod joins without a restart of the others', () => scales(plain));
+    await check('a backup is restored pod by pod', () => restores(plain));
   } finally {
     await plain.pods.stop();
   }

@@ -29,6 +29,8 @@ storage:
   size: 10Gi
   # Empty: the default class.
   className: ""
+# An existing ReadWriteMany claim, which all pods mount at /backups.
+backupClaim: ""
 
 ports:
   client: 9092

@@ -11,7 +11,7 @@ import {
   setLeaderEpoch,
   sizeBytesOf,
 } from '../../protocol/batch';
-import { bootstrapMembership, encodeMembership, type Membership } from '../../raft';
+import { bootstrapMembership, encodeMembership, type Membership, type ReplicaId } from '../../raft';
 import {
   EntryKind,
   type LeaderEpoch,
@@ -35,8 +35,9 @@ const PRODUCERS_SIZE_BYTES = 4 << 20;
 
 export interface LoadedLog {
   readonly key: LogKey;
-  /** One for each replica. */
   readonly stores: readonly LogStore[];
+  /** All replicas, if some of them are written elsewhere. Default: those of `stores`. */
+  readonly replicas?: readonly ReplicaId[];
   /** May lie inside the first batch, or in a gap before it. Batches that end below it are skipped. */
   readonly startOffset: number;
   /** Producers that have been idle since this time are forgotten. */
@@ -64,7 +65,7 @@ export class LogLoader {
     this.#log = log;
     this.#nextOffset = log.startOffset;
     this.#membership = bootstrapMembership(
-      log.stores.map(({ identity: { nodeId, incarnation } }) => ({ nodeId, incarnation })),
+      log.replicas ?? log.stores.map(({ identity: { nodeId, incarnation } }) => ({ nodeId, incarnation })),
     );
   }
 

@@ -1,7 +1,7 @@
 import type { Random } from '../host/host';
 
 /** A random UUID (version 4), canonical lower-case text. */
-export function randomUuid(random: Random): string {
+export function randomUuid(random: Pick<Random, 'bytes'>): string {
   const bytes = random.bytes(16);
   bytes[6] = (bytes[6]! & 0x0f) | 0x40;
   bytes[8] = (bytes[8]! & 0x3f) | 0x80;

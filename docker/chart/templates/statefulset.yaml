@@ -137,6 +137,10 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/kafka/data
+            {{- if .Values.backupClaim }}
+            - name: backups
+              mountPath: /backups
+            {{- end }}
             {{- if .Values.seeds }}
             - name: seeds
               mountPath: /etc/pyralog/seeds
@@ -147,8 +151,13 @@ spec:
               mountPath: /etc/pyralog/secrets/{{ $secret }}
               readOnly: true
             {{- end }}
-      {{- if or .Values.seeds .Values.secretMounts }}
+      {{- if or .Values.seeds .Values.secretMounts .Values.backupClaim }}
       volumes:
+        {{- with .Values.backupClaim }}
+        - name: backups
+          persistentVolumeClaim:
+            claimName: {{ . | quote }}
+        {{- end }}
         {{- if .Values.seeds }}
         - name: seeds
           configMap:

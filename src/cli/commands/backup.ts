@@ -1,7 +1,6 @@
 /** `pyralog cluster backup` and `pyralog cluster restore`. */
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { type BackupContents, rewindsOf, type SavedBackup, saveDirectory } from '../../data-dir/backup';
 import { backupToRestore, downloadFiles, restoreBackup, uploadBackup } from '../../data-dir/s3/backups';
@@ -12,6 +11,7 @@ import { withScratchPath } from '../../data-dir/staging';
 import { checkNoLayout, type Restored, restoreFolder } from '../../migration/backup/folders';
 import { rewindsOfBrokers, withoutCompaction } from '../../migration/backup/hold';
 import type { LayoutOptions } from '../../migration/backup/layout';
+import { directoryOf } from '../../migration/backup/restore';
 import { backUpCluster } from '../../migration/backup/save';
 import { counted } from '../../text/counted';
 import { printable } from '../../text/printable';
@@ -178,6 +178,11 @@ export const restoreCommand = (command: Argv) =>
       describe: 'Replicas of every partition',
       defaultDescription: 'as in the backup, up to the number of brokers',
     })
+    .option('only-node', { type: 'number', describe: 'Write only this node, into the directory itself' })
+    .option('restore-id', {
+      type: 'string',
+      describe: 'With --only-node: any text that is the same for all nodes, and new for each restore',
+    })
     .option('skip-damaged', {
       type: 'boolean',
       describe: 'Leave partitions empty whose files in a local cluster backup are damaged, and exit with 1',
@@ -191,19 +196,16 @@ interface RestoreArguments extends BucketArguments {
   readonly nodes?: number | undefined;
   readonly nodeIds?: string | undefined;
   readonly racks?: string | undefined;
+  readonly onlyNode?: number | undefined;
+  readonly restoreId?: string | undefined;
   readonly skipDamaged?: boolean | undefined;
   readonly voters?: string | undefined;
   readonly replicationFactor?: number | undefined;
   readonly staging?: string | undefined;
 }
 
-function layoutOptions({
-  nodeIds,
-  nodes,
-  racks,
-  replicationFactor,
-  voters,
-}: RestoreArguments): LayoutOptions {
+function layoutOptions(argv: RestoreArguments): LayoutOptions {
+  const { nodeIds, nodes, onlyNode, racks, replicationFactor, restoreId, voters } = argv;
   const idsOf = (option: string, text: string | undefined): number[] | undefined => {
     if (text === undefined) return undefined;
     const ids = nodeIdsOf(option, text);
@@ -215,7 +217,10 @@ function layoutOptions({
   };
   checkCount('--nodes', nodes);
   checkCount('--replication-factor', replicationFactor);
+  if ((onlyNode === undefined) !== !restoreId)
+    throw new ArgumentError('--only-node and --restore-id need each other');
   const options = {
+    only: onlyNode === undefined ? undefined : { nodeId: onlyNode, restoreId: restoreId! },
     brokerIds: idsOf('--node-ids', nodeIds),
     racks: racks?.split(',').map((rack) => rack.trim()),
     voterIds: idsOf('--voters', voters),
@@ -248,7 +253,7 @@ export const runRestore = (argv: RestoreArguments): Promise<void> =>
       const rows = nodeIds.map((nodeId) => [
         nodeId,
         voterIds.includes(nodeId) ? 'yes' : 'no',
-        nodeIds.length === 1 ? dir : join(dir, String(nodeId)),
+        directoryOf(nodeId, dir, layout, options),
       ]);
       await write(tableText(['NODE', 'VOTER', 'DATA DIRECTORY'], rows));
     }

@@ -12,6 +12,8 @@ export interface LayoutOptions {
   /** With other brokers, the default is the first three of them. A voter that is not a broker is only a controller. */
   readonly voterIds?: readonly number[] | undefined;
   readonly replicationFactor?: number | undefined;
+  /** Writes only this node. The runs for the other nodes must have the same `restoreId`. */
+  readonly only?: { readonly nodeId: number; readonly restoreId: string } | undefined;
 }
 
 export interface Layout {

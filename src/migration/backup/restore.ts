@@ -1,4 +1,6 @@
 /** Writes the data directories of a new cluster from the backup of a cluster. */
+
+import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LogKey, LogStore } from '../../../storage';
@@ -6,18 +8,22 @@ import { partitionKey, partitionName } from '../../client/admin/offsets';
 import { ResourceType } from '../../config/config-entry';
 import { MIRROR_NAME } from '../../config/mirror-config';
 import { offsetRecord } from '../../coordinator/group/offset-records';
+import { RescueError } from '../../data-dir/errors';
 import { inParallel } from '../../data-dir/files';
 import { LogLoader } from '../../data-dir/log-loader';
 import { markRewound } from '../../data-dir/rewind';
+import { newRunId } from '../../data-dir/staging';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../metadata/internal-topics';
 import type { MetadataMachine } from '../../metadata/log/machine';
 import { snapshotRecords } from '../../metadata/log/snapshot';
 import { encodeMetadataRecord, type MetadataRecord } from '../../metadata/records';
+import { randomUuid } from '../../metadata/topic-id';
 import { METADATA_TOPIC_ID } from '../../metadata/topic-names';
 import { targetOf } from '../../metadata/transitions';
 import type { PartitionImage } from '../../metadata/types';
 import type { MachineRecord } from '../../replicated/machine';
 import { counted } from '../../text/counted';
+import { version } from '../../version';
 import { concerning } from '../kafka-dir/errors';
 import { replayGroups } from '../kafka-dir/groups';
 import { withNewStores } from '../kafka-dir/new-stores';
@@ -51,19 +57,56 @@ export async function restoreCluster(
   const metadata = metadataOf(manifest);
   const replicas = partitions.map((saved) => targetOf(imageOf(metadata, saved)));
   const layout = planLayout({ brokers: [...metadata.image.brokers.values()], voterIds, replicas }, options);
+  const { only } = options;
+  if (only !== undefined && !layout.nodeIds.includes(only.nodeId))
+    throw new RescueError(
+      `The restored cluster has no node ${only.nodeId}, only ${layout.nodeIds.join(', ')}`,
+    );
+  const incarnations = incarnationsOf({ manifest, layout }, only?.restoreId ?? newRunId());
   const nodes = layout.nodeIds.map((nodeId) => ({
     nodeId,
-    path: layout.nodeIds.length === 1 ? to : join(to, String(nodeId)),
+    path: directoryOf(nodeId, to, layout, options),
+    incarnation: incarnations.get(nodeId)!,
     isVoter: layout.voterIds.includes(nodeId),
   }));
-  for (const { path } of nodes) await mkdir(path, { recursive: true, mode: 0o700 });
+  const paths = nodes.flatMap(({ path }) => path ?? []);
+  for (const path of paths) await mkdir(path, { recursive: true, mode: 0o700 });
   await withNewStores(clusterId, nodes, (stores) =>
-    new ClusterLoad({ folder, manifest, metadata, layout, stores, warn }).run(),
+    new ClusterLoad({ folder, incarnations, manifest, metadata, layout, stores, warn }).run(),
   );
-  for (const { path } of nodes) await markRewound(path, 'backup', floors);
+  for (const path of paths) await markRewound(path, 'backup', floors);
   if (omittedSettings.length > 0)
     warn(`Set these security settings again, which no backup has: ${omittedSettings.join(', ')}`);
   return { manifest, layout };
+}
+
+/** null for a node that another run writes. */
+export function directoryOf(
+  nodeId: number,
+  to: string,
+  { nodeIds }: Layout,
+  { only }: LayoutOptions,
+): string | null {
+  if (only !== undefined) return nodeId === only.nodeId ? to : null;
+  return nodeIds.length === 1 ? to : join(to, String(nodeId));
+}
+
+/**
+ * The incarnations of the voters identify a cluster. They derive from everything that determines the logs, so that nodes
+ * from separate runs accept each other only if their logs are equal.
+ */
+function incarnationsOf(
+  { layout, manifest }: RestoredCluster,
+  restoreId: string,
+): ReadonlyMap<number, string> {
+  // The problems may name local paths.
+  const inputs = createHash('sha256')
+    .update(JSON.stringify([restoreId, version, layout, { ...manifest, problems: [] }]))
+    .digest('hex');
+  const hashOf = (nodeId: number): Buffer => createHash('sha256').update(`${inputs} ${nodeId}`).digest();
+  return new Map(
+    layout.nodeIds.map((id) => [id, randomUuid({ bytes: (sizeBytes) => hashOf(id).subarray(0, sizeBytes) })]),
+  );
 }
 
 const imageOf = ({ image }: MetadataMachine, { partition, topicId }: LogKey): PartitionImage =>
@@ -75,26 +118,32 @@ type UnitsByEpoch = readonly (readonly [leaderEpoch: number, units: readonly Mac
 interface LoadOptions extends RestoredCluster {
   readonly folder: string;
   readonly metadata: MetadataMachine;
+  readonly incarnations: ReadonlyMap<number, string>;
+  /** Only those of the nodes that this run writes. */
   readonly stores: ReadonlyMap<number, LogStore>;
   warn(message: string): void;
 }
 
+/** Reads no clock, because separate runs must write the same bytes. */
 class ClusterLoad {
   readonly #options: LoadOptions;
-  readonly #nowMs = Date.now();
   /** It knows no transaction, and so aborts all that are open. */
-  readonly #outcomes = new TransactionOutcomes(this.#nowMs);
+  readonly #outcomes: TransactionOutcomes;
   /** By `partitionKey`. */
   readonly #endOffsets: ReadonlyMap<string, number>;
 
   constructor(options: LoadOptions) {
     this.#options = options;
+    this.#outcomes = new TransactionOutcomes(options.manifest.createdMs);
     this.#endOffsets = new Map(options.manifest.partitions.map((one) => [partitionKey(one), one.endOffset]));
   }
 
   async run(): Promise<void> {
-    const { layout, manifest, warn } = this.#options;
-    await inParallel([...manifest.partitions.entries()], PARTITIONS_AT_ONCE, ([at, saved]) =>
+    const { layout, manifest, stores, warn } = this.#options;
+    const own = [...manifest.partitions.entries()].filter(([at]) =>
+      layout.replicas[at]!.some((id) => stores.has(id)),
+    );
+    await inParallel(own, PARTITIONS_AT_ONCE, ([at, saved]) =>
       concerning(partitionName(saved), async () =>
         saved.topic === CONSUMER_OFFSETS_TOPIC_NAME
           ? this.#writeRecords(saved, layout.replicas[at]!, await this.#groupRecords(saved))
@@ -112,9 +161,13 @@ class ClusterLoad {
   }
 
   #loader({ partition, topicId }: LogKey, nodeIds: readonly number[], startOffset: number): LogLoader {
-    const stores = nodeIds.map((id) => this.#options.stores.get(id)!);
+    const stores = nodeIds.flatMap((id) => this.#options.stores.get(id) ?? []);
+    const replicas = nodeIds.map((nodeId) => ({
+      nodeId,
+      incarnation: this.#options.incarnations.get(nodeId)!,
+    }));
     const key = { topicId, partition };
-    return new LogLoader({ key, stores, startOffset, producerCutoffMs: PRODUCER_CUTOFF_MS });
+    return new LogLoader({ key, stores, replicas, startOffset, producerCutoffMs: PRODUCER_CUTOFF_MS });
   }
 
   async #copy(saved: SavedPartition, replicas: readonly number[]): Promise<void> {
@@ -154,13 +207,14 @@ class ClusterLoad {
   async #writeRecords(key: LogKey, nodeIds: readonly number[], records: UnitsByEpoch): Promise<void> {
     const loader = this.#loader(key, nodeIds, 0);
     for (const [epoch, units] of records)
-      for (const batch of batchesOf(units, this.#nowMs, epoch, loader.nextOffset)) await loader.add(batch);
+      for (const batch of batchesOf(units, this.#options.manifest.createdMs, epoch, loader.nextOffset))
+        await loader.add(batch);
     await loader.finish(loader.nextOffset, Math.max(loader.term, 1) + 1);
   }
 
   /** The nodes register themselves when they start. */
   *#metadataRecords(): Generator<MetadataRecord> {
-    const { layout, manifest, metadata, stores, warn } = this.#options;
+    const { incarnations, layout, manifest, metadata, warn } = this.#options;
     for (const record of snapshotRecords(metadata)) {
       if (record.kind === 'register-broker' || record.kind === 'voters' || record.kind === 'partition')
         continue;
@@ -168,7 +222,7 @@ class ClusterLoad {
         record.kind === 'resource-config' &&
         record.resourceType === ResourceType.broker &&
         record.resourceName !== '' &&
-        !stores.has(Number(record.resourceName));
+        !incarnations.has(Number(record.resourceName));
       if (isOfAbsentBroker)
         warn(`Skipping ${record.name} of broker ${record.resourceName}, which is not restored`);
       else yield record;
@@ -176,7 +230,7 @@ class ClusterLoad {
     for (const [at, saved] of manifest.partitions.entries()) {
       const { epochFloor, index } = imageOf(metadata, saved);
       const replicas = layout.replicas[at]!;
-      const directories = replicas.map((id) => stores.get(id)!.identity.incarnation);
+      const directories = replicas.map((id) => incarnations.get(id)!);
       yield { kind: 'partition', topicId: saved.topicId, index, replicas, directories, epochFloor };
     }
   }

@@ -3,15 +3,17 @@ import { foundingOf } from '../../cluster/formation';
 import { offlineHost } from '../../data-dir/directory';
 import { promised, withStore } from '../../data-dir/offline-store';
 import type { Random } from '../../host/host';
-import { monotonicMs, nodeHost } from '../../host/node/host';
+import { monotonicMs, nodeHost, nodeRandom } from '../../host/node/host';
 import { randomUuid } from '../../metadata/topic-id';
 import { EarlySync } from './early-sync';
 import { concerning } from './errors';
 
 export interface NewNode {
   readonly nodeId: number;
-  /** An empty directory. */
-  readonly path: string;
+  /** An empty directory. null: another run creates the store of this node. */
+  readonly path: string | null;
+  /** Default: a random one. */
+  readonly incarnation?: string;
   readonly isVoter: boolean;
 }
 
@@ -23,8 +25,8 @@ export async function withNewStores<T>(
   planned: readonly NewNode[],
   work: (stores: ReadonlyMap<number, LogStore>) => Promise<T>,
 ): Promise<T> {
-  const random = randomAt(planned[0]!.path);
-  const nodes = planned.map((node) => ({ ...node, incarnation: randomUuid(random) }));
+  const random = nodeRandom();
+  const nodes = planned.map((node) => ({ ...node, incarnation: node.incarnation ?? randomUuid(random) }));
   const voters = nodes
     .filter(({ isVoter }) => isVoter)
     .map(({ nodeId, incarnation }) => ({ nodeId, incarnation }));
@@ -39,6 +41,7 @@ export async function withNewStores<T>(
       return;
     }
     const { incarnation, nodeId, path } = node;
+    if (path === null) return openFrom(at + 1);
     const { disk, monotonic } = offlineHost(path);
     const host = { disk: earlySync.wrap(disk), monotonic };
     const isAlone = nodes.length === 1;

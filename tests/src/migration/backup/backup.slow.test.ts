@@ -27,6 +27,36 @@ test('backup and restore count a single log in the singular', async () => {
   expect(await run(`backup @two -b ${address}`)).toBe('2 logs with 0 bytes are copied and verified\n');
 });
 
+test('nodes that are restored one at a time form a cluster with equal replicas', async () => {
+  const { address, cluster, create, write } = await start('data');
+  await create('t', 2);
+  await write('t', ['a']);
+  await commitOffsets(cluster, 'g', [{ topic: 't', partition: 0, offset: 1 }]);
+  const session = await TransactionSession.open(cluster, 'open', 60_000);
+  await session.include({ topic: 't', partition: 0 });
+  await new SequencedProducer(session).send(cluster, { topic: 't', partition: 0 }, 'key', 'aborted');
+  await run(`backup @backup -b ${address}`);
+  const restore = (to: string, options: string) => run(`restore @backup @${to} --nodes 4 ${options}`);
+  for (const id of [0, 1, 2, 3])
+    await restore(`new/${id}`, `--replication-factor 2 --only-node ${id} --restore-id x`);
+  const site = await start('new', { nodes: 4 });
+  expect(await site.read('t')).toEqual(['a']);
+  expect(await committedOffsets(site.cluster, 'g')).toMatchObject([{ offset: 1 }]);
+  expect(await run(`verify -b ${site.address}`)).toMatch(
+    /^\d+ partitions with equal replicas\n\d+ bytes verified\n$/,
+  );
+
+  // A node with another incarnation belongs to another cluster.
+  await restore('same', '--replication-factor 2 --only-node 0 --restore-id x');
+  await restore('other-id', '--replication-factor 2 --only-node 0 --restore-id y');
+  await restore('other-layout', '--only-node 0 --restore-id x');
+  const isSameNode = (name: string) =>
+    readFileSync(path(`${name}/identity`)).equals(readFileSync(path('new/0/identity')));
+  expect(['same', 'other-id', 'other-layout'].filter(isSameNode)).toEqual(['same']);
+  expect(await restore('none', '--only-node 4 --restore-id x')).toContain('no node 4, only 0, 1, 2, 3');
+  expect(await restore('none', '--only-node 0')).toContain('need each other');
+});
+
 test('a backup of three busy brokers has whole transactions, and no group offset beyond its log', async () => {
   const { address, broker, cluster, create, stop } = await start('data', { nodes: 3 });
   await create('t', 3);
