@@ -4,11 +4,10 @@ import { describeConfigs, ResourceType } from '../../client/admin/configs';
 import { describeLayout } from '../../client/admin/membership';
 import { comparePartitions } from '../../client/admin/offsets';
 import { requestReport } from '../../client/admin/reports';
-import { requestStopCheck } from '../../client/admin/stop-check';
+import { requestStopCheck, type StopReport } from '../../client/admin/stop-check';
 import { type Cluster, pause } from '../../client/cluster';
 import { alwaysNeeds, obstacleOf } from '../../metadata/stop-obstacles';
 import { METADATA_TOPIC_NAME } from '../../metadata/topic-names';
-import type { Reports, StopObstacle } from '../../telemetry/reports';
 import { counted } from '../../text/counted';
 import { ArgumentError, tell } from './output';
 import { problemRows } from './partition-problems';
@@ -31,7 +30,7 @@ interface CanStopArguments {
   readonly ignoreUnavoidable: boolean;
 }
 
-type Report = NonNullable<Reports['stop-check']['report']> & { readonly isEstimate?: true };
+type Report = StopReport & { readonly isEstimate?: true };
 
 /** @throws ArgumentError */
 export async function canStop(
@@ -71,8 +70,8 @@ export async function canStop(
 async function showObstacles(
   { line, table }: Session,
   nodeId: number,
-  all: readonly StopObstacle[],
-  blocking: readonly StopObstacle[],
+  all: Report['obstacles'],
+  blocking: Report['obstacles'],
 ): Promise<void> {
   const result = blocking.length === 0 ? 'can stop, but' : 'cannot stop:';
   await line(`Node ${nodeId} ${result} ${counted(all.length, 'partition')} would take no writes`);

@@ -4,14 +4,16 @@ import type { Cluster } from '../cluster';
 import { BrokerConnectionError } from '../errors';
 import { sendReportQuery } from './reports';
 
+export type StopReport = NonNullable<Reports['stop-check']['report']>;
+
 /** The broker waits for the other nodes, some of which may hang. */
 const CHECK_MS_MAX = 8_000;
 
-/** undefined if no broker knows the check. @throws BrokerConnectionError */
+/** null without Describe on the cluster; undefined if no broker knows the check. @throws BrokerConnectionError */
 export async function requestStopCheck(
   cluster: Cluster,
   nodeId: number,
-): Promise<Reports['stop-check']['report'] | undefined> {
+): Promise<StopReport | null | undefined> {
   const ids = (await cluster.describe([])).brokers.map(({ id }) => id);
   // The node itself comes last, because a fault may be the reason for stopping it.
   ids.sort((left, right) => Number(left === nodeId) - Number(right === nodeId));
