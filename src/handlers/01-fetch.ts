@@ -1,5 +1,4 @@
-import { asOffset, ErrorCode, type FetchRequest, type FetchResponse, type InputOf } from '../../protocol';
-import type { TopicImage } from '../metadata/types';
+import { ErrorCode, type FetchRequest, type FetchResponse, type InputOf } from '../../protocol';
 import type { RecordConverter } from '../old-formats/converter';
 import { ResponseBudget } from '../partition/fetch-memory';
 import type {
@@ -10,21 +9,15 @@ import type {
   Partition,
   FetchRequest as PartitionRead,
 } from '../partition/types';
-import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import { converterOf } from './converter';
 import { unlessFatal } from './delayed';
-import type {
-  FetchSession,
-  PartitionResult,
-  RequestedPartition,
-  SessionPartition,
-  SessionResponse,
-} from './fetch/fetch-session';
+import type { PartitionResult, SessionResponse } from './fetch/fetch-session';
 import type { FetchPlan } from './fetch/fetch-sessions';
+import { isUnknown, type Part, requestedParts, sessionParts, unknownInOrder } from './fetch-parts';
 import type { Handled, Handler, RequestContext } from './handler';
 import { nearbyReplica, sentNearby } from './nearby-replica';
 import { quotaClient } from './quota-client';
-import { findTopic, leaderEndpoints, topicMissing } from './topics';
+import { leaderEndpoints } from './topics';
 import { handledLater } from './with-promise';
 
 type Response = InputOf<typeof FetchResponse>;
@@ -32,26 +25,6 @@ type TopicResponse = Response['responses'][number];
 type PartitionResponse = TopicResponse['partitions'][number];
 
 type Plan = Exclude<FetchPlan, { readonly kind: 'refused' }>;
-
-/** One partition of the fetch. */
-interface Part {
-  readonly topic: string;
-  readonly topicId: string;
-  /** From this request, or from its fetch session. */
-  readonly requested: RequestedPartition;
-  /** Moves past batches that a client of an old record format does not get. */
-  offset: number;
-  readonly partition: Partition | undefined;
-  /** Error code if `partition` is undefined. */
-  readonly missing: ErrorCode;
-  /** The session's entry for this partition; null unless the fetch is incremental. */
-  readonly sessionPartition: SessionPartition | null;
-  outcome: FetchOutcome | null;
-  /** If the outcome was converted: its size in the log, which counts for the limit and the quota, as in Kafka. */
-  storedSizeBytes?: number | undefined;
-  /** Node id of the replica that the consumer should read from instead (KIP-392), or null. */
-  preferredReplica: number | null;
-}
 
 /**
  * Fetch: v0-18.
@@ -109,19 +82,6 @@ function refused(partitionIndex: number, errorCode: number): PartitionResponse {
   return { partitionIndex, errorCode, highWatermark: -1, abortedTransactions: [], records: noRecords };
 }
 
-const unknownInOrder: readonly ErrorCode[] = [
-  ErrorCode.UNKNOWN_TOPIC_ID,
-  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-];
-
-/**
- * This broker does not know the partition. It does not end a long poll early, and is answered after the other
- * partitions.
- */
-function isUnknown({ partition, missing }: Part): boolean {
-  return partition === undefined && unknownInOrder.includes(missing);
-}
-
 /**
  * One request in progress: parks while its partitions have too little data, then reads them in order.
  */
@@ -134,7 +94,7 @@ class Fetch {
   readonly #converter: RecordConverter | null;
   readonly #isolation: Isolation;
   readonly #isFollower: boolean;
-  #parts: Part[] = [];
+  #parts: readonly Part[];
   readonly #budget: ResponseBudget;
   /** The first partition whose records the budget had no room for. */
   #skipped: Partition | null = null;
@@ -158,79 +118,10 @@ class Fetch {
     this.#sizeBytesMin = Math.min(request.minBytes, this.#sizeBytesMax);
     // Kafka brokers cannot follow this one: their fetches get NOT_LEADER_OR_FOLLOWER.
     this.#isFollower = Math.max(request.replicaId, request.replicaState.replicaId) >= 0;
-    if (plan.kind === 'incremental') this.#addFromSession(plan.session);
-    else this.#addRequested(request);
-  }
-
-  #addRequested({ topics }: FetchRequest): void {
-    const isByTopicId = this.#context.header.apiVersion >= 13;
-    for (const topic of topics) {
-      const found = findTopic(this.#context, topic);
-      const mayRead = this.#mayRead(found?.name ?? topic.topic);
-      for (const requested of topic.partitions) {
-        const existing = mayRead ? this.#partition(found, requested.partition) : undefined;
-        this.#parts.push({
-          topic: topic.topic,
-          topicId: topic.topicId,
-          requested,
-          offset: asOffset(requested.fetchOffset),
-          partition: this.#isFollower ? undefined : existing,
-          missing: mayRead
-            ? found === undefined
-              ? topicMissing(topic, isByTopicId)
-              : missingPartition(existing)
-            : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-          sessionPartition: null,
-          outcome: null,
-          preferredReplica: null,
-        });
-      }
-    }
-  }
-
-  #addFromSession(session: FetchSession): void {
-    for (const sessionPartition of session.partitions()) {
-      const found = findTopic(this.#context, sessionPartition);
-      if (found !== undefined) sessionPartition.foundAs(found.name);
-      const mayRead = this.#mayRead(found?.name ?? sessionPartition.topic);
-      const existing = mayRead ? this.#partition(found, sessionPartition.partition) : undefined;
-      this.#parts.push({
-        topic: sessionPartition.topic,
-        topicId: sessionPartition.topicId,
-        requested: sessionPartition,
-        offset: sessionPartition.offset,
-        partition: this.#isFollower ? undefined : existing,
-        missing: mayRead
-          ? found === undefined
-            ? this.#deletedTopicError(sessionPartition, session.usesTopicIds)
-            : missingPartition(existing)
-          : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-        sessionPartition,
-        outcome: null,
-        preferredReplica: null,
-      });
-    }
-  }
-
-  /** Checked again on each request of a session. An unknown topic id needs no permission. */
-  #mayRead(name: string): boolean {
-    const { header, permissions } = this.#context;
-    if (this.#isFollower) return permissions.may(Operation.clusterAction, Resource.cluster, CLUSTER_NAME);
-    return (name === '' && header.apiVersion >= 13) || permissions.may(Operation.read, Resource.topic, name);
-  }
-
-  #partition(topic: TopicImage | undefined, index: number): Partition | undefined {
-    return topic && this.#context.broker.partitions.get(topic.id, index);
-  }
-
-  /** As in Kafka, a session keeps the name of a deleted topic; a new topic may have that name now. */
-  #deletedTopicError({ topic, partition }: SessionPartition, isByTopicId: boolean): ErrorCode {
-    if (!isByTopicId) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    if (topic === '') return ErrorCode.UNKNOWN_TOPIC_ID;
-    const successor = this.#context.broker.metadata.image.topicsByName.get(topic);
-    return successor?.partitions[partition] === undefined
-      ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-      : ErrorCode.INCONSISTENT_TOPIC_ID;
+    this.#parts =
+      plan.kind === 'incremental'
+        ? sessionParts(context, plan.session, this.#isFollower)
+        : requestedParts(context, request, this.#isFollower);
   }
 
   run(): Handled<Response> {
@@ -623,8 +514,4 @@ class Fetch {
 
 function missingOutcome(errorCode: ErrorCode): SessionResponse {
   return { errorCode, highWatermark: -1, logStartOffset: -1, sizeBytes: 0, divergingEpoch: null };
-}
-
-function missingPartition(partition: Partition | undefined): ErrorCode {
-  return partition === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NOT_LEADER_OR_FOLLOWER;
 }

@@ -1,0 +1,132 @@
+/** Finds and authorizes the partitions of a Fetch request, or of its session. */
+import { asOffset, ErrorCode, type FetchRequest } from '../../protocol';
+import type { TopicImage } from '../metadata/types';
+import type { FetchOutcome, Partition } from '../partition/types';
+import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
+import type { FetchSession, RequestedPartition, SessionPartition } from './fetch/fetch-session';
+import type { RequestContext } from './handler';
+import { findTopic, topicMissing } from './topics';
+
+/** One partition of the fetch. */
+export interface Part {
+  readonly topic: string;
+  readonly topicId: string;
+  /** From this request, or from its fetch session. */
+  readonly requested: RequestedPartition;
+  /** Moves past batches that a client of an old record format does not get. */
+  offset: number;
+  readonly partition: Partition | undefined;
+  /** Error code if `partition` is undefined. */
+  readonly missing: ErrorCode;
+  /** The session's entry for this partition; null unless the fetch is incremental. */
+  readonly sessionPartition: SessionPartition | null;
+  outcome: FetchOutcome | null;
+  /** If the outcome was converted: its size in the log, which counts for the limit and the quota, as in Kafka. */
+  storedSizeBytes?: number | undefined;
+  /** Node id of the replica that the consumer should read from instead (KIP-392), or null. */
+  preferredReplica: number | null;
+}
+
+export const unknownInOrder: readonly ErrorCode[] = [
+  ErrorCode.UNKNOWN_TOPIC_ID,
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+];
+
+/**
+ * This broker does not know the partition. It does not end a long poll early, and is answered after the other
+ * partitions.
+ */
+export function isUnknown({ partition, missing }: Part): boolean {
+  return partition === undefined && unknownInOrder.includes(missing);
+}
+
+export function requestedParts(
+  context: RequestContext,
+  { topics }: FetchRequest,
+  isFollower: boolean,
+): Part[] {
+  const parts: Part[] = [];
+  const isByTopicId = context.header.apiVersion >= 13;
+  for (const topic of topics) {
+    const found = findTopic(context, topic);
+    const mayRead = mayReadTopic(context, isFollower, found?.name ?? topic.topic);
+    for (const requested of topic.partitions) {
+      const existing = mayRead ? partitionOf(context, found, requested.partition) : undefined;
+      parts.push({
+        topic: topic.topic,
+        topicId: topic.topicId,
+        requested,
+        offset: asOffset(requested.fetchOffset),
+        partition: isFollower ? undefined : existing,
+        missing: mayRead
+          ? found === undefined
+            ? topicMissing(topic, isByTopicId)
+            : missingPartition(existing)
+          : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+        sessionPartition: null,
+        outcome: null,
+        preferredReplica: null,
+      });
+    }
+  }
+  return parts;
+}
+
+export function sessionParts(context: RequestContext, session: FetchSession, isFollower: boolean): Part[] {
+  const parts: Part[] = [];
+  for (const sessionPartition of session.partitions()) {
+    const found = findTopic(context, sessionPartition);
+    if (found !== undefined) sessionPartition.foundAs(found.name);
+    const mayRead = mayReadTopic(context, isFollower, found?.name ?? sessionPartition.topic);
+    const existing = mayRead ? partitionOf(context, found, sessionPartition.partition) : undefined;
+    parts.push({
+      topic: sessionPartition.topic,
+      topicId: sessionPartition.topicId,
+      requested: sessionPartition,
+      offset: sessionPartition.offset,
+      partition: isFollower ? undefined : existing,
+      missing: mayRead
+        ? found === undefined
+          ? deletedTopicError(context, sessionPartition, session.usesTopicIds)
+          : missingPartition(existing)
+        : ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      sessionPartition,
+      outcome: null,
+      preferredReplica: null,
+    });
+  }
+  return parts;
+}
+
+/** Checked again on each request of a session. An unknown topic id needs no permission. */
+function mayReadTopic(context: RequestContext, isFollower: boolean, name: string): boolean {
+  const { header, permissions } = context;
+  if (isFollower) return permissions.may(Operation.clusterAction, Resource.cluster, CLUSTER_NAME);
+  return (name === '' && header.apiVersion >= 13) || permissions.may(Operation.read, Resource.topic, name);
+}
+
+function partitionOf(
+  context: RequestContext,
+  topic: TopicImage | undefined,
+  index: number,
+): Partition | undefined {
+  return topic && context.broker.partitions.get(topic.id, index);
+}
+
+/** As in Kafka, a session keeps the name of a deleted topic; a new topic may have that name now. */
+function deletedTopicError(
+  context: RequestContext,
+  { topic, partition }: SessionPartition,
+  isByTopicId: boolean,
+): ErrorCode {
+  if (!isByTopicId) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  if (topic === '') return ErrorCode.UNKNOWN_TOPIC_ID;
+  const successor = context.broker.metadata.image.topicsByName.get(topic);
+  return successor?.partitions[partition] === undefined
+    ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    : ErrorCode.INCONSISTENT_TOPIC_ID;
+}
+
+function missingPartition(partition: Partition | undefined): ErrorCode {
+  return partition === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+}
