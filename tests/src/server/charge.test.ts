@@ -207,3 +207,20 @@ test('an address above its quota is not served, and its connection closed after 
     'Refusing a connection from 192.0.2.9: it exceeds its connection_creation_rate quota',
   );
 });
+
+test('throttled producers with many requests in flight are slowed down, not closed', async () => {
+  const limit = String(1 << 20);
+  const broker = await startSimulatedBroker({
+    'queued.request.bytes': limit,
+    'socket.incomplete.request.bytes': limit,
+  });
+  await createTopic(broker, 't');
+  await setQuotas(broker, [{ entity, values: { producer_byte_rate: 50_000 } }]);
+  const clients: MemoryClient[] = [];
+  while (clients.length < 8) clients.push(await broker.connect());
+  for (const client of clients)
+    for (let count = 0; count < 5; count++) produce(client, batch(['x'.repeat(count % 2 ? 300_000 : 5_000)]));
+  await elapse(broker.world, 400_000, 200);
+  expect(broker.lines).toEqual([]);
+  expect(clients.map(({ frames }) => frames.length)).toEqual(Array(8).fill(5));
+});

@@ -128,6 +128,20 @@ describe('the memory of reads', () => {
     },
   );
 
+  test('results that are not released keep a limited number of slabs in use', () => {
+    const { disk, queue } = memoryDisk();
+    const { store } = openStore(disk, queue);
+    const held = new Set<ArrayBufferLike>();
+    for (let offset = 0; offset < 300; offset++) {
+      appendStored(store, queue, 1, { valueSizeBytes: 90_000 });
+      const request = { offset, endOffset: offset + 1, sizeBytesMax: 0, atLeastOne: true };
+      if (offset % 10 === 0)
+        store.log(KEY)!.read(request, (_error, { buffers }) => held.add(buffers[0]!.buffer));
+    }
+    const heldBytes = [...held].reduce((sum, { byteLength }) => sum + byteLength, 0);
+    expect(heldBytes).toBeLessThan(3 * JOURNAL.lazySizeBytesMax);
+  });
+
   test('once many results are not released, further ones keep no more than their batches', () => {
     const read = reader('file');
     const batches = Array.from({ length: 10 }, () => read()[0]!);
