@@ -1,3 +1,11 @@
+import {
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+  ProduceRequest,
+  ProduceResponse,
+} from '../../../protocol';
+import { ResponseBudget } from '../../../src/partition/fetch-memory';
+import { ClusterWorld } from '../../support/cluster-world';
 import { FetchLoop } from '../../support/fetch-loop';
 import { elapse } from '../../support/memory-client';
 import { heldTexts, ShareMember, startShareBroker } from '../../support/share-groups';
@@ -124,4 +132,21 @@ test('a share fetch gets a share too, and waits for a large batch without using 
   const { acquiredRecords } = (await waiting()).responses[0]!.partitions[0]!;
   expect(acquiredRecords).toEqual([{ firstOffset: 2, lastOffset: 2, deliveryCount: 1 }]);
   expect(memory().usedBytes).toBe(0);
+});
+
+test('a follower catches up while consumers hold all the memory', async () => {
+  const cluster = new ClusterWorld({ config: { 'fetch.unsent.bytes': String(MIB) } });
+  await cluster.start();
+  const assignments = [{ partitionIndex: 0, brokerIds: [1, 2, 3] }];
+  const topics = [{ name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
+  const created = await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, { topics });
+  await cluster.pass(200);
+  cluster.crash(3);
+  const budgets = Array.from({ length: 6 }, () => new ResponseBudget(cluster.broker(1).services.fetchMemory));
+  for (const budget of budgets) budget.begin(MIB);
+  expect(budgets.map(({ shouldWait }) => shouldWait).indexOf(true)).toBe(5);
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records: batch(['x'.repeat(500 * KIB)]) }] }];
+  await cluster.request(1, ProduceRequest, ProduceResponse, 12, { acks: -1, timeoutMs: 10_000, topicData });
+  const { partitions } = (await cluster.until(cluster.launch(3))).services;
+  await cluster.untilTrue(() => partitions.get(created.topics[0]!.topicId, 0)?.highWatermark === 1, 2_000);
 });
