@@ -1,4 +1,4 @@
-/** A broker whose data directory is cordoned keeps its replicas, but gets new ones only by explicit assignment (KIP-1066). */
+/** A broker whose data directory is cordoned keeps its replicas, but gets no new ones (KIP-1066). */
 import { ResourceType } from '../config/config-entry';
 import { CORDONED_DIRECTORIES } from '../config/dynamic-broker-keys';
 import { configsOf } from './image';

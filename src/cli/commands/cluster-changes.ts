@@ -185,7 +185,12 @@ export function balanceInputOf(
   const { nodes, partitions } = layout;
   const brokers = nodes
     .filter(({ address }) => address !== null)
-    .map((node) => ({ ...node, isLeaving: drained.includes(node.id), space: layout.spaces.get(node.id) }));
+    .map((node) => ({
+      ...node,
+      isLeaving: drained.includes(node.id),
+      isCordoned: layout.spaces.get(node.id)?.isCordoned,
+      space: layout.spaces.get(node.id),
+    }));
   const placed = partitions.map((partition) => ({
     name: partition.name,
     index: partition.index,

@@ -46,7 +46,10 @@ export interface Layout {
   readonly nodes: readonly ClusterNode[];
   readonly partitions: readonly PlacedPartition[];
   /** By broker, for those that are alive; -1 where a broker cannot tell. */
-  readonly spaces: ReadonlyMap<number, { readonly totalBytes: number; readonly usableBytes: number }>;
+  readonly spaces: ReadonlyMap<
+    number,
+    { readonly totalBytes: number; readonly usableBytes: number; readonly isCordoned?: boolean }
+  >;
 }
 
 const keyOf = (name: string, index: number): string => `${name}-${index}`;
@@ -111,7 +114,7 @@ async function describeDisks(
   timeoutMs: number | undefined,
 ): Promise<Pick<Layout, 'spaces'> & { readonly sizes: Map<string, Map<number, number>> }> {
   const sizes = new Map<string, Map<number, number>>();
-  const spaces = new Map<number, { totalBytes: number; usableBytes: number }>();
+  const spaces = new Map<number, { totalBytes: number; usableBytes: number; isCordoned: boolean }>();
   const all = await Promise.all(
     brokers.map((broker) =>
       timeoutMs === undefined
@@ -121,7 +124,8 @@ async function describeDisks(
   );
   for (const [at, results] of all.entries()) {
     const nodeId = brokers[at]!.id;
-    for (const { totalBytes, usableBytes } of results) spaces.set(nodeId, { totalBytes, usableBytes });
+    for (const { isCordoned, totalBytes, usableBytes } of results)
+      spaces.set(nodeId, { totalBytes, usableBytes, isCordoned });
     for (const { name, partitions } of results.flatMap(({ topics }) => topics)) {
       for (const { partitionIndex, partitionSize } of partitions) {
         const key = keyOf(name, partitionIndex);

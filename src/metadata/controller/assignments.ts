@@ -1,14 +1,16 @@
 /** Replica assignments that a client specified (Kafka's rules and error codes). */
+
 import { ErrorCode } from '../../../protocol';
 import { type ApiError, refused } from '../api-error';
-import type { BrokerImage, CreatableTopic } from '../types';
+import { isCordoned } from '../cordoned';
+import type { CreatableTopic, MetadataImage } from '../types';
 
 const wrong = (message: string): ApiError => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
 
 /** `[partition] -> node ids`, or the error in `topic.assignments`, which must not be empty. */
 export function checkAssignments(
   topic: CreatableTopic,
-  brokers: ReadonlyMap<number, BrokerImage>,
+  image: MetadataImage,
 ): readonly (readonly number[])[] | ApiError {
   if (topic.replicationFactor !== -1) {
     return refused(
@@ -27,7 +29,7 @@ export function checkAssignments(
   for (const { partitionIndex, brokerIds } of topic.assignments!) {
     if (replicasByIndex.has(partitionIndex))
       return wrong(`Partition ${partitionIndex} is assigned more than once.`);
-    const problem = checkReplicas(partitionIndex, brokerIds, brokers);
+    const problem = checkReplicas(partitionIndex, brokerIds, image);
     if (problem !== null) return wrong(problem);
     if (replicationFactor !== -1 && brokerIds.length !== replicationFactor) {
       return wrong(
@@ -52,15 +54,17 @@ export function checkAssignments(
 export function checkReplicas(
   index: number,
   brokerIds: readonly number[],
-  brokers: ReadonlyMap<number, BrokerImage>,
+  image: MetadataImage,
 ): string | null {
   if (brokerIds.length === 0) return `Partition ${index} is assigned to no broker.`;
   if (new Set(brokerIds).size !== brokerIds.length)
     return `Partition ${index} names a broker more than once.`;
   for (const id of brokerIds) {
-    if (!brokers.has(id)) return `Partition ${index} is assigned to broker ${id}, which is not registered.`;
+    if (!image.brokers.has(id))
+      return `Partition ${index} is assigned to broker ${id}, which is not registered.`;
+    if (isCordoned(image, id)) return `Partition ${index} is assigned to broker ${id}, which is cordoned.`;
   }
-  if (brokerIds.every((id) => brokers.get(id)!.isFenced)) {
+  if (brokerIds.every((id) => image.brokers.get(id)!.isFenced)) {
     return `Partition ${index} is assigned to fenced brokers only.`;
   }
   return null;

@@ -108,7 +108,7 @@ function replicasOf(
   }
   for (const [at, nodeIds] of assignments.entries()) {
     const index = topic.partitions.length + at;
-    const problem = checkReplicas(index, nodeIds, image.brokers);
+    const problem = checkReplicas(index, nodeIds, image);
     if (problem !== null) return wrong(problem);
     if (nodeIds.length !== replicationFactor) {
       return wrong(

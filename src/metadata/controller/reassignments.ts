@@ -1,7 +1,9 @@
 /** Controller operations that reassign replicas (KIP-455) and process the reports of their Raft groups. */
+
 import { ErrorCode } from '../../../protocol';
 import type { LogPosition } from '../../../raft';
 import { type ApiError, refused } from '../api-error';
+import { isCordoned } from '../cordoned';
 import { servesMoves, UPGRADE_ADVICE } from '../features';
 import type { MetadataRecord } from '../records';
 import { AS_CREATED, hostsOf, isMoving, originOf, partitionRecord, targetOf, without } from '../transitions';
@@ -38,7 +40,7 @@ export function reassign(
 }
 
 function checkTarget(
-  { brokers }: MetadataImage,
+  image: MetadataImage,
   partition: PartitionImage,
   { name, index, replicas }: Reassignment,
   mayChangeFactor: boolean,
@@ -49,7 +51,9 @@ function checkTarget(
   if (replicas.length === 0) return wrong('is empty');
   const sorted = ascending(replicas);
   for (const [at, id] of sorted.entries()) {
-    if (!brokers.has(id)) return wrong(`names broker ${id}, which is not registered`);
+    if (!image.brokers.has(id)) return wrong(`names broker ${id}, which is not registered`);
+    if (isCordoned(image, id) && !partition.replicas.includes(id))
+      return wrong(`adds broker ${id}, which is cordoned`);
     if (id === sorted[at + 1]) return wrong(`names broker ${id} more than once`);
   }
   const factor = targetOf(partition).length;

@@ -103,7 +103,7 @@ function planTopic(
   if (wrong !== null) return wrong;
   const replicas =
     topic.assignments !== null && topic.assignments.length > 0
-      ? checkAssignments(topic, state.image.brokers)
+      ? checkAssignments(topic, state.image)
       : chooseReplicas(state, topic, context, notices);
   if ('errorCode' in replicas) return replicas;
   const tooMany = checkSchemasPartitions(topic.name, replicas.length, state.image);

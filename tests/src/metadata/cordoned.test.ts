@@ -9,6 +9,7 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from '../../../protocol';
+import { checkReplicas } from '../../../src/metadata/controller/assignments';
 import { isCordoned } from '../../../src/metadata/cordoned';
 import { MovingCluster } from '../../support/moving-cluster';
 
@@ -52,6 +53,8 @@ test('a cordoned broker gets no replicas of new topics, new partitions or a drai
     topics: [],
   });
   expect(results[0]!.isCordoned).toBe(true);
+  expect(await cluster.move([3])).toContain('INVALID_REPLICA_ASSIGNMENT');
+  expect(checkReplicas(0, [1, 3], cluster.metadata.image)).toContain('cordoned');
   await create('new');
   await cluster.request(1, CreatePartitionsRequest, CreatePartitionsResponse, 3, {
     topics: [{ name: 't', count: 6, assignments: null }],
