@@ -2,7 +2,7 @@
 const assert = require('node:assert');
 const { once } = require('node:events');
 const { promisify } = require('node:util');
-const { Admin, ConsumerGroup, KafkaClient, Offset, Producer } = require('kafka-node');
+const { Admin, Consumer, ConsumerGroup, KafkaClient, Offset, Producer } = require('kafka-node');
 
 const [kafkaHost, topic] = process.argv.slice(2);
 const NO_CODEC = 0;
@@ -54,6 +54,18 @@ const cases = {
   async 'finds the latest offsets'() {
     const latest = await call(new Offset(client), 'fetchLatestOffsets', [topic]);
     assert.deepStrictEqual(latest, { [topic]: { 0: 2, 1: 2 } });
+  },
+  async 'the Consumer class, which knows no coordinator, continues at its committed offset'() {
+    const start = () => new Consumer(new KafkaClient({ kafkaHost }), [{ topic, partition: 0 }]);
+    const first = start();
+    await new Promise((resolve) => first.on('message', ({ offset }) => offset === 1 && resolve()));
+    await call(first, 'close', true);
+    const second = start();
+    const read = [];
+    second.on('message', ({ value }) => read.push(value));
+    await once(second, 'done');
+    await call(second, 'close', false);
+    assert.deepStrictEqual(read, []);
   },
   async 'consumes in a group'() {
     assert.deepStrictEqual(await consume(4), ['0/0 a', '0/1 b', '1/0 c', '1/1 d']);

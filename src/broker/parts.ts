@@ -51,6 +51,7 @@ import type { BrokerPartsOptions } from './parts-options';
 import { clientQuotas } from './quotas';
 import { endHere, type RemoteHighWatermarks } from './remote-high-watermarks';
 import { replicaFitness } from './replica-fitness';
+import { RoutedOffsets } from './routed-offsets';
 import { lazySchemaChecker } from './schema-checker';
 import { ServedPartitions } from './served-partitions';
 import { StopCheck } from './stop-check';
@@ -292,6 +293,7 @@ export class BrokerParts {
     this.#metadataParts?.clusterServices?.close();
     this.#registry.close();
     this.inProcessClients.close();
+    this.services.routedOffsets.close();
     this.#clusterParts?.cluster.close();
     this.#options.security.close();
     return new Promise((resolve, reject) => {
@@ -444,6 +446,7 @@ export class BrokerParts {
         partitionsMax: sessionPartitionsMax(config, host),
         below: (bound) => host.random.below(bound),
       }),
+      routedOffsets: new RoutedOffsets(() => this.services, peers),
       epochEndOffsets: epochEndOffsets(peers, this.#registry, metadata),
       endOffsets: (partitions, done) => {
         if (this.remoteHighWatermarks !== null) this.remoteHighWatermarks.request(partitions, done);

@@ -11,7 +11,8 @@ import { checksumsCall } from '../partition/verify/verifier';
 import type { Logger } from '../telemetry/logger';
 
 /** Forwarded clients, schemas, and what Kafka's coordinators send over the inter-broker listener. */
-const recordTopics = /^(?:tunnel-|transaction\.|schemas\.|(?:relay|share-state|share-dead-letters)$)/;
+const recordTopics =
+  /^(?:tunnel-|transaction\.|offsets\.|schemas\.|(?:relay|share-state|share-dead-letters)$)/;
 
 export const recordTraffic: RecordTraffic = {
   includesLog: ({ topicId }) => topicId !== METADATA_TOPIC_ID,

@@ -22,7 +22,8 @@ type Requested = OffsetCommitRequest['topics'][number];
  * response is sent once the offsets are stored, so that a later OffsetFetch on the connection returns them.
  * If its leader epoch shows that an offset is from a deleted topic of that name, a member gets
  * OFFSET_OUT_OF_RANGE; for other clients it is stored without the epoch.
- * Version 0, which Kafka stores in ZooKeeper, is a commit without membership. The commit time of v1 is ignored.
+ * Version 0, which Kafka stores in ZooKeeper, is a commit without membership that any broker accepts.
+ * The commit time of v1 is ignored.
  * Versions: v1 members; v2-4 retention time; v6 leader epoch; v7 static members; v9 GROUP_ID_NOT_FOUND
  * (ILLEGAL_GENERATION before); v10 topic ids.
  */
@@ -38,7 +39,9 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
     const retentionTimeMs = saturate(request.retentionTimeMs);
     const canMissGroup = context.header.apiVersion >= 9;
     const response = new PendingResponse<Response>();
-    context.broker.groups.commitOffsets(
+    const coordinator =
+      context.header.apiVersion === 0 ? context.broker.routedOffsets : context.broker.groups;
+    coordinator.commitOffsets(
       {
         groupId,
         generationId,

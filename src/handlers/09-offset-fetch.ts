@@ -34,7 +34,7 @@ interface RequestedGroup {
  * OffsetFetch: v0-10.
  *
  * Behaviour: an unknown group, topic or partition has offset -1 and no error; null topics ask for all
- * committed offsets.
+ * committed offsets. Any broker serves v0.
  * Versions: v2 null topics and a group error (on each partition before); v5 leader epoch; v7 stable offsets
  * only; v8 several groups; v9 member and epoch; v10 topic ids, UNKNOWN_TOPIC_ID.
  */
@@ -84,16 +84,14 @@ function fetchGroup(
     : group;
   const named = group.topics === null ? null : group.topics.map((topic) => nameOf(topic, context));
   const topics = named?.filter(isNamed) ?? null;
-  fetchSurvivingOffsets(
-    context.broker,
-    { groupId, memberId, memberEpoch, requireStable, topics },
-    protect,
-    (fetched) => {
-      if (fetched.errorCode !== ErrorCode.NONE) done(failed(group, fetched.errorCode, context));
-      else if (named === null) done({ groupId, topics: withIds(fetched.topics, context) });
-      else done({ groupId, topics: merge(named, fetched.topics) });
-    },
-  );
+  const request = { groupId, memberId, memberEpoch, requireStable, topics };
+  const respond = (fetched: FetchedOffsets): void => {
+    if (fetched.errorCode !== ErrorCode.NONE) done(failed(group, fetched.errorCode, context));
+    else if (named === null) done({ groupId, topics: withIds(fetched.topics, context) });
+    else done({ groupId, topics: merge(named, fetched.topics) });
+  };
+  if (context.header.apiVersion === 0) context.broker.routedOffsets.fetchOffsets(request, protect(respond));
+  else fetchSurvivingOffsets(context.broker, request, protect, respond);
 }
 
 /** `name` is null if no topic has this id. */

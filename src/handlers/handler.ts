@@ -89,6 +89,8 @@ export interface BrokerServices {
   };
   readonly stopCheck: { check(nodeId: number, done: (obstacles: StopObstacle[]) => void): void };
   readonly groups: GroupCoordinator;
+  /** Reaches the group's coordinator, here or on another broker. */
+  readonly routedOffsets: Pick<GroupCoordinator, 'commitOffsets' | 'fetchOffsets'> & { close(): void };
   readonly transactions: TransactionCoordinator;
   /** The share partition states that this broker coordinates. */
   readonly shareStates: ShareStates;

@@ -54,6 +54,22 @@ const BODIES: readonly (readonly [topic: string, body: unknown])[] = [
   ['metadata.lost', { topicId: TOPIC_ID, index: 0 }],
   ['high-watermarks', [[TOPIC_ID, 0]]],
   ['epoch-end-offsets', [[TOPIC_ID, 0, 1]]],
+  [
+    'offsets.commit',
+    {
+      groupId: 'g',
+      topics: [
+        {
+          name: 't',
+          topicId: TOPIC_ID,
+          partitions: [
+            { partitionIndex: 0, committedOffset: 1, committedLeaderEpoch: -1, committedMetadata: '' },
+          ],
+        },
+      ],
+    },
+  ],
+  ['offsets.fetch', { groupId: 'g', topics: [{ name: 't', partitionIndexes: [0] }] }],
   ['generation.announce', { startedAt: 1, generation: 2, metadataIndex: 0 }],
   ['share-state', { call: 'read', place: { groupId: 'g', ...key }, asked: { leaderEpoch: 0 } }],
   [
