@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { Kafka, logLevel } from 'kafkajs';
+import { CompressionTypes, Kafka, logLevel } from 'kafkajs';
 import { planDescriptors } from '../../../src/base/descriptor-plan';
 import { BrokerProcess, killBrokers } from '../../support/broker-process';
 import { isLinux, testIf } from '../../support/platform';
@@ -48,9 +48,10 @@ async function writerOf({ address }: BrokerProcess) {
   const producer = new Kafka({ brokers: [address], logLevel: logLevel.NOTHING }).producer();
   await producer.connect();
   cleanups.push(() => producer.disconnect());
-  const write = (length: number, sizeBytes: number) =>
+  const write = (length: number, sizeBytes: number, compression = CompressionTypes.None) =>
     producer.send({
       topic: 'orders',
+      compression,
       messages: Array.from({ length }, (_, partition) => ({ partition, value: Buffer.alloc(sizeBytes) })),
     });
   await write(1, 1);
@@ -110,9 +111,13 @@ testIf(isLinux)('a write that finds no descriptor completes when there is one ag
   const limit = (count: number) =>
     execFileSync('prlimit', [`--pid=${broker.child.pid}`, `--nofile=${count}:`]);
   limit(3);
+  // A batch of this size is validated on a thread, which needs descriptors to start.
+  const compressed = write(1, 4 << 20, CompressionTypes.GZIP);
+  await broker.waitForLog(/compression thread is unavailable.*EMFILE/);
   const written = write(3, 200_000);
   await broker.waitForLog(/limit on open files .*EMFILE/);
   limit(LIMIT);
+  expect(await compressed).toHaveLength(1);
   expect(await written).toHaveLength(3);
   expect(await statusOf(broker, '/readyz')).toBe(200);
   await broker.stop();

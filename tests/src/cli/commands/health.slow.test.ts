@@ -1,0 +1,38 @@
+import { Kafka, logLevel } from 'kafkajs';
+import { healthCommand, runHealth } from '../../../../src/cli/commands/health';
+import { Broker } from '../../../../src/embedded';
+import { runCommand } from '../../../support/admin-broker';
+
+test.each([
+  ['full', /is healthy/],
+  ['failing', /the disk takes no appends: .*EIO.*exit 1\n$/s],
+] as const)(
+  'health after the disk fault `%s`',
+  async (disk, output) => {
+    const broker = await Broker.start({ testControls: true });
+    const address = `127.0.0.1:${broker.port}`;
+    const producer = new Kafka({
+      brokers: [address],
+      logLevel: logLevel.NOTHING,
+      retry: { retries: 2 },
+    }).producer();
+    const send = () =>
+      producer.send({ topic: 't', timeout: 1_000, messages: [{ value: Buffer.alloc(200_000) }] });
+    try {
+      await producer.connect();
+      await send();
+      broker.test.fault({ disk });
+      await expect(send()).rejects.toThrow();
+      const printed = await runCommand(
+        (command) => command.command('health', '', healthCommand, (argv) => runHealth(argv as never)),
+        ['health', '-b', address, '--timeout', '30000'],
+      );
+      expect(printed).toMatch(output);
+    } finally {
+      await producer.disconnect();
+      // A stop reports the failed disk.
+      await broker.stop().catch(() => {});
+    }
+  },
+  60_000,
+);
