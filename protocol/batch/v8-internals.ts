@@ -22,6 +22,15 @@ export function openCollectorFlag(name: string, initial: number): ((value: numbe
   }
 }
 
+/** For flags that affect only speed. V8 reports an unknown one on standard error, and continues. */
+export function setCompilerFlags(flags: string): void {
+  try {
+    loadV8().setFlagsFromString(flags);
+  } catch {
+    // Other runtimes have other compilers.
+  }
+}
+
 /** `thorough` also returns the heap's free pages to the system, since Node 22. */
 export type Collector = (extent: 'young' | 'full' | 'thorough') => void;
 

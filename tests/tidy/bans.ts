@@ -14,6 +14,8 @@ export interface Ban {
   readonly where: readonly string[];
   /** Files and folders where it does not. */
   readonly except: readonly string[];
+  /** Nor does it in files whose path ends with this. */
+  readonly exceptSuffix?: string;
   readonly bad: readonly string[];
   readonly good: readonly string[];
 }
@@ -141,6 +143,26 @@ export const bans: readonly Ban[] = [
     good: ['process.platform', 'const process1 = { exits: 1 };'],
   },
   {
+    name: 'private API of Node',
+    instead:
+      'wrap it in a file named *-internals.ts, with a test and a public fallback or an error at the start',
+    // `_malloc` and `_free` are the exports of a WebAssembly library.
+    pattern:
+      /(?<!\.)\._(?!malloc\b|free\b)[a-z]\w*|\b_(?:handle|parent|(?:read|writ)ableState)\b|\b(?:utf8|latin1|ascii|hex|base64|base64url|ucs2)(?:Slice|Write)\b|\bSymbol\.species\b|\bsetFlagsFromString\b|\bprocess\.binding\b|\bgetOwnPropertySymbols\b/g,
+    where: product,
+    except: [],
+    exceptSuffix: '-internals.ts',
+    bad: [
+      'server._connections',
+      'const { _handle } = socket;',
+      'buffer.utf8Slice(0, 1)',
+      'Reflect.get(Buffer, Symbol.species)',
+      'v8.setFlagsFromString(flag)',
+      'process.binding(name)',
+    ],
+    good: ['module._malloc(1)', 'function f(_error, ..._rest) {}', "const topic = 'a._schemas';"],
+  },
+  {
     name: 'console',
     instead: 'take a Logger (src/telemetry/logger.ts)',
     pattern: /\bconsole\./g,
@@ -200,6 +222,7 @@ export const bans: readonly Ban[] = [
 export function checkBan(ban: Ban, source: Source): readonly Problem[] {
   if (ban.where === product && moduleOf(source.path) === null) return [];
   if (!isWithin(source.path, ban.where) || isWithin(source.path, ban.except)) return [];
+  if (ban.exceptSuffix !== undefined && source.path.endsWith(ban.exceptSuffix)) return [];
   return [...source.code.matchAll(ban.pattern)].map((match) => ({
     path: source.path,
     line: lineAt(source.code, match.index + match[0].length - match[0].trimStart().length),

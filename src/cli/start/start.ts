@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { setFlagsFromString } from 'node:v8';
 import { addressText } from '../../../protocol';
+import { setCompilerFlags } from '../../../protocol/batch';
 import type { BrokerOptions, RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
 import { nodeMemoryPlan } from '../../host/node/heap';
@@ -110,7 +110,7 @@ export async function start(args: ServiceArguments): Promise<void> {
     await importData?.();
     const apiPorts = new ApiPorts(all.map(({ config }) => config));
     const nodeOptions = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
-    const onFailover = optimizerPause(nodeOptions, setFlagsFromString);
+    const onFailover = optimizerPause(nodeOptions, setCompilerFlags);
     const initialFloors = seeding?.initialFloors(
       first,
       configs.map(({ config }) => config.nodeId),

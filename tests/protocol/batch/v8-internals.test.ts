@@ -4,7 +4,7 @@ import { openCollectorFlag } from '../../../protocol/batch/v8-internals';
 
 /** In a new process, because a changed flag would apply to the other tests of this one. */
 function run(program: string): string {
-  const contents = `import { loadCollector, openCollectorFlag } from './protocol/batch/v8-internals';
+  const contents = `import { loadCollector, openCollectorFlag, setCompilerFlags } from './protocol/batch/v8-internals';
     import { getHeapSpaceStatistics } from 'node:v8';
     ${program}`;
   const stdin = { contents, resolveDir: process.cwd() };
@@ -42,4 +42,14 @@ test.each([
       if (process.memoryUsage().arrayBuffers < 8 << 20) when = 'at once';
     });`);
   expect(output).toBe(expected);
+});
+
+test('compiler flags reach V8, and a runtime that has none continues', () => {
+  const output = run(`const v8 = require('node:v8');
+    const tag = v8.cachedDataVersionTag();
+    setCompilerFlags('--no-turbofan');
+    v8.setFlagsFromString = undefined;
+    setCompilerFlags('--turbofan');
+    console.log(String(v8.cachedDataVersionTag() !== tag));`);
+  expect(output).toBe('true');
 });
