@@ -5,9 +5,10 @@
  */
 import { nodeClock } from '../host/node/host';
 
-export const PAUSE_MS = 1_000;
+/** Covers the transfers of a graceful shutdown. */
+export const PAUSE_MS = 2_000;
 /** From the start of one pause to the start of the next, so that a flapping peer cannot keep the broker slow. */
-export const PAUSE_INTERVAL_MS = 10_000;
+export const PAUSE_INTERVAL_MS = 4_000;
 
 /** The operator has chosen the compilers, and the end of a pause would override that. */
 const COMPILER_OPTION =

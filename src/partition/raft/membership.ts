@@ -372,6 +372,7 @@ export class RaftMembership implements MemberOwner {
     // A new leader may wait long for its first commit. Until then, it knows only that its own log is complete.
     const index = this.isReady ? node.commitIndex : node.state.log.lastIndex;
     const isCaughtUp = caughtUpNodes(node, this.inSyncReplicas, index).includes(nodeId);
+    if (isCaughtUp && this.isInUse) this.#context.host.onFailover?.();
     return isCaughtUp && this.#member!.transferLeadership(nodeId);
   }
 

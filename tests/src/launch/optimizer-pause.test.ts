@@ -9,7 +9,7 @@ function paused(nodeOptions = '') {
   return { queue, flags, pause: optimizerPause(nodeOptions, (each) => flags.push(each), clock) };
 }
 
-test('continuous failovers pause the optimizer for a tenth of the time', () => {
+test('continuous failovers pause the optimizer for half of the time', () => {
   const { queue, flags, pause } = paused();
   let pausedMs = 0;
   while (queue.nowMs < 3 * PAUSE_INTERVAL_MS) {

@@ -38,18 +38,19 @@ test.each([
 });
 
 test.each([true, false])(
-  'the host of a successor is told of a transfer if the partition is in use: %s',
+  'the hosts of a leader and its successor are told of a transfer if the partition is in use: %s',
   (isInUse) => {
     const cluster = new PartitionCluster();
     cluster.create();
     const leader = cluster.elected();
     if (isInUse) cluster.append(leader, textBatch('a=1'));
     cluster.pass(100);
-    let isTold = false;
-    Object.assign(cluster.node(2).machine.host, { onFailover: () => (isTold = true) });
+    const toldIds: number[] = [];
+    for (const id of [1, 2, 3])
+      Object.assign(cluster.node(id).machine.host, { onFailover: () => toldIds.push(id) });
     leader.transferLeadership(2);
     cluster.elected(0, (id) => id === 2);
-    expect(isTold).toBe(isInUse);
+    expect(toldIds).toEqual(isInUse ? [1, 2] : []);
   },
 );
 
