@@ -35,7 +35,7 @@ import { ThirdVoter } from './third-voter';
 
 export interface ClusterServicesOptions {
   readonly cluster: BrokerCluster;
-  readonly host: Pick<Host, 'disk' | 'endOfTurn' | 'monotonic' | 'onFailover'>;
+  readonly host: Pick<Host, 'disk' | 'endOfTurn' | 'monotonic'>;
   readonly config: BrokerConfig;
   readonly logger: Logger;
   readonly registry: PartitionRegistry;
@@ -62,7 +62,8 @@ export interface ClusterServicesOptions {
 /** A founding broker that has not registered by then must have died since. */
 const FOUNDERS_WAIT_MS_MAX = 500;
 
-/** Part of the one-second shutdown budget, for each of the two steps here. Transfers take longer while they progress. */
+/** Parts of the one-second shutdown budget: for transfers that make no progress, and for being fenced. */
+const STALLED_MS_MAX = 400;
 const FAREWELL_MS_MAX = 250;
 
 const balanceIntervalMs = (config: BrokerConfig): number | null =>
@@ -333,7 +334,6 @@ export class ClusterServices {
     if (own === null) return;
     const { cluster, fitness, host, logger, metadata } = this.#options;
     const { reassignmentReporter } = this;
-    host.onFailover?.();
     reassignmentReporter.beginLeaving();
     await new Promise<void>((resolve) =>
       returnPermits(
@@ -343,7 +343,7 @@ export class ClusterServices {
     );
     reassignmentReporter.close();
     fitness.onStopping();
-    const stalledMsMax = FAREWELL_MS_MAX * cluster.links.slowdown;
+    const stalledMsMax = STALLED_MS_MAX * cluster.links.slowdown;
     await new Promise<void>((resolve) => this.#succession.whenHandedOver(stalledMsMax, resolve));
     await new Promise<void>((resolve) => {
       const { id: brokerId, incarnation } = own;

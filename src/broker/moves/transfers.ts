@@ -8,7 +8,13 @@ import type { PartitionReplica } from '../../partition/replica/partition';
 /** The part of a replica that a transfer uses. */
 export type Movable = Pick<
   PartitionReplica,
-  'inSyncReplicas' | 'isInUse' | 'isHandingOver' | 'isLeader' | 'leaderId' | 'transferLeadership'
+  | 'inSyncReplicas'
+  | 'isInUse'
+  | 'isHandingOver'
+  | 'isLeader'
+  | 'leaderId'
+  | 'transferLeadership'
+  | 'writtenAtMs'
 >;
 
 interface Transfer {
@@ -26,19 +32,28 @@ interface Transfer {
 }
 
 const RUNNING_MAX = 4;
-/** Transfers become due in this many equal waves over the first half of their timeout, so that any number ends in time. */
+/** If batches follow each other within this time, a transfer begins right after one, so that it may end before the next. */
+const STEADY_MS = 100;
+/** Idle partitions also leave a head start to those in use on other brokers, which get their requests at the same time. */
+const IDLE_DELAY_MS = 125;
+/** Transfers become due in equal waves between these shares of their timeout, so that any number ends in time. */
+const FIRST_WAVE = 0.1;
+const LAST_WAVE = 0.5;
 const WAVE_COUNT = 64;
 /** A slower transfer is waiting for an unresponsive node, and no longer counts towards the limit. */
 const SLOW_MS = 100;
 const CHECK_MS = 5;
 /** For a transfer whose successors have not caught up. */
 const RETRY_MS = 20;
+const NEVER = Number.NEGATIVE_INFINITY;
 
 export class Transfers {
   readonly #clock: MonotonicClock;
   readonly #inUse = new Set<Transfer>();
   readonly #idle = new Set<Transfer>();
   #timer: Timer | null = null;
+  #checkedMs = 0;
+  #idleFromMs = 0;
   #isClosed = false;
 
   constructor(clock: MonotonicClock) {
@@ -65,18 +80,21 @@ export class Transfers {
       return done(nodeIds.includes(replica.leaderId));
     const nowMs = this.#clock.nowMs();
     const queue = replica.isInUse ? this.#inUse : this.#idle;
-    const wave = 1 + (queue.size % WAVE_COUNT);
+    const wave = ((this.#inUse.size + this.#idle.size) % WAVE_COUNT) / WAVE_COUNT;
     queue.add({
       replica,
       successors,
       done,
-      dueMs: nowMs + (timeoutMs / 2) * (wave / WAVE_COUNT),
+      dueMs: nowMs + timeoutMs * (FIRST_WAVE + wave * (LAST_WAVE - FIRST_WAVE)),
       deadlineMs: nowMs + timeoutMs,
       nodeIds,
-      triedMs: Number.NEGATIVE_INFINITY,
+      triedMs: NEVER,
       isRunning: false,
     });
-    this.#timer ??= this.#clock.after(CHECK_MS, this.#check);
+    if (this.#timer !== null) return;
+    this.#checkedMs = nowMs;
+    this.#idleFromMs = nowMs + IDLE_DELAY_MS;
+    this.#timer = this.#clock.after(CHECK_MS, this.#check);
   }
 
   close(): void {
@@ -86,16 +104,19 @@ export class Transfers {
 
   readonly #check = (): void => {
     this.#timer = null;
-    // Idle partitions take the places that those in use leave free.
-    this.#advance(this.#idle, this.#advance(this.#inUse, 0));
+    this.#advance(this.#inUse, RUNNING_MAX);
+    // Partitions in use go first, except those that wait for a successor to catch up.
+    const isBusy = [...this.#inUse].some(({ isRunning, triedMs }) => isRunning || triedMs === NEVER);
+    this.#advance(this.#idle, isBusy || this.#checkedMs < this.#idleFromMs ? 0 : RUNNING_MAX);
+    this.#checkedMs = this.#clock.nowMs();
     if (this.#isClosed || this.#inUse.size + this.#idle.size === 0) return;
     this.#timer ??= this.#clock.after(CHECK_MS, this.#check);
   };
 
-  /** Ends and begins transfers. Returns `otherCount` plus the number of those that count as running. */
-  #advance(queue: Set<Transfer>, otherCount: number): number {
+  /** Ends and begins transfers. */
+  #advance(queue: Set<Transfer>, countMax: number): void {
     const nowMs = this.#clock.nowMs();
-    let runningCount = otherCount;
+    let runningCount = 0;
     for (const transfer of queue) {
       // A replica that was removed meanwhile never hears of the next leader.
       if (isOver(transfer) || nowMs >= transfer.deadlineMs) {
@@ -105,13 +126,14 @@ export class Transfers {
     }
     for (const transfer of queue) {
       if (transfer.isRunning || nowMs - transfer.triedMs < RETRY_MS) continue;
-      if (runningCount >= RUNNING_MAX && nowMs < transfer.dueMs) continue;
+      if (runningCount >= countMax && nowMs < transfer.dueMs) continue;
+      const { writtenAtMs } = transfer.replica;
+      if (writtenAtMs < this.#checkedMs && nowMs - writtenAtMs < STEADY_MS) continue;
       transfer.triedMs = nowMs;
       transfer.nodeIds = transfer.successors();
       transfer.isRunning = transfer.nodeIds.some((id) => transfer.replica.transferLeadership(id));
       if (transfer.isRunning) runningCount++;
     }
-    return runningCount;
   }
 }
 

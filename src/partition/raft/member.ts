@@ -274,6 +274,10 @@ export class RaftMember implements NodeHost<LogEntry> {
     return this.#heardAtMs >= timeMs;
   }
 
+  get writtenAtMs(): number {
+    return this.#writtenAtMs;
+  }
+
   /** A client has written to the partition recently, here or through a leader on another node. */
   get isWritten(): boolean {
     return this.#context.host.monotonic.nowMs() - this.#writtenAtMs < BUSY_MS;

@@ -502,6 +502,11 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     return this.membership.isReady;
   }
 
+  /** When the last batch arrived, on the monotonic clock. */
+  get writtenAtMs(): number {
+    return this.membership.member?.writtenAtMs ?? Number.NEGATIVE_INFINITY;
+  }
+
   get isInUse(): boolean {
     return this.membership.isInUse;
   }

@@ -9,7 +9,7 @@ function started() {
   cluster.create(1, { replicas: [1, 3, 2] });
   const [busy, idle] = [cluster.elected(0), cluster.elected(1)];
   cluster.append(busy, textBatch('a=1'));
-  cluster.pass(50);
+  cluster.pass(150);
   const clock = cluster.node(1).machine.host.monotonic;
   /** Node 2 stays in sync, but lacks a committed batch. */
   const leaveBehind = (): void => {
@@ -34,7 +34,7 @@ test('a transfer takes another successor if the first falls behind before its tu
     (isMoved) => results.push(isMoved),
   );
   leaveBehind();
-  cluster.pass(50);
+  cluster.pass(150);
   expect([results, busy.leaderId]).toEqual([[true], 3]);
 });
 
@@ -83,7 +83,7 @@ test('a partition in use does not wait for idle transfers that have begun', () =
   for (const index of indexes) cluster.create(index, { replicas: [1, 2, 3] });
   const idle = indexes.map((index) => cluster.elected(index));
   cluster.append(busy, textBatch('b=2'));
-  cluster.pass(50);
+  cluster.pass(150);
   // Slow elections keep the first idle transfers running.
   for (const { machine } of cluster.nodes) machine.disk.faults.latencyMs = 30;
   for (const replica of idle) transfers.move(replica, 2, 3_000, () => {});
@@ -114,4 +114,16 @@ test.each([
   expect(results).not.toContain(false);
   expect(peakCount).toBeGreaterThanOrEqual(min);
   expect(peakCount).toBeLessThanOrEqual(max);
+});
+
+test('a partition with a steady producer moves right after a batch, and before idle ones', () => {
+  const { cluster, busy, idle, transfers } = started();
+  cluster.append(busy, textBatch('b=2'));
+  cluster.pass(10);
+  for (const replica of [idle, busy]) transfers.move(replica, 2, 3_000, () => {});
+  cluster.pass(40);
+  expect([busy.leaderId, idle.leaderId]).toEqual([1, 1]);
+  cluster.append(busy, textBatch('c=3'));
+  cluster.pass(30);
+  expect([busy.leaderId, idle.leaderId]).toEqual([2, 1]);
 });
