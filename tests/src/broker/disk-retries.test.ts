@@ -1,6 +1,6 @@
 import { SHORTAGES, type ShortageCode } from '../../../src/base/shortage';
 import { DiskRetries } from '../../../src/broker/disk-retries';
-import type { Disk, DiskFile, Done } from '../../../storage';
+import { type Disk, DiskError, type DiskFile, type Done, nodeDisk } from '../../../storage';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import { withShortage } from '../../sim/shortage/host';
 import { lineLogger } from '../../support/fixtures';
@@ -14,16 +14,17 @@ async function retried() {
   const lines: string[] = [];
   const system = { code: null as ShortageCode | null };
   const retries = new DiskRetries(machine.host.monotonic, lineLogger(lines), 5_000);
-  const disk = retries.wrap(withShortage(machine.host, () => system.code).disk);
+  const below = withShortage(machine.host, () => system.code).disk;
+  const disk = retries.wrap(below);
   let file!: DiskFile;
   disk.open('file', { create: 'if-missing' }, (_error, opened) => {
     file = opened;
   });
-  await elapse(world, 10);
+  await elapse(world, 1_000, 100);
   const results: string[] = [];
   const run = (submit: Submit): void => submit(disk, file, (error) => results.push(error?.code ?? 'done'));
   const wait = (ms: number): Promise<void> => elapse(world, ms, 100);
-  return { faults: machine.disk.faults, lines, results, retries, run, system, wait };
+  return { below, faults: machine.disk.faults, lines, results, retries, run, system, wait };
 }
 
 const calls = {
@@ -89,4 +90,32 @@ test('nothing is repeated after the close', async () => {
   system.code = null;
   await wait(1_000);
   expect(results).toEqual([]);
+});
+
+test('a lasting shortage costs four attempts a second', async () => {
+  const { retries, run, system, wait } = await retried();
+  system.code = 'EMFILE';
+  run(calls.open);
+  await wait(1_000);
+  retries.releaseDescriptors = jest.fn();
+  await wait(2_000);
+  expect(retries.releaseDescriptors).toHaveBeenCalledTimes(8);
+});
+
+test('a write whose own sync has failed is not repeated', async () => {
+  const { below, retries, wait } = await retried();
+  const failure = new DiskError('ENOMEM', 'sync', 'file');
+  const write: DiskFile['write'] = (_position, _buffers, done) => done(failure);
+  const disk = retries.wrap({ ...below, open: (_path, _options, done) => done(null, { write } as DiskFile) });
+  const done = jest.fn();
+  disk.open('file', { create: 'never', direct: true }, (_error, file) => file.write(0, [], done));
+  await wait(100);
+  expect(done.mock.calls).toEqual([[failure, undefined]]);
+});
+
+test('borrowed memory is still freed at once', async () => {
+  const disk = (await retried()).retries.wrap(nodeDisk('.', () => 0));
+  const memory = disk.borrowAligned!(4096);
+  disk.giveBack!(memory);
+  expect(memory.buffer.byteLength).toBe(0);
 });
