@@ -196,6 +196,8 @@ export interface SegmentInfo {
   readonly maxTimestamp: number;
   /** Largest timestamp of its first batch; -1 without batches. */
   readonly firstTimestamp: number;
+  /** Elapsed broker time of its last batch, or at which this process found it. Compaction keeps that time. */
+  readonly writtenMs: number;
   /** It accepts no more entries. */
   readonly isSealed?: boolean;
 }

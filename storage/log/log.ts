@@ -282,8 +282,7 @@ class WritableLog implements StoredLog {
   open(owner: LogOwner): void {
     this.#owner = owner;
     this.durableIndex = this.formedIndex = this.lastIndex;
-    const last = this.segments[this.segments.length - 1];
-    last?.ageFrom(owner.elapsedMs());
+    for (const segment of this.segments) segment.ageFrom(owner.elapsedMs());
   }
 
   setConfig(config: LogConfig): void {
@@ -462,7 +461,9 @@ class WritableLog implements StoredLog {
         follows && (entry.kind === EntryKind.batch ? nextOffset > baseOffset : nextOffset === baseOffset),
       );
       lastTerm = term;
-      this.add(entry, this.#segmentFor(entry, elapsedMs), entry.bytes.length);
+      const segment = this.#segmentFor(entry, elapsedMs);
+      if (entry.kind === EntryKind.batch) segment.writtenAt(elapsedMs);
+      this.add(entry, segment, entry.bytes.length);
       sizeBytes += entry.bytes.length;
     }
     commit.appended(this, entries, sizeBytes);
@@ -582,6 +583,7 @@ class WritableLog implements StoredLog {
     const lastGeneration = old[old.length - 1]!.generation;
     this.changing();
     for (const each of old) each.replaced();
+    segment.writtenAt(old.at(-1)!.writtenMs);
     this.exchange(old, segment);
     const removed = { entries: NOTHING, segments: old, durableIndex: this.durableIndex, isUnsynced: false };
     this.#owner!.commit.removed(this, removed);
@@ -604,6 +606,7 @@ class WritableLog implements StoredLog {
     const old = this.segments;
     const isEmpty = segments.length === 0;
     this.segments = segments;
+    for (const segment of segments) segment.ageFrom(this.#owner!.elapsedMs());
     this.tail = NOTHING;
     this.tailHead = 0;
     this.firstIndex = isEmpty ? index + 1 : beginning.index;

@@ -79,6 +79,8 @@ class WritableSegment implements SegmentBounds {
   maxTimestampOffset = -1;
   /** Elapsed broker time at which this process began to write to it. */
   sinceMs = 0;
+  /** See `SegmentInfo`. */
+  writtenMs = 0;
 
   isSealed = false;
   isCompacted = false;
@@ -242,7 +244,11 @@ class WritableSegment implements SegmentBounds {
   }
 
   ageFrom(elapsedMs: number): void {
-    this.sinceMs = elapsedMs;
+    this.sinceMs = this.writtenMs = elapsedMs;
+  }
+
+  writtenAt(elapsedMs: number): void {
+    this.writtenMs = elapsedMs;
   }
 
   created(): void {

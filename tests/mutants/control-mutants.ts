@@ -120,8 +120,8 @@ export const CONTROL_MUTANTS: readonly Mutant[] = [
     name: 'advance skips the check that applies retention',
     rule: 'test controls do what they say',
     file: 'src/partition/upkeep/housekeeping.ts',
-    find: 'nowMs + aheadMs, grownAtMs',
-    replace: '0, grownAtMs',
+    find: 'momentOf(this.#options.host, aheadMs)',
+    replace: '{ nowMs: 0, elapsedMs: 0 }',
     simulation,
   },
   {

@@ -17,6 +17,7 @@ import {
   isStale,
   planCleaning,
 } from './cleaning';
+import { momentOf } from './segment-age';
 
 export interface CleanerOptions {
   readonly host: Pick<Host, 'brokerTime' | 'endOfTurn'>;
@@ -94,12 +95,10 @@ export class Cleaner {
     this.#resting.clear();
     const { brokerTime } = this.#options.host;
     const intervalMs = Math.max(1, this.#options.settings().backoffMs);
-    const hasWorkIn = (aheadMs: number): boolean => {
-      const nowMs = brokerTime.nowMs();
-      return [...this.#options.replicas()].some(
-        (replica) => this.#isRollDue(replica, aheadMs) || this.#planOf(replica, nowMs, aheadMs) !== null,
+    const hasWorkIn = (aheadMs: number): boolean =>
+      [...this.#options.replicas()].some(
+        (replica) => this.#isRollDue(replica, aheadMs) || this.#planOf(replica, aheadMs) !== null,
       );
-    };
     this.#pause = brokerTime.after(intervalMs, () => this.#look(), { intervalMs, hasWorkIn });
   }
 
@@ -150,18 +149,17 @@ export class Cleaner {
   /** Checks a part of the replicas in each turn, so that ten thousand of them do not block the event loop. */
   #lookOn(replicas: Iterator<PartitionReplica>, dirtiest: Candidate | null): void {
     if (this.#isClosed) return;
-    const nowMs = this.#options.host.brokerTime.nowMs();
     let found = dirtiest;
     const { replicasPerTurn = REPLICAS_PER_TURN } = this.#options;
     for (let count = 0; count < replicasPerTurn; count++) {
       const { done, value: replica } = replicas.next();
       if (done === true) {
-        if (found !== null) this.#clean(found, nowMs);
+        if (found !== null) this.#clean(found);
         else if (this.#isWantedAgain) this.#look();
         else this.#allClean();
         return;
       }
-      const plan = this.#planOf(replica, nowMs);
+      const plan = this.#planOf(replica);
       if (plan !== null && (found === null || plan.ratio > found.plan.ratio)) found = { replica, plan };
     }
     this.#options.host.endOfTurn(() => this.#lookOn(replicas, found));
@@ -180,7 +178,7 @@ export class Cleaner {
     return !replica.isQuarantined && !replica.isBeingCopied && !this.#uncleanable.has(replica);
   }
 
-  #planOf(replica: PartitionReplica, nowMs: number, aheadMs = 0): CleaningPlan | null {
+  #planOf(replica: PartitionReplica, aheadMs = 0): CleaningPlan | null {
     if (!this.#isCleanable(replica) || this.#resting.has(replica)) return null;
     const { config, log } = replica;
     const { segments, startOffset, cleanedOffset } = log;
@@ -195,10 +193,10 @@ export class Cleaner {
       lastStableOffset,
       isStale: this.#isStale(replica, aheadMs),
     };
-    return planCleaning(info, this.#wanted.has(replica) ? ALL_THERE_IS : config, nowMs + aheadMs);
+    return planCleaning(info, this.#wanted.has(replica) ? ALL_THERE_IS : config, momentOf(this.#options.host, aheadMs));
   }
 
-  #clean({ replica, plan }: Candidate, nowMs: number): void {
+  #clean({ replica, plan }: Candidate): void {
     const { log, config, producers } = replica;
     const isStateNew = this.#withOldState.has(replica);
     const { firstDirtyOffset, endOffset } = plan;
@@ -207,7 +205,7 @@ export class Cleaner {
       {
         firstDirtyOffset,
         endOffset,
-        nowMs,
+        nowMs: this.#options.host.brokerTime.nowMs(),
         deleteRetentionMs: config.deleteRetentionMs,
         aborted: producers.abortedBetween(0, endOffset),
         lastOfProducers: producers.lastOfProducers(),

@@ -1,6 +1,7 @@
 /** Plans compaction: which part of a log is new since the last run, and how dirty the log is. */
 import type { CompactionLimits, SegmentInfo } from '../../../storage';
 import type { BrokerConfig } from '../../config/broker-config';
+import { ageMsOf, type Moment } from './segment-age';
 
 export interface CleaningInfo {
   /** Oldest first. The last one still grows and is never cleaned. */
@@ -31,23 +32,24 @@ export interface CleaningPlan {
  * stable offset, before the newest segment, and before the first dirty segment with a record younger than
  * `minCompactionLagMs`.
  */
-export function planCleaning(info: CleaningInfo, policy: CleaningPolicy, nowMs: number): CleaningPlan | null {
+export function planCleaning(info: CleaningInfo, policy: CleaningPolicy, now: Moment): CleaningPlan | null {
   const { segments, startOffset, lastStableOffset } = info;
   const firstDirtyOffset = Math.max(info.cleanedOffset, startOffset);
   let endOffset = firstDirtyOffset;
   let dirtyBytes = 0;
   let cleanBytes = 0;
-  let oldestMs = Number.POSITIVE_INFINITY;
+  let dirtyAgeMs = 0;
   let isInReach = true;
   // A full key map has ended the last pass within a segment. Kafka waits for the ratio again, but its map is far larger.
   let isUnfinished = false;
   for (let at = 0; at < segments.length - 1; at++) {
-    const { baseOffset, nextOffset, sizeBytes, maxTimestamp, firstTimestamp } = segments[at]!;
+    const { baseOffset, nextOffset, sizeBytes, firstTimestamp } = segments[at]!;
     if (nextOffset <= startOffset) continue;
     if (baseOffset < firstDirtyOffset) cleanBytes += sizeBytes;
     if (nextOffset <= firstDirtyOffset) continue;
-    if (firstTimestamp > 0) oldestMs = Math.min(oldestMs, firstTimestamp);
-    const isYoung = policy.minCompactionLagMs > 0 && maxTimestamp > nowMs - policy.minCompactionLagMs;
+    const ageMs = ageMsOf(segments[at]!, now);
+    if (sizeBytes > 0) dirtyAgeMs = Math.max(dirtyAgeMs, firstTimestamp > 0 ? now.nowMs - firstTimestamp : ageMs);
+    const isYoung = sizeBytes > 0 && policy.minCompactionLagMs > 0 && ageMs < policy.minCompactionLagMs;
     if (isYoung || nextOffset > lastStableOffset) isInReach = false;
     if (!isInReach) continue;
     isUnfinished ||= Math.max(baseOffset, startOffset) < info.cleanedOffset;
@@ -56,7 +58,7 @@ export function planCleaning(info: CleaningInfo, policy: CleaningPolicy, nowMs: 
   }
   if (dirtyBytes === 0) return null;
   const ratio = dirtyBytes / (dirtyBytes + cleanBytes);
-  const isOverdue = isUnfinished || info.isStale === true || oldestMs < nowMs - policy.maxCompactionLagMs;
+  const isOverdue = isUnfinished || info.isStale === true || dirtyAgeMs > policy.maxCompactionLagMs;
   return isOverdue || ratio > policy.minCleanableRatio ? { firstDirtyOffset, endOffset, ratio } : null;
 }
 

@@ -7,6 +7,7 @@ import type { SegmentInfo } from '../../../storage';
 import type { Host, Timer } from '../../host/host';
 import { proposeLogStart } from '../replica/commands';
 import type { PartitionReplica } from '../replica/partition';
+import { ageMsOf, type Moment, momentOf } from './segment-age';
 import { evictedFrom } from './total-retention';
 
 export interface RetentionInfo {
@@ -14,8 +15,6 @@ export interface RetentionInfo {
   readonly segments: readonly SegmentInfo[];
   readonly startOffset: number;
   readonly highWatermark: number;
-  /** For a segment whose records have no timestamps: the time when it was last seen to grow. */
-  grownAtMs(segment: SegmentInfo): number;
 }
 
 export interface RetentionPolicy {
@@ -28,10 +27,10 @@ export interface RetentionPolicy {
 /**
  * The new start of the log, or `info.startOffset` when nothing has to be deleted. Whole segments are
  * deleted, oldest first, the last one too: by size while at least `retentionBytes` remain, then by age while
- * the largest timestamp of the segment is older than `retentionMs`. Records that are not committed are never
+ * the segment is older than `retentionMs`. Records that are not committed are never
  * deleted.
  */
-export function retainedFrom(info: RetentionInfo, policy: RetentionPolicy, nowMs: number): number {
+export function retainedFrom(info: RetentionInfo, policy: RetentionPolicy, now: Moment): number {
   const { segments, highWatermark } = info;
   const { retentionBytes, retentionMs } = policy;
   let { startOffset } = info;
@@ -42,7 +41,7 @@ export function retainedFrom(info: RetentionInfo, policy: RetentionPolicy, nowMs
   }
   let isBySize = retentionBytes >= 0;
   for (const segment of segments) {
-    const { nextOffset, sizeBytes, maxTimestamp } = segment;
+    const { nextOffset, sizeBytes } = segment;
     // Below the start, or without records.
     if (nextOffset <= startOffset) continue;
     if (nextOffset > highWatermark) break;
@@ -50,9 +49,7 @@ export function retainedFrom(info: RetentionInfo, policy: RetentionPolicy, nowMs
       surplusBytes -= sizeBytes;
     } else {
       isBySize = false;
-      if (retentionMs < 0) break;
-      const timestamp = maxTimestamp >= 0 ? maxTimestamp : info.grownAtMs(segment);
-      if (nowMs - timestamp <= retentionMs) break;
+      if (retentionMs < 0 || ageMsOf(segment, now) <= retentionMs) break;
     }
     startOffset = nextOffset;
   }
@@ -65,12 +62,11 @@ const hasRetention = ({ cleanupPolicies, mirrorName }: PartitionReplica['config'
 
 function startAfterRetention(
   { config, highWatermark, log }: PartitionReplica,
-  nowMs: number,
-  grownAtMs: RetentionInfo['grownAtMs'],
+  now: Moment,
 ): number {
   const { segments, startOffset } = log;
   if (!hasRetention(config)) return startOffset;
-  return retainedFrom({ segments, startOffset, highWatermark, grownAtMs }, config, nowMs);
+  return retainedFrom({ segments, startOffset, highWatermark }, config, now);
 }
 
 /** Whether whole segments are below the log start, so that their files can be removed. */
@@ -123,8 +119,6 @@ export class Housekeeping {
   readonly #options: HousekeepingOptions;
   /** Elapsed broker time at which the files of a replica are removed. */
   readonly #due = new Map<PartitionReplica, number>();
-  /** For segments without timestamps: their end at the last check that saw them grow, and when that was. */
-  readonly #grown = new WeakMap<SegmentInfo, { readonly nextOffset: number; readonly atMs: number }>();
   #beat: Timer | null = null;
   #freeing: Timer | null = null;
   #freeingAtMs = Number.POSITIVE_INFINITY;
@@ -158,8 +152,8 @@ export class Housekeeping {
 
   /** Runs retention for these replicas now; limits on the total size of all logs wait for the next check. */
   check(replicas: Iterable<PartitionReplica>): void {
-    const nowMs = this.#options.host.brokerTime.nowMs();
-    for (const replica of replicas) this.#lookAt(replica, nowMs);
+    const now = momentOf(this.#options.host);
+    for (const replica of replicas) this.#lookAt(replica, now);
   }
 
   #after(delayMs: number): void {
@@ -175,17 +169,12 @@ export class Housekeeping {
 
   /** See `PeriodicCheck`. It follows the steps of `#lookAt`. */
   #hasWorkIn(aheadMs: number): boolean {
-    const nowMs = this.#options.host.brokerTime.nowMs();
-    // A segment that has grown counts as expired, because a real check must record the time.
-    const grownAtMs = (segment: SegmentInfo): number =>
-      this.#grown.get(segment)?.nextOffset === segment.nextOffset
-        ? this.#grownAt(segment, nowMs)
-        : Number.NEGATIVE_INFINITY;
+    const then = momentOf(this.#options.host, aheadMs);
     for (const replica of this.#options.replicas()) {
       if (hasFreeable(replica) && !this.#due.has(replica)) return true;
       if (!replica.isLeader || !replica.isReady) continue;
       if (isLastDeleted(replica) || (this.#options.isDiskFull() && isLastCompactable(replica))) return true;
-      if (startAfterRetention(replica, nowMs + aheadMs, grownAtMs) > replica.log.startOffset) return true;
+      if (startAfterRetention(replica, then) > replica.log.startOffset) return true;
     }
     return this.#evictions().length > 0;
   }
@@ -194,7 +183,7 @@ export class Housekeeping {
   #look(replicas: Iterator<PartitionReplica>): void {
     this.#beat = null;
     if (this.#isClosed) return;
-    const nowMs = this.#options.host.brokerTime.nowMs();
+    const now = momentOf(this.#options.host);
     const { replicasPerTurn = REPLICAS_PER_TURN } = this.#options;
     for (let count = 0; count < replicasPerTurn; count++) {
       const { done, value } = replicas.next();
@@ -202,12 +191,12 @@ export class Housekeeping {
         for (const [{ replica }, offset] of this.#evictions()) this.#moveStart(replica, offset);
         return this.#after(this.#intervalMs);
       }
-      this.#lookAt(value, nowMs);
+      this.#lookAt(value, now);
     }
     this.#options.host.endOfTurn(() => this.#look(replicas));
   }
 
-  #lookAt(replica: PartitionReplica, nowMs: number): void {
+  #lookAt(replica: PartitionReplica, now: Moment): void {
     if (hasFreeable(replica)) this.#freeLater(replica);
     if (!replica.isLeader || !replica.isReady) return;
     const { startOffset } = replica.log;
@@ -216,7 +205,7 @@ export class Housekeeping {
       replica.log.roll();
       return this.#moveStart(replica, startOffset);
     }
-    const newStartOffset = startAfterRetention(replica, nowMs, (segment) => this.#grownAt(segment, nowMs));
+    const newStartOffset = startAfterRetention(replica, now);
     if (newStartOffset > startOffset) this.#moveStart(replica, newStartOffset);
   }
 
@@ -224,17 +213,14 @@ export class Housekeeping {
   #evictions() {
     const sizeBytesMax = this.#options.totalSizeBytesMax();
     if (sizeBytesMax < 0) return [];
-    const nowMs = this.#options.host.brokerTime.nowMs();
-    const grownAtMs = (segment: SegmentInfo): number => this.#grownAt(segment, nowMs);
     const logs = Array.from(this.#options.replicas(), (replica) => ({
       replica,
-      grownAtMs,
       segments: replica.log.segments,
       startOffset: replica.log.startOffset,
       highWatermark: replica.highWatermark,
       isEvictable: replica.isLeader && replica.isReady && hasRetention(replica.config),
     }));
-    return [...evictedFrom(logs, sizeBytesMax)];
+    return [...evictedFrom(logs, sizeBytesMax, momentOf(this.#options.host))];
   }
 
   #moveStart(replica: PartitionReplica, newStartOffset: number): void {
@@ -244,17 +230,6 @@ export class Housekeeping {
         if (errorCode === ErrorCode.NONE && hasFreeable(replica)) this.#freeLater(replica);
       },
     });
-  }
-
-  /**
-   * Kafka uses the time when the file was last written. Here the time counts from the start of the broker.
-   */
-  #grownAt(segment: SegmentInfo, nowMs: number): number {
-    const elapsedMs = this.#options.host.brokerTime.elapsedMs();
-    const before = this.#grown.get(segment);
-    if (before?.nextOffset === segment.nextOffset) return nowMs - (elapsedMs - before.atMs);
-    this.#grown.set(segment, { nextOffset: segment.nextOffset, atMs: elapsedMs });
-    return nowMs;
   }
 
   /** Removes the files after `file.delete.delay.ms`. Files that are already scheduled keep their time. */

@@ -3,6 +3,7 @@
  * their topic is.
  */
 import type { SegmentInfo } from '../../../storage';
+import { ageMsOf, type Moment } from './segment-age';
 
 export interface CappedLog {
   /** Oldest first. */
@@ -11,8 +12,6 @@ export interface CappedLog {
   readonly highWatermark: number;
   /** Its segments may be deleted: this broker leads it, and its topic has the cleanup policy `delete`. */
   readonly isEvictable: boolean;
-  /** For a segment whose records have no timestamps: the time when it was last seen to grow. */
-  grownAtMs(segment: SegmentInfo): number;
 }
 
 /**
@@ -22,6 +21,7 @@ export interface CappedLog {
 export function evictedFrom<L extends CappedLog>(
   logs: readonly L[],
   sizeBytesMax: number,
+  now: Moment,
 ): ReadonlyMap<L, number> {
   let surplusBytes = -sizeBytesMax;
   for (const { segments, startOffset } of logs) {
@@ -29,7 +29,7 @@ export function evictedFrom<L extends CappedLog>(
   }
   const starts = new Map<L, number>();
   if (surplusBytes <= 0) return starts;
-  for (const { log, nextOffset, sizeBytes } of closedSegments(logs)) {
+  for (const { log, nextOffset, sizeBytes } of closedSegments(logs, now)) {
     if (surplusBytes <= 0) break;
     starts.set(log, nextOffset);
     surplusBytes -= sizeBytes;
@@ -42,20 +42,20 @@ interface Candidate<L> {
   readonly nextOffset: number;
   readonly sizeBytes: number;
   /** Segments of a log are deleted in order, so none counts as older than the ones before it. */
-  readonly timestamp: number;
+  readonly ageMs: number;
 }
 
-function closedSegments<L extends CappedLog>(logs: readonly L[]): Candidate<L>[] {
+function closedSegments<L extends CappedLog>(logs: readonly L[], now: Moment): Candidate<L>[] {
   const candidates: Candidate<L>[] = [];
   for (const log of logs) {
     if (!log.isEvictable) continue;
-    let timestamp = -1;
+    let ageMs = Number.MAX_VALUE;
     for (const segment of log.segments.slice(0, -1)) {
-      const { nextOffset, sizeBytes, maxTimestamp } = segment;
-      timestamp = Math.max(timestamp, maxTimestamp >= 0 ? maxTimestamp : log.grownAtMs(segment));
+      const { nextOffset, sizeBytes } = segment;
+      if (sizeBytes > 0) ageMs = Math.min(ageMs, ageMsOf(segment, now));
       if (nextOffset > log.highWatermark) break;
-      if (nextOffset > log.startOffset) candidates.push({ log, nextOffset, sizeBytes, timestamp });
+      if (nextOffset > log.startOffset) candidates.push({ log, nextOffset, sizeBytes, ageMs });
     }
   }
-  return candidates.sort((left, right) => left.timestamp - right.timestamp);
+  return candidates.sort((left, right) => right.ageMs - left.ageMs);
 }

@@ -7,7 +7,7 @@ import {
   planCleaning,
 } from '../../../../src/partition/upkeep/cleaning';
 
-/** Segments of ten records each, as `size@first-last` with timestamps. The last one still grows. */
+/** Segments of ten records each, as `size@first-last` with timestamps, or `size@none`. The last one still grows. */
 function plan(
   text: string,
   policy: Partial<CleaningPolicy> = {},
@@ -15,7 +15,7 @@ function plan(
 ): string {
   const segments = text.split(' ').map((segment, at) => {
     const [size, timestamps] = segment.split('@');
-    const [firstTimestamp, maxTimestamp] = (timestamps ?? '100-100').split('-').map(Number);
+    const [firstTimestamp, maxTimestamp] = timestamps === 'none' ? [-1, -1] : (timestamps ?? '100-100').split('-').map(Number);
     return {
       baseOffset: at * 10,
       nextOffset: at * 10 + 10,
@@ -23,6 +23,7 @@ function plan(
       sizeBytes: Number(size),
       firstTimestamp: firstTimestamp!,
       maxTimestamp: maxTimestamp!,
+      writtenMs: at * 100,
     };
   });
   const info = { segments, startOffset: start, cleanedOffset: cleaned, lastStableOffset: stable };
@@ -31,7 +32,7 @@ function plan(
     minCompactionLagMs: 0,
     maxCompactionLagMs: Number.MAX_SAFE_INTEGER,
   };
-  const found = planCleaning(info, { ...defaults, ...policy }, nowMs);
+  const found = planCleaning(info, { ...defaults, ...policy }, { nowMs, elapsedMs: 300 });
   return found === null ? 'clean' : `${found.firstDirtyOffset}-${found.endOffset} ${found.ratio.toFixed(2)}`;
 }
 
@@ -49,6 +50,14 @@ test('a log is compacted when its dirty part is above min.cleanable.dirty.ratio'
   expect(plan('5 5 5', { minCleanableRatio: 0 }, { cleaned: 20 })).toBe('clean');
 });
 
+test('both compaction lags count from the last write of a segment without timestamps', () => {
+  expect(plan('5@none 5@none 5', { minCompactionLagMs: 301 })).toBe('clean');
+  expect(plan('5@none 5@none 5', { minCompactionLagMs: 300 })).toBe('0-10 1.00');
+  expect(plan('0@none 5 5', { minCompactionLagMs: 301 })).toBe('0-20 1.00');
+  expect(plan('9 1@none 5', { maxCompactionLagMs: 200 }, { cleaned: 10 })).toBe('clean');
+  expect(plan('9 1@none 5', { maxCompactionLagMs: 199 }, { cleaned: 10 })).toBe('10-20 0.10');
+});
+
 test.each([
   [0, 1],
   [128, 1],
@@ -60,7 +69,7 @@ test.each([
 });
 
 test('a small last segment rolls early only if it has records and its log is large and stale', () => {
-  const last = { baseOffset: 0, nextOffset: 1, nextIndex: 1, firstTimestamp: 0, maxTimestamp: 0 };
+  const last = { baseOffset: 0, nextOffset: 1, nextIndex: 1, firstTimestamp: 0, maxTimestamp: 0, writtenMs: 0 };
   const isDue = (sizeBytes: number, lastBytes: number, isLogStale: boolean) =>
     isEarlyRollDue({ sizeBytes, segments: [{ ...last, sizeBytes: lastBytes }] }, isLogStale);
   expect(isDue(1e6, 100, true)).toBe(true);

@@ -25,7 +25,7 @@ describe('what has to go', () => {
   function decide(
     text: string,
     policy: Partial<RetentionPolicy>,
-    { from = 0, to = Number.POSITIVE_INFINITY, nowMs = 1_000, grownAtMs = 0 } = {},
+    { from = 0, to = Number.POSITIVE_INFINITY, nowMs = 1_000, writtenMs = 0 } = {},
   ): number {
     let offset = 0;
     const segments = text.split(' ').map((segment) => {
@@ -39,15 +39,15 @@ describe('what has to go', () => {
         sizeBytes: size!,
         maxTimestamp: timestamp ?? -1,
         firstTimestamp: -1,
+        writtenMs,
       };
     });
     const info = {
       segments,
       startOffset: from,
       highWatermark: Math.min(to, offset),
-      grownAtMs: () => grownAtMs,
     };
-    return retainedFrom(info, { retentionMs: -1, retentionBytes: -1, ...policy }, nowMs);
+    return retainedFrom(info, { retentionMs: -1, retentionBytes: -1, ...policy }, { nowMs, elapsedMs: 500 });
   }
 
   test('by age: deletes segments whose largest timestamp is older than retention.ms, up to the first younger one', () => {
@@ -62,8 +62,8 @@ describe('what has to go', () => {
 
   test('a timestamp in the future keeps its segment; without timestamps the last growth counts', () => {
     expect(decide('5@5000 5@100', { retentionMs: 1 })).toBe(0);
-    expect(decide('5@-1 5@100', { retentionMs: 400 }, { grownAtMs: 600 })).toBe(0);
-    expect(decide('5@-1 5@100', { retentionMs: 400 }, { grownAtMs: 599 })).toBe(20);
+    expect(decide('5@-1 5@100', { retentionMs: 400 }, { writtenMs: 100 })).toBe(0);
+    expect(decide('5@-1 5@100', { retentionMs: 400 }, { writtenMs: 99 })).toBe(20);
   });
 
   test('by size: deletes segments while at least retention.bytes remain', () => {

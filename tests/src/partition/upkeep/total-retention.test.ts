@@ -1,7 +1,7 @@
 import { type CappedLog, evictedFrom } from '../../../../src/partition/upkeep/total-retention';
 
 /** Segments, given by their timestamps, with ten offsets and 100 bytes each. The last one still grows. */
-function log(name: string, timestamps: readonly number[], of: Partial<CappedLog> = {}) {
+function log(name: string, timestamps: readonly number[], of: Partial<CappedLog> = {}, writtenMs = 0) {
   const segments = timestamps.map((maxTimestamp, at) => ({
     baseOffset: at * 10,
     nextOffset: at * 10 + 10,
@@ -9,13 +9,14 @@ function log(name: string, timestamps: readonly number[], of: Partial<CappedLog>
     sizeBytes: 100,
     maxTimestamp,
     firstTimestamp: maxTimestamp,
+    writtenMs,
   }));
   const highWatermark = timestamps.length * 10;
-  return { name, segments, startOffset: 0, highWatermark, isEvictable: true, grownAtMs: () => 0, ...of };
+  return { name, segments, startOffset: 0, highWatermark, isEvictable: true, ...of };
 }
 
 function starts(logs: readonly ReturnType<typeof log>[], sizeBytesMax: number): string {
-  return [...evictedFrom(logs, sizeBytesMax)].map(([{ name }, offset]) => `${name}@${offset}`).join(' ');
+  return [...evictedFrom(logs, sizeBytesMax, { nowMs: 100, elapsedMs: 100 })].map(([{ name }, offset]) => `${name}@${offset}`).join(' ');
 }
 
 test('the oldest closed segments of all logs are deleted until the rest fits', () => {
@@ -33,8 +34,8 @@ test('segments that grow, are not committed or may not be deleted stay, and coun
 });
 
 test('a segment without timestamps is as old as its last growth', () => {
-  const logs = (grownAtMs: number) => [
-    log('a', [-1, -1], { grownAtMs: () => grownAtMs }),
+  const logs = (writtenMs: number) => [
+    log('a', [-1, -1], {}, writtenMs),
     log('b', [50, 60]),
   ];
   expect(starts(logs(51), 300)).toBe('b@10');
