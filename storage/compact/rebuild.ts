@@ -90,7 +90,10 @@ export class Rebuild implements LogRebuild {
   }
 
   #isFull({ segment }: CompactOutput, entries: readonly LogEntry[]): boolean {
-    const { segmentSizeBytesMax } = this.#log.config;
+    const segmentSizeBytesMax = Math.min(
+      this.#log.config.segmentSizeBytesMax,
+      this.#owner.space.segmentSizeBytesMax,
+    );
     const sizeBytes = entries.reduce((sum, { bytes }) => sum + bytes.length, segment.sizeBytes);
     const last = entries[entries.length - 1]!;
     const spansTooMuch = last.nextOffset - segment.baseOffset > OFFSETS_MAX;
@@ -109,10 +112,11 @@ export class Rebuild implements LogRebuild {
     nextOffset: number,
     done: (error: DiskError | null) => void,
   ): void {
-    this.#output = null;
     output.finish({ nextIndex, nextOffset }, (error) => {
-      if (error === null) this.#segments.push(output.segment);
-      done(error);
+      if (error !== null) return done(error);
+      this.#output = null;
+      this.#segments.push(output.segment);
+      done(null);
     });
   }
 
@@ -138,7 +142,7 @@ export class Rebuild implements LogRebuild {
     });
   }
 
-  /** The next journal write records that these segments are dropped; then their files are deleted. */
+  /** Their files are deleted after the next flush. */
   #remove(segments: readonly Segment[]): void {
     const { durableIndex } = this.#log;
     this.#owner.commit.removed(this.#log, { entries: [], segments, durableIndex, isUnsynced: false });

@@ -2,6 +2,7 @@ import type { Codecs } from '../../protocol/batch';
 import type { Disk } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
 import type { LogDirectories } from '../disk/log-directories';
+import type { SpaceWatch } from '../disk/space-watch';
 import type { LogCommit } from '../log/log';
 import type { Numbers } from '../log/numbers';
 
@@ -11,8 +12,7 @@ export interface RewriteOwner {
   readonly directories: LogDirectories;
   readonly files: FilePool;
   readonly numbers: Numbers;
-  /** On a full disk, lends the reserve to work that will free space: see `SpaceWatch`. */
-  readonly space: { lend(done: (isLent: boolean) => void): void };
+  readonly space: Pick<SpaceWatch, 'lend' | 'segmentSizeBytesMax'>;
   /** Monotonic. */
   readonly timers: { nowMs(): number; after(delayMs: number, run: () => void): { cancel(): void } };
   /** Unlike a timer, this does not wait for a millisecond. */

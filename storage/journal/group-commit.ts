@@ -234,7 +234,8 @@ export class GroupCommit implements LogCommit {
   form(): void {
     const { checkpoints, journal, lazyWriter, memory, removals, space } = this.#parts;
     const isClosing = this.#closing !== null;
-    if ((!this.hasPending && !checkpoints.isWanted) || this.failure !== null) return;
+    // The files that a rebuild gives up need no record, and an idle store must free them too.
+    if ((!this.hasPending && !checkpoints.isWanted && !removals.isWaiting) || this.failure !== null) return;
     // On a full disk, the segments may be waiting for the records in this write.
     if ((memory.isFull || checkpoints.holdsWrites) && !isClosing && space.error === null)
       return lazyWriter.kick();
