@@ -484,7 +484,9 @@ export class Node<E extends Entry> {
   /** Reports the result for `snapshotsWanted`: the follower has everything up to `index`, or null after a failure. */
   snapshotSent(to: ReplicaId, index: number | null): void {
     const progress = progressOf(this.#raft, to);
-    if (progress === undefined || progress.state !== 'snapshot') return;
+    if (progress === undefined) return;
+    // A follower that is being probed may have requested the snapshot itself.
+    if (progress.state !== 'snapshot' && (progress.state !== 'probe' || index === null)) return;
     becomeProbe(progress, index === null ? progress.matchIndex + 1 : index + 1);
     this.#raft.mustReplicate ||= index !== null;
   }
@@ -508,6 +510,17 @@ export class Node<E extends Entry> {
     termIds: TermIds = NOTHING,
   ): boolean {
     const raft = this.#raft;
+    if (!this.needsSnapshot(index, term, termIds)) return false;
+    raft.messagesAfterAppend = raft.messagesAfterAppend.filter((held) => held.index === 0);
+    raft.log.resetTo(index, term, termIds);
+    raft.memberships = memberships.filter((at) => at.index <= index);
+    applyMembership(raft);
+    return true;
+  }
+
+  /** The checks of `snapshotInstalled`, for a snapshot that has not arrived yet. */
+  needsSnapshot(index: number, term: number, termIds: TermIds = NOTHING): boolean {
+    const raft = this.#raft;
     assert(!raft.log.hasPending && !raft.hardStateChanged);
     assert(term <= raft.term, 'a snapshot of a term that this replica has not met');
     if (isOtherHistory(raft.log, index, term, termIds)) {
@@ -519,10 +532,6 @@ export class Node<E extends Entry> {
       raft.log.commitTo(index);
       return false;
     }
-    raft.messagesAfterAppend = raft.messagesAfterAppend.filter((held) => held.index === 0);
-    raft.log.resetTo(index, term, termIds);
-    raft.memberships = memberships.filter((at) => at.index <= index);
-    applyMembership(raft);
     return true;
   }
 

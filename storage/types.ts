@@ -229,6 +229,8 @@ export interface LogEdge {
   readonly stateIndex: number;
   /** Compaction may have removed entries up to here: see `StoredLog.compacted`. */
   readonly compactedIndex: number;
+  /** See `StoredLog.isDropped`. */
+  readonly isDropped?: boolean;
 }
 
 /** The first entry of another replica's log, even if compaction has removed it. */
@@ -339,6 +341,7 @@ export interface StoredLog {
    * CompactionEndedError.
    */
   compact(request: CompactionRequest, done: LogDone<CompactionResult>): void;
+  readonly isCompacting: boolean;
 
   /**
    * Starts replacing the whole log with the remaining entries of another replica, which no longer has the
@@ -386,6 +389,8 @@ export interface StoredLog {
   readonly checkpointedIndex: number;
   /** Why this log is not served beyond its undamaged prefix, or null. Damaged entries are never removed. */
   readonly quarantine: { readonly reason: string; readonly offset: number } | null;
+  /** Its entries were removed to make room for a copy of another replica. It is quarantined until that arrives. */
+  readonly isDropped: boolean;
 }
 
 /** The first start writes it into the identity file, and every later start reads it there. */
@@ -478,6 +483,8 @@ export interface LogStore {
   assumeFull(): void;
   /** Releases the descriptors of the segment files that are not in use. */
   closeIdleFiles(): void;
+  /** Deletes the files that are kept only for performance. */
+  deleteSpareFiles(done: () => void): void;
   /** Bytes that were appended and are not durable yet. The broker limits what it accepts by this. */
   readonly pendingSizeBytes: number;
   /** `close` was called. */

@@ -205,9 +205,11 @@ export class HostedTopics {
 
   /** See `MetadataOptions`. */
   epochIfLost({ topicId, index }: PartitionName): number | null {
-    const node = this.#options.registry.get(topicId, index)?.membership.node;
+    const replica = this.#options.registry.get(topicId, index);
+    const node = replica?.membership.node;
+    if (node?.leader !== null) return null;
     // A first voter that has never had a leader has only the membership that it wrote itself, in term 0.
-    return node?.state.log.lastTerm === 0 && node.leader === null ? node.term : null;
+    return node.state.log.lastTerm === 0 || replica!.log.isDropped ? node.term : null;
   }
 
   /** Brokers have registered with new disks: their replicas are lost and must be replaced. */

@@ -137,6 +137,7 @@ export class BrokerParts {
     const cleaner = new Cleaner({
       host,
       replicas: () => (compactionHolds.isHeld ? [] : replicas()),
+      bounds: this.#registry.compactionBounds,
       settings: () => cleanerSettingsOf(config),
       isReplayed: isInternalTopicName,
       logger: levels.named('cleaner'),

@@ -1,8 +1,10 @@
 /** Derives the limits on entries that wait for the local disk from the limit on requests in progress. */
+
 import type { LogStore } from '../../storage';
 import type { BrokerConfig } from '../config/broker-config';
 import type { ReplicaFitness } from '../partition/context';
 import type { FitnessView } from '../telemetry/unfit-reasons';
+import { cannotWrite } from '../telemetry/unfit-reasons';
 
 /** With a small `queued.request.bytes`, a disk that works must still absorb bursts of producers with `acks=0`. */
 const OVERRUN_SIZE_BYTES_MIN = 256 << 20;
@@ -19,6 +21,7 @@ export function replicaFitness(
       const reason = fitness.reasonOf(nodeId);
       return reason === 'disk-failed' || reason === 'disk-stalled';
     },
+    cannotWrite: (nodeId) => cannotWrite(fitness.reasonOf(nodeId)),
     isMajorityFull: (nodeIds) => {
       let fullCount = 0;
       for (const nodeId of nodeIds) if (fitness.reasonOf(nodeId) === 'disk-full') fullCount++;

@@ -31,7 +31,9 @@ export async function surveyRecovery(
   const unknown = [...lost, ...preferred, metadataFrom ?? survivor.nodeId].find((id) => !known.includes(id));
   if (unknown !== undefined) throw new RescueError(`The cluster has no node ${unknown}`);
   const ends = new Map(
-    inspection.logs.map(({ endOffset, key }) => [`${key.topicId}/${key.partition}`, endOffset]),
+    inspection.logs
+      .filter(({ isDropped }) => !isDropped)
+      .map(({ endOffset, key }) => [`${key.topicId}/${key.partition}`, endOffset]),
   );
   return planRecovery(survivor, lost, preferred, metadataFrom).flatMap((step) => {
     const endOffset = ends.get(`${step.topicId}/${step.partition}`) ?? null;

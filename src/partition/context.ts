@@ -67,6 +67,8 @@ export interface ReplicaFitness {
   isFit(nodeId: number): boolean;
   /** Its disk has failed or stalled. A full disk is not broken: it still stores the entries that free space. */
   hasBrokenDisk(nodeId: number): boolean;
+  /** Its disk is broken or full. */
+  cannotWrite(nodeId: number): boolean;
   /**
    * Most of these nodes have a full disk. A batch that they do not store would block the entry that frees their space.
    * So their leader rejects new batches, and they use their reserve for those that it has accepted already.

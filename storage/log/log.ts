@@ -108,6 +108,8 @@ export interface CompactionOfLog {
 }
 
 const NO_HARD_STATE: HardState = { term: 0, votedFor: -1, votedForIncarnation: '' };
+/** Manifests store this text, so it must not change. To earlier releases, such a log is a damaged one. */
+const DROPPED_REASON = 'the log was dropped to make room for a new copy';
 
 class WritableLog implements StoredLog {
   readonly key: LogKey;
@@ -182,6 +184,14 @@ class WritableLog implements StoredLog {
 
   get checkpointedIndex(): number {
     return this.checkpoint.savedIndex;
+  }
+
+  get isDropped(): boolean {
+    return this.quarantine?.reason === DROPPED_REASON;
+  }
+
+  get isCompacting(): boolean {
+    return this.compaction !== null;
   }
 
   get tailCount(): number {
@@ -621,7 +631,7 @@ class WritableLog implements StoredLog {
     this.checkpoint.cut(0);
     this.bypass.cut(1);
     this.partlyCleanedTo = 0;
-    this.quarantine = null;
+    this.quarantine = edge.isDropped === true ? { reason: DROPPED_REASON, offset: startOffset } : null;
     const { config, hardState } = this.changes;
     this.changes = config || hardState ? { ...NO_CHANGES, config, hardState } : NO_CHANGES;
     this.compaction?.logReplaced();

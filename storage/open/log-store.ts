@@ -214,7 +214,7 @@ class Opening {
       // Entries are removed only after their state was saved, so an older manifest must have been restored.
       if (log.savedState === null && log.firstIndex > 1)
         this.#options.onNotice('warn', `${log.directory}: the state before entry ${log.firstIndex} is lost`);
-      if (log.quarantine === null) continue;
+      if (log.quarantine === null || log.isDropped) continue;
       quarantined++;
       const { offset, reason } = log.quarantine;
       this.#options.onNotice(

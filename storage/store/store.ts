@@ -227,6 +227,10 @@ export class Store implements LogStore {
     this.#files.closeIdle();
   }
 
+  deleteSpareFiles(done: () => void): void {
+    this.#recycled.clear(done);
+  }
+
   get pendingSizeBytes(): number {
     return this.#commit.pendingSizeBytes;
   }

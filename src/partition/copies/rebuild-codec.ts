@@ -7,7 +7,8 @@
  *
  * Big-endian. A head may get new fields. A broker refuses steps that it does not know.
  */
-import type { EntryKind, LogBeginning, LogEdge, LogEntry, LogKey } from '../../../storage';
+import type { EntryKind, LogBeginning, LogEntry, LogKey } from '../../../storage';
+import type { CopyEdge } from './dropped-log';
 
 const ENTRY_HEAD_SIZE_BYTES = 41;
 const NO_BYTES = Buffer.alloc(0);
@@ -22,11 +23,17 @@ interface StepHead {
   readonly isWhole: boolean;
 }
 
+/** What a copy will contain. Leaders before 0.4.0 do not send it. */
+export interface CopyOutline {
+  readonly edge: CopyEdge;
+  readonly sizeBytes: number;
+}
+
 export type RebuildStep = StepHead &
   (
-    | { readonly step: 'begin'; readonly beginning: LogBeginning }
+    | { readonly step: 'begin'; readonly beginning: LogBeginning; readonly outline?: CopyOutline }
     | { readonly step: 'add' }
-    | { readonly step: 'finish'; readonly edge: Omit<LogEdge, 'state'> }
+    | { readonly step: 'finish'; readonly edge: CopyEdge }
   );
 
 export class RebuildFormatError extends Error {

@@ -10,7 +10,7 @@ import { termIdsUpTo } from '../../base/term-ids';
 import type { Peers } from '../../cluster/types';
 import type { Host } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
-import type { Pace } from '../context';
+import type { Pace, ReplicaFitness } from '../context';
 import { encodeSavedState, savedStateOf } from '../log/saved-state';
 import type { RaftMember } from '../raft/member';
 import type { RaftMembership } from '../raft/membership';
@@ -23,6 +23,8 @@ const PIECE_SIZE_BYTES = 1 << 20;
 const RESPONSE_TIMEOUT_MS = 30_000;
 /** Minimum backoff before a failed copy is retried. */
 const PAUSE_MS = 500;
+/** How often a copy checks whether the compaction of its log has ended. */
+const COMPACTION_POLL_MS = 50;
 
 /** The leader's replica. */
 export interface CopiedReplica {
@@ -33,9 +35,11 @@ export interface CopiedReplica {
   readonly producers: { encodeBelow(offset: number): Buffer };
   /** Next offset after the last entry, committed or not. */
   readonly endOffset: number;
-  /** The log is read until `onCopyEnded`: until then nothing of it may be freed or compacted. */
+  /** The log is read until `onCopyEnded`: until then nothing of it may be freed. */
   onCopyBegun(): void;
   onCopyEnded(): void;
+  /** Appends an entry that changes nothing. */
+  proposeNoop(): void;
   /** The follower has everything up to `index`; null: the copy failed. */
   onCopied(to: ReplicaId, index: number | null): void;
 }
@@ -58,11 +62,20 @@ export class RebuildSource {
   readonly #peers: Pick<Peers, 'request'>;
   readonly #logger: Logger;
   readonly #pace: Pace;
+  readonly #fitness: ReplicaFitness | undefined;
   readonly #waiting: Copy[] = [];
   readonly #running: Copy[] = [];
   #copyLast = 0;
+  #isBeginning = false;
 
-  constructor(host: Pick<Host, 'monotonic'>, peers: Pick<Peers, 'request'>, logger: Logger, pace: Pace) {
+  constructor(
+    host: Pick<Host, 'monotonic'>,
+    peers: Pick<Peers, 'request'>,
+    logger: Logger,
+    pace: Pace,
+    fitness?: ReplicaFitness,
+  ) {
+    this.#fitness = fitness;
     this.#pace = pace;
     this.#host = host;
     this.#peers = peers;
@@ -86,31 +99,55 @@ export class RebuildSource {
     this.#begin();
   }
 
+  isCopying(replica: CopiedReplica, nodeId: number): boolean {
+    return this.#running.some((copy) => copy.replica === replica && copy.to.nodeId === nodeId);
+  }
+
+  /** The log is being compacted, so its running copies must start again. */
+  cancel(replica: CopiedReplica): void {
+    for (const copy of this.#running.filter((one) => one.replica === replica)) this.#end(copy, null);
+  }
+
   #begin(): void {
+    // Thousands of copies may end at once, and must not recurse.
+    if (this.#isBeginning) return;
+    this.#isBeginning = true;
     while (this.#running.length < COPIES_MAX && this.#waiting.length > 0) {
       const copy = this.#waiting.shift()!;
       this.#running.push(copy);
       copy.replica.onCopyBegun();
       this.#run(copy);
     }
+    this.#isBeginning = false;
   }
 
   #run(copy: Copy): void {
+    const { log, membership } = copy.replica;
+    const { member } = membership;
+    if (!this.#running.includes(copy)) return;
+    if (member?.node.role !== 'leader') return this.#end(copy, null);
+    // A full disk can make room by dropping its log. A failed or stalled one would only hold up retention here.
+    if (this.#fitness?.hasBrokenDisk(copy.to.nodeId)) return this.#end(copy, null);
+    if (log.isCompacting) this.#host.monotonic.after(COMPACTION_POLL_MS, () => this.#run(copy));
+    else this.#send(copy, member);
+  }
+
+  #send(copy: Copy, member: RaftMember): void {
     const { replica, to, isWhole } = copy;
     const { log, membership } = replica;
-    const { member } = membership;
-    if (member === null || member.node.role !== 'leader') return this.#end(copy, null);
     const { term } = member.node;
     const head = { key: log.key, term, copy: ++this.#copyLast, isWhole };
     const plan = isWhole ? wholePlanOf(replica, member) : planOf(replica, member);
     if (plan === null) return this.#end(copy, null);
-    const { beginning, edge } = plan;
+    const { beginning } = plan;
+    const { state: edgeState, ...edge } = plan.edge;
     const request = (
       step: RebuildStep,
       state: Buffer | undefined,
       entries: readonly LogEntry[],
       next: () => void,
     ): void => {
+      if (!this.#running.includes(copy)) return;
       rebuildCall.send(
         this.#peers,
         to.nodeId,
@@ -124,10 +161,8 @@ export class RebuildSource {
         },
       );
     };
-    const finish = (): void => {
-      const { state, ...rest } = edge;
-      request({ ...head, step: 'finish', edge: rest }, state, [], () => this.#end(copy, edge.index));
-    };
+    const finish = (): void =>
+      request({ ...head, step: 'finish', edge }, edgeState, [], () => this.#end(copy, edge.index));
     const add = (index: number): void => {
       if (index > edge.index) return finish();
       this.#pace(log.key, to.nodeId, (over) => {
@@ -143,7 +178,10 @@ export class RebuildSource {
           membership.onUnreadable(error, to);
           return this.#end(copy, null);
         }
-        const within = entries.filter((entry) => entry.index <= edge.index);
+        // A piece ends with the compacted part, so that the follower can end a segment there.
+        const endIndex =
+          (entries[0]?.index ?? index) <= edge.compactedIndex ? edge.compactedIndex : edge.index;
+        const within = entries.filter((entry) => entry.index <= endIndex);
         const last = within[within.length - 1];
         // The leader's disk has rejected some of the entries, perhaps permanently.
         if (last === undefined && edge.index > log.lastIndex) return this.#end(copy, null);
@@ -151,13 +189,17 @@ export class RebuildSource {
         request({ ...head, step: 'add' }, undefined, within, () => add(last.index + 1));
       });
     };
-    this.#logger.info(
-      `${replica.name} is rebuilt on node ${to.nodeId}, from offset ${beginning.offset} to ${edge.nextOffset}`,
-    );
-    request({ ...head, step: 'begin', beginning }, undefined, [], () => add(beginning.index));
+    const outline = { edge, sizeBytes: sizeBytesUpTo(log, edge.index) };
+    request({ ...head, step: 'begin', beginning, outline }, undefined, [], () => {
+      this.#logger.info(
+        `${replica.name} is rebuilt on node ${to.nodeId}, from offset ${beginning.offset} to ${edge.nextOffset}`,
+      );
+      add(beginning.index);
+    });
   }
 
   #end(copy: Copy, index: number | null): void {
+    if (!this.#running.includes(copy)) return;
     this.#running.splice(this.#running.indexOf(copy), 1);
     copy.replica.onCopyEnded();
     const { replica, to } = copy;
@@ -166,6 +208,9 @@ export class RebuildSource {
     this.#begin();
   }
 }
+
+const sizeBytesUpTo = ({ segments }: StoredLog, index: number): number =>
+  segments.reduce((sum, { nextIndex, sizeBytes }) => (nextIndex - 1 <= index ? sum + sizeBytes : sum), 0);
 
 function beginningOf({ log }: CopiedReplica, nextOffset: number): LogBeginning {
   const previousTerm = log.termAt(log.firstIndex - 1) ?? 0;

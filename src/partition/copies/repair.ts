@@ -29,6 +29,8 @@ interface PendingRequest {
    * acknowledged since.
    */
   readonly term: number;
+  /** The end of a log that still has its entries. Absent in earlier releases. */
+  readonly lastIndex?: number | undefined;
 }
 
 export interface DamagedReplica {
@@ -60,7 +62,8 @@ export class RepairRequest extends Deadline {
     const { awaitsRepair, replicas } = membership;
     if (!awaitsRepair) return;
     const { peers, self, wheel } = this.#context;
-    const send = repairNotice.prepare(peers, { key: log.key, term: log.hardState.term });
+    const lastIndex = log.isDropped ? undefined : log.lastIndex;
+    const send = repairNotice.prepare(peers, { key: log.key, term: log.hardState.term, lastIndex });
     for (const nodeId of new Set([...replicas, ...this.#leaderIds])) if (nodeId !== self.nodeId) send(nodeId);
     wheel.add(this, INTERVAL_MS);
   }
@@ -72,7 +75,7 @@ export function respondToRepairs(
   find: (key: LogKey) => CopiedReplica | undefined,
   rebuilds: Pick<RebuildSource, 'want'>,
 ): void {
-  repairNotice.handle(peers, ({ key, term }, { nodeId, incarnation }) => {
+  repairNotice.handle(peers, ({ key, lastIndex, term }, { nodeId, incarnation }) => {
     if (!Number.isInteger(term) || term > TERM_MAX) throw new RangeError('invalid term');
     const replica = find(key);
     const member = replica?.membership.member;
@@ -80,6 +83,8 @@ export function respondToRepairs(
     const from = { nodeId, incarnation };
     // The damaged replica is no longer a member, and will be removed.
     if (!member.node.state.progress.some(({ id }) => sameReplica(id, from))) return;
+    // A log may be dropped only after a commit without it, which an idle partition would never have.
+    if (lastIndex === member.node.lastIndex) replica.proposeNoop();
     if (term <= member.node.term) rebuilds.want(replica, from, true);
     // This leader is out of date: the notice makes it step down, and the next leader will do the repair.
     else member.step({ kind: 'term-notice', from, to: member.node.state.self, term });

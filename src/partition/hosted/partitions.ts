@@ -32,6 +32,7 @@ import { type PartitionContext, PartitionReplica } from '../replica/partition';
 import type { SchemaChecker } from '../schema-check';
 import { logConfigOf } from '../settings';
 import type { ParkedFetch, Partitions } from '../types';
+import { CompactionBounds } from './compaction-bounds';
 import { serveCopyStates } from './copy-states';
 import { FencedReplicas, type HistoryKeeper } from './fenced-replicas';
 import { KnownCommits } from './known-commits';
@@ -105,6 +106,8 @@ export interface ReplicaSpec {
 export class PartitionRegistry implements Partitions {
   /** null: there are no other brokers. */
   readonly rollbackGuard: RollbackGuard | null = null;
+  /** null: there are no other brokers. */
+  readonly compactionBounds: CompactionBounds | null = null;
   readonly knownCommits: KnownCommits;
   readonly #recoveryElections: RecoveryElections | null = null;
   readonly #fenced: FencedReplicas | null = null;
@@ -151,7 +154,7 @@ export class PartitionRegistry implements Partitions {
       fitness: options.fitness,
       entryReads: { take: paced(options.pace ?? fullPace, new EntryReads(peers.whenRoom)) },
       confirmTarget: options.confirmTarget ?? ((_partition, done) => done(true)),
-      rebuilds,
+      rebuilds: rebuilds ?? { want: () => assert.fail('there is no other broker to copy a log to') },
       replays: new ReplayLimits(host),
       wake: (member) => this.#liveness.wake(member),
       onLeadershipChanged: (replica) => {
@@ -175,11 +178,12 @@ export class PartitionRegistry implements Partitions {
       producerMemory: options.producerMemory,
       schemaChecker: options.schemaChecker,
     };
-    if (options.peers !== undefined) {
+    if (options.peers !== undefined && rebuilds !== null) {
       const find = ({ topicId, partition }: LogKey) => this.get(topicId, partition);
-      const shared = { clock: host.monotonic, peers: options.peers, logger, find };
+      const shared = { clock: host.monotonic, peers: options.peers, logger, find, all: () => this.all() };
       serveCopyStates(options.peers, store, find);
-      this.rollbackGuard = new RollbackGuard({ ...shared, all: () => this.all() });
+      this.rollbackGuard = new RollbackGuard(shared);
+      this.compactionBounds = new CompactionBounds({ ...shared, context: this.#context, rebuilds });
       this.#recoveryElections = new RecoveryElections(shared);
       const { historyKeeper: keeper } = options;
       if (keeper !== undefined) this.#fenced = new FencedReplicas({ ...shared, keeper });
@@ -187,14 +191,15 @@ export class PartitionRegistry implements Partitions {
     driver.attach(store);
   }
 
-  #connectRebuilds({ host, logger, pace = fullPace, peers }: RegistryOptions): Pick<RebuildSource, 'want'> {
-    if (peers === undefined) return { want: () => assert.fail('there is no other broker to copy a log to') };
+  #connectRebuilds(options: RegistryOptions): RebuildSource | null {
+    const { driver, fitness, host, logger, pace = fullPace, peers, store } = options;
+    if (peers === undefined) return null;
     const find = ({ topicId, partition }: LogKey): PartitionReplica | undefined =>
       this.get(topicId, partition);
-    const target = new RebuildTarget(find);
+    const target = new RebuildTarget({ host, store, logger, find, schedule: () => driver.schedule() });
     rebuildCall.handle(peers, (piece, respond, from) => target.take(from, piece, respond));
     this.#rebuilt = target;
-    const source = new RebuildSource(host, peers, logger, pace);
+    const source = new RebuildSource(host, peers, logger, pace, fitness);
     respondToRepairs(peers, find, source);
     return source;
   }
@@ -372,6 +377,7 @@ export class PartitionRegistry implements Partitions {
     this.rollbackGuard?.close();
     this.#recoveryElections?.close();
     this.#fenced?.close();
+    this.#rebuilt?.close();
     this.#liveness.close();
     this.#context.driver.close();
     this.#context.wheel.close();

@@ -110,7 +110,9 @@ export function continueFromOwnCopy(
   const found = replicas.map((id) => [own, ...others].find(({ nodeId }) => nodeId === id));
   if (replicas.some((id, at) => found[at] === undefined && !lost.includes(id))) return false;
   const copies = found.filter((copy) => copy !== undefined);
-  if (mostComplete(copies) !== own || canBeElected(node, position, floor, copies)) return false;
+  // A dropped log has a position, but neither a membership nor records.
+  const kept = copies.filter(({ voterIds }) => voterIds?.length !== 0);
+  if (mostComplete(kept) !== own || canBeElected(node, position, floor, copies)) return false;
   const term = Math.max(floor?.term ?? 0, ...copies.map((copy) => copy.term));
   return member.continueAlone(term + RECOVERY_TERM_GAP);
 }

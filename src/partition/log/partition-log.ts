@@ -195,6 +195,11 @@ export class PartitionLog implements AckOwner {
     this.#isLost ||= isFinal;
   }
 
+  /** The log is about to be replaced, so the entries that the disk has rejected must not be stored later. */
+  forgetRejected(): void {
+    this.#held = NOTHING;
+  }
+
   /** The log has new files, so earlier disk errors no longer apply. */
   forgive(): void {
     this.#isRefused = this.#isLost = false;

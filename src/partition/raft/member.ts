@@ -25,6 +25,7 @@ import { PendingEntry } from '../log/pending';
 import type { RecoveredState } from '../log/recovery';
 import { Approach, reachedAt } from './target';
 
+/** Compaction waits no longer than this for an absent replica, however much space is free. */
 const AWAY_MS_MAX = 3_600_000;
 /** A follower that makes no progress is probed less and less often, down to one tick in this many. */
 const STALLED_TICKS_MAX = 128;
@@ -231,6 +232,8 @@ export class RaftMember implements NodeHost<LogEntry> {
       this.#awaitsLeader = false;
       this.#heardAtMs = this.#context.host.monotonic.nowMs();
     }
+    // A dropped log only votes. An acknowledgement would count as a copy of the entries that it no longer has.
+    if (message.kind === 'append' && this.#log.stored.isDropped) return;
     // An entry that a new leader writes for itself is not a sign that clients use the partition.
     if (message.kind === 'append' && message.entries.some(({ kind }) => kind === EntryKind.batch))
       this.#writtenAtMs = this.#heardAtMs;
@@ -375,21 +378,14 @@ export class RaftMember implements NodeHost<LogEntry> {
     return true;
   }
 
-  /**
-   * The last index that all replicas have. Compaction stops there, because it would remove
-   * entries that a follower still needs one by one. A node that has been absent for long does not count: it
-   * gets a copy of the whole log when it returns.
-   */
-  get replicatedIndex(): number {
-    const { node } = this;
-    let lowest = Number.POSITIVE_INFINITY;
-    if (node.role !== 'leader') return lowest;
+  /** The followers of this leader, except those that have been absent for long. */
+  get recentFollowers(): RaftNode['state']['progress'] {
+    const { progress, self } = this.node.state;
     const nowMs = this.#context.host.monotonic.nowMs();
-    for (const { id, isConnected, matchIndex } of node.state.progress) {
-      const awaySinceMs = this.#awaySinceMs?.get(id.nodeId) ?? this.#ledSinceMs;
-      if (isConnected || nowMs - awaySinceMs < AWAY_MS_MAX) lowest = Math.min(lowest, matchIndex);
-    }
-    return lowest;
+    return progress.filter(({ id, isConnected }) => {
+      if (sameReplica(id, self)) return false;
+      return isConnected || nowMs - (this.#awaySinceMs?.get(id.nodeId) ?? this.#ledSinceMs) < AWAY_MS_MAX;
+    });
   }
 
   /** Campaigns unless a leader sends a message within `ticks` ticks; with 0 at once. */
@@ -483,16 +479,22 @@ export class RaftMember implements NodeHost<LogEntry> {
   }
 
   /**
-   * A copy of the leader's log, which ends at `edge`, is complete. `exchanged`: the member is paused; the
-   * caller replaces the log and calls `resume`. `known`: this log already has all of that. `busy`: not now.
+   * Compares this log with a copy of the leader's, which ends at `edge`. `known`: this log already has all of that.
+   * `busy`: it cannot be replaced now. A copy of another history fences this replica.
    */
-  exchangeLog(edge: LogEdge, memberships: readonly MembershipAt[]): 'exchanged' | 'known' | 'busy' {
+  compareWith({ index, term, termIds }: Omit<LogEdge, 'state'>): 'outdated' | 'known' | 'busy' {
     if (!this.#isPaused) this.takeReady();
     if (this.#isPaused || this.node.role === 'leader' || this.node.conflict !== null) return 'busy';
-    if (!this.node.snapshotInstalled(edge.index, edge.term, memberships, edge.termIds))
-      return this.node.conflict === null ? 'known' : 'busy';
-    this.#isPaused = true;
-    return 'exchanged';
+    if (this.node.needsSnapshot(index, term, termIds)) return 'outdated';
+    this.#owner.mark();
+    return this.node.conflict === null ? 'known' : 'busy';
+  }
+
+  /** Pauses this member, whose log `compareWith` has found outdated. The caller replaces it and calls `resume`. */
+  exchangeLog(edge: LogEdge, memberships: readonly MembershipAt[]): void {
+    this.#isPaused = this.node.snapshotInstalled(edge.index, edge.term, memberships, edge.termIds);
+    assert(this.#isPaused);
+    this.#log.forgetRejected();
   }
 
   /** The log was replaced. */

@@ -141,9 +141,10 @@ export class RaftMembership implements MemberOwner {
     return this.#log.isQuarantined && this.isAlone;
   }
 
-  /** The log is damaged. This replica takes no part in its Raft group until it has a new copy. */
+  /** Until it has a new copy, a damaged log takes no part in its Raft group, and a dropped one only votes. */
   get awaitsRepair(): boolean {
-    return this.#damage !== null && this.#member === null && !this.#log.isDeleted;
+    const { isDeleted, stored } = this.#log;
+    return this.#damage !== null && (this.#member === null || stored.isDropped) && !isDeleted;
   }
 
   /** The state of the log is still being recovered; the replica then joins its Raft group. */
@@ -274,11 +275,17 @@ export class RaftMembership implements MemberOwner {
     const member = this.#member!;
     const { role, leader } = member.node;
     if (role === 'leader') member.handOver();
-    if (role !== 'follower' || leader === null) return false;
+    if (role !== 'follower' || leader === null || this.awaitsRepair) return false;
+    this.leaveForCopy();
+    return true;
+  }
+
+  /** Leaves the group until the log is replaced and opened again. */
+  leaveForCopy(): void {
     this.leave();
+    this.#log.forgetRejected();
     this.#log.acks.restart(this.#log.stored.lastIndex);
     this.#follow();
-    return true;
   }
 
   /** The partition was deleted. */
@@ -395,7 +402,7 @@ export class RaftMembership implements MemberOwner {
     const errorCode = this.checkLeader(currentLeaderEpoch);
     const isFollower = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && this.leaderId >= 0;
     // While a log is exchanged, its start is the new one and its high watermark still the old one.
-    return isFollower && this.#member?.isPaused !== true ? ErrorCode.NONE : errorCode;
+    return isFollower && this.#member?.isPaused !== true && !this.awaitsRepair ? ErrorCode.NONE : errorCode;
   }
 
   /** See `PartitionLogOwner`. */

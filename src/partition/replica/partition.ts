@@ -12,6 +12,7 @@ import {
 import type { TopicConfig } from '../../config/topic-config';
 import { PartitionTraffic } from '../../telemetry/counters';
 import type { Logger } from '../../telemetry/logger';
+import { droppedEdgeOf } from '../copies/dropped-log';
 import type { RebuildSource } from '../copies/rebuild-source';
 import { RepairRequest } from '../copies/repair';
 import { PartitionLog } from '../log/partition-log';
@@ -138,7 +139,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     const log = this.#partitionLog;
     const membership = this.membership;
     const { quarantine } = this.log;
-    if (quarantine !== null) {
+    if (quarantine !== null && !this.log.isDropped) {
       log.openDamaged(quarantine.offset);
       if (!membership.isAlone) this.#awaitRepair(quarantine.reason);
       done(null);
@@ -154,6 +155,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
       }
       log.restart(state);
       membership.join(state);
+      if (quarantine !== null) this.#awaitRepair(quarantine.reason);
       const known = this.#context.knownCommitOf(this.log);
       if (known !== undefined) membership.node!.rememberCommit(known);
       done(null);
@@ -315,7 +317,9 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   #awaitRepair(damage: string): void {
     this.membership.noteDamage(damage);
     this.#context.logger.warn(
-      `${this.name} is damaged here and takes no part in its Raft group until it has a new copy of the log: ${damage}`,
+      this.log.isDropped
+        ? `${this.name} has dropped its outdated log here to make room, and waits for a copy from its leader`
+        : `${this.name} is damaged here and takes no part in its Raft group until it has a new copy of the log: ${damage}`,
     );
     new RepairRequest(this.#context, this);
   }
@@ -335,11 +339,12 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     if (this.membership.awaitsRepair) return this.#becomeRepaired(rebuild, edge, done);
     const { member } = this.membership;
     const { highWatermark, memberships, producers } = decodeSavedState(edge.state);
-    const outcome = member === null ? 'busy' : member.exchangeLog(edge, memberships);
-    if (member === null || outcome !== 'exchanged') {
+    const outcome = member === null ? 'busy' : member.compareWith(edge);
+    if (member === null || outcome !== 'outdated') {
       rebuild.abort();
       return done(outcome === 'known');
     }
+    member.exchangeLog(edge, memberships);
     rebuild.finish(edge, (error) => {
       if (this.#partitionLog.isDeleted) return done(false);
       // The old log is still in place. The member stays paused until the next start.
@@ -356,8 +361,27 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     });
   }
 
+  /** See `RebuiltReplica`. */
+  dropLog(committed: LogPosition, done: () => void): void {
+    const { log, membership } = this;
+    membership.leaveForCopy();
+    membership.forgetDamage();
+    this.#partitionLog.wakeFetches();
+    const beginning = { index: committed.index + 1, offset: log.startOffset, previousTerm: committed.term };
+    log.rebuild(beginning).finish(droppedEdgeOf(log, committed), (error) => {
+      if (error === null && !this.#partitionLog.isDeleted) this.open(done);
+      else done();
+    });
+  }
+
+  /** See `CopiedReplica`. */
+  proposeNoop(): void {
+    proposeLogStart(this, this.startOffset);
+  }
+
   /** The new log is opened like one that was found at the start. */
   #becomeRepaired(rebuild: LogRebuild, edge: LogEdge, done: (isDone: boolean) => void): void {
+    if (this.log.isDropped) this.membership.leaveForCopy();
     this.onCopyBegun();
     rebuild.finish(edge, (finishError) => {
       this.onCopyEnded();
@@ -411,7 +435,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     this.mark();
   }
 
-  /** The log is being copied to another broker: nothing of it may be freed or compacted. */
+  /** The log is being copied to another broker: nothing of it may be freed. */
   get isBeingCopied(): boolean {
     return this.#copyCount > 0;
   }

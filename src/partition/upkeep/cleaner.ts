@@ -19,7 +19,18 @@ import {
 } from './cleaning';
 import { momentOf } from './segment-age';
 
+/** How far other replicas let this broker compact: see `CompactionBounds`. */
+export interface CleanerBounds {
+  /** Requests the bounds from the leaders, and measures the free space. `done` may be called synchronously. */
+  refresh(done: () => void): void;
+  /** The last index that may be compacted. */
+  of(replica: PartitionReplica): number;
+  onCompacting(replica: PartitionReplica): void;
+}
+
 export interface CleanerOptions {
+  /** A single broker has none. */
+  readonly bounds?: CleanerBounds | null;
   readonly host: Pick<Host, 'brokerTime' | 'endOfTurn'>;
   /** The current replicas of this broker. */
   replicas(): Iterable<PartitionReplica>;
@@ -63,7 +74,7 @@ export class Cleaner {
   #isAtWork = false;
   #pause: Timer | null = null;
   /** Elapsed broker time. */
-  #nextRollMs = 0;
+  #nextRoundMs = 0;
   #isClosed = false;
 
   constructor(options: CleanerOptions) {
@@ -130,20 +141,23 @@ export class Cleaner {
     else replica.log.roll();
   }
 
-  /** Rolls at most once for each backoff, because compacting the ended segments takes a checkpoint. */
-  #rollEarly(): void {
-    const elapsedMs = this.#options.host.brokerTime.elapsedMs();
-    if (this.#isClosed || elapsedMs < this.#nextRollMs) return;
-    this.#nextRollMs = elapsedMs + this.#options.settings().backoffMs;
-    for (const replica of this.#options.replicas()) if (this.#isRollDue(replica)) this.#roll(replica);
-  }
-
+  /** Rolls and refreshes at most once for each backoff: compacting the ended segments takes a checkpoint. */
   #look(): void {
+    if (this.#isClosed) return;
+    const { bounds, host } = this.#options;
+    const elapsedMs = host.brokerTime.elapsedMs();
+    const isNewRound = elapsedMs >= this.#nextRoundMs;
+    const needsBounds = isNewRound || this.#isWantedAgain;
     this.#pause?.cancel();
     this.#isAtWork = true;
     this.#isWantedAgain = false;
-    this.#rollEarly();
-    this.#lookOn(this.#options.replicas()[Symbol.iterator](), null);
+    if (isNewRound) {
+      this.#nextRoundMs = elapsedMs + this.#options.settings().backoffMs;
+      for (const replica of this.#options.replicas()) if (this.#isRollDue(replica)) this.#roll(replica);
+    }
+    const scan = (): void => this.#lookOn(this.#options.replicas()[Symbol.iterator](), null);
+    if (bounds && needsBounds) bounds.refresh(scan);
+    else scan();
   }
 
   /** Checks a part of the replicas in each turn, so that ten thousand of them do not block the event loop. */
@@ -154,7 +168,7 @@ export class Cleaner {
     for (let count = 0; count < replicasPerTurn; count++) {
       const { done, value: replica } = replicas.next();
       if (done === true) {
-        if (found !== null) this.#clean(found);
+        if (found !== null) this.#clean(found.replica);
         else if (this.#isWantedAgain) this.#look();
         else this.#allClean();
         return;
@@ -175,7 +189,7 @@ export class Cleaner {
 
   #isCleanable(replica: PartitionReplica): boolean {
     if (!replica.config.cleanupPolicies.compact || replica.checkReplica(-1) !== ErrorCode.NONE) return false;
-    return !replica.isQuarantined && !replica.isBeingCopied && !this.#uncleanable.has(replica);
+    return !replica.isQuarantined && !this.#uncleanable.has(replica);
   }
 
   #planOf(replica: PartitionReplica, aheadMs = 0): CleaningPlan | null {
@@ -183,8 +197,8 @@ export class Cleaner {
     const { config, log } = replica;
     const { segments, startOffset, cleanedOffset } = log;
     if (segments.length < 2) return null;
-    const replicatedIndex = replica.membership.member?.replicatedIndex ?? 0;
-    const replicated = segments.findLast(({ nextIndex }) => nextIndex - 1 <= replicatedIndex);
+    const boundIndex = this.#options.bounds?.of(replica) ?? Number.POSITIVE_INFINITY;
+    const replicated = segments.findLast(({ nextIndex }) => nextIndex - 1 <= boundIndex);
     const lastStableOffset = Math.min(replica.lastStableOffset, replicated?.nextOffset ?? 0);
     const info = {
       segments,
@@ -193,10 +207,17 @@ export class Cleaner {
       lastStableOffset,
       isStale: this.#isStale(replica, aheadMs),
     };
-    return planCleaning(info, this.#wanted.has(replica) ? ALL_THERE_IS : config, momentOf(this.#options.host, aheadMs));
+    return planCleaning(
+      info,
+      this.#wanted.has(replica) ? ALL_THERE_IS : config,
+      momentOf(this.#options.host, aheadMs),
+    );
   }
 
-  #clean({ replica, plan }: Candidate): void {
+  #clean(replica: PartitionReplica): void {
+    // The scan takes several turns, in which the replica may have changed.
+    const plan = this.#planOf(replica);
+    if (plan === null) return this.#options.host.endOfTurn(() => this.#look());
     const { log, config, producers } = replica;
     const isStateNew = this.#withOldState.has(replica);
     const { firstDirtyOffset, endOffset } = plan;
@@ -219,6 +240,7 @@ export class Cleaner {
         if (!this.#isClosed) this.#options.host.endOfTurn(() => this.#look());
       },
     );
+    this.#options.bounds?.onCompacting(replica);
   }
 
   #cleaned(replica: PartitionReplica, { firstDirtyOffset }: CleaningPlan, result: CompactionResult): void {

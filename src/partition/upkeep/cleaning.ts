@@ -48,7 +48,8 @@ export function planCleaning(info: CleaningInfo, policy: CleaningPolicy, now: Mo
     if (baseOffset < firstDirtyOffset) cleanBytes += sizeBytes;
     if (nextOffset <= firstDirtyOffset) continue;
     const ageMs = ageMsOf(segments[at]!, now);
-    if (sizeBytes > 0) dirtyAgeMs = Math.max(dirtyAgeMs, firstTimestamp > 0 ? now.nowMs - firstTimestamp : ageMs);
+    if (sizeBytes > 0)
+      dirtyAgeMs = Math.max(dirtyAgeMs, firstTimestamp > 0 ? now.nowMs - firstTimestamp : ageMs);
     const isYoung = sizeBytes > 0 && policy.minCompactionLagMs > 0 && ageMs < policy.minCompactionLagMs;
     if (isYoung || nextOffset > lastStableOffset) isInReach = false;
     if (!isInReach) continue;

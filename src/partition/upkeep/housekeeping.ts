@@ -60,10 +60,7 @@ export function retainedFrom(info: RetentionInfo, policy: RetentionPolicy, now: 
 const hasRetention = ({ cleanupPolicies, mirrorName }: PartitionReplica['config']): boolean =>
   cleanupPolicies.delete && mirrorName === null;
 
-function startAfterRetention(
-  { config, highWatermark, log }: PartitionReplica,
-  now: Moment,
-): number {
+function startAfterRetention({ config, highWatermark, log }: PartitionReplica, now: Moment): number {
   const { segments, startOffset } = log;
   if (!hasRetention(config)) return startOffset;
   return retainedFrom({ segments, startOffset, highWatermark }, config, now);

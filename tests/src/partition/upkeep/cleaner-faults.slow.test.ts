@@ -59,6 +59,7 @@ class CleanedPartition {
     const cleaner = new Cleaner({
       host: node.machine.host,
       replicas: () => [node.partitions?.get(TOPIC_ID, 0)].filter((replica) => replica !== undefined),
+      bounds: node.partitions!.compactionBounds,
       settings: () => settings,
       logger: lineLogger(this.lines),
     });

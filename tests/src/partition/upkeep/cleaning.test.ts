@@ -15,7 +15,8 @@ function plan(
 ): string {
   const segments = text.split(' ').map((segment, at) => {
     const [size, timestamps] = segment.split('@');
-    const [firstTimestamp, maxTimestamp] = timestamps === 'none' ? [-1, -1] : (timestamps ?? '100-100').split('-').map(Number);
+    const [firstTimestamp, maxTimestamp] =
+      timestamps === 'none' ? [-1, -1] : (timestamps ?? '100-100').split('-').map(Number);
     return {
       baseOffset: at * 10,
       nextOffset: at * 10 + 10,
@@ -69,7 +70,14 @@ test.each([
 });
 
 test('a small last segment rolls early only if it has records and its log is large and stale', () => {
-  const last = { baseOffset: 0, nextOffset: 1, nextIndex: 1, firstTimestamp: 0, maxTimestamp: 0, writtenMs: 0 };
+  const last = {
+    baseOffset: 0,
+    nextOffset: 1,
+    nextIndex: 1,
+    firstTimestamp: 0,
+    maxTimestamp: 0,
+    writtenMs: 0,
+  };
   const isDue = (sizeBytes: number, lastBytes: number, isLogStale: boolean) =>
     isEarlyRollDue({ sizeBytes, segments: [{ ...last, sizeBytes: lastBytes }] }, isLogStale);
   expect(isDue(1e6, 100, true)).toBe(true);

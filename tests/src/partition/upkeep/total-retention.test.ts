@@ -16,7 +16,9 @@ function log(name: string, timestamps: readonly number[], of: Partial<CappedLog>
 }
 
 function starts(logs: readonly ReturnType<typeof log>[], sizeBytesMax: number): string {
-  return [...evictedFrom(logs, sizeBytesMax, { nowMs: 100, elapsedMs: 100 })].map(([{ name }, offset]) => `${name}@${offset}`).join(' ');
+  return [...evictedFrom(logs, sizeBytesMax, { nowMs: 100, elapsedMs: 100 })]
+    .map(([{ name }, offset]) => `${name}@${offset}`)
+    .join(' ');
 }
 
 test('the oldest closed segments of all logs are deleted until the rest fits', () => {
@@ -34,10 +36,7 @@ test('segments that grow, are not committed or may not be deleted stay, and coun
 });
 
 test('a segment without timestamps is as old as its last growth', () => {
-  const logs = (writtenMs: number) => [
-    log('a', [-1, -1], {}, writtenMs),
-    log('b', [50, 60]),
-  ];
+  const logs = (writtenMs: number) => [log('a', [-1, -1], {}, writtenMs), log('b', [50, 60])];
   expect(starts(logs(51), 300)).toBe('b@10');
   expect(starts(logs(49), 300)).toBe('a@10');
 });
