@@ -37,6 +37,7 @@ overlap live-clients import
 step gate sim-liveness 600 seeds 'npm run -s sim -- liveness --seeds 10'
 step gate sim-shortage 600 seeds 'npm run -s sim -- shortage --seeds 10'
 step gate sim-stops 600 seeds 'npm run -s sim -- stops --seeds 8'
+step gate sim-space 600 seeds 'npm run -s sim -- space --seeds 6'
 step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 12'
 step gate sim-controls 600 seeds 'npm run -s sim -- controls --seeds 7'
 step gate sim-registry 600 seeds 'npm run -s sim -- registry --seeds 6'
@@ -76,6 +77,7 @@ step all sim-pressure-more 1800 seeds 'npm run -s sim -- pressure --seeds 6 --fi
 step all sim-storage-more 1800 seeds 'npm run -s sim -- storage --seeds 500 --first $((SEED * 500))'
 step all sim-liveness-more 1800 seeds 'npm run -s sim -- liveness --seeds 40 --first $((SEED * 500))'
 step all sim-stops-more 1800 seeds 'npm run -s sim -- stops --seeds 20 --first $((SEED * 500))'
+step all sim-space-more 1800 seeds 'npm run -s sim -- space --seeds 30 --first $((SEED * 500))'
 step all sim-scale 1800 one 'npm run -s sim -- scale --brokers 3,10,20'
 step all sim-copies-more 1800 seeds 'npm run -s sim -- copies --seeds 6 --first $((SEED * 500))'
 

@@ -113,6 +113,7 @@ const COMMANDS = {
     shares: { file: 'tests/sim/shares-sim.ts', about: 'the same with share groups' },
     pressure: { file: 'tests/sim/pressure-sim.ts', about: 'the same while memory is short' },
     stops: { file: 'tests/sim/stops-sim.ts', about: 'stops that `cluster can-stop` allows, beside faults' },
+    space: { file: 'tests/sim/space-sim.ts', about: 'small disks that are half full of compacted topics' },
     liveness: {
       file: 'tests/sim/liveness-sim.ts',
       about: 'progress while a minority has lasting faults',

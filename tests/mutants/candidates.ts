@@ -19,6 +19,7 @@ import { SECURITY_MUTANTS } from './security-mutants';
 import { SERVICE_MUTANTS } from './service-mutants';
 import { SHARE_MUTANTS } from './share-mutants';
 import { SIGNAL_MUTANTS } from './signal-mutants';
+import { SPACE_MUTANTS } from './space-mutants';
 import { STORAGE_MUTANTS } from './storage-mutants';
 import { STREAMS_MUTANTS } from './streams-mutants';
 import { TOKEN_MUTANTS } from './token-mutants';
@@ -41,6 +42,7 @@ export const CANDIDATES: readonly Candidate[] = [
   ...CONTROL_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
   ...OPERATOR_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...REGISTRY_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
+  ...SPACE_MUTANTS.map((mutant) => ({ mutant, seedsMax: 60 })),
   ...FITNESS_MUTANTS.map((mutant) => ({ mutant, seedsMax: 200 })),
   ...SIGNAL_MUTANTS.map((mutant) => ({ mutant, seedsMax: 200 })),
   // Found by tests, which have seeds of their own.

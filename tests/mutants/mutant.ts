@@ -21,6 +21,7 @@ export type Rule =
   | 'new producers fence old ones'
   | 'nothing is issued twice'
   | 'old and new majorities overlap'
+  | 'one copy fits'
   | 'one vote in each term'
   | 'only checked data is used'
   | 'only proven users are served'

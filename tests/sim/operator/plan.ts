@@ -56,6 +56,8 @@ export interface OperatorPlan {
   readonly isFounderRestored: boolean;
   readonly snapshotsOften: boolean;
   readonly episodes: readonly Episode[];
+  /** Further settings of all nodes. */
+  readonly settings?: Readonly<Record<string, string>>;
 }
 
 export function drawOperatorPlan(random: SeededRandom): OperatorPlan {

@@ -46,6 +46,22 @@ async function recordsOn(disk: Disk, which: 'all' | 'strays' = 'all'): Promise<r
   return records;
 }
 
+/** Resolves to null if the connection fails. */
+export async function connected<T>(
+  site: Site,
+  server: Server,
+  work: (connection: SimulatedConnection) => Promise<T>,
+): Promise<T | null> {
+  const at = { address: server.address, port: CLIENT_PORT, from: '192.0.2.1' };
+  try {
+    const connection = await SimulatedConnection.open(site.world, 'client', at, TIMEOUT_MS);
+    return await work(connection).finally(() => connection.close());
+  } catch (error) {
+    if (error instanceof LostError) return null;
+    throw error;
+  }
+}
+
 export class Records {
   /** The client writes nothing meanwhile. */
   isPaused = false;
@@ -79,7 +95,7 @@ export class Records {
     const value = `${name}/${++this.#written}`;
     const topicData = [{ name, partitionData: [{ index: 0, records: textBatch(`k=${value}`) }] }];
     const request = { transactionalId: null, acks: -1, timeoutMs: TIMEOUT_MS, topicData };
-    const response = await this.#connected(server, (connection) =>
+    const response = await connected(this.#site, server, (connection) =>
       connection.request({ request: ProduceRequest, response: ProduceResponse }, 9, request, TIMEOUT_MS),
     );
     const result = response?.responses[0]?.partitionResponses[0];
@@ -88,20 +104,6 @@ export class Records {
     this.#site.count('acknowledged');
     if (era === this.#era) this.#owed.add(`${value}@${result.baseOffset}`);
     return name;
-  }
-
-  async #connected<T>(
-    server: Server,
-    work: (connection: SimulatedConnection) => Promise<T>,
-  ): Promise<T | null> {
-    const at = { address: server.address, port: CLIENT_PORT, from: '192.0.2.1' };
-    try {
-      const connection = await SimulatedConnection.open(this.#site.world, 'client', at, TIMEOUT_MS);
-      return await work(connection).finally(() => connection.close());
-    } catch (error) {
-      if (error instanceof LostError) return null;
-      throw error;
-    }
   }
 
   /** Runs an action that destroys disks. Records must not have vanished before it. */
@@ -167,7 +169,7 @@ export class Records {
     for (let fetchOffset = 0; ; ) {
       const topics = [{ topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] }];
       const request = { maxWaitMs: 0, minBytes: 0, topics };
-      const response = await this.#connected(server, (connection) =>
+      const response = await connected(this.#site, server, (connection) =>
         connection.request({ request: FetchRequest, response: FetchResponse }, 11, request, TIMEOUT_MS),
       );
       const partition = response?.responses[0]?.partitions[0];

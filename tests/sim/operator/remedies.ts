@@ -41,10 +41,14 @@ export class Remedies {
     return Promise.race([new Promise<T>((resolve) => send(metadata, resolve)), late]);
   }
 
-  async createTopic(replicas: readonly Server[]): Promise<string> {
+  async createTopic(
+    replicas: readonly Server[],
+    settings: Readonly<Record<string, string>> = {},
+  ): Promise<string> {
     const name = `t${++this.#topicCount}`;
     const assignments = [{ partitionIndex: 0, brokerIds: replicas.map(({ nodeId }) => nodeId) }];
-    const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
+    const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }));
+    const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs }];
     this.#site.note(`creates ${name} on ${assignments[0]!.brokerIds}`);
     await this.request((metadata, done) =>
       metadata.createTopics({ topics, validateOnly: false, isAutomatic: false, timeoutMs }, done),

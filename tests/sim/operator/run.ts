@@ -41,15 +41,20 @@ async function play(site: Site, script?: Script): Promise<void> {
   await episodes.settleAndCompare('the last episode');
 }
 
-export async function runOperator(seed: number, script?: Script): Promise<SeedReport> {
+export function runOperator(seed: number, script?: Script): Promise<SeedReport> {
   const world = createWorld(seed);
-  const { scheduler } = world;
   const site = new Site(world, { ...drawOperatorPlan(world.random.split()), ...script?.plan });
+  return runSite(site, () => play(site, script));
+}
+
+/** Runs events until `scenario` ends or a check fails. */
+export async function runSite(site: Site, scenario: () => Promise<void>): Promise<SeedReport> {
+  const { scheduler } = site.world;
   const fail = (error: unknown): void => site.fail(error);
   let isDone = false;
   site.note(JSON.stringify(site.plan));
   process.on('unhandledRejection', fail);
-  play(site, script).then(() => {
+  scenario().then(() => {
     isDone = true;
   }, fail);
   try {

@@ -125,6 +125,7 @@ export class Server {
         : { 'controller.quorum.voters': voters.join() }),
       ...(clusterId === null ? {} : { 'cluster.id': clusterId }),
       ...(snapshotsOften ? { 'metadata.log.max.record.bytes.between.snapshots': '500' } : {}),
+      ...this.#site.plan.settings,
     };
   }
 
@@ -180,11 +181,15 @@ export class Site {
   }
 
   /** Resolves to false after `timeoutMs`. */
-  async until(isDone: () => boolean | Promise<boolean>, timeoutMs: number): Promise<boolean> {
+  async until(
+    isDone: () => boolean | Promise<boolean>,
+    timeoutMs: number,
+    pollMs = POLL_MS,
+  ): Promise<boolean> {
     const endMs = this.world.scheduler.nowMs + timeoutMs;
     while (!(await isDone())) {
       if (this.world.scheduler.nowMs >= endMs) return false;
-      await this.pause(POLL_MS);
+      await this.pause(pollMs);
     }
     return true;
   }

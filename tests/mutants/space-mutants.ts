@@ -1,0 +1,74 @@
+import type { Mutant } from './mutant';
+
+const rule = 'one copy fits';
+const simulation = 'tests/sim/space-sim.ts';
+const smallDisks = 'tests/src/partition/replicated/small-disks.test.ts';
+const bounds = 'src/partition/hosted/compaction-bounds.ts';
+
+/** Compaction and rebuilds on disks that have room for one copy of their logs. */
+export const SPACE_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'a follower compacts without waiting for an absent replica',
+    rule,
+    file: bounds,
+    find: '[{ index: this.#received.get(replica) ?? 0, isExact: false }]',
+    replace: '[]',
+    simulation,
+  },
+  {
+    name: 'a rebuild needs room for two copies',
+    rule,
+    file: 'src/partition/copies/rebuild-target.ts',
+    find: 'sizeBytes > roomBytes * BESIDE_SHARE_MAX && isDroppable(replica)',
+    replace: 'false',
+    simulation,
+  },
+  {
+    name: 'compaction waits for a replica that cannot write',
+    rule,
+    file: bounds,
+    find: 'if (context.fitness?.cannotWrite(id.nodeId)) return [];',
+    replace: '',
+    simulation,
+  },
+  {
+    name: 'compaction waits for a replica until the disk is full',
+    rule,
+    file: bounds,
+    find: 'this.#allowanceBytes = allowanceOf(heldBytes, budgetBytes);',
+    replace: '',
+    simulation,
+  },
+  {
+    name: 'the damaged log of an idle partition is never dropped',
+    rule,
+    file: 'src/partition/copies/repair.ts',
+    find: 'if (lastIndex === member.node.lastIndex) replica.proposeNoop();',
+    replace: '',
+    simulation,
+  },
+  {
+    name: 'a copy continues while its log is compacted',
+    rule,
+    file: bounds,
+    find: 'this.#options.rebuilds.cancel(replica);',
+    replace: '',
+    simulation: smallDisks,
+  },
+  {
+    name: 'a dropped log acknowledges entries',
+    rule,
+    file: 'src/partition/raft/member.ts',
+    find: "if (message.kind === 'append' && this.#log.stored.isDropped) return;",
+    replace: '',
+    simulation: smallDisks,
+  },
+  {
+    name: 'a dropped log votes for any candidate',
+    rule,
+    file: 'src/partition/copies/dropped-log.ts',
+    find: '    ...committed,',
+    replace: 'index: committed.index, term: 0,',
+    simulation: smallDisks,
+  },
+];
