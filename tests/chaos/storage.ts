@@ -4,7 +4,6 @@
  * with 1 when an acknowledged record is lost, duplicated or out of order, and also when the control run,
  * which must lose some, loses none.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,6 +14,7 @@ import { median } from '../support/statistics';
 import { WAIT_TIMEOUT_MS, waitUntil } from '../support/wait';
 import { LedgerLoad } from './load';
 import { ShimmedBroker } from './shimmed-broker';
+import { maybeMount, unmount } from './volumes';
 
 interface Scenario {
   readonly name: string;
@@ -187,14 +187,13 @@ const SCENARIOS: readonly Scenario[] = [
 /** A file system in memory; null without the permission to mount one. */
 function mountVolume(sizeMiB: number): string | null {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-volume-'));
-  const args = ['-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'tmpfs', folder];
-  if (spawnSync('mount', args, { stdio: 'ignore' }).status === 0) return folder;
+  if (maybeMount(folder, sizeMiB)) return folder;
   rmSync(folder, { recursive: true });
   return null;
 }
 
-function unmount(volume: string): void {
-  execFileSync('umount', ['--lazy', volume]);
+function removeVolume(volume: string): void {
+  unmount(volume);
   rmSync(volume, { recursive: true });
 }
 
@@ -211,7 +210,7 @@ async function run(scenario: Scenario, rounds: number, seed: number): Promise<bo
       rounds,
     );
   } finally {
-    if (volume !== null) unmount(volume);
+    if (volume !== null) removeVolume(volume);
   }
 }
 

@@ -3,15 +3,24 @@
  * docs/internals/releasing.md, replaces its three brokers with this build one by one, rolls back, and upgrades again,
  * while producers write and a group reads. Then it enables the new features, moves a replica, and starts a mirror. After
  * that, a release that lacks one of these features must be rejected with the reason, and any other must still join.
+ * From 0.3.0 on, a compacted topic under transactional load takes half of each disk (as root; otherwise the disks have
+ * no limit). `cluster verify` compares all replicas after the upgrade.
  * The releases are built from the history of this repository.
  */
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { describeLayout, reassign, upgradeFeatures } from '../../src/client/admin/membership';
+import { runOk } from '../../compat-tests/process';
+import { alterConfigs, ResourceType } from '../../src/client/admin/configs';
+import {
+  describeLayout,
+  electPreferredLeaders,
+  reassign,
+  upgradeFeatures,
+} from '../../src/client/admin/membership';
 import { createTopics } from '../../src/client/admin/topics';
 import type { Cluster } from '../../src/client/cluster';
 import { METADATA_VERSION, servesMoves } from '../../src/metadata/features';
@@ -25,11 +34,17 @@ import { waitUntil } from '../support/wait';
 import { clusterAt, persist, readBack, runMember, write } from './clients';
 import { Health } from './health';
 import { Ledger } from './ledger';
+import { endOffsetOf, TABLE, TABLE_CONFIGS, TableLoad } from './table-load';
+import { maybeMount, unmount } from './volumes';
 
 const BROKERS = 3;
 const PARTITIONS = 6;
 /** Each restart switches a broker to the other build: upgrade, rollback, upgrade. */
 const RESTARTS = [1, 2, 3, 1, 2, 3, 3, 2, 1] as const;
+const DISK_MIB = 128;
+const TABLE_MIB = DISK_MIB / 2;
+/** What a broker misses while it is upgraded. It is enough to make a compaction due. */
+const MISSED_MIB = 5;
 const LOG_LINES = 40;
 // Both limits only end a run that hangs.
 const STEP_TIMEOUT_MS = 180_000;
@@ -41,19 +56,72 @@ const until = (description: string, check: () => boolean | Promise<boolean>): Pr
 /** Release 0.1.0 has no mirrors, and lacks a level of `metadata.version` or `share.version`. */
 const lacksFeatures = ({ version }: EarlierRelease): boolean => version === '0.1.0';
 
+/** Older releases run without the table, to save time. */
+const hasTable = ({ version }: EarlierRelease): boolean => !['0.1.0', '0.2.0'].includes(version);
+
+/**
+ * Updates the table while a broker is down, and then lets the follower lead.
+ *
+ * @param forcesCopy  The follower runs 0.3.0, which compacts these updates at once. It leads only after it has.
+ */
+async function updateWithout(
+  nodeId: number,
+  table: TableLoad,
+  fleet: Fleet,
+  forcesCopy: boolean,
+): Promise<void> {
+  const cluster = clusterAt(fleet.addresses);
+  const missedOffset = await endOffsetOf(cluster);
+  const partition = async () => (await persist(() => cluster.describe([TABLE]))).topics[0]!.partitions[0]!;
+  const { leaderId, replicas } = await partition();
+  const nextId = replicas.find((id) => id !== nodeId && id !== leaderId)!;
+  const logger = { type: ResourceType.brokerLogger, name: `${nextId}` };
+  await persist(() => alterConfigs(cluster, logger, [{ operation: 'set', key: 'cleaner', value: 'DEBUG' }]));
+  await table.update(MISSED_MIB);
+  const hasCompacted = (): boolean =>
+    [...fleet.logTail(nextId, 1_000).matchAll(/table-0 is compacted up to offset (\d+)/g)].some(
+      ([, offset]) => Number(offset) > missedOffset,
+    );
+  if (forcesCopy) await until(`broker ${nextId} to compact the table`, hasCompacted);
+  await persist(() => reassign(cluster, TABLE, 0, [nextId, ...replicas.filter((id) => id !== nextId)]));
+  await until(`broker ${nextId} to lead the table`, async () => {
+    await persist(() => electPreferredLeaders(cluster));
+    return (await partition()).leaderId === nextId;
+  });
+  await cluster.close();
+}
+
+async function checkTable(table: TableLoad, fleet: Fleet, cluster: Cluster): Promise<void> {
+  await table.check(cluster);
+  const count = (text: string): number => fleet.nodeIds.reduce((sum, id) => sum + fleet.countOf(text, id), 0);
+  const { aborted, committed, failed } = table.counts;
+  console.log(
+    `  transactions: ${committed} committed, ${aborted} aborted, ${failed} repeated after an error`,
+  );
+  console.log(
+    `  table: ${count(`${TABLE}-0 is rebuilt`)} copies begun, ${count(`${TABLE}-0 has dropped`)} logs dropped`,
+  );
+  assert.equal(count('ENOSPC'), 0, 'a disk was full');
+}
+
 /** @param upgraded  The brokers that `fleet` starts with this build. */
 async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded: Set<number>): Promise<void> {
   await fleet.start(fleet.nodeIds);
   const health = new Health(fleet);
   const cluster = clusterAt(fleet.addresses);
   const create = async (name: string): Promise<void> => {
-    const topic = { name, partitions: PARTITIONS, replicationFactor: BROKERS, configs: [] };
+    const layout =
+      name === TABLE ? { partitions: 1, configs: TABLE_CONFIGS } : { partitions: PARTITIONS, configs: [] };
+    const topic = { name, replicationFactor: BROKERS, ...layout };
     await until(`the creation of topic ${name}`, async () => {
       const { error } = (await persist(() => createTopics(cluster, [topic])))[0]!;
       return error === null || error.code === 'TOPIC_ALREADY_EXISTS';
     });
   };
   await create('stream');
+  const table = hasTable(release) ? new TableLoad(fleet.addresses, TABLE_MIB) : null;
+  if (table !== null) await create(TABLE);
+  await table?.update(TABLE_MIB);
   let isOver = false;
   const ledger = new Ledger(PARTITIONS);
   const load = { bootstrap: fleet.addresses, topic: 'stream', ledger, isOver: () => isOver };
@@ -75,6 +143,9 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     for (const [step, nodeId] of RESTARTS.entries()) {
       await fleet.stop([nodeId]);
       if (!upgraded.delete(nodeId)) upgraded.add(nodeId);
+      // Only in the last upgrade: the earlier release cannot rebuild the table on such a disk.
+      if (table !== null && step >= RESTARTS.length - BROKERS)
+        await updateWithout(nodeId, table, fleet, release.version === '0.3.0' && upgraded.size === 1);
       await fleet.start([nodeId]);
       await create(`step-${step}`);
       assert.equal(await health.whole(STEP_TIMEOUT_MS), null);
@@ -136,7 +207,7 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     await waitForProgress();
     isOver = true;
   };
-  await Promise.all([...writers, runMember(load, 'readers'), operate()]);
+  await Promise.all([...writers, runMember(load, 'readers'), table?.run(load.isOver), operate()]);
   const { acknowledged, duplicated, lost, reordered } = ledger.check(await readBack(load));
   console.log(
     `  ${acknowledged} acknowledged, ${lost} lost, ${duplicated} duplicated, ${reordered} reordered`,
@@ -145,6 +216,9 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     { lost, duplicated, reordered, violations: ledger.violations },
     { lost: 0, duplicated: 0, reordered: 0, violations: [] },
   );
+  if (table !== null) await checkTable(table, fleet, cluster);
+  const verify = ['dist/pyralog.js', 'cluster', 'verify', '-b', fleet.addresses, '--timeout', '60000'];
+  console.log(`  ${(await runOk(process.execPath, verify, { timeoutMs: STEP_TIMEOUT_MS })).trim()}`);
   await downgradeWithMirror();
   await health.close();
   await cluster.close();
@@ -160,12 +234,21 @@ async function testUpgrade(release: EarlierRelease): Promise<void> {
     size: BROKERS,
     folder,
     port: port!,
-    overrides: { 'offsets.topic.num.partitions': '4' },
+    overrides: {
+      'offsets.topic.num.partitions': '4',
+      'transaction.state.log.num.partitions': '4',
+      'log.cleaner.backoff.ms': '100',
+    },
     programOf: (nodeId) => {
       started.add(nodeId);
       return upgraded.has(nodeId) ? 'dist/pyralog.js' : earlierProgram;
     },
   });
+  const directories = hasTable(release) ? fleet.nodeIds.map((nodeId) => fleet.directory(nodeId)) : [];
+  for (const directory of directories) mkdirSync(directory);
+  const volumes = directories.filter((directory) => maybeMount(directory, DISK_MIB));
+  if (volumes.length < directories.length)
+    console.log('  the disks have no limit: only root may mount small ones');
   try {
     const timeout = delay(RUN_TIMEOUT_MS).then(() => assert.fail(`timed out after ${RUN_TIMEOUT_MS} ms`));
     await Promise.race([upgradeUnderLoad(release, fleet, upgraded), timeout]);
@@ -177,6 +260,7 @@ async function testUpgrade(release: EarlierRelease): Promise<void> {
     throw error;
   } finally {
     await fleet.end();
+    for (const volume of volumes) unmount(volume);
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
