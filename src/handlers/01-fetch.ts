@@ -463,9 +463,12 @@ class Fetch {
     for (const missing of unknownCount === 0 ? [] : unknownInOrder) {
       for (const part of this.#parts) if (isUnknown(part) && part.missing === missing) respond(part);
     }
+    // Without a throttle time, a reader such as a backup could conclude that compaction has removed the records.
+    const throttleTimeMs = this.#skipped !== null && this.#budget.isDenied ? 1 : 0;
+    const response = { ...nothing, throttleTimeMs, responses };
     return leaderIds.size > 0
-      ? { ...nothing, responses, nodeEndpoints: leaderEndpoints(this.#context, leaderIds) }
-      : { ...nothing, responses };
+      ? { ...response, nodeEndpoints: leaderEndpoints(this.#context, leaderIds) }
+      : response;
   }
 
   #reply({ requested, partition, missing, outcome, preferredReplica }: Part): PartitionResponse {

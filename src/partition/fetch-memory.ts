@@ -132,9 +132,14 @@ export class ResponseBudget implements Reservation {
     return this.#readBytes === 0 && this.#deniedBytes === 0;
   }
 
-  /** Nothing was read for lack of memory. If there are records, the fetch should `wait` and read again. */
+  /** Nothing was read for lack of memory. */
+  get isDenied(): boolean {
+    return this.#readBytes === 0 && this.#deniedBytes > 0;
+  }
+
+  /** If there are records, the fetch should `wait` and read again. */
   get shouldWait(): boolean {
-    return this.#readBytes === 0 && this.#deniedBytes > 0 && !this.#hasWaitedInVain;
+    return this.isDenied && !this.#hasWaitedInVain;
   }
 
   /** Whether memory limits the next read more than the client's `sizeBytesMax` does. */

@@ -47,8 +47,8 @@ const READER_SIZE_BYTES_MAX = 50_000_000;
 const readerMemoryParts = {
   'the process at rest': 100 * MIB,
   'objects of requests, until they are collected': 32 * MIB,
-  'fetch.unsent.bytes': 64 * MIB,
-  'reads that had begun before that was reached, 2 MiB for each reader': READERS * 2 * MIB,
+  'fetch.unsent.bytes': 128 * MIB,
+  'read-ahead, and unused parts of read buffers': 64 * MIB,
 } as const;
 
 const sumOf = (limits: Readonly<Record<string, number>>): number =>

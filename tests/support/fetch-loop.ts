@@ -18,6 +18,7 @@ export class FetchLoop {
   recordCount = 0;
   /** Responses so far. */
   fetchCount = 0;
+  throttledCount = 0;
 
   constructor(
     readonly client: MemoryClient,
@@ -64,7 +65,8 @@ export class FetchLoop {
     const frame = this.client.frames.shift();
     if (frame === undefined) return;
     this.fetchCount++;
-    const { responses } = decodeReply(FetchResponse, this.options.version ?? 12, frame);
+    const { responses, throttleTimeMs } = decodeReply(FetchResponse, this.options.version ?? 12, frame);
+    if (throttleTimeMs > 0) this.throttledCount++;
     for (const { partitionIndex, records } of responses.flatMap(({ partitions }) => partitions)) {
       // Batches and old messages both begin with their offset and length.
       for (let at = 0; at < records!.length; at += 12 + records!.readInt32BE(at + 8)) {

@@ -111,6 +111,8 @@ test('an unread batch above all limits stays until its request has timed out and
   await FetchLoop.run(broker.world, [reader], () => reader.fetchCount === 5, 26_000);
   expect([reader.recordCount, paused!.client.isClosed]).toEqual([0, false]);
   await finish(huge, [reader], 6_000);
+  // Each empty response says that records were withheld.
+  expect(reader.throttledCount).toBe(reader.fetchCount - 1);
   expect(broker.lines).toEqual([
     expect.stringContaining('other consumers wait for fetch.unsent.bytes=1048576'),
   ]);
