@@ -13,7 +13,15 @@ import { converterOf } from './converter';
 import { unlessFatal } from './delayed';
 import type { PartitionResult, SessionResponse } from './fetch/fetch-session';
 import type { FetchPlan } from './fetch/fetch-sessions';
-import { isUnknown, type Part, requestedParts, sessionParts, unknownInOrder } from './fetch-parts';
+import {
+  hasRecords,
+  isUnknown,
+  type Part,
+  requestedParts,
+  sessionParts,
+  unknownInOrder,
+  withRecordsFirst,
+} from './fetch-parts';
 import type { Handled, Handler, RequestContext } from './handler';
 import { nearbyReplica, sentNearby } from './nearby-replica';
 import { quotaClient } from './quota-client';
@@ -358,7 +366,7 @@ class Fetch {
       this.#context.connection.skippedPartition =
         skipped === null ? undefined : { topicName: skipped.topicName, index: skipped.index };
       // This object lives until the client has read the response, and keeps only what it must release then.
-      this.#parts = this.#parts.filter(({ outcome }) => outcome !== null && outcome.sizeBytes > 0);
+      this.#parts = this.#parts.filter(hasRecords);
       if (this.#resolve === null) this.#response = response;
       else this.#resolve(response);
       this.#resolve = null;
@@ -404,6 +412,7 @@ class Fetch {
   }
 
   #finishFull(): Response {
+    if (this.#firstPosition() > 0) this.#parts = withRecordsFirst(this.#parts);
     const responded: PartitionResult[] | null = this.#plan.kind === 'full' ? [] : null;
     const response = this.#respondToAll((part) => {
       responded?.push({

@@ -130,3 +130,17 @@ function deletedTopicError(
 function missingPartition(partition: Partition | undefined): ErrorCode {
   return partition === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NOT_LEADER_OR_FOLLOWER;
 }
+
+/**
+ * Moves a partition with records to the front. Clients may conclude that those before the first such partition have no
+ * records (KIP-74). Its topic moves with it, because some clients keep only the last entry of a topic.
+ */
+export function withRecordsFirst(parts: readonly Part[]): readonly Part[] {
+  const first = parts.find(hasRecords);
+  if (first === undefined) return parts;
+  const isOfTopic = ({ topic, topicId }: Part): boolean => topic === first.topic && topicId === first.topicId;
+  const others = parts.filter((part) => part !== first);
+  return [first, ...others.filter(isOfTopic), ...others.filter((part) => !isOfTopic(part))];
+}
+
+export const hasRecords = ({ outcome }: Part): boolean => outcome !== null && outcome.sizeBytes > 0;

@@ -67,7 +67,15 @@ export class FetchLoop {
     this.fetchCount++;
     const { responses, throttleTimeMs } = decodeReply(FetchResponse, this.options.version ?? 12, frame);
     if (throttleTimeMs > 0) this.throttledCount++;
-    for (const { partitionIndex, records } of responses.flatMap(({ partitions }) => partitions)) {
+    let mayWithhold = throttleTimeMs > 0;
+    for (const { highWatermark, partitionIndex, records } of responses.flatMap(
+      ({ partitions }) => partitions,
+    )) {
+      mayWithhold ||= records!.length > 0;
+      assert(
+        mayWithhold || highWatermark <= this.offsets[partitionIndex]!,
+        'the first partition with records returned none',
+      );
       // Batches and old messages both begin with their offset and length.
       for (let at = 0; at < records!.length; at += 12 + records!.readInt32BE(at + 8)) {
         assert.equal(Number(records!.readBigInt64BE(at)), this.offsets[partitionIndex]!++);
