@@ -14,6 +14,7 @@ import {
 } from '../../../raft';
 import type { SavedAt } from '../../../storage';
 import { NOTHING } from '../../base/lists';
+import type { Timer } from '../../host/host';
 import type { Assignment, RaftNode, ReplicaContext } from '../context';
 import { isDamage } from '../errors';
 import type { PartitionLog } from '../log/partition-log';
@@ -50,6 +51,9 @@ interface Standing {
 }
 
 const UNKNOWN: Standing = { leaderId: -1, term: 0, isReady: false, inSyncIds: [], membership: null };
+
+/** A permit takes one metadata commit. If this broker is the one that is cut off, its producers lose this much time. */
+const PERMIT_WAIT_MS = 2_000;
 
 /** A floor that no log reaches. */
 const UNREACHABLE: LogPosition = { term: Number.POSITIVE_INFINITY, index: 0 };
@@ -88,6 +92,8 @@ export class RaftMembership implements MemberOwner {
   #seenTerm = 0;
   #wasLeader = false;
   #wasHandingOver = false;
+  /** Runs while `holdsAppends`. */
+  #holdTimer: Timer | null = null;
   #told = UNKNOWN;
   #waiting: readonly ((error: Error | null) => void)[] = NOTHING;
 
@@ -265,6 +271,7 @@ export class RaftMembership implements MemberOwner {
     this.#member?.leave();
     this.#member = null;
     this.#confirmations?.failAll();
+    if (this.holdsAppends) this.#failAppends();
   }
 
   /**
@@ -494,9 +501,35 @@ export class RaftMembership implements MemberOwner {
     const isHandingOver = !isLeader && node.isHandingOver;
     const isLeaderKnown = (isNew || this.#wasHandingOver) && !isHandingOver;
     this.#wasHandingOver = isHandingOver;
-    // The next leader may still commit these batches. A producer's retry is recognised by its sequence.
-    if (isNew && hadLed) this.#log.acks.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    if (isNew && hadLed) {
+      // A state machine has just discarded its pending writes.
+      if (node.isStranded && this.#listener === null)
+        this.#holdTimer ??= this.#context.host.monotonic.after(PERMIT_WAIT_MS, () => this.#failAppends());
+      else this.#failAppends();
+    } else if (this.#holdTimer !== null && node.leader !== null) {
+      if (!isLeader) this.#failAppends();
+      else if (node.isTermCommitted) this.#endHold();
+    }
     if (isLeaderKnown) this.#log.wakeFetches();
+  }
+
+  /**
+   * This replica has led until it lost the only other one, and will probably continue alone and commit its pending
+   * batches. They get no response until then, because a producer without idempotence would write them twice.
+   */
+  get holdsAppends(): boolean {
+    return this.#holdTimer !== null;
+  }
+
+  #endHold(): void {
+    this.#holdTimer?.cancel();
+    this.#holdTimer = null;
+  }
+
+  /** The next leader may still commit these batches. A producer's retry is recognised by its sequence. */
+  #failAppends(): void {
+    this.#endHold();
+    this.#log.acks.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
 
   #follow(): void {

@@ -236,6 +236,11 @@ export class Appends {
         listener.done(this.#refused(check.errorCode as ErrorCode, check.errorMessage));
         return;
       }
+      if (check.kind === 'duplicate' && this.#membership.holdsAppends) {
+        // Until its first commit, this leader cannot tell where the original is stored.
+        listener.done(this.#refused(ErrorCode.NOT_LEADER_OR_FOLLOWER, null));
+        return;
+      }
       if (check.kind === 'duplicate') {
         const isCommitted = check.lastOffset < log.highWatermark;
         const first = { offset: check.firstOffset, timestamp: check.timestamp, isCommitted };

@@ -210,14 +210,15 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     if (state.conflict !== null) return this.#fence(state.conflict);
     log.advance(state.log.commitIndex, membership.listener);
     log.tellStored();
-    if (state.role === 'leader') {
+    const mayRespond = leadsAlone || !membership.holdsAppends;
+    if (mayRespond && state.role === 'leader') {
       const inSyncCount = leadsAlone ? 1 : membership.copyCount;
       // Followers can commit without this disk. Producers then wait for it, or their batches would pile up here.
       const isAhead =
         state.log.durableIndex < state.log.commitIndex && this.#context.fitness?.isBacklogged() === true;
       const index = isAhead ? Math.min(log.appliedIndex, state.log.durableIndex) : log.appliedIndex;
       acknowledge(log.acks, node, inSyncCount, index, this.appends.copiesMin);
-    } else {
+    } else if (mayRespond) {
       // No client waits for an acknowledgement from a follower.
       log.acks.acknowledge(log.appliedIndex, ErrorCode.NONE);
     }

@@ -240,3 +240,43 @@ test('leadership is transferred within milliseconds, and only to a replica that 
   expect(cluster.scheduler.nowMs - startMs).toBeLessThan(30);
   expect(cluster.node(1).partitions!.get(TOPIC_ID, 0)!.leaderId).toBe(2);
 });
+
+describe('an append that is pending when the leader loses its only follower', () => {
+  function stranded(config: Readonly<Record<string, string>> = {}) {
+    const cluster = new PartitionCluster();
+    cluster.create(0, { replicas: [1, 2], config: topicConfig(config) });
+    expect(shown(cluster.append(cluster.elected(), textBatch('a=1')))).toBe('NONE 0');
+    cluster.network.isolate(2);
+    const pending = cluster.request(cluster.replica(1), textBatch('b=2'));
+    cluster.until(() => !cluster.replica(1).isLeader);
+    cluster.pass(100);
+    const permit = (id: number) =>
+      cluster.replica(id).membership.member!.usePermit(cluster.replica(id).leaderEpoch);
+    const errorAfter = (durationMs: number) => {
+      cluster.pass(durationMs);
+      return pending.isThere ? errorName(pending.value!.errorCode) : 'pending';
+    };
+    return { cluster, permit, errorAfter };
+  }
+
+  test.each([
+    ['1', 'NONE'],
+    ['2', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'],
+  ])('completes when the leader continues alone: min.insync.replicas=%s', (minimum, expected) => {
+    const { errorAfter, permit } = stranded({ 'min.insync.replicas': minimum });
+    permit(1);
+    expect(errorAfter(100)).toBe(expected);
+  });
+
+  test('fails when the other replica turns out to lead', () => {
+    const { cluster, errorAfter, permit } = stranded();
+    permit(2);
+    cluster.network.heal();
+    expect(errorAfter(500)).toBe('NOT_LEADER_OR_FOLLOWER');
+  });
+
+  test('fails long before its timeout if no permit comes', () => {
+    const { errorAfter } = stranded();
+    expect([errorAfter(1_000), errorAfter(1_000)]).toEqual(['pending', 'NOT_LEADER_OR_FOLLOWER']);
+  });
+});
