@@ -51,7 +51,7 @@ export async function canStop(
       if (first !== undefined) process.exitCode = 1;
       if (isEstimate)
         tell(
-          'pyralog: No broker runs Pyralog 0.4.0 or later, so recent lag and broken links were not checked\n',
+          'pyralog: No broker runs Pyralog 0.4.0 or later, so recent lag, broken links and topics that you may not describe were not checked\n',
         );
       await session.show({ node, canStop: first === undefined, isEstimate, obstacles }, () =>
         obstacles.length === 0
