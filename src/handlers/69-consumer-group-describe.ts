@@ -6,9 +6,11 @@ import {
 } from '../../protocol';
 import type { Assignment } from '../coordinator/group/assignors/assignment';
 import type { DescribedConsumer, DescribedConsumerGroup } from '../coordinator/group/consumer/types';
+import { GROUP_VERSION } from '../metadata/features';
 import type { MetadataImage } from '../metadata/types';
 import { groupOperations } from './authorized-operations';
 import { delayed } from './delayed';
+import { isKindServed } from './groups';
 import type { Handler, RequestContext } from './handler';
 
 type Response = InputOf<typeof ConsumerGroupDescribeResponse>;
@@ -21,21 +23,29 @@ const CONSUMER_MEMBER = 1;
  * ConsumerGroupDescribe: v0-1.
  *
  * Behaviour: describes groups of the consumer protocol, with the current and target assignment of each
- * member. Other groups get GROUP_ID_NOT_FOUND; clients then fall back to DescribeGroups.
+ * member. Other groups get GROUP_ID_NOT_FOUND; clients then fall back to DescribeGroups. They do the same after
+ * UNSUPPORTED_VERSION, which all groups get while the protocol is off.
  * Versions: v1 the protocol that each member uses.
  */
 export const consumerGroupDescribe: Handler<ConsumerGroupDescribeRequest, Response> = {
   apiKey: 69,
-  handle: ({ groupIds, includeAuthorizedOperations }, context) => ({
-    response: delayed((respond) => {
-      context.broker.groups.consumer.describe(
-        groupIds,
-        respond((groups) => ({
-          groups: groups.map((group) => responseOf(group, includeAuthorizedOperations, context)),
-        })),
-      );
-    }),
-  }),
+  handle(request, context) {
+    const { groupIds, includeAuthorizedOperations } = request;
+    if (!isKindServed(context.broker, 'consumer', GROUP_VERSION))
+      return {
+        response: consumerGroupDescribe.errorResponse(request, ErrorCode.UNSUPPORTED_VERSION, context),
+      };
+    return {
+      response: delayed((respond) => {
+        context.broker.groups.consumer.describe(
+          groupIds,
+          respond((groups) => ({
+            groups: groups.map((group) => responseOf(group, includeAuthorizedOperations, context)),
+          })),
+        );
+      }),
+    };
+  },
   errorResponse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map((groupId) => ({
       errorCode,

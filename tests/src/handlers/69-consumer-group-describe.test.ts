@@ -82,3 +82,10 @@ test('other groups are not found', async () => {
     notFound('nobody'),
   ]);
 });
+
+test('while the consumer protocol is off, every group gets UNSUPPORTED_VERSION', async () => {
+  const broker = await startGroupBroker({ 'group.coordinator.rebalance.protocols': 'classic' });
+  expect(await describeGroups(broker, 1, ['g'])).toMatchObject([
+    { groupId: 'g', errorCode: ErrorCode.UNSUPPORTED_VERSION },
+  ]);
+});
