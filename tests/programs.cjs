@@ -355,6 +355,11 @@ const COMMANDS = {
       about: 'clients that stay connected through test controls and restores',
     },
     'testkit-go': { file: 'compat-tests/testkit-go/run.ts', build: true, about: 'the Go example' },
+    'kafka-tests': {
+      file: 'compat-tests/kafka-tests/run.ts',
+      build: ['cache'],
+      about: "Apache Kafka's own integration tests",
+    },
     suites: { file: 'compat-tests/suites/run.ts', about: 'the test suites of franz-go and librdkafka' },
   },
 };
