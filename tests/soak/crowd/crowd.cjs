@@ -15,18 +15,11 @@ class Client {
       clientId: name,
       brokers: [bootstrap],
       ssl: protocol === 'SSL' && { ca },
+      // The only exception: hundreds of clients on one event loop miss the default of a second with any broker.
+      connectionTimeout: 30_000,
       logLevel: logLevel.ERROR,
-      logCreator: () => (entry) => this.onError(entry.log),
+      logCreator: () => (entry) => this.report(`failed ${entry.log.message} ${entry.log.error ?? ''}`),
     });
-  }
-
-  onError({ message, error = '' }) {
-    // KafkaJS connects again after a second, which hundreds of clients on one event loop exceed with any broker.
-    const isTimeout = /Connection timeout/.test(message + error);
-    this.hadTimeout ||= isTimeout;
-    const isAbandonedHandshake = this.hadTimeout && /before secure TLS connection/.test(message);
-    if (isTimeout || isAbandonedHandshake) console.error(this.name, message);
-    else this.report(`failed ${message} ${error}`);
   }
 
   async consume() {
