@@ -138,6 +138,7 @@ const plannedKeys: ReadonlyMap<string, keyof MemoryPlan> = new Map<IntegerKey, k
   ['log.cleaner.dedupe.buffer.size', 'keyMapBytes'],
   ['queued.request.bytes', 'queuedRequestsBytes'],
   ['socket.incomplete.request.bytes', 'incompleteRequestsBytes'],
+  ['socket.request.max.bytes', 'requestBytes'],
   ['socket.unsent.response.bytes', 'unsentResponsesBytes'],
   ['telemetry.total.bytes', 'cacheBytes'],
 ]);

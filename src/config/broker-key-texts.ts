@@ -399,7 +399,7 @@ socket.connection.setup.timeout.ms First time for a connection between nodes to 
 socket.incomplete.request.bytes Memory of large requests that are still arriving, on all connections; above it further ones wait. The default is lower with little memory.
 socket.listen.backlog.size Connections that may wait to be accepted.
 socket.receive.buffer.bytes Receive buffer of client connections; -1 leaves it to the system.
-socket.request.max.bytes Maximum size of a request.
+socket.request.max.bytes Maximum size of a request. The default is lower with little memory.
 socket.send.buffer.bytes Send buffer of client connections; -1 leaves it to the system.
 socket.unsent.response.bytes Memory of unsent responses on all connections; above it the slowest readers are closed. The default is lower with little memory.
 ssl.allow.dn.changes Whether a new certificate may have another distinguished name.

@@ -60,7 +60,8 @@ export class ClientProcess {
     private readonly fail: (reason: string) => void,
   ) {
     const [program, ...args] = COMMANDS[library]();
-    this.#child = spawn(program!, [...args, certificatePath('ca')]);
+    // Linux divides the cores among sessions, so that the threads of one library do not starve KafkaJS or the broker.
+    this.#child = spawn(program!, [...args, certificatePath('ca')], { detached: true });
     this.#child.stderr.on('data', (chunk) => appendFileSync(logFile, chunk));
     this.#child.stdin.on('error', (error) => fail(`${library}: ${error.message}`));
     this.#child.on('exit', (code, signal) => fail(`the ${library} clients exited with ${code ?? signal}`));

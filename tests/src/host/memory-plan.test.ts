@@ -20,6 +20,7 @@ test('the parts of all brokers fit into the container together', () => {
     for (let mib = 48 + 64 * brokers; mib < 100_000; mib = Math.ceil(mib * 1.1)) {
       const {
         cacheBytes,
+        requestBytes: _single,
         unauthenticatedBytes: _ofConnections,
         connectionsBytes: _shared,
         stateHeapBytes: _inHeap,
@@ -107,6 +108,7 @@ test('defaults follow the plan, also after a dynamic change, and settings overri
   const config = withDynamicSettings(loaded, { broker: new Map(), cluster });
   expect(config.int('log.cleaner.dedupe.buffer.size')).toBe(88_000_000);
   expect(config.queuedRequestSizeBytesMax).toBe(memory.queuedRequestsBytes);
+  expect(config.requestSizeBytesMax).toBe(32 * MIB);
   expect(config.maxDecompressedBatchSizeBytes).toBe(memory.decompressedBatchBytes);
   expect(config.journal).toMatchObject({
     unsentSizeBytesMax: 99_000_000,
