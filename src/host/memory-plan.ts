@@ -41,16 +41,18 @@ const CODEC_THREADS_MAX = 8;
  * nothing.
  */
 const PARTS = {
-  queuedRequestsBytes: [0.04, 128 * MIB],
-  incompleteRequestsBytes: [0.03, 256 * MIB],
+  queuedRequestsBytes: [0.02, 128 * MIB],
+  incompleteRequestsBytes: [0.016, 256 * MIB],
   /** Free read buffers of connections. */
   framePoolBytes: [0.02, 32 * MIB],
   /** Includes `fetchedBytes`. */
   unsentResponsesBytes: [0.08, 256 * MIB],
   /** Batches that are in the journal and not yet in their segments. */
-  lazyBatchesBytes: [0.04, 32 * MIB],
+  lazyBatchesBytes: [0.02, 32 * MIB],
   /** Large batches that are kept for consumers. -1 leaves the size to the storage. */
-  recentBatchesBytes: [0.03, 64 * MIB],
+  recentBatchesBytes: [0.014, 64 * MIB],
+  /** Buffers that wait for their collection; see `trafficGarbageLimiter`. */
+  garbageBytes: [0.07, 48 * MIB],
   keyMapBytes: [0.04, 128 * MIB],
   /** Request bodies, fetched records and unsent responses of all HTTP ports together. */
   httpBytes: [0.06, 512 * MIB],
@@ -70,6 +72,7 @@ const TRAFFIC_PARTS: readonly Part[] = [
   'unsentResponsesBytes',
   'lazyBatchesBytes',
   'recentBatchesBytes',
+  'garbageBytes',
   'keyMapBytes',
 ];
 

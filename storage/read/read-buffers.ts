@@ -58,8 +58,8 @@ export class ReadBuffers {
     this.#usedSizeBytes -= size;
     // The last buffers may come back after `stop`, which must not start a timer again.
     if (this.#isStopped) return;
-    if (size > READ_BUFFER_SIZE_BYTES_MAX) return discard(buffer);
-    if (this.#keptSizeBytes + size > this.#roomSizeBytes) return;
+    if (size > READ_BUFFER_SIZE_BYTES_MAX || this.#keptSizeBytes + size > this.#roomSizeBytes)
+      return discard(buffer);
     const free = this.#free.get(size);
     if (free === undefined) this.#free.set(size, [buffer]);
     else free.push(buffer);

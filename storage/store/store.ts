@@ -31,7 +31,9 @@ import { Faults } from './faults';
 import { ManifestWriter } from './manifest-files';
 import { Rewrites } from './rewrites';
 
-const SLAB_SIZE_BYTES_MAX = 4 << 20;
+/** Both arenas can exceed their limits by a slab or two, which matters with little memory. */
+const slabSizeBytesMaxOf = (lazySizeBytesMax: number): number =>
+  lazySizeBytesMax < 16 << 20 ? 2 << 20 : 4 << 20;
 /** Default, unless the disk allows more. */
 const OPEN_FILES_MAX = 256;
 /** A file with room for fewer large batches is not recycled. */
@@ -89,7 +91,7 @@ export class Store implements LogStore {
     const files = new FilePool(disk, disk.openFilesMax ?? OPEN_FILES_MAX);
     this.#files = files;
     const journal = new Journal(disk, this.#journalOptions(start, space));
-    const slabSizeBytes = Math.min(SLAB_SIZE_BYTES_MAX, 2 * journal.writeSizeBytesMax);
+    const slabSizeBytes = Math.min(slabSizeBytesMaxOf(lazySizeBytesMax), 2 * journal.writeSizeBytesMax);
     const arena = new Arena(disk, { slabSizeBytes, freeSizeBytesMax: lazySizeBytesMax, timers });
     const memory = new LazyMemory(arena, lazySizeBytesMax, place.sequence);
     const recycled = new RecycledFiles(disk, files, {
