@@ -31,6 +31,12 @@ const SMALL_LIGHT_US_MAX = 1000;
 const CHARGE_GROWTH_MAX = 2;
 const CHARGE_DECAY = 0.8;
 const EXPLAINED_US_PER_BYTE = 0.1;
+/**
+ * Beside hundreds of busy connections, an equal share is too little for a consumer that commits 1,000 partitions, and its
+ * requests would time out. So at intervals the connection that has waited longest starts a request out of turn.
+ */
+const OVERDUE_MS = 1000;
+const OVERDUE_INTERVAL_MS = 100;
 
 /** A connection. Only the budget writes its fields. */
 export interface TurnTaker {
@@ -41,6 +47,8 @@ export interface TurnTaker {
   /** The highest of its charges, each reduced by `CHARGE_DECAY` for every later request. It starts as 0. */
   recentUs: number;
   awaitsTurn: boolean;
+  /** While it awaits its turn: when a check for overdue connections first saw it, or Infinity. */
+  waitingSinceMs: number;
   /** Starts its waiting requests. Must not throw. */
   begin(): void;
 }
@@ -54,14 +62,17 @@ export class TurnBudget {
   #isRenewalPlanned = false;
   /** When the last turn began, if connections have been waiting since; else -1. */
   #renewedMs = -1;
+  #nextOverdueMs = 0;
+  #overdue: TurnTaker | null = null;
   /** The next one is last. */
   readonly #waiting: TurnTaker[] = [];
 
   constructor(private readonly host: TurnHost) {}
 
   /** Whether the connection may start a request in this turn. */
-  admits({ lightTurn, virtualUs }: TurnTaker): boolean {
-    if (this.#spentUs < this.#limitUs) return true;
+  admits(taker: TurnTaker): boolean {
+    if (this.#spentUs < this.#limitUs || taker === this.#overdue) return true;
+    const { lightTurn, virtualUs } = taker;
     // The longer turns of light connections must not come at the expense of one that has had less time.
     if (this.#waiting.length > 0 && virtualUs > this.#waiting.at(-1)!.virtualUs) return false;
     if (lightTurn === this.#turn) return this.#spentUs < PIPELINED_US_MIN;
@@ -70,6 +81,7 @@ export class TurnBudget {
 
   /** A turn ends here only once it has had some work, so that a lone small request needs no callback. */
   spend(taker: TurnTaker, handlerUs: number, sizeBytes: number): void {
+    this.#overdue = null;
     const elapsedUs = Math.max(REQUEST_US_MIN, handlerUs);
     const plausibleUs = Math.max(
       LIGHT_US_MAX,
@@ -92,6 +104,7 @@ export class TurnBudget {
   wait(taker: TurnTaker): void {
     if (taker.awaitsTurn) return;
     taker.awaitsTurn = true;
+    taker.waitingSinceMs = Number.POSITIVE_INFINITY;
     const waiting = this.#waiting;
     let low = 0;
     for (let high = waiting.length; low < high; ) {
@@ -118,6 +131,22 @@ export class TurnBudget {
       taker.awaitsTurn = false;
       taker.begin();
     }
+    if (waiting.length > 0 && nowMs >= this.#nextOverdueMs) this.#startOverdue(nowMs);
     this.#renewedMs = waiting.length === 0 ? -1 : nowMs;
   };
+
+  #startOverdue(nowMs: number): void {
+    const waiting = this.#waiting;
+    this.#nextOverdueMs = nowMs + OVERDUE_INTERVAL_MS;
+    for (const taker of waiting) taker.waitingSinceMs = Math.min(taker.waitingSinceMs, nowMs);
+    const oldest = waiting.reduce((one, other) => (other.waitingSinceMs < one.waitingSinceMs ? other : one));
+    if (nowMs - oldest.waitingSinceMs < OVERDUE_MS) return;
+    waiting.splice(waiting.indexOf(oldest), 1);
+    oldest.awaitsTurn = false;
+    // Its light requests, such as heartbeats, should not go on paying for the earlier ones.
+    oldest.virtualUs = Math.min(oldest.virtualUs, this.virtualUs);
+    this.#overdue = oldest;
+    oldest.begin();
+    this.#overdue = null;
+  }
 }

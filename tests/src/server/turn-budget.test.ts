@@ -24,6 +24,7 @@ function eventLoop() {
         /** Added to the next request. */
         pauseUs: 0,
         awaitsTurn: false,
+        waitingSinceMs: 0,
         waitingCount,
         usedUs: 0,
         begin(): void {
@@ -85,6 +86,24 @@ test('heavy clients get equal time, whatever their requests cost and however lon
   loop.run(1000);
   for (const { usedUs } of clients) expect(usedUs / late.usedUs).toBeCloseTo(1, 1);
 });
+
+test.each([100, 400])(
+  'beside %d busy clients, a costly one starts a request about once a second',
+  (count) => {
+    const loop = eventLoop();
+    const wide = loop.connect(20_000, Number.POSITIVE_INFINITY, 200_000);
+    const others = Array.from({ length: count }, () => loop.connect(250, 1));
+    // Ten seconds, in turns of 25 ms.
+    for (let turn = 0; turn < 400; turn++, loop.run(1, 20_800)) {
+      for (const other of others.filter(({ waitingCount }) => waitingCount === 0)) {
+        other.waitingCount = 1;
+        other.begin();
+      }
+    }
+    expect(wide.usedUs / 20_000).toBeGreaterThanOrEqual(8);
+    expect(wide.usedUs / 20_000).toBeLessThanOrEqual(11);
+  },
+);
 
 test('a stream of new connections does not starve an old one', () => {
   const loop = eventLoop();
