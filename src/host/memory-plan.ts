@@ -23,7 +23,7 @@ export const TLS_CONNECTION_BYTES = 96 * 1024;
 const LOGIN_BYTES = 24 * 1024;
 const CONNECTIONS_BYTES_MIN = 12 * MIB;
 /** The heap of a busy process without stored state. */
-const BASE_HEAP_BYTES = 40 * MIB;
+const BASE_HEAP_BYTES = 50 * MIB;
 /** The most that connections may borrow of `stateHeapBytes`. */
 export const LENT_SHARE_MAX = 0.8;
 
@@ -46,13 +46,13 @@ const PARTS = {
   /** Free read buffers of connections. */
   framePoolBytes: [0.02, 32 * MIB],
   /** Includes `fetchedBytes`. */
-  unsentResponsesBytes: [0.08, 256 * MIB],
+  unsentResponsesBytes: [0.06, 256 * MIB],
   /** Batches that are in the journal and not yet in their segments. */
   lazyBatchesBytes: [0.02, 32 * MIB],
   /** Large batches that are kept for consumers. -1 leaves the size to the storage. */
   recentBatchesBytes: [0.014, 64 * MIB],
-  /** Buffers that wait for their collection; see `trafficGarbageLimiter`. */
-  garbageBytes: [0.07, 48 * MIB],
+  /** Buffers that wait for their collection (see `trafficGarbageLimiter`), and the gaps between buffers. */
+  garbageBytes: [0.09, 48 * MIB],
   keyMapBytes: [0.04, 128 * MIB],
   /** Request bodies, fetched records and unsent responses of all HTTP ports together. */
   httpBytes: [0.06, 512 * MIB],

@@ -43,7 +43,7 @@ test('TLS, stored state and the HTTP APIs leave room for fewer connections', () 
     ]
       .map(({ count }) => count)
       .join(' ');
-  expect([256, 512].map(countsIn)).toEqual(['1474 737 573 426 426 191', '4436 2218 2218 1525 1525 579']);
+  expect([256, 512].map(countsIn)).toEqual(['1303 651 513 341 341 191', '4265 2132 2132 1440 1440 579']);
 });
 
 test.each([1, 10, 20, 30])(
