@@ -101,7 +101,8 @@ export interface Stream {
   /**
    * The buffers must not change until `written` is called. Writes keep their order.
    *
-   * @param copySizeBytesMax  The most that TLS encrypts at a time. The connection keeps the memory of that copy.
+   * @param copySizeBytesMax  The most that TLS encrypts at a time, or 1/64 of a larger write.
+   *   The connection keeps the memory of that copy.
    */
   write(buffers: readonly Uint8Array[], written: () => void, copySizeBytesMax?: number): void;
   /**

@@ -47,6 +47,8 @@ const READ_SIZE_BYTES_MAX = 1 << 20;
 
 /** An encrypted byte takes about this many times as long to read or write, and counts accordingly. */
 const TLS_COST = 4;
+/** Each piece takes a turn or two. In small pieces, a large batch would time out while hundreds of clients make turns long. */
+const TLS_PIECES_MAX = 64;
 
 /** `tryWrite` copies what a full socket does not take, so it leaves larger writes to `write`. */
 const DIRECT_SIZE_BYTES_MAX = 16 * 1024;
@@ -179,7 +181,11 @@ export class NodeStream implements Stream {
     this.#isBulk = sizeBytes * this.#byteCost > LARGE_SIZE_BYTES;
     const fitsTurn = !this.#isBulk || this.#isAmongBulk();
     let pieceSizeBytes = fitsTurn ? Number.POSITIVE_INFINITY : TURN_SIZE_BYTES / this.#byteCost;
-    if (this.hasTls) pieceSizeBytes = Math.min(pieceSizeBytes, copySizeBytesMax);
+    if (this.hasTls)
+      pieceSizeBytes = Math.min(
+        pieceSizeBytes,
+        Math.max(copySizeBytesMax, Math.ceil(sizeBytes / TLS_PIECES_MAX)),
+      );
     // Node would join the writes that wait in the socket, and encrypt them together.
     const joinedBytes = sizeBytes + (this.hasTls ? this.#socket.writableLength : 0);
     if (joinedBytes <= pieceSizeBytes && this.#unwritten.length === 0)

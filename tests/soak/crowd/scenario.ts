@@ -78,6 +78,7 @@ export class Scenario {
     await crowd.until('a coordinator', async () => Boolean(await admin.fetchOffsets({ groupId: 'first' })));
     await admin.disconnect();
     await this.#storeIdleGroups();
+    await this.#report('Topics and idle groups exist');
     const [backlog, ...others] = await crowd.start('produce', [
       ...(['backlog', 'events', 'events', 'wide', 'compacted'] as const).map((topic) => mix.client(topic)),
       // The other libraries refuse records above 1 MB by default.

@@ -72,7 +72,10 @@ function exchange(port: number, text: string, options: ConnectionOptions = {}): 
   });
 }
 
-test('TLS is given no more than copySizeBytesMax at a time, also of writes that follow each other', async () => {
+test.each([
+  [900_000, 60_000],
+  [4_000_000, 62_500],
+])('of small writes and one of %d bytes, TLS is given %d at a time', async (largeBytes, expectedBytes) => {
   const { listener, streams } = await echo(settings);
   const socket = connect({ host: '127.0.0.1', port: listener.port, ca: authority });
   opened.push(() => socket.destroy());
@@ -87,7 +90,7 @@ test('TLS is given no more than copySizeBytesMax at a time, also of writes that 
     return write.apply(this, args);
   });
   opened.push(() => spy.mockRestore());
-  const sent = [30_000, 30_000, 30_000, 30_000, 900_000, 5].map((sizeBytes, at) =>
+  const sent = [30_000, 30_000, 30_000, 30_000, largeBytes, 5].map((sizeBytes, at) =>
     Buffer.alloc(sizeBytes, at),
   );
   const received: Buffer[] = [];
@@ -97,7 +100,7 @@ test('TLS is given no more than copySizeBytesMax at a time, also of writes that 
   await new Promise((resolve) => socket.on('close', resolve));
   expect(Buffer.concat(received).equals(Buffer.concat(sent))).toBe(true);
   // One piece is being written, and the next may wait unencrypted.
-  expect(mostBytes).toBe(60_000);
+  expect(mostBytes).toBe(expectedBytes);
 });
 
 test('a paused connection that saves memory decrypts one record at a time', async () => {
