@@ -5,7 +5,9 @@ import {
   type ListOffsetsRequest,
   type ListOffsetsResponse,
 } from '../../protocol';
+import { Timestamp } from '../partition/replica/reads';
 import type { Isolation, OffsetOutcome, Partition } from '../partition/types';
+import { ageMsOf, type Moment, momentOf } from '../partition/upkeep/segment-age';
 import { delayed, type Protect } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { findTopic } from './topics';
@@ -35,8 +37,7 @@ const specialSince: Readonly<Record<number, number>> = {
  * Behaviour: finds offsets by record, not by batch, and supports all special timestamps. A new leader returns
  * OFFSET_NOT_AVAILABLE until its first commit. A partition that is named twice gets INVALID_REQUEST.
  * With the replica id -2, which is for debugging, a follower responds too.
- * Version 0 returns a list of offsets, in Kafka those at which segments begin; here it has the offset that later
- * versions find, or else the end of the log, and then the start of the log.
+ * Version 0 lists the end of the log and the first offsets of the segments, as far as they are older than the time.
  * Versions: v1 one offset, with its timestamp; v2 isolation; v4 leader epoch; v5 OFFSET_NOT_AVAILABLE; v7, v8, v9, v11 new special timestamps.
  */
 export const listOffsets: Handler<ListOffsetsRequest, Response> = {
@@ -127,14 +128,14 @@ class ListOffsets {
   }
 
   #response(
-    { maxNumOffsets, partitionIndex }: Requested,
-    { highWatermark, startOffset }: Partition,
+    { maxNumOffsets, partitionIndex, timestamp: wanted }: Requested,
+    partition: Partition,
     { errorCode, offset, timestamp, leaderEpoch }: OffsetOutcome,
   ): PartitionResponse {
     if (errorCode !== ErrorCode.NONE) return { partitionIndex, errorCode: this.#knownError(errorCode) };
     if (maxNumOffsets === undefined) return { partitionIndex, errorCode, offset, timestamp, leaderEpoch };
-    const offsets = new Set([offset < 0 ? highWatermark : offset, startOffset]);
-    return { partitionIndex, errorCode, oldStyleOffsets: [...offsets].slice(0, Math.max(0, maxNumOffsets)) };
+    const offsets = offsetsBefore(partition, asTimestamp(wanted), momentOf(this.#context.broker.host));
+    return { partitionIndex, errorCode, oldStyleOffsets: offsets.slice(0, Math.max(0, maxNumOffsets)) };
   }
 
   /** Clients of v4 and earlier do not know OFFSET_NOT_AVAILABLE. */
@@ -142,6 +143,23 @@ class ListOffsets {
     const isUnknown = errorCode === ErrorCode.OFFSET_NOT_AVAILABLE && this.#context.header.apiVersion <= 4;
     return isUnknown ? ErrorCode.LEADER_NOT_AVAILABLE : errorCode;
   }
+}
+
+/** For version 0, newest first. */
+function offsetsBefore(
+  { highWatermark, segments, startOffset }: Partition,
+  timestamp: number,
+  now: Moment,
+): number[] {
+  if (timestamp === Timestamp.earliest) return [startOffset];
+  const ageMsMin = timestamp === Timestamp.latest ? Number.NEGATIVE_INFINITY : now.nowMs - timestamp;
+  const offsets = new Set<number>();
+  for (const segment of segments) {
+    if (segment.baseOffset > highWatermark || ageMsOf(segment, now) < ageMsMin) break;
+    offsets.add(Math.max(segment.baseOffset, startOffset));
+  }
+  if (ageMsMin <= 0) offsets.add(highWatermark);
+  return [...offsets].reverse();
 }
 
 function repeatedPartitions({ topics }: ListOffsetsRequest): ReadonlySet<string> {

@@ -1,5 +1,6 @@
 import { ErrorCode, ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol';
 import { CompressionCode } from '../../../protocol/batch/compression/compression';
+import { elapse } from '../../support/memory-client';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo, someTimeMs } from '../../support/topics';
 
@@ -120,4 +121,23 @@ test('an unknown isolation level fails every partition', async () => {
     errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
     offset: -1,
   });
+});
+
+test('version 0 lists the segments before a time, also for records without timestamps', async () => {
+  await createTopic(broker, 'old', { configs: { 'segment.bytes': '100' } });
+  const times: number[] = [];
+  for (let count = 0; count < 3; count++) {
+    times.push(Math.floor(broker.broker.services.host.brokerTime.nowMs()) - 500);
+    await produceTo(broker, 'old', batch([{ timestamp: -1, value: Buffer.from('a') }]));
+    await elapse(broker.world, 1_000);
+  }
+  const lists: unknown[] = [];
+  for (const timestamp of [...times, -1, -2]) {
+    const { topics } = await broker.request(ListOffsetsRequest, ListOffsetsResponse, 0, {
+      replicaId: -1,
+      topics: [{ name: 'old', partitions: [{ partitionIndex: 0, timestamp, maxNumOffsets: 3 }] }],
+    });
+    lists.push(topics[0]!.partitions[0]!.oldStyleOffsets);
+  }
+  expect(lists).toEqual([[], [0], [1, 0], [3, 2, 1], [0]]);
 });
