@@ -60,6 +60,9 @@ step gate console 600 suites 'npm run -s compat -- console --quick'
 step gate fsync 120 one 'npm run -s chaos -- fsync'
 step gate chaos-storage 600 suites 'npm run -s chaos -- storage --rounds 1 --seed 1'
 
+# It needs both cores: the clients have their default timeouts.
+step gate crowd 900 one 'npm run -s soak -- crowd --short'
+
 step all servers 600 one '.ci/servers'
 step all workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && shellcheck -x .ci/*'
 
@@ -116,6 +119,7 @@ step all old-clients 1800 suites 'npm run -s compat -- old-clients kafka-node ka
 step all wine 2700 suites 'npm run -s compat -- platforms wine'
 
 # These use both cores, rebuild the executable, or can fail on a busy machine.
+step all crowd-full 2400 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- crowd --memory $((512 >> SEED % 2)) --seed $SEED'
 step all node-24 1800 suites 'npm run -s test:nodes -- 24 --of-node'
 step all bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
 step all clients-all 3600 suites 'npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus'

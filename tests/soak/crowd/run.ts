@@ -11,6 +11,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { COMMAND_BYTES } from '../../../src/host/memory-plan';
 import { SeededRandom } from '../../sim/random';
 import { installNode } from '../../support/install-node';
 import { readOptions } from '../../support/options';
@@ -31,8 +32,8 @@ const options = readOptions({
   'idle-groups': 'number',
 });
 
-/** A container also holds a command and the program's code. */
-const HEADROOM_MIB = 56;
+/** A container would also hold the backup. */
+const HEADROOM_MIB = COMMAND_BYTES / 2 ** 20;
 
 function loadOf(memoryMib: number): Load {
   const [consumers, connections] = options.short ? [100, 300] : memoryMib < 512 ? [200, 500] : [500, 2000];
