@@ -1,4 +1,4 @@
-/** Checks at the start whether the memory is sufficient, and logs what the broker assumes. */
+/** Checks at the start whether the memory is sufficient, and describes what the broker assumes. */
 import type { BrokerConfig } from '../../config/broker-config';
 import { TOTAL_BYTES_MIN } from '../../host/memory-plan';
 import { availableMemory } from '../../host/node/heap';
@@ -9,12 +9,12 @@ const mibOf = (bytes: number): number => Math.floor(bytes / 1024 / 1024);
 
 const MEMORY_MIB_MIN = mibOf(TOTAL_BYTES_MIN);
 
-/** @throws UsageError */
+/** Returns the line to log once the start has succeeded. @throws UsageError */
 export function checkMemory(
   config: BrokerConfig,
   processes: number | undefined,
   logger: Logger | null,
-): void {
+): string {
   const available = availableMemory();
   const setBytes = config.int('total.memory.bytes');
   const { bytes, source } = setBytes < 0 ? available : { bytes: setBytes, source: 'total.memory.bytes' };
@@ -22,13 +22,11 @@ export function checkMemory(
   if (problem !== null) throw new UsageError(problem);
   const { heapBytes, storageBytes } = config.memory;
   const storage = storageBytes > 0 ? `, and stores up to ${mibOf(storageBytes)} MiB` : '';
-  logger?.info(
-    `Planning for ${mibOf(bytes)} MiB (${source}): a broker has a heap of ${mibOf(heapBytes)} MiB${storage}`,
-  );
   if (mibOf(bytes) > mibOf(available.bytes))
     logger?.warn(
       `total.memory.bytes exceeds ${available.source} (${mibOf(available.bytes)} MiB), so the process may be killed under load`,
     );
+  return `Planning for ${mibOf(bytes)} MiB (${source}): a broker has a heap of ${mibOf(heapBytes)} MiB${storage}`;
 }
 
 /**

@@ -86,7 +86,7 @@ export async function start(args: ServiceArguments): Promise<void> {
     const environment = containerSettings(options, process.env, logger);
     const all = readConfigs(options, environment, index === 0 ? logger : null);
     named = all[0]!.named;
-    checkMemory(all[0]!.config, options.processes, index === 0 ? logger : null);
+    const memoryLine = checkMemory(all[0]!.config, options.processes, index === 0 ? logger : null);
     tuneCollector(all[0]!.config.memory, options.nodes ?? 1, logger);
     checkDemo(options, all[0]!.config);
     const importData =
@@ -173,6 +173,7 @@ export async function start(args: ServiceArguments): Promise<void> {
     });
     clearTimeout(early);
     serving(started);
+    if (index === 0) logger.info(memoryLine);
     // A script that waits for the first broker's log line must find all brokers ready.
     await othersServe;
     for (const { apis, clusterId, directory, listeners, nodeId } of started) {
