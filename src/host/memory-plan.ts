@@ -48,11 +48,11 @@ const PARTS = {
   /** Includes `fetchedBytes`. */
   unsentResponsesBytes: [0.06, 256 * MIB],
   /** Batches that are in the journal and not yet in their segments. */
-  lazyBatchesBytes: [0.02, 32 * MIB],
+  lazyBatchesBytes: [0.04, 32 * MIB],
   /** Large batches that are kept for consumers. -1 leaves the size to the storage. */
   recentBatchesBytes: [0.014, 64 * MIB],
   /** Buffers that wait for their collection (see `trafficGarbageLimiter`), and the gaps between buffers. */
-  garbageBytes: [0.09, 48 * MIB],
+  garbageBytes: [0.07, 48 * MIB],
   keyMapBytes: [0.04, 128 * MIB],
   /** Request bodies, fetched records and unsent responses of all HTTP ports together. */
   httpBytes: [0.06, 512 * MIB],
