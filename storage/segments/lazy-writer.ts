@@ -13,6 +13,8 @@ const PIECE_SIZE_BYTES_MIN = 1 << 20;
  * Number of logs with little to write that are written at once. Most of their time is waiting for a thread.
  */
 const SMALL_AT_ONCE_MAX = 4;
+/** The same while the journal waits for them. Each takes several turns, which are long with hundreds of clients. */
+const URGENT_AT_ONCE_MAX = 32;
 /** Number of logs that a checkpoint writes at once. This leaves one of four threads for the journal. */
 const SYNCED_AT_ONCE_MAX = 3;
 const BACKLOG_SLOTS_MAX = 256;
@@ -166,7 +168,8 @@ export class LazyWriter {
       large.files.isInLargeQueue = false;
       if (isWritable(large) && !this.#active.has(large)) return large;
     }
-    if (!isPressed || this.#active.size >= SMALL_AT_ONCE_MAX) return null;
+    const countMax = this.#memory.isFull ? URGENT_AT_ONCE_MAX : SMALL_AT_ONCE_MAX;
+    if (!isPressed || this.#active.size >= countMax) return null;
     while (this.#queueHead < this.#queue.length) {
       const log = this.#queue[this.#queueHead]!;
       // It is being written, and `#finish` will call this again.

@@ -23,7 +23,10 @@ import {
   TOPIC,
 } from '../store-fixture';
 
-test('under memory pressure all logs are written, a few at a time', () => {
+test.each([
+  ['short', 30, 4],
+  ['full', 60, 32],
+])('when memory is %s, all %d logs are written, %d at a time', (_, logCount, atOnce) => {
   const { disk, queue } = memoryDisk();
   const writes: (() => void)[] = [];
   const open = disk.open.bind(disk);
@@ -39,7 +42,7 @@ test('under memory pressure all logs are written, a few at a time', () => {
   // When half of this memory is used, small pieces are written too.
   const journal = { ...JOURNAL, lazySizeBytesMax: 40_000 };
   const { store } = openStore(disk, queue, { journal });
-  const logs = Array.from({ length: 30 }, (_, partition) =>
+  const logs = Array.from({ length: logCount }, (_, partition) =>
     store.create({ topicId: TOPIC, partition }, LOG_CONFIG),
   );
   for (const log of logs) {
@@ -52,8 +55,8 @@ test('under memory pressure all logs are written, a few at a time', () => {
     counts.push(writes.length);
     writes.shift()!();
   }
-  expect(Math.max(...counts)).toBe(4);
-  expect(logs.map((log) => log.durableIndex)).toEqual(new Array(30).fill(1));
+  expect(Math.max(...counts)).toBe(atOnce);
+  expect(logs.map((log) => log.durableIndex)).toEqual(new Array(logCount).fill(1));
   for (const log of logs) expect(readAll(log, queue).length).toBeGreaterThan(1_000);
 });
 
