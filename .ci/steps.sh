@@ -121,6 +121,7 @@ step all wine 2700 suites 'npm run -s compat -- platforms wine'
 # These use both cores, rebuild the executable, or can fail on a busy machine.
 step all crowd-full 2400 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- crowd --memory $((512 >> SEED % 2)) --seed $SEED'
 step all node-24 1800 suites 'npm run -s test:nodes -- 24 --of-node'
+step all kafka-tests 1800 suites '$( ((EUID == 0)) || echo sudo) env "PATH=$PATH" npm run -s compat -- kafka-tests --count 80 --rotate $SEED --attempts 3'
 step all bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
 step all clients-all 3600 suites 'npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus'
 step all live-clients-all 3600 suites 'npm run -s compat -- live-clients --seed $SEED'

@@ -15,6 +15,17 @@ test('each difference that explains a failure is a row of the manual', () => {
   expect([...rows].filter((row) => !page.includes(`\n| ${row} |`))).toEqual([]);
 });
 
+test.each([
+  ['plugin', 'needs a Java plugin in the broker'],
+  ['difference', 'meets a difference on this page'],
+  ['internals', "reads the internals of Kafka's broker"],
+  ['wording', 'compares the wording of an error'],
+  ['outside', 'names a host outside the machine, and is not run'],
+])('the manual has the number of tests with the reason %s', (reason, row) => {
+  const count = entries.filter((entry) => entry.reason === reason).length;
+  expect(page.split('\n').find((line) => line.startsWith(`| ${row} |`))).toBe(`| ${row} | ${count} |`);
+});
+
 const LIST =
   'wording: a\nmessage: one\nmessage: two\n  A#listed\n\nkafka: b\nintermittent\nmessage: one\n  A#racing\n';
 

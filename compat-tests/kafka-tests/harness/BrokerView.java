@@ -75,7 +75,7 @@ public final class BrokerView extends ServerView {
     }
 
     public Optional<GroupConfig> groupConfig(String group) {
-        return Optional.of(new GroupConfig(node.nearestInspector().configs(ConfigResource.Type.GROUP, group)));
+        return Optional.of(new GroupConfig(node.nearestInspector().configs(ConfigResource.Type.GROUP, group, false)));
     }
 
     public DelegationTokenCache tokenCache() {

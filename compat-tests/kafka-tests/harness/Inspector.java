@@ -26,6 +26,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -121,13 +122,14 @@ final class Inspector {
     }
 
     /** The settings of a topic or group, without those that have no value. */
-    Properties configs(ConfigResource.Type type, String name) {
+    Properties configs(ConfigResource.Type type, String name, boolean onlyTopicOverrides) {
         DescribeConfigsResponseData response = send(new DescribeConfigsRequestData().setResources(List.of(
             new DescribeConfigsRequestData.DescribeConfigsResource()
                 .setResourceType(type.id()).setResourceName(name).setConfigurationKeys(null))));
         var values = new Properties();
         for (var each : response.results().get(0).configs()) {
-            if (each.value() != null) values.put(each.name(), each.value());
+            boolean isOverride = each.configSource() == DescribeConfigsResponse.ConfigSource.TOPIC_CONFIG.id();
+            if (each.value() != null && (isOverride || !onlyTopicOverrides)) values.put(each.name(), each.value());
         }
         return values;
     }

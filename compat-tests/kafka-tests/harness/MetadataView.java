@@ -59,6 +59,6 @@ public record MetadataView(NodeProcess node) {
     }
 
     public Properties topicConfig(String topic) {
-        return node.nearestInspector().configs(ConfigResource.Type.TOPIC, topic);
+        return node.nearestInspector().configs(ConfigResource.Type.TOPIC, topic, true);
     }
 }

@@ -91,7 +91,10 @@ final class NodeSettings {
         if (values.getProperty("remote.log.storage.manager.class.name", "").endsWith(".LocalTieredStorage")) {
             throw new IllegalStateException("The test needs the plugin LocalTieredStorage.");
         }
-        if (System.getProperty(JAAS_FILE) != null) values.put(JAAS_FILE, System.getProperty(JAAS_FILE));
+        // An earlier test may have deleted its file and left the property.
+        if (new File(System.getProperty(JAAS_FILE, "")).isFile()) {
+            values.put(JAAS_FILE, System.getProperty(JAAS_FILE));
+        }
         setDirectory();
         setListeners();
         setVoters();

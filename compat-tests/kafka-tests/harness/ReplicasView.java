@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import kafka.cluster.Partition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -90,7 +91,7 @@ public final class ReplicasView {
         }
 
         public LogConfig config() {
-            return new LogConfig(metadataCache().topicConfig(partition.topic()));
+            return new LogConfig(node.inspector.configs(ConfigResource.Type.TOPIC, partition.topic(), false));
         }
 
         public long logStartOffset() {

@@ -5,6 +5,7 @@ import java.io.BufferedReader;
 import java.io.FileOutputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -53,7 +54,10 @@ public final class RunTests implements TestExecutionListener, ExecutionCondition
             Files.write(NodeProcess.LOG.toPath(), new byte[0]);
             failure = "";
             var run = new RunTests();
-            launcher.execute(request(test), run);
+            String[] names = test.split("#");
+            Class<?> type = Class.forName(names[0], false, RunTests.class.getClassLoader());
+            launcher.execute(request(type, names[1]), run);
+            forgetClusters(type);
             boolean hadCluster = NodeProcess.killAll() || NodeProcess.COMMAND == null;
             String status = !failure.isEmpty() ? "failed" : run.hasPassed && hadCluster ? "passed" : "skipped";
             if (status.equals("failed")) {
@@ -68,12 +72,19 @@ public final class RunTests implements TestExecutionListener, ExecutionCondition
         Runtime.getRuntime().halt(0);
     }
 
-    private static LauncherDiscoveryRequest request(String test) throws ClassNotFoundException {
-        String[] names = test.split("#");
-        Class<?> type = Class.forName(names[0], false, RunTests.class.getClassLoader());
+    /** Some of Connect's test classes would give their stopped clusters to the next method. */
+    private static void forgetClusters(Class<?> type) throws IllegalAccessException {
+        for (Field field : type.getDeclaredFields()) {
+            if (!field.getName().equals("CONNECT_CLUSTERS")) continue;
+            field.setAccessible(true);
+            ((Map<?, ?>) field.get(null)).clear();
+        }
+    }
+
+    private static LauncherDiscoveryRequest request(Class<?> type, String name) {
         return LauncherDiscoveryRequestBuilder.request()
             .selectors(ListTests.testMethods(type).stream()
-                .filter(method -> method.getName().equals(names[1]))
+                .filter(method -> method.getName().equals(name))
                 .map(method -> DiscoverySelectors.selectMethod(type, method))
                 .toList())
             .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")

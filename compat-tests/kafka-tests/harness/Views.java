@@ -27,10 +27,14 @@ public final class Views {
         }
     }
 
-    /** Writes substitutes for Kafka's two server classes into the folder that the argument names. */
+    /** Writes substitutes for classes of Kafka into the folder that the argument names. */
     public static void main(String[] args) throws Exception {
         writeSubstitute("kafka.server.BrokerServer", BrokerView.class, args[0]);
         writeSubstitute("kafka.server.ControllerServer", ControllerView.class, args[0]);
+        // Each Connect worker would scan all jars, only to check that the manifests list the same plugins.
+        var pool = new ClassPool(true);
+        String scanners = "org.apache.kafka.connect.runtime.isolation.";
+        pool.makeClass(scanners + "ReflectionScanner", pool.get(scanners + "ServiceLoaderScanner")).writeFile(args[0]);
     }
 
     private static void writeSubstitute(String name, Class<?> view, String folder) throws Exception {
