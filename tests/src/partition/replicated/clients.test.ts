@@ -246,8 +246,11 @@ describe('an append that is pending when the leader loses its only follower', ()
     const cluster = new PartitionCluster();
     cluster.create(0, { replicas: [1, 2], config: topicConfig(config) });
     expect(shown(cluster.append(cluster.elected(), textBatch('a=1')))).toBe('NONE 0');
+    const send = () => cluster.request(cluster.replica(1), textBatch('b=2', { producer: '7/0/0' }));
+    const pending = send();
+    // The follower gets the batch, but cannot acknowledge it.
+    cluster.until(() => cluster.replica(2).endOffset === 2);
     cluster.network.isolate(2);
-    const pending = cluster.request(cluster.replica(1), textBatch('b=2'));
     cluster.until(() => !cluster.replica(1).isLeader);
     cluster.pass(100);
     const permit = (id: number) =>
@@ -256,7 +259,7 @@ describe('an append that is pending when the leader loses its only follower', ()
       cluster.pass(durationMs);
       return pending.isThere ? errorName(pending.value!.errorCode) : 'pending';
     };
-    return { cluster, permit, errorAfter };
+    return { cluster, permit, send, errorAfter };
   }
 
   test.each([
@@ -266,6 +269,17 @@ describe('an append that is pending when the leader loses its only follower', ()
     const { errorAfter, permit } = stranded({ 'min.insync.replicas': minimum });
     permit(1);
     expect(errorAfter(100)).toBe(expected);
+  });
+
+  test("cannot be retried before the leader's first commit", () => {
+    const { cluster, errorAfter, permit, send } = stranded();
+    cluster.node(1).machine.disk.faults.latencyMs = 50;
+    permit(1);
+    cluster.until(() => cluster.replica(1).isLeader);
+    cluster.pass(1);
+    const retry = send();
+    expect(errorAfter(500)).toBe('NONE');
+    expect(errorName(retry.value!.errorCode)).toBe('NOT_LEADER_OR_FOLLOWER');
   });
 
   test('fails when the other replica turns out to lead', () => {
@@ -279,4 +293,13 @@ describe('an append that is pending when the leader loses its only follower', ()
     const { errorAfter } = stranded();
     expect([errorAfter(1_000), errorAfter(1_000)]).toEqual(['pending', 'NOT_LEADER_OR_FOLLOWER']);
   });
+});
+
+test('a leader of three replicas that is cut off fails its pending appends as soon as it steps down', () => {
+  const cluster = started();
+  cluster.network.isolate(1);
+  const pending = cluster.request(cluster.replica(1), textBatch('b=2'));
+  cluster.until(() => !cluster.replica(1).isLeader);
+  cluster.pass(10);
+  expect(errorName(pending.value!.errorCode)).toBe('NOT_LEADER_OR_FOLLOWER');
 });
