@@ -30,8 +30,8 @@ export function renderProtocolSupport(): string {
     '[old clients](differences.md#old-clients). In the repository, each API has a source file of the same name in',
     '`src/handlers` and in `protocol/messages`.',
     '',
-    '| key | API | supported | in Kafka 4 | flexible from | source file |',
-    '| --: | --- | --- | --- | --- | --- |',
+    '| key | API | supported | in Kafka 4 | flexible from |',
+    '| --: | --- | --- | --- | --- |',
     ...rows,
     '',
     ...sections,
@@ -42,12 +42,9 @@ const rangeOf = ([low, high]: readonly [number, number]): string =>
   low === high ? `v${low}` : `v${low}-${high}`;
 
 function row({ key, name, served, current, request }: Api): string {
-  const file = `${String(key).padStart(2, '0')}-${kebab(name)}.ts`;
   const flexible = request.flexibleFrom > served[1] ? 'never' : `v${request.flexibleFrom}`;
-  return `| ${key} | ${name} | ${rangeOf(served)} | ${rangeOf(current)} | ${flexible} | \`${file}\` |`;
+  return `| ${key} | ${name} | ${rangeOf(served)} | ${rangeOf(current)} | ${flexible} |`;
 }
-
-const kebab = (name: string): string => name.replace(/(?<=[a-z])[A-Z]/g, '-$&').toLowerCase();
 
 /** Joins the lines of the comment; its parts (`Behaviour:`, `Versions:`) become paragraphs. */
 function section({ key, name }: Api, words: string): string {

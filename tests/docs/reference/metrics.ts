@@ -42,6 +42,17 @@ async function useOptionalFeatures(world: BrokerWorld): Promise<void> {
   await source.pass(2_400);
 }
 
+/** Joins the rows that differ only in their first cell, the metric's name. */
+function mergeEqualRows(rows: readonly string[][]): string[][] {
+  const merged = new Map<string, string[]>();
+  for (const [name, ...cells] of rows) {
+    const key = cells.join('|');
+    const earlier = merged.get(key);
+    merged.set(key, [earlier === undefined ? name! : `${earlier[0]}, ${name}`, ...cells]);
+  }
+  return [...merged.values()];
+}
+
 export async function renderMetrics(): Promise<string> {
   const world = await workedBroker({ 'registry.port': '8081' });
   await useOptionalFeatures(world);
@@ -59,7 +70,7 @@ export async function renderMetrics(): Promise<string> {
     const rows = metrics
       .filter(({ name }) => sections.find(([, names]) => names.test(name)) === section)
       .map(({ name, help }) => [code(name), types.get(name)!, labelsOf(name).map(code).join(', '), help]);
-    return `## ${section[0]}\n\n${table(['metric', 'type', 'labels', 'description'], rows)}`;
+    return `## ${section[0]}\n\n${table(['metric', 'type', 'labels', 'description'], mergeEqualRows(rows))}`;
   });
   return `# Metrics reference
 
