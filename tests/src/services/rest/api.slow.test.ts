@@ -408,7 +408,8 @@ describe('consumer instances', () => {
 describe('reading without a group', () => {
   const page = (query: string) => rest.call(`GET /topics/paged/records?format=json&${query}`);
   beforeAll(async () => {
-    await createTopic('paged', 2);
+    // The timestamps are from 1970.
+    await createTopic('paged', 2, [{ name: 'retention.ms', value: '-1' }]);
     await produce('paged', {
       records: [0, 1, 2, 3].map((value) => ({ value, partition: value % 2, timestamp: value })),
     });
