@@ -163,6 +163,24 @@ const isAbsent = async ({ cluster, mayRead }: FlowContext, topic: string): Promi
   mayRead(topic) &&
   (await cluster.describe([topic])).topics[0]?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 
+/** A mistyped topic is no error for Connect, whose consumer may even create it. */
+async function inputWarning(
+  context: FlowContext,
+  sink: Connector,
+  changedMs: number,
+): Promise<string | null> {
+  if (!isRunning(sink) || context.nowMs - changedMs < TASK_START_MS_MAX) return null;
+  if (sink.topics.length === 0)
+    return sink.config?.['topics.regex'] ? 'no topic was found for its topics.regex' : null;
+  for (const topic of sink.topics) {
+    const partitions = partitionsOf(context, [topic]);
+    if (partitions.length === 0 && !(await isAbsent(context, topic))) return null;
+    const logs = await logRanges(context.cluster, partitions, availableOffsets);
+    if (logs.length < partitions.length || logs.some(({ endOffset }) => endOffset !== 0)) return null;
+  }
+  return 'none of its topics has ever had a record';
+}
+
 function ageText(ms: number): string {
   const minutes = Math.floor(ms / 60_000);
   return minutes < 120 ? counted(minutes, 'minute') : counted(Math.floor(minutes / 60), 'hour');
@@ -255,7 +273,7 @@ export async function flowWarning(
   return (
     taskWarning(context, connector, changedMs) ??
     (connector.kind === 'sink'
-      ? deadLetterWarning(context, connector, mask)
+      ? ((await deadLetterWarning(context, connector, mask)) ?? inputWarning(context, connector, changedMs))
       : heartbeatWarning(context, connector, changedMs))
   );
 }

@@ -114,7 +114,7 @@ test.each([
   await put('rejected', letters);
   await command('commit', 'connect-sink', `{"in-0":${committed}}`);
   await connector('sink', { topics: 'in', [DEAD_LETTERS]: 'rejected' });
-  expect((await warningOf('sink')) !== null).toBe(warns);
+  expect(/dead-letter/.test(`${await warningOf('sink')}`)).toBe(warns);
 });
 
 test('an old dead letter is not kept current by a quiet table, or by the dead letters of another sink', async () => {
@@ -125,6 +125,22 @@ test('an old dead letter is not kept current by a quiet table, or by the dead le
   await command('commit', 'connect-a', '{"in-0":2,"quiet-0":1}');
   for (const name of ['a', 'b']) await connector(name, { topics: 'in,quiet', [DEAD_LETTERS]: 'rejected' });
   expect([await warningOf('a'), await warningOf('b')]).toEqual([null, expect.stringContaining('4 records')]);
+});
+
+test('a sink has a warning if none of its topics has had a record', async () => {
+  await put('in', [1]);
+  await put('empty', []);
+  for (const [settings, state, age, expected] of [
+    [{ topics: 'absent, empty' }, 'RUNNING', 2, 'none of its topics has ever had a record'],
+    [{ topics: 'absent, empty, in' }, 'RUNNING', 2, null],
+    [{ 'topics.regex': 'inn.*' }, 'RUNNING', 2, 'no topic was found for its topics.regex'],
+    [{ 'topics.regex': 'in.*' }, 'RUNNING', 2, null],
+    [{ topics: 'empty' }, 'PAUSED', 2, null],
+    [{ topics: 'empty' }, 'RUNNING', 0, null],
+  ] as const) {
+    await connector('sink', settings, state, age);
+    expect([settings, await warningOf('sink')]).toEqual([settings, expected]);
+  }
 });
 
 test('the dead letters of a deleted sink do not hide those before them', async () => {
@@ -148,6 +164,7 @@ test.each([
 });
 
 test('headers tell whose dead letters a shared topic has, for a user who may read it', async () => {
+  await put('in', [1]);
   for (const name of ['a', 'b'])
     await connector(name, { topics: 'in', [DEAD_LETTERS]: 'rejected', password: 's3cret' });
   for (const trace of ['x.Earlier', 'x.Refused: s3cret'])
