@@ -93,7 +93,7 @@ export const recordCases: readonly Case[] = [
       await tab.sees(tab.rows().first(), 'third');
       await tab.counts(tab.rows(), 3);
       await tab.enter('Search this topic', 'fourth');
-      await tab.sees('.status', '0 found', 'Searched everything');
+      await tab.sees('.status', '0 found', 'Search complete');
       await hide(true);
       await send('fourth');
       await hide(false);
@@ -246,7 +246,7 @@ export const recordCases: readonly Case[] = [
       const { tab } = await shop();
       await tab.visit('search');
       await tab.enter('Search records', 'header.pin:golden');
-      await tab.sees('.status', '1 found', 'Searched everything');
+      await tab.sees('.status', '1 found', 'Search complete');
       await tab.rows().click();
       await tab.click('7');
       assert.match(tab.page.url(), /q=header.pin:golden%20value.size:7/);
@@ -254,7 +254,7 @@ export const recordCases: readonly Case[] = [
       await tab.visit('search?q=record&topics=haystack');
       await tab.sees('.status', '100 found', /Paused at \d+%/);
       await tab.click('Continue search');
-      await tab.sees('.status', '150 found', 'Searched everything');
+      await tab.sees('.status', '150 found', 'Search complete');
       await tab.enter('Search records', 'size:7');
       await tab.sees('.empty', 'No record matches', 'for a field, write value.size:7');
       await tab.enter('Search records', '/(/');

@@ -26,7 +26,7 @@ function SearchStatus({ feed }: { feed: Feed }) {
           ? `${isLoading ? 'Searching' : 'Paused'} at ${Math.floor(100 * fraction)}%`
           : problems.length > 0
             ? 'Searched in part'
-            : 'Searched everything'}
+            : 'Search complete'}
         {progress && `: ${counted(progress.scannedRecords, 'record')}, ${bytes(progress.scannedBytes)}`}
       </span>
       {!!progress?.waitingPartitions && (
