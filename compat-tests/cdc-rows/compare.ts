@@ -24,8 +24,7 @@ async function compare(expected: TableCase, api: ConsoleClient): Promise<string>
   ]);
   assert.equal(code, 0, stderr);
   const [rows, warnings] = [linesOf(stdout), stderr.match(/(?<=^Warning: ).*/gm) ?? []];
-  const hasNote = /^Note: .*TRUNCATE/m.test(stderr);
-  assert.equal(hasNote, /_(?:flattened|rewritten)\./.test(expected.topic));
+  assert.equal(/^Note: .*flattened/m.test(stderr), /_(?:flattened|rewritten)\./.test(expected.topic));
   const isEqual = checkTable(expected, rows, warnings);
   assert.deepEqual(page.warnings.toSorted(), warnings.toSorted());
   assert.deepEqual(
@@ -36,9 +35,8 @@ async function compare(expected: TableCase, api: ConsoleClient): Promise<string>
   );
   if (isEqual) return warnings.length === 0 ? 'equal' : 'equal, with a warning';
   if (warnings.length > 0) return 'different, with a warning';
-  return hasNote
-    ? 'different, with the note that flattening drops TRUNCATE'
-    : 'different without a message, because the connector skips TRUNCATE';
+  assert.match(stderr, /^Note: .*TRUNCATE/m);
+  return 'different, with the note that Debezium drops TRUNCATE';
 }
 
 export async function compareAll(

@@ -83,6 +83,8 @@ async function printRows(table: TableFold, ending: Ending): Promise<void> {
     tell(
       'Note: Debezium has flattened these rows, so they reflect no TRUNCATE, and no DELETE if the transform drops deletions.\n',
     );
+  else if (table.mayLackTruncate)
+    tell('Note: Debezium skips TRUNCATE by default, so truncated rows may still be shown.\n');
 }
 
 async function partOf(

@@ -77,6 +77,7 @@ export class TableWarnings {
   readonly #firstTables = new Map<boolean, string>();
   #mayShareKeys = false;
   hasFlattenedRows = false;
+  hasEvents = false;
 
   constructor(
     private readonly topic: TopicInfo,
@@ -100,6 +101,7 @@ export class TableWarnings {
     if (!this.#firstTables.has(isEvent(change))) this.#firstTables.set(isEvent(change), table);
     this.#mayShareKeys ||= !keyNamesTable && this.#firstTables.get(isEvent(change)) !== table;
     this.hasFlattenedRows ||= operation === 'put' && shape !== 0;
+    this.hasEvents ||= isEvent(change);
     const stamp = stampOf(change);
     const state = this.#tables.get(table) ?? { latest: stamp, shape, snapshot: null };
     if (this.#tables.size < TABLES_MAX) this.#tables.set(table, state);

@@ -106,6 +106,11 @@ export class TableFold {
     return this.#warnings.hasFlattenedRows;
   }
 
+  /** Debezium skips TRUNCATE by default, and only such an event shows that this connector does not. */
+  get mayLackTruncate(): boolean {
+    return this.#warnings.hasEvents && this.#truncations.size === 0;
+  }
+
   #beginRead(): void {
     const { atMs, valuesMax } = this.options;
     this.#warnings = new TableWarnings(this.options, atMs !== null);
