@@ -40,8 +40,8 @@ export const debeziumEditsSuite: Suite = {
         await report.case(`${name}: the sink reads the record of every writer`, () =>
           check(pipeline, name, converters(pipeline.registryUrl, converter, options), join(folder, name)),
         );
-      await report.case("JsonConverter: the sink reads the console's edited and new records", () =>
-        check(pipeline, 'json', JSON_CONVERTERS, join(folder, 'json'), CONSOLE_WRITERS),
+      await report.case('JsonConverter: the sink reads edited and new records', () =>
+        check(pipeline, 'json', JSON_CONVERTERS, join(folder, 'json'), CONNECT_JSON_WRITERS),
       );
       rmSync(folder, { recursive: true });
     }),
@@ -92,6 +92,15 @@ async function http(url: string, body?: string, type = 'application/json') {
 const CONSOLE_WRITERS: Readonly<Record<string, Writer>> = {
   'edit and resend': (pipeline, topic, edit) => viaConsole(pipeline, topic, edit, false),
   'new in the console': (pipeline, topic, edit) => viaConsole(pipeline, topic, edit, true),
+};
+
+const CONNECT_JSON_WRITERS: Readonly<Record<string, Writer>> = {
+  ...CONSOLE_WRITERS,
+  async produce(pipeline, topic, edit) {
+    const envelopes = (await firstOf(pipeline, topic, '-f', '%k|%v')).split('|');
+    const line = envelopes.map((json) => JSON.stringify(JSON.parse(json).payload)).join('|');
+    await pipeline.pyralog(['produce', topic, '--encode', '-K', '|'], edit(line));
+  },
 };
 
 const WRITERS: Readonly<Record<string, Writer>> = {

@@ -1,11 +1,16 @@
-/** Encodes the JSON keys and values of `produce` with the schemas of their subjects. */
+/** Encodes the JSON keys and values of `produce` with the schemas of their subjects, or of Connect's JSON. */
 
 import { isUtf8 } from 'node:buffer';
 import type { Argv } from 'yargs';
 import type { Cluster } from '../../client/cluster';
 import { RegistryError } from '../../client/registry/registry-client';
 import type { RegistrySchemas } from '../../client/registry/registry-schemas';
-import { findTopicFraming, type SchemaLookup } from '../../client/registry/topic-framing';
+import {
+  findConnectEnvelope,
+  findTopicFraming,
+  type SchemaLookup,
+} from '../../client/registry/topic-framing';
+import { writeConnectJson } from '../../schema/connect-json';
 import { LimitError, PayloadError } from '../../schema/errors';
 import { frameRecord, type TopicFraming } from '../../schema/frame-writer';
 import { FIRST_MESSAGE, type Side } from '../../schema/framing';
@@ -67,6 +72,23 @@ export async function loadEncoders(
     key: await loadEncoder(cluster, schemas, topic, argv, 'key'),
     value: await loadEncoder(cluster, schemas, topic, argv, 'value'),
   };
+}
+
+/** For the sides on which the topic has the envelopes of Connect's JSON converter, and no option selects a schema. */
+export async function loadConnectEncoders(
+  cluster: Cluster,
+  topic: string,
+  argv: SchemaArguments,
+): Promise<Encoders> {
+  const load = async (side: Side): Promise<Encoders[Side]> => {
+    const model = selects(argv, side) ? null : await findConnectEnvelope({ cluster, topic }, side);
+    if (model === null) return null;
+    return (record) => ({
+      ...record,
+      [side]: writeConnectJson(parseInput(record[side]!, side), model, commandBudget('encoding')),
+    });
+  };
+  return { key: await load('key'), value: await load('value') };
 }
 
 async function loadEncoder(

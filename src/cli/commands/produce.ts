@@ -10,6 +10,7 @@ import {
   type Encoders,
   encodeRecords,
   hasSchemaOption,
+  loadConnectEncoders,
   loadEncoders,
   type SchemaArguments,
   withSchemaOptions,
@@ -103,7 +104,7 @@ export function produceCommand(command: Argv): Argv {
     })
     .option('encode', {
       type: 'boolean',
-      describe: 'Encode JSON keys and values with the schemas of their subjects; --no-encode turns that off',
+      describe: "Encode JSON keys and values with the topic's schemas; --no-encode turns that off",
       defaultDescription: 'if a registry or a subject is named',
     })
     .option('auto-create', {
@@ -125,9 +126,13 @@ export function runProduce(argv: ProduceArguments): Promise<void> {
 
 async function encodersOf({ cluster }: Session, argv: ProduceArguments): Promise<Encoders> {
   const { topic } = argv;
-  const encoders = await withRegistry(argv, (schemas) => loadEncoders(cluster, schemas, topic, argv));
   // A registry in the environment applies to every topic, including those without schemas.
-  if (encoders.key === null && encoders.value === null && (argv.encode || hasRegistryOption(argv)))
+  const isRequested = argv.encode || hasRegistryOption(argv);
+  const connect = isRequested ? await loadConnectEncoders(cluster, topic, argv) : null;
+  if (connect?.value && !namesRegistry(argv) && !hasSchemaOption(argv)) return connect;
+  const { key, value } = await withRegistry(argv, (schemas) => loadEncoders(cluster, schemas, topic, argv));
+  const encoders = { key: connect?.key ?? key, value: connect?.value ?? value };
+  if (encoders.key === null && encoders.value === null && isRequested)
     throw new ArgumentError(
       `The registry has no subject ${topic}-value: add it with pyralog schema add, or name another with --value-subject`,
     );

@@ -1,27 +1,15 @@
 /** Finds the framing that most of a topic's latest records have, so that one stray record does not decide it. */
-import { ErrorCode } from '../../../protocol';
-import { Budget, COLD_STEPS, INLINE_STEPS } from '../../schema/budget';
+import { BACKGROUND_STEPS, Budget, COLD_STEPS, INLINE_STEPS } from '../../schema/budget';
+import { isConnectEnvelope } from '../../schema/connect-json';
 import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
 import type { MessageSelector, PayloadCodec, SchemaType } from '../../schema/format';
 import { framingOf, javaClassHeader, type TopicFraming } from '../../schema/frame-writer';
 import { contentOf, type Frame, readFrames, type SchemaName, type Side } from '../../schema/framing';
-import { availableOffsets, logRanges } from '../admin/offsets';
-import type { Cluster } from '../cluster';
-import {
-  type Position,
-  Reader,
-  type ReaderOptions,
-  ReadLimitError,
-  type ReadRecord,
-} from '../consume/reader';
-import { ResponseError } from '../errors';
+import { type JsonObject, JsonSyntaxError, parseJson } from '../../schema/json';
+import { latestSamples, type SampledTopic } from '../consume/latest-samples';
+import type { ReadRecord } from '../consume/reader';
 import { decodeFrames } from './framed-records';
 
-const SAMPLES = 15;
-const PARTITIONS_MAX = 4;
-/** How far to look past tombstones, transaction markers and records without a schema. */
-const OFFSETS_MAX = 1_000;
-const POLLS_MAX = 4;
 const CLASS_NAME_BYTES_MAX = 1_000;
 
 export interface SchemaLookup {
@@ -33,73 +21,53 @@ export interface SchemaLookup {
   } | null>;
 }
 
-export interface FramingSearch {
-  readonly cluster: Cluster;
-  readonly topic: string;
+export interface FramingSearch extends SampledTopic {
   readonly side: Side;
   readonly schemas: SchemaLookup;
-  readonly reading?: Omit<ReaderOptions, 'isolation' | 'waitMs'>;
 }
 
 type Sample = TopicFraming & { readonly timestamp: number };
 
 /** null if no record was found that names a schema. @throws ResponseError, BrokerConnectionError, RegistryError */
 export async function findTopicFraming(search: FramingSearch): Promise<TopicFraming | null | 'denied'> {
+  const { side } = search;
+  const latest = await latestSamples({
+    ...search,
+    isCandidate: ({ headers, [side]: bytes }) =>
+      bytes !== null && readFrames(bytes, headers, side).length > 0,
+    sampleOf: (record) => sampleOf(record, search),
+  });
+  if (latest === 'denied') return latest;
+  const countOf = ({ framing }: Sample): number => latest.filter((one) => one.framing === framing).length;
+  // Of two that are equally common, the consumers have been reading the older one.
+  const [common] = latest.toReversed().sort((left, right) => countOf(right) - countOf(left));
+  return latest.find(({ framing }) => framing === common!.framing) ?? null;
+}
+
+/** The latest envelope of Connect's JSON converter, if at least half of the topic's latest records have one. */
+export async function findConnectEnvelope(search: SampledTopic, side: Side): Promise<JsonObject | null> {
+  const latest = await latestSamples({
+    ...search,
+    isCandidate: (record) => record[side] !== null,
+    sampleOf({ timestamp, [side]: bytes }) {
+      const envelope = connectEnvelopeIn(bytes!);
+      // The null of a flattened deletion need not have the schema of a row.
+      return envelope?.get('payload') === null ? null : { envelope, timestamp };
+    },
+  });
+  if (latest === 'denied') return null;
+  const envelopes = latest.flatMap(({ envelope }) => envelope ?? []);
+  return 2 * envelopes.length >= latest.length ? (envelopes[0] ?? null) : null;
+}
+
+function connectEnvelopeIn(bytes: Buffer): JsonObject | null {
   try {
-    const all = await search.cluster.retrying(() => sampleTopic(search));
-    const latest = all.sort((left, right) => right.timestamp - left.timestamp).slice(0, SAMPLES);
-    const countOf = ({ framing }: Sample): number => latest.filter((one) => one.framing === framing).length;
-    // Of two that are equally common, the consumers have been reading the older one.
-    const [common] = latest.toReversed().sort((left, right) => countOf(right) - countOf(left));
-    return latest.find(({ framing }) => framing === common!.framing) ?? null;
+    const json = parseJson(bytes, new Budget(BACKGROUND_STEPS));
+    return isConnectEnvelope(json) ? json : null;
   } catch (error) {
-    if (error instanceof ResponseError && error.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-      return 'denied';
+    if (error instanceof JsonSyntaxError || isOfRecord(error)) return null;
     throw error;
   }
-}
-
-async function sampleTopic(search: FramingSearch): Promise<Sample[]> {
-  const { cluster, topic } = search;
-  const { topics } = await cluster.describe([topic]);
-  const partitions = topics[0]!.partitions.map(({ index }) => ({ topic, partition: index }));
-  const ranges = (await logRanges(cluster, partitions, availableOffsets))
-    .filter(({ endOffset, startOffset }) => endOffset > startOffset)
-    .sort((left, right) => right.endOffset - left.endOffset)
-    .slice(0, PARTITIONS_MAX);
-  const samples: Sample[] = [];
-  let searched = 0;
-  for (const distance of [SAMPLES, OFFSETS_MAX, Number.POSITIVE_INFINITY]) {
-    for (const { endOffset, partition, startOffset } of ranges) {
-      const offset = Math.max(startOffset, endOffset - distance);
-      const end = Math.min(endOffset - searched, offset + OFFSETS_MAX);
-      samples.push(...(await sampleRange(search, { topic, partition, offset, endOffset: end })));
-    }
-    if (samples.length > 0) break;
-    searched = distance;
-  }
-  return samples;
-}
-
-/** The latest first. */
-async function sampleRange(search: FramingSearch, position: Position): Promise<Sample[]> {
-  const { cluster, reading, side } = search;
-  const reader = new Reader(cluster, [position], { ...reading, isolation: 'read_uncommitted', waitMs: 0 });
-  const samples: Sample[] = [];
-  const isFramed = ({ headers, [side]: bytes }: ReadRecord): boolean =>
-    bytes !== null && readFrames(bytes, headers, side).length > 0;
-  try {
-    for (let polls = 0; polls < POLLS_MAX && !reader.isAtEnd; polls++) {
-      for (const record of (await reader.poll()).filter(isFramed).slice(-SAMPLES)) {
-        const sample = await sampleOf(record, search);
-        if (sample !== null) samples.unshift(sample);
-      }
-    }
-  } catch (error) {
-    const isDeleted = error instanceof ResponseError && error.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE;
-    if (!(isDeleted || error instanceof ReadLimitError)) throw error;
-  }
-  return samples;
 }
 
 async function sampleOf(record: ReadRecord, { schemas, side, topic }: FramingSearch): Promise<Sample | null> {

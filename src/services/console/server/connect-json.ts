@@ -1,8 +1,8 @@
-/** Writes the `{"schema": …, "payload": …}` of Connect's JSON converter, which needs no registry. */
+/** Gives typed keys and values the envelope of Connect's JSON converter. */
 import { Budget } from '../../../schema/budget';
-import { checkConnectValue } from '../../../schema/connect-values';
+import { isConnectEnvelope, writeConnectJson } from '../../../schema/connect-json';
 import type { Side } from '../../../schema/framing';
-import { isJsonObject, type JsonObject, type JsonValue, parseJson, printJson } from '../../../schema/json';
+import { type JsonObject, parseJson } from '../../../schema/json';
 import { Operation } from '../../../security/authorizer/actions';
 import type { RecordRow } from './api';
 import { readRecord, readRecords } from './browse';
@@ -12,9 +12,6 @@ import { codeOf, invalid } from './errors';
 import { Input } from './input';
 
 const SAMPLES = 15;
-
-const isEnvelope = (json: JsonValue): json is JsonObject =>
-  isJsonObject(json) && json.size === 2 && json.has('schema') && json.has('payload');
 
 /** Looks only at the topic's last few records, and only if the user may read them. */
 export async function newestConnectJson(
@@ -39,16 +36,13 @@ async function newestEnvelope(
     row && (await readRecord(new Input({ topic, partition: row.partition, offset: row.offset }), context));
   const base64 = record?.[side]?.base64;
   const json = base64 === undefined ? null : parseJson(Buffer.from(base64, 'base64'), budget);
-  if (isEnvelope(json)) return json;
+  if (isConnectEnvelope(json)) return json;
   throw invalid(
     `expected {"schema": …, "payload": …}, because no schema was found in the last records of ${topic}`,
   );
 }
 
-/**
- * Checks a payload against the schema beside it. A bare payload gets the schema of the topic's newest record. The result
- * has no white space, as from the converter, so that an equal key has equal bytes.
- */
+/** A bare payload gets the schema of the topic's newest record. */
 export async function encodeConnectJson(
   text: Buffer,
   side: Side,
@@ -58,11 +52,8 @@ export async function encodeConnectJson(
   const budget = new Budget(PAYLOAD_STEPS, `checking the ${side}`);
   try {
     const json = parseJson(text, budget);
-    const envelope = isEnvelope(json)
-      ? json
-      : new Map(await newestEnvelope(context, topic, side, budget)).set('payload', json);
-    checkConnectValue(envelope.get('schema'), envelope.get('payload')!, budget);
-    return Buffer.from(printJson(envelope, budget));
+    const model = isConnectEnvelope(json) ? json : await newestEnvelope(context, topic, side, budget);
+    return writeConnectJson(json, model, budget);
   } catch (error) {
     if (codeOf(error) !== 'invalid') throw error;
     throw invalid(

@@ -245,6 +245,29 @@ test('a JSON Schema with one brace too many is refused', async () => {
   expect(await run('schema list')).not.toContain('brace');
 });
 
+test("--encode writes Connect's JSON to a topic that has it, with or without a registry", async () => {
+  const schema = { type: 'struct', fields: [{ type: 'int32', optional: false, field: 'id' }] };
+  const wrapped = (id: number): string => JSON.stringify({ schema, payload: { id } });
+  const deletion = '{"schema":{"type":"string","optional":true},"payload":null}';
+  await run('produce wrapped -K |', `${wrapped(1)}|${wrapped(1)}\nstray|stray\n${wrapped(1)}|${deletion}`);
+  expect(await run('produce wrapped -K | --encode', `{"id": 2}|${wrapped(3)}`)).toBe('');
+  expect(await run('produce wrapped -K | -r URL', '{"id":4}|{"id":5}\n{"id":6}|{"id":"x"}')).toMatch(
+    /Line 2: cannot encode the value: .*id/,
+  );
+  expect(await run('consume wrapped -e -o 3 -f %k%v')).toBe([2, 3, 4, 5].map(wrapped).join(''));
+  await run('produce mostly-text', `a\nb\n${wrapped(1)}`);
+  expect(await run('produce mostly-text -r URL', '{"id":1}')).toContain('no subject mostly-text-value');
+});
+
+test('--table mentions TRUNCATE until the topic shows that its connector sends it', async () => {
+  const event = (op: string, after: object | null, timeMs: number): string =>
+    JSON.stringify({ key: after, value: { op, after, source: { table: 't', ts_ms: timeMs } } });
+  await run('produce changes --json', event('c', { id: 1 }, 1));
+  expect(await run('consume changes --table')).toContain('Note: Debezium skips TRUNCATE');
+  await run('produce changes --json', event('t', null, 2) + event('c', { id: 2 }, 3));
+  expect(await run('consume changes --table')).toBe('{"id":2}\n');
+});
+
 test('--table prints the rows of an Avro topic, now or at a time, and refuses what it would ignore', async () => {
   const born = { name: 'born', type: { type: 'int', 'connect.name': 'io.debezium.time.Date' } };
   save('row.avsc', { type: 'record', name: 'Row', fields: [born] });
