@@ -92,11 +92,14 @@ export class CodecWorker {
       if (this.#thread !== thread) return;
       if (this.isReady) return this.#onResponse(response);
       this.isReady = true;
+      // The first message has done the work of an empty task. Repeating it would make the thread look busy.
+      const isStartAwaited = this.#unposted[0] === EMPTY_TASK;
       try {
-        for (const task of this.#unposted.splice(0)) this.#post(task);
+        for (const task of this.#unposted.splice(0).slice(isStartAwaited ? 1 : 0)) this.#post(task);
       } catch (error) {
-        ended(error as Error);
+        return ended(error as Error);
       }
+      if (isStartAwaited) this.#onResponse(response);
     });
     thread.postMessage(EMPTY_TASK);
     thread.on('error', ended);

@@ -233,6 +233,17 @@ describe('the pool', () => {
     expect(threads).toHaveLength(1);
   });
 
+  test('a thread that has just started is idle, so the next batch starts no other', async () => {
+    codecs.offloads(HEAVY_SIZE_BYTES, true);
+    const isOffloaded = await new Promise((resolve) =>
+      realProcess.once('worker', (thread) =>
+        thread.once('message', () => resolve(codecs.offloads(HEAVY_SIZE_BYTES, true))),
+      ),
+    );
+    await nextTurn();
+    expect([isOffloaded, threads.length]).toEqual([true, 1]);
+  });
+
   test('busy threads make the pool grow to its limit, and every batch gets its own result', async () => {
     await start();
     for (let round = 0; round < 4; round++) {
