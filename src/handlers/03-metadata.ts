@@ -252,7 +252,10 @@ function reply(
   topics: readonly TopicResponse[],
 ): Response {
   const { broker } = context;
-  const brokers = reachableBrokers(context);
+  // A broker can lead while it is fenced, and kafka-python fails for good on a leader that is not listed.
+  const brokers = reachableBrokers(context, (nodeId) =>
+    topics.some(({ partitions }) => partitions.some(({ leaderId }) => leaderId === nodeId)),
+  );
   return {
     brokers: brokers.map(({ broker: { id, rack }, host, port }) => ({ nodeId: id, host, port, rack })),
     clusterId: broker.metadata.image.clusterId,

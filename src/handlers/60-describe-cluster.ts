@@ -73,7 +73,7 @@ type Nodes = Pick<Response, 'controllerId' | 'brokers'>;
 function brokersOf({ includeFencedBrokers }: DescribeClusterRequest, context: RequestContext): Nodes {
   return {
     controllerId: adminBrokerId(context),
-    brokers: reachableBrokers(context, includeFencedBrokers).map(({ broker, host, port }) => ({
+    brokers: reachableBrokers(context, () => includeFencedBrokers).map(({ broker, host, port }) => ({
       brokerId: broker.id,
       host,
       port,

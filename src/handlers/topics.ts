@@ -48,16 +48,19 @@ export function endpointForClient(
 }
 
 /**
- * Brokers that have the connection's listener, by node id; offline ones only with `includeFenced`. This
+ * Brokers that have the connection's listener, by node id; offline ones only if `isWanted`. This
  * broker is among them unless it sends its clients to another: it is fenced during shutdown, and a client that receives
  * an empty broker list has no broker left to query.
  */
-export function reachableBrokers(context: RequestContext, includeFenced = false): Endpoint[] {
+export function reachableBrokers(
+  context: RequestContext,
+  isWanted: (nodeId: number) => boolean = () => false,
+): Endpoint[] {
   const endpoints: Endpoint[] = [];
   const { metadata } = context.broker;
   const adminId = adminBrokerId(context);
   for (const broker of metadata.image.brokers.values()) {
-    if (metadata.isOffline(broker.id) && !includeFenced && broker.id !== adminId) continue;
+    if (metadata.isOffline(broker.id) && broker.id !== adminId && !isWanted(broker.id)) continue;
     const endpoint = endpointForClient(context, broker.id);
     if (endpoint !== null) endpoints.push({ broker, ...endpoint });
   }

@@ -151,6 +151,10 @@ export class SimulatedClient {
     const leaders: number[] = [];
     const replicas: (readonly number[])[] = [];
     for (const { partitionIndex, leaderId, replicaNodes } of topic.partitions) {
+      check(
+        leaderId < 0 || response.brokers.some((broker) => broker.nodeId === leaderId),
+        () => `Metadata of node ${nodeId} names the leader ${leaderId}, but does not list that broker`,
+      );
       leaders[partitionIndex] = leaderId;
       replicas[partitionIndex] = replicaNodes;
     }
