@@ -68,6 +68,20 @@ test('every version: a member joins, its topics are created, it gets its tasks, 
   }
 });
 
+test('a member that missed the response with its tasks gets them again', async () => {
+  const broker = await startGroupBroker(atOnce);
+  await createTopic(broker, 't', { partitions: 2 });
+  const { memberEpoch } = await beat(broker, 0, joiningStreams('t', 'g'));
+  await elapse(broker.world, 1);
+  const lost = await beat(broker, 0, { memberEpoch });
+  const report = (epoch: number, activeTasks: Body['activeTasks']) =>
+    beat(broker, 0, { memberEpoch: epoch, activeTasks, standbyTasks: [], warmupTasks: [] });
+  const all = [{ subtopologyId: '0', partitions: [0, 1] }];
+  expect((await report(memberEpoch, [])).activeTasks).toEqual(all);
+  expect((await report(lost.memberEpoch, [])).activeTasks).toEqual(all);
+  expect((await report(lost.memberEpoch, all)).activeTasks).toBeNull();
+});
+
 test('the status says why a topic cannot be created', async () => {
   const broker = await startGroupBroker(atOnce);
   await createTopic(broker, 't');

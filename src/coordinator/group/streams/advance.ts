@@ -237,9 +237,11 @@ function reportedBy(
   return new GroupError(ErrorCode.INVALID_REQUEST, 'The offsets of a task are reported twice.');
 }
 
-function ownedBy({ activeTasks, standbyTasks, warmupTasks }: StreamsHeartbeat): TargetTasks | null {
+export function ownedBy({ activeTasks, standbyTasks, warmupTasks }: StreamsHeartbeat): TargetTasks | null {
   if (activeTasks === null || standbyTasks === null || warmupTasks === null) return null;
   const byId = (tasks: readonly TaskIds[]) =>
-    new Map(tasks.map(({ partitions, subtopologyId }) => [subtopologyId, partitions]));
+    new Map(
+      tasks.map(({ partitions, subtopologyId }) => [subtopologyId, partitions.toSorted((a, b) => a - b)]),
+    );
   return { active: byId(activeTasks), standby: byId(standbyTasks), warmup: byId(warmupTasks) };
 }
