@@ -1,7 +1,7 @@
-import type { InputOf, JoinGroupRequest, JoinGroupResponse } from '../../protocol';
+import { ErrorCode, type InputOf, type JoinGroupRequest, type JoinGroupResponse } from '../../protocol';
 import type { JoinedGroup } from '../coordinator/group/classic/types';
 import { delayed } from './delayed';
-import { noteJoin } from './forgotten-members';
+import { memberErrorCode, noteJoin, takeStaleClaim } from './forgotten-members';
 import { groupClient } from './groups';
 import type { Handler, RequestContext } from './handler';
 
@@ -18,6 +18,8 @@ type Response = InputOf<typeof JoinGroupResponse>;
 export const joinGroup: Handler<JoinGroupRequest, Response> = {
   apiKey: 11,
   handle(request, context) {
+    if (takeStaleClaim(context, request))
+      return { response: joinGroup.errorResponse(request, ErrorCode.REBALANCE_IN_PROGRESS, context) };
     const { apiVersion } = context.header;
     let cancelled: (() => void) | undefined;
     const response = delayed<Response | 'close'>((respond) => {
@@ -37,7 +39,8 @@ export const joinGroup: Handler<JoinGroupRequest, Response> = {
         },
         respond((result) => {
           noteJoin(context, request.groupId, result.errorCode);
-          return responseOf(result, context);
+          const errorCode = memberErrorCode(context, request.groupId, result.errorCode);
+          return responseOf({ ...result, errorCode }, context);
         }),
       );
       cancelled = respond(() => {

@@ -3,7 +3,8 @@
  * `coordinator/group/rewound-members.ts`). No connection outlives that either. So a client that has joined on its
  * current connection gets exactly Kafka's responses, as do all clients of a cluster that has not gone back recently.
  */
-import { ErrorCode } from '../../protocol';
+import { ErrorCode, type JoinGroupRequest } from '../../protocol';
+import { subscriptionOf } from '../coordinator/group/subscription';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { clockEpoch, RECOVERY_TERM_GAP } from '../partition/raft/recovered';
 import type { Partition } from '../partition/types';
@@ -16,6 +17,7 @@ const REJOIN_TIMEOUT_MS = 60_000;
 /** How long Kafka Streams gets to leave its group after a rejected commit. */
 const LEAVE_TIMEOUT_MS = 10_000;
 const OFFSET_COMMIT_KEY = 8;
+const JOIN_GROUP_KEY = 11;
 
 /** Whether the client may be a member from before the data went back in time, or from before a jump of the clock. */
 export function mayBeForgotten({ broker, connection }: RequestContext, groupId: string): boolean {
@@ -54,8 +56,8 @@ export function memberErrorCode(context: RequestContext, groupId: string, errorC
   const isRejected =
     isGroupMissing || errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.ILLEGAL_GENERATION;
   if (!isRejected || !mayBeForgotten(context, groupId)) return errorCode;
-  const byCommit = context.header.apiKey === OFFSET_COMMIT_KEY;
-  context.connection.forgotten = { groupId, atMs: context.broker.host.monotonic.nowMs(), byCommit };
+  const { apiKey } = context.header;
+  context.connection.forgotten = { groupId, atMs: context.broker.host.monotonic.nowMs(), apiKey };
   return isGroupMissing ? ErrorCode.UNKNOWN_MEMBER_ID : errorCode;
 }
 
@@ -79,9 +81,26 @@ export function mustRejoin({ broker, connection: { forgotten } }: RequestContext
 }
 
 /**
+ * Whether a client whose JoinGroup has just been rejected joins as a new member, but still claims its partitions. franz-go
+ * would keep its positions in them; one more error makes it give them up. True at most once for each rejection.
+ */
+export function takeStaleClaim({ connection }: RequestContext, request: JoinGroupRequest): boolean {
+  const { forgotten } = connection;
+  const { groupId, memberId, protocols, protocolType } = request;
+  if (forgotten?.apiKey !== JOIN_GROUP_KEY || forgotten.groupId !== groupId) return false;
+  if (memberId !== '' || protocolType !== 'consumer') return false;
+  const hasClaim = protocols.some(({ metadata }) => subscriptionOf(metadata)?.ownedPartitions.length);
+  if (hasClaim) connection.forgotten = undefined;
+  return hasClaim;
+}
+
+/**
  * Whether a commit has just been rejected, upon which Kafka Streams leaves its group and joins again. If a heartbeat is
  * rejected while it leaves, it loses its subscription and fails for good. An outage makes the two arrive together.
  */
 export function isLeavingAfterCommit({ broker, connection: { forgotten } }: RequestContext): boolean {
-  return forgotten?.byCommit === true && broker.host.monotonic.nowMs() < forgotten.atMs + LEAVE_TIMEOUT_MS;
+  return (
+    forgotten?.apiKey === OFFSET_COMMIT_KEY &&
+    broker.host.monotonic.nowMs() < forgotten.atMs + LEAVE_TIMEOUT_MS
+  );
 }

@@ -59,7 +59,7 @@ export interface ConnectionInfo {
   turnAwayAtMs?: number;
   /** See `forgotten-members.ts`: the group that has last accepted the client as a member, and the one that has rejected it. */
   joinedGroupId?: string;
-  forgotten?: { readonly groupId: string; readonly atMs: number; readonly byCommit: boolean } | undefined;
+  forgotten?: { readonly groupId: string; readonly atMs: number; readonly apiKey: number } | undefined;
   /** A test has advanced the clock past the session of a running member on this connection. */
   wasEvictedByTest?: boolean;
   /** Set while a fetch of this connection waits for records: makes it respond now. */

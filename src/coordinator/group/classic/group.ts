@@ -1,15 +1,11 @@
-import {
-  DecodeError,
-  decodeConsumerProtocolSubscription,
-  ErrorCode,
-  encodeGroupRecord,
-} from '../../../../protocol';
+import { ErrorCode, encodeGroupRecord } from '../../../../protocol';
 import { assert } from '../../../base/assert';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Deadline } from '../../deadlines';
 import type { GroupContext } from '../context';
 import type { Group } from '../group';
 import type { CommittedOffset } from '../offset-records';
+import { subscriptionOf } from '../subscription';
 import type { CommitOffsets } from '../types';
 import { type ClassicMember, commonProtocols, metadataOf } from './member';
 import type { ClassicGroupState, JoinedGroup, SyncedGroup } from './types';
@@ -321,13 +317,9 @@ export class ClassicGroup implements Group {
   #subscriptions(protocolName: string): ReadonlySet<string> | null {
     const topics = new Set<string>();
     for (const member of this.members.values()) {
-      try {
-        const subscription = decodeConsumerProtocolSubscription(metadataOf(member, protocolName), 0);
-        for (const topic of subscription.topics) topics.add(topic);
-      } catch (error) {
-        if (error instanceof DecodeError) return null;
-        throw error;
-      }
+      const subscription = subscriptionOf(metadataOf(member, protocolName), 0);
+      if (subscription === null) return null;
+      for (const topic of subscription.topics) topics.add(topic);
     }
     return topics;
   }

@@ -3,12 +3,7 @@
  * too.
  */
 
-import {
-  type ConsumerProtocolSubscription,
-  DecodeError,
-  decodeConsumerProtocolSubscription,
-  ErrorCode,
-} from '../../../../protocol';
+import { type ConsumerProtocolSubscription, ErrorCode } from '../../../../protocol';
 import { randomUuid, uuidToBase64 } from '../../../metadata/topic-id';
 import type { MetadataImage } from '../../../metadata/types';
 import { coordinatorErrorOf } from '../../errors';
@@ -28,6 +23,7 @@ import type { GroupTable } from '../group';
 import { GroupError } from '../modern/group-error';
 import { isFull, knownMember } from '../modern/members';
 import { partitionsOf } from '../modern/owned';
+import { subscriptionOf } from '../subscription';
 import { advance } from './advance';
 import { ConsumerGroup } from './group';
 import { replaceStatic } from './heartbeat';
@@ -164,15 +160,6 @@ function changedBy(
     rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? sessionTimeoutMs : rebalanceTimeoutMs,
     classic: { sessionTimeoutMs, supportedProtocols: keptProtocols(protocols) },
   };
-}
-
-function subscriptionOf(metadata: Buffer): ConsumerProtocolSubscription | null {
-  try {
-    return decodeConsumerProtocolSubscription(metadata);
-  } catch (error) {
-    if (error instanceof DecodeError) return null;
-    throw error;
-  }
 }
 
 function ownedOf({ ownedPartitions }: ConsumerProtocolSubscription, { topicsByName }: MetadataImage) {

@@ -2,6 +2,7 @@ import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
   ErrorCode,
+  encodeConsumerProtocolSubscription,
   errorName,
   HeartbeatRequest,
   HeartbeatResponse,
@@ -253,6 +254,24 @@ test.each([
 ])('after %s, a member of a missing group gets %s', async (_name, expected, floors) => {
   const broker = await restart(await start(), floors);
   expect(await heartbeat(broker, 'consumer', { memberId: 'member', memberEpoch: 5 })).toBe(expected);
+});
+
+test.each([
+  ['claims its partitions after a rewind', REWOUND, ['t'], 'REBALANCE_IN_PROGRESS'],
+  ['claims none', REWOUND, [], 'MEMBER_ID_REQUIRED'],
+  ['claims its partitions after a restart', undefined, ['t'], 'MEMBER_ID_REQUIRED'],
+])('a rejected classic member that joins again and %s', async (_name, floors, owned, expected) => {
+  const ownedPartitions = owned.map((topic) => ({ topic, partitions: [0] }));
+  const metadata = encodeConsumerProtocolSubscription({ topics: ['t'], userData: null, ownedPartitions }, 1);
+  const member = await Member.connect(await restart(await start(), floors), groupId, {
+    protocols: [{ name: 'cooperative-sticky', metadata }],
+  });
+  const errors: string[] = [];
+  for (const memberId of ['old', 'old', '', '']) {
+    member.memberId = memberId;
+    errors.push(errorName((await member.beginJoin().value()).errorCode));
+  }
+  expect(errors).toEqual(['UNKNOWN_MEMBER_ID', 'UNKNOWN_MEMBER_ID', expected, 'MEMBER_ID_REQUIRED']);
 });
 
 test('a streams member whose commit was rejected gets time to leave before its heartbeat is rejected', async () => {
