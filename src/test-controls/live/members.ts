@@ -85,7 +85,8 @@ export class Members {
     for (const group of this.#groups.values()) {
       if (group.startingClient !== client) continue;
       group.startingClient = null;
-      group.startsAtEarliest = isEarliest;
+      // Kafka Streams fetches the offsets a second time, and then looks up the end to compute its lag.
+      group.startsAtEarliest ||= isEarliest;
     }
   }
 

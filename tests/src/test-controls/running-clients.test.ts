@@ -486,6 +486,17 @@ describe('without the option', () => {
     },
   );
 
+  test('a group that started at the earliest offset does so even if it looks up its lag before a commit', async () => {
+    await start({ seed: [{ topic: 'orders', value: 'a' }] });
+    await heartbeat(app, 'live');
+    for (const list of [startOffsets, endOffsets]) {
+      await committedOffsets(app, 'live');
+      await list(app, [{ topic: 'orders', partition: 0 }]);
+    }
+    await broker.test.reset();
+    expect(await offsetsOf('live')).toEqual([0]);
+  });
+
   test.each([
     ['latest', [1]],
     ['earliest', []],
