@@ -158,7 +158,7 @@ describe('queued.request.bytes', () => {
   test('producers that wait for their turn are not closed', async () => {
     const rig = await startServer([produced], limit);
     const clients = await connectMany(rig, 40);
-    // Each turn of the event loop takes seconds, and has time for one costly request.
+    // Each turn of the event loop takes seconds, and has time for one costly request and an overdue one.
     let readCount = 0;
     const { monotonic } = rig.host;
     Object.assign(rig.host, {
@@ -166,8 +166,10 @@ describe('queued.request.bytes', () => {
       monotonic: { ...monotonic, nowMs: () => monotonic.nowMs() + 20 * readCount++ },
     });
     for (const client of clients) client.sendBytes(produceRequest(100 * KIB));
+    await elapseUntil(rig.world, () => rig.counters.requestsWaiting > 10, 1_000);
     await pass(rig, 10_000);
-    expect([rig.counters.requestsWaiting > 10, closedCount(clients)]).toEqual([true, 0]);
+    expect(clients.filter(({ frames }) => frames.length === 0).length).toBeGreaterThan(20);
+    expect(closedCount(clients)).toBe(0);
   });
 
   test('producers that wait for a slow log are not closed', async () => {
