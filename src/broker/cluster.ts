@@ -190,14 +190,18 @@ export class BrokerCluster {
           )
         : 0;
     if (delayMs > 0) this.#delayFounding(delayMs);
+    const { initialVoterIds } = cluster;
+    if (initialVoterIds === undefined && config.value('initial.controllers'))
+      logger.warn('initial.controllers is ignored, because controller.quorum.voters is set');
+    const founderIds = initialVoterIds ?? cluster.voters.map(({ nodeId }) => nodeId);
     return new Promise((resolve, reject) => {
       this.#forming = new Forming({
         isDelayed: delayMs > 0,
         peers: this.links,
-        isVoter: cluster.isVoter && !cluster.mayBeNewcomer,
+        isVoter: cluster.isVoter && (initialVoterIds?.includes(config.nodeId) ?? !cluster.mayBeNewcomer),
         expected:
-          cluster.voters.length > 0
-            ? { nodeIds: cluster.voters.map(({ nodeId }) => nodeId), count: cluster.voters.length }
+          founderIds.length > 0
+            ? { nodeIds: founderIds, count: founderIds.length }
             : { nodeIds: null, count: cluster.bootstrapServers.length },
         foundingNodes: config.int(FOUNDING_NODES),
         wantedClusterId: configured ?? config.value(INITIAL_ID),
@@ -227,7 +231,8 @@ export class BrokerCluster {
       this.#port = ofBrokers?.port ?? 0;
       this.#listenerName = ofBrokers?.name ?? '';
       for (const { nodeId, host: name, port } of cluster.voters) this.links.setAddress(nodeId, name, port);
-      if (cluster.mayBeNewcomer && joined === null) this.#requestIdentityAt(cluster.bootstrapServers[0]!);
+      if (cluster.mayBeNewcomer && initialVoterIds === undefined && joined === null)
+        this.#requestIdentityAt(cluster.bootstrapServers[0]!);
       else for (const { host: name, port } of cluster.bootstrapServers) this.links.seek(name, port);
       if (joined !== null) resolve(joined);
       else this.#wait();
@@ -308,6 +313,12 @@ export class BrokerCluster {
       if (member !== null) {
         logger.warn(
           `Node ${member} belongs to a cluster, so this node founds none. Waiting for a contact in both directions`,
+        );
+        return this.#wait();
+      }
+      if (cluster.isVoter && cluster.initialVoterIds?.includes(config.nodeId) === false) {
+        logger.info(
+          'Waiting for a cluster: this node is not an initial controller. A node that is formatted with --standalone or --initial-controllers founds one',
         );
         return this.#wait();
       }

@@ -62,6 +62,7 @@ export class RegistrationError extends Error {
 
 /** A controller that rejects a registration would also reject an immediate retry. */
 const REGISTRATION_PAUSE_MS = 1_000;
+const JOIN_TIMEOUT_MS = 10_000;
 
 export class MetadataParts {
   readonly machine: MetadataMachine;
@@ -161,6 +162,9 @@ export class MetadataParts {
       await new Promise<void>((resolve) => this.clusterServices!.controllerSettings.load(resolve));
       // The image is complete only now.
       this.#applyFirstBrokerSettings(clusterParts.cluster, closeClients);
+      const { isVoter, voters } = config.cluster!;
+      if (isVoter && voters.length === 0 && config.bool('controller.quorum.auto.join.enable'))
+        this.#joinVoters();
     }
     await new Promise<void>((resolve) => {
       this.#isFollowing = true;
@@ -299,6 +303,19 @@ export class MetadataParts {
           }
         });
       attempt();
+    });
+  }
+
+  /** Retries until this node is a voter. If it is removed later, it stays out until it restarts. */
+  #joinVoters(): void {
+    const { host, levels, store } = this.#options;
+    const { incarnation, nodeId } = store.identity;
+    if (this.metadata.voterIds.includes(nodeId)) return;
+    const change = { nodeId, incarnation, isVoter: true, timeoutMs: JOIN_TIMEOUT_MS };
+    this.metadata.changeVoter(change, ({ errorMessage }) => {
+      if (this.#isClosed || errorMessage === null) return;
+      levels.named('broker').warn(`This controller cannot join the voters yet: ${errorMessage}`);
+      this.#registrationPause = host.monotonic.after(JOIN_TIMEOUT_MS, () => this.#joinVoters());
     });
   }
 

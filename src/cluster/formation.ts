@@ -80,11 +80,13 @@ export const matchesInitialId = (initialId: string, { clusterId, wantedClusterId
  * contradict each other. null if they do not.
  */
 export function contradictionOf(self: FormationView, others: Iterable<FormationView>): string | null {
-  for (const { nodeId, clusterId, expected, wantedClusterId: wanted } of others) {
+  for (const { nodeId, clusterId, expected, isVoter, wantedClusterId: wanted } of others) {
     if (clusterId !== null) continue;
     if (
       expected !== undefined &&
       self.expected !== undefined &&
+      // A node that only joins need not know the initial controllers.
+      ((isVoter && self.isVoter) || (expected.nodeIds !== null && self.expected.nodeIds !== null)) &&
       describe(expected) !== describe(self.expected)
     )
       return `broker ${nodeId} waits for ${describe(expected)}, and this one for ${describe(self.expected)}`;

@@ -1,6 +1,7 @@
 /** Checks of broker settings that depend on several keys. */
 import { DIRECT_NETWORKS, directNetworksProblems } from './direct-networks';
 import { parseFirstUsers } from './first-users';
+import { INITIAL_FEATURES, parseInitialFeatures } from './initial-features';
 import { integerValue, listElements } from './keys';
 import { DRAINED_BROKERS } from './own-keys';
 
@@ -58,10 +59,13 @@ export function checkBrokerTogether(value: (key: string) => string | null): stri
     const wrong = outsideOf(key, value(key)!, `group.${kind}`, 'assignment.interval.ms', value);
     if (wrong !== null) problems.push(wrong);
   }
-  try {
-    parseFirstUsers(value('initial.scram.users') ?? '');
-  } catch (error) {
-    problems.push(`Invalid value for configuration initial.scram.users: ${(error as Error).message}`);
+  const parsers = { 'initial.scram.users': parseFirstUsers, [INITIAL_FEATURES]: parseInitialFeatures };
+  for (const [key, parse] of Object.entries(parsers)) {
+    try {
+      parse(value(key) ?? '');
+    } catch (error) {
+      problems.push(`Invalid value for configuration ${key}: ${(error as Error).message}`);
+    }
   }
   return problems;
 }

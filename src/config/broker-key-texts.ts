@@ -61,7 +61,7 @@ controller.listener.names Names of the listeners for cluster metadata; clients c
 controller.performance.always.log.threshold.ms Duration from which a controller event is logged.
 controller.performance.sample.period.ms Period over which controller events are summed up.
 controller.quorum.append.linger.ms How long the controller gathers records before it writes them.
-controller.quorum.auto.join.enable Whether a new controller joins the voters automatically.
+controller.quorum.auto.join.enable Whether a controller with controller.quorum.bootstrap.servers adds itself to the voters when it starts.
 controller.quorum.bootstrap.servers Addresses at which a node finds the metadata quorum.
 controller.quorum.election.backoff.max.ms Maximum backoff of a candidate before it tries again.
 controller.quorum.election.timeout.ms How long a candidate waits for votes.
@@ -169,6 +169,8 @@ http.cors.allowed.origins Origins of the web pages that may use the registry and
 ignore.foreign.data Whether to start although the data directory has data that the start does not read, such as Apache Kafka's.
 initial.broker.registration.timeout.ms How long a start waits for the first registration.
 initial.cluster.id Id of a new cluster if cluster.id is not set. An existing cluster keeps its id, and an empty node does not join nodes that are configured with another one.
+initial.controllers The voters that found a cluster with controller.quorum.bootstrap.servers: a list of id@host:port, standalone for this node, or none to only join. kafka-storage format sets it.
+initial.feature.levels Feature levels of a new cluster, such as group.version=0, if they are not the highest. kafka-storage format sets it.
 initial.scram.users SCRAM users of a new cluster, as SCRAM-SHA-512=[name=alice,password=SECRET], separated by semicolons.
 inter.broker.listener.name Name of the listener that brokers use among themselves.
 internal.metadata.delete.delay.millis Delay before old metadata files are removed.

@@ -26,6 +26,8 @@ export const ownKeys = [
   ],
   // SCRAM users of a new cluster (first-users.ts). Kafka adds them with its format tool.
   ['initial.scram.users', 'PASSWORD', null, '', 'read-only'],
+  ['initial.controllers', 'LIST', '', '', 'read-only'],
+  ['initial.feature.levels', 'LIST', '', '', 'read-only'],
   // The JAAS file. Named after the Java system property, and also read from KAFKA_OPTS.
   ['java.security.auth.login.config', 'STRING', null, '', 'read-only'],
   // The allowed JWKS URLs. In Kafka it is a Java system property, so it is also read from KAFKA_OPTS.

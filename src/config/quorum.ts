@@ -12,6 +12,8 @@ export const PEER_LISTENER = 'CONTROLLER';
  */
 export const INTER_BROKER_ENDPOINT = 'inter-broker';
 
+export const INITIAL_CONTROLLERS = 'initial.controllers';
+
 export interface BrokerAddress {
   readonly host: string;
   readonly port: number;
@@ -29,6 +31,11 @@ export interface ClusterConfig {
    * themselves.
    */
   readonly bootstrapServers: readonly BrokerAddress[];
+  /**
+   * From initial.controllers: they found a new cluster in place of the bootstrap servers. Empty if this node
+   * only joins.
+   */
+  readonly initialVoterIds?: readonly number[] | undefined;
   /** Whether this node votes on metadata. Without process.roles it does if it is one of the voters. */
   readonly isVoter: boolean;
   /**
@@ -74,10 +81,10 @@ export const isAlone = (cluster: ClusterConfig | null): boolean =>
  *   broker.
  */
 export function foundingDelayMs(cluster: ClusterConfig, isBroker: boolean, offsetsReplicas: number): number {
-  const { bootstrapServers, isVoter, voters } = cluster;
+  const { bootstrapServers, initialVoterIds, isVoter, voters } = cluster;
   if (!isVoter) return 0;
   if (!isBroker) return 1_000;
-  if ((voters.length || bootstrapServers.length) > 1) return 0;
+  if ((voters.length || bootstrapServers.length) > 1) return initialVoterIds?.length === 1 ? 1_000 : 0;
   // Single-node containers and Kafka's sample file show both signs of a single broker.
   const isLocalQuorum = voters.length === 1 || bootstrapServers[0]!.host === 'localhost';
   if (isLocalQuorum && offsetsReplicas === 1) return 0;
@@ -109,15 +116,14 @@ export function parseCluster(
   const voters: QuorumVoter[] = [];
   // As in Kafka, duplicate elements are allowed.
   for (const text of new Set(listElements(value('controller.quorum.voters') ?? ''))) {
-    const match = voterPattern.exec(text);
-    const address = match === null ? null : addressOf(match[2]!);
-    if (match === null || address === null) {
+    const voter = voterOf(text);
+    if (voter === null) {
       invalid('controller.quorum.voters', text, 'id@host:port');
-    } else if (voters.some((other) => other.nodeId === Number(match[1]))) {
+    } else if (voters.some((other) => other.nodeId === voter.nodeId)) {
       invalid('controller.quorum.voters', text, 'each node id once');
-    } else if (anyAddresses.includes(address.host) && Number(match[1]) !== nodeId) {
+    } else if (anyAddresses.includes(voter.host) && voter.nodeId !== nodeId) {
       invalid('controller.quorum.voters', text, 'an address at which this broker can reach the voter');
-    } else voters.push({ nodeId: Number(match[1]), ...address });
+    } else voters.push(voter);
   }
   const bootstrapServers: BrokerAddress[] = [];
   for (const text of listElements(value('controller.quorum.bootstrap.servers') ?? '')) {
@@ -125,6 +131,16 @@ export function parseCluster(
     if (address === null) invalid('controller.quorum.bootstrap.servers', text, 'host:port');
     else bootstrapServers.push(address);
   }
+  const initialText = value(INITIAL_CONTROLLERS)?.trim() ?? '';
+  const initial =
+    initialText === '' || voters.length > 0 ? undefined : parseInitialControllers(initialText, nodeId);
+  if (initial === null)
+    invalid(INITIAL_CONTROLLERS, initialText, 'standalone, none, or id@host:port with each id once');
+  else if (initial !== undefined && initialText !== 'standalone' && bootstrapServers.length === 0)
+    problems.push(`${INITIAL_CONTROLLERS} needs controller.quorum.bootstrap.servers`);
+  for (const { host, port } of initial?.others ?? [])
+    if (!bootstrapServers.some((known) => known.host === host && known.port === port))
+      bootstrapServers.push({ host, port });
   if (problems.length > 0) return { cluster: null, problems };
   if (voters.length === 0 && bootstrapServers.length === 0) {
     if (
@@ -188,6 +204,7 @@ export function parseCluster(
     cluster: {
       voters,
       bootstrapServers,
+      initialVoterIds: initial?.ids,
       isVoter,
       mayBeNewcomer,
       peerListener,
@@ -198,6 +215,26 @@ export function parseCluster(
     },
     problems,
   };
+}
+
+/** Returns the ids of the first voters, and the addresses of all but this node; null for an invalid value. */
+export function parseInitialControllers(
+  text: string,
+  nodeId: number,
+): { readonly ids: readonly number[]; readonly others: readonly BrokerAddress[] } | null {
+  if (text === 'standalone') return { ids: [nodeId], others: [] };
+  if (text === 'none') return { ids: [], others: [] };
+  const elements = listElements(text);
+  const voters = elements.flatMap((element) => voterOf(element) ?? []);
+  const ids = [...new Set(voters.map((voter) => voter.nodeId))];
+  if (ids.length === 0 || ids.length < elements.length) return null;
+  return { ids, others: voters.filter((voter) => voter.nodeId !== nodeId) };
+}
+
+function voterOf(text: string): QuorumVoter | null {
+  const [, id, rest = ''] = voterPattern.exec(text) ?? [];
+  const address = addressOf(rest);
+  return address === null ? null : { nodeId: Number(id), ...address };
 }
 
 function advertisedAddress(

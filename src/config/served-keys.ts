@@ -21,6 +21,7 @@ export const servedKeys: ReadonlySet<string> = new Set([
   'connections.max.idle.ms',
   'connections.max.reauth.ms',
   'controller.listener.names',
+  'controller.quorum.auto.join.enable',
   'controller.quorum.bootstrap.servers',
   'controller.quorum.voters',
   'controller.quota.window.num',

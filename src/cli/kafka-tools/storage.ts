@@ -5,8 +5,9 @@ import { saltPassword } from '../../client/admin/passwords';
 import { randomOctets } from '../../client/random';
 import { firstUserText, parseFirstUser } from '../../config/first-users';
 import { parseProperties } from '../../config/properties';
-import { featureLookupParts } from './admin/feature-levels';
-import { JavaError, traceText } from './java/errors';
+import { featureLookupParts, LATEST_VERSION } from './admin/feature-levels';
+import { featureSettings, quorumSettings } from './format-settings';
+import { JavaError, TerseError, traceText } from './java/errors';
 import { readSettings, type Settings } from './shell/connect';
 import { flag, type ParsedOptions, text } from './shell/options';
 import type { ToolOfParts } from './shell/subcommands';
@@ -34,15 +35,15 @@ export const storageTool: ToolOfParts = {
         t: text('id', '', { means: 'cluster-id' }),
         'ignore-formatted': flag('Skip directories that are already formatted'),
         g: flag('', { means: 'ignore-formatted' }),
-        'release-version': text('version', 'Has no effect: there is one format'),
+        'release-version': text('version', 'Start with the feature levels of this Kafka release'),
         r: text('version', '', { means: 'release-version' }),
-        feature: text('name=level', 'Has no effect: the cluster decides'),
+        feature: text('name=level', 'Start with this level of a feature; may be repeated'),
         f: text('name=level', '', { means: 'feature' }),
-        standalone: flag('Has no effect: the broker configuration defines the quorum'),
+        standalone: flag('This controller founds the cluster as its only voter'),
         s: flag('', { means: 'standalone' }),
-        'no-initial-controllers': flag('Has no effect, as --standalone'),
+        'no-initial-controllers': flag('This controller joins a cluster, and never founds one'),
         N: flag('', { means: 'no-initial-controllers' }),
-        'initial-controllers': text('id@host:port:directory', 'Has no effect, as --standalone'),
+        'initial-controllers': text('id@host:port:directory', 'The voters that found the cluster together'),
         I: text('id@host:port:directory', '', { means: 'initial-controllers' }),
         'add-scram': text(
           'SCRAM-SHA-512=[name=alice,password=SECRET]',
@@ -80,7 +81,7 @@ async function withSettings(options: ParsedOptions, terminal: Terminal, work: Wo
   try {
     return await work(await readSettings(options.text('config')), options, terminal);
   } catch (error) {
-    terminal.tell(traceText(error));
+    terminal.tell(error instanceof TerseError ? `${error.message}\n` : traceText(error));
     return 1;
   }
 }
@@ -127,6 +128,8 @@ async function format(settings: Settings, options: ParsedOptions, terminal: Term
     return 0;
   }
   const users = await usersText(options.texts('add-scram'));
+  const warn = (message: string): void => terminal.tell(`Warning: ${message}\n`);
+  const initial = [...featureSettings(options, warn), ...quorumSettings(options, settings, warn)];
   const isVoter = options.has('standalone') || options.has('initial-controllers');
   const metadataKind = isVoter ? 'dynamic metadata voter' : 'metadata';
   for (const directory of directories.filter((one) => !taken.includes(one))) {
@@ -135,12 +138,15 @@ async function format(settings: Settings, options: ParsedOptions, terminal: Term
       `directory.id=${randomId()}`,
       'version=1',
       `cluster.id=${options.text('cluster-id')}`,
+      ...initial,
       ...(users === '' ? [] : [`${USERS}=${users.replaceAll('\\', '\\\\')}`]),
     ];
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, META), `${lines.join('\n')}\n`);
     const kind = directory === metadataDirectoryOf(settings) ? metadataKind : 'data';
-    await terminal.print(`Formatting ${kind} directory ${directory} with metadata.version 4.4-IV2.\n`);
+    await terminal.print(
+      `Formatting ${kind} directory ${directory} with metadata.version ${LATEST_VERSION}.\n`,
+    );
   }
   return 0;
 }
@@ -180,7 +186,7 @@ async function info(settings: Settings, _: ParsedOptions, terminal: Terminal): P
   const [first] = formatted;
   if (first !== undefined) {
     const all = parseProperties(readFileSync(join(first, META), 'utf8'));
-    const values = [...all].filter(([key]) => key !== USERS).sort();
+    const values = [...all].filter(([key]) => !key.startsWith('initial.')).sort();
     parts.push(`Found metadata: {${values.map(([key, value]) => `${key}=${value}`).join(', ')}}\n`);
   }
   list(problems.length === 1 ? 'Found problem' : 'Found problems', problems);

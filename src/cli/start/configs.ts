@@ -286,13 +286,17 @@ function readConfig(
   return { config, needsAdmin, warnings: warnings.map(named), named };
 }
 
-/** The cluster id and initial users that `kafka-storage format` wrote to an unused directory. */
+/**
+ * The settings that `kafka-storage format` wrote. Those for a new cluster also apply to a used directory,
+ * because a node may restart while it waits for the other voters.
+ */
 function formatted(directories = ''): readonly (readonly [key: string, value: string])[] {
   const directory = directories.split(',')[0]!.trim();
-  if (directory === '' || existsSync(join(directory, 'identity'))) return [];
+  if (directory === '') return [];
+  const isUsed = existsSync(join(directory, 'identity'));
   try {
     const values = parseProperties(decodeText(readFileSync(join(directory, 'meta.properties')), 'latin1'));
-    return [...values].filter(([key]) => ['cluster.id', 'initial.scram.users'].includes(key));
+    return [...values].filter(([key]) => key.startsWith('initial.') || (key === 'cluster.id' && !isUsed));
   } catch {
     // The file is missing, or the directory is unusable, which startup reports.
     return [];

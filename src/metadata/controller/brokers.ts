@@ -36,6 +36,7 @@ export function registerBroker(
   request: BrokerRegistration,
   nextOffset: number,
   firstUsers: () => readonly MetadataRecord[] = () => [],
+  firstLevels: ReadonlyMap<string, number> = new Map(),
 ): ControllerOutcome<{ readonly epoch: number }> {
   const known = state.image.nodes.get(request.id);
   const registration = withKnownPeerHost(request, known);
@@ -45,8 +46,9 @@ export function registerBroker(
   const records: MetadataRecord[] = [];
   if (state.image.features.size === 0) {
     for (const [name, highest] of initialFeatureLevels) {
-      const level = name === SHARE_VERSION ? (request.olderShareLevel ?? highest) : highest;
-      records.push({ kind: 'feature-level', name, level });
+      const supported = name === SHARE_VERSION ? (request.olderShareLevel ?? highest) : highest;
+      const level = Math.min(supported, firstLevels.get(name) ?? supported);
+      if (level > 0) records.push({ kind: 'feature-level', name, level });
     }
     // An imported user keeps the password that it had in Kafka.
     const isImported = (record: MetadataRecord): boolean =>

@@ -3,8 +3,10 @@
  * decides it, what the response waits for, and the response if the change fails. Requests and responses are
  * plain data, because brokers send them to each other.
  */
+
 import { ErrorCode, zeroUuid } from '../../../protocol';
 import type { FullDiskUse } from '../../../storage';
+import { INITIAL_FEATURES, parseInitialFeatures } from '../../config/initial-features';
 import { isInternalTopicName } from '../topic-names';
 import type {
   AlteredCredentials,
@@ -242,7 +244,13 @@ export const producerIdAllocation = decided<ProducerIdRequest, ProducerIdBlock>(
 export const brokerRegistration = decided<BrokerRegistration, { readonly epoch: number }>(
   'register-broker',
   (state, registration, context) =>
-    registerBroker(state, registration, state.image.endOffset, () => firstCredentials(context)),
+    registerBroker(
+      state,
+      registration,
+      state.image.endOffset,
+      () => firstCredentials(context),
+      parseInitialFeatures(context.config.value(INITIAL_FEATURES)),
+    ),
 );
 
 export const brokerFencing = decided<{ readonly brokerId: number; readonly incarnation: string }, null>(

@@ -14,6 +14,7 @@ const metadataVersions = `
   .trim()
   .split(/\s+/);
 const stableVersions = metadataVersions.slice(0, -1);
+export const LATEST_VERSION = stableVersions.at(-1)!;
 
 const ELIGIBLE_LEADERS = 'eligible.leader.replicas.version';
 
@@ -64,15 +65,21 @@ export function parseFeature(input: string): readonly [name: string, level: numb
   return [input.slice(0, equals).trim(), Number(level)];
 }
 
-function dependenciesText([name, level]: readonly [string, number]): string {
+/** @throws TerseError, JavaError  unless Kafka has the feature and the level. */
+export function checkFeature([name, level]: readonly [string, number]): void {
   if (name === METADATA_VERSION) {
     if (metadataVersions[level - LEVEL_MIN] === undefined)
       throw new TerseError(`Unknown metadata.version ${level}`);
-    return `${name}=${level} (${levelText(name, level)}) has no dependencies.\n`;
+    return;
   }
   const since = features.get(name);
   if (since === undefined) throw new TerseError(`Unknown feature: ${name}`);
   if (level < 0 || level > since.length) throw illegal(`No feature:${name} with feature level ${level}`);
+}
+
+function dependenciesText([name, level]: readonly [string, number]): string {
+  checkFeature([name, level]);
+  if (name === METADATA_VERSION) return `${name}=${level} (${levelText(name, level)}) has no dependencies.\n`;
   return name === ELIGIBLE_LEADERS && level === 1
     ? `${name}=1 requires:\n    ${METADATA_VERSION}=${metadataLevelOf('4.0-IV1')} (4.0-IV1)\n`
     : `${name}=${level} has no dependencies.\n`;
@@ -92,7 +99,7 @@ export const featureLookupParts: Readonly<Record<string, Subcommand>> = {
     rejectsArguments: true,
     run: (options, terminal) =>
       exitCodeOf(terminal, () => {
-        const version = options.text('release-version') ?? stableVersions.at(-1)!;
+        const version = options.text('release-version') ?? LATEST_VERSION;
         const level = metadataLevelOf(version);
         const others = [...defaultLevels(level)].map(([name, own]) => `${name}=${own}\n`);
         return terminal.print(`${METADATA_VERSION}=${level} (${version})\n${others.join('')}`);
