@@ -49,6 +49,7 @@ export const RegisterBrokerRecord = message({
     unregistered: tagged(1000, withDefault(bool, false)), // the broker was removed after it had gone
     controllerOnly: tagged(1001, withDefault(bool, false)), // the node has no partitions and no clients
     schemaRegistry: tagged(1002, withDefault(bool, false)), // the broker serves the schema registry
+    cordoned: tagged(1003, withDefault(bool, false)), // the broker's file cordons its directory
   },
 });
 export type RegisterBrokerRecord = ValueOf<typeof RegisterBrokerRecord>;

@@ -4,6 +4,7 @@ import type { ReplicaId } from '../../raft';
 import { CorruptEntryError } from '../../storage';
 import type { Fitness } from '../cluster/fitness';
 import { ResourceType } from '../config/config-entry';
+import { CORDONED_DIRECTORIES, checkCordoned } from '../config/dynamic-broker-keys';
 import { MIRROR_RESOURCE_TYPE } from '../config/mirror-config';
 import { resolveTopicConfig } from '../config/topic-config';
 import type { BrokerServices } from '../handlers/handler';
@@ -277,6 +278,10 @@ export class MetadataParts {
   /** In a cluster it retries until a controller accepts the registration, however long that takes. */
   #register(listeners: readonly BoundListener[]): Promise<void> {
     const { config, host, levels, store } = this.#options;
+    const logger = levels.named('broker');
+    const cordoned = config.settings.get(CORDONED_DIRECTORIES)?.trim() ?? '';
+    const problem = checkCordoned(cordoned, config);
+    if (problem !== null) logger.warn(`${problem}. The setting is ignored.`);
     const registration = {
       id: config.nodeId,
       incarnation: store.identity.incarnation,
@@ -284,8 +289,8 @@ export class MetadataParts {
       rack: config.rack,
       isControllerOnly: config.listeners.length === 0 || undefined,
       hasRegistry: (config.listeners.length > 0 && config.int('registry.port') >= 0) || undefined,
+      isCordonedInFile: (cordoned !== '' && problem === null) || undefined,
     };
-    const logger = levels.named('broker');
     return new Promise((resolve, reject) => {
       const attempt = (): void =>
         this.metadata.register(registration, ({ refused, response }) => {

@@ -74,7 +74,7 @@ controller.quorum.voters The voters of the metadata quorum as id@host:port.
 controller.quota.window.num Number of samples kept for the rate of changes to topics.
 controller.quota.window.size.seconds Length of a sample of the rate of changes to topics.
 controller.socket.timeout.ms How long a request to the controller may take.
-cordoned.log.dirs Log directories that get no new replicas. Set it at run time: it has no effect in the file.
+cordoned.log.dirs Log directories that get no new replicas.
 create.topic.policy.class.name Class that may veto new topics.
 default.replication.factor Replication factor of a topic that is created without one.
 delegation.token.expiry.check.interval.ms Interval between checks for expired delegation tokens.

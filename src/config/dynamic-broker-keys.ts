@@ -113,7 +113,7 @@ function firstWrongValue(values: ReadonlyMap<string, string>, release: string | 
   return null;
 }
 
-function checkCordoned(value: string, { logDir }: BrokerConfig): string | null {
+export function checkCordoned(value: string, { logDir }: BrokerConfig): string | null {
   if (value.trim() === '*' || listElements(value).every((path) => path === logDir)) return null;
   return `Invalid value ${value} for configuration ${CORDONED_DIRECTORIES}: expected * or the data directory, ${logDir}`;
 }

@@ -26,6 +26,7 @@ export const servedKeys: ReadonlySet<string> = new Set([
   'controller.quorum.voters',
   'controller.quota.window.num',
   'controller.quota.window.size.seconds',
+  'cordoned.log.dirs',
   'default.replication.factor',
   'delegation.token.expiry.check.interval.ms',
   'delegation.token.expiry.time.ms',

@@ -5,8 +5,10 @@ import { configsOf } from './image';
 import type { BrokerImage, MetadataImage } from './types';
 
 /** A broker has one directory, so every valid entry means that one. */
-export const isCordoned = (image: MetadataImage, nodeId: number): boolean =>
-  (configsOf(image, ResourceType.broker, String(nodeId)).get(CORDONED_DIRECTORIES) ?? '').trim() !== '';
+export function isCordoned(image: MetadataImage, nodeId: number): boolean {
+  const altered = configsOf(image, ResourceType.broker, String(nodeId)).get(CORDONED_DIRECTORIES);
+  return altered === undefined ? image.brokers.get(nodeId)?.isCordonedInFile === true : altered.trim() !== '';
+}
 
 export const uncordonedBrokers = (image: MetadataImage): ReadonlyMap<number, BrokerImage> =>
   new Map([...image.brokers].filter(([id]) => !isCordoned(image, id)));

@@ -228,6 +228,7 @@ function encodeBroker(broker: BrokerImage, unregistered: boolean): Buffer {
       unregistered,
       controllerOnly: broker.isControllerOnly === true,
       schemaRegistry: broker.hasRegistry === true,
+      cordoned: broker.isCordonedInFile === true,
     },
     1,
   );
@@ -390,5 +391,6 @@ function decodeBroker(value: Extract<KafkaRecord, { name: 'RegisterBrokerRecord'
     olderMirrorLevel: mirrorLevel < MIRROR_VERSION_LEVEL ? mirrorLevel : undefined,
     isControllerOnly: value.controllerOnly || undefined,
     hasRegistry: value.schemaRegistry || undefined,
+    isCordonedInFile: value.cordoned || undefined,
   };
 }

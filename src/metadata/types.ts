@@ -30,6 +30,8 @@ export interface BrokerImage {
   readonly isControllerOnly?: boolean | undefined;
   /** It serves the schema registry (`registry.port`). */
   readonly hasRegistry?: boolean | undefined;
+  /** Its file has `cordoned.log.dirs`. An altered value takes precedence. */
+  readonly isCordonedInFile?: boolean | undefined;
 }
 
 /** How far the Raft group of a partition is from its assignment (docs/internals/decisions/0019-replicas-move.md). */

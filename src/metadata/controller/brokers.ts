@@ -21,6 +21,7 @@ export interface BrokerRegistration {
   readonly olderMirrorLevel?: number | undefined;
   readonly isControllerOnly?: boolean | undefined;
   readonly hasRegistry?: boolean | undefined;
+  readonly isCordonedInFile?: boolean | undefined;
 }
 
 /**
@@ -117,6 +118,7 @@ function saysTheSame(known: BrokerImage, registration: BrokerRegistration): bool
     known.olderMirrorLevel === registration.olderMirrorLevel &&
     known.isControllerOnly === registration.isControllerOnly &&
     known.hasRegistry === registration.hasRegistry &&
+    known.isCordonedInFile === registration.isCordonedInFile &&
     known.endpoints.length === registration.endpoints.length &&
     known.endpoints.every((endpoint, at) => {
       const other = registration.endpoints[at]!;

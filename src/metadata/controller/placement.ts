@@ -43,7 +43,7 @@ export function placeable(
 
 export function tooFewBrokers(wanted: number, brokers: readonly PlacementBroker[]): ApiError {
   const present = brokers.filter(({ isFenced }) => !isFenced).length;
-  const message = `${wanted} replicas of a partition need ${wanted} brokers; ${brokers.length} are registered, and ${present} of them available.`;
+  const message = `${wanted} replicas of a partition need ${wanted} brokers; ${brokers.length} are registered and not cordoned, and ${present} of them available.`;
   return refused(ErrorCode.INVALID_REPLICATION_FACTOR, message);
 }
 

@@ -7,13 +7,15 @@ import { listFiles } from '../../tidy/source';
 
 /** Files that name keys without acting on them. */
 const tables =
-  /(own-keys|served-keys|broker-keys|broker-key-texts|topic-keys|group-config|broker-synonyms|listener-keys|broker-description|security-settings|unapplied-settings)\.ts$/;
+  /(own-keys|served-keys|(?<!dynamic-)broker-keys|broker-key-texts|topic-keys|group-config|broker-synonyms|listener-keys|broker-description|security-settings|unapplied-settings)\.ts$/;
 /** Named in src/, but without effect. */
 const onlyNamed = [
   // Read by kafka-storage, and by tools for their own connection.
   'metadata.log.dir',
   'sasl.jaas.config',
   'unclean.leader.election.enable',
+  // Only its alteration is checked.
+  'num.network.threads',
   // Also a setting of the registry and the proxy when they run alone.
   'ssl.protocol',
 ];

@@ -419,6 +419,6 @@ test('messages name what was refused', () => {
   );
   expect(response.topics[0]!.errorCode).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
   expect(response.topics[0]!.errorMessage).toBe(
-    '3 replicas of a partition need 3 brokers; 1 are registered, and 1 of them available.',
+    '3 replicas of a partition need 3 brokers; 1 are registered and not cordoned, and 1 of them available.',
   );
 });

@@ -71,3 +71,22 @@ test('a cordoned broker gets no replicas of new topics, new partitions or a drai
   await create('later');
   expect(hostsOf('later')).toBe('1,3');
 });
+
+test("a broker's file cordons it, until the setting is altered or leaves the file", async () => {
+  const cluster = await MovingCluster.with([[1]], {
+    nodeIds: [1, 2, 3],
+    configOf: (nodeId) => ({ 'cordoned.log.dirs': ['/other', './data', '*'][nodeId - 1]! }),
+  });
+  const cordoned = (): string => [1, 2, 3].filter((id) => isCordoned(cluster.metadata.image, id)).join();
+  expect(cordoned()).toBe('2,3');
+  expect(cluster.node(1).lines.join()).toContain('Invalid value /other');
+  const configs = [{ name: 'cordoned.log.dirs', configOperation: 0, value: '' }];
+  await cluster.request(2, IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1, {
+    resources: [{ resourceType: 4, resourceName: '2', configs }],
+    validateOnly: false,
+  });
+  await cluster.eventually(() => cordoned() === '3');
+  cluster.crash(3);
+  await cluster.until(cluster.launch(3, { 'cordoned.log.dirs': '' }));
+  await cluster.eventually(() => cordoned() === '');
+});
