@@ -143,7 +143,7 @@ const { TextDecoder, TextEncoder } = require('node:util');`;
     write: false,
     metafile: true,
     stdin: {
-      contents: "export { decodeProtectedHeader, errors, jwtVerify, UnsecuredJWT } from 'jose';",
+      contents: "export { decodeJwt, decodeProtectedHeader, errors, jwtVerify, UnsecuredJWT } from 'jose';",
       resolveDir: root,
     },
     outfile: join(outdir, 'jose.js'),

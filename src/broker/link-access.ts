@@ -34,18 +34,19 @@ export class LinkAccess {
   /** Links of principals that depend on ACLs. */
   readonly #links = new Map<Stream, OpenLink>();
   #areAclsLoaded = false;
-  /** As in Kafka. Not possible in a cluster whose brokers are not super users: they get the ACLs over links. */
-  readonly #startsWithSuperUsersOnly: boolean;
   #hasLoggedEarlyLink = false;
   #isRecheckPlanned = false;
 
   constructor(options: LinkAccessOptions) {
     this.#options = options;
-    const { authorizer, config, security } = options;
-    this.#startsWithSuperUsersOnly =
-      authorizer !== null &&
-      !config.bool('cluster.tls.optional') &&
-      this.#permissionsOf(ownPrincipal(config, security), '') === everyRight;
+  }
+
+  /** As in Kafka. Not possible in a cluster whose brokers are not super users: they get the ACLs over links. */
+  get #startsWithSuperUsersOnly(): boolean {
+    const { authorizer, config, security } = this.#options;
+    if (authorizer === null || config.bool('cluster.tls.optional')) return false;
+    const principal = ownPrincipal(config, security);
+    return principal === null || this.#permissionsOf(principal, '') === everyRight;
   }
 
   /** Takes over a connection that began with a hello, and that has `ClusterAction` by the ACLs known so far. */

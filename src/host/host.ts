@@ -201,6 +201,8 @@ export interface Web {
 }
 
 export interface WebOptions {
+  /** Makes the request a POST of a URL-encoded form. It has credentials, so no redirect is followed. */
+  readonly form?: { readonly body: string; readonly authorization: string };
   /** For the whole request, including redirects. */
   readonly timeoutMs: number;
   /** For `https:`. null: Node's defaults. */

@@ -99,6 +99,7 @@ final class NodeSettings {
         setListeners();
         setVoters();
         setScramUsers();
+        setOAuth();
         append("super.users", ";", "User:" + Inspector.USER);
         // Many clusters share a busy machine.
         values.put("cluster.heartbeat.interval.ms", "250");
@@ -151,6 +152,23 @@ final class NodeSettings {
                 user.name(),
                 Objects.requireNonNullElse(login.group(1), login.group(2))));
         }
+    }
+
+    /** Pyralog accepts unsecured tokens only on request, and does not start brokers that could not replicate. */
+    private void setOAuth() {
+        if (!hasRole("broker") || !config.saslMechanismInterBrokerProtocol().equals("OAUTHBEARER")) return;
+        String prefix = config.interBrokerListenerName().saslMechanismConfigPrefix("OAUTHBEARER") + "sasl.";
+        String classes = "org.apache.kafka.common.security.oauthbearer.";
+        String keys = values.getProperty(prefix + "oauthbearer.jwks.endpoint.url");
+        if (keys == null) {
+            values.putIfAbsent(prefix + "server.callback.handler.class",
+                classes + "internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler");
+            return;
+        }
+        values.put(prefix + "login.callback.handler.class", classes + "OAuthBearerLoginCallbackHandler");
+        values.put(prefix + "oauthbearer.token.endpoint.url", keys.replace("/jwks", "/token"));
+        values.put(prefix + "oauthbearer.client.credentials.client.id", "broker");
+        values.put(prefix + "oauthbearer.client.credentials.client.secret", Inspector.PASSWORD);
     }
 
     private void setListeners() throws Exception {

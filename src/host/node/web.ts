@@ -33,14 +33,23 @@ class Download {
     try {
       const url = new URL(href);
       const isSecure = url.protocol === 'https:';
-      const { tls } = this.#options;
-      const { get } = isSecure
+      const { form, tls } = this.#options;
+      const { request: send } = isSecure
         ? (require('node:https') as typeof import('node:https'))
         : (require('node:http') as typeof import('node:http'));
       const options = { agent: false, ...(isSecure && tls !== null ? clientOptions(tls) : {}) };
-      const request = get(url, options, (response) => this.#receive(url, response));
+      const post = form && {
+        method: 'POST',
+        headers: {
+          accept: 'application/json',
+          authorization: form.authorization,
+          'content-type': 'application/x-www-form-urlencoded',
+        },
+      };
+      const request = send(url, { ...options, ...post }, (response) => this.#receive(url, response));
       request.on('error', (error) => this.#request === request && this.#end(error, null));
       this.#request = request;
+      request.end(form?.body);
     } catch (error) {
       setImmediate(() => this.#end(error as Error, null));
     }
@@ -48,7 +57,7 @@ class Download {
 
   #receive(url: URL, response: IncomingMessage): void {
     const { headers, statusCode = 0 } = response;
-    if (REDIRECT_STATUSES.includes(statusCode) && headers.location !== undefined) {
+    if (REDIRECT_STATUSES.includes(statusCode) && headers.location !== undefined && !this.#options.form) {
       this.#follow(url, headers.location);
       return;
     }

@@ -4,7 +4,7 @@
  */
 import type { Timer } from '../../host/host';
 import type { SaslLogin } from '../sasl/client';
-import type { LinkLogins } from '../sasl/link-login';
+import { type LinkLogins, loginSources } from '../sasl/link-login';
 import type { MechanismOptions } from '../sasl/mechanisms';
 import { credentialOf, isScram, type ScramCredential, saltedPassword } from '../sasl/scram';
 import type { TlsListeners } from '../tls/tls-listeners';
@@ -24,10 +24,12 @@ export class CredentialWarnings {
   #loggedAtMs = new Map<string, number>();
   #timer: Timer | null = null;
 
-  constructor(options: MechanismOptions, tls: TlsListeners, { interBroker, links }: LinkLogins) {
+  constructor(options: MechanismOptions, tls: TlsListeners, logins: LinkLogins) {
     this.#options = options;
     this.#tls = tls;
-    this.#logins = [links, interBroker?.login].flatMap((login) => login ?? []);
+    this.#logins = loginSources(logins)
+      .map((source) => source.current())
+      .flatMap((login) => (login instanceof Error ? [] : [login]));
   }
 
   start(): void {

@@ -4,7 +4,7 @@ import { listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
 import type { Host, Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
-import { type LinkLogins, linkLogins, withOwnUsers } from '../sasl/link-login';
+import { type LinkLogins, linkLogins, loginSources, withOwnUsers } from '../sasl/link-login';
 import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/mechanisms';
 import { ScramDecoys, type ScramUsers } from '../sasl/scram-decoys';
 import { hasTls, TlsListeners } from '../tls/tls-listeners';
@@ -44,6 +44,7 @@ export class ListenerSecurity {
       this.close();
       throw error;
     }
+    for (const source of loginSources(this.logins)) source.start?.();
   }
 
   sessionsOf(listener: ListenerConfig): OpenSession {
@@ -71,6 +72,7 @@ export class ListenerSecurity {
   close(): void {
     this.warnings.close();
     this.tls.close();
+    for (const source of loginSources(this.logins)) source.close?.();
     for (const mechanisms of this.#mechanisms.values()) mechanisms.close();
   }
 

@@ -4,10 +4,13 @@ import type { Stream } from '../../host/host';
 import { anonymous, type Principal } from '../principal';
 import type { ListenerSecurity } from './listener-security';
 
-/** The principal under which peers see this broker, assuming that they have the same configuration. */
-export function ownPrincipal(config: BrokerConfig, security: ListenerSecurity): Principal {
-  const login = security.logins.links;
-  if (login !== null) return { type: 'User', name: login.user };
+/**
+ * The principal under which peers see this broker, assuming that they have the same configuration. It is null
+ * while the broker has no token.
+ */
+export function ownPrincipal(config: BrokerConfig, security: ListenerSecurity): Principal | null {
+  const login = security.logins.links?.current();
+  if (login !== undefined) return login instanceof Error ? null : { type: 'User', name: login.user };
   const listener =
     config.cluster!.peerListener ??
     config.listeners.find(({ name }) => name === config.interBrokerListenerName);

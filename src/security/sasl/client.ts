@@ -16,7 +16,7 @@ import {
 export interface SaslLogin {
   /** PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER. */
   readonly mechanism: string;
-  /** Unused by OAUTHBEARER. */
+  /** OAUTHBEARER does not send it. */
   readonly user: string;
   /** For OAUTHBEARER the token. */
   readonly password: string;
@@ -24,6 +24,14 @@ export interface SaslLogin {
   readonly isToken?: boolean;
   /** For SCRAM: the highest iteration count that the server may request. The computation blocks the event loop. */
   readonly iterationsMax?: number;
+}
+
+/** Credentials that may change, as tokens do. */
+export interface LoginSource {
+  /** Returns the credentials for a new connection, or the reason why there are none now. */
+  current(): SaslLogin | Error;
+  start?(): void;
+  close?(): void;
 }
 
 export interface ClientExchange {

@@ -25,7 +25,10 @@ const TIME_MS_MAX = 8.64e15;
 
 export const MALFORMED = 'the token is not a well-formed JWT';
 
-const jose = (): typeof import('jose') => require('jose');
+/** The build bundles only these exports. */
+type Bundled = 'decodeJwt' | 'decodeProtectedHeader' | 'errors' | 'jwtVerify' | 'UnsecuredJWT';
+
+export const jose = (): Pick<typeof import('jose'), Bundled> => require('jose');
 
 /**
  * Calls `done` once, later. An unexpected error rejects the token.

@@ -22,6 +22,10 @@ const TIMEOUT_MS = 10_000;
 const EARLY_REFRESH_MS = 10_000;
 const SKIPPED_SHOWN_MAX = 5;
 
+/** On Windows the path of a `file:` URL has a slash before its drive. */
+export const pathOf = (url: URL): string =>
+  decodeURIComponent(url.pathname).replace(/^\/(?=[A-Za-z]:\/)/, '');
+
 export class KeySource {
   keys: readonly SigningKey[] = [];
   readonly #options: KeySourceOptions;
@@ -43,8 +47,7 @@ export class KeySource {
   start(): void {
     const { host, url } = this.#options;
     if (url.protocol !== 'file:') return this.#fetch();
-    // On Windows the path of a URL has a slash before its drive.
-    const path = decodeURIComponent(url.pathname).replace(/^\/(?=[A-Za-z]:\/)/, '');
+    const path = pathOf(url);
     this.#use(decodeText(host.files.read(path), 'replace'));
     this.#unwatch = host.files.watch(path, () => {
       try {

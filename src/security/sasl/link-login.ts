@@ -5,9 +5,16 @@ import { listenerKey, listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
 import { type ClusterConfig, isAlone } from '../../config/quorum';
 import { RefusedSettingError } from '../refused-setting';
-import type { SaslLogin } from './client';
+import type { LoginSource } from './client';
 import { optionsOf, PLAIN_MODULE } from './jaas';
-import { loginModules, type MechanismOptions } from './mechanisms';
+import {
+  loginModules,
+  type MechanismOptions,
+  OAUTHBEARER,
+  oauthOptionsOf,
+  servedMechanisms,
+} from './mechanisms';
+import { oauthLogin } from './oauth-login';
 import {
   credentialOf,
   ITERATIONS_MAX,
@@ -20,29 +27,32 @@ import {
 const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule';
 const SALT_BYTES = 24;
 
-type Options = Pick<MechanismOptions, 'config' | 'host'>;
+type Options = Pick<MechanismOptions, 'config' | 'host' | 'logger'>;
 type Listener = ClusterConfig['links'];
 
 /** `login` is null for a listener without SASL, or if there is a problem. */
 interface Attempt {
-  readonly login: SaslLogin | null;
+  readonly login: LoginSource | null;
   readonly problem: RefusedSettingError | null;
 }
 
 export interface LinkLogins {
   /** For the listener of `ClusterConfig.links`. */
-  readonly links: SaslLogin | null;
+  readonly links: LoginSource | null;
   /** null: links do not move to the inter-broker listener. With a problem they cannot, and carry no records. */
   readonly interBroker: Attempt | null;
 }
 
 /** @throws RefusedSettingError */
-export function linkLogins(options: Options & Pick<MechanismOptions, 'logger'>): LinkLogins {
+export function linkLogins(options: Options): LinkLogins {
   return { links: linkLogin(options), interBroker: interBrokerLogin(options) };
 }
 
+export const loginSources = ({ interBroker, links }: LinkLogins): readonly LoginSource[] =>
+  [links, interBroker?.login].flatMap((source) => source ?? []);
+
 /** null: the other brokers require no authentication, or there are none. @throws RefusedSettingError */
-export function linkLogin(options: Options): SaslLogin | null {
+export function linkLogin(options: Options): LoginSource | null {
   const { config } = options;
   if (config.cluster === null) return null;
   const { login, problem } = attempt(config.cluster.links, options);
@@ -54,7 +64,7 @@ export function linkLogin(options: Options): SaslLogin | null {
 const expectsPeers = ({ cluster, listeners }: BrokerConfig): boolean =>
   !isAlone(cluster) || listeners.length === 0;
 
-function interBrokerLogin(options: Options & Pick<MechanismOptions, 'logger'>): Attempt | null {
+function interBrokerLogin(options: Options): Attempt | null {
   const { config, logger } = options;
   const { cluster } = config;
   if (cluster?.interBroker?.isStronger !== true) return null;
@@ -84,20 +94,21 @@ function attempt(listener: Listener, options: Options): Attempt {
   }
 }
 
-function loginAt({ name, securityProtocol }: Listener, options: Options): SaslLogin | null {
+function loginAt({ name, securityProtocol }: Listener, options: Options): LoginSource | null {
   if (!securityProtocol.startsWith('SASL_')) return null;
   const { config } = options;
   const key = mechanismKey(config, name);
   const mechanism = config.value(key)?.trim() ?? '';
-  if (mechanism !== 'PLAIN' && !isScram(mechanism)) {
+  if (!servedMechanisms.includes(mechanism)) {
     throw new RefusedSettingError(
-      `${key}=${mechanism}: brokers log in to each other with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512`,
+      `${key}=${mechanism}: brokers log in to each other with PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER`,
     );
   }
   if (!listElements(listenerValue(config, name, 'sasl.enabled.mechanisms') ?? '').includes(mechanism))
     throw new RefusedSettingError(
       `Listener ${name}: sasl.enabled.mechanisms lacks ${mechanism}, which ${key} names`,
     );
+  if (mechanism === OAUTHBEARER) return oauthLogin(oauthOptionsOf(name, options));
   const settingKey = listenerKey(name, `${mechanism.toLowerCase()}.sasl.jaas.config`);
   const hasJaas =
     config.value(settingKey) !== null || Boolean(config.value('java.security.auth.login.config')?.trim());
@@ -109,7 +120,8 @@ function loginAt({ name, securityProtocol }: Listener, options: Options): SaslLo
       `${settingKey} needs username and password: this broker logs in to the others with them`,
     );
   }
-  return { mechanism, user, password, iterationsMax: ITERATIONS_MAX };
+  const login = { mechanism, user, password, iterationsMax: ITERATIONS_MAX };
+  return { current: () => login };
 }
 
 function mechanismKey(config: BrokerConfig, name: string): string {
@@ -136,8 +148,8 @@ export function withOwnUsers<T extends MechanismOptions>(
       : name === peerListener.name && port === peerListener.port;
   const logins = [isForLinks ? links : null, isInterBroker ? (interBroker?.login ?? null) : null];
   const own = new Map<string, ScramCredential>();
-  for (const login of logins) {
-    if (login === null || !isScram(login.mechanism)) continue;
+  for (const login of logins.flatMap((source) => source?.current() ?? [])) {
+    if (login instanceof Error || !isScram(login.mechanism)) continue;
     const salt = options.host.random.bytes(SALT_BYTES);
     const salted = saltedPassword(login.mechanism, login.password, salt, ITERATIONS_MIN);
     own.set(`${login.mechanism} ${login.user}`, credentialOf(login.mechanism, salted, salt, ITERATIONS_MIN));

@@ -16,7 +16,7 @@ import {
   parseJaasLine,
 } from './jaas';
 import { OAuthBearerExchange } from './oauth-bearer';
-import { type OAuthValidator, oauthValidator } from './oauth-settings';
+import { type OAuthOptions, type OAuthValidator, oauthValidator } from './oauth-settings';
 import { plainExchange } from './plain';
 import { isScram, type ScramCredential, type ScramMechanism, scramMechanisms } from './scram';
 import { ScramDecoys, type ScramUsers } from './scram-decoys';
@@ -107,8 +107,7 @@ interface MechanismContext {
 function beginnerOf(context: MechanismContext, options: MechanismOptions): () => Exchange {
   const { listenerName, name, value } = context;
   if (name === OAUTHBEARER) {
-    const jaasOptions = oauthJaasOptions(context, options);
-    const validator = oauthValidator({ ...options, listenerName, value, jaasOptions });
+    const validator = oauthValidator(oauthOptionsOf(listenerName, options));
     context.validators.push(validator);
     return () => new OAuthBearerExchange(validator.validate);
   }
@@ -171,8 +170,21 @@ function sectionOfFile(
   return sections.get(`${listenerName.toLowerCase()}.KafkaServer`) ?? sections.get('KafkaServer');
 }
 
+/** @throws RefusedSettingError */
+export function oauthOptionsOf(
+  listenerName: string,
+  options: Pick<MechanismOptions, 'config' | 'host' | 'logger'>,
+): OAuthOptions {
+  const value = settingOf(options.config, listenerName, OAUTHBEARER);
+  const jaasOptions = oauthJaasOptions({ listenerName, name: OAUTHBEARER }, options);
+  return { ...options, listenerName, value, jaasOptions };
+}
+
 /** OAUTHBEARER needs no login module. If the listener has one, its options configure the validator. */
-function oauthJaasOptions(context: MechanismContext, options: MechanismOptions): ReadonlyMap<string, string> {
+function oauthJaasOptions(
+  context: Pick<MechanismContext, 'listenerName' | 'name'>,
+  options: Pick<MechanismOptions, 'config' | 'host'>,
+): ReadonlyMap<string, string> {
   const { config } = options;
   const isSet = (key: string): boolean => (config.value(key)?.trim() ?? '') !== '';
   if (isSet(listenerKey(context.listenerName, 'oauthbearer.sasl.jaas.config')))

@@ -7,7 +7,7 @@ import { withoutUserInfo } from '../../text/url';
 import { RefusedSettingError } from '../refused-setting';
 import { readClientTls } from '../tls/client-settings';
 import { checkUnsecuredToken, type TokenRules, type UnsecuredRules, verifyToken } from './jwt';
-import { KeySource } from './key-source';
+import { KeySource, type KeySourceOptions } from './key-source';
 import type { TokenValidator } from './oauth-bearer';
 
 export interface OAuthOptions {
@@ -25,7 +25,7 @@ export interface OAuthValidator {
   close(): void;
 }
 
-const PACKAGE = 'org.apache.kafka.common.security.oauthbearer';
+export const PACKAGE = 'org.apache.kafka.common.security.oauthbearer';
 const HANDLER_KEY = 'sasl.server.callback.handler.class';
 const UNSECURED_HANDLER = `${PACKAGE}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`;
 const SECURED_HANDLERS: readonly string[] = [
@@ -37,11 +37,14 @@ const VALIDATORS: readonly string[] = [`${PACKAGE}.DefaultJwtValidator`, `${PACK
 const URL_KEY = 'sasl.oauthbearer.jwks.endpoint.url';
 const LOOPBACK_HOST = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 
+export const acceptsUnsecured = (value: OAuthOptions['value']): boolean =>
+  value(HANDLER_KEY)?.trim() === UNSECURED_HANDLER;
+
 /** @throws RefusedSettingError */
 export function oauthValidator(options: OAuthOptions): OAuthValidator {
   const { host, listenerName, logger, value } = options;
   requireBuiltIn(value, VALIDATOR_KEY, VALIDATORS);
-  if (value(HANDLER_KEY)?.trim() === UNSECURED_HANDLER) {
+  if (acceptsUnsecured(value)) {
     const rules = unsecuredRules(options.jaasOptions);
     logger.warn(
       `Listener ${listenerName}: OAUTHBEARER accepts unsecured tokens, with which a client can claim any identity`,
@@ -62,22 +65,19 @@ export function oauthValidator(options: OAuthOptions): OAuthValidator {
   };
 }
 
-function requireBuiltIn(value: OAuthOptions['value'], key: string, classes: readonly string[]): void {
+export function requireBuiltIn(value: OAuthOptions['value'], key: string, classes: readonly string[]): void {
   const name = value(key)?.trim() ?? '';
   if (name !== '' && !classes.includes(name))
     throw new RefusedSettingError(`${key}=${name}: Java classes cannot be loaded`);
 }
 
 function startKeySource(options: OAuthOptions): KeySource {
-  const { host, jaasOptions, logger, value } = options;
+  const { host, logger, value } = options;
   const text = value(URL_KEY)?.trim() ?? '';
   const integer = (key: string): number => integerValue(value(key)!);
   try {
-    const hasTlsOptions = [...jaasOptions.keys()].some((name) => name.startsWith('ssl.'));
-    const url = allowedUrl(text, options);
     const source = new KeySource({
-      url,
-      tls: hasTlsOptions && url.protocol !== 'file:' ? readClientTls(jaasOptions, host.files) : null,
+      ...locate(KEY_SET, options),
       host,
       logger,
       refreshMs: integer('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
@@ -91,19 +91,45 @@ function startKeySource(options: OAuthOptions): KeySource {
   }
 }
 
+/** A URL of the identity provider. */
+export interface Endpoint {
+  readonly key: string;
+  readonly purpose: string;
+  /** What an attacker can do if the URL has no TLS. */
+  readonly attack: string;
+}
+
+const KEY_SET: Endpoint = {
+  key: URL_KEY,
+  purpose: 'the keys that sign its tokens',
+  attack: 'replace the keys and log in as any user',
+};
+
+/** @throws Error  if the URL is not allowed, or its TLS settings are invalid. */
+export function locate(endpoint: Endpoint, options: OAuthOptions): Pick<KeySourceOptions, 'tls' | 'url'> {
+  const { host, jaasOptions } = options;
+  const url = allowedUrl(endpoint, options);
+  const hasTlsOptions = [...jaasOptions.keys()].some((name) => name.startsWith('ssl.'));
+  return {
+    url,
+    tls: hasTlsOptions && url.protocol !== 'file:' ? readClientTls(jaasOptions, host.files) : null,
+  };
+}
+
 /** Kafka requires every URL to be on its allow list. Here an empty list allows those that cannot be intercepted. */
-function allowedUrl(text: string, { listenerName, logger, value }: OAuthOptions): URL {
+function allowedUrl({ attack, key, purpose }: Endpoint, { listenerName, logger, value }: OAuthOptions): URL {
+  const text = value(key)?.trim() ?? '';
   if (!/^(https?|file):/i.test(text) || !URL.canParse(text))
-    throw new Error('OAUTHBEARER needs the https: or file: URL of the keys that sign its tokens');
+    throw new Error(`OAUTHBEARER needs the https: or file: URL of ${purpose}`);
   const url = new URL(text);
   const allowed = listElements(value(ALLOWED_URLS) ?? '');
   const isListed = allowed.includes(text);
   if (allowed.length > 0 && !isListed) throw new Error(`it is not listed in ${ALLOWED_URLS}`);
   if (url.protocol !== 'http:') return url;
-  const risk = 'an attacker on the network path can replace the keys and log in as any user';
+  const risk = `an attacker on the network path can ${attack}`;
   if (!isListed && !LOOPBACK_HOST.test(url.hostname))
     throw new Error(`without TLS, ${risk}. Use https:, or list the URL in ${ALLOWED_URLS}`);
-  logger.warn(`Listener ${listenerName}: ${URL_KEY}=${withoutUserInfo(text)} has no TLS, so ${risk}`);
+  logger.warn(`Listener ${listenerName}: ${key}=${withoutUserInfo(text)} has no TLS, so ${risk}`);
   return url;
 }
 
@@ -143,7 +169,7 @@ function unsecuredRules(options: ReadonlyMap<string, string>): UnsecuredRules {
   };
 }
 
-function wholeNumber(name: string, text: string): number {
+export function wholeNumber(name: string, text: string): number {
   if (/^\+?\d{1,15}$/.test(text.trim())) return Number(text);
   throw new RefusedSettingError(`${name}=${text}: expected a non-negative integer`);
 }

@@ -64,3 +64,9 @@ test('bounds the size and duration of a response, and requires status 200', asyn
   expect(await get(http('/stalled'), null, 50)).toBe('no complete response within 50 ms');
   expect(await get(http('/missing'))).toBe('the response has status 404');
 });
+
+test('a form with credentials is not sent on to another location', async () => {
+  const options = { timeoutMs: 60_000, tls: null, form: { body: 'a=b', authorization: 'Basic YTpi' } };
+  const error = await new Promise<Error | null>((resolve) => web.get(http(to('/keys')), options, resolve));
+  expect(error?.message).toBe('the response has status 302');
+});

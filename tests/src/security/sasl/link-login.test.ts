@@ -1,10 +1,13 @@
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
+import type { LoginSource, SaslLogin } from '../../../../src/security/sasl/client';
 import { linkLogin, linkLogins } from '../../../../src/security/sasl/link-login';
 import { createWorld, SimulatedMachine } from '../../../sim/host';
 import { lineLogger } from '../../../support/fixtures';
 import { PLAIN } from '../../../support/secured-listener';
 
 const { host } = new SimulatedMachine(createWorld(1));
+
+const nameOf = (source?: LoginSource | null) => (source?.current() as SaslLogin | undefined)?.user;
 
 /** The user with whom a broker logs in to the others, or why it does not start. */
 function userOf(settings: Record<string, string>): string | null {
@@ -18,7 +21,7 @@ function userOf(settings: Record<string, string>): string | null {
     ...settings,
   });
   try {
-    return linkLogin({ config, host })?.user ?? null;
+    return nameOf(linkLogin({ config, host, logger: lineLogger([]) })) ?? null;
   } catch (error) {
     return (error as Error).message;
   }
@@ -51,7 +54,7 @@ test('a broker logs in with the user that the listener of the others names', () 
 test.each([
   [
     { 'sasl.mechanism.inter.broker.protocol': 'GSSAPI' },
-    'sasl.mechanism.inter.broker.protocol=GSSAPI: brokers log in to each other with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512',
+    'sasl.mechanism.inter.broker.protocol=GSSAPI: brokers log in to each other with PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER',
   ],
   [
     { 'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512', 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' },

@@ -1,0 +1,106 @@
+import { defaultBrokerConfig } from '../../../../src/config/broker-config';
+import type { Web, WebOptions } from '../../../../src/host/host';
+import { oauthOptionsOf } from '../../../../src/security/sasl/mechanisms';
+import { oauthLogin } from '../../../../src/security/sasl/oauth-login';
+import { PACKAGE } from '../../../../src/security/sasl/oauth-settings';
+import { lineLogger } from '../../../support/fixtures';
+import { MovingCluster } from '../../../support/moving-cluster';
+
+const JAAS = 'listener.name.plaintext.oauthbearer.sasl.jaas.config';
+const HANDLER = 'sasl.login.callback.handler.class';
+const URL_KEY = 'sasl.oauthbearer.token.endpoint.url';
+
+const jaas = (options: string): string => `${PACKAGE}.OAuthBearerLoginModule required ${options};`;
+const tokenOf = (sub: string): string =>
+  `e30.${Buffer.from(JSON.stringify({ sub, iat: 100, exp: 160 })).toString('base64url')}.c2ln`;
+
+function setUp(settings: Record<string, string> = {}, text = '') {
+  const world = new MovingCluster();
+  const { host } = world.node(1).machine;
+  const provider = { text, forms: [] as WebOptions['form'][] };
+  const web: Web = {
+    get(_url, { form }, done) {
+      provider.forms.push(form);
+      host.monotonic.after(1, () => done(null, provider.text));
+    },
+  };
+  const files = { ...host.files, read: () => Buffer.from(provider.text) };
+  const config = defaultBrokerConfig({
+    [JAAS]: jaas('clientId="a" clientSecret="b" scope="x y"'),
+    [HANDLER]: `${PACKAGE}.OAuthBearerLoginCallbackHandler`,
+    [URL_KEY]: 'https://idp.test/token',
+    ...settings,
+  });
+  const lines: string[] = [];
+  const options = { config, host: { ...host, web, files }, logger: lineLogger(lines) };
+  return { world, provider, lines, source: oauthLogin(oauthOptionsOf('PLAINTEXT', options)) };
+}
+
+test('a token is requested until it arrives, renewed in time, and kept while the provider fails', async () => {
+  const { lines, provider, source, world } = setUp({}, 'secret');
+  const after = async (text: string, durationMs: number) => {
+    provider.text = text;
+    await world.pass(durationMs);
+    return source.current();
+  };
+  const response = (sub: string): string => JSON.stringify({ access_token: tokenOf(sub) });
+  source.start!();
+  expect(String(await after('secret', 1_000))).toMatch(/idp.test.token: the response is not JSON$/);
+  expect(provider.forms[0]).toEqual({
+    body: 'grant_type=client_credentials&scope=x%20y',
+    authorization: 'Basic YTpi',
+  });
+  expect(await after(response('one'), 1_000)).toMatchObject({ user: 'one', password: tokenOf('one') });
+  expect(await after(response('two'), 25_000)).toMatchObject({ user: 'one' });
+  expect(await after('{}', 10_000)).toMatchObject({ user: 'one' });
+  expect(await after(response('two'), 10_000)).toMatchObject({ user: 'two' });
+  expect(lines).toHaveLength(2);
+  source.close!();
+  expect(await after(response('three'), 60_000)).toMatchObject({ user: 'two' });
+});
+
+test('a file is read for each login', () => {
+  const { provider, source } = setUp({ [URL_KEY]: 'file:/token' }, tokenOf('one'));
+  provider.text = `${tokenOf('two')}\n`;
+  expect(source.current()).toMatchObject({ user: 'two', password: tokenOf('two') });
+  provider.text = '';
+  expect(source.current()).toBeInstanceOf(Error);
+});
+
+test.each<[Record<string, string>, string]>([
+  [{ [URL_KEY]: 'http://idp.test/token' }, 'read the client secret'],
+  [{ [URL_KEY]: 'file:/empty' }, 'Invalid JWT'],
+  [{ 'org.apache.kafka.sasl.oauthbearer.allowed.urls': 'https://idp.test/keys' }, 'not listed'],
+  [{ [JAAS]: jaas('clientId="a"') }, 'needs clientId and clientSecret'],
+  [{ [HANDLER]: 'com.example.Handler' }, 'Java classes'],
+  [
+    { [HANDLER]: '', [JAAS]: jaas('unsecuredLoginStringClaim_sub="unused"') },
+    'no token that the others accept',
+  ],
+])('%j is rejected', (settings, message) => {
+  expect(() => setUp(settings)).toThrow(message);
+});
+
+test('brokers link with tokens, and again after the first ones have expired', async () => {
+  const prefix = 'listener.name.controller.';
+  const cluster = await MovingCluster.with([[1, 2, 3]], {
+    nodeIds: [1, 2, 3],
+    config: {
+      listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+      'controller.listener.names': 'CONTROLLER',
+      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+      'sasl.mechanism.controller.protocol': 'OAUTHBEARER',
+      [`${prefix}sasl.enabled.mechanisms`]: 'OAUTHBEARER',
+      [`${prefix}oauthbearer.sasl.server.callback.handler.class`]: `${PACKAGE}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`,
+      [`${prefix}oauthbearer.sasl.jaas.config`]: jaas(
+        'unsecuredLoginStringClaim_sub="broker" unsecuredLoginLifetimeSeconds="2" unsecuredLoginListClaim_scope="|a|b" unsecuredValidatorRequiredScope="b"',
+      ),
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:broker;User:ANONYMOUS',
+    },
+  });
+  await cluster.pass(4_000);
+  cluster.crash(3);
+  await cluster.until(cluster.launch(3));
+  await cluster.eventually(() => cluster.holders.length === 3);
+});
