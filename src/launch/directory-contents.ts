@@ -25,6 +25,17 @@ export function namesIn(directory: string): readonly string[] {
 export const hasIdentity = (directory: string): boolean =>
   namesIn(storeDirectory(directory)).includes('identity');
 
+/** Whether the directory has its cluster id. A node that waits for the other voters has none yet. */
+export function hasClusterId(directory: string): boolean {
+  const store = storeDirectory(directory);
+  try {
+    if (namesIn(store).includes('cluster')) return true;
+    return decodeIdentity(readFileSync(join(store, 'identity'))).clusterId !== '';
+  } catch {
+    return hasIdentity(directory);
+  }
+}
+
 /** null unless the directory has a valid identity file. Opening the store reports a damaged one. */
 export async function storedNode(directory: string): Promise<StoredNode | null> {
   try {

@@ -16,7 +16,7 @@ import { clientListener, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
 import { isForeignKey } from '../../config/served-keys';
 import { nodeMemoryPlan } from '../../host/node/heap';
-import { hasIdentity, hasKafkaData } from '../../launch/directory-contents';
+import { hasClusterId, hasIdentity, hasKafkaData } from '../../launch/directory-contents';
 import { forLocalNodes, LOCAL_NODES_MAX, localNodeOverrides, ONE_COPY } from '../../launch/local-nodes';
 import { IN_MEMORY_DEFAULTS } from '../../launch/node-storage';
 import type { Logger } from '../../telemetry/logger';
@@ -293,10 +293,11 @@ function readConfig(
 function formatted(directories = ''): readonly (readonly [key: string, value: string])[] {
   const directory = directories.split(',')[0]!.trim();
   if (directory === '') return [];
-  const isUsed = existsSync(join(directory, 'identity'));
   try {
     const values = parseProperties(decodeText(readFileSync(join(directory, 'meta.properties')), 'latin1'));
-    return [...values].filter(([key]) => key.startsWith('initial.') || (key === 'cluster.id' && !isUsed));
+    return [...values].filter(
+      ([key]) => key.startsWith('initial.') || (key === 'cluster.id' && !hasClusterId(directory)),
+    );
   } catch {
     // The file is missing, or the directory is unusable, which startup reports.
     return [];

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { runPart } from '../../../../src/cli/kafka-tools/shell/subcommands';
 import { storageTool } from '../../../../src/cli/kafka-tools/storage';
 import { readPlainStart } from '../../../../src/cli/start/arguments';
 import { readConfigs } from '../../../../src/cli/start/configs';
+import { encodeIdentity } from '../../../../storage/format/identity';
 
 const ID = 'MkU3OEVBNTcwNTJENDM2Qk';
 
@@ -49,7 +51,16 @@ test.each([
 
 test('the settings outlast a start that has not founded the cluster', async () => {
   const { setting } = await format('-N -S SCRAM-SHA-256=[name=alice,password=secret]');
-  writeFileSync(join(folder, 'identity'), '');
+  const idWith = (clusterId: string): string | null => {
+    writeFileSync(
+      join(folder, 'identity'),
+      encodeIdentity({ clusterId, nodeId: 1, incarnation: randomUUID() }),
+    );
+    return setting('cluster.id');
+  };
+  expect([idWith('other'), idWith('')]).toEqual([null, ID]);
+  writeFileSync(join(folder, 'cluster'), '');
+  expect(setting('cluster.id')).toBeNull();
   expect(setting('initial.controllers')).toBe('none');
   expect(setting('initial.scram.users')).toContain('alice');
 });
