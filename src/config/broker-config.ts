@@ -7,7 +7,7 @@ import { addressCounts, checkBrokerTogether } from './broker-checks';
 import { brokerKeyRows } from './broker-keys';
 import { ignoredClasses } from './built-in-classes';
 import { javaProperty } from './java-options';
-import { defaultInRelease, keyInRelease, removedBrokerRows } from './kafka-3-keys';
+import { defaultInRelease, keyInRelease, removedBrokerRows, renamedBrokerKeys } from './kafka-3-keys';
 import {
   booleanValue,
   type ConfigKey,
@@ -180,6 +180,10 @@ export function loadBrokerConfig(input: BrokerConfigInput): LoadedBrokerConfig {
   const layersGiven = [file ?? shipped, overrides];
   const layers = layersGiven.map((layer) => withNodeId(layer, errors));
   const merged = new Map(layers.flatMap((layer) => [...layer]));
+  for (const [old, current] of renamedBrokerKeys) {
+    if (merged.has(old) && !merged.has(current)) merged.set(current, merged.get(old)!);
+    merged.delete(old);
+  }
   const allowedUrls = javaProperty(sources?.variable('KAFKA_OPTS'), ALLOWED_URLS);
   if (allowedUrls !== '' && !merged.has(ALLOWED_URLS)) merged.set(ALLOWED_URLS, allowedUrls);
   const { settings: filled, problems } =

@@ -80,7 +80,7 @@ default.replication.factor Replication factor of a topic that is created without
 delegation.token.expiry.check.interval.ms Interval between checks for expired delegation tokens.
 delegation.token.expiry.time.ms Validity of a delegation token that is not renewed.
 delegation.token.max.lifetime.ms Age beyond which a delegation token cannot be renewed.
-delegation.token.secret.key Secret for creating and verifying delegation tokens.
+delegation.token.secret.key Secret for creating and verifying delegation tokens. Its earlier name, delegation.token.master.key, also works.
 delete.records.purgatory.purge.interval.requests Requests after which waiting record deletions are swept.
 delete.topic.enable Whether topics may be deleted.
 disk.blocking.ms Mean duration up to which small journal writes and reads from the page cache block the event loop instead of using a thread; 0: never. Brokers of a cluster never block.

@@ -45,6 +45,35 @@ export const removedKeys: ReadonlySet<string> = new Set(
   [...removedTopicRows, ...removedBrokerRows].map(([name]) => name),
 );
 
+/** The other removed broker keys, except those of ZooKeeper's client. They have no effect. */
+export const obsoleteBrokerKeys: readonly string[] = [
+  'auto.include.jmx.reporter',
+  'broker.id.generation.enable',
+  'control.plane.listener.name',
+  'controlled.shutdown.max.retries',
+  'controlled.shutdown.retry.backoff.ms',
+  'eligible.leader.replicas.enable',
+  'group.coordinator.new.enable',
+  'group.share.enable',
+  'group.share.max.groups',
+  'inter.broker.protocol.version',
+  'leader.imbalance.per.broker.percentage',
+  'metadata.log.segment.min.bytes',
+  'offsets.commit.required.acks',
+  'password.encoder.cipher.algorithm',
+  'password.encoder.iterations',
+  'password.encoder.key.length',
+  'password.encoder.keyfactory.algorithm',
+  'password.encoder.old.secret',
+  'password.encoder.secret',
+  'reserved.broker.max.id',
+];
+
+/** The current name of each renamed broker key. It takes precedence if both are set. */
+export const renamedBrokerKeys: ReadonlyMap<string, string> = new Map([
+  ['delegation.token.master.key', 'delegation.token.secret.key'],
+]);
+
 const widerRanges: ReadonlyMap<string, string> = new Map([
   ['segment.bytes', '[14,...]'],
   ['log.segment.bytes', '[14,...]'],

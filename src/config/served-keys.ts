@@ -1,5 +1,6 @@
 /** The Kafka keys that this broker implements. All others are accepted, stored and reported. */
 import { brokerKeyRows } from './broker-keys';
+import { obsoleteBrokerKeys, renamedBrokerKeys } from './kafka-3-keys';
 import { baseKeyOfListenerKey } from './listener-keys';
 
 export const servedKeys: ReadonlySet<string> = new Set([
@@ -219,9 +220,11 @@ const known: ReadonlySet<string> = new Set(brokerKeyRows.map(([name]) => name));
 /** Keys of single listeners, plug-ins, ZooKeeper and other distributions of Kafka. */
 const foreignKey = /^(listener\.name|metric\.reporters|confluent|zookeeper)\./;
 
+const isIgnored = (name: string): boolean => foreignKey.test(name) || obsoleteBrokerKeys.includes(name);
+
 /** True for a key that belongs to Kafka or its ecosystem but is not in the table of Kafka's keys. */
 export function isForeignKey(name: string): boolean {
-  return foreignKey.test(name) || name.startsWith('config.providers.');
+  return isIgnored(name) || renamedBrokerKeys.has(name) || name.startsWith('config.providers.');
 }
 
 /** The subset of `names` that Kafka recognizes but that have no effect here. */
@@ -231,6 +234,6 @@ export function withoutEffectHere(names: readonly string[]): readonly string[] {
     // Without a listener and a mechanism it has no effect in Kafka either.
     if (base === 'sasl.jaas.config') return false;
     if (base !== null && ofOneListener.test(base)) return !servedKeys.has(base);
-    return known.has(name) ? !servedKeys.has(name) : foreignKey.test(name);
+    return known.has(name) ? !servedKeys.has(name) : isIgnored(name);
   });
 }

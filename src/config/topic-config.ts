@@ -70,23 +70,38 @@ function inheritedValue(key: TopicKey, broker: BrokerConfig): string {
   return key.defaultValue!;
 }
 
+/** Whether the topic or the broker sets the key, and the release knows it. */
+function isKeySet(name: string, overrides: ReadonlyMap<string, string>, broker: BrokerConfig): boolean {
+  const key = topicKeyOf(name, broker);
+  if (key === undefined) return false;
+  return (
+    overrides.has(name) ||
+    (key.synonym !== null && brokerSynonyms(key.synonym, broker)[0]?.source !== ConfigSource.default)
+  );
+}
+
+const DIFFERENCE = 'message.timestamp.difference.max.ms';
+const TIMESTAMP_LIMITS: readonly string[] = [
+  'message.timestamp.before.max.ms',
+  'message.timestamp.after.max.ms',
+];
+
+/** The key whose value applies in place of `name`. */
+const decidingKey = (name: string, overrides: ReadonlyMap<string, string>, broker: BrokerConfig): string =>
+  TIMESTAMP_LIMITS.includes(name) &&
+  isKeySet(DIFFERENCE, overrides, broker) &&
+  !isKeySet(name, overrides, broker)
+    ? DIFFERENCE
+    : name;
+
 export function resolveTopicConfig(
   overrides: ReadonlyMap<string, string>,
   broker: BrokerConfig,
 ): TopicConfig {
   const text = (name: string): string => effectiveValue(topicKeyByName.get(name)!, overrides, broker);
   const integer = (name: string): number => integerValue(text(name));
-  const isSet = (name: string): boolean => {
-    const key = topicKeyOf(name, broker);
-    if (key === undefined) return false;
-    return (
-      overrides.has(name) ||
-      (key.synonym !== null && brokerSynonyms(key.synonym, broker)[0]?.source !== ConfigSource.default)
-    );
-  };
-  const difference = 'message.timestamp.difference.max.ms';
-  const timestampLimit = (name: string): number =>
-    integer(isSet(difference) && !isSet(name) ? difference : name);
+  const isSet = (name: string): boolean => isKeySet(name, overrides, broker);
+  const timestampLimit = (name: string): number => integer(decidingKey(name, overrides, broker));
   const conversion = 'message.downconversion.enable';
   const policies = listElements(text('cleanup.policy'));
   return {
@@ -161,6 +176,9 @@ function checkTogether(values: ReadonlyMap<string, string>, broker: BrokerConfig
       return `Invalid value ${value} for configuration ${name}: expected * or partition:broker pairs`;
     }
   }
+  const format = values.get('message.format.version');
+  if (format !== undefined && !/^[0-4]\.\d+(?:$|\.|-IV\d$)/.test(format.trim()))
+    return `Invalid value ${format} for configuration message.format.version: expected a Kafka version, such as 2.8`;
   if (booleanValue(values.get('remote.storage.enable') ?? 'false')) {
     return 'Invalid value true for configuration remote.storage.enable: tiered storage is not supported';
   }
@@ -194,14 +212,20 @@ export function topicDescriber(
   broker: BrokerConfig,
   form: 'written' | 'understood',
 ): (overrides: ReadonlyMap<string, string>) => readonly ConfigEntry[] {
-  const always = isBeforeKafka4(broker.value('as.version')) ? [...topicKeys, ...removedTopicKeys] : topicKeys;
+  const isKafka3 = isBeforeKafka4(broker.value('as.version'));
+  const always = [
+    ...topicKeys,
+    ...removedTopicKeys.filter(({ name }) => isKafka3 || isKeySet(name, NOTHING_SET, broker)),
+  ];
   const others = [...topicKeyByName.values()].filter((key) => !always.includes(key));
   const inherited = always.map((key) => entryOf(key, NOTHING_SET, broker, form));
   return (overrides) =>
     overrides.size === 0
       ? inherited
       : [...always, ...others.filter(({ name }) => overrides.has(name))].map((key, at) =>
-          overrides.has(key.name) ? entryOf(key, overrides, broker, form) : inherited[at]!,
+          overrides.has(key.name) || overrides.has(DIFFERENCE)
+            ? entryOf(key, overrides, broker, form)
+            : inherited[at]!,
         );
 }
 
@@ -215,9 +239,13 @@ function entryOf(
 ): ConfigEntry {
   const show = (value: string): string => (form === 'written' ? value : shownValue(key, value));
   const synonyms = synonymsOf(key, overrides, broker, show);
+  // Kafka 3 shows its defaults, which set no limit. The default of Kafka 4 would look like a limit that applies.
+  const shown = isBeforeKafka4(broker.value('as.version'))
+    ? key.name
+    : decidingKey(key.name, overrides, broker);
   return {
     name: key.name,
-    value: show(effectiveValue(key, overrides, broker)),
+    value: show(effectiveValue(topicKeyByName.get(shown)!, overrides, broker)),
     isReadOnly: false,
     source: synonyms[0]?.source ?? inheritedSource(key, broker, form),
     isSensitive: false,

@@ -1,4 +1,4 @@
-import { defaultBrokerConfig } from '../../../src/config/broker-config';
+import { defaultBrokerConfig, loadBrokerConfig } from '../../../src/config/broker-config';
 import { checkDynamicSettings } from '../../../src/config/dynamic-broker-keys';
 import {
   checkTopicConfigs,
@@ -57,4 +57,31 @@ test.each<[Settings, Settings, number[]]>([
 ])('a broker with %j and a topic with %j limit timestamps to %j', (broker, topic, limits) => {
   const config = resolveTopicConfig(new Map(Object.entries(topic)), defaultBrokerConfig(broker));
   expect([config.timestampBeforeMaxMs, config.timestampAfterMaxMs]).toEqual(limits);
+});
+
+test.each<[Settings, Settings]>([
+  [{ 'log.message.timestamp.difference.max.ms': '5' }, {}],
+  [{}, { 'message.timestamp.difference.max.ms': '5' }],
+])('with %j and %j, a topic is described with the limits that apply', (broker, topic) => {
+  const entries = describeTopicConfigs(new Map(Object.entries(topic)), defaultBrokerConfig(broker));
+  const limits = entries.filter(({ name }) => /^message\.timestamp\..*ms$/.test(name));
+  expect(limits.map(({ value }) => value)).toEqual(['5', '5', '5']);
+});
+
+test('message.format.version must be a version', () => {
+  const accepted = ['0.10.2-IV0', '0.9.0', '2.8', 'banana', '2', ''].filter(
+    (value) => checkTopicConfigs([{ name: 'message.format.version', value }], brokers[0]!) === null,
+  );
+  expect(accepted).toEqual(['0.10.2-IV0', '0.9.0', '2.8']);
+});
+
+test('broker keys of Kafka 3 are not unknown, and the old name of the token secret applies', () => {
+  const old = { 'inter.broker.protocol.version': '3.6', 'delegation.token.master.key': 'old' };
+  const loaded = loadBrokerConfig({ file: null, overrides: new Map(Object.entries(old)) });
+  expect(loaded).toMatchObject({ warnings: [], withoutEffect: ['inter.broker.protocol.version'] });
+  const key = 'delegation.token.secret.key';
+  expect([loaded.config!.value(key), defaultBrokerConfig({ ...old, [key]: 'new' }).value(key)]).toEqual([
+    'old',
+    'new',
+  ]);
 });
