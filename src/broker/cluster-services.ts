@@ -116,6 +116,7 @@ export class ClusterServices {
       config,
       peers,
       controllerId: () => metadata().controllerId,
+      logger: options.logger,
       onChanged: options.onControllerSettings,
     });
     this.#transfers = new Transfers(host.monotonic);

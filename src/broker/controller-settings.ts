@@ -5,6 +5,7 @@
 import { json, noBody, peerCall } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
+import type { Logger } from '../telemetry/logger';
 
 const MIN_IN_SYNC = 'min.insync.replicas';
 const KEYS: readonly string[] = [
@@ -15,6 +16,9 @@ const KEYS: readonly string[] = [
   'leader.imbalance.check.interval.seconds',
   MIN_IN_SYNC,
 ];
+
+/** In a broker's file these apply only to auto-created topics, as in Kafka. */
+const TOPIC_COUNTS: readonly string[] = ['num.partitions', 'default.replication.factor'];
 
 /** Returns the settings of the receiver's file that apply to all brokers while it is the controller. */
 const settingsCall = peerCall({
@@ -30,6 +34,7 @@ export interface ControllerSettingsOptions {
   readonly config: BrokerConfig;
   readonly peers: Pick<Peers, 'request' | 'onRequest'>;
   readonly controllerId: () => number;
+  readonly logger: Logger;
   readonly onChanged: () => void;
 }
 
@@ -38,11 +43,14 @@ export class ControllerSettings {
   #values: ReadonlyMap<string, string> = new Map();
   /** The node that has responded, or has yet to. */
   #sourceId = -1;
+  readonly #warnedKeys = new Set<string>();
 
   constructor(options: ControllerSettingsOptions) {
     this.#options = options;
     settingsCall.handle(options.peers, (_request, respond) =>
-      respond(Object.fromEntries(KEYS.map((key) => [key, options.config.settings.get(key)]))),
+      respond(
+        Object.fromEntries([...KEYS, ...TOPIC_COUNTS].map((key) => [key, options.config.settings.get(key)])),
+      ),
     );
   }
 
@@ -70,6 +78,7 @@ export class ControllerSettings {
     settingsCall.send(peers, nodeId, null, REQUEST_TIMEOUT_MS, (error, settings) => {
       if (nodeId !== this.#sourceId) return done();
       if (error === null) {
+        this.#warnOfOtherCounts(settings);
         const before = JSON.stringify([...this.#values]);
         this.#values = new Map(
           KEYS.flatMap((key) => (this.#overrides(key, settings[key]) ? [[key, settings[key]]] : [])),
@@ -78,6 +87,19 @@ export class ControllerSettings {
       } else if (!error.isUnsupported) this.#sourceId = -1;
       done();
     });
+  }
+
+  #warnOfOtherCounts(settings: Readonly<Record<string, string | undefined>>): void {
+    const { config, logger } = this.#options;
+    for (const key of TOPIC_COUNTS) {
+      const own = config.shippedKeys.has(key) ? undefined : config.settings.get(key);
+      const other = Number(settings[key] ?? config.defaultValue(key));
+      if (own === undefined || Number(own) === other || this.#warnedKeys.has(key)) continue;
+      this.#warnedKeys.add(key);
+      logger.warn(
+        `${key}=${own} applies only to auto-created topics. Other topics get the controller's value, ${other}: set it in the controllers' files too.`,
+      );
+    }
   }
 
   /** The controller never makes a broker's records less durable than its own file promises. */

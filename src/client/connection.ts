@@ -19,6 +19,9 @@ import type { MonotonicClock } from '../host/host';
 import { version } from '../version';
 import { AuthenticationError, BrokerConnectionError } from './errors';
 
+/** Every broker serves this API, and no controller does. */
+const METADATA_KEY = 3;
+
 export interface Address {
   readonly host: string;
   readonly port: number;
@@ -153,7 +156,9 @@ export class ClientConnection {
       const api = exchange.request.name.replace(/Request$/, '');
       throw new BrokerConnectionError(
         'UNSUPPORTED',
-        `${this.#at} supports no version of ${api} that this client knows; is it an older Kafka, or started with --as-version?`,
+        this.#versions.has(METADATA_KEY)
+          ? `${this.#at} supports no version of ${api} that this client knows; is it an older Kafka, or started with --as-version?`
+          : `${this.#at} is a controller listener, which does not serve ${api}; use the address of a broker`,
       );
     }
     if (this.#isAccepted) return this.#exchange(exchange, version, body, waitMs);

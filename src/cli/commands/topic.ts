@@ -68,14 +68,14 @@ export function topicCommand(command: Argv): Argv {
             type: 'number',
             default: -1,
             describe: 'Partitions',
-            defaultDescription: "the broker's",
+            defaultDescription: "the controller's",
           })
           .option('replicas', {
             alias: ['r', 'replication-factor'],
             type: 'number',
             default: -1,
             describe: 'Replication factor',
-            defaultDescription: "the broker's",
+            defaultDescription: "the controller's",
           })
           .option('config', {
             alias: 'c',

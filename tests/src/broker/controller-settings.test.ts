@@ -125,3 +125,13 @@ test('a controller listener neither lists nor serves the APIs of brokers', async
   await cluster.eventually(() => client.isClosed);
   expect(client.frames).toHaveLength(1);
 });
+
+test("a broker warns of a default that CreateTopics takes from the controller's file", async () => {
+  const cluster = await start(
+    { 'num.partitions': '2' },
+    { 'num.partitions': '2', 'default.replication.factor': '2' },
+  );
+  expect(cluster.node(2).lines.filter((line) => line.includes('only to auto-created'))).toEqual([
+    expect.stringMatching(/default.replication.factor=2 .* value, 1:/),
+  ]);
+});

@@ -129,6 +129,11 @@ test('timeouts, closed connections and unsupported APIs are errors that name bro
   });
 });
 
+test('the address of a controller gets an error that says so', async () => {
+  const { port } = await broker({});
+  await expect(clusterOf([port]).describe([])).rejects.toThrow('is a controller listener');
+});
+
 test('a broken connection is replaced', async () => {
   let round = 0;
   const started: ScriptedBroker = await broker({

@@ -18,8 +18,8 @@ export const topicsOptions = {
   'topic-id': text('id', 'The id of the topic to describe'),
   config: text('name=value', 'A setting of the new topic; may be repeated'),
   'delete-config': text('name', 'Has no effect: kafka-configs removes settings'),
-  partitions: whole('number', "The number of partitions; default: the broker's setting"),
-  'replication-factor': whole('number', "The number of replicas; default: the broker's setting"),
+  partitions: whole('number', "The number of partitions; default: the controller's setting"),
+  'replication-factor': whole('number', "The number of replicas; default: the controller's setting"),
   'replica-assignment': text(
     '1:2,2:3,...',
     'The brokers of each partition, instead of --partitions and --replication-factor',
