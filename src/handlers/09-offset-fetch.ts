@@ -114,13 +114,12 @@ function nameOf(
 
 const isNamed = (topic: NamedTopic): topic is NamedTopic & { readonly name: string } => topic.name !== null;
 
-/** Keeps the order of the request. */
+/** As in Kafka, topics with an unknown id come last. */
 function merge(topics: readonly NamedTopic[], fetched: FetchedOffsets['topics']): TopicResponse[] {
-  let next = 0;
-  return topics.map((topic) => {
-    if (!isNamed(topic)) return nothing(topic, ErrorCode.UNKNOWN_TOPIC_ID);
-    return { ...fetched[next++]!, topicId: topic.topicId };
-  });
+  return [
+    ...topics.filter(isNamed).map(({ topicId }, at) => ({ ...fetched[at]!, topicId })),
+    ...topics.filter(({ name }) => name === null).map((topic) => nothing(topic, ErrorCode.UNKNOWN_TOPIC_ID)),
+  ];
 }
 
 /** All committed offsets of a group. From v10 on a deleted topic is left out, because it has no id. */

@@ -56,12 +56,12 @@ test('every version returns committed offsets, and -1 without an error for other
   for (const version of servedVersions(9)) {
     const epoch = version >= 5 ? ' e-1' : '';
     const missing = version >= 10 ? 100 : 0;
-    expect(await fetchOffsets(version, 'g', { t: [1, 2, 9], missing: [0], u: [0] })).toEqual([
+    expect(await fetchOffsets(version, 'g', { t: [1, 2, 9], u: [0], missing: [0] })).toEqual([
       `t-1: 20${epoch} "" 0`,
       `t-2: -1${epoch} "" 0`,
       `t-9: -1${epoch} "" 0`,
-      `missing-0: -1${epoch} "" ${missing}`,
       `u-0: 30${epoch} "" 0`,
+      `missing-0: -1${epoch} "" ${missing}`,
       'group 0',
     ]);
     expect(await fetchOffsets(version, 'nobody', { t: [0] })).toEqual([`t-0: -1${epoch} "" 0`, 'group 0']);
@@ -102,9 +102,9 @@ test('version 8 and later: several groups, each with its own result, in order', 
 test('version 10: the zero id is unknown too', async () => {
   ids = { ...ids, zero: zeroUuid };
   expect(await fetchOffsets(10, 'g', { zero: [0, 1], t: [0] })).toEqual([
+    't-0: 10 e-1 "" 0',
     'zero-0: -1 e-1 "" 100',
     'zero-1: -1 e-1 "" 100',
-    't-0: 10 e-1 "" 0',
     'group 0',
   ]);
 });
