@@ -171,7 +171,7 @@ export const restoreCommand = (command: Argv) =>
     .option('voters', {
       type: 'string',
       describe: 'Ids of the voters of the metadata quorum',
-      defaultDescription: 'as in the backup, or the first three new brokers',
+      defaultDescription: 'as in the backup, or the first three new brokers, spread over racks',
     })
     .option('replication-factor', {
       type: 'number',

@@ -9,7 +9,7 @@ export interface LayoutOptions {
   readonly brokerIds?: readonly number[] | undefined;
   /** One for each broker, in their order. */
   readonly racks?: readonly string[] | undefined;
-  /** With other brokers, the default is the first three of them. A voter that is not a broker is only a controller. */
+  /** With other brokers, the default is three of them. A voter that is not a broker is only a controller. */
   readonly voterIds?: readonly number[] | undefined;
   readonly replicationFactor?: number | undefined;
   /** Writes only this node. The runs for the other nodes must have the same `restoreId`. */
@@ -42,7 +42,8 @@ export function planLayout(
     rack: options.racks?.[at] ?? savedRacks.get(id) ?? null,
   }));
   const racks = new Racks(brokers);
-  const voterIds = options.voterIds ?? options.brokerIds?.slice(0, VOTERS_DEFAULT) ?? saved.voterIds;
+  const voterIds =
+    options.voterIds ?? (options.brokerIds === undefined ? saved.voterIds : defaultVoters(brokerIds, racks));
   const isSame = length === savedRacks.size && brokerIds.every((id) => savedRacks.has(id));
   const replicas = saved.replicas.map((before, at) => {
     const count = replicationFactor ?? Math.min(before.length, length);
@@ -50,4 +51,11 @@ export function planLayout(
     return fits && racks.avoidableRisk(before) === null ? before : placeReplicas(brokers, 1, count, at)[0]!;
   });
   return { nodeIds: [...new Set([...brokerIds, ...voterIds])].sort((a, b) => a - b), voterIds, replicas };
+}
+
+/** The first brokers, except that every rack gets a voter before any gets a second. */
+function defaultVoters(brokerIds: readonly number[], racks: Racks): readonly number[] {
+  const rankOf = (id: number): number => racks.neighbours(brokerIds.slice(0, brokerIds.indexOf(id)), id);
+  const chosen = brokerIds.toSorted((left, right) => rankOf(left) - rankOf(right)).slice(0, VOTERS_DEFAULT);
+  return brokerIds.filter((id) => chosen.includes(id));
 }

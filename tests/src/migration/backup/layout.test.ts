@@ -10,7 +10,7 @@ test.each<[LayoutOptions, string]>([
   [{ brokerIds: [1, 2] }, 'nodes 1,2, voters 1,2: 1,2 2 1,2'],
   [{ brokerIds: [1, 2, 4] }, 'nodes 1,2,4, voters 1,2,4: 1,2,4 2 4,1'],
   [{ brokerIds: [1, 2, 3, 4] }, 'nodes 1,2,3,4, voters 1,2,3: 1,2,3 2 3,4'],
-  [{ brokerIds: [1, 2, 3, 4], racks: [...'abbc'] }, 'nodes 1,2,3,4, voters 1,2,3: 1,2,4 2 4,2'],
+  [{ brokerIds: [1, 2, 3, 4], racks: [...'abbc'] }, 'nodes 1,2,3,4, voters 1,2,4: 1,2,4 2 4,2'],
   [{ voterIds: [0], replicationFactor: 3 }, 'nodes 0,1,2,3, voters 0: 3,2,1 2,3,1 3,1,2'],
 ])('the layout for %j', (options, expected) => {
   const { nodeIds, replicas, voterIds } = planLayout(saved, options);
