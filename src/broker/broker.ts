@@ -195,7 +195,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       : (options.server ?? ((all) => createServer(all, controls?.handlers(handlers) ?? handlers)))(services);
   try {
     checkIdentity(store, config);
-    if (config.cluster !== null) await parts.restoreTls();
+    if (config.cluster !== null) await parts.restoreSecurity();
     // In a cluster the other brokers must reach this one before it can serve; early clients wait.
     let listeners = config.cluster === null ? [] : ((await server?.listen()) ?? []);
     await Promise.race([

@@ -9,14 +9,14 @@ import { assert } from '../base/assert';
 import { Fitness } from '../cluster/fitness';
 import { Relay } from '../cluster/relay';
 import type { Peers } from '../cluster/types';
-import { type DynamicSettings, withDynamicSettings } from '../config/broker-config';
+import { withDynamicSettings } from '../config/broker-config';
 import { MemoryBudget } from '../config/memory-limits';
 import { joinTransaction } from '../coordinator/transaction/joining';
 import { FetchSessions, sessionPartitionsMax } from '../handlers/fetch/fetch-sessions';
 import type { BrokerServices } from '../handlers/handler';
 import type { BrokerMetadata } from '../metadata/log/metadata';
 import { snapshotRecords } from '../metadata/log/snapshot';
-import { readStoredSettings } from '../metadata/log/stored-settings';
+import { readStoredSettings, type StoredSettings } from '../metadata/log/stored-settings';
 import { isInternalTopicName, METADATA_TOPIC_ID } from '../metadata/topic-names';
 import { FetchMemory, fetchMemoryBytes } from '../partition/fetch-memory';
 import { PartitionRegistry } from '../partition/hosted/partitions';
@@ -192,15 +192,17 @@ export class BrokerParts {
     return this.#metadataParts?.machine.committedImage.acls ?? NO_ACLS;
   }
 
-  /** A broker of a cluster listens before it has read the metadata log, and must not do so with outdated TLS settings. */
-  async restoreTls(): Promise<void> {
+  /** A broker of a cluster listens before it has read the metadata log, and must not do so with outdated TLS settings or users. */
+  async restoreSecurity(): Promise<void> {
     const { config, security, store } = this.#options;
     const log = store.log({ topicId: METADATA_TOPIC_ID, partition: 0 });
-    if (!security.tls.isUsed || log?.quarantine !== null) return;
-    const stored = await new Promise<DynamicSettings>((resolve) =>
+    if (!security.needsStoredSettings || log?.quarantine !== null) return;
+    const stored = await new Promise<StoredSettings>((resolve) =>
       readStoredSettings(log, config.nodeId, resolve),
     );
-    if (stored.broker.size > 0) security.tls.reload(withDynamicSettings(config, stored));
+    security.startCredentials = stored.credentials;
+    if (security.tls.isUsed && stored.broker.size > 0)
+      security.tls.reload(withDynamicSettings(config, stored));
   }
 
   /**
@@ -214,6 +216,7 @@ export class BrokerParts {
     if (this.#isClosed) return;
     await this.#openMetadata(founding);
     await this.#opened.start(listeners, closeClients);
+    this.#options.security.startCredentials = null;
     if (this.#isClosed) return;
     for (const task of this.#tasks) task.start();
     this.#mirrors.update();

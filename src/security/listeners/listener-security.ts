@@ -6,6 +6,7 @@ import type { Host, Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
 import { type LinkLogins, linkLogins, loginSources, withOwnUsers } from '../sasl/link-login';
 import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/mechanisms';
+import { isScram, type ScramCredential } from '../sasl/scram';
 import { ScramDecoys, type ScramUsers } from '../sasl/scram-decoys';
 import { hasTls, TlsListeners } from '../tls/tls-listeners';
 import { CredentialWarnings } from './credential-warnings';
@@ -27,6 +28,8 @@ export class ListenerSecurity {
   readonly #mechanisms = new Map<string, Mechanisms>();
   /** By listener name and port, because the configuration is rebuilt when settings change. */
   readonly #openers = new Map<string, OpenSession>();
+  /** See `StoredSettings.credentials`. Listeners for links accept these users until the metadata log is replayed. */
+  startCredentials: ReadonlyMap<string, ScramCredential> | null = null;
 
   /** @throws RefusedSettingError */
   constructor(options: ListenerSecurityOptions) {
@@ -57,11 +60,19 @@ export class ListenerSecurity {
   mechanismsOf(listener: ListenerConfig): Mechanisms['byName'] {
     let mechanisms = this.#mechanisms.get(keyOf(listener));
     if (mechanisms === undefined) {
-      const options = withOwnUsers(listener, this.logins, this.#options);
+      const options = withOwnUsers(listener, this.logins, this.#options, (key) =>
+        this.startCredentials?.get(key),
+      );
       mechanisms = mechanismsOf(listener.name, options, this.#decoys);
       this.#mechanisms.set(keyOf(listener), mechanisms);
     }
     return mechanisms.byName;
+  }
+
+  /** Whether links depend on certificates or users that the metadata log may hold. */
+  get needsStoredSettings(): boolean {
+    const { interBroker, links } = this.logins;
+    return this.tls.isUsed || [links, interBroker?.login].some((login) => login && isScram(login.mechanism));
   }
 
   /** Another object whenever a SCRAM credential has changed. */

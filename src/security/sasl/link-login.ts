@@ -132,12 +132,13 @@ function mechanismKey(config: BrokerConfig, name: string): string {
 
 /**
  * SCRAM users are in the metadata log, which a broker gets over links. So a listener for links also accepts this
- * broker's own user and password, unless the metadata has that user.
+ * broker's own user and password, unless the metadata has that user. During the start it accepts `startCredentialOf` too.
  */
 export function withOwnUsers<T extends MechanismOptions>(
   { name, port }: ListenerConfig,
   { interBroker, links }: LinkLogins,
   options: T,
+  startCredentialOf?: (key: string) => ScramCredential | undefined,
 ): T {
   const { cluster, interBrokerListenerName } = options.config;
   const peerListener = cluster?.peerListener ?? null;
@@ -157,7 +158,9 @@ export function withOwnUsers<T extends MechanismOptions>(
   if (own.size === 0) return options;
   return {
     ...options,
-    credentialOf: (mechanism, user) =>
-      options.credentialOf(mechanism, user) ?? own.get(`${mechanism} ${user}`),
+    credentialOf: (mechanism, user) => {
+      const key = `${mechanism} ${user}`;
+      return options.credentialOf(mechanism, user) ?? own.get(key) ?? startCredentialOf?.(key);
+    },
   };
 }

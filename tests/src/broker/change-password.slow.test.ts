@@ -58,6 +58,24 @@ test('with SCRAM, the brokers move to a second user without an outage', async ()
   await restartAll(cluster, { ...scram('broker-2', 'new'), ...authorizer('User:broker-2') });
 });
 
+test('a broker that is killed right after the users were stored can switch too', async () => {
+  const cluster = await MovingCluster.with([nodeIds], { nodeIds, config: scram('broker', 'old') });
+  await store(cluster, 'broker', 'old');
+  await store(cluster, 'broker-2', 'new');
+  await cluster.pass(500);
+  for (const nodeId of nodeIds) {
+    cluster.crash(nodeId, 'process');
+    void cluster.launch(nodeId, scram('broker-2', 'new'));
+    await cluster.eventually(() => cluster.running.length === 3, 30_000);
+    expect(logOf(cluster, nodeId)).not.toContain('password is wrong');
+  }
+  // The old user was in every log at the start, and is revoked all the same.
+  await cluster.until(removePasswords(admin(cluster), 'broker', [mechanismCode(SCRAM)]));
+  await cluster.stop(3);
+  void cluster.launch(3, scram('broker', 'old'));
+  await cluster.eventually(() => logOf(cluster, 1).includes('user broker or the password is wrong'));
+});
+
 test('with PLAIN, they do so in three rounds', async () => {
   const plain = (user: string, ...accepted: string[]) =>
     settings(
