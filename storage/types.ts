@@ -342,6 +342,8 @@ export interface StoredLog {
    */
   compact(request: CompactionRequest, done: LogDone<CompactionResult>): void;
   readonly isCompacting: boolean;
+  /** Grows whenever compaction replaces segments. */
+  readonly rewriteCount: number;
 
   /**
    * Starts replacing the whole log with the remaining entries of another replica, which no longer has the

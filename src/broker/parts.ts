@@ -327,6 +327,8 @@ export class BrokerParts {
         this.#metadataParts?.clusterServices?.onLeadershipChanged(partition);
         this.#clusterParts?.recordLeader(partition);
       },
+      onDamagedPeer: (partition, nodeId) =>
+        this.#metadataParts?.clusterServices?.reassignmentReporter.noteDamagedPeer(partition, nodeId),
       confirmTarget: (partition, done) => {
         const clusterServices = this.#metadataParts?.clusterServices;
         if (clusterServices) clusterServices.confirmTarget(partition, done);

@@ -145,6 +145,7 @@ class WritableLog implements StoredLog {
   compaction: CompactionOfLog | null = null;
   /** How far the last compaction got in a segment that it did not finish. Not persisted. */
   partlyCleanedTo = 0;
+  rewriteCount = 0;
 
   readonly journal: JournalState;
   readonly files = new LogFiles();
@@ -592,6 +593,7 @@ class WritableLog implements StoredLog {
     const firstGeneration = old[0]!.generation;
     const lastGeneration = old[old.length - 1]!.generation;
     this.changing();
+    this.rewriteCount++;
     for (const each of old) each.replaced();
     segment.writtenAt(old.at(-1)!.writtenMs);
     this.exchange(old, segment);

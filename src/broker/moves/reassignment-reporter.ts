@@ -38,6 +38,8 @@ const LOOK_MS = 250;
 const RESPONSE_MS = 2_000;
 /** A full disk still stores some entries, and hands over its leaderships, within this time. */
 const BLOCKED_MS = 750;
+/** A replica that is still damaged says so again within this time. */
+const DAMAGED_MS = 1_000;
 
 export class ReassignmentReporter {
   readonly #options: ReassignmentReporterOptions;
@@ -48,6 +50,10 @@ export class ReassignmentReporter {
   readonly #busy = new Set<PartitionReplica>();
   /** See `#isBlocked`. */
   readonly #waits = new WeakMap<RaftNode, { readonly commitIndex: number; readonly sinceMs: number }>();
+  readonly #damagedPeers = new WeakMap<
+    PartitionReplica,
+    { readonly nodeId: number; readonly atMs: number }
+  >();
   readonly #reports: RequestBatcher<ReplicaReport>;
   readonly #catchUps: RequestBatcher<null>;
   #timer: Timer | null = null;
@@ -95,6 +101,12 @@ export class ReassignmentReporter {
     if (this.#isClosed) return;
     if (this.#due.size === 0) this.#options.host.endOfTurn(() => this.#lookAtDue());
     this.#due.add(replica);
+  }
+
+  /** See `RegistryOptions.onDamagedPeer`. */
+  noteDamagedPeer(replica: PartitionReplica, nodeId: number): void {
+    this.#damagedPeers.set(replica, { nodeId, atMs: this.#options.host.monotonic.nowMs() });
+    this.note(replica);
   }
 
   /** See `MemberOwner.confirmTarget`. */
@@ -148,7 +160,7 @@ export class ReassignmentReporter {
     if (permit?.nodeId === nodeId && term <= permit.term) {
       member.usePermit(permit.term);
     } else if (
-      (isStranded || this.#isBlocked(member.node)) &&
+      (isStranded || this.#isBlocked(replica, member.node)) &&
       this.#mayContinueAlone(replica) &&
       !awaitsSurvivor(replica, partition, nodeId) &&
       (permit === null || permit.nodeId === nodeId) &&
@@ -176,17 +188,22 @@ export class ReassignmentReporter {
     return !this.#isLeaving && fault !== 'disk-failed' && reason !== 'disk-stalled';
   }
 
-  /** The other of two voters is connected but cannot write, and the partition is waiting for it. */
-  #isBlocked(node: RaftNode): boolean {
+  /** The other of two voters is connected but cannot write or is damaged, and the partition is waiting for it. */
+  #isBlocked(replica: PartitionReplica, node: RaftNode): boolean {
     const { fitness, host } = this.#options;
     const { commitIndex } = node;
+    const nowMs = host.monotonic.nowMs();
+    const damaged = this.#damagedPeers.get(replica);
+    const isDamaged = (nodeId: number): boolean =>
+      damaged?.nodeId === nodeId && nowMs - damaged.atMs < DAMAGED_MS;
     const isWaiting =
       fitness.reason === null &&
       (node.role !== 'leader' || commitIndex < node.lastIndex) &&
       isIndispensable(node.state) &&
-      node.membership!.voters.some(({ nodeId }) => cannotWrite(fitness.reasonOf(nodeId)));
+      node.membership!.voters.some(
+        ({ nodeId }) => cannotWrite(fitness.reasonOf(nodeId)) || isDamaged(nodeId),
+      );
     const wait = this.#waits.get(node);
-    const nowMs = host.monotonic.nowMs();
     if (!isWaiting) this.#waits.delete(node);
     else if (wait?.commitIndex === commitIndex) return nowMs - wait.sinceMs >= BLOCKED_MS;
     else this.#waits.set(node, { commitIndex, sinceMs: nowMs });

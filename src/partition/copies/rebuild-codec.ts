@@ -27,6 +27,8 @@ interface StepHead {
 export interface CopyOutline {
   readonly edge: CopyEdge;
   readonly sizeBytes: number;
+  /** The leader has found damage in its own log, so the copy will probably fail. */
+  readonly isDamaged: boolean;
 }
 
 export type RebuildStep = StepHead &

@@ -103,11 +103,6 @@ export class RebuildSource {
     return this.#running.some((copy) => copy.replica === replica && copy.to.nodeId === nodeId);
   }
 
-  /** The log is being compacted, so its running copies must start again. */
-  cancel(replica: CopiedReplica): void {
-    for (const copy of this.#running.filter((one) => one.replica === replica)) this.#end(copy, null);
-  }
-
   #begin(): void {
     // Thousands of copies may end at once, and must not recurse.
     if (this.#isBeginning) return;
@@ -124,7 +119,6 @@ export class RebuildSource {
   #run(copy: Copy): void {
     const { log, membership } = copy.replica;
     const { member } = membership;
-    if (!this.#running.includes(copy)) return;
     if (member?.node.role !== 'leader') return this.#end(copy, null);
     // A full disk can make room by dropping its log. A failed or stalled one would only hold up retention here.
     if (this.#fitness?.hasBrokenDisk(copy.to.nodeId)) return this.#end(copy, null);
@@ -136,6 +130,7 @@ export class RebuildSource {
     const { replica, to, isWhole } = copy;
     const { log, membership } = replica;
     const { term } = member.node;
+    const { rewriteCount } = log;
     const head = { key: log.key, term, copy: ++this.#copyLast, isWhole };
     const plan = isWhole ? wholePlanOf(replica, member) : planOf(replica, member);
     if (plan === null) return this.#end(copy, null);
@@ -147,7 +142,8 @@ export class RebuildSource {
       entries: readonly LogEntry[],
       next: () => void,
     ): void => {
-      if (!this.#running.includes(copy)) return;
+      // Compaction may have removed the tombstone of a record that was already sent.
+      if (log.rewriteCount !== rewriteCount) return this.#end(copy, null);
       rebuildCall.send(
         this.#peers,
         to.nodeId,
@@ -189,7 +185,11 @@ export class RebuildSource {
         request({ ...head, step: 'add' }, undefined, within, () => add(last.index + 1));
       });
     };
-    const outline = { edge, sizeBytes: sizeBytesUpTo(log, edge.index) };
+    const outline = {
+      edge,
+      sizeBytes: sizeBytesUpTo(log, edge.index),
+      isDamaged: membership.damage !== null,
+    };
     request({ ...head, step: 'begin', beginning, outline }, undefined, [], () => {
       this.#logger.info(
         `${replica.name} is rebuilt on node ${to.nodeId}, from offset ${beginning.offset} to ${edge.nextOffset}`,
@@ -199,7 +199,6 @@ export class RebuildSource {
   }
 
   #end(copy: Copy, index: number | null): void {
-    if (!this.#running.includes(copy)) return;
     this.#running.splice(this.#running.indexOf(copy), 1);
     copy.replica.onCopyEnded();
     const { replica, to } = copy;

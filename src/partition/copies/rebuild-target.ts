@@ -161,7 +161,8 @@ export class RebuildTarget {
     const sizeBytes = outline?.sizeBytes ?? ownBytes;
     let roomBytes = space.usableBytes;
     for (const { reservedBytes } of this.#copies.values()) roomBytes -= reservedBytes;
-    const shouldDrop = sizeBytes > roomBytes * BESIDE_SHARE_MAX && isDroppable(replica);
+    const shouldDrop =
+      sizeBytes > roomBytes * BESIDE_SHARE_MAX && isDroppable(replica) && !outline?.isDamaged;
     // An earlier release names a committed entry only at the end of its copy.
     if (outline === undefined)
       return shouldDrop && !isWhole ? reply(true) : this.#accept(replica, copy, reply);

@@ -29,7 +29,7 @@ interface PendingRequest {
    * acknowledged since.
    */
   readonly term: number;
-  /** The end of a log that still has its entries. Absent in earlier releases. */
+  /** The end of a damaged log. Absent for a dropped or fenced one, and in earlier releases. */
   readonly lastIndex?: number | undefined;
 }
 
@@ -62,7 +62,7 @@ export class RepairRequest extends Deadline {
     const { awaitsRepair, replicas } = membership;
     if (!awaitsRepair) return;
     const { peers, self, wheel } = this.#context;
-    const lastIndex = log.isDropped ? undefined : log.lastIndex;
+    const lastIndex = log.isDropped || membership.isFenced ? undefined : log.lastIndex;
     const send = repairNotice.prepare(peers, { key: log.key, term: log.hardState.term, lastIndex });
     for (const nodeId of new Set([...replicas, ...this.#leaderIds])) if (nodeId !== self.nodeId) send(nodeId);
     wheel.add(this, INTERVAL_MS);
@@ -70,16 +70,19 @@ export class RepairRequest extends Deadline {
 }
 
 /** Handles repair requests from corrupt replicas on other brokers. */
-export function respondToRepairs(
+export function respondToRepairs<Replica extends CopiedReplica>(
   peers: Pick<Peers, 'onTold'>,
-  find: (key: LogKey) => CopiedReplica | undefined,
+  find: (key: LogKey) => Replica | undefined,
   rebuilds: Pick<RebuildSource, 'want'>,
+  onDamagedPeer?: (replica: Replica, nodeId: number) => void,
 ): void {
   repairNotice.handle(peers, ({ key, lastIndex, term }, { nodeId, incarnation }) => {
     if (!Number.isInteger(term) || term > TERM_MAX) throw new RangeError('invalid term');
     const replica = find(key);
-    const member = replica?.membership.member;
-    if (replica === undefined || member?.node.role !== 'leader') return;
+    if (replica === undefined) return;
+    if (lastIndex !== undefined) onDamagedPeer?.(replica, nodeId);
+    const { member } = replica.membership;
+    if (member?.node.role !== 'leader') return;
     const from = { nodeId, incarnation };
     // The damaged replica is no longer a member, and will be removed.
     if (!member.node.state.progress.some(({ id }) => sameReplica(id, from))) return;

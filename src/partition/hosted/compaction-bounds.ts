@@ -26,7 +26,7 @@ const DEFAULT_BUDGET_BYTES = 1 << 30;
 export interface CompactionBoundsOptions {
   readonly context: Pick<ReplicaContext, 'fitness' | 'host' | 'peers' | 'self'>;
   readonly peers: Pick<Peers, 'onRequest' | 'request'>;
-  readonly rebuilds: Pick<RebuildSource, 'cancel' | 'isCopying'>;
+  readonly rebuilds: Pick<RebuildSource, 'isCopying'>;
   find(key: LogKey): PartitionReplica | undefined;
   all(): Iterable<PartitionReplica>;
 }
@@ -52,10 +52,6 @@ export class CompactionBounds implements CleanerBounds {
   /** A follower passes the bound of its leader only if its own disk has less room. */
   of(replica: PartitionReplica): number {
     return boundOf(replica.log, this.#needsOf(replica), this.#allowanceBytes);
-  }
-
-  onCompacting(replica: PartitionReplica): void {
-    this.#options.rebuilds.cancel(replica);
   }
 
   refresh(done: () => void): void {

@@ -70,6 +70,8 @@ export interface RegistryOptions {
    * replicas or `isReady`. A ready leader's state is authoritative for all brokers.
    */
   readonly onLeadershipChanged?: (partition: PartitionReplica) => void;
+  /** Called twice a second while the replica on another node is damaged, and so neither votes nor acknowledges. */
+  readonly onDamagedPeer?: (partition: PartitionReplica, nodeId: number) => void;
   /**
    * See `MemberOwner`. If omitted, every target is confirmed at once. An asynchronous `done` must mark the
    * partition.
@@ -200,7 +202,7 @@ export class PartitionRegistry implements Partitions {
     rebuildCall.handle(peers, (piece, respond, from) => target.take(from, piece, respond));
     this.#rebuilt = target;
     const source = new RebuildSource(host, peers, logger, pace, fitness);
-    respondToRepairs(peers, find, source);
+    respondToRepairs(peers, find, source, options.onDamagedPeer);
     return source;
   }
 

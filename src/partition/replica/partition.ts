@@ -620,14 +620,14 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     else fetchAfterGap(this, request, clearedOffset, done);
   }
 
-  /**
-   * An estimate, and never 0 when there is something, for offsets older than the newest 512 committed
-   * batches.
-   */
   get segments(): MachinePartition['segments'] {
     return this.log.segments;
   }
 
+  /**
+   * An estimate, and never 0 when there is something, for offsets older than the newest 512 committed
+   * batches.
+   */
   readableSizeBytes(offset: number, isolation: Isolation): number {
     return this.#partitionLog.sizeBetween(offset, readableEnd(this, isolation));
   }

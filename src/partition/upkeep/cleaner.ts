@@ -25,7 +25,6 @@ export interface CleanerBounds {
   refresh(done: () => void): void;
   /** The last index that may be compacted. */
   of(replica: PartitionReplica): number;
-  onCompacting(replica: PartitionReplica): void;
 }
 
 export interface CleanerOptions {
@@ -240,7 +239,6 @@ export class Cleaner {
         if (!this.#isClosed) this.#options.host.endOfTurn(() => this.#look());
       },
     );
-    this.#options.bounds?.onCompacting(replica);
   }
 
   #cleaned(replica: PartitionReplica, { firstDirtyOffset }: CleaningPlan, result: CompactionResult): void {

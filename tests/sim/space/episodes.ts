@@ -205,8 +205,12 @@ export class Episodes implements Record<(typeof EPISODES)[number], () => Promise
     await server.stop(true);
     const { disk } = server.machine;
     this.#faulty = server;
-    for (const [path] of disk.files())
-      if (path.includes(topicId) && path.endsWith('.data')) disk.damage.flipBit(path, 50_000, 3);
+    // The scan finds late damage only after one of two replicas has got its vote back.
+    const paths = [...disk.files()].flatMap(([path]) =>
+      path.includes(topicId) && path.endsWith('.data') ? path : [],
+    );
+    for (const path of paths.sort().slice(this.#random.pick([0, -3, -3])))
+      disk.damage.flipBit(path, 50_000, 3);
     this.#start(server);
     const isFound = await this.#site.until(() => server.hasLogged(/is damaged here/), SETTLE_MS_MAX);
     check(isFound, () => `damage: node ${server.nodeId} does not find it`);

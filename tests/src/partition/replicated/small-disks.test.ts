@@ -46,7 +46,7 @@ class Table {
         replicas,
         bounds,
         settings: () => settings,
-        logger: lineLogger([]),
+        logger: lineLogger(cluster.lines),
       }).start();
     }
     this.update(ROWS);
@@ -214,11 +214,46 @@ test('a slow copy holds up compaction only within the limit, and then starts aga
   table.update(8);
   expect(log.cleanedOffset).toBe(38);
   table.heldReads = null;
-  reads.shift()!();
-  cluster.pass(1_000);
-  expect(cluster.replica(3).endOffset).toBe(ROWS);
   for (const read of reads) read();
+  cluster.until(() => cluster.replica(3).endOffset > ROWS);
+  expect(cluster.replica(3).endOffset).toBe(log.compacted.nextOffset);
   table.expectInSync(3);
+});
+
+test('a compaction that fails for lack of space does not interrupt a copy', () => {
+  const table = new Table();
+  const { cluster } = table;
+  table.leaveBehind(3);
+  const reads: (() => void)[] = [];
+  table.heldReads = reads;
+  table.start(3, 60);
+  cluster.until(() => reads.length > 0);
+  table.update(2);
+  cluster.until(() => {
+    // The checkpoint before a compaction would make room for it.
+    table.leaveRoom(1, 0.5);
+    return table.count('cannot be compacted') > 0;
+  });
+  // That attempt has still replaced an emptied segment. The next ones change nothing.
+  reads.shift()!();
+  cluster.until(() => table.count('is rebuilt') === 2);
+  const failedCount = table.count('cannot be compacted');
+  cluster.until(() => table.count('cannot be compacted') > failedCount + 1);
+  table.heldReads = null;
+  for (const read of reads) read();
+  cluster.until(() => cluster.replica(3).endOffset > ROWS);
+  expect(table.count('is rebuilt')).toBe(2);
+});
+
+test('a log is not dropped for the copy of a leader that is damaged itself', () => {
+  const table = new Table();
+  const { cluster } = table;
+  table.leaveBehind(3);
+  cluster.crash(2);
+  cluster.replica(1).membership.noteDamage('a checksum is wrong');
+  table.start(3, 10);
+  cluster.until(() => table.count('has dropped') + table.count('waits for disk space') > 0);
+  expect(cluster.replica(3).endOffset).toBe(ROWS);
 });
 
 test('an abandoned copy is deleted', () => {
