@@ -37,7 +37,13 @@ export class ListenerSecurity {
     this.#options = options;
     this.#decoys = new ScramDecoys(host.random, options.scramUsers);
     this.logins = linkLogins(options);
-    this.tls = new TlsListeners({ config, files: host.files, checkTls: host.network?.checkTls, logger });
+    this.tls = new TlsListeners({
+      config,
+      files: host.files,
+      checkTls: host.network?.checkTls,
+      clocks: host,
+      logger,
+    });
     this.warnings = new CredentialWarnings(options, this.tls, this.logins);
     const peerListener = config.cluster?.peerListener ?? null;
     try {

@@ -26,3 +26,11 @@ function expiriesIn(store: CertificateExpiry['store'], pem: string): readonly Ce
   }
   return Array.from(bySubject, ([subject, atMs]) => ({ store, subject, atMs }));
 }
+
+/** When the listener's own certificate, which is the first of its chain, is valid. null if it has none. */
+export function validityOf({ own }: TlsSettings): { readonly fromMs: number; readonly toMs: number } | null {
+  const [first] = pemBlocks(own?.certificates ?? '');
+  if (first === undefined) return null;
+  const { validFrom, validTo } = new X509Certificate(first.text);
+  return { fromMs: Date.parse(validFrom), toMs: Date.parse(validTo) };
+}

@@ -9,10 +9,10 @@ import {
 } from '../../config/listener-overrides';
 import type { ListenerConfig } from '../../config/listeners';
 import { unsupportedSecuritySettings } from '../../config/security-settings';
-import type { Host, Listener, Network, TlsSettings } from '../../host/host';
+import type { Host, Listener, Network, Timer, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
 import { alteredFingerprint, filesFor, loggedMessage, mayQuoteVariable } from './altered-values';
-import { type CertificateExpiry, expiriesOf } from './expiry';
+import { type CertificateExpiry, expiriesOf, validityOf } from './expiry';
 import type { PrincipalRules } from './principal-rules';
 import {
   checkAlteredKey,
@@ -22,6 +22,9 @@ import {
   tlsFiles,
 } from './settings';
 
+/** A certificate that is not valid yet is tried again after this time at the latest. */
+const RETRY_MS_MAX = 3_600_000;
+
 type Named = Pick<ListenerConfig, 'name' | 'securityProtocol'>;
 
 export const hasTls = ({ securityProtocol }: Named): boolean => securityProtocol.endsWith('SSL');
@@ -30,6 +33,8 @@ export interface TlsListenersOptions {
   readonly config: BrokerConfig;
   readonly files: Host['files'];
   readonly checkTls?: Network['checkTls'];
+  /** If omitted, a new certificate is used whatever its dates. */
+  readonly clocks?: Pick<Host, 'brokerTime' | 'monotonic'>;
   readonly logger: Logger;
 }
 
@@ -180,6 +185,7 @@ export class WatchedTls {
   /** By path: the function that stops watching it. */
   readonly #watched = new Map<string, () => void>();
   #expiries: readonly CertificateExpiry[] | null = null;
+  #retry: Timer | null = null;
   /** null until `watch`. */
   #replace: ((settings: TlsSettings) => void) | null = null;
 
@@ -241,9 +247,11 @@ export class WatchedTls {
     const { logger } = this.#options;
     const { name } = this.#listener;
     if (this.#replace !== null) this.#watchFiles();
+    this.#retry?.cancel();
     const fingerprint = alteredFingerprint(this.#config, name);
     try {
       const [settings, rules] = this.#read(this.#config);
+      if (fingerprint === this.#applied) this.#checkDates(settings);
       if (this.#use(settings)) logger.info(`Listener ${name} has new certificates`);
       this.rules = rules;
       this.#applied = fingerprint;
@@ -252,6 +260,21 @@ export class WatchedTls {
       if (fingerprint === this.#applied) logger.error(`Listener ${name} keeps its certificates: ${message}`);
       else logger.error(`Listener ${name} ${this.#useWhatWorks()}: ${message}`);
     }
+  }
+
+  /** Throws if a valid certificate would be replaced with one that every client rejects. */
+  #checkDates(settings: TlsSettings): void {
+    const { clocks } = this.#options;
+    const [present, next] = [validityOf(this.settings), validityOf(settings)];
+    if (clocks === undefined || present === null || next === null) return;
+    const nowMs = clocks.brokerTime.nowMs();
+    if (nowMs < present.fromMs || nowMs > present.toMs) return;
+    if (nowMs > next.toMs) throw new Error(`the new one expired at ${new Date(next.toMs).toISOString()}`);
+    if (nowMs >= next.fromMs) return;
+    this.#retry = clocks.monotonic.after(Math.min(next.fromMs - nowMs, RETRY_MS_MAX), () => this.#reload());
+    throw new Error(
+      `the new one will be used when it becomes valid, at ${new Date(next.fromMs).toISOString()}`,
+    );
   }
 
   /** Returns whether anything has changed. */
@@ -281,6 +304,7 @@ export class WatchedTls {
   }
 
   close(): void {
+    this.#retry?.cancel();
     for (const end of this.#watched.values()) end();
     this.#watched.clear();
   }

@@ -42,7 +42,7 @@ function started(name: string) {
       .flatMap((line) => /the (\w+) store of listener SSL (\w+)/.exec(line)?.slice(1).join(' ') ?? [])
       .join(', ');
   };
-  return { security, warningsAt };
+  return { lines, security, warningsAt };
 }
 
 test('a certificate is reported daily from 28 days before it expires, and at once when it has', async () => {
@@ -69,4 +69,20 @@ test('the warning and the metric follow a replaced certificate', async () => {
     { labels: { listener: 'SSL', store: 'key', subject: 'CN=alice' }, value: expiryOf('alice') / 1000 },
     { labels: { store: 'trust' }, value: expiryOf('ca') / 1000 },
   ]);
+});
+
+test.each([
+  ['chain/expired', 'expired at', 'broker'],
+  ['chain/carol', 'will be used when it becomes valid', 'chain/carol'],
+])('a valid certificate is kept when %s arrives outside its dates', async (name, reason, later) => {
+  const { lines, security, warningsAt } = started('broker');
+  const { validFrom } = new X509Certificate(certificateText('chain/carol'));
+  const days = (Date.parse(validFrom) - 5_000 - expiryOf('broker')) / DAY_MS;
+  const expiryInUse = (): number => security.tls.expiries.get('SSL')![0]!.atMs;
+  await warningsAt(days);
+  security.tls.reload(configWith(name));
+  expect(lines.join()).toContain(`keeps its certificates: the new one ${reason}`);
+  expect(expiryInUse()).toBe(expiryOf('broker'));
+  await warningsAt(days + 1);
+  expect(expiryInUse()).toBe(expiryOf(later));
 });
