@@ -1,11 +1,13 @@
 /** `pyralog cluster can-stop`: whether every partition stays writable when a node stops. */
 
 import { describeConfigs, ResourceType } from '../../client/admin/configs';
+import { describeFeatures } from '../../client/admin/features';
 import { describeLayout } from '../../client/admin/membership';
 import { comparePartitions } from '../../client/admin/offsets';
 import { requestReport } from '../../client/admin/reports';
 import { requestStopCheck, type StopReport } from '../../client/admin/stop-check';
 import { type Cluster, pause } from '../../client/cluster';
+import { servesMoves } from '../../metadata/features';
 import { alwaysNeeds, obstacleOf } from '../../metadata/stop-obstacles';
 import { METADATA_TOPIC_NAME } from '../../metadata/topic-names';
 import { counted } from '../../text/counted';
@@ -81,7 +83,9 @@ async function showObstacles(
     rows.map(([topic, partitions, , reason]) => [topic, partitions, reason]),
   );
   if (blocking.some(({ isUnavoidable }) => isUnavoidable))
-    await line('Waiting does not help. Add replicas, or accept the outage with --ignore-unavoidable');
+    await line(
+      'Waiting does not help. Add replicas or voters, or accept the outage with --ignore-unavoidable',
+    );
 }
 
 async function reportOf(cluster: Cluster, nodeId: number): Promise<Report> {
@@ -116,7 +120,9 @@ export async function estimate(cluster: Cluster, nodeId: number): Promise<Report
     replicas: voterIds,
     inSyncReplicas: voterIds,
   };
-  const hasPermits = !alwaysNeeds(nodeId, voterIds, 1, false);
+  const { features } = await describeFeatures(await cluster.any());
+  const levels = new Map(features.map(({ level, name }) => [name, level]));
+  const hasPermits = servesMoves(levels) && !alwaysNeeds(nodeId, voterIds, 1, false);
   const obstacles = [quorum, ...partitions].flatMap(({ index, inSyncReplicas, leaderId, name, replicas }) => {
     const copiesMin = Math.min(Number(minInSync.get(name) ?? 1), replicas.length);
     const mayContinueAlone = () => hasPermits && name !== METADATA_TOPIC_NAME;

@@ -8,6 +8,7 @@ import { canStop, canStopOptions } from './cluster-can-stop';
 import { add, balance, drain, remove } from './cluster-changes';
 import { status } from './cluster-status';
 import { verify, verifyCommand } from './cluster-verify';
+import { ArgumentError } from './output';
 import { recoverCommand, runRecover } from './rescue';
 import { inSession, type Session, withSessionOptions } from './session';
 
@@ -16,6 +17,10 @@ const ofNode = (command: Argv) =>
     type: 'number',
     demandOption: true,
     describe: 'Its node.id',
+    coerce(id: number): number {
+      if (!Number.isInteger(id)) throw new ArgumentError('<node>: expected a whole number');
+      return id;
+    },
   });
 
 export function clusterCommand(command: Argv): Argv {

@@ -31,5 +31,6 @@ test('can-stop does not wait for partitions that always need the node', async ()
     /t +0 +no replica would remain\n.*--ignore-unavoidable\nexit 1\n$/,
   );
   expect(await canStop('1 --ignore-unavoidable')).toMatch(/^Node 1 can stop, but 2 partitions.*remain\n$/s);
+  await expect(canStop('abc')).rejects.toThrow('<node>: expected a whole number');
   expect(await canStop('7')).toMatch(/There is no node 7, only 1\n.*exit/s);
 });
