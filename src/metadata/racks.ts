@@ -55,14 +55,25 @@ export class Racks {
     return replicas.reduce((sum, id) => sum + this.neighbours(replicas, id), 0);
   }
 
+  /** Whether some placement of this many replicas survives the loss of any rack. */
+  canSpread(replicaCount: number, countMax = lossMax(replicaCount)): boolean {
+    let room = 0;
+    for (const { length } of this.#members.values()) room += Math.min(length, countMax);
+    return room >= replicaCount;
+  }
+
   /** Describes a rack whose loss would stop these replicas. null if there is none, or if no placement avoids that. */
   avoidableRisk(replicas: readonly number[], countMax = lossMax(replicas.length)): string | null {
     const crowded = replicas.find((id) => this.neighbours(replicas, id) >= countMax);
-    if (crowded === undefined) return null;
-    let room = 0;
-    for (const { length } of this.#members.values()) room += Math.min(length, countMax);
-    if (room < replicas.length) return null;
+    if (crowded === undefined || !this.canSpread(replicas.length, countMax)) return null;
     return `rack ${this.#keyOf(crowded)} has ${this.neighbours(replicas, crowded) + 1} of ${replicas.length}`;
+  }
+
+  /** Names the brokers that have no rack although others do. They may share one with any of those. */
+  get missingWarning(): string | null {
+    const ids = [...this.#names].flatMap(([id, rack]) => (rack === null ? id : []));
+    if (ids.length === 0 || ids.length === this.#names.size) return null;
+    return `These brokers have no broker.rack, so each counts as a rack of its own: ${ids.join(', ')}`;
   }
 
   /** Like `avoidableRisk`, as a message about the metadata quorum, which always needs a majority. */

@@ -9,8 +9,7 @@ import type { Logger } from '../../telemetry/logger';
 export class RackWarnings {
   readonly #config: BrokerConfig;
   readonly #logger: Logger;
-  #hasWarnedOfPartitions = false;
-  #quorumWarning: string | null = null;
+  #warnings: readonly string[] = [];
 
   constructor(config: BrokerConfig, logger: Logger) {
     this.#config = config;
@@ -21,17 +20,18 @@ export class RackWarnings {
   check({ image, voterIds }: Pick<Metadata, 'image' | 'voterIds'>): void {
     const nodes = [...image.nodes.values()];
     if (nodes.every(({ rack }) => rack === null)) return;
-    const quorumWarning = new Racks(nodes).quorumWarning(voterIds);
-    if (quorumWarning !== null && quorumWarning !== this.#quorumWarning) this.#logger.warn(quorumWarning);
-    this.#quorumWarning = quorumWarning;
     const racks = new Racks(undrained(image.brokers, this.#config));
     const isAtRisk = [...image.topicsById.values()].some(({ partitions }) =>
       partitions.some((partition) => racks.avoidableRisk(targetOf(partition)) !== null),
     );
-    if (isAtRisk && !this.#hasWarnedOfPartitions)
-      this.#logger.warn(
-        'Some partitions would not survive the loss of a rack. "pyralog cluster status" lists them, and "pyralog cluster balance" spreads their replicas',
-      );
-    this.#hasWarnedOfPartitions = isAtRisk;
+    const warnings = [
+      new Racks(nodes).quorumWarning(voterIds),
+      racks.missingWarning,
+      isAtRisk
+        ? 'Some partitions would not survive the loss of a rack. "pyralog cluster status" lists them, and "pyralog cluster balance" spreads their replicas'
+        : null,
+    ].filter((warning) => warning !== null);
+    for (const warning of warnings) if (!this.#warnings.includes(warning)) this.#logger.warn(warning);
+    this.#warnings = warnings;
   }
 }

@@ -21,8 +21,10 @@ import {
   planMoves,
 } from '../../metadata/controller/balance';
 import { REPLICATION_FACTOR_KEYS } from '../../metadata/internal-topics';
+import { type RackedBroker, Racks } from '../../metadata/racks';
+import { counted } from '../../text/counted';
 import { ALL_BROKERS, drainedOf, isMoving, megabytesOf, sizeOf, targetOf, watch } from './cluster-status';
-import { ArgumentError } from './output';
+import { ArgumentError, tell } from './output';
 import type { Session } from './session';
 
 /** @throws ArgumentError */
@@ -88,6 +90,9 @@ async function evacuate(session: Session, nodeId: number): Promise<Layout> {
         `No broker can take the replica of ${name} from broker ${nodeId}: start another one first`,
       );
   }
+  const staying = layout.nodes.filter(({ address, id }) => address !== null && !drained.includes(id));
+  const warning = drainWarning(nodeOf(layout, nodeId), staying, ownOf(layout).map(targetOf));
+  if (warning !== null) tell(`warning: ${warning}\n`);
   await setDrained(session, nodeId, true);
   return watch(session, (now) => {
     const own = ownOf(now);
@@ -97,6 +102,32 @@ async function evacuate(session: Session, nodeId: number): Promise<Layout> {
       ? null
       : `${own.length} replicas with ${megabytesOf(own)} are left on broker ${nodeId}${why}`;
   });
+}
+
+/** Nothing reports these partitions after the drain, because no better placement exists then. */
+export function drainWarning(
+  leaving: RackedBroker,
+  staying: readonly RackedBroker[],
+  partitions: readonly (readonly number[])[],
+): string | null {
+  const [before, after] = [new Racks([leaving, ...staying]), new Racks(staying)];
+  const exposed = partitions.filter(({ length }) => before.canSpread(length) && !after.canSpread(length));
+  if (exposed.length === 0) return null;
+  return `Without broker ${leaving.id}, ${counted(exposed.length, 'partition')} cannot survive the loss of a rack. Add a broker to its rack or to a new one`;
+}
+
+/** The node that takes a vote: of the same role if possible, and then in the rack with the fewest other voters. */
+export function heirOf(
+  leaving: ClusterNode,
+  nodes: readonly ClusterNode[],
+  drained: readonly number[],
+): ClusterNode | undefined {
+  const racks = new Racks(nodes);
+  const voterIds = nodes.flatMap(({ id, isVoter }) => (isVoter && id !== leaving.id ? id : []));
+  const heirs = nodes
+    .filter(({ id, isAlive, isVoter }) => isAlive && !isVoter && !drained.includes(id))
+    .sort((left, right) => racks.neighbours(voterIds, left.id) - racks.neighbours(voterIds, right.id));
+  return heirs.find(({ address }) => (address === null) === (leaving.address === null)) ?? heirs[0];
 }
 
 /** The static settings of the live broker with the lowest id. */
@@ -156,11 +187,7 @@ async function retire(
   const nodeId = node.id;
   const passesVote =
     isReplaced && node.isVoter && (await needsHeir(session, before, drained.includes(nodeId)));
-  // A controller is replaced by another controller, if one is available.
-  const heirs = before.nodes.filter(
-    ({ id, isAlive, isVoter }) => isAlive && !isVoter && !drained.includes(id),
-  );
-  const heir = heirs.find(({ address }) => (address === null) === (node.address === null)) ?? heirs[0];
+  const heir = heirOf(node, before.nodes, drained);
   if (passesVote && heir === undefined)
     throw new ArgumentError(`No node can take the vote of node ${nodeId}: start another one first`);
   await evacuate(session, nodeId);

@@ -163,6 +163,8 @@ async function showStatus(
   ).length;
   const voterIds = all.filter(({ isVoter }) => isVoter).map(({ id }) => id);
   const quorumWarning = new Racks(all).quorumWarning(voterIds) ?? undefined;
+  const live = all.filter(({ address, isAlive }) => isAlive && address !== null);
+  const rackWarning = new Racks(live).missingWarning ?? undefined;
   await session.show(
     {
       nodes,
@@ -175,6 +177,7 @@ async function showStatus(
       unfit,
       strays,
       quorumWarning,
+      rackWarning,
     },
     async () => {
       await session.table(
@@ -182,7 +185,8 @@ async function showStatus(
         nodes.map((node) => Object.values(node)),
       );
       await showUnfit(session, unfit);
-      if (quorumWarning !== undefined) await session.line(quorumWarning);
+      for (const warning of [quorumWarning, rackWarning])
+        if (warning !== undefined) await session.line(warning);
       for (const id of unresponsive) await session.line(`Broker ${id} does not respond to this client`);
       await session.line(
         `${partitions.length} partitions: ${leaderless} without a leader, ${underReplicated} under-replicated, ${moves.length} moving`,

@@ -30,3 +30,14 @@ test('replicas that depend on one rack are reported, until rebalancing has sprea
   await cluster.eventually(() => problems().length === 0);
   expect(cluster.partition.replicas).toEqual([1, 4, 3]);
 });
+
+test('a broker that lacks the rack which others have is reported once', async () => {
+  const cluster = await MovingCluster.with([[1]], {
+    nodeIds: [1, 2],
+    config: { 'cluster.balance.interval.ms': '200' },
+    configOf: (nodeId) => (nodeId === 1 ? { 'broker.rack': 'a' } : {}),
+  });
+  await cluster.pass(1_000);
+  const lines = cluster.running.flatMap((node) => node.lines);
+  expect(lines.filter((line) => line.includes('broker.rack'))).toEqual([expect.stringMatching(/own: 2$/)]);
+});

@@ -1,0 +1,24 @@
+import { drainWarning, heirOf } from '../../../../src/cli/commands/cluster-changes';
+import type { ClusterNode } from '../../../../src/client/admin/membership';
+
+/** One node for each letter, which is its rack. The first three vote. */
+const nodesIn = (racks: string): ClusterNode[] =>
+  [...racks].map(
+    (rack, id) => ({ id, rack, address: `b${id}:9092`, isAlive: true, isVoter: id < 3 }) as ClusterNode,
+  );
+
+test.each([
+  ['abcb', '1 partition'],
+  ['abbb', '2 partitions'],
+  ['abca', undefined],
+  ['aaaa', undefined],
+])('a drain of the first broker in the racks %s warns of %s', (racks, expected) => {
+  const [leaving, ...staying] = nodesIn(racks);
+  const warning = drainWarning(leaving!, staying, [[0], [0, 1], [0, 2], [0, 1, 2]]);
+  expect(warning?.match(/\d partitions?/)?.[0]).toBe(expected);
+});
+
+test('a replaced voter passes its vote to the rack that has no other', () => {
+  const nodes = nodesIn('abcbac');
+  expect([0, 1, 2].map((id) => heirOf(nodes[id]!, nodes, [])!.id)).toEqual([4, 3, 5]);
+});
