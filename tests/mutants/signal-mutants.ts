@@ -21,4 +21,20 @@ export const SIGNAL_MUTANTS: readonly Mutant[] = [
     replace: '',
     simulation,
   },
+  {
+    name: 'the stop check ignores broken links',
+    rule,
+    file: 'src/broker/stop-check.ts',
+    find: 'fitness.reaches(fromId, toId)',
+    replace: 'true',
+    simulation,
+  },
+  {
+    name: 'the stop check ignores min.insync.replicas',
+    rule,
+    file: 'src/broker/stop-check.ts',
+    find: 'availability.minInSyncCountOf(topic)',
+    replace: '1',
+    simulation,
+  },
 ];
