@@ -21,7 +21,9 @@ function setUp(settings: Record<string, string> = {}, text = '') {
   const web: Web = {
     get(_url, { form }, done) {
       provider.forms.push(form);
-      host.monotonic.after(1, () => done(null, provider.text));
+      host.monotonic.after(1, () =>
+        provider.text === '' ? done(new Error('refused'), null) : done(null, provider.text),
+      );
     },
   };
   const files = { ...host.files, read: () => Buffer.from(provider.text) };
@@ -57,6 +59,17 @@ test('a token is requested until it arrives, renewed in time, and kept while the
   expect(lines).toHaveLength(2);
   source.close!();
   expect(await after(response('three'), 60_000)).toMatchObject({ user: 'two' });
+});
+
+test.each([
+  ['', 'refused'],
+  ['{}', 'no access_token'],
+  ['{"id_token":"e30.e30.c2ln"}', 'lacks "exp"'],
+])('the response %j is reported, and requested again with growing pauses', async (text, reason) => {
+  const { provider, source, world } = setUp({}, text);
+  source.start!();
+  await world.pass(1_000);
+  expect([String(source.current()), provider.forms.length]).toEqual([expect.stringContaining(reason), 4]);
 });
 
 test('a file is read for each login', () => {
