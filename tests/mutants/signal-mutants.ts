@@ -27,7 +27,7 @@ export const SIGNAL_MUTANTS: readonly Mutant[] = [
     file: 'src/broker/stop-check.ts',
     find: 'fitness.reaches(fromId, toId)',
     replace: 'true',
-    simulation,
+    simulation: 'tests/src/client/admin/stop-check.slow.test.ts',
   },
   {
     name: 'the stop check ignores min.insync.replicas',

@@ -22,6 +22,14 @@ test('a replica that is in sync but lacks a record does not count, and may itsel
   expect(await obstacles(cluster, 5)).toEqual([]);
 });
 
+test('a leader may not stop while its followers have no link to each other', async () => {
+  const cluster = await MovingCluster.with([[3, 4, 5]]);
+  cluster.cut(4, [5]);
+  await cluster.eventually(() => !cluster.broker(1).services.fitness.reaches(4, 5));
+  expect(await obstacles(cluster, 3)).toEqual([expect.stringMatching(/^t: .*node 4 has no link to node 5/)]);
+  expect(await obstacles(cluster, 5)).toEqual([]);
+});
+
 test('no node may stop while a partition has no leader, or the cluster no controller', async () => {
   const cluster = await MovingCluster.with([[3]]);
   await cluster.stop(3);
