@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { FAST_JVM, fetchLibraries, PLATFORM } from '../../src/testkits/java/build';
+import { FAST_JVM, fetchLibraries, GROUP_FOLDER, PLATFORM } from '../../src/testkits/java/build';
 import { version } from '../../src/version';
 import { readOptions } from '../../tests/support/options';
 import { writeExamples } from '../examples';
@@ -203,7 +203,7 @@ const suite: Suite = {
       assert(Object.hasOwn(parts, name), `--only ${name}: the parts are ${Object.keys(parts).join(', ')}`);
     await unpackKit(work);
     // Maven would keep the jars of an earlier build with the same version.
-    rmSync(join(localRepository, 'pyralog'), { recursive: true, force: true });
+    rmSync(join(localRepository, GROUP_FOLDER), { recursive: true, force: true });
     linkPrograms();
     mkdirSync(join(work, 'examples'));
     for (const language of ['xml', 'kotlin', 'java']) writeExamples(PAGE, language, join(work, 'examples'));

@@ -9,7 +9,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
-import { FAST_JVM } from '../../src/testkits/java/build';
+import { FAST_JVM, GROUP_FOLDER } from '../../src/testkits/java/build';
 import { canConnect } from '../../tests/support/ports';
 import { waitUntil } from '../../tests/support/wait';
 import { checkHealthUntil, engine } from '../containers/engine';
@@ -50,7 +50,7 @@ const OUTPUT_TIMEOUT_MS = 180_000;
 /** Maven would prefer its copy of an earlier build with the same version. */
 async function withNewKit(shell: Shell, runSteps: () => Promise<void>): Promise<void> {
   const repository = join(cacheFolder('testkit-java'), 'maven');
-  rmSync(join(repository, 'pyralog'), { recursive: true, force: true });
+  rmSync(join(repository, GROUP_FOLDER), { recursive: true, force: true });
   await shell.run(`mvn() { command mvn -Dmaven.repo.local="${repository}" "$@"; }`);
   await runSteps();
 }

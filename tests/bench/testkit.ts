@@ -29,7 +29,7 @@ const ms = (value: number): string => `${value.toFixed(0)} ms`;
 async function main(work: string): Promise<void> {
   const repository = await unpackKit(work);
   const jars = readdirSync(repository, { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.jar') && !/sources|dropin/.test(path))
+    .filter((path) => path.endsWith('.jar') && !/sources|javadoc|dropin/.test(path))
     .map((path) => join(repository, path));
   const classPath = [...fetchLibraries(join(SOURCES, 'pom.xml')), ...jars];
   compile(join(SOURCES, 'src'), join(work, 'classes'), classPath, ['-Xlint:-classfile']);

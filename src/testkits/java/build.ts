@@ -17,13 +17,16 @@ import {
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { type KitInputs, run } from '../programs';
-import { GROUP, pomsOf } from './poms';
+import { PROJECT } from '../project';
+import { pomsOf } from './poms';
 
 const SOURCES = resolve('src/testkits/java');
 /** Each is compiled against those before it. */
 const MODULES: readonly string[] = ['junit', 'spring', 'spring-dropin'];
 export const PLATFORM = `${process.platform}-${process.arch}`;
 export const FAST_JVM: readonly string[] = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+/** Where a Maven repository has the artifacts. */
+export const GROUP_FOLDER = PROJECT.mavenGroup.replaceAll('.', '/');
 
 export const archiveName = (version: string): string => `pyralog-maven-${version}-${PLATFORM}.zip`;
 
@@ -32,7 +35,7 @@ export function buildJava({ executable, payloadDirectory, outDirectory, version 
   const work = mkdtempSync(join(tmpdir(), 'pyralog-java-'));
   const repository = join(work, 'archive', 'pyralog-maven');
   const artifact = (name: string, ending: string): string => {
-    const folder = join(repository, GROUP, name, version);
+    const folder = join(repository, GROUP_FOLDER, name, version);
     mkdirSync(folder, { recursive: true });
     return join(folder, `${name}-${version}${ending}`);
   };
@@ -43,18 +46,22 @@ export function buildJava({ executable, payloadDirectory, outDirectory, version 
       compile(sources, classes, classPath);
       pack(classes, artifact(name, '.jar'));
       pack(sources, artifact(name, '-sources.jar'));
+      pack(writeJavadoc(sources, `${classes}-javadoc`, classPath), artifact(name, '-javadoc.jar'));
       classPath.push(classes);
     }
     pack(stageProgram(payloadDirectory, 'portable', work), artifact('pyralog-portable', '.jar'));
+    for (const kind of ['sources', 'javadoc'])
+      pack(stagePlaceholder(work), artifact('pyralog-portable', `-${kind}.jar`));
     pack(
       stageProgram(dirname(executable), PLATFORM, work),
       artifact('pyralog-executable', `-${PLATFORM}.jar`),
     );
     const [, springKafkaVersion] = /spring-kafka-test-([\d.]+)\.jar/.exec(libraries.join())!;
-    for (const [name, pom] of Object.entries(pomsOf(version, springKafkaVersion!)))
+    for (const [name, pom] of Object.entries(pomsOf(PROJECT, version, springKafkaVersion!)))
       writeFileSync(artifact(name, '.pom'), pom);
     for (const file of filesOf(repository).map((path) => join(repository, path)))
-      writeFileSync(`${file}.sha1`, createHash('sha1').update(readFileSync(file)).digest('hex'));
+      for (const algorithm of ['md5', 'sha1'])
+        writeFileSync(`${file}.${algorithm}`, createHash(algorithm).update(readFileSync(file)).digest('hex'));
     pack(dirname(repository), join(outDirectory, archiveName(version)), '--no-manifest', '--no-compress');
   } finally {
     rmSync(work, { recursive: true, force: true });
@@ -75,6 +82,11 @@ export function fetchLibraries(pom: string): readonly string[] {
   return read();
 }
 
+const isJava = (path: string): boolean => path.endsWith('.java');
+
+const javaFilesOf = (folder: string): readonly string[] =>
+  filesOf(folder).flatMap((path) => (isJava(path) ? join(folder, path) : []));
+
 /** Compiles the Java files of a folder, and copies its other files. Any warning is an error. */
 export function compile(
   sources: string,
@@ -82,7 +94,6 @@ export function compile(
   classPath: readonly string[],
   flags: readonly string[] = [],
 ): void {
-  const isJava = (path: string): boolean => path.endsWith('.java');
   run('javac', [
     ...FAST_JVM.map((flag) => `-J${flag}`),
     '--release',
@@ -101,10 +112,29 @@ export function compile(
     classPath.join(delimiter),
     '-d',
     classes,
-    ...filesOf(sources).flatMap((path) => (isJava(path) ? join(sources, path) : [])),
+    ...javaFilesOf(sources),
   ]);
   for (const path of filesOf(sources)) if (!isJava(path)) cpSync(join(sources, path), join(classes, path));
   cpSync('LICENSE', join(classes, 'META-INF', 'LICENSE'));
+}
+
+/** Returns `folder`. The compiler has already checked the comments. */
+function writeJavadoc(sources: string, folder: string, classPath: readonly string[]): string {
+  const flags = ['-encoding', 'UTF-8', '-Xdoclint:none', '-noindex', '-notimestamp'];
+  const paths = ['-cp', classPath.join(delimiter), '-d', folder, ...javaFilesOf(sources)];
+  run('javadoc', [...FAST_JVM.map((flag) => `-J${flag}`), ...flags, ...paths]);
+  return folder;
+}
+
+/** Maven Central requires sources and Javadoc beside every main jar, and accepts a README in their place. */
+function stagePlaceholder(work: string): string {
+  const folder = join(work, 'placeholder');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(
+    join(folder, 'README.md'),
+    "This artifact has no Java code. It is built from the TypeScript in Pyralog's repository.\n",
+  );
+  return folder;
 }
 
 /** Returns a folder with the program and its index, in the layout that Program.java reads. */

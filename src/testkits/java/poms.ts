@@ -1,15 +1,24 @@
 /** The POMs of the artifacts, which make one dependency enough for a Maven project. */
+import type { Project } from '../project';
 
-export const GROUP = 'pyralog';
-
-/** What Maven calls each platform. The keys are Node's names, and the classifiers of the executable's jars. */
+/**
+ * What Maven calls each platform that a release builds. The keys are Node's names, and the classifiers of the
+ * executable's jars. Other platforms get only the portable jar.
+ */
 const PLATFORMS: Readonly<Record<string, string>> = {
   'linux-x64': '<name>linux</name><arch>amd64</arch>',
   'linux-arm64': '<name>linux</name><arch>aarch64</arch>',
   'darwin-x64': '<family>mac</family><arch>x86_64</arch>',
   'darwin-arm64': '<family>mac</family><arch>aarch64</arch>',
   'win32-x64': '<family>windows</family><arch>amd64</arch>',
-  'win32-arm64': '<family>windows</family><arch>aarch64</arch>',
+};
+
+const DESCRIPTIONS: Readonly<Record<string, string>> = {
+  'pyralog-executable': 'Pyralog, a Kafka-compatible broker, as an executable for each platform',
+  'pyralog-portable': 'Pyralog, a Kafka-compatible broker, as JavaScript for Node 20 or newer',
+  'pyralog-junit': 'A Kafka-compatible broker for JUnit tests',
+  'pyralog-spring': 'A Kafka-compatible broker for Spring tests',
+  'pyralog-spring-dropin': 'Runs tests that use @EmbeddedKafka on Pyralog, without changes',
 };
 
 /** Kafka's broker, which spring-kafka-test needs only to start it. */
@@ -35,9 +44,35 @@ const coordinates = (id: string): readonly string[] =>
 const dependency = (id: string, ...more: readonly string[]): string =>
   element('dependency', ...coordinates(id), ...more);
 
+const text = (name: string, value: string): string =>
+  `<${name}>${value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')}</${name}>`;
+
+/** The elements that Maven Central requires. Those that depend on the owner are left out until they are set. */
+function metadataOf(name: string, { author, url }: Project): readonly string[] {
+  const license = [
+    text('name', 'Apache-2.0'),
+    text('url', 'https://www.apache.org/licenses/LICENSE-2.0.txt'),
+  ];
+  const elements = [
+    text('name', name),
+    text('description', DESCRIPTIONS[name]!),
+    element('licenses', element('license', ...license)),
+  ];
+  if (author !== undefined) elements.push(element('developers', element('developer', text('name', author))));
+  if (url !== undefined) {
+    const connections = ['connection', 'developerConnection'].map((kind) => text(kind, `scm:git:${url}.git`));
+    elements.push(text('url', url), element('scm', ...connections, text('url', url)));
+  }
+  return elements;
+}
+
 /** The text of each artifact's POM, by its name. */
-export function pomsOf(version: string, springKafkaVersion: string): Readonly<Record<string, string>> {
-  const own = (name: string): string => `${GROUP}:${name}:${version}`;
+export function pomsOf(
+  project: Project,
+  version: string,
+  springKafkaVersion: string,
+): Readonly<Record<string, string>> {
+  const own = (name: string): string => `${project.mavenGroup}:${name}:${version}`;
   const profiles = Object.entries(PLATFORMS).map(([platform, os]) =>
     element(
       'profile',
@@ -60,8 +95,13 @@ export function pomsOf(version: string, springKafkaVersion: string): Readonly<Re
     'pyralog-spring': [element('dependencies', dependency(own('pyralog-junit')), springKafka)],
     'pyralog-spring-dropin': [element('dependencies', dependency(own('pyralog-spring')))],
   };
-  const license = element('licenses', element('license', '<name>Apache-2.0</name>'));
   const pom = (name: string, body: readonly string[]): string =>
-    element('project', '<modelVersion>4.0.0</modelVersion>', ...coordinates(own(name)), license, ...body);
+    element(
+      'project',
+      '<modelVersion>4.0.0</modelVersion>',
+      ...coordinates(own(name)),
+      ...metadataOf(name, project),
+      ...body,
+    );
   return Object.fromEntries(Object.entries(bodies).map(([name, body]) => [name, `${pom(name, body)}\n`]));
 }

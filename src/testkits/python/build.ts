@@ -1,9 +1,19 @@
 /** Builds the wheels with hatchling, which it installs into an environment of its own. Needs Python 3.10 or newer. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { type KitInputs, run } from '../programs';
+import { PROJECT } from '../project';
 import { platformTag } from './platform-tag';
 
 const HATCHLING = 'hatchling==1.33.0';
@@ -28,8 +38,13 @@ export function buildWheel(
   const python = buildEnvironment();
   const project = mkdtempSync(join(tmpdir(), 'pyralog-wheel-'));
   try {
-    for (const name of ['pyproject.toml', 'hatch_build.py', 'src'])
+    for (const name of ['pyproject.toml', 'hatch_build.py', 'README.md', 'src'])
       cpSync(join(SOURCES, name), join(project, name), { recursive: true });
+    if (PROJECT.url !== undefined)
+      appendFileSync(
+        join(project, 'pyproject.toml'),
+        `\n[project.urls]\nSource = ${JSON.stringify(PROJECT.url)}\n`,
+      );
     for (const program of programs)
       for (const name of readdirSync(program)) {
         const folder = NOTICE.test(name) ? project : join(project, 'src', 'pyralog', '_program');
