@@ -1,9 +1,11 @@
-# Makes a draft release from a tag. See docs/internals/releasing.md.
+# Builds and tests a release. A pushed tag ends in a draft; a manual run is a rehearsal, which leaves only artifacts.
+# Jobs that run the code of dependencies have no write permission. See docs/internals/releasing.md.
 name: Release
 
 on:
   push:
     tags: ['v*']
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -12,8 +14,27 @@ defaults:
   run:
     shell: bash
 
+env:
+  REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
+
 jobs:
-  test:
+  preflight:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: .ci/release/preflight "$TAG"
+        env:
+          TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
+          PUBLISH_IMAGE: ${{ vars.PUBLISH_IMAGE }}
+          PUBLISH_MAVEN: ${{ vars.PUBLISH_MAVEN }}
+          PUBLISH_NPM: ${{ vars.PUBLISH_NPM }}
+          PUBLISH_PYPI: ${{ vars.PUBLISH_PYPI }}
+
+  gate:
+    needs: preflight
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -22,24 +43,12 @@ jobs:
           fetch-depth: 0 # The upgrade test builds earlier commits.
           persist-credentials: false
       - uses: ./.github/actions/toolchains
-      - name: Check the tag against package.json and the changelog
-        run: |
-          version=$(node -p 'require("./package.json").version')
-          if [[ $GITHUB_REF_NAME != "v$version" ]]; then
-            echo "::error::The tag is $GITHUB_REF_NAME, but package.json has version $version."
-            exit 1
-          fi
-          if ! grep -qE "^## ${version//./\\.} \([0-9]{4}-[0-9]{2}-[0-9]{2}\)$" CHANGELOG.md; then
-            echo "::error::CHANGELOG.md has no heading '## $version (YYYY-MM-DD)'."
-            exit 1
-          fi
       - run: .ci/run
 
-  # Runs the code of dependencies, so it has no write permission.
-  build:
-    needs: test
+  package:
+    needs: preflight
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 15
     steps:
       - uses: actions/checkout@v5
         with:
@@ -49,53 +58,30 @@ jobs:
           node-version: 24
           package-manager-cache: false
       - run: npm ci
-      - name: Build the package
-        run: |
-          version=${GITHUB_REF_NAME#v}
-          mkdir -p "$RUNNER_TEMP/release/assets" "$RUNNER_TEMP/install"
-          npm pack --pack-destination "$RUNNER_TEMP/release/assets"
-          (cd dist && tar -czf "$RUNNER_TEMP/release/assets/pyralog-$version-maps.tar.gz" ./*.js.map ./*/*.js.map)
-          cd "$RUNNER_TEMP/install"
-          npm install --prefix . "../release/assets/pyralog-$version.tgz"
-          test "$(node_modules/.bin/pyralog --version)" = "$version"
-      - name: Build the image
-        run: |
-          version=${GITHUB_REF_NAME#v}
-          docker build --tag pyralog --file docker/Dockerfile \
-            --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
-            --label "org.opencontainers.image.revision=$GITHUB_SHA" \
-            --label "org.opencontainers.image.version=$version" .
-          test "$(docker run --rm pyralog pyralog --version)" = "$version"
-          docker save --output "$RUNNER_TEMP/release/image.tar" pyralog
-      - name: Write the release notes
-        run: |
-          awk -v version="${GITHUB_REF_NAME#v}" '/^## / { inside = ($2 == version); next } inside' CHANGELOG.md |
-            sed -E "s#]\((docs|\.github)/#]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/\1/#g" \
-              >"$RUNNER_TEMP/release/notes.md"
+      - run: .ci/release/package
       - uses: actions/upload-artifact@v5
         with:
-          name: release
-          path: ${{ runner.temp }}/release
+          name: part-package
+          path: dist/release/parts
           if-no-files-found: error
+          overwrite: true
           retention-days: 7
 
   # The executable contains the Node that builds it, so each platform builds its own.
   platform:
     name: Executable and test kits (${{ matrix.platform }})
-    needs: test
+    needs: preflight
     runs-on: ${{ matrix.os }}
     timeout-minutes: 40
     strategy:
+      fail-fast: false
       matrix:
         include:
           - { platform: linux-x64, os: ubuntu-24.04 }
           - { platform: linux-arm64, os: ubuntu-24.04-arm }
-          - { platform: macos-arm64, os: macos-15 }
-          - { platform: macos-x64, os: macos-15-intel }
-          - { platform: windows-x64, os: windows-2025 }
-    env:
-      PLATFORM: ${{ matrix.platform }}
-      PROGRAM: pyralog${{ matrix.platform == 'windows-x64' && '.exe' || '' }}
+          - { platform: darwin-arm64, os: macos-15 }
+          - { platform: darwin-x64, os: macos-15-intel }
+          - { platform: win32-x64, os: windows-2025 }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -112,62 +98,87 @@ jobs:
         with:
           python-version: '3.11'
       - run: npm ci
-      - run: npm run testkits
-      - name: Test the executable
-        run: |
-          test "$("dist/$PROGRAM" --version)" = "${GITHUB_REF_NAME#v}"
-          node tests/programs.cjs compat scenario "dist/$PROGRAM"
-      - name: Collect the assets
-        run: |
-          mkdir dist/assets
-          cp dist/testkits/* dist/assets
-          cd dist/executable
-          archive="../assets/pyralog-${GITHUB_REF_NAME#v}-$PLATFORM"
-          tar -czf "$archive-maps.tar.gz" -C ../executable-maps .
-          if [[ $RUNNER_OS == Windows ]]; then
-            7z a "$archive.zip" "$PROGRAM" LICENSE licenses.txt NODE-LICENSE
-          else
-            tar -czf "$archive.tar.gz" "$PROGRAM" LICENSE licenses.txt NODE-LICENSE
-          fi
+      - run: .ci/release/platform
       - uses: actions/upload-artifact@v5
         with:
-          name: platform-${{ matrix.platform }}
-          path: dist/assets
+          name: part-${{ matrix.platform }}
+          path: dist/release/parts
           if-no-files-found: error
+          overwrite: true
           retention-days: 7
 
-  publish:
-    needs: [build, platform]
+  image:
+    name: Image (${{ matrix.architecture }})
+    needs: preflight
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { architecture: amd64, os: ubuntu-24.04 }
+          - { architecture: arm64, os: ubuntu-24.04-arm }
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: command -v podman || { sudo apt-get update && sudo apt-get install --yes podman; }
+      - run: .ci/release/image
+      - uses: actions/upload-artifact@v5
+        with:
+          name: part-image-${{ matrix.architecture }}
+          path: dist/release/parts
+          if-no-files-found: error
+          overwrite: true
+          retention-days: 7
+
+  # Continues without the platforms and images that failed.
+  assemble:
+    needs: [package, platform, image]
+    if: ${{ !cancelled() && needs.package.result == 'success' }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - uses: actions/download-artifact@v5
+        with:
+          pattern: part-*
+          merge-multiple: true
+          path: dist/release/parts
+      - run: .ci/release/assemble
+      # Before the checks, so that an asset that fails them can be inspected.
+      - uses: actions/upload-artifact@v5
+        with:
+          name: release
+          path: |
+            dist/release/assets
+            dist/release/notes.md
+          if-no-files-found: error
+          overwrite: true
+          retention-days: 7
+      - run: .ci/release/check
+
+  draft:
+    needs: [gate, assemble]
+    if: ${{ !cancelled() && github.event_name == 'push' && needs.gate.result == 'success' && needs.assemble.result == 'success' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
-      contents: write # The release.
-      packages: write # The image.
-    env:
-      GH_TOKEN: ${{ github.token }}
-      GH_REPO: ${{ github.repository }}
+      contents: write
     steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
       - uses: actions/download-artifact@v5
         with:
           name: release
-      - uses: actions/download-artifact@v5
-        with:
-          pattern: platform-*
-          path: platforms
-      - name: Gather the assets and write their checksums
-        run: |
-          # Every platform also builds the portable kits. Those of the last one remain.
-          for folder in platforms/* platforms/platform-linux-x64; do cp "$folder"/* assets; done
-          (cd assets && sha256sum -- *) >SHA256SUMS
-          mv SHA256SUMS assets
-      - name: Push the image
-        run: |
-          image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
-          docker load --input image.tar
-          docker tag pyralog "$image"
-          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          docker push "$image"
-      - name: Create a draft release
-        run: |
-          gh release create "$GITHUB_REF_NAME" assets/* --draft --verify-tag \
-            --title "Pyralog ${GITHUB_REF_NAME#v}" --notes-file notes.md
+          path: dist/release
+      - run: .ci/release/draft
+        env:
+          GH_TOKEN: ${{ github.token }}
