@@ -64,7 +64,7 @@ step gate chaos-storage 600 suites 'npm run -s chaos -- storage --rounds 1 --see
 step gate crowd 900 one 'npm run -s soak -- crowd --short'
 
 step all servers 600 one '.ci/servers'
-step all workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && shellcheck -x .ci/*'
+step all workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && find .ci -maxdepth 2 -type f -exec shellcheck -x {} +'
 
 # The clients' own suites and the lasting faults mostly wait, so they run beside steps that only compute.
 step all client-test-suites 3600 suites 'npm run -s compat -- suites kgo kgo-scram librdkafka-{tests,missing-topics}'
@@ -125,6 +125,7 @@ step all kafka-tests 1800 suites '$( ((EUID == 0)) || echo sudo) env "PATH=$PATH
 step all bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
 step all clients-all 3600 suites 'npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus'
 step all live-clients-all 3600 suites 'npm run -s compat -- live-clients --seed $SEED'
+step all release 1200 one '.ci/release/rehearse --no-image'
 step all testkit-python 1200 suites 'npm run -s compat -- testkit-python'
 step all testkit-java 2400 suites 'npm run -s compat -- testkit-java'
 step all testkit-go 900 suites 'npm run -s compat -- testkit-go'
