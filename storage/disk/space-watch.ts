@@ -18,6 +18,8 @@ const MARGIN = 0.25;
 /** While appends continue, free space is checked after this time or this many bytes. */
 const LOOK_MS = 1_000;
 const LOOK_SIZE_BYTES_MAX = 64 << 20;
+/** The share of the free space that may be appended until the next check completes. The journal needs space too. */
+const CREDIT_SHARE = 3 / 4;
 /** Largest fraction of the volume for one segment, because space is freed only in whole segments. */
 const SEGMENT_SHARE_MAX = 1 / 16;
 const SEGMENT_SIZE_BYTES_MIN = 1 << 20;
@@ -72,6 +74,9 @@ export class SpaceWatch {
   #look: { cancel(): void } | null = null;
   #isLooking = false;
   #lookSizeBytes = LOOK_SIZE_BYTES_MAX;
+  /** What may still be appended according to the last completed check. */
+  #creditBytes = Number.POSITIVE_INFINITY;
+  #overdraft: { cancel(): void } | null = null;
 
   constructor(disk: Disk, options: SpaceWatchOptions, users: SpaceUsers) {
     this.#disk = disk;
@@ -123,8 +128,20 @@ export class SpaceWatch {
   appended(sizeBytes: number): void {
     this.#appendedSizeBytes += sizeBytes;
     if (!this.#reserve.isWanted || this.error !== null) return;
+    this.#creditBytes -= sizeBytes;
+    if (this.#creditBytes < 0)
+      this.#overdraft ??= this.#options.timers.after(RETRY_MS, () => this.#endOverdraft());
     if (this.#appendedSizeBytes >= this.#lookSizeBytes) this.#lookNow(false);
     else this.#look ??= this.#options.timers.after(LOOK_MS, () => this.#lookNow(false));
+  }
+
+  /**
+   * A stalled disk completes no check. If more than its free space piled up in memory, that could never be written, and
+   * would block the checkpoints that free space.
+   */
+  #endOverdraft(): void {
+    this.#overdraft = null;
+    if (this.#creditBytes < 0) this.assumeFull();
   }
 
   /** @param isCleared  Data kept only for performance has already been deleted. */
@@ -137,11 +154,13 @@ export class SpaceWatch {
     const neededBytes = this.#users.unwrittenSizeBytes() + this.#marginBytes;
     this.#disk.space((error, space) => {
       this.#isLooking = false;
+      this.#creditBytes = Number.POSITIVE_INFINITY;
       if (error !== null || this.#isStopped || this.error !== null) return;
       this.#note(space);
       const leftBytes = space.usableBytes < 0 ? Number.POSITIVE_INFINITY : space.usableBytes - neededBytes;
       this.#lookSizeBytes = Math.min(leftBytes / 2, LOOK_SIZE_BYTES_MAX);
-      if (leftBytes > this.#appendedSizeBytes) return;
+      this.#creditBytes = (leftBytes - this.#appendedSizeBytes) * CREDIT_SHARE;
+      if (this.#creditBytes > 0) return;
       if (!isCleared) return this.#users.freeSpace(() => this.#lookNow(true));
       this.#tooLittle();
     });
@@ -234,6 +253,7 @@ export class SpaceWatch {
     this.#whenStopped = done;
     this.#beginning?.cancel();
     this.#look?.cancel();
+    this.#overdraft?.cancel();
     this.#timer?.cancel();
     this.#reserve.stop();
     if (!this.#isRestoring) done();
@@ -247,6 +267,7 @@ export class SpaceWatch {
     this.error = null;
     this.#appendedSizeBytes = 0;
     this.#lookSizeBytes = 0;
+    this.#creditBytes = Number.POSITIVE_INFINITY;
     this.#options.onNotice('info', 'disk space is available again: appends are accepted');
     this.#options.onStorageHealed();
   }

@@ -44,6 +44,24 @@ test('clients are refused before the disk is full to the last byte, and nothing 
   expect(events.lines.filter((line) => /failed|healed/.test(line))).toEqual(['failed all ENOSPC']);
 });
 
+test('while the checks of a stalled disk do not complete, no more is accepted than fits', () => {
+  const { append, create, disk, queue } = openOnVolume(40 * MIB);
+  const log = create('none');
+  const space = disk.space.bind(disk);
+  const held: Parameters<typeof space>[0][] = [];
+  disk.space = (done) => void held.push(done);
+  while (log.hasSpace) {
+    append(log, 200_000);
+    queue.pass(50);
+  }
+  expect(disk.contents(RESERVE_PATH)?.length).toBe(2 * MIB);
+  expect(log.sizeBytes).toBeGreaterThan(10 * MIB);
+  disk.space = space;
+  for (const done of held) space(done);
+  queue.pass(1_000);
+  expect(log.hasSpace).toBe(true);
+});
+
 test('a full disk takes batches that decide what is deleted, and half of the reserve for what clients need to go on', () => {
   const { append, create, disk, store } = openOnVolume();
   const [client, coordinator, metadata] = (['none', 'half', 'all'] as const).map(create) as [
