@@ -6,7 +6,7 @@ import type { Host, Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
 import { type LinkLogins, linkLogins, loginSources, withOwnUsers } from '../sasl/link-login';
 import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/mechanisms';
-import { isScram, type ScramCredential } from '../sasl/scram';
+import type { ScramCredential } from '../sasl/scram';
 import { ScramDecoys, type ScramUsers } from '../sasl/scram-decoys';
 import { hasTls, TlsListeners } from '../tls/tls-listeners';
 import { CredentialWarnings } from './credential-warnings';
@@ -75,10 +75,9 @@ export class ListenerSecurity {
     return mechanisms.byName;
   }
 
-  /** Whether links depend on certificates or users that the metadata log may hold. */
+  /** Whether links may depend on certificates or users in the metadata log. */
   get needsStoredSettings(): boolean {
-    const { interBroker, links } = this.logins;
-    return this.tls.isUsed || [links, interBroker?.login].some((login) => login && isScram(login.mechanism));
+    return this.tls.isUsed || loginSources(this.logins).length > 0;
   }
 
   /** Another object whenever a SCRAM credential has changed. */
