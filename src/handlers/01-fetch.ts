@@ -1,5 +1,6 @@
 import { ErrorCode, type FetchRequest, type FetchResponse, type InputOf } from '../../protocol';
 import type { RecordConverter } from '../old-formats/converter';
+import { EvictableBatch } from '../partition/evictable-batch';
 import { ResponseBudget } from '../partition/fetch-memory';
 import type {
   FetchOutcome,
@@ -111,6 +112,7 @@ class Fetch {
   #resolve: ((response: Response | Promise<never>) => void) | null = null;
   #response: Response | null = null;
   #parked: ParkedFetch | null = null;
+  #evictable: EvictableBatch | null = null;
 
   constructor(request: FetchRequest, context: RequestContext, plan: Plan, converter: RecordConverter | null) {
     this.#maxWaitMs = request.maxWaitMs;
@@ -354,7 +356,21 @@ class Fetch {
       part.outcome?.release();
       part.outcome = null;
     }
+    this.#evictable?.release();
+    this.#evictable = null;
     this.#budget.release();
+  }
+
+  #makeEvictable(part: Part): void {
+    const { fetchMemory } = this.#context.broker;
+    this.#evictable = new EvictableBatch(
+      fetchMemory,
+      this.#budget,
+      part.partition!,
+      part.offset,
+      part.outcome!,
+    );
+    part.outcome = null;
   }
 
   #finish(): void {
@@ -367,6 +383,8 @@ class Fetch {
         skipped === null ? undefined : { topicName: skipped.topicName, index: skipped.index };
       // This object lives until the client has read the response, and keeps only what it must release then.
       this.#parts = this.#parts.filter(hasRecords);
+      if (this.#budget.exceedsShare && this.#parts.length === 1 && this.#converter === null)
+        this.#makeEvictable(this.#parts[0]!);
       if (this.#resolve === null) this.#response = response;
       else this.#resolve(response);
       this.#resolve = null;

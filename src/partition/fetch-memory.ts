@@ -5,6 +5,7 @@
  */
 import type { BrokerConfig } from '../config/broker-config';
 import type { Host, Timer } from '../host/host';
+import type { EvictableBatch } from './evictable-batch';
 
 const SHARE_OF_FREE = 1 / 8;
 /** The buffers of a socket take this much even if its client does not read. */
@@ -15,6 +16,9 @@ const READING_BYTES = 256 * 1024;
 const LARGE_SHARE_MAX = 7 / 8;
 /** Well below the request timeouts of clients. */
 const WAIT_MS_MAX = 5_000;
+const EVICTION_INTERVAL_MS = 100;
+/** Checks are counted instead of time, so that a stall of the broker is not blamed on its clients. */
+const IDLE_CHECK_COUNT = 5;
 
 /** Records leave room for other responses, so that they alone never reach the limit at which connections are closed. */
 export const fetchMemoryBytes = (config: Pick<BrokerConfig, 'int'>): number =>
@@ -26,19 +30,29 @@ interface Reservation {
 
 interface Waiter {
   readonly sizeBytes: number;
-  readonly timer: Timer;
+  readonly timer?: Timer;
   readonly granted: () => void;
 }
 
 export class FetchMemory {
-  /** Called when a fetch has waited in vain. */
+  /** Called when a fetch has waited in vain, and one response has held the room outside the limit all that time. */
   onStarved: (() => void) | null = null;
+  /** By their bytes in a response, until `claim` is called. */
+  readonly offered = new Map<Uint8Array, EvictableBatch>();
+  /** The claimed batches that are in memory. */
+  readonly evictable = new Set<EvictableBatch>();
+  /** Bytes of unsent responses that are not in memory. */
+  evictedBytes = 0;
   /** Without `#extra`. */
   #countedBytes = 0;
   /** One reservation may lie outside the limit, so that a batch of any size can be read. */
   #extra: Reservation | null = null;
   /** Oldest first. None of them fits. */
   readonly #waiting = new Map<Reservation, Waiter>();
+  /** The same for evicted batches. They go first, because their responses cannot end without them. */
+  readonly #resuming = new Map<Reservation, Waiter>();
+  /** Runs only while reservations wait. */
+  #evictionTimer: Timer | null = null;
 
   constructor(
     private readonly host: Pick<Host, 'endOfTurn' | 'monotonic'>,
@@ -84,29 +98,62 @@ export class FetchMemory {
       this.#countedBytes += this.extraBytes;
       this.#extra = null;
     }
-    if (this.#waiting.size === 0) return;
-    for (const [waiting, waiter] of this.#waiting) {
-      if (!this.maybeReserve(waiting, waiter.sizeBytes)) continue;
-      this.stopWaiting(waiting);
-      this.host.endOfTurn(waiter.granted);
-    }
+    if (!this.#hasWaiters) return;
+    this.#evictionTimer ??= this.host.monotonic.after(EVICTION_INTERVAL_MS, this.#evictIdle);
+    this.#grant(this.#resuming);
+    this.#grant(this.#waiting);
+  }
+
+  /** If `bytes` is an offered batch, returns that batch. The caller must then no longer use `bytes`. */
+  claim(bytes: Uint8Array): EvictableBatch | undefined {
+    const batch = this.offered.get(bytes);
+    if (this.offered.delete(bytes)) this.evictable.add(batch!);
+    return batch;
   }
 
   /** Gives up the reservation, and calls `done` from the event loop once it has `sizeBytes` or the time is over. */
   wait(reservation: Reservation, sizeBytes: number, done: (isGranted: boolean) => void): void {
+    const extra = this.#extra;
     const timer = this.host.monotonic.after(WAIT_MS_MAX, () => {
-      this.#waiting.delete(reservation);
-      this.onStarved?.();
+      this.stopWaiting(reservation);
+      if (this.#extra === extra) this.onStarved?.();
       done(false);
     });
     this.#waiting.set(reservation, { sizeBytes, timer, granted: () => done(true) });
     this.settle(reservation, 0);
   }
 
-  stopWaiting(reservation: Reservation): void {
-    this.#waiting.get(reservation)?.timer.cancel();
-    this.#waiting.delete(reservation);
+  /** Like `wait`, but without a time limit. */
+  waitToResume(reservation: Reservation, sizeBytes: number, granted: () => void): void {
+    this.#resuming.set(reservation, { sizeBytes, granted });
+    this.settle(reservation, 0);
   }
+
+  stopWaiting(reservation: Reservation): void {
+    this.#waiting.get(reservation)?.timer?.cancel();
+    this.#waiting.delete(reservation);
+    this.#resuming.delete(reservation);
+    if (this.#hasWaiters) return;
+    this.#evictionTimer?.cancel();
+    this.#evictionTimer = null;
+  }
+
+  get #hasWaiters(): boolean {
+    return this.#waiting.size + this.#resuming.size > 0;
+  }
+
+  #grant(waiters: ReadonlyMap<Reservation, Waiter>): void {
+    for (const [reservation, waiter] of waiters) {
+      if (!this.maybeReserve(reservation, waiter.sizeBytes)) continue;
+      this.stopWaiting(reservation);
+      this.host.endOfTurn(waiter.granted);
+    }
+  }
+
+  readonly #evictIdle = (): void => {
+    this.#evictionTimer = this.host.monotonic.after(EVICTION_INTERVAL_MS, this.#evictIdle);
+    for (const batch of this.evictable) if (++batch.idleCheckCount >= IDLE_CHECK_COUNT) batch.evict();
+  };
 
   #fits(sizeBytes: number, ownBytes: number): boolean {
     const limitBytes = this.sizeBytesMax * (sizeBytes > READING_BYTES ? LARGE_SHARE_MAX : 1);
@@ -120,6 +167,7 @@ export class ResponseBudget implements Reservation {
   reservedBytes = 0;
   /** Limit of the next read. */
   leftBytes = 0;
+  #shareBytes = 0;
   #readBytes = 0;
   /** The reservation that was denied since `begin`, or 0. */
   #deniedBytes = 0;
@@ -130,6 +178,11 @@ export class ResponseBudget implements Reservation {
   /** The next read should return a batch even if that exceeds its limit. */
   get needsFirstBatch(): boolean {
     return this.#readBytes === 0 && this.#deniedBytes === 0;
+  }
+
+  /** Only a first batch can exceed the share, and nothing is read after it. */
+  get exceedsShare(): boolean {
+    return this.#readBytes > this.#shareBytes;
   }
 
   /** Nothing was read for lack of memory. */
@@ -151,7 +204,8 @@ export class ResponseBudget implements Reservation {
   begin(wantedBytes: number): void {
     this.#readBytes = 0;
     this.#deniedBytes = 0;
-    this.leftBytes = this.memory.shareBytes;
+    this.#shareBytes = this.memory.shareBytes;
+    this.leftBytes = this.#shareBytes;
     this.admitsBatch(Math.max(Math.min(this.leftBytes, wantedBytes), READING_BYTES));
   }
 

@@ -1,6 +1,7 @@
 /** The started requests of a connection, from their handlers until the socket has taken their responses. */
 import type { Stream } from '../host/host';
 import type { BrokerCounters } from '../telemetry/counters';
+import { PieceWriter } from './piece-writer';
 import { elapsedUs, type Slot, SlotQueue } from './slot';
 import type { UnsentResponses } from './unsent-responses';
 
@@ -16,6 +17,8 @@ export interface OutboxOwner {
   touch(): number;
   /** There may be room for more requests. */
   proceed(): void;
+  /** Logs the reason and closes the connection at once. */
+  abort(reason: string): void;
 }
 
 export class Outbox {
@@ -29,6 +32,7 @@ export class Outbox {
   isEnded = false;
   /** Oldest first: the order of the responses. */
   readonly #slots = new SlotQueue();
+  #pieces: PieceWriter | null = null;
   #isClosed = false;
   #discards = false;
 
@@ -77,6 +81,7 @@ export class Outbox {
       sizeBytes += slot.responseSizeBytes;
       this.#handOver(slot, nowMs);
     }
+    if (this.#needsPieces(buffers)) return this.#writePieces(buffers, first, sizeBytes);
     if (buffers.length === 0) this.#notifySent(first);
     else if (this.#discards || this.stream.tryWrite?.(buffers)) this.#written(first, sizeBytes);
     else {
@@ -110,6 +115,26 @@ export class Outbox {
       this.owner.notify(request.sent);
     }
     for (const { buffers, request } of slots) if (buffers === null) this.owner.notify(request?.cancelled);
+    this.#pieces?.close();
+  }
+
+  #needsPieces(buffers: readonly Uint8Array[]): boolean {
+    if (this.#discards) return false;
+    if (this.#pieces?.isBusy) return true;
+    const { offered } = this.total.records;
+    if (offered.size > 0) for (const buffer of buffers) if (offered.has(buffer)) return true;
+    return false;
+  }
+
+  #writePieces(buffers: readonly Uint8Array[], first: Slot, sizeBytes: number): void {
+    const { isEnded, owner, stream, total } = this;
+    this.#pieces ??= new PieceWriter(stream, total.copySizeBytesMax, owner);
+    const parts = buffers.map((buffer) => total.records.claim(buffer) ?? buffer);
+    this.#pieces.write(parts, () => {
+      this.#written(first, sizeBytes);
+      if (isEnded && !this.#isClosed) stream.end();
+      owner.proceed();
+    });
   }
 
   #subtract(sizeBytes: number): void {

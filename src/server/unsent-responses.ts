@@ -37,7 +37,7 @@ export class UnsentResponses {
     private readonly clock: MonotonicClock,
     private readonly sizeBytesMax: number,
     private readonly holders: Iterable<ResponseHolder>,
-    private readonly records: BrokerServices['fetchMemory'],
+    readonly records: BrokerServices['fetchMemory'],
   ) {
     const recordCount = Math.floor(sizeBytesMax / COPY_COUNT / TLS_RECORD_SIZE_BYTES);
     this.copySizeBytesMax = Math.max(1, recordCount) * TLS_RECORD_SIZE_BYTES;
@@ -46,7 +46,7 @@ export class UnsentResponses {
 
   /** A connection that has unsent responses should start no further request. */
   get isScarce(): boolean {
-    return this.#sizeBytes > this.sizeBytesMax / 2;
+    return this.#sizeBytes - this.records.evictedBytes > this.sizeBytesMax / 2;
   }
 
   add(sizeBytes: number): void {
@@ -91,7 +91,7 @@ export class UnsentResponses {
   #close(targetBytes: number, mayClose: (holder: ResponseHolder) => boolean): void {
     const oldestFirst = [...this.holders].filter(mayClose).sort((a, b) => a.unsentSinceMs - b.unsentSinceMs);
     for (const holder of oldestFirst) {
-      if (this.#sizeBytes - this.records.extraBytes <= targetBytes) return;
+      if (this.#sizeBytes - this.records.evictedBytes - this.records.extraBytes <= targetBytes) return;
       holder.abort(
         `it has not read ${holder.unsentSizeBytes} bytes of responses, and all connections together exceed socket.unsent.response.bytes=${this.sizeBytesMax}`,
       );

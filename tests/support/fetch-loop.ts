@@ -1,6 +1,7 @@
 /** A consumer without a session, with the default limits of clients and a fixed order of partitions. */
 import assert from 'node:assert/strict';
 import { FetchRequest, FetchResponse } from '../../protocol';
+import { crc32c } from '../../protocol/batch';
 import type { World } from '../sim/host';
 import { decodeReply, elapseUntil, type MemoryClient } from './memory-client';
 
@@ -79,6 +80,8 @@ export class FetchLoop {
       // Batches and old messages both begin with their offset and length.
       for (let at = 0; at < records!.length; at += 12 + records!.readInt32BE(at + 8)) {
         assert.equal(Number(records!.readBigInt64BE(at)), this.offsets[partitionIndex]!++);
+        const batch = records!.subarray(at, at + 12 + records!.readInt32BE(at + 8));
+        if (batch[16] === 2) assert.equal(crc32c(batch, 21, batch.length) >>> 0, batch.readUInt32BE(17));
         this.recordCount++;
       }
     }

@@ -58,7 +58,8 @@ class Crowd {
     while (this.#consumers.length > 0) this.#leave(0);
     await elapse(this.broker.world, 100);
     const { fetchMemory, memory } = this.broker.broker.services;
-    const leftBytes = fetchMemory.usedBytes + memory.table('max.request.memory.bytes').usedBytes;
+    const leftBytes =
+      fetchMemory.usedBytes + fetchMemory.evictedBytes + memory.table('max.request.memory.bytes').usedBytes;
     check(leftBytes === 0, () => `${leftBytes} bytes were not released`);
   }
 
@@ -115,7 +116,7 @@ class Crowd {
     const requests = memory.table('max.request.memory.bytes');
     const step = (): boolean => {
       // Measured at the connections, whose responses also have headers.
-      let unsentBytes = 0;
+      let unsentBytes = -fetchMemory.evictedBytes;
       for (const connection of counters.connections as Iterable<Connection>)
         unsentBytes += Math.max(0, connection.unsentSizeBytes - 16_384);
       const limitBytes = fetchMemory.sizeBytesMax + Math.max(this.#valueSizeBytesMax, MIB / 4);

@@ -1,6 +1,9 @@
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
+  DeleteRecordsRequest,
+  DeleteRecordsResponse,
+  MetadataRequest,
   ProduceRequest,
   ProduceResponse,
 } from '../../../protocol';
@@ -28,7 +31,7 @@ async function start(limitBytes: number): Promise<void> {
 
 async function fill(topic: string, partitionCount: number, recordCount: number, sizeBytes: number) {
   await createTopic(broker, topic, { partitions: partitionCount });
-  const records = batch([{ value: Buffer.alloc(sizeBytes) }]);
+  const records = batch([{ value: Buffer.alloc(sizeBytes, 'pattern') }]);
   for (let at = 0; at < recordCount; at++)
     await produceTo(broker, topic, records, { partition: at % partitionCount });
   return { topic, partitionCount, recordCount };
@@ -38,14 +41,14 @@ type Source = Awaited<ReturnType<typeof fill>> & { readonly version?: number; re
 
 const consumerOf = async (source: Source) => new FetchLoop(await broker.connect(), source);
 
-async function pause(source: Source, count: number): Promise<FetchLoop[]> {
+async function pause(source: Source, count: number, intervalMs = 100): Promise<FetchLoop[]> {
   const consumers: FetchLoop[] = [];
   while (consumers.length < count) {
     const consumer = await consumerOf(source);
     consumer.client.stopReading();
     consumer.send();
     consumers.push(consumer);
-    await pass(100);
+    await pass(intervalMs);
   }
   return consumers;
 }
@@ -91,7 +94,7 @@ test.each([3, 12])(
     await start(2 * MIB);
     const large = { ...(await fill('large', 1, 1, 500 * KIB)), version };
     const small = await fill('small', 1, 3, KIB);
-    const paused = await pause(large, 8);
+    const paused = await pause(large, 8, 40);
     // Three fit, and one may exceed the limit.
     expect(Math.floor(memory().usedBytes / (500 * KIB))).toBe(4);
     expect(await fetchCountOf(small)).toBe(1);
@@ -103,10 +106,81 @@ test.each([3, 12])(
   },
 );
 
-test('an unread batch above all limits stays until its request has timed out and another consumer waits', async () => {
+describe('a batch that exceeds its share', () => {
+  let huge: Source;
+  const held = () => [
+    memory().usedBytes,
+    memory().evictedBytes,
+    memory().offered.size,
+    memory().evictable.size,
+  ];
+
+  beforeEach(async () => {
+    await start(MIB);
+    huge = await fill('huge', 1, 2, 2 * MIB);
+  });
+
+  test('gives way while its consumer pauses, and arrives whole afterwards', async () => {
+    const paused = await pause(huge, 4, 600);
+    expect(await fetchCountOf(huge, 1_000)).toBe(2);
+    await pass(60_000);
+    expect(await fetchCountOf(huge)).toBe(2);
+    paused.pop()!.client.close();
+    await finish(huge, paused, 2_000);
+    expect([paused.map(({ fetchCount }) => fetchCount), broker.lines]).toEqual([[2, 2, 2], []]);
+    expect(held()).toEqual([0, 0, 0, 0]);
+  });
+
+  test('stays in memory while no fetch waits', async () => {
+    await pause(huge, 1, 2_000);
+    expect(memory().usedBytes).toBeGreaterThan(2 * MIB);
+  });
+
+  test('is followed by the later responses of its connection, and then by the close', async () => {
+    await start(6 * MIB);
+    const [{ client }] = (await pause(await fill('t', 1, 1, 2 * MIB), 1)) as [FetchLoop];
+    client.send(MetadataRequest, 9, { topics: [] });
+    client.sendBytes(Buffer.from('invalid frame'));
+    await pass(100);
+    client.resumeReading();
+    await pass(400);
+    expect([client.frames.map(({ length }) => length >> 20), client.isClosed]).toEqual([[2, 0], true]);
+  });
+
+  test('is released if its consumer leaves while it waits to be read again', async () => {
+    const [first, second] = await pause(huge, 2, 600);
+    first!.client.resumeReading();
+    for (const { client } of [first!, second!]) {
+      await pass(100);
+      client.close();
+    }
+    await pass(100);
+    expect(held()).toEqual([0, 0, 0, 0]);
+  });
+
+  test('closes its connection if it was deleted during the pause', async () => {
+    const [paused] = await pause(huge, 1);
+    await fetchCountOf(huge, 1_000);
+    const topics = [{ name: 'huge', partitions: [{ partitionIndex: 0, offset: 1 }] }];
+    await broker.request(DeleteRecordsRequest, DeleteRecordsResponse, 2, { topics, timeoutMs: 1_000 });
+    paused!.client.resumeReading();
+    await pass(200);
+    expect([paused!.client.frames, paused!.client.isClosed, held()]).toEqual([[], true, [0, 0, 0, 0]]);
+    expect(broker.lines).toEqual([expect.stringContaining('no longer readable')]);
+  });
+
+  test('is not closed for a fetch that times out in a queue that moves', async () => {
+    const paused = await pause(huge, 1, 31_000);
+    paused.push(...(await pause(huge, 13, 20)));
+    await pass(6_000);
+    expect(paused.filter(({ client }) => client.isClosed)).toEqual([]);
+  });
+});
+
+test('an unread converted batch above all limits stays until its request has timed out and another consumer waits', async () => {
   await start(MIB);
   const huge = await fill('huge', 1, 1, 2 * MIB);
-  const [paused] = await pause(huge, 1);
+  const [paused] = await pause({ ...huge, version: 3 }, 1);
   const reader = await consumerOf(huge);
   await FetchLoop.run(broker.world, [reader], () => reader.fetchCount === 5, 26_000);
   expect([reader.recordCount, paused!.client.isClosed]).toEqual([0, false]);
@@ -128,7 +202,7 @@ test('a share fetch gets a share too, and waits for a large batch without using 
   const [paused] = await pause(await fill('large', 1, 1, MIB), 1);
   const { length } = member.client.frames;
   const waiting = member.send(topicId);
-  await pass(1_000);
+  await pass(300);
   expect(member.client.frames).toHaveLength(length);
   paused!.client.close();
   const { acquiredRecords } = (await waiting()).responses[0]!.partitions[0]!;
