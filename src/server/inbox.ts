@@ -16,6 +16,11 @@ const UNAUTHENTICATED_READ_SIZE_BYTES = 8 * 1024;
 const SMALL_SIZE_BYTES_MAX = 32 * 1024;
 /** Bytes of a larger request that are read without a reservation. A size field alone reserves nothing. */
 const UNRESERVED_SIZE_BYTES_MAX = 8 * 1024;
+/**
+ * This much of a request that waits for `RequestMemory` belongs to its connection. Otherwise idle consumers of many
+ * partitions would fill `queued.request.bytes`, and producers would not be read.
+ */
+const UNCOUNTED_SIZE_BYTES_MAX = 64 * 1024;
 
 export class Inbox {
   /** Number of waiting requests. */
@@ -31,6 +36,8 @@ export class Inbox {
   readonly #reader: FrameReader;
   readonly #waiting = new SlotQueue();
   #waitingSizeBytes = 0;
+  /** Of the first waiting request. */
+  #uncountedSizeBytes = 0;
   /** For the next frame of the reader. */
   #reservation: Reservation | null = null;
 
@@ -126,15 +133,19 @@ export class Inbox {
     this.count--;
     this.#waitingSizeBytes -= slot.frame!.buffer.length;
     this.context.counters.requestsWaiting--;
+    this.context.inFlight.add(this.#uncountedSizeBytes);
+    this.#uncountedSizeBytes = 0;
     return slot;
   }
 
-  /** Undoes `take`. */
+  /** Undoes `take` for a request that has to wait for `RequestMemory`. */
   putBack(slot: Slot): void {
     this.#waiting.unshift(slot);
     this.count++;
     this.#waitingSizeBytes += slot.frame!.buffer.length;
     this.context.counters.requestsWaiting++;
+    this.#uncountedSizeBytes = Math.min(slot.frame!.buffer.length, UNCOUNTED_SIZE_BYTES_MAX);
+    this.context.inFlight.remove(this.#uncountedSizeBytes);
   }
 
   /** Releases the frame of a request. May be repeated. */

@@ -53,7 +53,8 @@ export class PieceWriter {
   };
 
   #writePart(part: ResponsePart): void {
-    if (!(part instanceof EvictableBatch)) return this.stream.write([part], this.#writeNext, this.copySizeBytesMax);
+    if (!(part instanceof EvictableBatch))
+      return this.stream.write([part], this.#writeNext, this.copySizeBytesMax);
     const sizeBytes = Math.max(Math.ceil(part.sizeBytes / PIECE_COUNT), PIECE_SIZE_BYTES_MIN);
     this.#writeBatch(part, 0, Buffer.allocUnsafeSlow(Math.min(sizeBytes, PIECE_SIZE_BYTES_MAX)));
   }
@@ -63,11 +64,14 @@ export class PieceWriter {
     this.#isReloading = batch.isEvicted;
     if (batch.isEvicted) {
       return batch.reload(() => {
-        if (batch.isEvicted) this.owner.abort('it stopped reading in the middle of a batch that is no longer readable');
+        if (batch.isEvicted)
+          this.owner.abort('it stopped reading in the middle of a batch that is no longer readable');
         else this.#writeBatch(batch, position, piece);
       });
     }
     const sizeBytes = batch.copy(position, piece);
-    this.stream.write([piece.subarray(0, sizeBytes)], () => this.#writeBatch(batch, position + sizeBytes, piece));
+    this.stream.write([piece.subarray(0, sizeBytes)], () =>
+      this.#writeBatch(batch, position + sizeBytes, piece),
+    );
   }
 }

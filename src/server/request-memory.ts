@@ -153,13 +153,17 @@ export class RequestMemory {
   }
 
   #grant(): void {
+    let isFetchWaiting = false;
     for (const [connection, { bytes, isFetch, resume }] of this.#waiting) {
+      isFetchWaiting ||= isFetch && !this.#fits(bytes, true);
+      if (isFetch && isFetchWaiting) continue;
       if (!this.#fits(bytes, isFetch)) return;
       this.#waiting.delete(connection);
       this.#granted.set(connection, bytes);
       this.#usedBytes += bytes;
       this.#host.endOfTurn(resume);
     }
+    if (isFetchWaiting) return;
     this.#timer?.cancel();
     this.#timer = null;
   }

@@ -155,6 +155,17 @@ describe('queued.request.bytes', () => {
     expect(producer!.frames).toHaveLength(1);
   });
 
+  test('nor do fetches that wait for max.request.memory.bytes', async () => {
+    const broker = await startSimulatedBroker({ ...limit, 'max.request.memory.bytes': String(MIB) });
+    await createTopic(broker, 't');
+    const [producer, ...consumers] = await connectMany(broker, 50);
+    for (const client of consumers) client.send(FetchRequest, 12, longPoll(900));
+    await pass(broker, 100);
+    producer!.sendBytes(produceRequest(400 * KIB));
+    await pass(broker, 100);
+    expect(producer!.frames).toHaveLength(1);
+  });
+
   test('producers that wait for their turn are not closed', async () => {
     const rig = await startServer([produced], limit);
     const clients = await connectMany(rig, 40);
@@ -291,6 +302,19 @@ describe('max.request.memory.bytes', () => {
     for (const client of clients) client.close();
     await pass(broker, 100);
     expect(broker.broker.services.memory.table('max.request.memory.bytes').usedBytes).toBe(0);
+  });
+
+  test('other requests do not wait behind fetches for the quarter that is theirs', async () => {
+    const { finish, handler, started } = scripted(3);
+    const rig = await startServer([handler, scripted(1).handler], limit);
+    for (const [at, client] of (await connectMany(rig, 4)).entries()) {
+      if (at < 2) client.send(FetchRequest, 12, longPoll(1_800));
+      else client.send(MetadataRequest, 9, metadata(600));
+      await pass(rig, 40);
+    }
+    expect(started).toHaveLength(1);
+    finish[0]!({ brokers: [], topics: [] });
+    await elapseUntil(rig.world, () => started.length === 2, 40);
   });
 
   test('a request without an end gives way after 30 seconds', async () => {
