@@ -4,6 +4,7 @@ import type { FullDiskUse, LogKey, LogStore } from '../../../storage';
 import type { PeerListener, Peers } from '../../cluster/types';
 import type { TopicConfig } from '../../config/topic-config';
 import type { Host } from '../../host/host';
+import { TurnQueue } from '../../host/turn-queue';
 import type { Logger } from '../../telemetry/logger';
 import {
   type Assignment,
@@ -20,7 +21,7 @@ import { RebuildSource } from '../copies/rebuild-source';
 import { RebuildTarget, rebuildCall } from '../copies/rebuild-target';
 import { respondToRepairs } from '../copies/repair';
 import { DeadlineWheel } from '../deadlines';
-import { parkFetch } from '../log/purgatory';
+import { parkFetch, WOKEN_PARTITIONS_PER_TURN } from '../log/purgatory';
 import { ReplayLimits } from '../log/replay';
 import type { ProducerMemory } from '../producers/producer-memory';
 import { EarlyMessages } from '../raft/early-messages';
@@ -121,6 +122,7 @@ export class PartitionRegistry implements Partitions {
   /** Replicas that were deleted in this turn. */
   #removedCount = 0;
   readonly #removedPerTurn: number;
+  readonly #wakeTurns: TurnQueue;
   #parks = true;
   /** null: there are no other brokers. */
   #rebuilt: RebuildTarget | null = null;
@@ -129,6 +131,7 @@ export class PartitionRegistry implements Partitions {
     const { host, store, driver, logger } = options;
     const { nodeId, incarnation } = store.identity;
     const peers = options.peers === undefined ? noPeers : replicaPeersOf(options.peers);
+    this.#wakeTurns = new TurnQueue(host, WOKEN_PARTITIONS_PER_TURN);
     const wheel = new DeadlineWheel(host.monotonic);
     this.knownCommits = new KnownCommits(store);
     this.#removedPerTurn = options.replicasPerTurn ?? REMOVED_PER_TURN;
@@ -361,7 +364,8 @@ export class PartitionRegistry implements Partitions {
   }
 
   parkFetch(request: Parameters<Partitions['parkFetch']>[0], wake: () => void): ParkedFetch {
-    return parkFetch(this.#context.wheel, this.#parks ? request : { ...request, waitMs: 0 }, wake);
+    const allowed = this.#parks ? request : { ...request, waitMs: 0 };
+    return parkFetch(this.#context.wheel, this.#wakeTurns, allowed, wake);
   }
 
   /** Stops parking fetches and wakes the parked ones, so that shutdown need not wait for them. */

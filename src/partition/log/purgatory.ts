@@ -1,6 +1,14 @@
 import { ErrorCode } from '../../../protocol';
+import type { TurnQueue } from '../../host/turn-queue';
 import { Deadline, type DeadlineWheel } from '../deadlines';
 import type { Isolation, ParkedFetch, Partition, Partitions } from '../types';
+
+/**
+ * A fetch that wakes reads all its partitions. One record can wake a hundred consumers of a thousand partitions, and
+ * producers would wait for all of them. So fetches of many partitions wake a few in each turn of the event loop.
+ */
+export const WOKEN_PARTITIONS_PER_TURN = 1_000;
+const FEW_PARTITIONS_MAX = 32;
 
 /** The parked fetches of one partition, as a linked list. */
 export class Watchers {
@@ -96,6 +104,7 @@ export class FetchPark extends Deadline implements ParkedFetch {
 
   constructor(
     readonly wheel: DeadlineWheel,
+    private readonly turns: TurnQueue,
     readonly isolation: Isolation,
     public missingSizeBytes: number,
     wake: () => void,
@@ -121,6 +130,14 @@ export class FetchPark extends Deadline implements ParkedFetch {
   }
 
   wake(): void {
+    const partitionCount = this.#watchers.length;
+    if (partitionCount <= FEW_PARTITIONS_MAX) return this.wakeNow();
+    this.isWoken = true;
+    this.wheel.remove(this);
+    this.turns.run(partitionCount, () => this.wakeNow());
+  }
+
+  wakeNow(): void {
     this.#leave();
     const wake = this.#wake;
     this.#wake = null;
@@ -140,6 +157,7 @@ export class FetchPark extends Deadline implements ParkedFetch {
  */
 export function parkFetch(
   wheel: DeadlineWheel,
+  turns: TurnQueue,
   request: Parameters<Partitions['parkFetch']>[0],
   wake: () => void,
 ): ParkedFetch {
@@ -150,11 +168,11 @@ export function parkFetch(
     hasNews ||= refusal !== ErrorCode.NONE;
     hasNews ||= offset < partition.startOffset || offset > partition.endOffset;
   }
-  const park = new FetchPark(wheel, isolation, sizeBytesMin, wake);
+  const park = new FetchPark(wheel, turns, isolation, sizeBytesMin, wake);
   if (!hasNews)
     for (const { partition, offset, sizeBytesMax = sizeBytesMin } of positions)
       park.watch(partition as Watched, offset, sizeBytesMax);
-  if (hasNews || park.missingSizeBytes <= 0) park.wake();
+  if (hasNews || park.missingSizeBytes <= 0) park.wakeNow();
   else wheel.add(park, waitMs);
   return park;
 }

@@ -200,6 +200,26 @@ describe('a parked fetch', () => {
     expect(both.wokenMs()).toBe(world.scheduler.nowMs);
   });
 
+  test('of many partitions wakes in a turn of its own, and can be cancelled until then', () => {
+    const world = new PartitionWorld();
+    const partition = world.create();
+    const events: string[] = [];
+    const fetches = [1, 1_000, 1_000, 1_000].map((count) => {
+      const positions = Array(count).fill({ partition, offset: 0 });
+      const request = { positions, isolation: 'read_uncommitted', sizeBytesMin: 1, waitMs: 500 } as const;
+      return world.partitions.parkFetch(request, () => {
+        if (events.push(`${count}`) > 1) return;
+        world.machine.host.endOfTurn(() => {
+          events.push('next turn');
+          fetches[2]!.cancel();
+        });
+      });
+    });
+    world.append(partition, textBatch('a=1'));
+    world.pass(1_000);
+    expect(events).toEqual(['1000', '1', 'next turn', '1000']);
+  });
+
   test('does not wake for records that are not committed', () => {
     const world = new PartitionWorld();
     const partition = world.create();
