@@ -354,7 +354,7 @@ class NodeDisk implements Disk {
   makeDirectory(at: string, done: Done): void {
     const absolute = this.inside('makeDirectory', at, done);
     if (absolute === null) return;
-    fs.mkdir(absolute, { recursive: true }, (error) => passTo(done, 'makeDirectory', at)(error));
+    makeDirectories(absolute, passTo(done, 'makeDirectory', at));
   }
 
   list(at: string, done: Done<string[]>): void {
@@ -444,4 +444,18 @@ function openOne(
 export function nodeDisk(rootDirectory: string, nowMs: () => number, segmentFiles?: number): Disk {
   const disk = new NodeDisk(path.resolve(rootDirectory), nowMs, segmentFiles);
   return retryingHeldFiles(disk, (delayMs, run) => setTimeout(run, delayMs));
+}
+
+/** With `recursive`, Node reports most errors as ENOENT, among them a full disk and a shortage of memory. */
+function makeDirectories(absolute: string, done: fs.NoParamCallback, mayLackParent = true): void {
+  fs.mkdir(absolute, (error) => {
+    const parent = path.dirname(absolute);
+    if (error?.code === 'EEXIST')
+      fs.stat(absolute, (failure, found) => done(failure ?? (found.isDirectory() ? null : error)));
+    else if (error?.code !== 'ENOENT' || !mayLackParent || parent === absolute) done(error);
+    else
+      makeDirectories(parent, (failure) =>
+        failure === null ? makeDirectories(absolute, done, false) : done(failure),
+      );
+  });
 }

@@ -331,3 +331,14 @@ test.each(['../out', 'a/../../out', '/etc/passwd', 'a\\..\\out', 'C:/out', 'nul\
     expect(await codeOf(call((done: Done) => disk.remove(at, done)))).toBe('EINVAL remove');
   },
 );
+
+test.each(['ENOSPC', 'ENOMEM'])('a directory that cannot be created for %s has that error', async (code) => {
+  const mkdir = jest.spyOn(fs, 'mkdir').mockImplementation(((...args: unknown[]) => {
+    // As Node does with `recursive`.
+    const error = Object.assign(new Error('refused'), { code: args.length > 2 ? 'ENOENT' : code });
+    setImmediate(args.at(-1) as (error: Error) => void, error);
+  }) as never);
+  const outcome = await codeOf(call((done: Done) => disk.makeDirectory('a', done)));
+  mkdir.mockRestore();
+  expect(outcome).toBe(`${code} makeDirectory`);
+});
