@@ -5,18 +5,27 @@
  */
 import type { Log } from '../log/log';
 import type { Segment } from '../log/segment';
+import type { LogStoreOptions } from '../types';
 import type { LazyMemory } from './lazy-memory';
 import type { SegmentWriter } from './segment-writer';
+import { TurnLength } from './turn-length';
 
 const PIECE_SIZE_BYTES_MIN = 1 << 20;
 /**
  * Number of logs with little to write that are written at once. Most of their time is waiting for a thread.
  */
 const SMALL_AT_ONCE_MAX = 4;
-/** The same while the journal waits for them. Each takes several turns, which are long with hundreds of clients. */
+/** The same while the journal waits for them. */
 const URGENT_AT_ONCE_MAX = 32;
 /** Number of logs that a checkpoint writes at once. This leaves one of four threads for the journal. */
 const SYNCED_AT_ONCE_MAX = 3;
+/**
+ * A log takes up to ten operations, one in each turn of the event loop. Hundreds of clients make turns long, and the threads
+ * would be idle for most of each. So the numbers above grow by about as many operations as the threads complete in a turn.
+ */
+const EXTRA_LOGS_PER_MS = 4;
+const EXTRA_LOGS_MAX = 256;
+const USUAL_TURN_MS = 8;
 const BACKLOG_SLOTS_MAX = 256;
 /**
  * Unsynced bytes that cause a sync. A sync of 4 MiB delays journal writes by 6 to 9 ms; each takes CPU time.
@@ -24,6 +33,7 @@ const BACKLOG_SLOTS_MAX = 256;
 const UNSYNCED_SIZE_BYTES_MAX = 1 << 20;
 
 interface LogSync {
+  readonly logCount: number;
   /** The logs that are not started yet. */
   readonly logs: Log[];
   readonly active: Set<Log>;
@@ -34,6 +44,7 @@ export class LazyWriter {
   readonly #writer: SegmentWriter;
   readonly #memory: LazyMemory;
   readonly #written: () => void;
+  readonly #turns: TurnLength;
   /** Logs with entries in memory, in the order of their first such entry. */
   #queue: Log[] = [];
   #queueHead = 0;
@@ -51,7 +62,13 @@ export class LazyWriter {
   #whenStopped: (() => void) | null = null;
 
   /** @param written  Called after a write, which has freed memory. */
-  constructor(writer: SegmentWriter, memory: LazyMemory, written: () => void) {
+  constructor(
+    writer: SegmentWriter,
+    memory: LazyMemory,
+    timers: LogStoreOptions['timers'],
+    written: () => void,
+  ) {
+    this.#turns = new TurnLength(timers, () => this.kick());
     this.#writer = writer;
     this.#memory = memory;
     this.#written = written;
@@ -89,8 +106,15 @@ export class LazyWriter {
    * called if one of them fails.
    */
   sync(logs: readonly Log[], done: () => void): void {
-    this.#logSync = { logs: [...logs], active: new Set(), done };
+    this.#logSync = { logCount: logs.length, logs: [...logs], active: new Set(), done };
     this.kick();
+  }
+
+  /** The share of its logs that the running `sync` has not finished. */
+  get unsyncedShare(): number {
+    if (this.#logSync === null) return 0;
+    const { active, logCount, logs } = this.#logSync;
+    return (logs.length + active.size) / Math.max(1, logCount);
   }
 
   abandonSync(): void {
@@ -101,6 +125,7 @@ export class LazyWriter {
   stop(done: () => void): void {
     this.#logSync = null;
     this.#isStopped = true;
+    this.#turns.reset();
     this.#whenStopped = done;
     this.kick();
   }
@@ -132,6 +157,9 @@ export class LazyWriter {
     const toSync = logSync === null ? null : this.#nextToSync(logSync);
     const log = toSync ?? this.#next();
     if (log === null) return;
+    const pressedCount = this.#memory.isPressed ? this.#queue.length - this.#queueHead : 0;
+    if (pressedCount + (logSync?.logCount ?? 0) > URGENT_AT_ONCE_MAX) this.#turns.measure();
+    else this.#turns.reset();
     this.#active.add(log);
     if (toSync !== null) logSync!.active.add(log);
     const process = (): void => this.#process(log, toSync === null ? null : logSync);
@@ -141,11 +169,20 @@ export class LazyWriter {
     this.kick();
   }
 
+  /** How many more logs a checkpoint may write at once. As many again may be written beside it. */
+  get #extraCount(): number {
+    return Math.min(Math.max(0, this.#turns.lengthMs - USUAL_TURN_MS) * EXTRA_LOGS_PER_MS, EXTRA_LOGS_MAX);
+  }
+
+  get #hasRoomDuringSync(): boolean {
+    return this.#active.size < SYNCED_AT_ONCE_MAX + 2 * this.#extraCount;
+  }
+
   #nextToSync(logSync: LogSync): Log | null {
     const { logs, active } = logSync;
     // Under pressure other logs must be written too, or appends would wait for the end of the sync.
     const countMax = this.#memory.isPressed ? SYNCED_AT_ONCE_MAX - 1 : SYNCED_AT_ONCE_MAX;
-    if (active.size >= countMax || this.#active.size >= SYNCED_AT_ONCE_MAX) return null;
+    if (active.size >= countMax + this.#extraCount || !this.#hasRoomDuringSync) return null;
     for (let at = logs.length - 1; at >= 0; at--) {
       const log = logs[at]!;
       if (this.#active.has(log)) continue;
@@ -161,15 +198,15 @@ export class LazyWriter {
 
   #next(): Log | null {
     const { isPressed } = this.#memory;
-    const syncedCount = this.#logSync?.active.size ?? 0;
-    if (this.#logSync !== null && (!isPressed || this.#active.size >= SYNCED_AT_ONCE_MAX)) return null;
-    if (this.#active.size > syncedCount && this.#large.length > 0) return null;
+    const otherCount = this.#active.size - (this.#logSync?.active.size ?? 0);
+    if (this.#logSync !== null && (!isPressed || !this.#hasRoomDuringSync)) return null;
+    if (otherCount > this.#extraCount && this.#large.length > 0) return null;
     for (let large = this.#large.shift(); large !== undefined; large = this.#large.shift()) {
       large.files.isInLargeQueue = false;
       if (isWritable(large) && !this.#active.has(large)) return large;
     }
     const countMax = this.#memory.isFull ? URGENT_AT_ONCE_MAX : SMALL_AT_ONCE_MAX;
-    if (!isPressed || this.#active.size >= countMax) return null;
+    if (!isPressed || otherCount >= countMax + this.#extraCount) return null;
     while (this.#queueHead < this.#queue.length) {
       const log = this.#queue[this.#queueHead]!;
       // It is being written, and `#finish` will call this again.

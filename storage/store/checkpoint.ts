@@ -35,6 +35,11 @@ const PAUSE_MS = 1;
 const REPLAYED_ENTRY_BYTES = 400;
 /** Writes that are held continue within this time if the checkpoint is aborted or the disk fills up. */
 const HOLD_CHECK_MS = 50;
+/**
+ * This share of the memory for a replay is released as a checkpoint progresses. Writes then wait several times briefly:
+ * one wait for thousands of logs would outlast the timeout of an offset commit.
+ */
+const PACED_SHARE = 1 / 3;
 
 export interface CheckpointerParts {
   readonly journal: Journal;
@@ -155,11 +160,17 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     for (const log of this.#owner.liveLogs()) this.#replayBytes += log.tailCount * REPLAYED_ENTRY_BYTES;
   }
 
+  get #isAheadOfSync(): boolean {
+    const share = 1 - PACED_SHARE * this.#parts.lazyWriter.unsyncedShare;
+    return this.isEnding && this.#replayBytes >= share * this.#replayBytesMax;
+  }
+
   #limitReplay(): void {
     if (!this.isRunning) this.#isWanted = true;
-    if (this.holdsWrites || !this.isEnding || this.#replayBytes < this.#replayBytesMax) return;
+    if (this.holdsWrites || !this.#isAheadOfSync) return;
     this.holdsWrites = true;
     const check = (): void => {
+      this.holdsWrites &&= this.#isAheadOfSync;
       if (this.#owner.resume() && this.holdsWrites) this.#options.timers.after(HOLD_CHECK_MS, check);
     };
     this.#options.timers.after(HOLD_CHECK_MS, check);

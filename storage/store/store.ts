@@ -107,7 +107,7 @@ export class Store implements LogStore {
       logFailed: (log, error) => this.#faults.logFailed(log, error),
       droppedFailed: (log, error, done) => this.#faults.droppedFailed(log, error, done),
     });
-    const lazyWriter = new LazyWriter(writer, memory, () => this.#commit.formIfIdle());
+    const lazyWriter = new LazyWriter(writer, memory, timers, () => this.#commit.formIfIdle());
     const removals = new Removals(disk, files, recycled, directories);
     const { manifestSequence } = start;
     const manifests = new ManifestWriter(disk, space, start, options.splitManifestSizeBytesMin);

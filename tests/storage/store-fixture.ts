@@ -46,6 +46,18 @@ export class Queue {
     for (let number = 0; number < count; number++) this.#ready.shift()?.();
   }
 
+  /** One turn of an event loop: what is ready or due now runs, and what that starts waits for the next turn. */
+  turn(lengthMs: number): void {
+    this.nowMs += lengthMs;
+    const count = this.#ready.length;
+    for (const timer of this.#timers.splice(0)) {
+      if (timer.isCancelled) continue;
+      if (timer.at <= this.nowMs) timer.run();
+      else this.#timers.push(timer);
+    }
+    this.step(count);
+  }
+
   /** Lets time pass, timers included. */
   pass(ms: number): void {
     const until = this.nowMs + ms;

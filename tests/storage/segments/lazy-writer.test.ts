@@ -99,7 +99,7 @@ test('a checkpoint skips thousands of logs that have nothing to write', () => {
     timers: options.timers,
   };
   const faults = { damaged: () => {}, logFailed: () => {}, droppedFailed: () => {} };
-  const writer = new LazyWriter(new SegmentWriter(disk, parts, faults), memory, () => {});
+  const writer = new LazyWriter(new SegmentWriter(disk, parts, faults), memory, options.timers, () => {});
   let isDone = false;
   writer.sync(new Array(50_000).fill(log), () => {
     isDone = true;

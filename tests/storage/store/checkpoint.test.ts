@@ -140,3 +140,27 @@ describe('the memory that a recovery needs', () => {
     expect(store.log(KEY)!.durableIndex).toBe(1001);
   });
 });
+
+test.each([
+  [5, 600],
+  [100, 2_000],
+])(
+  'with turns of %d ms, a checkpoint of 400 logs stops writes for less than %d ms at a time',
+  (turnMs, stopMsMax) => {
+    const { disk, queue } = memoryDisk();
+    const journal = { ...JOURNAL, fileSizeBytes: 8 << 20, replaySizeBytesMax: 1_200_000 };
+    const { store } = openStore(disk, queue, { journal });
+    const logs = Array.from({ length: 400 }, (_, partition) =>
+      store.create({ ...KEY, partition }, LOG_CONFIG),
+    );
+    for (const log of logs) log.append([batchEntry(log)]);
+    const busy = logs[0]!;
+    for (let count = 0; count < 60; count++) {
+      const startMs = queue.nowMs;
+      busy.append([batchEntry(busy, { valueSizeBytes: 20_000 })]);
+      store.flush();
+      while (busy.durableIndex < busy.lastIndex && queue.nowMs - startMs < 100_000) queue.turn(turnMs);
+      expect(queue.nowMs - startMs).toBeLessThan(stopMsMax);
+    }
+  },
+);
