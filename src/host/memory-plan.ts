@@ -94,7 +94,7 @@ export interface MemoryPlan extends Readonly<Record<Part, number>> {
   readonly unauthenticatedBytes: number;
   /** The one large batch that is being validated. */
   readonly decompressedBatchBytes: number;
-  /** The one request that may exceed `incompleteRequestsBytes`. It uses the room of a command or a large batch. */
+  /** The one request that may exceed `incompleteRequestsBytes`. With its copies, the largest fits only into a quiet broker. */
   readonly requestBytes: number;
   /** The most threads that work on compressed batches of ordinary size. */
   readonly codecThreadCount: number;
@@ -165,7 +165,7 @@ export function planMemory(memory: ProcessMemory, brokers = 1, storage: StorageN
     heapBytes,
     stateHeapBytes,
     decompressedBatchBytes,
-    requestBytes: bounded(memory.totalBytes / 8, 100 * MIB),
+    requestBytes: bounded(memory.totalBytes / 4, 100 * MIB),
     fetchedBytes: bounded(parts.unsentResponsesBytes * 0.75, 128 * MIB),
     linkBacklogBytes: bounded(Math.max(usableBytes / 6, 32 * MIB), 256 * MIB),
     replayBytes: bounded(usableBytes / 5, 2048 * MIB),

@@ -108,7 +108,7 @@ test('defaults follow the plan, also after a dynamic change, and settings overri
   const config = withDynamicSettings(loaded, { broker: new Map(), cluster });
   expect(config.int('log.cleaner.dedupe.buffer.size')).toBe(88_000_000);
   expect(config.queuedRequestSizeBytesMax).toBe(memory.queuedRequestsBytes);
-  expect(config.requestSizeBytesMax).toBe(32 * MIB);
+  expect(config.requestSizeBytesMax).toBe(64 * MIB);
   expect(config.maxDecompressedBatchSizeBytes).toBe(memory.decompressedBatchBytes);
   expect(config.journal).toMatchObject({
     unsentSizeBytesMax: 99_000_000,
