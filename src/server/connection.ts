@@ -93,6 +93,7 @@ export class Connection
   lightTurn = -1;
   recentUs = 0;
   awaitsTurn = false;
+  dueUs = 0;
   waitingSinceMs = Number.POSITIVE_INFINITY;
   readonly #stream: Stream;
   readonly #context: ConnectionContext;

@@ -1,7 +1,7 @@
 /**
  * Limits the time that handlers take in one turn of the event loop, so that disk completions, heartbeats and new requests
- * are served in between. Connections that find the budget spent wait in a fair queue: the one that has used the least time
- * goes first, so a small client does not wait for the heavy ones, however many they are.
+ * are served in between. Connections that find the budget spent wait in a fair queue: the one whose request would end
+ * first if all ran at equal speed goes first, so a small client does not wait for the heavy ones, however many they are.
  */
 import type { TurnHost } from '../host/turn-queue';
 
@@ -37,6 +37,10 @@ const EXPLAINED_US_PER_BYTE = 0.1;
  */
 const OVERDUE_MS = 1000;
 const OVERDUE_INTERVAL_MS = 100;
+/** The next request is expected to cost as much as recent ones, up to this: a heartbeat may follow a large commit. */
+const EXPECTED_US_MAX = 2000;
+/** Enough to pass busy connections. With more, all long polls would pass the producers. */
+const IDLE_CREDIT_US_MAX = 500;
 
 /** A connection. Only the budget writes its fields. */
 export interface TurnTaker {
@@ -47,6 +51,8 @@ export interface TurnTaker {
   /** The highest of its charges, each reduced by `CHARGE_DECAY` for every later request. It starts as 0. */
   recentUs: number;
   awaitsTurn: boolean;
+  /** While it awaits its turn: the virtual time at which its next request is expected to end. */
+  dueUs: number;
   /** While it awaits its turn: when a check for overdue connections first saw it, or Infinity. */
   waitingSinceMs: number;
   /** Starts its waiting requests. Must not throw. */
@@ -63,7 +69,8 @@ export class TurnBudget {
   /** When the last turn began, if connections have been waiting since; else -1. */
   #renewedMs = -1;
   #nextOverdueMs = 0;
-  #overdue: TurnTaker | null = null;
+  /** It has just left the queue, and may start one request whatever the budget is. */
+  #chosen: TurnTaker | null = null;
   /** The next one is last. */
   readonly #waiting: TurnTaker[] = [];
 
@@ -71,7 +78,7 @@ export class TurnBudget {
 
   /** Whether the connection may start a request in this turn. */
   admits(taker: TurnTaker): boolean {
-    if (this.#spentUs < this.#limitUs || taker === this.#overdue) return true;
+    if (this.#spentUs < this.#limitUs || taker === this.#chosen) return true;
     const { lightTurn, virtualUs } = taker;
     // The longer turns of light connections must not come at the expense of one that has had less time.
     if (this.#waiting.length > 0 && virtualUs > this.#waiting.at(-1)!.virtualUs) return false;
@@ -81,7 +88,7 @@ export class TurnBudget {
 
   /** A turn ends here only once it has had some work, so that a lone small request needs no callback. */
   spend(taker: TurnTaker, handlerUs: number, sizeBytes: number): void {
-    this.#overdue = null;
+    this.#chosen = null;
     const elapsedUs = Math.max(REQUEST_US_MIN, handlerUs);
     const plausibleUs = Math.max(
       LIGHT_US_MAX,
@@ -105,11 +112,13 @@ export class TurnBudget {
     if (taker.awaitsTurn) return;
     taker.awaitsTurn = true;
     taker.waitingSinceMs = Number.POSITIVE_INFINITY;
+    const startUs = Math.max(taker.virtualUs, this.virtualUs - IDLE_CREDIT_US_MAX);
+    taker.dueUs = startUs + Math.min(taker.recentUs, EXPECTED_US_MAX);
     const waiting = this.#waiting;
     let low = 0;
     for (let high = waiting.length; low < high; ) {
       const middle = (low + high) >> 1;
-      if (waiting[middle]!.virtualUs > taker.virtualUs) low = middle + 1;
+      if (waiting[middle]!.dueUs > taker.dueUs) low = middle + 1;
       else high = middle;
     }
     waiting.splice(low, 0, taker);
@@ -126,11 +135,7 @@ export class TurnBudget {
     this.#spentUs = 0;
     this.#turn++;
     this.#isRenewalPlanned = false;
-    while (waiting.length > 0 && this.admits(waiting.at(-1)!)) {
-      const taker = waiting.pop()!;
-      taker.awaitsTurn = false;
-      taker.begin();
-    }
+    while (waiting.length > 0 && this.admits(waiting.at(-1)!)) this.#start(waiting.pop()!);
     if (waiting.length > 0 && nowMs >= this.#nextOverdueMs) this.#startOverdue(nowMs);
     this.#renewedMs = waiting.length === 0 ? -1 : nowMs;
   };
@@ -142,11 +147,15 @@ export class TurnBudget {
     const oldest = waiting.reduce((one, other) => (other.waitingSinceMs < one.waitingSinceMs ? other : one));
     if (nowMs - oldest.waitingSinceMs < OVERDUE_MS) return;
     waiting.splice(waiting.indexOf(oldest), 1);
-    oldest.awaitsTurn = false;
     // Its light requests, such as heartbeats, should not go on paying for the earlier ones.
     oldest.virtualUs = Math.min(oldest.virtualUs, this.virtualUs);
-    this.#overdue = oldest;
-    oldest.begin();
-    this.#overdue = null;
+    this.#start(oldest);
+  }
+
+  #start(taker: TurnTaker): void {
+    taker.awaitsTurn = false;
+    this.#chosen = taker;
+    taker.begin();
+    this.#chosen = null;
   }
 }

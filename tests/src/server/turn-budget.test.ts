@@ -24,6 +24,7 @@ function eventLoop() {
         /** Added to the next request. */
         pauseUs: 0,
         awaitsTurn: false,
+        dueUs: 0,
         waitingSinceMs: 0,
         waitingCount,
         usedUs: 0,
@@ -180,4 +181,18 @@ test('a client whose small requests are costly every other time gets no more tha
     if (loop.run(1).includes(uneven) && ++count % 2 === 0) uneven.pauseUs = 20_000;
   }
   expect(uneven.usedUs / steady.usedUs).toBeLessThan(1.2);
+});
+
+test('a producer does not wait for a round of costly long polls that were idle for longer', () => {
+  const loop = eventLoop();
+  const consumers = Array.from({ length: 100 }, () => loop.connect(1500, 1, 33_000));
+  loop.run(200);
+  const producers = [300, 150].map((requestUs) => loop.connect(requestUs, 20));
+  loop.run(200);
+  for (const client of [...consumers, ...producers]) {
+    client.waitingCount = 1;
+    client.begin();
+  }
+  loop.run(3);
+  expect(producers.map(({ waitingCount }) => waitingCount)).toEqual([0, 0]);
 });
