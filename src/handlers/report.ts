@@ -1,6 +1,7 @@
 /** Makes the reports of `telemetry/reports.ts`, with the permissions of the client. */
 
 import type { DiskSpace } from '../../storage';
+import type { MemoryReport } from '../config/memory-limits';
 import type { GroupView } from '../coordinator/group/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import { principalText } from '../security/principal';
@@ -43,11 +44,19 @@ const diskSpace = ({ broker }: RequestContext): Promise<DiskSpace> =>
     ),
   );
 
+function reportMemory({ broker }: RequestContext): MemoryReport {
+  const report = broker.memory.report();
+  const ofConnections = broker.counters
+    .reachedConnectionLimits()
+    .map((limit) => `New connections wait: ${limit}.`);
+  return { ...report, warnings: [...report.warnings, ...ofConnections] };
+}
+
 const reporters: Reporters = {
   events: reportEvents,
   clients: ({ topic }, context) => (seesCluster(context) ? reportClients(topic, context) : null),
   status: (_query, context) => (seesCluster(context) ? reportStatus(context) : null),
-  memory: (_query, context) => (seesCluster(context) ? context.broker.memory.report() : null),
+  memory: (_query, context) => (seesCluster(context) ? reportMemory(context) : null),
   disk: (_query, context) => (seesCluster(context) ? context.broker.diskReport() : null),
   unfit: (_query, context) => (seesCluster(context) ? reportUnfit(context) : []),
   'stop-check': ({ node }, context) => (seesCluster(context) ? reportStopCheck(Number(node), context) : null),

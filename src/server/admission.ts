@@ -73,6 +73,9 @@ export class Admission {
     const listenerCount = listeners.length + (cluster?.peerListener ? 1 : 0);
     this.#trialCountMax = Math.ceil(heldCountMax * TRIAL_SHARE);
     this.#waitingCountMax = Math.max(1, Math.floor((heldCountMax - this.#trialCountMax) / listenerCount));
+    services.counters.reachedConnectionLimits = () => [
+      ...new Set(listeners.flatMap(({ name }) => this.#reachedLimit(name) ?? [])),
+    ];
   }
 
   /** Returns null if the connection is rejected. Connections of other brokers are served even while they are held. */
@@ -169,11 +172,15 @@ export class Admission {
     const obstacle =
       leftMs > 0
         ? `connections to listener ${listenerName} exceed max.connection.creation.rate`
-        : (this.#limits.exceededByListener(listenerName) ?? this.#limits.exceededByBroker(listenerName));
+        : this.#reachedLimit(listenerName);
     if (obstacle === null) return null;
     queue.timer?.cancel();
     queue.timer = monotonic.after(leftMs > 0 ? leftMs : RECHECK_MS, () => this.#advance(listenerName, queue));
     return obstacle;
+  }
+
+  #reachedLimit(listenerName: string): string | null {
+    return this.#limits.exceededByListener(listenerName) ?? this.#limits.exceededByBroker(listenerName);
   }
 
   #advance(listenerName: string, queue: Queue): void {

@@ -190,6 +190,8 @@ export class BrokerCounters {
   connectionsOpened = 0;
   connectionsClosed = 0;
   connectionsRefused = 0;
+  /** Describes each limit for which a new connection would have to wait now. The server sets it. */
+  reachedConnectionLimits: () => readonly string[] = () => [];
   /** How often the in-sync replica set of a partition led by this broker shrank or expanded. */
   inSyncShrinks = 0;
   inSyncExpansions = 0;

@@ -146,3 +146,12 @@ test.each(['max.connections.per.ip', 'listener.name.plaintext.max.connections'])
     expect(servedCount(await healthChecks(rig, 2))).toBe(1);
   },
 );
+
+test('a limit is reported once while it is reached', async () => {
+  const rig = await startServer([quick], { ...twoListeners, 'max.connections': '2' });
+  const [first] = await connectMany(rig, 9092, 2);
+  expect(rig.counters.reachedConnectionLimits()).toEqual(['max.connections=2 are open']);
+  first!.close();
+  await elapse(rig.world, 10);
+  expect(rig.counters.reachedConnectionLimits()).toEqual([]);
+});
