@@ -431,7 +431,7 @@ super.users Users who may do everything, separated by semicolons: User:admin;Use
 telemetry.client.bytes Memory for the metrics that one client has pushed.
 telemetry.max.bytes Maximum size of a client's metrics report.
 telemetry.total.bytes Memory for the metrics that all clients have pushed. The default is lower with little memory.
-total.memory.bytes Memory from which the sizes of the heap and all buffers are derived, for all brokers that start together; -1 for that of the container or machine.
+total.memory.bytes Memory from which the sizes of the heap and all buffers are derived, for all brokers that start together: at least 64 MiB, or -1 for that of the container or machine.
 transaction.abort.timed.out.transaction.cleanup.interval.ms Interval between checks for timed-out transactions.
 transaction.max.timeout.ms Maximum transaction timeout that a producer may request.
 transaction.partition.verification.enable Whether transactional batches are checked against their coordinator.
