@@ -4,13 +4,13 @@
  * from the log again.
  */
 import { baseOffsetOf } from '../../protocol/batch';
-import type { FetchMemory, ResponseBudget } from './fetch-memory';
+import type { Evictable, FetchMemory, ResponseBudget } from './fetch-memory';
 import type { FetchOutcome, Partition } from './types';
 
 /** The offset, length, leader epoch, magic byte and checksum of a batch. */
 const IDENTITY_SIZE_BYTES = 21;
 
-export class EvictableBatch {
+export class EvictableBatch implements Evictable {
   readonly sizeBytes: number;
   /** Checks by `FetchMemory` since the last copy. */
   idleCheckCount = 0;

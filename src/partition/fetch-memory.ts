@@ -5,7 +5,6 @@
  */
 import type { BrokerConfig } from '../config/broker-config';
 import type { Host, Timer } from '../host/host';
-import type { EvictableBatch } from './evictable-batch';
 
 const SHARE_OF_FREE = 1 / 8;
 /** The buffers of a socket take this much even if its client does not read. */
@@ -28,6 +27,16 @@ interface Reservation {
   reservedBytes: number;
 }
 
+/** See `EvictableBatch`. */
+export interface Evictable {
+  readonly sizeBytes: number;
+  readonly isEvicted: boolean;
+  idleCheckCount: number;
+  copy(position: number, into: Buffer): number;
+  evict(): void;
+  reload(done: () => void): void;
+}
+
 interface Waiter {
   readonly sizeBytes: number;
   readonly timer?: Timer;
@@ -38,9 +47,9 @@ export class FetchMemory {
   /** Called when a fetch has waited in vain, and one response has held the room outside the limit all that time. */
   onStarved: (() => void) | null = null;
   /** By their bytes in a response, until `claim` is called. */
-  readonly offered = new Map<Uint8Array, EvictableBatch>();
+  readonly offered = new Map<Uint8Array, Evictable>();
   /** The claimed batches that are in memory. */
-  readonly evictable = new Set<EvictableBatch>();
+  readonly evictable = new Set<Evictable>();
   /** Bytes of unsent responses that are not in memory. */
   evictedBytes = 0;
   /** Without `#extra`. */
@@ -105,7 +114,7 @@ export class FetchMemory {
   }
 
   /** If `bytes` is an offered batch, returns that batch. The caller must then no longer use `bytes`. */
-  claim(bytes: Uint8Array): EvictableBatch | undefined {
+  claim(bytes: Uint8Array): Evictable | undefined {
     const batch = this.offered.get(bytes);
     if (this.offered.delete(bytes)) this.evictable.add(batch!);
     return batch;

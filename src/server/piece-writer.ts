@@ -1,13 +1,15 @@
 /** Writes a response that contains an `EvictableBatch`, and the responses behind it, in their order. */
+
+import type { BrokerServices } from '../handlers/handler';
 import type { Stream } from '../host/host';
-import { EvictableBatch } from '../partition/evictable-batch';
 
 /** With TLS each piece takes a turn of the event loop, and a client that stops reading holds one piece. */
 const PIECE_COUNT = 64;
 const PIECE_SIZE_BYTES_MIN = 32 * 1024;
 const PIECE_SIZE_BYTES_MAX = 256 * 1024;
 
-export type ResponsePart = Uint8Array | EvictableBatch;
+type EvictableBatch = NonNullable<ReturnType<BrokerServices['fetchMemory']['claim']>>;
+type ResponsePart = Uint8Array | EvictableBatch;
 
 export class PieceWriter {
   /** Oldest first. A function is called when all parts before it are written. */
@@ -53,8 +55,7 @@ export class PieceWriter {
   };
 
   #writePart(part: ResponsePart): void {
-    if (!(part instanceof EvictableBatch))
-      return this.stream.write([part], this.#writeNext, this.copySizeBytesMax);
+    if (ArrayBuffer.isView(part)) return this.stream.write([part], this.#writeNext, this.copySizeBytesMax);
     const sizeBytes = Math.max(Math.ceil(part.sizeBytes / PIECE_COUNT), PIECE_SIZE_BYTES_MIN);
     this.#writeBatch(part, 0, Buffer.allocUnsafeSlow(Math.min(sizeBytes, PIECE_SIZE_BYTES_MAX)));
   }
