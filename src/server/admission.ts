@@ -225,8 +225,15 @@ export class Admission {
   }
 
   #endTrial(connection: Connection): void {
-    this.#reject(connection.info, this.#onTrial.get(connection)!);
+    const rejection = this.#onTrial.get(connection)!;
+    const { listenerName } = connection.info;
+    const queue = this.#queueOf(listenerName);
     this.withdraw(connection);
+    if (rejection.isOverflow && queue.waiting.size < this.#waitingCountMax) {
+      queue.waiting.add(connection);
+      return this.#advance(listenerName, queue);
+    }
+    this.#reject(connection.info, rejection);
     connection.destroy();
   }
 

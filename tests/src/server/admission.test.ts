@@ -117,6 +117,15 @@ test('a client that keeps connecting does not end the trial of another address',
   expect([other.isClosed, openCount(later)]).toEqual([false, 2]);
 });
 
+test('a connection that found the queue full is served if others close during its trial', async () => {
+  const rig = await startServer([quick], {}, undefined, FEW);
+  const leaked = await connectMany(rig, 9092, 70);
+  const late = await connectMany(rig, 9092, 1);
+  for (const client of leaked) client.close();
+  await elapse(rig.world, 2_100, 100);
+  expect([servedCount(late), openCount(late)]).toEqual([1, 1]);
+});
+
 async function healthChecks(rig: Rig, count: number): Promise<MemoryClient[]> {
   const clients: MemoryClient[] = [];
   const header = { correlationId: 1, clientId: 'pyralog-health' };
