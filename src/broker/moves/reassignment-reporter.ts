@@ -167,19 +167,27 @@ export class ReassignmentReporter {
       servesMoves(metadata().image.features)
     ) {
       const { topicId, index } = replica;
-      this.#step(replica, (over) => {
-        this.#permitRequests++;
-        this.#reports.add({ kind: 'stranded', topicId, index, epoch, nodeId, term }, () => {
-          this.#permitRequests--;
-          over();
-        });
-      });
+      this.#step(replica, (over) =>
+        this.#requestPermit({ kind: 'stranded', topicId, index, epoch, nodeId, term }, over),
+      );
     } else if (replica.isReady && !isSettled(partition)) {
       this.#step(replica, (over) => this.#lead(replica, partition, over));
     }
     // An idle leader whose confirmation has failed asks again in its next turn.
     if (member.awaitsConfirmation) replica.mark();
     return isOpen || member.awaitsConfirmation;
+  }
+
+  /** A round trip comes first: a broker that can send but not receive would get the permit, and never learn of it. */
+  #requestPermit(report: ReplicaReport, over: () => void): void {
+    this.#catchUps.add(null, (isNewest) => {
+      if (!isNewest || this.#isLeaving) return over();
+      this.#permitRequests++;
+      this.#reports.add(report, () => {
+        this.#permitRequests--;
+        over();
+      });
+    });
   }
 
   /** A replica that cannot use its permit would keep the other one from getting it. */

@@ -28,3 +28,15 @@ test('a partition is under-replicated until its permit is returned', async () =>
   );
   await cluster.eventually(() => inSync().length === 2);
 });
+
+test('a broker that can send but no longer receives does not get the permit', async () => {
+  const cluster = await MovingCluster.with([[4, 5]]);
+  await cluster.write('a');
+  // It misses the other replica before it misses the controller.
+  cluster.world.network.cut('10.0.0.5', '10.0.0.4');
+  await cluster.pass(100);
+  for (const id of [1, 2, 3]) cluster.world.network.cut(`10.0.0.${id}`, '10.0.0.4');
+  await cluster.eventually(() => Boolean(cluster.partition.transition?.permit));
+  expect(cluster.partition.transition!.permit!.nodeId).toBe(5);
+  expect(await cluster.write('b')).toBe('NONE');
+});
