@@ -3,6 +3,7 @@
  * The command line. Broker and client commands are loaded on demand, so that neither slows the other's start.
  */
 import module from 'node:module';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { bugNotice } from './cli/parse/bug-report';
@@ -13,13 +14,22 @@ import { commandAt, nameOf, type Outline, outlineOf } from './cli/parse/outline'
 import { removeMarks, withMarkedNames, withoutMarks } from './cli/parse/separator';
 import { explained, valueError } from './cli/parse/usage-errors';
 import { readPlainStart, startOptions } from './cli/start/arguments';
-import { serviceCommands, serviceOptions } from './cli/start/service-arguments';
+import { privateFolder } from './cli/start/private-folder';
+import { type ServiceArguments, serviceCommands, serviceOptions } from './cli/start/service-arguments';
 import { printable } from './text/printable';
 import { version } from './version';
 
-const { enableCompileCache } = module as { readonly enableCompileCache?: () => void };
-// Lets Node (from 22.1 on) cache the compiled code of all modules loaded from here on.
-enableCompileCache?.();
+/** The executable contains its own cache, and Bun and Deno lack V8's. */
+const usesCache = !(
+  process.env.NODE_DISABLE_COMPILE_CACHE ||
+  process.versions.bun ||
+  process.versions.deno ||
+  __filename === process.execPath
+);
+const cacheFolder = usesCache ? privateFolder(tmpdir()) : null;
+// From 22.1 on, Node caches the modules that it loads. It does not check who owns its default folder.
+if (cacheFolder !== null)
+  (module as { enableCompileCache?(folder: string): void }).enableCompileCache?.(cacheFolder);
 
 /** Commands that connect to a broker or inspect a directory; their options are in commands/. */
 const clientCommands: readonly (readonly [name: string, describe: string])[] = [
@@ -47,15 +57,14 @@ const clientCommands: readonly (readonly [name: string, describe: string])[] = [
 ];
 
 const clientSide = (): Promise<typeof import('./cli/commands/commands')> => import('./cli/commands/commands');
-const brokerSide = async (): Promise<typeof import('./cli/start/start')> => {
+
+async function start(args: ServiceArguments): Promise<void> {
   // Node applies source maps only to the files that it loads itself.
-  if (enableCompileCache !== undefined || process.sourceMapsEnabled) return import('./cli/start/start');
-  const { loadCached } = await import('./cli/start/code-cache');
-  return (
-    (loadCached(join(__dirname, 'start.js')) as typeof import('./cli/start/start') | null) ??
-    import('./cli/start/start')
-  );
-};
+  if (cacheFolder === null || process.sourceMapsEnabled)
+    return (await import('./cli/start/start')).start(args);
+  const cache = new (await import('./cli/start/code-cache')).CodeCache(cacheFolder);
+  return (cache.load(join(__dirname, 'start.js')) as typeof import('./cli/start/start')).start(args, cache);
+}
 
 const toolSide = (): Promise<typeof import('./cli/kafka-tools/tools')> => import('./cli/kafka-tools/tools');
 
@@ -120,8 +129,8 @@ async function runCommandLine(args: readonly string[]): Promise<void> {
     .detectLocale(false)
     .parserConfiguration({ 'dot-notation': false })
     .middleware(removeMarks, true)
-    .command(START, 'Start a broker', declareStart, async (argv) =>
-      (await brokerSide()).start({ ...argv, override: argv.override ?? [] }),
+    .command(START, 'Start a broker', declareStart, (argv) =>
+      start({ ...argv, override: argv.override ?? [] }),
     );
   for (const [usage, describe] of clientCommands) {
     commandLine.command(
@@ -132,12 +141,8 @@ async function runCommandLine(args: readonly string[]): Promise<void> {
     );
   }
   for (const [service, describe] of serviceCommands) {
-    commandLine.command(
-      `${service} [config]`,
-      describe,
-      declareService,
-      async ({ env, override = [], ...argv }) =>
-        (await brokerSide()).start({ ...argv, service, override, env: env ? '' : undefined }),
+    commandLine.command(`${service} [config]`, describe, declareService, ({ env, override = [], ...argv }) =>
+      start({ ...argv, service, override, env: env ? '' : undefined }),
     );
   }
   await commandLine
@@ -173,7 +178,7 @@ async function explain(error: Error, args: readonly string[]): Promise<void> {
 function run(args: readonly string[]): Promise<void> {
   const [command, ...rest] = args;
   const plain = command === 'start' ? readPlainStart(rest) : null;
-  if (plain !== null) return brokerSide().then(({ start }) => start(plain));
+  if (plain !== null) return start(plain);
   const own = withMarkedNames(withoutNamingOptions(args));
   return runCommandLine(own).catch((error: Error) => explain(error, own));
 }

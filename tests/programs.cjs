@@ -6,7 +6,7 @@ const { readFileSync } = require('node:fs');
 const { ensureBuilt } = require('./support/fresh-build.cjs');
 
 /**
- * `build`: needs the bundles in dist/; a list names further steps of the build.
+ * `build`: needs the bundles in dist/.
  * `args`: defaults that the user's arguments override. `flags` go to Node.
  */
 const COMMANDS = {
@@ -61,7 +61,7 @@ const COMMANDS = {
     },
     registry: {
       file: 'tests/bench/registry.ts',
-      build: ['cache'],
+      build: true,
       about: 'start time, look-ups, load time and stalls of the schema registry',
     },
     console: {
@@ -396,10 +396,7 @@ function main([command, ...args]) {
   if (wantsHelp && !printHelp(program)) return;
   if (!isNamed && !program.takesNames && /^[^-]/.test(args[0] ?? ''))
     fail(`Unknown name "${args[0]}".\n${list(command)}`);
-  if (program.build && !wantsHelp) {
-    ensureBuilt(process.cwd());
-    if (program.build !== true) runNode(['docker/build/build.mjs', ...program.build]);
-  }
+  if (program.build && !wantsHelp) ensureBuilt(process.cwd());
   const runner = require.resolve('./support/run.cjs');
   const all = [runner, program.file, ...(program.args ?? []), ...args];
   if (program.flags) return runNode([...program.flags, ...all]);

@@ -1,5 +1,5 @@
-// Builds the package: `node docker/build/build.mjs [code] [types] [cache] [--outdir DIR]`. Without a step name it runs
-// all three. Plain JavaScript, so that it needs nothing compiled first.
+// Builds the package: `node docker/build/build.mjs [code] [types] [--outdir DIR]`. Without a step name it runs
+// both. Plain JavaScript, so that it needs nothing compiled first.
 //
 // A running broker loads bundles on demand, and several builds may run at once. So unchanged files are left alone,
 // and changed ones are replaced atomically.
@@ -49,8 +49,6 @@ const LIBRARIES = {
 };
 
 const GLOBALS = 'src/host/node/globals.ts';
-
-const CACHE_TIMEOUT_MS = 30_000;
 
 const common = {
   absWorkingDir: root,
@@ -222,20 +220,7 @@ async function buildTypes(outdir) {
   });
 }
 
-/** Node 22.1 and newer have a compile cache of their own. A missing cache only slows the start, so it is no error. */
-async function buildCodeCache(outdir) {
-  if ('enableCompileCache' in module) return;
-  await withTemporaryDirectory(async (directory) => {
-    const outfile = join(directory, 'write-code-cache.cjs');
-    await build({ ...common, entryPoints: ['docker/build/write-code-cache.ts'], outfile });
-    const args = [outfile, join(outdir, 'start.js'), join(directory, 'data')];
-    const options = { encoding: 'utf8', timeout: CACHE_TIMEOUT_MS };
-    const { status, stdout, stderr } = spawnSync(process.execPath, args, options);
-    if (status !== 0) console.warn(`Could not write the code cache for start.js:\n${stdout}${stderr}`);
-  });
-}
-
-const steps = { code: buildCode, types: buildTypes, cache: buildCodeCache };
+const steps = { code: buildCode, types: buildTypes };
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -33,8 +33,22 @@ test('a rebuild replaces changed files atomically and leaves the others alone', 
   expect(statSync(start)).toMatchObject({ ino, mtimeMs });
 });
 
-test('with source maps enabled, a stack names source files although there is a code cache', () => {
-  execFileSync(process.execPath, ['docker/build/build.mjs', 'cache']);
+test('the first start writes a code cache that the second one accepts', () => {
+  const args = ['start', '--memory', '--port', '0', '--admin-port', '0', '--ready-json', '--exit-with-stdin'];
+  const env = { ...process.env, TMPDIR: outdir, LOCALAPPDATA: outdir };
+  const writtenAfterStart = (): number[] => {
+    execFileSync(process.execPath, ['dist/pyralog.js', ...args], { env, stdio: 'pipe' });
+    return readdirSync(outdir, { recursive: true, encoding: 'utf8' })
+      .map((name) => statSync(join(outdir, name)))
+      .filter(({ size }) => size > 1e6)
+      .map(({ mtimeMs }) => mtimeMs);
+  };
+  const first = writtenAfterStart();
+  expect(first).toHaveLength(1);
+  expect(writtenAfterStart()).toEqual(first);
+});
+
+test('with source maps enabled, a stack names source files', () => {
   const probe = join(outdir, 'probe.cjs');
   writeFileSync(
     probe,

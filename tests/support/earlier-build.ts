@@ -20,7 +20,7 @@ export class MissingCommitError extends Error {}
 
 /**
  * Builds a commit of this repository with the packages that are installed now. Returns the path of its program.
- * @param script  `build` also writes the code cache, without which a broker starts more slowly on Node 20.
+ * @param script  Up to 0.3.0, `build` also writes the code cache, without which a broker starts more slowly on Node 20.
  * @throws MissingCommitError
  */
 export async function buildOf(

@@ -45,7 +45,6 @@ export function makePackageFolder(options: { readonly types: boolean }): Package
   const dist = join(installed, 'dist');
   buildOnce(installed, (staging) => {
     for (const file of ['package.json', ...builtFiles(root)]) cpSync(join(root, file), join(staging, file));
-    runBuild(join(staging, 'dist'), 'cache');
     return staging;
   });
   if (options.types) {

@@ -1,20 +1,31 @@
 /**
- * Node 22.1 and later cache compiled code between runs. For Node 20 the build writes a code cache next to the
- * broker's bundle and the registry's, because compiling them takes a quarter of the startup time.
+ * Keeps the compiled code of the broker's bundles for the next start, because compiling takes up to half of the startup
+ * time. Node's own cache exists only from 22.1 on, and lacks the functions that are compiled when they are first called.
  */
 /// <reference lib="es2024.arraybuffer" />
 import { createHash } from 'node:crypto';
-import { closeSync, fstatSync, openSync, readSync, renameSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
+import { cachedDataVersionTag } from 'node:v8';
 import { Script } from 'node:vm';
 
-const KEY_SIZE_BYTES = 20;
+const DIGEST_SIZE_BYTES = 20;
+/** Of all installations and versions of Node together. The largest has about 3 MB. */
+export const CACHE_FILES_MAX = 32;
 
 const WRAPPER_START = '(function (exports, require, module, __filename, __dirname) { ';
 const WRAPPER_END = '\n});';
-
-const cachePath = (path: string): string => `${path}.code`;
 
 /** Reads a file straight between two ASCII texts. Joining strings would copy megabytes once more. */
 function read(path: string, before = '', after = ''): Buffer<ArrayBuffer> {
@@ -32,72 +43,105 @@ function read(path: string, before = '', after = ''): Buffer<ArrayBuffer> {
   }
 }
 
-const readWrapped = (path: string): Buffer<ArrayBuffer> => read(path, WRAPPER_START, WRAPPER_END);
-
-/** V8 checks its version, but not Node's patches to it, and only the length of the source. */
-const keyOf = (source: Buffer): Buffer =>
-  createHash('sha1').update(`${process.versions.v8} ${process.arch} `).update(source).digest();
-
-export interface LoadedProgram {
-  readonly exports: unknown;
-  /** Saves the code compiled so far for later starts. */
-  keep(): void;
-  /** The same for the bundles that the program has loaded from its own folder. */
-  keepBundles(): void;
-}
-
-/** The exports of a CommonJS file, or null if it has no code cache that this process can use. */
-export function loadCached(path: string): unknown {
-  let cache: Buffer<ArrayBuffer>;
-  let source: Buffer<ArrayBuffer>;
+function maybeRead(path: string): Buffer<ArrayBuffer> | null {
   try {
-    cache = read(cachePath(path));
-    source = readWrapped(path);
+    return read(path);
   } catch {
     return null;
   }
-  // If the V8 flags differ from those of the build, V8 compiles the source instead.
-  const script = keyOf(source).equals(cache.subarray(0, KEY_SIZE_BYTES))
-    ? new Script(source.toString(), { filename: path, cachedData: cache.subarray(KEY_SIZE_BYTES) })
-    : null;
-  // These megabytes would stay until the first full collection, which an idle broker may not have for hours.
-  for (const { buffer } of [cache, source]) buffer.resize(0);
-  return script === null ? null : run(path, script, loadCached);
 }
 
-export function loadToKeep(path: string): LoadedProgram {
-  const bundles: LoadedProgram[] = [];
-  const loadBundle = (file: string): unknown => bundles[bundles.push(loadToKeep(file)) - 1]!.exports;
-  const source = readWrapped(path);
-  const script = new Script(source.toString(), { filename: path });
-  return {
-    exports: run(path, script, loadBundle),
-    keep() {
-      const temporaryPath = `${cachePath(path)}.${process.pid}.tmp`;
-      writeFileSync(temporaryPath, Buffer.concat([keyOf(source), script.createCachedData()]));
-      renameSync(temporaryPath, cachePath(path));
-    },
-    keepBundles() {
-      for (const bundle of bundles) bundle.keep();
-    },
-  };
+const digestOf = (...parts: readonly (Buffer | string)[]): Buffer =>
+  parts.reduce((hash, part) => hash.update(part), createHash('sha1')).digest();
+
+interface Miss {
+  readonly cachePath: string;
+  readonly sourceDigest: Buffer;
+  readonly script: Script;
+  /** Identifies V8's flags when the bundle was loaded. */
+  readonly tag: number;
 }
 
-/** Like `require`, but tries `loadBundle` first for a file beside `path`. */
-function requireOf(path: string, loadBundle: (path: string) => unknown): NodeJS.Require {
-  const own = createRequire(path);
-  const loaded = new Map<string, unknown>();
-  const load = (id: string): unknown => {
-    if (!/^\.\/[\w-]+\.js$/.test(id)) return own(id);
-    if (!loaded.has(id)) loaded.set(id, loadBundle(join(dirname(path), id)) ?? own(id));
-    return loaded.get(id);
-  };
-  return Object.assign(load, own);
-}
+export class CodeCache {
+  readonly #exports = new Map<string, unknown>();
+  readonly #misses = new Set<Miss>();
 
-function run(path: string, script: Script, loadBundle: (path: string) => unknown): unknown {
-  const program = { exports: {} };
-  const main = script.runInThisContext() as (...args: readonly unknown[]) => void;
-  main.call(program.exports, program.exports, requireOf(path, loadBundle), program, path, dirname(path));
-  return program.exports;
+  /** @param folder  No other user may write to it. */
+  constructor(private readonly folder: string) {}
+
+  get hasMisses(): boolean {
+    return this.#misses.size > 0;
+  }
+
+  /** Like `require`, for a CommonJS bundle and the bundles that it loads from its own folder. */
+  load(path: string): unknown {
+    if (!this.#exports.has(path)) this.#exports.set(path, this.#run(path, this.#compile(path)));
+    return this.#exports.get(path);
+  }
+
+  /**
+   * Writes what has been compiled of the bundles that had no cache. V8 accepts a cache only under the flags with which
+   * it was written, so this skips the bundles that were loaded under other flags than the current ones.
+   */
+  save(): void {
+    for (const miss of this.#misses) {
+      if (miss.tag !== cachedDataVersionTag()) continue;
+      this.#misses.delete(miss);
+      try {
+        this.#write(miss);
+        this.#deleteOldest();
+      } catch {
+        // On a full or read-only disk, the next start is only slower.
+      }
+    }
+  }
+
+  #compile(path: string): Script {
+    const tag = cachedDataVersionTag();
+    // The tag covers V8's version, but not Node's patches to it.
+    const name = digestOf(`${process.version} ${process.arch} ${tag} ${path}`).toString('hex');
+    const cachePath = join(this.folder, `${name}.code`);
+    const [source, cache] = [read(path, WRAPPER_START, WRAPPER_END), maybeRead(cachePath)];
+    const sourceDigest = digestOf(source);
+    const code = cache?.subarray(DIGEST_SIZE_BYTES);
+    // V8 compares only the length of the source, and crashes on damaged code.
+    const isValid =
+      code !== undefined && digestOf(sourceDigest, code).equals(cache!.subarray(0, DIGEST_SIZE_BYTES));
+    const script = new Script(source.toString(), { filename: path, cachedData: isValid ? code : undefined });
+    if (script.cachedDataRejected !== false) this.#misses.add({ cachePath, sourceDigest, script, tag });
+    // These megabytes would stay until the first full collection, which an idle broker may not have for hours.
+    for (const bytes of [cache, source]) bytes?.buffer.resize(0);
+    return script;
+  }
+
+  #run(path: string, script: Script): unknown {
+    const own = createRequire(path);
+    const load = (id: string): unknown =>
+      /^\.\/[\w-]+\.js$/.test(id) ? this.load(own.resolve(id)) : own(id);
+    const program = { exports: {} };
+    const main = script.runInThisContext() as (...args: readonly unknown[]) => void;
+    main.call(program.exports, program.exports, Object.assign(load, own), program, path, dirname(path));
+    return program.exports;
+  }
+
+  #write({ cachePath, script, sourceDigest }: Miss): void {
+    const temporaryPath = join(this.folder, `${process.pid}.code`);
+    const fd = openSync(temporaryPath, 'w', 0o600);
+    try {
+      const code = script.createCachedData();
+      for (const part of [digestOf(sourceDigest, code), code]) writeFileSync(fd, part);
+      renameSync(temporaryPath, cachePath);
+    } finally {
+      closeSync(fd);
+      rmSync(temporaryPath, { force: true });
+    }
+  }
+
+  #deleteOldest(): void {
+    const files = readdirSync(this.folder)
+      .filter((name) => name.endsWith('.code'))
+      .map((name) => ({ name, writtenMs: statSync(join(this.folder, name)).mtimeMs }))
+      .sort((one, other) => other.writtenMs - one.writtenMs);
+    for (const { name } of files.slice(CACHE_FILES_MAX)) rmSync(join(this.folder, name), { force: true });
+  }
 }

@@ -6,6 +6,7 @@ import type { Logger } from '../../telemetry/logger';
 import { afterEachCollection, HeapGrowth, YoungGrowth } from './heap-growth';
 
 const MIB = 1024 * 1024;
+const V8_DEFAULTS = { percent: 0, factor: 2 } as const;
 
 const youngBytes = (): number =>
   getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')?.space_size ?? 0;
@@ -15,8 +16,9 @@ const youngBytes = (): number =>
  * collected a heap of 10 MB eight times a second. Here both generations grow as `heap-growth.ts` decides.
  *
  * @param brokers  The number of brokers in the process, each of which has `plan`.
+ * @returns A function that runs another under V8's default flags.
  */
-export function tuneCollector(plan: MemoryPlan, brokers: number, logger: Logger): void {
+export function tuneCollector(plan: MemoryPlan, brokers: number, logger: Logger): (run: () => void) => void {
   const [totalBytes, heapBytes] = [brokers * plan.totalBytes, brokers * plan.heapBytes];
   setProcessMemory(totalBytes);
   const [old, young] = [new HeapGrowth(heapBytes), new YoungGrowth(totalBytes)];
@@ -37,4 +39,11 @@ export function tuneCollector(plan: MemoryPlan, brokers: number, logger: Logger)
       if (young.isLimited && young.maybeAdjust(youngBytes())) setFactor?.(young.factor);
     },
   );
+  return (run) => {
+    setPercent?.(V8_DEFAULTS.percent);
+    setFactor?.(V8_DEFAULTS.factor);
+    run();
+    setPercent?.(old.percent);
+    setFactor?.(young.factor);
+  };
 }

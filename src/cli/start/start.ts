@@ -28,6 +28,7 @@ import { printable } from '../../text/printable';
 import { version } from '../../version';
 import { bugNotice, isBug } from '../parse/bug-report';
 import { type StartArguments, UsageError } from './arguments';
+import type { CodeCache } from './code-cache';
 import { tuneCollector } from './collector';
 import { readConfigs } from './configs';
 import { containerSettings, kafkaStartupMessages } from './container-env';
@@ -48,7 +49,7 @@ import { hasLiveClients, isOpenToAll, withTestControls } from './test-controls';
  */
 const ADMIN_EARLY_MS = 300;
 
-export async function start(args: ServiceArguments): Promise<void> {
+export async function start(args: ServiceArguments, codeCache?: CodeCache): Promise<void> {
   // A changed V8 flag voids the code cache of Node's own modules, which then take three times as long to load.
   if (args.adminPort !== -1 || args.registryPort !== undefined || args.restPort !== undefined) loadHttp();
   // The broker's own log levels, which clients may change, decide what is written.
@@ -87,7 +88,7 @@ export async function start(args: ServiceArguments): Promise<void> {
     const all = readConfigs(options, environment, index === 0 ? logger : null);
     named = all[0]!.named;
     const memoryLine = checkMemory(all[0]!.config, options.processes, index === 0 ? logger : null);
-    tuneCollector(all[0]!.config.memory, options.nodes ?? 1, logger);
+    const withDefaultFlags = tuneCollector(all[0]!.config.memory, options.nodes ?? 1, logger);
     checkDemo(options, all[0]!.config);
     const importData =
       index === 0 && !options.memory
@@ -192,6 +193,9 @@ export async function start(args: ServiceArguments): Promise<void> {
     if (hasFailed) return;
     if (options.demo) await startDemo(() => brokers[0]!, logger);
     if (options.readyJson) await print(readyLine(started, adminServer, process.pid, configs[0]!.warnings));
+    // Features were loaded under the current flags, and this bundle under the defaults.
+    codeCache?.save();
+    if (codeCache?.hasMisses) withDefaultFlags(() => codeCache.save());
     // Data in memory ends with the process, so a graceful shutdown would only make the caller wait.
     void inputEnd?.then(() => (options.memory ? exit(0) : stop('Standard input has closed', 1, 'event')));
   } catch (error) {

@@ -1,63 +1,96 @@
-import fs, { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import fs, {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadCached, loadToKeep } from '../../../../src/cli/start/code-cache';
+import { CACHE_FILES_MAX, CodeCache } from '../../../../src/cli/start/code-cache';
 
 let directory: string;
+let folder: string;
 let path: string;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'pyralog-'));
-  path = join(directory, 'program.js');
+  [path, folder] = [join(directory, 'program.js'), join(directory, 'cache')];
+  mkdirSync(folder);
+  writeFileSync(path, 'exports.value = 1;');
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
+function start(): [exports: unknown, outcome: 'hit' | 'miss'] {
+  const cache = new CodeCache(folder);
+  const exports = cache.load(path);
+  const outcome = cache.hasMisses ? 'miss' : 'hit';
+  cache.save();
+  expect(cache.hasMisses).toBe(false);
+  return [exports, outcome];
+}
+
 test('a program runs from its code cache, until its source changes', () => {
-  const source = (value: number): string =>
-    `const { basename } = require('node:path');\nmodule.exports = { value: ${value}, name: basename(__filename) };\n`;
-  writeFileSync(path, source(1));
-  expect(loadCached(path)).toBeNull();
-  const program = loadToKeep(path);
-  expect(program.exports).toEqual({ value: 1, name: 'program.js' });
-  program.keep();
-  expect(loadCached(path)).toEqual({ value: 1, name: 'program.js' });
   // The length stays the same, and V8 checks nothing else.
-  writeFileSync(path, source(2));
-  expect(loadCached(path)).toBeNull();
-  expect(existsSync(`${path}.code.new`)).toBe(false);
+  for (const value of [1, 2]) {
+    writeFileSync(path, `module.exports = [${value}, require('node:path').basename(__filename)];`);
+    for (const outcome of ['miss', 'hit']) expect(start()).toEqual([[value, 'program.js'], outcome]);
+  }
+  expect(readdirSync(folder)).toHaveLength(1);
 });
 
-test('a bundle beside the program is loaded once, with or without a cache of its own', () => {
-  writeFileSync(path, "exports.load = () => require('./feature.js');");
-  writeFileSync(join(directory, 'feature.js'), 'exports.isFromNode = module.id !== undefined;');
-  type Program = { readonly load: () => unknown };
-  const program = loadToKeep(path);
-  program.keep();
-  expect((loadCached(path) as Program).load()).toEqual({ isFromNode: true });
-  (program.exports as Program).load();
-  program.keepBundles();
-  const { load } = loadCached(path) as Program;
-  expect(load()).toEqual({ isFromNode: false });
-  expect(load()).toBe(load());
+test('a cache that is cut or damaged anywhere is replaced', () => {
+  start();
+  const file = join(folder, readdirSync(folder)[0]!);
+  const whole = readFileSync(file);
+  for (let at = 0; at < whole.length; at += 17) {
+    for (const damaged of [whole.subarray(0, at), whole.with(at, whole[at]! ^ 1)]) {
+      writeFileSync(file, damaged);
+      expect(start()).toEqual([{ value: 1 }, 'miss']);
+    }
+  }
+  expect(start()[1]).toBe('hit');
+});
+
+test('a cache that cannot be written is harmless, and leaves no file', () => {
+  start();
+  const names = readdirSync(folder);
+  rmSync(join(folder, names[0]!));
+  mkdirSync(join(folder, names[0]!));
+  expect(start()).toEqual([{ value: 1 }, 'miss']);
+  expect(readdirSync(folder)).toEqual(names);
+  rmSync(folder, { recursive: true });
+  expect(start()).toEqual([{ value: 1 }, 'miss']);
+});
+
+test('the oldest files are deleted', () => {
+  for (let at = 0; at < CACHE_FILES_MAX; at++) {
+    writeFileSync(join(folder, `${at}.code`), '');
+    utimesSync(join(folder, `${at}.code`), at, at);
+  }
+  start();
+  expect(readdirSync(folder)).toHaveLength(CACHE_FILES_MAX);
+  expect(readdirSync(folder)).not.toContain('0.code');
+});
+
+test('a bundle beside the program is loaded once, and has a cache of its own', () => {
+  writeFileSync(path, "module.exports = require('./feature.js') === require('./feature.js');");
+  writeFileSync(join(directory, 'feature.js'), '');
+  for (const outcome of ['miss', 'hit']) expect(start()).toEqual([true, outcome]);
+  expect(readdirSync(folder)).toHaveLength(2);
 });
 
 test('errors name the lines of the file', () => {
-  writeFileSync(path, '\n\nexports.fail = () => {\n  throw new Error("no");\n};\n');
-  loadToKeep(path).keep();
-  const { fail } = loadCached(path) as { readonly fail: () => never };
-  let stack = '';
-  try {
-    fail();
-  } catch (error) {
-    stack = String((error as Error).stack);
-  }
-  expect(stack).toContain(`${path}:4:9`);
+  writeFileSync(path, '\n\nmodule.exports =\n  new Error().stack;\n');
+  start();
+  expect(start()).toEqual([expect.stringContaining(`${path}:4:3`), 'hit']);
 });
 
 test('the buffers of the source and the cache are freed without a collection', () => {
-  writeFileSync(path, 'exports.value = 1;');
-  loadToKeep(path).keep();
+  start();
   const reads = jest.spyOn(fs, 'readSync');
-  expect(loadCached(path)).toEqual({ value: 1 });
+  expect(new CodeCache(folder).load(path)).toEqual({ value: 1 });
   const sizes = reads.mock.calls.map(([, bytes]) => bytes.buffer.byteLength);
   reads.mockRestore();
   expect(sizes).toEqual([0, 0]);
