@@ -17,6 +17,14 @@ export interface BypassOptions {
   readonly inlineSizeBytesMax: number;
 }
 
+/**
+ * A log with write caching syncs its backlog in this many steps. Its producers wait while the backlog is at its cap, so
+ * with one step they would stop until all of it is written.
+ */
+const BACKLOG_STEPS = 16;
+/** The smallest step, as a multiple of `bypassSizeBytesMin`. */
+const STEP_FACTOR_MIN = 8;
+
 export class Bypass {
   /** Appends below this size never bypass the journal. */
   readonly sizeBytesMin: number;
@@ -75,6 +83,23 @@ export class Bypass {
     return awaited !== null;
   }
 
+  /** Last entry of `log` that a journal write can include, and wait only for the next sync of a segment. */
+  nextSyncedIndex(log: Log): number {
+    const last = this.#nextStep(log).at(-1);
+    const isPartial = last !== undefined && last !== log.bypass.entries.at(-1) && !last.isDropped;
+    return isPartial && last.index > log.formedIndex ? last.index : log.lastIndex;
+  }
+
+  #nextStep(log: Log): TailEntry[] {
+    const entries = log.bypass.entries.filter(isWanted);
+    const capBytes = log.config.writeCaching?.sizeBytesMax ?? Number.POSITIVE_INFINITY;
+    let leftBytes = Math.max(capBytes / BACKLOG_STEPS, STEP_FACTOR_MIN * this.sizeBytesMin);
+    let count = 0;
+    while (count < entries.length && leftBytes > 0) leftBytes -= entries[count++]!.length;
+    entries.length = count;
+    return entries;
+  }
+
   #isLarge(log: Log, from: number): boolean {
     let sizeBytes = 0;
     for (let index = from; index <= log.lastIndex; index++) {
@@ -99,7 +124,7 @@ export class Bypass {
   #run(log: Log): void {
     // The log has failed, and `abandon` has done the rest.
     if (!log.bypass.isRunning) return;
-    const entries = log.bypass.entries.filter(isWanted);
+    const entries = this.#nextStep(log);
     if (entries.length === 0) return this.#ran(log);
     log.files.begin();
     const batches = entries.filter((entry) => entry.isBypassed);

@@ -357,8 +357,9 @@ export class GroupCommit implements LogCommit {
       if (lastIndex > log.formedIndex || log.hasChanges) ready.push({ log, lastIndex });
     }
     if (ready.length === queue.length) return ready;
-    if (isWhole || (ready.length === 0 && !hasOther))
-      return queue.map((log) => ({ log, lastIndex: log.lastIndex }));
+    if (isWhole) return queue.map((log) => ({ log, lastIndex: log.lastIndex }));
+    if (ready.length === 0 && !hasOther)
+      return queue.map((log) => ({ log, lastIndex: this.#bypass.nextSyncedIndex(log) }));
     const taken = new Set(ready.map(({ log }) => log));
     for (const log of queue) if (!taken.has(log)) this.#queue.push(log);
     return ready;

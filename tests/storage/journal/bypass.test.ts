@@ -203,3 +203,22 @@ test('a log stays usable if a power loss keeps the data file of a new segment bu
   expect(third.events.lines.filter((line) => line.startsWith('failed'))).toEqual([]);
   expect(closed).toHaveBeenCalledWith(null);
 });
+
+test('the backlog of a log with write caching becomes durable in small steps', () => {
+  const { disk, queue } = memoryDisk();
+  const { store } = openStore(disk, queue, { journal });
+  const log = store.create(key(1), { ...LOG_CONFIG, writeCaching: { msMax: 1000, sizeBytesMax: 1_600_000 } });
+  store.flush();
+  queue.settle();
+  for (let count = 0; count < 40; count++) log.append([batchEntry(log, { valueSizeBytes: 50_000 })]);
+  store.flush();
+  const steps: number[] = [];
+  while (log.durableIndex < 40 && steps.length < 1000) {
+    const before = log.durableIndex;
+    queue.step(1);
+    steps.push(log.durableIndex - before);
+  }
+  expect([log.durableIndex, Math.max(...steps)]).toEqual([40, 2]);
+  queue.clear();
+  expect(openStore(disk, queue, { journal }).store.log(key(1))!.lastIndex).toBe(40);
+});
