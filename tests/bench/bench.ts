@@ -8,7 +8,7 @@
  *   --floor              another side for Produce on one broker: the minimal durable broker of floor/server.ts
  *   --like               with Kafka: both with fsync, both without, both with their defaults, and the floor; warm and in
  *                        the first ten seconds. --only then takes the parts of LIKE_PARTS in scenarios.ts
- *   --headline           the rows of the manual, against Kafka with and without fsync and the floor; takes 15 minutes
+ *   --headline           the rows of the manual, both brokers with and without fsync, and the floor; takes 15 minutes
  *   --node 24            runs this broker, other commits and the floor on that version of Node, installed with npm
  *   --only WORD[,WORD]   scenarios whose name contains one of them; --list names all
  *   --rounds 3           measured turns of each side, after an unmeasured one
@@ -177,7 +177,8 @@ async function measureDisk(load: NonNullable<Scenario['disk']>, seconds: number)
  */
 async function measure(scenario: Scenario, baseline: Brokers | null, options: Options): Promise<Measured> {
   const { setup, load, disk, isOfClient, isOnce } = scenario;
-  const { hasCaching } = options;
+  // The headline run compares write caching only on the loads that do nothing but produce.
+  const hasCaching = options.hasCaching && (!options.hasSynced || scenario.section === 'Produce');
   const seconds = scenario.seconds ?? options.seconds;
   const rounds = isOnce ? 1 : options.rounds * (isOfClient ? 2 : 1);
   const started: Brokers[] = [];
@@ -390,7 +391,7 @@ async function main(): Promise<number> {
     against,
     otherBuild: isCommit ? await buildOf(against, 'build') : null,
     baseline: against === 'kafka' ? await nameOfKafka() : against,
-    hasCaching: has('--caching'),
+    hasCaching: has('--caching') || (isHeadline && against === 'kafka'),
     hasFloor: has('--floor') || (isHeadline && against === 'kafka'),
     hasSynced: isHeadline && against === 'kafka',
     rounds: Number(after('--rounds', '3')),

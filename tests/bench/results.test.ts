@@ -91,9 +91,9 @@ describe('a row with all sides', () => {
 
   test('is published with its ratios to Kafka, to Kafka with fsync and to the floor', () => {
     expect(renderPublished(run).split('\n')).toEqual([
-      '| measurement | better | Pyralog | Kafka | ratio | ratio if Kafka fsyncs too | Pyralog ÷ Node floor |',
-      '| --- | --- | --: | --: | --: | --: | --: |',
-      '| one record per request, 16 connections | higher | 12 requests/s | 10 requests/s | 1.20 × | 6.00 × | 0.75 × |',
+      '| measurement | better | Pyralog | Kafka | ratio | ratio if Kafka fsyncs too | ratio if neither fsyncs first | Pyralog ÷ Node floor |',
+      '| --- | --- | --: | --: | --: | --: | --: | --: |',
+      '| one record per request, 16 connections | higher | 12 requests/s | 10 requests/s | 1.20 × | 6.00 × | 1.50 × | 0.75 × |',
     ]);
   });
 });
@@ -110,10 +110,10 @@ test('a headline run has 19 rows, in the order of the scenarios', () => {
 
 test('the README gets only the rows that are marked for it', () => {
   expect(renderHeadlines(results).split('\n')).toEqual([
-    '| measurement | better | Pyralog | Kafka | ratio | ratio if Kafka fsyncs too |',
-    '| --- | --- | --: | --: | --: | --: |',
-    '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s | 100 MB/s | 3.00 × | – |',
-    '| produce, 4 partitions, 16 KiB batches | higher | 51,200 MB/s | – | – | – |',
+    '| measurement | better | Pyralog | Kafka | ratio | ratio if Kafka fsyncs too | ratio if neither fsyncs first |',
+    '| --- | --- | --: | --: | --: | --: | --: |',
+    '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s | 100 MB/s | 3.00 × | – | 4.00 × |',
+    '| produce, 4 partitions, 16 KiB batches | higher | 51,200 MB/s | – | – | – | – |',
   ]);
 });
 

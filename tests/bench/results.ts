@@ -137,15 +137,21 @@ const ratioColumn = (title: string, ours: string, theirs: string): Column => ({
 const TO_SYNCED = ratioColumn('ratio if Kafka fsyncs too', OURS, SYNCED);
 const TO_FLOOR = ratioColumn('Pyralog ÷ Node floor', OURS, FLOOR);
 
+const unsyncedColumn = ({ baseline }: Results): Column =>
+  ratioColumn('ratio if neither fsyncs first', CACHING, baseline ?? '');
+
 /** The rows for README.md. */
 export function renderHeadlines(results: Results): string {
   const rows = comparisonsOf(results).filter(({ row }) => row.isHeadline);
-  return table([...mainColumns(results.baseline), TO_SYNCED], rows);
+  return table([...mainColumns(results.baseline), TO_SYNCED, unsyncedColumn(results)], rows);
 }
 
 /** The table of docs/reference/performance.md. */
 export const renderPublished = (results: Results): string =>
-  table([...mainColumns(results.baseline), TO_SYNCED, TO_FLOOR], comparisonsOf(results));
+  table(
+    [...mainColumns(results.baseline), TO_SYNCED, unsyncedColumn(results), TO_FLOOR],
+    comparisonsOf(results),
+  );
 
 const sidesOf = (baseline: string | null): readonly string[] =>
   baseline === null ? [OURS] : [OURS, baseline];
