@@ -92,6 +92,7 @@ class Operator {
         site.note('stops refused', [nodeId, obstacles]);
         continue;
       }
+      this.#endRecoveredDisks();
       const isImpaired = this.#hasFaults || this.#stopped.size > 0;
       const isGraceful = !site.node(nodeId).machine.disk.faults.isStalled && site.random.chance(0.5);
       site.note(isImpaired ? 'stops beside faults' : 'stops without faults', { nodeId, isGraceful });
@@ -105,6 +106,14 @@ class Operator {
         );
       this.#kill(nodeId);
       return site.checkWritable(`the stop of node ${nodeId}`);
+    }
+  }
+
+  /** A broker may free a little space and accept appends again. If its disk then fills, that is a fault after the check. */
+  #endRecoveredDisks(): void {
+    for (const { lines, machine } of this.#site.running) {
+      const last = lines.findLast((line) => /appends are (?:accepted|refused)/.test(line));
+      if (last?.endsWith('accepted')) machine.disk.faults.spaceSizeBytes = Number.POSITIVE_INFINITY;
     }
   }
 
