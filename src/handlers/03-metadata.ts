@@ -12,7 +12,7 @@ import { clusterOperations, topicOperations } from './authorized-operations';
 import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { mutationOrigin } from './quota-client';
-import { adminBrokerId, reachableBrokers, topicNameProblem } from './topics';
+import { adminBrokerId, reachableBrokers, topicNameProblem, withoutOfflineFollowers } from './topics';
 import { turnAway } from './turn-away';
 
 type Response = InputOf<typeof MetadataResponse>;
@@ -207,10 +207,8 @@ function describe(
     topicId: topic.id,
     isInternal: topic.isInternal,
     partitions: topic.partitions.map(({ index, replicas }) => {
-      const { leaderId, leaderEpoch, inSyncReplicas, offlineReplicas } = cluster.leadership(
-        topic.id,
-        index,
-        brokers.isOffline,
+      const { leaderId, leaderEpoch, inSyncReplicas, offlineReplicas } = withoutOfflineFollowers(
+        cluster.leadership(topic.id, index, brokers.isOffline),
       );
       const errorCode = brokers.leaderErrorCode(leaderId);
       if (context.header.apiVersion === 0 && offlineReplicas.length > 0) {

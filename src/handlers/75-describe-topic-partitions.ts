@@ -8,7 +8,7 @@ import {
 import { Operation, Resource } from '../security/authorizer/actions';
 import { topicOperations } from './authorized-operations';
 import type { Handler, RequestContext } from './handler';
-import { topicNameProblem } from './topics';
+import { topicNameProblem, withoutOfflineFollowers } from './topics';
 
 type Response = InputOf<typeof DescribeTopicPartitionsResponse>;
 type TopicResponse = Response['topics'][number];
@@ -85,9 +85,8 @@ function page(
       topicId: topic.id,
       isInternal: topic.isInternal,
       partitions: partitions.map(({ index, replicas }) => {
-        const { leaderId, leaderEpoch, inSyncReplicas, offlineReplicas } = metadata.leadership(
-          topic.id,
-          index,
+        const { leaderId, leaderEpoch, inSyncReplicas, offlineReplicas } = withoutOfflineFollowers(
+          metadata.leadership(topic.id, index),
         );
         return {
           // As in Kafka, a partition without a leader has no error: its leader id is -1.

@@ -2,7 +2,7 @@
 
 import { ErrorCode, zeroUuid } from '../../protocol';
 import { DIRECT_NETWORKS, isDirectClient } from '../config/direct-networks';
-import type { BrokerImage, TopicImage } from '../metadata/types';
+import type { BrokerImage, LeadershipImage, TopicImage } from '../metadata/types';
 import type { RequestContext } from './handler';
 
 /** A topic of a request: by id in versions with ids, else by name. */
@@ -65,6 +65,14 @@ export function reachableBrokers(
     if (endpoint !== null) endpoints.push({ broker, ...endpoint });
   }
   return endpoints.sort((a, b) => a.broker.id - b.broker.id);
+}
+
+/** As in Kafka, clients see a follower leave the in-sync replicas when it goes offline. Its leader notices a moment later. */
+export function withoutOfflineFollowers(leadership: LeadershipImage): LeadershipImage {
+  const { inSyncReplicas, leaderId, offlineReplicas } = leadership;
+  if (offlineReplicas.length === 0 || leaderId < 0) return leadership;
+  const isOnline = (nodeId: number): boolean => nodeId === leaderId || !offlineReplicas.includes(nodeId);
+  return { ...leadership, inSyncReplicas: inSyncReplicas.filter(isOnline) };
 }
 
 /** The broker that clients are told is the controller. Every broker with current metadata accepts admin requests. */

@@ -7,7 +7,7 @@ import {
 import { ClusterWorld } from '../../support/cluster-world';
 
 // kafka-python's consumer fails for good on a leader that it cannot look up.
-test('Metadata lists every broker that it names as a leader, also during a rolling restart', async () => {
+test('Metadata lists every broker that it names as a leader or in sync, also during a rolling restart', async () => {
   const cluster = new ClusterWorld();
   await cluster.start();
   await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
@@ -26,9 +26,11 @@ test('Metadata lists every broker that it names as a leader, also during a rolli
       const { brokers, topics } = await cluster.request(viaId, MetadataRequest, MetadataResponse, 12, {
         topics: null,
       });
-      const listed = [-1, ...brokers.map(({ nodeId }) => nodeId)];
-      const leaders = topics.flatMap(({ partitions }) => partitions.map(({ leaderId }) => leaderId));
-      expect(leaders.filter((leaderId) => !listed.includes(leaderId))).toEqual([]);
+      const listed = brokers.map(({ nodeId }) => nodeId);
+      const named = topics.flatMap(({ partitions }) =>
+        partitions.flatMap(({ isrNodes, leaderId }) => (leaderId < 0 ? [] : [leaderId, ...isrNodes])),
+      );
+      expect(named.filter((nodeId) => !listed.includes(nodeId))).toEqual([]);
     }
   }
   for (const nodeId of [1, 2, 3]) {
