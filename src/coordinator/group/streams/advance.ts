@@ -237,11 +237,9 @@ function reportedBy(
   return new GroupError(ErrorCode.INVALID_REQUEST, 'The offsets of a task are reported twice.');
 }
 
-export function ownedBy({ activeTasks, standbyTasks, warmupTasks }: StreamsHeartbeat): TargetTasks | null {
+function ownedBy({ activeTasks, standbyTasks, warmupTasks }: StreamsHeartbeat): TargetTasks | null {
   if (activeTasks === null || standbyTasks === null || warmupTasks === null) return null;
   const byId = (tasks: readonly TaskIds[]) =>
-    new Map(
-      tasks.map(({ partitions, subtopologyId }) => [subtopologyId, partitions.toSorted((a, b) => a - b)]),
-    );
+    new Map(tasks.map(({ partitions, subtopologyId }) => [subtopologyId, partitions]));
   return { active: byId(activeTasks), standby: byId(standbyTasks), warmup: byId(warmupTasks) };
 }

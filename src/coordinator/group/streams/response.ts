@@ -3,12 +3,12 @@ import { ErrorCode } from '../../../../protocol';
 import type { GroupContext } from '../context';
 import { partitionsOf } from '../modern/owned';
 import { groupSetting } from '../modern/settings';
-import { type Advanced, ownedBy } from './advance';
+import type { Advanced } from './advance';
 import { endpointsOf } from './endpoints';
 import type { StreamsGroup } from './group';
 import { type StreamsMember, sameEndpoint } from './member';
 import { missingTags } from './target';
-import { byRole, sameOwnedTasks, sameTargetTasks } from './tasks';
+import { byRole, sameOwnedTasks } from './tasks';
 import {
   type StatusDetail,
   type StreamsHeartbeat,
@@ -31,6 +31,7 @@ export function responseTo(
   const { groupId } = group;
   const { configured, member } = advanced;
   const haveTasksChanged = !sameOwnedTasks(before.member.assigned, member.assigned);
+  const hasMissedResponse = request.memberEpoch < before.member.memberEpoch;
   const hasEndpointMoved =
     !sameEndpoint(before.member.userEndpoint, member.userEndpoint) ||
     (haveTasksChanged && member.userEndpoint !== null);
@@ -39,10 +40,6 @@ export function responseTo(
   const others = [...group.members.values()].filter(
     ({ memberId }) => memberId !== member.memberId && memberId !== before.replacedId,
   );
-  const tasks = byRole((role) => partitionsOf(member.assigned[role]));
-  // A member reports its tasks after a failed heartbeat, whose response may have had new ones.
-  const owned = ownedBy(request);
-  const isOutdated = owned !== null && !sameTargetTasks(owned, tasks);
   return {
     endpointsEpoch,
     response: {
@@ -54,7 +51,10 @@ export function responseTo(
       taskOffsetIntervalMs: groupSetting(context, groupId, 'streams.task.offset.interval.ms'),
       acceptableRecoveryLag: groupSetting(context, groupId, 'streams.acceptable.recovery.lag'),
       status: [...advanced.status, ...statusOf(group, request, advanced)],
-      tasks: request.memberEpoch === 0 || haveTasksChanged || isOutdated ? tasks : null,
+      tasks:
+        request.memberEpoch === 0 || haveTasksChanged || hasMissedResponse
+          ? byRole((role) => partitionsOf(member.assigned[role]))
+          : null,
       endpointInformationEpoch: endpointsEpoch,
       endpoints:
         newEpoch === request.endpointInformationEpoch
