@@ -77,8 +77,12 @@ export class Episodes implements Record<(typeof EPISODES)[number], () => Promise
   }
 
   async #heal(): Promise<void> {
-    const isHealthy = await this.#site.until(() => this.#remedies.ailment === null, SETTLE_MS_MAX);
-    check(isHealthy, () => `in-sync: ${this.#remedies.ailment}`);
+    // The leader of an idle partition learns of a dropped log a moment later.
+    const hasDropped = (server: Server): boolean =>
+      this.tables.all.some((table) => replicaOn(server, table)?.log.isDropped);
+    const ailment = (): string | null =>
+      this.#remedies.ailment ?? (this.#hosts.some(hasDropped) ? 'a replica has dropped its log' : null);
+    check(await this.#site.until(() => ailment() === null, SETTLE_MS_MAX), () => `in-sync: ${ailment()}`);
   }
 
   /** Ends an episode: every replica is in sync, and no healthy disk has been full. */
