@@ -260,8 +260,8 @@ export class Cleaner {
     this.#resting.add(replica);
     if (error instanceof CompactionEndedError || error instanceof OffsetOutOfRangeError) return;
     this.#options.logger.warn(`${nameOf(replica)} cannot be compacted: ${error.message}`);
-    // An error of the disk, such as a full one, may go away. Damaged bytes stay damaged.
-    if (!(error instanceof DiskError)) this.#uncleanable.add(replica);
+    // An error of the disk, such as a full one, may go away. A quarantine ends with a new copy of the log.
+    if (!(error instanceof DiskError) && !replica.isQuarantined) this.#uncleanable.add(replica);
   }
 }
 

@@ -33,12 +33,7 @@ function setVolume(nodeId: number, sizeBytes: number): void {
   cluster.node(nodeId).machine.disk.faults.spaceSizeBytes = sizeBytes;
 }
 
-/** Without the journal, which gains a file if a burst arrives during a checkpoint, and never shrinks. */
-function usedBytes(nodeId: number): number {
-  const { disk } = cluster.node(nodeId).machine;
-  const journal = disk.files().filter(([path]) => path.startsWith('journal-'));
-  return journal.reduce((sizeBytes, [, file]) => sizeBytes - file.sizeBytes, disk.usedSizeBytes());
-}
+const usedBytes = (nodeId: number): number => cluster.node(nodeId).machine.disk.usedSizeBytes();
 
 /** Next offset after the last record that the broker has. */
 function endOf(nodeId: number, name: string): number {
@@ -166,7 +161,7 @@ test('retention frees the disk of a follower that has fallen far behind', async 
   await cluster.untilTrue(
     () => endOf(3, 't') === endOf(1, 't') && cluster.broker(3).services.fitness.reason === null,
   );
-  expect(cluster.node(3).machine.disk.usedSizeBytes()).toBeLessThan(0.6 * VOLUME_SIZE_BYTES);
+  expect(usedBytes(3)).toBeLessThan(0.6 * VOLUME_SIZE_BYTES);
 });
 
 test('while one disk is full the others take records, and give them to it when it has space again', async () => {

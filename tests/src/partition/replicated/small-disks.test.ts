@@ -4,6 +4,7 @@ import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { missedCommitOf } from '../../../../src/partition/copies/dropped-log';
 import { Cleaner } from '../../../../src/partition/upkeep/cleaner';
 import { cleanerSettingsOf } from '../../../../src/partition/upkeep/cleaning';
+import type { Segment } from '../../../../storage/log/segment';
 import { lineLogger, textBatch, topicConfig } from '../../../support/fixtures';
 import { type ClusterOptions, PartitionCluster } from '../../../support/partition-cluster';
 
@@ -285,4 +286,19 @@ test('only a committed entry that the log lacks allows it to be dropped', () => 
     { index: 11, term: 1 },
     { index: 9, term: 2 },
   ]);
+});
+
+test('a replica whose damage was found by compaction is compacted again after its repair', () => {
+  const table = new Table();
+  const { cluster } = table;
+  table.leaveRoom(3, 60);
+  const { disk } = cluster.node(3).machine;
+  table.update(4);
+  const segment = cluster.replica(3).log.segments.at(-2) as Segment;
+  expect(disk.damage.flipBit(segment.dataPath, 50_000, 3)).toBe(true);
+  table.update(4);
+  cluster.until(() => table.count('is whole again') > 0);
+  expect(table.count('cannot be compacted')).toBe(1);
+  table.update(4);
+  expect(cluster.replica(3).log.cleanedOffset).toBe(cluster.replica(1).log.cleanedOffset);
 });
