@@ -35,6 +35,12 @@ function setVolume(nodeId: number, sizeBytes: number): void {
 
 const usedBytes = (nodeId: number): number => cluster.node(nodeId).machine.disk.usedSizeBytes();
 
+function freeableBytes(nodeId: number): number {
+  const files = cluster.node(nodeId).machine.disk.files();
+  const permanent = files.filter(([path]) => /^(?:journal-|reserve)/.test(path));
+  return permanent.reduce((sizeBytes, [, file]) => sizeBytes - file.sizeBytes, usedBytes(nodeId));
+}
+
 /** Next offset after the last record that the broker has. */
 function endOf(nodeId: number, name: string): number {
   const { metadata, partitions } = cluster.broker(nodeId).services;
@@ -126,11 +132,11 @@ test('on full disks whatever frees space does so on all brokers, time after time
   for (const makeRoom of ways) {
     const sizeBytes = (await fill('t')) * value.length;
     expect(sizeBytes).toBeGreaterThan(VOLUME_SIZE_BYTES / 4);
-    const before = BROKERS.map(usedBytes);
+    // A disk whose journal has one more file is full some records earlier.
+    expect(Math.min(...BROKERS.map(freeableBytes))).toBeGreaterThan(sizeBytes * 0.7);
     expect(await makeRoom()).toBe('NONE');
     await cluster.pass(3_000);
-    const freed = BROKERS.map((nodeId, at) => before[at]! - usedBytes(nodeId));
-    expect(Math.min(...freed)).toBeGreaterThan(sizeBytes * 0.9);
+    expect(Math.max(...BROKERS.map(freeableBytes))).toBeLessThan(sizeBytes * 0.1);
     expect(await produce('other')).toBe('NONE');
     if (makeRoom === ways[1]) expect(await setRetention('t', null)).toBe('NONE');
   }
