@@ -51,6 +51,8 @@ const stagingOption = {
 
 export const backupCommand = (command: Argv) =>
   withSessionOptions(withBucketOptions(command))
+    // As in Kafka's clients: on a saturated broker, one slow response must not end a backup.
+    .default('timeout', 30_000)
     .usage('$0 cluster backup [dir] <to>\n\nBack up a running cluster, or one data directory')
     .option('keep', {
       type: 'number',
