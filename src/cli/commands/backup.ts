@@ -19,7 +19,13 @@ import { type BucketArguments, isBucketAddress, withBucket, withBucketOptions } 
 import { dryRunOption, tellDryRun } from './dry-run';
 import { ArgumentError, jsonText, tableText, tell, write } from './output';
 import { CONSUMERS_NOTICE, nodeIdsOf, telling, warn } from './rescue';
-import { defaultBootstrap, inSession, type SessionArguments, withSessionOptions } from './session';
+import {
+  defaultBootstrap,
+  inSession,
+  type SessionArguments,
+  timeoutOption,
+  withSessionOptions,
+} from './session';
 
 /** A restore has the stores of all nodes open at once. */
 const NODES_MAX = 100;
@@ -52,7 +58,7 @@ const stagingOption = {
 export const backupCommand = (command: Argv) =>
   withSessionOptions(withBucketOptions(command))
     // As in Kafka's clients: on a saturated broker, one slow response must not end a backup.
-    .default('timeout', 30_000)
+    .option('timeout', { ...timeoutOption, default: 30_000 })
     .usage('$0 cluster backup [dir] <to>\n\nBack up a running cluster, or one data directory')
     .option('keep', {
       type: 'number',
