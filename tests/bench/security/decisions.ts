@@ -40,6 +40,7 @@ export function decisionCostNs(): number {
   };
   const handler = produceGuard(idle);
   const name = Buffer.from('alice-orders');
+  const header = { apiVersion: 9 };
   const round = (): number => {
     // Each has a string of its own, as after decoding.
     const requests = Array.from({ length: REQUESTS }, () => ({
@@ -49,7 +50,7 @@ export function decisionCostNs(): number {
     }));
     const startMs = performance.now();
     for (const request of requests)
-      handler.handle(request, { permissions: permissionsOf(connection, 'Produce') } as RequestContext);
+      handler.handle(request, { header, permissions: permissionsOf(connection, 'Produce') } as RequestContext);
     return ((performance.now() - startMs) * 1e6) / REQUESTS;
   };
   return median(Array.from({ length: 15 }, round));
