@@ -19,9 +19,9 @@ export interface BypassOptions {
 
 /**
  * A log with write caching syncs its backlog in this many steps. Its producers wait while the backlog is at its cap, so
- * with one step they would stop until all of it is written.
+ * with one step they would stop until all of it is written. More steps lower the throughput.
  */
-const BACKLOG_STEPS = 16;
+const BACKLOG_STEPS = 4;
 /** The smallest step, as a multiple of `bypassSizeBytesMin`. */
 const STEP_FACTOR_MIN = 8;
 

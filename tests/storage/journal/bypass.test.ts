@@ -207,7 +207,7 @@ test('a log stays usable if a power loss keeps the data file of a new segment bu
 test('the backlog of a log with write caching becomes durable in small steps', () => {
   const { disk, queue } = memoryDisk();
   const { store } = openStore(disk, queue, { journal });
-  const log = store.create(key(1), { ...LOG_CONFIG, writeCaching: { msMax: 1000, sizeBytesMax: 1_600_000 } });
+  const log = store.create(key(1), { ...LOG_CONFIG, writeCaching: { msMax: 1000, sizeBytesMax: 400_000 } });
   store.flush();
   queue.settle();
   for (let count = 0; count < 40; count++) log.append([batchEntry(log, { valueSizeBytes: 50_000 })]);
