@@ -50,7 +50,10 @@ export function decisionCostNs(): number {
     }));
     const startMs = performance.now();
     for (const request of requests)
-      handler.handle(request, { header, permissions: permissionsOf(connection, 'Produce') } as RequestContext);
+      handler.handle(request, {
+        header,
+        permissions: permissionsOf(connection, 'Produce'),
+      } as RequestContext);
     return ((performance.now() - startMs) * 1e6) / REQUESTS;
   };
   return median(Array.from({ length: 15 }, round));
