@@ -1,6 +1,7 @@
 /**
  * Write caching: batches count as stored before they are synced. The data that a crash can lose stays within
- * the log's caps; beyond them, nothing more counts as stored until a sync has caught up.
+ * the log's caps; beyond them, nothing more counts as stored until a sync has caught up. Producers are slowed
+ * down before they reach the cap on bytes, so that they do not stop and start with every sync.
  */
 import type { Log } from '../log/log';
 import type { LazyMemory } from '../segments/lazy-memory';
@@ -36,14 +37,23 @@ const WAITING_COUNT_MAX = 256;
 const WAITING_SIZE_BYTES_MAX = 1 << 20;
 /** Timer resolution. */
 const TIMER_GRAIN_MS = 1;
+/** The longest delay of an entry, as a fraction of the time by which the disk is behind. */
+const SHARE_DELAYED = 1 / 8;
+
+/**
+ * How long after its append an entry counts as stored. The delay starts when half of the cap is used, and grows
+ * until the producers match the disk. It is proportional to the disk's lag, so it fits slow and fast disks.
+ */
+const pacingDelayMs = (shareUsed: number, lagMs: number): number =>
+  Math.max(0, 2 * shareUsed - 1) * lagMs * SHARE_DELAYED;
 
 export class WriteCache {
   readonly #timers: LogStoreOptions['timers'];
   readonly #memory: LazyMemory;
   readonly #owner: WriteCacheOwner;
   readonly #logs = new Map<Log, AtRisk>();
-  /** Logs with entries that were appended since the last flush. */
-  #appended: Log[] = [];
+  /** Logs with entries that were appended since the last flush, or whose delay may have ended. */
+  #uncounted: Log[] = [];
   #timer: { cancel(): void } | null = null;
   #timerMs = Number.POSITIVE_INFINITY;
 
@@ -77,7 +87,7 @@ export class WriteCache {
     }
     const nowMs = this.#timers.nowMs();
     for (const { index } of entries) log.tailAt(index)!.taken(nowMs);
-    this.#appended.push(log);
+    this.#uncounted.push(log);
     atRisk.sizeBytes += sizeBytes;
     if (entries.some(({ kind }) => kind !== EntryKind.batch)) {
       atRisk.barrierIndex = log.lastIndex;
@@ -97,8 +107,8 @@ export class WriteCache {
    * Entries that were appended since the last flush count as stored from now on, as far as the caps allow it.
    */
   countAppended(): void {
-    if (this.#appended.length === 0) return;
-    for (const log of this.#appended.splice(0)) if (this.#count(log)) this.#owner.reportStored(log);
+    if (this.#uncounted.length === 0) return;
+    for (const log of this.#uncounted.splice(0)) if (this.#count(log)) this.#owner.reportStored(log);
   }
 
   /** Called when all of `log` goes into the next journal write. */
@@ -157,9 +167,18 @@ export class WriteCache {
     if (!isPlain || atRisk.barrierIndex > log.durableIndex || atRisk.sizeBytes > caps.sizeBytesMax)
       return false;
     const oldest = log.tailAt(log.durableIndex + 1);
-    if (oldest === undefined || this.#timers.nowMs() - oldest.takenMs > caps.msMax) return false;
+    const nowMs = this.#timers.nowMs();
+    if (oldest === undefined || nowMs - oldest.takenMs > caps.msMax) return false;
+    const delayMs = pacingDelayMs(atRisk.sizeBytes / caps.sizeBytesMax, nowMs - oldest.takenMs);
     const { storedIndex } = log;
-    log.countCached();
+    for (let index = storedIndex + 1; index <= log.lastIndex; index++) {
+      const dueMs = log.tailAt(index)!.takenMs + delayMs;
+      if (dueMs >= nowMs + TIMER_GRAIN_MS) {
+        this.#arm(dueMs);
+        break;
+      }
+      log.countCached(index);
+    }
     return log.storedIndex > storedIndex;
   }
 
@@ -176,6 +195,7 @@ export class WriteCache {
     const nowMs = this.#timers.nowMs();
     let nextMs = Number.POSITIVE_INFINITY;
     for (const [log, { waitingSizeBytes, waitingIndex }] of this.#logs) {
+      if (log.storedIndex < log.lastIndex) this.#uncounted.push(log);
       if (waitingSizeBytes === 0) continue;
       const waitMs = (log.config.writeCaching?.msMax ?? 0) * SHARE_WAITING;
       const dueMs = (log.tailAt(waitingIndex)?.takenMs ?? nowMs) + waitMs;

@@ -348,9 +348,9 @@ class WritableLog implements StoredLog {
     assert(this.durableIndex <= this.formedIndex);
   }
 
-  /** Write caching counts all entries as stored. */
-  countCached(): void {
-    this.cachedIndex = this.lastIndex;
+  /** Write caching counts the entries up to `index` as stored. */
+  countCached(index: number): void {
+    this.cachedIndex = index;
   }
 
   /** Removes the oldest entry in memory. */

@@ -475,7 +475,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     name: 'write caching goes on while the disk is too slow for its cap in time',
     rule: 'write caching has limits',
     file: 'storage/journal/write-cache.ts',
-    find: 'if (oldest === undefined || this.#timers.nowMs() - oldest.takenMs > caps.msMax) return false;',
+    find: 'if (oldest === undefined || nowMs - oldest.takenMs > caps.msMax) return false;',
     replace: 'if (oldest === undefined) return false;',
     simulation,
   },
