@@ -2,7 +2,6 @@
 /**
  * The command line. Broker and client commands are loaded on demand, so that neither slows the other's start.
  */
-import module from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
@@ -14,22 +13,31 @@ import { commandAt, nameOf, type Outline, outlineOf } from './cli/parse/outline'
 import { removeMarks, withMarkedNames, withoutMarks } from './cli/parse/separator';
 import { explained, valueError } from './cli/parse/usage-errors';
 import { readPlainStart, startOptions } from './cli/start/arguments';
+import { CodeCache } from './cli/start/code-cache';
 import { privateFolder } from './cli/start/private-folder';
 import { type ServiceArguments, serviceCommands, serviceOptions } from './cli/start/service-arguments';
 import { printable } from './text/printable';
 import { version } from './version';
 
-/** The executable contains its own cache, and Bun and Deno lack V8's. */
+/**
+ * Node applies source maps only to the files that it loads itself, Bun and Deno lack V8's cache, and the executable
+ * contains its own.
+ */
 const usesCache = !(
   process.env.NODE_DISABLE_COMPILE_CACHE ||
+  process.sourceMapsEnabled ||
   process.versions.bun ||
   process.versions.deno ||
   __filename === process.execPath
 );
-const cacheFolder = usesCache ? privateFolder(tmpdir()) : null;
-// From 22.1 on, Node caches the modules that it loads. It does not check who owns its default folder.
-if (cacheFolder !== null)
-  (module as { enableCompileCache?(folder: string): void }).enableCompileCache?.(cacheFolder);
+
+const openCache = (role: string): CodeCache => new CodeCache(() => privateFolder(tmpdir()), role);
+
+const clientCache = openCache('client');
+process.once('exit', () => clientCache.save());
+
+const loadClient = async <Exports>(bundle: string): Promise<Exports> =>
+  clientCache.load(join(__dirname, bundle)) as Exports;
 
 /** Commands that connect to a broker or inspect a directory; their options are in commands/. */
 const clientCommands: readonly (readonly [name: string, describe: string])[] = [
@@ -56,17 +64,17 @@ const clientCommands: readonly (readonly [name: string, describe: string])[] = [
   ['test', 'Advance time, inject faults, and save or restore state in tests'],
 ];
 
-const clientSide = (): Promise<typeof import('./cli/commands/commands')> => import('./cli/commands/commands');
+const clientSide = (): Promise<typeof import('./cli/commands/commands')> =>
+  usesCache ? loadClient('commands/commands.js') : import('./cli/commands/commands');
 
 async function start(args: ServiceArguments): Promise<void> {
-  // Node applies source maps only to the files that it loads itself.
-  if (cacheFolder === null || process.sourceMapsEnabled)
-    return (await import('./cli/start/start')).start(args);
-  const cache = new (await import('./cli/start/code-cache')).CodeCache(cacheFolder);
+  if (!usesCache) return (await import('./cli/start/start')).start(args);
+  const cache = openCache(args.service ?? 'broker');
   return (cache.load(join(__dirname, 'start.js')) as typeof import('./cli/start/start')).start(args, cache);
 }
 
-const toolSide = (): Promise<typeof import('./cli/kafka-tools/tools')> => import('./cli/kafka-tools/tools');
+const toolSide = (): Promise<typeof import('./cli/kafka-tools/tools')> =>
+  usesCache ? loadClient('kafka-tools/tools.js') : import('./cli/kafka-tools/tools');
 
 const START = 'start [config]';
 const TOOLS = 'tools <what> [directories..]';

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { linkSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { BrokerProcess, startBrokerProcess } from '../support/broker-process';
 
 let outdir: string;
 beforeEach(() => {
@@ -33,19 +34,44 @@ test('a rebuild replaces changed files atomically and leaves the others alone', 
   expect(statSync(start)).toMatchObject({ ino, mtimeMs });
 });
 
-test('the first start writes a code cache that the second one accepts', () => {
-  const args = ['start', '--memory', '--port', '0', '--admin-port', '0', '--ready-json', '--exit-with-stdin'];
-  const env = { ...process.env, TMPDIR: outdir, LOCALAPPDATA: outdir };
-  const writtenAfterStart = (): number[] => {
-    execFileSync(process.execPath, ['dist/pyralog.js', ...args], { env, stdio: 'pipe' });
-    return readdirSync(outdir, { recursive: true, encoding: 'utf8' })
-      .map((name) => statSync(join(outdir, name)))
-      .filter(({ size }) => size > 1e6)
-      .map(({ mtimeMs }) => mtimeMs);
-  };
-  const first = writtenAfterStart();
-  expect(first).toHaveLength(1);
-  expect(writtenAfterStart()).toEqual(first);
+describe('the first run writes a code cache that the second one accepts', () => {
+  /** @param sizeBytesMin  Only the cache of the main bundle is larger. */
+  async function expectCached(sizeBytesMin: number, run: (env: NodeJS.ProcessEnv) => unknown): Promise<void> {
+    const writtenAfterRun = async (): Promise<number[]> => {
+      await run({ ...process.env, TMPDIR: outdir, LOCALAPPDATA: outdir });
+      const folder = join(outdir, readdirSync(outdir)[0]!);
+      const names = readdirSync(folder);
+      // Nothing would ever delete other files.
+      expect(names.filter((name) => !name.endsWith('.code'))).toEqual([]);
+      const files = names.map((name) => statSync(join(folder, name)));
+      return files.filter(({ size }) => size > sizeBytesMin).map(({ mtimeMs }) => mtimeMs);
+    };
+    const first = await writtenAfterRun();
+    expect(first).toHaveLength(1);
+    expect(await writtenAfterRun()).toEqual(first);
+  }
+  const args = ['--memory', '--host', '127.0.0.1', '--port', '0', '--admin-port', '0'];
+  const command = (more: readonly string[]) => (env: NodeJS.ProcessEnv) =>
+    execFileSync(process.execPath, ['dist/pyralog.js', ...more], { env, stdio: 'pipe' });
+
+  test('of a broker', () =>
+    expectCached(1e6, command(['start', ...args, '--ready-json', '--exit-with-stdin'])));
+
+  test('of a client command', () => expectCached(1e5, command(['topic', '--help'])));
+
+  test('of a separate service', async () => {
+    const broker = await startBrokerProcess({ args });
+    await expectCached(1e6, async (env) => {
+      const proxy = new BrokerProcess({
+        command: [process.execPath, 'dist/pyralog.js', 'rest-proxy'],
+        args: ['--bootstrap', broker.address, '--override', 'listeners=http://127.0.0.1:0'],
+        env,
+      });
+      await proxy.waitForLog(/Server started/);
+      await proxy.stop();
+    });
+    await broker.stop();
+  });
 });
 
 test('with source maps enabled, a stack names source files', () => {

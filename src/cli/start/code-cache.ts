@@ -1,6 +1,7 @@
 /**
- * Keeps the compiled code of the broker's bundles for the next start, because compiling takes up to half of the startup
- * time. Node's own cache exists only from 22.1 on, and lacks the functions that are compiled when they are first called.
+ * Keeps the compiled code of the bundles for the next start, because compiling takes up to half of the startup time.
+ * Node's own cache exists only from 22.1 on, lacks the functions that are compiled when they are first called, never
+ * deletes a file, and does not check who owns its folder.
  */
 /// <reference lib="es2024.arraybuffer" />
 import { createHash } from 'node:crypto';
@@ -55,7 +56,7 @@ const digestOf = (...parts: readonly (Buffer | string)[]): Buffer =>
   parts.reduce((hash, part) => hash.update(part), createHash('sha1')).digest();
 
 interface Miss {
-  readonly cachePath: string;
+  readonly name: string;
   readonly sourceDigest: Buffer;
   readonly script: Script;
   /** Identifies V8's flags when the bundle was loaded. */
@@ -66,14 +67,21 @@ export class CodeCache {
   readonly #exports = new Map<string, unknown>();
   readonly #misses = new Set<Miss>();
 
-  /** @param folder  No other user may write to it. */
-  constructor(private readonly folder: string) {}
+  /**
+   * @param privateFolder  Returns a folder to which no other user can write, or null. It is called for each access: a
+   *   feature may load after weeks, when the system has deleted the folder and another user has taken its name.
+   * @param role  Processes that run different parts of a bundle have separate caches.
+   */
+  constructor(
+    private readonly privateFolder: () => string | null,
+    private readonly role: string,
+  ) {}
 
   get hasMisses(): boolean {
     return this.#misses.size > 0;
   }
 
-  /** Like `require`, for a CommonJS bundle and the bundles that it loads from its own folder. */
+  /** Like `require`, for a CommonJS bundle and the bundles that it loads from its own folder or the parent. */
   load(path: string): unknown {
     if (!this.#exports.has(path)) this.#exports.set(path, this.#run(path, this.#compile(path)));
     return this.#exports.get(path);
@@ -88,8 +96,10 @@ export class CodeCache {
       if (miss.tag !== cachedDataVersionTag()) continue;
       this.#misses.delete(miss);
       try {
-        this.#write(miss);
-        this.#deleteOldest();
+        const folder = this.privateFolder();
+        if (folder === null) continue;
+        this.#write(folder, miss);
+        this.#deleteOldest(folder);
       } catch {
         // On a full or read-only disk, the next start is only slower.
       }
@@ -99,16 +109,18 @@ export class CodeCache {
   #compile(path: string): Script {
     const tag = cachedDataVersionTag();
     // The tag covers V8's version, but not Node's patches to it.
-    const name = digestOf(`${process.version} ${process.arch} ${tag} ${path}`).toString('hex');
-    const cachePath = join(this.folder, `${name}.code`);
-    const [source, cache] = [read(path, WRAPPER_START, WRAPPER_END), maybeRead(cachePath)];
+    const key = digestOf(`${process.version} ${process.arch} ${tag} ${this.role} ${path}`);
+    const name = `${key.toString('hex')}.code`;
+    const source = read(path, WRAPPER_START, WRAPPER_END);
+    const folder = this.privateFolder();
+    const cache = folder === null ? null : maybeRead(join(folder, name));
     const sourceDigest = digestOf(source);
     const code = cache?.subarray(DIGEST_SIZE_BYTES);
     // V8 compares only the length of the source, and crashes on damaged code.
     const isValid =
       code !== undefined && digestOf(sourceDigest, code).equals(cache!.subarray(0, DIGEST_SIZE_BYTES));
     const script = new Script(source.toString(), { filename: path, cachedData: isValid ? code : undefined });
-    if (script.cachedDataRejected !== false) this.#misses.add({ cachePath, sourceDigest, script, tag });
+    if (script.cachedDataRejected !== false) this.#misses.add({ name, sourceDigest, script, tag });
     // These megabytes would stay until the first full collection, which an idle broker may not have for hours.
     for (const bytes of [cache, source]) bytes?.buffer.resize(0);
     return script;
@@ -117,31 +129,31 @@ export class CodeCache {
   #run(path: string, script: Script): unknown {
     const own = createRequire(path);
     const load = (id: string): unknown =>
-      /^\.\/[\w-]+\.js$/.test(id) ? this.load(own.resolve(id)) : own(id);
+      /^\.\.?\/[\w-]+\.js$/.test(id) ? this.load(own.resolve(id)) : own(id);
     const program = { exports: {} };
     const main = script.runInThisContext() as (...args: readonly unknown[]) => void;
     main.call(program.exports, program.exports, Object.assign(load, own), program, path, dirname(path));
     return program.exports;
   }
 
-  #write({ cachePath, script, sourceDigest }: Miss): void {
-    const temporaryPath = join(this.folder, `${process.pid}.code`);
+  #write(folder: string, { name, script, sourceDigest }: Miss): void {
+    const temporaryPath = join(folder, `${process.pid}.code`);
     const fd = openSync(temporaryPath, 'w', 0o600);
     try {
       const code = script.createCachedData();
       for (const part of [digestOf(sourceDigest, code), code]) writeFileSync(fd, part);
-      renameSync(temporaryPath, cachePath);
+      renameSync(temporaryPath, join(folder, name));
     } finally {
       closeSync(fd);
       rmSync(temporaryPath, { force: true });
     }
   }
 
-  #deleteOldest(): void {
-    const files = readdirSync(this.folder)
+  #deleteOldest(folder: string): void {
+    const files = readdirSync(folder)
       .filter((name) => name.endsWith('.code'))
-      .map((name) => ({ name, writtenMs: statSync(join(this.folder, name)).mtimeMs }))
+      .map((name) => ({ name, writtenMs: statSync(join(folder, name)).mtimeMs }))
       .sort((one, other) => other.writtenMs - one.writtenMs);
-    for (const { name } of files.slice(CACHE_FILES_MAX)) rmSync(join(this.folder, name), { force: true });
+    for (const { name } of files.slice(CACHE_FILES_MAX)) rmSync(join(folder, name), { force: true });
   }
 }

@@ -81,8 +81,9 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
     levels.setLevel(ROOT_LOGGER, logLevel);
     const service = serviceOf(args, process.env, logger);
     if (service !== null) {
-      tuneCollector(nodeMemoryPlan(), 1, logger);
-      return serving([await startService(service, args, process.env, logger)]);
+      const withDefaultFlags = tuneCollector(nodeMemoryPlan(), 1, logger);
+      serving([await startService(service, args, process.env, logger)]);
+      return saveCode(codeCache, withDefaultFlags);
     }
     const environment = containerSettings(options, process.env, logger);
     const all = readConfigs(options, environment, index === 0 ? logger : null);
@@ -193,14 +194,18 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
     if (hasFailed) return;
     if (options.demo) await startDemo(() => brokers[0]!, logger);
     if (options.readyJson) await print(readyLine(started, adminServer, process.pid, configs[0]!.warnings));
-    // Features were loaded under the current flags, and this bundle under the defaults.
-    codeCache?.save();
-    if (codeCache?.hasMisses) withDefaultFlags(() => codeCache.save());
+    saveCode(codeCache, withDefaultFlags);
     // Data in memory ends with the process, so a graceful shutdown would only make the caller wait.
     void inputEnd?.then(() => (options.memory ? exit(0) : stop('Standard input has closed', 1, 'event')));
   } catch (error) {
     fail(error);
   }
+}
+
+/** Features were loaded under the current flags, and this bundle under the defaults. */
+function saveCode(cache: CodeCache | undefined, withDefaultFlags: (run: () => void) => void): void {
+  cache?.save();
+  if (cache?.hasMisses) withDefaultFlags(() => cache.save());
 }
 
 /** Resolves also if the reader has gone. */

@@ -22,8 +22,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-function start(): [exports: unknown, outcome: 'hit' | 'miss'] {
-  const cache = new CodeCache(folder);
+function start(role = 'broker'): [exports: unknown, outcome: 'hit' | 'miss'] {
+  const cache = new CodeCache(() => folder, role);
   const exports = cache.load(path);
   const outcome = cache.hasMisses ? 'miss' : 'hit';
   cache.save();
@@ -81,6 +81,28 @@ test('a bundle beside the program is loaded once, and has a cache of its own', (
   expect(readdirSync(folder)).toHaveLength(2);
 });
 
+test('a folder that is no longer private is neither read nor written', () => {
+  writeFileSync(path, "module.exports = () => require('./feature.js');");
+  writeFileSync(join(directory, 'feature.js'), '');
+  let isPrivate = true;
+  const open = (): CodeCache => new CodeCache(() => (isPrivate ? folder : null), 'broker');
+  const [first, second] = [open(), open()];
+  (first.load(path) as () => void)();
+  first.save();
+  const loadFeature = second.load(path) as () => void;
+  expect(second.hasMisses).toBe(false);
+  isPrivate = false;
+  loadFeature();
+  expect(second.hasMisses).toBe(true);
+  for (const name of readdirSync(folder)) rmSync(join(folder, name));
+  second.save();
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test('each role has its own cache', () => {
+  expect(['registry', 'broker', 'registry'].map((role) => start(role)[1])).toEqual(['miss', 'miss', 'hit']);
+});
+
 test('errors name the lines of the file', () => {
   writeFileSync(path, '\n\nmodule.exports =\n  new Error().stack;\n');
   start();
@@ -90,7 +112,7 @@ test('errors name the lines of the file', () => {
 test('the buffers of the source and the cache are freed without a collection', () => {
   start();
   const reads = jest.spyOn(fs, 'readSync');
-  expect(new CodeCache(folder).load(path)).toEqual({ value: 1 });
+  expect(new CodeCache(() => folder, 'broker').load(path)).toEqual({ value: 1 });
   const sizes = reads.mock.calls.map(([, bytes]) => bytes.buffer.byteLength);
   reads.mockRestore();
   expect(sizes).toEqual([0, 0]);
