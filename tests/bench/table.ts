@@ -65,7 +65,7 @@ function startTable(bootstrap: string, topic: string, temporary: string, limit =
     bootstrap,
   ];
   const child = spawn('sh', ['-c', `ulimit -f ${limit}; exec "$@"`, 'sh', ...command], {
-    env: { ...process.env, TMPDIR: temporary },
+    env: { ...process.env, TMPDIR: temporary, NODE_DISABLE_COMPILE_CACHE: '1' },
   });
   return { child, errors: text(child.stderr), code: once(child, 'exit').then(([code]) => code) };
 }
