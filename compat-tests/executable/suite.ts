@@ -6,7 +6,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { BrokerProcess } from '../../tests/support/broker-process';
 import { costlySchema } from '../../tests/support/costly-schema';
 import { freePort } from '../../tests/support/ports';
-import { runOk } from '../process';
+import { run, runOk } from '../process';
 import type { Suite } from '../suite';
 
 /**
@@ -37,6 +37,19 @@ export const executableSuite: Suite = {
         assert.equal(await ok(['--version']), `${version}\n`);
         await broker.serving();
       });
+      await report.case(
+        'V8 accepts its code cache, and under other flags it runs without a warning',
+        async () => {
+          const runWith = (more: Record<string, string>) =>
+            run(program, ['--version'], { env: { ...env, ...more } });
+          assert.match(
+            (await runWith({ NODE_DEBUG: 'pyralog', NODE_OPTIONS: '' })).stderr,
+            /code cache accepted/,
+          );
+          const { code, stderr } = await runWith({ NODE_OPTIONS: '--max-old-space-size=300' });
+          assert.deepEqual([code, stderr], [0, '']);
+        },
+      );
       await report.case('every codec, with its library', async () => {
         const codecs = ['gzip', 'snappy', 'lz4', 'zstd'];
         const line = 'many words that are like many words '.repeat(100);

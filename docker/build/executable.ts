@@ -40,6 +40,14 @@ const COMPACT = {
   sourcesContent: false,
 } as const;
 
+/** Makes the program a function, which executable-main.ts and write-code-cache.cjs call. */
+const AS_FUNCTION = {
+  banner: { js: '(function (require, module, __filename, __dirname) {' },
+  footer: { js: '})' },
+} as const;
+
+const STEP_TIMEOUT_MS = 600_000;
+
 /** Receives the source maps, which are too large to embed. */
 const mapFolder = resolve('dist/executable-maps');
 
@@ -100,7 +108,10 @@ function embed(files: Map<string, string>): Plugin {
 }
 
 function run(program: string, words: readonly string[]): void {
-  const { error, status, stdout, stderr } = spawnSync(program, words, { encoding: 'utf8' });
+  // V8 accepts a code cache only under the flags with which it was written.
+  const env = { ...process.env, NODE_OPTIONS: undefined };
+  const options = { encoding: 'utf8', env, timeout: STEP_TIMEOUT_MS } as const;
+  const { error, status, stdout, stderr } = spawnSync(program, words, options);
   if (status === 0) return;
   throw new Error(
     `${program} ${words.join(' ')}: ${error?.message ?? `exit code ${status}`}\n${stdout}${stderr}`,
@@ -141,8 +152,14 @@ async function main(): Promise<void> {
     writeFileSync(join(folder, name), code);
     return join(folder, name);
   }
-  async function bundle(name: string, entry: string): Promise<string> {
-    const { outputFiles } = await build({ ...common, ...COMPACT, entryPoints: [entry], write: false });
+  async function bundle(name: string, entry: string, wrapper = {}): Promise<string> {
+    const { outputFiles } = await build({
+      ...common,
+      ...COMPACT,
+      ...wrapper,
+      entryPoints: [entry],
+      write: false,
+    });
     const textOf = (suffix: string): string => outputFiles.find(({ path }) => path.endsWith(suffix))!.text;
     return write(name, textOf('.js'), textOf('.map'));
   }
@@ -155,16 +172,22 @@ async function main(): Promise<void> {
       files.set(name, write(name, code, map));
     }
     common.plugins.push(features.plugin);
-    const program = await bundle('pyralog.js', 'src/main.ts');
+    files.set('pyralog.js', await bundle('pyralog.js', 'src/main.ts', AS_FUNCTION));
     for (const [name, entry] of Object.entries(THREADS)) files.set(name, await bundle(name, entry));
+    files.set('pyralog.code', join(folder, 'pyralog.code'));
+    const assets = Object.fromEntries(files);
+    run(process.execPath, [
+      'docker/build/write-code-cache.cjs',
+      JSON.stringify(assets),
+      join(folder, 'data'),
+    ]);
     const hasOwnBuilder = canBuild();
     const prepared = join(folder, 'prepared');
     const config = join(folder, 'config.json');
     const settings = {
-      main: program,
+      main: await bundle('main.js', 'docker/build/executable-main.ts'),
       output: hasOwnBuilder ? output : prepared,
-      assets: Object.fromEntries(files),
-      useCodeCache: true,
+      assets,
       disableExperimentalSEAWarning: true,
     };
     writeFileSync(config, JSON.stringify(settings));
