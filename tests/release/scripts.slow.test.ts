@@ -136,6 +136,32 @@ describeOnLinux('assemble', () => {
   });
 });
 
+describeOnLinux('draft', () => {
+  // Stands in for GitHub's command. The folder `uploaded` is the release.
+  const GH = `gh() {
+    case $2 in
+      list) if [[ -d uploaded ]]; then echo "$IS_DRAFT"; fi ;;
+      delete) rm -r uploaded ;;
+      create) mkdir uploaded ;&
+      upload) for file; do if [[ $file == */assets/* ]]; then cp "$file" uploaded; fi; done ;;
+    esac
+  }`;
+
+  async function draft(asset: string, isDraft: boolean) {
+    await shell('rm -rf dist');
+    write(`dist/release/assets/${asset}`);
+    const command = `${GH}; export -f gh; bash .ci/release/draft`;
+    return run('bash', ['-c', command], { cwd, env: { IS_DRAFT: String(isDraft) } });
+  }
+
+  test('a draft has only the assets of the last run, and a published release does not change', async () => {
+    expect(await draft('first.whl', true)).toMatchObject(success);
+    expect(await draft('second.whl', true)).toMatchObject(success);
+    expect(await draft('third.whl', false)).toMatchObject(failure('already published'));
+    expect(await shell('ls uploaded')).toBe('second.whl\n');
+  });
+});
+
 describeOnLinux('publish-maven', () => {
   test('uploads signed files, and succeeds only if the portal accepts them', async () => {
     await writeParts(['linux-x64']);
