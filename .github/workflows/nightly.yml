@@ -18,7 +18,7 @@ jobs:
           fetch-depth: 0 # The upgrade test builds earlier commits.
           persist-credentials: false
       - uses: ./.github/actions/toolchains
-      - uses: mamba-org/setup-micromamba@v2 # For the steps that install from conda-forge.
+      - uses: mamba-org/setup-micromamba@v3 # For the steps that install from conda-forge.
       - run: .ci/run --all
 
   audit:

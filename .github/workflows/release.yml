@@ -59,7 +59,7 @@ jobs:
           package-manager-cache: false
       - run: npm ci
       - run: .ci/release/package
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v6
         with:
           name: part-package
           path: dist/release/parts
@@ -99,7 +99,7 @@ jobs:
           python-version: '3.11'
       - run: npm ci
       - run: .ci/release/platform
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v6
         with:
           name: part-${{ matrix.platform }}
           path: dist/release/parts
@@ -124,7 +124,7 @@ jobs:
           persist-credentials: false
       - run: command -v podman || { sudo apt-get update && sudo apt-get install --yes podman; }
       - run: .ci/release/image
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v6
         with:
           name: part-image-${{ matrix.architecture }}
           path: dist/release/parts
@@ -146,14 +146,14 @@ jobs:
         with:
           node-version: 24
           package-manager-cache: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           pattern: part-*
           merge-multiple: true
           path: dist/release/parts
       - run: .ci/release/assemble
       # Before the checks, so that an asset that fails them can be inspected.
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v6
         with:
           name: release
           path: |
@@ -175,7 +175,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           name: release
           path: dist/release
