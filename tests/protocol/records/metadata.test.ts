@@ -39,6 +39,29 @@ test('the newest version is written unless another is asked for', () => {
   expect(oldest.value).toMatchObject({ ...value, directories: [] });
 });
 
+// Kafka's test vectors lack these fields. Stored logs depend on their tags, which releases without the field skip.
+test.each([
+  ['unregistered', 'e807'],
+  ['controllerOnly', 'e907'],
+  ['schemaRegistry', 'ea07'],
+  ['cordoned', 'eb07'],
+])("a broker's registration stores %s under the tag %s, and only if it is set", (field, tag) => {
+  const broker = {
+    brokerId: 1,
+    incarnationId: zeroUuid,
+    brokerEpoch: 2,
+    endPoints: [],
+    features: [],
+    rack: null,
+  };
+  const hexOf = (isSet: boolean): string =>
+    encodeMetadataRecord('RegisterBrokerRecord', { ...broker, [field]: isSet }, 1).toString('hex');
+  // The number of tagged fields, then the tag, size and value of each.
+  const stored = hexOf(false).replace(/00$/, `01${tag}0101`);
+  expect(hexOf(true)).toBe(stored);
+  expect(decodeMetadataRecord(Buffer.from(stored, 'hex')).value).toMatchObject({ [field]: true });
+});
+
 test('the name determines the type of the value', () => {
   const record = decodeMetadataRecord(
     encodeMetadataRecord('ProducerIdsRecord', { brokerId: 1, nextProducerId: 1000 }),
