@@ -194,3 +194,50 @@ test('the status is sent after a change and on a new link, and not after the clo
     ]),
   );
 });
+
+test.each<[DiskFault | null, string, boolean]>([
+  [null, 'stopping', false],
+  ['disk-failed', 'disk-failed', true],
+])('a stopping node with the fault %s reports %s at once', (fault, reason, isOutdated) => {
+  const { fitness, own, sent } = nodeOne([1, 2], [2]);
+  Object.assign(own, { fault, hasUnstoredMetadata: true });
+  fitness.onStopping();
+  expect(sent).toMatchObject([[2, { reason }]]);
+  expect([fitness.rankOf(1, [1, 2]), fitness.isOutdated]).toEqual([LeaderRank.unable, isOutdated]);
+});
+
+test.each([
+  [null, false],
+  ['disk-failed', false],
+  ['disk-full', true],
+])('a peer that reports %s counts as full: %s', (reason, isFull) => {
+  const { fitness, hear } = nodeOne([1, 2, 3], [2, 3]);
+  hear(2, {});
+  hear(3, { reason });
+  expect(fitness.hasFullPeer).toBe(isFull);
+});
+
+test('broker 0 can take the clients of a bad disk, as long as it hears this node', () => {
+  const { fitness, own, states } = nodeOne([0, 1], [0]);
+  expect(fitness.shouldBeAvoided).toBe(false);
+  own.fault = 'disk-failed';
+  expect(fitness.shouldBeAvoided).toBe(true);
+  states.set(0, { ...states.get(0)!, hearsUs: false });
+  expect(fitness.shouldBeAvoided).toBe(false);
+});
+
+test('each loss of the controller gets the whole grace period', async () => {
+  const { fitness, own, pass } = nodeOne([1, 2, 3], []);
+  for (const hasController of [false, true, false, true, false]) {
+    own.hasController = hasController;
+    await pass(2_000);
+    expect(fitness.reason).toBeNull();
+  }
+});
+
+test('the other peers learn of a lost link before the next check', () => {
+  const { fitness, sent, states } = nodeOne([1, 2, 3], [2, 3]);
+  states.delete(3);
+  fitness.onPeerDown(identityOf(3));
+  expect(sent).toMatchObject([[2, { reached: [[2, null]] }]]);
+});
