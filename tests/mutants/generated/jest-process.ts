@@ -1,4 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import { chmodSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Job, JobResult } from './worker';
 
 /** Failed tests leave brokers and timers behind, so the process is replaced now and then. */
@@ -18,7 +20,7 @@ export class JestProcess {
     this.#child ??= fork('tests/support/run.cjs', ['tests/mutants/generated/worker.ts', this.folder], {
       detached: true,
       stdio: 'ignore',
-      env: { ...process.env, NODE_ENV: 'test', UPDATE: undefined, TMPDIR: this.folder },
+      env: { ...process.env, NODE_ENV: 'test', UPDATE: undefined, TMPDIR: sharedTempIn(this.folder) },
     });
     const child = this.#child;
     return new Promise((resolve) => {
@@ -47,4 +49,13 @@ export class JestProcess {
     this.#child = null;
     this.#jobs = 0;
   }
+}
+
+/** Like /tmp, it is open to all users, because some tests start a process as another user. */
+function sharedTempIn(folder: string): string {
+  const path = join(folder, 'tmp');
+  mkdirSync(path, { recursive: true });
+  chmodSync(folder, 0o711);
+  chmodSync(path, 0o1777);
+  return path;
 }
