@@ -167,8 +167,8 @@ test('three digits, thousands apart', () => {
   expect(texts).toEqual(['0.034', '1.01', '29.4', '16,900', '51,200']);
 });
 
-test('time that was withheld from Kafka with fsync is reported too', () => {
-  const sides = { [OURS]: [{ stolen_percent: 1 }], [SYNCED]: [{ stolen_percent: 4 }] };
+test.each([SYNCED, CACHING, FLOOR])('time that was withheld from the side "%s" is reported too', (side) => {
+  const sides = { [OURS]: [{ stolen_percent: 1 }], [side]: [{ stolen_percent: 4 }] };
   expect(renderNotes({ ...results, measured: { 'small-1': { ...common, sides } } })).toContain(
     ': 1 / 0 / 4 %',
   );

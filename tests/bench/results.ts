@@ -243,8 +243,8 @@ const STOLEN_PERCENT_MIN = 3;
 
 /** Names the scenarios in which the host stopped the machine, if there are any. */
 function stolenNotes({ measured, baseline }: Results): readonly string[] {
-  const hasSynced = Object.values(measured).some((one) => SYNCED in one.sides);
-  const sides = [...sidesOf(baseline), ...(hasSynced ? [SYNCED] : [])];
+  const wasMeasured = (side: string): boolean => Object.values(measured).some((one) => side in one.sides);
+  const sides = [...sidesOf(baseline), ...[SYNCED, CACHING, FLOOR].filter(wasMeasured)];
   const stopped = scenarios.flatMap(({ name, rows }) => {
     const percents = sides.map((side) => medianOf(measured[name]?.sides[side], 'stolen_percent') ?? 0);
     if (Math.max(...percents) < STOLEN_PERCENT_MIN) return [];
