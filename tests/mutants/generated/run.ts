@@ -50,7 +50,13 @@ function describe({ file, line, original, replacement }: GeneratedMutant): strin
 async function measure(jest: JestProcess, file: string, sampleDigest: string): Promise<FileCoverage> {
   const path = join(CACHE, `${digestOf(`${sampleDigest} ${file} ${readFileSync(file, 'utf8')}`)}.json`);
   if (!values.fresh && existsSync(path)) return JSON.parse(readFileSync(path, 'utf8')) as FileCoverage;
-  const result = await jest.run({ file, mutantId: null, tests: null }, COVERAGE_TIMEOUT_MS);
+  const job = { file, mutantId: null, tests: null };
+  let result = await jest.run(job, COVERAGE_TIMEOUT_MS);
+  if (result.failure !== null) {
+    // What earlier files left in the process disturbs the tests that measure the heap.
+    jest.stop();
+    result = await jest.run(job, COVERAGE_TIMEOUT_MS);
+  }
   const coverage = {
     file,
     setup: result.setup ?? { durationMs: 0, triggered: [] },

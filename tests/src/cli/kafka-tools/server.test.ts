@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { isInstalled } from '../../../../compat-tests/process';
 import { installTools } from '../../../../src/cli/kafka-tools/install';
 import { brokersIn, processesOfPs } from '../../../../src/cli/kafka-tools/shell/processes';
@@ -34,7 +34,10 @@ test.each([
 
 testIf(isInstalled('ps') && process.getuid !== undefined)('without /proc, ps lists the processes', () => {
   const own = processesOfPs().find(({ id }) => id === process.pid)!;
-  expect([own.userId, own.words.join(' ')]).toEqual([process.geteuid!(), expect.stringContaining('jest')]);
+  expect([own.userId, own.words.join(' ')]).toEqual([
+    process.geteuid!(),
+    expect.stringContaining(basename(process.argv[1]!)),
+  ]);
 });
 
 let folder: string;
