@@ -247,6 +247,11 @@ export class SimulatedPeers implements Peers {
     this.#topics.set(topic, take);
   }
 
+  /** From now on this process lacks the handler, as an earlier release does. */
+  removeHandler(topic: string): void {
+    assert(this.#topics.delete(topic));
+  }
+
   // Called by the network.
 
   contactWith(nodeId: number): PeerConnection | null {
