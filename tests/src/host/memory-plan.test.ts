@@ -130,3 +130,29 @@ test.each([
     expect(planMemory({ ...container(mib), cores }, brokers).codecThreadCount).toBe(threads);
   },
 );
+
+// Each broker has 1,000 MiB: 500 for the heap, 230 for traffic, 90 for the largest batch and 25 for each thread.
+test.each([
+  [1, 1, { totalBytes: 1_048, connectionsBytes: 180, stateHeapBytes: 450 }, 11_520],
+  [1, 3, { totalBytes: 1_048, connectionsBytes: 130, stateHeapBytes: 450 }, 10_453],
+  [2, 1, { totalBytes: 1_024, connectionsBytes: 180, stateHeapBytes: 475 }, 11_946],
+])('with %i brokers on %i cores, connections get what is left: %j MiB', (brokers, cores, expected, count) => {
+  const plan = planMemory(
+    {
+      totalBytes: RUNTIME_BYTES + brokers * 1_000 * MIB,
+      heapLimitBytes: 2 ** 32,
+      isHeapLimitSet: false,
+      cores,
+    },
+    brokers,
+  );
+  for (const [name, mib] of Object.entries(expected))
+    expect(plan[name as keyof typeof expected] / MIB).toBeCloseTo(mib);
+  expect(plan.connectionCount).toBe(count);
+});
+
+test('in a small container, all connections can log in at once, and records leave room for other responses', () => {
+  const plan = planMemory(container(256));
+  expect(plan.unauthenticatedBytes / plan.connectionCount).toBe(24 * 1024);
+  expect(plan.fetchedBytes / plan.unsentResponsesBytes).toBeCloseTo(0.75);
+});

@@ -164,3 +164,50 @@ test('a limit is reported once while it is reached', async () => {
   await elapse(rig.world, 10);
   expect(rig.counters.reachedConnectionLimits()).toEqual([]);
 });
+
+test('listeners share the places for waiting connections', async () => {
+  const rig = await startServer([quick], { ...twoListeners, 'max.connections': '1' }, undefined, FEW);
+  const clients = await connectMany(rig, 9092, 10);
+  await elapse(rig.world, 2_100, 100);
+  expect(openCount(clients)).toBe(1 + 3);
+});
+
+test('a full queue is logged every ten seconds, and other rejections every time', async () => {
+  const warningsOf = async (key: string): Promise<number[]> => {
+    const rig = await startServer([quick], { [key]: '1' }, undefined, FEW);
+    const counts: number[] = [];
+    for (const clientCount of [9, 1, 1, 1]) {
+      await connectMany(rig, 9092, clientCount);
+      await elapse(rig.world, 6_000, 500);
+      counts.push(rig.lines.splice(0).filter((line) => line.startsWith('Refusing')).length);
+    }
+    return counts;
+  };
+  expect(await warningsOf('max.connections')).toEqual([1, 0, 1, 0]);
+  expect(await warningsOf('max.connections.per.ip')).toEqual([8, 1, 1, 1]);
+});
+
+test('a health check waits for the creation rate', async () => {
+  const rig = await startServer([quick], { 'max.connection.creation.rate': '1' });
+  expect(servedCount(await healthChecks(rig, 12))).toBe(10);
+});
+
+test('a health check that has closed leaves the limit as it was', async () => {
+  const rig = await startServer([quick], { 'max.connections': '1' });
+  const clients = await connectMany(rig, 9092, 2);
+  (await healthChecks(rig, 1))[0]!.close();
+  await elapse(rig.world, 10);
+  expect(servedCount(clients)).toBe(1);
+});
+
+test.each([
+  ['50', false],
+  ['51', true],
+  ['2147483647', false],
+])(
+  'with descriptors for 50 connections, max.connections=%s causes a warning: %s',
+  async (limit, isWarned) => {
+    const { lines } = await startServer([quick], { 'max.connections': limit }, undefined, FEW);
+    expect(lines.some((line) => line.includes('cannot be reached'))).toBe(isWarned);
+  },
+);

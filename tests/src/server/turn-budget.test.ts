@@ -196,3 +196,68 @@ test('a producer does not wait for a round of costly long polls that were idle f
   loop.run(3);
   expect(producers.map(({ waitingCount }) => waitingCount)).toEqual([0, 0]);
 });
+
+describe('the accounts of a connection', () => {
+  const takerWith = (fields: Partial<TurnTaker>): TurnTaker => ({
+    virtualUs: 0,
+    lightTurn: -1,
+    recentUs: 0,
+    awaitsTurn: false,
+    dueUs: 0,
+    waitingSinceMs: 0,
+    begin() {},
+    ...fields,
+  });
+  const newBudget = () => new TurnBudget({ endOfTurn() {}, monotonic: { nowMs: () => 0 } });
+
+  test.each([
+    [1, 0, 0, { virtualUs: 10, recentUs: 10 }],
+    [9_000, 100, 0, { virtualUs: 200, recentUs: 200 }],
+    [9_000, 100, 300, { virtualUs: 600, recentUs: 600 }],
+    [9_000, 50_000, 300, { virtualUs: 5_000, recentUs: 5_000 }],
+    [50, 100, 1_000, { virtualUs: 50, recentUs: 800 }],
+  ])('%i µs for %i bytes, after a charge of %i µs, make %j', (handlerUs, sizeBytes, recentUs, expected) => {
+    const taker = takerWith({ recentUs });
+    newBudget().spend(taker, handlerUs, sizeBytes);
+    expect(taker).toMatchObject(expected);
+  });
+
+  test.each([
+    [11_000, 100, 11_100],
+    [0, 100, 9_600],
+    [11_000, 5_000, 13_000],
+  ])('at 10,000 µs, one that has used %i and was charged %i is due at %i', (virtualUs, recentUs, dueUs) => {
+    const budget = newBudget();
+    const taker = takerWith({ virtualUs, recentUs });
+    budget.virtualUs = 10_000;
+    budget.wait(taker);
+    expect(taker).toMatchObject({ dueUs, waitingSinceMs: Number.POSITIVE_INFINITY });
+  });
+
+  test('after a second, one overdue connection starts every 100 ms, and its debt is cancelled', () => {
+    const turns: (() => void)[] = [];
+    const started: string[] = [];
+    let nowMs = 0;
+    const budget = new TurnBudget({
+      endOfTurn: (run) => void turns.push(run),
+      monotonic: { nowMs: () => nowMs },
+    });
+    const busy: TurnTaker = takerWith({
+      begin() {
+        budget.spend(busy, 50_000, 0);
+        budget.wait(busy);
+      },
+    });
+    busy.begin();
+    const [early, late] = ['early', 'late'].map((name, at) =>
+      takerWith({ virtualUs: 1e9 + at, begin: () => void started.push(`${name} at ${nowMs}`) }),
+    );
+    for (; nowMs < 1_500; nowMs += 50) {
+      if (nowMs === 0) budget.wait(early!);
+      if (nowMs === 50) budget.wait(late!);
+      turns.shift()!();
+    }
+    expect(started).toEqual(['early at 1000', 'late at 1100']);
+    expect(early!.virtualUs).toBeLessThanOrEqual(budget.virtualUs);
+  });
+});
