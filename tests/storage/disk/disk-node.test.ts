@@ -342,3 +342,20 @@ test.each(['ENOSPC', 'ENOMEM'])('a directory that cannot be created for %s has t
   mkdir.mockRestore();
   expect(outcome).toBe(`${code} makeDirectory`);
 });
+
+test.each([
+  ['a/b/c', 'no error'],
+  ['file', 'EEXIST makeDirectory'],
+])('the directory %s is created with %s', async (at, expected) => {
+  fs.writeFileSync(path.join(root, 'file'), '');
+  expect(await codeOf(call((done: Done) => disk.makeDirectory(at, done)))).toBe(expected);
+});
+
+test('at most 16 directories are open for a sync at once', async () => {
+  const open = jest.spyOn(fs, 'open');
+  const syncs = Array.from({ length: 20 }, () => call((done: Done) => disk.syncDirectory('.', done)));
+  const openCount = open.mock.calls.length;
+  open.mockRestore();
+  await Promise.all(syncs);
+  expect(openCount).toBe(16);
+});

@@ -129,3 +129,29 @@ test('deleted logs can be garbage collected', async () => {
   collect();
   expect(logs.filter((log) => log.deref() !== undefined).length).toBeLessThan(100);
 });
+
+test.each([
+  [100, 1, 3],
+  [100, 10, 11],
+  [100, 12, 19],
+  [32, 12, 3],
+])('a checkpoint of %i logs in turns of %i ms writes %i at a time', (logCount, turnMs, atOnce) => {
+  const { disk, queue } = memoryDisk();
+  const { store } = openStore(disk, queue);
+  for (let partition = 0; partition < logCount; partition++) {
+    const log = store.create({ topicId: TOPIC, partition }, LOG_CONFIG);
+    log.append([batchEntry(log)]);
+  }
+  store.flush();
+  queue.settle();
+  let startedCount = 0;
+  const open = disk.open.bind(disk);
+  disk.open = (path, options, done) => {
+    if (path.endsWith('.data')) startedCount++;
+    else open(path, options, done);
+  };
+  // The close takes a checkpoint, whose logs never get their data files.
+  store.close(() => {});
+  for (let turn = 0; turn < 50; turn++) queue.turn(turnMs);
+  expect(startedCount).toBe(atOnce);
+});
