@@ -1,0 +1,285 @@
+import {
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+  ErrorCode,
+  errorName,
+  OffsetFetchRequest,
+  OffsetFetchResponse,
+} from '../../../../protocol';
+import { type Acl, createAcls, describeAcls } from '../../../../src/client/admin/acls';
+import { ResourceType } from '../../../../src/client/admin/configs';
+import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
+import { alterCredentials, alterQuotas, describeQuotas } from '../../../../src/client/admin/quotas';
+import { type ControlledSite, fetchAt, heartbeat, joinShareGroup, onSite, produce } from './controlled-site';
+
+const reset = (site: ControlledSite) => site.outcomeOf(site.controls.reset());
+const group = (name: string) => ({ type: ResourceType.group, name });
+
+test.each<[string, number, { reader?: string; second?: string; pauseMs?: number }]>([
+  ['has not fetched', 2, {}],
+  ['has not fetched for a second', 1, { pauseMs: 1_000 }],
+  ['has fetched', 0, { reader: 'app' }],
+  ['has not fetched, though another client has', 2, { reader: 'other' }],
+  ['shares its client id with a group that may be the reader', 2, { reader: 'app', second: 'app' }],
+  ['has fetched, unlike the group of another client', 0, { reader: 'app', second: 'other' }],
+])('a starting consumer that %s delays a reset by %d s', (_name, seconds, { pauseMs = 0, reader, second }) =>
+  onSite(true, async (site) => {
+    const app = site.connect();
+    await site.create('written');
+    await produce(app, 'written');
+    await heartbeat(app);
+    if (second !== undefined) await heartbeat(site.connect(second), { groupId: 'h' });
+    await committedOffsets(app, 'g');
+    if (reader !== undefined) await fetchAt(site.connect(reader), [0]);
+    await site.pass(pauseMs);
+    expect(await reset(site)).toEqual([seconds]);
+    expect(await site.offsetsOf('g')).toEqual(['orders 0']);
+  }),
+);
+
+test.each<[Record<string, number[]>, number]>([
+  [{ orders: [0] }, 0],
+  [{ orders: [0, 1] }, 2],
+  [{ orders: [0], other: [0] }, 2],
+])(
+  'with an offset only for orders-0, a member that looks up %j delays a reset by %d s',
+  (requested, seconds) =>
+    onSite(true, async (site) => {
+      const app = site.connect();
+      await commitOffsets(app, 'g', [{ topic: 'orders', partition: 0, offset: 0 }]);
+      await heartbeat(app);
+      const topics = Object.entries(requested).map(([name, partitionIndexes]) => ({
+        name,
+        partitionIndexes,
+      }));
+      await (await app.any()).send(
+        { request: OffsetFetchRequest, response: OffsetFetchResponse, versionMax: 7 },
+        { groupId: 'g', topics },
+      );
+      expect(await reset(site)).toEqual([seconds]);
+    }),
+);
+
+test('a running share group keeps its settings and its dead-letter topic', () =>
+  onSite(true, async (site) => {
+    const key = 'errors.deadletterqueue.topic.name';
+    for (const id of ['g', 'ended']) {
+      await site.create(`dlq.${id}`);
+      await site.set(group(id), key, `dlq.${id}`);
+    }
+    await joinShareGroup(site.connect());
+    expect(await reset(site)).toEqual([0]);
+    expect(
+      site.operations
+        .topics()
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual(['dlq.g', 'orders']);
+    expect(['g', 'ended'].map((id) => site.operations.groupSetting(id, key))).toEqual(['dlq.g', undefined]);
+  }));
+
+test('settings, quotas, ACLs and users return to their state when the controls began to serve', () =>
+  onSite(true, async (site) => {
+    const admin = site.connect();
+    const entity = [{ type: 'client-id', name: 'limited' }] as const;
+    const acl: Acl = {
+      resourceType: 'TOPIC',
+      name: 'orders',
+      patternType: 'LITERAL',
+      principal: 'User:bob',
+      host: '*',
+      operation: 'READ',
+      permission: 'ALLOW',
+    };
+    const secret = {
+      mechanism: 1,
+      iterations: 4096,
+      salt: Buffer.alloc(16),
+      saltedPassword: Buffer.alloc(32),
+    };
+    await site.set(group('g'), 'share.isolation.level', 'read_committed');
+    await site.set(group('g'), 'share.auto.offset.reset', 'earliest');
+    await alterQuotas(admin, entity, [['producer_byte_rate', 1]]);
+    await createAcls(admin, [acl]);
+    await alterCredentials(admin, { deletions: [], upsertions: [{ name: 'bob', ...secret }] });
+    const quotas = await describeQuotas(admin, [], false);
+    site.controls.serve(site);
+
+    await site.set(group('g'), 'share.auto.offset.reset', 'latest');
+    await alterQuotas(admin, entity, [['producer_byte_rate', null]]);
+    await createAcls(admin, [{ ...acl, principal: 'User:*' }]);
+    await produce(admin);
+    for (const value of ['1000000', '2000000'])
+      await site.set({ type: ResourceType.topic, name: 'orders' }, 'retention.bytes', value);
+    await reset(site);
+    expect(site.operations.groupSetting('g', 'share.auto.offset.reset')).toBe('earliest');
+    expect(site.topic('orders')!.configs.size).toBe(0);
+    expect(await describeQuotas(admin, [], false)).toEqual(quotas);
+    expect(site.operations.metadata.image.users.has('bob')).toBe(true);
+    expect(await describeAcls(admin, [{}])).toHaveLength(2);
+
+    await admin.close();
+    await site.pass(10);
+    await reset(site);
+    expect(await describeAcls(site.connect(), [{}])).toEqual([acl]);
+  }));
+
+test('a restore brings back the records that a reset has cleared', () =>
+  onSite(true, async (site) => {
+    const cleared = () => site.operations.services.host.clearedOffset!(site.topic('orders')!.id, 0);
+    await produce(site.connect());
+    await site.controls.snapshot('saved');
+    await reset(site);
+    expect([cleared(), site.controls.logsWithRecords('orders').length]).toEqual([1, 0]);
+    await site.controls.restore('saved');
+    expect([cleared(), site.controls.logsWithRecords('orders').length]).toEqual([0, 1]);
+  }));
+
+test.each<[string, (site: ControlledSite) => Promise<unknown>]>([
+  ['a stopped node', (site) => site.controls.stopNode(1)],
+  ['a restore', (site) => site.controls.restore('saved')],
+])('the topic of a consumer that %s has disconnected is kept for 15 s', (_name, disconnect) =>
+  onSite(true, async (site) => {
+    await site.controls.snapshot('saved');
+    await fetchAt(site.connect(), [0]);
+    await disconnect(site);
+    await reset(site);
+    expect(site.topic('orders')).toBeDefined();
+    await site.pass(15_000);
+    await reset(site);
+    expect(site.topic('orders')).toBeUndefined();
+  }),
+);
+
+test.each([
+  [{ close: true }, true],
+  [{ error: 'NOT_LEADER_OR_FOLLOWER' }, false],
+])('a consumer that disconnects after the fault %j is expected back: %s', (rule, isExpected) =>
+  onSite(true, async (site) => {
+    site.controls.fault({ api: 'Fetch', ...rule });
+    await site.once((client) => fetchAt(client, [0]).catch(() => []));
+    await reset(site);
+    expect(site.topic('orders') !== undefined).toBe(isExpected);
+  }),
+);
+
+test.each(['full', 'failing'])(
+  'the first write after a reset succeeds, though the disk fault was "%s"',
+  (disk) =>
+    onSite(true, async (site) => {
+      const app = site.connect();
+      await produce(app);
+      site.controls.fault({ disk });
+      await expect(produce(app)).rejects.toThrow();
+      await reset(site);
+      await site.once(produce);
+    }),
+);
+
+test.each<[object | null, number, string]>([
+  [null, 34, 'NONE'],
+  [null, 36, 'UNKNOWN_MEMBER_ID'],
+  [{ close: true }, 0, 'UNKNOWN_MEMBER_ID'],
+  [{ error: 'NOT_COORDINATOR' }, 0, 'UNKNOWN_MEMBER_ID'],
+  [{ close: true, times: 1 }, 0, 'NONE'],
+  [{ close: true, probability: 0.5 }, 0, 'NONE'],
+  [{ delay: '1s' }, 0, 'NONE'],
+])(
+  'with 35 s of its session left and the fault %j, a heartbeat %d s after an advance gets %s',
+  (rule, seconds, expected) =>
+    onSite(true, async (site) => {
+      const app = site.connect();
+      const { memberEpoch } = await heartbeat(app);
+      await site.pass(10_000);
+      site.controls.fault({ api: 'Produce', close: true });
+      if (rule !== null) site.controls.fault({ api: 'ConsumerGroupHeartbeat', ...rule });
+      await site.controls.advance('1m');
+      site.controls.removeFault();
+      await site.pass(seconds * 1_000);
+      expect(errorName((await heartbeat(app, { memberEpoch })).errorCode)).toBe(expected);
+    }),
+);
+
+const EXISTS = 'TOPIC_ALREADY_EXISTS';
+
+test.each<[boolean, [fields: object, validateOnly: boolean, error: string, partitionCount: number][]]>([
+  [
+    true,
+    [
+      [{ assignments: [{ partitionIndex: 0, brokerIds: [1] }] }, false, EXISTS, 2],
+      [{ replicationFactor: 2 }, false, EXISTS, 2],
+      [{ numPartitions: 3, configs: [{ name: 'retention.ms', value: 'x' }] }, false, 'INVALID_CONFIG', 2],
+      [{ numPartitions: 3 }, true, 'NONE', 2],
+      [{}, false, 'NONE', 2],
+      [{}, false, EXISTS, 2],
+    ],
+  ],
+  [
+    false,
+    [
+      [{}, true, EXISTS, 2],
+      [{}, false, 'NONE', 1],
+      [{}, false, EXISTS, 1],
+    ],
+  ],
+])('only a successful request uses up the creation of a kept topic (live clients: %s)', (isLive, steps) =>
+  onSite(isLive, async (site) => {
+    await site.create('kept', 2);
+    await heartbeat(site.connect(), { topics: ['kept', 'orders'] });
+    await reset(site);
+    const connection = await site.connect().any();
+    const topic = { name: 'kept', numPartitions: -1, replicationFactor: -1, assignments: [], configs: [] };
+    for (const [fields, validateOnly, ...expected] of steps) {
+      const { topics } = await connection.send(
+        { request: CreateTopicsRequest, response: CreateTopicsResponse },
+        {
+          topics: [
+            { ...topic, name: 'new', numPartitions: 4 },
+            { ...topic, ...fields },
+          ],
+          validateOnly,
+          timeoutMs: 1_000,
+        },
+      );
+      const { errorCode } = topics.find(({ name }) => name === 'kept')!;
+      expect([fields, errorName(errorCode), site.topic('kept')!.partitions.length]).toEqual([
+        fields,
+        ...expected,
+      ]);
+    }
+  }),
+);
+
+test('an operation is repeated only after a retriable error, and for at most 15 s', () =>
+  onSite(true, async (site) => {
+    const { INVALID_REQUEST, NON_EMPTY_GROUP, NONE, NOT_COORDINATOR } = ErrorCode;
+    /** The last error code repeats. */
+    const outcomeOf = (...codes: number[]) =>
+      site.outcomeOf(
+        site.operations
+          .run(
+            'work',
+            (done) =>
+              done([{ errorCode: NONE }, { errorCode: codes.length > 1 ? codes.shift()! : codes[0]! }]),
+            [NON_EMPTY_GROUP],
+          )
+          .then(
+            () => undefined,
+            ({ message }: Error) => ({ warnings: [message] }),
+          ),
+      );
+    expect(await outcomeOf(NOT_COORDINATOR, NON_EMPTY_GROUP)).toEqual([0]);
+    expect(await outcomeOf(INVALID_REQUEST, NONE)).toEqual([0, 'cannot work: INVALID_REQUEST']);
+    expect(await outcomeOf(NOT_COORDINATOR)).toEqual([15, 'cannot work: NOT_COORDINATOR']);
+  }));
+
+test('operations pass over a topic that a client has just deleted', () =>
+  onSite(true, async (site) => {
+    const topic = site.topic('orders')!;
+    for (let round = 0; round < 2; round++) await site.operations.deleteTopics([topic]);
+    await site.operations.commit('g', [{ topic: 'orders', partition: 0, offset: 0 }]);
+    expect([await site.operations.rangesOf(topic), site.topic('__consumer_offsets')]).toEqual([
+      [],
+      undefined,
+    ]);
+  }));

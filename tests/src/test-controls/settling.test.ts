@@ -1,0 +1,84 @@
+import { ControlledDisk } from '../../../src/test-controls/disk-controls';
+import { Faults } from '../../../src/test-controls/faults';
+import { MovedTime } from '../../../src/test-controls/moved-time';
+import { Settling } from '../../../src/test-controls/settling';
+import { createWorld, SimulatedMachine } from '../../sim/host';
+import { elapse } from '../../support/memory-client';
+
+/** Two disks, on a host whose event loop takes `turnMs` for each turn. */
+function started(turnMs = 10) {
+  const world = createWorld(1);
+  const machine = new SimulatedMachine(world);
+  const clock = machine.host.monotonic;
+  const host = { ...machine.host, endOfTurn: (run: () => void) => void clock.after(turnMs, run) };
+  const disks = [1, 2].map(
+    (nodeId) => new ControlledDisk(host.disk, { nodeId, clock, faults: new Faults() }),
+  );
+  const settling = new Settling({ disks: new Map(disks.entries()), host: () => host, brokers: () => [] });
+  /** Keeps the broker busy for some turns. */
+  const work = (turns: number, done = (): void => {}): void =>
+    turns === 0 ? done() : settling.endOfTurn(host)(() => work(turns - 1, done));
+  const stallDisk = (): void => {
+    machine.disk.faults.isStalled = true;
+    disks[0]!.disk.makeDirectory('a', () => {});
+  };
+  /** The turns until a wait ends, followed by its error if it fails. */
+  const turnsOf = async (wait: Promise<void>): Promise<string> => {
+    const startMs = clock.nowMs();
+    const result = wait
+      .then(
+        () => '',
+        ({ message }: Error) => `: ${message}`,
+      )
+      .then((error) => `${Math.round((clock.nowMs() - startMs) / turnMs)}${error}`);
+    await elapse(world, 50 * turnMs, turnMs);
+    return result;
+  };
+  return { disks, settling, stallDisk, time: new MovedTime(host.brokerTime), turnsOf, work };
+}
+
+test.each([
+  [0, '3'],
+  [4, '6'],
+  [40, '10'],
+])('with work for %d turns, the brokers count as still after %s', async (turns, expected) => {
+  const { settling, turnsOf, work } = started();
+  work(turns);
+  expect(await turnsOf(settling.still())).toBe(expected);
+});
+
+test('a pending operation of any disk counts as work', async () => {
+  const { settling, stallDisk, turnsOf } = started();
+  stallDisk();
+  expect(await turnsOf(settling.still())).toBe('10');
+});
+
+test('the wait for the disks fails after 10 s', async () => {
+  const { disks, settling, stallDisk, turnsOf } = started(1_000);
+  await settling.quiet(disks);
+  stallDisk();
+  expect(await turnsOf(settling.quiet(disks))).toBe('11: disk operations did not complete within 10 s');
+});
+
+test('an advance completes the work of each timer before the next, and then lets time pass again', async () => {
+  const { settling, time, turnsOf, work } = started();
+  const events: string[] = [];
+  work(2, () => events.push('earlier work'));
+  time.after(1, () => {
+    events.push('first');
+    void Promise.resolve().then(() => work(2, () => events.push('its work')));
+  });
+  time.after(2, () => events.push('second'));
+  time.after(60_200, () => events.push('later'));
+  await turnsOf(settling.advance(time, time.elapsedMs() + 60_000).then(() => void events.push('done')));
+  expect(events).toEqual(['earlier work', 'first', 'its work', 'second', 'done', 'later']);
+});
+
+test.each([
+  [199, '6'],
+  [200, '9'],
+])('an advance over %d idle timers yields to clients for %s turns', async (count, expected) => {
+  const { settling, time, turnsOf } = started();
+  for (let at = 0; at < count; at++) time.after(1_000, () => {});
+  expect(await turnsOf(settling.advance(time, time.elapsedMs() + 60_000))).toBe(expected);
+});
