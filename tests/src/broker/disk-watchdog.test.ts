@@ -50,3 +50,26 @@ test('a disk that is always busy and takes 2 s for a sync is not stalled', async
   sync();
   expect(await observe(12)).toBe('............');
 });
+
+test('with a clock, silence counts from the first pending operation or from the last completed one', () => {
+  const { host } = new SimulatedMachine(createWorld(1));
+  let nowMs = 10_000;
+  const pending: (() => void)[] = [];
+  const watchdog = new DiskWatchdog(5_000, { ...host.monotonic, nowMs: () => nowMs });
+  const disk = watchdog.watch({
+    ...host.disk,
+    makeDirectory: (_path, done) => void pending.push(() => done(null, undefined)),
+  });
+  const isStalledAfter = (durationMs: number): boolean => {
+    nowMs += durationMs;
+    return watchdog.isStalled;
+  };
+  disk.makeDirectory('a', () => {});
+  expect(isStalledAfter(5_000)).toBe(false);
+  disk.makeDirectory('b', () => {});
+  expect(isStalledAfter(1)).toBe(true);
+  pending[0]!();
+  expect([5_000, 1].map(isStalledAfter)).toEqual([false, true]);
+  pending[1]!();
+  expect(isStalledAfter(10_000)).toBe(false);
+});

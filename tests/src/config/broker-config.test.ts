@@ -1,5 +1,6 @@
 import { defaultBrokerConfig, loadBrokerConfig } from '../../../src/config/broker-config';
 import { brokerKeyRows } from '../../../src/config/broker-keys';
+import { DEFAULT_MEMORY_PLAN, TOTAL_BYTES_MIN } from '../../../src/host/memory-plan';
 import { readOracle, testOracle } from '../../oracle/vectors';
 
 const load = (file: Record<string, string>, overrides: Record<string, string> = {}) =>
@@ -173,4 +174,33 @@ test('only a broker without peers blocks the event loop on its disk', () => {
   const voters = '1@one:9093,2@two:9093,3@three:9093';
   expect(load(alone).config!.journal.blockingMsMax).toBe(3);
   expect(load({ ...alone, 'controller.quorum.voters': voters }).config!.journal.blockingMsMax).toBe(0);
+});
+
+test.each([
+  [{}, 540],
+  [{ 'registry.port': '-1' }, 540],
+  [{ 'registry.port': '0' }, 405],
+  [{ 'registry.port': '8081', 'rest.port': '8082' }, 270],
+])('with 960 file descriptors and %j, max.connections is %d', (settings: object, expected) => {
+  const overrides = new Map<string, string>(Object.entries(settings));
+  const { config } = loadBrokerConfig({ file: null, overrides, descriptorCount: 960 });
+  expect(config!.int('max.connections')).toBe(expected);
+});
+
+test.each([
+  [-1, [null]],
+  [0, []],
+  [TOTAL_BYTES_MIN - 1, []],
+  [TOTAL_BYTES_MIN, [TOTAL_BYTES_MIN]],
+])('total.memory.bytes=%d is planned as %j, or else refused', (value, expected) => {
+  const planned: (number | null)[] = [];
+  const { errors } = loadBrokerConfig({
+    file: null,
+    overrides: new Map([['total.memory.bytes', `${value}`]]),
+    memory(totalBytes) {
+      planned.push(totalBytes);
+      return DEFAULT_MEMORY_PLAN;
+    },
+  });
+  expect([planned, errors === null]).toEqual([expected, expected.length > 0]);
 });

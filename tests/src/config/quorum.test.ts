@@ -100,3 +100,45 @@ test('refuses invalid voters and bootstrap servers by name', () => {
       .errors,
   ).toEqual(['process.roles has controller, and node.id=4 is not in controller.quorum.voters']);
 });
+
+describe('initial.controllers', () => {
+  const loadWith = (initial: string, servers: string, voters = '') =>
+    load({
+      'process.roles': 'broker,controller',
+      listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+      'controller.listener.names': 'CONTROLLER',
+      'controller.quorum.bootstrap.servers': servers,
+      'controller.quorum.voters': voters,
+      'initial.controllers': initial,
+    });
+
+  test.each([
+    ['', undefined, 'a:1 b:2'],
+    [' standalone ', [1], 'a:1 b:2'],
+    ['none', [], 'a:1 b:2'],
+    ['1@own:1,2@b:2,3@b:3,4@c:2', [1, 2, 3, 4], 'a:1 b:2 b:3 c:2'],
+  ])('"%s" gives the voters %j and the bootstrap servers %s', (initial, ...expected) => {
+    const { bootstrapServers, initialVoterIds } = loadWith(initial, 'a:1,b:2').config!.cluster!;
+    expect([initialVoterIds, bootstrapServers.map(({ host, port }) => `${host}:${port}`).join(' ')]).toEqual(
+      expected,
+    );
+  });
+
+  test.each(['all', '1@a:1,b:2', '1@a:1,1@b:2', '1@a'])('"%s" is invalid', (initial) => {
+    expect(loadWith(initial, 'a:1').errors).toEqual([expect.stringContaining('with each id once')]);
+  });
+
+  test('only standalone needs no bootstrap servers', () => {
+    expect(loadWith('standalone', '').errors).toBeNull();
+    expect(loadWith('none', '').errors).toEqual([
+      'initial.controllers needs controller.quorum.bootstrap.servers',
+    ]);
+  });
+
+  test('static voters take precedence', () => {
+    expect(loadWith('2@b:2', '', '1@a:9093').config!.cluster).toMatchObject({
+      bootstrapServers: [],
+      initialVoterIds: undefined,
+    });
+  });
+});

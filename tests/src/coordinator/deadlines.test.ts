@@ -124,3 +124,26 @@ test('expensive tasks run in order, each in a turn of its own', () => {
   rig.pass(10);
   expect(rig.passed).toEqual(['a at 1', 'b at 2', 'c at 3']);
 });
+
+test('expire runs the deadlines of the chosen members once, unless an earlier one cancels them', () => {
+  const rig = new Rig();
+  const ofMember = (memberId: string): Deadline =>
+    new Deadline(
+      () => {
+        rig.passed.push(`${memberId} at ${rig.world.scheduler.nowMs}`);
+        rig.heap.cancel(cancelled);
+      },
+      { groupId: 'g', memberId },
+    );
+  const cancelled = ofMember('cancelled');
+  for (const [at, deadline] of [
+    ofMember('gone'),
+    cancelled,
+    ofMember('live'),
+    rig.deadline('other'),
+  ].entries())
+    rig.heap.set(deadline, 100 + at);
+  rig.heap.expire(({ memberId }) => memberId !== 'live');
+  rig.pass(1_000);
+  expect(rig.passed).toEqual(['gone at 0', 'live at 102', 'other at 103']);
+});

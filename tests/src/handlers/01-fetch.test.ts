@@ -456,3 +456,31 @@ test.each([
     await elapseUntil(broker.world, () => client.frames.length === 1, 5_000);
   },
 );
+
+test('while memory is short, each response begins with the partition that the last one left out', async () => {
+  broker = await startSimulatedBroker({ 'socket.unsent.response.bytes': '1400000' });
+  const partitions = [0, 1, 2].map((partition) => ({
+    partition,
+    fetchOffset: 0,
+    partitionMaxBytes: 1 << 20,
+  }));
+  const topics = ['a', 'b'].map((topic) => ({ topic, partitions }));
+  for (const { topic } of topics) {
+    await createTopic(broker, topic, { partitions: 3 });
+    for (const partition of [0, 2])
+      await produceTo(broker, topic, batch([{ value: Buffer.alloc(100 * 1024) }]), { partition });
+  }
+  for (const expected of ['a0', 'a2', 'b0', 'b2', 'a0']) {
+    const { responses, throttleTimeMs } = await broker.request(FetchRequest, FetchResponse, 12, {
+      maxWaitMs: 100,
+      minBytes: 1,
+      topics,
+    });
+    const { partitionIndex, records } = responses[0]!.partitions[0]!;
+    expect([responses[0]!.topic + partitionIndex, texts(records).length, throttleTimeMs]).toEqual([
+      expected,
+      1,
+      0,
+    ]);
+  }
+});

@@ -212,3 +212,16 @@ test('a leader is in sync as soon as it is named', async () => {
     return named.length === 2 && named.every(({ leaderId }) => leaderId !== first!.leaderId);
   });
 });
+
+test('the reason why a topic cannot be created is logged once in 10 s', async () => {
+  broker = await startSimulatedBroker({ 'cordoned.log.dirs': '*' });
+  const counts: number[] = [];
+  for (const pauseMs of [0, 9_000, 1_000]) {
+    broker.world.scheduler.advance(pauseMs);
+    expect((await request(12, [{ name: 't' }])).topics[0]!.errorCode).toBe(
+      ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+    );
+    counts.push(broker.lines.filter((line) => line.includes('could not be created automatically')).length);
+  }
+  expect(counts).toEqual([1, 1, 2]);
+});

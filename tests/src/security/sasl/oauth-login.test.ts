@@ -4,6 +4,7 @@ import { oauthOptionsOf } from '../../../../src/security/sasl/mechanisms';
 import { oauthLogin } from '../../../../src/security/sasl/oauth-login';
 import { PACKAGE } from '../../../../src/security/sasl/oauth-settings';
 import { lineLogger } from '../../../support/fixtures';
+import { jwtPart } from '../../../support/jwt';
 import { MovingCluster } from '../../../support/moving-cluster';
 
 const JAAS = 'listener.name.plaintext.oauthbearer.sasl.jaas.config';
@@ -11,8 +12,8 @@ const HANDLER = 'sasl.login.callback.handler.class';
 const URL_KEY = 'sasl.oauthbearer.token.endpoint.url';
 
 const jaas = (options: string): string => `${PACKAGE}.OAuthBearerLoginModule required ${options};`;
-const tokenOf = (sub: string): string =>
-  `e30.${Buffer.from(JSON.stringify({ sub, iat: 100, exp: 160 })).toString('base64url')}.c2ln`;
+const jwtOf = (claims: object): string => `e30.${jwtPart(claims)}.c2ln`;
+const tokenOf = (sub: string): string => jwtOf({ sub, iat: 100, exp: 160 });
 
 function setUp(settings: Record<string, string> = {}, text = '') {
   const world = new MovingCluster();
@@ -64,6 +65,9 @@ test('a token is requested until it arrives, renewed in time, and kept while the
 test.each([
   ['', 'refused'],
   ['{}', 'no access_token'],
+  [JSON.stringify({ access_token: jwtOf({ sub: 'a', exp: 1 }) }), 'lacks'],
+  [JSON.stringify({ access_token: jwtOf({ sub: 'a', iat: 1 }) }), 'lacks'],
+  [JSON.stringify({ access_token: jwtOf({ iat: 1, exp: 2 }) }), 'no "sub" claim'],
   ['{"id_token":"e30.e30.c2ln"}', 'lacks "exp"'],
 ])('the response %j is reported, and requested again with growing pauses', async (text, reason) => {
   const { provider, source, world } = setUp({}, text);
@@ -86,6 +90,8 @@ test.each<[Record<string, string>, string]>([
   [{ 'org.apache.kafka.sasl.oauthbearer.allowed.urls': 'https://idp.test/keys' }, 'not listed'],
   [{ [JAAS]: jaas('clientId="a"') }, 'needs clientId and clientSecret'],
   [{ [HANDLER]: 'com.example.Handler' }, 'Java classes'],
+  [{ 'sasl.oauthbearer.jwt.retriever.class': 'com.example.Retriever' }, 'Java classes'],
+  [{ [JAAS]: jaas('clientId=" " clientSecret="b"') }, 'needs clientId and clientSecret'],
   [
     { [HANDLER]: '', [JAAS]: jaas('unsecuredLoginStringClaim_sub="unused"') },
     'no token that the others accept',
@@ -116,4 +122,51 @@ test('brokers link with tokens, and again after the first ones have expired', as
   cluster.crash(3);
   await cluster.until(cluster.launch(3));
   await cluster.eventually(() => cluster.holders.length === 3);
+});
+
+test.each([
+  [60, 10, 5_000],
+  [60, 600, 30_000],
+  [1, 1, 1_000],
+  [86_400, 86_400, 3_600_000],
+])('a token for %d s that expires in %d s is renewed after %d ms', (lifeSeconds, leftSeconds, afterMs) => {
+  const token = jwtOf({ sub: ' a ', iat: 100, exp: 100 + lifeSeconds });
+  const { provider, source, world } = setUp(
+    {},
+    JSON.stringify({ access_token: token, expires_in: leftSeconds }),
+  );
+  source.start!();
+  const counts = [afterMs - 10, 20].map((durationMs) => {
+    world.world.scheduler.advance(durationMs);
+    return provider.forms.length;
+  });
+  expect([counts, source.current()]).toMatchObject([[1, 2], { user: 'a' }]);
+});
+
+test('a request that fails after the close is neither logged nor repeated', async () => {
+  const { lines, provider, source, world } = setUp({ [JAAS]: jaas('clientId="a" clientSecret="b"') });
+  source.start!();
+  source.close!();
+  await world.pass(1_000);
+  expect([lines, provider.forms]).toMatchObject([[], [{ body: 'grant_type=client_credentials' }]]);
+});
+
+test('an unsecured token has the claims of the JAAS line, and lasts an hour', () => {
+  const withOptions = (options: string) =>
+    setUp({
+      [HANDLER]: '',
+      'listener.name.plaintext.oauthbearer.sasl.server.callback.handler.class': `${PACKAGE}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`,
+      [JAAS]: jaas(`unsecuredLoginStringClaim_name="7" ${options}`),
+    });
+  expect(() => withOptions('')).toThrow('no token that the others accept');
+  const { source, world } = withOptions(
+    'unsecuredLoginPrincipalClaimName=" name " unsecuredLoginNumberClaim_level="7" unsecuredLoginListClaim_scope="|a|b"',
+  );
+  const { password } = source.current() as { password: string };
+  expect(JSON.parse(Buffer.from(password.split('.')[1]!, 'base64url').toString())).toEqual({
+    name: '7',
+    level: 7,
+    scope: ['a', 'b'],
+    exp: world.node(1).machine.host.brokerTime.nowMs() / 1_000 + 3_600,
+  });
 });
