@@ -138,3 +138,41 @@ test('a message that would take too long to search is hidden as a whole', () => 
   expect(withoutSecrets('failed', many)).toBe('[hidden]');
   expect(withoutSecrets('a'.repeat(10_001), { password: 'a' })).toBe('[hidden]');
 });
+
+test('a message is searched up to those limits', () => {
+  const many = Object.fromEntries(Array.from({ length: 600 }, (_, at) => [`password${at}`, `p${at}`]));
+  expect(withoutSecrets('failed', many)).toBe('failed');
+  expect(withoutSecrets('a'.repeat(10_000), { password: 'a' })).toHaveLength(10_000);
+});
+
+test.each([
+  ['password', 'abcdefghijklmnop', true],
+  ['password', 'abcdefghijklmno', false],
+  ['password', ' abcdefg1 ', true],
+  ['password', 'abcdef1', false],
+  ['password.file', 'abcdefg1', false],
+  ['access.key.id', 'abcdefg1', false],
+])('the %s "%s" is hidden within a word of another setting: %s', (key, value, isHidden) => {
+  const other = `x${value.trim()}x`;
+  expect(publicConfig({ [key]: value, user: 'app', other }).other).toBe(isHidden ? 'x[hidden]x' : other);
+});
+
+test.each([
+  ['abcdefg1', 'abcdefg12', 'abcdefg12', '[hidden]'],
+  ['abcdefg1', 'bcdefg12', 'abcdefg12', '[hidden]2'],
+])('the passwords %s and %s turn %s into %s in either order', (first, second, other, expected) => {
+  expect(publicConfig({ password: first, token: second, other }).other).toBe(expected);
+  expect(publicConfig({ password: second, token: first, other }).other).toBe(expected);
+});
+
+test.each([
+  [{ password: ' xyz ' }, 'not xyz', 'not [hidden]'],
+  [{ password: 'xy' }, 'not xy', 'not xy'],
+  [{ password: 'true' }, 'password is true', 'password is true'],
+  [{}, 'token: expired, code=7', 'token: expired, code=7'],
+  [{}, 'a;password=x;y z', 'a;password=[hidden];y z'],
+  [{}, 'password=x;y z', 'password=[hidden] z'],
+  [{}, 'password="a token=b",c', 'password="[hidden]",c'],
+])('with %j, no more of %s is hidden than in %s', (config, message, expected) => {
+  expect(withoutSecrets(message, config)).toBe(expected);
+});

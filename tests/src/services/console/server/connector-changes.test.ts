@@ -85,6 +85,10 @@ test('permissions on a topic that only looks like the config topic are not enoug
 
 test.each([
   [{ password: '[hidden]', more: 1 }, { more: '1' }],
+  [
+    { config: 'a', empty: null },
+    { config: 'a', empty: null },
+  ],
   [{ password: null, name: undefined }, {}],
   [
     { password: 'new', url: undefined },
@@ -108,6 +112,10 @@ test.each([
   ['alter', { ...original, name: 'd' }, 'cannot be renamed'],
   ['create', { ...STORED, password: '[hidden]' }, 'password: replace [hidden]'],
   ['create', { ...STORED, name: 'a/b' }, 'name: expected'],
+  ['create', { ...STORED, name: '..' }, 'name: expected'],
+  ['create', { ...STORED, name: ' c' }, 'name: expected'],
+  ['create', { ...STORED, topics: {} }, 'topics: expected a string'],
+  ['create', '[]', 'one JSON object'],
   ['create', { ...STORED, name: undefined }, 'name: it is missing'],
   ['create', { name: 'c' }, 'connector.class: expected'],
   ['create', { ...STORED, topics: ['a'] }, 'topics: expected a string'],
@@ -133,4 +141,16 @@ test.each([
   responses[route] = response;
   expect((await send('alter', original)).error.message).toContain(message);
   expect(writes).toEqual([]);
+});
+
+test('at most 20 validation errors are shown', async () => {
+  const errors = Array.from({ length: 21 }, (_, at) => `error ${at + 1}`);
+  responses[VALIDATE] = { configs: [{}, { value: { name: 'url', errors } }] };
+  expect((await send('create', STORED)).error.message).toMatch(/url: error 20$/);
+});
+
+test('only the command that creates a connector names a file of settings', async () => {
+  responses[VALIDATE] = {};
+  expect((await send('create', STORED)).command).toContain('-X PUT --json @connector.json');
+  expect((await send('delete', '')).command).toMatch(/-X DELETE \S+\/connectors\/c$/);
 });

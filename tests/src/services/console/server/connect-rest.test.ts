@@ -1,0 +1,64 @@
+import { once } from 'node:events';
+import { createServer, type IncomingMessage } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { callConnect, shownMessage, URL_KEY } from '../../../../../src/services/console/server/connect-rest';
+import type { Context } from '../../../../../src/services/console/server/context';
+import { SimulatedConsole } from './simulated-console';
+
+const CONTENT = { body: {}, settings: { password: 's3cret' } };
+let reply: [status: number, body: string];
+let received: IncomingMessage;
+let context: Context;
+
+const connect = createServer((request, response) => {
+  received = request.resume();
+  response.writeHead(reply[0]).end(reply[1]);
+});
+const address = () => `127.0.0.1:${(connect.address() as AddressInfo).port}`;
+const contextWith = async (url: string) =>
+  (await new SimulatedConsole(1, { [URL_KEY]: url }).start()).contextOf();
+
+beforeAll(async () => {
+  await once(connect.listen(0, '127.0.0.1'), 'listening');
+  context = await contextWith(`http://${address()}`);
+});
+afterAll(async () => {
+  connect.closeAllConnections();
+  await once(connect.close(), 'close');
+});
+
+test('a request has the path and credentials of the URL, and a content type only with a body', async () => {
+  const seen = () => [received.url, received.headers.authorization, received.headers['content-type']];
+  reply = [204, ''];
+  expect(await callConnect(context, 'GET', '/a')).toBeNull();
+  expect(seen()).toEqual(['/a', undefined, undefined]);
+  await callConnect(await contextWith(`http://me:p%40ss@${address()}/connect/`), 'PUT', '/a', CONTENT);
+  expect(seen()).toEqual(['/connect/a', `Basic ${btoa('me:p@ss')}`, 'application/json']);
+});
+
+test.each([
+  [300, '', undefined, 'conflict', /status 300\.$/],
+  [404, '{"message":"Unknown"}', undefined, 'not-found', /404\. Unknown$/],
+  [400, '<html>', undefined, 'conflict', /rejects some characters/],
+  [400, '{"message":"Not s3cret"}', CONTENT, 'invalid', /400\. Not \[hidden\]$/],
+  [500, '{}', CONTENT, 'conflict', /status 500\.$/],
+  [302, '', undefined, 'unavailable', /^Cannot reach Connect at .*redirect/],
+])('the status %d with the body %j is an error', async (status, body, content, code, message) => {
+  reply = [status, body];
+  await expect(callConnect(context, 'PUT', '/', content)).rejects.toMatchObject({
+    code,
+    message: expect.stringMatching(message),
+  });
+});
+
+test('a response may have 1 MiB', async () => {
+  reply = [200, '{}'.padEnd(2 ** 20)];
+  expect(await callConnect(context, 'GET', '/')).toEqual({});
+  reply[1] += ' ';
+  await expect(callConnect(context, 'GET', '/')).rejects.toThrow('its response exceeds 1048576 bytes');
+});
+
+test('a message is cut after 600 characters', () => {
+  const text = 'x'.repeat(600);
+  expect([shownMessage(text, {}), shownMessage(`${text}y`, {})]).toEqual([text, `${text}…`]);
+});
