@@ -1,6 +1,7 @@
 /** Which of Connect's topics a user may read, and whether the user may change the settings of connectors. */
 import { isConfigTopic, READ_MEMORY_BYTES } from '../../../client/cdc/connect-topics';
 import { type ConnectOptions, STATE_BYTES } from '../../../client/cdc/connectors';
+import { uuidText } from '../../../client/cluster';
 import { Operation, Resource } from '../../../security/authorizer/actions';
 import { brokerCaller } from '../../../security/principal';
 import { CONSOLE_CLIENT_ID } from '../../../telemetry/reports';
@@ -53,7 +54,9 @@ function denialOn(context: Context, configTopics: readonly string[], isLogged: b
 
 /** For the buttons of a page, from the config topics that have been found so far. */
 export function editDenial(context: Context): Denial {
-  const found = topicsOf(context).filter(({ id }) => context.samples.connectRoles.get(id) === 'config');
+  const found = topicsOf(context).filter(
+    ({ id }) => context.samples.connectRoles.get(uuidText(id)) === 'config',
+  );
   return (
     denialOn(
       context,

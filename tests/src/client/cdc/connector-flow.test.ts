@@ -107,6 +107,9 @@ test.each([
   ['old records that are read now', [200, 100, 1], [100], 2, true],
   ['nothing much newer to read', [100, 99], [100], 2, true],
   ['much newer records have passed', [100, 1], [100], 2, false],
+  ['the original is gone, and newer records are unread', [99, 1], [100], 0, true],
+  ['the original is gone, and only much newer records remain', [1], [100], 0, false],
+  ['all records, the last of them much newer', [100, 1], [100, 100], 2, true],
   ['all records, with times in any order', [30, 100], [30, 100], 2, true],
   ['all records, the last of them much older', [100, 30, 101, 102], [100, 30, 101, 102], 4, true],
 ])('dead letters: %s', async (_, input, letters, committed, warns) => {
@@ -190,6 +193,8 @@ describe('heartbeats', () => {
     [{}, TOPIC, [9, 0.5], undefined],
     [{}, TOPIC, [0.5, 9], undefined],
     [{}, TOPIC, [200, 180], '3 hours'],
+    [{}, TOPIC, [120], '2 hours'],
+    [{ 'snapshot.mode': 'INITIAL_ONLY' }, TOPIC, [9], undefined],
     [{ 'heartbeat.interval.ms': '0' }, TOPIC, [9], undefined],
     [{ 'heartbeat.interval.ms': '60000' }, TOPIC, [2.5], undefined],
     [{ 'connect.keep.alive.interval.ms': '300000' }, TOPIC, [4], undefined],
@@ -257,4 +262,89 @@ test('config and status topics with unusual names and no worker are searched onl
   expect(await simulated.cluster.until(search([]))).toEqual(['jobs']);
   for (const topic of ['pipelines', 'states'])
     expect(await simulated.cluster.until(search([topic]))).toEqual([topic]);
+});
+
+test('each warning begins or ends exactly at its time', async () => {
+  for (const topic of ['in', 'rejected', '__debezium-heartbeat.shop'])
+    await put(topic, [topic === 'in' ? 1 : 0]);
+  for (const [name, settings, atMs, expected] of [
+    ['no-tasks', { 'connector.class': 'Jdbc' }, 60_000, [false, true]],
+    ['no-input', { topics: 'absent' }, 60_000, [false, true]],
+    ['silent', { 'topic.prefix': 'shop', 'heartbeat.interval.ms': '1000' }, 60_001, [false, true]],
+    ['rejecting', { topics: 'in', [DEAD_LETTERS]: 'rejected' }, 900_000, [true, false]],
+  ] as const) {
+    await connector(name, settings, 'RUNNING', 0);
+    const warnsAt = async (ms: number) => {
+      const context = { ...simulated.contextOf(), nowMs: simulated.startedMs + ms };
+      return (
+        (await simulated.cluster.until(calls.connector(new Input({ connector: name }), context))).warning !==
+        null
+      );
+    };
+    expect([name, await warnsAt(atMs - 1), await warnsAt(atMs)]).toEqual([name, ...expected]);
+  }
+});
+
+test('dead letters are counted from the start of the log, and the newest one of the sink names the error', async () => {
+  await put('in', [1]);
+  for (const age of [4, 1, 2])
+    await put('rejected', [age], '', {}, { 'exception.stacktrace': `x.Age${age}` });
+  await command('trim', 'rejected', '1');
+  await connector('sink', { topics: 'in', [DEAD_LETTERS]: 'rejected' });
+  expect(await warningOf('sink')).toBe(
+    'its dead-letter topic rejected has 2 records; the last error was Age1',
+  );
+});
+
+test('a user gets only the warnings that the visible topics and groups support', async () => {
+  await put('in', [100, 1]);
+  await put('rejected', [100]);
+  await command('commit', 'connect-recovered', '{"in-0":2}');
+  await connector('recovered', { topics: 'in', [DEAD_LETTERS]: 'rejected' });
+  await connector('hidden', { topics: 'secret' });
+  for (const topic of ['configs', 'status', 'in', 'rejected'])
+    await command('allow', 'reader', `READ TOPIC ${topic}`);
+  for (const [name, age] of [
+    ['quiet', 9],
+    ['busy', 0],
+  ] as const) {
+    await put(`__debezium-heartbeat.${name}`, [age]);
+    await command('allow', 'reader', `DESCRIBE TOPIC __debezium-heartbeat.${name}`);
+    await connector(name, { 'topic.prefix': name, 'heartbeat.interval.ms': '1000' });
+  }
+  const { connectors } = await simulated.cluster.until(
+    calls.connectors(new Input({}), simulated.contextOf('reader')),
+  );
+  expect(Object.fromEntries(connectors.map(({ name, warning }) => [name, warning]))).toEqual({
+    recovered: expect.stringContaining('has 1 record'),
+    hidden: null,
+    quiet: expect.stringContaining('for more than 1 minute'),
+    busy: null,
+  });
+});
+
+test('explain names a paused sink, but no healthy one', async () => {
+  await put('shop.a', [0]);
+  await connector('shop', { 'topic.prefix': 'shop' });
+  for (const state of ['RUNNING', 'PAUSED']) await connector(`is-${state}`, { topics: 'shop.a' }, state);
+  for (const subject of [{ topic: 'shop.a' }, { connector: 'shop' }])
+    expect(JSON.stringify(await call('explain', subject)).match(/connector is-\w+/g)).toEqual([
+      'connector is-PAUSED',
+    ]);
+});
+
+test('editing needs Read and Write on the config topic, and the URL of Connect', async () => {
+  await connector('c', {});
+  await call('connectors', {});
+  for (const [rule, expected] of [
+    ['READ TOPIC status', /every config topic/],
+    ['DESCRIBE TOPIC configs', /Read .*configs/],
+    ['READ TOPIC configs', /Write .*configs/],
+    ['WRITE TOPIC configs', /^Set console.connect.url/],
+  ] as const) {
+    await command('allow', 'editor', rule);
+    expect(await call('connector', { connector: 'c' }, 'editor')).toMatchObject({
+      editDenial: expect.stringMatching(expected),
+    });
+  }
 });
