@@ -1,4 +1,5 @@
 import { Budget } from '../../../src/schema/budget';
+import { checkConnectValue, connectExample } from '../../../src/schema/connect-values';
 import { parseJson } from '../../../src/schema/json';
 import { jsonSchemaFormat } from '../../../src/schema/json-schema';
 
@@ -18,6 +19,9 @@ test.each<[object, string[], string[]]>([
   [{ type: 'bytes', name: 'org.apache.kafka.connect.data.Decimal' }, ['"BFY="', '12.50'], ['"12.50"', '""']],
   [{ type: 'array', items: { type: 'boolean' } }, ['[true]'], ['[1]', '{}']],
   [{ type: 'map', keys: { type: 'string' }, values: INT }, ['{"a":1}'], ['{"a":""}', '[]']],
+  [{ type: 'array', items: { type: 'array', items: INT } }, ['[[1,2]]'], ['[[""]]']],
+  [{ type: 'string', name: 'org.apache.kafka.connect.data.Decimal' }, ['"a"'], ['1']],
+  [{ type: 'map', keys: null, values: null }, ['[[1,""]]'], ['[[1,2],[1,2,3]]', '["ab"]']],
   [{ type: 'map', keys: INT, values: INT }, ['[[1,2]]'], ['[[1]]', '[[1,""]]', '[["",1]]', '{}']],
   [
     { type: 'struct', fields: FIELDS },
@@ -32,4 +36,23 @@ test.each<[object, string[], string[]]>([
   for (const json of [...valid, codec.example(budget)]) expect(encode(json)).toBe(json);
   for (const json of invalid)
     expect(() => encode(json)).toThrow(expect.objectContaining({ name: 'PayloadError' }));
+});
+
+const jsonOf = (value: unknown) => parseJson(JSON.stringify(value), new Budget(1e8));
+
+test.each<[object, unknown, string]>([
+  [{ type: 'array', items: { type: 'struct', fields: FIELDS } }, [{ a: 1 }, {}], 'payload[1].a: expected'],
+  [{ type: 'struct' }, { ['x'.repeat(101)]: 1 }, `payload.${'x'.repeat(100)}: the schema has no such field`],
+])('an error of %j names the path', (schema, value, message) => {
+  expect(() => checkConnectValue(jsonOf(schema), jsonOf(value), new Budget(1e8))).toThrow(message);
+});
+
+test('a check ends with its budget', () => {
+  expect(() =>
+    checkConnectValue(jsonOf({ type: 'array', items: INT }), jsonOf([1, 2, 3]), new Budget(25)),
+  ).toThrow(expect.objectContaining({ name: 'LimitError' }));
+});
+
+test('the example of a field without a name and a type is still JSON', () => {
+  expect(connectExample(jsonOf({ type: 'struct', fields: [{}] }))).toBe('{"":null}');
 });

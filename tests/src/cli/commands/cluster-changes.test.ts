@@ -22,3 +22,14 @@ test('a replaced voter passes its vote to the rack that has no other', () => {
   const nodes = nodesIn('abcbac');
   expect([0, 1, 2].map((id) => heirOf(nodes[id]!, nodes, [])!.id)).toEqual([4, 3, 5]);
 });
+
+test.each<[Partial<ClusterNode>, number[], number | undefined]>([
+  [{ isAlive: false }, [], 4],
+  [{}, [3], 4],
+  [{ address: null }, [], 4],
+  [{ address: null }, [4], 3],
+  [{}, [3, 4], undefined],
+])('if node 3 has %j and %j are drained, the vote of a broker passes to %s', (fields, drained, expected) => {
+  const nodes = nodesIn('abcab').map((node) => (node.id === 3 ? { ...node, ...fields } : node));
+  expect(heirOf(nodes[0]!, nodes, drained)?.id).toBe(expected);
+});

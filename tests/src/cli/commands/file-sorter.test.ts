@@ -28,3 +28,12 @@ test('names the directory that cannot be written', () => {
   const sorter = new FileSorter(join(directory, 'absent'), 1);
   expect(() => sorter.add('key', 'text')).toThrow(/at least 1 MiB in .*absent: ENOENT.* Set (TMPDIR|TEMP) /);
 });
+
+test('needs no file until the items exceed its memory', () => {
+  const sorter = new FileSorter(join(directory, 'absent'), 2 * (150 + 2 * 7));
+  sorter.add('one', 'text');
+  sorter.add('two', 'text');
+  sorter.clear();
+  sorter.add('one', 'text');
+  expect(() => sorter.add('four', 'text')).toThrow('Sorting needs a temporary file');
+});

@@ -140,3 +140,37 @@ test('a key or header whose argument was not UTF-8 is refused', () => {
   expect(() => read(['a'], { header: ['a=b', `place=${garbled}`] })).toThrow('not valid UTF-8');
   expect(read(['a'], { key: 'café' })).toMatchObject([{ key: Buffer.from('café') }]);
 });
+
+describe('decoded records', () => {
+  const headers = [{ name: 'apicurio.value.globalId', valueBase64: 'AAAAAAAAAAE=' }];
+  const storedOf = (line: object) =>
+    read([JSON.stringify({ value: 1, ...line })], { json: true, encoded: ['value'] })[0]!.stored;
+
+  test.each<[object, number]>([
+    [{ value: 'a', valueFraming: 'apicurio' }, 1],
+    [{ value: 1, headers }, 1],
+    [{ value: 'a', headers }, 0],
+    [{ value: null, headers }, 0],
+    [{ value: 1, keyFraming: 'apicurio' }, 0],
+  ])('without encoding, %j has %d warnings', (line, count) => {
+    expect(read([JSON.stringify(line)], { json: true })[0]!.stored).toBeUndefined();
+    expect(warnings).toEqual(Array(count).fill(expect.stringContaining('encode it with --value-subject')));
+  });
+
+  test('the encoder gets the framing and the message', () => {
+    expect(
+      storedOf({ keyFraming: null, keyMessage: null, valueFraming: 'apicurio', valueMessage: 'B' }),
+    ).toEqual({
+      key: { framing: null, message: null },
+      value: { framing: 'apicurio', message: 'B' },
+    });
+  });
+
+  test.each([
+    [{ valueFraming: 'other' }, /valueFraming.*one of confluent/],
+    [{ valueFraming: 1 }, /valueFraming.*one of confluent/],
+    [{ keyMessage: 1 }, /keyMessage.*name of a Protobuf message/],
+  ])('%j is refused', (line, message) => {
+    expect(() => storedOf(line)).toThrow(message);
+  });
+});

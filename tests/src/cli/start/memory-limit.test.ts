@@ -1,5 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { memoryProblem } from '../../../../src/cli/start/memory-limit';
+import { readPlainStart } from '../../../../src/cli/start/arguments';
+import { readConfigs } from '../../../../src/cli/start/configs';
+import { checkMemory, memoryProblem } from '../../../../src/cli/start/memory-limit';
+import { availableMemory } from '../../../../src/host/node/heap';
+import type { Logger } from '../../../../src/telemetry/logger';
 import { startBrokerProcess } from '../../../support/broker-process';
 
 test('a limit that the first records would reach is refused', () => {
@@ -27,4 +31,28 @@ test('a broker plans its heap and its storage in memory for total.memory.bytes, 
 test("the broker's bundle is Latin-1: one other character in a comment doubles the heap that its source takes", () => {
   const lines = readFileSync('dist/start.js', 'utf8').split('\n');
   expect(lines.filter((line) => /[\u0100-\uffff]/.test(line))).toEqual([]);
+});
+
+describe('the check at the start', () => {
+  function linesOf(totalBytes: number, options: string[] = [], processes = 1): string[] {
+    const args = readPlainStart([...options, '--override', `total.memory.bytes=${totalBytes}`])!;
+    const warnings: string[] = [];
+    const logger = { warn: (message: string) => warnings.push(message) } as unknown as Logger;
+    return [checkMemory(readConfigs(args, null, null)[0]!.config, processes, logger), ...warnings];
+  }
+
+  test.each<[number, string[], RegExp[]]>([
+    [-1, [], [/MiB \(the (machine|cgroup)'s .*heap of \d+ MiB$/]],
+    [2 ** 28, ['--memory'], [/for 256 MiB \(total.memory.bytes\).*, and stores up to \d+ MiB$/]],
+    [availableMemory().bytes + 2 ** 20, [], [/^Planning/, /^total.memory.bytes exceeds/]],
+  ])(
+    'names the source of the limit, and warns of one that is too high (%#)',
+    (totalBytes, options, expected) => {
+      expect(linesOf(totalBytes, options)).toEqual(expected.map((line) => expect.stringMatching(line)));
+    },
+  );
+
+  test('refuses a setting that is too low for all processes', () => {
+    expect(() => linesOf(2 ** 27, [], 3)).toThrow('128 MiB: 3 brokers need at least 192');
+  });
 });

@@ -5,6 +5,7 @@ test.each([
   ['RUNNING a 5', 'UNASSIGNED b 5', 'RUNNING'],
   ['RUNNING a 5', 'UNASSIGNED a 5', 'UNASSIGNED'],
   ['RUNNING a 5', 'UNASSIGNED b 6', 'UNASSIGNED'],
+  ['RUNNING a 5', 'FAILED UNASSIGNED 1', 'FAILED'],
   ['RUNNING a 5', 'FAILED b 1', 'FAILED'],
   ['FAILED a 5', 'UNASSIGNED b 4', 'UNASSIGNED'],
 ])('after the states, workers and generations %s and %s, a task is %s', (first, second, expected) => {
@@ -14,4 +15,20 @@ test.each([
     values.add({ key: Buffer.from('status-task-shop-0'), value, timestamp: 0 });
   }
   expect(statusesIn(values).get('shop')!.tasks.get(0)!.state).toBe(expected);
+});
+
+test("a connector's own status is never stale, and a tombstone removes a task", () => {
+  const values = new LatestValues(10_000);
+  const add = (key: string, timestamp: number, status: object | null) =>
+    values.add({
+      key: Buffer.from(`status-${key}`),
+      timestamp,
+      value: status && Buffer.from(JSON.stringify(status)),
+    });
+  add('connector-shop', 1, { state: 'RUNNING', generation: 2 });
+  add('connector-shop', 9, { state: 'UNASSIGNED', generation: 1 });
+  for (const id of [0, 1]) add(`task-shop-${id}`, 3, { state: 'UNASSIGNED' });
+  add('task-shop-0', 4, null);
+  const { changedMs, own, tasks } = statusesIn(values).get('shop')!;
+  expect([changedMs, own?.state, [...tasks.keys()]]).toEqual([9, 'UNASSIGNED', [1]]);
 });

@@ -11,7 +11,7 @@ import { PARTIAL, PLACEHOLDER, version } from './versions';
 
 type Fields = Partial<Version>;
 
-const after = (...changes: Fields[]) => changes.map(version).reduce(withChange, []);
+const after = (...changes: Fields[]) => changes.map(version).reduce<readonly Version[]>(withChange, []);
 
 test.each<[string, Fields, number]>([
   ['the offset within a partition', { partition: 0, offset: 4, position: [6, 6] }, -1],

@@ -24,3 +24,17 @@ test('more replicas than brokers are refused', () => {
 test('too few racks are refused', () => {
   expect(() => planLayout(saved, { racks: ['a'] })).toThrow('one rack for each of the brokers 1, 2, 3');
 });
+
+test.each([
+  ['abca', undefined, true],
+  ['abbc', undefined, false],
+  ['abbc', 'abca', true],
+])(
+  'with the saved racks %s and the new racks %s, replicas stay on brokers 1 to 3: %s',
+  (old, named, stays) => {
+    const racked = [...old].map((rack, at) => ({ id: at + 1, rack })).reverse();
+    const racks = named === undefined ? undefined : [...named];
+    const { replicas } = planLayout({ ...saved, brokers: racked }, { racks });
+    expect(replicas[0]).toEqual(stays ? [3, 2, 1] : expect.arrayContaining([1, 4]));
+  },
+);

@@ -74,3 +74,23 @@ test("a producer without the Read permission writes the topic's framing, and sti
     await broker.stop();
   }
 });
+
+test('the 2,000 most recently read framings are remembered', async () => {
+  let [nowMs, reads] = [0, 0];
+  const framings = new TopicFramings(() => nowMs);
+  const read = async () => {
+    reads++;
+    return null;
+  };
+  const readsFor = async (...topics: number[]) => {
+    reads = 0;
+    for (const topic of topics) await framings.get(`${topic}`, 'value', read);
+    return reads;
+  };
+  await readsFor(1_000);
+  nowMs = 5_000;
+  await readsFor(...Array(2_000).keys());
+  expect([await readsFor(0), await readsFor(2_000), await readsFor(1, 1_000), await readsFor(0)]).toEqual([
+    0, 1, 0, 1,
+  ]);
+});
