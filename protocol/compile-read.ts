@@ -17,8 +17,8 @@ const STRING_SIZE_BYTES_MAX = 0x7fff;
 const ELEMENTS_MAX = 1_000_000;
 /** Numbers of fewer bytes count as elements too: each takes eight bytes in memory. */
 const COUNTED_SIZE_BYTES_BELOW = 4;
-/** Strings that tend to be the same in consecutive messages, and are never secrets. */
-const REPEATING_FIELD = /(?:^|\.)(?:name|topic|groupId)$/;
+/** Strings that tend to be the same in consecutive messages or elements, and are never secrets. */
+const REPEATING_FIELD = /(?:^|\.)(?:name|topic|groupId|groupState|groupType|protocolType)$/;
 /** Part of a template literal in the generated code. */
 const LEFT = `\${end - p} bytes left`;
 

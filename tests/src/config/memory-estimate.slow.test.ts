@@ -1,7 +1,7 @@
 /** Compares what the tables of idle clients count with the heap that they take. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { zeroUuid } from '../../../protocol';
+import { decode, encodeToBuffer, ListGroupsResponse, zeroUuid } from '../../../protocol';
 import { groupKinds } from '../../../src/coordinator/group/all/coordinator';
 import { offsetRecord } from '../../../src/coordinator/group/offset-records';
 import { GroupShard } from '../../../src/coordinator/group/shard';
@@ -106,4 +106,22 @@ test.each<[string, number, number, (count: number) => Table]>([
   expect(countedBytes / count).toBeLessThan(bytesMax);
   expect(takenBytes / countedBytes).toBeGreaterThan(0.8);
   expect(takenBytes / countedBytes).toBeLessThan(1.15);
+});
+
+// The HTTP API holds such a list beside a full table of groups.
+test('a decoded list of groups takes less than 120 bytes for each, because it shares their states and types', () => {
+  const count = 100_000;
+  const held = new Set<unknown>();
+  (() => {
+    const kind = { protocolType: 'consumer', groupState: 'Empty', groupType: 'classic' };
+    const all = Array.from({ length: count }, (_, at) => ({ ...kind, groupId: String(at).padStart(20) }));
+    const bytes = encodeToBuffer(ListGroupsResponse, 5, { errorCode: 0, groups: all });
+    held.add(decode(ListGroupsResponse, 5, bytes));
+  })();
+  collect();
+  const fullBytes = liveBytes();
+  held.clear();
+  const takenBytes = (fullBytes - liveBytes()) / count;
+  expect(takenBytes).toBeGreaterThan(20);
+  expect(takenBytes).toBeLessThan(120);
 });

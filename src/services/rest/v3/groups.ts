@@ -158,11 +158,12 @@ async function emptyAmong(
 
 async function consumerGroups({ cluster, request }: ClusterCall): Promise<readonly GroupSummary[]> {
   await request.memory.reserveListing('groups');
-  const all = (await cluster.retrying(() => listGroups(cluster))).filter(hasConsumers);
+  const left = await cluster.retrying(async () => (await listGroups(cluster)).filter(hasConsumers));
   const summaries: GroupSummary[] = [];
   // Other requests may wait for the memory of one whose client has left.
-  for (let at = 0; at < all.length && !request.signal.aborted; at += GROUPS_PER_REQUEST) {
-    const part = all.slice(at, at + GROUPS_PER_REQUEST);
+  while (left.length > 0 && !request.signal.aborted) {
+    // The heap of a broker that is full of groups has no room for both lists in full.
+    const part = left.splice(0, GROUPS_PER_REQUEST);
     const empty = await emptyAmong(cluster, part);
     for (const listed of part) {
       const description = empty.get(listed.group) ?? (await findGroup(cluster, listed.group));
