@@ -13,7 +13,8 @@ import {
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { FileTarget, LogOutput, StreamTarget } from '../../../src/telemetry/output';
+import { PassThrough } from 'node:stream';
+import { FileTarget, LogOutput, StreamTarget, standardOutput } from '../../../src/telemetry/output';
 import { isLinux, testIf, unixTest } from '../../support/platform';
 
 let work: string;
@@ -92,5 +93,20 @@ testIf(isLinux && existsSync('/dev/full'))(
     output.write('c\n');
     expect(readFileSync(path, 'utf8')).toBe('lost 2\nc\n');
     closeSync(full);
+  },
+);
+
+unixTest(
+  'standard output is written directly to a file, and through its stream to a terminal or a pipe',
+  () => {
+    execFileSync('mkfifo', [join(work, 'stdout-pipe')]);
+    const queued = ['file', 'terminal', 'pipe'].map((kind) => {
+      const fd = openSync(join(work, `stdout-${kind}`), 'w+');
+      const stream = Object.assign(new PassThrough(), { fd, isTTY: kind === 'terminal' });
+      const target = standardOutput(stream as unknown as typeof process.stdout);
+      closeSync(fd);
+      return target instanceof StreamTarget;
+    });
+    expect(queued).toEqual([false, true, true]);
   },
 );
