@@ -37,3 +37,16 @@ test('needs no file until the items exceed its memory', () => {
   sorter.add('one', 'text');
   expect(() => sorter.add('four', 'text')).toThrow('Sorting needs a temporary file');
 });
+
+test('the buffers of all runs share its memory', () => {
+  const sorter = new FileSorter(directory, 4_000);
+  sorter.add('a', '');
+  // Each of these ends a run.
+  for (const key of 'bcd') sorter.add(key, 'x'.repeat(2_000));
+  const allocate = jest.spyOn(Buffer, 'allocUnsafe');
+  sorter.sorted().next();
+  const sizeBytes = allocate.mock.calls.reduce((sum, [size]) => sum + size, 0);
+  allocate.mockRestore();
+  sorter.clear();
+  expect(sizeBytes).toBe(4_000);
+});
