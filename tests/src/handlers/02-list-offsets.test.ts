@@ -1,4 +1,10 @@
-import { ErrorCode, ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol';
+import {
+  DeleteRecordsRequest,
+  DeleteRecordsResponse,
+  ErrorCode,
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from '../../../protocol';
 import { CompressionCode } from '../../../protocol/batch/compression/compression';
 import { elapse } from '../../support/memory-client';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
@@ -140,4 +146,34 @@ test('version 0 lists the segments before a time, also for records without times
     lists.push(topics[0]!.partitions[0]!.oldStyleOffsets);
   }
   expect(lists).toEqual([[], [0], [1, 0], [3, 2, 1], [0]]);
+});
+
+test('version 0 includes a segment from the time of its last record, and begins at the log start', async () => {
+  await produceTo(broker, 't', batch([at(-2, 'a'), at(-1, 'b')]));
+  await broker.request(DeleteRecordsRequest, DeleteRecordsResponse, 2, {
+    topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset: 1 }] }],
+    timeoutMs: 1_000,
+  });
+  const partitions = [-60_001, -60_000, 60_000].map((ms) => ({
+    partitionIndex: 0,
+    timestamp: someTimeMs + ms,
+    maxNumOffsets: 9,
+  }));
+  const { topics } = await broker.request(ListOffsetsRequest, ListOffsetsResponse, 0, {
+    replicaId: -1,
+    topics: [{ name: 't', partitions }],
+  });
+  expect(topics[0]!.partitions.map(({ oldStyleOffsets }) => oldStyleOffsets)).toEqual([[], [1], [2, 1]]);
+});
+
+test('the response waits for the searches of all partitions', async () => {
+  await createTopic(broker, 'u');
+  for (const name of ['t', 'u']) await produceTo(broker, name, batch([at(0, 'a'), at(2, 'b')]));
+  broker = await broker.restart('process');
+  const partitions = [{ partitionIndex: 0, timestamp: someTimeMs + 1 }];
+  const { topics } = await broker.request(ListOffsetsRequest, ListOffsetsResponse, 5, {
+    replicaId: -1,
+    topics: ['t', 'u'].map((name) => ({ name, partitions })),
+  });
+  expect(topics.map((topic) => topic.partitions[0]!.offset)).toEqual([1, 1]);
 });

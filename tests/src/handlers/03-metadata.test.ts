@@ -225,3 +225,9 @@ test('the reason why a topic cannot be created is logged once in 10 s', async ()
   }
   expect(counts).toEqual([1, 1, 2]);
 });
+
+test('a topic that is created causes no warning, and one that exceeds a limit gets its error', async () => {
+  expect([(await request(12, [{ name: 'new' }])).topics[0]!.errorCode, broker.lines]).toEqual([0, []]);
+  broker = await startSimulatedBroker({ 'max.topic.memory.bytes': '100000', 'num.partitions': '1000' });
+  expect((await request(12, [{ name: 'new' }])).topics[0]!.errorCode).toBe(ErrorCode.POLICY_VIOLATION);
+});

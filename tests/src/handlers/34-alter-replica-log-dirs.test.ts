@@ -49,3 +49,13 @@ test('accepts only the present directory of a replica', async () => {
     ]);
   }
 });
+
+test('a cordoned directory accepts no replica', async () => {
+  broker = await broker.restart('process', { 'cordoned.log.dirs': '*' });
+  const { results } = await broker.request(AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse, 2, {
+    dirs: [{ path: broker.broker.services.host.disk.location, topics: [{ name: 't', partitions: [0] }] }],
+  });
+  expect(results[0]!.partitions).toEqual([
+    { partitionIndex: 0, errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT },
+  ]);
+});

@@ -1,4 +1,6 @@
 import { ErrorCode } from '../../../protocol';
+import type { Connection } from '../../../src/server/connection';
+import { elapseUntil } from '../../support/memory-client';
 import { setQuotas } from '../../support/quotas';
 import { heldTexts, ShareMember, settled, startShareBroker } from '../../support/share-groups';
 import { type SimulatedBroker, servedVersions } from '../../support/simulated-broker';
@@ -63,4 +65,18 @@ test('above consumer_byte_rate a member is throttled and acquires nothing, even 
   await setQuotas(broker, [{ entity: { 'client-id': 'memory' }, values: { consumer_byte_rate: null } }]);
   const rest = await (await ShareMember.connect(broker, 'third')).fetch(topicId);
   expect(rest.acquiredRecords).toEqual([{ firstOffset: 3, lastOffset: 5, deliveryCount: 1 }]);
+});
+
+test('a long poll can be ended early, and its memory is released with the response', async () => {
+  const { counters, fetchMemory } = broker.broker.services;
+  const member = await ShareMember.join(broker, 'one');
+  const { info } = [...counters.connections].at(-1) as Connection;
+  await member.fetch(topicId);
+  const waiting = member.send(topicId, { maxWaitMs: 60_000 });
+  await elapseUntil(broker.world, () => info.endLongPoll !== undefined);
+  info.endLongPoll!();
+  expect([(await waiting()).errorCode, info.endLongPoll]).toEqual([0, undefined]);
+  await produceTo(broker, 't', batch(['a']));
+  expect(heldTexts(await member.fetch(topicId))).toEqual(['0:a']);
+  await elapseUntil(broker.world, () => fetchMemory.usedBytes === 0);
 });

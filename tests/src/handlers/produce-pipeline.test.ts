@@ -206,3 +206,30 @@ test('a connection that was reset counts until its records with acks=0 are appen
   await elapseUntil(broker.world, () => [...connections].length < count);
   expect(await produceTo(broker, 't', batch(['next']))).toMatchObject({ baseOffset: 1 });
 });
+
+test.each([
+  [
+    [16_384, 16_384],
+    [false, true],
+  ],
+  [[16_385], [true]],
+])('requests of %j bytes may wait for a busy thread: %j', async (sizes, expected) => {
+  await createTopic(broker, 't', { configs: { 'compression.type': 'gzip' } });
+  pauseThreads();
+  const mayQueue: unknown[] = [];
+  broker.broker.services.host.codecs.offloads = (_sizeBytes, queues) => mayQueue.push(queues) > 0;
+  const overheadBytes = batch(['x'.repeat(16_000)]).length - 16_000;
+  for (const sizeBytes of sizes) send(batch(['x'.repeat(sizeBytes - overheadBytes)]));
+  await elapse(broker.world, 100);
+  expect(mayQueue).toEqual(expected);
+});
+
+test('a request that no thread takes keeps the next one from starting until it is appended', async () => {
+  await createTopic(broker, 't');
+  const tasks = pauseThreads();
+  for (const records of [packed(), batch(['small']), packed()]) send(records);
+  await elapse(broker.world, 100);
+  expect(tasks).toHaveLength(1);
+  tasks[0]!();
+  await elapseUntil(broker.world, () => tasks.length === 2);
+});

@@ -50,13 +50,13 @@ async function produceThree(): Promise<void> {
   expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
 }
 
-const commit = (committedOffset: number, committedLeaderEpoch = -1) =>
+const commit = (committedOffset: number, committedLeaderEpoch = -1, name = 't') =>
   cluster.request(coordinator, OffsetCommitRequest, OffsetCommitResponse, 9, {
     groupId: 'g',
     memberId: '',
     topics: [
       {
-        name: 't',
+        name,
         partitions: [{ partitionIndex: 0, committedOffset, committedLeaderEpoch, committedMetadata: '' }],
       },
     ],
@@ -131,4 +131,31 @@ test('a consumer waits two minutes for the leader, but only with an offset from 
   await commit(2);
   await restart(CLOCK, [coordinator]);
   expect(await fetchOffset()).toEqual([2, -1]);
+});
+
+test('after a jump, an offset at the end keeps its epoch, one in an empty log is 0, and a missing one stays so', async () => {
+  await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
+    topics: [
+      {
+        name: 'empty',
+        numPartitions: -1,
+        replicationFactor: -1,
+        assignments: [0, 1].map((partitionIndex) => ({ partitionIndex, brokerIds: [leader] })),
+        configs: [],
+      },
+    ],
+  });
+  await cluster.pass(500);
+  await commit(3, 1);
+  await commit(3, 1, 'empty');
+  await restart(CLOCK);
+  const { topics } = await cluster.request(coordinator, OffsetFetchRequest, OffsetFetchResponse, 7, {
+    groupId: 'g',
+    topics: ['t', 'empty'].map((name) => ({ name, partitionIndexes: [0, 1] })),
+  });
+  expect(
+    topics.flatMap(({ partitions }) =>
+      partitions.map((one) => `${one.committedOffset} ${one.committedLeaderEpoch}`),
+    ),
+  ).toEqual(['3 1', '-1 -1', '0 -1', '-1 -1']);
 });

@@ -4,7 +4,13 @@ import {
   loadBrokerConfig,
   withDynamicSettings,
 } from '../../../src/config/broker-config';
-import { CODEC_THREAD_BYTES, COMMAND_BYTES, planMemory, RUNTIME_BYTES } from '../../../src/host/memory-plan';
+import {
+  CODEC_THREAD_BYTES,
+  COMMAND_BYTES,
+  type MemoryPlan,
+  planMemory,
+  RUNTIME_BYTES,
+} from '../../../src/host/memory-plan';
 
 const MIB = 2 ** 20;
 
@@ -155,4 +161,34 @@ test('in a small container, all connections can log in at once, and records leav
   const plan = planMemory(container(256));
   expect(plan.unauthenticatedBytes / plan.connectionCount).toBe(24 * 1024);
   expect(plan.fetchedBytes / plan.unsentResponsesBytes).toBeCloseTo(0.75);
+});
+
+test.each<[number, Partial<MemoryPlan>]>([
+  [64, { heapBytes: 16, connectionsBytes: 12, stateHeapBytes: 1, requestBytes: 16 }],
+  [
+    65_536,
+    {
+      recentBatchesBytes: 64,
+      garbageBytes: 48,
+      unauthenticatedBytes: 64,
+      requestBytes: 100,
+      fetchedBytes: 128,
+    },
+  ],
+])('%i MiB reach the bounds %j MiB', (mib, expected) => {
+  const sizes = Object.entries(planMemory(container(mib))).map(([name, bytes]) => [name, bytes / MIB]);
+  expect(Object.fromEntries(sizes)).toMatchObject(expected);
+});
+
+test("beside a small heap, the largest batch is a quarter of each broker's memory", () => {
+  const plan = planMemory({ totalBytes: 2_048 * MIB, heapLimitBytes: 128 * MIB, isHeapLimitSet: true }, 2);
+  expect(plan.decompressedBatchBytes).toBe(256 * MIB);
+});
+
+// Each broker has 200 MiB: 100 for the heap and 52 for traffic.
+test.each([
+  [1, 16],
+  [2, 32],
+])('%i brokers share the 32 MiB for a command, and each has %i MiB for connections', (brokers, mib) => {
+  expect(planMemory(container(48 + 200 * brokers), brokers).connectionsBytes / MIB).toBeCloseTo(mib);
 });

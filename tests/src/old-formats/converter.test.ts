@@ -13,8 +13,9 @@ import {
 import { CompressionCode } from '../../../protocol/batch';
 import type { RequestContext } from '../../../src/handlers/handler';
 import { reportClients } from '../../../src/handlers/report-clients';
-import { RecordConverter } from '../../../src/old-formats/converter';
+import { type OldFetch, RecordConverter } from '../../../src/old-formats/converter';
 import { downConvert } from '../../../src/old-formats/down-convert';
+import type { Partition } from '../../../src/partition/types';
 import { ClusterWorld } from '../../support/cluster-world';
 import { decodeReply, elapse, elapseUntil } from '../../support/memory-client';
 import { consumedMessages, messageSet, readMessageSet } from '../../support/message-sets';
@@ -261,4 +262,81 @@ test.each([
   );
   await elapseUntil(broker.world, () => order.length === 5);
   expect(order.indexOf('produce')).toBe(fetchesBefore);
+});
+
+describe('a converter', () => {
+  let broker: SimulatedBroker;
+  let partition: Partition;
+  const fetchOf = (offset: number, admitsBatch = (_sizeBytes: number) => true): OldFetch => ({
+    apiVersion: 3,
+    partitionMaxBytes: 1,
+    read: {
+      offset,
+      sizeBytesMax: 1,
+      atLeastOne: true,
+      admitsBatch,
+      isolation: 'read_uncommitted',
+      currentLeaderEpoch: -1,
+      lastFetchedEpoch: -1,
+    },
+  });
+  const plainSet = (sizeBytes: number): Buffer => setOf(1, none, ['x'.repeat(sizeBytes - 34)]);
+  const packedSet = setOf(1, gzip, ['a']);
+
+  beforeAll(async () => {
+    broker = await start();
+    await produceTo(broker, 't', batch(['a']));
+    await produceTo(broker, 't', batch(Array(10).fill('a')));
+    const { metadata, partitions } = broker.broker.services;
+    partition = partitions.get(metadata.image.topicsByName.get('t')!.id, 0)!;
+  });
+
+  /** Starts a Fetch or Produce for each job, and returns their positions in the order of completion. */
+  async function completionOrder(jobs: readonly ('fetch' | Buffer[])[]): Promise<number[]> {
+    const converter = new RecordConverter(broker.broker.services);
+    const order: number[] = [];
+    for (const [at, job] of jobs.entries()) {
+      if (job === 'fetch') converter.fetch(partition, fetchOf(0), () => order.push(at));
+      else {
+        const partitionData = job.map((records) => ({ index: 0, records }));
+        converter.convertProduce(
+          [{ name: 't', topicId: '', partitionData }],
+          () => partition,
+          () => order.push(at),
+        );
+      }
+    }
+    await elapseUntil(broker.world, () => order.length === jobs.length);
+    return order;
+  }
+
+  test('lets producers and consumers take turns', async () => {
+    expect(await completionOrder([[packedSet], [packedSet], [packedSet], 'fetch', 'fetch'])).toEqual([
+      0, 3, 1, 4, 2,
+    ]);
+  });
+
+  test.each([
+    ['16 KiB', [1, 0], [plainSet(8_192), plainSet(8_192)]],
+    ['one more byte', [0, 1], [plainSet(8_192), plainSet(8_193)]],
+    ['one compressed set', [0, 1], [plainSet(100), packedSet]],
+  ])('completes a long request and one with %s in the order %j', async (_, expected, sets) => {
+    expect(await completionOrder([Array(20).fill(packedSet), sets])).toEqual(expected);
+  });
+
+  test.each([
+    ['shrinks', 35, 0, false],
+    ['grows and gets the memory', 350, 1, true],
+    ['grows in vain', 0, 1, false],
+  ])('returns a batch that %s with %i bytes', async (_, expected, offset, hasRoom) => {
+    const sizes: number[] = [];
+    let isConverting = false;
+    const request = fetchOf(offset, () => hasRoom || !isConverting);
+    new RecordConverter(broker.broker.services).fetch(partition, request, ({ sizeBytes }) =>
+      sizes.push(sizeBytes),
+    );
+    isConverting = true;
+    await elapseUntil(broker.world, () => sizes.length > 0);
+    expect(sizes).toEqual([expected]);
+  });
 });

@@ -211,3 +211,93 @@ test.each([
     expect(lines.some((line) => line.includes('cannot be reached'))).toBe(isWarned);
   },
 );
+
+test('the listener for other brokers has its share of the places for waiting connections', async () => {
+  const settings = {
+    listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+    'controller.listener.names': 'CONTROLLER',
+    'controller.quorum.voters': '1@one:9093,2@two:9093',
+    'max.connections': '1',
+  };
+  const rig = await startServer([quick], settings, undefined, FEW);
+  await connectMany(rig, 9092, 8);
+  expect(rig.lines.at(-1)).toBe(
+    'Refusing a connection from 192.0.2.1: 3 connections already wait on listener PLAINTEXT',
+  );
+});
+
+test('a limit of a listener is reported before that of the broker', async () => {
+  const key = 'listener.name.plaintext.max.connections';
+  const rig = await startServer([quick], { [key]: '1', 'max.connections': '1' });
+  rig.accept();
+  expect(rig.counters.reachedConnectionLimits()).toEqual([`${key}=1 are open`]);
+});
+
+test('among equal addresses the oldest trial ends first, and the others end with the server', async () => {
+  const rig = await startServer([quick], { 'max.connections': '1' }, undefined, FEW);
+  await connectMany(rig, 9092, 8);
+  const clients: MemoryClient[] = [];
+  for (const host of [5, 6, 7, 8]) clients.push(await rig.connect(`192.0.2.${host}`));
+  await elapse(rig.world, 10);
+  expect(clients.map(({ isClosed }) => isClosed)).toEqual([true, false, false, false]);
+  rig.server.closeConnections();
+  await elapse(rig.world, 10);
+  expect(openCount(clients)).toBe(0);
+});
+
+test('a waiting client is rejected if its address has reached its limit by the time of its turn', async () => {
+  const rig = await startServer([quick], { 'max.connections': '2', 'max.connections.per.ip': '1' });
+  const others = [await rig.connect('192.0.2.8'), await rig.connect('192.0.2.9')];
+  const clients = await connectMany(rig, 9092, 2);
+  for (const other of others) other.close();
+  await elapse(rig.world, 10);
+  expect([servedCount(clients), openCount(clients), rig.lines.at(-1)]).toEqual([
+    1,
+    1,
+    'Refusing a connection from 192.0.2.1: max.connections.per.ip=1 are open',
+  ]);
+});
+
+test('a frame without a header is no health check', async () => {
+  const rig = await startServer([quick], { 'max.connections': '1' });
+  rig.accept();
+  rig.accept().deliver(Buffer.from('00000009001600040000000100', 'hex'));
+  expect([...rig.counters.connections]).toHaveLength(1);
+});
+
+test('a health check that takes the last free place is an ordinary client', async () => {
+  const rig = await startServer([quick], { 'max.connections': '1' });
+  const checks = await healthChecks(rig, 1);
+  await elapse(rig.world, 11_000, 1_000);
+  expect([servedCount(checks), openCount(checks)]).toEqual([1, 1]);
+});
+
+test('a health check that found the queue full outlasts its trial', async () => {
+  const rig = await startServer([quick], { 'max.connections': '1' }, undefined, FEW);
+  await connectMany(rig, 9092, 8);
+  const checks = await healthChecks(rig, 1);
+  await elapse(rig.world, 3_000, 1_000);
+  expect([servedCount(checks), openCount(checks)]).toEqual([1, 1]);
+});
+
+test('a connection that exceeded the limit of its address cannot become a health check', async () => {
+  const rig = await startServer([quick], { 'max.connections': '1', 'max.connections.per.ip': '1' });
+  const [first, late] = [await rig.connect(), await rig.connect(), await rig.connect('192.0.2.9')];
+  first.close();
+  await elapse(rig.world, 10);
+  const header = { correlationId: 1, clientId: 'pyralog-health' };
+  late.sendBytes(Buffer.concat(encodeRequest(InitProducerIdRequest, 4, header, idempotent)));
+  await elapse(rig.world, 600, 100);
+  expect([late.frames, late.isClosed]).toEqual([[], true]);
+});
+
+test('the warning about a full queue is repeated after exactly ten seconds', async () => {
+  const rig = await startServer([quick], { 'max.connections': '1' }, undefined, FEW);
+  for (let count = 0; count < 11; count++) rig.accept();
+  const counts = [1_000, 10_999, 11_000].map((nowMs) => {
+    Object.assign(rig.host, { monotonic: { ...rig.host.monotonic, nowMs: () => nowMs } });
+    rig.accept();
+    return rig.lines.filter((line) => line.startsWith('Refusing')).length;
+  });
+  expect(counts).toEqual([1, 1, 2]);
+});

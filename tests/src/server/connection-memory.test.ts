@@ -62,3 +62,13 @@ test('a limit that the user has set is not lowered, and takes nothing from the t
   const { budget, count } = fill(256, 'SSL', 50, { 'max.connections': String(COUNT_MAX) });
   expect([count, budget.bytes]).toEqual([COUNT_MAX, 52 * MIB]);
 });
+
+test.each(['registry.port', 'rest.port'])('%s=0 takes as much memory as a fixed port', (key) => {
+  expect(fill(256, 'SSL', 0, { [key]: '0' }).count).toBe(341);
+});
+
+test('other brokers get through when clients have borrowed all that they may', () => {
+  const { budget, memory } = fill(256, 'SSL', 0);
+  memory.count('SSL', 1);
+  expect([budget.lentShare, memory.hasRoom('SSL'), memory.hasRoom('CONTROLLER')]).toEqual([0.8, false, true]);
+});

@@ -1,4 +1,4 @@
-import { DeleteGroupsRequest, encodeToBuffer, FetchRequest } from '../../../protocol';
+import { DeleteGroupsRequest, encodeToBuffer, FetchRequest, OffsetFetchRequest } from '../../../protocol';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import type { ConnectionInfo } from '../../../src/handlers/handler';
 import { RequestMemory, RequestMemoryError } from '../../../src/server/request-memory';
@@ -12,10 +12,13 @@ const ELEMENT_BYTES = 400;
 class Requests {
   readonly world = createWorld(1);
   readonly events: string[] = [];
+  readonly budget = testBudget(
+    defaultBrokerConfig({ 'max.request.memory.bytes': String(4_000 * ELEMENT_BYTES) }),
+  );
   readonly memory = new RequestMemory(
     {
       host: new SimulatedMachine(this.world).host,
-      memory: testBudget(defaultBrokerConfig({ 'max.request.memory.bytes': String(4_000 * ELEMENT_BYTES) })),
+      memory: this.budget,
     },
     ({ remoteAddress }) => this.events.push(`${remoteAddress} aborted`),
   );
@@ -159,4 +162,34 @@ test('after a wait of five seconds, requests that have run for 30 seconds are ab
   requests.hold(2_000, 'recent');
   requests.wait('other', 300);
   expect([4_900, 200].map((ms) => requests.eventsWithin(ms))).toEqual([[], ['old aborted']]);
+});
+
+test('a fetch that has its room does not make later fetches wait', () => {
+  const requests = new Requests();
+  const release = requests.hold(4_000);
+  requests.wait('fetch', 300);
+  release();
+  expect([requests.passes('fetch', 2_700), requests.passes('fetch', 2_701)]).toEqual([true, false]);
+});
+
+test.each([
+  [256, 0],
+  [257, 257 * (ELEMENT_BYTES + 2 * 1_000)],
+])('%i elements below a name of 1,000 characters cost %i bytes', (count, costBytes) => {
+  const { memory } = new Requests();
+  const topics = Array(count).fill({ name: 't', partitionIndexes: [] });
+  const bytes = encodeToBuffer(OffsetFetchRequest, 1, { groupId: 'g'.repeat(1_000), topics });
+  memory.decode(OffsetFetchRequest, 1, bytes, 0, {} as ConnectionInfo);
+  expect(memory.costBytes).toBe(costBytes);
+});
+
+test('room that another user of the limit has freed is found by the next check', () => {
+  const requests = new Requests();
+  let convertedBytes = 4_000 * ELEMENT_BYTES;
+  requests.budget.table('max.request.memory.bytes', () => convertedBytes);
+  requests.hold(300);
+  requests.wait('other', 300);
+  convertedBytes = 0;
+  requests.memory.forget({} as ConnectionInfo);
+  expect([450, 100].map((ms) => requests.eventsWithin(ms))).toEqual([[], ['other 300']]);
 });

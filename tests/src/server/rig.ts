@@ -80,6 +80,10 @@ export class UnreadStream implements Stream {
     return bytes.length - at;
   }
 
+  halfClose(): void {
+    this.#handler.onEnd!();
+  }
+
   write(): void {}
 
   pauseReading(): void {
@@ -107,10 +111,18 @@ export interface Rig {
   readonly lines: string[];
   readonly counters: BrokerCounters;
   readonly quotas: ClientQuotas;
+  readonly memory: BrokerServices['memory'];
   connect(from?: string): Promise<MemoryClient>;
 }
 
-export async function startServer(
+export async function startServer(...options: Parameters<typeof startClosedServer>): Promise<Rig> {
+  const rig = await startClosedServer(...options);
+  rig.server.open();
+  return rig;
+}
+
+/** The server listens, but requests wait for `server.open()`. */
+export async function startClosedServer(
   handlers: readonly Handler[],
   overrides: Record<string, string> = {},
   sessionOf?: () => ClientSession,
@@ -162,8 +174,8 @@ export async function startServer(
   const listening = server.listen();
   await elapse(world, 1);
   await listening;
-  server.open();
   return {
+    memory: services.memory,
     host,
     address: machine.address,
     config: live,

@@ -234,6 +234,21 @@ describe('the accounts of a connection', () => {
     expect(taker).toMatchObject({ dueUs, waitingSinceMs: Number.POSITIVE_INFINITY });
   });
 
+  test('connections that are due at the same time start in the order of their arrival, without a claim to more', () => {
+    const turns: (() => void)[] = [];
+    const budget = new TurnBudget({
+      endOfTurn: (run) => void turns.push(run),
+      monotonic: { nowMs: () => 0 },
+    });
+    const started: number[] = [];
+    const takers = [0, 1, 2].map((at) => takerWith({ begin: () => void started.push(at) }));
+    budget.spend(takerWith({}), TURN_US_MAX, 0);
+    for (const taker of takers) budget.wait(taker);
+    turns.shift()!();
+    budget.spend(takerWith({}), TURN_US_MAX, 0);
+    expect([started, takers.some((taker) => budget.admits(taker))]).toEqual([[0, 1, 2], false]);
+  });
+
   test('after a second, one overdue connection starts every 100 ms, and its debt is cancelled', () => {
     const turns: (() => void)[] = [];
     const started: string[] = [];

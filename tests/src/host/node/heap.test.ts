@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { oldGeneration } from '../../../../src/host/node/heap';
+import os from 'node:os';
+import { availableMemory, nodeMemoryPlan, oldGeneration } from '../../../../src/host/node/heap';
 
 const MIB = 2 ** 20;
 
@@ -24,4 +25,22 @@ test('the young generation of this Node is no larger than assumed', () => {
   const wholeBytes = Number(execFileSync(process.execPath, args));
   const { heapLimitBytes } = oldGeneration(wholeBytes, '', Number.parseInt(process.versions.node, 10));
   expect(heapLimitBytes).toBeLessThanOrEqual(4096 * MIB);
+});
+
+describe('the available memory', () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  // These sizes are below any real limit under which the test may run.
+  test.each([
+    [0, 2 * MIB, "the machine's memory"],
+    [MIB, MIB, "the cgroup's memory limit"],
+    [2 * MIB, 2 * MIB, "the machine's memory"],
+    [2 ** 64, 2 * MIB, "the machine's memory"],
+  ])('of a machine with 2 MiB and a limit of %d is %d: %s', (limit, bytes, source) => {
+    jest.spyOn(os, 'totalmem').mockReturnValue(2 * MIB);
+    jest.spyOn(process, 'constrainedMemory').mockReturnValue(limit);
+    expect(availableMemory()).toEqual({ bytes, source });
+    expect(nodeMemoryPlan({ processes: 2 }).totalBytes).toBe(bytes / 2);
+    expect(nodeMemoryPlan({ processes: 2, totalBytes: 512 * MIB }).totalBytes).toBe(256 * MIB);
+  });
 });

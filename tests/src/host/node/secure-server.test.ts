@@ -1,4 +1,5 @@
 import { type AddressInfo, connect as connectPlainly, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect, TLSSocket } from 'node:tls';
 import type { Listener, Stream, TlsSettings } from '../../../../src/host/host';
 import { nodeHost } from '../../../../src/host/node/host';
@@ -377,3 +378,26 @@ test('a busy stream leaves time for other events after each 256 KiB that it read
   // Node may hold one read back while the stream is paused.
   expect(Math.max(...totals.slice(1).map((total, at) => total - totals[at]!))).toBeLessThan(512 << 10);
 });
+
+test.each([
+  [false, '', 0],
+  [true, '', 1],
+  [true, '\x16', 0],
+])(
+  'with savesMemory=%s and the bytes %j already read, TLS waits for %i reads',
+  (savesMemory, bytes, count) => {
+    const { server } = createSecureServer(
+      settings,
+      {},
+      () => ({ savesMemory, done() {}, failed() {} }),
+      Date.now,
+    );
+    const socket = new Duplex({ read() {}, write() {} });
+    opened.push(() => socket.destroy());
+    socket.push(bytes);
+    const once = jest.spyOn(socket, 'once');
+    server.emit('connection', socket);
+    expect(once.mock.calls.filter(([event]) => event === 'data')).toHaveLength(count);
+    expect(() => socket.emit('error', new Error('reset'))).not.toThrow();
+  },
+);

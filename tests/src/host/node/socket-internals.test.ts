@@ -62,3 +62,28 @@ test('requestCert is changed, or the change is refused', () => {
   expect(server).toHaveProperty('requestCert', true);
   expect(() => changeRequestCert({}, true)).toThrow('changing ssl.client.auth needs a restart');
 });
+
+test.each([
+  ['is itself accepted', 1, 1, true],
+  ['has closed', undefined, undefined, false],
+  ['matches no accepted one', 1, 2, false],
+])('a TLS socket that %s stands for the socket below it', (_, remotePort, otherPort, isAccepted) => {
+  const secure = { remotePort } as Socket;
+  const accepted = new Map([[{ remotePort: otherPort } as Socket, null]]);
+  if (isAccepted) accepted.set(secure, null);
+  expect(socketBelow(secure, accepted)).toBe(secure);
+});
+
+test('no second socket is created without a handle, or on Bun', async () => {
+  const create = jest.fn(() => new Socket());
+  const accepted = await accept();
+  const withoutHandle = moveConnection({} as Socket, create);
+  process.versions.bun = '1.2.0';
+  const onBun = moveConnection(accepted, create);
+  Reflect.deleteProperty(process.versions, 'bun');
+  expect([withoutHandle, onBun, create.mock.calls.length]).toEqual([null, null, 0]);
+});
+
+test('a requestCert that cannot be written needs a restart', () => {
+  expect(() => changeRequestCert(Object.freeze({ requestCert: false }), true)).toThrow('needs a restart');
+});

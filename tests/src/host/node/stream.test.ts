@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { Duplex } from 'node:stream';
+import { Duplex, PassThrough } from 'node:stream';
 import { NodeStream } from '../../../../src/host/node/stream';
 
 const KIB = 1024;
@@ -59,4 +59,31 @@ test('the sizes of writes and reads are reported', async () => {
   socket.push(Buffer.alloc(2 * KIB));
   await new Promise(setImmediate);
   expect(transfers).toEqual([40, 2]);
+});
+
+test('a TLS socket does not read ahead', () => {
+  expect(open('TLS').socket.readableHighWaterMark).toBe(1);
+});
+
+test.each([true, false])('a handshake saves memory if its handler does: %s', (savesMemory) => {
+  const handler = { savesMemory, readBuffer: () => Buffer.alloc(1), onData() {}, onClose() {} };
+  const stream = new NodeStream(1, new PassThrough() as Duplex as Socket, { smallReads: 0, onTransfer() {} });
+  expect(stream.shakeHands(handler).savesMemory).toBe(savesMemory);
+});
+
+test('an accepted socket that cannot be moved is read by copying', async () => {
+  const stream = new NodeStream(1, new PassThrough() as Duplex as Socket, { smallReads: 0, onTransfer() {} });
+  const memory = Buffer.alloc(5);
+  stream.write([Buffer.from('hello')], () => {});
+  await new Promise<number>((onData) =>
+    stream.startAccepted({ readBuffer: () => memory, onData, onClose() {} }),
+  );
+  expect([String(memory), stream.tryWrite([memory])]).toEqual(['hello', false]);
+});
+
+test('plaintext writes do not wait for each other while they fit into a turn', async () => {
+  const { socket, write } = open('plaintext');
+  const writes = [write(40, 16), write(40, 16)];
+  expect(socket.writableLength).toBe(80 * KIB);
+  await Promise.all(writes);
 });

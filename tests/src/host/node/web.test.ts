@@ -6,10 +6,16 @@ import { web } from '../../../../src/host/node/web';
 import { readClientTls } from '../../../../src/security/tls/client-settings';
 import { certificateText } from '../../../support/certificates';
 
-const serve: RequestListener = ({ url = '' }, response) => {
+const serve: RequestListener = (request, response) => {
+  const { headers, method, url = '' } = request;
   const [, path, argument = ''] = url.split('/');
   if (path === 'to') response.writeHead(302, { location: decodeURIComponent(argument) }).end();
   else if (path === 'loop') response.writeHead(307, { location: url }).end();
+  else if (path === 'nowhere') response.writeHead(302).end();
+  else if (path === 'echo')
+    void request
+      .toArray()
+      .then((body) => response.end(`${method} ${headers.authorization} ${body.join('')}`));
   else if (path === 'large') response.end(Buffer.alloc(4 * 1024 * 1024 + 1));
   else if (path === 'stalled') response.write('{');
   else response.writeHead(path === 'keys' ? 200 : 404).end('body');
@@ -69,4 +75,14 @@ test('a form with credentials is not sent on to another location', async () => {
   const options = { timeoutMs: 60_000, tls: null, form: { body: 'a=b', authorization: 'Basic YTpi' } };
   const error = await new Promise<Error | null>((resolve) => web.get(http(to('/keys')), options, resolve));
   expect(error?.message).toBe('the response has status 302');
+});
+
+test('a redirect without a location is an error', async () => {
+  expect(await get(http('/nowhere'))).toBe('the response has status 302');
+});
+
+test('only a form is sent with POST, and with its credentials', async () => {
+  const options = { timeoutMs: 60_000, tls: null, form: { body: 'a=b', authorization: 'Basic YTpi' } };
+  const posted = await new Promise((resolve) => web.get(http('/echo'), options, (_, text) => resolve(text)));
+  expect([posted, await get(http('/echo'))]).toEqual(['POST Basic YTpi a=b', 'GET undefined ']);
 });
