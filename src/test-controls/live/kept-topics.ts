@@ -54,7 +54,10 @@ export class KeptTopics {
     const [keptCount, keptFactor] = [kept.partitions.length, kept.partitions[0]!.replicas.length];
     const defaultCount = this.mayReplace ? config.numPartitions : keptCount;
     const count = numPartitions === -1 ? defaultCount : numPartitions;
-    if (count < keptCount || assignments.length > 0 || ![-1, keptFactor].includes(replicationFactor)) {
+    const factor = config.clampReplicationFactor
+      ? Math.min(replicationFactor, metadata.image.brokers.size)
+      : replicationFactor;
+    if (count < keptCount || assignments.length > 0 || ![-1, keptFactor].includes(factor)) {
       if (this.mayReplace && !validateOnly && (await this.#maybeDelete(kept)))
         return (await create({ ...request, topics: [wanted] })).topics[0]!;
       const errorMessage = `Topic '${name}' has outlived the reset with other partitions or replicas, because a running client uses it.`;

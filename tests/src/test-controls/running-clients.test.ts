@@ -227,6 +227,26 @@ describe('with live clients', () => {
     expect((await connect('admin').topic('unused')).id).toBe(id);
   });
 
+  test('a running group keeps its offset instead of the seeded one, and the seeds are logged once', async () => {
+    const lines: string[] = [];
+    const seed = [
+      { topic: 'orders', value: 'a' },
+      { group: 'live', topic: 'orders', offset: 1 },
+    ];
+    await start({ liveClients: true, seed, log: ({ message }) => void lines.push(message) });
+    await heartbeat(app, 'live');
+    await broker.test.reset();
+    expect([await logs(), await offsetsOf('live')]).toEqual([{ orders: [1, 2] }, [1]]);
+    expect(lines.filter((line) => line.startsWith('Seeded'))).toHaveLength(1);
+  });
+
+  test('reset leaves the topic of the schema registry alone', async () => {
+    await start({ liveClients: true, registry: true, seed: [{ subject: 'a', schema: '"string"' }] });
+    const { id } = await admin.topic('_schemas');
+    await broker.test.reset();
+    expect((await connect('admin').topic('_schemas')).id).toBe(id);
+  });
+
   test('reset restores settings, quotas and the clock, and keeps only the access of running clients', async () => {
     const config = {
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',

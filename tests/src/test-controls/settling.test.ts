@@ -1,3 +1,4 @@
+import type { RunningBroker } from '../../../src/broker/broker';
 import { ControlledDisk } from '../../../src/test-controls/disk-controls';
 import { Faults } from '../../../src/test-controls/faults';
 import { MovedTime } from '../../../src/test-controls/moved-time';
@@ -6,7 +7,7 @@ import { createWorld, SimulatedMachine } from '../../sim/host';
 import { elapse } from '../../support/memory-client';
 
 /** Two disks, on a host whose event loop takes `turnMs` for each turn. */
-function started(turnMs = 10) {
+function started(turnMs = 10, brokers: readonly RunningBroker[] = []) {
   const world = createWorld(1);
   const machine = new SimulatedMachine(world);
   const clock = machine.host.monotonic;
@@ -14,7 +15,11 @@ function started(turnMs = 10) {
   const disks = [1, 2].map(
     (nodeId) => new ControlledDisk(host.disk, { nodeId, clock, faults: new Faults() }),
   );
-  const settling = new Settling({ disks: new Map(disks.entries()), host: () => host, brokers: () => [] });
+  const settling = new Settling({
+    disks: new Map(disks.entries()),
+    host: () => host,
+    brokers: () => brokers,
+  });
   /** Keeps the broker busy for some turns. */
   const work = (turns: number, done = (): void => {}): void =>
     turns === 0 ? done() : settling.endOfTurn(host)(() => work(turns - 1, done));
@@ -34,7 +39,7 @@ function started(turnMs = 10) {
     await elapse(world, 50 * turnMs, turnMs);
     return result;
   };
-  return { disks, settling, stallDisk, time: new MovedTime(host.brokerTime), turnsOf, work };
+  return { clock, disks, settling, stallDisk, time: new MovedTime(host.brokerTime), turnsOf, work };
 }
 
 test.each([
@@ -81,4 +86,38 @@ test.each([
   const { settling, time, turnsOf } = started();
   for (let at = 0; at < count; at++) time.after(1_000, () => {});
   expect(await turnsOf(settling.advance(time, time.elapsedMs() + 60_000))).toBe(expected);
+});
+
+/** What the waits read of a broker. */
+const brokerWith = (upkeep: object, reason: string | null = null) =>
+  ({ upkeep, notReadyReason: () => reason }) as unknown as RunningBroker;
+
+test.each([
+  [1, '1'],
+  [4, '4'],
+  [40, '10'],
+])('if a running broker needs %d turns to flush, the wait takes %s', async (turns, expected) => {
+  let count = 0;
+  const { settling, turnsOf } = started(10, [
+    brokerWith({ flush: () => true }),
+    brokerWith({ flush: () => count++ >= turns }),
+    brokerWith({ flush: () => false }, 'stopping'),
+  ]);
+  expect(await turnsOf(settling.flushed())).toBe(expected);
+});
+
+test.each([
+  [0, '2'],
+  [4_500, '6'],
+  [40_000, '12'],
+])('with a compaction of %d ms on any broker, an advance takes %s s', async (durationMs, expected) => {
+  const upkeep = { isCompacting: true };
+  const { clock, settling, time, turnsOf } = started(1_000, [
+    brokerWith({ isCompacting: false }),
+    brokerWith(upkeep),
+  ]);
+  clock.after(durationMs, () => {
+    upkeep.isCompacting = false;
+  });
+  expect(await turnsOf(settling.advance(time, time.elapsedMs() + 1))).toBe(expected);
 });

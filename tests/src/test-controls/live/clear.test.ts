@@ -10,6 +10,8 @@ import { type Acl, createAcls, describeAcls } from '../../../../src/client/admin
 import { ResourceType } from '../../../../src/client/admin/configs';
 import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
 import { alterCredentials, alterQuotas, describeQuotas } from '../../../../src/client/admin/quotas';
+import { createTopic } from '../../../../src/client/admin/topics';
+import { TransactionSession } from '../../../../src/client/produce/transaction-session';
 import { type ControlledSite, fetchAt, heartbeat, joinShareGroup, onSite, produce } from './controlled-site';
 
 const reset = (site: ControlledSite) => site.outcomeOf(site.controls.reset());
@@ -153,6 +155,7 @@ test.each<[string, (site: ControlledSite) => Promise<unknown>]>([
 
 test.each([
   [{ close: true }, true],
+  [{ loseAnswer: true }, true],
   [{ error: 'NOT_LEADER_OR_FOLLOWER' }, false],
 ])('a consumer that disconnects after the fault %j is expected back: %s', (rule, isExpected) =>
   onSite(true, async (site) => {
@@ -207,7 +210,7 @@ test.each<[boolean, [fields: object, validateOnly: boolean, error: string, parti
     true,
     [
       [{ assignments: [{ partitionIndex: 0, brokerIds: [1] }] }, false, EXISTS, 2],
-      [{ replicationFactor: 2 }, false, EXISTS, 2],
+      [{ replicationFactor: 0 }, false, EXISTS, 2],
       [{ numPartitions: 3, configs: [{ name: 'retention.ms', value: 'x' }] }, false, 'INVALID_CONFIG', 2],
       [{ numPartitions: 3 }, true, 'NONE', 2],
       [{}, false, 'NONE', 2],
@@ -282,4 +285,229 @@ test('operations pass over a topic that a client has just deleted', () =>
       [],
       undefined,
     ]);
+  }));
+
+test('a reset waits for a starting consumer whose client id one member of another group shares', () =>
+  onSite(true, async (site) => {
+    const app = site.connect();
+    await heartbeat(app);
+    await heartbeat(app, { groupId: 'h' });
+    await heartbeat(site.connect('other'), { groupId: 'h', memberId: 'other' });
+    await committedOffsets(app, 'g');
+    await fetchAt(app, [0]);
+    expect(await reset(site)).toEqual([2]);
+  }));
+
+test('a reset with nothing to undo writes no metadata, and restarts no broker', () =>
+  onSite(true, async (site) => {
+    await site.set({ type: ResourceType.topic, name: 'orders' }, 'retention.bytes', '1000000');
+    await site.set(group('g'), 'share.auto.offset.reset', 'earliest');
+    site.controls.serve(site);
+    await fetchAt(site.connect(), [0]);
+    await reset(site);
+    const { metadata } = site.operations;
+    const { endOffset } = metadata.image;
+    await reset(site);
+    expect([site.operations.metadata === metadata, metadata.image.endOffset]).toEqual([true, endOffset]);
+  }));
+
+test('a running group protects its own topics and settings, but not those of a broker with its name', () =>
+  onSite(true, async (site) => {
+    await heartbeat(site.connect(), { groupId: '1' });
+    await heartbeat(site.connect(), { topics: ['missing'] });
+    await site.set({ type: ResourceType.broker, name: '1' }, 'compression.type', 'gzip');
+    await reset(site);
+    expect(site.operations.services.config.value('compression.type')).toBe('producer');
+    expect(await site.offsetsOf('1')).toEqual(['orders 0']);
+  }));
+
+test('a reset forgets the id and the cleared offset of a topic that it deletes', () =>
+  onSite(true, async (site) => {
+    const { id } = site.topic('orders')!;
+    await site.once(produce);
+    await site.controls.snapshot('saved');
+    await fetchAt(site.connect(), [1]);
+    await site.controls.restore('saved');
+    await site.once((client) => fetchAt(client, [1]).then(() => reset(site)));
+    await site.pass(15_000);
+    await reset(site);
+    await site.create('orders');
+    expect(site.topic('orders')!.id).not.toBe(id);
+    expect(site.operations.services.host.clearedOffset!(id, 0)).toBe(0);
+  }));
+
+test('a reset ends the delays of a slow disk, and lets a frozen clock run', () =>
+  onSite(true, async (site) => {
+    site.controls.freeze();
+    site.controls.fault({ disk: 'slow', delay: '4s' });
+    const producing = produce(site.connect());
+    await site.pass(50);
+    expect([await reset(site), site.controls.isFrozen]).toEqual([[0], false]);
+    await producing;
+    expect(site.controls.logsWithRecords('orders')).toEqual([]);
+  }));
+
+describe('an open transaction', () => {
+  const ORDERS = { topic: 'orders', partition: 0 };
+
+  test.each<[string, unknown[]]>([
+    ['has ended', [0]],
+    [
+      'does nothing',
+      [
+        1,
+        'reset aborted the open transaction of shop, so producer "app" at 192.0.2.9 is fenced as after a timeout',
+      ],
+    ],
+    ['commits', [0]],
+  ])('of a producer that %s', (behavior, expected) =>
+    onSite(true, async (site) => {
+      const app = site.connect();
+      await produce(site.connect('other'));
+      const transaction = await TransactionSession.open(app, 'shop', 60_000);
+      await transaction.include(ORDERS);
+      if (behavior === 'has ended') await app.close();
+      await site.pass(10);
+      const resetting = reset(site);
+      await site.pass(100);
+      if (behavior === 'commits') await transaction.commit();
+      expect(await resetting).toEqual(expected);
+      expect(site.operations.services.transactions.unfinished()).toEqual([]);
+    }),
+  );
+
+  test('that begins during the reset is not aborted', () =>
+    onSite(true, async (site) => {
+      await produce(site.connect('other'));
+      const transaction = await TransactionSession.open(site.connect(), 'shop', 60_000);
+      await transaction.include(ORDERS);
+      const resetting = reset(site);
+      await site.pass(95);
+      await transaction.commit();
+      await transaction.include(ORDERS);
+      expect(await resetting).toEqual([0]);
+      await transaction.commit();
+    }));
+
+  test('that cannot be aborted fails the reset', () =>
+    onSite(true, async (site) => {
+      await (await TransactionSession.open(site.connect(), 'shop', 60_000)).include(ORDERS);
+      await site.set({ type: ResourceType.topic, name: '__transaction_state' }, 'max.message.bytes', '1');
+      await expect(reset(site)).rejects.toThrow('cannot end the transaction of shop within 15000 ms');
+    }));
+});
+
+describe('a seeded topic', () => {
+  /** Seeds `orders` with two partitions and no records. */
+  async function seed(site: ControlledSite): Promise<void> {
+    await site.grow('orders', 2);
+    site.seeds = {
+      topicNames: async () => new Set(['orders']),
+      async reapply() {
+        if (site.topic('orders') === undefined) await site.create('orders', 2);
+      },
+    };
+    site.controls.serve(site);
+  }
+
+  test.each<[string, boolean, (site: ControlledSite) => Promise<unknown>]>([
+    ['is untouched', true, async () => {}],
+    ['has a record', false, (site) => site.once(produce)],
+    ['has another partition', false, (site) => site.grow('orders', 3)],
+  ])('that %s keeps its id: %s, and keeps it at the next reset', (_name, isKept, change) =>
+    onSite(true, async (site) => {
+      await site.create('unseeded');
+      await seed(site);
+      await change(site);
+      for (const expected of [isKept, true]) {
+        const { id } = site.topic('orders')!;
+        await reset(site);
+        expect(site.operations.topics().map((topic) => topic.id === id)).toEqual([expected]);
+      }
+    }),
+  );
+
+  test('cannot be created again, though a running client uses it', () =>
+    onSite(true, async (site) => {
+      await seed(site);
+      await produce(site.connect());
+      await reset(site);
+      await expect(site.create('orders', 2)).rejects.toThrow('already exists');
+    }));
+});
+
+test('a reset closes a silenced connection, and expects its consumer back', () =>
+  onSite(true, async (site) => {
+    site.controls.fault({ api: 'Fetch', silence: true });
+    const fetching = fetchAt(site.connect(), [0]).then(
+      () => 'served',
+      () => 'closed',
+    );
+    await site.pass(50);
+    await reset(site);
+    expect(await Promise.race([fetching, site.pass(50)])).toBe('closed');
+    await reset(site);
+    expect(site.topic('orders')).toBeDefined();
+    await site.pass(15_000);
+    await reset(site);
+    expect(site.topic('orders')).toBeUndefined();
+  }));
+
+test('a delayed request runs once, however many resets follow', () =>
+  onSite(true, async (site) => {
+    site.controls.fault({ api: 'Produce', delay: '1h' });
+    const producing = produce(site.connect());
+    await site.pass(50);
+    for (let round = 0; round < 2; round++) await reset(site);
+    await producing;
+    expect(await site.operations.rangesOf(site.topic('orders')!)).toMatchObject([{ endOffset: 1 }]);
+  }));
+
+test.each([true, false])(
+  'a kept topic accepts the replication factor that a lone broker has lowered (live clients: %s)',
+  (isLive) =>
+    onSite(isLive, async (site) => {
+      const create = () =>
+        createTopic(
+          site.connect(),
+          { name: 'kept', partitions: 1, replicationFactor: 3, configs: [] },
+          false,
+        );
+      await create();
+      const { id } = site.topic('kept')!;
+      await heartbeat(site.connect(), { topics: ['kept'] });
+      await reset(site);
+      expect([await create(), site.topic('kept')!.id]).toEqual([{ partitions: 1, replicationFactor: 1 }, id]);
+    }),
+);
+
+test('a request that names a kept topic twice is still rejected', () =>
+  onSite(true, async (site) => {
+    const app = site.connect();
+    await produce(app);
+    await reset(site);
+    const topic = { name: 'orders', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
+    const { topics } = await (await app.any()).send(
+      { request: CreateTopicsRequest, response: CreateTopicsResponse },
+      { topics: [topic, topic], validateOnly: false, timeoutMs: 1_000 },
+    );
+    expect(errorName(topics[0]!.errorCode)).toBe('INVALID_REQUEST');
+  }));
+
+test('a restore ends the effect of an earlier advance on sessions', () =>
+  onSite(true, async (site) => {
+    await site.controls.snapshot('saved');
+    await site.controls.advance('10m');
+    await site.controls.restore('saved');
+    const app = site.connect();
+    const { memberEpoch } = await heartbeat(app);
+    await site.pass(46_000);
+    expect(errorName((await heartbeat(app, { memberEpoch })).errorCode)).toBe('UNKNOWN_MEMBER_ID');
+  }));
+
+test('a frozen clock does not hold up the assignment of a second member', () =>
+  onSite(true, async (site) => {
+    site.controls.freeze();
+    const { memberEpoch } = await heartbeat(site.connect());
+    expect((await heartbeat(site.connect(), { memberId: 'second' })).memberEpoch).toBe(memberEpoch + 1);
   }));

@@ -8,18 +8,26 @@ export class Connections {
   readonly links = new Links(() => this.nowMs);
   readonly #activities = new ClientActivities();
 
-  open(clientId: string | null, { listenerName = 'PLAINTEXT', nodeId = 1, software = '' } = {}): Link {
+  open(...client: Parameters<Connections['contextOf']>): Link {
+    return this.links.of(this.contextOf(...client));
+  }
+
+  /** The context of a request on a new connection. */
+  contextOf(
+    clientId: string | null,
+    { listenerName = 'PLAINTEXT', nodeId = 1, software = '' } = {},
+  ): RequestContext {
     const client = { software: software === '' ? null : { name: software, version: '1' } };
     const activity = this.#activities.opened(client as ClientConnection, this.nowMs);
     activity.atMs = this.nowMs;
-    return this.links.of({
+    return {
       header: { clientId },
       connection: { activity, listenerName, remoteAddress: 'host' },
       broker: { nodeId, counters: { clients: this.#activities } },
-    } as unknown as RequestContext);
+    } as unknown as RequestContext;
   }
 
-  closeByClient({ connection }: Link): void {
+  closeByClient({ connection }: Link | RequestContext): void {
     connection.activity!.endedMs = this.nowMs;
   }
 

@@ -1,4 +1,5 @@
 /** Brokers under test controls and their clients in simulated time, so that tests can measure how long a control waits. */
+
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
@@ -16,6 +17,7 @@ import { committedOffsets } from '../../../../src/client/admin/groups';
 import { createTopic } from '../../../../src/client/admin/topics';
 import { Cluster } from '../../../../src/client/cluster';
 import { HostSocket } from '../../../../src/migration/mirror/live/host-socket';
+import type { Reseeding } from '../../../../src/test-controls/common/reseeding';
 import type { Warned } from '../../../../src/test-controls/controls';
 import { Operations } from '../../../../src/test-controls/live/operations';
 import type { Scene } from '../../../sim/brokers/scene';
@@ -37,17 +39,29 @@ const SETTINGS = {
 export class ControlledSite extends Site {
   readonly operations = new Operations(() => this.brokers);
   readonly #clientHost: SimulatedMachine['host'];
+  /** The log of the brokers and the controls. */
+  readonly lines: readonly string[];
+  /** Takes effect at the next call of `controls.serve`. */
+  seeds: Reseeding | null = null;
 
-  constructor(world: World, hasLiveClients: boolean) {
-    const plan = { nodes: [{ nodeId: 1, address: '10.0.0.1', port: 9092 }], brokerSettings: SETTINGS };
-    super({ world, plan, note() {} } as unknown as Scene, hasLiveClients);
+  constructor(world: World, hasLiveClients: boolean, nodeIds: readonly number[]) {
+    const nodes = nodeIds.map((nodeId) => ({ nodeId, address: `10.0.0.${nodeId}`, port: 9091 + nodeId }));
+    const voters = nodes.map(({ address, nodeId, port }) => `${nodeId}@${address}:${port}`).join();
+    const brokerSettings =
+      nodes.length === 1
+        ? SETTINGS
+        : { ...SETTINGS, 'controller.quorum.voters': voters, 'replication.factor.clamp': 'false' };
+    const lines: string[] = [];
+    const note = (line: () => string) => lines.push(line());
+    super({ world, plan: { nodes, brokerSettings }, note } as unknown as Scene, hasLiveClients);
+    this.lines = lines;
     this.#clientHost = new SimulatedMachine(world, { address: '192.0.2.9' }).host;
   }
 
-  connect(clientId = 'app'): Cluster {
+  connect(clientId = 'app', nodeId = 1): Cluster {
     const { monotonic: clock, network } = this.#clientHost;
     return new Cluster({
-      bootstrap: [{ host: '10.0.0.1', port: 9092 }],
+      bootstrap: [{ host: `10.0.0.${nodeId}`, port: 9091 + nodeId }],
       clientId,
       timeoutMs: 20_000,
       clock,
@@ -78,7 +92,7 @@ export class ControlledSite extends Site {
 
   async create(name: string, partitions = 1): Promise<void> {
     await this.once((client) =>
-      createTopic(client, { name, partitions, replicationFactor: 1, configs: [] }, false),
+      createTopic(client, { name, partitions, replicationFactor: this.brokers.length, configs: [] }, false),
     );
   }
 
@@ -91,18 +105,24 @@ export class ControlledSite extends Site {
     return offsets.map(({ offset, topic }) => `${topic} ${offset}`);
   }
 
+  async grow(name: string, count: number): Promise<void> {
+    const request = { topics: [{ name, count, assignments: null }], validateOnly: false, timeoutMs: 1_000 };
+    await this.operations.run('grow', (done) => this.operations.metadata.createPartitions(request, done));
+  }
+
   topic(name: string) {
     return this.operations.metadata.image.topicsByName.get(name);
   }
 }
 
-/** Runs a test on a broker with the empty topic `orders`. Time passes whenever the test waits. */
+/** Runs a test on brokers with the empty topic `orders`. Time passes whenever the test waits. */
 export async function onSite(
   hasLiveClients: boolean,
   run: (site: ControlledSite) => Promise<void>,
+  nodeIds: readonly number[] = [1],
 ): Promise<void> {
   const world = createWorld(1);
-  const site = new ControlledSite(world, hasLiveClients);
+  const site = new ControlledSite(world, hasLiveClients, nodeIds);
   let isDone = false;
   const running = site
     .start()

@@ -14,7 +14,11 @@ import {
 import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
 import { endOffsets, startOffsets } from '../../../../src/client/admin/offsets';
 import { shareOffsets } from '../../../../src/client/admin/share-groups';
-import type { Cluster } from '../../../../src/client/cluster';
+import { createTopic } from '../../../../src/client/admin/topics';
+import { Cluster } from '../../../../src/client/cluster';
+import { InProcessSocket } from '../../../../src/client/in-process-socket';
+import { inProcessEndpoint } from '../../../../src/config/in-process-listener';
+import { brokerCaller } from '../../../../src/security/principal';
 import { type ControlledSite, fetchAt, heartbeat, joinShareGroup, onSite, produce } from './controlled-site';
 
 const ORDERS = { topic: 'orders', partition: 0 };
@@ -151,14 +155,8 @@ test.each(['created again', 'enlarged'])(
       const { operations } = site;
       await site.create('other');
       await site.controls.snapshot('saved');
-      if (change === 'enlarged') {
-        const request = {
-          topics: [{ name: 'other', count: 2, assignments: null }],
-          validateOnly: false,
-          timeoutMs: 1_000,
-        };
-        await operations.run('grow', (done) => operations.metadata.createPartitions(request, done));
-      } else {
+      if (change === 'enlarged') await site.grow('other', 2);
+      else {
         await operations.deleteTopics([site.topic('other')!]);
         await site.create('other');
       }
@@ -232,4 +230,214 @@ test('a classic member no longer counts after any version of LeaveGroup', () =>
     expect(await site.controls.reset()).toEqual({
       warnings: [expect.stringContaining('("staying" at 192.0.2.9)')],
     });
+  }));
+
+test('clients inside the process end with their broker, so nothing is kept for them', () =>
+  onSite(false, async (site) => {
+    const inside = new Cluster({
+      bootstrap: [inProcessEndpoint(1)],
+      clientId: 'http',
+      timeoutMs: 20_000,
+      clock: site.operations.services.host.monotonic,
+      dial: () => InProcessSocket.open((stream) => site.brokers[0]!.connect(1, stream, brokerCaller)),
+    });
+    await site.create('mixed');
+    await heartbeat(site.connect(), { groupId: 'h', topics: ['mixed'] });
+    await heartbeat(inside, { groupId: 'h', memberId: 'inside', topics: ['mixed'] });
+    await heartbeat(inside);
+    await fetchAt(inside, [0]);
+    await site.controls.reset();
+    expect(site.operations.topics().map(({ name }) => name)).toEqual(['mixed']);
+  }));
+
+test('a consumer that has not returned within 15 s is forgotten, with the id of its topic', () =>
+  onSite(false, async (site) => {
+    const { id } = site.topic('orders')!;
+    await site.once(produce);
+    await fetchAt(site.connect(), [1]);
+    await site.controls.reset();
+    await site.pass(15_000);
+    await site.controls.reset();
+    await site.create('orders');
+    await site.once(produce);
+    expect(site.topic('orders')!.id).not.toBe(id);
+    expect(await fetchAt(site.connect(), [1])).toEqual([ErrorCode.NONE]);
+  }));
+
+test('a consumer of a stopped node may have read to any offset', () =>
+  onSite(false, async (site) => {
+    await site.controls.snapshot('saved');
+    await fetchAt(site.connect(), [0]);
+    await site.controls.stopNode(1);
+    await restore(site);
+    await site.once(produce);
+    expect(await fetchAt(site.connect(), [1])).toEqual([ErrorCode.OFFSET_OUT_OF_RANGE]);
+  }));
+
+test.each<[string, number, number[], unknown[]]>([
+  ['polls and continues', 0, [1, 0], [3]],
+  ['polls and gives up', 0, [1], [4, expect.stringMatching(/"app".*got OFFSET_OUT_OF_RANGE for orders-0/)]],
+  ['had paused', 1_100, [1], [3]],
+])('the wait for an absent consumer and a rejected one that %s', (_name, pauseMs, offsets, expected) =>
+  onSite(false, async (site) => {
+    await site.controls.snapshot('saved');
+    await site.once(produce);
+    await fetchAt(site.connect(), [1]);
+    await site.pass(pauseMs);
+    await fetchAt(site.connect('absent'), [1]);
+    const restoring = restore(site);
+    await site.pass(1_000);
+    const app = site.connect();
+    for (const offset of offsets) await fetchAt(app, [offset]);
+    expect(await restoring).toEqual([...expected, expect.stringMatching(/"absent".*has not fetched/)]);
+  }),
+);
+
+test('a reader of a partition that the snapshot lacks gets a warning', () =>
+  onSite(false, async (site) => {
+    await site.controls.snapshot('saved');
+    await site.grow('orders', 2);
+    await fetchAt(site.connect(), [0, 0]);
+    expect(await restore(site)).toEqual([
+      0,
+      'Consumer "app" at 192.0.2.9 may miss records: topic orders has another id or fewer partitions now',
+    ]);
+  }));
+
+test('a restore succeeds with a warning if the topic of a consumer cannot be created', () =>
+  onSite(false, async (site) => {
+    await site.create('a.b');
+    await site.controls.snapshot('saved');
+    await site.operations.deleteTopics([site.topic('a.b')!]);
+    await site.create('a_b');
+    await heartbeat(site.connect(), { topics: ['a_b'] });
+    expect(await restore(site)).toEqual([
+      0,
+      expect.stringMatching(/"app".*cannot create topic a_b: .*existing topic 'a.b'/),
+    ]);
+    expect(site.topic('__consumer_offsets')).toBeUndefined();
+  }));
+
+test('a topic of a snapshot cannot be created again, though an earlier reset has kept it', () =>
+  onSite(false, async (site) => {
+    await site.controls.snapshot('saved');
+    await fetchAt(site.connect(), [0]);
+    await site.controls.reset();
+    await restore(site);
+    await expect(site.create('orders')).rejects.toThrow('already exists');
+  }));
+
+test('a kept topic that is replaced gets a new id, even if the new settings are rejected at first', () =>
+  onSite(false, async (site) => {
+    const { id } = site.topic('orders')!;
+    await fetchAt(site.connect(), [0]);
+    await site.controls.reset();
+    const topic = { name: 'orders', partitions: 1, replicationFactor: 0, configs: [] };
+    await expect(createTopic(site.connect(), topic, false)).rejects.toMatchObject({
+      code: 'INVALID_REPLICATION_FACTOR',
+    });
+    await site.create('orders');
+    expect(site.topic('orders')!.id).not.toBe(id);
+  }));
+
+test('a share group keeps the restored offset 0', () =>
+  onSite(false, async (site) => {
+    for (let round = 0; round < 2; round++) {
+      await site.controls.snapshot('saved');
+      await joinShareGroup(site.connect());
+      await restore(site);
+      await site.once(produce);
+    }
+    expect(await site.once((client) => shareOffsets(client, 'g'))).toMatchObject([{ offset: 0 }]);
+  }));
+
+test('a share group that had not fetched before the snapshot starts at its end', () =>
+  onSite(false, async (site) => {
+    await site.once(produce);
+    await joinShareGroup(site.connect());
+    await site.pass(500);
+    await site.controls.snapshot('saved');
+    expect(await restore(site)).toEqual([0]);
+    expect(await site.once((client) => shareOffsets(client, 'g'))).toMatchObject([{ offset: 1 }]);
+  }));
+
+test('a restore stops waiting for a group when its last member leaves', () =>
+  onSite(true, async (site) => {
+    await site.controls.snapshot('saved');
+    await heartbeat(site.connect(), { topics: ['missing'] });
+    const restoring = restore(site);
+    await site.pass(1_000);
+    await heartbeat(site.connect(), { memberEpoch: -1 });
+    expect(await restoring).toEqual([1]);
+  }));
+
+test('a restore does not wait for a member that had ended without leaving', () =>
+  onSite(true, async (site) => {
+    await site.controls.snapshot('saved');
+    await site.once((client) => heartbeat(client, { memberId: 'ended' }));
+    await heartbeat(site.connect());
+    const restoring = restore(site);
+    await site.pass(1_000);
+    await heartbeat(site.connect());
+    expect(await restoring).toEqual([1]);
+  }));
+
+test.each<[string, (site: ControlledSite) => Promise<unknown>]>([
+  ['its node has stopped', (site) => site.controls.stopNode(1)],
+  ['its session has ended', (site) => site.controls.advance('1m')],
+  [
+    'it has joined again without a topic',
+    (site) => site.controls.reset().then(() => heartbeat(site.connect(), { topics: ['missing'] })),
+  ],
+])('a reset keeps the topic of a member after %s', (_name, disturb) =>
+  onSite(false, async (site) => {
+    await heartbeat(site.connect());
+    await disturb(site);
+    await site.controls.reset();
+    expect(await site.offsetsOf('g')).toEqual(['orders 0']);
+    expect(site.lines).toContainEqual(expect.stringMatching(/^reset restarted the broker under/));
+  }),
+);
+
+test('a consumer that returns during the restart waits until its topic exists again', () =>
+  onSite(false, async (site) => {
+    await fetchAt(site.connect(), [0]);
+    const restart = site.restart.bind(site);
+    let fetching: Promise<number[]> | undefined;
+    site.restart = async (change) => {
+      await restart(change);
+      fetching = fetchAt(site.connect(), [0]);
+      await site.pass(100);
+    };
+    await site.controls.reset();
+    expect(await fetching).toEqual([ErrorCode.NONE]);
+  }));
+
+test('a full disk is still full after a restore', () =>
+  onSite(false, async (site) => {
+    await site.controls.snapshot('saved');
+    site.controls.fault({ disk: 'full' });
+    await restore(site);
+    expect(site.operations.services.diskProblem()).toMatch(/full|space/);
+  }));
+
+test('a connection that already reads a partition is not taken for an absent consumer with its client id', () =>
+  onSite(false, async (site) => {
+    await site.once(produce);
+    for (let count = 0; count < 2; count++) await fetchAt(site.connect(), [1]);
+    await site.controls.reset();
+    await site.once(produce);
+    const app = site.connect();
+    expect(
+      [await fetchAt(app, [0]), await fetchAt(app, [1]), await fetchAt(site.connect(), [1])].flat(),
+    ).toEqual([ErrorCode.NONE, ErrorCode.NONE, ErrorCode.OFFSET_OUT_OF_RANGE]);
+  }));
+
+test('a snapshot waits for the disk operations in progress', () =>
+  onSite(false, async (site) => {
+    site.controls.fault({ disk: 'slow', delay: '1s', times: 1 });
+    const producing = site.once(produce);
+    await site.pass(50);
+    expect(await site.outcomeOf(site.controls.snapshot('saved').then(() => undefined))).toEqual([1]);
+    await producing;
   }));

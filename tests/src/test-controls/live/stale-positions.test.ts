@@ -66,3 +66,35 @@ test('a second rewind keeps a rejection, and covers the offsets that the first h
   expect(second.latestFor(linkOf('app'), KEY)).toBe(1);
   expect(second.admits(linkOf('app'), KEY, 4)).toBe(false);
 });
+
+test('a rejected position stays at risk, even if the next log contains it', () => {
+  const [first, second] = [withPositions([6, 6]), withPositions()];
+  first.admits(linkOf('app'), KEY, 6);
+  const position = first.carriedOver()[0]!;
+  second.add(position, { ...at, startOffset: 0, endOffset: 9 });
+  expect([position.offsetMin, position.offsetMax, second.isAtRisk(position)]).toEqual([2, 6, true]);
+});
+
+test.each([
+  [3, [6]],
+  [2, [3]],
+  [9, [6, 3]],
+])('of the positions 6 and 3, a new connection that fetches at %d leaves %j', (offset, expected) => {
+  const stale = withPositions([6, 6], [3, 3]);
+  expect(stale.admits(linkOf('app'), KEY, offset)).toBe(true);
+  expect(stale.all().map(({ offsetMin }) => offsetMin)).toEqual(expected);
+});
+
+test('a rejected position belongs to its connection, until that continues at any other offset', () => {
+  const [stale, link] = [withPositions([6, 6]), linkOf('app')];
+  expect([link, linkOf('app'), link].map((one) => stale.admits(one, KEY, 6))).toEqual([false, true, false]);
+  expect([stale.isEmpty, stale.admits(link, KEY, 9), stale.isEmpty]).toEqual([false, true, true]);
+});
+
+test('one rejected consumer decides the latest offset of its client id, as long as it runs', () => {
+  const [stale, link] = [withPositions([6, 6], [7, 7]), linkOf('app')];
+  stale.admits(link, KEY, 6);
+  expect(stale.latestFor(link, KEY)).toBe(4);
+  link.isLive = () => false;
+  expect(stale.latestFor(link, KEY)).toBeUndefined();
+});
