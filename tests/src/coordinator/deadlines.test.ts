@@ -1,4 +1,5 @@
 import { Deadline, DeadlineHeap } from '../../../src/coordinator/deadlines';
+import { MovedTime } from '../../../src/test-controls/moved-time';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import { SeededRandom } from '../../sim/random';
 
@@ -146,4 +147,21 @@ test('expire runs the deadlines of the chosen members once, unless an earlier on
   rig.heap.expire(({ memberId }) => memberId !== 'live');
   rig.pass(1_000);
   expect(rig.passed).toEqual(['gone at 0', 'live at 102', 'other at 103']);
+});
+
+test("only a member's timeout that is due can be spared", () => {
+  const rig = new Rig();
+  const startMs = rig.machine.brokerTime.elapsedMs();
+  const heap = new DeadlineHeap(
+    new MovedTime(rig.machine.brokerTime, (_member, timeoutMs) => startMs + timeoutMs + 50),
+  );
+  const ofMember = (memberId: string) => new Deadline(rig.deadline(memberId).run, { groupId: 'g', memberId });
+  const renewed = ofMember('renewed');
+  heap.set(rig.deadline('other'), 90);
+  heap.set(ofMember('spared'), 100);
+  heap.set(renewed, 100);
+  rig.pass(80);
+  heap.set(renewed, 100);
+  rig.pass(1_000);
+  expect(rig.passed).toEqual(['other at 90', 'spared at 150', 'renewed at 180']);
 });

@@ -24,6 +24,7 @@ test.each<[string, unknown, string | RegExp]>([
   ],
   ['a port as text', { port: '9092' }, 'option port: "9092": expected a whole number from 0 to 65535'],
   ['null', { host: null }, 'option host: null: expected an address or a host name'],
+  ['a flag as text', { liveClients: 'true' }, 'option liveClients: "true": expected true or false'],
   ['too many nodes', { nodes: 10 }, 'option nodes: 10: expected a whole number from 1 to 9'],
   ['an unknown level', { log: 'verbose' }, /^option log: "verbose": expected 'debug', .*, or a function$/],
   ['a list as configuration', { config: ['a=b'] }, /^option config: \["a=b"\]: expected an object/],

@@ -52,6 +52,7 @@ describe('the server', () => {
     handle: Api<null>['handle'],
     limits: Partial<ApiLimits> = {},
     bytesMax = 2 ** 27,
+    connectionsMax = Number.POSITIVE_INFINITY,
   ): Promise<void> {
     memory = new HttpMemory(() => bytesMax);
     sockets = [];
@@ -63,6 +64,7 @@ describe('the server', () => {
       logger: { error: (_fields: unknown, message?: string) => void errors.push(message!) },
       createServer: (listener) => createServer((request, response) => listener(request, response, null)),
       limits,
+      connectionsMax,
       memory: () => memory,
       principalOf: (_client, { url }) => (url === '/probe' ? null : url === '/bob' ? 'bob' : 'alice'),
     });
@@ -129,23 +131,35 @@ describe('the server', () => {
     await waitUntil('another body is read', () => held.length === 2);
   });
 
-  test('requests that their clients have abandoned count against the limit until they end', async () => {
-    const held: { readonly request: ApiRequest; end(): void }[] = [];
-    await start(
-      (request) =>
-        request.target === '/quick'
-          ? text(200, 'done')
-          : new Promise((resolve) => held.push({ request, end: () => resolve(text(200, '')) })),
-      { requestsMax: 2 },
-    );
-    const clients = [send(get('/')), send(get('/'))];
-    await waitUntil('both requests have started', () => held.length === 2);
-    for (const client of clients) client.destroy();
-    await waitUntil('the disconnects are noticed', () => held.every(({ request }) => request.signal.aborted));
-    expect(await receive(send(get('/quick')), 'retry later')).toMatch(/^HTTP\/1.1 503.*limit of 2 requests/s);
-    held[0]!.end();
-    expect(await receive(send(get('/quick')), 'done')).toContain('200 OK');
-  });
+  test.each([
+    [2, 100],
+    [100, 4],
+  ])(
+    'abandoned requests count against the limit (%d, with %d connections) until they end',
+    async (requestsMax, connectionsMax) => {
+      const held: { readonly request: ApiRequest; end(): void }[] = [];
+      await start(
+        (request) =>
+          request.target === '/quick'
+            ? text(200, 'done')
+            : new Promise((resolve) => held.push({ request, end: () => resolve(text(200, '')) })),
+        { requestsMax },
+        undefined,
+        connectionsMax,
+      );
+      const clients = [send(get('/')), send(get('/'))];
+      await waitUntil('both requests have started', () => held.length === 2);
+      for (const client of clients) client.destroy();
+      await waitUntil('the disconnects are noticed', () =>
+        held.every(({ request }) => request.signal.aborted),
+      );
+      expect(await receive(send(get('/quick')), 'retry later')).toMatch(
+        /^HTTP\/1.1 503.*limit of 2 requests/s,
+      );
+      held[0]!.end();
+      expect(await receive(send(get('/quick')), 'done')).toContain('200 OK');
+    },
+  );
 
   test('silent connections and the requests of one principal leave room for probes and for others', async () => {
     const held: ApiRequest[] = [];

@@ -76,3 +76,25 @@ test('a start offset that is set after the recovery is kept', () => {
   request('initialize', { stateEpoch: 2, startOffset: 5, keepsBegun: false });
   expect(world.take('m')).toBe('5:f');
 });
+
+test('a group skips no new record if the recovery has lost the whole log', () => {
+  storeProgress(2);
+  world.restart('process', { ...NO_FLOORS, leaderEpoch: RECOVERY_TERM_GAP });
+  world.partitions.append(world.log, textBatch('d e f'));
+  expect(world.take('m')).toBe('0:d 1:e 2:f');
+});
+
+test('a truncation that was computed for the state of another leader is ignored', () => {
+  storeProgress(5);
+  const leaderEpoch = world.log.leaderEpoch + 1;
+  expect(request('read', { leaderEpoch, truncation: { leaderEpoch, endOffset: 0 } })!.startOffset).toBe(5);
+});
+
+test('only the first read of a leader is stored', () => {
+  const counts = [1, 1, 2].map((leaderEpoch) => {
+    const { endOffset } = world.stateLog;
+    request('read', { leaderEpoch });
+    return world.stateLog.endOffset - endOffset;
+  });
+  expect(counts).toEqual([1, 0, 1]);
+});

@@ -102,9 +102,15 @@ unixTest(
     execFileSync('mkfifo', [join(work, 'stdout-pipe')]);
     const queued = ['file', 'terminal', 'pipe'].map((kind) => {
       const fd = openSync(join(work, `stdout-${kind}`), 'w+');
-      const stream = Object.assign(new PassThrough(), { fd, isTTY: kind === 'terminal' });
+      const setBlocking = jest.fn();
+      const stream = Object.assign(new PassThrough(), {
+        fd,
+        isTTY: kind === 'terminal',
+        _handle: { setBlocking },
+      });
       const target = standardOutput(stream as unknown as typeof process.stdout);
       closeSync(fd);
+      expect(setBlocking.mock.calls).toEqual(kind === 'file' ? [] : [[false]]);
       return target instanceof StreamTarget;
     });
     expect(queued).toEqual([false, true, true]);

@@ -13,3 +13,11 @@ unixTest('this Node has the switch', async () => {
 test('a stream without it is left as it is', () => {
   expect([new PassThrough(), { _handle: null }, { _handle: {} }].filter(maybeStopBlocking)).toEqual([]);
 });
+
+test('blocking is switched off, and a failure is reported', () => {
+  const setBlocking = jest.fn(() => -1);
+  expect([maybeStopBlocking({ _handle: { setBlocking } }), setBlocking.mock.calls]).toEqual([
+    false,
+    [[false]],
+  ]);
+});

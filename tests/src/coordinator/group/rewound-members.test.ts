@@ -286,3 +286,16 @@ test('a streams member whose commit was rejected gets time to leave before its h
   await commitAsMember(broker, 9);
   expect(await send((await join(broker, 'streams')).memberEpoch)).toBe('NONE');
 });
+
+test.each(['consumer', 'share', 'streams'])(
+  'the removal of all members of a %s group takes one epoch',
+  async (kind) => {
+    const broker = await start();
+    await join(broker, kind, 'a');
+    await elapse(broker.world, 5_000, 50);
+    const { memberEpoch } = await join(broker, kind, 'b');
+    const rewound = await restart(broker, REWOUND);
+    // The join takes another epoch, which a streams group assigns only after its initial delay.
+    expect((await join(rewound, kind, 'c')).memberEpoch).toBe(memberEpoch + (kind === 'streams' ? 1 : 2));
+  },
+);

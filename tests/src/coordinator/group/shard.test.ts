@@ -1,8 +1,10 @@
 import { encodeConsumerProtocolSubscription, encodeGroupRecord, zeroUuid } from '../../../../protocol';
+import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { groupKinds } from '../../../../src/coordinator/group/all/coordinator';
 import { ClassicGroup } from '../../../../src/coordinator/group/classic/group';
 import { ClassicMember } from '../../../../src/coordinator/group/classic/member';
 import { groupRecord } from '../../../../src/coordinator/group/classic/records';
+import { allowsMixedGroups } from '../../../../src/coordinator/group/consumer/migrate';
 import { deleteGroup, expireGroup, tombstonesOf } from '../../../../src/coordinator/group/expiry';
 import { offsetRecord } from '../../../../src/coordinator/group/offset-records';
 import { commitOffsets, deleteOffsets } from '../../../../src/coordinator/group/offsets';
@@ -184,4 +186,74 @@ test('an offset can be committed with the longest retention time', () => {
     offset: 7,
     expireTimestampMs: Number.MAX_SAFE_INTEGER,
   });
+});
+
+describe('a stored group with a member', () => {
+  function stored(metadata = encodeConsumerProtocolSubscription({ topics: ['t'] })): MachineRecord {
+    const group = new ClassicGroup('g', 0);
+    const identity = { memberId: 'a', groupInstanceId: null, clientId: 'a', clientHost: '/h' };
+    const timeouts = { sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 60_000 };
+    group.add(new ClassicMember(identity, timeouts, [{ name: 'range', metadata }]), 'consumer');
+    group.protocolName = 'range';
+    group.generationId = 7;
+    return groupRecord(group);
+  }
+
+  function replayed(
+    fencedLeaderEpoch: number,
+    epochs: readonly (number | null)[],
+    record = stored(),
+  ): GroupShard {
+    const shard = new GroupShard({ ...groupContext(), fencedLeaderEpoch }, groupKinds);
+    for (const [offset, epoch] of epochs.entries()) {
+      if (epoch !== null) shard.beginBatch(epoch);
+      shard.replay(record, offset, -1);
+      shard.endBatch();
+    }
+    return shard;
+  }
+
+  // null stands for a record that this leader applies before it is in a batch.
+  test.each<[number, (number | null)[], boolean]>([
+    [0, [0], false],
+    [3, [3], true],
+    [3, [4], false],
+    [3, [3, 4], false],
+    [3, [null], false],
+    [3, [3, null], false],
+  ])('with the fenced epoch %d and records of the epochs %j is rewound: %s', (fenced, epochs, isRewound) => {
+    const shard = replayed(fenced, epochs);
+    shard.lead();
+    expect([shard.rewoundGroupIds.has('g'), shard.context.deadlines.count]).toEqual([
+      isRewound,
+      isRewound ? 0 : 1,
+    ]);
+    shard.reset();
+    expect(shard.rewoundGroupIds.size).toBe(0);
+  });
+
+  test('is evicted into an empty next generation, which a second rewind leaves alone', () => {
+    const shard = replayed(3, [3]);
+    shard.beginBatch(3);
+    for (const record of shard.evictionRecords('g')) shard.replay(record, 1, -1);
+    expect(shard.groups.get('g')).toMatchObject({
+      generationId: 8,
+      protocolType: 'consumer',
+      state: 'Empty',
+    });
+    expect(shard.rewoundGroupIds.size).toBe(0);
+  });
+
+  test('loads even if its subscription is malformed', () => {
+    expect(replayed(0, [1], stored(Buffer.of(0))).groups.get('g')?.memberCount).toBe(1);
+  });
+});
+
+test.each([
+  ['upgrade', true],
+  ['downgrade', true],
+  ['disabled', false],
+])('the migration policy %s allows groups with both protocols: %s', (policy, expected) => {
+  const config = defaultBrokerConfig({ 'group.consumer.migration.policy': policy });
+  expect(allowsMixedGroups({ ...groupContext(), config })).toBe(expected);
 });

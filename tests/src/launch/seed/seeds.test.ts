@@ -137,3 +137,15 @@ test('KAFKA_CREATE_TOPICS defines topics with partitions, replicas and cleanup p
 test('a mistyped record is not taken for a second definition of its topic', () => {
   expect(() => read('{"topic":"a"}', '{"topic":"a","valeu":1}')).toThrow('a.jsonl:2: valeu: unknown field');
 });
+
+test.each<[object, number]>([
+  [{}, 0],
+  [{ keyFraming: 'apicurio' }, 1],
+  [{ valueFraming: 'apicurio' }, 1],
+])('a JSON record with %j causes %d warnings that it was decoded', (fields, count) => {
+  const line = JSON.stringify({ topic: 't', key: {}, value: {}, ...fields });
+  const items = () => new JsonStream().add(Buffer.from(line), true);
+  const warnings: string[] = [];
+  readSeeds(noSeeds(5), { items, where: String }, (warning) => warnings.push(warning));
+  expect(warnings).toEqual(Array(count).fill(expect.stringContaining('decoded with a schema')));
+});

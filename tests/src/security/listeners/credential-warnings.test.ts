@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { defaultBrokerConfig } from '../../../../src/config/broker-config';
+import { defaultBrokerConfig, withDynamicSettings } from '../../../../src/config/broker-config';
 import type { BrokerServices } from '../../../../src/handlers/handler';
 import { ListenerSecurity } from '../../../../src/security/listeners/listener-security';
 import { certificateFamilies } from '../../../../src/services/admin/metrics/certificate-metrics';
@@ -10,6 +10,7 @@ import { elapse } from '../../../support/memory-client';
 
 const DAY_MS = 86_400_000;
 const expiryOf = (name: string): number => Date.parse(new X509Certificate(certificateText(name)).validTo);
+const startOf = (name: string): number => Date.parse(new X509Certificate(certificateText(name)).validFrom);
 
 const configWith = (name: string) =>
   defaultBrokerConfig({
@@ -42,7 +43,10 @@ function started(name: string) {
       .flatMap((line) => /the (\w+) store of listener SSL (\w+)/.exec(line)?.slice(1).join(' ') ?? [])
       .join(', ');
   };
-  return { lines, security, warningsAt };
+  const setClock = (unixMs: number): void => {
+    nowMs = unixMs;
+  };
+  return { lines, security, setClock, warningsAt, world };
 }
 
 test('a certificate is reported daily from 28 days before it expires, and at once when it has', async () => {
@@ -85,4 +89,52 @@ test.each([
   expect(expiryInUse()).toBe(expiryOf('broker'));
   await warningsAt(days + 1);
   expect(expiryInUse()).toBe(expiryOf(later));
+});
+
+test('the limits of the warnings are inclusive', async () => {
+  const { warningsAt } = started('broker');
+  for (const days of [-28, -27, 0]) expect(await warningsAt(days)).toBe('key expires, trust expires');
+  expect(await warningsAt(28)).toBe('key expired, trust expired');
+});
+
+test.each([
+  ['before the old one is valid', 'broker', 'chain/carol', startOf('broker') - 1, true],
+  ['when the old one becomes valid', 'broker', 'chain/carol', startOf('broker'), false],
+  ['in the last moment of the old one', 'broker', 'chain/expired', expiryOf('broker'), false],
+  ['after the old one has expired', 'broker', 'chain/expired', expiryOf('broker') + 1, true],
+  ['in its first moment', 'broker', 'chain/carol', startOf('chain/carol'), true],
+  ['in its last moment', 'chain/carol', 'broker', expiryOf('broker'), true],
+])('a certificate that arrives %s', (_name, old, next, nowMs, isUsed) => {
+  const { security, setClock } = started(old);
+  setClock(nowMs);
+  security.tls.reload(configWith(next));
+  expect(security.tls.expiries.get('SSL')![0]!.atMs).toBe(expiryOf(isUsed ? next : old));
+});
+
+test('a certificate in altered settings is used whatever its dates', () => {
+  const { lines, security, setClock } = started('broker');
+  setClock(startOf('broker'));
+  const broker = new Map(
+    ['key', 'certificate.chain'].map((key) => [
+      `listener.name.ssl.ssl.keystore.${key}`,
+      certificateText('chain/carol'),
+    ]),
+  );
+  security.tls.reload(withDynamicSettings(configWith('broker'), { broker, cluster: new Map() }));
+  expect(lines).toEqual(['info Listener SSL has new certificates']);
+});
+
+test('a certificate that is not valid yet is tried once an hour, until the listener closes', () => {
+  const { lines, security, setClock, world } = started('broker');
+  setClock(startOf('broker'));
+  for (let round = 0; round < 2; round++) security.tls.reload(configWith('chain/carol'));
+  world.scheduler.advance(3_600_001);
+  expect(lines).toHaveLength(3);
+  security.close();
+  world.scheduler.advance(3_600_001);
+  expect(lines).toHaveLength(3);
+});
+
+test('links may depend on stored certificates', () => {
+  expect(started('broker').security.needsStoredSettings).toBe(true);
 });

@@ -2,7 +2,9 @@ import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import type { Web, WebOptions } from '../../../../src/host/host';
 import { oauthOptionsOf } from '../../../../src/security/sasl/mechanisms';
 import { oauthLogin } from '../../../../src/security/sasl/oauth-login';
-import { PACKAGE } from '../../../../src/security/sasl/oauth-settings';
+import { locate, PACKAGE } from '../../../../src/security/sasl/oauth-settings';
+import { createWorld, SimulatedMachine } from '../../../sim/host';
+import { certificateText } from '../../../support/certificates';
 import { lineLogger } from '../../../support/fixtures';
 import { jwtPart } from '../../../support/jwt';
 import { MovingCluster } from '../../../support/moving-cluster';
@@ -168,5 +170,36 @@ test('an unsecured token has the claims of the JAAS line, and lasts an hour', ()
     level: 7,
     scope: ['a', 'b'],
     exp: world.node(1).machine.host.brokerTime.nowMs() / 1_000 + 3_600,
+  });
+});
+
+describe('the endpoint', () => {
+  function optionsWith(settings: Record<string, string>) {
+    const { host } = new SimulatedMachine(createWorld(1));
+    const files = { ...host.files, read: () => Buffer.from(certificateText('ca')) };
+    const config = defaultBrokerConfig({
+      [HANDLER]: `${PACKAGE}.OAuthBearerLoginCallbackHandler`,
+      ...settings,
+    });
+    return oauthOptionsOf('PLAINTEXT', { config, host: { ...host, files }, logger: lineLogger() });
+  }
+  const TRUST = 'clientId="a" ssl.truststore.type="PEM" ssl.truststore.location="ca.pem"';
+
+  test('is required', () => {
+    expect(() => oauthLogin(optionsWith({ [JAAS]: jaas('') }))).toThrow(
+      `${URL_KEY}=: OAUTHBEARER needs the https: or file: URL of the token`,
+    );
+  });
+
+  test.each([
+    ['https://idp.test', TRUST, true],
+    ['https://idp.test', 'clientId="a"', false],
+    ['file:/token', TRUST, false],
+  ])('%s with %s has its own TLS settings: %s', (url, options, expected) => {
+    const { tls } = locate(
+      { key: URL_KEY, purpose: '', attack: '' },
+      optionsWith({ [URL_KEY]: url, [JAAS]: jaas(options) }),
+    );
+    expect(tls !== null).toBe(expected);
   });
 });
