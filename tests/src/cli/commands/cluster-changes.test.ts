@@ -1,5 +1,6 @@
 import { drainWarning, heirOf } from '../../../../src/cli/commands/cluster-changes';
 import type { ClusterNode } from '../../../../src/client/admin/membership';
+import { runOnCluster } from './scripted-cluster';
 
 /** One node for each letter, which is its rack. The first three vote. */
 const nodesIn = (racks: string): ClusterNode[] =>
@@ -32,4 +33,19 @@ test.each<[Partial<ClusterNode>, number[], number | undefined]>([
 ])('if node 3 has %j and %j are drained, the vote of a broker passes to %s', (fields, drained, expected) => {
   const nodes = nodesIn('abcab').map((node) => (node.id === 3 ? { ...node, ...fields } : node));
   expect(heirOf(nodes[0]!, nodes, drained)?.id).toBe(expected);
+});
+
+test('the vote of a controller passes to another controller', () => {
+  const nodes = nodesIn('abcab').map((node) => (node.id % 4 === 0 ? { ...node, address: null } : node));
+  expect(heirOf(nodes[0]!, nodes, [])?.id).toBe(4);
+});
+
+test.each([
+  ['abca', ''],
+  [
+    'abcb',
+    '! warning: Without broker 0, 1 partition cannot survive the loss of a rack. Add a broker to its rack or to a new one\n',
+  ],
+])('a drain in the racks %s counts only the brokers that stay', async (racks, warning) => {
+  expect(await runOnCluster('drain 0', { racks, voters: [9] })).toBe(`${warning}Broker 0 has no replicas\n`);
 });

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import fs, { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FileSorter } from '../../../../src/cli/commands/file-sorter';
@@ -49,4 +49,45 @@ test('the buffers of all runs share its memory', () => {
   allocate.mockRestore();
   sorter.clear();
   expect(sizeBytes).toBe(4_000);
+});
+
+describe('the temporary file', () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  /** Ten items fill a run. */
+  function sorterWith(count: number) {
+    const sorter = new FileSorter(directory, 1_500);
+    const writes = jest.spyOn(fs, 'writeFileSync').mock;
+    for (let at = 0; at < count; at++) sorter.add('k', 'v');
+    return { sorter, writeCount: writes.calls.length, fd: writes.calls[0]![0] as number };
+  }
+
+  test('is written and read a run at a time, and closed at the end', () => {
+    const { fd, sorter, writeCount } = sorterWith(25);
+    const reads = jest.spyOn(fs, 'readSync').mock;
+    const counts = [[...sorter.sorted()].length, writeCount, reads.calls.length];
+    sorter.clear();
+    expect(() => fs.fstatSync(fd)).toThrow('EBADF');
+    expect(counts).toEqual([25, 2, 3]);
+  });
+
+  test('is reported if it has been cut', () => {
+    const { fd, sorter } = sorterWith(10);
+    fs.ftruncateSync(fd, 99);
+    expect(() => [...sorter.sorted()]).toThrow('shorter than what was written');
+    sorter.clear();
+  });
+
+  test.each([
+    ['win32', 'TEMP'],
+    ['linux', 'TMPDIR'],
+  ])('is moved on %s with %s', (value, variable) => {
+    const original = Object.getOwnPropertyDescriptor(process, 'platform')!;
+    Object.defineProperty(process, 'platform', { value });
+    try {
+      expect(() => new FileSorter(join(directory, 'absent'), 1).add('k', 'v')).toThrow(`Set ${variable} to`);
+    } finally {
+      Object.defineProperty(process, 'platform', original);
+    }
+  });
 });

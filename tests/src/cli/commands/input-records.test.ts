@@ -174,3 +174,23 @@ describe('decoded records', () => {
     expect(() => storedOf(line)).toThrow(message);
   });
 });
+
+test('blank lines are skipped only among values that are encoded', () => {
+  const lines = ['1', '', ' \t', ' 2'];
+  expect([values(lines, { encoded: ['value'] }), values(lines)]).toEqual([['1', ' 2'], lines]);
+});
+
+test('a string keeps its quotes only on a side that is encoded', () => {
+  expect(
+    read(['{"key":"k","value":"v"}', '{"value":null}'], { json: true, encoded: ['value'] }),
+  ).toMatchObject([{ key: Buffer.from('k'), value: Buffer.from('"v"') }, { value: null }]);
+});
+
+test("kcat's fields make a record only beside a topic", () => {
+  expect(values(['{"topic":"t","ts":1,"payload":"v"}'], { json: true })).toEqual(['v']);
+  expect(values(['{"ts":1,"value":"v"}'], { json: true })).toEqual(['{"ts":1,"value":"v"}']);
+});
+
+test('with -D, a carriage return is data without a warning', () => {
+  expect([values(['a\rb'], { delimiter: '\\n' }), warnings]).toEqual([['a\rb'], []]);
+});

@@ -7,6 +7,7 @@ import { runPart } from '../../../../src/cli/kafka-tools/shell/subcommands';
 import { storageTool } from '../../../../src/cli/kafka-tools/storage';
 import { readPlainStart } from '../../../../src/cli/start/arguments';
 import { readConfigs } from '../../../../src/cli/start/configs';
+import { METADATA_VERSION_LEVEL } from '../../../../src/metadata/features';
 import { encodeIdentity } from '../../../../storage/format/identity';
 
 const ID = 'MkU3OEVBNTcwNTJENDM2Qk';
@@ -81,4 +82,15 @@ test.each([
   const { code, errors } = await format(line);
   expect([code, errors]).toEqual([1, expect.stringContaining(message)]);
   expect(existsSync(join(folder, 'meta.properties'))).toBe(false);
+});
+
+test.each([
+  ['-s', 'bootstrap.servers=a:9093\nprocess.roles=broker,controller', /^$/],
+  ['-s', 'bootstrap.servers=a:9093\nprocess.roles=broker', /applies only/],
+  ['-s', 'bootstrap.servers=a:9093\ncontroller.quorum.voters=1@a:9093', /applies only/],
+  ['-s', 'bootstrap.servers=', /applies only/],
+  ['-N', 'voters=1@a:9093', /^$/],
+  [`-f metadata.version=${METADATA_VERSION_LEVEL}`, 'voters=1@a:9093', /^$/],
+])('format %s with controller.quorum.%j warns %s', async (line, quorum, warning) => {
+  expect(await format(line, quorum)).toMatchObject({ code: 0, errors: expect.stringMatching(warning) });
 });

@@ -51,3 +51,12 @@ test.each([...':|,;_-#\t ', '::', '\\t'])('the delimiter %j may be attached to i
       .parseSync(),
   ).toMatchObject({ K: value, _: ['orders'] });
 });
+
+test.each([
+  ['-- a', '--help=false a'],
+  ['delete --help -- a', 'delete --help'],
+  ['delete -h -- a', 'delete -h'],
+  ['delete -1 a', 'delete -1 a'],
+])('yargs gets "%s" as "%s"', (line, expected) => {
+  expect(withMarkedNames(line.split(' ')).join(' ')).toBe(expected);
+});

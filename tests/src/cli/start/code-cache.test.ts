@@ -9,6 +9,7 @@ import fs, {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import v8 from 'node:v8';
 import { CACHE_FILES_MAX, CodeCache } from '../../../../src/cli/start/code-cache';
 
 let directory: string;
@@ -116,4 +117,29 @@ test('the buffers of the source and the cache are freed without a collection', (
   const sizes = reads.mock.calls.map(([, bytes]) => bytes.buffer.byteLength);
   reads.mockRestore();
   expect(sizes).toEqual([0, 0]);
+});
+
+test('code is saved only under the flags with which it was loaded', () => {
+  const cache = new CodeCache(() => folder, 'broker');
+  cache.load(path);
+  const tag = jest.spyOn(v8, 'cachedDataVersionTag').mockReturnValue(-1);
+  cache.save();
+  tag.mockRestore();
+  expect([cache.hasMisses, readdirSync(folder)]).toEqual([true, []]);
+});
+
+test('other files in the folder are neither counted nor deleted', () => {
+  for (let at = 0; at < CACHE_FILES_MAX; at++) writeFileSync(join(folder, `${at}.txt`), '');
+  start();
+  expect(readdirSync(folder)).toHaveLength(CACHE_FILES_MAX + 1);
+});
+
+test('saving closes its file', () => {
+  const cache = new CodeCache(() => folder, 'broker');
+  cache.load(path);
+  const open = jest.spyOn(fs, 'openSync');
+  cache.save();
+  const fd = open.mock.results[0]!.value;
+  open.mockRestore();
+  expect(() => fs.fstatSync(fd)).toThrow('EBADF');
 });

@@ -1,5 +1,6 @@
 import { readPlainStart } from '../../../../src/cli/start/arguments';
 import { readConfigs } from '../../../../src/cli/start/configs';
+import { readyLine } from '../../../../src/cli/start/ready';
 
 const configsOf = (line: string, freePorts?: readonly number[]) =>
   readConfigs(readPlainStart(line.split(' '))!, null, null, freePorts);
@@ -61,4 +62,12 @@ test.each([
 
 test('an unknown key is no error for a user who reads the log', () => {
   expect(configsOf('--memory --override num.partition=2')).toHaveLength(1);
+});
+
+test('the ready line has the warnings, if there are any', () => {
+  const brokers = [{ clusterId: 'c', nodeId: 1, listeners: [], apis: {} }];
+  expect([[], ['a']].map((warnings) => JSON.parse(readyLine(brokers, null, 1, warnings)).warnings)).toEqual([
+    undefined,
+    ['a'],
+  ]);
 });

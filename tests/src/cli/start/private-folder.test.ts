@@ -1,4 +1,5 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isPrivate, privateFolder } from '../../../../src/cli/start/private-folder';
 
@@ -31,4 +32,19 @@ test.each([
   symlinkSync(outer, folder);
   expect(privateFolder(parent)).toBeNull();
   rmSync(outer, { recursive: true });
+});
+
+test("without user ids, as on Windows, the folder is in the user's profile or nowhere", () => {
+  const profile = realpathSync.native(mkdtempSync(join(tmpdir(), 'pyralog-')));
+  const { env, geteuid } = process;
+  const folderWith = (path: string) => {
+    Object.assign(process, { env: { LOCALAPPDATA: path }, geteuid: undefined });
+    return privateFolder(join(profile, 'temporary'));
+  };
+  try {
+    expect([profile, ''].map(folderWith)).toEqual([join(profile, 'pyralog-code-cache-user'), null]);
+  } finally {
+    Object.assign(process, { env, geteuid });
+    rmSync(profile, { recursive: true });
+  }
 });

@@ -50,3 +50,10 @@ test('--live-clients overrides its variable, and needs the test controls', () =>
   expect(() => isOn(undefined, 'yes')).toThrow('expected true or false');
   expect(() => hasLiveClients({ override: [], liveClients: true }, {})).toThrow('needs --test-controls');
 });
+
+test('the error for the variable of live clients names the variable of the test controls', () => {
+  expect(() => hasLiveClients({ override: [] }, { PYRALOG_LIVE_CLIENTS: ' true ' })).toThrow(
+    'PYRALOG_LIVE_CLIENTS needs PYRALOG_TEST_CONTROLS',
+  );
+  expect(hasLiveClients({ override: [] }, {})).toBe(false);
+});

@@ -1,6 +1,7 @@
 import { stampCrc } from '../../../../protocol/batch';
 import { type RunningBroker, startBroker } from '../../../../src/broker/broker';
 import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
+import { partitionKey } from '../../../../src/client/admin/offsets';
 import { deleteRecords } from '../../../../src/client/admin/topics';
 import { Cluster } from '../../../../src/client/cluster';
 import { InProcessSocket } from '../../../../src/client/in-process-socket';
@@ -52,7 +53,11 @@ afterAll(() => {
 });
 
 /** @param text  As `partitionText` prints it. Each batch gets a segment. */
-function load(text: string, { hasClients = false, topic = {} } = {}) {
+function load(
+  text: string,
+  { hasClients = false, topic = {} } = {},
+  remains?: Parameters<typeof loadClone>[4],
+) {
   const [startOffset, endOffset] = text.split(/\.\.| /).map(Number);
   const batches = logOf(text);
   const partitions = [{ startOffset, endOffset, sizeBytes: Buffer.concat(batches).length }];
@@ -68,6 +73,7 @@ function load(text: string, { hasClients = false, topic = {} } = {}) {
     create({ 'clone.json': JSON.stringify(manifest), [`${name}-0/other`]: '' }, ...segments),
     hasClients,
     warn,
+    remains,
   );
 }
 
@@ -183,3 +189,18 @@ test('the topic of the registry is compacted', async () => {
   await load('0..0');
   expect(topicHere()!.configs.get('cleanup.policy')).toBe('compact');
 });
+
+test.each([
+  [false, [11]],
+  [true, []],
+])(
+  'an emptied partition continues with the clone, and a group that is live (%s) gets the offsets %j',
+  async (isLive, offsets) => {
+    const earlier = { starts: new Map<string, number>(), liveGroupIds: new Set([name]) };
+    await load('10..10', {}, earlier);
+    const starts = new Map([[partitionKey({ topic: name, partition: 0 }), 10]]);
+    await load('1..3 0:ab 2:c', {}, { starts, liveGroupIds: new Set(isLive ? [name] : []) });
+    expect([await partitionText(client, name), warnings]).toEqual(['10..13 10:ab 12:c', []]);
+    expect((await committedOffsets(client, name)).map(({ offset }) => offset)).toEqual(offsets);
+  },
+);

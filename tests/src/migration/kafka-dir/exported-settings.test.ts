@@ -57,3 +57,22 @@ test.each([
   ).toHaveLength(1);
   expect(warn).toHaveBeenCalledTimes(count);
 });
+
+test.each([
+  ['segment.bytes', '1048576', true],
+  ['segment.bytes', '100', false],
+  ['log.segment.bytes', '100', false],
+  ['message.downconversion.enable', 'true', false],
+  ['plugin.setting', 'any', true],
+])('%s=%s is exported for Kafka 4: %s', (key, value, isExported) => {
+  const topic = { name: 't', id: topicIdOf('t'), configs: new Map([[key, value]]) } as unknown as TopicImage;
+  const warn = jest.fn();
+  const records = kraftRecords(
+    { image: emptyImage('c'), nextProducerId: 0, nodeId: 1, topics: [{ topic, leaderEpochs: [] }] },
+    warn,
+  );
+  expect([Buffer.concat(records.flat()).includes(key), warn.mock.calls.length]).toEqual([
+    isExported,
+    isExported ? 0 : 1,
+  ]);
+});

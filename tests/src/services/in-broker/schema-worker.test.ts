@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import threads from 'node:worker_threads';
 import { DEFAULT_MEMORY_PLAN } from '../../../../src/host/memory-plan';
 import { SchemaWorker } from '../../../../src/services/in-broker/schema-worker';
 
@@ -20,5 +21,26 @@ test('a job waits for a thread that could not start for lack of descriptors', as
   } finally {
     worker.close();
     rmSync(directory, { recursive: true });
+  }
+});
+
+test.each([
+  ['EMFILE', 41, 'The schema thread cannot start: no thread; try again'],
+  ['EINVAL', 1, 'The schema thread has failed: no thread'],
+])('after %s, a job fails at attempt %d', async (code, attempts, message) => {
+  jest.useFakeTimers();
+  const start = jest.spyOn(threads, 'Worker').mockImplementation(() => {
+    throw Object.assign(new Error('no thread'), { code });
+  });
+  const worker = new SchemaWorker(DEFAULT_MEMORY_PLAN);
+  try {
+    const result = worker.run({} as never);
+    jest.advanceTimersByTime(20_000);
+    worker.close();
+    await expect(result).rejects.toThrow(message);
+    expect([start.mock.calls.length, jest.getTimerCount()]).toEqual([attempts, 0]);
+  } finally {
+    start.mockRestore();
+    jest.useRealTimers();
   }
 });

@@ -94,3 +94,57 @@ test('the 2,000 most recently read framings are remembered', async () => {
     0, 1, 0, 1,
   ]);
 });
+
+describe('the framing of a request', () => {
+  let broker: Broker;
+  beforeAll(async () => {
+    broker = await Broker.start({
+      registry: true,
+      rest: true,
+      seed: [
+        ...['t-key', 't-value'].map((subject) => ({ id: 1, subject, schema: '"int"' })),
+        { topic: 't', value: Buffer.from('00000000000000000102', 'hex') },
+      ],
+    });
+  });
+  afterAll(() => broker.stop());
+
+  async function post(path: string, type: string, body: object): Promise<unknown> {
+    const headers = { 'content-type': `application/${type}` };
+    return (
+      await fetch(broker.restUrl + path, { method: 'POST', headers, body: JSON.stringify(body) })
+    ).json();
+  }
+  const refused = (message: string) => ({ message: expect.stringContaining(message) });
+
+  test.each<[object, object]>([
+    [
+      { key: { data: 1 }, value: { data: 1 } },
+      { key: { size: 6 }, value: { size: 10 } },
+    ],
+    [
+      { key: { data: 1, framing: 'confluent-guid' }, value: { data: 1, framing: 'apicurio-header' } },
+      { key: { size: 18 }, value: { size: 1 } },
+    ],
+    [
+      { key: { data: null }, value: { data: null } },
+      { key: { size: 0 }, value: { size: 0 } },
+    ],
+    [{ value: { data: 1, framing: 'other' } }, refused('value.framing must be one of')],
+    [{ value: { data: 1, framing: 'apicurio-json' } }, refused('value: the framing apicurio-json')],
+  ])('v3 responds to %j with %j', async (body, expected) => {
+    expect(await post(`/v3/clusters/${broker.clusterId}/topics/t/records`, 'json', body)).toMatchObject(
+      expected,
+    );
+  });
+
+  test.each<[string, object, object]>([
+    ['json', { key_framing: 'apicurio' }, refused('A framing needs a format that has a schema')],
+    ['json', { value_framing: 'apicurio' }, refused('A framing needs a format that has a schema')],
+    ['avro', { value_framing: 'apicurio', value_schema_id: 1 }, { offsets: [{ error: null }] }],
+  ])('v2 responds to %s and %j with %j', async (format, fields, expected) => {
+    expect(
+      await post('/topics/t', `vnd.kafka.${format}.v2+json`, { ...fields, records: [{ value: 1 }] }),
+    ).toMatchObject(expected);
+  });
+});

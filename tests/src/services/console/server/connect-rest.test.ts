@@ -1,8 +1,11 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { demandConfigAccess } from '../../../../../src/services/console/server/connect-access';
 import { callConnect, shownMessage, URL_KEY } from '../../../../../src/services/console/server/connect-rest';
+import { controlConnector } from '../../../../../src/services/console/server/connector-changes';
 import type { Context } from '../../../../../src/services/console/server/context';
+import { Input } from '../../../../../src/services/console/server/input';
 import { SimulatedConsole } from './simulated-console';
 
 const CONTENT = { body: {}, settings: { password: 's3cret' } };
@@ -61,4 +64,34 @@ test('a response may have 1 MiB', async () => {
 test('a message is cut after 600 characters', () => {
   const text = 'x'.repeat(600);
   expect([shownMessage(text, {}), shownMessage(`${text}y`, {})]).toEqual([text, `${text}…`]);
+});
+
+test('a request with settings has more time, because Connect validates them', async () => {
+  reply = [204, ''];
+  const timeout = jest.spyOn(AbortSignal, 'timeout');
+  for (const content of [undefined, CONTENT]) await callConnect(context, 'PUT', '/', content);
+  const timesMs = timeout.mock.calls.flat();
+  timeout.mockRestore();
+  expect(timesMs).toEqual([10_000, 100_000]);
+});
+
+test('without a config topic, nobody may change connectors', async () => {
+  await expect(demandConfigAccess(context)).rejects.toThrow('No config topic of Connect was found');
+});
+
+test.each([
+  ['pause', 'PUT /connectors/c/pause'],
+  ['resume', 'PUT /connectors/c/resume'],
+  ['restart', 'POST /connectors/c/restart?includeTasks=true'],
+])('%s sends %s, and is logged', async (action, route) => {
+  reply = [200, '{"connector":{"worker_id":"w"}}'];
+  const changed = jest.fn();
+  const control = (connector: string) =>
+    controlConnector(new Input({ action, connector, worker: 'w' }), { ...context, changed });
+  await control('c');
+  await expect(control('..')).rejects.toThrow('There is no connector ..');
+  expect([`${received.method} ${received.url}`, changed.mock.calls]).toEqual([
+    route,
+    [[`${action} connector c`]],
+  ]);
 });

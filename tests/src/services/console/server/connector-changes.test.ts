@@ -154,3 +154,43 @@ test('only the command that creates a connector names a file of settings', async
   expect((await send('create', STORED)).command).toContain('-X PUT --json @connector.json');
   expect((await send('delete', '')).command).toMatch(/-X DELETE \S+\/connectors\/c$/);
 });
+
+test.each([
+  ['create', 'create'],
+  ['alter', 'edit'],
+  ['delete', 'delete'],
+])('%s needs the permissions, and is logged as an event', async (action, verb) => {
+  expect((await send(action, STORED, 'guest')).error.code).toBe('forbidden');
+  await send(action, STORED);
+  expect(JSON.stringify(await client.asRoot(`${CONSOLE}events`, {}))).toContain(`${verb} connector c`);
+});
+
+test('an edit is refused if Connect returns null for the settings', async () => {
+  responses['GET /connectors/c/config'] = { toJSON: () => null };
+  expect((await send('alter', original)).error.message).toContain('have changed');
+});
+
+test('only a connector whose settings are known can be edited', async () => {
+  const value = '{"state":"RUNNING","trace":null,"worker_id":"w","generation":1}';
+  await client.asRoot(`${CONSOLE}topic/create`, {
+    topic: 'connect-status',
+    configs: { 'cleanup.policy': 'compact' },
+  });
+  await client.asRoot(`${CONSOLE}topic/create`, {
+    topic: 'connect-configs',
+    configs: { 'cleanup.policy': 'compact' },
+  });
+  await client.asRoot(`${CONSOLE}produce`, {
+    topic: 'connect-configs',
+    lines: JSON.stringify({ key: 'connector-known', value: '{"properties":{}}' }),
+  });
+  const denials: unknown[] = [];
+  for (const connector of ['known', 'unknown']) {
+    await client.asRoot(`${CONSOLE}produce`, {
+      topic: 'connect-status',
+      lines: JSON.stringify({ key: `status-connector-${connector}`, value }),
+    });
+    denials.push((await client.asRoot(`${CONSOLE}connector`, { connector })).editDenial);
+  }
+  expect(denials).toEqual([null, "Its settings cannot be read from Connect's config topic"]);
+});

@@ -53,6 +53,10 @@ test.each<[string, Decoded[], number]>([
   ['a longer name', [event({ ['x'.repeat(251)]: 1 })], 1],
   ['the most columns', [withColumns(3_998)], 0],
   ['one more column', [withColumns(3_999)], 1],
+  ['an event of many values', [event({ a: Array(30_000).fill(1) })], 0],
+  ['an event of too many values', [event({}), event({ a: Array(60_000).fill(1) })], 1],
+  ['too many values in another record', [event({}), text(JSON.stringify(Array(60_000).fill(1)))], 0],
+  ['too many values, and no columns', [event({ a: Array(60_000).fill(1) })], 0],
   ['other values among events', [event({}), text('{"op":1}'), text('{"op"')], 0],
 ])('the number of incomplete rows with %s', (_, values, expected) => {
   expect(csvOf(values).problems).toHaveLength(expected);

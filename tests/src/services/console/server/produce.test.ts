@@ -26,7 +26,8 @@ const headersOf = (id: number) => [
 
 beforeAll(async () => {
   await simulated.start();
-  for (const topic of ['avro', 'json', 'empty', 'plain', 'wrapped']) await command('create', topic, '[[1]]');
+  for (const topic of ['avro', 'json', 'empty', 'plain', 'typed', 'wrapped'])
+    await command('create', topic, '[[1]]');
   await command('register', 'avro-value', '{"schema":"\\"int\\""}');
   await command('register', 'json-value', '{"schema":"{}","schemaType":"JSON"}');
   await command('register', 'empty-value', '{"schema":"\\"int\\""}');
@@ -50,6 +51,8 @@ test.each<[string, object, boolean]>([
   ['avro', { value: null, valueFraming: 'apicurio' }, true],
   ['empty', { value: 1 }, true],
   ['plain', { value: 1, valueFraming: 'apicurio' }, true],
+  ['avro', { value: 1, offset: undefined, valueFraming: 'apicurio' }, false],
+  ['avro', { value: 'text' }, true],
   ['json', { value: 1 }, false],
   ['json', { value: 1, headers: headersOf(2) }, true],
   ['json', { value: { schemaId: 2, payload: 1 } }, true],
@@ -97,4 +100,38 @@ test.each<[object | string, RegExp]>([
   await send('wrapped', { text: JSON.stringify(WRAPPED) });
   await expect(send('wrapped', { text, isConnectJson: true })).rejects.toThrow(reason);
   expect(await send('wrapped', { text })).toMatchObject({ count: 1 });
+});
+
+test.each<[object, object]>([
+  [
+    { text: '1', schema: { id: 1, message: 'Ignored' } },
+    { text: '1', schemaId: 1 },
+  ],
+  [
+    { base64: 'YQ==', schema: { id: 1 } },
+    { text: 'a', sizeBytes: 1 },
+  ],
+])('the value %j is stored as %j', async (value, expected) => {
+  await send('typed', value as PayloadInput);
+  expect(await newestIn('typed')).toMatchObject(expected);
+});
+
+test('an unknown framing is refused', async () => {
+  await expect(send('typed', { text: '1', schema: { id: 1, framing: 'other' as never } })).rejects.toThrow(
+    'The framing of the value: expected one of',
+  );
+});
+
+test("a header with a schema gets Confluent's prefix", async () => {
+  const headers = [{ name: 'h', value: { text: '1', schema: { id: 1, framing: 'apicurio' } } }];
+  await run(produce(new Input({ topic: 'typed', headers }), simulated.contextOf()));
+  const { records } = await run(readRecords(new Input({ topic: 'typed' }), simulated.contextOf()));
+  expect(records[0]).toMatchObject({ headers: [{ name: 'h', value: { sizeBytes: 6 } }] });
+});
+
+test('a broker without a registry accepts a decoded upload', async () => {
+  const plain = await new SimulatedConsole(1).start();
+  await plain.cluster.until(plain.commands.create!('t', '[[1]]'));
+  const input = new Input({ topic: 't', lines: '{"value":1,"valueFraming":"apicurio"}' });
+  expect(await plain.cluster.until(produce(input, plain.contextOf()))).toMatchObject({ count: 1 });
 });

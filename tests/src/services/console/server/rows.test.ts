@@ -1,12 +1,17 @@
 import { buildBatch } from '../../../../../protocol/batch';
+import { Broker } from '../../../../../src/embedded';
+import { HttpMemory } from '../../../../../src/http/memory';
 import type { RowsLine } from '../../../../../src/services/console/server/cdc-api';
 import { PARSED_SIZE_BYTES_MAX } from '../../../../../src/services/console/server/decoder';
+import { download } from '../../../../../src/services/console/server/download';
 import { Input } from '../../../../../src/services/console/server/input';
 import { calls } from '../../../../../src/services/console/server/routes';
 import { readRows } from '../../../../../src/services/console/server/rows';
+import { portsOf, RouteClient, securedWith } from '../../support/route-client';
+import { CONSOLE } from '../../support/route-samples';
 import { SimulatedConsole } from './simulated-console';
 
-const simulated = new SimulatedConsole(1, { 'registry.port': '0' });
+const simulated = new SimulatedConsole(1, { 'registry.port': '0', 'message.max.bytes': '8000000' });
 const run = <T>(work: Promise<T>): Promise<T> => simulated.cluster.until(work);
 const command = (name: string, target: string, rest: string) => run(simulated.commands[name]!(target, rest));
 const bytesOf = (value: unknown) =>
@@ -172,4 +177,142 @@ test('a key and a query may reach their limits, but not exceed them', async () =
 
 test.each(['start', '5', '-1'])('the offset %s is not a time', async (at) => {
   await expect(pageOf('any', { at })).rejects.toThrow('at: expected a time');
+});
+
+test.each([
+  [0, 0],
+  [1, 1],
+])('a value of %d bytes above the limit has %d warnings', async (excess, count) => {
+  const value = Buffer.from('{"a":1}'.padEnd(PARSED_SIZE_BYTES_MAX + excess));
+  expect((await pageOf(await topicWith([[1, value]]))).warnings).toEqual(
+    Array(count).fill(expect.stringContaining('could not be decoded')),
+  );
+});
+
+test('a key that too many large rows share is refused', async () => {
+  const a = 'x'.repeat(900_000);
+  const topic = await topicWith(
+    times(4, (id) => [{ id: 1 }, { ...insert({ a }), source: { table: `t${id}` } }]),
+  );
+  await expect(pageOf(topic)).rejects.toMatchObject({
+    code: 'invalid',
+    message: expect.stringMatching(/; use pyralog consume --table$/),
+  });
+});
+
+test('a page ends when its rows exceed 3 MiB', async () => {
+  const a = 'x'.repeat(2 ** 19 - '{"a":""}'.length);
+  expect((await pageOf(await topicWith(times(8, () => [null, insert({ a })])))).rows).toHaveLength(7);
+});
+
+test('a range of keys whose rows are all deleted is skipped', async () => {
+  const a = 'x'.repeat(900_000);
+  const topic = await topicWith([...times(4, (id) => [{ id }, { a }]), ...times(3, (id) => [{ id }, null])]);
+  expect((await pageOf(topic)).rows.map(({ offset }) => offset)).toEqual([3]);
+});
+
+test('one partition that has lost records is enough for a warning', async () => {
+  const topic = await topicWith([[1, {}]], [[2, {}]]);
+  await command('trim', topic, '1');
+  expect((await pageOf(topic)).warnings).toEqual([expect.stringContaining('oldest records were deleted')]);
+});
+
+test('a read reserves 4 MiB for its rows, and 1 MiB for a fetch', async () => {
+  const memory = new HttpMemory(() => 2 ** 29);
+  await run(
+    linesOf(
+      { topic: await topicWith([[1, {}]]) },
+      { ...simulated.contextOf(), memory: memory.open('admin') },
+    ),
+  );
+  expect(memory.usedBytes / 2 ** 20).toBeCloseTo(5, 0);
+});
+
+test("the command for decoded rows names the broker's registry, and the user if there is one", async () => {
+  const seed = [
+    { id: 1, subject: 't-value', schema: '"int"' },
+    { topic: 't', key: '{}', value: Buffer.of(0, 0, 0, 0, 1, 2) },
+  ];
+  for (const [user, config, expected] of [
+    [null, {}, /--registry http:\S+ -b /],
+    ['root', securedWith([]), /--registry http:\S+ --registry-user root -b /],
+  ] as const) {
+    const broker = await Broker.start({ adminPort: 0, registry: true, config, seed });
+    const client = new RouteClient(portsOf(broker));
+    try {
+      expect((await client.send(user, { route: `${CONSOLE}rows`, body: { topic: 't' } })).text).toMatch(
+        expected,
+      );
+    } finally {
+      client.close();
+      await broker.stop();
+    }
+  }
+});
+
+async function downloadOf(topic: string, format: string, context = simulated.contextOf()) {
+  const pieces: string[] = [];
+  const read = async () => {
+    for await (const piece of download(new Input({ topic, format }), context)) pieces.push(piece);
+  };
+  const error = await run(read()).then(
+    () => null,
+    (cause: Error) => cause.message,
+  );
+  return {
+    pieces,
+    error,
+    lines: pieces
+      .join('')
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => JSON.parse(line)),
+  };
+}
+
+test('neither rows nor downloads have the records of open and aborted transactions', async () => {
+  await command('create', 'open', '[[1]]');
+  await command('append', 'open-0', '0:a 1:b/7 2:ABORT/7 3:c/8');
+  expect((await pageOf('open')).rows).toMatchObject([{ offset: 0 }]);
+  expect((await downloadOf('open', 'stored')).lines).toMatchObject([{ offset: 0 }]);
+});
+
+describe('a download', () => {
+  test('is sent in pieces of at least 64 KiB', async () => {
+    const { lines, pieces } = await downloadOf(
+      await topicWith(times(5, (id) => [id, 'x'.repeat(40_000)])),
+      'stored',
+    );
+    expect([pieces.length, lines.map(({ offset }) => offset)]).toEqual([3, [0, 1, 2, 3, 4]]);
+  });
+
+  test('names the first value that it could not decode, after all records', async () => {
+    const topic = await topicWith(times(2, (id) => [id, Buffer.of(0, 0, 0, 0, 99, 1)]));
+    const { error, lines } = await downloadOf(topic, 'decoded');
+    expect([lines.length, error]).toEqual([2, expect.stringContaining('not decoded, the first at offset 0')]);
+  });
+
+  test.each([
+    [99, {}, true],
+    [100, {}, false],
+    [100, null, true],
+  ])('as CSV, after %d times %j, has the columns of a change event: %s', async (count, value, expected) => {
+    const { lines } = await downloadOf(
+      await topicWith([...times(count, (id) => [id, value]), [0, insert({ a: 1 })]]),
+      'csv',
+    );
+    expect(lines[0].endsWith('"after.a"')).toBe(expected);
+  });
+
+  test('as CSV has the records before one that is too large', async () => {
+    const topic = await topicWith([
+      [1, 'x'.repeat(70_000)],
+      [2, 'x'.repeat(2 ** 20)],
+    ]);
+    const { error, lines } = await downloadOf(topic, 'csv', simulated.contextOf('admin', 14 * 2 ** 20));
+    expect([lines.length, error]).toEqual([
+      2,
+      expect.stringContaining('offset 1 exceeds the limit of 1048576 bytes'),
+    ]);
+  });
 });
