@@ -94,3 +94,20 @@ test.each([
 ])('format %s with controller.quorum.%j warns %s', async (line, quorum, warning) => {
   expect(await format(line, quorum)).toMatchObject({ code: 0, errors: expect.stringMatching(warning) });
 });
+
+test('info sorts the metadata, and leaves out the initial settings', async () => {
+  await format('-s -S SCRAM-SHA-256=[name=alice,password=secret]');
+  const print = jest.fn(async (_: unknown) => true);
+  await runPart('kafka-storage', storageTool, ['info', '-c', join(folder, 'server.properties')], {
+    print,
+    tell() {},
+    input: Readable.from([]),
+    isTyped: false,
+  });
+  expect(print.mock.calls.join().match(/[\w.]+(?==)/g)).toEqual([
+    'cluster.id',
+    'directory.id',
+    'node.id',
+    'version',
+  ]);
+});

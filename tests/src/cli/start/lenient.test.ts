@@ -41,3 +41,9 @@ test.each(['-2', '0', '32767'])('any numeric setting may be %s', (value) => {
     .flatMap(({ name }) => load({ [name]: value }).errors ?? []);
   expect(refused).toEqual([]);
 });
+
+test("a listener's setting is adjusted to the range of its base key", () => {
+  expect(load({ 'listener.name.plaintext.max.connections': '-1' }).warnings).toContainEqual(
+    expect.stringContaining('so 0 is used'),
+  );
+});

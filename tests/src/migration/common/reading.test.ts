@@ -282,3 +282,11 @@ test('a reader by default reads beyond the stable offset, and accepts a compacte
   expect(await source.run(reader.offsetAt(-1))).toBe(4);
   expect([(await source.run(reader.read(0, 4).next())).done, source.count('Fetch')]).toEqual([true, 3]);
 });
+
+test('a setting that Kafka 4 has removed is not copied', () => {
+  const name = 'message.downconversion.enable';
+  expect(sourceSettingsOf([{ name, value: 'true', configSource: 1 }])).toEqual({
+    copied: new Map(),
+    skipped: [name],
+  });
+});

@@ -1,6 +1,9 @@
+import { ErrorCode } from '../../../../protocol';
 import { type Acl, createAcls } from '../../../../src/client/admin/acls';
 import { Cluster } from '../../../../src/client/cluster';
+import { ResponseError } from '../../../../src/client/errors';
 import { Broker } from '../../../../src/embedded';
+import { withRegistry } from '../../../../src/services/rest/formats';
 import { TopicFramings } from '../../../../src/services/rest/framings';
 
 test.each([null, { framing: 'apicurio' } as const])(
@@ -148,3 +151,10 @@ describe('the framing of a request', () => {
     ).toMatchObject(expected);
   });
 });
+
+test.each([new Error('bug'), new ResponseError(ErrorCode.NOT_LEADER_OR_FOLLOWER, 't-0')])(
+  '"%s" during a look-up is not blamed on the registry',
+  async (error) => {
+    await expect(withRegistry({} as never, () => Promise.reject(error))).rejects.toBe(error);
+  },
+);

@@ -1,10 +1,12 @@
 // The editor's routes against a stand-in for Connect's REST API. compat-tests/console runs them against a real worker.
+
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { publicConfig } from '../../../../../src/client/cdc/secrets';
 import { Broker } from '../../../../../src/embedded';
+import { withoutNulls } from '../../../../../src/services/console/server/connector-settings';
 import { portsOf, RouteClient, securedWith } from '../../support/route-client';
 import { CONSOLE } from '../../support/route-samples';
 
@@ -193,4 +195,8 @@ test('only a connector whose settings are known can be edited', async () => {
     denials.push((await client.asRoot(`${CONSOLE}connector`, { connector })).editDenial);
   }
   expect(denials).toEqual([null, "Its settings cannot be read from Connect's config topic"]);
+});
+
+test('a null setting is compared as an empty one', () => {
+  expect(withoutNulls({ a: null, b: 'x' })).toEqual({ a: '', b: 'x' });
 });

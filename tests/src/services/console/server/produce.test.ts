@@ -1,5 +1,5 @@
 import type { PayloadInput } from '../../../../../src/services/console/server/api';
-import { readRecords } from '../../../../../src/services/console/server/browse';
+import { readRecord, readRecords } from '../../../../../src/services/console/server/browse';
 import { Input } from '../../../../../src/services/console/server/input';
 import { produce } from '../../../../../src/services/console/server/produce';
 import { SimulatedConsole } from './simulated-console';
@@ -134,4 +134,22 @@ test('a broker without a registry accepts a decoded upload', async () => {
   await plain.cluster.until(plain.commands.create!('t', '[[1]]'));
   const input = new Input({ topic: 't', lines: '{"value":1,"valueFraming":"apicurio"}' });
   expect(await plain.cluster.until(produce(input, plain.contextOf()))).toMatchObject({ count: 1 });
+});
+
+test('a value has a separate text for editing only if its schema changes how it is shown', async () => {
+  const born = { name: 'born', type: { type: 'int', 'connect.name': 'io.debezium.time.Date' } };
+  await command('create', 'dates', '[[1]]');
+  await command(
+    'register',
+    'dates-value',
+    JSON.stringify({ schema: JSON.stringify({ type: 'record', name: 'Row', fields: [born] }) }),
+  );
+  await send('dates', { text: '{"born":1}', schema: { subject: 'dates-value' } });
+  const texts: unknown[] = [];
+  for (const topic of ['dates', 'avro', 'wrapped'])
+    texts.push(
+      (await run(readRecord(new Input({ topic, partition: 0, offset: 0 }), simulated.contextOf()))).value!
+        .editable,
+    );
+  expect(texts).toEqual(['{"born":1}', undefined, undefined]);
 });

@@ -316,3 +316,12 @@ describe('a download', () => {
     ]);
   });
 });
+
+test("the broker's default policy counts as compaction, and a partition without a leader fails the read", async () => {
+  const other = await new SimulatedConsole(3, { 'log.cleanup.policy': 'compact' }).start();
+  const read = () => other.cluster.until(linesOf({ topic: 't', at: '@-1m' }, other.contextOf()));
+  await other.cluster.until(other.commands.create!('t', '[[1],[3]]'));
+  expect((await read()).at(-1)!.page!.warnings).toEqual([expect.stringContaining('is compacted, so')]);
+  await other.cluster.until(other.commands.crash!('3', ''));
+  await expect(read()).rejects.toMatchObject({ code: 'unavailable' });
+});
