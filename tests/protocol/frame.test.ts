@@ -317,3 +317,13 @@ test('under pressure, a reader that saves memory holds 16 KiB of a large frame u
   expect(pool.usedSizeBytes - length).toBe(16_384);
   expect(feedAll(reader, bytes.subarray(sizeBytes))[0]!.buffer.equals(payload)).toBe(true);
 });
+
+test.each([
+  [100, 65_536],
+  [32_768, 131_072],
+])('without pressure, the first %i bytes of a large frame get a buffer of %i', (receivedBytes, sizeBytes) => {
+  const reader = new FrameReader(new FramePool({ pooledSizeBytesMax: 0 }), { frameSizeBytesMax: LIMIT });
+  feed(reader, framed(Buffer.alloc(1_000_000)), 4 + receivedBytes);
+  reader.readBuffer();
+  expect(reader.memorySizeBytes).toBe(sizeBytes);
+});

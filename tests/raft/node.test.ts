@@ -491,3 +491,46 @@ describe('slow elections', () => {
     expect([messages[0]!.kind, messages.length]).toEqual([firstKind, length]);
   });
 });
+
+test.each([
+  ['is being probed', other, 6, { state: 'probe', nextIndex: 7 }],
+  ['is being probed', other, null, { state: 'probe', nextIndex: 9 }],
+  ['has caught up', third, 6, { state: 'replicate', nextIndex: 10 }],
+  ['has left', { nodeId: 4, incarnation: '1' }, 6, undefined],
+])('the end of a snapshot for a follower that %s: %j at index %s', (_, to, index, expected) => {
+  const node = new Node(options(6, [1, 1, 2], 2, 1));
+  for (let i = 0; i < 10; i++) node.tick();
+  step(node, { kind: 'pre-vote-response', term: 3, granted: true });
+  node.hardStateStored({ term: 3, votedFor: 1, votedForIncarnation: '1' });
+  step(node, { kind: 'vote-response', term: 3, granted: true });
+  step(node, { kind: 'append-accepted', from: third, term: 3, matchIndex: 9 });
+  node.snapshotSent(to, index);
+  const progress = node.state.progress.find(({ id }) => id.nodeId === to.nodeId);
+  expect(progress && { state: progress.state, nextIndex: progress.nextIndex }).toEqual(expected);
+});
+
+test('a snapshot installs the memberships up to its last entry', () => {
+  const node = new Node(options(1, [0, 1], 2));
+  const memberships = [39, 40, 41].map((index) => ({
+    index,
+    membership: bootstrapMembership([self, other]),
+  }));
+  node.snapshotInstalled(40, 2, memberships);
+  expect(node.memberships).toEqual(memberships.slice(0, 2));
+});
+
+test('a snapshot discards the acknowledgements that wait for the disk, but not a vote', () => {
+  const node = new Node(options(1, [0, 1], 1));
+  step(node, { kind: 'vote', term: 2, lastIndex: 2, lastTerm: 1 });
+  step(node, {
+    kind: 'append',
+    term: 2,
+    previousIndex: 2,
+    previousTerm: 1,
+    entries: [entry(3, 2)],
+    commitIndex: 0,
+  });
+  node.snapshotInstalled(40, 2, node.memberships);
+  node.hardStateStored({ term: 2, votedFor: 2, votedForIncarnation: '1' });
+  expect(node.ready()!.messages.map(({ kind }) => kind)).toEqual(['vote-response']);
+});

@@ -45,3 +45,11 @@ test.each([
   const bytes = new Uint8Array(5);
   expect([await submit(bytes), bytes.length, failures.length]).toEqual(['failed', 5, 1]);
 });
+
+test('after a failed start, the next thread gets only the new tasks', async () => {
+  const program = { source: 'process.exit(1)', isText: true };
+  worker = new CodecWorker(program, 60_000, () => {});
+  expect(await submit(new Uint8Array(5))).toBe('failed');
+  program.source = COUNTER;
+  expect(await submit(new Uint8Array(7))).toEqual([2, 7]);
+});

@@ -333,3 +333,23 @@ describe('the pool', () => {
     },
   );
 });
+
+test('failures of threads cause at most one warning a minute', async () => {
+  let nowMs = 0;
+  // A Worker rejects this path at once, because it does not begin with a dot or a slash.
+  const codecs = nodeCodecs('package.json', { threadCountMax: 0, nowMs: () => nowMs });
+  const warnedMs: number[] = [];
+  codecs.onThreadFailure!(() => void warnedMs.push(nowMs));
+  for (nowMs of [1_000, 60_999, 61_000, 61_001])
+    await responseOf(codecs, (each, done) => each.compress(lz4, null, Buffer.alloc(100), done));
+  expect(warnedMs).toEqual([1_000, 61_000]);
+});
+
+test('a task fails if its thread ends after it has taken the bytes', async () => {
+  const codecs = nodeCodecs(file);
+  realProcess.once('worker', (thread) =>
+    thread.once('message', () => thread.emit('error', new Error('out of memory'))),
+  );
+  const work = responseOf(codecs, (each, done) => each.compress(lz4, null, Buffer.from(text), done));
+  await expect(work).rejects.toThrow('out of memory');
+});

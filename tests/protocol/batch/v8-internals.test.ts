@@ -1,6 +1,8 @@
 import { spawnSync } from 'node:child_process';
+import v8 from 'node:v8';
+import vm from 'node:vm';
 import { buildSync } from 'esbuild';
-import { openCollectorFlag } from '../../../protocol/batch/v8-internals';
+import { loadCollector, openCollectorFlag, setCompilerFlags } from '../../../protocol/batch/v8-internals';
 
 /** In a new process, because a changed flag would apply to the other tests of this one. */
 function run(program: string): string {
@@ -52,4 +54,35 @@ test('compiler flags reach V8, and a runtime that has none continues', () => {
     setCompilerFlags('--turbofan');
     console.log(String(v8.cachedDataVersionTag() !== tag));`);
   expect(output).toBe('true');
+});
+
+describe('in a runtime that ignores flags', () => {
+  let flags: string[];
+  beforeEach(() => {
+    flags = [];
+    jest.spyOn(v8, 'setFlagsFromString').mockImplementation((flag) => void flags.push(flag));
+  });
+  afterEach(() => jest.restoreAllMocks());
+
+  test('a collector flag is tried, reset and reported as missing', () => {
+    expect([openCollectorFlag('size', 0), flags]).toEqual([null, ['--size=1', '--size=0']]);
+  });
+
+  test('compiler flags are passed unchanged', () => {
+    setCompilerFlags('--one --two');
+    expect(flags).toEqual(['--one --two']);
+  });
+
+  test.each([
+    ['young', 0],
+    ['full', 1],
+    ['thorough', 1],
+  ] as const)('a %s collection starts %i measurements', (extent, count) => {
+    const measure = jest.spyOn(vm, 'measureMemory').mockRejectedValue(new Error('not supported'));
+    loadCollector('missing')(extent);
+    expect([flags, measure.mock.calls]).toEqual([
+      ['--expose-gc'],
+      Array(count).fill([{ execution: 'eager' }]),
+    ]);
+  });
 });

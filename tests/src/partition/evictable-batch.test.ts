@@ -1,5 +1,8 @@
-import type { FetchMemory } from '../../../src/partition/fetch-memory';
+import { EvictableBatch } from '../../../src/partition/evictable-batch';
+import { FetchMemory, ResponseBudget } from '../../../src/partition/fetch-memory';
 import { offeredBatch } from '../../support/evictable-batch';
+import { textBatch } from '../../support/fixtures';
+import { PartitionCluster } from '../../support/partition-cluster';
 
 const NOTHING_HELD = { usedBytes: 0, evictedBytes: 0, offered: 0, evictable: 0 };
 const stateOf = ({ evictable, evictedBytes, offered, usedBytes }: FetchMemory) => ({
@@ -66,3 +69,32 @@ test('a batch is evicted at the fifth check after its last copy, and is checked 
   memory.stopWaiting(first);
   expect([450, 100].map(isEvictedAfter)).toEqual([false, true]);
 });
+
+test.each([
+  ['the same batch', 0, 1],
+  ['another batch', 1, 2],
+])(
+  'a reload that finds %s on a follower releases every read that it does not keep',
+  (_, index, releaseCount) => {
+    const cluster = new PartitionCluster();
+    for (const at of [0, 1]) {
+      cluster.create(at);
+      for (const text of ['before', `a=${at}`]) cluster.append(cluster.elected(at), textBatch(text));
+    }
+    cluster.pass(100);
+    const follower = cluster.replica(2, index);
+    const release = jest.fn();
+    const fetch = follower.fetch.bind(follower);
+    follower.fetch = (request, done) => fetch(request, (outcome) => done({ ...outcome, release }));
+    const memory = new FetchMemory(cluster.node(2).machine.host, 1_000);
+    // As after a gap, the batch begins above the offset of the fetch.
+    const batch = new EvictableBatch(memory, new ResponseBudget(memory), follower, 0, {
+      ...cluster.fetch(cluster.elected(), 1),
+      release,
+    });
+    batch.evict();
+    batch.reload(() => {});
+    cluster.pass(100);
+    expect([batch.isEvicted, release.mock.calls.length]).toEqual([index !== 0, releaseCount]);
+  },
+);

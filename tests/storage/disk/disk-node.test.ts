@@ -359,3 +359,31 @@ test('at most 16 directories are open for a sync at once', async () => {
   await Promise.all(syncs);
   expect(openCount).toBe(16);
 });
+
+test.each([
+  [['ENOENT', null, null], 'no error'],
+  [['ENOENT', null, 'ENOENT'], 'ENOENT makeDirectory'],
+  [['ENOENT', 'ENOSPC'], 'ENOSPC makeDirectory'],
+  [['ENOSPC'], 'ENOSPC makeDirectory'],
+  [['EEXIST'], 'ENOENT makeDirectory'],
+])('calls of mkdir that end with %j give %s', async (codes, expected) => {
+  const left = [...codes];
+  const mkdir = jest.spyOn(fs, 'mkdir').mockImplementation(((_at: string, done: fs.NoParamCallback) => {
+    const code = left.shift();
+    setImmediate(() => done(code ? Object.assign(new Error('failed'), { code }) : null));
+  }) as never);
+  const outcome = await codeOf(call((done: Done) => disk.makeDirectory('a/b', done)));
+  const callCount = mkdir.mock.calls.length;
+  mkdir.mockRestore();
+  expect([outcome, callCount]).toEqual([expected, codes.length]);
+});
+
+testIf(!isWindows)('a sync fails if its directory cannot be opened', async () => {
+  fs.writeFileSync(path.join(root, 'file'), '');
+  expect(await codeOf(call((done: Done) => disk.syncDirectory('file/a', done)))).toMatch(/ openDirectory$/);
+});
+
+testIf(!isWindows)('the limit on open files is the given one, or follows from that of the process', () => {
+  expect(nodeDisk(root, () => 0, 77).openFilesMax).toBe(77);
+  expect(disk.openFilesMax).toBeGreaterThan(0);
+});

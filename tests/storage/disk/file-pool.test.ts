@@ -143,3 +143,20 @@ test('a closed pool opens no files', () => {
     ['open a: EOTHER (the store is closed)'],
   ]);
 });
+
+test('an idle file that is used again is not closed with the idle ones', () => {
+  const { pool, queue, counts } = countedPool(8);
+  for (const path of ['a', 'b']) pool.use(path, true, () => pool.done(path));
+  queue.settle();
+  pool.use('a', false, () => {});
+  pool.closeIdle();
+  expect(counts.now).toBe(1);
+});
+
+test('an idle file makes room as soon as another one is requested', () => {
+  const { pool, queue, counts } = countedPool(8);
+  for (const path of 'abcdefg') pool.use(path, true, () => pool.done(path));
+  queue.settle();
+  pool.use('h', true, () => {});
+  expect(counts.now).toBe(6);
+});

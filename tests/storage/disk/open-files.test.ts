@@ -1,4 +1,5 @@
 import childProcess from 'node:child_process';
+import fs from 'node:fs';
 import { descriptorsPerBroker } from '../../../storage/disk/open-files';
 
 afterEach(() => jest.restoreAllMocks());
@@ -21,4 +22,26 @@ const prlimit = (...args: string[]) => childProcess.spawnSync('prlimit', [`--pid
   const count = descriptorsPerBroker();
   expect(count).toBeGreaterThanOrEqual(Math.min(before, 1_000_000));
   expect(Number(prlimit('--nofile', '--output=SOFT', '--noheadings').stdout)).toBe(count + 64);
+});
+
+test.each([
+  ['win32', '256\n', Number.POSITIVE_INFINITY],
+  ['freebsd', '20064\n', 20_000],
+  ['freebsd', 'unlimited\n', Number.POSITIVE_INFINITY],
+] as const)('on %s, `ulimit -n` of %j gives a broker %d descriptors', (platform, printed, count) => {
+  jest.spyOn(childProcess, 'execFileSync').mockReturnValue(printed);
+  expect(descriptorsPerBroker(1, platform)).toBe(count);
+});
+
+test.each([
+  [5_000, 5_000, 5_000],
+  [4_999, 5_000, 4_999],
+  [4_998, 5_000, 5_000],
+  [1_024, 2 ** 30, 2 ** 20],
+  [2 ** 21, 2 ** 30, 2 ** 21],
+])('on Linux, a soft limit of %i with a hard limit of %i becomes %i', (soft, hard, limit) => {
+  const run = jest.spyOn(childProcess, 'execFileSync').mockReturnValue('');
+  jest.spyOn(fs, 'readFileSync').mockReturnValueOnce(`Max open files  ${soft}  ${hard}  files\n`);
+  const count = descriptorsPerBroker(1, 'linux');
+  expect([count, run.mock.calls.length]).toEqual([limit - 64, limit === soft ? 0 : 1]);
 });

@@ -1,7 +1,9 @@
+import { DiskError } from '../../../storage/disk/disk';
 import { MemoryDisk } from '../../../storage/disk/disk-memory';
 import { RESERVE_PATH } from '../../../storage/disk/reserve';
+import { SpaceWatch } from '../../../storage/disk/space-watch';
 import type { FullDiskUse, StoredLog } from '../../../storage/types';
-import { batchEntry, LOG_CONFIG, openStore, Queue, TOPIC } from '../store-fixture';
+import { batchEntry, LOG_CONFIG, openStore, Queue, storeOptions, TOPIC } from '../store-fixture';
 
 const MIB = 1 << 20;
 const RESERVE = { sizeBytes: 2 * MIB, delayMs: 1 };
@@ -107,4 +109,69 @@ test('on a small volume a segment takes a sixteenth of it at most', () => {
   const sizes = log.segments.map(({ sizeBytes }) => sizeBytes);
   expect(sizes.length).toBeGreaterThan(4);
   expect(Math.max(...sizes)).toBeLessThanOrEqual(4 * MIB);
+});
+
+describe('while a check of the free space is pending', () => {
+  const MARGIN_BYTES = RESERVE.sizeBytes / 4;
+
+  /** The previous check found 5,000 bytes above the margin, and `appendedBytes` arrived while it ran. */
+  function checked(appendedBytes = 1_000) {
+    const queue = new Queue();
+    const disk = new MemoryDisk(queue.schedule);
+    const checks: Parameters<typeof disk.space>[0][] = [];
+    disk.space = (done) => void checks.push(done);
+    const freeSpace = jest.fn();
+    const options = storeOptions(queue, { lines: [] }, { reserve: RESERVE });
+    const watch = new SpaceWatch(disk, options, { freeSpace, unwrittenSizeBytes: () => 0 });
+    const report = (freeBytes: number, error: DiskError | null = null, at = 0): void =>
+      checks.splice(at, 1)[0]!(error, { totalBytes: 64 * MIB, usableBytes: MARGIN_BYTES + freeBytes });
+    const isFullAfter = (sizeBytes: number, durationMs = 100): boolean => {
+      watch.appended(sizeBytes);
+      queue.pass(durationMs);
+      return !watch.takes('none');
+    };
+    watch.appended(64 * MIB);
+    watch.appended(appendedBytes);
+    report(5_000);
+    return { freeSpace, isFullAfter, queue, report };
+  }
+
+  test('three quarters of what was left may be appended, and more for only 100 ms', () => {
+    const { isFullAfter } = checked();
+    expect([isFullAfter(3_000, 150), isFullAfter(0, 50), isFullAfter(1, 99), isFullAfter(0, 1)]).toEqual([
+      false,
+      false,
+      false,
+      true,
+    ]);
+  });
+
+  test('its result renews that allowance', () => {
+    const { isFullAfter, report } = checked();
+    isFullAfter(3_001, 50);
+    report(400);
+    expect([isFullAfter(300), isFullAfter(1)]).toEqual([false, true]);
+  });
+
+  test('its failure does not count as a full disk', () => {
+    const { isFullAfter, report } = checked();
+    isFullAfter(3_001, 50);
+    report(0, new DiskError('EIO', 'statfs', '.'));
+    expect(isFullAfter(1)).toBe(false);
+  });
+
+  test('a later check that finds space ends the rejections', () => {
+    const { isFullAfter, queue, report } = checked();
+    expect(isFullAfter(3_001, 200)).toBe(true);
+    report(32 * MIB, null, 1);
+    queue.settle();
+    expect(isFullAfter(1)).toBe(false);
+  });
+
+  test.each([
+    [4_999, 0],
+    [5_000, 1],
+  ])('appends of %i bytes cause %i deletions of spare files', (appendedBytes, count) => {
+    expect(checked(appendedBytes).freeSpace).toHaveBeenCalledTimes(count);
+  });
 });

@@ -222,3 +222,21 @@ test('the backlog of a log with write caching becomes durable in small steps', (
   queue.clear();
   expect(openStore(disk, queue, { journal }).store.log(key(1))!.lastIndex).toBe(40);
 });
+
+test.each([
+  [undefined, 40],
+  [200_000, 2],
+  [800_000, 5],
+])('with a write cache of %s bytes, one write takes %i batches of a backlog', (sizeBytesMax, count) => {
+  const { disk, queue } = memoryDisk();
+  const { store } = openStore(disk, queue, { journal });
+  const caching = sizeBytesMax === undefined ? {} : { writeCaching: { msMax: 1000, sizeBytesMax } };
+  const log = store.create(key(1), { ...LOG_CONFIG, ...caching });
+  store.flush();
+  queue.settle();
+  // Batches of 40,000 bytes.
+  while (log.lastIndex < 40) log.append([batchEntry(log, { valueSizeBytes: 39_928 })]);
+  store.flush();
+  for (let step = 0; step < 1_000 && log.durableIndex === 0; step++) queue.step(1);
+  expect(log.durableIndex).toBe(count);
+});

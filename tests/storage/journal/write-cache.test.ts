@@ -37,6 +37,8 @@ function laggingLog(lagMs: number) {
 
 test.each([
   { unsynced: 2, lagMs: 160, delayMs: 0 },
+  { unsynced: 2, lagMs: 1000, delayMs: 0 },
+  { unsynced: 2, lagMs: 1001, delayMs: null },
   { unsynced: 4, lagMs: 160, delayMs: 0 },
   { unsynced: 5, lagMs: 160, delayMs: 5 },
   { unsynced: 6, lagMs: 160, delayMs: 10 },
@@ -65,4 +67,13 @@ test('a sync ends the delay', () => {
   append(7);
   sync();
   expect(delayMsOf(log.lastIndex)).toBe(0);
+});
+
+test('the lag counts from the oldest unsynced batch, however long the store has run', () => {
+  const { append, clock, delayMsOf, log, sync } = laggingLog(5_000);
+  sync();
+  append(1);
+  clock.pass(160);
+  append(5);
+  expect(delayMsOf(log.lastIndex)).toBe(10);
 });

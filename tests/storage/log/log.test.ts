@@ -1,4 +1,13 @@
-import { batchEntry, LOG_CONFIG, memoryDisk, openStore, TOPIC } from '../store-fixture';
+import { EntryKind } from '../../../storage/types';
+import {
+  batchEntry,
+  closeStore,
+  LOG_CONFIG,
+  memoryDisk,
+  openStore,
+  payloadEntry,
+  TOPIC,
+} from '../store-fixture';
 
 const DAY_MS = 86_400_000;
 
@@ -22,4 +31,19 @@ test.each([
   ['of records that all have one time', [5, 5, 5, 5], [1, 1, 1, 2]],
 ])('a segment %s ends by its age', (_what, days, counts) => {
   expect(segmentCounts(days.map((day) => (day < 0 ? -1 : day * DAY_MS)))).toEqual(counts);
+});
+
+test('a segment counts as written at its last batch, or at the start of the store', () => {
+  const { disk, queue } = memoryDisk();
+  const options = { elapsedMs: () => queue.nowMs };
+  const { store } = openStore(disk, queue, options);
+  const log = store.create({ topicId: TOPIC, partition: 0 }, LOG_CONFIG);
+  const timesMs = [true, true, false].map((isBatch) => {
+    queue.pass(10);
+    log.append([isBatch ? batchEntry(log) : payloadEntry(log, EntryKind.noop, Buffer.alloc(0))]);
+    return log.segments[0]!.writtenMs;
+  });
+  closeStore(store, queue);
+  timesMs.push(openStore(disk, queue, options).store.log(log.key)!.segments[0]!.writtenMs);
+  expect(timesMs).toEqual([10, 20, 20, 30]);
 });

@@ -1,8 +1,8 @@
-import type { ReadRequest, ReadResult } from '../../../storage/types';
+import type { LogStoreOptions, ReadRequest, ReadResult } from '../../../storage/types';
 import { batchEntry, closeStore, JOURNAL, LOG_CONFIG, memoryDisk, openStore, TOPIC } from '../store-fixture';
 
 /** A log of three batches of 10,000 bytes. */
-function logIn(place: string, unsentSizeBytesMax = 1 << 20) {
+function logIn(place: string, unsentSizeBytesMax = 1 << 20, options: Partial<LogStoreOptions> = {}) {
   const { disk, queue } = memoryDisk();
   const key = { topicId: TOPIC, partition: 0 };
   let { store } = openStore(disk, queue);
@@ -12,7 +12,7 @@ function logIn(place: string, unsentSizeBytesMax = 1 << 20) {
   queue.settle();
   if (place === 'a file') {
     closeStore(store, queue);
-    store = openStore(disk, queue, { journal: { ...JOURNAL, unsentSizeBytesMax } }).store;
+    store = openStore(disk, queue, { journal: { ...JOURNAL, unsentSizeBytesMax }, ...options }).store;
   }
   return (request: Partial<ReadRequest>): ReadResult => {
     const results: ReadResult[] = [];
@@ -55,4 +55,38 @@ test.each([
   const bytes = logIn('a file', supply === 'scarce' ? 65_536 : 1 << 20)({ sizeBytesMax }).buffers[0]!;
   expect(bytes.buffer.byteLength).toBe(heldBytes);
   expect(bytes.equals(Buffer.concat(logIn('memory')({ sizeBytesMax }).buffers))).toBe(true);
+});
+
+test('a read that is copied out of its buffer returns that buffer at once', () => {
+  const read = logIn('a file', 65_536);
+  const heldBytes = [20_000, 9_999].map(
+    (sizeBytesMax) => read({ sizeBytesMax }).buffers[0]!.buffer.byteLength,
+  );
+  expect(heldBytes).toEqual([20_000, 16_384]);
+});
+
+test('once stalled readers hold too much of the memory of the journal, further ones get copies', () => {
+  const { disk, queue } = memoryDisk();
+  const { store } = openStore(disk, queue, { journal: { ...JOURNAL, lazySizeBytesMax: 1 << 20 } });
+  const log = store.create({ topicId: TOPIC, partition: 0 }, LOG_CONFIG);
+  const areCopies: boolean[] = [];
+  for (let offset = 0; offset < 60; offset++) {
+    const entry = batchEntry(log, { valueSizeBytes: 90_000 });
+    log.append([entry]);
+    store.flush();
+    log.read({ offset, endOffset: offset + 1, sizeBytesMax: 0, atLeastOne: true }, (_error, { buffers }) => {
+      expect(buffers).toEqual([entry.bytes]);
+      areCopies.push(buffers[0]!.buffer.byteLength === entry.bytes.length);
+    });
+    queue.settle();
+  }
+  expect([areCopies[0], areCopies[59]]).toEqual([false, true]);
+});
+
+test('a batch within the limit needs no admission, even if it exceeds one read of the file', () => {
+  const read = logIn('a file', 1 << 20, { readPieceSizeBytes: 4_096 });
+  const sizes = [10_000, 20_000].map(
+    (sizeBytesMax) => read({ sizeBytesMax, admitsBatch: () => false }).sizeBytes,
+  );
+  expect(sizes).toEqual([10_000, 20_000]);
 });

@@ -76,11 +76,8 @@ test('the row file is synced only by a checkpoint', () => {
   expect(syncCounts()).toEqual([2, 1]);
 });
 
-// These logs have nothing to write and end at once. Starting each one from the previous one would overflow
-// the stack.
-test('a checkpoint skips thousands of logs that have nothing to write', () => {
+function lazyWriter(): LazyWriter {
   const { disk, queue } = memoryDisk();
-  const log = new Log({ topicId: TOPIC, partition: 0 }, 1, LOG_CONFIG);
   const options = storeOptions(queue, { lines: [] });
   const arena = new Arena(disk, { slabSizeBytes: 4096, freeSizeBytesMax: 4096 });
   const files = new FilePool(disk, 4);
@@ -99,7 +96,14 @@ test('a checkpoint skips thousands of logs that have nothing to write', () => {
     timers: options.timers,
   };
   const faults = { damaged: () => {}, logFailed: () => {}, droppedFailed: () => {} };
-  const writer = new LazyWriter(new SegmentWriter(disk, parts, faults), memory, options.timers, () => {});
+  return new LazyWriter(new SegmentWriter(disk, parts, faults), memory, options.timers, () => {});
+}
+
+// These logs have nothing to write and end at once. Starting each one from the previous one would overflow
+// the stack.
+test('a checkpoint skips thousands of logs that have nothing to write', () => {
+  const log = new Log({ topicId: TOPIC, partition: 0 }, 1, LOG_CONFIG);
+  const writer = lazyWriter();
   let isDone = false;
   writer.sync(new Array(50_000).fill(log), () => {
     isDone = true;
@@ -154,4 +158,68 @@ test.each([
   store.close(() => {});
   for (let turn = 0; turn < 50; turn++) queue.turn(turnMs);
   expect(startedCount).toBe(atOnce);
+});
+
+test('the unsynced share counts the logs that wait and those that are being written', () => {
+  const writer = lazyWriter();
+  const logs = [0, 1, 2, 3].map((partition) => new Log({ topicId: TOPIC, partition }, 1, LOG_CONFIG));
+  for (const { files } of logs) files.begin();
+  writer.sync(logs, () => {});
+  const shares = [writer.unsyncedShare];
+  for (const { files } of logs.toReversed()) {
+    files.end();
+    shares.push(writer.unsyncedShare);
+  }
+  expect(shares).toEqual([1, 0.75, 0.5, 0.25, 0]);
+});
+
+/** A store whose data files never open, so that no write of a log ends. */
+function stalledStore(lazySizeBytesMax: number) {
+  const { disk, queue } = memoryDisk();
+  const { store } = openStore(disk, queue, {
+    journal: { ...JOURNAL, fileSizeBytes: 8 << 20, lazySizeBytesMax },
+  });
+  const started: string[] = [];
+  const open = disk.open.bind(disk);
+  disk.open = (path, options, done) =>
+    path.endsWith('.data') ? void started.push(path) : open(path, options, done);
+  return { queue, started, store };
+}
+
+test.each([
+  { memory: 'short', logCount: 100, turnMs: 10, hasCheckpoint: false, atOnce: 12 },
+  { memory: 'full', logCount: 100, turnMs: 10, hasCheckpoint: false, atOnce: 40 },
+  // Long turns count only while more than 32 logs wait.
+  { memory: 'short', logCount: 36, turnMs: 10, hasCheckpoint: false, atOnce: 4 },
+  { memory: 'short', logCount: 37, turnMs: 10, hasCheckpoint: false, atOnce: 5 },
+  { memory: 'short', logCount: 100, turnMs: 1, hasCheckpoint: true, atOnce: 4 },
+  { memory: 'short', logCount: 100, turnMs: 10, hasCheckpoint: true, atOnce: 19 },
+])(
+  'the number of logs that are written at once: %j',
+  ({ atOnce, hasCheckpoint, logCount, memory, turnMs }) => {
+    const { queue, started, store } = stalledStore(logCount * (memory === 'short' ? 1_500 : 1_000));
+    for (let partition = 0; partition < logCount; partition++) {
+      const log = store.create({ topicId: TOPIC, partition }, LOG_CONFIG);
+      log.append([batchEntry(log, { valueSizeBytes: 1_000 })]);
+    }
+    store.flush();
+    queue.settle();
+    if (hasCheckpoint) store.close(() => {});
+    queue.settle();
+    for (let turn = 0; turn < 50; turn++) queue.turn(turnMs);
+    expect(started).toHaveLength(atOnce);
+  },
+);
+
+test('logs with much to write are written one at a time', () => {
+  const { queue, started, store } = stalledStore(16 << 20);
+  for (const partition of [0, 1]) {
+    const log = store.create({ topicId: TOPIC, partition }, LOG_CONFIG);
+    while (log.sizeBytes < 1 << 20) {
+      log.append([batchEntry(log, { valueSizeBytes: 90_000 })]);
+      store.flush();
+      queue.settle();
+    }
+  }
+  expect(started).toHaveLength(1);
 });

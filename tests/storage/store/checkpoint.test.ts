@@ -164,3 +164,31 @@ test.each([
     }
   },
 );
+
+test.each([
+  [0, 6],
+  [1, 5],
+  [2, 4],
+])(
+  'a checkpoint with %i of two logs left lets writes use %i sixths of the memory for a replay',
+  (leftCount, sixths) => {
+    const { disk, queue } = memoryDisk();
+    const { store } = openStore(disk, queue, {
+      journal: { ...JOURNAL, fileSizeBytes: 4 << 20, replaySizeBytesMax: 600_000 },
+    });
+    const logs = [0, 1].map((partition) => store.create({ ...KEY, partition }, LOG_CONFIG));
+    const openFile = disk.open.bind(disk);
+    disk.open = (path, options, done) => {
+      if (!logs.slice(0, leftCount).some(({ key }) => path.includes(`-${key.partition}/`)))
+        openFile(path, options, done);
+    };
+    disk.rename = () => {};
+    for (let write = 0; write < 50; write++) {
+      for (const log of logs) log.append([batchEntry(log, { valueSizeBytes: 10_000 })]);
+      store.flush();
+      queue.pass(100);
+    }
+    // With its padding and the cost of its entries, each write counts as about 25,000 bytes.
+    expect(Math.round((logs[0]!.durableIndex * 25_000) / 100_000)).toBe(sixths);
+  },
+);

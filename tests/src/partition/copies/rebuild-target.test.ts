@@ -36,6 +36,7 @@ class Follower {
   readonly target: RebuildTarget;
   leader = { nodeId: 1, incarnation: 'disk-1', bootId: 'first' };
   spaceError: DiskError | null = null;
+  sweepCount = 0;
   whileMeasuring = (): void => {};
 
   constructor(public usableBytes = 3_000) {
@@ -49,8 +50,14 @@ class Follower {
       this.whileMeasuring();
       done(this.spaceError, { totalBytes: 4_000, usableBytes: this.usableBytes });
     };
+    const clock = machine.host.monotonic;
+    const after = (delayMs: number, run: () => void) =>
+      clock.after(delayMs, () => {
+        this.sweepCount++;
+        run();
+      });
     this.target = new RebuildTarget({
-      host: { monotonic: machine.host.monotonic, disk: { space } as Disk },
+      host: { monotonic: { after } as typeof clock, disk: { space } as Disk },
       store: store!,
       logger: lineLogger(this.lines),
       schedule: () => driver!.schedule(),
@@ -102,6 +109,7 @@ test.each<[string, string, number, Partial<CopyOutline> | null]>([
   ['just fits without the log', 'dropped', 600, { sizeBytes: 1_500 }],
   ['would leave no margin without the log', 'kept', 599, { sizeBytes: 1_500 }],
   ['is small and leaves its own size free', 'replaced', 80, { sizeBytes: 40 }],
+  ['is small, damaged and leaves less than its own size', 'kept', 79, { sizeBytes: 40, isDamaged: true }],
   ['meets a full disk', 'dropped', 0, {}],
   ['meets a disk of unknown size', 'replaced', -1, {}],
   ['is damaged and just fits', 'replaced', 400, { isDamaged: true }],
@@ -251,4 +259,106 @@ test.each([
   for (const index of [8, 9, 10]) follower.add([index]);
   follower.finish(edge);
   expect(follower.replica.log.segments.map(({ baseOffset }) => baseOffset)).toEqual(expected);
+});
+
+test('a step that cannot be decoded gets a rejection', () => {
+  const cluster = new PartitionCluster({ nodeCount: 2 });
+  const reply = new Reply<unknown[]>();
+  cluster
+    .node(1)
+    .peers!.request(2, 'partition.rebuild', Buffer.alloc(1), 1_000, (...result) => reply.take(result));
+  cluster.pass(100);
+  expect(reply.value).toEqual([null, Buffer.of(2)]);
+});
+
+test('a log that may use the whole reserve of the disk is not dropped', () => {
+  const follower = new Follower(399);
+  const { log } = follower.replica;
+  follower.cluster.node(2).store!.configure(log, { ...log.config, fullDiskUse: 'all' });
+  expect(follower.copy({})).toBe('kept');
+});
+
+test('a fenced log is not dropped', () => {
+  const follower = new Follower(399);
+  follower.replica.membership.fence();
+  follower.replica.membership.noteDamage('it has another history');
+  expect(follower.copy({}, { isWhole: true })).toBe('kept');
+});
+
+test('a dropped log ends at the commit that it has missed, and its parked fetches wake', () => {
+  const follower = new Follower(0);
+  const wake = jest.fn();
+  const positions = [{ partition: follower.replica, offset: 1 }];
+  follower.cluster
+    .node(2)
+    .partitions!.parkFetch(
+      { positions, isolation: 'read_uncommitted', sizeBytesMin: 1, waitMs: 60_000, readsFollowers: true },
+      wake,
+    );
+  expect(wake).toHaveBeenCalledTimes(0);
+  expect(follower.begin()).toBe(false);
+  expect(wake).toHaveBeenCalledTimes(1);
+  const { firstIndex, lastIndex, sizeBytes } = follower.replica.log;
+  expect([firstIndex, lastIndex, sizeBytes]).toEqual([11, 10, 0]);
+});
+
+test('entries that the disk does not take are rejected', () => {
+  const follower = new Follower();
+  follower.begin({ edge: { ...EDGE, compactedIndex: 8 } });
+  follower.add([8]);
+  follower.cluster.node(2).machine.disk.faults.spaceSizeBytes = 0;
+  expect(follower.add([9])).toBe(false);
+});
+
+test('a copy without an outline that turns out to have nothing new leaves the log', () => {
+  const follower = new Follower();
+  expect([follower.begin(null), follower.finish(KNOWN_EDGE), follower.replica.log.endOffset]).toEqual([
+    true,
+    true,
+    1,
+  ]);
+});
+
+test('the warning reports no negative space while other copies have reserved more than is free', () => {
+  const follower = new Follower();
+  follower.begin();
+  follower.usableBytes = 0;
+  for (let count = 0; count < 4; count++) follower.begin({}, EMPTY_LOG);
+  expect(follower.lines).toEqual([expect.stringContaining('needs 400 bytes, and 0 are available')]);
+});
+
+test('a log that becomes the source of a copy is not dropped at the end of a copy without an outline', () => {
+  const follower = new Follower(0);
+  follower.begin(null);
+  follower.add();
+  follower.replica.onCopyBegun();
+  expect([follower.finish(), follower.replica.log.isDropped]).toEqual([false, false]);
+});
+
+test('a partition that is deleted while it drops its log is not opened again', () => {
+  const { cluster, replica } = new Follower();
+  const done = jest.fn();
+  replica.dropLog({ index: 10, term: 1 }, done);
+  cluster.node(2).partitions!.remove(TOPIC_ID, 0);
+  cluster.pass(500);
+  expect([done.mock.calls, replica.membership.member === null]).toEqual([[[]], true]);
+});
+
+test('the segments of a copy age from its arrival', () => {
+  const follower = new Follower();
+  const startMs = follower.cluster.node(2).machine.host.monotonic.nowMs();
+  follower.copy({});
+  expect(follower.replica.log.segments[0]!.writtenMs).toBeGreaterThanOrEqual(startMs);
+});
+
+test.each<[string, number, (follower: Follower) => void]>([
+  ['continues', 3, () => {}],
+  ['is finished', 1, (follower) => follower.add() && follower.finish()],
+  ['is closed', 0, ({ target }) => target.close()],
+])('a copy that %s causes %i sweeps in three seconds', (_, count, change) => {
+  const follower = new Follower();
+  follower.begin();
+  change(follower);
+  follower.cluster.pass(3_100);
+  expect(follower.sweepCount).toBe(count);
 });

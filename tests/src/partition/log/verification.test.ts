@@ -110,3 +110,10 @@ test('a verification from before an election does not count, also if the same re
   expect(producer.write(0, 0, verification)).toBe('INVALID_TXN_STATE');
   expect(producer.write(0, 0, producer.begin(0, 0))).toBe('NONE 0');
 });
+
+test('a verification ends with the marker of its own transaction, which has the next epoch', () => {
+  const producer = writer(true);
+  const verification = producer.begin(0, 0);
+  producer.end(1);
+  expect(producer.write(1, 0, verification)).toBe('INVALID_TXN_STATE');
+});

@@ -1,5 +1,6 @@
 import { textBatch } from '../../../support/fixtures';
 import { PartitionCluster } from '../../../support/partition-cluster';
+import { fitnessWith } from '../fitness-fixture';
 
 function stallDisk(cluster: PartitionCluster, id: number, durationMs: number): void {
   cluster.node(id).machine.disk.faults.stuckUntilMs = cluster.scheduler.nowMs + durationMs;
@@ -69,4 +70,40 @@ test.each([
   leader.membership.assign({ adding, floor: null, replicas: [1, 2, 3], replicationFactor: 1 });
   cluster.pass(1_000);
   expect([leader.membership.reportedInSync, leader.inSyncReplicas]).toEqual([expected, [1]]);
+});
+
+test('a follower with a broken disk leaves the set as soon as it is behind', () => {
+  const cluster = new PartitionCluster({ registry: { fitness: fitnessWith([3]) } });
+  cluster.create();
+  const leader = cluster.elected();
+  cluster.pass(100);
+  expect(leader.inSyncReplicas).toEqual([1, 2, 3]);
+  stallDisk(cluster, 3, 500);
+  cluster.append(leader, textBatch('a=1'));
+  expect(leader.inSyncReplicas).toEqual([1, 2]);
+});
+
+test('a follower leaves the set exactly at replica.lag.time.max.ms', () => {
+  const cluster = new PartitionCluster({ registry: { replicaLagMsMax: 500 } });
+  cluster.create();
+  const leader = cluster.elected();
+  cluster.pass(100);
+  stallDisk(cluster, 3, 800);
+  const counts = [1_000, 1_499, 1_500].map((nowMs) => {
+    cluster.node(1).machine.host.monotonic.nowMs = () => nowMs;
+    cluster.append(leader, textBatch('a=1'));
+    return leader.inSyncReplicas.length;
+  });
+  expect(counts).toEqual([3, 3, 2]);
+});
+
+test('the set follows a reassignment down to the leader alone, and back', () => {
+  const cluster = new PartitionCluster();
+  cluster.create();
+  const leader = cluster.elected();
+  for (const target of [[1], [1, 2]]) {
+    cluster.setTarget(target);
+    cluster.pass(1_000);
+    expect(leader.inSyncReplicas).toEqual(target);
+  }
 });

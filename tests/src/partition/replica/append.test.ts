@@ -145,3 +145,18 @@ test.each([
     }
   },
 );
+
+test.each([
+  ['not-tried', 1],
+  ['needs-thread', 0],
+] as const)(
+  'after an early validation that is %s, %i records are appended within the call',
+  (validated, count) => {
+    const world = new PartitionWorld();
+    const partition = world.create();
+    const response = world.request(partition, textBatch('a=1'), { validated });
+    expect(partition.endOffset).toBe(count);
+    world.until(() => response.isThere);
+    expect(shown(response.value!)).toBe('NONE 0');
+  },
+);

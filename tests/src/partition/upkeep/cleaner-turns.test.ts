@@ -1,6 +1,6 @@
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import type { PartitionReplica } from '../../../../src/partition/replica/partition';
-import { Cleaner } from '../../../../src/partition/upkeep/cleaner';
+import { Cleaner, type CleanerOptions } from '../../../../src/partition/upkeep/cleaner';
 import { cleanerSettingsOf } from '../../../../src/partition/upkeep/cleaning';
 import { lineLogger, textBatch, topicConfig } from '../../../support/fixtures';
 import { PartitionWorld } from '../../../support/partition-world';
@@ -12,13 +12,19 @@ const config = topicConfig({
 });
 
 /** Starts a cleaner that checks three replicas in each turn. */
-function cleaning(world: PartitionWorld, replicas: readonly PartitionReplica[], lines: string[]): Cleaner {
+function cleaning(
+  world: PartitionWorld,
+  replicas: readonly PartitionReplica[],
+  lines: string[],
+  options: Partial<CleanerOptions> = {},
+): Cleaner {
   const cleaner = new Cleaner({
     host: world.machine.host,
     replicas: () => replicas,
     replicasPerTurn: 3,
     settings: () => cleanerSettingsOf(defaultBrokerConfig({ 'log.cleaner.backoff.ms': '1000' })),
     logger: lineLogger(lines),
+    ...options,
   });
   cleaner.start();
   return cleaner;
@@ -76,4 +82,86 @@ test('a log is compacted after an error of the disk, but not once its files are 
   cleaner.close();
   world.pass(5_000);
   expect(news()).toEqual([]);
+});
+
+test.each([
+  [3, 2],
+  [4, 4],
+  [5, 4],
+])('a bound after %i batches lets segments of two be compacted up to offset %i', (count, cleanedOffset) => {
+  const world = new PartitionWorld();
+  const replica = world.create(0, config);
+  const boundIndex = replica.log.lastIndex + count;
+  append(world, replica, 10);
+  cleaning(world, [replica], [], { bounds: { refresh: (done) => done(), of: () => boundIndex } });
+  world.pass(1_500);
+  expect(replica.log.cleanedOffset).toBe(cleanedOffset);
+});
+
+test('the bounds are refreshed once for each backoff and each request, until the close', () => {
+  const world = new PartitionWorld();
+  const replica = world.create(0, config);
+  append(world, replica, 10);
+  const refresh = jest.fn((done: () => void) => done());
+  const cleaner = cleaning(world, [replica], [], { bounds: { refresh, of: () => 100 } });
+  const request = (): void => cleaner.clean(replica, () => {});
+  const counts = [
+    () => world.pass(1_500),
+    request,
+    () => world.pass(1_100),
+    () => cleaner.close(),
+    request,
+  ].map((step) => {
+    step();
+    return refresh.mock.calls.length;
+  });
+  expect(counts).toEqual([1, 2, 3, 3, 3]);
+});
+
+test('a request compacts a log that its settings would leave alone', () => {
+  const world = new PartitionWorld();
+  const replica = world.create(0, { ...config, minCleanableRatio: 1 });
+  append(world, replica, 10);
+  const cleaner = cleaning(world, [replica], []);
+  world.pass(1_500);
+  const offsets = [replica.log.cleanedOffset];
+  cleaner.clean(replica, () => offsets.push(replica.log.cleanedOffset));
+  world.pass(500);
+  expect(offsets).toEqual([0, 8]);
+});
+
+test('a log whose policy changes during the scan is not compacted', () => {
+  const world = new PartitionWorld();
+  const replica = world.create(0, config);
+  append(world, replica, 10);
+  const offsets: number[] = [];
+  cleaning(world, [replica], [], { replicasPerTurn: 1 }).clean(replica, () =>
+    offsets.push(replica.log.cleanedOffset),
+  );
+  replica.configure(topicConfig());
+  world.pass(500);
+  expect(offsets).toEqual([0]);
+});
+
+test.each([
+  ['is clean', 1, 10, false],
+  ['has dirty segments', 2, 300_000, true],
+  ['has a segment to end', 1, 300_000, true],
+])('a clock that skips two days is told whether a log that %s needs work', (_, count, sizeBytes, hasWork) => {
+  const world = new PartitionWorld();
+  const replicas = [0, 1].map((index) => world.create(index, { ...config, segmentSizeBytes: 400_000 }));
+  for (let at = 0; at < count; at++) world.append(replicas[1]!, textBatch(`k=${'x'.repeat(sizeBytes)}`));
+  const after = jest.spyOn(world.machine.host.brokerTime, 'after');
+  cleaning(world, replicas, [], { isReplayed: () => count === 1 });
+  expect(after.mock.calls[0]![2]!.hasWorkIn(2 * 86_400_000)).toBe(hasWork);
+});
+
+test('a compacted segment keeps the time of its last write', () => {
+  const world = new PartitionWorld();
+  const replica = world.create(0, config);
+  for (const text of ['a=1', 'a=2', 'a=3']) world.append(replica, textBatch(text));
+  const { writtenMs } = replica.log.segments[0]!;
+  cleaning(world, [replica], []);
+  world.pass(1_500);
+  expect([world.records(replica), replica.log.segments[0]!.writtenMs]).toEqual(['1:a=2 2:a=3', writtenMs]);
 });

@@ -126,3 +126,18 @@ test('the settings of the cleaner come from the configuration of the broker', ()
     },
   });
 });
+
+test.each<[string, string, Partial<CleaningPolicy>, string]>([
+  ['an empty segment is never overdue', '9 0@1-1 1@900-900 5', { maxCompactionLagMs: 400 }, 'clean'],
+  [
+    'the first record of a segment makes it overdue',
+    '9 1@1-900 5',
+    { maxCompactionLagMs: 400 },
+    '10-20 0.10',
+  ],
+  ['a first timestamp of 0 is ignored', '9 1@0-900 5', { maxCompactionLagMs: 400 }, 'clean'],
+  ['a largest timestamp of 0 is a date', '9 1@0-0 5', { maxCompactionLagMs: 400 }, '10-20 0.10'],
+  ['without a minimum lag, future records are compacted', '1 9@2000-2000 5', {}, '10-20 0.90'],
+])('%s', (_, segments, policy, expected) => {
+  expect(plan(segments, policy, { cleaned: 10 })).toBe(expected);
+});

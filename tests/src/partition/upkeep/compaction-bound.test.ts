@@ -38,3 +38,12 @@ test('logs share the budget, and small ones leave their part to the others', () 
   expect(allowanceOf([0, 10, 20], 100)).toBe(90);
   expect(allowanceOf([], 100)).toBe(100);
 });
+
+test('entries without bytes are held for free', () => {
+  const segments = log.segments.map((segment, at) => (at === 2 ? { ...segment, sizeBytes: 0 } : segment));
+  expect(boundOf({ ...log, segments }, [atLeast(0)], 100)).toBe(30);
+});
+
+test('nothing is held for a replica that is ahead', () => {
+  expect(heldBytesOf(log, 55)).toBe(0);
+});

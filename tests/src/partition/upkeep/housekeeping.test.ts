@@ -5,9 +5,15 @@ import {
   ListOffsetsRequest,
   ListOffsetsResponse,
 } from '../../../../protocol';
-import { type RetentionPolicy, retainedFrom } from '../../../../src/partition/upkeep/housekeeping';
+import {
+  Housekeeping,
+  type RetentionPolicy,
+  retainedFrom,
+} from '../../../../src/partition/upkeep/housekeeping';
 import { alterConfigs } from '../../../support/configs';
+import { topicConfig } from '../../../support/fixtures';
 import { elapse, elapseUntil } from '../../../support/memory-client';
+import { PartitionWorld } from '../../../support/partition-world';
 import { type SimulatedBroker, startSimulatedBroker } from '../../../support/simulated-broker';
 import { batch, createTopic, fetchFrom, produceTo, texts } from '../../../support/topics';
 
@@ -294,4 +300,29 @@ test('a stop does not wait for planned deletions', async () => {
     isStopped = true;
   });
   await elapseUntil(broker.world, () => isStopped, 2_000);
+});
+
+test('retention announces its work to a clock that skips time, and runs on request', () => {
+  const world = new PartitionWorld();
+  const { brokerTime, host } = world.machine;
+  const replica = world.create(0, topicConfig({ 'retention.ms': String(hourMs) }));
+  world.append(replica, batch([{ timestamp: brokerTime.nowMs(), value: Buffer.from('a') }]));
+  const after = jest.spyOn(host.brokerTime, 'after');
+  const housekeeping = new Housekeeping({
+    host,
+    replicas: () => [replica],
+    intervalMs: dayMs,
+    initialDelayMs: dayMs,
+    totalSizeBytesMax: () => -1,
+    isDiskFull: () => false,
+    isSpaceAwaited: () => false,
+    schedule: () => world.driver.schedule(),
+  });
+  housekeeping.start();
+  const check = after.mock.calls[0]![2]!;
+  expect([check.hasWorkIn(59 * minuteMs), check.hasWorkIn(61 * minuteMs)]).toEqual([false, true]);
+  brokerTime.advance(61 * minuteMs);
+  housekeeping.check([replica]);
+  world.pass(100);
+  expect(replica.startOffset).toBe(1);
 });

@@ -50,3 +50,9 @@ test('segments of a log are deleted in order, whatever timestamps clients wrote'
   expect(starts([log('a', [100, 1, 2, 3]), log('b', [50, 60, 70])], 600)).toBe('b@10');
   expect(starts([log('a', [100, 1, 2, 3]), log('b', [50, 60, 70])], 400)).toBe('b@20 a@10');
 });
+
+test('an empty segment does not make the later ones of its log look young', () => {
+  const emptied = log('a', [-1, 1, 9], {}, 100);
+  emptied.segments[0]!.sizeBytes = 0;
+  expect(starts([log('b', [50, 60]), emptied], 300)).toBe('a@20');
+});
