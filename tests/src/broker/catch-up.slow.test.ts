@@ -109,3 +109,16 @@ test.each([
     }
   },
 );
+
+test('a follower of node 0 is in sync, unless its log is damaged', async () => {
+  const cluster = await MovingCluster.with([[0, 1, 2]], { nodeIds: [0, 1, 2] });
+  await cluster.write('a');
+  await cluster.pass(1_000);
+  expect(await behindAt(cluster, 1)).toEqual([]);
+  cluster.node(2).machine.disk.faults.isStalled = true;
+  const damaged = cluster.replicaOn(2)!;
+  damaged.membership.noteDamage('a checksum is wrong');
+  damaged.mark();
+  await cluster.eventually(() => damaged.fault === 'damaged');
+  expect(await behindAt(cluster, 2)).toEqual(['t-0']);
+});

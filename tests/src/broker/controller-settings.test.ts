@@ -1,4 +1,5 @@
 // Controllers and brokers with different files. The scenario `different-files` compares the same with Kafka.
+
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
@@ -10,8 +11,13 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from '../../../protocol';
+import { ControllerSettings } from '../../../src/broker/controller-settings';
+import { defaultBrokerConfig, loadBrokerConfig } from '../../../src/config/broker-config';
+import { automaticTopic } from '../../../src/metadata/internal-topics';
+import { lineLogger } from '../../support/fixtures';
 import { decodeReply, MemoryClient } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
+import { peerGroup } from './peer-group';
 
 type Settings = Record<string, string>;
 
@@ -134,4 +140,110 @@ test("a broker warns of a default that CreateTopics takes from the controller's 
   expect(cluster.node(2).lines.filter((line) => line.includes('only to auto-created'))).toEqual([
     expect.stringMatching(/default.replication.factor=2 .* value, 1:/),
   ]);
+});
+
+describe("loading the controller's settings", () => {
+  const NAME = 'controller.settings';
+  const noDeletion = { 'delete.topic.enable': 'false' };
+
+  /** Node 2 is a broker, and node 0 the controller. */
+  function loader(own: Settings = {}) {
+    const group = peerGroup(3);
+    const peers = group.peersOf(2);
+    const requests = jest.spyOn(peers, 'request');
+    const state = { controllerId: 0, changeCount: 0, lines: [] as string[] };
+    const settings = new ControllerSettings({
+      config: defaultBrokerConfig({
+        'node.id': '2',
+        'controller.quorum.voters': '0@a:9093,1@b:9093',
+        ...own,
+      }),
+      peers,
+      controllerId: () => state.controllerId,
+      logger: lineLogger(state.lines),
+      onChanged: () => state.changeCount++,
+    });
+    /** Returns the number of requests so far. */
+    const refresh = (): number => {
+      settings.refresh();
+      group.scheduler.advance(50);
+      return requests.mock.calls.length;
+    };
+    return { ...group, refresh, requests, settings, state };
+  }
+
+  test.each<[Settings, object, Settings]>([
+    [{}, noDeletion, noDeletion],
+    [noDeletion, noDeletion, {}],
+    [{}, { 'delete.topic.enable': 'true' }, {}],
+    [{}, { 'delete.topic.enable': false }, {}],
+    [{ 'min.insync.replicas': '2' }, { 'min.insync.replicas': '2' }, {}],
+    [{}, { 'min.insync.replicas': '2' }, { 'min.insync.replicas': '2' }],
+  ])('with %j here and %j there overrides %j, and reports that once', (own, other, expected) => {
+    const { refresh, respondWith, settings, state } = loader(own);
+    respondWith(0, NAME, other);
+    refresh();
+    settings.onPeerUp(0);
+    refresh();
+    expect([Object.fromEntries(settings.values), state.changeCount]).toEqual([
+      expected,
+      Object.keys(expected).length,
+    ]);
+  });
+
+  test.each<[Settings, number]>([
+    [{}, 0],
+    [{ 'num.partitions': '2' }, 1],
+  ])('with %j warns %d times of other counts', (own, count) => {
+    const { refresh, respondWith, settings, state } = loader(own);
+    respondWith(0, NAME, { 'num.partitions': '7', 'default.replication.factor': '7' });
+    refresh();
+    settings.onPeerUp(0);
+    refresh();
+    expect(state.lines).toHaveLength(count);
+  });
+
+  test.each<[Settings, number]>([
+    [{}, -1],
+    [{}, 2],
+    [{ 'node.id': '1' }, 0],
+  ])('with %j is skipped for the controller %d', (own, controllerId) => {
+    const { requests, settings, state } = loader(own);
+    state.controllerId = controllerId;
+    const done = jest.fn();
+    settings.load(done);
+    expect([done.mock.calls, requests.mock.calls]).toEqual([[[]], []]);
+  });
+
+  test('from an older release is repeated only after that node has reconnected', () => {
+    const { refresh, settings } = loader();
+    expect([refresh(), refresh()]).toEqual([1, 1]);
+    settings.onPeerUp(1);
+    expect(refresh()).toBe(1);
+    settings.onPeerUp(0);
+    expect(refresh()).toBe(2);
+  });
+
+  test('is repeated after a failure', () => {
+    const { network, refresh } = loader();
+    network.leave(0);
+    expect([refresh(), refresh()]).toEqual([1, 2]);
+  });
+
+  test('ignores a late response of the previous controller', () => {
+    const { refresh, respondWith, settings, state } = loader();
+    respondWith(0, NAME, {}, 80);
+    respondWith(1, NAME, noDeletion);
+    refresh();
+    state.controllerId = 1;
+    refresh();
+    expect(Object.fromEntries(settings.values)).toEqual(noDeletion);
+  });
+});
+
+test("a broker whose user has set no counts auto-creates topics with the controller's", () => {
+  expect(automaticTopic('t', loadBrokerConfig({ file: null, overrides: new Map() }).config!)).toMatchObject({
+    numPartitions: -1,
+    replicationFactor: -1,
+  });
 });

@@ -1,5 +1,12 @@
 import { DiskHealth, failureNotice } from '../../../src/broker/disk-health';
+import { DiskRetries } from '../../../src/broker/disk-retries';
+import { replicaFitness } from '../../../src/broker/replica-fitness';
+import { Fitness } from '../../../src/cluster/fitness';
 import { type Disk, DiskError } from '../../../storage';
+import { createWorld, SimulatedMachine } from '../../sim/host';
+import { withShortage } from '../../sim/shortage/host';
+import { BrokerWorld } from '../../support/broker-world';
+import { lineLogger, textBatch } from '../../support/fixtures';
 
 const error = (code: 'ENOSPC' | 'EIO') => new DiskError(code, 'write', 'journal');
 
@@ -65,3 +72,54 @@ test.each([
     expect(await health.report(disk)).toEqual({ message: expect.stringContaining(code), remedy });
   },
 );
+
+test('a single broker reports its stalled disk, for which one can only wait', async () => {
+  const single = new BrokerWorld({ config: { 'disk.stall.timeout.ms': '1000' } });
+  const { services } = await single.start();
+  await single.create([{ name: 't' }]);
+  single.machine.disk.faults.isStalled = true;
+  single.request('t', textBatch('a=1'), 0, () => {});
+  single.world.scheduler.advance(1_500);
+  expect(await services.diskReport()).toEqual({
+    message: 'the disk has completed no write within disk.stall.timeout.ms',
+    remedy: 'wait',
+  });
+});
+
+test('a lasting shortage is a stall with its own cause', () => {
+  const world = createWorld(1);
+  const { disk, monotonic } = withShortage(new SimulatedMachine(world).host, () => 'EMFILE');
+  const retries = new DiskRetries(monotonic, lineLogger(), 100);
+  const health = new DiskHealth(null, retries);
+  retries.wrap(disk).list('', () => {});
+  world.scheduler.advance(200);
+  expect([health.fault, health.words]).toEqual(['disk-stalled', expect.stringContaining('EMFILE')]);
+});
+
+test('a failed log needs a restart if the free space is unknown', async () => {
+  const health = new DiskHealth();
+  health.logFailed({ isDeleted: false }, error('ENOSPC'));
+  expect(await health.report({ space: (done) => done(error('EIO'), undefined as never) })).toMatchObject({
+    remedy: 'restart',
+  });
+});
+
+test.each([
+  [null, false],
+  ['disk-full', false],
+  ['disk-failed', true],
+  ['disk-stalled', true],
+] as const)('replicas count a disk with the fault %s as broken: %s', (fault, expected) => {
+  const { host } = new SimulatedMachine(createWorld(1));
+  const fitness = new Fitness({
+    nodeId: 1,
+    host,
+    logger: lineLogger(),
+    peers: null,
+    disk: { fault, advance() {} },
+    graceMs: 0,
+  });
+  expect(
+    replicaFitness(fitness, { pendingSizeBytes: 0 }, { queuedRequestSizeBytesMax: 0 }).hasBrokenDisk(1),
+  ).toBe(expected);
+});

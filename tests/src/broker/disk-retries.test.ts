@@ -5,6 +5,7 @@ import { createWorld, SimulatedMachine } from '../../sim/host';
 import { withShortage } from '../../sim/shortage/host';
 import { lineLogger } from '../../support/fixtures';
 import { elapse } from '../../support/memory-client';
+import { manualClock } from './manual-clock';
 
 type Submit = (disk: Disk, file: DiskFile, done: Done<unknown>) => void;
 
@@ -118,4 +119,55 @@ test('borrowed memory is still freed at once', async () => {
   const memory = disk.borrowAligned!(4096);
   disk.giveBack!(memory);
   expect(memory.buffer.byteLength).toBe(0);
+});
+
+/** Removing a path fails for lack of memory while `blocked` has it. */
+function removals() {
+  const { clock, scheduler } = manualClock();
+  const lines: string[] = [];
+  const blocked = new Set<string>();
+  const retries = new DiskRetries(clock, lineLogger(lines), 5_000);
+  const disk = retries.wrap({
+    ...new SimulatedMachine(createWorld(1)).host.disk,
+    remove: (path, done) =>
+      done(blocked.has(path) ? new DiskError('ENOMEM', 'remove', path) : null, undefined),
+  });
+  const block = (path: string): void => {
+    blocked.add(path);
+    disk.remove(path, () => {});
+  };
+  const levelsAfter = (durationMs: number): string => {
+    scheduler.advance(durationMs);
+    return lines
+      .splice(0)
+      .map((line) => line.split(' ')[0])
+      .join();
+  };
+  return { block, blocked, levelsAfter, retries, scheduler };
+}
+
+test('a shortage of memory lasts once it has exceeded the timeout, and releases no descriptors', () => {
+  const { block, retries, scheduler } = removals();
+  retries.releaseDescriptors = jest.fn();
+  block('a');
+  scheduler.advance(5_000);
+  expect(retries.lastingCause).toBeNull();
+  scheduler.advance(1);
+  expect(retries.lastingCause).toContain('ENOMEM');
+  expect(retries.releaseDescriptors).not.toHaveBeenCalled();
+});
+
+test('shortages are logged every ten seconds, and their end once, after the last operation', () => {
+  const { block, blocked, levelsAfter } = removals();
+  block('a');
+  block('b');
+  blocked.delete('a');
+  expect(levelsAfter(1_000)).toBe('warn');
+  blocked.clear();
+  expect(levelsAfter(1_000)).toBe('info');
+  block('c');
+  blocked.clear();
+  expect(levelsAfter(8_000)).toBe('');
+  block('d');
+  expect(levelsAfter(0)).toBe('warn');
 });

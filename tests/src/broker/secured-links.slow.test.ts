@@ -217,3 +217,12 @@ test.each([
     await cluster.until(cluster.launch(controllerId));
   },
 );
+
+test('a starting broker that is no super user itself accepts links from other users', async () => {
+  const cluster = new ClusterWorld({
+    config: { ...saslController, ...openAuthorizer, 'super.users': 'User:admin' },
+  });
+  void cluster.launch(1);
+  await cluster.pass(500);
+  expect((await sendHello(cluster, CONTROLLER, 'alice')).isClosed).toBe(false);
+});

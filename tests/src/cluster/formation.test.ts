@@ -102,3 +102,17 @@ test('different lists of voters are named', () => {
   const same = { ...alone(2), expected: { nodeIds: [3, 2, 1], count: 3 } };
   expect(contradictionOf(self, [alone(3), same, { ...other, clusterId: 'known' }])).toBeNull();
 });
+
+test.each<[boolean, number[] | null, boolean, number[] | null, boolean]>([
+  [true, null, true, null, true],
+  [false, [1], false, [1, 2], true],
+  [true, [1], false, null, false],
+  [false, null, true, [1, 2], false],
+])(
+  'a node (voter: %s) that expects %j and one (voter: %s) that expects %j contradict each other: %s',
+  (isVoter, nodeIds, isOtherVoter, otherIds, expected) => {
+    const self = { ...alone(1), isVoter, expected: { nodeIds, count: 1 } };
+    const other = { ...alone(2), isVoter: isOtherVoter, expected: { nodeIds: otherIds, count: 2 } };
+    expect(contradictionOf(self, [other]) !== null).toBe(expected);
+  },
+);

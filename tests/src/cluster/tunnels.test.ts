@@ -227,3 +227,11 @@ test.each([
   expect([near.isClosed, accepted[0]!.isClosed]).toEqual([true, true]);
   expect(contactEvents).toEqual([]);
 });
+
+test('a tunnel that the peer accepts after the timeout is closed', () => {
+  const { accepted, cluster, tunnels } = setUp();
+  const done = jest.fn();
+  tunnels.get(1)!.open(2, Buffer.alloc(0), 0, done);
+  cluster.advance(100);
+  expect([done.mock.calls, accepted]).toMatchObject([[[{ code: 'UNAVAILABLE' }]], [{ isClosed: true }]]);
+});

@@ -204,3 +204,12 @@ test.each([
   });
   expect([planned, errors === null]).toEqual([expected, expected.length > 0]);
 });
+
+test.each([
+  ['log.retention.ms', [true, false, true]],
+  ['log.roll.ms', [false, false, true]],
+])('%s may be -1, 0 and 1: %j', (key, expected) => {
+  const isValid = (value: string) =>
+    loadBrokerConfig({ file: null, overrides: new Map([[key, value]]) }).errors === null;
+  expect(['-1', '0', '1'].map(isValid)).toEqual(expected);
+});

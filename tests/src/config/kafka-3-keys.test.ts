@@ -1,5 +1,7 @@
 import { defaultBrokerConfig, loadBrokerConfig } from '../../../src/config/broker-config';
+import { describeBroker } from '../../../src/config/broker-description';
 import { checkDynamicSettings } from '../../../src/config/dynamic-broker-keys';
+import { isForeignKey } from '../../../src/config/served-keys';
 import {
   checkTopicConfigs,
   describeTopicConfigs,
@@ -83,5 +85,33 @@ test('broker keys of Kafka 3 are not unknown, and the old name of the token secr
   expect([loaded.config!.value(key), defaultBrokerConfig({ ...old, [key]: 'new' }).value(key)]).toEqual([
     'old',
     'new',
+  ]);
+});
+
+test('the old name of the token secret is recognized, and not kept beside the new one', () => {
+  const old = 'delegation.token.master.key';
+  expect([isForeignKey(old), defaultBrokerConfig({ [old]: 'a' }).settings.has(old)]).toEqual([true, false]);
+});
+
+test('only an earlier release describes the removed settings of a broker', () => {
+  expect(
+    brokers.map((broker) =>
+      describeBroker(broker, false).some(({ name }) => name === 'log.message.timestamp.difference.max.ms'),
+    ),
+  ).toEqual([false, true, false]);
+});
+
+test.each([
+  ['true', [true, true, true]],
+  ['false', [false, false, true]],
+])('message.downconversion.enable=%s allows conversion, by release: %j', (value, expected) => {
+  const topic = new Map([['message.downconversion.enable', value]]);
+  expect(brokers.map((broker) => resolveTopicConfig(topic, broker).allowsDownConversion)).toEqual(expected);
+});
+
+test('Kafka 3 describes each setting once, and the timestamp limits with their defaults', () => {
+  const entries = describeTopicConfigs(new Map([['message.timestamp.difference.max.ms', '5']]), brokers[1]!);
+  expect(entries.filter(({ value }) => value === '5').map(({ name }) => name)).toEqual([
+    'message.timestamp.difference.max.ms',
   ]);
 });

@@ -130,3 +130,12 @@ test('the report neither warns of an empty table nor names requests as the large
   budget.table(TOPICS, () => 10);
   expect([budget.report().warnings, budget.largest.name]).toEqual([[], 'topics']);
 });
+
+test.each([
+  [0, /share 1000 bytes;[^%]*$/],
+  [0.125, /share 875 bytes;.* lowered this budget by 13%/],
+])('a refusal names the share of %d that connections have taken', (lentShare, expected) => {
+  const { budget } = newBudget();
+  budget.lentShare = lentShare;
+  expect(budget.table(GROUPS).check(2_000)).toMatch(expected);
+});

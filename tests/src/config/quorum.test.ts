@@ -1,4 +1,5 @@
 import { loadBrokerConfig } from '../../../src/config/broker-config';
+import { foundingDelayMs } from '../../../src/config/quorum';
 
 const load = (overrides: Record<string, string>) =>
   loadBrokerConfig({ file: null, overrides: new Map(Object.entries(overrides)) });
@@ -142,3 +143,35 @@ describe('initial.controllers', () => {
     });
   });
 });
+
+test.each([
+  ['1@0.0.0.0:9093,2@b:9093', null],
+  ['1@a:9093,2@0.0.0.0:9093', 'an address at which this broker can reach the voter'],
+  ['1@a:9093,2@b:9093,2@c:9093', 'each node id once'],
+])('for node 1, the voters %s need: %s', (voters, problem) => {
+  expect(load({ 'controller.quorum.voters': voters }).errors).toEqual(
+    problem && [expect.stringContaining(problem)],
+  );
+});
+
+test.each([
+  ['1@a:9093,2@b:9093', '', '', 0],
+  ['1@a:9093', '', '', 300],
+  ['', 'a:9093,b:9093', '', 0],
+  ['', 'a:9093,b:9093', 'standalone', 1_000],
+  ['', 'a:9093,b:9093', '1@a:9093,2@b:9093', 0],
+  ['', 'localhost:9093', '', 300],
+])(
+  'the voters "%s", the servers "%s" and the initial controllers "%s" delay the founding by %d ms',
+  (voters, servers, initial, expected) => {
+    const config = cluster({
+      'process.roles': 'broker,controller',
+      listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+      'controller.listener.names': 'CONTROLLER',
+      'controller.quorum.voters': voters,
+      'controller.quorum.bootstrap.servers': servers,
+      'initial.controllers': initial,
+    });
+    expect(foundingDelayMs(config!, true, 3)).toBe(expected);
+  },
+);

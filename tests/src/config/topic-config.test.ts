@@ -1,4 +1,5 @@
 import { defaultBrokerConfig, loadBrokerConfig } from '../../../src/config/broker-config';
+import { nearestInRange } from '../../../src/config/keys';
 import {
   checkTopicConfigs,
   describeTopicConfigs,
@@ -154,4 +155,13 @@ test('internal.segment.bytes replaces segment.bytes', () => {
   const values = { 'internal.segment.bytes': '100', 'segment.bytes': '2000000' };
   expect(check(values)).toBeNull();
   expect(resolveTopicConfig(new Map(Object.entries(values)), broker).segmentSizeBytes).toBe(100);
+});
+
+test('only a negative retention time is changed to -1', () => {
+  expect(resolveTopicConfig(new Map([['retention.bytes', '-5']]), broker).retentionBytes).toBe(-5);
+});
+
+test('the nearest valid value is the bound that a number exceeds', () => {
+  const key = topicKeys.find(({ name }) => name === 'min.cleanable.dirty.ratio')!;
+  expect(['-1', '0', '1', '2'].map((value) => nearestInRange(key, value))).toEqual(['0', null, null, '1']);
 });

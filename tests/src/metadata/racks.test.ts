@@ -121,3 +121,16 @@ test('the metadata quorum needs a majority outside each rack', () => {
   expect(racks.quorumWarning([0, 2, 3])).toBeNull();
   expect(racks.quorumWarning([0, 1])).toBeNull();
 });
+
+test('brokers are ordered by id, whatever the order of their registration', () => {
+  const racks = new Racks([3, 1, 5, 4, 2].map((id) => ({ id, rack: id > 3 ? null : 'a' })));
+  expect([racks.alternating, racks.membersWith(2), racks.membersWith(5)]).toEqual([
+    [1, 4, 5, 2, 3],
+    [1, 2, 3],
+    [5],
+  ]);
+});
+
+test.each(['a', null])('no rack is missing if every broker has the rack %s', (rack) => {
+  expect(new Racks([1, 2].map((id) => ({ id, rack }))).missingWarning).toBeNull();
+});

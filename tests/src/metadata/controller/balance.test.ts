@@ -130,3 +130,33 @@ describe('a change of the replication factor', () => {
     expect(resized([broker(1), broker(2), broker(3)], partitions, 1)).toEqual([[2], [3]]);
   });
 });
+
+test.each<[string, Partial<BalancedBroker>, number]>([
+  ['is emptier', {}, 3],
+  ['does not know its space', { space: { totalBytes: -1, usableBytes: -1 } }, 3],
+  ['has no space', { space: { totalBytes: 0, usableBytes: 0 } }, 2],
+  ['is cordoned', { isCordoned: true }, 2],
+])('if broker 3 %s (%j), a drained replica goes to broker %d', (_name, third, expected) => {
+  const brokers = [broker(1, { isLeaving: true }), broker(2), broker(3, third)];
+  const moves = planMoves(
+    brokers,
+    partitionsOn([[1], [2]], () => ({ sizeBytes: 1 })),
+    { ...options, evens: false },
+  );
+  expect(moves.map(({ replicas }) => replicas)).toEqual([[expected]]);
+});
+
+test('replicas that share the only rack stay where they are', () => {
+  const brokers = [1, 2, 3].map((id) => broker(id, { rack: 'a' }));
+  expect(
+    planMoves(
+      brokers,
+      partitionsOn([
+        [1, 2],
+        [2, 3],
+        [3, 1],
+      ]),
+      options,
+    ),
+  ).toEqual([]);
+});

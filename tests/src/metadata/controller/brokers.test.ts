@@ -87,3 +87,17 @@ test('the first broker of a cluster brings the users of its configuration, and l
   join(2);
   expect(credentials()).toEqual(['bob SCRAM-SHA-512']);
 });
+
+test('the first levels are limited by the settings and by the release of the first broker', () => {
+  const first = { id: 1, incarnation, endpoints: [], rack: null, olderShareLevel: 1 };
+  const wanted = new Map([
+    ['group.version', 0],
+    ['share.version', 2],
+  ]);
+  const { records } = registerBroker(metadataMachine({}), first, 0, () => [], wanted);
+  const levels = records.flatMap((one) => (one.kind === 'feature-level' ? `${one.name}=${one.level}` : []));
+  expect(levels.filter((text) => /^(group|share|transaction)/.test(text)).sort()).toEqual([
+    'share.version=1',
+    'transaction.version=2',
+  ]);
+});

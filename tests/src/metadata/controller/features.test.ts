@@ -62,3 +62,11 @@ test('a feature of Kafka that is never finalized here can be disabled', () => {
 test('one invalid update prevents all others', () => {
   expect(update([to(33), to(1, 'upgrade', 'nope')], 25)).toEqual(['INVALID_UPDATE_VERSION']);
 });
+
+test.each([
+  [1, false, 'INVALID_UPDATE_VERSION'],
+  [1, true, 'NONE'],
+  [2, true, 'INVALID_UPDATE_VERSION'],
+])('kraft.version=%d, as part of a release: %s, gives %s', (level, isRelease, expected) => {
+  expect(update([to(level, 'upgrade', 'kraft.version'), ...(isRelease ? [to(33)] : [])])).toEqual([expected]);
+});

@@ -1,4 +1,10 @@
-import { placeElectable, placeReplicas, replicasMax } from '../../../../src/metadata/controller/placement';
+import { defaultBrokerConfig } from '../../../../src/config/broker-config';
+import {
+  placeable,
+  placeElectable,
+  placeReplicas,
+  replicasMax,
+} from '../../../../src/metadata/controller/placement';
 
 const brokers = (...racks: (string | null)[]) =>
   racks.map((rack, at) => ({ id: at + 1, rack, isFenced: false }));
@@ -85,4 +91,23 @@ test('every partition can elect a leader, whichever links of two brokers are bro
   expect(placeElectable(cluster, 5, 3, 0, (from, to) => from === to)).toEqual(
     placeReplicas(cluster, 5, 3, 0),
   );
+});
+
+test.each([
+  ['abcd', 1, '2,3,4 3,4,1 4,1,2 1,2,3 2,4,1'],
+  ['aaaa', 0, '1,2,3 2,1,4 3,1,2 4,3,1 1,4,2'],
+])('in the racks %s, the placement from position %d is %s', (names, start, expected) => {
+  expect(placeReplicas(brokers(...names), 5, 3, start).join(' ')).toBe(expected);
+});
+
+test.each([
+  [[3], [false, false, true]],
+  [
+    [2, 3],
+    [false, false, false],
+  ],
+])('for three replicas, the unfit brokers %j count as unavailable: %j', (unfitIds, expected) => {
+  const registered = new Map(brokers('a', 'b', 'c').map((one) => [one.id, one]));
+  const usable = placeable(registered, defaultBrokerConfig(), 3, (id) => unfitIds.includes(id));
+  expect(usable.map(({ isFenced }) => isFenced)).toEqual(expected);
 });

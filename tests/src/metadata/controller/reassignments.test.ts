@@ -1,3 +1,4 @@
+import { checkReplicas } from '../../../../src/metadata/controller/assignments';
 import { type ReplicaReport, reassign, takeReports } from '../../../../src/metadata/controller/reassignments';
 import { checkReleases } from '../../../../src/metadata/controller/releases';
 import { emptyImage, ImageEdit } from '../../../../src/metadata/image';
@@ -125,4 +126,23 @@ test('share.version 2 waits for the last broker without dead letters, and then k
   expect(errorOf(share(2))).toBeUndefined();
   controller.apply([share(2)]);
   expect(errorOf(older)).toMatch(/does not support share.version 2/);
+});
+
+test.each([
+  [[1, 9], 'The list of replicas names broker 9, which is not registered.'],
+  [[1, 3], 'The list of replicas adds broker 3, which is cordoned.'],
+  [[2, 1], null],
+])('with brokers 2 and 3 cordoned, a move to %j gives: %s', (replicas, expected) => {
+  const controller = new Controller();
+  controller.apply([2, 3].map((id) => registration(id, { isCordonedInFile: true })));
+  expect(controller.move(replicas)).toBe(expected);
+});
+
+test('a new partition needs one broker that is not fenced', () => {
+  const controller = new Controller();
+  controller.apply([registration(3, { isFenced: true })]);
+  expect([[3], [3, 1]].map((ids) => checkReplicas(0, ids, controller.image))).toEqual([
+    'Partition 0 is assigned to fenced brokers only.',
+    null,
+  ]);
 });

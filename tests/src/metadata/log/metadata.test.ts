@@ -162,3 +162,26 @@ test('2,500 producers at once get different ids', async () => {
   expect(new Set(ids).size).toBe(2500);
   await elapse(world.world, 1);
 });
+
+test('a new topic gets the id that clients know for its name and size, unless that is taken', async () => {
+  const single = new BrokerWorld({ config: { 'num.partitions': '3' } });
+  const keptId = '11111111-1111-4111-8111-111111111111';
+  const keptTopicId = jest.fn(() => keptId);
+  Object.assign(single.machine.host, { keptTopicId });
+  await single.start();
+  await single.create([{ name: 'a' }]);
+  await single.create([
+    { name: 'b', numPartitions: 2 },
+    { name: 'c', assignments: [{ partitionIndex: 0, brokerIds: [1] }] },
+  ]);
+  expect(keptTopicId.mock.calls).toEqual([
+    ['a', 3],
+    ['b', 2],
+    ['c', 1],
+  ]);
+  expect([...'abc'].map((name) => single.metadata.image.topicsByName.get(name)!.id === keptId)).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
