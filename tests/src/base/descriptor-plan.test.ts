@@ -20,3 +20,13 @@ test.each([
 ])('a limit of %d allows %d files and %d clients', (limit, segmentFiles, connections) => {
   expect(planDescriptors(limit - 64)).toMatchObject({ segmentFiles, connections });
 });
+
+test('between their bounds, all parts are fixed shares', () => {
+  expect(planDescriptors(960, 2)).toEqual({
+    segmentFiles: 240,
+    heldConnections: 60,
+    adminConnections: 40,
+    apiConnections: 135,
+    connections: 270,
+  });
+});

@@ -5,3 +5,12 @@ test('a discarded buffer is empty at once', () => {
   discard(bytes);
   expect(bytes.length).toBe(0);
 });
+
+test('memory that has a transfer method is freed with it', () => {
+  const sizes: number[] = [];
+  const memory = Object.assign(new ArrayBuffer(8), {
+    transfer: (sizeBytes: number) => sizes.push(sizeBytes),
+  });
+  discard(Buffer.from(memory as ArrayBuffer));
+  expect(sizes).toEqual([0]);
+});

@@ -1,5 +1,5 @@
 import { payloadBudget } from '../../../src/schema/budget';
-import { writeConnectJson } from '../../../src/schema/connect-json';
+import { isConnectEnvelope, writeConnectJson } from '../../../src/schema/connect-json';
 import { type JsonObject, parseJson } from '../../../src/schema/json';
 
 const parse = (text: string) => parseJson(text, payloadBudget(100));
@@ -16,3 +16,10 @@ test('a bare payload gets the schema of the model, and an envelope keeps its own
 test('a payload that does not fit the schema is rejected', () => {
   expect(() => write('"a"')).toThrow(/32 bits/);
 });
+
+test.each(['{"schema":1,"payload":1,"a":1}', '{"schema":1,"a":1}', '{"payload":1,"a":1}', 'null'])(
+  '%s is no envelope',
+  (text) => {
+    expect(isConnectEnvelope(parse(text))).toBe(false);
+  },
+);

@@ -1,6 +1,6 @@
 import { Budget } from '../../../src/schema/budget';
 import { checkConnectValue, connectExample } from '../../../src/schema/connect-values';
-import { parseJson } from '../../../src/schema/json';
+import { type JsonValue, parseJson } from '../../../src/schema/json';
 import { jsonSchemaFormat } from '../../../src/schema/json-schema';
 
 const INT = { type: 'int32' };
@@ -42,6 +42,8 @@ const jsonOf = (value: unknown) => parseJson(JSON.stringify(value), new Budget(1
 
 test.each<[object, unknown, string]>([
   [{ type: 'array', items: { type: 'struct', fields: FIELDS } }, [{ a: 1 }, {}], 'payload[1].a: expected'],
+  [{ type: 'integer' }, 1, 'payload: its schema needs one of the types boolean, string,'],
+  [{ type: 'array' }, [1], 'payload[0]: its schema needs'],
   [{ type: 'struct' }, { ['x'.repeat(101)]: 1 }, `payload.${'x'.repeat(100)}: the schema has no such field`],
 ])('an error of %j names the path', (schema, value, message) => {
   expect(() => checkConnectValue(jsonOf(schema), jsonOf(value), new Budget(1e8))).toThrow(message);
@@ -55,4 +57,40 @@ test('a check ends with its budget', () => {
 
 test('the example of a field without a name and a type is still JSON', () => {
   expect(connectExample(jsonOf({ type: 'struct', fields: [{}] }))).toBe('{"":null}');
+});
+
+test('a value may be nested 100 levels deep', () => {
+  const check = (depth: number) => () => {
+    let [schema, value]: [JsonValue, JsonValue] = [null, null];
+    for (let at = 0; at < depth; at++) {
+      schema = new Map<string, JsonValue>([
+        ['type', 'array'],
+        ['items', schema],
+      ]);
+      value = [value];
+    }
+    checkConnectValue(schema, value, new Budget(1e8));
+  };
+  expect(check(100)).not.toThrow();
+  expect(check(101)).toThrow('the Connect schema is nested deeper');
+});
+
+const codecOf = (schema: unknown) => {
+  const budget = new Budget(1e8);
+  return jsonSchemaFormat
+    .parse({ text: JSON.stringify(schema), references: [] }, { isNew: true, budget })
+    .codec([0], budget);
+};
+
+test('a stored Connect schema is parsed once', () => {
+  const codec = codecOf({ 'connect.schema': JSON.stringify(INT) });
+  expect([codec.example(new Budget(1e8)), codec.example(new Budget(0))]).toEqual(['0', '0']);
+});
+
+test.each<[unknown, string]>([
+  [{ 'connect.schema': JSON.stringify(INT), const: 7 }, '7'],
+  [{ 'connect.others': JSON.stringify(INT) }, 'null'],
+  [false, 'null'],
+])('%j is an ordinary JSON Schema, with the example %s', (schema, example) => {
+  expect(codecOf(schema).example(new Budget(1e8))).toBe(example);
 });

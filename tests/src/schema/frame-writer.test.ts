@@ -106,3 +106,55 @@ test.each<[Framing, WriterSchema, string]>([
 ])('%s refuses a schema that it cannot name', (requested, schema, reason) => {
   expect(() => framed(schema, { requested })).toThrow(reason);
 });
+
+test.each<[Framing, string]>([
+  ['confluent', '0000000007 00'],
+  ['confluent+bare', '0000000007'],
+  ['confluent+name', '0000000007 030a0141'],
+  ['confluent+name-indexes', '0000000007 030a0141 00'],
+  ['apicurio', '000000000000000007 030a0141'],
+  ['apicurio+indexes', '000000000000000007 00'],
+  ['apicurio-header', ''],
+  ['apicurio-header-content', ''],
+  ['apicurio-header+name', '030a0141'],
+  ['confluent-header', ''],
+  ['confluent-header-guid', ''],
+])('%s puts "%s" before Protobuf, and is recognized without a codec', (requested, prefix) => {
+  const { headers, value } = framed(PROTO, { requested });
+  expect(value.toString('hex')).toBe(`${prefix.replaceAll(' ', '')}0801`);
+  expect(framingOf(value, readFrames(value, headers, 'value')[0]!, 'PROTOBUF', null)).toBe(requested);
+});
+
+test('the indexes of a deeply nested message are not taken for a name', async () => {
+  const text = 'syntax = "proto3"; message A { message B { message C { message D { int32 a = 1; } } } }';
+  const budget = new Budget(1e8);
+  const parsed = (await loadFormat('PROTOBUF')).parse({ text, references: [] }, { isNew: true, budget });
+  const { value } = framed({ ...PROTO, indexes: [0, 0, 0, 0] }, {});
+  const frame = readFrames(value, [], 'value')[0]!;
+  const codec = parsed.codec(contentOf(value, frame, 'PROTOBUF').message, budget);
+  expect(framingOf(value, frame, 'PROTOBUF', codec)).toBe('confluent');
+});
+
+test.each([
+  [null, 0],
+  ['A'.repeat(125), 125],
+])('the name of a message may be missing or have 125 characters (%#)', (recordName, length) => {
+  const { value } = framed({ ...PROTO, recordName }, { requested: 'apicurio-header+name' });
+  expect([...value.subarray(0, 3)]).toEqual([length + 2, 0x0a, length]);
+});
+
+test('the topic tells what precedes Protobuf whose header names the schema', () => {
+  expect(framed(PROTO, { topic: { framing: 'apicurio-header+name' } }, [globalId(1)])).toEqual(
+    framed(PROTO, { requested: 'apicurio-header+name' }),
+  );
+});
+
+test('Avro with a prefix gets neither message indexes nor a Java class', () => {
+  const topic = { framing: 'confluent', javaClass: { name: 'A', recordName: 'p.A' } } as const;
+  expect(framed(AVRO, { topic })).toEqual({ key: null, value: Buffer.of(0, 0, 0, 0, 7, 8, 1), headers: [] });
+});
+
+test('a missing key is not framed', () => {
+  const record = { key: null, value: PAYLOAD };
+  expect(frameRecord(record, 'key', AVRO, { requested: 'apicurio-header', topic: null })).toBe(record);
+});

@@ -1,4 +1,10 @@
-import { contentOf, frame, type Headers, readFrames } from '../../../src/schema/framing';
+import {
+  contentOf,
+  frame,
+  type Headers,
+  mayHaveHeaderOrEnvelope,
+  readFrames,
+} from '../../../src/schema/framing';
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
 const protobufContent = (bytes: Buffer) => contentOf(bytes, readFrames(bytes, [], 'value')[0]!, 'PROTOBUF');
@@ -58,4 +64,28 @@ test("Avro in Apicurio's JSON encoding fails with the remedy", () => {
     'value',
   );
   expect(() => contentOf(bytes, found!, 'AVRO')).toThrow('encoding=BINARY');
+});
+
+test.each<[string, unknown[]]>([
+  ['{"schemaId":2147483647,"payload":{}}', [[2 ** 31 - 1, '{}']]],
+  ['{ "schemaId" : 1 , "payload" :2} \n', [[1, '2']]],
+  ['{"schemaId":2147483648,"payload":{}}', []],
+  ['{"schemaId":1,"payload":2', []],
+  ['{"payload":2}', []],
+])('the envelope %j has the schema and payload %j', (text, expected) => {
+  const bytes = Buffer.from(text);
+  expect(
+    readFrames(bytes, [], 'value').map((one) => [one.schema, `${contentOf(bytes, one, 'JSON').payload}`]),
+  ).toEqual(expected);
+});
+
+test('an envelope holds only JSON', () => {
+  expect(() => protobufContent(Buffer.from('{"schemaId":1,"payload":2}'))).toThrow(
+    'cannot have a schema of the type PROTOBUF',
+  );
+});
+
+test('the quick test finds the names of headers and envelopes', () => {
+  const names = ['__key_schema_id', 'apicurio.value.globalId', '{"schemaId":1'];
+  expect([...names, 'schemaId'].filter((text) => mayHaveHeaderOrEnvelope(Buffer.from(text)))).toEqual(names);
 });

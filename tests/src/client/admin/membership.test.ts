@@ -15,8 +15,9 @@ test('describes a single broker, and passes its refusals on', async () => {
     clientId: 'test',
     timeoutMs: 30_000,
   });
-  const { nodes, partitions } = await describeLayout(cluster);
+  const { nodes, partitions, spaces } = await describeLayout(cluster);
   expect(nodes).toMatchObject([{ id: 1, address: broker.bootstrapServers, isAlive: true, isVoter: true }]);
+  expect([...spaces]).toMatchObject([[1, { isCordoned: false }]]);
   expect(partitions).toMatchObject([
     { name: 't', replicas: [1], adding: [], sizesBytes: new Map([[1, 69]]) },
   ]);

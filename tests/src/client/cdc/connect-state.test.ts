@@ -7,6 +7,7 @@ test.each([
   ['RUNNING a 5', 'UNASSIGNED b 6', 'UNASSIGNED'],
   ['RUNNING a 5', 'FAILED UNASSIGNED 1', 'FAILED'],
   ['RUNNING a 5', 'FAILED b 1', 'FAILED'],
+  ['RUNNING a 5', 'UNASSIGNED a 4', 'RUNNING'],
   ['FAILED a 5', 'UNASSIGNED b 4', 'UNASSIGNED'],
 ])('after the states, workers and generations %s and %s, a task is %s', (first, second, expected) => {
   const values = new LatestValues(10_000);
@@ -31,4 +32,13 @@ test("a connector's own status is never stale, and a tombstone removes a task", 
   add('task-shop-0', 4, null);
   const { changedMs, own, tasks } = statusesIn(values).get('shop')!;
   expect([changedMs, own?.state, [...tasks.keys()]]).toEqual([9, 'UNASSIGNED', [1]]);
+});
+
+test('a value that is replaced frees its memory', () => {
+  const values = new LatestValues(302);
+  const isFullAfter = (key: string): boolean => {
+    values.add({ key: Buffer.from(key), value: Buffer.of(1), timestamp: 0 });
+    return values.isFull;
+  };
+  expect([...'aab'].map(isFullAfter)).toEqual([false, false, true]);
 });

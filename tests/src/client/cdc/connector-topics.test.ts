@@ -61,3 +61,13 @@ test('all sinks together get 200,000 matches', async () => {
   for (let at = 0; at < 199; at++) await topicsOf('(');
   expect([await topicsOf('a'), await topicsOf('a')]).toEqual([[], ['old']]);
 });
+
+test.each<[ReturnType<typeof connector>, number]>([
+  [connector('source', {}), 1],
+  [connector('source', {}, ['old']), 0],
+  [connector('sink', { 'topics.regex': 'a' }), 2],
+])('a search of 1,000 topics for %j pauses %d times', async (one, expected) => {
+  let pauses = 0;
+  await topicResolver(Array(1_000).fill('b'), () => void pauses++)(one);
+  expect(pauses).toBe(expected);
+});

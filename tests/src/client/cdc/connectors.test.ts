@@ -1,7 +1,10 @@
-import { readConnect } from '../../../../src/client/cdc/connectors';
+import { ErrorCode } from '../../../../protocol';
+import { type ConnectOptions, readConnect } from '../../../../src/client/cdc/connectors';
+import { unhealthyConnectorLines } from '../../../../src/client/status/explain-connect';
 import { Input } from '../../../../src/services/console/server/input';
 import { calls } from '../../../../src/services/console/server/routes';
 import { SimulatedConsole } from '../../services/console/server/simulated-console';
+import { closeLogs, type Log, type LogOptions, record, serveLogs } from '../scripted-logs';
 
 test('a worker counts as gone only for a client that sees all groups', async () => {
   const simulated = await new SimulatedConsole(1).start();
@@ -13,4 +16,95 @@ test('a worker counts as gone only for a client that sees all groups', async () 
     (await cluster.until(readConnect(simulated.contextOf(user).cluster, { known: new Map() }))).connectors[0]!
       .state;
   expect([await stateFor('admin'), await stateFor('reader')]).toEqual(['LOST', 'RUNNING']);
+});
+
+afterEach(closeLogs);
+
+async function viewOf(
+  properties: object,
+  logs: Record<string, Log[]>,
+  options: LogOptions & Partial<ConnectOptions> = {},
+  status = {},
+) {
+  const { cluster } = await serveLogs(
+    {
+      status: [
+        [record(0, 'status-connector-c', JSON.stringify({ state: 'RUNNING', worker_id: 'w', ...status }))],
+      ],
+      configs: [[record(0, 'connector-c', JSON.stringify({ properties }))]],
+      ...logs,
+    },
+    options,
+  );
+  return readConnect(cluster, { known: new Map(), ...options });
+}
+
+test('the topics of a source are sorted, and neither internal nor in error', async () => {
+  const logs = { 's.b': [], 's.a': [], 's.internal': [], 's.new': [] };
+  const errors = { 'Metadata s.new': ErrorCode.LEADER_NOT_AVAILABLE };
+  expect((await viewOf({ 'topic.prefix': 's' }, logs, { errors })).connectors).toMatchObject([
+    { topics: ['s.a', 's.b'], trace: null },
+  ]);
+});
+
+test('a connector shows 100 positions, and no password in them or in its trace', async () => {
+  const offsets = [Array.from({ length: 101 }, (_, at) => record(0, `["c","s3cret ${at}"]`, '{}'))];
+  const { connectors } = await viewOf(
+    { password: 's3cret' },
+    { offsets },
+    { positionsOf: 'c' },
+    { trace: 'not s3cret' },
+  );
+  expect(connectors).toMatchObject([
+    {
+      trace: 'not [hidden]',
+      positions: Array.from({ length: 100 }, (_, at) => ({ partition: `"[hidden] ${at}"`, offset: '{}' })),
+    },
+  ]);
+});
+
+test('by default, dead letters and offsets are read, after a pause for each topic and connector', async () => {
+  let pauses = 0;
+  const view = await viewOf(
+    { topics: 'in', 'errors.deadletterqueue.topic.name': 'dead' },
+    { in: [[0, 900_000]], dead: [[0]] },
+    { committed: [2], beforeReading: async () => void pauses++ },
+  );
+  expect([view, pauses]).toMatchObject([{ connectors: [{ warning: null }], problems: [] }, 3]);
+});
+
+test.each<[number | 'close', string]>([
+  [ErrorCode.KAFKA_STORAGE_ERROR, 'KAFKA_STORAGE_ERROR'],
+  ['close', 'closed the connection'],
+])('the response %s to a check is a problem that hides no connector', async (error, text) => {
+  expect(await viewOf({ topics: 'in' }, { in: [[]] }, { errors: { 'ListOffsets in': error } })).toMatchObject(
+    {
+      connectors: [{ name: 'c', warning: null }],
+      problems: [expect.stringMatching(`^Not all dead letters and heartbeats could be checked: .*${text}`)],
+    },
+  );
+});
+
+test("the caller's own error ends the checks", async () => {
+  const mayRead = (): never => {
+    throw new Error('cancelled');
+  };
+  await expect(viewOf({ topics: 'in' }, {}, { mayRead })).rejects.toThrow('cancelled');
+});
+
+test.each([
+  ['RUNNING', []],
+  ['FAILED', ['connector c: task 0 has failed']],
+  ['UNASSIGNED', ['connector c: RUNNING, 1 task; task 0 is UNASSIGNED']],
+])('a running connector whose task is %s is explained as %j', async (state, lines) => {
+  const { cluster } = await serveLogs({
+    status: [
+      [
+        record(0, 'status-connector-c', '{"state":"RUNNING","worker_id":"w"}'),
+        record(0, 'status-task-c-0', JSON.stringify({ state })),
+        record(0, 'status-topic-t:connector-c', '{}'),
+      ],
+    ],
+  });
+  expect(await unhealthyConnectorLines(cluster, { topic: 't' }, { known: new Map() })).toEqual(lines);
 });

@@ -176,3 +176,45 @@ test.each([
 ])('with %j, no more of %s is hidden than in %s', (config, message, expected) => {
   expect(withoutSecrets(message, config)).toBe(expected);
 });
+
+test.each<[Record<string, string>, string, string]>([
+  [{ password: 'abc:' }, 'not abc: here', 'not [hidden] here'],
+  [{ password: 'abc', token: 'x abc y' }, 'not x abc y!', 'not [hidden]!'],
+  [{ password: 'abcdefg1' }, 'abcdefg1abcdefg1', '[hidden][hidden]'],
+  [{ password: 'abc' }, 'abcd xabc abc', 'abcd xabc [hidden]'],
+  [{ password: 'abc' }, `${'. '.repeat(60)}abcd xabc abc`, `${'. '.repeat(60)}abcd xabc [hidden]`],
+  [{ password: 'ab' }, 'ab for configuration user', 'ab for configuration user'],
+  [{ password: 'a"b' }, '"a\\"b"', '"[hidden]"'],
+  [{}, 'password="a token=b"c d', 'password=[hidden] token=[hidden] d'],
+  [{}, 'password="a token=b c",d', 'password="[hidden]",d'],
+  [{}, '?sig=a;b&c=d&code=e', '?sig=[hidden]&c=d&code=[hidden]'],
+  [{}, 'a encryption.local.key=b', 'a encryption.local.key=[hidden]'],
+])('with %j, exactly the secrets of %s are hidden', (config, message, expected) => {
+  expect(withoutSecrets(message, config)).toBe(expected);
+});
+
+test.each([
+  ['device_key', null],
+  ['deviceKey', null],
+  [`password${'x'.repeat(192)}`, null],
+  [`password${'x'.repeat(193)}`, 'a'],
+])('the last 200 characters of a name decide, even if it resembles a column (%#)', (name, expected) => {
+  expect(publicValue(name, 'a')).toBe(expected);
+});
+
+test('the 20 longest passwords are looked for in other settings', () => {
+  const passwords = Array.from({ length: 21 }, (_, at) => `${at}-`.padEnd(8 + at, 'x'));
+  const config = Object.fromEntries(passwords.map((password, at) => [`password${at}`, password]));
+  expect(publicConfig({ ...config, other: passwords.join() }).other).toBe(
+    `0-xxxxxx${',[hidden]'.repeat(20)}`,
+  );
+});
+
+test('a password that one of several names contains stays in the other settings', () => {
+  const shown = { user: 'shop_2024', host: 'db', other: 'shop_2024', empty: '' };
+  expect(publicConfig({ ...shown, password: 'shop_2024', 'secret.user': 'x' })).toEqual({
+    ...shown,
+    password: null,
+    'secret.user': null,
+  });
+});

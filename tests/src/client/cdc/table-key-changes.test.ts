@@ -1,6 +1,6 @@
 import { KeyChanges } from '../../../../src/client/cdc/table-key-changes';
 import { sizeBytesOf, type Version } from '../../../../src/client/cdc/table-versions';
-import { PARTIAL, version } from './versions';
+import { PARTIAL, PLACEHOLDER, version } from './versions';
 
 const LEAVES = { row: null, keyChange: 'k' };
 
@@ -40,4 +40,29 @@ test.each([
   const sizeBytes = 106 + sizeBytesOf('k', [version()]) + sizeBytesOf('old', [version(LEAVES)]);
   const keys = new KeyChanges(sizeBytes - excess);
   expect([isCompleted([{}, LEAVES], keys), keys.isOldKey('old')]).toEqual([expected, expected]);
+});
+
+test('an ordinary deletion keeps no row in memory', () => {
+  const keys = new KeyChanges(106 + sizeBytesOf('old', [version()]));
+  expect([isCompleted([{}, { row: null }], keys), keys.isOldKey('old')]).toEqual([false, true]);
+});
+
+test('a row that is complete takes nothing from still older keys', () => {
+  const keys = new KeyChanges(10_000);
+  keys.addOldKey('old');
+  const changes = [
+    { row: `{"b":["${'x'.repeat(200)}"]}` },
+    { ...LEAVES, keyChange: 'j' },
+    { keyChange: 'j' },
+    LEAVES,
+  ];
+  for (const fields of changes) keys.follow('old', version(fields));
+  const moved = version({
+    ...PARTIAL,
+    row: `{"a":"${PLACEHOLDER}","b":null}`,
+    keyChange: 'k',
+    mayBePartial: true,
+  });
+  keys.complete(moved);
+  expect([moved.row, moved.nulledArrays]).toEqual(['{"a":1,"b":null}', undefined]);
 });

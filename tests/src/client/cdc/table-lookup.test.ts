@@ -9,6 +9,11 @@ test.each([
   ['10.0', '{"n":10}', '{"n":1}'],
   ['9007199254740993', '{"n":9007199254740993}', '{"n":9007199254740992}'],
   ["O'Neil, D'Arcy", `{"a":"O'Neil","b":"D'Arcy"}`, `{"a":"O'Neil"}`],
+  ['=7', '{"":7}', '{"id":7}'],
+  [' id = 7 , eu ', '{"id":7,"r":"eu"}', '{"id":7,"r":"us"}'],
+  ['"a', '{"n":"\\"a"}', '{"n":""}'],
+  ['7', '{"n":"7"}', '{"n":""}'],
+  ['infinity', '{"t":"infinity"}', '{"t":2146033979}'],
   [',', ',', 'a'],
   ['a:b', '"a:b"', 'b'],
   // These keys have no schema, while their rows have one.
@@ -29,4 +34,11 @@ test('any text is found in the quotes of JSON or SQL, before or after another te
         const found = [text, `${text}x`].filter((name) => matches(query, JSON.stringify({ id: 7, name })));
         expect({ query, found }).toEqual({ query, found: [text] });
       }
+});
+
+test.each([
+  [100, true],
+  [101, false],
+])('a query of %d terms is split: %s', (count, expected) => {
+  expect(matches(Array(count).fill(7).join(), '{"id":7}')).toBe(expected);
 });

@@ -1,4 +1,5 @@
 import { type ConnectSchema, connectSchemaOf } from '../../../../src/client/cdc/connect-schema';
+import { ColumnDefaults } from '../../../../src/client/cdc/table-defaults';
 import { ChangeReader, keyOrNull, type Part } from '../../../../src/client/cdc/table-records';
 import type { Version } from '../../../../src/client/cdc/table-versions';
 import { TableWarnings } from '../../../../src/client/cdc/table-warnings';
@@ -72,6 +73,19 @@ test.each<[keyof Version, unknown, object, unknown]>([
   ['row', [1], {}, '{"id":1,"(value)":[1]}'],
   ['row', 'text', {}, '{"id":1,"(value)":"text"}'],
   ['row', 'a\0', {}, '{"id":1,"(value)":"0x6100"}'],
+  ['operation', event('x'), {}, 'put'],
+  ['table', event('c', { name: 'n' }), {}, 'n..t'],
+  ['hasPlaceholders', { a: 1 }, {}, undefined],
+  [
+    'hasPlaceholders',
+    {
+      a: [...Buffer.from(PLACEHOLDER)].map((days) =>
+        new Date(Date.UTC(1970, 0, 1 + days)).toISOString().slice(0, 10),
+      ),
+    },
+    {},
+    true,
+  ],
   ['operation', 'null', {}, 'tombstone'],
   ['isUnreadable', event('d', {}, { after: null }), {}, undefined],
   ['isUnreadable', { a: Array(40).fill(1) }, {}, true],
@@ -164,4 +178,53 @@ test.each<[unknown, unknown, string, boolean]>([
     expected ? ['a'] : undefined,
     undefined,
   ]);
+});
+
+test.each<[object, string[] | undefined]>([
+  [{ fields: [null, { optional: true, default: 1 }, { field: 'a', optional: true, default: 1 }] }, ['a']],
+  [{ fields: [{ field: 'a', optional: true, default: null }] }, undefined],
+  [{ fields: 'a' }, undefined],
+])('an event whose new row has the Connect schema %j may hide a NULL in %j', (after, expected) => {
+  const schema = { fields: [null, { field: 'before' }, { field: 'after', ...after }] };
+  const stored = connectSchemaOf(JSON.stringify({ 'connect.schema': JSON.stringify(schema) }));
+  const cloudEvent = { iodebeziumop: 'c', data: { schema, payload: { after: { a: 1 } } } };
+  const reader = new ChangeReader(read(null).warnings, 10);
+  for (const value of [part(event('c'), stored), part(cloudEvent)])
+    expect(
+      reader.read({ partition: 0, offset: 0, timestamp: 0, headers: [] }, part(1), value)[0]![1].defaulted,
+    ).toEqual(expected);
+});
+
+test('a stored Connect schema of null is none, and an Avro type that is no record has no fields', () => {
+  expect(connectSchemaOf('{"connect.schema":"null"}')).toBeUndefined();
+  expect(connectSchemaOf('{"type":"int","connect.name":"a"}')).toEqual({
+    name: 'a',
+    fields: [],
+    isAvroLogicalType: false,
+    hasLatin1Bytes: true,
+  });
+});
+
+test('the defaults of a schema are found once', () => {
+  const [defaults, schema] = [new ColumnDefaults(), {}];
+  expect(defaults.of(schema, false)).toBe(defaults.of(schema, false));
+});
+
+test('a value that could not be decoded is no event, whatever its bytes', () => {
+  expect(read({ ...part(event('d')), isUnreadable: true }).versions).toMatchObject([
+    { operation: 'put', row: '{"id":1}', isUnreadable: true },
+  ]);
+});
+
+test('bytes that are not UTF-8 are shown in hex', () => {
+  expect(read({ bytes: Buffer.of(255) }).versions[0]!.row).toBe('{"id":1,"(value)":"0xff"}');
+});
+
+test.each<[unknown, string]>([
+  ['k.Key', 'k'],
+  ['other', 'v'],
+  [['k.Key'], 'v'],
+])('with the key schema %j, a flattened row is of the table %s', (name, table) => {
+  const key = part(1, { name: name as string });
+  expect(read(part({}, { name: 'v.Value' }), {}, key).versions[0]!.table).toBe(table);
 });

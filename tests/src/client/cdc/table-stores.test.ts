@@ -62,3 +62,10 @@ test('rows go to the sorter only once they exceed the memory, and come back unch
   store.clear();
   expect([entries, [...store.sorted()]]).toEqual([[], []]);
 });
+
+test('a range that is cleared is empty', () => {
+  const store = rangeOf(ROW_BYTES);
+  store.add('b', version());
+  store.clear();
+  expect(store.sorted()).toEqual([]);
+});

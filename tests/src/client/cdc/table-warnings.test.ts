@@ -21,6 +21,7 @@ test.each<[Fields[], Fields, string[]]>([
   [[{}, { shape: 2, row: null }, { shape: 2, isUnreadable: true }], {}, []],
   [[{}], { shape: 0 }, []],
   [[SNAPSHOT], { position: [1] }, ['A later snapshot lacks 1 row']],
+  [[SNAPSHOT, { ...SNAPSHOT, position: [6] }], { position: [5] }, ['A later snapshot']],
   [[SNAPSHOT], { position: [5] }, []],
   [[SNAPSHOT], { position: [6], timestamp: 20 }, []],
   [[{ ...SNAPSHOT, operation: 'update' }], { position: [1] }, []],

@@ -1,4 +1,11 @@
-import { fieldsOf, recordOf } from '../../../../src/client/produce/record-json';
+import {
+  fieldsOf,
+  framingIn,
+  isDecodedIn,
+  isJsonIn,
+  messageIn,
+  recordOf,
+} from '../../../../src/client/produce/record-json';
 import { parseJson } from '../../../../src/text/json-syntax';
 
 function read(json: string, warnings: string[] = []) {
@@ -66,4 +73,37 @@ test.each([
   ['"value":"w"', 'value: the field occurs twice'],
 ])('the ambiguous %s is rejected', (field, message) => {
   expect(() => read(`{"value":"v",${field}}`)).toThrow(message);
+});
+
+const fieldsIn = (line: object) => fieldsOf(parseJson(Buffer.from(JSON.stringify(line))));
+
+test.each<[object, string | null, string | null]>([
+  [{}, null, null],
+  [{ keyFraming: null, keyMessage: null }, null, null],
+  [{ keyFraming: 'apicurio', keyMessage: 'A' }, 'apicurio', 'A'],
+])('the key of %j has the framing %s and the message %s', (line, framing, message) => {
+  expect([framingIn(fieldsIn(line), 'key'), messageIn(fieldsIn(line), 'key')]).toEqual([framing, message]);
+});
+
+test('unknown fields and framings are rejected, and so is a message that is no name', () => {
+  expect(() => read('{"framing":1}')).toThrow('framing: unknown field');
+  for (const keyFraming of ['other', 1, ['confluent']])
+    expect(() => framingIn(fieldsIn({ keyFraming }), 'key')).toThrow('keyFraming: expected one of');
+  expect(() => messageIn(fieldsIn({ keyMessage: 1 }), 'key')).toThrow('keyMessage: expected the name');
+});
+
+const SCHEMA_HEADER = { headers: [{ name: '__key_schema_id', valueBase64: 'AAAAAAE=' }] };
+
+test.each<[object, boolean, boolean]>([
+  [{ keyFraming: 'apicurio' }, false, false],
+  [{ key: 'a', keyFraming: 'apicurio' }, false, true],
+  [{ key: 1 }, true, false],
+  [{ key: 1, ...SCHEMA_HEADER }, true, true],
+  [{ key: 'a', ...SCHEMA_HEADER }, false, false],
+])('the key of %j is JSON: %s, and decoded: %s', (line, isJson, isDecoded) => {
+  const fields = fieldsIn(line);
+  expect([isJsonIn(fields, 'key'), isDecodedIn(fields, read(JSON.stringify(line)), 'key')]).toEqual([
+    isJson,
+    isDecoded,
+  ]);
 });

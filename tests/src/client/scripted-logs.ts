@@ -1,0 +1,134 @@
+/** A broker that serves fixed logs, with missing leaders and errors wherever a test wants them. */
+import {
+  ErrorCode,
+  type FetchRequest,
+  type ListOffsetsRequest,
+  type MetadataRequest,
+  type ValueOf,
+  zeroUuid,
+} from '../../../protocol';
+import { buildBatch, type NewRecord } from '../../../protocol/batch';
+import { earliestTimestamp, latestTimestamp } from '../../../src/client/admin/offsets';
+import { Cluster } from '../../../src/client/cluster';
+import { type Script, scriptedBroker } from '../../support/scripted-broker';
+
+/** A number stands for a record with that timestamp. null: the partition has no leader. */
+export type Log = readonly (NewRecord | number)[] | null;
+
+export interface LogOptions {
+  /** Error codes by request, such as `Fetch orders`. `close` drops the connection of a ListOffsets request. */
+  readonly errors?: Readonly<Record<string, number | 'close'>>;
+  /** The offsets of every group in the topic `in`, by partition. */
+  readonly committed?: readonly number[];
+  readonly recordsPerFetch?: number;
+}
+
+type Bytes = string | Buffer | null;
+const bytesOf = (data: Bytes): Buffer | null => (typeof data === 'string' ? Buffer.from(data) : data);
+
+export const record = (
+  timestamp: number,
+  key: Bytes,
+  value: Bytes = null,
+  ...headers: [string, Bytes][]
+): NewRecord => ({
+  timestamp,
+  key: bytesOf(key),
+  value: bytesOf(value),
+  headers: headers.map(([name, data]) => ({ key: name, value: bytesOf(data) })),
+});
+
+const open: { close(): Promise<void> }[] = [];
+
+/** For `afterEach`. */
+export async function closeLogs(): Promise<void> {
+  for (const one of open.splice(0)) await one.close();
+}
+
+function offsetIn(records: readonly NewRecord[], timestamp: number): number {
+  if (timestamp === earliestTimestamp) return 0;
+  return timestamp === latestTimestamp
+    ? records.length
+    : records.findIndex((one) => one.timestamp >= timestamp);
+}
+
+const describePartitions = (logs: readonly Log[] = []) =>
+  logs.map((log, partitionIndex) => ({
+    errorCode: 0,
+    partitionIndex,
+    leaderId: log === null ? -1 : 1,
+    replicaNodes: [1],
+    isrNodes: [1],
+    offlineReplicas: [],
+  }));
+
+function groupScripts(node: object, { committed = [], errors = {} }: LogOptions): Record<number, Script> {
+  const partitions = committed.map((committedOffset, partitionIndex) => ({
+    partitionIndex,
+    committedOffset,
+    metadata: '',
+    errorCode: 0,
+  }));
+  return {
+    9: () => ({
+      groups: [{ groupId: '', errorCode: errors.OffsetFetch ?? 0, topics: [{ name: 'in', partitions }] }],
+    }),
+    10: () => ({ coordinators: [{ ...node, key: '', errorCode: 0, errorMessage: null }] }),
+    16: () => ({ errorCode: 0, groups: [] }),
+  };
+}
+
+export async function serveLogs(logs: Readonly<Record<string, readonly Log[]>>, options: LogOptions = {}) {
+  const { errors = {}, recordsPerFetch = 10_000 } = options;
+  const node = { nodeId: 1, host: '127.0.0.1', port: 0 };
+  const fetches: { topic: string; offset: number; maxBytes: number }[] = [];
+  const recordsOf = (topic: string, partition: number) =>
+    logs[topic]![partition]!.map((one) => (typeof one === 'number' ? record(one, null) : one));
+  const broker = await scriptedBroker({
+    ...groupScripts(node, options),
+    1: ({ maxBytes, topics }: ValueOf<typeof FetchRequest>) => ({
+      errorCode: 0,
+      responses: topics.map(({ partitions, topic }) => ({
+        topic,
+        partitions: partitions.map(({ fetchOffset, partition }) => {
+          const offset = Number(fetchOffset);
+          fetches.push({ topic, offset, maxBytes });
+          const all = recordsOf(topic, partition);
+          return {
+            partitionIndex: partition,
+            errorCode: errors[`Fetch ${topic}`] ?? 0,
+            highWatermark: all.length,
+            abortedTransactions: null,
+            records: buildBatch({ baseOffset: offset, records: all.slice(offset, offset + recordsPerFetch) }),
+          };
+        }),
+      })),
+    }),
+    2: ({ topics }: ValueOf<typeof ListOffsetsRequest>) => {
+      const { name, partitions } = topics[0]!;
+      const errorCode = errors[`ListOffsets ${name}`] ?? 0;
+      const found = partitions.map(({ partitionIndex, timestamp }) => ({
+        partitionIndex,
+        errorCode,
+        offset: offsetIn(recordsOf(name, partitionIndex), Number(timestamp)),
+      }));
+      return errorCode === 'close' ? errorCode : { topics: [{ name, partitions: found }] };
+    },
+    3: ({ topics }: ValueOf<typeof MetadataRequest>) => ({
+      brokers: [node],
+      clusterId: 'c',
+      controllerId: 1,
+      topics: (topics?.map(({ name }) => name!) ?? Object.keys(logs)).map((name) => ({
+        name,
+        topicId: `${Object.keys(logs).indexOf(name) + 1}`.padStart(zeroUuid.length, zeroUuid),
+        isInternal: name.endsWith('.internal'),
+        errorCode: errors[`Metadata ${name}`] ?? (name in logs ? 0 : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
+        partitions: describePartitions(logs[name]),
+      })),
+    }),
+  });
+  node.port = broker.port;
+  const cluster = new Cluster({ bootstrap: [node], clientId: 'test', timeoutMs: 30_000 });
+  open.push(cluster, broker);
+  return { cluster, fetches };
+}
