@@ -156,6 +156,7 @@ class PartitionLoad {
     /** null once the log is known to hold a first part of this clone. */
     let lastHere = resumeOffset === 0 ? null : await this.#batchBefore(resumeOffset + this.shift);
     if (lastHere === undefined) return resumeOffset === cloned.endOffset;
+    if (lastHere !== null) stampBatch(lastHere, 0, baseOffsetOf(lastHere, 0) - this.shift, 0);
     let next = new Continuation(0);
     let endOffset = resumeOffset;
     const flush = async (isLast: boolean): Promise<boolean> => {
@@ -191,11 +192,11 @@ class PartitionLoad {
     return false;
   }
 
-  /** undefined if the records have been deleted. */
+  /** A copy, or undefined if the records have been deleted. */
   async #batchBefore(offset: number): Promise<Buffer | undefined> {
     if ((await this.#reader.offsetAt(earliestTimestamp)) >= offset) return undefined;
     for await (const { batches } of this.#reader.read(offset - 1, offset, { sizeBytes: 1 }))
-      return batches[0];
+      return batches[0] && Buffer.from(batches[0]);
     return undefined;
   }
 

@@ -204,3 +204,12 @@ test.each([
     expect((await committedOffsets(client, name)).map(({ offset }) => offset)).toEqual(offsets);
   },
 );
+
+test('an interrupted load into an emptied partition is resumed', async () => {
+  const liveGroupIds = new Set([name]);
+  await load('10..10', {}, { starts: new Map(), liveGroupIds });
+  const starts = new Map([[partitionKey({ topic: name, partition: 0 }), 10]]);
+  await load('1..2 0:ab', {}, { starts, liveGroupIds });
+  await load('1..3 0:ab 2:c', {}, { starts, liveGroupIds });
+  expect([await partitionText(client, name), warnings]).toEqual(['10..13 10:ab 12:c', []]);
+});
