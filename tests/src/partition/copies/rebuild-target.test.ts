@@ -80,7 +80,7 @@ class Follower {
     return this.#send({ ...head, ...changes, step: 'add' }, indexes.map(entryAt));
   }
 
-  finish(edge = EDGE, changes: Head = {}): boolean {
+  finish(edge: CopyOutline['edge'] = EDGE, changes: Head = {}): boolean {
     return this.#send({ ...head, ...changes, step: 'finish', edge });
   }
 
@@ -94,7 +94,7 @@ class Follower {
   }
 
   #send(step: RebuildStep, entries: readonly LogEntry[] = []): boolean {
-    const memberships = this.cluster.replica(2, 1).membership.node!.memberships;
+    const memberships = [...this.cluster.replica(2, 1).membership.node!.memberships];
     const state = encodeSavedState({ highWatermark: 10, memberships, producers: new ProducerState() });
     const reply = new Reply<boolean>();
     this.target.take(this.leader, { step, state, entries }, reply.take);

@@ -53,6 +53,6 @@ test('segments of a log are deleted in order, whatever timestamps clients wrote'
 
 test('an empty segment does not make the later ones of its log look young', () => {
   const emptied = log('a', [-1, 1, 9], {}, 100);
-  emptied.segments[0]!.sizeBytes = 0;
+  Object.assign(emptied.segments[0]!, { sizeBytes: 0 });
   expect(starts([log('b', [50, 60]), emptied], 300)).toBe('a@20');
 });
