@@ -42,7 +42,7 @@ class AcceptedTest {
         return Stream.of(
                 new Case("0", "$A", List.of(), "listeners=PLAINTEXT://localhost:$A", "port=$A"),
                 new Case("0", "0", List.of("group.id", "min.cleanable.dirty.ratio", "1048576", "num.io.threads",
-                        "shop.Policy", "zookeeper.session", "message.format", "--odd", "broker.id", "port=none"),
+                        "shop.Policy", "zookeeper.session", "--odd", "broker.id", "port=none"),
                         "group.id=test", "min.cleanable.dirty.ratio=0.01", "log.segment.bytes=10", "num.io.threads=1",
                         "create.topic.policy.class.name=shop.Policy", "zookeeper.session.timeout.ms=9000",
                         "log.message.format.version=2.8", "--odd", "broker.id=-1", "port=none"),
