@@ -83,7 +83,7 @@ async function measure(
   let count = 0;
   for await (const line of createInterface({ input: child.stdout })) assert.equal(line, rowOf(count++));
   assert.deepEqual([await code, count], [0, rows], await errors);
-  const usage: NodeJS.ResourceUsage = JSON.parse(await errors);
+  const usage: NodeJS.ResourceUsage = JSON.parse((await errors).trim().split('\n').at(-1)!);
   const metrics = await (await fetch(`http://127.0.0.1:${adminPort}/metrics`)).text();
   const bytes = (way: string): number =>
     Number(metrics.match(`bytes${way}_total\\{topic="${topic}"\\} (\\d+)`)![1]);
