@@ -37,6 +37,8 @@ type Reporters = {
 const seesCluster = ({ permissions }: RequestContext, operation: number = Operation.describe): boolean =>
   permissions.sees(operation, Resource.cluster, CLUSTER_NAME);
 
+const lagOf = ([, , offset, endOffset]: GroupReport['unread'][number]): number => endOffset - offset;
+
 const diskSpace = ({ broker }: RequestContext): Promise<DiskSpace> =>
   delayed((respond) =>
     broker.host.disk.space(
@@ -285,7 +287,7 @@ function reportGroups(
     }
     const unreadMax = Math.ceil(UNREAD_PARTITIONS_MAX / reports.length);
     for (const report of reports) {
-      report.unread.sort((left, right) => right[3] - right[2] - (left[3] - left[2]));
+      report.unread.sort((left, right) => lagOf(right) - lagOf(left));
       if (report.unread.splice(unreadMax).length > 0) report.hasMoreUnread = true;
     }
     return reports;
