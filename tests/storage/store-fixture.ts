@@ -31,6 +31,10 @@ export class Queue {
     };
   };
 
+  get timerCount(): number {
+    return this.#timers.filter(({ isCancelled }) => !isCancelled).length;
+  }
+
   /** Runs until nothing is ready; timers stay. */
   settle(): void {
     for (let next = this.#ready.shift(); next !== undefined; next = this.#ready.shift()) next();

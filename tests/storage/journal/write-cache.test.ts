@@ -1,4 +1,4 @@
-import { batchEntry, LOG_CONFIG, memoryDisk, openStore, Queue, TOPIC } from '../store-fixture';
+import { batchEntry, closeStore, LOG_CONFIG, memoryDisk, openStore, Queue, TOPIC } from '../store-fixture';
 
 const BATCHES_PER_CAP = 8;
 
@@ -32,7 +32,7 @@ function laggingLog(lagMs: number) {
   sync();
   append(1);
   clock.pass(lagMs);
-  return { append, clock, delayMsOf, log, sync };
+  return { append, clock, close: () => closeStore(store, queue), delayMsOf, log, sync };
 }
 
 test.each([
@@ -67,6 +67,14 @@ test('a sync ends the delay', () => {
   append(7);
   sync();
   expect(delayMsOf(log.lastIndex)).toBe(0);
+});
+
+test('closing the store during a delay leaves no timer', () => {
+  const { append, clock, close } = laggingLog(160);
+  append(7);
+  expect(clock.timerCount).toBeGreaterThan(0);
+  close();
+  expect(clock.timerCount).toBe(0);
 });
 
 test('the lag counts from the oldest unsynced batch, however long the store has run', () => {
