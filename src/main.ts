@@ -2,7 +2,6 @@
 /**
  * The command line. Broker and client commands are loaded on demand, so that neither slows the other's start.
  */
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { bugNotice } from './cli/parse/bug-report';
@@ -13,27 +12,13 @@ import { commandAt, nameOf, type Outline, outlineOf } from './cli/parse/outline'
 import { removeMarks, withMarkedNames, withoutMarks } from './cli/parse/separator';
 import { explained, valueError } from './cli/parse/usage-errors';
 import { readPlainStart, startOptions } from './cli/start/arguments';
-import { CodeCache } from './cli/start/code-cache';
-import { privateFolder } from './cli/start/private-folder';
+import { openCodeCache, supportsCodeCache } from './cli/start/code-cache';
 import { type ServiceArguments, serviceCommands, serviceOptions } from './cli/start/service-arguments';
 import { printable } from './text/printable';
 import { version } from './version';
 
-/**
- * Node applies source maps only to the files that it loads itself, Bun and Deno lack V8's cache, and the executable
- * contains its own.
- */
-const usesCache = !(
-  process.env.NODE_DISABLE_COMPILE_CACHE ||
-  process.sourceMapsEnabled ||
-  process.versions.bun ||
-  process.versions.deno ||
-  __filename === process.execPath
-);
-
-const openCache = (role: string): CodeCache => new CodeCache(() => privateFolder(tmpdir()), role);
-
-const clientCache = openCache('client');
+const usesCache = supportsCodeCache();
+const clientCache = openCodeCache('client');
 process.once('exit', () => clientCache.save());
 
 const loadClient = async <Exports>(bundle: string): Promise<Exports> =>
@@ -69,7 +54,7 @@ const clientSide = (): Promise<typeof import('./cli/commands/commands')> =>
 
 async function start(args: ServiceArguments): Promise<void> {
   if (!usesCache) return (await import('./cli/start/start')).start(args);
-  const cache = openCache(args.service ?? 'broker');
+  const cache = openCodeCache(args.service ?? 'broker');
   return (cache.load(join(__dirname, 'start.js')) as typeof import('./cli/start/start')).start(args, cache);
 }
 

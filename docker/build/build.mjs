@@ -31,7 +31,8 @@ const require = module.createRequire(import.meta.url);
 const BUNDLES = {
   pyralog: 'src/main.ts',
   start: LOADERS.start,
-  index: LOADERS.index,
+  index: 'src/index.ts',
+  embedded: LOADERS.embedded,
   'commands/commands': LOADERS.commands,
   'kafka-tools/tools': 'src/cli/kafka-tools/tools.ts',
   codecs: 'protocol/batch/codecs-thread.ts',
@@ -60,12 +61,12 @@ const common = {
   logLevel: 'warning',
 };
 
-/** Makes `src/main.ts` load the other bundles on demand instead of containing them. */
+/** Makes the two entry points load the other bundles on demand instead of containing them. */
 const linkBundles = {
   name: 'link-bundles',
   setup({ onResolve }) {
-    onResolve({ filter: /^\.\/cli\// }, ({ path, importer }) => {
-      if (importer !== join(root, BUNDLES.pyralog)) return null;
+    onResolve({ filter: /^\.\/(?:cli\/|embedded$)/ }, ({ path, importer }) => {
+      if (![BUNDLES.pyralog, BUNDLES.index].some((file) => importer === join(root, file))) return null;
       const name = Object.keys(BUNDLES).find((each) => BUNDLES[each] === `src/${path.slice(2)}.ts`);
       return name === undefined ? null : { path: `./${name}`, external: true };
     });

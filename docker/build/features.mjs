@@ -27,7 +27,7 @@ const S3 = 'src/data-dir/s3/s3.ts';
 /** The bundles that load the options. */
 export const LOADERS = {
   start: 'src/cli/start/start.ts',
-  index: 'src/embedded.ts',
+  embedded: 'src/embedded.ts',
   commands: 'src/cli/commands/commands.ts',
 };
 

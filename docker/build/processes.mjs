@@ -9,7 +9,7 @@ const BROKER_OPTIONS = ['apis', 'console', 'mirror', 'kafka-dir', 'old-formats',
 
 export const PROCESSES = {
   'a broker': ['pyralog', 'start', 'demo', ...BROKER_OPTIONS, ...LIBRARIES],
-  'an embedded broker': ['index', ...BROKER_OPTIONS],
+  'an embedded broker': ['index', 'embedded', ...BROKER_OPTIONS],
   'a standalone service': ['pyralog', 'start', 'standalone', 'jose', ...FORMATS],
   'a command': ['pyralog', 'commands', 'kafka-dir', 's3', ...FORMATS],
   'a Kafka tool': ['pyralog', 'tools'],

@@ -19,6 +19,9 @@ export interface KitInputs {
 const NATIVE: readonly string[] = ['@node-rs/crc32', 'fs-native-extensions', 'lz4-napi', 'snappy'];
 const ZSTD = '@bokuweb/zstd-wasm';
 
+/** The kits run only the command. */
+const EMBEDDED_BUNDLES: readonly string[] = ['dist/index.js', 'dist/embedded.js'];
+
 /** @throws with the program's output if it fails. */
 export function run(program: string, args: readonly string[], cwd = '.', env: NodeJS.ProcessEnv = {}): void {
   const options = { cwd, env: { ...process.env, ...env }, encoding: 'utf8' } as const;
@@ -31,7 +34,7 @@ export function run(program: string, args: readonly string[], cwd = '.', env: No
 /** The bundles of the npm package, with one file for each library that they require. Returns `directory`. */
 export async function stagePayload(directory: string): Promise<string> {
   run(process.execPath, ['docker/build/build.mjs', 'code']);
-  const bundles = manifest.files.filter((path) => path.endsWith('.js') && `./${path}` !== manifest.main);
+  const bundles = manifest.files.filter((path) => path.endsWith('.js') && !EMBEDDED_BUNDLES.includes(path));
   for (const path of bundles) cpSync(path, join(directory, relative('dist', path)));
   const portable = Object.keys(manifest.dependencies).filter((name) => !NATIVE.includes(name));
   const required = bundles

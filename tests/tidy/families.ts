@@ -75,7 +75,7 @@ export function handlerHeader(
 }
 
 /** Tested in a separate process or in a browser, so no test imports them. */
-const processModules: readonly string[] = ['main', 'cli/start', 'services/console/page'];
+const processModules: readonly string[] = ['main', 'index', 'cli/start', 'services/console/page'];
 
 /** Modules that are tested together with another one, and the folder of those tests. */
 const alsoTestedIn: Readonly<Record<string, string>> = {
@@ -142,6 +142,7 @@ export function checkDeadFiles(
   // The build puts globals.ts into each bundle.
   const product = reachable(sources, [
     'src/main.ts',
+    'src/index.ts',
     'src/embedded.ts',
     'src/host/node/globals.ts',
     'src/services/console/page/main.tsx',

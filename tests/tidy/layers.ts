@@ -341,6 +341,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   ],
   // The command lines of Kafka's own tools, over the same client.
   'cli/kafka-tools': ['protocol', 'text', 'protocol/batch', 'config', 'metadata', 'client', 'cli/commands'],
+  index: ['embedded', 'cli/start'],
   main: ['version', 'text', 'cli/parse', 'cli/start', 'cli/commands', 'cli/kafka-tools'],
 };
 
@@ -425,6 +426,7 @@ export const worldFiles = {
   lock: ['src/host/node/directory-lock.ts', 'src/host/node/socket-lock.ts', 'src/host/node/held-files.ts'],
   main: [
     'src/main.ts',
+    'src/index.ts',
     'src/cli/commands/',
     'src/cli/kafka-tools/',
     'src/cli/start/',

@@ -17,9 +17,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';
 import { Script } from 'node:vm';
+import { privateFolder } from './private-folder';
 
 const DIGEST_SIZE_BYTES = 20;
 /** Of all installations and versions of Node together. The largest has about 3 MB. */
@@ -157,3 +159,18 @@ export class CodeCache {
     for (const { name } of files.slice(CACHE_FILES_MAX)) rmSync(join(folder, name), { force: true });
   }
 }
+
+/**
+ * Node applies source maps only to the files that it loads itself, Bun and Deno lack V8's cache, and the executable
+ * contains its own.
+ */
+export const supportsCodeCache = (): boolean =>
+  !(
+    process.env.NODE_DISABLE_COMPILE_CACHE ||
+    process.sourceMapsEnabled ||
+    process.versions.bun ||
+    process.versions.deno ||
+    __filename === process.execPath
+  );
+
+export const openCodeCache = (role: string): CodeCache => new CodeCache(() => privateFolder(tmpdir()), role);

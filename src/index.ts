@@ -1,0 +1,28 @@
+/** The package's entry point. It loads embedded.ts through the code cache, because every test process starts anew. */
+import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
+import { openCodeCache, supportsCodeCache } from './cli/start/code-cache';
+
+type Embedded = typeof import('./embedded');
+
+/** A bundler has moved the code elsewhere, and a test runner's sandbox has globals that cached code would not see. */
+const isLoadedByNode = (): boolean =>
+  typeof __filename === 'string' &&
+  require.cache?.[__filename] === module &&
+  runInThisContext('Object') === Object;
+
+function loadCached(): Embedded {
+  const cache = openCodeCache('embedded');
+  const embedded = cache.load(join(__dirname, 'embedded.js')) as Embedded;
+  const { start } = embedded.Broker;
+  // Test runners kill their workers, so the exit would be too late.
+  embedded.Broker.start = async (options) => {
+    const broker = await start(options);
+    cache.save();
+    return broker;
+  };
+  return embedded;
+}
+
+export const { Broker, BrokerOptionsError }: Embedded =
+  isLoadedByNode() && supportsCodeCache() ? loadCached() : require('./embedded');
