@@ -23,7 +23,7 @@ export interface LogEntry {
 /**
  * Where records are stored.
  *
- * - `'memory'`: in this process, until the broker stops. No file is written.
+ * - `'memory'`: in this process, until the broker stops. No data file is written.
  * - `{ memoryBytesMax }`: in memory, with a custom limit. At the limit, appends fail with KAFKA_STORAGE_ERROR
  *   and reads still work, as on a full disk.
  * - `{ directory }`: in that directory, which is created if missing. Only one broker can use it at a time.

@@ -34,7 +34,9 @@ test('the package verifies tokens without ES modules and without the globals of 
          await broker.stop();
        })();`,
     );
-    const options = { cwd: folder.path, encoding: 'utf8', timeout: 60_000 } as const;
+    // The code cache would load jose.js past `require.cache`.
+    const env = { ...process.env, NODE_DISABLE_COMPILE_CACHE: '1' };
+    const options = { cwd: folder.path, env, encoding: 'utf8', timeout: 60_000 } as const;
     expect(execFileSync(process.execPath, ['login.cjs'], options)).toBe('1\n');
   } finally {
     folder.remove();

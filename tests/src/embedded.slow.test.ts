@@ -310,7 +310,7 @@ describe('as an installed package', () => {
        const { dirname } = require('node:path');
        const vm = require('node:vm');
        const { Kafka, logLevel } = require('kafkajs');
-       const file = require.resolve('pyralog');
+       const file = require.resolve('pyralog').replace(/index.js$/, 'embedded.js');
        const words = ['exports', 'require', 'module', '__filename', '__dirname'];
        const faked = Object.create(process, { nextTick: { value: () => {} } });
        const context = vm.createContext({ process: faked, Buffer, console, setTimeout: () => 1 });

@@ -51,6 +51,28 @@ test('NODE_DISABLE_COMPILE_CACHE turns the cache off', () => {
   );
 });
 
+test("a program's mocks of fs see nothing of the cache", () => {
+  // The broker itself reads its limits from /proc.
+  const program = `const { Broker, BrokerOptionsError } = require('pyralog');
+    for (const name of ['open', 'read', 'write', 'writeFile', 'mkdir', 'rename', 'rm', 'unlink', 'stat', 'lstat'])
+      require('node:fs')[name + 'Sync'] = (path) => void (/^.proc/.test(path) || console.error(name));
+    ${USE}`;
+  expect(cacheAfter([folder.write('mocked.cjs', program)])).toHaveLength(1);
+});
+
+test('threads that save at once use different temporary files', () => {
+  const program = `const fs = require('node:fs');
+    const { isMainThread, parentPort, Worker } = require('node:worker_threads');
+    let temporaryPath;
+    fs.renameSync = (from) => (temporaryPath = from);
+    const started = require('pyralog').Broker.start().then((broker) => broker.stop());
+    if (isMainThread) {
+      const other = new Promise((resolve) => new Worker(__filename).once('message', resolve));
+      Promise.all([other, started]).then(([path]) => console.log(typeof path === 'string', path !== temporaryPath));
+    } else started.then(() => parentPort.postMessage(temporaryPath));`;
+  expect(cacheAfter([folder.write('threads.cjs', program)])).toHaveLength(2);
+});
+
 test('a bundler can include the package', () => {
   const outfile = join(folder.path, 'bundle.cjs');
   buildSync({

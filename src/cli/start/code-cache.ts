@@ -5,23 +5,18 @@
  */
 /// <reference lib="es2024.arraybuffer" />
 import { createHash } from 'node:crypto';
-import {
-  closeSync,
-  fstatSync,
-  openSync,
-  readdirSync,
-  readSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';
 import { Script } from 'node:vm';
+import { threadId } from 'node:worker_threads';
 import { privateFolder } from './private-folder';
+
+// Taken at load: a test that embeds the broker may replace them with mocks.
+const { closeSync, fstatSync, openSync, readdirSync, readSync, renameSync, statSync, unlinkSync, writeSync } =
+  fs;
 
 const DIGEST_SIZE_BYTES = 20;
 /** Of all installations and versions of Node together. The largest has about 3 MB. */
@@ -139,15 +134,18 @@ export class CodeCache {
   }
 
   #write(folder: string, { name, script, sourceDigest }: Miss): void {
-    const temporaryPath = join(folder, `${process.pid}.code`);
+    const temporaryPath = join(folder, `${process.pid}-${threadId}.code`);
     const fd = openSync(temporaryPath, 'w', 0o600);
     try {
       const code = script.createCachedData();
-      for (const part of [digestOf(sourceDigest, code), code]) writeFileSync(fd, part);
+      // After a short write the digest differs, and the next start replaces the file.
+      for (const part of [digestOf(sourceDigest, code), code]) writeSync(fd, part);
       renameSync(temporaryPath, join(folder, name));
+    } catch (error) {
+      unlinkSync(temporaryPath);
+      throw error;
     } finally {
       closeSync(fd);
-      rmSync(temporaryPath, { force: true });
     }
   }
 
@@ -156,7 +154,7 @@ export class CodeCache {
       .filter((name) => name.endsWith('.code'))
       .map((name) => ({ name, writtenMs: statSync(join(folder, name)).mtimeMs }))
       .sort((one, other) => other.writtenMs - one.writtenMs);
-    for (const { name } of files.slice(CACHE_FILES_MAX)) rmSync(join(folder, name), { force: true });
+    for (const { name } of files.slice(CACHE_FILES_MAX)) unlinkSync(join(folder, name));
   }
 }
 

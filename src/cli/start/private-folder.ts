@@ -1,6 +1,9 @@
 /** A folder for files that are loaded as code, and that no other user may therefore have written. */
-import { lstatSync, mkdirSync, realpathSync, type Stats } from 'node:fs';
+import fs, { type Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
+
+// Taken at load: a test that embeds the broker may replace them with mocks.
+const { lstatSync, mkdirSync, realpathSync } = fs;
 
 const ROOT_UID = 0;
 const WRITABLE_BY_OTHERS = 0o022;

@@ -23,6 +23,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
+/** Loads the module again, so that it takes the spies on `fs`. */
+function spiedCache(): CodeCache {
+  jest.resetModules();
+  const loaded: { CodeCache: typeof CodeCache } = require('../../../../src/cli/start/code-cache');
+  return new loaded.CodeCache(() => folder, 'broker');
+}
+
 function start(role = 'broker'): [exports: unknown, outcome: 'hit' | 'miss'] {
   const cache = new CodeCache(() => folder, role);
   const exports = cache.load(path);
@@ -113,7 +120,9 @@ test('errors name the lines of the file', () => {
 test('the buffers of the source and the cache are freed without a collection', () => {
   start();
   const reads = jest.spyOn(fs, 'readSync');
-  expect(new CodeCache(() => folder, 'broker').load(path)).toEqual({ value: 1 });
+  const cache = spiedCache();
+  reads.mockClear();
+  expect(cache.load(path)).toEqual({ value: 1 });
   const sizes = reads.mock.calls.map(([, bytes]) => bytes.buffer.byteLength);
   reads.mockRestore();
   expect(sizes).toEqual([0, 0]);
@@ -135,9 +144,10 @@ test('other files in the folder are neither counted nor deleted', () => {
 });
 
 test('saving closes its file', () => {
-  const cache = new CodeCache(() => folder, 'broker');
-  cache.load(path);
   const open = jest.spyOn(fs, 'openSync');
+  const cache = spiedCache();
+  cache.load(path);
+  open.mockClear();
   cache.save();
   const fd = open.mock.results[0]!.value;
   open.mockRestore();
