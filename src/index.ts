@@ -1,4 +1,4 @@
-/** The package's entry point. It loads embedded.ts through the code cache, because every test process starts anew. */
+/** The package's entry point loads embedded.ts through the code cache, because each test process would compile it again. */
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import { openCodeCache, supportsCodeCache } from './cli/start/code-cache';
