@@ -18,7 +18,8 @@ export const CONTROL_MUTANTS: readonly Mutant[] = [
     file: 'src/metadata/controller/topics.ts',
     find: 'context.idFloors?.leaderEpoch ?? 0',
     replace: '0',
-    simulation,
+    // A replica raises its own term too, which hides this bug from the clients of the simulation.
+    simulation: 'tests/src/metadata/controller-property.test.ts',
   },
   {
     name: 'a restored partition repeats its leader epochs',

@@ -1,5 +1,6 @@
 import { ErrorCode, zeroUuid } from '../../../protocol';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
+import { NO_FLOORS } from '../../../src/host/id-floors';
 import { alterConfigs } from '../../../src/metadata/controller/configs';
 import { deleteTopics } from '../../../src/metadata/controller/deletions';
 import { createPartitions } from '../../../src/metadata/controller/partitions';
@@ -15,6 +16,12 @@ import { applyRecords, free, metadataMachine } from './support';
 /** Few names, many of which collide. */
 const names = ['a', 'b', 'a.b', 'a_b', 'a.b_c', 'a_b.c', 'a.b.c', 'x-1', '', 'no good', '..'];
 const config = defaultBrokerConfig({ 'replication.factor.clamp': 'false' });
+
+/** Except with the first seed, the broker has been reset or restored, and clients hold epochs from before. */
+function floorsOf(seed: number) {
+  const leastEpoch = 20 * (seed - 1);
+  return { leastEpoch, idFloors: seed === 1 ? undefined : { ...NO_FLOORS, leaderEpoch: leastEpoch } };
+}
 
 function checkImage(machine: MetadataMachine, expected: ReadonlyMap<string, string>): void {
   const { topicsByName, topicsById, brokers } = machine.image;
@@ -43,6 +50,7 @@ test.each([1, 2, 3])('any sequence of requests keeps the image consistent (seed 
   const idsEver = new Set<string>();
   /** Highest leader epoch of a deleted name. */
   const epochs = new Map<string, number>();
+  const { idFloors, leastEpoch } = floorsOf(seed);
   for (let step = 0; step < 250; step++) {
     if (random.chance(0.6)) {
       const topics = Array.from({ length: 1 + random.below(3) }, () => ({
@@ -56,7 +64,7 @@ test.each([1, 2, 3])('any sequence of requests keeps the image consistent (seed 
       // As in Kafka, names in one request may collide with each other; the checks below need distinct ones.
       const distinct = new Set(topics.map(({ name }) => collisionKey(name) ?? name)).size === topics.length;
       const request = { topics: distinct ? topics : topics.slice(0, 1), validateOnly, isAutomatic: false };
-      const { records, response } = createTopics(machine, request, { config, random, ...free });
+      const { records, response } = createTopics(machine, request, { config, idFloors, random, ...free });
       applyRecords(machine, records);
       if (validateOnly) expect(records).toEqual([]);
       for (const { errorCode, name, topicId, numPartitions } of response.topics) {
@@ -70,7 +78,7 @@ test.each([1, 2, 3])('any sequence of requests keeps the image consistent (seed 
         expected.set(name, topicId);
         const { partitions } = machine.image.topicsByName.get(name)!;
         expect(partitions.length).toBe(numPartitions);
-        for (const { epochFloor } of partitions) expect(epochFloor).toBe(epochs.get(name) ?? 0);
+        for (const { epochFloor } of partitions) expect(epochFloor).toBe(epochs.get(name) ?? leastEpoch);
       }
     } else {
       const name = random.pick(names);
@@ -113,6 +121,7 @@ test.each([1, 2, 3])('settings and partitions are those of the requests that suc
     log.push([...records]);
     applyRecords(machine, records);
   };
+  const { idFloors, leastEpoch } = floorsOf(seed);
   let succeeded = 0;
   for (let step = 0; step < 300; step++) {
     const validateOnly = random.chance(0.1);
@@ -121,9 +130,10 @@ test.each([1, 2, 3])('settings and partitions are those of the requests that suc
       const { records, response } = createPartitions(
         machine,
         { topics: [grown], validateOnly },
-        { config, random, ...free },
+        { config, idFloors, random, ...free },
       );
       write(records);
+      for (const record of records) expect(record).toMatchObject({ epochFloor: leastEpoch });
       if (response.verdicts[0]!.errorCode === ErrorCode.NONE && !validateOnly)
         counts.set(grown.name, grown.count);
       continue;
