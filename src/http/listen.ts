@@ -2,6 +2,7 @@
 import { promises } from 'node:dns';
 import type { Server } from 'node:http';
 import { addressText } from '../../protocol';
+import { isBug } from '../base/is-bug';
 import { checkNotShadowed } from '../host/node/shadowed-port';
 
 interface Address {
@@ -42,19 +43,19 @@ export async function listenAtAll(
   create: () => Server,
   portName = 'admin',
 ): Promise<readonly Server[]> {
-  const failed = (error: NodeJS.ErrnoException): AdminListenError =>
-    new AdminListenError(error.code ?? 'UNKNOWN', at, error.message, portName);
+  const failed = (error: NodeJS.ErrnoException): NodeJS.ErrnoException =>
+    isBug(error) ? error : new AdminListenError(error.code!, at, error.message, portName);
   const addresses =
     at.host === '' ? [undefined] : await addressesOf(at.host).catch((error) => Promise.reject(failed(error)));
   const servers: Server[] = [];
-  let missing: AdminListenError | null = null;
+  let missing: NodeJS.ErrnoException | null = null;
   for (const host of addresses) {
     const port = servers.length === 0 ? at.port : portOf(servers[0]!);
     try {
       servers.push(await listen(create(), host === undefined ? { port } : { host, port }));
     } catch (error) {
       missing = failed(error as NodeJS.ErrnoException);
-      if (/^(EADDRNOTAVAIL|EAFNOSUPPORT)$/.test(missing.code)) continue;
+      if (missing.code === 'EADDRNOTAVAIL' || missing.code === 'EAFNOSUPPORT') continue;
       for (const server of servers) server.close();
       throw missing;
     }

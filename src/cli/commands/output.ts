@@ -1,6 +1,8 @@
 /** Output of commands: tables, JSON, and error messages that name their subject. */
+
+import { isBug } from '../../base/is-bug';
 import { printable, printableJson, printableWord } from '../../text/printable';
-import { bugNotice, isBug } from '../parse/bug-report';
+import { bugNotice } from '../parse/bug-report';
 
 /**
  * Resolves when `text` is written to standard output. false: the reader closed the pipe, which is not an

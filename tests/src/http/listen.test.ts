@@ -36,3 +36,11 @@ test('an address that this machine lacks is an error', async () => {
     message: expect.stringMatching(/^Cannot listen on 192\.0\.2\.1:0 \(admin\): /),
   });
 });
+
+test('a bug keeps its stack instead of being reported as a problem of the port', async () => {
+  const bug = new TypeError('undefined is not a function');
+  const create = (): Server => {
+    throw bug;
+  };
+  await expect(listenAtAll({ host: '127.0.0.1', port: 0 }, create)).rejects.toBe(bug);
+});

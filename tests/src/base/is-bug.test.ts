@@ -1,5 +1,5 @@
 import { AssertionError } from 'node:assert';
-import { isBug } from '../../../../src/cli/parse/bug-report';
+import { isBug } from '../../../src/base/is-bug';
 
 test.each([
   [Object.assign(new Error('the port is in use'), { code: 'EADDRINUSE' }), false],
