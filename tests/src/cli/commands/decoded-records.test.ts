@@ -1,5 +1,8 @@
 // Decoded records in `produce`, `consume` and `consume --table`, run in this process against one broker.
 
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { Argv } from 'yargs';
 import { consumeCommand, runConsume } from '../../../../src/cli/commands/consume';
@@ -132,6 +135,19 @@ test.each([
     });
   },
 );
+
+test("a subject for the key applies beside Connect's JSON, with the registry of a properties file", async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'pyralog-'));
+  const file = join(folder, 'client.properties');
+  writeFileSync(file, `schema.registry.url=${broker.registryUrl}`);
+  const printed = await run(`produce wrapped --encode --command-config ${file} --key-subject int -k 3`, '2');
+  rmSync(folder, { recursive: true });
+  expect(printed).toBe('');
+  expect(JSON.parse(await run('consume wrapped --json -e --offset=-1'))).toMatchObject({
+    key: '\0\0\0\0\x01\x06',
+    value: wrapped(2),
+  });
+});
 
 test('a table has a warning if one of its partitions has lost records', async () => {
   await deleteRecords(cluster, await cluster.topic('trimmed'), new Map([[0, 1]]));

@@ -20,6 +20,7 @@
 import { join } from 'node:path';
 import { ErrorCode, errorName } from '../../../../protocol';
 import type { TopicPartition } from '../../../../src/coordinator/transaction/types';
+import { IdLedger } from '../../../../src/test-controls/id-ledger';
 import { type Command, repeatTranscript, testTranscripts } from '../../../support/datadriven';
 import { type PartitionHome, PartitionWorld } from '../../../support/partition-world';
 import { FailoverHome } from '../failover-home';
@@ -185,4 +186,19 @@ test.each([
     if (command.name === 'tick') transcript.world.restart('process');
     return transcript.run(command).replaceAll(/of coordinator \d+/g, 'of coordinator 1');
   });
+});
+
+test('under test controls, only the producers whose ids expire become survivors', () => {
+  const issuedIds = new IdLedger(() => true);
+  const home = new PartitionWorld();
+  Object.assign(home.machine.host, { issuedIds });
+  const world = new TransactionWorld({ 'transactional.id.expiration.ms': String(10 * HOUR_MS) }, home);
+  const ids = ['idle', 'recent'];
+  for (const transactionalId of ids) {
+    world.coordinator.initProducer({ transactionalId, timeoutMs: 60_000, present: null }, () => {});
+    world.settle();
+    home.machine.brokerTime.advance(6 * HOUR_MS);
+    world.settle();
+  }
+  expect(ids.filter((id) => issuedIds.survivor(id) !== undefined)).toEqual(['idle']);
 });

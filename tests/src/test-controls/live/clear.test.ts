@@ -8,7 +8,7 @@ import {
 } from '../../../../protocol';
 import { type Acl, createAcls, describeAcls } from '../../../../src/client/admin/acls';
 import { ResourceType } from '../../../../src/client/admin/configs';
-import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
+import { commitOffsets, committedOffsets, listGroups } from '../../../../src/client/admin/groups';
 import { alterCredentials, alterQuotas, describeQuotas } from '../../../../src/client/admin/quotas';
 import { createTopic } from '../../../../src/client/admin/topics';
 import { TransactionSession } from '../../../../src/client/produce/transaction-session';
@@ -61,6 +61,29 @@ test.each<[Record<string, number[]>, number]>([
       expect(await reset(site)).toEqual([seconds]);
     }),
 );
+
+test('the group of a connected member whose session has ended is not deleted', () =>
+  onSite(true, async (site) => {
+    const app = site.connect();
+    await heartbeat(app);
+    await site.pass(50_000);
+    const groups = await listGroups(app);
+    expect(groups).toMatchObject([{ state: 'Empty' }]);
+    await reset(site);
+    expect(await listGroups(app)).toEqual(groups);
+  }));
+
+test('a reader of a topic or partition that does not exist gets the usual error, and keeps nothing', () =>
+  onSite(true, async (site) => {
+    const app = site.connect();
+    const partitions = [{ partition: 1, fetchOffset: 0, partitionMaxBytes: 1_000 }];
+    const topics = ['orders', 'missing'].map((topic) => ({ topic, partitions }));
+    expect((await fetchAt(app, [], { topics })).map(errorName)).toEqual(
+      Array(2).fill('UNKNOWN_TOPIC_OR_PARTITION'),
+    );
+    await reset(site);
+    expect(site.topic('orders')).toBeUndefined();
+  }));
 
 test('a running share group keeps its settings and its dead-letter topic', () =>
   onSite(true, async (site) => {

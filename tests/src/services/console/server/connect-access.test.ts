@@ -120,10 +120,9 @@ test("the overview has a connector's warning", async () => {
 
 test('the topics of a connector that do not exist are counted', async () => {
   await command('put', 'states', `status-connector-source ${RUNNING}`);
-  for (const topic of ['a', 'b'])
-    await command('put', 'states', `status-topic-${topic}:connector-source {"topic":{"name":"${topic}"}}`);
   await command('put', 'settings', 'connector-source {"properties":{"connector.class":"Source"}}');
-  expect((await detailOf('source')).problems).toContainEqual(
-    expect.stringContaining('2 of its topics are not shown'),
-  );
+  for (const [topic, count] of Object.entries({ a: '1 of its topics is', b: '2 of its topics are' })) {
+    await command('put', 'states', `status-topic-${topic}:connector-source {"topic":{"name":"${topic}"}}`);
+    expect((await detailOf('source')).problems).toContainEqual(expect.stringContaining(`${count} not shown`));
+  }
 });
