@@ -1,4 +1,4 @@
-import { type Admin, AssignerProtocol, type ITopicConfig, Kafka, logLevel } from 'kafkajs';
+import { type Admin, AssignerProtocol, type ITopicConfig, Kafka, logLevel, type RetryOptions } from 'kafkajs';
 import { waitUntil } from '../tests/support/wait';
 
 const POLL = { intervalMs: 50 };
@@ -75,12 +75,13 @@ export function untilStable(bootstrap: string, groupId: string, members: number)
 export async function withAdmin<Result>(
   bootstrap: string,
   body: (admin: Admin) => Promise<Result>,
+  retry: RetryOptions = { retries: 1 },
 ): Promise<Result> {
   const kafka = new Kafka({
     brokers: [bootstrap],
     logLevel: logLevel.NOTHING,
     connectionTimeout: 30_000,
-    retry: { retries: 1 },
+    retry,
   });
   const admin = kafka.admin();
   await admin.connect();

@@ -99,10 +99,10 @@ const events: readonly (readonly [when: string, between: Between])[] = [
 ];
 
 async function tryEvent(fleet: Fleet, topic: string, between: Between): Promise<void> {
-  const create = () =>
-    withAdmin(fleet.address(1), async (admin) => {
-      await createAndWait(admin, { topic, numPartitions: PARTITIONS, replicationFactor: 3 });
-    });
+  const config = { topic, numPartitions: PARTITIONS, replicationFactor: 3 };
+  // After a restart, kafkajs needs its default retries until the other topics have leaders again.
+  const create = async () =>
+    void (await withAdmin(fleet.address(1), (admin) => createAndWait(admin, config), {}));
   await create();
   const readers = [true, false].map((inGroup) => new Reader(fleet.addresses, topic, inGroup));
   const readByAll = async (word: string): Promise<void> => {
