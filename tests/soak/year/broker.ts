@@ -72,6 +72,8 @@ export class AgingBroker {
     ];
     const command = [
       'env',
+      // The image has its code cache built in, while a new container of Node would write one at each start.
+      ...(image === null ? [] : ['NODE_DISABLE_COMPILE_CACHE=1']),
       `SOAK_SETTINGS=${JSON.stringify(settings)}`,
       ...node,
       'dist/pyralog.js',
