@@ -66,10 +66,11 @@ function suite(name: string, list: string, env: (bootstrap: string) => Record<st
   };
 }
 
-/** The output between a failed test's result and the next line of the test runner. */
+/** With -test.v, the messages of a test follow the lines that begin with === and name it. */
 function failureOf(name: string, output: string): string {
-  const lines = output.split('\n');
-  const at = lines.findIndex((line) => line.includes(`--- FAIL: ${name} (`));
-  const end = lines.findIndex((line, index) => index > at && /^(=== |\s*--- )/.test(line));
-  return lines.slice(at + 1, end === -1 ? at + 40 : end).join('\n');
+  return output
+    .split(/^(?==== |\s*--- )/m)
+    .filter((section) => /^=== \w+ +(\S+)/.exec(section)?.[1] === name)
+    .map((section) => section.slice(section.indexOf('\n') + 1))
+    .join('');
 }
