@@ -33,6 +33,8 @@ export function valueError(
     if (text === null) return `${written} needs a value`;
     if (Array.isArray(value) && !option.isList) return `${written} is specified more than once`;
     if (option.type !== 'number') continue;
+    // yargs reads it as 0, so an unset shell variable would choose a free port or partition 0.
+    if (text.trim() === '') return `${written} needs a value`;
     const numbers: readonly unknown[] = Array.isArray(value) ? value : [value];
     if (fractions.includes(option.name)) {
       if (numbers.some(Number.isNaN)) return `${written} ${text}: expected a number`;

@@ -35,6 +35,7 @@ test.each<[string, Record<string, unknown>, string | null]>([
   ['--timestamp 1797985988679', { timestamp: 1_797_985_988_679 }, null],
   ['-p -1', { partitions: -1 }, null],
   ['-p', { partitions: -1 }, '-p needs a value'],
+  ['--partitions=', { partitions: 0 }, '--partitions needs a value'],
   ['-p --json', { partitions: -1, json: true }, '-p needs a value'],
   ['-b a -b b', { bootstrap: ['a', 'b'] }, '-b is specified more than once'],
   ['--config a=b --config c=d', { config: ['a=b', 'c=d'] }, null],
