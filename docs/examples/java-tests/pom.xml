@@ -19,7 +19,7 @@
   <repositories>
     <repository>
       <id>pyralog</id>
-      <url>${project.baseUri}../pyralog-maven</url>
+      <url>file://${project.basedir}/../pyralog-maven</url>
     </repository>
   </repositories>
   <dependencies>
