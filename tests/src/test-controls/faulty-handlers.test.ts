@@ -25,7 +25,7 @@ function hitBy(rule: object) {
     onHit: (_context, closesConnection) => events.push(closesConnection ? 'hit and closed' : 'hit'),
   });
   const lease = { retain: () => events.push('retained'), release: () => events.push('released') };
-  const context = { broker: { nodeId: 1 }, ...new Connections().contextOf('app'), lease };
+  const context = { ...new Connections().contextOf('app'), lease };
   const handled = handler!.handle({}, context as unknown as RequestContext);
   return { events, handled, stalled, world };
 }
