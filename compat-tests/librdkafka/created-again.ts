@@ -145,13 +145,20 @@ class Reader {
   readonly #values = new Set<string>();
   #rest = '';
   #errors = '';
+  /** The exit code or the signal, once the process has ended. */
+  #exit: number | string | null = null;
 
   constructor(bootstrap: string, topic: string, inGroup: boolean) {
     this.#inGroup = inGroup;
     const client = join(sourceFolder('librdkafka'), 'reader.py');
     const group = inGroup ? [topic] : [];
     this.#child = spawn(pythonOf('librdkafka'), [client, bootstrap, topic, String(PARTITIONS), ...group]);
-    process.once('exit', () => this.#child.kill('SIGKILL'));
+    const kill = () => this.#child.kill('SIGKILL');
+    process.once('exit', kill);
+    this.#child.once('close', (code, signal) => {
+      process.off('exit', kill);
+      this.#exit = signal ?? code;
+    });
     this.#child.stdout!.on('data', (chunk: Buffer) => {
       const lines = (this.#rest + chunk.toString('utf8')).split('\n');
       this.#rest = lines.pop()!;
@@ -175,13 +182,13 @@ class Reader {
   async #until(what: string, holds: () => boolean): Promise<void> {
     const who = this.#inGroup ? 'in a group' : 'without a group';
     const state = () => `it read ${[...this.#values].join(' ')}\n${this.#errors}`;
-    await waitUntil(`the consumer ${who} to get ${what}`, holds, { timeoutMs: WITHIN_MS, state });
+    const isOver = () => holds() || this.#exit !== null;
+    await waitUntil(`the consumer ${who} to get ${what}`, isOver, { timeoutMs: WITHIN_MS, state });
+    if (!holds()) throw new Error(`The consumer ${who} ended with ${this.#exit}: ${state()}`);
   }
 
   async end(): Promise<void> {
-    if (this.#child.exitCode !== null) return;
-    const ended = new Promise((resolve) => this.#child.once('exit', resolve));
-    this.#child.stdin!.end();
-    await ended;
+    if (this.#exit === null) this.#child.stdin!.end();
+    await waitUntil('the consumer to close', () => this.#exit !== null, { state: () => this.#errors });
   }
 }
