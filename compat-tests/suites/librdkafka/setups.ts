@@ -99,6 +99,8 @@ async function sasl(folder: string, mechanism: string, own: Setup): Promise<Setu
       'sasl.mechanism.inter.broker.protocol=PLAIN',
       `listener.name.sasl_ssl.plain.sasl.jaas.config=${MODULES}.plain.PlainLoginModule required ${users};`,
       'connections.max.reauth.ms=10000',
+      // With the default of 100 ms, 0142 fails every second time, also against Kafka. See FINDINGS.md.
+      'connection.failed.authentication.delay.ms=0',
       ...(own.broker ?? []),
     ],
     client: [...base.client, `sasl.mechanism=${mechanism}`, ...(own.client ?? [])],
