@@ -2,8 +2,12 @@
 // state is shared. What a worker keeps between files is the compiled code and the resolved paths.
 // This uses `executor`, `transformCache` and `_resolution`, which are private to Jest: check them on an upgrade.
 const { AsyncLocalStorage } = require('node:async_hooks');
+const { setFlagsFromString } = require('node:v8');
 const { Script, runInContext } = require('node:vm');
 const { default: JestRuntime } = require('jest-runtime');
+
+// Optimised code ends with its test file, so most of it never repays its compilation. Later versions of V8 lack this flag.
+if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=1000000');
 
 /**
  * In Jest's sandbox each use of a global is a call into C++ and through a proxy, which V8 cannot optimise. Constants

@@ -36,3 +36,8 @@ test('a module that has run before is evaluated anew in a new registry', () => {
     expect(again.batch).not.toBe(topics.batch);
   });
 });
+
+test('a promise does not carry the stores of the test files that ran before', () => {
+  const names = Object.getOwnPropertySymbols(Promise.resolve()).map(({ description }) => description);
+  expect(names.filter((name) => name === 'kResourceStore').length).toBeLessThanOrEqual(1);
+});
