@@ -16,12 +16,12 @@ step all fails 60 one false
 step all silent 60 jest true
 `;
 
-function run(...args: readonly string[]) {
+function run(args: readonly string[], declared = STEPS) {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-ci-'));
   try {
     mkdirSync(join(folder, '.ci'));
     cpSync('.ci/run', join(folder, '.ci/run'));
-    writeFileSync(join(folder, '.ci/steps.sh'), STEPS);
+    writeFileSync(join(folder, '.ci/steps.sh'), declared);
     const { status, stderr, stdout } = spawnSync('bash', ['.ci/run', ...args], {
       cwd: folder,
       encoding: 'utf8',
@@ -41,7 +41,7 @@ function run(...args: readonly string[]) {
     { args: ['signals..fails'], steps: 'signals fails', last: '3 passed, 1 failed', status: 1 },
     { args: ['signals', 'quick'], steps: 'signals quick', last: '4 passed, 0 failed', status: 0 },
   ])('with $args, the summary lists $steps', ({ args, ...expected }) => {
-    expect(run(...args)).toEqual({ ...expected, stderr: '' });
+    expect(run(args)).toEqual({ ...expected, stderr: '' });
   });
 
   test.each([
@@ -50,11 +50,18 @@ function run(...args: readonly string[]) {
     { args: ['quik..fails'], message: 'Unknown step "quik"' },
     { args: ['quick..fails', 'silent'], message: 'A range takes no other step names' },
   ])('$args is rejected before anything runs', ({ args, message }) => {
-    expect(run(...args)).toEqual({
+    expect(run(args)).toEqual({
       status: 2,
       stderr: expect.stringContaining(message),
       steps: '',
       last: '',
+    });
+  });
+
+  test('a step that is declared twice is rejected, since the second would take it out of the gate', () => {
+    expect(run([], `${STEPS}step all quick 60 one true\n`)).toMatchObject({
+      status: 2,
+      stderr: 'The step "quick" is declared twice\n',
     });
   });
 });
