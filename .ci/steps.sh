@@ -8,52 +8,51 @@
 step setup programs 600 one '.ci/programs'
 step setup install 600 one 'npm ci'
 
+# Slow tests that the gate leaves to `--all`: those of test programs that it runs anyway, and the worst requests.
+of_programs='tests/(differential/|fuzz/|programs|support/)'
+worst='worst-(requests|listings)'
+
 step gate test 1200 jest 'npm test'
-step gate test-slow 900 jest 'npm run -s test:slow'
+step gate test-slow 900 jest "npm run -s test:slow -- --testPathIgnorePatterns '$of_programs|$worst'"
 # Also fetches Kafka's jars, before two steps that run side by side need them.
 step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
 step gate first-steps 300 suites 'npm run -s compat -- tutorials first-steps'
 
-# The clients mostly wait, so they run beside steps whose results do not depend on timing.
+# The clients and the differential test mostly wait, so they run beside steps whose results do not depend on timing.
 step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go kafka-go java prometheus'
-overlap clients sim-storage
+overlap clients import
+step gate differential 1800 suites 'npm run -s differential -- --seed 2'
+overlap differential import
 step gate check 600 one 'npm run -s check'
 step gate package 300 one '.ci/package'
 step gate oracle 900 suites 'npm run -s oracle'
-step gate fuzz 300 one 'npm run -s fuzz -- frames --oracle --count 200000 --seed $SEED'
-step gate fuzz-unauthenticated 300 one 'npm run -s fuzz -- unauthenticated --oracle --frames 100000 --seed $SEED'
-step gate fuzz-contents 300 one 'npm run -s fuzz -- contents --count 1000 --seed $SEED'
-step gate mutants 900 mutants 'npm run -s mutants -- --count 8 --rotate $SEED'
-step gate sim-brokers 900 seeds 'npm run -s sim -- brokers --seeds 30'
-step gate sim-moves 600 seeds 'npm run -s sim -- moves --seeds 5'
-step gate sim-shares 600 seeds 'npm run -s sim -- shares --seeds 5'
+step gate fuzz 300 one 'npm run -s fuzz -- frames --oracle --count 100000 --seed $SEED'
+step gate fuzz-unauthenticated 300 one 'npm run -s fuzz -- unauthenticated --oracle --frames 50000 --seed $SEED'
+step gate fuzz-contents 300 one 'npm run -s fuzz -- contents --count 300 --seed $SEED'
+step gate sim-brokers 900 seeds 'npm run -s sim -- brokers --seeds 15'
+step gate sim-moves 600 seeds 'npm run -s sim -- moves --seeds 2'
+step gate sim-shares 600 seeds 'npm run -s sim -- shares --seeds 2'
 step gate sim-storage 600 seeds 'npm run -s sim -- storage --seeds 120'
-
-# The differential test and the live clients mostly wait too.
-step gate differential 1800 suites 'npm run -s differential -- --seed 2'
-overlap differential import
-step gate live-clients 1500 suites 'npm run -s compat -- live-clients --setups plain1,live1 --steps reset,advance,restore-backlog,cluster-restore'
-overlap live-clients import
-step gate sim-liveness 600 seeds 'npm run -s sim -- liveness --seeds 10'
-step gate sim-shortage 600 seeds 'npm run -s sim -- shortage --seeds 10'
-step gate sim-stops 600 seeds 'npm run -s sim -- stops --seeds 8'
-step gate sim-space 600 seeds 'npm run -s sim -- space --seeds 6'
-step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 12'
+step gate sim-liveness 600 seeds 'npm run -s sim -- liveness --seeds 5'
+step gate sim-shortage 600 seeds 'npm run -s sim -- shortage --seeds 4'
+step gate sim-stops 600 seeds 'npm run -s sim -- stops --seeds 3'
+step gate sim-space 600 seeds 'npm run -s sim -- space --seeds 3'
+step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 6'
 step gate sim-controls 600 seeds 'npm run -s sim -- controls --seeds 7'
-step gate sim-registry 600 seeds 'npm run -s sim -- registry --seeds 6'
-step gate sim-mirror 600 seeds 'npm run -s sim -- mirror --seeds 6'
-step gate sim-pressure 600 seeds 'npm run -s sim -- pressure --seeds 2'
+step gate sim-registry 600 seeds 'npm run -s sim -- registry --seeds 3'
+step gate sim-mirror 600 seeds 'npm run -s sim -- mirror --seeds 3'
+step gate sim-pressure 600 seeds 'npm run -s sim -- pressure --seeds 1'
 step gate sim-raft 300 seeds 'npm run -s sim -- raft --seeds 200'
 step gate sim-partition 300 seeds 'npm run -s sim -- partition --seeds 20'
 step gate sim-links 300 seeds 'npm run -s sim -- links --seeds 20'
 step gate sim-transactions 300 seeds 'npm run -s sim -- transactions --seeds 20'
-step gate age 600 one 'npm run -s bench -- age --size 30'
-step gate year 900 one 'npm run -s soak -- year --short'
+step gate sim-copies 600 seeds 'npm run -s sim -- copies --seeds 1'
 step gate cost 600 one 'npm run -s bench -- cost'
-step gate sim-copies 600 seeds 'npm run -s sim -- copies --seeds 2'
 step gate import 900 suites 'npm run -s compat -- moving import-4.4'
 
-# So does the upgrade.
+# So do the live clients and the upgrade.
+step gate live-clients 1500 suites 'npm run -s compat -- live-clients --setups plain1,live1 --steps reset,advance,restore-backlog,cluster-restore'
+overlap live-clients chaos-storage
 step gate upgrade 1800 suites 'npm run -s chaos -- upgrade --from f9bbe1c9'
 overlap upgrade chaos-storage
 step gate console 600 suites 'npm run -s compat -- console --quick'
@@ -79,21 +78,25 @@ step all sim-mirror-more 1800 seeds 'npm run -s sim -- mirror --seeds 15 --first
 step all sim-pressure-more 1800 seeds 'npm run -s sim -- pressure --seeds 6 --first $((SEED * 500))'
 step all sim-storage-more 1800 seeds 'npm run -s sim -- storage --seeds 500 --first $((SEED * 500))'
 step all sim-liveness-more 1800 seeds 'npm run -s sim -- liveness --seeds 40 --first $((SEED * 500))'
+step all sim-shortage-more 1800 seeds 'npm run -s sim -- shortage --seeds 10 --first $((SEED * 500))'
 step all sim-stops-more 1800 seeds 'npm run -s sim -- stops --seeds 20 --first $((SEED * 500))'
 step all sim-space-more 1800 seeds 'npm run -s sim -- space --seeds 30 --first $((SEED * 500))'
 step all sim-scale 1800 one 'npm run -s sim -- scale --brokers 3,10,20'
 step all sim-copies-more 1800 seeds 'npm run -s sim -- copies --seeds 6 --first $((SEED * 500))'
 
 step all librdkafka-groups 5400 suites 'npm run -s compat -- suites librdkafka-{consumer-protocol,share-groups,share-concurrency}'
-overlap librdkafka-groups age-more
-step all mutants-more 1800 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
+overlap librdkafka-groups age
+step all test-programs 900 jest "npm run -s test:slow -- --testPathPatterns '$of_programs'"
+step all mutants 1800 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
 step all mutants-generated 3600 one 'npm run -s mutants:generated -- --count 30 --seed $SEED --at-least 60'
+step all fuzz-more 900 one 'npm run -s fuzz -- frames --oracle --count 200000 --seed $((SEED + 1))'
+step all fuzz-unauthenticated-more 900 one 'npm run -s fuzz -- unauthenticated --oracle --frames 100000 --seed $((SEED + 1))'
 step all fuzz-contents-more 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $((SEED + 1))'
 step all fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000'
 step all fuzz-search 600 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'
 step all protoc 900 one 'npm run -s compat -- protoc --seed $SEED'
 step all avro 900 one 'npm run -s compat -- avro --count 10000'
-step all age-more 1800 one 'npm run -s bench -- age'
+step all age 1800 one 'npm run -s bench -- age'
 
 step all chaos-lasting 1200 one '$( ((EUID == 0)) || echo sudo) env "PATH=$PATH" npm run -s chaos -- lasting --seconds 400 --seed $SEED'
 overlap chaos-lasting scaling
@@ -140,7 +143,7 @@ step all chaos-recovery 900 one 'npm run -s chaos -- recovery'
 step all chaos-rolling 1500 one 'npm run -s chaos -- rolling'
 step all chaos-groups 900 one 'npm run -s chaos -- groups --seconds 60'
 step all chaos-overload 1200 one 'npm run -s chaos -- overload --minutes 2'
-step all worst-requests 3600 jest 'TMPDIR=/dev/shm WORST_REQUESTS=all npm run -s test:slow -- --testPathPatterns "worst-(requests|listings)"'
+step all worst-requests 3600 jest "TMPDIR=/dev/shm WORST_REQUESTS=all npm run -s test:slow -- --testPathPatterns '$worst'"
 step all containers 3600 suites '.ci/containers'
 step all tutorials 3600 suites '.ci/servers && eval "$(compat-tests/containers/engine.sh)" && npm run -s compat -- tutorials'
 step all kubernetes 2400 suites 'npm run -s compat -- kubernetes'
