@@ -116,8 +116,9 @@ async function tryEvent(fleet: Fleet, topic: string, between: Between): Promise<
     await readByAll('new');
     await fleet.start(down);
     await readByAll('later');
+    for (const reader of readers) await reader.close();
   } finally {
-    for (const reader of readers) await reader.end();
+    for (const reader of readers) reader.kill();
   }
 }
 
@@ -153,7 +154,7 @@ class Reader {
     const client = join(sourceFolder('librdkafka'), 'reader.py');
     const group = inGroup ? [topic] : [];
     this.#child = spawn(pythonOf('librdkafka'), [client, bootstrap, topic, String(PARTITIONS), ...group]);
-    const kill = () => this.#child.kill('SIGKILL');
+    const kill = () => this.kill();
     process.once('exit', kill);
     this.#child.once('close', (code, signal) => {
       process.off('exit', kill);
@@ -187,7 +188,11 @@ class Reader {
     if (!holds()) throw new Error(`The consumer ${who} ended with ${this.#exit}: ${state()}`);
   }
 
-  async end(): Promise<void> {
+  kill(): void {
+    this.#child.kill('SIGKILL');
+  }
+
+  async close(): Promise<void> {
     if (this.#exit === null) this.#child.stdin!.end();
     await waitUntil('the consumer to close', () => this.#exit !== null, { state: () => this.#errors });
   }
