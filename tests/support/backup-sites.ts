@@ -31,7 +31,7 @@ export function useSites() {
       ...options.config,
     };
     const broker = await Broker.start({ ...options, config, storage: { directory: path(name) } });
-    const address = broker.bootstrapServers;
+    const address = broker.nodes.map(({ host, port }) => `${host}:${port}`).join();
     const cluster = new Cluster({ bootstrap: parseBootstrap(address)!, clientId: 'test', timeoutMs: 30_000 });
     const stop = (): Promise<void> => cluster.close().then(() => broker.stop());
     stops.push(stop);

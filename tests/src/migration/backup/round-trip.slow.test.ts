@@ -5,10 +5,12 @@ import { alterConfigs, describeConfigs } from '../../../../src/client/admin/conf
 import { commitOffsets, committedOffsets, listGroups } from '../../../../src/client/admin/groups';
 import { setPassword } from '../../../../src/client/admin/passwords';
 import { moveShareGroup, sharePartitions } from '../../../../src/client/admin/share-groups';
+import { createToken, describeTokens } from '../../../../src/client/admin/tokens';
 import { deleteRecords, deleteTopics } from '../../../../src/client/admin/topics';
-import type { Cluster } from '../../../../src/client/cluster';
+import { Cluster } from '../../../../src/client/cluster';
 import { sendBatch } from '../../../../src/client/produce/send-batch';
 import { TransactionSession } from '../../../../src/client/produce/transaction-session';
+import { clientSecurity } from '../../../../src/client/security';
 import { ResourceType } from '../../../../src/config/config-entry';
 import { PartitionReader } from '../../../../src/migration/common/partition-reader';
 import { SequencedProducer } from '../../../sim/copies/clients';
@@ -19,9 +21,15 @@ import { useSites } from '../../../support/backup-sites';
 const { run, start } = useSites();
 type Site = Awaited<ReturnType<typeof start>>;
 
+/** Only for a single node, since the nodes of one process have one listener each. */
+const sasl = {
+  listeners: 'PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0',
+  'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+  'delegation.token.secret.key': 'key',
+};
 const config = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  'super.users': 'User:ANONYMOUS',
+  'super.users': 'User:ANONYMOUS;User:alice',
   'offsets.topic.num.partitions': 2,
   'share.coordinator.state.topic.num.partitions': 2,
 };
@@ -62,7 +70,59 @@ async function fillTopics({ broker, cluster, create, read, write }: Site, nodes:
   expect(await read('orders', 1)).toEqual(['committed']);
 }
 
-async function fillOtherState({ broker, cluster }: Site): Promise<void> {
+/** The login succeeds only with the salt and the keys that were stored for the password. */
+async function asAlice<T>({ broker }: Site, work: (cluster: Cluster) => Promise<T>): Promise<T> {
+  const settings = new Map([
+    ['security.protocol', 'SASL_PLAINTEXT'],
+    ['sasl.mechanism', 'SCRAM-SHA-256'],
+  ]);
+  const security = await clientSecurity(settings, null, { user: 'alice', password: 'secret' });
+  const cluster = new Cluster({
+    bootstrap: [broker.listeners[1]!],
+    clientId: 'test',
+    timeoutMs: 30_000,
+    ...security,
+  });
+  return work(cluster).finally(() => cluster.close());
+}
+
+async function callRegistry({ broker }: Site, request: string, body?: object): Promise<unknown> {
+  const [method, path] = request.split(' ') as [string, string];
+  const response = await fetch(`${broker.registryUrl}${path}`, {
+    method,
+    headers: { authorization: `Basic ${btoa('alice:secret')}`, 'content-type': 'application/json' },
+    ...(body && { body: JSON.stringify(body) }),
+  });
+  const result: unknown = await response.json();
+  expect({ request, result, status: response.status }).toMatchObject({ status: 200 });
+  return result;
+}
+
+async function fillRegistry(site: Site): Promise<void> {
+  const record = (name: string, type: string) =>
+    JSON.stringify({ type: 'record', name, fields: [{ name: 'field', type }] });
+  await callRegistry(site, 'PUT /config', { compatibility: 'FULL' });
+  await callRegistry(site, 'PUT /config/orders-value', { compatibility: 'NONE' });
+  await callRegistry(site, 'POST /subjects/item/versions', { schema: record('Item', 'long') });
+  await callRegistry(site, 'POST /subjects/orders-value/versions', { schema: '"long"' });
+  await callRegistry(site, 'POST /subjects/orders-value/versions', {
+    schema: record('Order', 'Item'),
+    references: [{ name: 'Item', subject: 'item', version: 1 }],
+  });
+  await callRegistry(site, 'DELETE /subjects/orders-value/versions/1');
+  await callRegistry(site, 'PUT /mode/item', { mode: 'READONLY' });
+}
+
+const REGISTRY_PATHS = [
+  '/schemas',
+  '/schemas?deleted=true',
+  '/config',
+  '/config/orders-value',
+  '/mode/item',
+  '/subjects/item/versions/1/referencedby',
+];
+
+async function fillOtherState({ cluster }: Site): Promise<void> {
   await commitOffsets(cluster, 'readers', [
     { topic: 'orders', partition: 0, offset: 2, metadata: 'note' },
     { topic: 'table', partition: 0, offset: 3 },
@@ -98,11 +158,6 @@ async function fillOtherState({ broker, cluster }: Site): Promise<void> {
       validateOnly: false,
     },
   );
-  await fetch(`${broker.registryUrl}/subjects/orders-value/versions`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ schema: '"long"' }),
-  });
 }
 
 async function observePartition(cluster: Cluster, topic: string, partition: number) {
@@ -115,7 +170,8 @@ async function observePartition(cluster: Cluster, topic: string, partition: numb
 }
 
 /** Leaves out what a restore changes on purpose: leaders, epochs, producers, transactions, members and the coordinators' logs. */
-async function observe({ broker, cluster }: Site) {
+async function observe(site: Site) {
+  const { cluster } = site;
   const { brokers, clusterId, topics } = await cluster.describe(null);
   const partitions: Record<string, unknown> = {};
   for (const { id, name, partitions: all } of topics) {
@@ -179,7 +235,8 @@ async function observe({ broker, cluster }: Site) {
     groups: new Set(
       (await listGroups(cluster)).map((group) => ({ ...group, state: null, coordinator: null })),
     ),
-    schemas: await (await fetch(`${broker.registryUrl}/schemas`)).json(),
+    tokens: brokers.length === 1 ? await asAlice(site, (alice) => describeTokens(alice, [])) : [],
+    registry: await Promise.all(REGISTRY_PATHS.map((path) => callRegistry(site, `GET ${path}`))),
   };
 }
 
@@ -188,11 +245,16 @@ test.each([
   ['a cluster', 1],
   ['a directory', 1],
 ])('the backup of %s with %d nodes restores all but the members of groups', async (kind, nodes) => {
-  const options = { config, registry: true, nodes: nodes > 1 ? nodes : undefined };
+  const options = {
+    registry: true,
+    ...(nodes === 1 ? { config: { ...config, ...sasl } } : { config, nodes }),
+  };
   const original = await start('data', options);
   const members = new Members();
   await fillTopics(original, nodes);
   await fillOtherState(original);
+  await fillRegistry(original);
+  if (nodes === 1) await asAlice(original, (alice) => createToken(alice, null, ['User:bob'], -1));
   await members.join(original.cluster);
   const before = await observe(original);
   expect(before).toMatchObject({
@@ -201,8 +263,9 @@ test.each([
     quotas: [{}],
     offsets: [{}, {}],
     shareOffsets: [{}],
-    schemas: [{}],
+    tokens: nodes === 1 ? [{}] : [],
   });
+  expect(before.registry.slice(0, 2)).toMatchObject([{ length: 2 }, { length: 3 }]);
   expect(before.groups.size).toBe(6);
 
   const output =
