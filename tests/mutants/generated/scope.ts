@@ -34,11 +34,22 @@ export function scopeOfDiff(diff: string): Scope {
   return scope;
 }
 
-/** What has changed between a commit and the working tree, below `paths` or in all of the source. */
-export function changedSince(commit: string, paths: readonly string[]): Scope {
+/** What has changed between a commit and the working tree, below `paths` or in all of the source. Untracked files count. */
+export function changedSince(commit: string, paths: readonly string[], cwd = '.'): Scope {
+  const git = (...args: readonly string[]): string =>
+    execFileSync('git', [...args, '--', ...(paths.length > 0 ? paths : SOURCE_FOLDERS)], {
+      cwd,
+      encoding: 'utf8',
+      maxBuffer: 1 << 30,
+    });
   const format = ['--unified=0', '--no-prefix', '--no-color', '--no-ext-diff', '--find-renames', '-l0'];
-  const args = ['diff', ...format, commit, '--', ...(paths.length > 0 ? paths : SOURCE_FOLDERS)];
-  return scopeOfDiff(execFileSync('git', args, { encoding: 'utf8', maxBuffer: 1 << 30 }));
+  const untracked = git('ls-files', '--others', '--exclude-standard')
+    .split('\n')
+    .filter((file) => file.endsWith('.ts') && !OUTSIDE_JEST.test(file));
+  return new Map([
+    ...scopeOfDiff(git('diff', ...format, commit)),
+    ...untracked.map((file) => [file, null] as const),
+  ]);
 }
 
 /** The tests in the folder that mirrors a file's own, or else in the nearest one above. Slow tests count. */
