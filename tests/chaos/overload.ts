@@ -105,9 +105,10 @@ async function measureFailover(fleet: Fleet): Promise<number> {
   const startedMs = performance.now();
   fleet.pause(stopped);
   try {
+    // If any partition had no leader, the producer would ask another broker, and might wait for the stopped one.
     await waitUntil(
-      'a new leader',
-      async () => ![-1, stopped].includes((await leadersAt(survivor))[0]!.leaderId),
+      'new leaders',
+      async () => (await leadersAt(survivor)).every(({ leaderId }) => ![-1, stopped].includes(leaderId)),
       {
         timeoutMs: HEALTHY_WITHIN_MS,
         intervalMs: 10,
