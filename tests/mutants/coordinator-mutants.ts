@@ -112,7 +112,7 @@ export const COORDINATOR_MUTANTS: readonly Mutant[] = [
     file: 'src/coordinator/transaction/sweep.ts',
     find: 'candidate.queue.sizeBytes < largestBytes / 2',
     replace: 'largestBytes < 0',
-    simulation: 'tests/src/broker/early-expiry.test.ts',
+    simulation: 'tests/src/broker/early-expiry.slow.test.ts',
   },
   {
     name: 'early expiry forgets a producer whose batch has just arrived',
@@ -120,7 +120,7 @@ export const COORDINATOR_MUTANTS: readonly Mutant[] = [
     file: 'src/partition/producers/producer-state.ts',
     find: 'Math.min(lowestOf(this.recent), lowestOf(overdue),',
     replace: 'Math.min(',
-    simulation: 'tests/src/broker/early-expiry.test.ts',
+    simulation: 'tests/src/broker/early-expiry.slow.test.ts',
   },
   {
     name: 'an extended deadline still expires at its first time',

@@ -18,7 +18,7 @@ export const PARTITION_MUTANTS: readonly Mutant[] = [
     file: 'src/partition/raft/membership.ts',
     find: 'if (to !== null) this.#member?.giveUpOn(to);',
     replace: '',
-    simulation: 'tests/src/partition/replicated/repair.test.ts',
+    simulation: 'tests/src/partition/replicated/repair.slow.test.ts',
   },
   {
     name: 'a broker that has moved is dialled at its old address only',

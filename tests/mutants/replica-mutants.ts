@@ -8,7 +8,7 @@ const cleaning = 'tests/src/partition/upkeep/cleaning.test.ts';
 const clients = 'tests/src/partition/replicated/clients.test.ts';
 const producers = 'tests/src/partition/producers.test.ts';
 const verification = 'tests/src/partition/log/verification.test.ts';
-const resent = 'tests/src/partition/replicated/resent.test.ts';
+const resent = 'tests/src/partition/replicated/resent.slow.test.ts';
 
 /** Slips in appends, acknowledgements and the cleaner of one replica, found by their tests. */
 export const REPLICA_MUTANTS: readonly Mutant[] = [

@@ -56,7 +56,7 @@ export const SERVICE_MUTANTS: readonly Mutant[] = [
     file: 'src/services/console/server/subjects.ts',
     find: "access.may('read', subject)",
     replace: "access.may('describe', subject)",
-    simulation: 'tests/src/services/console/server/requests.test.ts',
+    simulation: 'tests/src/services/console/server/requests.slow.test.ts',
   },
   {
     name: 'the rollback mark is not written again after a restart',

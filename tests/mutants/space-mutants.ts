@@ -2,7 +2,7 @@ import type { Mutant } from './mutant';
 
 const rule = 'one copy fits';
 const simulation = 'tests/sim/space-sim.ts';
-const smallDisks = 'tests/src/partition/replicated/small-disks.test.ts';
+const smallDisks = 'tests/src/partition/replicated/small-disks.slow.test.ts';
 const bounds = 'src/partition/hosted/compaction-bounds.ts';
 
 /** Compaction and rebuilds on disks that have room for one copy of their logs. */
