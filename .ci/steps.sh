@@ -20,15 +20,13 @@ step gate first-steps 300 suites 'npm run -s compat -- tutorials first-steps'
 
 # The clients and the differential test mostly wait, so they run beside steps whose results do not depend on timing.
 step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go kafka-go java prometheus'
-overlap clients import
+overlap clients cost
 step gate differential 1800 suites 'npm run -s differential -- --seed 2'
-overlap differential import
+overlap differential cost
 step gate check 600 one 'npm run -s check'
 step gate package 300 one '.ci/package'
-step gate oracle 900 suites 'npm run -s oracle'
 step gate fuzz 300 one 'npm run -s fuzz -- frames --oracle --count 100000 --seed $SEED'
 step gate fuzz-unauthenticated 300 one 'npm run -s fuzz -- unauthenticated --oracle --frames 50000 --seed $SEED'
-step gate fuzz-contents 300 one 'npm run -s fuzz -- contents --count 300 --seed $SEED'
 step gate sim-brokers 900 seeds 'npm run -s sim -- brokers --seeds 15'
 step gate sim-moves 600 seeds 'npm run -s sim -- moves --seeds 2'
 step gate sim-shares 600 seeds 'npm run -s sim -- shares --seeds 2'
@@ -48,7 +46,6 @@ step gate sim-links 300 seeds 'npm run -s sim -- links --seeds 20'
 step gate sim-transactions 300 seeds 'npm run -s sim -- transactions --seeds 20'
 step gate sim-copies 600 seeds 'npm run -s sim -- copies --seeds 1'
 step gate cost 600 one 'npm run -s bench -- cost'
-step gate import 900 suites 'npm run -s compat -- moving import-4.4'
 
 # So do the live clients and the upgrade.
 step gate live-clients 1500 suites 'npm run -s compat -- live-clients --setups plain1,live1 --steps reset,advance,restore-backlog,cluster-restore'
@@ -91,9 +88,10 @@ step all mutants 1800 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
 step all mutants-generated 3600 one 'npm run -s mutants:generated -- --count 30 --seed $SEED --at-least 60'
 step all fuzz-more 900 one 'npm run -s fuzz -- frames --oracle --count 200000 --seed $((SEED + 1))'
 step all fuzz-unauthenticated-more 900 one 'npm run -s fuzz -- unauthenticated --oracle --frames 100000 --seed $((SEED + 1))'
-step all fuzz-contents-more 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $((SEED + 1))'
+step all fuzz-contents 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $SEED'
 step all fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000'
 step all fuzz-search 600 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'
+step all oracle 900 suites 'npm run -s oracle'
 step all protoc 900 one 'npm run -s compat -- protoc --seed $SEED'
 step all avro 900 one 'npm run -s compat -- avro --count 10000'
 step all age 1800 one 'npm run -s bench -- age'
@@ -105,7 +103,7 @@ step all scaling 1800 one 'npm run -s bench -- scaling'
 # The year and the capacities leave one core free. The seed chooses between a year in 256 MiB and one in 512 MiB.
 step all year-full 4800 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- year --memory $((256 << SEED % 2))'
 overlap year-full s3
-step all moving 3600 suites 'npm run -s compat -- moving --except import-4.4'
+step all moving 3600 suites 'npm run -s compat -- moving'
 step all differential-tls 900 one 'npm run -s differential -- tls'
 step all differential-3.9 900 suites 'npm run -s differential -- --release 3.9'
 step all differential-patterns 600 one 'npm run -s differential -- patterns --count 20000 --seed 1'
