@@ -19,6 +19,7 @@ import {
   maxIdRecord,
   modeRecord,
   printKey,
+  readMaxId,
   schemaRecord,
   tombstone,
 } from '../../../../src/services/registry/state/records';
@@ -599,4 +600,14 @@ describe('records', () => {
     for (const read of [readBoolean, readInt32, readString])
       expect(() => read(['true'], 'x')).toThrow('x must be');
   });
+});
+
+test.each([
+  [{ '.': 7 }, 7],
+  [{ other: 7 }, 0],
+  [{ '.': '7' }, 0],
+  [{ '.': 2 ** 31 }, 0],
+  [undefined, 0],
+])('a record with the maxIds %j reserves the ids up to %i', (maxIds, expected) => {
+  expect(readMaxId({ maxIds }, '.')).toBe(expected);
 });
