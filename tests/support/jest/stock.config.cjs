@@ -6,4 +6,6 @@ module.exports = {
   ...config,
   rootDir: join(__dirname, '../../..'),
   setupFilesAfterEnv: setupFilesAfterEnv.filter((path) => !path.endsWith('lazy-expect.ts')),
+  // That file tests the optimizations.
+  testPathIgnorePatterns: [...config.testPathIgnorePatterns, 'set-up\\.test\\.ts$'],
 };
