@@ -44,7 +44,7 @@ export {
   recordOfMaxTimestamp,
   recordsOf,
 } from './records';
-export { openCollectorFlag, setCompilerFlags } from './v8-internals';
+export { freeCompilerJobs, openCollectorFlag, setCompilerFlags } from './v8-internals';
 export { markLogAppendTime, validateBatch, validateSmallBatch, withAppendTime } from './validate';
 export { AppendErrorCode } from './validate-errors';
 export type { BatchContents, BatchResult, ValidateConfig } from './verdict';

@@ -22,13 +22,22 @@ export function openCollectorFlag(name: string, initial: number): ((value: numbe
   }
 }
 
-/** For flags that affect only speed. V8 reports an unknown one on standard error, and continues. */
+/** For flags that only tune the compilers. V8 reports an unknown one on standard error, and continues. */
 export function setCompilerFlags(flags: string): void {
   try {
     loadV8().setFlagsFromString(flags);
   } catch {
     // Other runtimes have other compilers.
   }
+}
+
+/**
+ * By default, the compiler Maglev frees its finished jobs only when no other job waits. When hundreds of functions become
+ * hot at once, that takes tens of MiB on its threads, which malloc neither returns nor gives to the main thread.
+ */
+export function freeCompilerJobs(when: 'at once' | 'when idle'): void {
+  if (Number.parseInt(process.versions.node, 10) < 22) return;
+  setCompilerFlags(`--${when === 'at once' ? 'no-' : ''}maglev-destroy-on-background`);
 }
 
 /** `thorough` also returns the heap's free pages to the system, since Node 22. */

@@ -1,6 +1,7 @@
 /** Keeps a command within its part of the memory plan, because it may run by `exec` beside a broker. */
 import { writeFileSync } from 'node:fs';
 import {
+  freeCompilerJobs,
   garbageLimiter,
   openCollectorFlag,
   SMALL_MEMORY_BYTES,
@@ -16,6 +17,7 @@ export function fitIntoSmallContainer(): void {
   setProcessMemory(bytes);
   openCollectorFlag('semi-space-growth-factor', 1);
   openCollectorFlag('heap-growing-percent', 30);
+  freeCompilerJobs('at once');
   setInterval(garbageLimiter('buffers', bytes / 2), CHECK_INTERVAL_MS).unref();
   try {
     // If the memory runs out all the same, Linux ends the command instead of the broker.

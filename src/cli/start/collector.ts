@@ -1,6 +1,6 @@
-/** Keeps V8's heap within the memory plan. Not for embedded brokers, whose program has its own settings. */
+/** Keeps V8 within the memory plan. Not for embedded brokers, whose program has its own settings. */
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
-import { openCollectorFlag, setProcessMemory } from '../../../protocol/batch';
+import { freeCompilerJobs, openCollectorFlag, setProcessMemory } from '../../../protocol/batch';
 import type { MemoryPlan } from '../../host/memory-plan';
 import type { Logger } from '../../telemetry/logger';
 import { afterEachCollection, HeapGrowth, YoungGrowth } from './heap-growth';
@@ -24,6 +24,7 @@ export function tuneCollector(plan: MemoryPlan, brokers: number, logger: Logger)
   const [old, young] = [new HeapGrowth(heapBytes), new YoungGrowth(totalBytes)];
   const setPercent = openCollectorFlag('heap-growing-percent', old.percent);
   const setFactor = openCollectorFlag('semi-space-growth-factor', young.factor);
+  freeCompilerJobs('at once');
   if ((setPercent === null || setFactor === null) && getHeapStatistics().heap_size_limit > totalBytes / 2) {
     const options = `--max-old-space-size=${Math.floor(heapBytes / MIB)} --max-semi-space-size=${Math.ceil(young.bytesMax / MIB / 2)}`;
     logger.warn(
@@ -42,7 +43,9 @@ export function tuneCollector(plan: MemoryPlan, brokers: number, logger: Logger)
   return (run) => {
     setPercent?.(V8_DEFAULTS.percent);
     setFactor?.(V8_DEFAULTS.factor);
+    freeCompilerJobs('when idle');
     run();
+    freeCompilerJobs('at once');
     setPercent?.(old.percent);
     setFactor?.(young.factor);
   };

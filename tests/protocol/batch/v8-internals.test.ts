@@ -6,7 +6,7 @@ import { loadCollector, openCollectorFlag, setCompilerFlags } from '../../../pro
 
 /** In a new process, because a changed flag would apply to the other tests of this one. */
 function run(program: string): string {
-  const contents = `import { loadCollector, openCollectorFlag, setCompilerFlags } from './protocol/batch/v8-internals';
+  const contents = `import { freeCompilerJobs, loadCollector, openCollectorFlag, setCompilerFlags } from './protocol/batch/v8-internals';
     import { getHeapSpaceStatistics } from 'node:v8';
     ${program}`;
   const stdin = { contents, resolveDir: process.cwd() };
@@ -44,6 +44,17 @@ test.each([
       if (process.memoryUsage().arrayBuffers < 8 << 20) when = 'at once';
     });`);
   expect(output).toBe(expected);
+});
+
+test("if this Node has the flag that frees the compiler's jobs, it is set and can return to its default", () => {
+  const hasFlag = spawnSync(process.execPath, ['--maglev-destroy-on-background', '-e', '']).status === 0;
+  const output = run(`const { cachedDataVersionTag } = require('node:v8');
+    const tag = cachedDataVersionTag();
+    for (const when of ['at once', 'when idle']) {
+      freeCompilerJobs(when);
+      console.log(String(cachedDataVersionTag() !== tag));
+    }`);
+  expect([output, hasFlag]).toEqual([`${hasFlag}\nfalse`, Number.parseInt(process.versions.node, 10) >= 22]);
 });
 
 test('compiler flags reach V8, and a runtime that has none continues', () => {

@@ -35,7 +35,7 @@ test('with more than 1 GiB, a command keeps the defaults', () => {
 
 test('with 1 GiB, a command grows slowly and is killed before the broker', () => {
   expect(fitInto(1024 * MIB)).toEqual([['/proc/self/oom_score_adj', '1000']]);
-  expect([processMemoryBytes(), v8.values]).toEqual([1024 * MIB, [30, 1]]);
+  expect([processMemoryBytes(), v8.values, v8.freesJobsAtOnce]).toEqual([1024 * MIB, [30, 1], true]);
 });
 
 test.each([

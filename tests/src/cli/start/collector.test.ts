@@ -65,6 +65,19 @@ test("a function runs under V8's defaults, and the tuned flags return after it",
   ]);
 });
 
+test("the compiler frees its jobs at once, except under V8's defaults", () => {
+  const withDefaultFlags = tune(256);
+  const seen = [v8.freesJobsAtOnce];
+  withDefaultFlags(() => void seen.push(v8.freesJobsAtOnce));
+  expect([...seen, v8.freesJobsAtOnce]).toEqual([true, false, true]);
+});
+
+test('an older Node does not get that flag, which it would report as illegal', () => {
+  v8.setNodeVersion('21.7.3');
+  tune(256)(() => {});
+  expect(v8.changes.join()).not.toContain('maglev');
+});
+
 test.each([
   [PERCENT, 129, 1],
   [FACTOR, 129, 1],

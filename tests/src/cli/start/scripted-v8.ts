@@ -17,9 +17,11 @@ export class ScriptedV8 {
   readonly changes: string[] = [];
   youngBytes: number | null = null;
   readonly #memoryBytes = processMemoryBytes();
+  readonly #nodeVersion = process.versions.node;
   #observer: (list: object) => void = () => {};
 
   constructor() {
+    this.setNodeVersion('22.0.0');
     jest.spyOn(v8, 'setFlagsFromString').mockImplementation((text) => {
       const [name, value] = text.slice(2).split('=');
       if (this.flags.has(name!)) this.flags.set(name!, Number(value));
@@ -48,6 +50,14 @@ export class ScriptedV8 {
     return [...this.flags.values()];
   }
 
+  setNodeVersion(value: string): void {
+    Object.defineProperty(process.versions, 'node', { value });
+  }
+
+  get freesJobsAtOnce(): boolean {
+    return this.changes.findLast((flag) => flag.includes('maglev')) === '--no-maglev-destroy-on-background';
+  }
+
   collect(kind: 'MAJOR' | 'MINOR' | 'INCREMENTAL', startTime = 0): void {
     const detail = { kind: perfHooks.constants[`NODE_PERFORMANCE_GC_${kind}`] };
     this.#observer({ getEntries: () => [{ startTime, detail }] });
@@ -56,6 +66,7 @@ export class ScriptedV8 {
   /** Also restores the test's other spies. */
   restore(): void {
     jest.restoreAllMocks();
+    this.setNodeVersion(this.#nodeVersion);
     setProcessMemory(this.#memoryBytes);
   }
 }
