@@ -1,5 +1,6 @@
 /** File operations for commands that write a directory. */
 import fs from 'node:fs/promises';
+import { processMemoryBytes, SMALL_MEMORY_BYTES } from '../../protocol/batch';
 import { open, whenReleased } from '../host/node/held-files';
 
 export async function syncDirectory(path: string): Promise<void> {
@@ -30,6 +31,9 @@ export async function writeDurably(path: string, contents: string | Buffer): Pro
     await file.close();
   }
 }
+
+/** Each transfer of a backup holds several megabytes, and beside a small broker there is room for only one. */
+export const transfersAtOnce = (): number => (processMemoryBytes() > SMALL_MEMORY_BYTES ? 4 : 1);
 
 /** Runs up to `count` at a time. After a failure it starts no more, and rejects when the running ones have ended. */
 export async function inParallel<T>(

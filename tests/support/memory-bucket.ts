@@ -8,7 +8,7 @@ export const memoryBucket = (objects: Map<string, Buffer>): Bucket => ({
         .map(([key, bytes]) => [key.slice(folder.length), bytes.length]),
     ),
   get: async (key) => objects.get(key)!,
-  put: async (key, bytes) => objects.set(key, bytes),
+  put: async (key, bytes) => objects.set(key, Buffer.from(bytes)),
   delete: async (key) => objects.delete(key),
   close() {},
 });

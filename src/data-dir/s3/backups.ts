@@ -7,7 +7,7 @@ import { open } from '../../host/node/held-files';
 import { contentsOfReport, type SavedBackup, saveDirectory } from '../backup';
 import { withDirectory } from '../directory';
 import { RescueError } from '../errors';
-import { inParallel } from '../files';
+import { inParallel, transfersAtOnce } from '../files';
 import { markRewound } from '../rewind';
 import { buildDirectory, withScratchPath } from '../staging';
 import { verifyReport } from '../verify';
@@ -22,7 +22,6 @@ import {
   listBackups,
   readIndex,
   readIndexes,
-  TRANSFERS_AT_ONCE,
   writeIndex,
 } from './indexes';
 import { deleteBackups, expiredBackups, readSummaries } from './prune';
@@ -132,19 +131,24 @@ async function uploadFiles(copy: string, bucket: Bucket) {
       (await bucket.get(`chunks/${hash}`).catch(() => null))?.equals(bytes) === true);
   const seen = new Set<string>();
   let uploadedSizeBytes = 0;
-  await inParallel(pieces, TRANSFERS_AT_ONCE, async ({ file, position, sizeBytes }) => {
-    const bytes = Buffer.allocUnsafe(sizeBytes);
+  // New buffers of this size would leave gaps that malloc does not return.
+  const freeBuffers: Buffer[] = [];
+  await inParallel(pieces, transfersAtOnce(), async ({ file, position, sizeBytes }) => {
+    const buffer = freeBuffers.pop() ?? Buffer.allocUnsafe(CHUNK_SIZE_BYTES);
+    const bytes = buffer.subarray(0, sizeBytes);
     const handle = await open(join(copy, file.path));
     const { bytesRead } = await handle.read(bytes, 0, sizeBytes, position).finally(() => handle.close());
     if (bytesRead !== sizeBytes)
       throw new RescueError(`${join(copy, file.path)} changed while it was uploaded`);
     const hash = hashOf(bytes);
     file.chunks[position / CHUNK_SIZE_BYTES] = hash;
-    if (seen.has(hash)) return;
+    const isFirst = !seen.has(hash);
     seen.add(hash);
-    if (await isStored(hash, bytes)) return;
-    await bucket.put(`chunks/${hash}`, bytes);
-    uploadedSizeBytes += sizeBytes;
+    if (isFirst && !(await isStored(hash, bytes))) {
+      await bucket.put(`chunks/${hash}`, bytes);
+      uploadedSizeBytes += sizeBytes;
+    }
+    freeBuffers.push(buffer);
   });
   return { folders, files, uploadedSizeBytes };
 }
@@ -158,7 +162,7 @@ export async function verifyBackups(bucket: Bucket, ids: readonly string[]): Pro
   const isIntact = new Map<string, boolean>();
   const problemsOf = async (index: Index): Promise<string[]> => {
     const unread = [...new Set(chunksOf(index))].filter((hash) => stored.has(hash) && !isIntact.has(hash));
-    await inParallel(unread, TRANSFERS_AT_ONCE, async (hash) =>
+    await inParallel(unread, transfersAtOnce(), async (hash) =>
       isIntact.set(hash, hashOf(await bucket.get(`chunks/${hash}`)) === hash),
     );
     const ofChunks = index.files.flatMap(({ chunks, path }) =>
@@ -218,7 +222,7 @@ export async function backupToRestore(bucket: Bucket, wantedId: string | null) {
 /** @throws RescueError */
 export async function downloadFiles(bucket: Bucket, { files, folders }: Index, to: string): Promise<void> {
   for (const folder of ['', ...folders]) await mkdir(join(to, folder), { recursive: true });
-  await inParallel(files, TRANSFERS_AT_ONCE, async ({ chunks, path }) => {
+  await inParallel(files, transfersAtOnce(), async ({ chunks, path }) => {
     const handle = await open(join(to, path), 'ax');
     try {
       for (const hash of chunks) {

@@ -8,6 +8,7 @@ export interface Bucket {
   /** Like `list`, with the entity tags. Unless the server encrypts with other keys than its own, a tag is the MD5 hash. */
   entityTags?(folder: string): Promise<ReadonlyMap<string, string | undefined>>;
   get(key: string): Promise<Buffer>;
+  /** The caller may change `bytes` once this has resolved. */
   put(key: string, bytes: Buffer): Promise<unknown>;
   delete(key: string): Promise<unknown>;
   close(): void;

@@ -12,7 +12,6 @@ import { RescueError } from '../errors';
 import { CLUSTER_BACKUP_FILE } from '../location';
 import type { Bucket } from './bucket';
 
-export const TRANSFERS_AT_ONCE = 4;
 export const HASH = /^[\da-f]{64}$/;
 const ID = /^(\d{8}T\d{9}Z)\.json$/;
 /** An index must not lead out of the restored directory. */

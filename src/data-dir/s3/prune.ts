@@ -2,17 +2,10 @@
 import { RescueError } from '../errors';
 import { inParallel } from '../files';
 import type { Bucket } from './bucket';
-import {
-  chunksOf,
-  HASH,
-  type Index,
-  isSameHistory,
-  kindOf,
-  listBackups,
-  readIndexes,
-  TRANSFERS_AT_ONCE,
-} from './indexes';
+import { chunksOf, HASH, type Index, isSameHistory, kindOf, listBackups, readIndexes } from './indexes';
 import { announced, isRunning } from './runs';
+
+const DELETIONS_AT_ONCE = 4;
 
 type Summary = Pick<Index, 'problems' | 'rewinds'> & {
   readonly id: string;
@@ -85,7 +78,7 @@ export async function deleteBackups(
       if (!(error instanceof RescueError)) throw error;
       return warn(`${error.message}. Until then no chunks are deleted, because it may use any of them`);
     }
-    await inParallel([...unused], TRANSFERS_AT_ONCE, async (hash) => {
+    await inParallel([...unused], DELETIONS_AT_ONCE, async (hash) => {
       checkAnnounced();
       await bucket.delete(`chunks/${hash}`);
     });

@@ -5,7 +5,7 @@ import { earliestTimestamp, partitionName } from '../../client/admin/offsets';
 import type { Cluster } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import type { SavedBackup } from '../../data-dir/backup';
-import { inParallel } from '../../data-dir/files';
+import { inParallel, transfersAtOnce } from '../../data-dir/files';
 import { schemaIdMaxOf } from '../../data-dir/rewound-start';
 import { buildDirectory, removeTree } from '../../data-dir/staging';
 import { highestFloors, NO_FLOORS, storedFloors } from '../../host/id-floors';
@@ -20,7 +20,6 @@ import { rewindsOfBrokers, withoutCompaction } from './hold';
 import { metadataOf, partitionFolder, type SavedPartition, writeBackupManifest } from './manifest';
 import { intactBatches } from './salvage';
 
-const PARTITIONS_AT_ONCE = 4;
 const SEGMENT_SIZE_BYTES_MEAN = 64 << 20;
 
 /** Depends on the batch alone, so that a bucket recognizes the later files after retention has moved the log's start. */
@@ -94,7 +93,7 @@ class PartitionCopies {
   async save(partitions: readonly CutPartition[]): Promise<void> {
     for (const topic of (await this.cluster.describe(null)).topics)
       for (const { leaderEpoch } of topic.partitions) this.#note('leaderEpoch', leaderEpoch);
-    await inParallel(partitions, PARTITIONS_AT_ONCE, async (at) => {
+    await inParallel(partitions, transfersAtOnce(), async (at) => {
       this.saved.set(at, await this.#copy(at, at.range?.startOffset ?? 0, at.range?.endOffset ?? 0));
     });
   }
@@ -112,7 +111,7 @@ class PartitionCopies {
       const range = { startOffset, endOffset };
       for await (const batches of intactBatches(this.cluster, at, range, (text) => problems.push(text))) {
         for (const run of splitBefore(batches, startsSegment)) {
-          const bytes = Buffer.concat(run);
+          const bytes = run.length === 1 ? run[0]! : Buffer.concat(run);
           await writer.add(bytes, startsSegment(run[0]!));
           hash.update(bytes);
           sizeBytes += bytes.length;

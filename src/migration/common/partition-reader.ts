@@ -14,8 +14,8 @@ import { checkedBatches } from './batches';
 import { compareBatches } from './compare';
 import { CopyError } from './errors';
 
-/** A backup holds about a dozen responses or copies of them at once. */
-const fetchSizeBytes = (): number => Math.floor(Math.min(4 << 20, processMemoryBytes() / 1024));
+/** Each transfer holds about four responses or copies of them. */
+const fetchSizeBytes = (): number => Math.floor(Math.min(4 << 20, processMemoryBytes() / 256));
 /** Kafka also returns nothing for a moment after an election. */
 const EMPTY_FETCHES_MAX = 3;
 const EMPTY_WAIT_MS = 200;
