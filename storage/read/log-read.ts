@@ -2,6 +2,7 @@
 
 import { baseOffsetOf } from '../../protocol/batch';
 import { assert } from '../../src/base/assert';
+import { discard } from '../../src/base/discard';
 import type { Arena, Slab } from '../disk/arena';
 import type { BlockingLimit } from '../disk/blocking';
 import type { Done } from '../disk/disk';
@@ -469,7 +470,7 @@ export class LogFileReader implements LogReader {
     const copy = Buffer.allocUnsafeSlow(sizeBytes);
     copy.set(batches);
     release();
-    return { buffers: [copy], sizeBytes, release: nothing };
+    return { buffers: [copy], sizeBytes, release: once(() => discard(copy)) };
   }
 
   /** Adds the batches after `found`, as far as they can be read. */

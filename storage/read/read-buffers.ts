@@ -48,7 +48,11 @@ export class ReadBuffers {
     this.#usedSizeBytes += size;
     this.#usedMostSizeBytes = Math.max(this.#usedMostSizeBytes, this.#usedSizeBytes);
     const kept = this.#free.get(size)?.pop();
-    if (kept === undefined) return Buffer.allocUnsafeSlow(size);
+    if (kept === undefined) {
+      // Free buffers of other sizes make room for the new one.
+      this.#shrink();
+      return Buffer.allocUnsafeSlow(size);
+    }
     this.#keptSizeBytes -= size;
     return kept;
   }
@@ -58,8 +62,7 @@ export class ReadBuffers {
     this.#usedSizeBytes -= size;
     // The last buffers may come back after `stop`, which must not start a timer again.
     if (this.#isStopped) return;
-    if (size > READ_BUFFER_SIZE_BYTES_MAX || this.#keptSizeBytes + size > this.#roomSizeBytes)
-      return discard(buffer);
+    if (size > READ_BUFFER_SIZE_BYTES_MAX) return discard(buffer);
     const free = this.#free.get(size);
     if (free === undefined) this.#free.set(size, [buffer]);
     else free.push(buffer);
@@ -80,13 +83,21 @@ export class ReadBuffers {
     return KEPT_SIZE_BYTES_MIN + this.#usedMostSizeBytes - this.#usedSizeBytes;
   }
 
+  #shrink(): void {
+    for (let size = READ_BUFFER_SIZE_BYTES_MAX; this.#keptSizeBytes > this.#roomSizeBytes; ) {
+      const buffer = this.#free.get(size)?.pop();
+      if (buffer === undefined) size /= 2;
+      else {
+        this.#keptSizeBytes -= size;
+        discard(buffer);
+      }
+    }
+  }
+
   #watch(): void {
     this.#timer = this.#timers.after(KEPT_MS, () => {
       this.#timer = null;
-      for (const [size, buffers] of [...this.#free].sort(([left], [right]) => right - left)) {
-        while (this.#keptSizeBytes > this.#roomSizeBytes && buffers.pop() !== undefined)
-          this.#keptSizeBytes -= size;
-      }
+      this.#shrink();
       this.#usedMostSizeBytes = this.#usedSizeBytes;
       if (this.#keptSizeBytes > KEPT_SIZE_BYTES_MIN) this.#watch();
     });

@@ -88,7 +88,7 @@ test('a read buffer that is too large for the pool is freed at once, and no othe
   const queue = new Queue();
   const buffers = new ReadBuffers(32_768, { nowMs: () => queue.nowMs, after: queue.after });
   const freed: number[] = [];
-  for (const sizeBytes of [2 << 20, 8_000_000]) {
+  for (const sizeBytes of [8_000_000, 2 << 20]) {
     const buffer = buffers.take(sizeBytes);
     // Node 20 lacks this method.
     Object.assign(buffer.buffer, { transfer: () => freed.push(sizeBytes) });

@@ -65,6 +65,12 @@ test('a read that is copied out of its buffer returns that buffer at once', () =
   expect(heldBytes).toEqual([20_000, 16_384]);
 });
 
+test('the copy is freed when the read is released', () => {
+  const { buffers, release } = logIn('a file', 65_536)({ sizeBytesMax: 20_000 });
+  release();
+  expect(buffers[0]!.length).toBe(0);
+});
+
 test('once stalled readers hold too much of the memory of the journal, further ones get copies', () => {
   const { disk, queue } = memoryDisk();
   const { store } = openStore(disk, queue, { journal: { ...JOURNAL, lazySizeBytesMax: 1 << 20 } });
