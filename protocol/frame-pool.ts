@@ -48,7 +48,7 @@ export class Memory {
 export interface FramePoolOptions {
   /** Total size, buffers in use included, that the pool keeps even without recent need. */
   readonly pooledSizeBytesMax: number;
-  /** With more in use, readers take no large buffers in advance. Default: no limit. */
+  /** With more in use, readers take no large buffers in advance, and only half of it stays free. Default: no limit. */
   readonly scarceSizeBytes?: number;
 }
 
@@ -73,8 +73,12 @@ export class FramePool {
   /** Buffer for small frames, free from `gatheredSizeBytes` on. Owned by the frames in it. */
   private gathering: Memory | null = null;
   private gatheredSizeBytes = 0;
+  /** After a burst of requests, a small broker needs their memory for the responses to consumers. */
+  private readonly freeSizeBytesMax: number;
 
-  constructor(private readonly options: FramePoolOptions) {}
+  constructor(private readonly options: FramePoolOptions) {
+    this.freeSizeBytesMax = (options.scarceSizeBytes ?? Number.POSITIVE_INFINITY) / 2;
+  }
 
   /** Bytes of free buffers. */
   get pooledSizeBytes(): number {
@@ -101,13 +105,10 @@ export class FramePool {
     const pooled = this.free.get(classSizeBytes)?.pop();
     this.used += classSizeBytes;
     if (this.used > this.usedMost) this.usedMost = this.used;
-    if (pooled !== undefined) {
-      this.pooled -= classSizeBytes;
-      return new Memory(pooled, this);
-    }
-    // Free buffers of other sizes make room for the new one.
-    this.shrink();
-    return new Memory(Buffer.allocUnsafeSlow(classSizeBytes), this);
+    if (pooled !== undefined) this.pooled -= classSizeBytes;
+    // Free buffers of other sizes make room for a new one.
+    if (pooled === undefined || this.pooled > this.freeSizeBytesMax) this.shrink();
+    return new Memory(pooled ?? Buffer.allocUnsafeSlow(classSizeBytes), this);
   }
 
   /**
@@ -149,7 +150,7 @@ export class FramePool {
   private shrink(): void {
     const sizeBytesMax = Math.max(this.usedMost, this.options.pooledSizeBytesMax);
     for (const [classSizeBytes, buffers] of this.free) {
-      while (this.used + this.pooled > sizeBytesMax) {
+      while (this.used + this.pooled > sizeBytesMax || this.pooled > this.freeSizeBytesMax) {
         const buffer = buffers.pop();
         if (buffer === undefined) break;
         this.pooled -= classSizeBytes;

@@ -276,6 +276,16 @@ test('the pool keeps what a load had in use at once, and its bound when that is 
   expect(pool.pooledSizeBytes).toBeLessThanOrEqual(100_000);
 });
 
+test.each([
+  [8, 4],
+  [7, 3],
+])('if memory is scarce at %d buffers, the first frame after a burst leaves %d free ones', (scarce, free) => {
+  const sizeBytes = 40 * 1024;
+  const pool = new FramePool({ pooledSizeBytesMax: 0, scarceSizeBytes: scarce * sizeBytes });
+  for (const memory of Array.from({ length: 10 }, () => pool.take(sizeBytes))) memory.release();
+  expect([pool.take(sizeBytes).bytes.length, pool.pooledSizeBytes]).toEqual([sizeBytes, free * sizeBytes]);
+});
+
 test('two thousand readers and their frames release all their memory', () => {
   const pool = new FramePool({ pooledSizeBytesMax: LIMIT });
   const readers = Array.from({ length: 2000 }, () => new FrameReader(pool, { frameSizeBytesMax: LIMIT }));
