@@ -7,6 +7,8 @@ import { afterEachCollection, HeapGrowth, YoungGrowth } from './heap-growth';
 
 const MIB = 1024 * 1024;
 const V8_DEFAULTS = { percent: 0, factor: 2 } as const;
+/** With this much, the compiler may keep its jobs. Freeing them at once costs a new broker up to a tenth of its speed. */
+const ROOMY_BYTES = 512 * MIB;
 
 const youngBytes = (): number =>
   getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')?.space_size ?? 0;
@@ -24,7 +26,8 @@ export function tuneCollector(plan: MemoryPlan, brokers: number, logger: Logger)
   const [old, young] = [new HeapGrowth(heapBytes), new YoungGrowth(totalBytes)];
   const setPercent = openCollectorFlag('heap-growing-percent', old.percent);
   const setFactor = openCollectorFlag('semi-space-growth-factor', young.factor);
-  freeCompilerJobs('at once');
+  const freeJobs = totalBytes < ROOMY_BYTES ? freeCompilerJobs : null;
+  freeJobs?.('at once');
   if ((setPercent === null || setFactor === null) && getHeapStatistics().heap_size_limit > totalBytes / 2) {
     const options = `--max-old-space-size=${Math.floor(heapBytes / MIB)} --max-semi-space-size=${Math.ceil(young.bytesMax / MIB / 2)}`;
     logger.warn(
@@ -43,9 +46,9 @@ export function tuneCollector(plan: MemoryPlan, brokers: number, logger: Logger)
   return (run) => {
     setPercent?.(V8_DEFAULTS.percent);
     setFactor?.(V8_DEFAULTS.factor);
-    freeCompilerJobs('when idle');
+    freeJobs?.('when idle');
     run();
-    freeCompilerJobs('at once');
+    freeJobs?.('at once');
     setPercent?.(old.percent);
     setFactor?.(young.factor);
   };

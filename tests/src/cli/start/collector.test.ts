@@ -65,16 +65,19 @@ test("a function runs under V8's defaults, and the tuned flags return after it",
   ]);
 });
 
-test("the compiler frees its jobs at once, except under V8's defaults", () => {
-  const withDefaultFlags = tune(256);
+test("with little memory the compiler frees its jobs at once, except under V8's defaults", () => {
+  const withDefaultFlags = tune(511);
   const seen = [v8.freesJobsAtOnce];
   withDefaultFlags(() => void seen.push(v8.freesJobsAtOnce));
   expect([...seen, v8.freesJobsAtOnce]).toEqual([true, false, true]);
 });
 
-test('an older Node does not get that flag, which it would report as illegal', () => {
-  v8.setNodeVersion('21.7.3');
-  tune(256)(() => {});
+test.each([
+  ['21.7.3', 256],
+  ['22.0.0', 512],
+])('Node %s in %d MiB does not get that flag', (version, totalMib) => {
+  v8.setNodeVersion(version);
+  tune(totalMib)(() => {});
   expect(v8.changes.join()).not.toContain('maglev');
 });
 
