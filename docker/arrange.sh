@@ -27,7 +27,7 @@ place start /etc/kafka/docker/run /etc/kafka/docker/launch /etc/confluent/docker
 place service-start /usr/bin/schema-registry-start /usr/bin/kafka-rest-start
 
 place entrypoint /entrypoint.sh /opt/bitnami/scripts/kafka/entrypoint.sh /docker-entrypoint.sh /__cacert_entrypoint.sh
-mkdir -p /usr/share/pyralog
+place tune-malloc.sh /usr/share/pyralog/tune-malloc.sh
 pyralog --help | sed -n 's/^  pyralog \([a-z-]*\).*/\1/p' >/usr/share/pyralog/commands
 grep -qx topic /usr/share/pyralog/commands
 

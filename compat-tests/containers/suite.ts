@@ -152,6 +152,11 @@ async function triesImage(report: Report): Promise<void> {
     assert.match(await container('run', '--rm', IMAGE, 'pyralog', '--version'), /^\d+\.\d+/);
     await container('run', '--rm', IMAGE, 'test', '-w', '/etc/kafka/server.properties');
   });
+  await report.case('only a small container has a single arena of malloc', async () => {
+    const variablesIn = (memory: string) => container('run', '--rm', '--memory', memory, IMAGE, 'env');
+    assert.match(await variablesIn('256m'), /^MALLOC_ARENA_MAX=1$/m);
+    assert.doesNotMatch(await variablesIn('512m'), /MALLOC/);
+  });
   await report.case('too little memory ends the start, and the last line names the limit', async () => {
     const { code, stdout, stderr } = await tryContainer('run', '--rm', '--memory', '48m', IMAGE);
     assert.equal(code, 1);

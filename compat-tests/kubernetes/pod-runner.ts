@@ -62,8 +62,9 @@ interface RunningPod {
   isReady: boolean;
 }
 
-/** Where docker/Dockerfile puts the executable. */
-const EXECUTABLE = '/usr/local/bin/pyralog';
+/** The paths are those of docker/Dockerfile. */
+const runsPyralog = ([entrypoint, program]: readonly string[]): boolean =>
+  entrypoint === '/entrypoint.sh' && program === '/usr/local/bin/pyralog';
 const INTERVAL_MS = 200;
 
 /** Connections come from 127.0.0.1, which no pod has. So a pod can be dialled only by its name. */
@@ -135,7 +136,7 @@ export class PodRunner {
       for (const [uid, { pod, process }] of this.#running) {
         if (items.some(({ metadata }) => metadata.uid === uid)) continue;
         this.events.push(`stop ${pod.metadata.name}`);
-        await (pod.spec.containers[0].command[0] === EXECUTABLE ? process.stop() : process.kill());
+        await (runsPyralog(pod.spec.containers[0].command) ? process.stop() : process.kill());
         this.#running.delete(uid);
       }
       for (const pod of items)
@@ -181,14 +182,14 @@ export class PodRunner {
     const argv = [...command, ...args, '--override=admin.host=POD_IP'].map((word) =>
       localize(expand(word)).replaceAll('://:', '://POD_IP:').replaceAll('POD_IP', podAddress(name)),
     );
-    const isBroker = argv[0] === EXECUTABLE;
+    const isBroker = runsPyralog(argv);
     assert.doesNotMatch(argv.join(' '), /\.svc\b/, 'a DNS name belongs to no pod');
     const running = {
       pod,
       process: new BrokerProcess({
         name,
         command: isBroker ? [process.execPath, 'dist/pyralog.js'] : command,
-        args: isBroker ? argv.slice(1) : args,
+        args: isBroker ? argv.slice(2) : args,
         env: variables,
       }),
       variables,

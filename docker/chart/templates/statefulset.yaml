@@ -66,7 +66,7 @@ spec:
           {{- if .Values.maintenance }}
           command: [sleep, infinity]
           {{- else }}
-          command: [/usr/local/bin/pyralog, start]
+          command: [/entrypoint.sh, /usr/local/bin/pyralog, start]
           args:
             {{- range $key, $value := include "pyralog.ownSettings" . | fromYaml }}
             - {{ printf "--override=%s=%s" $key $value | quote }}

@@ -14,10 +14,12 @@ export interface BrokerOptions {
   readonly memoryMib: number;
   /** Without a container, `total.memory.bytes` states the memory, and nothing enforces it. */
   readonly hasContainer: boolean;
-  /** The program of Node. */
+  /** The program of Node. In a container, `node` is that of the image, and starts as it does there. */
   readonly node: string;
   readonly ports: { readonly plain: number; readonly tls: number };
 }
+
+const AS_IN_IMAGE = ['sh', '-c', '. docker/tune-malloc.sh; tune_malloc /sys/fs/cgroup; exec "$@"', 'sh'];
 
 export class CrowdBroker {
   readonly process: BrokerProcess;
@@ -35,6 +37,7 @@ export class CrowdBroker {
       ...(hasContainer ? [] : [`total.memory.bytes=${memoryMib * 2 ** 20}`]),
     ];
     const command = [
+      ...(hasContainer && node === 'node' ? AS_IN_IMAGE : []),
       node,
       'dist/pyralog.js',
       'start',
