@@ -20,6 +20,7 @@ export class Memory {
   /** The memory of `bytes`, which begin at its position 0. Looking it up for each frame is slow. */
   readonly arrayBuffer: ArrayBufferLike;
   private owners = 1;
+  private isReusable = true;
 
   constructor(
     readonly bytes: Buffer,
@@ -36,19 +37,26 @@ export class Memory {
   release(): void {
     assert(this.owners > 0, 'memory is released once per owner');
     this.owners -= 1;
-    if (this.owners === 0) this.pool.giveBack(this.bytes);
+    if (this.owners === 0) this.pool.giveBack(this.bytes, this.isReusable);
   }
 
-  /** With one owner, no frame uses the buffer: a reader that owns it may fill it from the beginning again. */
+  preventReuse(): void {
+    this.isReusable = false;
+  }
+
+  /** Nothing else uses the buffer: a reader that owns it may fill it from the beginning again. */
   isSoleOwner(): boolean {
-    return this.owners === 1;
+    return this.owners === 1 && this.isReusable;
   }
 }
 
 export interface FramePoolOptions {
   /** Total size, buffers in use included, that the pool keeps even without recent need. */
   readonly pooledSizeBytesMax: number;
-  /** With more in use, readers take no large buffers in advance, and only half of it stays free. Default: no limit. */
+  /**
+   * With more in use, readers take no large buffers in advance. `take` and `calm` leave at most half of it free,
+   * whatever the recent need and `pooledSizeBytesMax` are. Default: no limit.
+   */
   readonly scarceSizeBytes?: number;
 }
 
@@ -137,9 +145,10 @@ export class FramePool {
   }
 
   /** Only for `Memory`. */
-  giveBack(bytes: Buffer): void {
+  giveBack(bytes: Buffer, isReusable: boolean): void {
     if (bytes === this.gathering?.bytes) this.gathering = null;
     this.used -= bytes.length;
+    if (!isReusable) return;
     this.pooled += bytes.length;
     const list = this.free.get(bytes.length);
     if (list === undefined) this.free.set(bytes.length, [bytes]);

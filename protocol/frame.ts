@@ -53,6 +53,12 @@ export class Frame {
     this.owners -= 1;
     if (this.owners === 0) this.memory?.release();
   }
+
+  /** Keeps views of `buffer` valid after the last `release`, by leaving the memory to the garbage collector. */
+  preventReuse(): void {
+    assert(this.owners > 0, 'a released frame may be reused already');
+    this.memory?.preventReuse();
+  }
 }
 
 function copiedFrame(bytes: Buffer): Frame {

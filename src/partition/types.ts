@@ -15,17 +15,18 @@ import type { PartitionTraffic } from '../telemetry/counters';
 import type { DiskFault } from '../telemetry/unfit-reasons';
 
 /**
- * Memory of the server (the frame of a request) that is not reused between `retain` and `release`. If a topic
- * is deleted while its data is written, no event tells when the write is over: `release` is never called
- * then, and the memory is left to the garbage collector.
+ * Memory of the server (the frame of a request) that is not reused between `retain` and `release`. Every `retain`
+ * needs its `release`, because the server reads more slowly while much of this memory is in use.
  */
 export interface Lease {
   retain(): void;
   release(): void;
+  /** For a use whose end no event signals: the bytes stay valid after `release`, until they are garbage. */
+  preventReuse(): void;
 }
 
 /** A lease for memory that is never reused. */
-export const ownedMemory: Lease = { retain() {}, release() {} };
+export const ownedMemory: Lease = { retain() {}, release() {}, preventReuse() {} };
 
 /** What `Codecs.validateAhead` has done with a batch before its append. */
 export type EarlyValidation =

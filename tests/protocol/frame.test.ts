@@ -103,6 +103,7 @@ test.each([1, 2, 3, 4, 5, 6])(
     const random = randomOf(seed * 7919);
     const pool = new FramePool({ pooledSizeBytesMax: 8 * 1024 * 1024 });
     const live: Live[] = [];
+    const neverReused: Live[] = [];
     const releaseOne = (): void => {
       const at = random(live.length);
       const one = live[at]!;
@@ -110,7 +111,11 @@ test.each([1, 2, 3, 4, 5, 6])(
       one.owners -= 1;
       if (one.owners === 0) {
         live.splice(at, 1);
-        one.frame.buffer.fill(0xee);
+        if (random(30) > 0) one.frame.buffer.fill(0xee);
+        else {
+          one.frame.preventReuse();
+          neverReused.push(one);
+        }
       }
       one.frame.release();
     };
@@ -152,8 +157,21 @@ test.each([1, 2, 3, 4, 5, 6])(
     expect(pool.usedSizeBytes).toBe(0);
     pool.calm();
     expect(pool.pooledSizeBytes).toBeLessThanOrEqual(8 * 1024 * 1024);
+    for (const { frame, copy } of neverReused) expect(frame.buffer.equals(copy)).toBe(true);
   },
 );
+
+test('a busy reader does not overwrite released frames whose reuse was prevented', () => {
+  const reader = new FrameReader(new FramePool({ pooledSizeBytesMax: LIMIT }), { frameSizeBytesMax: LIMIT });
+  const payloads = Array.from({ length: 8 }, (_, fill) => {
+    const [frame] = feedAll(reader, framed(Buffer.alloc(reader.readBuffer().length - 4, fill)));
+    frame!.preventReuse();
+    frame!.release();
+    expect(() => frame!.preventReuse()).toThrow('may be reused already');
+    return frame!.buffer;
+  });
+  expect(payloads.map((payload) => payload[0])).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
+});
 
 test('an idle reader holds nothing, also after a burst', () => {
   const pool = new FramePool({ pooledSizeBytesMax: LIMIT });

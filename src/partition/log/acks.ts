@@ -232,12 +232,16 @@ export class Acks {
   }
 
   /**
-   * The partition was deleted. Leases of entries that are not stored are never released, but left to the
+   * The partition was deleted. The memory of entries that are not stored is never reused, but left to the
    * garbage collector: a journal write that also carries other partitions may be reading that memory, and for
    * a deleted partition no event tells when it is over.
    */
   close(errorCode: ErrorCode): void {
     this.truncate(this.#entries.firstIndex, errorCode);
+    for (const lease of this.#orphans) {
+      lease.preventReuse();
+      lease.release();
+    }
     this.#orphans = NOTHING;
   }
 

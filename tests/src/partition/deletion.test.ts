@@ -1,14 +1,10 @@
 import { ErrorCode, errorName } from '../../../protocol';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
-import {
-  type AppendOutcome,
-  type AppendRequest,
-  type FetchOutcome,
-  ownedMemory,
-} from '../../../src/partition/types';
+import { type AppendOutcome, type FetchOutcome, ownedMemory } from '../../../src/partition/types';
 import type { SeededRandom } from '../../sim/random';
 import { textBatch, topicConfig } from '../../support/fixtures';
 import { OTHER_TOPIC_ID, PartitionWorld } from '../../support/partition-world';
+import { ReusedFrames } from '../../support/reused-frames';
 
 const doomedId = (number: number) => `11111111-1111-4111-8111-${String(number).padStart(12, '0')}`;
 
@@ -17,6 +13,7 @@ class Requester {
   asked = 0;
   answered = 0;
   readonly codes = new Set<string>();
+  readonly frames = new ReusedFrames();
   readonly #random: SeededRandom;
 
   constructor(random: SeededRandom) {
@@ -37,21 +34,12 @@ class Requester {
   append(partition: PartitionReplica): void {
     const random = this.#random;
     const records = textBatch(`k=${'x'.repeat(random.chance(0.4) ? 200_000 : 1_000)}`);
-    let owners = 0;
-    const lease: AppendRequest['lease'] = {
-      retain() {
-        owners++;
-      },
-      // The server reads the next request into memory that was released.
-      release() {
-        expect(--owners).toBe(0);
-        records.fill(0xee);
-      },
-    };
     const acks = random.pick([0, 1, -1] as const);
     const timeoutMs = random.pick([5, 30_000]);
-    const request = { records, lease, acks, timeoutMs, apiVersion: 9, origin: 'client' } as const;
-    partition.append(request, { ordered() {}, done: this.#once('append') });
+    const request = { acks, timeoutMs, apiVersion: 9, origin: 'client' } as const;
+    this.frames.lend(records, (frame) =>
+      partition.append({ ...request, ...frame }, { ordered() {}, done: this.#once('append') }),
+    );
   }
 
   read(world: PartitionWorld, partition: PartitionReplica): void {
@@ -102,6 +90,7 @@ test.each(Array.from({ length: 8 }, (_, at) => at + 1))(
       } else world.pass(random.pick([0, 0.05, 0.3, 3, 2_000]));
     }
     world.partitions.delete(doomedId(number));
+    expect(asker.frames.usedSizeBytes).toBe(0);
     const isOver = random.chance(0.5);
     if (isOver) world.pass(1_000);
     if (isOver) expect(world.driver.uncommittedSizeBytes).toBe(0);

@@ -29,7 +29,7 @@ function setUp() {
   const add = (index: number, term: number, awaiting: Awaiting) => {
     const entry = new PendingEntry(index, term, 0, index - 1, index, -1, Buffer.alloc(10));
     acks.add(entry);
-    acks.hold(entry, { retain() {}, release: () => leases.push(`${index}/${term}`) });
+    acks.hold(entry, { retain() {}, preventReuse() {}, release: () => leases.push(`${index}/${term}`) });
     acks.expect(entry, awaiting, 1000, noted(`${index}/${term}`));
   };
   return { acks, add, answers, leases, noted, side, wheel };

@@ -1,6 +1,7 @@
 import { errorName } from '../../../../protocol';
 import { textBatch, topicConfig } from '../../../support/fixtures';
 import { OTHER_TOPIC_ID, PartitionWorld, shown, TOPIC_ID } from '../../../support/partition-world';
+import { ReusedFrames } from '../../../support/reused-frames';
 
 test('a created partition leads, is ready and accepts appends when `done` is called', () => {
   const world = new PartitionWorld();
@@ -76,7 +77,7 @@ test.each([1, 2, 3, 4, 5])(
     for (let offset = 0; offset < before; offset++) world.append(other, textBatch(`b=${offset}`));
     world.pass(1000);
     const records = textBatch(`a=${'x'.repeat(300_000)}`);
-    world.request(doomed, records, { lease: { retain() {}, release: () => records.fill(0xff) } });
+    new ReusedFrames().lend(records, (frame) => world.request(doomed, frame.records, frame));
     const kept = world.request(other, textBatch('c=1'));
     world.pass(0.001);
     world.partitions.delete(TOPIC_ID);

@@ -81,7 +81,7 @@ class Model {
     this.entries.push({ index, term, sizeBytes, isReleased: false });
     this.acks.add(entry);
     const release = (): void => void this.seen.releases.push(`${index}/${term}`);
-    this.acks.hold(entry, { retain() {}, release });
+    this.acks.hold(entry, { retain() {}, preventReuse() {}, release });
     if (awaiting === Awaiting.nothing) return;
     this.acks.expect(entry, awaiting, timeoutMs, this.#requested(this.at(index)!, awaiting, timeoutMs));
   }

@@ -12,6 +12,7 @@ class CountingLease implements Lease {
   release(): void {
     this.held--;
   }
+  preventReuse(): void {}
 }
 
 /** Every operation of the disk takes a minute from now on. The earlier ones are finished. */
