@@ -62,9 +62,11 @@ interface RunningPod {
   isReady: boolean;
 }
 
-/** The paths are those of docker/Dockerfile. */
-const runsPyralog = ([entrypoint, program]: readonly string[]): boolean =>
-  entrypoint === '/entrypoint.sh' && program === '/usr/local/bin/pyralog';
+/** Where docker/Dockerfile puts the executable. */
+const EXECUTABLE = '/usr/local/bin/pyralog';
+/** The chart of 0.3 bypasses the image's entrypoint. */
+const runsPyralog = (argv: readonly string[]): boolean =>
+  argv[argv[0] === '/entrypoint.sh' ? 1 : 0] === EXECUTABLE;
 const INTERVAL_MS = 200;
 
 /** Connections come from 127.0.0.1, which no pod has. So a pod can be dialled only by its name. */
@@ -189,7 +191,7 @@ export class PodRunner {
       process: new BrokerProcess({
         name,
         command: isBroker ? [process.execPath, 'dist/pyralog.js'] : command,
-        args: isBroker ? argv.slice(2) : args,
+        args: isBroker ? argv.slice(argv.indexOf(EXECUTABLE) + 1) : args,
         env: variables,
       }),
       variables,
