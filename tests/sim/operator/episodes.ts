@@ -263,7 +263,7 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
    * The cluster crashes while one node is behind, and a file of another node is cut or zeroed. These two start first, and
    * must not outvote the intact copies. A node that refuses its directory gets an empty one.
    */
-  async lostEnd(): Promise<void> {
+  async lostEnd(lose = loseRandomEnd): Promise<void> {
     const site = this.#site;
     const candidates = site.servers.filter((server) => !this.#isOnlyVoter(server));
     const [damaged, behind] = site.draw(candidates, 2) as [Server, Server];
@@ -274,13 +274,15 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await site.pause(WITNESSED_AFTER_MS);
     await site.stopAll(site.servers, false);
     this.#records.isPaused = false;
-    await this.#records.destroying(() => damaged.note(loseRandomEnd(damaged.machine.disk, this.#random)));
+    await this.#records.destroying(() => damaged.note(lose(damaged.machine.disk, this.#random)));
     await site.startInAnyOrder([damaged, behind]);
     await site.pause(MEETING_MS);
     await this.#records.write();
     if (damaged.hasLogged(/the journal was rolled back/)) site.count('shortened journals');
     if (damaged.startError !== null) await this.#records.destroying(() => damaged.replaceDisk());
     await site.startInAnyOrder(site.servers);
+    // The scan after the start finds a damaged segment, and the leader replaces it.
+    await site.pause(HEALS_WITHIN_MS);
     await this.settleAndCompare('a lost end');
     const fenced = site.servers.find((one) => one !== damaged && one.hasLogged(/is fenced on this node/));
     check(fenced === undefined, () => `kept: an intact replica on node ${fenced?.nodeId} was fenced`);

@@ -1,0 +1,44 @@
+import { dirname } from 'node:path/posix';
+import { METADATA_TOPIC_ID } from '../../../src/metadata/topic-names';
+import { loseEnd } from '../disk/lost-ends';
+import { Episodes } from './episodes';
+import { runOperator, type Script } from './run';
+
+const script: Script = {
+  plan: {
+    layout: { name: 'one voter', roles: ['broker,controller', 'broker', 'broker'], staticVoters: [1] },
+    episodes: [],
+    isFounderLate: false,
+    isFounderRestored: false,
+  },
+  async run(site, remedies, records) {
+    // With many logs, the cluster serves long before the scan has ended.
+    for (let count = 0; count < 10; count++) await remedies.createTopic(site.servers);
+    await remedies.settle('new topics');
+    // After a clean shutdown, the journal cannot restore the segments.
+    await site.stopAll(site.servers, true);
+    await site.startInAnyOrder(site.servers);
+    await remedies.settle('a restart');
+    const isEverywhere = (path: string): boolean =>
+      site.servers.every(({ machine }) =>
+        machine.disk.files().some(([other]) => dirname(other) === dirname(path)),
+      );
+    await new Episodes(site, records, remedies).lostEnd((disk) => {
+      const [path] = disk
+        .files()
+        .findLast(([one]) => one.endsWith('.data') && !one.includes(METADATA_TOPIC_ID) && isEverywhere(one))!;
+      loseEnd(disk, path, 54, 'cut');
+      return `${path} is cut`;
+    });
+  },
+};
+
+test.each([4, 5, 6])(
+  'a cut segment is found and replaced after the start (seed %i)',
+  async (seed) => {
+    const { failure, lines } = await runOperator(seed, script);
+    expect(failure).toBeNull();
+    expect(lines.join('\n')).toMatch(/\.data at byte \d+/);
+  },
+  120_000,
+);
