@@ -461,6 +461,10 @@ export class RaftMember implements NodeHost<LogEntry> {
     // One `Ready` per turn is enough: carrying it out creates no other.
     const ready = node.ready();
     if (ready === null) return;
+    // No event signals that an entry was sent to the last follower. The members may have changed since its append, and a
+    // leader that has just stepped down keeps no tail, but may have put the entry into a message.
+    if (state.log.keepsTail || ready.messages.length > 0)
+      for (const { index } of ready.entries) this.#log.acks.get(index)?.lease?.preventReuse();
     if (ready.leadership?.role === 'leader') {
       this.#ledSinceMs = this.#context.host.monotonic.nowMs();
       this.#awaySinceMs = null;

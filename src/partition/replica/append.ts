@@ -266,8 +266,6 @@ export class Appends {
     if (isConverted) traffic.messagesConverted += nextOffset - baseOffset;
     if (batch === request.records || batch.buffer === request.records.buffer) {
       request.lease.retain();
-      // With other replicas, no event signals that the bytes were sent to the last of them.
-      if (isReplicated) request.lease.preventReuse();
       acks.hold(entry, request.lease);
     }
     if (request.acks === 0) acks.expect(entry, Awaiting.stored, -1, listener);

@@ -34,3 +34,49 @@ test.each([1, 2, 3, 4, 5, 6])(
     expect(new Set(intact)).toEqual(new Set([replicas.length > 1]));
   },
 );
+
+// A batch can share its turn with the entry that adds the first follower, or precede the one that removes the last.
+test.each(Array.from({ length: 24 }, (_, at) => at + 1))(
+  'followers get intact batches while replicas come and go (seed %i)',
+  (seed) => {
+    const random = new SeededRandom(seed);
+    const cluster = new PartitionCluster();
+    cluster.create(0, { replicas: [1] });
+    const leader = cluster.elected();
+    const frames = new ReusedFrames();
+    for (let step = 0; step < 30; step++) {
+      for (let count = random.below(3); count > 0; count--) {
+        const batch = textBatch(`k${step}=${'x'.repeat(random.pick([10, 5_000, 300_000]))}`);
+        frames.lend(batch, (frame) => cluster.request(leader, frame.records, frame));
+      }
+      if (random.chance(0.4)) cluster.setTarget(random.pick([[1], [1], [1, 2], [1, 2, 3]]));
+      cluster.pass(random.pick([0, 0.2, 1, 30, 300]));
+    }
+    cluster.setTarget([1, 2, 3]);
+    cluster.pass(3000);
+    const records = cluster.committed(1);
+    expect([2, 3].map((id) => cluster.committed(id) === records)).toEqual([true, true]);
+    expect([leader.highWatermark, frames.usedSizeBytes]).toEqual([leader.endOffset, 0]);
+  },
+);
+
+test('a frame is not reused if the leader sends its batch and steps down in the same turn', () => {
+  const cluster = new PartitionCluster();
+  cluster.create();
+  const leader = cluster.elected();
+  cluster.pass(100);
+  const frames = new ReusedFrames();
+  const records = frames.lend(textBatch(`k=${'x'.repeat(5_000)}`), (frame) => {
+    cluster.request(leader, frame.records, frame);
+    return frame.records;
+  });
+  const node = leader.membership.node!;
+  node.transferLeadership(cluster.node(2).replicaId);
+  node.stepDown();
+  cluster.pass(3000);
+  expect([cluster.replica(2).endOffset, frames.usedSizeBytes, records.includes('xxxx')]).toEqual([
+    1,
+    0,
+    true,
+  ]);
+});
