@@ -243,7 +243,10 @@ export const runRestore = (argv: RestoreArguments): Promise<void> =>
   telling(async () => {
     const { backup, dir, endpoint, from, region, staging } = argv;
     const options = layoutOptions(argv);
-    if (existsSync(dir)) throw new ArgumentError(`${dir} already exists`);
+    if (existsSync(dir))
+      throw new ArgumentError(
+        `${dir} already exists: name a new directory, or on a mounted volume a subdirectory`,
+      );
     if (argv.skipDamaged && isBucketAddress(from, {}))
       throw new ArgumentError('--skip-damaged applies only to a backup in a directory');
     const restored = isBucketAddress(from, { endpoint, region, backup, staging })

@@ -40,7 +40,9 @@ test('--skip-damaged restores all but the partition with a truncated file', asyn
   expect(await run('restore @all/cluster @new')).toMatch(/add --skip-damaged.*logs-0.*\nexit 1\n$/);
   expect(existsSync(path('new'))).toBe(false);
   // The damage must not hide an error that --skip-damaged would not solve.
-  expect(await run('restore @all/cluster @whole')).toMatch(/whole.*(exists|not empty).*\nexit 1\n$/);
+  expect(await run('restore @all/cluster @whole')).toMatch(
+    /whole already exists: .* subdirectory\nexit 1\n$/,
+  );
   expect(await run('restore @all/cluster @new --skip-damaged')).toMatch(
     /logs-0.*lacks offsets 0 to 2.*exit 1\n$/s,
   );
