@@ -1,4 +1,5 @@
 /** The brokers of the cluster, from Kafka's KRaft keys. */
+import { isLoopback } from '../base/loopback';
 import { listElements } from './keys';
 import { listenerValue } from './listener-keys';
 import type { ListenerConfig, ParsedListeners } from './listeners';
@@ -167,13 +168,14 @@ export function parseCluster(
   const isVoter = roles.length > 0 ? isController : self !== undefined || voters.length === 0;
   const shared = listeners.find(({ port }) => port === self?.port);
   const ofBrokers = listeners.find(({ name }) => name === interBrokerName) ?? listeners[0];
+  const isLocal = [...listeners, ...voters].every(({ host }) => isLoopback(host));
   // If no listener has the voter's port, it is opened for brokers with the security settings of their
   // listener.
   const peerListener =
     controllerListeners[0] ??
     (self === undefined || shared !== undefined || ofBrokers === undefined
       ? null
-      : { ...ofBrokers, host: '', port: self.port });
+      : { ...ofBrokers, host: isLocal ? self.host : '', port: self.port });
   const own = peerListener ?? shared ?? ofBrokers ?? { name: '', securityProtocol: 'PLAINTEXT' };
   const links = controllers[0] ?? own;
   const interBroker =

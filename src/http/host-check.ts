@@ -4,6 +4,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { hostname } from 'node:os';
+import { isLoopback } from '../base/loopback';
 import type { BrokerConfig } from '../config/broker-config';
 import { listElements } from '../config/keys';
 
@@ -21,9 +22,6 @@ const NOT_PUBLIC =
 /** Names that no other machine can claim. */
 export const ADDRESS_OR_LOCALHOST = /^(?:\[[\da-f:.]+\]|\d+(?:\.\d+){3}|(?:[\w.-]+\.)?localhost)$/;
 const PROXY_HEADER = /^(?:forwarded|via|x-real-ip|x-forwarded-.*)$/;
-
-export const isLoopback = (address: string): boolean =>
-  /^(?:(?:::ffff:)?127\.[\d.]+|::1|localhost)$/.test(address);
 
 /** A socket that accepts both families reports an IPv4 address in the form of IPv6. */
 export const unmapped = (address = ''): string => address.replace(/^::ffff:(?=\d+\.)/, '');

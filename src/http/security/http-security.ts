@@ -1,5 +1,6 @@
 /** The checks that a request passes before it reaches a route: TLS, `Host`, origin, and authentication. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { isLoopback } from '../../base/loopback';
 import type { Permissions } from '../../security/authorizer/permissions';
 import { anonymous, type Caller, type Principal } from '../../security/principal';
 import { shown } from '../../security/sasl/exchange';
@@ -7,7 +8,7 @@ import { distinguishedName } from '../../security/tls/distinguished-name';
 import type { CurrentTls } from '../../security/tls/tls-listeners';
 import { logEvent } from '../../telemetry/events';
 import type { Logger } from '../../telemetry/logger';
-import { type HostPolicy, isHostAllowed, isLoopback, unmapped } from '../host-check';
+import { type HostPolicy, isHostAllowed, unmapped } from '../host-check';
 import type { Authenticator, Verification } from './authenticator';
 import { type CorsPolicy, checkOrigin } from './cors';
 import { requireTls } from './tls';

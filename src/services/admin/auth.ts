@@ -1,9 +1,10 @@
 /** Access to the admin port: its bind address, and the permissions that routes require. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
+import { isLoopback } from '../../base/loopback';
 import type { BrokerConfig } from '../../config/broker-config';
 import { isDirectClient } from '../../config/direct-networks';
-import { type HostPolicy, hostPolicyOf, isHostAllowed, isLoopback, showsProxy } from '../../http/host-check';
+import { type HostPolicy, hostPolicyOf, isHostAllowed, showsProxy } from '../../http/host-check';
 import { type HttpResponse, jsonError, textResponse } from '../../http/response';
 import type { TestEndpoint } from './test-controls';
 

@@ -1,9 +1,9 @@
 /** Whether a broker serves its console, and to whom. The console must not be more open than the Kafka listeners. */
 import type { IncomingHttpHeaders } from 'node:http';
+import { isLoopback } from '../../base/loopback';
 import type { ListenerConfig } from '../../config/listeners';
 import type { BrokerServices } from '../../handlers/handler';
 import type { ApiRequest, ApiResponse } from '../../http/api';
-import { isLoopback } from '../../http/host-check';
 import type { RequestError } from '../../http/response';
 import { adminTokenOf, hasAdminTls } from './auth';
 

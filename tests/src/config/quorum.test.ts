@@ -175,3 +175,14 @@ test.each([
     expect(foundingDelayMs(config!, true, 3)).toBe(expected);
   },
 );
+
+test.each([
+  ['127.0.0.1', '1@127.0.0.2:9093,2@localhost:9193', '127.0.0.2'],
+  ['localhost', '1@[::1]:9093,2@[::1]:9193', '::1'],
+  ['127.0.0.1', '1@127.0.0.1:9093,2@two:9093', ''],
+  ['', '1@127.0.0.1:9093,2@127.0.0.1:9193', ''],
+])('with clients on "%s" and the voters %s, the port for brokers is on "%s"', (host, voters, expected) => {
+  const listeners = `PLAINTEXT://${host}:9092`;
+  const { peerListener } = cluster({ 'node.id': '1', listeners, 'controller.quorum.voters': voters })!;
+  expect(peerListener).toMatchObject({ host: expected, port: 9093 });
+});

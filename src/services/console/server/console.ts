@@ -1,10 +1,11 @@
 /** The entry point of the console's bundle: admits requests and runs their routes. Load it with `import()`. */
 
 import type { IncomingHttpHeaders } from 'node:http';
+import { isLoopback } from '../../../base/loopback';
 import type { RunningBroker } from '../../../broker/broker';
 import { isDirectClient } from '../../../config/direct-networks';
 import { type ApiRequest, type ApiResponse, whenEnded } from '../../../http/api';
-import { hostNameOf, isLoopback } from '../../../http/host-check';
+import { hostNameOf } from '../../../http/host-check';
 import { jsonPieces } from '../../../http/json';
 import type { RequestError } from '../../../http/response';
 import { Shares } from '../../../http/shares';
