@@ -106,7 +106,7 @@ const addressPattern = /^\[?([\w%.:-]+)\]?:(\d+)$/;
 export function parseCluster(
   value: (key: string) => string | null,
   nodeId: number,
-  parsed: Omit<ParsedListeners, 'advertised' | 'problems'>,
+  parsed: Omit<ParsedListeners, 'problems'>,
 ): ParsedCluster {
   const { listeners, controllerListeners, controllers, interBrokerName } = parsed;
   const problems: string[] = [];
@@ -168,7 +168,10 @@ export function parseCluster(
   const isVoter = roles.length > 0 ? isController : self !== undefined || voters.length === 0;
   const shared = listeners.find(({ port }) => port === self?.port);
   const ofBrokers = listeners.find(({ name }) => name === interBrokerName) ?? listeners[0];
-  const isLocal = [...listeners, ...voters].every(({ host }) => isLoopback(host));
+  // Nodes learn each other's host from the source address of a connection, which for 127.0.0.2 is 127.0.0.1.
+  const isLocal =
+    ['127.0.0.1', '::1', 'localhost'].some((local) => voters.every(({ host }) => host === local)) &&
+    [...listeners, ...(parsed.advertised ?? [])].every(({ host }) => isLoopback(host));
   // If no listener has the voter's port, it is opened for brokers with the security settings of their
   // listener.
   const peerListener =

@@ -177,7 +177,10 @@ test.each([
 );
 
 test.each([
-  ['127.0.0.1', '1@127.0.0.2:9093,2@localhost:9193', '127.0.0.2'],
+  ['127.0.0.1', '1@127.0.0.1:9093,2@127.0.0.1:9193', '127.0.0.1'],
+  ['127.0.0.1', '1@localhost:9093,2@localhost:9193', 'localhost'],
+  ['127.0.0.2', '1@127.0.0.2:9093,2@127.0.0.2:9193', ''],
+  ['127.0.0.1', '1@127.0.0.1:9093,2@[::1]:9193', ''],
   ['localhost', '1@[::1]:9093,2@[::1]:9193', '::1'],
   ['127.0.0.1', '1@127.0.0.1:9093,2@two:9093', ''],
   ['', '1@127.0.0.1:9093,2@127.0.0.1:9193', ''],
@@ -185,4 +188,14 @@ test.each([
   const listeners = `PLAINTEXT://${host}:9092`;
   const { peerListener } = cluster({ 'node.id': '1', listeners, 'controller.quorum.voters': voters })!;
   expect(peerListener).toMatchObject({ host: expected, port: 9093 });
+});
+
+test('the port for brokers is on all interfaces if a proxy publishes the listener', () => {
+  const { peerListener } = cluster({
+    'node.id': '1',
+    listeners: 'PLAINTEXT://127.0.0.1:9092',
+    'advertised.listeners': 'PLAINTEXT://one:9092',
+    'controller.quorum.voters': '1@localhost:9093',
+  })!;
+  expect(peerListener).toMatchObject({ host: '', port: 9093 });
 });
