@@ -80,8 +80,8 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: 'entries that were cut count as uncommitted for ever',
     rule: 'progress after every fault',
     file: 'src/partition/log/acks.ts',
-    find: '      if (entry.index > this.#appliedIndex) this.#weigh(-entry.bytes.length);\n      if (entry.lease',
-    replace: '      if (entry.lease',
+    find: '      if (entry.index > this.#appliedIndex) this.#weigh(-entry.bytes.length);\n      this.#releaseUnsynced',
+    replace: '      this.#releaseUnsynced',
     simulation: acks,
   },
   {

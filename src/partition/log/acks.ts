@@ -1,6 +1,5 @@
 import { ErrorCode } from '../../../protocol';
 import { assert } from '../../base/assert';
-import { NOTHING } from '../../base/lists';
 import type { DeadlineWheel } from '../deadlines';
 import { appended, notAppended } from '../outcomes';
 import type { AppendOutcome, Lease } from '../types';
@@ -42,8 +41,6 @@ export class Acks {
   #ackedIndex: number;
   /** The last index passed to `committed`. `#ackedIndex` may be ahead of it. */
   #committedIndex = 0;
-  /** Memory of truncated entries. A write of it may be in progress until the next report about this log. */
-  #orphans: readonly Lease[] = NOTHING;
   /** The log is permanently lost: its entries no longer count as uncommitted. */
   #isAbandoned = false;
 
@@ -128,8 +125,6 @@ export class Acks {
    * now.
    */
   stored(index: number, term: number): boolean {
-    for (const lease of this.#orphans) lease.release();
-    this.#orphans = NOTHING;
     const newest = this.#entries.get(index);
     if (newest !== undefined && newest.term !== term) return false;
     for (let at = this.#storedIndex + 1; at <= index; at++) {
@@ -200,8 +195,7 @@ export class Acks {
   truncate(index: number, errorCode: ErrorCode): void {
     for (const entry of this.#entries.truncate(index)) {
       if (entry.index > this.#appliedIndex) this.#weigh(-entry.bytes.length);
-      if (entry.lease !== null) this.#orphans = this.#orphans.concat(entry.lease);
-      entry.lease = null;
+      this.#releaseUnsynced(entry);
       this.#fail(entry, errorCode);
     }
     this.#storedIndex = Math.min(this.#storedIndex, index - 1);
@@ -224,25 +218,24 @@ export class Acks {
    */
   abandon(): void {
     if (this.#isAbandoned) return;
-    for (let at = this.#appliedIndex + 1; at <= this.#entries.lastIndex; at++) {
-      const entry = this.#entries.get(at);
-      if (entry !== undefined) this.#weigh(-entry.bytes.length);
+    for (let at = this.#entries.firstIndex; at <= this.#entries.lastIndex; at++) {
+      const entry = this.#entries.get(at)!;
+      if (at > this.#appliedIndex) this.#weigh(-entry.bytes.length);
+      this.#releaseUnsynced(entry);
     }
     this.#isAbandoned = true;
   }
 
-  /**
-   * The partition was deleted. The memory of entries that are not stored is never reused, but left to the
-   * garbage collector: a journal write that also carries other partitions may be reading that memory, and for
-   * a deleted partition no event tells when it is over.
-   */
+  /** The partition was deleted. */
   close(errorCode: ErrorCode): void {
     this.truncate(this.#entries.firstIndex, errorCode);
-    for (const lease of this.#orphans) {
-      lease.preventReuse();
-      lease.release();
-    }
-    this.#orphans = NOTHING;
+  }
+
+  /** Leaves the memory to the garbage collector: a write may be reading it, and no event will tell when that is over. */
+  #releaseUnsynced(entry: PendingEntry): void {
+    entry.lease?.preventReuse();
+    entry.lease?.release();
+    entry.lease = null;
   }
 
   #weigh(sizeBytes: number): void {

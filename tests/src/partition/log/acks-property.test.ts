@@ -42,8 +42,6 @@ class Model {
   readonly expected = { answers: [] as string[], releases: [] as string[] };
   readonly seen = { answers: [] as string[], releases: [] as string[] };
   uncommittedSizeBytes = 0;
-  /** Entries that were cut: their memory may be in a write until the storage reports again. */
-  orphans: Entry[] = [];
   #requestCount = 0;
 
   constructor() {
@@ -81,7 +79,8 @@ class Model {
     this.entries.push({ index, term, sizeBytes, isReleased: false });
     this.acks.add(entry);
     const release = (): void => void this.seen.releases.push(`${index}/${term}`);
-    this.acks.hold(entry, { retain() {}, preventReuse() {}, release });
+    const preventReuse = (): void => void this.seen.releases.push(`${index}/${term} not reused`);
+    this.acks.hold(entry, { retain() {}, preventReuse, release });
     if (awaiting === Awaiting.nothing) return;
     this.acks.expect(entry, awaiting, timeoutMs, this.#requested(this.at(index)!, awaiting, timeoutMs));
   }
@@ -103,14 +102,12 @@ class Model {
     this.storedIndex = Math.max(this.storedIndex, index);
     this.durableIndex = Math.max(this.durableIndex, durableIndex);
     this.releasedIndex = Math.max(this.releasedIndex, Math.min(index, this.durableIndex));
-    this.#releaseOrphans();
     this.#settle();
     assert(this.acks.stored(index, this.at(index)?.term ?? 0));
   }
 
   /** The storage reports an entry that was cut since. */
   storeLate(index: number): void {
-    this.#releaseOrphans();
     assert(!this.acks.stored(index, this.term - 1));
   }
 
@@ -136,6 +133,8 @@ class Model {
     this.fail();
     this.acks.abandon();
     expect(this.uncommittedSizeBytes).toBe(0);
+    for (const entry of this.entries) this.#release(entry);
+    expect(this.seen.releases.toSorted()).toEqual(this.expected.releases.toSorted());
   }
 
   /** Another log takes the place of this one. */
@@ -185,21 +184,18 @@ class Model {
   #cut(fromIndex: number): void {
     for (const request of [...this.requests])
       if (request.entry.index >= fromIndex) this.#expect(ErrorCode.NOT_LEADER_OR_FOLLOWER, request);
-    for (const entry of this.entries.splice(fromIndex - this.openedIndex - 1)) {
-      if (entry.index <= this.releasedIndex) this.#release(entry);
-      else this.orphans.push(entry);
-    }
+    for (const entry of this.entries.splice(fromIndex - this.openedIndex - 1)) this.#release(entry);
     this.storedIndex = Math.min(this.storedIndex, fromIndex - 1);
     this.durableIndex = Math.min(this.durableIndex, fromIndex - 1);
     this.releasedIndex = Math.min(this.releasedIndex, fromIndex - 1);
   }
 
-  #releaseOrphans(): void {
-    for (const entry of this.orphans.splice(0)) this.#release(entry);
-  }
-
   #release(entry: Entry): void {
-    if (!entry.isReleased) this.expected.releases.push(`${entry.index}/${entry.term}`);
+    if (entry.isReleased) return;
+    const name = `${entry.index}/${entry.term}`;
+    this.expected.releases.push(name);
+    // A write may still be reading the memory of an entry that is not durable.
+    if (entry.index > this.releasedIndex) this.expected.releases.push(`${name} not reused`);
     entry.isReleased = true;
   }
 
