@@ -211,6 +211,11 @@ export class PartitionLog implements AckOwner {
     this.#wantedStartOffset = 0;
   }
 
+  /** Includes the proposals that have not been passed to the stored log yet. */
+  get lastIndex(): number {
+    return this.#lastIndex;
+  }
+
   /** Adds the next entry to the end. */
   add(entry: PendingEntry): void {
     assert(entry.index === this.#lastIndex + 1 && entry.baseOffset === this.#endOffset);
