@@ -11,6 +11,8 @@ export class Lifetime {
   alive = true;
   /** The process is suspended until then; events that become due meanwhile run afterwards, in order. */
   frozenUntilMs = 0;
+  /** The current turn lasts until then, as in a busy process, so all events before that share it. */
+  turnEndsAtMs = 0;
 
   end(): void {
     this.alive = false;
@@ -78,8 +80,8 @@ export class Scheduler {
       this.#turnEnds = [];
       this.eventCount++;
       for (const end of ends) {
-        if (end.lifetime.frozenUntilMs > this.nowMs)
-          this.at(end.lifetime.frozenUntilMs, end.lifetime, end.run);
+        const dueMs = Math.max(end.lifetime.frozenUntilMs, end.lifetime.turnEndsAtMs);
+        if (dueMs > this.nowMs) this.at(dueMs, end.lifetime, end.run);
         else if (end.lifetime.alive) end.run();
       }
       return true;

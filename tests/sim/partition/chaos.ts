@@ -78,10 +78,11 @@ export class PartitionChaos {
     this.#producers = new PartitionProducers(this.cluster, this.#ledger, random, this.#partitionCount);
   }
 
-  run(steps: number): ChaosStatistics {
+  run(steps: number, { hasLongTurns = false } = {}): ChaosStatistics {
     const faultRate = this.#random.pick([0, 0.02, 0.05, 0.1]);
     for (let step = 0; step < steps; step++) {
       if (this.#random.chance(faultRate)) this.#fault();
+      if (hasLongTurns && this.#random.chance(0.1)) this.#prolongTurn();
       this.#producers.produce();
       if (this.#random.chance(0.3)) this.#read();
       this.cluster.pass(this.#random.exponential(this.#random.pick([0.2, 1, 10])));
@@ -153,6 +154,24 @@ export class PartitionChaos {
       node.machine.disk.faults.latencyMs = random.pick([0.1, 1, 20, 300]);
       this.#note(`disk of ${node.id} takes ${node.machine.disk.faults.latencyMs} ms`);
     }
+  }
+
+  /** A busy node reads requests and messages without ending its turn. Meanwhile another node may win an election. */
+  #prolongTurn(): void {
+    const random = this.#random;
+    const { nodes, scheduler } = this.cluster;
+    const { id, machine } = random.pick(nodes);
+    const { lifetime } = machine.disk;
+    if (lifetime.turnEndsAtMs > scheduler.nowMs) return;
+    lifetime.turnEndsAtMs = scheduler.nowMs + random.pick([2, 20, 100]);
+    this.#note(`the turn of ${id} lasts until ${lifetime.turnEndsAtMs.toFixed(1)}`);
+    const member = this.#replica(random.pick(nodes).id, random.below(this.#partitionCount))?.membership
+      .member;
+    if (member == null) return;
+    const { leader, self, term } = member.node.state;
+    // The message of a transfer that the leader has given up may arrive at any time.
+    if (leader?.nodeId === id && self.nodeId !== id)
+      member.step({ kind: 'timeout-now', from: leader, to: self, term });
   }
 
   /** Retention deletes the oldest records: acknowledged ones may be gone afterwards. */

@@ -1,13 +1,19 @@
 /**
- * Replicated partitions with faults, drawn by the seed: `--seeds N --seed FIRST --steps N`. At the first
- * violation it prints the events before it and exits with 1; a seed always replays the same events. With
- * `--until-failure` the outcome is one line of JSON for tests/mutants/run.ts.
+ * Replicated partitions with faults, drawn by the seed: `--seeds N --seed FIRST --steps N`. With `--long-turns`,
+ * nodes take many inputs in one turn. At the first violation it prints the events before it and exits with 1; a seed
+ * always replays the same events. With `--until-failure` the outcome is one line of JSON for tests/mutants/run.ts.
  */
 
 import { readOptions } from '../../support/options';
 import { type ChaosStatistics, PartitionChaos } from './chaos';
 
-const options = readOptions({ seeds: 'number', seed: 'number', steps: 'number', 'until-failure': 'flag' });
+const options = readOptions({
+  seeds: 'number',
+  seed: 'number',
+  steps: 'number',
+  'long-turns': 'flag',
+  'until-failure': 'flag',
+});
 
 const first = options.seed ?? 1;
 const seeds = options.seeds ?? 200;
@@ -24,7 +30,7 @@ function hunt(): { readonly seed: number; readonly error: Error; readonly trace:
   for (let seed = first; seed < first + seeds; seed++) {
     const chaos = new PartitionChaos(seed);
     try {
-      count(chaos.run(steps), chaos.cluster.scheduler.eventCount);
+      count(chaos.run(steps, { hasLongTurns: options['long-turns'] }), chaos.cluster.scheduler.eventCount);
     } catch (error) {
       return { seed, error: error as Error, trace: chaos.trace };
     }
