@@ -41,7 +41,7 @@ export class Acks {
   #ackedIndex: number;
   /** The last index passed to `committed`. `#ackedIndex` may be ahead of it. */
   #committedIndex = 0;
-  /** The log is permanently lost: its entries no longer count as uncommitted. */
+  /** The log is lost or fenced: its entries no longer count as uncommitted. */
   #isAbandoned = false;
 
   constructor(owner: AckOwner, wheel: DeadlineWheel, storedIndex: number) {
@@ -213,8 +213,8 @@ export class Acks {
   }
 
   /**
-   * The disk has lost this log permanently: its entries will never be committed, and must not count against
-   * other partitions.
+   * This log is lost or fenced: none of its entries will be committed before `restart`, so they must not count
+   * against other partitions.
    */
   abandon(): void {
     if (this.#isAbandoned) return;

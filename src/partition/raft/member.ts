@@ -238,9 +238,9 @@ export class RaftMember implements NodeHost<LogEntry> {
     if (message.kind === 'append' && message.entries.some(({ kind }) => kind === EntryKind.batch))
       this.#writtenAtMs = this.#heardAtMs;
     // A new leader may overwrite what was proposed here in this turn, and Raft reports a truncation only for entries that
-    // it has handed out.
-    const hasProposals = this.#log.lastIndex > this.node.state.log.handedIndex;
-    if (message.kind === 'append' && hasProposals && !this.#isPaused) this.takeReady();
+    // it has handed out. The log is also ahead while a truncation is pending, which then just starts earlier.
+    const isAhead = this.#log.lastIndex > this.node.state.log.handedIndex;
+    if (message.kind === 'append' && isAhead && !this.#isPaused) this.takeReady();
     if (!this.#log.takesCommands) this.#unblockLeader();
     if (!this.#mustWaitForDisk(message)) this.node.step(message);
     else if (message.kind === 'append') this.node.takeCommitIndex(message);

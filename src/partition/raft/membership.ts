@@ -370,6 +370,7 @@ export class RaftMembership implements MemberOwner {
     // No repair may replace the log before it is set aside.
     this.#damage = null;
     this.leave();
+    this.#log.acks.abandon();
     this.#respondToWaiting(null);
   }
 

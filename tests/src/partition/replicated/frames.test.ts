@@ -80,3 +80,15 @@ test('a frame is not reused if the leader sends its batch and steps down in the 
     true,
   ]);
 });
+
+test('a fenced leader releases the frames that it has not synced', () => {
+  const cluster = new PartitionCluster();
+  cluster.create();
+  const leader = cluster.elected();
+  const frames = new ReusedFrames();
+  frames.lend(textBatch(`k=${'x'.repeat(5_000)}`), (frame) => cluster.request(leader, frame.records, frame));
+  expect(frames.usedSizeBytes).toBeGreaterThan(0);
+  leader.membership.node!.fence('another history');
+  cluster.until(() => leader.membership.isFenced);
+  expect(frames.usedSizeBytes).toBe(0);
+});
