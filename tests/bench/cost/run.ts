@@ -45,7 +45,11 @@ const mapFigures = (value: (figure: Figure) => number): Cost =>
 function isSteady(samples: readonly Counts[]): boolean {
   if (samples.length < 3) return false;
   const [before, last] = samples.slice(-2).map(costOf) as [Cost, Cost];
-  return last.systemCalls === before.systemCalls && Math.abs(last.calls / before.calls - 1) < 0.002;
+  const change = (figure: Figure): number => Math.abs(last[figure] / before[figure] - 1);
+  // Allocations can settle a sample later than calls.
+  return (
+    last.systemCalls === before.systemCalls && change('calls') < 0.002 && change('allocatedBytes') < 0.05
+  );
 }
 
 async function createTopic(broker: CountedBroker, name: string, numPartitions: number): Promise<void> {
