@@ -224,7 +224,7 @@ const decided = <Request, Response>(
 
 interface ProducerIdRequest {
   readonly brokerId: number;
-  /** Each node has its own `IdFloors`, and takes a lower id for one from before its restore. */
+  /** Each node has its own `IdFloors`, and takes a lower id for one from before its restore. See also `mirrorTargetFloor`. */
   readonly producerIdMin?: number | undefined;
 }
 

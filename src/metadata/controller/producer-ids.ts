@@ -1,4 +1,5 @@
 /** Blocks of producer ids (KIP-730): a broker assigns the ids of its block without asking the controller. */
+import type { Random } from '../../host/host';
 import { RECOVERY_TERM_GAP } from '../../partition/raft/recovered';
 import type { ControllerOutcome, ControllerState } from './state';
 
@@ -9,6 +10,14 @@ export const PRODUCER_ID_BLOCK_SIZE = 1000;
  * producer with a reused id as duplicates. So each recovery begins a new range of this size.
  */
 export const IDS_PER_RECOVERY = 2 ** 36;
+
+/**
+ * Mirrored batches keep the producer ids of their source. After an export, Kafka rebuilds its producers from all batches,
+ * and would take a running producer for the source's one with the same id. So a cluster that has had a mirror issues ids
+ * far above Kafka's and below those of a recovery. The floor is random, because the source may have had a mirror too.
+ */
+export const mirrorTargetFloor = (random: Random): number =>
+  IDS_PER_RECOVERY / 4 + random.below(IDS_PER_RECOVERY / 4);
 
 export interface ProducerIdBlock {
   readonly firstProducerId: number;

@@ -43,9 +43,11 @@ import {
   voterChange,
 } from '../controller/changes';
 import { MetadataMemory } from '../controller/memory';
+import { mirrorTargetFloor } from '../controller/producer-ids';
 import type { ReplicaReport } from '../controller/reassignments';
 import { checkReleases } from '../controller/releases';
 import type { ControllerContext } from '../controller/state';
+import { supportsMirrors } from '../features';
 import type { ClusterImage } from '../image';
 import type { LeaderTable } from '../leaders';
 import { encodeMetadataRecord } from '../records';
@@ -158,6 +160,7 @@ export class BrokerMetadata implements Metadata {
   readonly #memory: MetadataMemory;
   readonly #producerIds: ProducerIdStock;
   readonly #deadlines = new Set<RequestDeadline>();
+  #mirrorTargetFloor: number | null = null;
 
   constructor(options: MetadataOptions) {
     const { charge, config, configuredVoterIds, host, nodeId, peers, runtime } = options;
@@ -179,10 +182,11 @@ export class BrokerMetadata implements Metadata {
       reaches: (fromId, toId) => options.fitness.reaches(fromId, toId),
       controllerEpoch: () => options.partitions.get(METADATA_TOPIC_ID, 0)?.leaderEpoch ?? 0,
     };
-    const request = { brokerId: nodeId, producerIdMin: idFloors?.producerId };
-    this.#producerIds = new ProducerIdStock((done) =>
-      this.#change(producerIdAllocation, request, CHANGE_TIMEOUT_MS, (response) => done(resultOf(response))),
-    );
+    this.#producerIds = new ProducerIdStock((producerIdMin, done) => {
+      const request = { brokerId: nodeId, producerIdMin };
+      this.#change(producerIdAllocation, request, CHANGE_TIMEOUT_MS, (response) => done(resultOf(response)));
+    });
+    this.#producerIds.raiseFloor(idFloors?.producerId ?? 0);
   }
 
   /** Pending requests get no response. */
@@ -433,6 +437,10 @@ export class BrokerMetadata implements Metadata {
   allocateProducerId(
     done: (result: { readonly errorCode: ErrorCode; readonly producerId: number }) => void,
   ): void {
+    if (supportsMirrors(this.image.features)) {
+      this.#mirrorTargetFloor ??= mirrorTargetFloor(this.#options.host.random);
+      this.#producerIds.raiseFloor(this.#mirrorTargetFloor);
+    }
     this.#producerIds.take(done);
   }
 

@@ -12,10 +12,11 @@ export interface ProducerIdResult {
   readonly producerId: number;
 }
 
-type RequestBlock = (done: (result: OperationResult<ProducerIdBlock>) => void) => void;
+type RequestBlock = (producerIdMin: number, done: (result: OperationResult<ProducerIdBlock>) => void) => void;
 
 export class ProducerIdStock {
   readonly #requestBlock: RequestBlock;
+  #floor = 0;
   #nextId = 0;
   #endId = 0;
   #following: ProducerIdBlock | null = null;
@@ -35,6 +36,13 @@ export class ProducerIdStock {
   discard(): void {
     this.#nextId = this.#endId;
     this.#following = null;
+  }
+
+  /** From now on, uses only blocks that were requested with at least this minimum. */
+  raiseFloor(floor: number): void {
+    if (floor <= this.#floor) return;
+    this.#floor = floor;
+    this.discard();
   }
 
   #serve(): void {
@@ -57,10 +65,11 @@ export class ProducerIdStock {
   #request(): void {
     if (this.#isRequested) return;
     this.#isRequested = true;
-    this.#requestBlock(({ refused, response }) => {
+    const floor = this.#floor;
+    this.#requestBlock(floor, ({ refused, response }) => {
       this.#isRequested = false;
       if (refused === null) {
-        this.#following = response;
+        if (floor === this.#floor) this.#following = response;
         this.#serve();
         return;
       }

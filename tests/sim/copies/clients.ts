@@ -52,6 +52,13 @@ export class Clients {
   readonly #issued = new Set<string>();
   readonly #leaderEpochs = new Map<string, number>();
 
+  /** The new clients of a mirror's target. The copied batches still have the producer ids of the source. */
+  moved(): Clients {
+    const clients = new Clients();
+    for (const what of this.#issued) if (what.includes('producer')) clients.receive(what);
+    return clients;
+  }
+
   receive(what: string): void {
     assert(!this.#issued.has(what), `${what} was issued twice`);
     this.#issued.add(what);

@@ -276,13 +276,17 @@ class Run {
     await this.check();
   }
 
+  #passOutage(): void {
+    const aheadMs = Date.now() - this.#realNow() + OUTAGE_MS;
+    Date.now = () => this.#realNow() + aheadMs;
+  }
+
   /** To any earlier copy, including one that was restored before. */
   async #goBack(): Promise<void> {
     if (this.#copies.length === 0) await this.#backUp();
     await this.check();
     await stopSite(this.#site);
-    const aheadMs = Date.now() - this.#realNow() + OUTAGE_MS;
-    Date.now = () => this.#realNow() + aheadMs;
+    this.#passOutage();
     const { kind, model, path } = this.random.pick(this.#copies);
     const directory = this.#newPath();
     const nodes = kind === 'cluster' ? this.random.pick([1, 1, 2, 3, 4]) : 1;
@@ -314,6 +318,7 @@ class Run {
         const [backup, directory] = [this.#newPath(), this.#newPath()];
         await this.#pyralog('cluster', 'backup', backup, '-b', target.broker.bootstrapServers);
         await stopSite(target);
+        this.#passOutage();
         await this.#pyralog('cluster', 'restore', backup, directory);
         target = await startSite(directory, 1);
       }
@@ -325,7 +330,7 @@ class Run {
       this.#site = target;
       await stopSite(source);
     }
-    this.#clients = new Clients();
+    this.#clients = this.#clients.moved();
     this.#copies = [];
     await this.check();
   }

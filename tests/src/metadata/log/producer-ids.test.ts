@@ -9,9 +9,13 @@ function stock() {
   const requests: Reply[] = [];
   const ids: number[] = [];
   const codes: number[] = [];
-  const producerIds = new ProducerIdStock((done) => requests.push(done));
   let granted = 0;
+  const producerIds = new ProducerIdStock((producerIdMin, done) => {
+    granted = Math.max(granted, producerIdMin);
+    requests.push(done);
+  });
   return {
+    producerIds,
     ids,
     codes,
     requests,
@@ -24,8 +28,8 @@ function stock() {
       }
     },
     grant: (size = 1000) => {
-      requests.shift()!({ refused: null, response: { firstProducerId: granted, size } });
       granted += size;
+      requests.shift()!({ refused: null, response: { firstProducerId: granted - size, size } });
     },
   };
 }
@@ -64,5 +68,32 @@ test('waiting requests get a refusal, and the next one retries', () => {
   expect(codes).toEqual([ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS]);
   take();
   grant();
+  expect(ids).toEqual([0]);
+});
+
+test('a higher floor discards the block in use, and the same or a lower one does not', () => {
+  const { take, grant, ids, producerIds, requests } = stock();
+  for (const floor of [0, 5000, 5000, 10]) {
+    producerIds.raiseFloor(floor);
+    take();
+    if (requests.length > 0) grant();
+  }
+  expect(ids).toEqual([0, 5000, 5001, 5002]);
+});
+
+test('a block that was requested before the floor rose is not used', () => {
+  const { take, grant, ids, producerIds } = stock();
+  take();
+  producerIds.raiseFloor(5000);
+  grant();
+  grant();
+  expect(ids).toEqual([5000]);
+});
+
+test('a block of an older controller, which ignores the floor, is used', () => {
+  const { take, ids, producerIds, requests } = stock();
+  producerIds.raiseFloor(5000);
+  take();
+  requests.shift()!({ refused: null, response: { firstProducerId: 0, size: 1000 } });
   expect(ids).toEqual([0]);
 });

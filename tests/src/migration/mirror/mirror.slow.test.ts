@@ -13,11 +13,14 @@ import {
   deleteTopics,
   describeTopicConfig,
 } from '../../../../src/client/admin/topics';
+import { requestProducerId } from '../../../../src/client/produce/send-batch';
 import { TransactionSession } from '../../../../src/client/produce/transaction-session';
 import { clientSecurity } from '../../../../src/client/security';
 import { saveClone } from '../../../../src/migration/clone/save';
 import { PartitionReader } from '../../../../src/migration/common/partition-reader';
+import { exportKafka, importKafka } from '../../../../src/migration/kafka-dir/bundle/kafka-dir';
 import { recordDifference } from '../../../../src/migration/mirror/admin/control';
+import { SequencedProducer } from '../../../sim/copies/clients';
 import { openTransaction } from '../../../support/admin-broker';
 import { certificatePath } from '../../../support/certificates';
 import { securedListener } from '../../../support/secured-listener';
@@ -206,6 +209,30 @@ describe('mirror', () => {
       maxVersion: 1,
       level: 1,
     });
+  });
+
+  test('after an export, the first batch of a running producer is no duplicate of a copied one', async () => {
+    const [dataDirectory, exported, imported] = ['data', 'exported', 'imported'].map((name) =>
+      join(directory, name),
+    ) as [string, string, string];
+    const [source, here] = [
+      await sites.start(),
+      await sites.start({ storage: { directory: dataDirectory } }),
+    ];
+    await create(source, 'orders');
+    for (const record of ['a=1', 'b=2']) await write(source, 'orders', record);
+    // The broker now holds a block of low ids.
+    await requestProducerId(here.client);
+    await here.run(`mirror start old --source ${source.broker.bootstrapServers}`);
+    expect(await here.run('mirror promote old --quiet-ms=100')).toContain('is promoted');
+    const producer = new SequencedProducer(await requestProducerId(here.client));
+    await sites.stop();
+    const reporter = { warn: () => {}, progress: () => {} };
+    await exportKafka({ directories: [dataDirectory], to: exported }, reporter);
+    await importKafka({ directories: [exported], dataDirectory: imported }, reporter);
+    const back = await sites.start({ storage: { directory: imported } });
+    await producer.send(back.client, { topic: 'orders', partition: 0 }, 'c', '3');
+    expect(await read(back, 'orders')).toBe('0..3 0:a=1 1:b=2 2:c=3');
   });
 
   test('lets the registry serve a copied _schemas read-only, and continue its ids after the promotion', async () => {
