@@ -37,6 +37,20 @@ test('before its first commit, a leader expects a copy on every connected voter'
   expect(cluster.replica(2).membership).toMatchObject({ isReady: false, inSyncReplicas: [2], copyCount: 2 });
 });
 
+test('before its first commit, a leader expects no copy on a learner', () => {
+  const cluster = new PartitionCluster({ nodeCount: 4 });
+  cluster.create(0, { replicas: [1, 2] });
+  const first = cluster.elected();
+  cluster.append(first, textBatch('a=1'));
+  // Node 3 stays a learner until node 4 has caught up too.
+  cluster.crash(4);
+  cluster.setTarget([1, 2, 3, 4]);
+  cluster.pass(1_000);
+  first.transferLeadership(2);
+  cluster.until(() => cluster.replica(2).isLeader);
+  expect(cluster.replica(2).membership).toMatchObject({ isReady: false, copyCount: 2 });
+});
+
 test('the time for which a follower may lag starts when it falls behind, each time', () => {
   const cluster = new PartitionCluster({ registry: { replicaLagMsMax: 500 } });
   cluster.create();
