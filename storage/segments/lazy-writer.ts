@@ -7,7 +7,7 @@ import type { Log } from '../log/log';
 import type { Segment } from '../log/segment';
 import type { LogStoreOptions } from '../types';
 import type { LazyMemory } from './lazy-memory';
-import type { SegmentWriter } from './segment-writer';
+import { PIECE_BUFFERS_MAX, type SegmentWriter } from './segment-writer';
 import { TurnLength } from './turn-length';
 
 const PIECE_SIZE_BYTES_MIN = 1 << 20;
@@ -25,6 +25,8 @@ const SYNCED_AT_ONCE_MAX = 3;
  */
 const EXTRA_LOGS_PER_MS = 4;
 const EXTRA_LOGS_MAX = 256;
+/** No extra log starts while this many entries are being written. Each takes CPU time, which makes the turns longer still. */
+const WRITING_ENTRIES_MAX = 8192;
 const USUAL_TURN_MS = 8;
 const BACKLOG_SLOTS_MAX = 256;
 /**
@@ -56,6 +58,9 @@ export class LazyWriter {
    * The logs that are being written. Outside a checkpoint these are several only if each has little to write.
    */
   readonly #active = new Set<Log>();
+  /** For the active logs that still write entries: how many at a time, and the sum. */
+  readonly #entryCounts = new Map<Log, number>();
+  #entryCount = 0;
   #isStopped = false;
   #isKicking = false;
   #mustKickAgain = false;
@@ -171,6 +176,7 @@ export class LazyWriter {
 
   /** How many more logs a checkpoint may write at once. As many again may be written beside it. */
   get #extraCount(): number {
+    if (this.#entryCount >= WRITING_ENTRIES_MAX) return 0;
     return Math.min(Math.max(0, this.#turns.lengthMs - USUAL_TURN_MS) * EXTRA_LOGS_PER_MS, EXTRA_LOGS_MAX);
   }
 
@@ -225,11 +231,20 @@ export class LazyWriter {
     if (log.failure !== null || log.isDeleted || this.#isStopped) return this.#finish(log, false);
     const isForSync = logSync !== null && this.#logSync === logSync;
     log.files.begin();
+    const entryCount = Math.min(log.tail.length - log.tailHead, PIECE_BUFFERS_MAX);
+    this.#entryCounts.set(log, entryCount);
+    this.#entryCount += entryCount;
     this.#writer.write(log, this.#memory.durableSequence, () => {
+      this.#uncountEntries(log);
       this.#written();
       const segments = log.files.unsavedOf(log.segments).filter((each) => isForSync || isDue(each));
       this.#finishSegments(log, segments, isForSync, () => this.#finish(log, true));
     });
+  }
+
+  #uncountEntries(log: Log): void {
+    this.#entryCount -= this.#entryCounts.get(log) ?? 0;
+    this.#entryCounts.delete(log);
   }
 
   /**
@@ -258,6 +273,7 @@ export class LazyWriter {
 
   /** Gives up on this log and continues with the others. */
   abandon(log: Log): void {
+    this.#uncountEntries(log);
     this.#logSync?.active.delete(log);
     if (this.#active.delete(log)) this.kick();
   }

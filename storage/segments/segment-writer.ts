@@ -23,7 +23,7 @@ import type { RecycledFiles } from './recycled-files';
 const PIECE_SIZE_BYTES = 1 << 20;
 /** The lazy writer waits until a log has more than 1 MiB, and the excess should not need a second write. */
 const LAZY_PIECE_SIZE_BYTES = 2 << 20;
-const PIECE_BUFFERS_MAX = 512;
+export const PIECE_BUFFERS_MAX = 512;
 /** Smaller batches are copied into one buffer, which is faster than writing a buffer for each. */
 const COPY_SIZE_BYTES_MAX = 1024;
 /** After a read of its file, a log is written through the page cache for this time. */

@@ -211,6 +211,32 @@ test.each([
   },
 );
 
+test.each([
+  [256, 32],
+  [600, 16],
+])('in long turns, a checkpoint of logs with %i entries each writes %i at a time', (entryCount, atOnce) => {
+  const { disk, queue } = memoryDisk();
+  const journal = { ...JOURNAL, fileSizeBytes: 16 << 20, lazySizeBytesMax: 16 << 20 };
+  const { store } = openStore(disk, queue, { journal });
+  for (let partition = 0; partition < 40; partition++) {
+    const log = store.create({ topicId: TOPIC, partition }, LOG_CONFIG);
+    for (let count = 0; count < entryCount; count++) log.append([batchEntry(log, { valueSizeBytes: 1 })]);
+    store.flush();
+    queue.settle();
+  }
+  const opens: (() => void)[] = [];
+  const open = disk.open.bind(disk);
+  disk.open = (path, options, done) =>
+    path.endsWith('.data') ? void opens.push(() => open(path, options, done)) : open(path, options, done);
+  store.close(() => {});
+  queue.settle();
+  for (let turn = 0; turn < 5; turn++) queue.turn(30);
+  expect(opens).toHaveLength(atOnce);
+  opens[0]!();
+  queue.settle();
+  expect(opens).toHaveLength(atOnce + 1);
+});
+
 test('logs with much to write are written one at a time', () => {
   const { queue, started, store } = stalledStore(16 << 20);
   for (const partition of [0, 1]) {
