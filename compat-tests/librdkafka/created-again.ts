@@ -80,9 +80,14 @@ const events: readonly (readonly [when: string, between: Between])[] = [
   ],
   [
     'before a restart of all brokers',
-    async ({ create, fleet }) => {
+    async ({ create, fleet, readers }) => {
+      // librdkafka 2.16 can deadlock if it drops a broker while an OffsetForLeaderEpoch request waits for it
+      // (https://github.com/confluentinc/librdkafka/issues/5476). So the consumers must not hear of the new
+      // epochs from brokers that are stopping. They validate their old positions after the restart.
+      for (const reader of readers) reader.suspend();
       await create();
       await fleet.stop(fleet.nodeIds);
+      for (const reader of readers) reader.resume();
       await fleet.start(fleet.nodeIds);
       return [];
     },
@@ -186,6 +191,14 @@ class Reader {
     const isOver = () => holds() || this.#exit !== null;
     await waitUntil(`the consumer ${who} to get ${what}`, isOver, { timeoutMs: WITHIN_MS, state });
     if (!holds()) throw new Error(`The consumer ${who} ended with ${this.#exit}: ${state()}`);
+  }
+
+  suspend(): void {
+    this.#child.kill('SIGSTOP');
+  }
+
+  resume(): void {
+    this.#child.kill('SIGCONT');
   }
 
   kill(): void {
