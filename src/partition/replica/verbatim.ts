@@ -26,7 +26,7 @@ export interface VerbatimWrite {
   /** The new start of the log, not beyond the last batch; -1: unchanged. */
   readonly startOffset: number;
   /**
-   * Ends the copy. Both clusters number their producers from 0, so a new producer would otherwise pass for one of
+   * Ends the copy. Both clusters may number their producers from 0, so a new producer would otherwise pass for one of
    * the source, and lose its first batches as duplicates.
    */
   readonly expiresProducers: boolean;
