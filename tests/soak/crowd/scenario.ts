@@ -111,7 +111,11 @@ export class Scenario {
       const missing = connections - (await this.broker.connectionCount());
       if (missing <= 0) return;
       const kinds = Array.from({ length: Math.ceil(missing / 2) }, () => this.mix.client('audit'));
-      this.#producers.push(...(await this.crowd.start('produce', kinds)));
+      const producers = await this.crowd.start('produce', kinds);
+      this.#producers.push(...producers);
+      // Some open their connection to the leader only for their first record.
+      for (const producer of producers) this.crowd.send(producer, 1, 1);
+      await this.crowd.settle();
     }
   }
 
