@@ -20,7 +20,8 @@ export const processMemoryBytes = (): number =>
 
 /**
  * Returns a function to call between pieces of work. It collects this thread's garbage if the memory has grown too much
- * for the container since its lowest point.
+ * for the container since its lowest point. Buffers that outlive two of V8's own full collections are in use, and
+ * do not count as growth.
  *
  * @param scope  `all` includes the heap, and suits threads whose heap is small between tasks.
  */
@@ -32,11 +33,22 @@ export function garbageLimiter(scope: 'all' | 'buffers', containerBytes = proces
     const { external_memory, used_heap_size } = getHeapStatistics();
     return external_memory + (scope === 'all' ? used_heap_size : 0);
   };
+  /** Since the last full collection but one: the last one is reported late, when there may be new garbage already. */
   let lowestBytes = usedBytes();
+  /** Since the last full collection. */
+  let recentLowestBytes = lowestBytes;
+  // V8 finalizes objects only in a full collection.
+  const collections = new FinalizationRegistry(() => {
+    lowestBytes = recentLowestBytes;
+    recentLowestBytes = usedBytes();
+    collections.register({}, null);
+  });
+  if (scope === 'buffers') collections.register({}, null);
   let collect: Collector | undefined;
   return () => {
     const bytes = usedBytes();
     lowestBytes = Math.min(lowestBytes, bytes);
+    recentLowestBytes = Math.min(recentLowestBytes, bytes);
     if (bytes - lowestBytes < growthBytes) return;
     collect ??= loadCollector();
     collect('young');
@@ -44,6 +56,7 @@ export function garbageLimiter(scope: 'all' | 'buffers', containerBytes = proces
     if (scope === 'buffers' && usedBytes() - lowestBytes < growthBytes * 0.75) return;
     collect(scope === 'all' ? 'thorough' : 'full');
     lowestBytes = usedBytes();
+    recentLowestBytes = lowestBytes;
   };
 }
 

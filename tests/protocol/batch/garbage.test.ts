@@ -2,6 +2,8 @@ import v8, { getHeapStatistics } from 'node:v8';
 import vm from 'node:vm';
 import threads from 'node:worker_threads';
 import { garbageLimiter, processMemoryBytes, trafficGarbageLimiter } from '../../../protocol/batch/garbage';
+import { loadCollector } from '../../../protocol/batch/v8-internals';
+import { waitUntil } from '../../support/wait';
 
 const MIB = 1024 * 1024;
 
@@ -51,6 +53,52 @@ test.each<['all' | 'buffers', number, number, string]>([
     expect(collections.join(' ')).toBe(expected);
   },
 );
+
+describe('buffers that grow between the full collections of V8', () => {
+  test.each([
+    ['20 gc 40', 'full'],
+    ['20 gc gc 40', ''],
+    ['20 gc gc 52', 'full'],
+    ['20 gc 40 gc 60 gc 80', 'full full'],
+    ['10 gc 20 gc 30 gc 40 gc 50 gc 60', ''],
+    ['20 gc 5 20 gc 37', 'full'],
+    ['20 gc 40 gc 60', 'full'],
+  ])('with %s MiB are collected with %j', (events, expected) => {
+    const { collections, heap } = scriptedHeap();
+    const registered: (() => void)[] = [];
+    const registry = (cleanUp: () => void) => ({ register: () => registered.push(cleanUp) });
+    jest.spyOn(globalThis, 'FinalizationRegistry').mockImplementation(registry as never);
+    const limit = garbageLimiter('buffers', 1_024 * MIB);
+    for (const event of events.split(' ')) {
+      if (event === 'gc') registered.pop()!();
+      else {
+        heap.external_memory = Number(event) * MIB;
+        limit();
+      }
+    }
+    expect(collections.filter((kind) => kind === 'full').join(' ')).toBe(expected);
+  });
+
+  test('still count in a thread that is measured only between its tasks', () => {
+    const register = jest.spyOn(FinalizationRegistry.prototype, 'register');
+    garbageLimiter('all', 1_024 * MIB);
+    expect(register).not.toHaveBeenCalled();
+  });
+
+  test('need no collection once two real ones have kept them', async () => {
+    const collect = loadCollector();
+    const { collections, heap, measure } = scriptedHeap();
+    const limit = garbageLimiter('buffers', 1_024 * MIB);
+    heap.external_memory = 100 * MIB;
+    measure.mockClear();
+    await waitUntil('two collections', () => {
+      collect('full');
+      return measure.mock.calls.length >= 2;
+    });
+    limit();
+    expect(collections).toEqual([]);
+  });
+});
 
 test('traffic is checked once for each MiB, and may leave twice as much garbage', () => {
   const { collections, heap, measure } = scriptedHeap();
