@@ -39,8 +39,8 @@ type Plan = Exclude<FetchPlan, { readonly kind: 'refused' }>;
  * Fetch: v0-18.
  *
  * Behaviour: returns whole batches, and at least one if there is any, whatever the size limits. Waits until
- * min_bytes are available, a partition has an error, or max_wait is over. While memory is short, a response is
- * smaller or earlier than requested. In a fetch session (KIP-227) an
+ * min_bytes are available, a partition has an error, or max_wait is over. While memory is short or reads take
+ * seconds, a response is smaller or earlier than requested. In a fetch session (KIP-227) an
  * incremental fetch reads all partitions of the session and returns those that changed. Up to v3 the
  * records are converted to an old format, without headers and transaction markers; zstd gets
  * UNSUPPORTED_COMPRESSION_TYPE. Up to v2 a message that exceeds the partition's limit is cut off.
@@ -207,8 +207,8 @@ class Fetch {
     const took = (part: Part, outcome: FetchOutcome): void => {
       part.outcome = outcome;
       const sizeBytes = part.storedSizeBytes ?? outcome.sizeBytes;
-      if (sizeBytes > 0) budget.add(outcome.sizeBytes);
-      else if (budget.isBelow(Math.min(remaining, part.requested.partitionMaxBytes)))
+      budget.add(outcome.sizeBytes);
+      if (sizeBytes === 0 && budget.isBelow(Math.min(remaining, part.requested.partitionMaxBytes)))
         this.#noteSkipped(part, outcome);
       remaining -= sizeBytes;
       isWaiting = false;

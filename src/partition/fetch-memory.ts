@@ -15,6 +15,11 @@ const READING_BYTES = 256 * 1024;
 const LARGE_SHARE_MAX = 7 / 8;
 /** Well below the request timeouts of clients. */
 const WAIT_MS_MAX = 5_000;
+/**
+ * Partitions are read one after the other, and each read from a file takes a turn of the event loop or more. On a busy
+ * broker, a response with a thousand partitions would take longer than its client's request timeout and session.
+ */
+const READING_MS_MAX = 2_000;
 const EVICTION_INTERVAL_MS = 100;
 /** Checks are counted instead of time, so that a stall of the broker is not blamed on its clients. */
 const IDLE_CHECK_COUNT = 5;
@@ -64,7 +69,7 @@ export class FetchMemory {
   #evictionTimer: Timer | null = null;
 
   constructor(
-    private readonly host: Pick<Host, 'endOfTurn' | 'monotonic'>,
+    readonly host: Pick<Host, 'endOfTurn' | 'monotonic'>,
     readonly sizeBytesMax: number,
   ) {}
 
@@ -178,6 +183,8 @@ export class ResponseBudget implements Reservation {
   leftBytes = 0;
   #shareBytes = 0;
   #readBytes = 0;
+  /** When the first records were read. */
+  #firstReadMs = 0;
   /** The reservation that was denied since `begin`, or 0. */
   #deniedBytes = 0;
   #hasWaitedInVain = false;
@@ -204,7 +211,7 @@ export class ResponseBudget implements Reservation {
     return this.isDenied && !this.#hasWaitedInVain;
   }
 
-  /** Whether memory limits the next read more than the client's `sizeBytesMax` does. */
+  /** Whether memory or time limits the next read more than the client's `sizeBytesMax` does. */
   isBelow(sizeBytesMax: number): boolean {
     return this.leftBytes < sizeBytesMax || this.#deniedBytes > 0;
   }
@@ -226,9 +233,14 @@ export class ResponseBudget implements Reservation {
     return false;
   };
 
+  /** Also for an empty read, which may have taken as long. */
   add(sizeBytes: number): void {
+    if (this.#readBytes + sizeBytes === 0) return;
+    const nowMs = this.memory.host.monotonic.nowMs();
+    if (this.#readBytes === 0) this.#firstReadMs = nowMs;
     this.#readBytes += sizeBytes;
-    this.leftBytes = Math.max(0, this.leftBytes - sizeBytes);
+    const isLate = nowMs - this.#firstReadMs >= READING_MS_MAX;
+    this.leftBytes = isLate ? 0 : Math.max(0, this.leftBytes - sizeBytes);
   }
 
   end(): void {

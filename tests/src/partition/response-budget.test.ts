@@ -27,6 +27,26 @@ test.each([
   expect(holding(...sizes).use()).toEqual({ used, extra });
 });
 
+test('a response takes no more records two seconds after its first ones', () => {
+  const { budget, scheduler } = holding();
+  const hasRoomAfter = (durationMs: number, sizeBytes: number): boolean => {
+    scheduler.advance(durationMs);
+    budget.add(sizeBytes);
+    return budget.leftBytes > 0;
+  };
+  for (let response = 0; response < 2; response++) {
+    budget.begin(KIB);
+    const reads = [
+      hasRoomAfter(3_000, 0),
+      hasRoomAfter(3_000, 1),
+      hasRoomAfter(1_999, 1),
+      hasRoomAfter(1, 1),
+    ];
+    expect(reads).toEqual([true, true, true, false]);
+    budget.release();
+  }
+});
+
 test.each([
   [[1_000], 500, true, 1_000, 0],
   [[1_000], 7_168, true, 7_168, 0],

@@ -121,6 +121,37 @@ test('a read from the disk reserves what the request allows, and then keeps what
   expect(fetchMemory.usedBytes).toBe(2 * records!.length);
 });
 
+test.each([3, 12])(
+  'slow reads of many partitions end a response early in version %i, and the next one continues',
+  async (apiVersion) => {
+    const broker = await withColdLogs(await brokerWith(Array(100).fill(1), {}));
+    broker.machine.disk.faults.latencyMs = 100;
+    const options = { apiVersion, connection: {} };
+    const offsets = Array<number>(100).fill(0);
+    const order: number[] = [];
+    for (let count = 0; count < 100 && order.length < 100; count++) {
+      const startMs = broker.world.scheduler.nowMs;
+      const { handled, response } = handleFetch(broker, { ...from(offsets), maxWaitMs: 500 }, options);
+      const { responses, throttleTimeMs } = await response();
+      handled.sent!();
+      expect([broker.world.scheduler.nowMs - startMs < 4_000, throttleTimeMs]).toEqual([true, 0]);
+      for (const { partitionIndex, records } of responses[0]!.partitions) {
+        if (records!.length === 0) continue;
+        offsets[partitionIndex]!++;
+        order.push(partitionIndex);
+      }
+    }
+    expect(order).toEqual([...offsets.keys()]);
+  },
+);
+
+test('slow reads of batches that do not fit end a response early too', async () => {
+  const broker = await withColdLogs(await brokerWith(Array(100).fill(2), {}));
+  broker.machine.disk.faults.latencyMs = 100;
+  const fetching = handleFetch(broker, { ...from(Array(100).fill(0)), maxBytes: 3 * KIB });
+  expect((await served(fetching)).match(/\d+\*/g)).toEqual(['0*']);
+});
+
 test('a long poll does not read records that are below min_bytes', async () => {
   const broker = await withColdLogs(await brokerWith([1]));
   const fetching = handleFetch(broker, { ...from([0]), minBytes: 2 * KIB, maxWaitMs: 60_000 });
