@@ -71,9 +71,11 @@ const PRODUCE_KEY = 0;
 const FETCH_KEY = 1;
 const SASL_HANDSHAKE_KEY = 17;
 const SASL_AUTHENTICATE_KEY = 36;
+const SHARE_FETCH_KEY = 78;
 
-const isProduce = ({ frame }: Slot): boolean =>
-  frame!.buffer.length >= 4 && peekApi(frame!.buffer).apiKey === PRODUCE_KEY;
+const apiKeyOf = ({ frame }: Slot): number =>
+  frame!.buffer.length >= 4 ? peekApi(frame!.buffer).apiKey : -1;
+const isProduce = (slot: Slot): boolean => apiKeyOf(slot) === PRODUCE_KEY;
 
 export class Connection
   implements
@@ -177,6 +179,12 @@ export class Connection
 
   get hasQueuedRequest(): boolean {
     return this.#inbox.count > 0;
+  }
+
+  get isFetching(): boolean {
+    const { first } = this.#inbox;
+    const apiKey = first === null ? -1 : apiKeyOf(first);
+    return apiKey === FETCH_KEY || apiKey === SHARE_FETCH_KEY;
   }
 
   get isHeldBack(): boolean {

@@ -9,10 +9,16 @@ import type { TurnHost } from '../host/turn-queue';
 export const TURN_US_MIN = 250;
 /** For pipelined light requests, which gain more from sharing a journal write. */
 export const PIPELINED_US_MIN = 1500;
+/** The most that all connections share. */
 export const TURN_US_MAX = 10_000;
 /** When other work makes the turns long, as in a failover, the budget grows to a share of what exceeds the usual. */
 const OTHER_WORK_SHARE = 0.25;
 const USUAL_OTHER_WORK_US = 4000;
+/**
+ * The budget grows by up to this beyond `TURN_US_MAX`, but not for fetches: their responses are what makes the turns long, and
+ * a consumer sends one at a time. Heartbeats, commits and records keep arriving, and would pile up until they time out.
+ */
+export const EXTRA_US_MAX = 30_000;
 /** What a request costs at least, including the work outside its handler. */
 const REQUEST_US_MIN = 10;
 /**
@@ -55,6 +61,8 @@ export interface TurnTaker {
   dueUs: number;
   /** While it awaits its turn: when a check for overdue connections first saw it, or Infinity. */
   waitingSinceMs: number;
+  /** Its next request is a Fetch or ShareFetch. */
+  readonly isFetching: boolean;
   /** Starts its waiting requests. Must not throw. */
   begin(): void;
 }
@@ -128,17 +136,25 @@ export class TurnBudget {
     const waiting = this.#waiting;
     const nowMs = waiting.length === 0 ? -1 : this.host.monotonic.nowMs();
     const otherUs = this.#renewedMs < 0 ? 0 : (nowMs - this.#renewedMs) * 1000 - this.#spentUs;
-    this.#limitUs = Math.min(
-      Math.max((otherUs - USUAL_OTHER_WORK_US) * OTHER_WORK_SHARE, TURN_US_MIN),
-      TURN_US_MAX,
-    );
+    const grownUs = (otherUs - USUAL_OTHER_WORK_US) * OTHER_WORK_SHARE;
+    this.#limitUs = Math.min(Math.max(grownUs, TURN_US_MIN), TURN_US_MAX);
     this.#spentUs = 0;
     this.#turn++;
     this.#isRenewalPlanned = false;
     while (waiting.length > 0 && this.admits(waiting.at(-1)!)) this.#start(waiting.pop()!);
+    this.#startExceptFetches(Math.min(grownUs - TURN_US_MAX, EXTRA_US_MAX));
     if (waiting.length > 0 && nowMs >= this.#nextOverdueMs) this.#startOverdue(nowMs);
     this.#renewedMs = waiting.length === 0 ? -1 : nowMs;
   };
+
+  #startExceptFetches(budgetUs: number): void {
+    const endUs = this.#spentUs + budgetUs;
+    while (this.#spentUs < endUs) {
+      const at = this.#waiting.findLastIndex(({ isFetching }) => !isFetching);
+      if (at < 0) return;
+      this.#start(this.#waiting.splice(at, 1)[0]!);
+    }
+  }
 
   #startOverdue(nowMs: number): void {
     const waiting = this.#waiting;

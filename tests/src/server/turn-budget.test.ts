@@ -1,4 +1,5 @@
 import {
+  EXTRA_US_MAX,
   PIPELINED_US_MIN,
   TURN_US_MAX,
   TURN_US_MIN,
@@ -16,7 +17,12 @@ function eventLoop() {
     monotonic: { nowMs: () => nowUs / 1000 },
   });
   return {
-    connect(requestUs: number, waitingCount = Number.POSITIVE_INFINITY, sizeBytes = 10_000) {
+    connect(
+      requestUs: number,
+      waitingCount = Number.POSITIVE_INFINITY,
+      sizeBytes = 10_000,
+      isFetching = true,
+    ) {
       const client = {
         virtualUs: budget.virtualUs,
         lightTurn: -1,
@@ -26,6 +32,7 @@ function eventLoop() {
         awaitsTurn: false,
         dueUs: 0,
         waitingSinceMs: 0,
+        isFetching,
         waitingCount,
         usedUs: 0,
         begin(): void {
@@ -120,6 +127,31 @@ test('the budget grows with the other work of a turn, up to a limit, and shrinks
   expect(budgetsUs).toEqual([TURN_US_MIN, 5000, TURN_US_MAX, TURN_US_MIN]);
 });
 
+test.each([
+  [44_000, 0],
+  [45_000, 1],
+  [84_000, 40],
+  [400_000, EXTRA_US_MAX / 250],
+])(
+  'after %i µs of other work, %i further requests pass the fetches, in their order',
+  (otherWorkUs, count) => {
+    const loop = eventLoop();
+    for (let at = 0; at < 500; at++) loop.connect(250);
+    const others: TurnTaker[] = Array.from({ length: 200 }, () => loop.connect(250, 1, 10_000, false));
+    loop.run(1);
+    const started = loop.run(1, otherWorkUs).map((taker) => others.indexOf(taker));
+    expect(started).toEqual([...Array(TURN_US_MAX / 250).fill(-1), ...Array(count).keys()]);
+  },
+);
+
+test('a costly fetch does not use up the time of the other requests', () => {
+  const loop = eventLoop();
+  for (let at = 0; at < 10; at++) loop.connect(50_000, 1);
+  for (let at = 0; at < 100; at++) loop.connect(250, 1, 10_000, false);
+  loop.run(1);
+  expect(loop.run(1, 84_000).map(({ isFetching }) => isFetching)).toEqual([true, ...Array(40).fill(false)]);
+});
+
 test('many light clients start one request each in the same turn, up to the longest turn', () => {
   const loop = eventLoop();
   const clients = Array.from({ length: 250 }, () => loop.connect(TURN_US_MAX / 100, 1));
@@ -205,6 +237,7 @@ describe('the accounts of a connection', () => {
     awaitsTurn: false,
     dueUs: 0,
     waitingSinceMs: 0,
+    isFetching: true,
     begin() {},
     ...fields,
   });
