@@ -144,6 +144,14 @@ test.each([
   },
 );
 
+test('the last in the queue passes the fetches too', () => {
+  const loop = eventLoop();
+  for (let at = 0; at < 500; at++) loop.connect(250);
+  const last = loop.connect(250, 1, 10_000, false);
+  loop.run(1);
+  expect(loop.run(1, 45_000).at(-1)).toBe(last);
+});
+
 test('a costly fetch does not use up the time of the other requests', () => {
   const loop = eventLoop();
   for (let at = 0; at < 10; at++) loop.connect(50_000, 1);
