@@ -149,11 +149,29 @@ export class TurnBudget {
 
   #startExceptFetches(budgetUs: number): void {
     const endUs = this.#spentUs + budgetUs;
+    let reachedUs = 0;
     while (this.#spentUs < endUs) {
       const at = this.#waiting.findLastIndex(({ isFetching }) => !isFetching);
-      if (at < 0) return;
-      this.#start(this.#waiting.splice(at, 1)[0]!);
+      if (at < 0) break;
+      const taker = this.#waiting.splice(at, 1)[0]!;
+      reachedUs = taker.virtualUs;
+      this.#start(taker);
     }
+    if (reachedUs > this.virtualUs) this.#cancelLead(reachedUs);
+  }
+
+  /**
+   * Moves the virtual time and the waiting fetches up to what all other connections have reached. Otherwise these would wait,
+   * once the turns are shorter, until each consumer had had as much time.
+   */
+  #cancelLead(reachedUs: number): void {
+    let leadUs = reachedUs - this.virtualUs;
+    for (const { isFetching, virtualUs } of this.#waiting)
+      if (!isFetching) leadUs = Math.min(leadUs, virtualUs - this.virtualUs);
+    if (leadUs <= 0) return;
+    this.virtualUs += leadUs;
+    for (const taker of this.#waiting) if (taker.isFetching) taker.dueUs += leadUs;
+    this.#waiting.sort((one, other) => other.dueUs - one.dueUs);
   }
 
   #startOverdue(nowMs: number): void {

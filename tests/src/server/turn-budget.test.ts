@@ -62,6 +62,16 @@ function eventLoop() {
   };
 }
 
+type Client = ReturnType<ReturnType<typeof eventLoop>['connect']>;
+
+/** Each client that has no request waiting sends one. */
+function sendNext(clients: readonly Client[]): void {
+  for (const client of clients.filter(({ waitingCount }) => waitingCount === 0)) {
+    client.waitingCount = 1;
+    client.begin();
+  }
+}
+
 test('a client that sends one small request in each turn never waits', () => {
   const loop = eventLoop();
   for (let turn = 0; turn < 100; turn++, loop.run(1)) expect(loop.connect(100, 1).waitingCount).toBe(0);
@@ -102,12 +112,7 @@ test.each([100, 400])(
     const wide = loop.connect(20_000, Number.POSITIVE_INFINITY, 200_000);
     const others = Array.from({ length: count }, () => loop.connect(250, 1));
     // Ten seconds, in turns of 25 ms.
-    for (let turn = 0; turn < 400; turn++, loop.run(1, 20_800)) {
-      for (const other of others.filter(({ waitingCount }) => waitingCount === 0)) {
-        other.waitingCount = 1;
-        other.begin();
-      }
-    }
+    for (let turn = 0; turn < 400; turn++, loop.run(1, 20_800)) sendNext(others);
     expect(wide.usedUs / 20_000).toBeGreaterThanOrEqual(8);
     expect(wide.usedUs / 20_000).toBeLessThanOrEqual(11);
   },
@@ -160,6 +165,41 @@ test('a costly fetch does not use up the time of the other requests', () => {
   expect(loop.run(1, 84_000).map(({ isFetching }) => isFetching)).toEqual([true, ...Array(40).fill(false)]);
 });
 
+describe.each([
+  [300, 100],
+  [500, 200],
+  [1000, 150],
+])('after long turns with %i consumers and %i producers of each size', (consumerCount, producerCount) => {
+  function afterLongTurns(longCount: number) {
+    const loop = eventLoop();
+    const connect = (length: number, requestUs: number, isFetching: boolean) =>
+      Array.from({ length }, () => loop.connect(requestUs, 1, 10_000, isFetching));
+    const consumers = connect(consumerCount, 250, true);
+    const [small, large] = [connect(producerCount, 250, false), connect(producerCount, 1000, false)];
+    const clients = [...consumers, ...small, ...large];
+    const run = (turnCount: number, otherWorkUs: number): void => {
+      for (let turn = 0; turn < turnCount; turn++, loop.run(1, otherWorkUs)) sendNext(clients);
+    };
+    run(longCount, 150_000);
+    return { run, clients, consumers, small, large };
+  }
+  const leastUs = (clients: readonly Client[]): number => Math.min(...clients.map(({ usedUs }) => usedUs));
+
+  test('the producers have had about equal time, and the consumers at least their share', () => {
+    const { clients, consumers, large, small } = afterLongTurns(400);
+    expect(Math.abs(leastUs(large) / leastUs(small) - 1)).toBeLessThan(0.15);
+    expect(leastUs(consumers)).toBeGreaterThan((400 * TURN_US_MAX) / clients.length);
+  });
+
+  test.each([40, 400])('nobody pays for the extra time of %i turns once they are shorter', (longCount) => {
+    const { clients, run } = afterLongTurns(longCount);
+    for (const client of clients) client.usedUs = 0;
+    // The time for three large requests of each client.
+    run((clients.length * 3000) / TURN_US_MAX, 44_000);
+    expect(leastUs(clients)).toBeGreaterThanOrEqual(2000);
+  });
+});
+
 test('many light clients start one request each in the same turn, up to the longest turn', () => {
   const loop = eventLoop();
   const clients = Array.from({ length: 250 }, () => loop.connect(TURN_US_MAX / 100, 1));
@@ -183,12 +223,7 @@ test.each([150, 190])(
   (lightUs) => {
     const loop = eventLoop();
     const clients = Array.from({ length: 80 }, (_, at) => loop.connect(at % 2 === 0 ? lightUs : 260, 1));
-    for (let turn = 0; turn < 3000; turn++, loop.run(1)) {
-      for (const client of clients.filter(({ waitingCount }) => waitingCount === 0)) {
-        client.waitingCount = 1;
-        client.begin();
-      }
-    }
+    for (let turn = 0; turn < 3000; turn++, loop.run(1)) sendNext(clients);
     expect(clients[0]!.usedUs / clients[1]!.usedUs).toBeLessThan(1.2);
   },
 );
