@@ -56,6 +56,8 @@ interface PendingRequest<Call extends StateCall> {
 
 export class RoutedShareStates implements ShareStates {
   readonly #options: RoutedShareStatesOptions;
+  /** The first group sends a request for each of its partitions. They share one creation of the topic. */
+  readonly #awaitingTopic: (() => void)[] = [];
   #isStopping = false;
 
   constructor(options: RoutedShareStatesOptions) {
@@ -88,7 +90,10 @@ export class RoutedShareStates implements ShareStates {
         monotonic.after(pauseMs, attempt);
         pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
       });
-    whenInternalTopic(SHARE_STATE_TOPIC_NAME, this.#options.services(), attempt);
+    if (this.#awaitingTopic.push(attempt) > 1) return;
+    whenInternalTopic(SHARE_STATE_TOPIC_NAME, this.#options.services(), () => {
+      for (const start of this.#awaitingTopic.splice(0)) start();
+    });
   }
 
   #attempt<Call extends StateCall>(
