@@ -6,6 +6,7 @@ export function inOrder<Item, Result>(
   items: readonly Item[],
   request: (item: Item, onResponse: (response: Result) => void) => void,
   done: (responses: readonly Result[]) => void,
+  pendingMax = PENDING_MAX,
 ): void {
   const responses: Result[] = [];
   let startedCount = 0;
@@ -15,7 +16,7 @@ export function inOrder<Item, Result>(
     // A synchronous result must not nest another loop.
     if (isStarting) return;
     isStarting = true;
-    while (startedCount < items.length && startedCount - finishedCount < PENDING_MAX) {
+    while (startedCount < items.length && startedCount - finishedCount < pendingMax) {
       const at = startedCount++;
       request(items[at]!, (response) => {
         responses[at] = response;

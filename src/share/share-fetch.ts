@@ -1,5 +1,6 @@
 /** One member's share fetch: waits for available records, reads them, and acquires them. */
 import { ErrorCode, errorOf } from '../../protocol';
+import { inOrder } from '../coordinator/in-order';
 import type { SharePartitionId } from '../coordinator/share-state/types';
 import type { Host, Timer } from '../host/host';
 import type { ResponseBudget } from '../partition/fetch-memory';
@@ -190,18 +191,10 @@ export class ShareFetch {
     this.#stopWaiting();
     const { budget, recordCountMax, sizeBytesMax } = this.#request;
     budget.begin(sizeBytesMax);
-    const fetched: Fetched[] = [];
     let count = 0;
-    const next = (from: number): void => {
-      let at = from;
-      // Another member may have begun to read a partition since.
-      for (; at < ready.length && (count >= recordCountMax || ready[at]!.isReading); at++)
-        fetched.push(unfetched(ready[at]!.place, null));
-      const served = ready[at];
-      if (served === undefined) {
-        this.#endRead(fetched);
-        return;
-      }
+    const readPartition = (served: ServedPartition, done: (fetched: Fetched) => void): void => {
+      // Another member may have begun to read the partition since.
+      if (count >= recordCountMax || served.isReading) return done(unfetched(served.place, null));
       const fetchOffset = served.share!.fetchOffset();
       served.beginReading();
       served.log.fetch(
@@ -222,13 +215,12 @@ export class ShareFetch {
           budget.add(outcome.sizeBytes);
           const own = this.#take(served, outcome, fetchOffset, recordCountMax - count);
           for (const { firstOffset, lastOffset } of own.acquired) count += lastOffset - firstOffset + 1;
-          fetched.push(own);
           served.endReading();
-          next(at + 1);
+          done(own);
         },
       );
     };
-    next(0);
+    inOrder(ready, readPartition, (fetched) => this.#endRead(fetched), 1);
   }
 
   #endRead(fetched: readonly Fetched[]): void {

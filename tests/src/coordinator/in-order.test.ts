@@ -1,6 +1,9 @@
 import { inOrder } from '../../../src/coordinator/in-order';
 
-test('inOrder bounds the pending calls, and returns the results in order however they arrive', () => {
+test.each([
+  [undefined, 2_000],
+  [1, 1],
+])('with the limit %s, inOrder has %i calls pending, and returns the results in order', (limit, count) => {
   const items = Array.from({ length: 50_000 }, (_, at) => at);
   const pending: (() => void)[] = [];
   const results: (readonly number[])[] = [];
@@ -8,8 +11,9 @@ test('inOrder bounds the pending calls, and returns the results in order however
     items,
     (item, resolve) => (item < 3_000 ? pending.push(() => resolve(item)) : resolve(item)),
     (all) => results.push(all),
+    limit,
   );
-  expect(pending).toHaveLength(2_000);
+  expect(pending).toHaveLength(count);
   while (pending.length > 0) pending.pop()!();
   expect(results.map(String)).toEqual([String(items)]);
 });
