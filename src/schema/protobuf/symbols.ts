@@ -165,9 +165,13 @@ export function resolveTypes(file: ProtoFile, resolver: Resolver, problems: Prob
     const hint = missing === undefined ? '' : `; the import ${JSON.stringify(missing.path)} has no reference`;
     throw new SchemaError(`${user} refers to ${name}, which is not a known ${what}${hint}`);
   };
-  const message = (name: string, scope: string, user: string): Message | null =>
-    (resolver.resolve(name, scope, ({ kind }) => kind === 'message', budget) as Message | null) ??
-    undefinedType(name, user, 'message');
+  const message = (name: string, scope: string, user: string): Message | null => {
+    const first = name.split('.', 1)[0]!;
+    if (SCALARS.has(first) || first === 'group')
+      problems.reject(`${user} needs a message, but ${first} is a built-in type`);
+    const type = resolver.resolve(name, scope, ({ kind }) => kind === 'message', budget) as Message | null;
+    return type ?? undefinedType(name, user, 'message');
+  };
   for (const scope of scopesOf(file)) {
     for (const field of fieldsIn(scope)) {
       if (field.form !== 'plain' || SCALARS.has(field.typeName)) continue;

@@ -186,6 +186,16 @@ describe('parsing', () => {
     expect([...parse(proto3(body)).linked.problems.tolerated]).toEqual(tolerated);
   });
 
+  test.each([
+    ['string', 'service S { rpc Call(string.M) returns (M); }'],
+    ['group', 'extend group.M { optional int32 e = 1; }'],
+  ])('the name of a message cannot begin with %s in a new schema, as in protoc', (name, body) => {
+    const text = `package ${name}; message M { extensions 1; } ${body}`;
+    expect(() => parse(text)).toThrow(`${name} is a built-in type`);
+    const normalized = parse(text, {}, false).print('normalized', budget());
+    expect(print(normalized, 'plain')).toContain(`.${name}.M`);
+  });
+
   test('a stored schema loads although it breaks the rules', () => {
     const text = proto3('package a-b; message M { Gone a = 1; int32 b = 1; reserved 1, "a"; }');
     expect(parse(text, {}, false).print('plain', budget())).toContain('package a-b;');
