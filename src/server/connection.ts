@@ -93,6 +93,7 @@ export class Connection
   lastActiveMs: number;
   virtualUs: number;
   lightTurn = -1;
+  extraUs = 0;
   recentUs = 0;
   awaitsTurn = false;
   dueUs = 0;

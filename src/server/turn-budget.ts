@@ -52,6 +52,8 @@ const IDLE_CREDIT_US_MAX = 500;
 export interface TurnTaker {
   /** The virtual time at which its requests so far would have ended if all waiting connections ran at equal speed. */
   virtualUs: number;
+  /** The same for the time beyond `TURN_US_MAX`, which is shared separately. It starts as 0. */
+  extraUs: number;
   /** The turn of its last request if that was light, else Infinity. It starts as -1. */
   lightTurn: number;
   /** The highest of its charges, each reduced by `CHARGE_DECAY` for every later request. It starts as 0. */
@@ -70,6 +72,8 @@ export interface TurnTaker {
 export class TurnBudget {
   /** Advances by each waiting connection's equal share of the time spent. A new connection starts here. */
   virtualUs = 0;
+  /** The virtual time at which the last request in the extra time started. */
+  #extraUs = 0;
   #limitUs = TURN_US_MIN;
   #spentUs = 0;
   #turn = 0;
@@ -149,29 +153,16 @@ export class TurnBudget {
 
   #startExceptFetches(budgetUs: number): void {
     const endUs = this.#spentUs + budgetUs;
-    let reachedUs = 0;
     while (this.#spentUs < endUs) {
-      const at = this.#waiting.findLastIndex(({ isFetching }) => !isFetching);
-      if (at < 0) break;
-      const taker = this.#waiting.splice(at, 1)[0]!;
-      reachedUs = taker.virtualUs;
-      this.#start(taker);
+      let next: TurnTaker | null = null;
+      for (const taker of this.#waiting)
+        if ((next === null || taker.extraUs <= next.extraUs) && !taker.isFetching) next = taker;
+      if (next === null) return;
+      this.#extraUs = Math.max(this.#extraUs, next.extraUs);
+      this.#startOutOfTurn(next);
+      // Its new debt is what the request was charged.
+      next.extraUs = this.#extraUs + Math.max(0, next.virtualUs - this.virtualUs);
     }
-    if (reachedUs > this.virtualUs) this.#cancelLead(reachedUs);
-  }
-
-  /**
-   * Moves the virtual time and the waiting fetches up to what all other connections have reached. Otherwise these would wait,
-   * once the turns are shorter, until each consumer had had as much time.
-   */
-  #cancelLead(reachedUs: number): void {
-    let leadUs = reachedUs - this.virtualUs;
-    for (const { isFetching, virtualUs } of this.#waiting)
-      if (!isFetching) leadUs = Math.min(leadUs, virtualUs - this.virtualUs);
-    if (leadUs <= 0) return;
-    this.virtualUs += leadUs;
-    for (const taker of this.#waiting) if (taker.isFetching) taker.dueUs += leadUs;
-    this.#waiting.sort((one, other) => other.dueUs - one.dueUs);
   }
 
   #startOverdue(nowMs: number): void {
@@ -180,10 +171,14 @@ export class TurnBudget {
     for (const taker of waiting) taker.waitingSinceMs = Math.min(taker.waitingSinceMs, nowMs);
     const oldest = waiting.reduce((one, other) => (other.waitingSinceMs < one.waitingSinceMs ? other : one));
     if (nowMs - oldest.waitingSinceMs < OVERDUE_MS) return;
-    waiting.splice(waiting.indexOf(oldest), 1);
-    // Its light requests, such as heartbeats, should not go on paying for the earlier ones.
-    oldest.virtualUs = Math.min(oldest.virtualUs, this.virtualUs);
-    this.#start(oldest);
+    this.#startOutOfTurn(oldest);
+  }
+
+  /** Cancels the connection's debt, which would otherwise grow with each such start and delay its later requests. */
+  #startOutOfTurn(taker: TurnTaker): void {
+    this.#waiting.splice(this.#waiting.indexOf(taker), 1);
+    taker.virtualUs = Math.min(taker.virtualUs, this.virtualUs);
+    this.#start(taker);
   }
 
   #start(taker: TurnTaker): void {

@@ -25,6 +25,7 @@ function eventLoop() {
     ) {
       const client = {
         virtualUs: budget.virtualUs,
+        extraUs: 0,
         lightTurn: -1,
         recentUs: 0,
         /** Added to the next request. */
@@ -157,6 +158,21 @@ test('the last in the queue passes the fetches too', () => {
   expect(loop.run(1, 45_000).at(-1)).toBe(last);
 });
 
+test('producers get equal extra time, whatever their requests cost and however late they connect', () => {
+  const loop = eventLoop();
+  const clients = Array.from({ length: 1000 }, () => loop.connect(250, 1));
+  const run = (): void => {
+    for (let turn = 0; turn < 100; turn++, loop.run(1, 150_000)) sendNext(clients);
+  };
+  const connect = (requestUs: number) => loop.connect(requestUs, Number.POSITIVE_INFINITY, 50_000, false);
+  const early = [connect(250), connect(2000)];
+  run();
+  for (const client of early) client.usedUs = 0;
+  const late = connect(1000);
+  run();
+  for (const { usedUs } of early) expect(usedUs / late.usedUs).toBeCloseTo(1, 1);
+});
+
 test('a costly fetch does not use up the time of the other requests', () => {
   const loop = eventLoop();
   for (let at = 0; at < 10; at++) loop.connect(50_000, 1);
@@ -169,6 +185,7 @@ describe.each([
   [300, 100],
   [500, 200],
   [1000, 150],
+  [1000, 1],
 ])('after long turns with %i consumers and %i producers of each size', (consumerCount, producerCount) => {
   function afterLongTurns(longCount: number) {
     const loop = eventLoop();
@@ -185,18 +202,21 @@ describe.each([
   }
   const leastUs = (clients: readonly Client[]): number => Math.min(...clients.map(({ usedUs }) => usedUs));
 
-  test('the producers have had about equal time, and the consumers at least their share', () => {
+  test('the producers have had their share of all time, and the consumers an equal share of the rest', () => {
     const { clients, consumers, large, small } = afterLongTurns(400);
-    expect(Math.abs(leastUs(large) / leastUs(small) - 1)).toBeLessThan(0.15);
-    expect(leastUs(consumers)).toBeGreaterThan((400 * TURN_US_MAX) / clients.length);
+    const meanUs = (some: readonly Client[]): number =>
+      some.reduce((sum, { usedUs }) => sum + usedUs, 0) / some.length;
+    expect(leastUs([...small, ...large])).toBeGreaterThan(0.9 * meanUs(clients));
+    expect(leastUs(consumers)).toBeGreaterThan(0.9 * meanUs(consumers));
+    expect(meanUs(consumers)).toBeGreaterThan((0.9 * 400 * TURN_US_MAX) / clients.length);
   });
 
   test.each([40, 400])('nobody pays for the extra time of %i turns once they are shorter', (longCount) => {
     const { clients, run } = afterLongTurns(longCount);
     for (const client of clients) client.usedUs = 0;
-    // The time for three large requests of each client.
-    run((clients.length * 3000) / TURN_US_MAX, 44_000);
-    expect(leastUs(clients)).toBeGreaterThanOrEqual(2000);
+    // The time for five large requests of each client. One may have just started, and one may be about to.
+    run((clients.length * 5000) / TURN_US_MAX, 44_000);
+    expect(leastUs(clients)).toBeGreaterThanOrEqual(3000);
   });
 });
 
@@ -275,6 +295,7 @@ test('a producer does not wait for a round of costly long polls that were idle f
 describe('the accounts of a connection', () => {
   const takerWith = (fields: Partial<TurnTaker>): TurnTaker => ({
     virtualUs: 0,
+    extraUs: 0,
     lightTurn: -1,
     recentUs: 0,
     awaitsTurn: false,
