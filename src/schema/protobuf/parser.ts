@@ -154,6 +154,8 @@ class Parser {
     if (hasLabel && oneof !== null) throw tokens.error('a field in a oneof cannot have a label');
     const label = hasLabel ? (tokens.next() as Label) : null;
     const typeName = this.#fieldType();
+    if (typeName.startsWith('map.'))
+      tokens.problems.reject(`the field type ${typeName} begins with the keyword "map"`);
     if (typeName === 'map' && tokens.maybeTake('<')) {
       if (hasLabel || oneof !== null) throw tokens.error('a map cannot have a label or be in a oneof');
       return this.#map();

@@ -8,6 +8,7 @@ import {
   type Enum,
   FIELD_NUMBER_MAX,
   type Field,
+  INT32_MAX,
   isMapEntry,
   isPackable,
   isRepeated,
@@ -137,6 +138,12 @@ function checkMessage(message: Message, isProto3: boolean): void {
     extensionRanges.every(({ last }) => last <= FIELD_NUMBER_MAX),
     message,
     `has extensions above ${FIELD_NUMBER_MAX}`,
+  );
+  // A descriptor stores the number after a range's last one, in 32 bits.
+  check(
+    ranges.every(({ last }) => last < INT32_MAX),
+    message,
+    `reserves a number above ${INT32_MAX - 1}`,
   );
   check(
     !isProto3 || extensionRanges.length === 0,

@@ -196,6 +196,16 @@ describe('parsing', () => {
     expect(print(normalized, 'plain')).toContain(`.${name}.M`);
   });
 
+  test.each([
+    ['reserved 1, 2147483647;', 'reserves a number above 2147483646', 'reserved 2147483646;'],
+    ['repeated map.M m = 1;', 'begins with the keyword "map"', 'repeated .map.M m = 1;'],
+  ])('%j loads only in a stored schema', (body, message, valid) => {
+    const text = (inner: string) => proto3(`package map; message M { ${inner} }`);
+    expect(() => parse(text(body))).toThrow(message);
+    expect(parse(text(body), {}, false).print('plain', budget())).toContain(body);
+    expect(print(text(valid), 'plain')).toContain(valid);
+  });
+
   test('a stored schema loads although it breaks the rules', () => {
     const text = proto3('package a-b; message M { Gone a = 1; int32 b = 1; reserved 1, "a"; }');
     expect(parse(text, {}, false).print('plain', budget())).toContain('package a-b;');
