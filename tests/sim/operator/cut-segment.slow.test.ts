@@ -42,3 +42,27 @@ test.each([4, 5, 6])(
   },
   120_000,
 );
+
+test('a topic whose only replica has a cut segment is reported, and can be deleted', async () => {
+  const { counts, failure } = await runOperator(1, {
+    ...script,
+    async run(site, remedies, records) {
+      const names: string[] = [];
+      for (const server of site.servers) names.push(await remedies.createTopic([server]));
+      await remedies.settle('new topics');
+      const ids = remedies.topics.filter(({ name }) => names.includes(name)).map(({ id }) => id);
+      await site.stopAll(site.servers, true);
+      await site.startInAnyOrder(site.servers);
+      await remedies.settle('a restart');
+      await new Episodes(site, records, remedies).lostEnd((disk) => {
+        const [path] = disk
+          .files()
+          .find(([one]) => one.endsWith('.data') && ids.some((id) => one.includes(id)))!;
+        loseEnd(disk, path, 54, 'cut');
+        return `${path} is cut`;
+      });
+    },
+  });
+  expect(failure).toBeNull();
+  expect(counts['quarantined topics']).toBe(1);
+});

@@ -274,7 +274,11 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await site.pause(WITNESSED_AFTER_MS);
     await site.stopAll(site.servers, false);
     this.#records.isPaused = false;
-    await this.#records.destroying(() => damaged.note(lose(damaged.machine.disk, this.#random)));
+    let damage = '';
+    await this.#records.destroying(() => {
+      damage = lose(damaged.machine.disk, this.#random);
+      damaged.note(damage);
+    });
     await site.startInAnyOrder([damaged, behind]);
     await site.pause(MEETING_MS);
     await this.#records.write();
@@ -283,6 +287,9 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await site.startInAnyOrder(site.servers);
     // The scan after the start finds a damaged segment, and the leader replaces it.
     await site.pause(HEALS_WITHIN_MS);
+    const topic = this.#remedies.topics.find(({ id }) => damage.includes(id));
+    if (topic !== undefined && topic.partitions[0]!.replicas.join() === String(damaged.nodeId))
+      await this.#deleteIfQuarantined(topic.name, damaged);
     await this.settleAndCompare('a lost end');
     const fenced = site.servers.find((one) => one !== damaged && one.hasLogged(/is fenced on this node/));
     check(fenced === undefined, () => `kept: an intact replica on node ${fenced?.nodeId} was fenced`);
@@ -295,6 +302,28 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
       site.servers.map(({ broker }) => broker!),
       (durationMs) => site.pause(durationMs),
     );
+  }
+
+  /** A read finds damage in the only replica. It then stays quarantined, because no leader can replace it. */
+  async #deleteIfQuarantined(name: string, server: Server): Promise<void> {
+    await this.#records.read(server, name);
+    if (!server.hasLogged(/nothing from offset \d+ on is served/)) return;
+    check(await this.#deleteTopic(name), () => `progress: ${name} cannot be deleted`);
+    this.#site.count('quarantined topics');
+  }
+
+  /** Resolves to whether the topic is gone. */
+  async #deleteTopic(name: string): Promise<boolean> {
+    const topics = [{ name, topicId: zeroUuid }];
+    this.#records.forgetTopic(name);
+    const isDeleted = await this.#site.until(async () => {
+      await this.#remedies.request((metadata, done) =>
+        metadata.deleteTopics({ topics, timeoutMs: 1_000 }, done),
+      );
+      return this.#remedies.topics.every((topic) => topic.name !== name);
+    }, HEALS_WITHIN_MS);
+    this.#records.forgetTopic(name);
+    return isDeleted;
   }
 
   #isOnlyVoter({ nodeId }: Server): boolean {
@@ -346,22 +375,10 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     const { voterIds } = this.#remedies.metadata!;
     const absent = site.brokers.filter(({ nodeId }) => voterIds.length > 1 || nodeId !== voterIds[0]);
     await this.#random.pick(absent).stop();
-    this.#records.forgetTopic(name);
-    const topics = [{ name, topicId: zeroUuid }];
-    const isDeleted = async (): Promise<boolean> => {
-      await this.#remedies.request((metadata, done) =>
-        metadata.deleteTopics({ topics, timeoutMs: 1_000 }, done),
-      );
-      return this.#remedies.topics.every((topic) => topic.name !== name);
-    };
-    const wasDeleted = await site.until(isDeleted, HEALS_WITHIN_MS);
-    this.#records.forgetTopic(name);
+    const wasDeleted = await this.#deleteTopic(name);
     await site.startInAnyOrder(site.servers);
     // A node that was just rolled back does not vote, so there may have been no majority without the absent one.
-    if (!wasDeleted) {
-      check(await site.until(isDeleted, HEALS_WITHIN_MS), () => `progress: ${name} cannot be deleted`);
-      this.#records.forgetTopic(name);
-    }
+    if (!wasDeleted) check(await this.#deleteTopic(name), () => `progress: ${name} cannot be deleted`);
     await this.#remedies.settle('a deletion');
     const isFreed = await site.until(async () => !(await this.#records.isStored(name)), 500);
     check(isFreed, () => `freed: a disk still has records of the deleted topic ${name}`);

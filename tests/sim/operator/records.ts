@@ -151,7 +151,7 @@ export class Records {
     const served = new Set<string>();
     await this.#site.until(async () => {
       for (const [server, name] of this.#led())
-        for (const record of await this.#read(server, name)) served.add(record);
+        for (const record of await this.read(server, name)) served.add(record);
       return owed.every((record) => served.has(record));
     }, 300);
     const unserved = owed.filter((record) => !served.has(record));
@@ -164,7 +164,7 @@ export class Records {
   }
 
   /** As in Kafka, one response may end at the end of a segment. */
-  async #read(server: Server, topic: string): Promise<readonly string[]> {
+  async read(server: Server, topic: string): Promise<readonly string[]> {
     const records: string[] = [];
     for (let fetchOffset = 0; ; ) {
       const topics = [{ topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] }];
