@@ -23,6 +23,7 @@ import { build } from 'esbuild';
 import { buildFeatures, LOADERS } from './features.mjs';
 import { billOfMaterials, librariesOf, licensesOf, PACKAGE_FOLDER } from './libraries.mjs';
 import { checkClasses, contentsOf } from './processes.mjs';
+import { stampOf } from './stamp.cjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '../..');
 const require = module.createRequire(import.meta.url);
@@ -174,6 +175,7 @@ async function withTemporaryDirectory(use) {
 }
 
 async function buildCode(outdir) {
+  const stamp = outdir === join(root, 'dist') ? stampOf(root) : null;
   const options = {
     ...common,
     write: false,
@@ -206,6 +208,7 @@ async function buildCode(outdir) {
   const notice = readFileSync(join(root, 'NOTICE'), 'utf8');
   writeIfChanged(join(outdir, 'licenses.txt'), Buffer.from(`${notice}\n\n${licensesOf(libraries)}`));
   writeIfChanged(join(outdir, 'sbom.cdx.json'), Buffer.from(billOfMaterials(root, libraries)));
+  stamp?.write();
 }
 
 async function buildTypes(outdir) {

@@ -108,6 +108,11 @@ test('npx builds if there is no build', () => {
   }
 });
 
+test('the build records its source, so that the tests do not repeat it', () => {
+  const script = "require('./docker/build/stamp.cjs').stampOf(process.cwd()).isCurrent()";
+  expect(execFileSync(process.execPath, ['-p', `String(${script})`], { encoding: 'utf8' })).toBe('true\n');
+});
+
 test('the prepare script calls the build directly, so that the build can recognise npx', () => {
   const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { scripts: Record<string, string> };
   expect(scripts.prepare).toBe('node docker/build/build.mjs');

@@ -1,44 +1,12 @@
 // Every test and test program gets the bundles in dist/ through this file, so none of them runs stale code.
 const { execFileSync } = require('node:child_process');
-const { createHash } = require('node:crypto');
-const { existsSync, readdirSync, readFileSync, statSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
+const { builtFiles, stampOf } = require('../../docker/build/stamp.cjs');
 
-const SOURCE_FOLDERS = ['src', 'protocol', 'storage', 'raft', 'docker/build'];
-const SOURCE_FILES = ['NOTICE', 'package.json', 'tsconfig.json', 'node_modules/.package-lock.json'];
-
-function filesBelow(folder) {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
-    entry.isDirectory() ? filesBelow(join(folder, entry.name)) : [join(folder, entry.name)],
-  );
-}
-
-/** Changes when one of the files is written, replaced or deleted. */
-function fingerprint(paths) {
-  const hash = createHash('sha1');
-  for (const path of paths) {
-    const stat = statSync(path, { throwIfNoEntry: false });
-    hash.update(`${path} ${stat?.size} ${stat?.mtimeMs} ${stat?.ctimeMs}\n`);
-  }
-  return hash.digest('hex');
-}
-
-/** The files of the package that the build's step `code` writes, relative to the project. */
-function builtFiles(root) {
-  const { files } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-  return files.filter((file) => file.startsWith('dist/') && !file.startsWith('dist/types/'));
-}
-
-/** Builds the bundles, unless neither they nor the source have changed since the last call. */
+/** Builds the bundles, unless neither they nor the source have changed since the last build. */
 function ensureBuilt(root) {
-  const inRoot = (path) => join(root, path);
-  // Taken before the build, so that an edit during the build causes another.
-  const source = fingerprint([...SOURCE_FILES.map(inRoot), ...SOURCE_FOLDERS.map(inRoot).flatMap(filesBelow)]);
-  const state = () => `${source} ${fingerprint(builtFiles(root).map(inRoot))}`;
-  const stamp = inRoot('dist/.fresh');
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === state()) return;
-  execFileSync(process.execPath, [inRoot('docker/build/build.mjs'), 'code'], { stdio: 'pipe' });
-  writeFileSync(stamp, state());
+  if (stampOf(root).isCurrent()) return;
+  execFileSync(process.execPath, [join(root, 'docker/build/build.mjs'), 'code'], { stdio: 'pipe' });
 }
 
 module.exports = { builtFiles, ensureBuilt };

@@ -1,13 +1,25 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureBuilt } from './fresh-build.cjs';
 
 /** The build of a tiny project, which counts its runs and rejects a file that is not JSON. */
 const BUILD = `import fs from 'node:fs';
-const at = (path) => new URL('../../' + path, import.meta.url);
+import { fileURLToPath } from 'node:url';
+import { stampOf } from './stamp.cjs';
+const at = (path) => fileURLToPath(new URL('../../' + path, import.meta.url));
+const stamp = stampOf(at(''));
 fs.appendFileSync(at('runs'), '.');
-fs.writeFileSync(at('dist/main.js'), String(JSON.parse(fs.readFileSync(at('src/deep/main.ts')))));`;
+fs.writeFileSync(at('dist/main.js'), String(JSON.parse(fs.readFileSync(at('src/deep/main.ts')))));
+stamp.write();`;
 
 let root: string;
 const write = (path: string, text: string): void => writeFileSync(join(root, path), text);
@@ -17,11 +29,12 @@ function buildCount(): number {
 }
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'pyralog-'));
+  root = realpathSync(mkdtempSync(join(tmpdir(), 'pyralog-')));
   for (const folder of ['src/deep', 'protocol', 'storage', 'raft', 'docker/build', 'dist'])
     mkdirSync(join(root, folder), { recursive: true });
   write('package.json', '{ "files": ["dist/main.js"] }');
   write('docker/build/build.mjs', BUILD);
+  copyFileSync('docker/build/stamp.cjs', join(root, 'docker/build/stamp.cjs'));
   write('src/deep/main.ts', '1');
   write('raft/old.ts', '');
   ensureBuilt(root);
