@@ -44,6 +44,12 @@ func main() {
 	defer client.Close()
 	s.admin = kadm.NewClient(client)
 
+	// This case waits 15 seconds for a lock to expire, so it runs beside the others.
+	shareDone := make(chan struct{})
+	go func() {
+		defer close(shareDone)
+		s.run("a share consumer continues after a late acknowledgement", s.lateAcknowledgement)
+	}()
 	for _, codec := range codecs {
 		s.run("idempotent producer with "+codec.name+", 10,000 records read in order with their checksums", func(ctx context.Context) error {
 			return s.codec(ctx, codec)
@@ -84,6 +90,7 @@ func main() {
 	s.run("a second producer with the id fences the first", s.fences)
 	s.run("a producer above its quota waits", s.quota)
 	s.run("transactions listed and described, a hanging one found and aborted", s.transactionAdmin)
+	<-shareDone
 	fmt.Println("end")
 }
 

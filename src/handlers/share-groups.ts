@@ -136,7 +136,8 @@ export function leaderOf(
   errorCode: number,
   { broker }: RequestContext,
 ): { readonly leaderId: number; readonly leaderEpoch: number } {
-  if (!isMoved(errorCode)) return { leaderId: 0, leaderEpoch: 0 };
+  // Kafka sends zeros here. After any error, franz-go takes them for a move to broker 0, and stops consuming.
+  if (!isMoved(errorCode)) return { leaderId: -1, leaderEpoch: -1 };
   const { leaderEpoch, leaderId } = broker.metadata.leadership(topicId, partition);
   return { leaderId, leaderEpoch };
 }

@@ -47,6 +47,15 @@ test('a request outside of a session, or out of turn, changes nothing', async ()
   ]);
 });
 
+test('an error that is not about the leader names no leader', async () => {
+  const member = await ShareMember.join(broker, 'm');
+  await member.fetch(topicId);
+  const { responses } = await member.acknowledge(topicId, [settled(0, 0, ACCEPT)]);
+  expect(responses[0]!.partitions).toMatchObject([
+    { errorCode: ErrorCode.INVALID_RECORD_STATE, currentLeader: { leaderId: -1, leaderEpoch: -1 } },
+  ]);
+});
+
 test.each([
   ['batches out of order', [settled(1, 1, ACCEPT), settled(0, 0, ACCEPT)]],
   ['a batch that ends before it begins', [settled(1, 0, ACCEPT)]],
