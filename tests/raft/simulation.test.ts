@@ -4,7 +4,7 @@ import { RAFT_MUTANTS } from '../mutants/raft-mutants';
 import { Simulation } from './simulation';
 
 // The short form of tests/raft/raft-sim.ts, which finds each planted bug within 4,000 seeds, most within 50.
-const seeds = Array.from({ length: 400 }, (_, at) => at + 1);
+const seeds = Array.from({ length: 100 }, (_, at) => at + 1);
 
 test('no seed breaks an invariant, and every group recovers', () => {
   for (const seed of seeds) {

@@ -100,7 +100,7 @@ export function checkTestsReachTheirModule(sources: ReadonlyMap<string, Source>)
           module.startsWith(`${other}.`))
       );
     };
-    const found = reachable(sources, [path]);
+    const found = reachable(sources, [path], isOfModule);
     if (!processModules.includes(module) && ![...found].some(isOfModule))
       problems.push(problem(path, `reaches nothing of ${module}`));
   }
@@ -159,12 +159,18 @@ export function checkDeadFiles(
   return problems;
 }
 
-function reachable(sources: ReadonlyMap<string, Source>, from: readonly string[]): ReadonlySet<string> {
+/** @param isGoal  The search ends at the first file for which it is true. */
+function reachable(
+  sources: ReadonlyMap<string, Source>,
+  from: readonly string[],
+  isGoal?: (path: string) => boolean,
+): ReadonlySet<string> {
   const found = new Set<string>();
   const open = from.filter((path) => sources.has(path));
-  for (let path = open.pop(); path !== undefined; path = open.pop()) {
+  for (const path of open) {
     if (found.has(path)) continue;
     found.add(path);
+    if (isGoal?.(path)) break;
     for (const { target } of sources.get(path)!.imports) {
       const file = target === null ? undefined : resolveTarget(sources, target);
       if (file !== undefined) open.push(file);

@@ -1,18 +1,5 @@
-/** Checks, with two brokers of ours, that random walks find a difference and reduce it to a few steps. */
+/** How a walk is reduced to a few steps. walk.slow.test.ts runs whole walks. */
 import { neededBy, shrink } from './shrink';
-import { walked } from './two-brokers';
-
-// One walk each: walk.slow.test.ts runs a dozen.
-test('two equal brokers show no difference in one walk', async () => {
-  const [text, isWell] = await walked(1, {}, 7);
-  expect(isWell ? 'well' : text).toBe('well');
-});
-
-test('one walk finds a planted difference and reduces it to a scenario', async () => {
-  const [text, isWell] = await walked(1, { 'offset.metadata.max.bytes': 3 }, 7);
-  expect(isWell).toBe(false);
-  expect(text).toMatch(/as a scenario, after \d+ replays:\n[\s\S]*OffsetCommit/);
-});
 
 const parts = [
   ['a CreateTopics v7 { topics: [{ name: ~t1 }] }'],

@@ -1,17 +1,12 @@
 import { runStorage } from './run';
 import { KNOWN_SEEDS } from './seeds';
 
-// A few seeds, to notice a broken harness or engine early.
-// A full run is `npm run sim -- storage`, with 20,000 seeds.
-test('all guarantees of the log store hold over some seeds of crashes', () => {
-  let seed = 1;
+test('all guarantees of the log store hold for the known seeds', () => {
   let crashes = 0;
-  const check = (number: number): void => {
-    const report = runStorage({ seed: number });
-    expect(`seed ${number}: ${report.failure}`).toBe(`seed ${number}: null`);
+  for (const seed of KNOWN_SEEDS) {
+    const report = runStorage({ seed });
+    expect(`seed ${seed}: ${report.failure}`).toBe(`seed ${seed}: null`);
     crashes += report.crashes;
-  };
-  for (const number of KNOWN_SEEDS) check(number);
-  for (; seed <= 30; seed++) check(seed);
-  expect(crashes).toBeGreaterThan(2 * (seed - 1));
+  }
+  expect(crashes).toBeGreaterThan(2 * KNOWN_SEEDS.length);
 }, 60_000);

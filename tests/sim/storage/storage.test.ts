@@ -1,7 +1,7 @@
 import { DAMAGE_RUN, runStorage } from './run';
 import { KNOWN_DAMAGE_SEEDS } from './seeds';
 
-// A sample: storage.slow.test.ts runs more seeds.
+// A sample: `npm run sim -- storage` runs more seeds.
 test.each([1, 2, 3])('all guarantees of the log store hold over the crashes of seed %d', (seed) => {
   expect(runStorage({ seed }).failure).toBeNull();
 });

@@ -7,6 +7,7 @@ const SLOWEST = [
   'differential/walk/walk.slow',
   'src/cli/commands/commands.slow',
   'src/migration/backup/backup.slow',
+  'src/share/many-partitions.slow',
   'src/main.slow',
   'release/build.slow',
   'src/migration/mirror/admin/verify.slow',
@@ -30,7 +31,8 @@ const SLOWEST = [
   'src/coordinator/transaction/chaos',
   'fuzz/fuzz.slow',
   'fuzz/unauthenticated',
-  'sim/storage/storage.slow',
+  'sim/storage/new-segment.slow',
+  'sim/operator/cut-segment.slow',
   'sim/inspect.slow',
 ].map((name) => join(__dirname, '../..', `${name}.test.ts`));
 

@@ -1,6 +1,6 @@
 import { PartitionChaos } from '../../../sim/partition/chaos';
 
-// A sample: chaos.slow.test.ts runs more seeds.
+// A sample: `npm run sim -- partition` runs more seeds.
 test('after random faults every replica has each acknowledged record once', () => {
   const runs = [1, 2, 3].map((seed) => new PartitionChaos(seed).run(300));
   // The runs must have had faults.
