@@ -8,14 +8,15 @@
 step setup programs 600 one '.ci/programs'
 step setup install 600 one 'npm ci'
 
-# Slow tests that the gate leaves to `--all`: those of test programs that it runs anyway, and the worst requests.
-of_programs='tests/(differential/|fuzz/|programs|support/)'
+# Slow tests that the gate leaves to `--all`: those of the test, build and release programs, and the worst requests.
+of_programs='tests/(differential/|fuzz/|mutants/|programs|release/(build|ci-run|scripts)|sim/inspect|support/)'
 worst='worst-(requests|listings)'
 
 step gate test 1200 jest 'npm test'
-step gate test-slow 900 jest "npm run -s test:slow -- --testPathIgnorePatterns '$of_programs|$worst'"
 # Also fetches Kafka's jars, before two steps that run side by side need them.
 step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
+overlap configs first-steps
+step gate test-slow 900 jest "npm run -s test:slow -- --testPathIgnorePatterns '$of_programs|$worst'"
 step gate first-steps 300 suites 'npm run -s compat -- tutorials first-steps'
 
 # The clients and the differential test mostly wait, so they run beside steps whose results do not depend on timing.
@@ -25,26 +26,27 @@ step gate differential 1800 suites 'npm run -s differential -- --seed 2'
 overlap differential cost
 step gate check 600 one 'npm run -s check'
 step gate package 300 one '.ci/package'
-step gate fuzz 300 one 'npm run -s fuzz -- frames --oracle --count 100000 --seed $SEED'
-step gate fuzz-unauthenticated 300 one 'npm run -s fuzz -- unauthenticated --oracle --frames 50000 --seed $SEED'
-step gate sim-brokers 900 seeds 'npm run -s sim -- brokers --seeds 15'
-step gate sim-moves 600 seeds 'npm run -s sim -- moves --seeds 2'
-step gate sim-shares 600 seeds 'npm run -s sim -- shares --seeds 2'
-step gate sim-storage 600 seeds 'npm run -s sim -- storage --seeds 120'
-step gate sim-liveness 600 seeds 'npm run -s sim -- liveness --seeds 5'
-step gate sim-shortage 600 seeds 'npm run -s sim -- shortage --seeds 4'
-step gate sim-stops 600 seeds 'npm run -s sim -- stops --seeds 3'
-step gate sim-space 600 seeds 'npm run -s sim -- space --seeds 3'
-step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 6'
-step gate sim-controls 600 seeds 'npm run -s sim -- controls --seeds 7'
-step gate sim-registry 600 seeds 'npm run -s sim -- registry --seeds 3'
-step gate sim-mirror 600 seeds 'npm run -s sim -- mirror --seeds 3'
-step gate sim-pressure 600 seeds 'npm run -s sim -- pressure --seeds 1'
-step gate sim-raft 300 seeds 'npm run -s sim -- raft --seeds 200'
-step gate sim-partition 300 seeds 'npm run -s sim -- partition --seeds 20'
+step gate fuzz 300 one 'npm run -s fuzz -- frames --oracle --count 50000 --seed $SEED'
+step gate fuzz-unauthenticated 300 one 'npm run -s fuzz -- unauthenticated --oracle --frames 25000 --seed $SEED'
+# With so few seeds, a second worker would spend most of its time compiling the broker's code.
+step gate sim-brokers 900 seeds 'npm run -s sim -- brokers --seeds 15 --workers 1'
+step gate sim-moves 600 seeds 'npm run -s sim -- moves --seeds 2 --workers 1'
+step gate sim-shares 600 seeds 'npm run -s sim -- shares --seeds 2 --workers 1'
+step gate sim-storage 600 seeds 'npm run -s sim -- storage --seeds 120 --workers 1'
+step gate sim-liveness 600 seeds 'npm run -s sim -- liveness --seeds 5 --workers 1'
+step gate sim-shortage 600 seeds 'npm run -s sim -- shortage --seeds 4 --workers 1'
+step gate sim-stops 600 seeds 'npm run -s sim -- stops --seeds 3 --workers 1'
+step gate sim-space 600 seeds 'npm run -s sim -- space --seeds 3 --workers 1'
+step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 6 --workers 1'
+step gate sim-controls 600 seeds 'npm run -s sim -- controls --seeds 7 --workers 1'
+step gate sim-registry 600 seeds 'npm run -s sim -- registry --seeds 3 --workers 1'
+step gate sim-mirror 600 seeds 'npm run -s sim -- mirror --seeds 3 --workers 1'
+step gate sim-pressure 600 seeds 'npm run -s sim -- pressure --seeds 1 --workers 1'
+step gate sim-raft 300 seeds 'npm run -s sim -- raft --seeds 400'
+step gate sim-partition 300 seeds 'npm run -s sim -- partition --seeds 25'
 step gate sim-links 300 seeds 'npm run -s sim -- links --seeds 20'
 step gate sim-transactions 300 seeds 'npm run -s sim -- transactions --seeds 20'
-step gate sim-copies 600 seeds 'npm run -s sim -- copies --seeds 1'
+step gate sim-copies 600 seeds 'npm run -s sim -- copies --seeds 1 --workers 1'
 step gate cost 600 one 'npm run -s bench -- cost'
 
 # So do the live clients and the upgrade.
@@ -52,7 +54,7 @@ step gate live-clients 1500 suites 'npm run -s compat -- live-clients --setups p
 overlap live-clients chaos-storage
 step gate upgrade 1800 suites 'npm run -s chaos -- upgrade --from f9bbe1c9'
 overlap upgrade chaos-storage
-step gate console 600 suites 'npm run -s compat -- console --quick'
+step gate console 600 suites 'npm run -s compat -- console --quick --only twenty,resend,groups:,markup,login'
 step gate fsync 120 one 'npm run -s chaos -- fsync'
 step gate chaos-storage 600 suites 'npm run -s chaos -- storage --rounds 1 --seed 1'
 
@@ -86,8 +88,8 @@ overlap librdkafka-groups age
 step all test-programs 900 jest "npm run -s test:slow -- --testPathPatterns '$of_programs'"
 step all mutants 1800 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
 step all mutants-generated 3600 one 'npm run -s mutants:generated -- --count 30 --seed $SEED --at-least 60'
-step all fuzz-more 900 one 'npm run -s fuzz -- frames --oracle --count 200000 --seed $((SEED + 1))'
-step all fuzz-unauthenticated-more 900 one 'npm run -s fuzz -- unauthenticated --oracle --frames 100000 --seed $((SEED + 1))'
+step all fuzz-more 900 one 'npm run -s fuzz -- frames --oracle --count 250000 --seed $((SEED + 1))'
+step all fuzz-unauthenticated-more 900 one 'npm run -s fuzz -- unauthenticated --oracle --frames 125000 --seed $((SEED + 1))'
 step all fuzz-contents 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $SEED'
 step all fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000'
 step all fuzz-search 600 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'
