@@ -17,6 +17,7 @@ const equal = {
 export async function walked(
   steps: number,
   config: BrokerOptions['config'],
+  walk: number | null = null,
 ): Promise<readonly [string, boolean]> {
   const brokers = [
     await Broker.start({ config: equal }),
@@ -38,7 +39,7 @@ export async function walked(
       ours: side(other!, name, maxWaitMs),
       restart: () => Promise.reject(new Error('nothing restarts here')),
     });
-    await new Walks({ seed: 7, steps, walk: null }, pairOf, report).run();
+    await new Walks({ seed: 7, steps, walk }, pairOf, report).run();
     const isWell = report.finish({ isWhole: false, triplesMin: 0, withTriples: false });
     return [lines.join('\n'), isWell];
   } finally {

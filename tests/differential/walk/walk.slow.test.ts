@@ -15,3 +15,9 @@ test('a planted difference is found and reduced to a few steps', async () => {
   expect(shortest).toMatch(/OffsetCommit|TxnOffsetCommit/);
   expect(shortest.split('\n').length).toBeLessThan(8);
 });
+
+test('a single walk can be replayed, and finds the planted difference', async () => {
+  const [text, isWell] = await walked(1, { 'offset.metadata.max.bytes': 3 }, 7);
+  expect(isWell).toBe(false);
+  expect(text).toMatch(/as a scenario, after \d+ replays:\n[\s\S]*OffsetCommit/);
+});

@@ -1,5 +1,6 @@
 /** What operators do to a healthy cluster, by intent or by mistake. Each episode ends with the documented remedy. */
 import { zeroUuid } from '../../../protocol';
+import type { TopicImage } from '../../../src/metadata/types';
 import { compareReplicas } from '../brokers/replicas';
 import { loseRandomEnd } from '../disk/lost-ends';
 import { check } from '../violation';
@@ -287,9 +288,9 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await site.startInAnyOrder(site.servers);
     // The scan after the start finds a damaged segment, and the leader replaces it.
     await site.pause(HEALS_WITHIN_MS);
-    const topic = this.#remedies.topics.find(({ id }) => damage.includes(id));
+    const topic = this.#remedies.topics.find(({ id }) => damage.includes(id) && damage.includes('.data '));
     if (topic !== undefined && topic.partitions[0]!.replicas.join() === String(damaged.nodeId))
-      await this.#deleteIfQuarantined(topic.name, damaged);
+      await this.#deleteIfQuarantined(topic, damaged);
     await this.settleAndCompare('a lost end');
     const fenced = site.servers.find((one) => one !== damaged && one.hasLogged(/is fenced on this node/));
     check(fenced === undefined, () => `kept: an intact replica on node ${fenced?.nodeId} was fenced`);
@@ -305,9 +306,14 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
   }
 
   /** A read finds damage in the only replica. It then stays quarantined, because no leader can replace it. */
-  async #deleteIfQuarantined(name: string, server: Server): Promise<void> {
+  async #deleteIfQuarantined({ id, name }: TopicImage, server: Server): Promise<void> {
     await this.#records.read(server, name);
-    if (!server.hasLogged(/nothing from offset \d+ on is served/)) return;
+    const reports = server.lines
+      .join('\n')
+      .matchAll(new RegExp(`${id}-0: nothing from offset (\\d+) on`, 'g'));
+    const offset = [...reports].at(-1)?.[1];
+    if (offset === undefined) return;
+    await this.#records.auditBefore(server, name, Number(offset));
     check(await this.#deleteTopic(name), () => `progress: ${name} cannot be deleted`);
     this.#site.count('quarantined topics');
   }

@@ -163,6 +163,16 @@ export class Records {
     check(silent.length === 0, () => `served-or-reported: ${silent.slice(0, 3)} are neither`);
   }
 
+  /** For a quarantined log, which must still serve the records before the damage. */
+  async auditBefore(server: Server, topic: string, offset: number): Promise<void> {
+    const served = new Set(await this.read(server, topic));
+    const unserved = [...this.#owed].filter(
+      (record) =>
+        record.startsWith(`${topic}/`) && Number(record.split('@')[1]) < offset && !served.has(record),
+    );
+    check(unserved.length === 0, () => `served-or-reported: ${unserved.slice(0, 3)} precede the damage`);
+  }
+
   /** As in Kafka, one response may end at the end of a segment. */
   async read(server: Server, topic: string): Promise<readonly string[]> {
     const records: string[] = [];
