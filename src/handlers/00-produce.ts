@@ -10,7 +10,7 @@ import { PendingResponse } from './pending-response';
 import { pipelined, type Validated } from './produce-pipeline';
 import { noteRejectedRecords } from './rejected-records';
 import { withoutRepeats } from './repeated-partitions';
-import { findTopic, leaderEndpoints, type TopicReference, topicMissing } from './topics';
+import { findTopic, leaderEndpoints, leaderHint, type TopicReference, topicMissing } from './topics';
 import {
   type JoinedBatches,
   joinBatches,
@@ -316,10 +316,7 @@ class Produce {
     if (errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER) return response;
     this.#leaderIds ??= new Set();
     this.#leaderIds.add(partition.leaderId);
-    return {
-      ...response,
-      currentLeader: { leaderId: partition.leaderId, leaderEpoch: partition.leaderEpoch },
-    };
+    return { ...response, currentLeader: leaderHint(this.#context, partition) };
   }
 
   #finished(): Response | null | 'close' {

@@ -26,7 +26,7 @@ import {
 import type { Handled, Handler, RequestContext } from './handler';
 import { nearbyReplica, sentNearby } from './nearby-replica';
 import { quotaClient } from './quota-client';
-import { leaderEndpoints } from './topics';
+import { leaderEndpoints, leaderHint } from './topics';
 import { handledLater } from './with-promise';
 
 type Response = InputOf<typeof FetchResponse>;
@@ -524,10 +524,7 @@ class Fetch {
     if (preferredReplica !== null) return { ...response, preferredReadReplica: preferredReplica };
     if (divergingEpoch !== null) return { ...response, divergingEpoch };
     if (!this.#isMoved(errorCode)) return response;
-    return {
-      ...response,
-      currentLeader: { leaderId: partition.leaderId, leaderEpoch: partition.leaderEpoch },
-    };
+    return { ...response, currentLeader: leaderHint(this.#context, partition) };
   }
 
   /** From v16 on these errors come with the current leader (KIP-951). */

@@ -82,6 +82,20 @@ export function adminBrokerId(context: RequestContext): number {
   return otherId >= 0 && endpointForClient(context, otherId) !== null ? otherId : nodeId;
 }
 
+export type LeaderHint = Pick<LeadershipImage, 'leaderId' | 'leaderEpoch'>;
+
+/**
+ * The current leader for an error response (KIP-951), if the client can connect to it. During an election only the epoch
+ * is known: given that with leader -1, librdkafka reads uninitialized memory and may crash.
+ */
+export function leaderHint(
+  context: RequestContext,
+  { leaderEpoch, leaderId }: LeaderHint,
+): LeaderHint | undefined {
+  if (leaderId < 0 || context.broker.metadata.isOffline(leaderId)) return undefined;
+  return endpointForClient(context, leaderId) === null ? undefined : { leaderId, leaderEpoch };
+}
+
 /** Endpoints of the leaders that a NOT_LEADER_OR_FOLLOWER response names (KIP-951). */
 export function leaderEndpoints(
   context: RequestContext,

@@ -1,37 +1,42 @@
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
+  FetchRequest,
+  FetchResponse,
   MetadataRequest,
   MetadataResponse,
+  ProduceRequest,
+  ProduceResponse,
 } from '../../../protocol';
 import { ClusterWorld } from '../../support/cluster-world';
+import { textBatch } from '../../support/fixtures';
 
-// kafka-python's consumer fails for good on a leader that it cannot look up.
-test('Metadata lists every broker that it names as a leader or in sync, also during a rolling restart', async () => {
-  const cluster = new ClusterWorld();
+const PARTITIONS = [0, 1, 2, 3, 4, 5];
+let cluster: ClusterWorld;
+/** Of the replicated topic. */
+let topicId: string;
+
+beforeEach(async () => {
+  cluster = new ClusterWorld();
   await cluster.start();
-  await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
+  const { topics } = await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
     topics: [1, 3].map((replicationFactor) => ({
       name: `t${replicationFactor}`,
-      numPartitions: 6,
+      numPartitions: PARTITIONS.length,
       replicationFactor,
       assignments: [],
       configs: [],
     })),
     timeoutMs: 30_000,
   });
+  topicId = topics.find(({ name }) => name === 't3')!.topicId;
+});
+
+/** Repeats `check` against a running broker. */
+async function duringRollingRestart(check: (viaId: number) => Promise<void>): Promise<void> {
   async function checkDuring(change: Promise<unknown>, viaId: number): Promise<void> {
     let isOver = false;
-    for (void change.finally(() => (isOver = true)); !isOver; ) {
-      const { brokers, topics } = await cluster.request(viaId, MetadataRequest, MetadataResponse, 12, {
-        topics: null,
-      });
-      const listed = brokers.map(({ nodeId }) => nodeId);
-      const named = topics.flatMap(({ partitions }) =>
-        partitions.flatMap(({ isrNodes, leaderId }) => (leaderId < 0 ? [] : [leaderId, ...isrNodes])),
-      );
-      expect(named.filter((nodeId) => !listed.includes(nodeId))).toEqual([]);
-    }
+    for (void change.finally(() => (isOver = true)); !isOver; ) await check(viaId);
   }
   for (const nodeId of [1, 2, 3]) {
     const viaId = (nodeId % 3) + 1;
@@ -39,4 +44,53 @@ test('Metadata lists every broker that it names as a leader or in sync, also dur
     cluster.crash(nodeId, 'process');
     await checkDuring(cluster.launch(nodeId), viaId);
   }
+}
+
+// kafka-python's consumer fails for good on a leader that it cannot look up.
+test('Metadata lists every broker that it names as a leader or in sync, also during a rolling restart', () =>
+  duringRollingRestart(async (viaId) => {
+    const { brokers, topics } = await cluster.request(viaId, MetadataRequest, MetadataResponse, 12, {
+      topics: null,
+    });
+    const listed = brokers.map(({ nodeId }) => nodeId);
+    const named = topics.flatMap(({ partitions }) =>
+      partitions.flatMap(({ isrNodes, leaderId }) => (leaderId < 0 ? [] : [leaderId, ...isrNodes])),
+    );
+    expect(named.filter((nodeId) => !listed.includes(nodeId))).toEqual([]);
+  }));
+
+async function fetchAll(viaId: number) {
+  const partitions = PARTITIONS.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 }));
+  const outdated = partitions.map((partition) => ({ ...partition, currentLeaderEpoch: 1 }));
+  const { nodeEndpoints, responses } = await cluster.request(viaId, FetchRequest, FetchResponse, 16, {
+    maxWaitMs: 0,
+    minBytes: 0,
+    topics: [{ topicId, partitions: outdated }],
+  });
+  return { nodeEndpoints, hints: responses[0]!.partitions.map(({ currentLeader }) => currentLeader) };
+}
+
+async function produceToAll(viaId: number) {
+  const partitionData = PARTITIONS.map((index) => ({ index, records: textBatch('a') }));
+  const { nodeEndpoints, responses } = await cluster.request(viaId, ProduceRequest, ProduceResponse, 10, {
+    acks: 1,
+    timeoutMs: 5_000,
+    topicData: [{ name: 't3', partitionData }],
+  });
+  return { nodeEndpoints, hints: responses[0]!.partitionResponses.map(({ currentLeader }) => currentLeader) };
+}
+
+test.each([
+  ['Fetch', fetchAll],
+  ['Produce', produceToAll],
+])('%s has a leader hint only with the endpoint of that leader', async (_api, send) => {
+  const hinted = new Set<number>();
+  await duringRollingRestart(async (viaId) => {
+    const { hints, nodeEndpoints } = await send(viaId);
+    const listed = nodeEndpoints.map(({ nodeId }) => nodeId);
+    const present = hints.filter(({ leaderEpoch, leaderId }) => leaderId !== -1 || leaderEpoch !== -1);
+    expect(present.filter(({ leaderId }) => !listed.includes(leaderId))).toEqual([]);
+    for (const { leaderId } of present) hinted.add(leaderId);
+  });
+  expect(hinted).toEqual(new Set([1, 2, 3]));
 });
