@@ -6,7 +6,7 @@ import { Operation, Resource } from '../security/authorizer/actions';
 import { type AcknowledgedBatch, AcknowledgeType, ShareError } from '../share/partition/types';
 import type { TopicPartitionId } from '../share/share-sessions';
 import type { RequestContext } from './handler';
-import { leaderEndpoints } from './topics';
+import { type LeaderHint, leaderEndpoints, leaderHint } from './topics';
 
 export const NOT_SERVED = `Share groups are off: the level of ${SHARE_VERSION} must be at least 1.`;
 
@@ -130,16 +130,20 @@ export function byTopic<Result>(
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
 }
 
+/** Kafka sends zeros instead. After any error, franz-go takes them for a move to broker 0, and stops consuming. */
+const NO_LEADER: LeaderHint = { leaderId: -1, leaderEpoch: -1 };
+
 /** These errors include the partition's current leader. */
 export function leaderOf(
   { partition, topicId }: TopicPartitionId,
   errorCode: number,
-  { broker }: RequestContext,
-): { readonly leaderId: number; readonly leaderEpoch: number } {
-  // Kafka sends zeros here. After any error, franz-go takes them for a move to broker 0, and stops consuming.
-  if (!isMoved(errorCode)) return { leaderId: -1, leaderEpoch: -1 };
-  const { leaderEpoch, leaderId } = broker.metadata.leadership(topicId, partition);
-  return { leaderId, leaderEpoch };
+  context: RequestContext,
+): LeaderHint {
+  if (!isMoved(errorCode)) return NO_LEADER;
+  const leadership = context.broker.metadata.leadership(topicId, partition);
+  // A broker counts as the leader while it hands over. franz-go ignores the epoch, and would return from the successor.
+  if (leadership.leaderId === context.broker.nodeId) return NO_LEADER;
+  return leaderHint(context, leadership) ?? NO_LEADER;
 }
 
 export function endpointsOf(

@@ -7,6 +7,8 @@ import {
   MetadataResponse,
   ProduceRequest,
   ProduceResponse,
+  ShareFetchRequest,
+  ShareFetchResponse,
 } from '../../../protocol';
 import { ClusterWorld } from '../../support/cluster-world';
 import { textBatch } from '../../support/fixtures';
@@ -80,9 +82,33 @@ async function produceToAll(viaId: number) {
   return { nodeEndpoints, hints: responses[0]!.partitionResponses.map(({ currentLeader }) => currentLeader) };
 }
 
+async function shareFetchAll(viaId: number) {
+  const partitions = PARTITIONS.map((partitionIndex) => ({ partitionIndex, acknowledgementBatches: [] }));
+  const { nodeEndpoints, responses } = await cluster.request(
+    viaId,
+    ShareFetchRequest,
+    ShareFetchResponse,
+    1,
+    {
+      groupId: 'g',
+      memberId: 'm',
+      shareSessionEpoch: 0,
+      maxWaitMs: 0,
+      minBytes: 0,
+      maxRecords: 1,
+      batchSize: 1,
+      topics: [{ topicId, partitions }],
+      forgottenTopicsData: [],
+    },
+  );
+  const hints = responses.flatMap((topic) => topic.partitions.map(({ currentLeader }) => currentLeader));
+  return { nodeEndpoints, hints };
+}
+
 test.each([
   ['Fetch', fetchAll],
   ['Produce', produceToAll],
+  ['ShareFetch', shareFetchAll],
 ])('%s has a leader hint only with the endpoint of that leader', async (_api, send) => {
   const hinted = new Set<number>();
   await duringRollingRestart(async (viaId) => {
@@ -93,4 +119,16 @@ test.each([
     for (const { leaderId } of present) hinted.add(leaderId);
   });
   expect(hinted).toEqual(new Set([1, 2, 3]));
+});
+
+test('ShareFetch does not name the broker that rejects it while it hands over its partitions', async () => {
+  const { metadata } = cluster.broker(1).services;
+  const hinted = new Set<number>();
+  for (const nodeId of [2, 1, 3, 1, 2, 1, 3]) {
+    let pendingCount = PARTITIONS.length;
+    for (const index of PARTITIONS)
+      metadata.electLeader({ topicId, index, nodeId, timeoutMs: 5_000 }, () => pendingCount--);
+    while (pendingCount > 0) for (const { leaderId } of (await shareFetchAll(1)).hints) hinted.add(leaderId);
+  }
+  expect(hinted).toEqual(new Set([-1, 2, 3]));
 });
