@@ -23,6 +23,7 @@ import { adminKafkaToolsSuite, kafkaToolsSuite, securedKafkaToolsSuite } from '.
 import { kafkajsSuite } from './kafkajs/suite';
 import { kcatSuite } from './kcat/suite';
 import { createdAgainSuite } from './librdkafka/created-again';
+import { restartsSuite } from './librdkafka/restarts';
 import { librdkafkaSuite } from './librdkafka/suite';
 import { prometheusSuite } from './prometheus/suite';
 import { pyralogSuite } from './pyralog/suite';
@@ -40,6 +41,7 @@ const suites: readonly Suite[] = [
   kcatSuite,
   librdkafkaSuite,
   createdAgainSuite,
+  restartsSuite,
   kafkaJavascriptSuite,
   kafkaPythonSuite,
   franzGoSuite,
