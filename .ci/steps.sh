@@ -8,15 +8,17 @@
 step setup programs 600 one '.ci/programs'
 step setup install 600 one 'npm ci'
 
-# Slow tests that the gate leaves to `--all`: those of the test, build and release programs, and the worst requests.
+# Slow tests that the gate leaves to `--all`: those of the test, build and release programs, the longest, and the worst
+# requests.
 of_programs='tests/(differential/|fuzz/|mutants/|programs|release/(build|ci-run|scripts)|sim/inspect|support/)'
+longest='tests/parity/|/(commands|backup|many-partitions|admin/verify|mirror/mirror|memory-estimate)[.]slow'
 worst='worst-(requests|listings)'
 
 step gate test 1200 jest 'npm test'
 # Also fetches Kafka's jars, before two steps that run side by side need them.
 step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
 overlap configs first-steps
-step gate test-slow 900 jest "npm run -s test:slow -- --testPathIgnorePatterns '$of_programs|$worst'"
+step gate test-slow 900 jest "npm run -s test:slow -- --testPathIgnorePatterns '$of_programs|$longest|$worst'"
 step gate first-steps 300 suites 'npm run -s compat -- tutorials first-steps'
 
 # The clients and the differential test mostly wait, so they run beside steps whose results do not depend on timing.
@@ -30,23 +32,14 @@ step gate fuzz 300 one 'npm run -s fuzz -- frames --oracle --count 50000 --seed 
 step gate fuzz-unauthenticated 300 one 'npm run -s fuzz -- unauthenticated --oracle --frames 25000 --seed $SEED'
 # With so few seeds, a second worker would spend most of its time compiling the broker's code.
 step gate sim-brokers 900 seeds 'npm run -s sim -- brokers --seeds 15 --workers 1'
-step gate sim-moves 600 seeds 'npm run -s sim -- moves --seeds 2 --workers 1'
 step gate sim-shares 600 seeds 'npm run -s sim -- shares --seeds 2 --workers 1'
 step gate sim-storage 600 seeds 'npm run -s sim -- storage --seeds 120 --workers 1'
 step gate sim-liveness 600 seeds 'npm run -s sim -- liveness --seeds 5 --workers 1'
-step gate sim-shortage 600 seeds 'npm run -s sim -- shortage --seeds 4 --workers 1'
-step gate sim-stops 600 seeds 'npm run -s sim -- stops --seeds 3 --workers 1'
-step gate sim-space 600 seeds 'npm run -s sim -- space --seeds 3 --workers 1'
 step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 6 --workers 1'
-step gate sim-controls 600 seeds 'npm run -s sim -- controls --seeds 7 --workers 1'
-step gate sim-registry 600 seeds 'npm run -s sim -- registry --seeds 3 --workers 1'
-step gate sim-mirror 600 seeds 'npm run -s sim -- mirror --seeds 3 --workers 1'
-step gate sim-pressure 600 seeds 'npm run -s sim -- pressure --seeds 1 --workers 1'
 step gate sim-raft 300 seeds 'npm run -s sim -- raft --seeds 400'
 step gate sim-partition 300 seeds 'npm run -s sim -- partition --seeds 25'
 step gate sim-links 300 seeds 'npm run -s sim -- links --seeds 20'
 step gate sim-transactions 300 seeds 'npm run -s sim -- transactions --seeds 20'
-step gate sim-copies 600 seeds 'npm run -s sim -- copies --seeds 1 --workers 1'
 step gate cost 600 one 'npm run -s bench -- cost'
 
 # So do the live clients and the upgrade.
@@ -66,26 +59,27 @@ step all workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1
 
 # The clients' own suites and the lasting faults mostly wait, so they run beside steps that only compute.
 step all client-test-suites 3600 suites 'npm run -s compat -- suites kgo kgo-scram librdkafka-{tests,missing-topics}'
-overlap client-test-suites sim-copies-more
+overlap client-test-suites sim-copies
 step all sim-brokers-more 1800 seeds 'npm run -s sim -- brokers --seeds 60 --first $((SEED * 500))'
-step all sim-moves-more 1800 seeds 'npm run -s sim -- moves --seeds 12 --first $((10 ** 9 + SEED * 500))'
+step all sim-moves 1800 seeds 'npm run -s sim -- moves --seeds 12 --first $((10 ** 9 + SEED * 500))'
 step all sim-shares-more 1800 seeds 'npm run -s sim -- shares --seeds 12 --first $((SEED * 500))'
 step all sim-operator-more 1800 seeds 'npm run -s sim -- operator --seeds 50 --first $((SEED * 500))'
-step all sim-controls-more 1800 seeds 'npm run -s sim -- controls --seeds 25 --first $((SEED * 500))'
-step all sim-registry-more 1800 seeds 'npm run -s sim -- registry --seeds 25 --first $((SEED * 500))'
-step all sim-mirror-more 1800 seeds 'npm run -s sim -- mirror --seeds 15 --first $((SEED * 500))'
-step all sim-pressure-more 1800 seeds 'npm run -s sim -- pressure --seeds 6 --first $((SEED * 500))'
+step all sim-controls 1800 seeds 'npm run -s sim -- controls --seeds 25 --first $((SEED * 500))'
+step all sim-registry 1800 seeds 'npm run -s sim -- registry --seeds 25 --first $((SEED * 500))'
+step all sim-mirror 1800 seeds 'npm run -s sim -- mirror --seeds 15 --first $((SEED * 500))'
+step all sim-pressure 1800 seeds 'npm run -s sim -- pressure --seeds 6 --first $((SEED * 500))'
 step all sim-storage-more 1800 seeds 'npm run -s sim -- storage --seeds 500 --first $((SEED * 500))'
 step all sim-liveness-more 1800 seeds 'npm run -s sim -- liveness --seeds 40 --first $((SEED * 500))'
-step all sim-shortage-more 1800 seeds 'npm run -s sim -- shortage --seeds 10 --first $((SEED * 500))'
-step all sim-stops-more 1800 seeds 'npm run -s sim -- stops --seeds 20 --first $((SEED * 500))'
-step all sim-space-more 1800 seeds 'npm run -s sim -- space --seeds 30 --first $((SEED * 500))'
+step all sim-shortage 1800 seeds 'npm run -s sim -- shortage --seeds 10 --first $((SEED * 500))'
+step all sim-stops 1800 seeds 'npm run -s sim -- stops --seeds 20 --first $((SEED * 500))'
+step all sim-space 1800 seeds 'npm run -s sim -- space --seeds 30 --first $((SEED * 500))'
 step all sim-scale 1800 one 'npm run -s sim -- scale --brokers 3,10,20'
-step all sim-copies-more 1800 seeds 'npm run -s sim -- copies --seeds 6 --first $((SEED * 500))'
+step all sim-copies 1800 seeds 'npm run -s sim -- copies --seeds 6 --first $((SEED * 500))'
 
 step all librdkafka-groups 5400 suites 'npm run -s compat -- suites librdkafka-{consumer-protocol,share-groups,share-concurrency}'
 overlap librdkafka-groups age
 step all test-programs 900 jest "npm run -s test:slow -- --testPathPatterns '$of_programs'"
+step all test-longest 900 jest "npm run -s test:slow -- --testPathPatterns '$longest'"
 step all mutants 1800 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
 step all mutants-generated 3600 one 'npm run -s mutants:generated -- --count 30 --seed $SEED --at-least 60'
 step all fuzz-more 900 one 'npm run -s fuzz -- frames --oracle --count 250000 --seed $((SEED + 1))'
