@@ -10,6 +10,8 @@ import {
   ShareFetchRequest,
   ShareFetchResponse,
 } from '../../../protocol';
+import type { RequestContext } from '../../../src/handlers/handler';
+import { leaderHint } from '../../../src/handlers/topics';
 import { ClusterWorld } from '../../support/cluster-world';
 import { textBatch } from '../../support/fixtures';
 
@@ -131,4 +133,17 @@ test('ShareFetch does not name the broker that rejects it while it hands over it
     while (pendingCount > 0) for (const { leaderId } of (await shareFetchAll(1)).hints) hinted.add(leaderId);
   }
   expect(hinted).toEqual(new Set([-1, 2, 3]));
+});
+
+test("a leader gets no hint if it lacks the client's listener, or is offline", async () => {
+  const leader = { leaderId: 2, leaderEpoch: 5 };
+  const hintOn = (listenerName: string) =>
+    leaderHint(
+      { broker: cluster.broker(1).services, connection: { listenerName } } as RequestContext,
+      leader,
+    );
+  expect([hintOn('PLAINTEXT'), hintOn('OTHER')]).toEqual([leader, undefined]);
+  cluster.crash(2, 'process');
+  while (!cluster.broker(1).services.metadata.isOffline(2)) await fetchAll(1);
+  expect(hintOn('PLAINTEXT')).toBeUndefined();
 });
