@@ -69,6 +69,22 @@ export interface TurnTaker {
   begin(): void;
 }
 
+/** Sorts a queue whose next connection is last. */
+type Order = (one: TurnTaker, other: TurnTaker) => number;
+const byDueTime: Order = (one, other) => other.dueUs - one.dueUs;
+const byExtraTime: Order = (one, other) => other.extraUs - one.extraUs;
+
+/** Among equals, the new connection starts last. */
+function enqueue(queue: TurnTaker[], taker: TurnTaker, order: Order): void {
+  let low = 0;
+  for (let high = queue.length; low < high; ) {
+    const middle = (low + high) >> 1;
+    if (order(queue[middle]!, taker) < 0) low = middle + 1;
+    else high = middle;
+  }
+  queue.splice(low, 0, taker);
+}
+
 export class TurnBudget {
   /** Advances by each waiting connection's equal share of the time spent. A new connection starts here. */
   virtualUs = 0;
@@ -126,14 +142,7 @@ export class TurnBudget {
     taker.waitingSinceMs = Number.POSITIVE_INFINITY;
     const startUs = Math.max(taker.virtualUs, this.virtualUs - IDLE_CREDIT_US_MAX);
     taker.dueUs = startUs + Math.min(taker.recentUs, EXPECTED_US_MAX);
-    const waiting = this.#waiting;
-    let low = 0;
-    for (let high = waiting.length; low < high; ) {
-      const middle = (low + high) >> 1;
-      if (waiting[middle]!.dueUs > taker.dueUs) low = middle + 1;
-      else high = middle;
-    }
-    waiting.splice(low, 0, taker);
+    enqueue(this.#waiting, taker, byDueTime);
   }
 
   readonly #renew = (): void => {
@@ -146,22 +155,21 @@ export class TurnBudget {
     this.#turn++;
     this.#isRenewalPlanned = false;
     while (waiting.length > 0 && this.admits(waiting.at(-1)!)) this.#start(waiting.pop()!);
-    this.#startExceptFetches(Math.min(grownUs - TURN_US_MAX, EXTRA_US_MAX));
+    if (grownUs > TURN_US_MAX) this.#startExceptFetches(Math.min(grownUs - TURN_US_MAX, EXTRA_US_MAX));
     if (waiting.length > 0 && nowMs >= this.#nextOverdueMs) this.#startOverdue(nowMs);
     this.#renewedMs = waiting.length === 0 ? -1 : nowMs;
   };
 
   #startExceptFetches(budgetUs: number): void {
     const endUs = this.#spentUs + budgetUs;
-    while (this.#spentUs < endUs) {
-      let next: TurnTaker | null = null;
-      for (const taker of this.#waiting)
-        if ((next === null || taker.extraUs <= next.extraUs) && !taker.isFetching) next = taker;
-      if (next === null) return;
+    const queue = this.#waiting.filter((taker) => !taker.isFetching).sort(byExtraTime);
+    while (queue.length > 0 && this.#spentUs < endUs) {
+      const next = queue.pop()!;
       this.#extraUs = Math.max(this.#extraUs, next.extraUs);
       this.#startOutOfTurn(next);
       // Its new debt is what the request was charged.
       next.extraUs = this.#extraUs + Math.max(0, next.virtualUs - this.virtualUs);
+      if (next.awaitsTurn && !next.isFetching) enqueue(queue, next, byExtraTime);
     }
   }
 

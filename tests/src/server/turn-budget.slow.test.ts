@@ -158,6 +158,32 @@ test('the last in the queue passes the fetches too', () => {
   expect(loop.run(1, 45_000).at(-1)).toBe(last);
 });
 
+test.each([
+  [44_000, 0],
+  [45_000, 1],
+  [400_000, 1],
+])('after %i µs of other work, a turn inspects a waiting fetch %i times', (otherWorkUs, count) => {
+  const loop = eventLoop();
+  for (let at = 0; at < 500; at++) loop.connect(250, 1, 10_000, false);
+  const get = jest.fn(() => true);
+  Object.defineProperty(loop.connect(250), 'isFetching', { get });
+  loop.run(1);
+  loop.run(1, otherWorkUs);
+  expect(get).toHaveBeenCalledTimes(count);
+});
+
+test.each([
+  [5, 1000],
+  [1000, 5],
+])('with %i requests, and fetches after the first %i, five start in the extra time', (count, otherCount) => {
+  const loop = eventLoop();
+  for (let at = 0; at < 500; at++) loop.connect(250);
+  const client = loop.connect(250, count);
+  Object.defineProperty(client, 'isFetching', { get: () => count - client.waitingCount >= otherCount });
+  loop.run(1);
+  expect(loop.run(1, 400_000).filter((taker) => taker === client)).toHaveLength(5);
+});
+
 test('producers get equal extra time, whatever their requests cost and however late they connect', () => {
   const loop = eventLoop();
   const clients = Array.from({ length: 1000 }, () => loop.connect(250, 1));
