@@ -89,6 +89,9 @@ class KafkaPython(Application):
 
     def consume(self):
         consumer = kafka.KafkaConsumer(self.name, group_id=self.group, **self.connection())
+        # If its first Metadata request is in flight when it subscribes, it does not ask for the topic, with Kafka too.
+        while self.group is None and not consumer.partitions_for_topic(self.name):
+            pass
         while True:
             try:
                 for message in consumer:
