@@ -78,6 +78,15 @@ test('a reset for live clients appends the clone again to a topic in use', async
   expect(await read(here, 'first')).toBe('2..4 2:a=1 3:c=after');
 });
 
+test('a second reset for live clients keeps an unchanged topic of the clone', async () => {
+  const { broker, client } = await sites.start({ registry: true, seed, liveClients: true });
+  const topicId = async () => (await client.describe(['typed'])).topics[0]!.id;
+  await broker.test.reset();
+  const before = await topicId();
+  await broker.test.reset();
+  expect(await topicId()).toEqual(before);
+});
+
 test('start --seed issues no producer id of the source', async () => {
   const ports = ['--port', '0', '--admin-port', '0', '--registry-port', '0'];
   const broker = await startBrokerProcess({ args: [...ports, '--data-dir', create(), '--seed', seed] });
