@@ -1,5 +1,10 @@
 /** What a seed draws: numbers of clients and topics, pace, and rates of faults (swarm testing). */
+
 import type { SeededRandom } from '../random';
+import type { Feature } from './features';
+import type { SimulatedNode } from './node';
+import type { Scene } from './scene';
+import type { Workload } from './workload';
 
 export interface NodePlan {
   readonly nodeId: number;
@@ -45,7 +50,13 @@ export const FAULTS = [
 ] as const;
 export type FaultKind = (typeof FAULTS)[number];
 
+export type Episode = (scene: Scene, nodes: readonly SimulatedNode[], workload: Workload) => Promise<void>;
+
 export interface Plan {
+  /** What clients and conditions do beyond their basic behaviour. */
+  readonly features?: readonly Feature[];
+  /** They run in this order between the storm and the audit. */
+  readonly episodes?: readonly Episode[];
   readonly seed: number;
   readonly nodes: readonly NodePlan[];
   /** Topics that exist during the whole run. */

@@ -2,6 +2,8 @@
 import type { World } from '../host';
 import { Lifetime } from '../scheduler';
 import { CommitRegisters } from './commits';
+import { Coverage } from './coverage';
+import type { Feature } from './features';
 import type { Ledger } from './ledger';
 import type { Plan } from './plan';
 import { TransactionLedger } from './transactions';
@@ -20,6 +22,7 @@ export class Scene {
   deliveries = 0;
   readonly commits = new CommitRegisters();
   readonly transactions = new TransactionLedger();
+  readonly coverage = new Coverage();
   readonly lines: string[] = [];
   readonly #lifetime = new Lifetime();
 
@@ -29,6 +32,10 @@ export class Scene {
     readonly ledger: Ledger,
     readonly isTracing: boolean,
   ) {}
+
+  has(feature: Feature): boolean {
+    return this.plan.features?.includes(feature) === true;
+  }
 
   /** Adds a line to the trace; `line` is called only when tracing. */
   note(line: () => string): void {

@@ -1,0 +1,45 @@
+import { check } from '../violation';
+import { disagreement, producerDisagreement } from './agreement';
+import type { SimulatedNode } from './node';
+import { Reader } from './reader';
+import { compareReplicas } from './replicas';
+import type { Scene } from './scene';
+import type { ShareGroup } from './share-group';
+import { ShareMember } from './share-member';
+
+import { within } from './within';
+
+const POLL_MS = 20;
+
+export async function audit(
+  scene: Scene,
+  nodes: readonly SimulatedNode[],
+  shareGroups: readonly ShareGroup[],
+): Promise<void> {
+  const { plan } = scene;
+  const agreed = async (): Promise<void> => {
+    while (disagreement(nodes) !== null) await scene.pause(POLL_MS);
+  };
+  if (plan.movedFactors !== undefined)
+    await within(scene, agreed(), () => `all moves end: ${disagreement(nodes)}`);
+  const auditor = new Reader(scene, 'auditor');
+  const names = [...plan.topics.map(({ name }) => name), ...plan.fleetingNames];
+  for (const name of names) await within(scene, auditor.readAll(name), () => `${name} is read`);
+  for (const group of shareGroups) {
+    const drained = new ShareMember(group, `${group.groupId}.last`).drain();
+    await within(scene, drained, () => `${group.groupId} gets ${group.firstOwed()}`);
+  }
+  for (const { nodeId } of plan.nodes) {
+    for (const { name } of plan.topics)
+      await within(scene, auditor.findLeaders(name, nodeId), () => `node ${nodeId} knows who leads ${name}`);
+  }
+  await within(scene, agreed(), () => `all brokers have the same metadata: ${disagreement(nodes)}`);
+  const difference = plan.fullNodeIds === undefined ? null : producerDisagreement(nodes);
+  check(difference === null, () => `agreement: ${difference}`);
+  await compareReplicas(
+    nodes.map(({ broker }) => broker!),
+    (durationMs) => scene.pause(durationMs),
+  );
+  scene.ledger.close();
+  scene.transactions.close();
+}

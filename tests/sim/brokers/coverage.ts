@@ -1,0 +1,60 @@
+/** Counts what really happened in a run, as opposed to what its plan allowed. */
+import { EVENTS, FEATURES, type Feature, type RareEvent } from './features';
+
+type Counts = Readonly<Record<string, number>>;
+
+const pairKey = (one: Feature, other: Feature): string => [one, other].sort().join(' + ');
+
+export class Coverage {
+  readonly #byPartition = new Map<string, Set<Feature>>();
+  readonly #events: Record<string, number> = {};
+
+  /** The feature had an effect on the partition, which is named `TOPIC-INDEX`. */
+  acted(feature: Feature, partition: string): void {
+    const features = this.#byPartition.get(partition);
+    if (features === undefined) this.#byPartition.set(partition, new Set([feature]));
+    else features.add(feature);
+  }
+
+  occurred(event: RareEvent): void {
+    this.#events[event] = (this.#events[event] ?? 0) + 1;
+  }
+
+  /** The events, and for each pair of features the number of partitions on which both acted. */
+  counts(): Counts {
+    const counts = { ...this.#events };
+    for (const features of this.#byPartition.values()) {
+      for (const one of features) {
+        for (const other of features)
+          if (one <= other) counts[pairKey(one, other)] = (counts[pairKey(one, other)] ?? 0) + 1;
+      }
+    }
+    return counts;
+  }
+}
+
+/** The pairs and events that the summed counts of many runs lack. Every pair is possible. */
+export function coverageGaps(counts: Counts): readonly string[] {
+  const pairs = FEATURES.flatMap((one, at) => FEATURES.slice(0, at).map((other) => pairKey(one, other)));
+  return [...pairs, ...EVENTS].filter((key) => !counts[key]);
+}
+
+/** A triangle whose columns are numbered like its rows; the diagonal counts each feature alone. */
+export function coverageTable(counts: Counts): readonly string[] {
+  const cell = (count = 0): string => String(count).padStart(6);
+  const row = (label: string, cells: readonly (number | undefined)[]): string =>
+    label.padEnd(25) + cells.map(cell).join('');
+  return [
+    row(
+      'partitions with both',
+      FEATURES.map((_, at) => at + 1),
+    ),
+    ...FEATURES.map((one, at) =>
+      row(
+        `${at + 1} ${one}`,
+        FEATURES.slice(0, at + 1).map((other) => counts[pairKey(one, other)]),
+      ),
+    ),
+    ...EVENTS.map((event) => `${cell(counts[event])}  ${event}`),
+  ];
+}

@@ -1,0 +1,121 @@
+import { Administrator } from './administrator';
+import type { SimulatedClient } from './client';
+import { ConsumerMember } from './consumer-member';
+import { Copier } from './copier';
+import { Member } from './member';
+import { Mover } from './mover';
+import type { SimulatedNode } from './node';
+import type { Share } from './positions';
+import { ShortLivedProducer } from './pressure';
+import { IdempotentProducer, PlainProducer } from './producer';
+import { Reader } from './reader';
+import type { Scene } from './scene';
+import { ShareGroup } from './share-group';
+import { ShareMember } from './share-member';
+import { Storm } from './storm';
+import { StreamsMember } from './streams-member';
+import { Tenures } from './tenures';
+import { TransactionalWriter } from './transactional';
+
+import { within } from './within';
+
+type Player = readonly [name: string, play: () => Promise<void>];
+
+export class Workload {
+  readonly storm: Storm;
+  readonly shareGroups: readonly ShareGroup[];
+  /** They stay up from one storm to the next. */
+  #clients: readonly Player[] | null = null;
+
+  constructor(
+    private readonly scene: Scene,
+    nodes: readonly SimulatedNode[],
+  ) {
+    this.storm = new Storm(scene, nodes);
+    this.shareGroups = scene.plan.shareGroups.map(
+      (group, at) => new ShareGroup(scene, nodes, `queue-${at + 1}`, group),
+    );
+  }
+
+  async createTopics(): Promise<void> {
+    const founder = new Administrator(this.scene, 'founder');
+    // Before the topics, so that a broker that knows those knows the settings.
+    for (const group of this.shareGroups) await new ShareMember(group, 'founder').configure();
+    for (const { deadLetters } of this.shareGroups)
+      if (deadLetters !== null) await founder.create(deadLetters.topic);
+    for (const topic of this.scene.plan.topics) await founder.create(topic);
+  }
+
+  /** Runs one storm, and waits for the operations that it has left open. */
+  async run(durationMs = this.scene.plan.stormMs): Promise<void> {
+    const { scene, storm } = this;
+    scene.phase = 'storm';
+    this.#clients ??= this.#players();
+    const busy = new Set<string>();
+    const players = this.#clients.map(async ([name, play]) => {
+      busy.add(name);
+      await play();
+      busy.delete(name);
+    });
+    const faults = storm.play();
+    await scene.pause(durationMs);
+    scene.note(() => 'calm');
+    scene.phase = 'calm';
+    storm.calm();
+    await within(scene, Promise.all([faults, ...players]), () => `what ${[...busy].join(', ')} began ends`);
+  }
+
+  #players(): Player[] {
+    const { scene } = this;
+    const { plan } = scene;
+    const players: Player[] = [];
+    const add = (count: number, create: (number: number) => SimulatedClient & { play(): Promise<void> }) => {
+      for (let number = 1; number <= count; number++) {
+        const player = create(number);
+        players.push([player.name, () => player.play()]);
+      }
+    };
+    add(plan.idempotentProducers, (number) => new IdempotentProducer(scene, `sure-${number}`));
+    add(plan.plainProducers, (number) => new PlainProducer(scene, `plain-${number}`));
+    plan.transactionalProducers.forEach((count, at) => {
+      const name = `exact-${at + 1}`;
+      add(count, (number) => new TransactionalWriter(scene, `${name}.${number}`, name));
+    });
+    add(plan.readers, (number) => new Reader(scene, `reader-${number}`));
+    plan.groups.forEach((size, at) => {
+      const assignments = new Set<string>();
+      const groupId = `group-${at + 1}`;
+      add(size, (number) => new Member(scene, `member-${at + 1}.${number}`, groupId, assignments));
+    });
+    plan.copiers.forEach((size, at) => {
+      const assignments = new Set<string>();
+      const groupId = `copies-${at + 1}`;
+      add(size, (number) => new Copier(scene, `copier-${at + 1}.${number}`, groupId, assignments));
+    });
+    plan.consumerGroups.forEach((size, at) => {
+      const tenures = new Tenures<Share>();
+      const groupId = `assigned-${at + 1}`;
+      add(size, (number) => new ConsumerMember(scene, `assigned-${at + 1}.${number}`, groupId, tenures));
+    });
+    plan.applications.forEach((size, at) => {
+      const tenures = new Tenures<number>();
+      const groupId = `application-${at + 1}`;
+      add(size, (number) => new StreamsMember(scene, `instance-${at + 1}.${number}`, groupId, tenures));
+    });
+    for (const group of this.shareGroups)
+      add(group.plan.members, (number) => new ShareMember(group, `${group.groupId}.${number}`));
+    for (const name of plan.fleetingNames) {
+      const administrator = new Administrator(scene, `admin-${name}`);
+      players.push([administrator.name, () => administrator.playTopic(name)]);
+    }
+    const keeper = new Administrator(scene, 'keeper');
+    players.push([keeper.name, () => keeper.playRecords()]);
+    for (const name of plan.hastyNames) {
+      const administrator = new Administrator(scene, `hasty-${name}`);
+      players.push([administrator.name, () => administrator.playHastily(name)]);
+    }
+    if (plan.movedFactors !== undefined) add(1, () => new Mover(scene, 'mover'));
+    if (plan.fullNodeIds !== undefined) add(8, (number) => new ShortLivedProducer(scene, `brief-${number}`));
+    return players;
+  }
+}
