@@ -1,6 +1,6 @@
 /** The entry point of `storage/`: everything that other folders may import. */
 
-export { OffsetMap, SLOT_SIZE_BYTES } from './compact/offset-map';
+export { hashInto, OffsetMap, SLOT_SIZE_BYTES } from './compact/offset-map';
 export * from './disk/disk';
 export { MemoryDisk } from './disk/disk-memory';
 export { nodeDisk } from './disk/disk-node';

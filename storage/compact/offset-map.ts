@@ -43,9 +43,9 @@ export class OffsetMap {
     return this.#tables.reduce((sum, table) => sum + (table?.slots ?? 0) * SLOT_SIZE_BYTES, 0);
   }
 
-  /** Replaces the previous offset of the key. */
+  /** Replaces the previous offset of the key. A full map accepts only the keys that it has. */
   put(bytes: Buffer, at: number, length: number, offset: number): void {
-    assert(!this.isFull);
+    assert(!this.isFull || this.get(bytes, at, length) >= 0);
     const index = this.#hashKey(bytes, at, length);
     this.#tables[index] ??= new Table(this.#sizes[0]!);
     const table = this.#tables[index];

@@ -45,7 +45,7 @@ const NO_TRANSACTIONS: Readonly<TransactionIndex> = new TransactionIndex();
 /** A smaller state is checksummed whole in each snapshot. */
 const LARGE_STATE_BYTES = 256 << 10;
 
-const expiresAt = (entry: ProducerEntry | null, cutoffMs: number): boolean =>
+export const expiresAt = (entry: ProducerEntry | null, cutoffMs: number): boolean =>
   entry !== null && entry.transactionFirstOffset < 0 && entry.lastTimestamp <= cutoffMs;
 
 export class ProducerState {
@@ -356,6 +356,11 @@ export class ProducerState {
     if (startOffset <= this.startOffset) return;
     this.startOffset = startOffset;
     this.transactions.advanceStart(startOffset);
+  }
+
+  /** The applied view as it is stored, for the comparison of replicas. It is valid until the state changes. */
+  inspect(): { table: Pick<ProducerTable, 'get' | 'slice'>; aborted: readonly AbortedTransaction[] } {
+    return { table: this.applied, aborted: this.transactions.allAborted() };
   }
 
   /** Applied producers, for DescribeProducers. */

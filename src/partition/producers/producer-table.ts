@@ -187,6 +187,15 @@ export class ProducerTable {
     for (const page of this.copy().#pages) yield* entriesOf(page);
   }
 
+  /** The first `count` entries whose id is not below `producerId`. */
+  slice(producerId: number, count: number): ProducerEntry[] {
+    this.pack();
+    const entries: ProducerEntry[] = [];
+    for (let at = this.#pageIndexOf(producerId); at < this.#pages.length && entries.length < count; at++)
+      entries.push(...entriesOf(this.#pages[at]!).filter((entry) => entry.producerId >= producerId));
+    return entries.slice(0, count);
+  }
+
   withOpenTransaction(): ProducerEntry[] {
     this.pack();
     return this.#pages
