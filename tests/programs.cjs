@@ -379,7 +379,7 @@ function printHelp({ file }) {
   const source = readFileSync(file, 'utf8');
   const [, header] = /^\/\*\*([\s\S]*?)\*\//.exec(source);
   console.log(`${header.replace(/^ ?\*? ?/gm, '').trim()}\n`);
-  return /\/(support\/options|seed-program)';/.test(source);
+  return /\/(support\/options|seed-program|brokers\/preset)';/.test(source);
 }
 
 function fail(message) {

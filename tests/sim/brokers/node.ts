@@ -1,18 +1,15 @@
-/** A machine with a broker, which is started again whenever its process has ended. */
+/** A machine with a broker, which is started again whenever its process has ended, unless it is held down. */
 import { type RunningBroker, startBroker } from '../../../src/broker/broker';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import type { MemoryBudget } from '../../../src/config/memory-limits';
-import type { Host } from '../../../src/host/host';
 import type { Logger } from '../../../src/telemetry/logger';
+import type { SimulatedDisk } from '../disk/disk';
 import { SimulatedMachine } from '../host';
 import { check, Violation } from '../violation';
 import type { NodePlan } from './plan';
 import type { Scene } from './scene';
 
 const RESTART_MS_MAX = 100;
-
-/** Adds faults to the host of each process. */
-export type WrapHost = (host: Host, nodeId: number) => Host;
 
 export class SimulatedNode {
   machine: SimulatedMachine;
@@ -25,6 +22,7 @@ export class SimulatedNode {
   /** The budget of each of its processes that was short of memory. */
   readonly fullBudgets: MemoryBudget[] = [];
   #life = 0;
+  #state: 'running' | 'down' | 'held' = 'down';
   /** Ends waits for a process that has died. */
   #onDeath: () => void = () => {};
   #failure: unknown = null;
@@ -33,7 +31,6 @@ export class SimulatedNode {
   constructor(
     scene: Scene,
     readonly plan: NodePlan,
-    private readonly wrapHost: WrapHost = (host) => host,
   ) {
     this.#scene = scene;
     this.machine = new SimulatedMachine(scene.world, { address: plan.address });
@@ -42,6 +39,11 @@ export class SimulatedNode {
   /** The first violation inside the process, if any. */
   get failure(): unknown {
     return this.#failure;
+  }
+
+  /** Whether it has a process, which may still be starting or already be stopping. */
+  get isRunning(): boolean {
+    return this.#state === 'running';
   }
 
   get hasDiskTrouble(): boolean {
@@ -62,11 +64,13 @@ export class SimulatedNode {
   }
 
   start(): void {
+    if (this.isRunning) return;
+    this.#state = 'running';
     const life = ++this.#life;
     this.starts++;
     const startedMs = this.#scene.world.scheduler.nowMs;
     startBroker({
-      host: this.wrapHost(this.machine.host, this.plan.nodeId),
+      host: this.#scene.plan.wrapHost?.(this.machine.host, this, this.#scene) ?? this.machine.host,
       loadMirrors: () => import('../../../src/migration/mirror/mirror'),
       config: defaultBrokerConfig({
         'node.id': String(this.plan.nodeId),
@@ -96,32 +100,65 @@ export class SimulatedNode {
     );
   }
 
-  /** Ends the process at this event; the next one starts `downMs` later with what the disk kept. */
-  crash(kind: 'power' | 'process', downMs = this.#scene.world.random.exponential(RESTART_MS_MAX / 4)): void {
+  /** Ends the process at this event, and holds the node down until `start`. */
+  kill(kind: 'power' | 'process' = 'process'): void {
     this.note(() => (kind === 'power' ? 'loses power' : 'is killed'));
+    this.#state = 'held';
     this.#life++;
     this.broker = null;
     this.#onDeath();
     this.machine.crash(kind);
     this.#hasMetDiskFault = this.#diskFaults > 0;
+  }
+
+  /** Ends the process at this event. Unless the node is held down, the next one starts `downMs` later. */
+  crash(kind: 'power' | 'process', downMs = this.#scene.world.random.exponential(RESTART_MS_MAX / 4)): void {
+    const isHeld = this.#state === 'held';
+    this.kill(kind);
+    if (isHeld) return;
+    this.#state = 'down';
     const life = this.#life;
     this.#scene.pause(Math.min(downMs, RESTART_MS_MAX)).then(() => {
       if (life === this.#life) this.start();
     });
   }
 
-  /** Replaces the machine by one with the same name and address and an empty disk. */
+  /** Crashes, and continues with an empty disk. */
   wipe(): void {
-    this.note(() => 'loses its disk');
     this.crash('power');
+    this.#replaceMachine();
+  }
+
+  /** Holds the node down, and gives it a copy of `snapshot` or else an empty disk. */
+  replaceDisk(snapshot?: SimulatedDisk): void {
+    this.kill();
+    this.#replaceMachine(snapshot);
+  }
+
+  #replaceMachine(snapshot?: SimulatedDisk): void {
+    this.note(() => (snapshot === undefined ? 'loses its disk' : 'gets the copy of a disk'));
     this.machine = new SimulatedMachine(this.#scene.world, { address: this.plan.address });
+    if (snapshot === undefined) return;
+    this.machine.disk = snapshot.snapshot();
+    this.machine.crash('process');
+  }
+
+  /** Ends the process as SIGTERM or SIGKILL does, and holds the node down until `start`. */
+  async stop(isOrderly = this.#scene.world.random.chance(0.5)): Promise<void> {
+    if (isOrderly) await this.#shutDown();
+    this.kill();
   }
 
   /** Stops in order and starts again. */
   async restart(): Promise<void> {
+    if (await this.#shutDown()) this.crash('process');
+  }
+
+  /** Resolves to false if no broker serves, or if its process dies first. */
+  async #shutDown(): Promise<boolean> {
     const { broker } = this;
     const life = this.#life;
-    if (broker === null) return;
+    if (broker === null) return false;
     this.note(() => 'stops');
     const sinceMs = this.#scene.world.scheduler.nowMs;
     this.broker = null;
@@ -133,9 +170,9 @@ export class SimulatedNode {
     } catch (error) {
       check(life !== this.#life || this.hasDiskTrouble, () => `the stop failed: ${(error as Error).message}`);
     }
-    if (life !== this.#life) return;
+    if (life !== this.#life) return false;
     this.note(() => `stopped after ${(this.#scene.world.scheduler.nowMs - sinceMs).toFixed(1)} ms`);
-    this.crash('process');
+    return true;
   }
 
   /** As under SIGSTOP: nothing of the process runs for a while, then everything that has become due. */

@@ -1,5 +1,6 @@
 /** What a seed draws: numbers of clients and topics, pace, and rates of faults (swarm testing). */
 
+import type { Host } from '../../../src/host/host';
 import type { SeededRandom } from '../random';
 import type { Feature } from './features';
 import type { SimulatedNode } from './node';
@@ -57,6 +58,8 @@ export interface Plan {
   readonly features?: readonly Feature[];
   /** They run in this order between the storm and the audit. */
   readonly episodes?: readonly Episode[];
+  /** Adds faults to the host of each process. */
+  readonly wrapHost?: (host: Host, node: SimulatedNode, scene: Scene) => Host;
   readonly seed: number;
   readonly nodes: readonly NodePlan[];
   /** Topics that exist during the whole run. */
@@ -96,6 +99,9 @@ export interface Plan {
   /** The nodes whose memory budget is always nearly used up (pressure.ts). */
   readonly fullNodeIds?: readonly number[];
 }
+
+/** The functions of a plan may share state, so each run needs a plan of its own. */
+export type Preset = (seed: number) => Plan;
 
 const PORT = 9092;
 const PEER_PORT = 9093;

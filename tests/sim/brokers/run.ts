@@ -10,7 +10,7 @@ import { audit } from './audit';
 import { CHANGING_SEED_MIN, drawChangingPlan } from './changing-plan';
 import { describeReplicas, InsideCheck } from './inside';
 import { Ledger } from './ledger';
-import { SimulatedNode, type WrapHost } from './node';
+import { SimulatedNode } from './node';
 import { drawPlan, type Plan } from './plan';
 import { Scene } from './scene';
 import type { FaultCounts } from './storm';
@@ -21,9 +21,6 @@ export interface RunOptions {
   readonly isTracing?: boolean;
   /** Replaces parts of the drawn plan, to make a failing run smaller. */
   readonly plan?: Partial<Plan>;
-  readonly wrapHost?: WrapHost;
-  /** Runs when the clients of the storm have finished, before the final checks. */
-  readonly afterStorm?: (scene: Scene, nodes: readonly SimulatedNode[]) => Promise<void>;
 }
 
 export interface RunCounts extends FaultCounts {
@@ -65,24 +62,27 @@ function strayPromisesTold(): Promise<void> {
   return new Promise((over) => setImmediate(over));
 }
 
+/** The preset `brokers`: the plan that a run has by default. */
+export function drawBrokersPlan(seed: number): Plan {
+  return (seed < CHANGING_SEED_MIN ? drawPlan : drawChangingPlan)(seed, createWorld(seed).random.split());
+}
+
 class Run {
   readonly scene: Scene;
   readonly nodes: readonly SimulatedNode[];
   readonly workload: Workload;
   readonly inside = new InsideCheck();
-  readonly #afterStorm: RunOptions['afterStorm'];
   #failure: unknown = null;
   #isDone = false;
 
-  constructor({ seed, isTracing = false, plan: changes, afterStorm, wrapHost }: RunOptions) {
-    this.#afterStorm = afterStorm;
+  constructor({ seed, isTracing = false, plan: changes }: RunOptions) {
     const world = createWorld(seed);
     world.scheduler.tracesBytes = true;
     // A plan with nodes of its own is complete: moves drawn for other nodes would not fit it.
     const draw = seed < CHANGING_SEED_MIN || changes?.nodes !== undefined ? drawPlan : drawChangingPlan;
     const plan = { ...draw(seed, world.random.split()), ...changes };
     this.scene = new Scene(world, plan, new Ledger(), isTracing);
-    this.nodes = plan.nodes.map((node) => new SimulatedNode(this.scene, node, wrapHost));
+    this.nodes = plan.nodes.map((node) => new SimulatedNode(this.scene, node));
     this.workload = new Workload(this.scene, this.nodes);
   }
 
@@ -102,7 +102,10 @@ class Run {
         check(scheduler.step(), () => 'stuck: nothing more happens');
         await promisesFollowed();
         for (const { failure } of this.nodes) if (failure !== null) note(failure);
-        if (scheduler.eventCount % LOOK_EVERY === 0) this.inside.look(this.nodes);
+        if (scheduler.eventCount % LOOK_EVERY === 0) {
+          this.inside.look(this.nodes);
+          this.workload.look();
+        }
         check(scheduler.eventCount < EVENTS_MAX, () => 'endless: too many events');
       }
     } catch (error) {
@@ -122,7 +125,6 @@ class Run {
     for (const node of nodes) node.start();
     await workload.createTopics();
     await workload.run();
-    await this.#afterStorm?.(scene, nodes);
     for (const episode of scene.plan.episodes ?? []) await episode(scene, nodes, workload);
     await audit(scene, nodes, workload.shareGroups);
     scene.phase = 'over';
@@ -148,6 +150,7 @@ export async function runBrokers(options: RunOptions): Promise<RunReport> {
     counts: {
       ...scene.coverage.counts(),
       ...storm.counts,
+      ...scene.counts,
       events: messages + completions + operations + faults,
       messages,
       completions,

@@ -23,6 +23,8 @@ export class Scene {
   readonly commits = new CommitRegisters();
   readonly transactions = new TransactionLedger();
   readonly coverage = new Coverage();
+  /** What the episodes of a preset have counted. */
+  readonly counts: Record<string, number> = {};
   readonly lines: string[] = [];
   readonly #lifetime = new Lifetime();
 
@@ -40,6 +42,10 @@ export class Scene {
   /** Adds a line to the trace; `line` is called only when tracing. */
   note(line: () => string): void {
     if (this.isTracing) this.lines.push(`${this.world.scheduler.nowMs.toFixed(3).padStart(10)}  ${line()}`);
+  }
+
+  count(kind: string): void {
+    this.counts[kind] = (this.counts[kind] ?? 0) + 1;
   }
 
   pause(durationMs: number): Promise<void> {

@@ -1,17 +1,38 @@
 /**
  * Makes a failing run smaller: fewer kinds of faults, fewer clients, a shorter
- * storm, as long as it still fails.
+ * storm, as long as it still breaks the same invariant.
  */
-import { FAULTS, type Plan } from './plan';
+import { FAULTS, type Plan, type Preset } from './plan';
 import { type RunReport, runBrokers } from './run';
 
+const LISTS = [
+  'transactionalProducers',
+  'groups',
+  'consumerGroups',
+  'applications',
+  'shareGroups',
+  'copiers',
+  'fleetingNames',
+  'hastyNames',
+] as const;
+
+/** The message of a violation begins with the name of its invariant. */
+const invariantOf = ({ failure }: RunReport): string | undefined => failure?.match(/^(?:[\w-]+: ){0,2}/)?.[0];
+
 /** Smaller runs draw other numbers, so the last failure may be another bug: the report says which one. */
-export async function shrink(seed: number): Promise<RunReport> {
-  let report = await runBrokers({ seed });
+export async function shrink(preset: Preset, seed: number): Promise<RunReport> {
+  const run = (changes: Partial<Plan>, isTracing = false): Promise<RunReport> =>
+    runBrokers({ seed, isTracing, plan: { ...preset(seed), ...changes } });
+  let kept: Partial<Plan> = {};
+  let report = await run(kept);
   const tryOut = async (changes: Partial<Plan>): Promise<void> => {
-    const candidate = await runBrokers({ seed, plan: { ...report.plan, ...changes } });
-    if (candidate.failure !== null) report = candidate;
+    const candidate = await run({ ...kept, ...changes });
+    if (invariantOf(candidate) !== invariantOf(report)) return;
+    report = candidate;
+    kept = { ...kept, ...changes };
   };
+  for (const feature of report.plan.features ?? [])
+    await tryOut({ features: report.plan.features!.filter((other) => other !== feature) });
   for (const kind of FAULTS) {
     const { faultEveryMs } = report.plan;
     if (faultEveryMs[kind] > 0) await tryOut({ faultEveryMs: { ...faultEveryMs, [kind]: 0 } });
@@ -19,14 +40,8 @@ export async function shrink(seed: number): Promise<RunReport> {
   for (const part of ['idempotentProducers', 'plainProducers', 'readers'] as const) {
     if (report.plan[part] > 0) await tryOut({ [part]: 0 });
   }
-  if (report.plan.transactionalProducers.length > 0) await tryOut({ transactionalProducers: [] });
-  if (report.plan.groups.length > 0) await tryOut({ groups: [] });
-  if (report.plan.consumerGroups.length > 0) await tryOut({ consumerGroups: [] });
-  if (report.plan.applications.length > 0) await tryOut({ applications: [] });
-  if (report.plan.copiers.length > 0) await tryOut({ copiers: [] });
-  if (report.plan.fleetingNames.length > 0) await tryOut({ fleetingNames: [] });
-  if (report.plan.hastyNames.length > 0) await tryOut({ hastyNames: [] });
+  for (const part of LISTS) if (report.plan[part].length > 0) await tryOut({ [part]: [] });
   if (report.plan.topics.length > 1) await tryOut({ topics: report.plan.topics.slice(0, 1) });
   for (let round = 0; round < 4; round++) await tryOut({ stormMs: report.plan.stormMs * 0.6 });
-  return runBrokers({ seed, plan: report.plan, isTracing: true });
+  return run(kept, true);
 }

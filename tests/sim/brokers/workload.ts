@@ -46,6 +46,9 @@ export class Workload {
     for (const topic of this.scene.plan.topics) await founder.create(topic);
   }
 
+  /** Called every few events. */
+  look(): void {}
+
   /** Runs one storm, and waits for the operations that it has left open. */
   async run(durationMs = this.scene.plan.stormMs): Promise<void> {
     const { scene, storm } = this;

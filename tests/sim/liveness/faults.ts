@@ -34,12 +34,10 @@ export class LastingFaults {
     return this.present.filter(({ kind }) => kind === wanted).map(({ node }) => node);
   }
 
-  /** With `only`, a single node gets that fault. */
-  draw(only?: LastingFault): void {
+  draw(): void {
     const { random } = this.#scene.world;
     const add = (kind: LastingFault, node: SimulatedNode): void => void this.present.push({ kind, node });
     const first = random.pick(this.#nodes);
-    if (only !== undefined) return add(only, first);
     const observers = this.#nodes.slice(VOTERS_MAX).filter((node) => node !== first);
     const minority = observers.length > 0 && random.chance(0.6) ? [first, random.pick(observers)] : [first];
     if (random.chance(0.25)) add('slowLookups', random.pick(this.#nodes));
@@ -74,6 +72,7 @@ export class LastingFaults {
     const { disk } = node.machine;
     const others = this.#nodes.filter((other) => other !== node);
     node.note(() => `has a lasting fault: ${kind}`);
+    this.#scene.count(`lasting ${kind}`);
     if (kind.endsWith('Disk')) node.diskFails();
     switch (kind) {
       case 'links':

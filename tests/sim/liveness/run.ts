@@ -11,12 +11,10 @@ import type { SimulatedNode } from '../brokers/node';
 import { drawPlan, FAULTS, type Plan } from '../brokers/plan';
 import type { Target } from '../brokers/producer';
 import { Reader } from '../brokers/reader';
-import { runBrokers } from '../brokers/run';
 import type { Scene } from '../brokers/scene';
 import { SeededRandom } from '../random';
-import type { SeedReport } from '../seed-program';
 import { check } from '../violation';
-import { type LastingFault, LastingFaults } from './faults';
+import { LastingFaults } from './faults';
 import { GroupProbe } from './group-probe';
 import { PROGRESS_MS_MAX } from './in-time';
 import { Probe } from './probe';
@@ -34,7 +32,7 @@ const BUSY = 'busy';
 /** Written only in the last round, so that a faulty replica does not fall behind and looks fit to lead. */
 const QUIET = 'quiet';
 
-function drawLivenessPlan(seed: number): Plan {
+export function drawLivenessPlan(seed: number): Plan {
   const random = new SeededRandom(seed);
   const plan = drawPlan(seed, random, random.pick([3, 3, 5]));
   const faultEveryMs = { ...plan.faultEveryMs };
@@ -42,6 +40,7 @@ function drawLivenessPlan(seed: number): Plan {
   return {
     ...plan,
     topics: plan.topics.slice(0, 1),
+    episodes: [lastingFaults],
     stormMs: STORM_MS,
     restMs: 30,
     faultEveryMs,
@@ -260,39 +259,13 @@ class LastingPhase {
   }
 }
 
-/** @param only  Replaces the lasting faults that the seed draws. */
-export async function runLiveness(seed: number, isTracing = false, only?: LastingFault): Promise<SeedReport> {
-  const lasting: Record<string, number> = {};
-  const names: string[] = [];
-  const afterStorm = async (scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> => {
-    const phase = new LastingPhase(scene, nodes);
-    await phase.prepare();
-    phase.faults.draw(only);
-    await phase.formGroup();
-    phase.faults.begin();
-    for (const { kind, node } of phase.faults.present) {
-      lasting[kind] = (lasting[kind] ?? 0) + 1;
-      names.push(`${kind} on node ${node.plan.nodeId} of ${nodes.length}`);
-    }
-    await phase.checkProgress();
-    phase.faults.end();
-    await phase.checkRecovery();
-  };
-  const { counts, failure, lines, traceHash } = await runBrokers({
-    seed,
-    isTracing,
-    plan: drawLivenessPlan(seed),
-    afterStorm,
-  });
-  return {
-    counts: {
-      ...lasting,
-      acknowledged: counts.acknowledged,
-      transactions: counts.transactions,
-      elections: counts.elections,
-    },
-    failure: failure === null ? null : `${failure} (${names.join(', ') || 'before the lasting faults'})`,
-    lines,
-    traceHash,
-  };
+async function lastingFaults(scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> {
+  const phase = new LastingPhase(scene, nodes);
+  await phase.prepare();
+  phase.faults.draw();
+  await phase.formGroup();
+  phase.faults.begin();
+  await phase.checkProgress();
+  phase.faults.end();
+  await phase.checkRecovery();
 }

@@ -5,25 +5,17 @@ import type { SimulatedNode } from '../brokers/node';
 import { drawPlan, type Plan } from '../brokers/plan';
 import type { Target } from '../brokers/producer';
 import { Reader } from '../brokers/reader';
-import { runBrokers } from '../brokers/run';
 import type { Scene } from '../brokers/scene';
 import { inTime, PROGRESS_MS_MAX } from '../liveness/in-time';
 import { Probe } from '../liveness/probe';
 import { TransactionProbe } from '../liveness/transaction-probe';
 import { SeededRandom } from '../random';
-import type { SeedReport } from '../seed-program';
 import { CALLS, type Call, withShortage } from './host';
 
 const CODES = Object.keys(SHORTAGES) as ShortageCode[];
 const TOPIC = 'written';
 /** A batch of this size goes straight into its segment, so its acknowledgement needs new files. */
 const LARGE_SIZE_BYTES = 150_000;
-
-/** Without other faults of disks, so that any error in a broker's log fails the run. */
-function drawShortagePlan(seed: number, random: SeededRandom): Plan {
-  const plan = drawPlan(seed, random, random.pick([1, 3]));
-  return { ...plan, faultEveryMs: { ...plan.faultEveryMs, diskError: 0, fullDisk: 0 } };
-}
 
 async function untilReady(scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> {
   for (const node of nodes) {
@@ -44,14 +36,13 @@ async function createTargets(scene: Scene, nodes: readonly SimulatedNode[], name
   });
 }
 
-export async function runShortage(seed: number, isTracing = false): Promise<SeedReport> {
+export function drawShortagePlan(seed: number): Plan {
   const random = new SeededRandom(seed);
-  const plan = drawShortagePlan(seed, random);
+  const plan = drawPlan(seed, random, random.pick([1, 3]));
   const nodeIds = plan.nodes.map(({ nodeId }) => nodeId);
-  const counts: Record<string, number> = {};
   let failing = { rate: random.pick([0.02, 0.1]), calls: CALLS as readonly Call[], nodeIds };
 
-  const afterStorm = async (scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> => {
+  const lastingShortage = async (scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> => {
     const states = (): string =>
       nodes
         .map(({ broker }) => (broker === null ? 'starting' : (broker.notReadyReason() ?? 'ready')))
@@ -89,18 +80,17 @@ export async function runShortage(seed: number, isTracing = false): Promise<Seed
     await inTime(scene, serve(), 'full service does not return', states);
   };
 
-  const { failure, lines, traceHash } = await runBrokers({
-    seed,
-    isTracing,
-    plan,
-    afterStorm,
-    wrapHost: (host, nodeId) =>
+  return {
+    ...plan,
+    // Without other faults of disks, any error in a broker's log fails the run.
+    faultEveryMs: { ...plan.faultEveryMs, diskError: 0, fullDisk: 0 },
+    episodes: [lastingShortage],
+    wrapHost: (host, { plan: { nodeId } }, scene) =>
       withShortage(host, (call) => {
         if (!failing.nodeIds.includes(nodeId) || !failing.calls.includes(call)) return null;
         if (!random.chance(failing.rate)) return null;
-        counts[call] = (counts[call] ?? 0) + 1;
+        scene.count(`failed ${call}`);
         return random.pick(CODES);
       }),
-  });
-  return { counts, failure, lines, traceHash };
+  };
 }
