@@ -438,6 +438,7 @@ export class BrokerParts {
         peers,
         registry: this.#registry,
         image: () => metadata().image,
+        keyMapBytes: () => config.int('log.cleaner.dedupe.buffer.size'),
       }),
       schemaLog: new SchemaLog({
         clock: host.monotonic,

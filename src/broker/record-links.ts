@@ -7,7 +7,7 @@ import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { BrokerImage, EndpointImage } from '../metadata/types';
 import { decodeRebuildStep } from '../partition/copies/rebuild-codec';
 import { rebuildCall } from '../partition/copies/rebuild-target';
-import { checksumsCall } from '../partition/verify/verifier';
+import { checksumsCall, stateCall } from '../partition/verify/verifier';
 import type { Logger } from '../telemetry/logger';
 
 /** Forwarded clients, schemas, and what Kafka's coordinators send over the inter-broker listener. */
@@ -19,7 +19,8 @@ export const recordTraffic: RecordTraffic = {
   includesBody: (topic, body) =>
     topic === rebuildCall.name
       ? decodeRebuildStep(body).step.key.topicId !== METADATA_TOPIC_ID
-      : recordTopics.test(topic) || (topic === checksumsCall.name && !body.includes(METADATA_TOPIC_ID)),
+      : recordTopics.test(topic) ||
+        ((topic === checksumsCall.name || topic === stateCall.name) && !body.includes(METADATA_TOPIC_ID)),
 };
 
 export const endpointNamed = ({ endpoints }: BrokerImage, name: string): EndpointImage | undefined =>

@@ -12,6 +12,7 @@ export function replicaVerifier(options: {
   readonly peers: Peers | null;
   readonly registry: PartitionRegistry;
   image(): MetadataImage;
+  keyMapBytes(): number;
 }): ReplicaVerifier {
   const { image, registry } = options;
   return new ReplicaVerifier({

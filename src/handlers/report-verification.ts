@@ -21,11 +21,15 @@ export function reportVerifiedTopics(
 }
 
 export function reportVerifyStep(
-  { topicId, partition, fromIndex = 1, endIndex }: Reports['verify-step']['query'],
+  { topicId, partition, fromIndex = 1, endIndex, before, session }: Reports['verify-step']['query'],
   context: RequestContext,
 ): Promise<VerifyStep> | null {
   if (!mayVerify(context)) return null;
   return delayed((respond) =>
-    context.broker.verifier.step({ topicId, partition }, { fromIndex, endIndex }, respond(asIs<VerifyStep>)),
+    context.broker.verifier.step(
+      { topicId, partition },
+      { fromIndex, endIndex, before, session },
+      respond(asIs<VerifyStep>),
+    ),
   );
 }

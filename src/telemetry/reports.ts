@@ -92,6 +92,10 @@ export interface VerifyRange {
   fromIndex: number;
   /** Exclusive. If omitted, the range ends after the entries that are committed now. */
   endIndex?: number | undefined;
+  /** No entry before the range is a transactional batch. Older brokers accept only strings in fields that they do not know. */
+  before?: 'plain' | undefined;
+  /** Continues the comparison of the derived state that an earlier step has begun. */
+  session?: string | undefined;
 }
 
 /** The result of comparing the beginning of a range between all replicas. */
@@ -103,6 +107,8 @@ export interface VerifyStep {
   findings: VerifyFinding[];
   /** null after the end of the range, after a difference, and if no replica could be read. */
   rest: VerifyRange | null;
+  /** Set when the derived state has been compared: the nodes that were left out, because their release is before 0.5.0. */
+  olderNodeIds?: number[];
 }
 
 export interface VerifyFinding {
@@ -113,6 +119,8 @@ export interface VerifyFinding {
   /** For `different`: the first such offset, and the nodes grouped by what they have there. */
   offset?: number;
   groups?: number[][];
+  /** For `different`: the derived state that differs, although the entries do not. */
+  subject?: 'transactions' | 'producers' | 'values';
 }
 
 export interface HoldReport {

@@ -25,6 +25,18 @@ function resultOf({ findings, replicaCount }: VerifiedPartition): Result {
   return findings.some(({ kind }) => kind === 'damaged') ? 'damaged' : 'incomplete';
 }
 
+/** What brokers of an older release kept from being checked. Their entries were compared, so it is no failure. */
+function omissionsOf(all: readonly VerifiedPartition[]): string[] {
+  const subject = 'Transactions, producers and last values were not checked';
+  const nodeIds = [...new Set(all.flatMap(({ olderNodeIds = [] }) => olderNodeIds))].sort(
+    (one, other) => one - other,
+  );
+  const omissions = nodeIds.map((nodeId) => `${subject} on node ${nodeId}: it runs an older release`);
+  if (all.some(({ findings, olderNodeIds }) => findings.length === 0 && olderNodeIds === undefined))
+    omissions.push(`${subject}: the bootstrap server runs an older release`);
+  return omissions;
+}
+
 export async function verify({ cluster, line, show }: Session, topics: readonly string[]): Promise<void> {
   const all = await verifyReplicas(cluster, topics);
   const partitions: Record<Result, number> = { equal: 0, single: 0, different: 0, damaged: 0, incomplete: 0 };
@@ -34,11 +46,16 @@ export async function verify({ cluster, line, show }: Session, topics: readonly 
     findings.map((finding) => ({ topic, partition, ...finding })),
   );
   if (problems.length > 0) process.exitCode = 1;
-  await show({ partitions, verifiedBytes, problems }, async () => {
-    for (const { message, partition, topic } of problems) await line(`${topic}-${partition}: ${message}`);
-    for (const [result, count] of Object.entries(partitions))
-      if (count > 0)
-        await line(`${count} ${count === 1 ? 'partition' : 'partitions'} ${resultTexts[result as Result]}`);
-    await line(`${verifiedBytes} bytes verified`);
-  });
+  const unchecked = omissionsOf(all);
+  await show(
+    { partitions, verifiedBytes, problems, unchecked: unchecked.length > 0 ? unchecked : undefined },
+    async () => {
+      for (const { message, partition, topic } of problems) await line(`${topic}-${partition}: ${message}`);
+      for (const omission of unchecked) await line(omission);
+      for (const [result, count] of Object.entries(partitions))
+        if (count > 0)
+          await line(`${count} ${count === 1 ? 'partition' : 'partitions'} ${resultTexts[result as Result]}`);
+      await line(`${verifiedBytes} bytes verified`);
+    },
+  );
 }

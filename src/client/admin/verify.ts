@@ -19,6 +19,8 @@ export interface VerifiedPartition {
   /** Summed over the replicas, up to the first finding. */
   sizeBytes: number;
   findings: VerifyFinding[];
+  /** See `VerifyStep`. Absent if no derived state was compared. */
+  olderNodeIds?: number[] | undefined;
   /** Begins at the first step that had a finding. */
   rest: VerifyRange | null;
 }
@@ -51,8 +53,10 @@ async function verifyRest(cluster: Cluster, verified: VerifiedPartition): Promis
   const findings = new Map<string, VerifyFinding>();
   for (let range = verified.rest; range !== null; ) {
     const step: VerifyStep = await request(cluster, 'verify-step', { topicId, partition, ...range });
-    for (const finding of step.findings) findings.set(`${finding.kind} ${finding.nodeIds}`, finding);
+    for (const finding of step.findings)
+      findings.set(`${finding.kind} ${finding.subject} ${finding.nodeIds}`, finding);
     verified.replicaCount = step.replicaCount;
+    verified.olderNodeIds = step.olderNodeIds;
     range = step.rest;
     if (findings.size > 0) continue;
     verified.sizeBytes += step.sizeBytes;

@@ -14,8 +14,10 @@ import {
 } from '../../../protocol/batch';
 import { EntryKind, type LogEntry } from '../../../storage';
 
-const RECORDS_PER_PAGE = 8_192;
-const RECORDS_PER_STEP = 1_024;
+export const READ_SIZE_BYTES = 1 << 20;
+export const ENTRIES_PER_PAGE = 2_048;
+export const RECORDS_PER_PAGE = 8_192;
+export const RECORDS_PER_STEP = 1_024;
 
 /** The position is an entry's index or a record's offset. Compaction does not change the checksum. */
 export type Checksum = readonly [position: number, checksum: number, baseOffset: number, ...more: number[]];
@@ -134,11 +136,11 @@ export function comparePages<Item extends Checksum>(
 }
 
 /** Groups the nodes by their checksums; null if they all have the same. */
-function differentGroups(
+export function differentGroups(
   nodeIds: Iterable<number>,
-  checksumOf: (nodeId: number) => number | undefined,
+  checksumOf: (nodeId: number) => number | string | undefined,
 ): number[][] | null {
-  const groups = new Map<number | undefined, number[]>();
+  const groups = new Map<number | string | undefined, number[]>();
   for (const nodeId of nodeIds)
     groups.set(checksumOf(nodeId), [...(groups.get(checksumOf(nodeId)) ?? []), nodeId]);
   return groups.size > 1 ? [...groups.values()] : null;

@@ -1,13 +1,21 @@
-/** Reads pages of checksums from the replicas of this broker. */
-import type { Step } from '../../../protocol/batch';
-import { type LogEntry, type LogKey, OffsetOutOfRangeError } from '../../../storage';
+/** Reads pages from the replicas of this broker, a limited number at a time. */
+import { isTransactional, type Step } from '../../../protocol/batch';
+import { EntryKind, type LogEntry, type LogKey, OffsetOutOfRangeError } from '../../../storage';
 import type { Host } from '../../host/host';
 import { isDamage } from '../errors';
 import type { PartitionReplica } from '../replica/partition';
-import { type Checksum, entryChecksum, type Page, recordChecksums } from './checksums';
+import {
+  type Checksum,
+  ENTRIES_PER_PAGE,
+  entryChecksum,
+  type Page,
+  READ_SIZE_BYTES,
+  recordChecksums,
+} from './checksums';
+import { CHANGING, type NoPage, type StatePage, type StateQuery, unavailable } from './pages';
+import { StateReader } from './state-reader';
+import { resultOf, runSteps } from './steps';
 
-const READ_SIZE_BYTES = 1 << 20;
-const ENTRIES_PER_PAGE = 2_048;
 /** Bounds the memory of verifications, also while the disk does not complete its reads. */
 const READS_MAX = 4;
 
@@ -24,33 +32,42 @@ export interface ReplicaPage<Item extends Checksum = Checksum> extends Page<Item
   readonly isLeader: boolean;
   /** Where the replica ends, as a clause. */
   readonly state: string;
+  /** For entries: whether none is a transactional batch. Releases before 0.5.0 omit it. */
+  readonly isPlain?: boolean;
 }
 
-export interface NoPage {
-  readonly failure: 'damaged' | 'unavailable' | 'unsupported';
-  /** A clause about the node. */
-  readonly reason: string;
-}
-
-export const unavailable = (reason: string): NoPage => ({ failure: 'unavailable', reason });
-
-const CHANGING = unavailable('its log is being truncated or replaced');
-
-type PageDone = (page: ReplicaPage | NoPage) => void;
+export type StateRequest = { readonly key: LogKey } & StateQuery;
 
 export class PageReader {
   readonly #host: Pick<Host, 'codecs' | 'endOfTurn'>;
   readonly #find: (key: LogKey) => PartitionReplica | undefined;
+  readonly #states: StateReader;
   #readCount = 0;
 
-  constructor(host: Pick<Host, 'codecs' | 'endOfTurn'>, find: (key: LogKey) => PartitionReplica | undefined) {
+  constructor(
+    host: Pick<Host, 'codecs' | 'endOfTurn' | 'monotonic'>,
+    find: (key: LogKey) => PartitionReplica | undefined,
+  ) {
     this.#host = host;
     this.#find = find;
+    this.#states = new StateReader(host);
   }
 
   /** `done` may be called before this returns. */
-  read(request: PageRequest, done: PageDone): void {
-    const replica = this.#find(request.key);
+  read(request: PageRequest, done: (page: ReplicaPage | NoPage) => void): void {
+    this.#read(request.key, (replica) => this.#page(replica, request), done);
+  }
+
+  readState(request: StateRequest, done: (page: StatePage | NoPage) => void): void {
+    this.#read(request.key, (replica) => this.#states.page(replica, request), done);
+  }
+
+  #read<Result>(
+    key: LogKey,
+    stepsOf: (replica: PartitionReplica) => Generator<Step, Result | NoPage>,
+    done: (page: Result | NoPage) => void,
+  ): void {
+    const replica = this.#find(key);
     if (replica === undefined) return done(unavailable('it has no replica'));
     const damage = replica.log.quarantine?.reason ?? replica.membership.damage;
     if (damage !== null) return done({ failure: 'damaged', reason: damage });
@@ -58,24 +75,13 @@ export class PageReader {
     if (this.#readCount === READS_MAX)
       return done(unavailable(`its disk is busy with ${READS_MAX} other reads for verifications`));
     this.#readCount++;
-    this.#run(this.#page(replica, request), (page) => {
+    runSteps(this.#host, reportingErrors(replica, stepsOf(replica)), (page) => {
       this.#readCount--;
       done(page);
     });
   }
 
-  #run(steps: Generator<Step, ReplicaPage | NoPage>, done: PageDone): void {
-    const next = steps.next();
-    const resume = (): void => this.#host.endOfTurn(() => this.#run(steps, done));
-    if (next.done === true) done(next.value);
-    else if (next.value === undefined) resume();
-    else next.value(resume);
-  }
-
-  *#page(
-    replica: PartitionReplica,
-    { fromIndex, records }: PageRequest,
-  ): Generator<Step, ReplicaPage | NoPage> {
+  *#page(replica: PartitionReplica, { fromIndex, records }: PageRequest): Generator<Step, ReplicaPage> {
     const { appliedIndex } = replica.membership;
     const { fault, highWatermark, isReady, log } = replica;
     const { compacted, firstIndex } = log;
@@ -83,39 +89,42 @@ export class PageReader {
     const startIndex = Math.max(fromIndex, firstIndex);
     const state = `its replica is behind, at offset ${highWatermark}${fault === null ? '' : ` (${fault})`}`;
     const about = { uncommittedIndex: appliedIndex + 1, isLeader: isReady, state };
-    try {
-      const read = startIndex < endIndex ? yield* readEntries(replica, startIndex) : [];
-      const entries = read.filter(({ index }) => index < endIndex).slice(0, ENTRIES_PER_PAGE);
-      // A compaction may have ended during the read.
-      const removed = log.compacted.index > compacted.index ? log.compacted : compacted;
-      if (records === undefined) {
-        const end = (entries.at(-1)?.index ?? Math.min(removed.index, endIndex - 1)) + 1;
-        return { ...about, items: entries.map(entryChecksum), end, completeFrom: removed.index + 1 };
-      }
-      const wanted = entries.filter(({ baseOffset }) => baseOffset < records.endOffset);
-      const page =
-        wanted.length === 0
-          ? { items: [], end: records.endOffset }
-          : yield* recordChecksums(wanted, records.fromOffset, this.#host.codecs);
-      return { ...about, ...page, completeFrom: removed.nextOffset };
-    } catch (error) {
-      if (error instanceof OffsetOutOfRangeError) return CHANGING;
-      const { message } = error as Error;
-      if (!isDamage(error as Error)) return unavailable(`its log cannot be read: ${message}`);
-      replica.membership.onUnreadable(error as Error, null);
-      return { failure: 'damaged', reason: message };
+    const read = startIndex < endIndex ? yield* readEntries(replica, startIndex) : [];
+    const entries = read.filter(({ index }) => index < endIndex).slice(0, ENTRIES_PER_PAGE);
+    // A compaction may have ended during the read.
+    const removed = log.compacted.index > compacted.index ? log.compacted : compacted;
+    if (records === undefined) {
+      const end = (entries.at(-1)?.index ?? Math.min(removed.index, endIndex - 1)) + 1;
+      const isPlain = !entries.some(
+        ({ bytes, kind }) => kind === EntryKind.batch && isTransactional(bytes, 0),
+      );
+      return { ...about, isPlain, items: entries.map(entryChecksum), end, completeFrom: removed.index + 1 };
     }
+    const wanted = entries.filter(({ baseOffset }) => baseOffset < records.endOffset);
+    const page =
+      wanted.length === 0
+        ? { items: [], end: records.endOffset }
+        : yield* recordChecksums(wanted, records.fromOffset, this.#host.codecs);
+    return { ...about, ...page, completeFrom: removed.nextOffset };
+  }
+}
+
+function* reportingErrors<Result>(
+  replica: PartitionReplica,
+  steps: Generator<Step, Result>,
+): Generator<Step, Result | NoPage> {
+  try {
+    return yield* steps;
+  } catch (error) {
+    if (error instanceof OffsetOutOfRangeError) return CHANGING;
+    const { message } = error as Error;
+    if (!isDamage(error as Error)) return unavailable(`its log cannot be read: ${message}`);
+    replica.membership.onUnreadable(error as Error, null);
+    return { failure: 'damaged', reason: message };
   }
 }
 
 function* readEntries({ log }: PartitionReplica, fromIndex: number): Generator<Step, readonly LogEntry[]> {
-  const result = { error: null as Error | null, entries: [] as readonly LogEntry[] };
   log.closeFilesOf(fromIndex);
-  yield (resume) =>
-    log.readEntries(fromIndex, READ_SIZE_BYTES, (error, entries) => {
-      Object.assign(result, { error, entries });
-      resume();
-    });
-  if (result.error !== null) throw result.error;
-  return result.entries;
+  return yield* resultOf<readonly LogEntry[]>((done) => log.readEntries(fromIndex, READ_SIZE_BYTES, done));
 }

@@ -1,15 +1,25 @@
 /**
- * Compares the replicas of a partition, one read at a time. Any broker can do so for any partition. It keeps no state
- * between two steps: the caller passes the range that is left.
+ * Compares the replicas of a partition, one read at a time. Any broker can do so for any partition. The caller passes
+ * the range that is left. The last step of the entries begins a session, which compares the state that is derived from
+ * them. It returns the same range until it ends, so a broker that does not know the session repeats that step.
  */
 import type { LogKey } from '../../../storage';
-import { json, peerCall } from '../../cluster/peer-message';
+import { json, type PeerCall, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import type { Host, Timer } from '../../host/host';
 import type { VerifyFinding, VerifyRange, VerifyStep } from '../../telemetry/reports';
 import type { PartitionReplica } from '../replica/partition';
 import { type Checksum, comparePages, type Difference, type EntryChecksum } from './checksums';
-import { type NoPage, PageReader, type PageRequest, type ReplicaPage, unavailable } from './page-reader';
+import { PageReader, type PageRequest, type ReplicaPage, type StateRequest } from './page-reader';
+import {
+  differenceFinding,
+  type NoPage,
+  nodeNames,
+  omissionFinding,
+  type StatePage,
+  unavailable,
+} from './pages';
+import { StateComparison } from './state-comparison';
 
 /** Returns a page of checksums of the receiver's replica, for the comparison of replicas. */
 export const checksumsCall = peerCall({
@@ -19,8 +29,18 @@ export const checksumsCall = peerCall({
   response: json<ReplicaPage | NoPage>(),
 });
 
+/** Returns a page about the transactions, producers or keys of the receiver's replica, for the comparison of replicas. */
+export const stateCall = peerCall({
+  name: 'partition.derived-state',
+  since: '0.5.0',
+  request: json<StateRequest>(),
+  response: json<StatePage | NoPage>(),
+});
+
 const TIMEOUT_MS = 5_000;
 const STEPS_MAX = 8;
+const SESSIONS_MAX = 4;
+const SESSION_IDLE_MS = 30_000;
 
 export interface VerifierOptions {
   readonly host: Pick<Host, 'codecs' | 'endOfTurn' | 'monotonic'>;
@@ -30,6 +50,15 @@ export interface VerifierOptions {
   find(key: LogKey): PartitionReplica | undefined;
   /** The nodes that should have the log; none if its topic was deleted. */
   nodesOf(key: LogKey): readonly number[];
+  /** The memory for the keys of compacted logs, in all sessions together. */
+  keyMapBytes(): number;
+}
+
+interface Session {
+  readonly comparison: StateComparison;
+  readonly range: VerifyRange;
+  /** The result of the step that began the session. It is reported at the end. */
+  readonly last: VerifyStep;
 }
 
 /** The state of one step. */
@@ -38,14 +67,23 @@ interface Progress {
   /** The nodes that have delivered every page so far. */
   readonly nodeIds: Set<number>;
   readonly findings: VerifyFinding[];
+  /** No replica has had a transactional batch so far. */
+  isPlain: boolean;
 }
 
+const sessionKeyOf = ({ partition, topicId }: LogKey, { session }: VerifyRange): string =>
+  `${topicId} ${partition} ${session}`;
+const busyWith = (count: number): NoPage => unavailable(`it is busy with ${count} other verifications`);
 const contentOf = ([, , , , ofContent]: EntryChecksum): number => ofContent;
 
 export class ReplicaVerifier {
   readonly #options: VerifierOptions;
   readonly #reader: PageReader;
   readonly #timeouts = new Set<Timer>();
+  /** The sessions that wait for their next step. */
+  readonly #idle = new Map<string, { readonly session: Session; readonly expiry: Timer }>();
+  #runningCount = 0;
+  #lastSessionNumber = 0;
   #stepCount = 0;
   #isClosed = false;
 
@@ -56,32 +94,82 @@ export class ReplicaVerifier {
       if (!Number.isInteger(request.fromIndex)) throw new RangeError('invalid index');
       this.#reader.read(request, respond);
     });
+    stateCall.handle(options.peers, (request, respond) => this.#reader.readState(request, respond));
   }
 
   close(): void {
     this.#isClosed = true;
     for (const timeout of this.#timeouts) timeout.cancel();
+    for (const { expiry } of this.#idle.values()) expiry.cancel();
   }
 
   /** Compares the beginning of `range`. `done` may be called before this returns. */
   step(key: LogKey, range: VerifyRange, done: (step: VerifyStep) => void): void {
+    const idle = this.#idle.get(sessionKeyOf(key, range));
+    if (idle !== undefined) {
+      idle.expiry.cancel();
+      this.#idle.delete(sessionKeyOf(key, range));
+      return this.#continue(key, idle.session, done);
+    }
+    const isPlain = range.fromIndex <= 1 || range.before === 'plain';
     const nodeIds = new Set(this.#options.nodesOf(key).toSorted((one, other) => one - other));
-    const progress: Progress = { key, nodeIds, findings: [] };
+    const progress: Progress = { key, nodeIds, findings: [], isPlain };
     const { findings } = progress;
     const empty: VerifyStep = { replicaCount: nodeIds.size, sizeBytes: 0, findings, rest: null };
     if (nodeIds.size === 0) return done(empty);
     if (this.#stepCount === STEPS_MAX) {
-      leaveOut(
-        progress,
-        this.#options.nodeId,
-        unavailable(`it is busy with ${STEPS_MAX} other verifications`),
-      );
+      leaveOut(progress, this.#options.nodeId, busyWith(STEPS_MAX));
       return done(empty);
     }
     this.#stepCount++;
     this.#compareEntries(progress, range, (result) => {
       this.#stepCount--;
-      done({ ...empty, ...result });
+      const step = { ...empty, ...result };
+      if (step.rest !== null || findings.some(({ kind }) => kind === 'different')) done(step);
+      else this.#beginSession(progress, range, step, done);
+    });
+  }
+
+  #beginSession(
+    progress: Progress,
+    range: VerifyRange,
+    last: VerifyStep,
+    done: (step: VerifyStep) => void,
+  ): void {
+    const { host, keyMapBytes, nodeId } = this.#options;
+    const { isPlain, key, nodeIds } = progress;
+    if (this.#runningCount + this.#idle.size === SESSIONS_MAX) {
+      leaveOut(progress, nodeId, busyWith(SESSIONS_MAX));
+      return done(last);
+    }
+    const comparison = new StateComparison({
+      host,
+      nodeIds: [...nodeIds],
+      isPlain,
+      mapSizeBytes: keyMapBytes() / SESSIONS_MAX,
+      request: (to, query, respond) => {
+        const request = { key, ...query };
+        if (to === nodeId) this.#readHere((finish) => this.#reader.readState(request, finish), respond);
+        else this.#send(stateCall, to, request, respond);
+      },
+    });
+    const session = `${nodeId}/${++this.#lastSessionNumber}`;
+    this.#continue(key, { comparison, range: { ...range, session }, last }, done);
+  }
+
+  #continue(key: LogKey, session: Session, done: (step: VerifyStep) => void): void {
+    const { comparison, last, range } = session;
+    this.#runningCount++;
+    comparison.step((isComplete) => {
+      this.#runningCount--;
+      const { findings, olderNodeIds } = comparison;
+      if (isComplete) return done({ ...last, findings: [...last.findings, ...findings], olderNodeIds });
+      if (!this.#isClosed) {
+        const id = sessionKeyOf(key, range);
+        const expiry = this.#options.host.monotonic.after(SESSION_IDLE_MS, () => this.#idle.delete(id));
+        this.#idle.set(id, { session, expiry });
+      }
+      done({ ...last, sizeBytes: 0, findings: [], rest: range });
     });
   }
 
@@ -90,6 +178,7 @@ export class ReplicaVerifier {
     const { fromIndex } = range;
     this.#gather<EntryChecksum>(progress, { key, fromIndex }, (pages) => {
       const all = [...pages.values()];
+      progress.isPlain &&= findings.length === 0 && all.every(({ isPlain }) => isPlain);
       const endIndex = range.endIndex ?? Math.max(...all.map(({ uncommittedIndex }) => uncommittedIndex));
       if (range.endIndex === undefined && findings.length === 0 && !all.some(({ isLeader }) => isLeader)) {
         const message = 'it has no leader, so the end of its committed records is unknown';
@@ -104,8 +193,10 @@ export class ReplicaVerifier {
       const rewritten = copies.flatMap((each) => (new Set(each.map(contentOf)).size > 1 ? [each[0]!] : []));
       this.#compareRecords(progress, rewritten, 0, (earlier) => {
         const first = earlier ?? difference;
-        if (first !== null) findings.push(differenceFinding(first));
-        done({ sizeBytes, rest: first === null && end < endIndex ? { fromIndex: end, endIndex } : null });
+        if (first !== null) findings.push(entryFinding(first));
+        const rest: VerifyRange = { fromIndex: end, endIndex };
+        if (progress.isPlain) rest.before = 'plain';
+        done({ sizeBytes, rest: first === null && end < endIndex ? rest : null });
       });
     });
   }
@@ -146,26 +237,37 @@ export class ReplicaVerifier {
       }
       done(pages);
     };
-    for (const nodeId of nodeIds)
-      this.#request(nodeId, request, (response) => {
+    for (const nodeId of nodeIds) {
+      const respond = (response: ReplicaPage | NoPage): void => {
         if (responses.set(nodeId, response).size === nodeIds.length) finish();
-      });
+      };
+      if (nodeId === this.#options.nodeId)
+        this.#readHere((read) => this.#reader.read(request, read), respond);
+      else this.#send(checksumsCall, nodeId, request, respond);
+    }
   }
 
-  #request(nodeId: number, request: PageRequest, done: (page: ReplicaPage | NoPage) => void): void {
+  #send<Request, Page>(
+    call: PeerCall<Request, Page | NoPage>,
+    nodeId: number,
+    request: Request,
+    done: (page: Page | NoPage) => void,
+  ): void {
     const { peers } = this.#options;
     const silent = unavailable('it does not respond');
-    if (nodeId === this.#options.nodeId) return this.#readHere(request, done);
     if (peers === null || this.#isClosed) return done(silent);
-    checksumsCall.send(peers, nodeId, request, TIMEOUT_MS, (error, page) => {
+    call.send(peers, nodeId, request, TIMEOUT_MS, (error, page) => {
       if (error === null) done(page);
       else
         done(error.isUnsupported ? { failure: 'unsupported', reason: 'it runs an older release' } : silent);
     });
   }
 
-  #readHere(request: PageRequest, done: (page: ReplicaPage | NoPage) => void): void {
-    const finish = (page: ReplicaPage | NoPage): void => {
+  #readHere<Page>(
+    read: (done: (page: Page | NoPage) => void) => void,
+    done: (page: Page | NoPage) => void,
+  ): void {
+    const finish = (page: Page | NoPage): void => {
       timeout.cancel();
       if (this.#timeouts.delete(timeout)) done(page);
     };
@@ -173,15 +275,13 @@ export class ReplicaVerifier {
       finish(unavailable('its disk does not respond')),
     );
     this.#timeouts.add(timeout);
-    this.#reader.read(request, finish);
+    read(finish);
   }
 }
 
-function leaveOut({ findings, nodeIds }: Progress, nodeId: number, { failure, reason }: NoPage): void {
+function leaveOut({ findings, nodeIds }: Progress, nodeId: number, cause: NoPage): void {
   nodeIds.delete(nodeId);
-  const subject =
-    failure === 'damaged' ? `the replica on node ${nodeId} is damaged` : `node ${nodeId} was not compared`;
-  findings.push({ kind: failure, nodeIds: [nodeId], message: `${subject}: ${reason}` });
+  findings.push(omissionFinding(nodeId, cause));
 }
 
 function leaveOutBehind(progress: Progress, pages: Map<number, ReplicaPage>, position: number): void {
@@ -192,8 +292,7 @@ function leaveOutBehind(progress: Progress, pages: Map<number, ReplicaPage>, pos
   }
 }
 
-function differenceFinding({ groups, offset }: Difference): VerifyFinding {
-  const names = groups.map((nodeIds) => `${nodeIds.length === 1 ? 'node' : 'nodes'} ${nodeIds.join(', ')}`);
-  const message = `the replicas differ at offset ${offset}, between ${names.join(' and ')}`;
-  return { kind: 'different', nodeIds: groups.flat(), message, offset, groups };
+function entryFinding({ groups, offset }: Difference): VerifyFinding {
+  const message = `the replicas differ at offset ${offset}, between ${groups.map(nodeNames).join(' and ')}`;
+  return differenceFinding(groups, { message, offset });
 }
