@@ -342,7 +342,7 @@ export interface StoredLog {
    */
   compact(request: CompactionRequest, done: LogDone<CompactionResult>): void;
   readonly isCompacting: boolean;
-  /** Grows whenever compaction replaces segments. */
+  /** Grows whenever compaction or a rebuild replaces segments. */
   readonly rewriteCount: number;
 
   /**

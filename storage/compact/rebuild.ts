@@ -97,7 +97,11 @@ export class Rebuild implements LogRebuild {
     const sizeBytes = entries.reduce((sum, { bytes }) => sum + bytes.length, segment.sizeBytes);
     const last = entries[entries.length - 1]!;
     const spansTooMuch = last.nextOffset - segment.baseOffset > OFFSETS_MAX;
-    return segment.slots > 0 && (sizeBytes > segmentSizeBytesMax || spansTooMuch || segment === this.#rolled);
+    // Retention removes whole segments, so old records must not share one with much newer ones.
+    const endMs = segment.firstTimestamp + this.#log.config.segmentAgeMsMax;
+    const isOld = segment.firstTimestamp >= 0 && entries.some(({ maxTimestamp }) => maxTimestamp > endMs);
+    const isLarge = sizeBytes > segmentSizeBytesMax || spansTooMuch;
+    return segment.slots > 0 && (isLarge || isOld || segment === this.#rolled);
   }
 
   #write(output: CompactOutput, entries: readonly LogEntry[], done: LogDone): void {

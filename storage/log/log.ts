@@ -616,6 +616,7 @@ class WritableLog implements StoredLog {
     this.changing();
     const { index, term, startOffset, nextOffset, state, stateIndex } = edge;
     const old = this.segments;
+    this.rewriteCount++;
     const isEmpty = segments.length === 0;
     this.segments = segments;
     for (const segment of segments) segment.ageFrom(this.#owner!.elapsedMs());

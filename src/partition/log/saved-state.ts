@@ -29,16 +29,14 @@ export class SavedStateFormatError extends Error {
   readonly code = 'SAVED_STATE_FORMAT';
 }
 
-type StateToSave = Omit<SavedState, 'producers'> & { readonly producers: Pick<ProducerState, 'chunks'> };
-
-export const encodeSavedState = (state: StateToSave): Buffer => joinChunks(chunksOf(state));
+export const encodeSavedState = (state: SavedState): Buffer => joinChunks(chunksOf(state));
 
 /** The state from which a copy of this log is recovered. */
 export const savedStateOf = ({ savedState }: StoredLog): SavedAt =>
   savedState ?? savedAt(0, { highWatermark: 0, memberships: [], producers: new ProducerState() });
 
 /** The state for a checkpoint. A large one shares its memory with the producers, and is copied only on demand. */
-export function savedAt(index: number, state: StateToSave): SavedAt {
+export function savedAt(index: number, state: SavedState): SavedAt {
   const chunks = chunksOf(state);
   if (sizeOfChunks(chunks) < CHUNKED_SIZE_BYTES_MIN) return { index, bytes: joinChunks(chunks) };
   return {
@@ -50,7 +48,7 @@ export function savedAt(index: number, state: StateToSave): SavedAt {
   };
 }
 
-function chunksOf({ highWatermark, memberships, producers }: StateToSave): Chunk[] {
+function chunksOf({ highWatermark, memberships, producers }: SavedState): Chunk[] {
   const membershipBytes = encodeMembershipHistory(memberships);
   const header = Buffer.alloc(HEADER_SIZE_BYTES);
   header.writeUInt8(VERSION, 0);
@@ -58,6 +56,9 @@ function chunksOf({ highWatermark, memberships, producers }: StateToSave): Chunk
   header.writeUInt32BE(membershipBytes.byteLength, 9);
   return [Buffer.concat([header, membershipBytes]), ...producers.chunks()];
 }
+
+/** The next offset after the entry of an encoded state. */
+export const highWatermarkOf = (bytes: Buffer): number => bytes.readDoubleBE(1);
 
 /** @throws SavedStateFormatError, MembershipFormatError, SnapshotFormatError */
 export function decodeSavedState(bytes: Buffer): SavedState {
@@ -71,7 +72,7 @@ export function decodeSavedState(bytes: Buffer): SavedState {
   const producersAt = HEADER_SIZE_BYTES + bytes.readUInt32BE(9);
   if (producersAt > bytes.length) throw new SavedStateFormatError('partition state ends early');
   return {
-    highWatermark: bytes.readDoubleBE(1),
+    highWatermark: highWatermarkOf(bytes),
     memberships: decodeMembershipHistory(bytes.subarray(HEADER_SIZE_BYTES, producersAt)),
     producers: ProducerState.decode(bytes.subarray(producersAt)),
   };

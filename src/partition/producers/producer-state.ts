@@ -105,20 +105,6 @@ export class ProducerState {
     return encodeSnapshot(snapshot, this.#abortedEncoder, this.#checksums);
   }
 
-  /**
-   * The applied view for a replica that replays the log from `offset` on. It omits the producers that the
-   * replay will find, and includes all aborted transactions that began earlier, which their markers alone
-   * cannot reconstruct.
-   */
-  encodeBelow(offset: number): Buffer {
-    const chunks = encodeSnapshot({
-      startOffset: this.startOffset,
-      entries: this.applied.filter(({ batches }) => (batches.at(-1)?.lastOffset ?? -1) < offset).pages(),
-      aborted: this.transactions.allAborted().filter(({ firstOffset }) => firstOffset < offset),
-    });
-    return joinChunks(chunks);
-  }
-
   /** True when there is nothing that a snapshot would have to keep. */
   get isEmpty(): boolean {
     return this.applied.isEmpty && this.transactions.allAborted().length === 0;
@@ -285,6 +271,8 @@ export class ProducerState {
     noteInfo(entry, info);
     if (info.marker !== null) {
       if (before >= 0) this.transactions.end(before, info.firstOffset, info.marker.isCommit);
+      // A replica that applies many entries at once moves its start first.
+      if (info.firstOffset < this.startOffset) this.transactions.advanceStart(this.startOffset);
     } else if (before < 0 && entry.transactionFirstOffset >= 0) {
       if (this.transactions === NO_TRANSACTIONS) this.transactions = new TransactionIndex();
       this.transactions.begin(info.producerId, entry.transactionFirstOffset);

@@ -164,18 +164,6 @@ export class ProducerTable {
     return table;
   }
 
-  /** A table of the producers that `isKept` accepts. */
-  filter(isKept: (entry: ProducerEntry) => boolean): ProducerTable {
-    this.pack();
-    const table = new ProducerTable();
-    for (const page of this.#pages) {
-      let end = 0;
-      for (const entry of entriesOf(page).filter(isKept)) end = writeEntry(scratch, end, entry);
-      for (const kept of pagesOf(scratch, end)) table.#append(kept);
-    }
-    return table;
-  }
-
   /** All entries, for a snapshot. */
   pages(): readonly Pick<Page, 'count' | 'latin1'>[] {
     this.pack();

@@ -553,7 +553,8 @@ export class RaftMember implements NodeHost<LogEntry> {
     const { stored } = this.#log;
     this.#context.entryReads.take(stored.key, to.nodeId, (over) => {
       if (this.#isLeft) return over([]);
-      if (fromIndex <= stored.compacted.index) {
+      // In a copied log, entries that are not applied yet may share a segment with compacted ones. They have no gaps.
+      if (fromIndex <= Math.min(stored.compacted.index, this.#log.appliedIndex)) {
         this.node.entriesGone(to);
         this.#owner.mark();
         return over([]);

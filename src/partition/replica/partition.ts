@@ -354,6 +354,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
         return done(false);
       }
       const appliedIndex = edge.index;
+      producers.advanceStart(edge.startOffset);
       this.#partitionLog.restart({ appliedIndex, highWatermark, memberships, producers, starts: [] });
       member.resume();
       this.#tellReplaced();

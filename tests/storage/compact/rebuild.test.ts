@@ -195,3 +195,14 @@ test('an aborted rebuild leaves the log and no files', () => {
   expect(at.disk.paths()).toEqual(before);
   expect(entriesOf(at.log, at.queue)).toHaveLength(4);
 });
+
+test('a rebuilt segment ends at its configured age, so that retention can remove it in time', () => {
+  const { log, queue } = bench();
+  const rebuild = log.rebuild(beginning);
+  const { segmentAgeMsMax } = LOG_CONFIG;
+  for (const [at, maxTimestamp] of [0, segmentAgeMsMax, segmentAgeMsMax + 1].entries())
+    add(rebuild, [{ ...others[at]!, maxTimestamp }], queue);
+  finish(rebuild, edge);
+  queue.pass(20);
+  expect(log.segments.map(({ firstTimestamp }) => firstTimestamp)).toEqual([0, segmentAgeMsMax + 1]);
+});

@@ -44,11 +44,11 @@ function leading(brokenIds: readonly number[] = []) {
     const settings = () => cleanerSettingsOf(defaultBrokerConfig());
     new Cleaner({ host, logger, replicas: () => [leader], settings }).clean(leader, () => {});
   };
-  return { cluster, finish, leader, source, startCompaction, want };
+  return { cluster, finish, leader, responses, source, startCompaction, want };
 }
 
 test.each([
-  ['the compacted part', false, ['begin 200', 'add 1 2 4', 'add 6', 'finish']],
+  ['the committed part', false, ['begin 400', 'add 1 2 4', 'add 6', 'add 7 8', 'finish']],
   ['the whole log', true, ['begin 400', 'add 1 2 4', 'add 6', 'add 7 8', 'finish']],
 ])('a copy of %s waits for a running compaction', (_, isWhole, expected) => {
   const { finish, startCompaction, want } = leading();
@@ -79,7 +79,7 @@ test.each<[string, (leader: PartitionReplica, cluster: PartitionCluster) => void
   const { cluster, finish, leader, want } = leading();
   want(false);
   change(leader, cluster);
-  expect(finish()).toEqual(['begin 0']);
+  expect(finish()).toEqual(['begin 600']);
 });
 
 test('nothing is copied from a follower', () => {
@@ -111,4 +111,27 @@ test('thousands of waiting copies can end at once', () => {
   leader.meetTerm(2);
   cluster.pass(100);
   expect(leader.isBeingCopied).toBe(false);
+});
+
+test.each([
+  [false, [true, true, true, false]],
+  [true, [true, true, true, true]],
+])('retention waits beyond the compacted part only for a whole copy: %s', (isWhole, expected) => {
+  const { cluster, leader, responses, startCompaction, want } = leading();
+  startCompaction();
+  want(isWhole);
+  for (const isHeld of expected) {
+    expect(leader.isBeingCopied).toBe(isHeld);
+    responses.shift()!(true);
+    cluster.pass(20);
+  }
+});
+
+test('a repair does not wait for moves', () => {
+  const { cluster, leader, source } = leading();
+  const adding = [4, 5, 6, 7, 8];
+  leader.membership.assign({ adding, floor: null, replicas: [1, 2, 3, ...adding], replicationFactor: 3 });
+  for (const nodeId of adding) source.want(leader, { nodeId, incarnation: 'new' });
+  source.want(leader, cluster.node(3).replicaId);
+  expect([3, ...adding].filter((nodeId) => source.isCopying(leader, nodeId))).toEqual([3, 4, 5, 6, 7]);
 });

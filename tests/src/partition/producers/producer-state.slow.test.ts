@@ -365,17 +365,3 @@ test('the cutoff of early expiry stays below a timestamp that is too low for exa
   state.append(1, { ...infoOf(data({ sequence: 0 }), 0)!, maxTimestamp: -(2 ** 63) });
   expect(state.hasExpired(state.cutoffSparing(0))).toBe(false);
 });
-
-test('encoding a part of the aborted transactions for another replica does not change the next snapshot', () => {
-  const log = new Log();
-  const begin = (id: number) => log.append(data({ id, sequence: 0, isTransactional: true }));
-  for (let id = 0; id <= 300; id++) begin(id);
-  for (const id of [0, 300, ...Array.from({ length: 299 }, (_, at) => at + 1)]) log.append(end(id, false));
-  const { state } = log;
-  state.applyTo(log.index);
-  state.encodeBelow(300);
-  state.forgetAborted(state.abortedBetween(0, 2).slice(1));
-  expect(ProducerState.decode(state.encode()).abortedBetween(0, 1_000)).toEqual(
-    state.abortedBetween(0, 1_000),
-  );
-});

@@ -49,7 +49,7 @@ test.each([1, 2, 3])('the table behaves as a map while its pages split and merge
     for (const entry of expired) model.delete(entry.producerId);
     expect(table.expire(cutoffMs)).toBe(expired.length);
     expect(JSON.stringify([...before])).toBe(JSON.stringify(entries));
-    const kept = before.filter((entry) => model.has(entry.producerId));
+    const kept = entries.filter((entry) => model.has(entry.producerId));
     expect(JSON.stringify([...table])).toBe(JSON.stringify([...kept]));
   }
 });
