@@ -136,8 +136,15 @@ export function fetchBatches(
   const { sizeBytesMax, atLeastOne, admitsBatch } = request;
   // The bounds must not be newer than the bytes, so they are taken before the read.
   const { highWatermark, lastStableOffset, startOffset } = side;
+  const { rewriteCount } = side.log;
   side.log.read({ offset, endOffset, sizeBytesMax, atLeastOne, admitsBatch }, (error, result) => {
     if (error !== null) return done(refusedFetch(side, storageErrorCode(error)));
+    // The partition forgets an aborted transaction when its records leave the log, but this read may still have them.
+    const isOutdated = offset < side.startOffset || side.log.rewriteCount !== rewriteCount;
+    if (isOutdated && isolation === 'read_committed') {
+      result.release();
+      return fetchBatches(side, request, done, skipCount);
+    }
     let buffers = withoutFillers(result.buffers);
     if (buffers.length === 0 && result.sizeBytes > 0) {
       const { batch, nextOffset } = lastFiller(result.buffers);
@@ -259,7 +266,11 @@ export function listOffset(
 
   const isMax = request.timestamp === Timestamp.max;
   const { startOffset } = side;
-  const found = (error: Error | null, batch: Buffer | null) => {
+  const { rewriteCount } = side.log;
+  const found = (error: Error | null, batch: Buffer | null): void => {
+    // The record that the search has found may be gone, and a later one may match.
+    if (side.startOffset !== startOffset || side.log.rewriteCount !== rewriteCount)
+      return listOffset(side, request, done);
     if (error !== null) return done(offsetOutcome(storageErrorCode(error)));
     if (batch === null) {
       return done(offsetOutcome(side.isQuarantined ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NONE));

@@ -140,7 +140,6 @@ export class SchemaLog {
     // The readable part of a damaged log may lack schemas.
     if (partition.isQuarantined) return respond(failed(ErrorCode.KAFKA_STORAGE_ERROR));
     const { leaderEpoch, startOffset } = partition;
-    const { cleanedOffset } = partition.log;
     const request = {
       offset: Math.max(from.offset, startOffset),
       sizeBytesMax: READ_SIZE_BYTES,
@@ -150,6 +149,8 @@ export class SchemaLog {
       lastFetchedEpoch: from.leaderEpoch === leaderEpoch ? -1 : from.lastEpoch,
     } as const;
     partition.fetch(request, ({ buffers, divergingEpoch, errorCode, highWatermark, release }) => {
+      // A compaction during the read may have removed tombstones from these batches.
+      const { cleanedOffset } = partition.log;
       const batches = Buffer.concat(buffers);
       release();
       if (divergingEpoch !== null) respond(failed(ErrorCode.OFFSET_OUT_OF_RANGE));
