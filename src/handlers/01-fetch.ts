@@ -105,8 +105,10 @@ class Fetch {
   readonly #isFollower: boolean;
   #parts: readonly Part[];
   readonly #budget: ResponseBudget;
-  /** The first partition whose records the budget had no room for. */
+  /** The first partition that has records and has returned none. */
   #skipped: Partition | null = null;
+  /** The budget had no room for some records that the client's limits allow. */
+  #isShort = false;
   readonly #sizeBytesMax: number;
   readonly #sizeBytesMin: number;
   #resolve: ((response: Response | Promise<never>) => void) | null = null;
@@ -176,9 +178,10 @@ class Fetch {
     for (const { requested } of this.#parts) wantedBytes += Math.max(0, requested.partitionMaxBytes);
     budget.begin(Math.min(this.#sizeBytesMax, wantedBytes));
     this.#skipped = null;
+    this.#isShort = false;
     this.#fetch('data', () => {
       budget.end();
-      if (this.#skipped === null || !budget.shouldWait) return done();
+      if (!this.#isShort || !budget.shouldWait) return done();
       this.#release();
       this.#parked = budget.wait(() => this.#respond());
     });
@@ -208,8 +211,7 @@ class Fetch {
       part.outcome = outcome;
       const sizeBytes = part.storedSizeBytes ?? outcome.sizeBytes;
       budget.add(outcome.sizeBytes);
-      if (sizeBytes === 0 && budget.isBelow(Math.min(remaining, part.requested.partitionMaxBytes)))
-        this.#noteSkipped(part, outcome);
+      if (sizeBytes === 0) this.#noteEmpty(part, outcome, remaining);
       remaining -= sizeBytes;
       isWaiting = false;
       if (!isLooping) loop();
@@ -252,10 +254,13 @@ class Fetch {
     loop();
   }
 
-  /** The remaining partitions are not read: most reads would only find that their batch does not fit either. */
-  #noteSkipped({ offset, partition }: Part, { highWatermark, lastStableOffset }: FetchOutcome): void {
+  #noteEmpty({ offset, partition, requested }: Part, outcome: FetchOutcome, remainingBytes: number): void {
+    const { highWatermark, lastStableOffset } = outcome;
     if (offset >= (this.#isolation === 'read_committed' ? lastStableOffset : highWatermark)) return;
     this.#skipped ??= partition!;
+    if (!this.#budget.isBelow(Math.min(remainingBytes, requested.partitionMaxBytes))) return;
+    this.#isShort = true;
+    // The remaining partitions are not read: most reads would only find that their batch does not fit either.
     this.#budget.leftBytes = 0;
   }
 
@@ -278,7 +283,7 @@ class Fetch {
    * fetch again without pause.
    */
   #isEnough(): boolean {
-    if (this.#maxWaitMs <= 0 || this.#skipped !== null) return true;
+    if (this.#maxWaitMs <= 0 || this.#isShort) return true;
     let sizeBytes = 0;
     let count = 0;
     for (const part of this.#parts) {
@@ -378,7 +383,8 @@ class Fetch {
       const response =
         (this.#context.broker.quotas.isActive ? this.#throttled() : null) ??
         (this.#plan.kind === 'incremental' ? this.#finishIncremental() : this.#finishFull());
-      const skipped = this.#skipped;
+      // Only the first partition may exceed its limit (KIP-74). While the broker chooses that one, it must pass over none.
+      const skipped = this.#isShort || this.#firstPosition() > 0 ? this.#skipped : null;
       this.#context.connection.skippedPartition =
         skipped === null ? undefined : { topicName: skipped.topicName, index: skipped.index };
       // This object lives until the client has read the response, and keeps only what it must release then.
@@ -491,7 +497,7 @@ class Fetch {
       for (const part of this.#parts) if (isUnknown(part) && part.missing === missing) respond(part);
     }
     // Without a throttle time, a reader such as a backup could conclude that compaction has removed the records.
-    const throttleTimeMs = this.#skipped !== null && this.#budget.isDenied ? 1 : 0;
+    const throttleTimeMs = this.#isShort && this.#budget.isDenied ? 1 : 0;
     const response = { ...nothing, throttleTimeMs, responses };
     return leaderIds.size > 0
       ? { ...response, nodeEndpoints: leaderEndpoints(this.#context, leaderIds) }

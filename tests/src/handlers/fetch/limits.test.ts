@@ -112,6 +112,25 @@ describe('of batches of 60, 60 and 1 KiB', () => {
   });
 });
 
+test.each([
+  [
+    [20, 50, 35, 35, 35],
+    ['0* 1 2* 3* 4', '1* 0 2* 3 4'],
+  ],
+  [
+    [35, 35, 35, 20, 50],
+    ['0* 1* 2* 3 4', '0* 1* 2 3* 4', '0* 1 2 3 4*'],
+  ],
+])(
+  'of batches of %j KiB, the one above its partition limit comes first in its turn',
+  async (sizes, expected) => {
+    const broker = await brokerWith(sizes);
+    const connection = {};
+    for (const partitions of expected)
+      expect(await served(handleFetch(broker, from([0, 0, 0, 0, 0], 40), { connection }))).toBe(partitions);
+  },
+);
+
 test('a read from the disk reserves what the request allows, and then keeps what it has read', async () => {
   const broker = await withColdLogs(await brokerWith([1, 1], {}));
   const { fetchMemory } = broker.broker.services;
