@@ -1,14 +1,27 @@
 # shellcheck shell=bash disable=SC2016
-# The steps of .ci/run, in the order in which they run: tier, name, timeout in seconds, counter, command.
+# The steps of .ci/run, in the order of `--all`. Ranges depend on that order.
 #
-# A timeout only ends a step that hangs; it leaves room for a loaded machine and empty caches. The simulators and the
-# differential test run fixed seeds in the gate, so that a change fails only for its own faults. $SEED comes from the
-# commit; `--all` uses it to try new seeds.
+# step LIST NAME TIMEOUT_SECONDS COUNTER COMMAND
+#   LIST is gate, release or nightly/JOB. A job exists as soon as a step names it, and the workflow then runs it on a
+#   new machine. So a step must install what it needs.
+# seeded LIST NAME TIMEOUT_SECONDS COUNTER COMMAND GATE_OPTIONS LONG_OPTIONS
+#   The command runs with fixed seeds in the gate, and as NAME-more with new seeds in LIST.
+# place NAME-more
+#   That long form runs at this position instead of at the end.
+# overlap NAME LAST
+#   Unless single steps were named, NAME runs in the background beside the steps up to LAST.
+#
+# A timeout only ends a step that hangs; it leaves room for a loaded machine and empty caches. The gate has fixed seeds,
+# so that a change fails only for its own faults. Other steps use $SEED, or $FIRST_SEED if they count upwards: it begins
+# a block of 10,000 seeds that is new each night.
+
+# The gate upgrades from this commit, and a nightly job from all earlier releases.
+last_release=f9bbe1c9
 
 step setup programs 600 one '.ci/programs'
 step setup install 600 one 'npm ci'
 
-# Slow tests that the gate leaves to `--all`: those of the test, build and release programs, the longest, and the worst
+# Slow tests that the gate leaves out: those of the test, build and release programs, the longest, and the worst
 # requests.
 of_programs='tests/(differential/|fuzz/|mutants/|programs|release/(build|ci-run|scripts)|sim/inspect|support/)'
 longest='tests/parity/|/(commands|backup|many-partitions|admin/verify|mirror/mirror|memory-estimate)[.]slow'
@@ -28,16 +41,16 @@ step gate differential 1800 suites 'npm run -s differential -- --seed 2'
 overlap differential cost
 step gate check 600 one 'npm run -s check'
 step gate package 300 one '.ci/package'
-step gate fuzz 300 one 'npm run -s fuzz -- frames --oracle --count 50000 --seed $SEED'
-step gate fuzz-unauthenticated 300 one 'npm run -s fuzz -- unauthenticated --oracle --frames 25000 --seed $SEED'
+seeded nightly/fuzzers fuzz 900 one 'npm run -s fuzz -- frames --oracle' '--count 50000 --seed 1' '--count 250000 --seed $SEED'
+seeded nightly/fuzzers fuzz-unauthenticated 900 one 'npm run -s fuzz -- unauthenticated --oracle' '--frames 25000 --seed 1' '--frames 125000 --seed $SEED'
 # With so few seeds, a second worker would spend most of its time compiling the broker's code.
-step gate sim-brokers 900 seeds 'npm run -s sim -- brokers --seeds 15 --workers 1'
-step gate sim-shares 600 seeds 'npm run -s sim -- shares --seeds 2 --workers 1'
-step gate sim-storage 600 seeds 'npm run -s sim -- storage --seeds 120 --workers 1'
-step gate sim-liveness 600 seeds 'npm run -s sim -- liveness --seeds 5 --workers 1'
-step gate sim-operator 600 seeds 'npm run -s sim -- operator --seeds 6 --workers 1'
+seeded nightly/sim-cluster sim-brokers 1800 seeds 'npm run -s sim -- brokers' '--seeds 15 --workers 1' '--seeds 60 --first $FIRST_SEED'
+seeded nightly/sim-features sim-shares 1800 seeds 'npm run -s sim -- shares' '--seeds 2 --workers 1' '--seeds 12 --first $FIRST_SEED'
+seeded nightly/sim-features sim-storage 1800 seeds 'npm run -s sim -- storage' '--seeds 120 --workers 1' '--seeds 500 --first $FIRST_SEED'
+seeded nightly/sim-cluster sim-liveness 1800 seeds 'npm run -s sim -- liveness' '--seeds 5 --workers 1' '--seeds 40 --first $FIRST_SEED'
+seeded nightly/sim-cluster sim-operator 1800 seeds 'npm run -s sim -- operator' '--seeds 6 --workers 1' '--seeds 50 --first $FIRST_SEED'
 step gate sim-raft 300 seeds 'npm run -s sim -- raft --seeds 400'
-step gate sim-partition 300 seeds 'npm run -s sim -- partition --seeds 25'
+seeded nightly/sim-cluster sim-partition 900 seeds 'npm run -s sim -- partition' '--seeds 25' '--seeds 200 --seed $FIRST_SEED --long-turns'
 step gate sim-links 300 seeds 'npm run -s sim -- links --seeds 20'
 step gate sim-transactions 300 seeds 'npm run -s sim -- transactions --seeds 20'
 step gate cost 600 one 'npm run -s bench -- cost'
@@ -45,99 +58,100 @@ step gate cost 600 one 'npm run -s bench -- cost'
 # So do the live clients and the upgrade.
 step gate live-clients 1500 suites 'npm run -s compat -- live-clients --setups plain1,live1 --steps reset,advance,restore-backlog,cluster-restore'
 overlap live-clients chaos-storage
-step gate upgrade 1800 suites 'npm run -s chaos -- upgrade --from f9bbe1c9'
+step gate upgrade 1800 suites "npm run -s chaos -- upgrade --from $last_release"
 overlap upgrade chaos-storage
 step gate console 600 suites 'npm run -s compat -- console --quick --only twenty,resend,groups:,markup,login'
 step gate fsync 120 one 'npm run -s chaos -- fsync'
-step gate chaos-storage 600 suites 'npm run -s chaos -- storage --rounds 1 --seed 1'
+seeded nightly/faults chaos-storage 900 suites 'npm run -s chaos -- storage' '--rounds 1 --seed 1' '--rounds 4 --seed $SEED'
 
 # It needs both cores: the clients have their default timeouts.
-step gate crowd 900 one 'npm run -s soak -- crowd --short'
+step nightly/clients crowd 900 one 'npm run -s soak -- crowd --short'
 
-step all servers 600 one '.ci/servers'
-step all workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && find .ci -maxdepth 2 -type f -exec shellcheck -x {} +'
+step nightly/services servers 600 one '.ci/servers'
+step nightly/tests workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && find .ci -maxdepth 2 -type f -exec shellcheck -x {} +'
 
 # The clients' own suites and the lasting faults mostly wait, so they run beside steps that only compute.
-step all client-test-suites 3600 suites 'npm run -s compat -- suites kgo kgo-scram librdkafka-{tests,missing-topics}'
+step release client-test-suites 3600 suites 'npm run -s compat -- suites kgo kgo-scram librdkafka-{tests,missing-topics}'
 overlap client-test-suites sim-copies
-step all sim-brokers-more 1800 seeds 'npm run -s sim -- brokers --seeds 60 --first $((SEED * 500))'
-step all sim-moves 1800 seeds 'npm run -s sim -- moves --seeds 12 --first $((10 ** 9 + SEED * 500))'
-step all sim-shares-more 1800 seeds 'npm run -s sim -- shares --seeds 12 --first $((SEED * 500))'
-step all sim-operator-more 1800 seeds 'npm run -s sim -- operator --seeds 50 --first $((SEED * 500))'
-step all sim-controls 1800 seeds 'npm run -s sim -- controls --seeds 25 --first $((SEED * 500))'
-step all sim-registry 1800 seeds 'npm run -s sim -- registry --seeds 25 --first $((SEED * 500))'
-step all sim-mirror 1800 seeds 'npm run -s sim -- mirror --seeds 15 --first $((SEED * 500))'
-step all sim-pressure 1800 seeds 'npm run -s sim -- pressure --seeds 6 --first $((SEED * 500))'
-step all sim-storage-more 1800 seeds 'npm run -s sim -- storage --seeds 500 --first $((SEED * 500))'
-step all sim-liveness-more 1800 seeds 'npm run -s sim -- liveness --seeds 40 --first $((SEED * 500))'
-step all sim-shortage 1800 seeds 'npm run -s sim -- shortage --seeds 10 --first $((SEED * 500))'
-step all sim-stops 1800 seeds 'npm run -s sim -- stops --seeds 20 --first $((SEED * 500))'
-step all sim-space 1800 seeds 'npm run -s sim -- space --seeds 30 --first $((SEED * 500))'
-step all sim-scale 1800 one 'npm run -s sim -- scale --brokers 3,10,20'
-step all sim-copies 1800 seeds 'npm run -s sim -- copies --seeds 6 --first $((SEED * 500))'
+place sim-brokers-more
+step nightly/sim-cluster sim-moves 1800 seeds 'npm run -s sim -- moves --seeds 12 --first $((10 ** 9 + FIRST_SEED))'
+place sim-shares-more
+place sim-operator-more
+step nightly/sim-features sim-controls 1800 seeds 'npm run -s sim -- controls --seeds 25 --first $FIRST_SEED'
+step nightly/sim-features sim-registry 1800 seeds 'npm run -s sim -- registry --seeds 25 --first $FIRST_SEED'
+step nightly/sim-features sim-mirror 1800 seeds 'npm run -s sim -- mirror --seeds 15 --first $FIRST_SEED'
+step nightly/sim-features sim-pressure 1800 seeds 'npm run -s sim -- pressure --seeds 6 --first $FIRST_SEED'
+place sim-storage-more
+place sim-liveness-more
+step nightly/sim-features sim-shortage 1800 seeds 'npm run -s sim -- shortage --seeds 10 --first $FIRST_SEED'
+step nightly/sim-cluster sim-stops 1800 seeds 'npm run -s sim -- stops --seeds 20 --first $FIRST_SEED'
+step nightly/sim-cluster sim-space 1800 seeds 'npm run -s sim -- space --seeds 30 --first $FIRST_SEED'
+step nightly/sim-cluster sim-scale 1800 one 'npm run -s sim -- scale --brokers 3,10,20'
+step nightly/sim-features sim-copies 1800 seeds 'npm run -s sim -- copies --seeds 6 --first $FIRST_SEED'
 
-step all librdkafka-groups 5400 suites 'npm run -s compat -- suites librdkafka-{consumer-protocol,share-groups,share-concurrency}'
+step release librdkafka-groups 5400 suites 'npm run -s compat -- suites librdkafka-{consumer-protocol,share-groups,share-concurrency}'
 overlap librdkafka-groups age
-step all test-programs 900 jest "npm run -s test:slow -- --testPathPatterns '$of_programs'"
-step all test-longest 900 jest "npm run -s test:slow -- --testPathPatterns '$longest'"
-step all mutants 1800 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
-step all mutants-generated 3600 one 'npm run -s mutants:generated -- --count 30 --seed $SEED --at-least 60'
-step all fuzz-more 900 one 'npm run -s fuzz -- frames --oracle --count 250000 --seed $((SEED + 1))'
-step all fuzz-unauthenticated-more 900 one 'npm run -s fuzz -- unauthenticated --oracle --frames 125000 --seed $((SEED + 1))'
-step all fuzz-contents 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $SEED'
-step all fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000'
-step all fuzz-search 600 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'
-step all oracle 900 suites 'npm run -s oracle'
-step all protoc 900 one 'npm run -s compat -- protoc --seed $SEED'
-step all avro 900 one 'npm run -s compat -- avro --count 10000'
-step all age 1800 one 'npm run -s bench -- age'
+step nightly/tests test-programs 900 jest "npm run -s test:slow -- --testPathPatterns '$of_programs'"
+step nightly/tests test-longest 900 jest "npm run -s test:slow -- --testPathPatterns '$longest'"
+step release mutants 1800 mutants 'npm run -s mutants -- --count 48 --rotate $SEED'
+step release mutants-generated 3600 one 'npm run -s mutants:generated -- --count 30 --seed $SEED --at-least 60'
+place fuzz-more
+place fuzz-unauthenticated-more
+step nightly/fuzzers fuzz-contents 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $SEED'
+step nightly/fuzzers fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000 --first $FIRST_SEED'
+step nightly/fuzzers fuzz-search 600 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'
+step nightly/fuzzers oracle 900 suites 'npm run -s oracle'
+step nightly/fuzzers protoc 900 one 'npm run -s compat -- protoc --seed $SEED'
+step nightly/fuzzers avro 900 one 'npm run -s compat -- avro --count 10000 --seed $FIRST_SEED'
+step nightly/tests age 1800 one 'npm run -s bench -- age'
 
-step all chaos-lasting 1200 one '$( ((EUID == 0)) || echo sudo) env "PATH=$PATH" npm run -s chaos -- lasting --seconds 400 --seed $SEED'
+step nightly/faults chaos-lasting 1200 one '.ci/as-root npm run -s chaos -- lasting --seconds 400 --seed $SEED'
 overlap chaos-lasting scaling
-step all scaling 1800 one 'npm run -s bench -- scaling'
+step release scaling 1800 one 'npm run -s bench -- scaling'
 
 # The year and the capacities leave one core free. The seed chooses between a year in 256 MiB and one in 512 MiB.
-step all year-full 4800 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- year --memory $((256 << SEED % 2))'
+step release year-full 4800 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- year --memory $((256 << SEED % 2))'
 overlap year-full s3
-step all moving 3600 suites 'npm run -s compat -- moving'
-step all differential-tls 900 one 'npm run -s differential -- tls'
-step all differential-3.9 900 suites 'npm run -s differential -- --release 3.9'
-step all differential-patterns 600 one 'npm run -s differential -- patterns --count 20000 --seed 1'
-step all differential-new 1800 suites 'npm run -s differential -- --only walks --seed $SEED'
-step all releases 900 one 'npm run -s compat -- releases'
-step all s3 900 suites 'npm run -s compat -- s3'
+step nightly/kafka moving 3600 suites '.ci/servers && npm run -s compat -- moving'
+step nightly/kafka differential-tls 900 one 'npm run -s differential -- tls'
+step nightly/kafka differential-3.9 900 suites 'npm run -s differential -- --release 3.9'
+step nightly/kafka differential-patterns 600 one 'npm run -s differential -- patterns --count 20000 --seed 1'
+step nightly/kafka differential-new 1800 suites 'npm run -s differential -- --only walks --seed $SEED'
+step nightly/kafka releases 900 one 'npm run -s compat -- releases'
+step nightly/services s3 900 suites 'npm run -s compat -- s3'
 
-step all capacity 3600 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s bench -- capacity --memory 256 --only compaction && npm run -s bench -- capacity'
+step release capacity 3600 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s bench -- capacity --memory 256 --only compaction && npm run -s bench -- capacity'
 overlap capacity wine
-step all console-all 1800 suites '.ci/servers && npm run -s compat -- console'
-step all cdc-rows 1800 suites '.ci/servers && npm run -s compat -- cdc-rows --seed $SEED'
-step all table 600 one 'npm run -s bench -- table --rows 40000'
-step all old-clients 1800 suites 'npm run -s compat -- old-clients kafka-node kafka-python-2'
-step all wine 2700 suites 'npm run -s compat -- platforms wine'
+step nightly/services console-all 1800 suites '.ci/servers && npm run -s compat -- console'
+step nightly/services cdc-rows 1800 suites '.ci/servers && npm run -s compat -- cdc-rows --seed $SEED'
+step nightly/services table 600 one 'npm run -s bench -- table --rows 40000'
+step nightly/clients old-clients 1800 suites 'npm run -s compat -- old-clients kafka-node kafka-python-2'
+step release wine 2700 suites 'npm run -s compat -- platforms wine'
 
 # These use both cores, rebuild the executable, or can fail on a busy machine.
-step all crowd-full 2400 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- crowd --memory $((512 >> SEED % 2)) --seed $SEED'
-step all node-24 1800 suites 'npm run -s test:nodes -- 24 --of-node'
-step all kafka-tests 1800 suites '$( ((EUID == 0)) || echo sudo) env "PATH=$PATH" npm run -s compat -- kafka-tests --count 80 --rotate $SEED --attempts 3'
-step all bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
-step all clients-all 3600 suites 'npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus'
-step all live-clients-all 3600 suites 'npm run -s compat -- live-clients --seed $SEED'
-step all release 1200 one '.ci/release/rehearse --no-image'
-step all testkit-python 1200 suites 'npm run -s compat -- testkit-python'
-step all testkit-java 2400 suites 'npm run -s compat -- testkit-java'
-step all testkit-go 900 suites 'npm run -s compat -- testkit-go'
-step all runtimes 900 suites 'npm run -s compat -- platforms bun deno'
-step all package-managers 900 suites 'npm run -s compat -- platforms npm pnpm yarn git-url'
-step all librdkafka-security 3600 suites 'npm run -s compat -- suites librdkafka-{acls,tls,plain,scram,oidc,unsecured-tokens}'
-step all upgrade-all 1800 suites 'npm run -s chaos -- upgrade --except f9bbe1c9'
-step all chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
-step all chaos-storage-more 900 suites 'npm run -s chaos -- storage --rounds 4 --seed $SEED'
-step all chaos-transactions 900 one 'npm run -s chaos -- transactions --seconds 60'
-step all chaos-recovery 900 one 'npm run -s chaos -- recovery'
-step all chaos-rolling 1500 one 'npm run -s chaos -- rolling'
-step all chaos-groups 900 one 'npm run -s chaos -- groups --seconds 60'
-step all chaos-overload 1200 one 'npm run -s chaos -- overload --minutes 2'
-step all worst-requests 3600 jest "TMPDIR=/dev/shm WORST_REQUESTS=all npm run -s test:slow -- --testPathPatterns '$worst'"
-step all containers 3600 suites '.ci/containers'
-step all tutorials 3600 suites '.ci/servers && eval "$(compat-tests/containers/engine.sh)" && npm run -s compat -- tutorials'
-step all kubernetes 2400 suites 'npm run -s compat -- kubernetes'
+step release crowd-full 2400 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- crowd --memory $((512 >> SEED % 2)) --seed $SEED'
+step release node-24 2700 suites 'npm run -s test:nodes -- 24 --of-node'
+step nightly/tests node-26 2700 suites 'npm run -s test:nodes -- 26 --of-node'
+step release kafka-tests 1800 suites '.ci/as-root npm run -s compat -- kafka-tests --count 80 --rotate $SEED --attempts 3'
+step nightly/kafka bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
+step nightly/clients clients-all 3600 suites '.ci/servers && npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus'
+step nightly/clients live-clients-all 3600 suites 'npm run -s compat -- live-clients --seed $SEED'
+step nightly/packages release 1200 one '.ci/release/rehearse --no-image'
+step nightly/packages testkit-python 1200 suites 'npm run -s compat -- testkit-python'
+step nightly/packages testkit-java 2400 suites 'npm run -s compat -- testkit-java'
+step nightly/packages testkit-go 900 suites 'npm run -s compat -- testkit-go'
+step nightly/packages runtimes 900 suites 'npm run -s compat -- platforms bun deno'
+step nightly/packages package-managers 900 suites 'npm run -s compat -- platforms npm pnpm yarn git-url'
+step release librdkafka-security 3600 suites 'npm run -s compat -- suites librdkafka-{acls,tls,plain,scram,oidc,unsecured-tokens}'
+step nightly/upgrades upgrade-all 2700 suites "npm run -s chaos -- upgrade --except $last_release"
+step nightly/faults chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
+place chaos-storage-more
+step nightly/faults chaos-transactions 900 one 'npm run -s chaos -- transactions --seconds 60'
+step nightly/faults chaos-recovery 900 one 'npm run -s chaos -- recovery'
+step nightly/faults chaos-rolling 1500 one 'npm run -s chaos -- rolling'
+step nightly/faults chaos-groups 900 one 'npm run -s chaos -- groups --seconds 60'
+step nightly/faults chaos-overload 1200 one 'npm run -s chaos -- overload --minutes 2'
+step release worst-requests 3600 jest "TMPDIR=/dev/shm WORST_REQUESTS=all npm run -s test:slow -- --testPathPatterns '$worst'"
+step nightly/containers containers 3600 suites '.ci/containers'
+step nightly/containers tutorials 3600 suites '.ci/servers && eval "$(compat-tests/containers/engine.sh)" && npm run -s compat -- tutorials'
+step nightly/containers kubernetes 2400 suites 'npm run -s compat -- kubernetes'

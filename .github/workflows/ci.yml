@@ -21,7 +21,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04]
-        node: [20, 22, 24]
+        node: [20, 22, 24, 26]
         include:
           - { os: windows-2025, node: 24 }
           - { os: macos-15, node: 24 }

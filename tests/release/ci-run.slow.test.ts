@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isLinux } from '../support/platform';
@@ -9,34 +9,41 @@ const STEPS = `
 step setup programs 60 one true
 step setup install 60 one true
 step gate quick 60 one true
-step all waits 60 one 'until [[ -e signal ]]; do sleep 0.05; done'
+step nightly/first waits 60 one 'until [[ -e signal ]]; do sleep 0.05; done'
 overlap waits fails
-step all signals 60 one 'touch signal'
-step all fails 60 one false
-step all silent 60 jest true
+step nightly/first signals 60 one 'touch signal'
+step nightly/second fails 60 one false
+step release silent 60 jest true
 `;
 
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'pyralog-ci-'));
+  mkdirSync(join(folder, '.ci'));
+  cpSync('.ci/run', join(folder, '.ci/run'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const read = (path: string): string => readFileSync(join(folder, path), 'utf8');
+
+function execute(args: readonly string[], declared = STEPS) {
+  writeFileSync(join(folder, '.ci/steps.sh'), declared);
+  const env = { ...process.env, TMPDIR: folder };
+  return spawnSync('bash', ['.ci/run', ...args], { cwd: folder, encoding: 'utf8', env });
+}
+
 function run(args: readonly string[], declared = STEPS) {
-  const folder = mkdtempSync(join(tmpdir(), 'pyralog-ci-'));
-  try {
-    mkdirSync(join(folder, '.ci'));
-    cpSync('.ci/run', join(folder, '.ci/run'));
-    writeFileSync(join(folder, '.ci/steps.sh'), declared);
-    const { status, stderr, stdout } = spawnSync('bash', ['.ci/run', ...args], {
-      cwd: folder,
-      encoding: 'utf8',
-    });
-    const steps = [...stdout.matchAll(/^(\w+) +\d+ s /gm)].map(([, name]) => name).slice(2);
-    return { status, stderr, steps: steps.join(' '), last: stdout.trimEnd().split('\n').at(-1) };
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const { status, stderr, stdout } = execute(args, declared);
+  const steps = [...stdout.matchAll(/^([\w-]+) +\d+ s /gm)].map(([, name]) => name).slice(2);
+  return { status, stderr, steps: steps.join(' '), last: stdout.trimEnd().split('\n').at(-1) };
 }
 
 (isLinux ? describe : describe.skip)('.ci/run', () => {
   test.each([
     { args: [], steps: 'quick', last: '3 passed, 0 failed', status: 0 },
     { args: ['--all'], steps: 'quick signals fails waits silent', last: '5 passed, 2 failed', status: 1 },
+    { args: ['--nightly', 'first'], steps: 'signals waits', last: '4 passed, 0 failed', status: 0 },
+    { args: ['--release'], steps: 'silent', last: '2 passed, 1 failed', status: 1 },
     { args: ['waits..signals'], steps: 'signals waits', last: '4 passed, 0 failed', status: 0 },
     { args: ['signals..fails'], steps: 'signals fails', last: '3 passed, 1 failed', status: 1 },
     { args: ['signals', 'quick'], steps: 'signals quick', last: '4 passed, 0 failed', status: 0 },
@@ -46,6 +53,12 @@ function run(args: readonly string[], declared = STEPS) {
 
   test.each([
     { args: ['fails..quick'], message: 'quick comes before fails' },
+    { args: ['--nightly'], message: 'the name of one job' },
+    { args: ['--nightly', 'third'], message: 'the name of one job' },
+    { args: ['--release', 'quick'], message: 'takes no step names' },
+    { args: ['--seed', 'quick'], message: '--seed takes a whole number' },
+    { args: ['--seed', '5'], message: 'The gate has fixed seeds' },
+    { args: ['--logs', '--all'], message: '--logs takes a folder' },
     { args: ['quick..'], message: 'Unknown step ""' },
     { args: ['quik..fails'], message: 'Unknown step "quik"' },
     { args: ['quick..fails', 'silent'], message: 'A range takes no other step names' },
@@ -58,8 +71,62 @@ function run(args: readonly string[], declared = STEPS) {
     });
   });
 
+  test('an overlap ends in time although its last step is in another job', () => {
+    const declared = `${STEPS}step nightly/first alone 60 one true`;
+    expect(run(['--nightly', 'first'], declared).steps).toBe('signals waits alone');
+  });
+
+  test('one line adds fixed seeds to the gate and new seeds to a new job', () => {
+    const declared = `${STEPS}seeded nightly/new sim 60 one 'echo >>seeds' 1 '$FIRST_SEED'`;
+    expect(execute(['--jobs'], declared).stdout).toBe('first\nnew\nsecond\n');
+    expect(run([], declared).steps).toBe('quick sim');
+    expect(run(['--nightly', 'new', '--seed', '08'], declared).steps).toBe('sim-more');
+    expect(read('seeds')).toBe('1\n80000\n');
+  });
+
+  test.each([
+    ['', 'sim last sim-more'],
+    ['place sim-more', 'sim sim-more'],
+  ])('with "%s", the range up to the long form is %s', (line, steps) => {
+    const declared = `${STEPS}seeded release sim 60 one true 1 2\n${line}\nstep release last 60 one true`;
+    expect(run(['sim..sim-more'], declared).steps).toBe(steps);
+  });
+
+  test('only a nightly job takes its seed from the date, and the printed command repeats its failure', () => {
+    const declared = `${STEPS}step nightly/new sim 60 one 'echo $SEED >>seeds; false'`;
+    const on = (day: string): string => `${declared}\ndate() { command date --date=${day} "$@"; }`;
+    const { stdout } = execute(['--nightly', 'new'], on('2027-03-04'));
+    const [, args] = /^To repeat it.*: \.ci\/run (.*)$/m.exec(stdout)!;
+    expect(run(args!.split(' '), on('2027-03-05')).status).toBe(1);
+    run(['sim'], on('2027-03-05'));
+    expect(read('seeds')).toBe('270304\n270304\n1\n');
+    const [, logs] = /^The logs are in (.*)$/m.exec(stdout)!;
+    expect(readFileSync(join(logs!, 'sim.log'), 'utf8')).toContain(args);
+  });
+
+  test('the summary of earlier steps is on disk while a step runs', () => {
+    run(['--logs', 'kept'], `${STEPS}step gate reads 60 one 'cat kept/summary.txt'`);
+    expect(read('kept/reads.log')).toMatch(/^quick +\d+ s +1 passed/m);
+  });
+
+  test.each([
+    ['jest', 'Tests:   1 failed, 2 skipped, 1 todo, 5 passed, 9 total', '7 passed, 1 failed, 3 skipped'],
+    ['suites', 'chaos: 5 passed, 0 failed, 1 skipped', '7 passed, 0 failed, 1 skipped'],
+    ['suites', 'chaos: 0 passed, 0 failed, 1 skipped', '2 passed, 1 failed, 1 skipped'],
+  ])('the counter %s reads "%s"', (counter, line, last) => {
+    expect(run(['skips'], `${STEPS}step gate skips 60 ${counter} 'echo "${line}"'`).last).toBe(last);
+  });
+
+  test.each([
+    ["step gate new 60 one 'echo $SEED'", 'its seeds must be fixed'],
+    ['step nightly new 60 one true', 'the unknown list "nightly"'],
+    ['overlap quick missing', 'Unknown step "missing"'],
+  ])('the declaration %s is rejected', (line, message) => {
+    expect(run([], STEPS + line)).toMatchObject({ status: 2, stderr: expect.stringContaining(message) });
+  });
+
   test('a step that is declared twice is rejected, since the second would take it out of the gate', () => {
-    expect(run([], `${STEPS}step all quick 60 one true\n`)).toMatchObject({
+    expect(run([], `${STEPS}step release quick 60 one true\n`)).toMatchObject({
       status: 2,
       stderr: 'The step "quick" is declared twice\n',
     });

@@ -1,5 +1,5 @@
 /**
- * The tests on the versions of Node that this one is not: `npm run test:nodes [-- 22 24]`. Its own modules
+ * The tests on the versions of Node that this one is not: `npm run test:nodes [-- 22 24 26]`. Its own modules
  * differ: what node:zlib makes of a damaged batch, for one. The binaries come from the package registry.
  * `--of-node` leaves out the folders whose tests only compute, on simulated machines.
  */
@@ -8,8 +8,8 @@ import { delimiter, join } from 'node:path';
 import { run } from '../../compat-tests/process';
 import { installNode } from './install-node';
 
-const VERSIONS = ['22', '24'];
-const WITHIN_MS = 1_200_000;
+const VERSIONS = ['22', '24', '26'];
+const WITHIN_MS = 2_400_000;
 const COMPUTING = [
   'tests/(differential|raft|sim)/',
   'tests/src/(cluster|coordinator|metadata|partition|replicated|share)/',
@@ -18,6 +18,7 @@ const COMPUTING = [
 interface JestResult {
   readonly numPassedTests: number;
   readonly numFailedTests: number;
+  readonly numPendingTests: number;
   readonly numRuntimeErrorTestSuites: number;
 }
 
@@ -34,7 +35,7 @@ async function test(version: string, skipped: readonly string[]): Promise<boolea
   const result = JSON.parse(readFileSync(report, 'utf8')) as JestResult;
   const failed = result.numFailedTests + result.numRuntimeErrorTestSuites;
   if (code !== 0) console.log(stderr);
-  console.log(`node-${version}: ${result.numPassedTests} passed, ${failed} failed`);
+  console.log(`node-${version}: ${result.numPassedTests} passed, ${failed} failed, ${result.numPendingTests} skipped`);
   return code === 0 && failed === 0 && result.numPassedTests > 0;
 }
 
