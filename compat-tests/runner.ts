@@ -40,11 +40,12 @@ async function main(suites: readonly Suite[], args: readonly string[]): Promise<
   for (const suite of chosen) {
     forgetExitedBrokers();
     const own = suite.broker ? await start(suite.broker) : null;
-    const report = await runSuite(suite, (own ?? shared)?.bootstrap ?? '');
-    if (report !== null) reports.push(report);
+    reports.push(await runSuite(suite, (own ?? shared)?.bootstrap ?? ''));
     if (own !== null) await end(own, ends, `is alive after ${suite.name} and stops in order`);
   }
   if (shared !== null) await end(shared, ends, 'is alive after every suite and stops in order');
+  // A broker that has served no suite proves nothing by staying alive.
+  const hasChecked = reports.some(({ passed }) => passed > 0);
   if (ends.passed + ends.failed > 0) reports.push(ends);
 
   console.log('');
@@ -52,7 +53,7 @@ async function main(suites: readonly Suite[], args: readonly string[]): Promise<
     console.log(`${suite}: ${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
   const failed = reports.reduce((sum, report) => sum + report.failed, 0);
   // Tested clients may leave sockets and timers open.
-  process.exit(failed === 0 && reports.length > 0 ? 0 : 1);
+  process.exit(failed === 0 && hasChecked ? 0 : 1);
 }
 
 async function end(broker: BrokerUnderTest, report: Report, name: string): Promise<void> {
@@ -71,15 +72,12 @@ function choose(suites: readonly Suite[], args: readonly string[]): readonly Sui
   return selectByName(new Map(suites.map((suite) => [suite.name, suite])), positionals, values.except);
 }
 
-async function runSuite(suite: Suite, bootstrap: string): Promise<Report | null> {
+async function runSuite(suite: Suite, bootstrap: string): Promise<Report> {
   const report = new Report(suite.name);
   const missing = suite.programs.filter((program) => !isInstalled(program));
   if (missing.length > 0) {
-    if (process.env.CI === undefined) {
-      console.log(`${suite.name}: skipped, not installed: ${missing.join(', ')}`);
-      return null;
-    }
-    report.fail('the programs it needs are installed', `missing: ${missing.join(', ')}`);
+    if (process.env.CI === undefined) report.skip('the whole suite', `not installed: ${missing.join(', ')}`);
+    else report.fail('the programs it needs are installed', `missing: ${missing.join(', ')}`);
     return report;
   }
 

@@ -70,9 +70,9 @@ async function main(): Promise<void> {
     await Promise.all(tabs.map(({ page }) => page.context().close()));
   }
   await Promise.all([browser.close(), killBrokers()]);
-  console.log(`console: ${report.passed} passed, ${report.failed} failed`);
+  console.log(`console: ${report.passed} passed, ${report.failed} failed, ${report.skipped} skipped`);
   // The shop's clients would keep trying to reconnect.
-  process.exit(report.failed === 0 ? 0 : 1);
+  process.exit(report.failed === 0 && report.passed > 0 ? 0 : 1);
 }
 
 void main();

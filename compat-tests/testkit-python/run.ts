@@ -65,9 +65,11 @@ async function pytest(
   project: Project,
   args: readonly string[],
 ): Promise<void> {
-  const { code, stdout, stderr } = await run('python', ['-m', 'pytest', '-q', '-rp', ...args], project);
+  const { code, stdout, stderr } = await run('python', ['-m', 'pytest', '-q', '-rps', ...args], project);
   const passed = [...stdout.matchAll(/^PASSED (.*)$/gm)];
   for (const [, name] of passed) report.pass(`${label}: ${name}`);
+  for (const [, count, place, reason] of stdout.matchAll(/^SKIPPED \[(\d+)\] (\S+): (.*)$/gm))
+    for (let left = Number(count); left > 0; left--) report.skip(`${label}: ${place}`, reason!);
   if (code === 0 && passed.length > 0) return;
   console.log(stdout, stderr);
   report.fail(`${label}: pytest`, `exit code ${code}`);

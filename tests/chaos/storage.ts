@@ -197,18 +197,19 @@ function removeVolume(volume: string): void {
   rmSync(volume, { recursive: true });
 }
 
-async function run(scenario: Scenario, rounds: number, seed: number): Promise<boolean> {
+async function run(
+  scenario: Scenario,
+  rounds: number,
+  seed: number,
+): Promise<'passed' | 'failed' | 'skipped'> {
   const volume = scenario.volumeMiB === undefined ? null : mountVolume(scenario.volumeMiB);
   if (volume === null && scenario.volumeMiB !== undefined) {
     console.log(`${scenario.name}: SKIPPED, only root may mount one`);
-    return true;
+    return 'skipped';
   }
   try {
-    return await runOn(
-      scenario,
-      new ShimmedBroker(scenario.words ?? [], volume, new SeededRandom(seed)),
-      rounds,
-    );
+    const broker = new ShimmedBroker(scenario.words ?? [], volume, new SeededRandom(seed));
+    return (await runOn(scenario, broker, rounds)) ? 'passed' : 'failed';
   } finally {
     if (volume !== null) removeVolume(volume);
   }
@@ -261,10 +262,10 @@ async function main(): Promise<void> {
   const rounds = Number(after('--rounds') ?? 5);
   const seed = Number(after('--seed') ?? 1);
   const chosen = SCENARIOS.filter(({ name }) => name.includes(after('--only') ?? ''));
-  let failed = 0;
-  for (const scenario of chosen) if (!(await run(scenario, rounds, seed))) failed++;
-  console.log(`chaos: ${chosen.length - failed} passed, ${failed} failed`);
-  process.exitCode = failed === 0 && chosen.length > 0 ? 0 : 1;
+  const counts = { passed: 0, failed: 0, skipped: 0 };
+  for (const scenario of chosen) counts[await run(scenario, rounds, seed)]++;
+  console.log(`chaos: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
+  process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1;
 }
 
 void main();

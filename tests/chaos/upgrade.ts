@@ -224,6 +224,9 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
   await cluster.close();
 }
 
+/** The releases whose upgrade could not be checked on small disks. */
+let skipped = 0;
+
 async function testUpgrade(release: EarlierRelease): Promise<void> {
   const earlierProgram = await buildOf(release.commit);
   const [port] = await freePorts(BROKERS * (BROKERS + 2));
@@ -247,8 +250,10 @@ async function testUpgrade(release: EarlierRelease): Promise<void> {
   const directories = hasTable(release) ? fleet.nodeIds.map((nodeId) => fleet.directory(nodeId)) : [];
   for (const directory of directories) mkdirSync(directory);
   const volumes = directories.filter((directory) => maybeMount(directory, DISK_MIB));
-  if (volumes.length < directories.length)
-    console.log('  the disks have no limit: only root may mount small ones');
+  if (volumes.length < directories.length) {
+    skipped++;
+    console.log('  skipped the limit on the disks: only root may mount small ones');
+  }
   try {
     const timeout = delay(RUN_TIMEOUT_MS).then(() => assert.fail(`timed out after ${RUN_TIMEOUT_MS} ms`));
     await Promise.race([upgradeUnderLoad(release, fleet, upgraded), timeout]);
@@ -289,7 +294,7 @@ async function main(): Promise<number> {
       console.log(`not ok ${name}:`, error instanceof MissingCommitError ? error.message : error);
     }
   }
-  console.log(`upgrade: ${releases.length - failed} passed, ${failed} failed`);
+  console.log(`upgrade: ${releases.length - failed} passed, ${failed} failed, ${skipped} skipped`);
   return failed === 0 ? 0 : 1;
 }
 

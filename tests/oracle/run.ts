@@ -24,7 +24,9 @@ async function main(): Promise<void> {
   const { results } = await runCLI({ ...options, testMatch }, [process.cwd()]);
   // A file that fails to load, as it does when a vector file is missing, reports no failed test.
   const failed = results.numFailedTests + results.numRuntimeErrorTestSuites;
-  console.log(`oracle: ${results.numPassedTests} passed, ${failed} failed`);
+  console.log(
+    `oracle: ${results.numPassedTests} passed, ${failed} failed, ${results.numPendingTests} skipped`,
+  );
   process.exitCode = results.success && results.numPassedTests > 0 ? 0 : 1;
 }
 

@@ -15,6 +15,7 @@ import { Producer } from '../../src/client/produce/producer';
 import { Broker, type BrokerOptions, type LogEntry } from '../../src/embedded';
 import { realProcess } from '../../src/host/node/globals';
 import { makePackageFolder, type PackageFolder, runIn } from '../support/package-folder';
+import { testIf } from '../support/platform';
 import { freePort } from '../support/ports';
 import { waitUntil } from '../support/wait';
 
@@ -192,10 +193,13 @@ test('several listeners, and an IPv6 address', async () => {
     clusters.push(cluster);
     expect((await cluster.describe([])).brokers).toMatchObject([{ host: '127.0.0.1', port }]);
   }
-  const hasLoopback6 = Object.values(networkInterfaces()).some((all) =>
-    all?.some(({ address }) => address === '::1'),
-  );
-  if (!hasLoopback6) return;
+});
+
+const hasLoopback6 = Object.values(networkInterfaces()).some((all) =>
+  all?.some(({ address }) => address === '::1'),
+);
+
+testIf(hasLoopback6)('a broker listens on an IPv6 address', async () => {
   const newer = await start({ host: '::1' });
   expect([newer.host, newer.bootstrapServers]).toEqual(['::1', `[::1]:${newer.port}`]);
   await clusterOf(newer).describe([]);
