@@ -5,6 +5,7 @@
  */
 import { getHeapStatistics } from 'node:v8';
 import { DecodeError } from '../../protocol';
+import { controlMs } from '../support/control-time';
 import type { Kind, Read, Reading } from './corpus';
 import { readerSizeBytesMax, UNPACKED_SIZE_BYTES_MAX } from './readers';
 
@@ -29,7 +30,8 @@ const ALLOCATED_PER_VALUE_BYTE_MAX = 4;
  * were built too, at worst as UUIDs.
  */
 const ALLOCATED_PER_REPLACED_BYTE_MAX = 30;
-const ELAPSED_MS_MAX: Readonly<Record<Kind, number>> = {
+/** In multiples of `controlMs()`. */
+const TIME_RATIO_MAX: Readonly<Record<Kind, number>> = {
   request: 20,
   response: 20,
   record: 20,
@@ -51,7 +53,7 @@ interface Attempt {
 export function check(kind: Kind, read: Read, bytes: Buffer, chance: number): Assessment {
   let attempt = attemptOf(read, bytes, chance);
   let { allocatedSizeBytes, elapsedMs } = attempt;
-  const elapsedMsMax = ELAPSED_MS_MAX[kind];
+  const elapsedMsMax = TIME_RATIO_MAX[kind] * controlMs();
   let allowed = allowedSizeBytes(kind, bytes, null);
   if (allocatedSizeBytes > allowed) allowed = allowedSizeBytes(kind, bytes, attempt.reading);
   for (let i = 0; i < REPEATS_MAX && (allocatedSizeBytes > allowed || elapsedMs > elapsedMsMax); i += 1) {
@@ -70,7 +72,7 @@ export function check(kind: Kind, read: Read, bytes: Buffer, chance: number): As
     return checked(`allocated ${allocatedSizeBytes} bytes for ${bytes.length}, ${allowed} are allowed`);
   }
   if (elapsedMs > elapsedMsMax)
-    return checked(`took ${elapsedMs.toFixed(1)} ms, ${elapsedMsMax} are allowed`);
+    return checked(`took ${elapsedMs.toFixed(1)} ms, ${elapsedMsMax.toFixed(1)} are allowed`);
   try {
     reading?.again?.();
   } catch (caught) {

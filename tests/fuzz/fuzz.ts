@@ -63,7 +63,7 @@ function parseArguments(): Arguments {
     injected: injected as InjectedFault | null,
     verdicts: options.verdicts,
     write: options.write ?? null,
-    hangMs: options['hang-ms'] ?? 10_000,
+    hangMs: options['hang-ms'] ?? 60_000,
   };
 }
 

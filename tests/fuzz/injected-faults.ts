@@ -1,5 +1,6 @@
 /** Typical bugs of decoders. Each is added to a correct reader, and the fuzz test has to find every one. */
 import { DecodeError } from '../../protocol';
+import { controlMs } from '../support/control-time';
 import type { Read } from './corpus';
 
 /** Never true for unchanged frames, so that only mutations trigger the bug. */
@@ -25,7 +26,7 @@ export const injectedFaults = {
       // The judge takes the smaller of wall time and CPU time, and on a busy machine that is the CPU time.
       const spentMs = () => Math.min(performance.now() - startMs, process.cpuUsage(startUsage).user / 1000);
       // Reads the clocks seldom, because each reading allocates.
-      for (let i = 0; i % 2_097_152 !== 0 || spentMs() < 60; i += 1) keep(null);
+      for (let i = 0; i % 2_097_152 !== 0 || spentMs() < 60 * controlMs(); i += 1) keep(null);
     }
     return read(bytes, chance);
   },

@@ -43,6 +43,7 @@ import {
   varlong,
   withDefault,
 } from '../../protocol';
+import { controlMs } from '../support/control-time';
 import { readLines } from './support/oracle';
 
 const TOPIC_ID = 'f81d4fae-7dec-41d0-a765-00a0c91e6bf6';
@@ -496,23 +497,30 @@ describe('false counts and lengths', () => {
     return Buffer.concat([head.subarray(0, at), Buffer.alloc(size)]);
   }
 
-  test.each(cases)('%s: an error within half a second and three times the frame', (_, of, version, frame) => {
-    // Garbage collection hides allocations and other processes add time, so the best of five runs counts.
-    let tookMs = Number.POSITIVE_INFINITY;
-    let allocated = 0;
-    for (let n = 0; n < 6; n += 1) {
-      const before = process.memoryUsage();
-      const startNs = process.hrtime.bigint();
-      const message = errorOf(() => decode(of, version, frame));
-      tookMs = Math.min(tookMs, Number(process.hrtime.bigint() - startNs) / 1e6);
-      const after = process.memoryUsage();
-      expect(message).toMatch(/ at byte \d+: /);
-      if (n > 0)
-        allocated = Math.max(allocated, after.heapUsed - before.heapUsed + after.external - before.external);
-    }
-    expect(tookMs).toBeLessThan(500);
-    expect(allocated).toBeLessThan(3 * frame.length + 300_000);
-  });
+  test.each(cases)(
+    '%s: an error within 500 times the control time and three times the frame',
+    (_, of, version, frame) => {
+      // Garbage collection hides allocations and adds time, so the best of five runs counts.
+      let tookMs = Number.POSITIVE_INFINITY;
+      let allocated = 0;
+      for (let n = 0; n < 6; n += 1) {
+        const before = process.memoryUsage();
+        const startUsage = process.cpuUsage();
+        const message = errorOf(() => decode(of, version, frame));
+        const { system, user } = process.cpuUsage(startUsage);
+        tookMs = Math.min(tookMs, (system + user) / 1000);
+        const after = process.memoryUsage();
+        expect(message).toMatch(/ at byte \d+: /);
+        if (n > 0)
+          allocated = Math.max(
+            allocated,
+            after.heapUsed - before.heapUsed + after.external - before.external,
+          );
+      }
+      expect(tookMs / controlMs()).toBeLessThan(500);
+      expect(allocated).toBeLessThan(3 * frame.length + 300_000);
+    },
+  );
 });
 
 describe('garbage', () => {

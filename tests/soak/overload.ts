@@ -13,6 +13,7 @@ import type { ClientConnection } from '../../src/client/connection';
 import { commandArgs, runProgram } from '../bench/brokers';
 import { figure } from '../bench/figure';
 import { clusterAt } from '../bench/group-load';
+import { controlMs } from '../support/control-time';
 import { freePort } from '../support/ports';
 import { SoakBroker } from './broker';
 import { batchOf, health, openConnections, poll, readThrough, write } from './overload-load';
@@ -25,10 +26,11 @@ const WRITER_REQUESTS = 16;
 const WRITER_BATCH_SIZE_BYTES = 256 * 1024;
 const POLL_MS = 1_000;
 const SETTLE_MS = 3_000;
-/** A health check without an answer within a second counts as failed. */
-const LOOP_DELAY_MS_MAX = 1_000;
+/** In multiples of `controlMs()`, like the next two. It is about the second after which a health check fails. */
+const LOOP_DELAY_RATIO_MAX = 1_000;
+const POLL_DELAY_RATIO_MAX = 10_000;
 /** The same as in the soak test. */
-const READER_DELAY_MS_MAX = 30;
+const READER_DELAY_RATIO_MAX = 30;
 
 /** Limit for the memory of the process: the sum of the limits in docs/operate/configuration.md, and of what has none. */
 const memoryParts = {
@@ -161,14 +163,19 @@ async function overload(seconds: number): Promise<readonly Check[]> {
     atMost('requests that failed, connections that were closed', failures.length + closed, 0, ''),
     atMost('partitions whose end is not what was acknowledged', wrong, 0, ''),
     atMost('answers of /livez and /readyz other than 200', bad.length, 0, ''),
-    atMost('event loop held up by the broker itself, p99.9', ownDelayP999Ms, LOOP_DELAY_MS_MAX, 'ms'),
+    atMost(
+      'event loop held up by the broker itself, p99.9',
+      ownDelayP999Ms,
+      LOOP_DELAY_RATIO_MAX * controlMs(),
+      'ms',
+    ),
     {
       what: 'the same with what else the machine does; slowest answer of /livez or /readyz',
       value: `${figure(loopDelayMs.p999)} ms, longest ${figure(loopDelayMs.max)} ms; ${figure(slowestMs)} ms`,
       bound: 'none',
       isMet: true,
     },
-    atMost('a waiting consumer is answered late by', latestPollMs, 10_000, 'ms'),
+    atMost('a waiting consumer is answered late by', latestPollMs, POLL_DELAY_RATIO_MAX * controlMs(), 'ms'),
   ];
 }
 
@@ -361,7 +368,7 @@ async function stored(seconds: number): Promise<readonly Check[]> {
     atMost(
       'event loop held up by the broker itself meanwhile, p99.9',
       ownDelayP999Ms,
-      READER_DELAY_MS_MAX,
+      READER_DELAY_RATIO_MAX * controlMs(),
       'ms',
     ),
   ];

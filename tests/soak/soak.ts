@@ -17,6 +17,7 @@ import type { Cluster } from '../../src/client/cluster';
 import { Reader } from '../../src/client/consume/reader';
 import { cache, commandArgs, runProgram } from '../bench/brokers';
 import { clusterAt } from '../bench/group-load';
+import { controlMs } from '../support/control-time';
 import { logTail, SoakBroker } from './broker';
 import { Ledger } from './ledger';
 import {
@@ -227,7 +228,7 @@ async function main(): Promise<number> {
     })
     .finally(() => broker.end('SIGKILL'));
   writeFileSync(join(cache, 'soak.json'), JSON.stringify(result, null, 1));
-  const { text, isMet } = renderSoak(result);
+  const { text, isMet } = renderSoak(result, controlMs());
   console.log(text);
   for (const violation of result.violations) console.log(`broken: ${violation}`);
   if (result.violations.length > 0) console.log(logTail(DATA));

@@ -1,5 +1,7 @@
 import { renderSoak, type Sample, type SoakResult } from './table';
 
+const CONTROL_MS = 1;
+
 function sample(records: number, rssMb: number, loopP999Ms: number): Sample {
   return {
     records,
@@ -12,9 +14,9 @@ function sample(records: number, rssMb: number, loopP999Ms: number): Sample {
     cpuMs: 250_000,
     gcMs: 10_000,
     loopDelayCount: 100_000,
-    loopDelayMs: { p50: 0.2, p99: 3, p999: loopP999Ms, max: 80 },
-    ownDelayP999Ms: 4,
-    ownDelayMaxMs: 4,
+    loopDelayMs: { p50: 0.2, p99: 3, p999: 70, max: 80 },
+    ownDelayP999Ms: loopP999Ms,
+    ownDelayMaxMs: 40,
   };
 }
 
@@ -25,7 +27,7 @@ function result(samples: readonly Sample[], violations: readonly string[] = []):
 }
 
 const results = (soak: SoakResult): string[] =>
-  renderSoak(soak)
+  renderSoak(soak, CONTROL_MS)
     .text.split('\n')
     .filter((line) => /\| (met|missed|too short to judge) \|$/.test(line))
     .map((line) => line.split(' | ').slice(0, 3).join(' | '));
@@ -34,10 +36,10 @@ test('a soak run within its bounds passes', () => {
   const soak = result([sample(0, 100, 12), sample(10e6, 100.5, 12), sample(20e6, 101, 12)]);
   expect(results(soak)).toEqual([
     '| growth of RSS without mapped files | 0.50 ± 0.00 MB | ≤ 1 MB',
-    '| event loop delay, p99.9 | 12 ms | ≤ 30 ms',
+    "| event loop delay caused by the broker's own work, p99.9 | 12 ms | ≤ 30 ms",
     '| violated guarantees; records verified after `kill -9` | 0; 9 | 0',
   ]);
-  expect(renderSoak(soak).isMet).toBe(true);
+  expect(renderSoak(soak, CONTROL_MS).isMet).toBe(true);
 });
 
 test.each([
@@ -45,11 +47,11 @@ test.each([
   ['a late event loop', [sample(0, 100, 31), sample(10e6, 100, 31), sample(20e6, 100, 31)], []],
   ['a broken promise', [], ['lost']],
 ] as const)('%s is a failure', (_, samples, violations) => {
-  expect(renderSoak(result(samples, violations)).isMet).toBe(false);
+  expect(renderSoak(result(samples, violations), CONTROL_MS).isMet).toBe(false);
 });
 
 test('a short run is not judged by its slope', () => {
   const soak = result([sample(0, 100, 12), sample(1e6, 120, 12), sample(2e6, 140, 12)]);
-  expect(renderSoak(soak).isMet).toBe(true);
-  expect(renderSoak(soak).text).toContain('too short to judge');
+  expect(renderSoak(soak, CONTROL_MS).isMet).toBe(true);
+  expect(renderSoak(soak, CONTROL_MS).text).toContain('too short to judge');
 });

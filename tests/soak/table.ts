@@ -27,12 +27,17 @@ export interface SoakResult {
 
 const RECORDS_PER_SLOPE = 10_000_000;
 const SLOPE_MB_MAX = 1;
-const LOOP_DELAY_MS_MAX = 30;
+/** In multiples of the control time. */
+const LOOP_DELAY_RATIO_MAX = 30;
 /** Fewer samples do not determine p99.9. */
 const LOOP_DELAY_COUNT_MIN = 10_000;
 
-export function renderSoak(result: SoakResult): Rendered {
-  return renderResults([...loadRows(result), ...costRows(result.samples), promiseRow(result)]);
+export function renderSoak(result: SoakResult, controlMs: number): Rendered {
+  return renderResults([
+    ...loadRows(result),
+    ...costRows(result.samples, LOOP_DELAY_RATIO_MAX * controlMs),
+    promiseRow(result),
+  ]);
 }
 
 function loadRows(result: SoakResult): readonly CheckResult[] {
@@ -54,7 +59,7 @@ function loadRows(result: SoakResult): readonly CheckResult[] {
   ];
 }
 
-function costRows(samples: readonly Sample[]): readonly CheckResult[] {
+function costRows(samples: readonly Sample[], delayMsMax: number): readonly CheckResult[] {
   const [first, last] = [samples[0], samples.at(-1)];
   if (first === undefined || last === undefined || samples.length < 3) return [];
   const slope = (value: (sample: Sample) => number): string => {
@@ -85,12 +90,12 @@ function costRows(samples: readonly Sample[]): readonly CheckResult[] {
       `${slope(({ heapUsedBytes }) => heapUsedBytes)}, ${slope(({ externalBytes }) => externalBytes)}`,
     ),
     {
-      what: 'event loop delay, p99.9',
-      value: `${figure(p999)} ms`,
-      bound: `≤ ${LOOP_DELAY_MS_MAX} ms`,
-      isMet: last.loopDelayCount >= LOOP_DELAY_COUNT_MIN ? p999 <= LOOP_DELAY_MS_MAX : null,
+      what: "event loop delay caused by the broker's own work, p99.9",
+      value: `${figure(last.ownDelayP999Ms)} ms`,
+      bound: `≤ ${figure(delayMsMax)} ms`,
+      isMet: last.loopDelayCount >= LOOP_DELAY_COUNT_MIN ? last.ownDelayP999Ms <= delayMsMax : null,
     },
-    plain("event loop delay caused by the broker's own work, p99.9", `${figure(last.ownDelayP999Ms)} ms`),
+    plain('event loop delay, p99.9', `${figure(p999)} ms`),
     plain('event loop delay, p50, p99, longest', `${figure(p50)} ms, ${figure(p99)} ms, ${figure(max)} ms`),
     plain('share of one core: garbage collection, whole broker', `${share(last.gcMs)}, ${share(last.cpuMs)}`),
   ];

@@ -1,13 +1,14 @@
 /** Small requests that ask for much work or a large response. A broker with a small heap must survive each one. */
 import type { CreateTopicsResponse } from '../../../protocol';
+import { controlMs } from '../../support/control-time';
 import { classicJoin, consumerJoin, initProducer, streamsJoin, subtopology, WIDE_TOPIC } from './cases';
 import { Target, times } from './target';
 
 const HEAP_MIB = 256;
 /** Just below what the default `max.request.memory.bytes` allows with that heap. */
 const ELEMENTS_MAX = 96_000;
-/** The largest requests here write one batch for each element. */
-const CPU_MS_MAX = 10_000;
+/** In multiples of `controlMs()`. The largest requests here write one batch for each element. */
+const CPU_RATIO_MAX = 10_000;
 const PARTITIONS = 2_000;
 const REPEATS = 50_000;
 const INT32_MAX = 2 ** 31 - 1;
@@ -335,7 +336,7 @@ export async function measureAmplification(isSelected: (api: string) => boolean)
       while (next < count && target.broker.isRunning) {
         const [title, api, version, body] = requests[next++]!;
         const cost = await target.measure(api, version, body()).catch((error: Error) => error);
-        const isFailed = cost instanceof Error || cost.cpuMs > CPU_MS_MAX;
+        const isFailed = cost instanceof Error || cost.cpuMs > CPU_RATIO_MAX * controlMs();
         const line = `${api}, ${title}: ${cost instanceof Error ? cost.message : `${cost.cpuMs.toFixed(0)} ms, ${cost.outcome}`}`;
         console.log(`${isFailed ? 'FAIL' : 'ok  '} ${line}`);
         if (isFailed) failures.push(line);

@@ -2,6 +2,7 @@
 import { openSync, writeSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { SeededRandom } from '../../sim/random';
+import { controlMs } from '../../support/control-time';
 import type { FuzzTarget, Outcome } from './target';
 import { TARGETS } from './targets';
 
@@ -16,7 +17,7 @@ export interface Job {
   readonly isPrinting: boolean;
 }
 
-const CPU_MS_MAX = 250;
+const CPU_RATIO_MAX = 250;
 const PASSED_SHARE_MIN = 0.2;
 /** The share means little in a shorter run. */
 const SHARE_COUNT_MIN = 100;
@@ -33,7 +34,8 @@ export async function runJob({ name, seed, first, count, progressFile, isPrintin
     const shown = Buffer.isBuffer(input) ? input.toString('latin1') : input;
     return console.error(inspect(shown, { depth: 8, maxStringLength: 2000 }));
   }
-  const { cpuMsMax = CPU_MS_MAX, passedShareMin = PASSED_SHARE_MIN } = target;
+  const { cpuRatioMax = CPU_RATIO_MAX, passedShareMin = PASSED_SHARE_MIN } = target;
+  const cpuMsMax = Math.round(cpuRatioMax * controlMs());
   const runCount = Math.ceil(count * (target.countShare ?? 1));
   const progress = openSync(progressFile, 'r+');
   const setProgress = (index: number): number => writeSync(progress, Float64Array.of(index), 0, 8, 0);

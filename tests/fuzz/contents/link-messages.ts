@@ -187,7 +187,7 @@ export function createTarget(): FuzzTarget<Input> {
   let scene: Awaited<ReturnType<typeof startCluster>>;
   let count = 0;
   return {
-    cpuMsMax: 5_000,
+    cpuRatioMax: 5_000,
     countShare: 0.05,
     generate(random) {
       const nodeId = 1 + random.below(3);

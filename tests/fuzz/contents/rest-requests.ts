@@ -194,6 +194,6 @@ export async function createTarget(): Promise<FuzzTarget<Input>> {
     close: () => api.close().then(() => broker.stop()),
     countShare: 0.1,
     // The first requests compile the broker's handlers.
-    cpuMsMax: 1_000,
+    cpuRatioMax: 1_000,
   };
 }

@@ -14,8 +14,8 @@ export interface FuzzTarget<Input = unknown> {
   run(input: Input): Outcome | Promise<Outcome>;
   /** Frees what would keep the process alive. */
   close?(): Promise<void>;
-  /** The CPU time that one input may take. Default: 250. */
-  readonly cpuMsMax?: number;
+  /** The CPU time that one input may take, in multiples of `controlMs()`. Default: 250. */
+  readonly cpuRatioMax?: number;
   /** The share of `--count` that is run, for a target whose inputs are expensive. Default: 1. */
   readonly countShare?: number;
   /** The share of inputs that must get past the first check. Default: 0.2. */

@@ -13,7 +13,7 @@ const steady: Record<Measure, number> = {
   peakRssBytes: 15e7,
   stallMs: 30,
 };
-const options = { days: 100, memoryMib: 256, checksCpuTime: true };
+const options = { days: 100, memoryMib: 256, checksCpuTime: true, controlMs: 1 / 3 };
 const run = (change: (day: number) => Partial<Sample>): Sample[] =>
   [25, 50, 57, 75, 100].map((day) => ({ day, ...steady, ...change(day) }));
 
@@ -25,6 +25,11 @@ test('the busy period may take more memory and files, but must not stall', () =>
     );
   expect(problems({ heapBytes: 9e7, files: 5000 })).toEqual([]);
   expect(problems({ stallMs: 51 })).toHaveLength(1);
+});
+
+test('a slower machine may have longer turns', () => {
+  const samples = run(() => ({ stallMs: 99 }));
+  expect(problemsOf(samples, { ...options, controlMs: 2 * options.controlMs })).toEqual([]);
 });
 
 test('what the busy period leaves behind fails, with the days on which it was seen', () => {

@@ -1,7 +1,8 @@
 /** Decides from the samples of a run whether the broker has levelled off. */
 
 const MIB = 2 ** 20;
-const STALL_MS_MAX = 50;
+/** In multiples of the control time. V8's collector and cold code alone take up to about half of this. */
+const STALL_RATIO_MAX = 150;
 /** The busy week, and seven more in which its state expires and is compacted away. */
 const BUSY_AND_RECOVERY_DAYS = 56;
 
@@ -26,6 +27,8 @@ export interface CheckOptions {
   readonly memoryMib: number;
   /** CPU times vary with the load of the machine. */
   readonly checksCpuTime: boolean;
+  /** The result of `controlMs()` on the machine of the run. */
+  readonly controlMs: number;
 }
 
 /** From this day on, the broker must be as small as before the busy period. */
@@ -43,7 +46,7 @@ export const formatMeasure = (name: string, value: number): string =>
  */
 export function problemsOf(
   samples: readonly Sample[],
-  { checksCpuTime, days, memoryMib }: CheckOptions,
+  { checksCpuTime, controlMs, days, memoryMib }: CheckOptions,
 ): string[] {
   const problems: string[] = [];
   const check = (name: Measure, fromDay: number, limit: number): void => {
@@ -62,7 +65,7 @@ export function problemsOf(
   for (const [name, [factor, noise]] of Object.entries(TOLERANCES))
     check(name as Measure, recoveredDayOf(days), factor * maximumOf(name as Measure, before) + noise);
   check('peakRssBytes', 0, memoryMib * MIB);
-  check('stallMs', 0, STALL_MS_MAX);
+  check('stallMs', 0, STALL_RATIO_MAX * controlMs);
   return problems;
 }
 

@@ -4,8 +4,9 @@
  * killed and restarted at growing intervals, so that a leak has half a year to show.
  *
  * It fails if a request is refused, the broker ends, or a record or offset is lost; if memory, files or the cost of a restart
- * do not level off, or do not come down after the busy week; or if a turn of the event loop takes more than 50 ms of CPU time
- * once the broker listens. It reports all failures at its end. It needs Linux, and Docker or podman.
+ * do not level off, or do not come down after the busy week; or if a turn of the event loop takes more than 150 times the CPU
+ * time of a control computation once the broker listens. It reports all failures at its end.
+ * It needs Linux, and Docker or podman.
  * `--short` runs 12 weeks at lower rates, with few internal partitions and without a container, and does not check CPU
  * times. `--image none` also runs without a container. `--profile` prints the calls of each sample's longest turn.
  */
@@ -14,6 +15,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { controlMs } from '../../support/control-time';
 import { readOptions } from '../../support/options';
 import { AgingBroker } from './broker';
 import { CDC_TOPIC, Subtask } from './cdc-load';
@@ -219,7 +221,12 @@ async function main(): Promise<void> {
       await broker.end('kill').catch(({ message }: Error) => year.failures.push(message));
     });
     const problems = year.failures.concat(
-      problemsOf(year.samples, { days: rates.days, memoryMib, checksCpuTime: !isShort }),
+      problemsOf(year.samples, {
+        days: rates.days,
+        memoryMib,
+        checksCpuTime: !isShort,
+        controlMs: controlMs(),
+      }),
     );
     for (const problem of problems) console.log(`FAILED: ${problem}`);
     console.log(problems.length === 0 ? 'All checks passed.' : `The data is in ${folder}.`);

@@ -6,7 +6,6 @@ import { Cluster, parseBootstrap } from '../../../src/client/cluster';
 import { Reader } from '../../../src/client/consume/reader';
 import { Producer } from '../../../src/client/produce/producer';
 import { type Script, type ScriptedBroker, scriptedBroker } from '../../support/scripted-broker';
-import { waitUntil } from '../../support/wait';
 
 const open: { close(): Promise<void> }[] = [];
 afterEach(async () => {
@@ -164,7 +163,8 @@ test('a client leaves a broker that knows no leader, although only the other one
   const cluster = clusterOf([restarted.port, isolated.port], 200);
   await cluster.topic('t');
   [isDown, isIsolated] = [false, true];
-  await waitUntil('a leader', () => cluster.topic('t').then(Boolean, () => false), { timeoutMs: 2_000 });
+  for (let failures = 1; !(await cluster.topic('t').then(Boolean, () => false)); failures++)
+    expect(failures).toBeLessThan(10);
   expect((await cluster.any()).address.port).toBe(restarted.port);
 });
 

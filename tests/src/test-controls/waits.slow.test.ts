@@ -157,16 +157,12 @@ test.each(['consumer', 'share', 'streams'] as const)(
         ),
     };
     let epoch = 0;
-    const state = await waitUntil(
-      'a stable group',
-      async () => {
-        const { errorMessage, memberEpoch } = await heartbeats[type](epoch);
-        expect(errorMessage).toBeNull();
-        epoch = memberEpoch;
-        return broker.test.waitForStableGroup('g', once);
-      },
-      { timeoutMs: 20_000 },
-    );
+    const state = await waitUntil('a stable group', async () => {
+      const { errorMessage, memberEpoch } = await heartbeats[type](epoch);
+      expect(errorMessage).toBeNull();
+      epoch = memberEpoch;
+      return broker.test.waitForStableGroup('g', once);
+    });
     expect(state).toBe(`${type} group g is Stable with 1 member`);
     await expect(broker.test.waitForZeroLag('g', once)).rejects.toThrow('t-0 has lag 2');
 
