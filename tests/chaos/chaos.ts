@@ -4,8 +4,8 @@
  *
  * Idempotent producers and a consumer group run while brokers are killed, stopped, cut off, slowed or
  * wiped, or lose power. With more than three, replicas also move, and nodes are drained and replaced.
- * When a fault is over and all brokers have started, every partition must take records again within 5 s. In the
- * end everything acknowledged must be there, once and in order. A control run comes first: records
+ * When a fault is over and all brokers have started, every partition must take records again before the next fault.
+ * In the end everything acknowledged must be there, once and in order. A control run comes first: records
  * written with acks=0 must get lost, since otherwise the checks prove nothing. Exit code: 0 passed, 1
  * failed, 2 no loss in the control run.
  */
@@ -26,9 +26,9 @@ import { type CheckResult, Ledger } from './ledger';
 const PARTITIONS = 8;
 const MEMBERS = 3;
 const BATCH_RECORDS = 20;
-const LED_WITHIN_MS = 5_000;
+/** These only end a run that hangs. `sim -- liveness` limits the time of a recovery. */
 const WHOLE_WITHIN_MS = 60_000;
-const DRAIN_WITHIN_MS = 30_000;
+const DRAIN_WITHIN_MS = 60_000;
 const CONTROL_ROUNDS_MAX = 5;
 const SILENCE_MS_MAX = 6_000;
 
@@ -194,17 +194,16 @@ class Chaos implements Scene {
     const before = [...ledger.acknowledged];
     const silent = (): number[] =>
       before.flatMap((count, partition) => (ledger.acknowledged[partition]! > count ? [] : [partition]));
-    const late = (): boolean => performance.now() - healedMs > LED_WITHIN_MS;
+    const late = (): boolean => performance.now() - healedMs > WHOLE_WITHIN_MS;
     while (silent().length > 0 && !late()) await delay(10);
-    const lack = await this.#health.led(Math.max(0, LED_WITHIN_MS - (performance.now() - healedMs)));
+    const lack = await this.#health.led(WHOLE_WITHIN_MS);
     const violate = (args: string): void => {
       // The time leads to the place in the brokers' logs.
       this.say(`${args} (${new Date().toISOString()})`);
       ledger.violate(args);
     };
-    if (silent().length > 0) violate(`partitions ${silent()} take nothing 5 s after the last fault`);
-    if (lack !== null) violate(`5 s after the last fault ${lack}`);
-    while (silent().length > 0 && performance.now() - healedMs < WHOLE_WITHIN_MS) await delay(10);
+    if (silent().length > 0) violate(`partitions ${silent()} take nothing after the last fault`);
+    if (lack !== null) violate(`after the last fault ${lack}`);
     this.#slowestLedMs = Math.max(this.#slowestLedMs, performance.now() - healedMs);
   }
 }

@@ -1,9 +1,10 @@
 /**
  * `npm run chaos -- lasting`: three brokers in network namespaces under a light load, one of which has a fault that
- * lasts for 20 to 40 s. The faults are link, oneWay, isolation, delay, fullDisk, failedDisk, stalledDisk, slowDisk, kill
+ * lasts for 20 s or more. The faults are link, oneWay, isolation, delay, fullDisk, failedDisk, stalledDisk, slowDisk, kill
  * and pause; `--only kill,isolation` chooses some. `--seconds` is 300 by default.
  *
- * No partition may go 10 s without an acknowledgement. During each fault two brokers must be ready, a new client of
+ * A fault is repaired only after the cluster has shown that it works despite it. The gaps between writes are reported;
+ * `sim -- liveness` limits them in simulated time. Every partition must take writes, two brokers must be ready, a new client of
  * each ready broker must write to idle partitions, commit a transaction and create a topic, and a group must commit. In
  * the end every acknowledged record must be there, once and in order, and `pyralog cluster verify` runs. The run continues
  * after a violation, unless a broker exits or the cluster does not recover. The exit code is 1 after a violation, and
@@ -19,6 +20,7 @@ import type { Cluster } from '../../src/client/cluster';
 import { Producer } from '../../src/client/produce/producer';
 import { TransactionSession } from '../../src/client/produce/transaction-session';
 import { SeededRandom } from '../sim/random';
+import { brokerLogs } from '../support/broker-process';
 import { readOptions } from '../support/options';
 import { waitUntil } from '../support/wait';
 import { clusterAt, createTopic, type LoadOptions, persist, readEach, runMember, write } from './clients';
@@ -30,7 +32,9 @@ import { Ledger } from './ledger';
 
 const PARTITIONS = 3;
 const RATE = { acks: -1, batchRecords: 10, recordsPerS: 30 } as const;
-const PROGRESS_MS_MAX = 10_000;
+/** The time in which brokers normally notice a fault. */
+const DETECTION_MS = 10_000;
+/** Only ends a wait that hangs. */
 const RECOVERY_MS_MAX = 90_000;
 const POLL_MS = 250;
 const MEMORY_MIB_MAX = 400;
@@ -168,7 +172,6 @@ class LastingChaos {
       say(
         `  longest gap in writes ${gapMs} ms, recovered in ${recoveryMs} ms, largest broker ${memoryMiB} MiB`,
       );
-      if (this.#gapMsMax > PROGRESS_MS_MAX) this.#violate(`A partition took no write for ${gapMs} ms.`);
       if (memoryMiB > MEMORY_MIB_MAX) this.#violate(`A broker has used ${memoryMiB} MiB.`);
       this.#gapMsMax = 0;
     }
@@ -182,14 +185,18 @@ class LastingChaos {
       this.#probe(other, 'A large write', (cluster) =>
         writeOnce(cluster, 'large', 1, { sizeBytes: LARGE_SIZE_BYTES }),
       ),
-      delay(PROGRESS_MS_MAX + PREFERRED_LEADER_CHECK_MS),
+      delay(DETECTION_MS + PREFERRED_LEADER_CHECK_MS),
     ]);
     const { acknowledged, committed } = this.#ledger;
-    const due = [...acknowledged];
-    const readiness = await Promise.all(this.#machines.map((machine) => machine.isReady()));
-    const ready = this.#machines.filter((_, at) => readiness[at]);
-    if (ready.length < NODE_IDS.length - 1 || (isUnfit && ready.includes(victim)))
-      this.#violate(`The ready brokers are [${ready.map(({ nodeId }) => nodeId)}].`);
+    let ready: readonly Machine[] = [];
+    await this.#require(
+      `two ready brokers${isUnfit ? `, and broker ${victim.nodeId} to be unready` : ''}`,
+      async () => {
+        const readiness = await Promise.all(this.#machines.map((machine) => machine.isReady()));
+        ready = this.#machines.filter((_, at) => readiness[at]);
+        return ready.length >= NODE_IDS.length - 1 && !(isUnfit && ready.includes(victim));
+      },
+    );
     for (const machine of ready) {
       const name = `new-${this.#faultCount}-${machine.nodeId}`;
       await this.#probe(machine, 'Writing to idle partitions', (cluster) =>
@@ -201,11 +208,18 @@ class LastingChaos {
       await this.#probe(machine, 'Deleting the topic', (cluster) => deleteTopic(cluster, name));
     }
     await lasted;
-    await waitUntil('the group to commit', () => due.every((count, at) => committed[at]! >= count), {
-      timeoutMs: PROGRESS_MS_MAX,
-      intervalMs: POLL_MS,
-    }).catch((error: Error) => this.#violate(error.message));
+    const due = [...acknowledged];
+    await this.#require('a write to every partition', () =>
+      due.every((count, at) => acknowledged[at]! > count),
+    );
+    await this.#require('the group to commit', () => due.every((count, at) => committed[at]! >= count));
     this.#checkProcesses();
+  }
+
+  async #require(description: string, check: () => boolean | Promise<boolean>): Promise<void> {
+    await waitUntil(description, check, { timeoutMs: RECOVERY_MS_MAX, intervalMs: POLL_MS }).catch(
+      (error: Error) => this.#violate(error.message),
+    );
   }
 
   /** Runs `work` with a new client that knows only this broker. */
@@ -215,7 +229,7 @@ class LastingChaos {
     work: (cluster: Cluster) => Promise<unknown>,
   ): Promise<void> {
     await within(
-      PROGRESS_MS_MAX,
+      RECOVERY_MS_MAX,
       `${what} through broker ${nodeId}`,
       withClient(addressOf(nodeId), work),
     ).catch((error: Error) => this.#violate(error.message));
@@ -261,6 +275,7 @@ class LastingChaos {
 
   #violate(message: string): void {
     say(`  VIOLATION ${message}`);
+    if (this.#ledger.violations.length === 0) console.log(brokerLogs());
     this.#ledger.violate(message);
   }
 }

@@ -1,11 +1,11 @@
 /**
- * `npm run chaos -- overload [--loops 30] [--minutes 10] [--failover-ms 600]`: three brokers take records while busy
+ * `npm run chaos -- overload [--loops 30] [--minutes 10] [--failover-ms N]`: three brokers take records while busy
  * loops compete for the CPU, and no partition may change its leader. Then the loops end, the brokers get time to forget
- * their stalls, and a leader is stopped with SIGSTOP: a new one must acknowledge a record within `--failover-ms`.
- * The second part needs an otherwise idle machine.
+ * their stalls, and a leader is stopped with SIGSTOP. The failover may take three times as long as in a control cluster that
+ * was never overloaded, or `--failover-ms`.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -13,6 +13,7 @@ import { parseArgs } from 'node:util';
 import { MetadataRequest, MetadataResponse } from '../../protocol';
 import { createTopics } from '../../src/client/admin/topics';
 import { Producer } from '../../src/client/produce/producer';
+import { brokerLogs } from '../support/broker-process';
 import { Fleet } from '../support/fleet';
 import { waitUntil } from '../support/wait';
 import { clusterAt, persist, readBack, write } from './clients';
@@ -23,9 +24,10 @@ const TOPIC = 'overload';
 const PARTITIONS = 6;
 /** Longer than the window of `StallHistory`. */
 const REST_MS = 65_000;
+const FAILOVER_RATIO_MAX = 3;
 const HEALTHY_WITHIN_MS = 60_000;
 
-function readOptions(): { loops: number; minutes: number; failoverMs: number } {
+function readOptions(): { loops: number; minutes: number; failoverMs: number | null } {
   const text = { type: 'string' } as const;
   const { values } = parseArgs({ options: { loops: text, minutes: text, 'failover-ms': text } });
   const number = (name: keyof typeof values, otherwise: number): number => {
@@ -36,7 +38,7 @@ function readOptions(): { loops: number; minutes: number; failoverMs: number } {
   return {
     loops: number('loops', 30),
     minutes: number('minutes', 10),
-    failoverMs: number('failover-ms', 600),
+    failoverMs: values['failover-ms'] === undefined ? null : number('failover-ms', 0),
   };
 }
 
@@ -124,13 +126,11 @@ async function measureFailover(fleet: Fleet): Promise<number> {
   }
 }
 
-async function main(): Promise<boolean> {
-  const { failoverMs, loops, minutes } = readOptions();
-  const folder = mkdtempSync(join(tmpdir(), 'pyralog-overload-'));
+async function withFleet<T>(folder: string, work: (fleet: Fleet) => Promise<T>): Promise<T> {
+  mkdirSync(folder);
   const overrides = { 'cluster.balance': 'false', 'auto.leader.rebalance.enable': 'false' };
   const fleet = await Fleet.create({ size: 3, folder, overrides, isDirect: true });
   const [health, cluster] = [new Health(fleet), clusterAt(fleet.addresses)];
-  let hasPassed = false;
   try {
     await fleet.start(fleet.nodeIds);
     await fleet.serving();
@@ -138,16 +138,37 @@ async function main(): Promise<boolean> {
     await persist(() => createTopics(cluster, [topic]));
     const problem = await health.whole(HEALTHY_WITHIN_MS);
     if (problem !== null) throw new Error(problem);
-    const isStable = await staysStable(fleet, loops, minutes);
-    await delay(REST_MS);
-    const tookMs = await measureFailover(fleet);
-    console.log(`failover after SIGSTOP: ${tookMs} ms, limit ${failoverMs} ms`);
-    hasPassed = isStable && tookMs <= failoverMs;
-    return hasPassed;
+    return await work(fleet);
   } finally {
     await Promise.all([health.close(), cluster.close(), fleet.end()]);
+  }
+}
+
+async function failsOverQuickly(fleet: Fleet, control: Fleet, failoverMs: number | null): Promise<boolean> {
+  await delay(REST_MS);
+  // At the same time, so that a stall of the machine delays both.
+  const [tookMs, controlMs] = await Promise.all([measureFailover(fleet), measureFailover(control)]);
+  const limitMs = failoverMs ?? FAILOVER_RATIO_MAX * controlMs;
+  console.log(`failover after SIGSTOP: ${tookMs} ms, limit ${limitMs} ms, control ${controlMs} ms`);
+  return tookMs <= limitMs;
+}
+
+async function main(): Promise<boolean> {
+  const { failoverMs, loops, minutes } = readOptions();
+  const folder = mkdtempSync(join(tmpdir(), 'pyralog-overload-'));
+  let hasPassed = false;
+  try {
+    hasPassed = await withFleet(join(folder, 'overloaded'), async (fleet) => {
+      const isStable = await staysStable(fleet, loops, minutes);
+      const isQuick = await withFleet(join(folder, 'control'), (control) =>
+        failsOverQuickly(fleet, control, failoverMs),
+      );
+      return isStable && isQuick;
+    });
+    return hasPassed;
+  } finally {
     if (hasPassed) rmSync(folder, { recursive: true, force: true });
-    else console.log(`Data and logs of the brokers: ${folder}`);
+    else console.log(`${brokerLogs()}\nData and logs of the brokers: ${folder}`);
   }
 }
 

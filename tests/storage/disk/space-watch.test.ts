@@ -46,6 +46,18 @@ test('clients are refused before the disk is full to the last byte, and nothing 
   expect(events.lines.filter((line) => /failed|healed/.test(line))).toEqual(['failed all ENOSPC']);
 });
 
+test('writes resume within a second after another program has freed the disk', () => {
+  const { append, create, disk, queue } = openOnVolume(56 * MIB);
+  const log = create('none');
+  while (log.hasSpace) append(log, 200_000);
+  queue.pass(1_000);
+  expect(log.hasSpace).toBe(false);
+  disk.remove('other', (error) => expect(error).toBeNull());
+  queue.pass(1_000);
+  append(log, 200_000);
+  expect(log.durableIndex).toBe(log.lastIndex);
+});
+
 test('while the checks of a stalled disk do not complete, no more is accepted than fits', () => {
   const { append, create, disk, queue } = openOnVolume(40 * MIB);
   const log = create('none');
