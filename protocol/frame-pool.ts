@@ -1,5 +1,6 @@
 import { assert } from '../src/base/assert';
 import { discard } from '../src/base/discard';
+import { markReleased } from '../src/base/released';
 
 /** Sizes of the memory that readers use. */
 export const FRAME_MEMORY = {
@@ -149,6 +150,7 @@ export class FramePool {
     if (bytes === this.gathering?.bytes) this.gathering = null;
     this.used -= bytes.length;
     if (!isReusable) return;
+    markReleased(bytes);
     this.pooled += bytes.length;
     const list = this.free.get(bytes.length);
     if (list === undefined) this.free.set(bytes.length, [bytes]);

@@ -2,8 +2,10 @@
  * Codecs on worker threads: a pool for batches of ordinary size under sustained load, and one thread for large batches,
  * which bounds their memory and keeps them from delaying the others.
  */
+
 import fs from 'node:fs';
 import path from 'node:path';
+import { markReleased } from '../../src/base/released';
 import { HEADER_SIZE_BYTES, sizeBytesOf } from './batch';
 import { CodecLoad } from './codec-load';
 import { CodecPool } from './codec-pool';
@@ -133,7 +135,10 @@ class ThreadCodecs implements Codecs {
           return validationTask(group, joined, this.validatedHereSizeBytesMax);
         },
         (_, response) => {
-          if (joined.buffer instanceof SharedArrayBuffer) this.#freeMemory.push(joined.buffer);
+          if (joined.buffer instanceof SharedArrayBuffer) {
+            markReleased(joined);
+            this.#freeMemory.push(joined.buffer);
+          }
           results[at] = resultsOf(group, response);
           if (--leftCount === 0) done(results.flat());
         },

@@ -2,7 +2,9 @@
  * Builds frames for one peer: int32 size, uint8 kind, body. All frames of one turn of the
  * event loop leave in one write.
  */
+
 import { assert } from '../base/assert';
+import { markReleased } from '../base/released';
 
 const CHUNK_SIZE_BYTES = 64 * 1024;
 /** Chunks kept for reuse. */
@@ -113,9 +115,13 @@ export class FrameWriter {
 
   /** The taken buffers have been sent: their memory is reused. */
   left(): void {
-    for (const chunk of this.#leaving) if (this.#free.length < FREE_CHUNKS_MAX) this.#free.push(chunk);
+    for (const chunk of this.#leaving) {
+      markReleased(chunk);
+      if (this.#free.length < FREE_CHUNKS_MAX) this.#free.push(chunk);
+    }
     this.#leaving = [];
     if (this.#buffers.length > 0 || this.#at !== this.#from || this.#full.length > 0) return;
+    markReleased(this.#chunk, this.#at);
     this.#from = 0;
     this.#at = 0;
   }

@@ -2,8 +2,10 @@
  * Memory for journal writes. The same bytes are later written to the segment, and until then readers use
  * them. So each user counts as one use of the slab, and its memory is free after the last one.
  */
+
 import { assert } from '../../src/base/assert';
 import { BufferView } from '../../src/base/buffer-internals';
+import { markReleased } from '../../src/base/released';
 import type { Disk } from './disk';
 
 class WritableSlab {
@@ -34,6 +36,7 @@ class WritableSlab {
   }
 
   empty(): void {
+    markReleased(this.memory, this.at);
     this.at = 0;
   }
 

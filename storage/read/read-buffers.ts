@@ -4,7 +4,9 @@
  * milliseconds. Sizes are powers of two. The pool keeps as much memory as was recently in use at the same
  * time.
  */
+
 import { discard } from '../../src/base/discard';
+import { markReleased } from '../../src/base/released';
 import type { LogStoreOptions } from '../types';
 
 const SIZE_BYTES_MIN = 16_384;
@@ -63,6 +65,7 @@ export class ReadBuffers {
     // The last buffers may come back after `stop`, which must not start a timer again.
     if (this.#isStopped) return;
     if (size > READ_BUFFER_SIZE_BYTES_MAX) return discard(buffer);
+    markReleased(buffer);
     const free = this.#free.get(size);
     if (free === undefined) this.#free.set(size, [buffer]);
     else free.push(buffer);

@@ -4,6 +4,7 @@
  * always replays the same events. With `--until-failure` the outcome is one line of JSON for tests/mutants/run.ts.
  */
 
+import '../../support/overwrite-released';
 import { readOptions } from '../../support/options';
 import { type ChaosStatistics, PartitionChaos } from './chaos';
 

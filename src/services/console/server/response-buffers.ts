@@ -2,6 +2,7 @@
  * Lets a long scan receive all its responses in the same memory. A new buffer for each costs a page fault every 4 KiB,
  * which took a third of a search's time and delayed producers.
  */
+import { markReleased } from '../../../base/released';
 
 /** Smaller buffers cost little, and may share their memory with others. */
 const SIZE_BYTES_MIN = 64 * 1024;
@@ -23,6 +24,8 @@ export class ResponseBuffers {
 
   /** The next response may overwrite the whole buffer that `part` is a view of. Other memory is left alone. */
   recycle(part: Buffer): void {
-    if (this.#inUse.delete(part.buffer)) this.#spare = part.buffer;
+    if (!this.#inUse.delete(part.buffer)) return;
+    markReleased(part);
+    this.#spare = part.buffer;
   }
 }
