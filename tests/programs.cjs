@@ -105,6 +105,10 @@ const COMMANDS = {
       file: 'tests/sim/brokers-sim.ts',
       about: 'whole brokers with clients and faults',
     },
+    general: {
+      file: 'tests/sim/general-sim.ts',
+      about: 'whole brokers with every feature switched on at random',
+    },
     moves: {
       file: 'tests/sim/brokers-sim.ts',
       args: ['--first', '1000000000'],

@@ -35,7 +35,7 @@ export interface MachineOptions {
 }
 
 /** 2026-01-01T00:00:00Z. */
-const DEFAULT_START_UNIX_MS = 1_767_225_600_000;
+export const DEFAULT_START_UNIX_MS = 1_767_225_600_000;
 
 export class SimulatedMachine {
   readonly address: string;

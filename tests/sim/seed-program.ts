@@ -4,6 +4,7 @@
  * `--seed S [--trace]` replays one. `--until-failure` prints the number of seeds until one fails, as one line
  * of JSON for tests/mutants/run.ts.
  */
+import '../support/overwrite-released';
 import { type ChildProcess, fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { readOptions } from '../support/options';
@@ -27,6 +28,8 @@ export interface SeedProgram {
   play(seed: number, isTracing: boolean): SeedReport | Promise<SeedReport>;
   /** Lines about the sums of all runs; `seconds` is processor time. */
   summary(counts: Readonly<Record<string, number>>, seconds: number): readonly string[];
+  /** What the runs together should have reached, and have not. */
+  gaps?(counts: Readonly<Record<string, number>>): readonly string[];
   /** The report about the first seed that failed. */
   explain(seed: number): Promise<readonly string[]>;
 }
@@ -73,7 +76,7 @@ function parseArguments({ seedsDefault, flags = [] }: SeedProgram): Arguments {
     ...own,
   });
   return {
-    seeds: options.seeds ?? seedsDefault,
+    seeds: options.seeds ?? (options.seconds === undefined ? seedsDefault : Number.MAX_SAFE_INTEGER),
     first: options.first ?? 1,
     step: options.step ?? 1,
     seconds: options.seconds ?? Number.POSITIVE_INFINITY,
@@ -208,6 +211,10 @@ export async function runProgram(program: SeedProgram): Promise<void> {
   for (const line of program.summary(counts, processorSeconds)) console.log(line);
   failures.sort((left, right) => left.seed - right.seed);
   for (const { seed, message } of failures) console.log(`FAILED seed ${seed}: ${message}`);
+  for (const gap of program.gaps?.(counts) ?? []) {
+    console.log(`FAILED coverage: no run had ${gap}`);
+    process.exitCode = 1;
+  }
   const first = failures[0];
   if (first === undefined) return;
   process.exitCode = 1;

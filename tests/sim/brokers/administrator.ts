@@ -25,6 +25,7 @@ const SET = 0;
 export class Administrator extends SimulatedClient {
   /** Creates a topic, or finds that an earlier attempt did. @throws errors that `insist` retries */
   async create({ name, partitions, replicas, configs }: TopicPlan): Promise<void> {
+    this.scene.ledger.configured(name, configs);
     let isUnsure = false;
     await this.insist(async () => {
       const exchange = { request: CreateTopicsRequest, response: CreateTopicsResponse };
@@ -116,9 +117,40 @@ export class Administrator extends SimulatedClient {
     while (this.scene.phase === 'storm') {
       await this.scene.rest(150);
       const { name, partitions } = this.random.pick(this.scene.plan.topics);
-      if (this.random.chance(0.5)) await this.insist(() => this.#rollOften(name));
+      if (this.random.chance(0.5))
+        await this.#configure(name, { 'segment.ms': String(this.random.between(20, 3000)) });
       else await this.#deleteRecords(name, this.random.below(partitions));
     }
+  }
+
+  async playDeletions(): Promise<void> {
+    const { random, scene } = this;
+    const restMs = random.pick([60, 200, 600]);
+    for (await scene.rest(restMs); scene.phase === 'storm'; await scene.rest(restMs)) {
+      const { name, partitions } = random.pick(scene.plan.topics);
+      await this.#deleteRecords(name, random.below(partitions));
+    }
+  }
+
+  async playPolicies(): Promise<void> {
+    const { random, scene } = this;
+    for (await scene.rest(400); scene.phase === 'storm'; await scene.rest(400)) {
+      const policy = random.pick(['delete', 'compact', 'compact,delete']);
+      await this.#configure(random.pick(scene.plan.topics).name, { 'cleanup.policy': policy });
+    }
+  }
+
+  /** Retention ends with the storm, so that it leaves records for the audit. */
+  async playRetention(): Promise<void> {
+    const { random, scene } = this;
+    const [key, limit] = random.pick([
+      ['retention.ms', '300'],
+      ['retention.ms', '800'],
+      ['retention.bytes', '30000'],
+    ] as const);
+    for (const { name } of scene.plan.topics) await this.#configure(name, { [key]: limit });
+    while (scene.phase === 'storm') await scene.pause(50);
+    for (const { name } of scene.plan.topics) await this.#configure(name, { [key]: '-1' });
   }
 
   async #deleteRecords(name: string, index: number): Promise<void> {
@@ -127,7 +159,7 @@ export class Administrator extends SimulatedClient {
     if (view === null || leader < 0) return;
     const ledger = this.scene.ledger.partition(name, { topicId: view.topicId, index });
     const known = Math.max(0, ...[...ledger.batches.values()].map(({ nextOffset }) => nextOffset));
-    const offset = this.random.below(known + 1);
+    const offset = this.random.between(Math.min(known, ledger.startOffsetPromised), known);
     ledger.startOffsetRequested = Math.max(ledger.startOffsetRequested, offset);
     const exchange = { request: DeleteRecordsRequest, response: DeleteRecordsResponse };
     const topics = [{ name, partitions: [{ partitionIndex: index, offset }] }];
@@ -137,6 +169,7 @@ export class Administrator extends SimulatedClient {
       const { errorCode, lowWatermark } = response.topics[0]!.partitions[0]!;
       if (errorCode !== ErrorCode.NONE) return;
       check(lowWatermark >= offset, () => `${ledger.name}: deleted to ${offset}, begins at ${lowWatermark}`);
+      if (offset > ledger.startOffsetPromised) this.scene.coverage.acted('deleteRecords', ledger.name);
       ledger.startOffsetPromised = Math.max(ledger.startOffsetPromised, offset);
       this.note(() => `${ledger.name} begins at ${lowWatermark}`);
     } catch (error) {
@@ -144,13 +177,16 @@ export class Administrator extends SimulatedClient {
     }
   }
 
-  async #rollOften(resourceName: string): Promise<void> {
+  async #configure(resourceName: string, settings: Readonly<Record<string, string>>): Promise<void> {
     const exchange = { request: IncrementalAlterConfigsRequest, response: IncrementalAlterConfigsResponse };
-    const value = String(this.random.between(20, 3000));
-    const configs = [{ name: 'segment.ms', configOperation: SET, value }];
+    const configs = Object.entries(settings).map(([name, value]) => ({ name, configOperation: SET, value }));
     const resources = [{ resourceType: TOPIC, resourceName, configs }];
-    const response = await this.request(this.anyNode(), exchange, { resources, validateOnly: false });
-    accept(response.responses[0]!.errorCode, `IncrementalAlterConfigs of ${resourceName}`);
+    this.scene.ledger.configured(resourceName, settings);
+    await this.insist(async () => {
+      const response = await this.request(this.anyNode(), exchange, { resources, validateOnly: false });
+      accept(response.responses[0]!.errorCode, `IncrementalAlterConfigs of ${resourceName}`);
+    });
+    this.note(() => `${resourceName} has ${JSON.stringify(settings)}`);
   }
 }
 

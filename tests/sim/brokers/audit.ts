@@ -1,5 +1,8 @@
+/** The checks at the end of every run. */
+
 import { check } from '../violation';
 import { disagreement, producerDisagreement } from './agreement';
+import { LeaderTurns } from './leader-turns';
 import type { SimulatedNode } from './node';
 import { Reader } from './reader';
 import { compareReplicas } from './replicas';
@@ -34,12 +37,24 @@ export async function audit(
       await within(scene, auditor.findLeaders(name, nodeId), () => `node ${nodeId} knows who leads ${name}`);
   }
   await within(scene, agreed(), () => `all brokers have the same metadata: ${disagreement(nodes)}`);
-  const difference = plan.fullNodeIds === undefined ? null : producerDisagreement(nodes);
+  const difference = producerDisagreement(nodes);
   check(difference === null, () => `agreement: ${difference}`);
   await compareReplicas(
     nodes.map(({ broker }) => broker!),
     (durationMs) => scene.pause(durationMs),
   );
-  scene.ledger.close();
-  scene.transactions.close();
+  scene.transactions.close(scene.world.scheduler.nowMs);
+  const turns = new LeaderTurns(scene, nodes);
+  await turns.run();
+  await restartAll(scene, nodes);
+  await within(scene, agreed(), () => `the brokers return after a restart: ${disagreement(nodes)}`);
+  await turns.run();
+}
+
+async function restartAll(scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> {
+  const restarts = nodes.map((node) => {
+    const kind = scene.world.random.pick(['graceful', 'process', 'power'] as const);
+    return kind === 'graceful' ? node.restart() : node.crash(kind);
+  });
+  await within(scene, Promise.all(restarts), () => 'all brokers stop');
 }

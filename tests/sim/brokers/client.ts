@@ -17,6 +17,7 @@ import {
   type ValueOf,
   zeroUuid,
 } from '../../../protocol';
+import { DEFAULT_START_UNIX_MS } from '../host';
 import type { SeededRandom } from '../random';
 import { check, Violation } from '../violation';
 import { type Exchange, LostError, SimulatedConnection } from './connection';
@@ -55,6 +56,11 @@ export class SimulatedClient {
   ) {
     this.random = scene.world.random.split();
     this.#from = `192.0.2.${this.random.between(1, 250)}`;
+  }
+
+  /** The time on a wall clock that has never jumped. */
+  get trueTimeMs(): number {
+    return DEFAULT_START_UNIX_MS + Math.floor(this.scene.world.scheduler.nowMs);
   }
 
   get isOver(): boolean {

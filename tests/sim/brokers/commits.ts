@@ -30,6 +30,10 @@ export class CommitRegisters {
     return commit;
   }
 
+  keys(): Iterable<string> {
+    return this.#registers.keys();
+  }
+
   /** `stored` is the answer to a question that was sent at `requestedMs`. */
   check(key: string, stored: Stored, requestedMs: number): void {
     const register = this.#registers.get(key) ?? new Map<string, Commit>();

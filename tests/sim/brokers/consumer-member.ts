@@ -196,8 +196,10 @@ export class ConsumerMember extends Reader {
     const response = await this.request(node, exchange, body, { versionMin: EPOCH_VERSION });
     const { errorCode } = response.topics[0]!.partitions[0]!;
     this.note(() => `commits ${offset} of ${key} as ${metadata}: ${errorName(errorCode)}`);
-    if (errorCode === ErrorCode.NONE) commit.endedMs = scene.world.scheduler.nowMs;
-    else if (errorCode === ErrorCode.STALE_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID) {
+    if (errorCode === ErrorCode.NONE) {
+      commit.endedMs = scene.world.scheduler.nowMs;
+      scene.coverage.acted('consumerGroups', `${share.topicName}-${share.index}`);
+    } else if (errorCode === ErrorCode.STALE_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID) {
       // The next heartbeat tells why.
       commit.isRefused = true;
     } else accept(errorCode, `OffsetCommit of ${key}`);

@@ -6,6 +6,8 @@ type Counts = Readonly<Record<string, number>>;
 const pairKey = (one: Feature, other: Feature): string => [one, other].sort().join(' + ');
 
 export class Coverage {
+  /** The replicas whose log was replaced by a copy, as `TOPIC-INDEX on NODE`. */
+  readonly rebuilt = new Set<string>();
   readonly #byPartition = new Map<string, Set<Feature>>();
   readonly #events: Record<string, number> = {};
 

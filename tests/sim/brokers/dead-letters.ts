@@ -71,10 +71,13 @@ export class DeadLetters {
       ledger !== undefined && header('group') === this.groupId && index % PARTITIONS === partition,
       () => `${what} and ${header('group')}`,
     );
-    const expected = this.copiesRecords ? (ledger.values.get(offset) ?? '') : '';
+    const expected =
+      this.copiesRecords && !ledger.recordAt(offset)?.isTombstone ? (ledger.values.get(offset) ?? '') : '';
     const value = nameIn(letter.value);
     check(
-      value === expected || offset < ledger.startOffsetRequested,
+      value === expected ||
+        offset < ledger.startOffsetRequested ||
+        (value === '' && ledger.mayBeCompacted(offset)),
       () => `${what} with "${value}" instead of "${expected}"`,
     );
     this.#found.add(`${index}/${offset}`);

@@ -1,4 +1,5 @@
 /** What a seed of the general plan switches on independently, and the rare events that its runs must reach. */
+import type { FaultKind } from './plan';
 
 export const FEATURES = [
   'longTransactions',
@@ -31,6 +32,22 @@ export const FEATURES = [
 ] as const;
 export type Feature = (typeof FEATURES)[number];
 
+export const FEATURE_OF_FAULT: Readonly<Record<FaultKind, Feature>> = {
+  powerCut: 'restarts',
+  kill: 'restarts',
+  stop: 'restarts',
+  freeze: 'clockFaults',
+  clockJump: 'clockFaults',
+  resets: 'networkFaults',
+  latency: 'networkFaults',
+  deafness: 'networkFaults',
+  isolation: 'networkFaults',
+  slowDisk: 'diskFaults',
+  diskError: 'diskFaults',
+  fullDisk: 'diskFaults',
+  wipe: 'rebuilds',
+};
+
 export const EVENTS = [
   'a copy is cut inside an open transaction',
   'a copy is cut inside a transaction that aborts',
@@ -40,7 +57,7 @@ export const EVENTS = [
   'a compaction ends during a read',
   'compaction removes an aborted record',
   'compaction removes a tombstone',
-  'a leader loses an uncommitted batch',
+  'a replica truncates uncommitted records',
   'a sole replica gets its first follower',
   'a rebuilt replica leads',
   'a rebuilt replica detects a duplicate batch',

@@ -10,12 +10,14 @@ import {
   isControl,
   isCrcValid,
   nextOffsetOf,
+  type PlainRecord,
   producerEpochOf,
   producerIdOf,
   recordCountOf,
   recordsOf,
 } from '../../../protocol/batch';
 import { check } from '../violation';
+import { CompactionModel, type SentRecord } from './compaction-model';
 
 /** The partition that a record was sent to. */
 export interface Location {
@@ -33,11 +35,22 @@ export interface Reading {
   readonly stableOffset: number;
   readonly highWatermark: number;
   readonly isCommittedOnly: boolean;
+  /** No clock of a broker is beyond this time. */
+  readonly clockMsMax: number;
+}
+
+/** The most that any settings of a topic have allowed so far. */
+interface Cleanup {
+  mayCompact: boolean;
+  /** Infinity without retention, and -Infinity with a limit on the size. */
+  retentionMs: number;
 }
 
 interface Batch {
   readonly nextOffset: number;
   readonly crc: number;
+  /** Of its records. */
+  readonly offsets: readonly number[];
 }
 
 interface Promised {
@@ -51,7 +64,14 @@ export class PartitionLedger {
   readonly values = new Map<number, string>();
   readonly batches = new Map<number, Batch>();
   readonly promised = new Map<number, Promised>();
-  /** Highest offset of a DeleteRecords request. */
+  readonly sent = new Map<string, SentRecord>();
+  readonly compaction = new CompactionModel();
+  /** The records that a reader has found to be removed by compaction. */
+  readonly compacted = new Set<SentRecord>();
+  /** By producer id: the last batch of each idempotent producer, if it was acknowledged. */
+  readonly lastBatches = new Map<number, { readonly bytes: Buffer; readonly baseOffset: number }>();
+  isShortenedByRetention = false;
+  /** Highest offset of a DeleteRecords request, or to which retention was seen to delete. */
   startOffsetRequested = 0;
   /** Highest offset of an answered DeleteRecords: nothing below may come back. */
   startOffsetPromised = 0;
@@ -59,8 +79,28 @@ export class PartitionLedger {
   constructor(
     name: string,
     readonly place: Location,
+    readonly cleanup: Readonly<Cleanup>,
   ) {
     this.name = name;
+  }
+
+  get hasRetention(): boolean {
+    return this.cleanup.retentionMs < Number.POSITIVE_INFINITY;
+  }
+
+  /** A record is about to be sent. */
+  written(record: SentRecord): void {
+    this.sent.set(record.name, record);
+    this.compaction.add(record);
+  }
+
+  recordAt(offset: number): SentRecord | undefined {
+    return this.sent.get(this.values.get(offset) ?? this.promised.get(offset)?.value ?? '');
+  }
+
+  mayBeCompacted(offset: number): boolean {
+    const record = this.recordAt(offset);
+    return this.cleanup.mayCompact && (record === undefined || this.compaction.mayRemove(record, offset));
   }
 
   /** Checks the result of a read and records it. Returns the offset to read from next. */
@@ -72,24 +112,26 @@ export class PartitionLedger {
       startOffset <= stableOffset && stableOffset <= highWatermark,
       () => `bounds: ${name}: start ${startOffset}, stable ${stableOffset}, high watermark ${highWatermark}`,
     );
+    if (this.hasRetention) this.#retained(startOffset, reading.clockMsMax);
     check(
       startOffset >= reading.startOffsetMin && startOffset <= this.startOffsetRequested,
       () =>
         `log-start: ${name} begins at ${startOffset}, deleted was up to ${reading.startOffsetMin}, asked up to ${this.startOffsetRequested}`,
     );
     let due = fromOffset;
+    const found = new Set<number>();
     for (const at of batchPositions(records)) {
       const base = baseOffsetOf(records, at);
       const isFirst = due === fromOffset;
       check(
-        isFirst ? base <= due : base === due,
+        base === due || (base < due ? isFirst : this.cleanup.mayCompact),
         () => `gapless: ${name}: batch ${base} where ${due} was due`,
       );
       due = nextOffsetOf(records, at);
       check(due <= bound, () => `visible: ${name}: records up to ${due} are shown, ${bound} is the bound`);
-      this.#readBatch(records, at);
+      for (const offset of this.#readBatch(records, at)) found.add(offset);
     }
-    this.#nothingMissing(fromOffset, due);
+    this.#nothingMissing(fromOffset, due, found);
     return due;
   }
 
@@ -113,6 +155,7 @@ export class PartitionLedger {
         () => `acknowledged: ${this.name}: ${value} was acknowledged at ${offset}, where ${found} stands`,
       );
       this.promised.set(offset, { value, by });
+      this.#locate(value, offset);
     });
   }
 
@@ -128,26 +171,45 @@ export class PartitionLedger {
     }
   }
 
-  #readBatch(records: Buffer, at: number): void {
+  #retained(startOffset: number, clockMsMax: number): void {
+    for (; this.startOffsetRequested < startOffset; this.startOffsetRequested++) {
+      const offset = this.startOffsetRequested;
+      const record = this.recordAt(offset);
+      this.isShortenedByRetention = true;
+      check(
+        record === undefined ||
+          clockMsMax - record.timestamp > this.cleanup.retentionMs ||
+          this.mayBeCompacted(offset),
+        () => `log-start: ${this.name}: retention has deleted offset ${offset} too early`,
+      );
+    }
+  }
+
+  /** Returns the offsets of its records. */
+  #readBatch(records: Buffer, at: number): readonly number[] {
     const { name } = this;
     const base = baseOffsetOf(records, at);
     const nextOffset = nextOffsetOf(records, at);
     const crc = crcOf(records, at);
-    const known = this.batches.get(base);
-    if (known !== undefined) {
-      check(
-        known.crc === crc && known.nextOffset === nextOffset,
-        () => `unchanged: ${name}: the batch at ${base} is another than before`,
-      );
-      return;
-    }
     check(isCrcValid(records, at), () => `checksum: ${name}: the batch at ${base} is damaged`);
-    this.batches.set(base, { nextOffset, crc });
-    if (isControl(records, at)) return;
-    for (const { offset, value } of recordsOf(records, at)) this.#readRecord(offset, nameIn(value));
+    const known = this.batches.get(base);
+    if (known?.crc === crc && known.nextOffset === nextOffset) return known.offsets;
+    check(
+      known === undefined || this.cleanup.mayCompact,
+      () => `unchanged: ${name}: the batch at ${base} is another than before`,
+    );
+    const offsets: number[] = [];
+    this.batches.set(base, { nextOffset, crc, offsets });
+    for (const record of isControl(records, at) ? [] : recordsOf(records, at)) {
+      this.#readRecord(record);
+      offsets.push(record.offset);
+    }
+    return offsets;
   }
 
-  #readRecord(offset: number, value: string): void {
+  #readRecord(record: PlainRecord): void {
+    const { key, offset, timestamp } = record;
+    const value = nameOf(record);
     const known = this.values.get(offset);
     check(
       known === undefined || known === value,
@@ -159,32 +221,63 @@ export class PartitionLedger {
       () =>
         `acknowledged: ${this.name}: ${promised?.value} was acknowledged at ${offset}, where ${value} stands`,
     );
+    const sent = this.#locate(value, offset);
+    check(
+      sent.key === (key && String(key)) &&
+        sent.timestamp === timestamp &&
+        sent.isTombstone === (record.value === null),
+      () => `unchanged: ${this.name}: ${value} at ${offset} is not what was sent`,
+    );
     this.values.set(offset, value);
   }
 
-  #nothingMissing(fromOffset: number, nextOffset: number): void {
+  #locate(value: string, offset: number): SentRecord {
+    const sent = this.sent.get(value);
+    check(
+      sent !== undefined,
+      () => `own-partition: ${this.name}: ${value} at ${offset} was never written here`,
+    );
+    check(
+      (sent.offset ?? offset) === offset || sent.mayRepeat,
+      () => `once: ${this.name}: ${value} stands at ${sent.offset} and at ${offset}`,
+    );
+    sent.offset = Math.max(offset, sent.offset ?? 0);
+    return sent;
+  }
+
+  #nothingMissing(fromOffset: number, nextOffset: number, found: ReadonlySet<number>): void {
     for (let offset = fromOffset; offset < nextOffset; offset++) {
-      const promised = this.promised.get(offset);
+      const record = found.has(offset) ? undefined : this.recordAt(offset);
+      if (record === undefined) continue;
       check(
-        promised === undefined || this.values.get(offset) === promised.value,
-        () => `acknowledged: ${this.name}: ${promised?.value}, acknowledged at ${offset}, is not there`,
+        this.mayBeCompacted(offset),
+        () => `acknowledged: ${this.name}: ${record.name} is missing at ${offset}`,
       );
+      this.compacted.add(record);
     }
   }
 }
 
+const NAME_LENGTH_MAX = 100;
+
 /** A value is a word that names the record, then filling. */
 export function nameIn(value: Buffer | null): string {
-  const text = value?.toString('latin1') ?? '';
+  const text = value?.toString('latin1', 0, NAME_LENGTH_MAX) ?? '';
   const end = text.indexOf(' ');
   return end < 0 ? text : text.slice(0, end);
 }
+
+/** A tombstone has its name in a header. */
+export const nameOf = ({ headers, value }: PlainRecord): string => nameIn(value ?? headers[0]?.value ?? null);
 
 /** Sequences of each producer in a log that is read from its start: each once, in order, without a gap. */
 export class SequenceCheck {
   readonly #next = new Map<string, number>();
 
-  constructor(readonly name: string) {}
+  constructor(
+    readonly name: string,
+    readonly mayHaveGaps: boolean,
+  ) {}
 
   read(records: Buffer): void {
     for (const at of batchPositions(records)) {
@@ -194,7 +287,7 @@ export class SequenceCheck {
       const sequence = baseSequenceOf(records, at);
       const due = this.#next.get(producer);
       check(
-        due === undefined || due === sequence,
+        due === undefined || due === sequence || (this.mayHaveGaps && due < sequence),
         () => `once: ${this.name}: sequence ${sequence} of producer ${producer} where ${due} was due`,
       );
       this.#next.set(producer, sequence + recordCountOf(records, at));
@@ -204,15 +297,14 @@ export class SequenceCheck {
 
 export class Ledger {
   readonly #partitions = new Map<string, PartitionLedger>();
-  /** The partition each value was sent to, and the offset where it was found. */
-  readonly #values = new Map<string, { readonly place: Location; foundAt: number }>();
+  readonly #cleanups = new Map<string, Cleanup>();
   acknowledged = 0;
 
   partition(topicName: string, location: Location): PartitionLedger {
     const key = `${location.topicId}/${location.index}`;
     const known = this.#partitions.get(key);
     if (known !== undefined) return known;
-    const ledger = new PartitionLedger(`${topicName}-${location.index}`, location);
+    const ledger = new PartitionLedger(`${topicName}-${location.index}`, location, this.cleanupOf(topicName));
     this.#partitions.set(key, ledger);
     return ledger;
   }
@@ -221,28 +313,21 @@ export class Ledger {
     return this.#partitions.values();
   }
 
-  /** A value is about to be sent. */
-  written(value: string, place: Location): void {
-    this.#values.set(value, { place, foundAt: -1 });
+  cleanupOf(topicName: string): Cleanup {
+    const cleanup = this.#cleanups.get(topicName) ?? {
+      mayCompact: false,
+      retentionMs: Number.POSITIVE_INFINITY,
+    };
+    this.#cleanups.set(topicName, cleanup);
+    return cleanup;
   }
 
-  /** After reading: every value was sent to this partition and stands there once. */
-  close(): void {
-    for (const { name, place, values } of this.#partitions.values()) {
-      for (const [offset, value] of values) {
-        const written = this.#values.get(value);
-        check(
-          written !== undefined &&
-            written.place.topicId === place.topicId &&
-            written.place.index === place.index,
-          () => `own-partition: ${name}: ${value} at ${offset} was never written here`,
-        );
-        check(
-          written.foundAt < 0,
-          () => `once: ${name}: ${value} stands at ${written.foundAt} and at ${offset}`,
-        );
-        written.foundAt = offset;
-      }
-    }
+  /** These settings of a topic are about to be requested. */
+  configured(topicName: string, configs: Readonly<Record<string, string>>): void {
+    const cleanup = this.cleanupOf(topicName);
+    const retentionMs = Number(configs['retention.ms']);
+    if (configs['cleanup.policy']?.includes('compact')) cleanup.mayCompact = true;
+    if (retentionMs >= 0) cleanup.retentionMs = Math.min(cleanup.retentionMs, retentionMs);
+    if (Number(configs['retention.bytes']) >= 0) cleanup.retentionMs = Number.NEGATIVE_INFINITY;
   }
 }

@@ -191,8 +191,10 @@ export class Member extends Reader {
     });
     const { errorCode } = response.topics[0]!.partitions[0]!;
     this.note(() => `commits ${offset} of ${key} as ${metadata}: ${errorName(errorCode)}`);
-    if (errorCode === ErrorCode.NONE) commit.endedMs = scene.world.scheduler.nowMs;
-    else if (rejoinCodes.has(errorCode)) {
+    if (errorCode === ErrorCode.NONE) {
+      commit.endedMs = scene.world.scheduler.nowMs;
+      scene.coverage.acted('classicGroups', `${share.topicName}-${share.index}`);
+    } else if (rejoinCodes.has(errorCode)) {
       commit.isRefused = true;
       return false;
     }

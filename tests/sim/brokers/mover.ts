@@ -17,11 +17,16 @@ import { LostError } from './connection';
 const timeoutMs = 200;
 const BROKER = 4;
 const SET = 0;
+const INTERNAL_TOPICS = [
+  ['__consumer_offsets', 'offsets.topic.num.partitions'],
+  ['__transaction_state', 'transaction.state.log.num.partitions'],
+  ['__share_group_state', 'share.coordinator.state.topic.num.partitions'],
+] as const;
 
 export class Mover extends SimulatedClient {
   async play(): Promise<void> {
     const { random, scene } = this;
-    const restMs = random.pick([10, 40, 150, 2_000]);
+    const restMs = random.pick(scene.has('moves') ? [50, 150, 300] : [10, 40, 150, 2_000]);
     // With fewer than three voters, a lost disk could be the last one that has the metadata.
     const changesVoters = scene.plan.faultEveryMs.wipe === 0;
     for (await scene.rest(restMs); scene.phase === 'storm'; await scene.rest(restMs)) {
@@ -37,9 +42,10 @@ export class Mover extends SimulatedClient {
 
   async #move(): Promise<void> {
     const { random } = this;
-    const { movedFactors, nodes, topics } = this.scene.plan;
-    const internal = { name: random.pick(['__consumer_offsets', '__transaction_state']), partitions: 2 };
-    const { name, partitions } = random.chance(0.25) ? internal : random.pick(topics);
+    const { brokerSettings, movedFactors, nodes, topics } = this.scene.plan;
+    const [internalName, setting] = random.pick(INTERNAL_TOPICS.filter(([, key]) => key in brokerSettings));
+    const internal = { name: internalName, partitions: Number(brokerSettings[setting]) };
+    const { name, partitions } = random.chance(0.4) ? internal : random.pick(topics);
     const left = nodes.map(({ nodeId }) => nodeId);
     const drawn = Array.from(
       { length: random.pick(movedFactors!) },

@@ -15,6 +15,11 @@ export interface Share {
 export const registerOf = (groupId: string, { topicName, index }: Share): string =>
   `${groupId} ${topicName}-${index}`;
 
+export function parseRegister(register: string): { readonly groupId: string; readonly share: Share } {
+  const [, groupId, topicName, index] = /^(.+) (.+)-(\d+)$/.exec(register)!;
+  return { groupId: groupId!, share: { topicName: topicName!, index: Number(index) } };
+}
+
 /**
  * @param requireStable  Required for groups that commit positions in transactions.
  * @returns -1: none.

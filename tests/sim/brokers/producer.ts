@@ -15,7 +15,10 @@ import { check, Violation } from '../violation';
 import { accept, ResponseError, SimulatedClient } from './client';
 import { LostError, type SimulatedConnection } from './connection';
 import type { PartitionLedger } from './ledger';
+import type { Transaction } from './transactions';
 
+/** A batch of this size bypasses the journal. */
+const LARGE_SIZE_BYTES = 120_000;
 /** Kafka's limit for batches of an idempotent producer in flight. */
 const IN_FLIGHT_MAX = 5;
 const PRODUCE_TIMEOUT_MS = 1_500;
@@ -33,7 +36,7 @@ export interface ProducerIdentity {
   readonly id: number;
   readonly epoch: number;
   readonly sequence: number;
-  readonly isTransactional?: boolean;
+  readonly transaction?: Transaction;
 }
 
 export interface Sending {
@@ -43,7 +46,13 @@ export interface Sending {
   readonly timeoutMs?: number;
 }
 
-interface Batch {
+export interface Row {
+  readonly key: string | null;
+  readonly sizeBytes: number;
+  readonly isTombstone: boolean;
+}
+
+export interface Batch {
   readonly values: readonly string[];
   readonly bytes: Buffer;
   readonly sequence: number;
@@ -80,22 +89,53 @@ export abstract class Producer extends SimulatedClient {
     });
   }
 
+  /** @throws LostError, ResponseError */
+  protected async newIdentity(): Promise<ProducerIdentity> {
+    const init = { request: InitProducerIdRequest, response: InitProducerIdResponse };
+    const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
+    const response = await this.request(this.anyNode(), init, body);
+    accept(response.errorCode, 'InitProducerId');
+    return { id: response.producerId, epoch: response.producerEpoch, sequence: 0 };
+  }
+
   protected batch(target: Target, producer: ProducerIdentity, ageMs = 0, sizeBytes?: number): Batch {
-    const { random } = this;
+    const { random, scene } = this;
     const count = random.pick([1, 1, 2, 5]);
-    const fillSizeBytes =
-      sizeBytes ?? (random.chance(0.01) ? 120_000 : random.chance(0.2) ? 4_000 : random.below(40));
-    const { plan, world } = this.scene;
-    // Early expiry can tell producers apart only by their timestamps.
-    const timestamp = 1_767_225_600_000 + (plan.fullNodeIds ? Math.floor(world.scheduler.nowMs) - ageMs : 0);
-    const values = Array.from({ length: count }, () => `${this.name}.${++this.#valueCount}`);
-    for (const value of values) this.scene.ledger.written(value, target);
-    const records = values.map((value, at) => ({
-      timestamp,
-      key: random.chance(0.5) ? null : Buffer.from(`k${random.below(5)}`),
-      value: Buffer.from(at === 0 ? `${value} ${'.'.repeat(fillSizeBytes)}` : value),
+    const largeChance = scene.has('largeBatches') ? 0.04 : scene.plan.features === undefined ? 0.01 : 0;
+    const firstSizeBytes =
+      sizeBytes ??
+      (random.chance(largeChance) ? LARGE_SIZE_BYTES : random.chance(0.2) ? 4_000 : random.below(40));
+    const drawKey = (): string | null => {
+      // A few keys change all the time, and many stay in the compacted part.
+      if (target.ledger.cleanup.mayCompact || scene.has('policyChanges'))
+        return `k${random.below(random.pick([5, 200]))}`;
+      return random.chance(0.5) ? null : `k${random.below(5)}`;
+    };
+    const rows = Array.from({ length: count }, (_, at) => ({
+      key: drawKey(),
+      sizeBytes: at === 0 ? firstSizeBytes : 0,
+      isTombstone: scene.has('tombstones') && random.chance(0.15),
     }));
-    const { id: producerId, epoch: producerEpoch, sequence, isTransactional = false } = producer;
+    return this.batchOf(target, producer, rows, ageMs);
+  }
+
+  protected batchOf({ ledger }: Target, producer: ProducerIdentity, rows: readonly Row[], ageMs = 0): Batch {
+    const { id: producerId, epoch: producerEpoch, sequence, transaction = null } = producer;
+    const values: string[] = [];
+    const records = rows.map(({ isTombstone, key, sizeBytes }) => {
+      const name = `${this.name}.${++this.#valueCount}`;
+      // Timestamps are out of order, also within a batch.
+      const timestamp = this.trueTimeMs - ageMs - ((this.#valueCount * 7) % 20);
+      values.push(name);
+      ledger.written({ name, key, timestamp, isTombstone, transaction, offset: null, mayRepeat: false });
+      return {
+        timestamp,
+        key: key === null ? null : Buffer.from(key),
+        value: isTombstone ? null : Buffer.from(`${name} ${'.'.repeat(sizeBytes)}`),
+        headers: isTombstone ? [{ key: 'name', value: Buffer.from(name) }] : [],
+      };
+    });
+    const isTransactional = transaction !== null;
     const bytes = buildBatch({ records, producerId, producerEpoch, baseSequence: sequence, isTransactional });
     return { values, bytes, sequence };
   }
@@ -141,8 +181,11 @@ export abstract class Producer extends SimulatedClient {
     }
   }
 
-  protected told(target: Target, { values }: Batch, { baseOffset }: Outcome): void {
-    const { ledger } = this.scene;
+  protected told(target: Target, { bytes, values }: Batch, { baseOffset }: Outcome): void {
+    const { coverage, ledger } = this.scene;
+    const { name, sent } = target.ledger;
+    if (bytes.length > LARGE_SIZE_BYTES) coverage.acted('largeBatches', name);
+    if (values.some((value) => sent.get(value)!.isTombstone)) coverage.acted('tombstones', name);
     ledger.acknowledged += values.length;
     target.ledger.promise(baseOffset, values, this.name);
     this.note(() => `${target.ledger.name} holds ${values[0]} +${values.length} from ${baseOffset} on`);
@@ -203,12 +246,7 @@ export class IdempotentProducer extends Producer {
   }
 
   async #introduce(): Promise<true> {
-    const init = { request: InitProducerIdRequest, response: InitProducerIdResponse };
-    const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
-    const response = await this.request(this.anyNode(), init, body);
-    accept(response.errorCode, 'InitProducerId');
-    this.#id = response.producerId;
-    this.#epoch = response.producerEpoch;
+    ({ id: this.#id, epoch: this.#epoch } = await this.newIdentity());
     this.#sequences.clear();
     return true;
   }
@@ -222,12 +260,16 @@ export class IdempotentProducer extends Producer {
     while (left > 0 || unknown.length > 0) {
       const leader = await this.insist(() => this.leaderOf(target));
       if (leader === null) return false;
+      if (scene.has('producerExpiry'))
+        for (const value of unknown.flatMap(({ values }) => values))
+          target.ledger.sent.get(value)!.mayRepeat = true;
       // Resends batches with an unknown outcome, then new ones, all in flight at once.
       const sending = unknown.map((batch) => this.send(leader, target, batch.bytes, -1));
       while (left > 0 && unknown.length < IN_FLIGHT_MAX && scene.phase === 'storm') {
         const batch = this.batch(target, { id: this.#id, epoch: this.#epoch, sequence });
         sequence += batch.values.length;
         left--;
+        target.ledger.lastBatches.delete(this.#id);
         unknown.push(batch);
         sending.push(this.send(leader, target, batch.bytes, -1));
         if (this.random.chance(0.5)) await scene.rest(scene.plan.restMs);
@@ -245,6 +287,11 @@ export class IdempotentProducer extends Producer {
   #settle(target: Target, unknown: Batch[], outcomes: readonly Outcome[]): boolean {
     const sent = unknown.splice(0);
     const lastKnown = outcomes.findLastIndex(({ errorCode }) => errorCode === ErrorCode.NONE);
+    if (sent.length > 0 && lastKnown === sent.length - 1)
+      target.ledger.lastBatches.set(this.#id, {
+        bytes: sent[lastKnown]!.bytes,
+        baseOffset: outcomes[lastKnown]!.baseOffset,
+      });
     for (const [at, batch] of sent.entries()) {
       const outcome = outcomes[at]!;
       const { errorCode } = outcome;
@@ -257,6 +304,13 @@ export class IdempotentProducer extends Producer {
       // After a batch with an unknown outcome the next ones are out of order.
       const isBehind = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && unknown.length > 0;
       const mayHelp = outcome === LOST || isBehind || new ResponseError(errorCode, '').mayHelpLater;
+      // After its expiry, a producer's sequence continues from whichever batch arrives first.
+      if (
+        !mayHelp &&
+        errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER &&
+        this.scene.has('producerExpiry')
+      )
+        return false;
       if (!mayHelp) {
         throw new Violation(
           `once: ${target.ledger.name}: ${batch.values[0]}, sequence ${batch.sequence} of producer ${this.#id}: ${errorName(errorCode)}`,

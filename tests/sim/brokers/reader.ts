@@ -42,6 +42,7 @@ export interface Fetched {
 interface Bounds {
   readonly startOffset: number;
   readonly endOffset: number;
+  readonly batches: readonly Buffer[];
 }
 
 export class Reader extends SimulatedClient {
@@ -105,7 +106,8 @@ export class Reader extends SimulatedClient {
     at: Position,
     offset: number,
     waitMs: number,
-    isCommittedOnly = this.random.chance(0.3),
+    isCommittedOnly = this.random.chance(this.scene.plan.features === undefined ? 0.3 : 0.7),
+    partitionMaxBytes = 200_000,
   ): Promise<Fetched | null> {
     const { index, topicId, topicName, ledger } = at;
     const exchange = { request: FetchRequest, response: FetchResponse };
@@ -118,7 +120,7 @@ export class Reader extends SimulatedClient {
         {
           topic: topicName,
           topicId,
-          partitions: [{ partition: index, fetchOffset: offset, partitionMaxBytes: 200_000 }],
+          partitions: [{ partition: index, fetchOffset: offset, partitionMaxBytes }],
         },
       ],
       forgottenTopicsData: [],
@@ -144,6 +146,7 @@ export class Reader extends SimulatedClient {
       stableOffset: lastStableOffset,
       highWatermark,
       isCommittedOnly,
+      clockMsMax: this.scene.plan.faultEveryMs.clockJump > 0 ? Number.POSITIVE_INFINITY : this.trueTimeMs + 1,
     });
     if (isCommittedOnly) this.scene.transactions.read(ledger, records, responded.abortedTransactions ?? []);
     this.#neverLess(at, logStartOffset, highWatermark);
@@ -179,7 +182,7 @@ export class Reader extends SimulatedClient {
           ledger,
           mayLag: node !== view.leaders[index],
         };
-        await this.insist(() => this.#readWhole(at, bounds.startOffset, bounds.endOffset, false));
+        await this.insist(() => this.readWhole(at, bounds.startOffset, bounds.endOffset, false));
       }
     }
   }
@@ -187,7 +190,7 @@ export class Reader extends SimulatedClient {
   /** @throws LostError, ResponseError */
   async #readLeader(topicName: string, index: number): Promise<Bounds> {
     const at = this.positionIn(topicName, await this.steadyView(topicName), index);
-    const bounds = await this.#readWhole(at, await this.listOffset(at, EARLIEST), 0, true);
+    const bounds = await this.readWhole(at, await this.listOffset(at, EARLIEST), 0, true);
     at.ledger.close(bounds.startOffset, bounds.endOffset);
     this.note(
       () => `${at.ledger.name} read from ${bounds.startOffset} to ${bounds.endOffset} on node ${at.node}`,
@@ -196,18 +199,20 @@ export class Reader extends SimulatedClient {
   }
 
   /** @throws LostError, ResponseError  Also while the node has not caught up. */
-  async #readWhole(
+  protected async readWhole(
     at: Position,
     fromOffset: number,
     endOffsetMin: number,
     isCommittedOnly: boolean,
   ): Promise<Bounds> {
-    const sequences = new SequenceCheck(at.ledger.name);
+    const sequences = new SequenceCheck(at.ledger.name, at.ledger.cleanup.mayCompact);
+    const batches: Buffer[] = [];
     const markers = new MarkerCheck(at.ledger.name, this.scene.transactions);
     for (let offset = fromOffset; ; ) {
       const fetched = await this.fetch(at, offset, 0, isCommittedOnly);
       if (fetched === null) throw new LostError(`${at.ledger.name} is not known to node ${at.node}`);
-      sequences.read(fetched.records);
+      batches.push(fetched.records);
+      if (!this.scene.has('producerExpiry')) sequences.read(fetched.records);
       markers.read(fetched.records);
       const isStuck = offset === fetched.nextOffset;
       offset = fetched.nextOffset;
@@ -218,7 +223,7 @@ export class Reader extends SimulatedClient {
         throw new LostError(`a transaction is open in ${at.ledger.name}`);
       }
       if (offset < endOffsetMin) throw new LostError(`node ${at.node} lags behind with ${at.ledger.name}`);
-      return { startOffset: fetched.startOffset, endOffset: offset };
+      return { startOffset: fetched.startOffset, endOffset: offset, batches };
     }
   }
 }

@@ -127,6 +127,7 @@ class Run {
     await workload.run();
     for (const episode of scene.plan.episodes ?? []) await episode(scene, nodes, workload);
     await audit(scene, nodes, workload.shareGroups);
+    workload.observer.close();
     scene.phase = 'over';
   }
 }

@@ -50,11 +50,12 @@ export class ShareGroup {
    */
   firstOwed(): string | null {
     const { ledger, transactions } = this.scene;
-    for (const { name, place, startOffsetRequested, values } of ledger.partitions()) {
+    for (const partition of ledger.partitions()) {
+      const { name, place, startOffsetRequested, values } = partition;
       if (name !== `${this.topic.name}-${place.index}`) continue;
       for (const [offset, value] of values) {
         const isHidden = this.plan.isCommittedOnly && transactions.of(value)?.isShown === false;
-        const isDue = offset >= startOffsetRequested && !isHidden;
+        const isDue = offset >= startOffsetRequested && !isHidden && !partition.mayBeCompacted(offset);
         const deliveries = this.deliveries[place.index]!;
         if (isDue && deliveries.isOwed(offset)) return `${offset} of ${name}`;
         const isGivenUp = deliveries.isRejected(offset) || (isDue && !deliveries.mayBeAccepted(offset));

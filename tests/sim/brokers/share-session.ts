@@ -15,7 +15,7 @@ import { check } from '../violation';
 import { accept, type SimulatedClient } from './client';
 import type { SimulatedConnection } from './connection';
 import type { Delivery } from './deliveries';
-import { nameIn } from './ledger';
+import { nameOf } from './ledger';
 import type { ShareGroup } from './share-group';
 
 const WAIT_MS_MAX = 50;
@@ -173,7 +173,7 @@ export class ShareSession {
     this.client.note(
       () => `${deliveries.name}: ${JSON.stringify(batchesOf(verdicts))}: ${errorName(errorCode)}`,
     );
-    const { startOffsetRequested } = this.#ledger(index);
+    const { hasRetention, startOffsetRequested } = this.#ledger(index);
     for (const { delivery, lockedUntilMs, takenBy, type } of verdicts) {
       const { leaderEpoch, offset } = delivery;
       check(
@@ -184,7 +184,8 @@ export class ShareSession {
       const isHeld =
         this.#nowMs < lockedUntilMs &&
         leaderEpoch === this.#leaderEpoch(index) &&
-        offset >= startOffsetRequested;
+        offset >= startOffsetRequested &&
+        !hasRetention;
       if (errorCode !== ErrorCode.NONE || !isHeld) continue;
       if (type === RENEW) delivery.lockedUntilMs = atMs + this.group.plan.lockMs;
       else deliveries.settled(delivery, type, this.#nowMs);
@@ -221,14 +222,16 @@ export class ShareSession {
       for (let offset = Number(firstOffset); offset <= lastOffset; offset++) {
         const value = values.get(offset);
         check(
-          value !== undefined,
+          value !== undefined || this.#ledger(index).mayBeCompacted(offset),
           () => `gapless: ${deliveries.name}: ${to} holds ${offset} without its record`,
         );
-        if (plan.isCommittedOnly) scene.transactions.of(value)?.seen(true, `${deliveries.name}, ${value}`);
+        if (plan.isCommittedOnly)
+          scene.transactions.of(value ?? '')?.seen(true, `${deliveries.name}, ${value}`);
         const delivery = { ...common, offset, count };
         deliveries.delivered(delivery, this.#nowMs);
         this.#held.get(index)!.set(offset, delivery);
         scene.deliveries++;
+        scene.coverage.acted('shareGroups', this.#ledger(index).name);
       }
     }
   }
@@ -238,8 +241,8 @@ export class ShareSession {
 function valuesIn(records: Buffer): ReadonlyMap<number, string> {
   const values = new Map<number, string>();
   for (const at of batchPositions(records)) {
-    for (const { offset, value } of recordsOf(records, at))
-      values.set(offset, isControl(records, at) ? '' : nameIn(value));
+    for (const record of recordsOf(records, at))
+      values.set(record.offset, isControl(records, at) ? '' : nameOf(record));
   }
   return values;
 }

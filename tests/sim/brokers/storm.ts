@@ -1,5 +1,7 @@
 /** All faults of a run; each kind occurs at its own drawn pace. */
 import { noDiskFaults } from '../disk/faults';
+import { actedOn, playConditions } from './conditions';
+import { FEATURE_OF_FAULT } from './features';
 import type { SimulatedNode } from './node';
 import { FAULTS, type FaultKind } from './plan';
 import type { Scene } from './scene';
@@ -26,7 +28,10 @@ export class Storm {
 
   /** Causes all kinds of faults until the storm is over. */
   async play(): Promise<void> {
-    await Promise.all(FAULTS.map((kind) => this.#repeat(kind)));
+    await Promise.all([
+      ...FAULTS.map((kind) => this.#repeat(kind)),
+      playConditions(this.#scene, this.#nodes),
+    ]);
   }
 
   /** Ends lasting faults of networks and disks; nodes that are down restart by themselves. */
@@ -49,7 +54,10 @@ export class Storm {
       await this.#scene.pause(Math.min(this.#scene.world.random.exponential(everyMs), PAUSE_MS_MAX));
       if (this.#scene.phase !== 'storm') return;
       this.counts[kind]++;
-      await this.#strike(kind, this.#scene.world.random.pick(this.#nodes));
+      const node = this.#scene.world.random.pick(this.#nodes);
+      // A wiped replica counts as rebuilt only if it needs a copy.
+      if (kind !== 'wipe') actedOn(this.#scene, node, FEATURE_OF_FAULT[kind]);
+      await this.#strike(kind, node);
     }
   }
 

@@ -131,7 +131,10 @@ export class StreamsMember extends SimulatedClient {
     const keyOf = (task: number): string => `task ${task} of ${this.groupId}`;
     const keys = new Set([...tasks].map(keyOf));
     this.tenures.release(this, (key) => keys.has(key));
-    for (const task of tasks) this.tenures.take(keyOf(task), { owner: this, share: task });
+    for (const task of tasks) {
+      this.tenures.take(keyOf(task), { owner: this, share: task });
+      this.scene.coverage.acted('streamsGroups', `${this.scene.plan.topics[0]!.name}-${task}`);
+    }
     this.#wanted = null;
     this.#isFull = true;
   }

@@ -84,6 +84,7 @@ function goOn(errorCode: number, what: string): void {
 }
 
 export class TransactionalProducer extends Producer {
+  protected timeoutMs = TIMEOUT_MS;
   readonly #isNewer: boolean;
   #identity: Identity | null = null;
   #transaction: Transaction | null = null;
@@ -120,6 +121,11 @@ export class TransactionalProducer extends Producer {
     }
   }
 
+  /** The process dies in the middle of its transaction. The next attempt is that of its successor. */
+  protected abandon(): void {
+    this.#identity = null;
+  }
+
   /** The producer stops. A successor aborts an open transaction, or the coordinator does after its timeout. */
   async retire(): Promise<void> {
     await Promise.all(this.#strays);
@@ -154,7 +160,7 @@ export class TransactionalProducer extends Producer {
       const exchange = { request: InitProducerIdRequest, response: InitProducerIdResponse };
       const { transactionalId } = this;
       const old = { producerId: present?.id ?? -1, producerEpoch: present?.epoch ?? -1 };
-      const body = { transactionalId, transactionTimeoutMs: TIMEOUT_MS, ...old };
+      const body = { transactionalId, transactionTimeoutMs: this.timeoutMs, ...old };
       const requesting = { versionMin: INIT_VERSION_MIN, waitMs: TIMEOUT_MS };
       const response = await this.request(
         await this.coordinatorOf(transactionalId, TRANSACTION),
@@ -186,7 +192,7 @@ export class TransactionalProducer extends Producer {
     const [identity, transaction] = [this.#identity!, this.#transaction!];
     if (!this.#isNewer) await this.#join(target);
     const sequence = this.#sequences.get(target.ledger) ?? 0;
-    const batch = this.batch(target, { ...identity, sequence, isTransactional: true });
+    const batch = this.batch(target, { ...identity, sequence, transaction });
     transaction.wrote(batch.values);
     const [versionMin, versionMax] = this.#isNewer ? NEWER.produce : OLDER.produce;
     const sending = { versionMin, versionMax, transactionalId: this.transactionalId };
@@ -206,6 +212,7 @@ export class TransactionalProducer extends Producer {
     });
     if (outcome === null) throw new OverError('the run is over');
     this.told(target, batch, outcome);
+    transaction.partitions.add(target.ledger.name);
     this.#sequences.set(target.ledger, sequence + batch.values.length);
   }
 

@@ -2,58 +2,20 @@
  * Checks transactions: readers of committed data see all of one or none of it, in every partition, and
  * nothing of it after its marker. No two committed transactions consumed the same records.
  */
-import {
-  baseOffsetOf,
-  batchPositions,
-  isControl,
-  isTransactional,
-  producerIdOf,
-  recordsOf,
-} from '../../../protocol/batch';
+import { batchPositions, isControl, isTransactional, producerIdOf, recordsOf } from '../../../protocol/batch';
 import { check } from '../violation';
+import { type AbortedRange, SKIPPED_BY } from './aborted-lists';
 import type { Commit } from './commits';
-import { nameIn, type PartitionLedger } from './ledger';
+import { nameOf, type PartitionLedger } from './ledger';
 
 /** `open`: a commit was asked for, with an unknown outcome. */
 export type Outcome = 'open' | 'committed' | 'aborted';
-
-export interface AbortedRange {
-  readonly producerId: number;
-  readonly firstOffset: number;
-}
 
 /** Offsets of a partition that its group never reads again if the transaction commits. */
 interface Consumed {
   readonly register: string;
   readonly fromOffset: number;
   readonly toOffset: number;
-}
-
-const ABORT_MARKER = 0;
-
-/**
- * The transactional records that a reader of committed data shows, by the rule that all Kafka clients follow.
- */
-export function* shownRecords(
-  records: Buffer,
-  aborted: readonly AbortedRange[],
-): Generator<{ readonly value: string; readonly isShown: boolean }> {
-  const waiting = [...aborted].sort((left, right) => left.firstOffset - right.firstOffset);
-  const skipped = new Set<number>();
-  for (const at of batchPositions(records)) {
-    const producerId = producerIdOf(records, at);
-    while (waiting.length > 0 && waiting[0]!.firstOffset <= baseOffsetOf(records, at)) {
-      skipped.add(waiting.shift()!.producerId);
-    }
-    if (isControl(records, at)) {
-      for (const { key } of recordsOf(records, at)) {
-        if (key?.readInt16BE(2) === ABORT_MARKER) skipped.delete(producerId);
-      }
-    } else if (isTransactional(records, at)) {
-      const isShown = !skipped.has(producerId);
-      for (const { value } of recordsOf(records, at)) yield { value: nameIn(value), isShown };
-    }
-  }
 }
 
 export class Transaction {
@@ -63,11 +25,22 @@ export class Transaction {
   isShown: boolean | null = null;
   readonly positions: Commit[] = [];
   readonly consumed: Consumed[] = [];
+  /** The partitions that have acknowledged a batch of it. */
+  readonly partitions = new Set<string>();
 
   constructor(
     readonly name: string,
     readonly byValue: Map<string, Transaction>,
   ) {}
+
+  get isCommitted(): boolean {
+    return this.outcome === 'committed' || this.isShown === true;
+  }
+
+  /** Also true before a commit is requested. */
+  get isAborted(): boolean {
+    return this.outcome === 'aborted' || this.isShown === false;
+  }
 
   /** `values` are about to be sent. */
   wrote(values: readonly string[]): void {
@@ -126,15 +99,29 @@ export class TransactionLedger {
 
   /** A reader of committed data got these records. */
   read({ name }: PartitionLedger, records: Buffer, aborted: readonly AbortedRange[]): void {
-    for (const { value, isShown } of shownRecords(records, aborted)) {
-      this.of(value)?.seen(isShown, `${name}, ${value}`);
+    for (const [consumer, skippedBy] of Object.entries(SKIPPED_BY)) {
+      const skipped = skippedBy(records, aborted);
+      for (const at of batchPositions(records)) {
+        if (!isTransactional(records, at) || isControl(records, at)) continue;
+        const [first] = recordsOf(records, at);
+        if (first !== undefined)
+          this.of(nameOf(first))?.seen(
+            !skipped.has(at),
+            `${name} at ${first.offset}, read as by ${consumer}`,
+          );
+      }
     }
   }
 
-  /** After everything was read: no two transactions consumed the same records. */
-  close(): void {
+  /**
+   * After everything was read: where the outcome of a commit was unknown, its offsets must share that of its records.
+   * No two transactions consumed the same records.
+   */
+  close(nowMs: number): void {
+    for (const one of this.#transactions)
+      if (one.outcome === 'open' && one.isShown !== null) one.ended(one.isShown, nowMs);
     const consumed = this.#transactions
-      .filter(({ outcome, isShown }) => outcome === 'committed' || isShown === true)
+      .filter(({ isCommitted }) => isCommitted)
       .flatMap(({ consumed, name }) => consumed.map((range) => ({ ...range, name })))
       .sort((left, right) => left.fromOffset - right.fromOffset);
     const last = new Map<string, (typeof consumed)[number]>();
@@ -169,12 +156,12 @@ export class MarkerCheck {
         this.#open.delete(producerId);
         continue;
       }
-      for (const { value } of recordsOf(records, at)) {
-        const transaction = this.transactions.of(nameIn(value));
+      for (const record of recordsOf(records, at)) {
+        const transaction = this.transactions.of(nameOf(record));
         if (transaction === undefined) continue;
         check(
           !this.#ended.has(transaction),
-          () => `atomic: ${this.name}: ${nameIn(value)} follows the marker of ${transaction.name}`,
+          () => `atomic: ${this.name}: ${nameOf(record)} follows the marker of ${transaction.name}`,
         );
         const open = this.#open.get(producerId);
         if (open === undefined) this.#open.set(producerId, new Set([transaction]));

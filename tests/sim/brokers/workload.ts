@@ -5,6 +5,7 @@ import { Copier } from './copier';
 import { Member } from './member';
 import { Mover } from './mover';
 import type { SimulatedNode } from './node';
+import { Observer } from './observer';
 import type { Share } from './positions';
 import { ShortLivedProducer } from './pressure';
 import { IdempotentProducer, PlainProducer } from './producer';
@@ -22,6 +23,7 @@ import { within } from './within';
 type Player = readonly [name: string, play: () => Promise<void>];
 
 export class Workload {
+  readonly observer: Observer;
   readonly storm: Storm;
   readonly shareGroups: readonly ShareGroup[];
   /** They stay up from one storm to the next. */
@@ -29,8 +31,9 @@ export class Workload {
 
   constructor(
     private readonly scene: Scene,
-    nodes: readonly SimulatedNode[],
+    private readonly nodes: readonly SimulatedNode[],
   ) {
+    this.observer = new Observer(scene);
     this.storm = new Storm(scene, nodes);
     this.shareGroups = scene.plan.shareGroups.map(
       (group, at) => new ShareGroup(scene, nodes, `queue-${at + 1}`, group),
@@ -47,7 +50,9 @@ export class Workload {
   }
 
   /** Called every few events. */
-  look(): void {}
+  look(): void {
+    if (this.scene.plan.features !== undefined) this.observer.look(this.nodes);
+  }
 
   /** Runs one storm, and waits for the operations that it has left open. */
   async run(durationMs = this.scene.plan.stormMs): Promise<void> {
@@ -112,13 +117,17 @@ export class Workload {
       players.push([administrator.name, () => administrator.playTopic(name)]);
     }
     const keeper = new Administrator(scene, 'keeper');
-    players.push([keeper.name, () => keeper.playRecords()]);
+    if (plan.features === undefined) players.push([keeper.name, () => keeper.playRecords()]);
+    if (scene.has('deleteRecords')) players.push(['deletions', () => keeper.playDeletions()]);
+    if (scene.has('policyChanges')) players.push(['policies', () => keeper.playPolicies()]);
+    if (scene.has('retention')) players.push(['retention', () => keeper.playRetention()]);
     for (const name of plan.hastyNames) {
       const administrator = new Administrator(scene, `hasty-${name}`);
       players.push([administrator.name, () => administrator.playHastily(name)]);
     }
     if (plan.movedFactors !== undefined) add(1, () => new Mover(scene, 'mover'));
-    if (plan.fullNodeIds !== undefined) add(8, (number) => new ShortLivedProducer(scene, `brief-${number}`));
+    if (plan.fullNodeIds !== undefined && plan.features === undefined)
+      add(8, (number) => new ShortLivedProducer(scene, `brief-${number}`));
     return players;
   }
 }

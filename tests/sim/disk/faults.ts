@@ -49,6 +49,8 @@ export interface DiskFaults {
   isStalled: boolean;
   /** A fixed time that is added to each sync and direct write. Milliseconds. */
   syncMs: number;
+  /** The same for each read. */
+  readMs: number;
   /** Mean latency of a read; the other operations scale with it. Milliseconds. */
   latencyMs: number;
   /** Space of the whole disk in bytes; writes beyond it fail with ENOSPC. May change at any time. */
@@ -70,6 +72,7 @@ export function noDiskFaults(): DiskFaults {
     stuckUntilMs: 0,
     isStalled: false,
     syncMs: 0,
+    readMs: 0,
     latencyMs: 0.1,
     spaceSizeBytes: Number.POSITIVE_INFINITY,
     failNext: [],

@@ -89,7 +89,8 @@ export class DiskOperations {
       } else done(null, result);
     };
     const isSync = pending.isDirectWrite || operation === 'sync' || operation === 'syncDirectory';
-    const latencyMs = this.#latencyMs(operation) + (isSync ? this.#faults.syncMs : 0);
+    const { readMs, syncMs } = this.#faults;
+    const latencyMs = this.#latencyMs(operation) + (isSync ? syncMs : operation === 'read' ? readMs : 0);
     this.#scheduler.after(latencyMs, this.#lifetime, complete);
   }
 

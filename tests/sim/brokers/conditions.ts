@@ -1,0 +1,72 @@
+/** Conditions of the machines that come and go during a storm, beside its faults. */
+import type { Feature } from './features';
+import type { SimulatedNode } from './node';
+import type { Scene } from './scene';
+
+type Condition = (scene: Scene, node: SimulatedNode, nodes: readonly SimulatedNode[]) => Promise<void>;
+
+const replicasOn = ({ broker }: SimulatedNode) => broker?.upkeep.replicas() ?? [];
+
+/** Records that a feature has acted on everything that the node hosts. */
+export function actedOn({ coverage }: Scene, node: SimulatedNode, feature: Feature): void {
+  for (const { name } of replicasOn(node)) coverage.acted(feature, name);
+}
+
+const slowReads: Condition = async (scene, node) => {
+  const { faults } = node.machine.disk;
+  faults.readMs = scene.world.random.pick([0, 5, 20, 50]);
+  await scene.rest(300);
+  faults.readMs = 0;
+};
+
+/** A busy process reads requests and messages without ending its turn. */
+const longTurns: Condition = async (scene, node, nodes) => {
+  const { random, scheduler } = scene.world;
+  const durationMs = random.pick([2, 10, 30, 100]);
+  const before = replicasOn(node).map((replica) => [replica, replica.endOffset] as const);
+  node.machine.disk.lifetime.turnEndsAtMs = scheduler.nowMs + durationMs;
+  await scene.pause(durationMs / 2);
+  for (const [replica, endOffset] of before) {
+    if (replica.endOffset === endOffset) continue;
+    scene.coverage.acted('longTurns', replica.name);
+    if (!random.chance(0.2)) continue;
+    const other = random.pick(nodes);
+    const member = replicasOn(other).find(({ name }) => name === replica.name)?.membership.member;
+    if (member == null || other === node || other.machine.disk.lifetime.frozenUntilMs > scheduler.nowMs)
+      continue;
+    // The message of a transfer that the leader has given up may arrive at any time.
+    const { leader, self, term } = member.node.state;
+    if (leader?.nodeId === node.plan.nodeId)
+      member.step({ kind: 'timeout-now', from: leader, to: self, term });
+  }
+  await scene.pause(durationMs / 2 + random.exponential(100));
+};
+
+/** Another program leaves the broker little space, so that copies and compactions may not fit. */
+const finiteDisks: Condition = async (scene, node) => {
+  const { random } = scene.world;
+  await scene.rest(1_000);
+  if (scene.phase !== 'storm') return;
+  const { disk } = node.machine;
+  const { fullErrors } = disk.statistics;
+  node.diskFails();
+  disk.faults.spaceSizeBytes = disk.usedSizeBytes() + random.pick([50_000, 400_000, 2_000_000]);
+  node.note(() => `has a disk of ${disk.faults.spaceSizeBytes} bytes`);
+  await scene.rest(500);
+  if (disk.statistics.fullErrors > fullErrors) actedOn(scene, node, 'finiteDisks');
+  disk.faults.spaceSizeBytes = Number.POSITIVE_INFINITY;
+  node.diskRepaired();
+};
+
+const CONDITIONS = { slowReads, longTurns, finiteDisks } satisfies Partial<Record<Feature, Condition>>;
+
+export async function playConditions(scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> {
+  const chosen = Object.entries(CONDITIONS).filter(([feature]) => scene.has(feature as Feature));
+  await Promise.all(
+    chosen.flatMap(([, condition]) =>
+      nodes.map(async (node) => {
+        while (scene.phase === 'storm') await condition(scene, node, nodes);
+      }),
+    ),
+  );
+}

@@ -1,0 +1,132 @@
+/** The plan in which everything meets: the seed switches each feature on independently (swarm testing). */
+import { SHORTAGES, type ShortageCode } from '../../../src/base/shortage';
+import { SeededRandom } from '../random';
+import { withShortage } from '../shortage/host';
+import { actedOn } from './conditions';
+import { FEATURE_OF_FAULT, FEATURES, type Feature } from './features';
+import { drawPlan, FAULTS, type FaultKind, type Plan } from './plan';
+import { drawSharePlan } from './share-plan';
+
+type Has = (feature: Feature) => boolean;
+
+const CHANCE = 0.65;
+/** These stop the clients or cost much time, and would leave little work in a run if most of them were on. */
+const RARE_CHANCE = 0.3;
+const RARE: readonly Feature[] = [
+  'classicGroups',
+  'consumerGroups',
+  'streamsGroups',
+  'shareGroups',
+  'largeBatches',
+  'retention',
+  'policyChanges',
+  'producerExpiry',
+  'restore',
+  'networkFaults',
+  'diskFaults',
+  'clockFaults',
+  'finiteDisks',
+  'shortage',
+];
+const MIB = String(1 << 20);
+
+export function drawGeneralPlan(seed: number): Plan {
+  const random = new SeededRandom(seed);
+  const features = FEATURES.filter((feature) => random.chance(RARE.includes(feature) ? RARE_CHANCE : CHANCE));
+  const has: Has = (feature) => features.includes(feature);
+  const nodeCount = random.pick([1, 2, 3, 3, 3, 4, 4, 5]);
+  const base = drawPlan(seed, random, nodeCount);
+  const shares = drawSharePlan(seed);
+  const factorMin = Math.min(nodeCount, random.pick([1, 1, 2, 3, 3]));
+  const factorMax = random.between(factorMin, nodeCount);
+  const factors = [factorMin, random.between(factorMin, factorMax), factorMax];
+  const stormMs = random.between(1_000, 3_000);
+  const every = (kind: FaultKind): number => {
+    const feature = FEATURE_OF_FAULT[kind];
+    // With fewer than three replicas, a lost disk may have the only copy of a record.
+    if (kind === 'wipe') return has(feature) && factorMin >= 3 ? stormMs / 2 : 0;
+    return has(feature) && random.chance(0.6) ? stormMs * (0.3 + 1.5 * random.fraction()) : 0;
+  };
+  const members = (feature: Feature): number[] => (has(feature) ? [random.between(1, 2)] : []);
+  return {
+    ...base,
+    features,
+    stormMs,
+    restMs: random.pick([20, 40, 80]),
+    faultEveryMs: Object.fromEntries(FAULTS.map((kind) => [kind, every(kind)])) as Plan['faultEveryMs'],
+    // Few partitions, so that the features meet in them.
+    topics: base.topics.slice(0, random.pick([1, 1, 2])).map((topic) => ({
+      ...topic,
+      partitions: random.pick([1, 1, 2]),
+      replicas: random.pick(factors),
+      configs: {
+        ...topic.configs,
+        'segment.ms': random.pick(['40', '100', '300']),
+        'cleanup.policy': has('compaction')
+          ? random.pick(['compact', 'compact,delete', 'compact,delete'])
+          : 'delete',
+      },
+    })),
+    fleetingNames: random.chance(0.2) ? base.fleetingNames : [],
+    hastyNames: [],
+    idempotentProducers: 1,
+    plainProducers: random.below(2),
+    transactionalProducers: Array.from({ length: random.between(2, 3) }, () => random.pick([1, 1, 1, 1, 2])),
+    readers: random.between(1, 2),
+    groups: members('classicGroups'),
+    copiers: has('transactionalOffsets') ? members('classicGroups') : [],
+    consumerGroups: members('consumerGroups'),
+    applications: members('streamsGroups'),
+    shareGroups: members('shareGroups').map((count) => ({ ...shares.shareGroups[0]!, members: count })),
+    ...(has('moves') && nodeCount > 1 && { movedFactors: factors }),
+    ...(has('littleMemory') && has('producerExpiry') && random.chance(0.5) && { fullNodeIds: [1] }),
+    ...(has('shortage') && { wrapHost: failSomeCalls }),
+    brokerSettings: {
+      ...Object.fromEntries(
+        Object.entries(shares.brokerSettings).filter(([key]) => has('shareGroups') && key.includes('share.')),
+      ),
+      ...base.brokerSettings,
+      ...drawSettings(has, random),
+      'share.coordinator.state.topic.replication.factor': String(Math.min(3, nodeCount)),
+      'share.coordinator.state.topic.min.isr': String(Math.min(2, nodeCount)),
+    },
+  };
+}
+
+/** Everything that takes hours or days by default happens several times in a storm, also in the internal topics. */
+function drawSettings(has: Has, random: SeededRandom): Record<string, string> {
+  return {
+    'offsets.topic.num.partitions': random.pick(['1', '1', '2']),
+    'transaction.state.log.num.partitions': random.pick(['1', '1', '2']),
+    'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200',
+    'log.initial.task.delay.ms': '0',
+    'log.retention.check.interval.ms': '100',
+    'log.segment.delete.delay.ms': random.pick(['0', '0', '200']),
+    'log.cleaner.backoff.ms': random.pick(['100', '300']),
+    'log.cleaner.min.cleanable.ratio': random.pick(['0', '0.3']),
+    'log.cleaner.delete.retention.ms': random.pick(['0', '300', '86400000']),
+    ...(has('compaction') && { 'log.roll.ms': random.pick(['100', '300']) }),
+    ...(has('producerExpiry') && {
+      'producer.id.expiration.ms': random.pick(['100', '500', '5000']),
+      'producer.id.expiration.min.ms': '1000',
+      'producer.id.expiration.check.interval.ms': '100',
+    }),
+    ...(has('littleMemory') && {
+      'journal.bypass.bytes': '4096',
+      'journal.recent.bytes': '0',
+      'journal.lazy.bytes': MIB,
+      'fetch.unsent.bytes': MIB,
+      'queued.request.bytes': MIB,
+      'log.cleaner.dedupe.buffer.size': '512',
+      'log.cleaner.io.buffer.size': '8192',
+    }),
+  };
+}
+
+const failSomeCalls: NonNullable<Plan['wrapHost']> = (host, node, scene) =>
+  withShortage(host, () => {
+    const { random } = scene.world;
+    if (scene.phase !== 'storm' || !random.chance(0.01)) return null;
+    actedOn(scene, node, 'shortage');
+    return random.pick(Object.keys(SHORTAGES) as ShortageCode[]);
+  });

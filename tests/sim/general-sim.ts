@@ -1,0 +1,17 @@
+/**
+ * `npm run sim -- general`: whole brokers, with each feature switched on at random. `--coverage` prints how often each
+ * pair of features met in a partition, and fails if a pair or a rare event never occurred.
+ */
+import { coverageGaps, coverageTable } from './brokers/coverage';
+import { drawGeneralPlan } from './brokers/general-plan';
+import { runPreset, summary } from './brokers/preset';
+
+void runPreset(drawGeneralPlan, {
+  file: __filename,
+  seedsDefault: 200,
+  flags: ['--coverage'],
+  ...(process.argv.includes('--coverage') && {
+    summary: (counts, seconds) => [...summary(counts, seconds), ...coverageTable(counts)],
+    gaps: coverageGaps,
+  }),
+});
