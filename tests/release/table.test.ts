@@ -45,12 +45,13 @@ describe('the current row', () => {
   });
 });
 
-test('the table keeps the first four releases', () => {
-  expect(releases.slice(0, 4).map(({ commit }) => commit)).toEqual([
+test('the table keeps the first five releases', () => {
+  expect(releases.slice(0, 5).map(({ commit }) => commit)).toEqual([
     '69c7f60',
     '8038d06',
     'ff6f9f6b',
     'f9bbe1c9',
+    '6bcc529e',
   ]);
 });
 

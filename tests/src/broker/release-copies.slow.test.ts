@@ -1,8 +1,7 @@
 // The cluster, the clone and the backups that a release has written. release.test.ts has its single brokers.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { join } from 'node:path';
 import { ConfigResourceTypes, ConfigSource, Kafka, logLevel } from 'kafkajs';
 import { listGroups } from '../../../src/client/admin/groups';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
@@ -13,19 +12,10 @@ import { Broker, type BrokerOptions } from '../../../src/embedded';
 import { restoreFolder } from '../../../src/migration/backup/folders';
 import { earlierReleases } from '../../support/releases';
 import { waitUntil } from '../../support/wait';
-
-type Files = ReadonlyMap<string, Buffer>;
+import { type Files, filesOf, unpack } from './golden-files';
 
 const scratch = mkdtempSync(join(tmpdir(), 'pyralog-release-'));
 afterAll(() => rmSync(scratch, { recursive: true }));
-
-function unpack(files: Files, directory: string): string {
-  for (const [name, bytes] of files) {
-    mkdirSync(dirname(join(directory, name)), { recursive: true });
-    writeFileSync(join(directory, name), bytes);
-  }
-  return directory;
-}
 
 async function restore(files: Files, directory: string): Promise<string> {
   const readOnly = () => Promise.reject(new Error('the bucket is read-only'));
@@ -45,16 +35,27 @@ async function restore(files: Files, directory: string): Promise<string> {
   return directory;
 }
 
+async function fromBackup(files: Files, directory: string): Promise<BrokerOptions> {
+  await restoreFolder(unpack(files, `${directory}-files`), directory, {}, () => {});
+  return { storage: { directory } };
+}
+
+const fromDirectory = async (files: Files, directory: string): Promise<BrokerOptions> => ({
+  storage: { directory: unpack(files, directory) },
+});
+
 const OPTIONS: Readonly<Record<string, (files: Files, directory: string) => Promise<BrokerOptions>>> = {
   cluster: async (files, directory) => ({ nodes: 3, storage: { directory: unpack(files, directory) } }),
   clone: async (files, directory) => ({ seed: unpack(files, directory) }),
   bucket: async (files, directory) => ({ storage: { directory: await restore(files, directory) } }),
-  backup: async (files, directory) => {
-    await restoreFolder(unpack(files, `${directory}-files`), directory, {}, () => {});
-    return { nodes: 3, storage: { directory } };
-  },
-  restored: async (files, directory) => ({ storage: { directory: unpack(files, directory) } }),
+  backup: async (files, directory) => ({ ...(await fromBackup(files, directory)), nodes: 3 }),
+  restored: fromDirectory,
+  'second-backup': fromBackup,
+  rewound: fromDirectory,
 };
+
+/** These releases have only the first few of the kinds above. */
+const KIND_COUNTS: Readonly<Record<string, number>> = { '0.2.0': 3, '0.3.0': 5 };
 
 async function topicLines({ bootstrapServers }: Broker): Promise<string[]> {
   const retry = { retries: 100, initialRetryTime: 50, maxRetryTime: 500 };
@@ -114,13 +115,6 @@ async function schemaLines({ registryUrl }: Broker): Promise<string[]> {
   return lines;
 }
 
-function filesOf(path: string): Files {
-  const packed: Record<string, string> = JSON.parse(
-    gunzipSync(readFileSync(`${path}.json.gz`)).toString(),
-  ).files;
-  return new Map(Object.entries(packed).map(([file, text]) => [file, Buffer.from(text, 'base64')]));
-}
-
 async function servedText(options: BrokerOptions): Promise<string> {
   // These brokers run on the real clock, long after the offsets were committed.
   const config = { 'offsets.retention.minutes': 2 ** 31 - 1, 'journal.file.bytes': 1 << 20 };
@@ -136,7 +130,7 @@ async function servedText(options: BrokerOptions): Promise<string> {
 describe.each(earlierReleases().filter(({ version }) => version !== '0.1.0'))(
   'release $version',
   ({ goldenDirectory, version }) => {
-    const names = version === '0.2.0' ? ['cluster', 'clone', 'bucket'] : Object.keys(OPTIONS);
+    const names = Object.keys(OPTIONS).slice(0, KIND_COUNTS[version]);
     test.each(names)('its %s is served completely', async (name) => {
       const path = join(goldenDirectory!, name);
       const text = await servedText(await OPTIONS[name]!(filesOf(path), join(scratch, version, name)));
@@ -159,6 +153,7 @@ test("version 1 of a cluster's backup is restored completely", async () => {
 });
 
 test.each([
+  ['release-0.4.0/backup', 5],
   ['release-0.3.0/backup', 5],
   ['release-0.2.0/crashed', 6],
 ])('no member in %s survives its restore', async (name, groupCount) => {

@@ -37,7 +37,8 @@ async function kill(broker) {
   await once(broker, 'exit');
 }
 
-async function makeBackup() {
+/** Returns the restored directory. */
+async function makeBackup(folder) {
   const [backup, restored] = [join(scratch, 'backup'), join(scratch, 'restored')];
   const config = { listeners: null, 'share.coordinator.state.topic.num.partitions': 2, ...registryOf(OWN) };
   running.push(await startBroker(join(scratch, 'original'), config, ['--nodes', '3', '--host', '127.0.0.1', '--port', String(PORT)]));
@@ -53,7 +54,7 @@ async function makeBackup() {
   await consumer.run({ eachMessage: async () => {} });
   await fillGroups(await connectWithOwnClient('src/client/security'));
   pyralog(OWN, `cluster backup ${backup}`);
-  pack(backup, Date.now(), join(__dirname, 'backup.json.gz'));
+  pack(backup, Date.now(), join(folder, 'backup.json.gz'));
   await consumer.disconnect();
   await kill(running.pop());
 
@@ -61,7 +62,9 @@ async function makeBackup() {
   running.push(await startBroker(restored, {}));
   pyralog(OWN, 'produce plain', 'after the restore\n');
   await kill(running.pop());
-  pack(restored, Date.now(), join(__dirname, 'restored.json.gz'));
+  pack(restored, Date.now(), join(folder, 'restored.json.gz'));
+  return restored;
 }
 
-void makeBackup().then(() => makeAll(__dirname, 'src/data-dir/s3/backups', fillProducers));
+module.exports = { fillProducers, kill, makeBackup };
+if (require.main === module) void makeBackup(__dirname).then(() => makeAll(__dirname, 'src/data-dir/s3/backups', fillProducers));
