@@ -52,14 +52,14 @@ function canonicalValue(kind: string, value: unknown, spelling: Spelling | null)
 }
 
 /**
- * The first word of a column's name is its kind. The fields that `add.fields` adds are left out.
+ * The first word of a column's name is its kind. The fields that Debezium's transform adds are left out.
  *
  * @param spelling  null for the rows of the database.
  */
 export function canonicalRows(rows: readonly Row[], spelling: Spelling | null): string[] {
   const canonical = (row: Row) =>
     Object.keys(row)
-      .filter((name) => name !== '__op' && name !== '__table')
+      .filter((name) => !['__op', '__table', '__deleted'].includes(name))
       .sort()
       .map((name) => [name, canonicalValue(name.split('_')[0]!, row[name], spelling)]);
   return rows.map((row) => JSON.stringify(Object.fromEntries(canonical(row)))).sort();

@@ -215,7 +215,7 @@ export class ChangeReader {
     if (isMangled) this.warnings.add('mangled');
     if (fields === null)
       columns.set('(value)', root?.kind === 'array' ? `${jsonBytesOf(root)}` : jsonOf(bytes));
-    for (const [name, json] of fields ?? []) if (name !== '__deleted') columns.set(name, json);
+    for (const [name, json] of fields ?? []) columns.set(name, json);
     return {
       ...deletion,
       columns,

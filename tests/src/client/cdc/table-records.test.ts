@@ -69,7 +69,7 @@ test.each<[keyof Version, unknown, object, unknown]>([
   ['row', { iodebeziumop: 'c' }, {}, '{"id":1,"iodebeziumop":"c"}'],
   ['row', { __deleted: true }, {}, null],
   ['row', { __op: 'd' }, {}, null],
-  ['row', { __deleted: 'false', a: 1 }, {}, '{"id":1,"a":1}'],
+  ['row', { __deleted: 'false', a: 1 }, {}, '{"id":1,"__deleted":"false","a":1}'],
   ['row', [1], {}, '{"id":1,"(value)":[1]}'],
   ['row', 'text', {}, '{"id":1,"(value)":"text"}'],
   ['row', 'a\0', {}, '{"id":1,"(value)":"0x6100"}'],
