@@ -151,7 +151,9 @@ async function runCommandLine(args: readonly string[]): Promise<void> {
     .demandCommand(1, 'Missing command, for example: pyralog start')
     .strict()
     .middleware(async (argv) => {
-      const problem = valueError(await outline(args[0]), args, argv);
+      const problem = valueError(await outline(args[0]), args, argv, (message) =>
+        process.stderr.write(`pyralog: warning: ${message}\n`),
+      );
       if (problem !== null) throw new Error(problem);
     }, false)
     .fail(false)

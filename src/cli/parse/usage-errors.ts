@@ -22,6 +22,7 @@ export function valueError(
   outline: Outline,
   args: readonly string[],
   argv: Readonly<Record<string, unknown>>,
+  warn: (message: string) => void = () => {},
 ): string | null {
   for (const option of commandAt(outline, args).command.options) {
     const misread = option.type === 'boolean' ? args.find((word) => isMisreadFlag(option, word)) : undefined;
@@ -33,8 +34,8 @@ export function valueError(
     if (text === null) return `${written} needs a value`;
     if (Array.isArray(value) && !option.isList) return `${written} is specified more than once`;
     if (option.type !== 'number') continue;
-    // yargs reads it as 0, so an unset shell variable would choose a free port or partition 0.
-    if (text.trim() === '') return `${written} needs a value`;
+    // An unset shell variable thus chooses a free port or partition 0, which some scripts intend.
+    if (text.trim() === '' && value === 0) warn(`${written} has an empty value, which is read as 0`);
     const numbers: readonly unknown[] = Array.isArray(value) ? value : [value];
     if (fractions.includes(option.name)) {
       if (numbers.some(Number.isNaN)) return `${written} ${text}: expected a number`;

@@ -35,12 +35,21 @@ test.each<[string, Record<string, unknown>, string | null]>([
   ['--timestamp 1797985988679', { timestamp: 1_797_985_988_679 }, null],
   ['-p -1', { partitions: -1 }, null],
   ['-p', { partitions: -1 }, '-p needs a value'],
-  ['--partitions=', { partitions: 0 }, '--partitions needs a value'],
   ['-p --json', { partitions: -1, json: true }, '-p needs a value'],
   ['-b a -b b', { bootstrap: ['a', 'b'] }, '-b is specified more than once'],
   ['--config a=b --config c=d', { config: ['a=b', 'c=d'] }, null],
 ])('%s', (line, argv, mistake) => {
   expect(valueError(outline, create(line), argv)).toBe(mistake);
+});
+
+test.each([
+  ['--partitions=', ['--partitions has an empty value, which is read as 0']],
+  ['-p ', ['-p has an empty value, which is read as 0']],
+  ['-p 0', []],
+])('"%s" is accepted with the warnings %j', (line, expected) => {
+  const warnings: string[] = [];
+  expect(valueError(outline, create(line), { partitions: 0 }, (one) => warnings.push(one))).toBeNull();
+  expect(warnings).toEqual(expected);
 });
 
 test.each([
