@@ -46,6 +46,8 @@ type ToRecord = (bytes: Buffer, timestamp: number, line: number) => InputRecord;
 const [TAB, CARRIAGE_RETURN, SPACE] = [9, 13, 32];
 /** Input is held until its format is known. Only comments, or one large value, can fill this. */
 const HELD_SIZE_BYTES_MAX = 128 * 1024 * 1024;
+/** If a stream has no line feed this long after its first carriage return, its lines end in carriage returns. */
+const LINE_FEED_WAIT_MS = 2_000;
 const AS_TEXT = "To send every line as text, add -D '\\n'";
 const RECORD_START = `[[\\s]*\\{\\s*["'\\u201c]?(?:${recordFields.join('|')})["'\\u201d]?\\s*:`;
 const beginsAsRecord = new RegExp(`^(?:\\s*(?:#|//).*[\\r\\n])*${RECORD_START}`);
@@ -64,6 +66,7 @@ export class InputRecords {
   #held: Buffer[] = [];
   #heldSizeBytes = 0;
   #line = 0;
+  #dueMs: number | null = null;
 
   /** @throws ArgumentError  for invalid options. */
   constructor(options: InputOptions, warn: (message: string) => void) {
@@ -81,13 +84,18 @@ export class InputRecords {
     this.#fromText = textReader(options, this.#headers);
     const { delimiter, json, key, keyDelimiter, nullOnEmpty, timestamp = 0 } = options;
     this.#lines =
-      delimiter === undefined ? new TextLines('as-first-line') : new LineSplitter(unescaped(delimiter));
+      delimiter === undefined ? new TextLines('without-lf') : new LineSplitter(unescaped(delimiter));
     // Options for splitting a line imply text input.
     const splits = nullOnEmpty || [delimiter, key, keyDelimiter].some((option) => option !== undefined);
     this.#format = json && !splits ? null : 'text';
     if (delimiter !== undefined || !json) this.#warned.add('text');
     const unit = wrongUnitOf(timestamp);
     if (unit !== null) warn(`--timestamp ${timestamp} looks like ${unit}, but is taken as Unix milliseconds`);
+  }
+
+  /** When `add` must be called even if no input has arrived; null if nothing waits. */
+  get dueMs(): number | null {
+    return this.#dueMs;
   }
 
   /**
@@ -201,8 +209,18 @@ export class InputRecords {
     const isRaw = this.#options.delimiter !== undefined;
     // A blank line is not JSON, so it cannot be a value that is encoded.
     const skipsBlanks = this.#options.encoded?.includes('value') === true && !this.#options.nullOnEmpty;
-    const lines = this.#lines.add(isRaw ? chunk : this.#text.add(chunk, isLast));
-    if (isLast) lines.push(...this.#lines.end());
+    let lines = this.#lines.add(isRaw ? chunk : this.#text.add(chunk, isLast));
+    if (isLast) lines = lines.concat(this.#lines.end());
+    if (this.#lines instanceof TextLines && this.#lines.isUndecided) {
+      this.#dueMs ??= nowMs + LINE_FEED_WAIT_MS;
+      if (nowMs >= this.#dueMs) {
+        this.#warn(
+          "No line feed has arrived, so carriage returns end the lines. To choose, add -D '\\r' or -D '\\n'",
+        );
+        lines = this.#lines.decide();
+      }
+    }
+    if (lines.length > 0) this.#dueMs = null;
     for (const bytes of lines) {
       const line = ++this.#line;
       if (!this.#warned.has('text') && beginsAsRecord.test(bytes.toString('latin1', 0, 32)))

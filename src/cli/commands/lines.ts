@@ -44,35 +44,55 @@ export class LineSplitter {
 
 const [LF, CR] = [0x0a, 0x0d];
 
-/** Splits text at LF, CR LF and CR. A line is returned as soon as it has ended. */
+/** Input without a line feed is held up to this size, which is far above that of an ordinary record. */
+const UNDECIDED_SIZE_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Splits text at LF, CR LF and CR. A line is returned as soon as it is known to have ended. */
 export class TextLines {
   readonly #splitter = new LineSplitter(Buffer.of(LF));
   /** Whether a CR alone ends a line; null until that is known. */
   #endsAtCr: boolean | null;
   #isAfterCr = false;
+  /** The size of the chunks since the first CR, while `#endsAtCr` is null. */
+  #undecidedSizeBytes = 0;
 
-  /** @param loneCr  `as-first-line`: a CR alone is data, unless the first line ends in one. */
-  constructor(loneCr: 'always' | 'as-first-line' = 'always') {
+  /** @param loneCr  `without-lf`: a CR alone is data, unless the input has no line feed. */
+  constructor(loneCr: 'always' | 'without-lf' = 'always') {
     this.#endsAtCr = loneCr === 'always' ? true : null;
   }
 
+  /** Whether a CR has arrived that may yet turn out to be data. */
+  get isUndecided(): boolean {
+    return this.#endsAtCr === null && this.#undecidedSizeBytes > 0;
+  }
+
   add(chunk: Buffer): Buffer[] {
-    return this.#splitter.add(this.#endsAtCr === false ? chunk : this.#withLineFeeds(chunk)).map(withoutCr);
+    if (this.#endsAtCr === null) {
+      if (chunk.includes(LF)) this.#endsAtCr = false;
+      else if (this.isUndecided || chunk.includes(CR)) this.#undecidedSizeBytes += chunk.length;
+    }
+    const lines = this.#splitter.add(this.#endsAtCr ? this.#withLineFeeds(chunk) : chunk).map(withoutCr);
+    return this.isUndecided && this.#undecidedSizeBytes > UNDECIDED_SIZE_BYTES_MAX ? this.decide() : lines;
+  }
+
+  /** Stops waiting for a line feed, and returns the lines that were held. */
+  decide(): Buffer[] {
+    if (!this.isUndecided) return [];
+    this.#endsAtCr = true;
+    return this.add(this.#splitter.end()[0]!);
   }
 
   end(): Buffer[] {
-    return this.#splitter.end().map(withoutCr);
+    return this.decide().concat(this.#splitter.end().map(withoutCr));
   }
 
   #withLineFeeds(chunk: Buffer): Buffer {
-    if (this.#endsAtCr && !this.#isAfterCr && !chunk.includes(CR)) return chunk;
+    if (!this.#isAfterCr && !chunk.includes(CR)) return chunk;
     const bytes = Buffer.allocUnsafe(chunk.length);
     let length = 0;
     for (const byte of chunk) {
-      if (this.#isAfterCr || byte === LF) this.#endsAtCr ??= byte !== LF;
-      const isLineEnd = byte === CR && this.#endsAtCr !== false;
-      if (!(this.#isAfterCr && byte === LF)) bytes[length++] = isLineEnd ? LF : byte;
-      this.#isAfterCr = isLineEnd;
+      if (!(this.#isAfterCr && byte === LF)) bytes[length++] = byte === CR ? LF : byte;
+      this.#isAfterCr = byte === CR;
     }
     return bytes.subarray(0, length);
   }

@@ -1,5 +1,6 @@
 /** `pyralog produce TOPIC`: each line of standard input is a record. */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Argv } from 'yargs';
 import { CompressionCode } from '../../../protocol/batch';
 import { Producer, RecordTooLargeError, type Written } from '../../client/produce/producer';
@@ -178,11 +179,31 @@ async function produce(session: Session, argv: ProduceArguments, encoders: Encod
   };
   // While one chunk is being written, further input accumulates in the pipe: batches grow under load, and a
   // single typed line is sent at once.
-  for await (const chunk of process.stdin) await send(chunk as Buffer, false);
+  for await (const chunk of chunksOfInput(input)) await send(chunk, false);
   await send(Buffer.alloc(0), true);
   if (process.stderr.isTTY === true && !argv.json) {
     for (const [partition, count] of [...summary].sort(([left], [right]) => left - right))
       tell(`${argv.topic}-${partition}: ${count} written\n`);
+  }
+}
+
+/** Yields standard input, and an empty chunk whenever `input` is due before more has arrived. */
+async function* chunksOfInput(input: InputRecords): AsyncGenerator<Buffer> {
+  const chunks = process.stdin[Symbol.asyncIterator]();
+  try {
+    for (;;) {
+      const next = chunks.next();
+      while (input.dueMs !== null) {
+        const due = delay(Math.max(0, input.dueMs - Date.now()), null, { ref: false });
+        if ((await Promise.race([next, due])) !== null) break;
+        yield Buffer.alloc(0);
+      }
+      const { done, value } = await next;
+      if (done) return;
+      yield value as Buffer;
+    }
+  } finally {
+    process.stdin.destroy();
   }
 }
 

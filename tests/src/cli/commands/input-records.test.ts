@@ -30,12 +30,32 @@ test('lines of Windows: neither the carriage return nor the byte order mark is d
 });
 
 test('lines may end in a carriage return alone, and one within a line is reported', () => {
-  for (const bytes of [Buffer.from('a\rb\r\rc\r'), Buffer.from('\ufeffa\rb\r\n\nc', 'utf16le')])
+  for (const bytes of [Buffer.from('a\rb\r\rc\r'), Buffer.from('\ufeffa\rb\r\rc', 'utf16le')])
     expect([values(bytes), warnings]).toEqual([['a', 'b', '', 'c'], []]);
   expect(values(Buffer.from('{"value":"a"}\r{"value":"b"}\r'), { json: true })).toEqual(['a', 'b']);
   expect([values(['a', 'b\rc']), warnings]).toEqual([
     ['a', 'b\rc'],
     [expect.stringMatching(/^Line 2: a carriage/)],
+  ]);
+});
+
+test('carriage returns within the first line are data too', () => {
+  const messages = ['MSH|1\rPID|Ada\rPV1|in', 'MSH|2\rPID|Bob\rPV1|out'];
+  expect([values(messages), warnings]).toEqual([messages, [expect.stringMatching(/^Line 1: a carriage/)]]);
+});
+
+test('a stream of lines that end in carriage returns waits only once for a line feed', () => {
+  const records = new InputRecords(options, () => {});
+  const add = (text: string, nowMs: number) => [
+    [...records.add(Buffer.from(text), false, nowMs)].map(({ value }) => value).join(),
+    records.dueMs,
+  ];
+  expect([add('a', 0), add('\r', 5_000), add('b\r', 6_999), add('', 7_000), add('c\r', 7_001)]).toEqual([
+    ['', null],
+    ['', 7_000],
+    ['', 7_000],
+    ['a,b', null],
+    ['c', null],
   ]);
 });
 

@@ -155,7 +155,7 @@ test('errors: one line for those with a code, the stack for others', () => {
   expect(errorText(new Error('no'))).toMatch(/^pyralog: Error: no\n {4}at /);
 });
 
-test.each(['always', 'as-first-line'] as const)(
+test.each(['always', 'without-lf'] as const)(
   'every mixture of line ends is split alike wherever it is cut: %s',
   (mode) => {
     for (let number = 0; number < 3 ** 5; number++) {
@@ -163,7 +163,7 @@ test.each(['always', 'as-first-line'] as const)(
         .toString(3)
         .padStart(5, '0')
         .replace(/./g, (digit) => 'a\r\n'[Number(digit)]!)}z`;
-      const expected = text.split(mode === 'always' || /^a*\r[^\n]/.test(text) ? /\r\n|\r|\n/ : /\r?\n/);
+      const expected = text.split(mode === 'always' || !text.includes('\n') ? /\r\n|\r|\n/ : /\r?\n/);
       for (let cut = 0; cut < text.length; cut++) {
         const lines = new TextLines(mode);
         const found = [text.slice(0, cut), text.slice(cut)].flatMap((part) => lines.add(Buffer.from(part)));
@@ -172,3 +172,10 @@ test.each(['always', 'as-first-line'] as const)(
     }
   },
 );
+
+test('at most 16 MiB wait for a line feed', () => {
+  const lines = new TextLines('without-lf');
+  expect(lines.add(Buffer.from('a\r'))).toEqual([]);
+  expect(lines.add(Buffer.alloc(2 ** 24 - 2))).toEqual([]);
+  expect(lines.add(Buffer.alloc(1)).join()).toBe('a');
+});
