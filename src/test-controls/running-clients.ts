@@ -118,7 +118,7 @@ export class RunningClients {
     restart: (stopped: () => void) => Promise<void>,
   ): Promise<readonly string[]> {
     const { watch } = this;
-    const rewind = new Rewind(watch, this.#operations);
+    const rewind = new Rewind(watch, this.#operations, this.options.isLive);
     const risks = this.#producerRisks();
     this.#jump = null;
     this.#clearing?.forget();

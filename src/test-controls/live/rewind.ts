@@ -23,10 +23,16 @@ export class Rewind {
   readonly #groups: readonly LiveGroup[];
   readonly #positions: OldPosition[] = [];
 
-  /** Call before the brokers stop. */
+  /**
+   * Call before the brokers stop.
+   *
+   * @param keepsSettings  Whether topics return with their settings. A consumer that a failed test has left open
+   *                       would pass those on to the next test.
+   */
   constructor(
     private readonly watch: ClientWatch,
     private readonly operations: Operations,
+    private readonly keepsSettings: boolean,
   ) {
     this.#groups = watch.members
       .survey(operations.brokers())
@@ -150,11 +156,15 @@ export class Rewind {
         numPartitions: partitions.length,
         replicationFactor: partitions[0]!.replicas.length,
         assignments: null,
-        configs: Array.from(configs, ([key, value]) => ({ name: key, value })),
+        configs: this.keepsSettings ? Array.from(configs, ([key, value]) => ({ name: key, value })) : [],
       };
       const request = { topics: [topic], validateOnly: false, timeoutMs: TIMEOUT_MS, isAutomatic: true };
       await operations.run(`create topic ${name}`, (done) => operations.metadata.createTopics(request, done));
       this.watch.keptTopics.ids.add(id);
+      if (topic.configs.length < configs.size)
+        this.warnings.push(
+          `Topic ${name} exists again for its running consumers, but without its settings (${[...configs.keys()].join(', ')}). To keep them, seed the topic or use --live-clients`,
+        );
     }
     const topic = find()!;
     if (topic.id !== id || topic.partitions.length < partitions.length)

@@ -17,6 +17,7 @@ import { shareOffsets } from '../../../../src/client/admin/share-groups';
 import { createTopic } from '../../../../src/client/admin/topics';
 import { Cluster } from '../../../../src/client/cluster';
 import { InProcessSocket } from '../../../../src/client/in-process-socket';
+import { ResourceType } from '../../../../src/config/config-entry';
 import { inProcessEndpoint } from '../../../../src/config/in-process-listener';
 import { brokerCaller } from '../../../../src/security/principal';
 import { type ControlledSite, fetchAt, heartbeat, joinShareGroup, onSite, produce } from './controlled-site';
@@ -167,6 +168,25 @@ test.each(['created again', 'enlarged'])(
         0,
         expect.stringMatching(/"app".*other has another id or fewer partitions/),
       ]);
+    }),
+);
+
+test.each([
+  ['reset', false, []],
+  ['restore', false, []],
+  ['restore', true, ['cleanup.policy']],
+] as const)(
+  'after %s (live clients: %s), the topic of an open consumer has the settings %j',
+  (command, isLive, keys) =>
+    onSite(isLive, async (site) => {
+      await site.controls.snapshot('before');
+      await site.create('stock', 3);
+      await site.set({ type: ResourceType.topic, name: 'stock' }, 'cleanup.policy', 'compact');
+      await heartbeat(site.connect(), { topics: ['stock'] });
+      const result = await site.controls[command]('before');
+      const { configs, partitions } = site.topic('stock')!;
+      expect([partitions.length, [...configs.keys()]]).toEqual([3, keys]);
+      expect(JSON.stringify(result ?? {}).includes('without its settings (cleanup.policy)')).toBe(!isLive);
     }),
 );
 
