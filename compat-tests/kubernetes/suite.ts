@@ -278,10 +278,10 @@ async function runCases(plane: ControlPlane, folder: string, report: Report): Pr
     assert.equal(stdout.match(pattern)?.length, 6, stdout + stderr);
   });
   await check(
-    'brokers plan for the memory limit, else for the request, unless the total is set',
+    'brokers plan for the memory limit and never for the request, unless the total is set',
     async () => {
       for (const [values, expected] of [
-        [{}, ['bytes=$(MEMORY_BYTES)', 'requests.memory']],
+        [{}, []],
         [{ resources: { limits: { memory: '1Gi' } } }, ['bytes=$(MEMORY_BYTES)', 'limits.memory']],
         [{ config: { 'total.memory.bytes': 300_000_000 } }, ['bytes=300000000']],
         [{ resources: { requests: { memory: null } } }, []],

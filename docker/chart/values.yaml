@@ -41,7 +41,7 @@ ports:
   # rest: 8082
 clusterDomain: cluster.local
 
-# A broker plans for its memory limit, or else for its request. total.memory.bytes in `config` overrides both.
+# A broker plans for its memory limit, or else for the whole node. total.memory.bytes in `config` overrides both.
 resources:
   requests:
     cpu: 250m

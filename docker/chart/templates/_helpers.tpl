@@ -54,13 +54,11 @@ config.providers.env.class: org.apache.kafka.common.config.provider.EnvVarConfig
 {{- end }}
 {{- end -}}
 
-{{/* The resource that the brokers plan for; empty if there is none, or if the user has set the total. */}}
+{{/* The limit that the brokers plan for; empty if there is none, or if the user has set the total. */}}
 {{- define "pyralog.memoryResource" -}}
 {{- if has "total.memory.bytes" (keys .Values.config .Values.secretConfig) -}}
 {{- else if ((.Values.resources).limits).memory -}}
 limits.memory
-{{- else if ((.Values.resources).requests).memory -}}
-requests.memory
 {{- end -}}
 {{- end -}}
 
