@@ -56,12 +56,12 @@ export class EmbeddedNodes implements TestWorld {
     this.#options = options;
     this.#seeding = seeding;
     this.#shared = shared;
-    const { storageBytes, totalBytes } = this.#firstConfig().memory;
-    setProcessMemory(nodes * totalBytes);
+    const { memory } = this.#firstConfig();
+    setProcessMemory(nodes * memory.totalBytes);
     this.storages = Array.from({ length: nodes }, (_, index) =>
       isDirectory(storage)
         ? new DirectoryStorage(nodes === 1 ? storage.directory : join(storage.directory, String(index)))
-        : newMemoryStorage(storageBytes),
+        : newMemoryStorage(memory, nodes, storage === 'memory'),
     );
   }
 

@@ -15,6 +15,13 @@ const STORAGE_SHARE = 0.5;
 /** Less would not hold the journal and the reserve for a full disk. */
 const STORAGE_BYTES_MIN = 32 * MIB;
 const STORAGE_BYTES_MAX = 1024 * MIB;
+/** Storage that grows beyond its share leaves this much of the total unused, for peaks of traffic and for a command. */
+const HEADROOM_SHARE = 1 / 8;
+/** Free space is never taken back, so growing storage gets only this share of its planned size at a time. */
+const GROWTH_SHARE = 1 / 4;
+
+/** A request is in memory up to this many times. */
+const REQUEST_COPIES = 3;
 
 /** Averages with ordinary traffic. Node keeps buffers for each TLS connection, also while it is idle. */
 export const CONNECTION_BYTES = 48 * 1024;
@@ -80,7 +87,7 @@ const TRAFFIC_PARTS: readonly Part[] = [
 export interface MemoryPlan extends Readonly<Record<Part, number>> {
   /** The broker's part of the container or machine. */
   readonly totalBytes: number;
-  /** The capacity of the storage in memory; 0 on a disk. */
+  /** The capacity of the storage in memory, before `storageGrowthBytes`; 0 on a disk. */
   readonly storageBytes: number;
   /** The broker's part of V8's old generation. */
   readonly heapBytes: number;
@@ -165,12 +172,34 @@ export function planMemory(memory: ProcessMemory, brokers = 1, storage: StorageN
     heapBytes,
     stateHeapBytes,
     decompressedBatchBytes,
-    requestBytes: bounded(memory.totalBytes / 4, 100 * MIB),
+    requestBytes: bounded(
+      Math.max(memory.totalBytes / 4, (memory.totalBytes - RUNTIME_BYTES) / REQUEST_COPIES),
+      100 * MIB,
+    ),
     fetchedBytes: bounded(parts.unsentResponsesBytes * 0.75, 128 * MIB),
     linkBacklogBytes: bounded(Math.max(usableBytes / 6, 32 * MIB), 256 * MIB),
     replayBytes: bounded(usableBytes / 5, 2048 * MIB),
     cacheBytes: bounded(heapBytes / 50, 64 * MIB),
   };
+}
+
+/**
+ * By how much a storage in memory of the planned size may grow now, into memory that the other parts do not use.
+ *
+ * @param residentBytes  The broker's part of the memory that the process uses.
+ */
+export function storageGrowthBytes(
+  plan: MemoryPlan,
+  space: { readonly totalBytes: number; readonly usableBytes: number },
+  residentBytes: () => number,
+): number {
+  const wantedBytes = Math.min(
+    plan.storageBytes * GROWTH_SHARE - space.usableBytes,
+    STORAGE_BYTES_MAX - space.totalBytes,
+  );
+  if (wantedBytes <= 0) return 0;
+  const spareBytes = plan.totalBytes * (1 - HEADROOM_SHARE) - residentBytes() - space.usableBytes;
+  return Math.floor(Math.max(0, Math.min(wantedBytes, spareBytes)));
 }
 
 const bounded = (bytes: number, bytesMax: number): number =>

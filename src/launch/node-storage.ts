@@ -3,6 +3,7 @@ import { MemoryDisk } from '../../storage';
 import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import type { Host } from '../host/host';
 import type { IdFloors } from '../host/id-floors';
+import { type MemoryPlan, storageGrowthBytes } from '../host/memory-plan';
 import { nodeHost } from '../host/node/host';
 import { MemoryStorage } from '../test-controls/storage';
 import { startInDirectory } from './directory-broker';
@@ -17,8 +18,21 @@ export const IN_MEMORY_DEFAULTS = {
   'journal.recent.bytes': String(4 * 1024 * 1024),
 };
 
-export const newMemoryStorage = (sizeBytesMax: number): MemoryStorage =>
-  new MemoryStorage(() => new MemoryDisk((run) => void setImmediate(run), sizeBytesMax));
+/**
+ * @param brokers  The number of brokers in the process.
+ * @param mayGrow  False if the user has chosen the size.
+ */
+export function newMemoryStorage(plan: MemoryPlan, brokers: number, mayGrow = true): MemoryStorage {
+  const residentBytes = (): number => process.memoryUsage.rss() / brokers;
+  return new MemoryStorage(
+    () =>
+      new MemoryDisk(
+        (run) => void setImmediate(run),
+        plan.storageBytes,
+        (space) => (mayGrow ? storageGrowthBytes(plan, space, residentBytes) : 0),
+      ),
+  );
+}
 
 export interface StoredBroker extends RunningBroker {
   /** Absent in memory. See `DirectoryBroker`. */

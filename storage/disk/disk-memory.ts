@@ -188,7 +188,8 @@ export class MemoryDisk implements Disk {
   readonly location = 'memory';
   readonly #schedule: (run: () => void) => void;
   readonly #room: Room;
-  readonly #sizeBytesMax: number;
+  readonly #growthBytes: (space: DiskSpace) => number;
+  #sizeBytesMax: number;
   /** A directory is null. */
   readonly #nodes = new Map<string, MemoryImage | null>([['', null]]);
 
@@ -197,8 +198,14 @@ export class MemoryDisk implements Disk {
    *                      queue).
    * @param sizeBytesMax  Limit for all files, counted in pages of 256 bytes to 64 KiB. A write beyond it
    *                      fails with ENOSPC and changes nothing.
+   * @param growthBytes   By how much the limit rises. It is called whenever the free space is checked.
    */
-  constructor(schedule: (run: () => void) => void, sizeBytesMax = Number.POSITIVE_INFINITY) {
+  constructor(
+    schedule: (run: () => void) => void,
+    sizeBytesMax = Number.POSITIVE_INFINITY,
+    growthBytes: (space: DiskSpace) => number = () => 0,
+  ) {
+    this.#growthBytes = growthBytes;
     this.#schedule = schedule;
     this.#room = { leftBytes: sizeBytesMax };
     this.#sizeBytesMax = sizeBytesMax;
@@ -206,6 +213,12 @@ export class MemoryDisk implements Disk {
 
   space(done: Done<DiskSpace>): void {
     this.#schedule(() => {
+      const addedBytes = this.#growthBytes({
+        totalBytes: this.#sizeBytesMax,
+        usableBytes: this.#room.leftBytes,
+      });
+      this.#sizeBytesMax += addedBytes;
+      this.#room.leftBytes += addedBytes;
       const isBounded = Number.isFinite(this.#sizeBytesMax);
       const totalBytes = isBounded ? this.#sizeBytesMax : -1;
       done(null, { totalBytes, usableBytes: isBounded ? this.#room.leftBytes : -1 });
@@ -320,7 +333,7 @@ export class MemoryDisk implements Disk {
 
   /** An independent copy of the disk as it is now, with the same size limit. */
   copy(schedule = this.#schedule): MemoryDisk {
-    const copy = new MemoryDisk(schedule, this.#sizeBytesMax);
+    const copy = new MemoryDisk(schedule, this.#sizeBytesMax, this.#growthBytes);
     for (const [path, image] of this.#nodes) copy.#nodes.set(path, image?.copy(copy.#room) ?? null);
     return copy;
   }

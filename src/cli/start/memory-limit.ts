@@ -21,7 +21,7 @@ export function checkMemory(
   const problem = memoryProblem(Math.min(bytes, available.bytes), processes);
   if (problem !== null) throw new UsageError(problem);
   const { heapBytes, storageBytes } = config.memory;
-  const storage = storageBytes > 0 ? `, and stores up to ${mibOf(storageBytes)} MiB` : '';
+  const storage = storageBytes > 0 ? `, and ${mibOf(storageBytes)} MiB are set aside for its data` : '';
   if (mibOf(bytes) > mibOf(available.bytes))
     logger?.warn(
       `total.memory.bytes exceeds ${available.source} (${mibOf(available.bytes)} MiB), so the process may be killed under load`,

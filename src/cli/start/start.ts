@@ -118,7 +118,9 @@ export async function start(args: ServiceArguments, codeCache?: CodeCache): Prom
       first,
       configs.map(({ config }) => config.nodeId),
     );
-    const memories = options.memory ? configs.map(() => newMemoryStorage(first.memory.storageBytes)) : null;
+    const memories = options.memory
+      ? configs.map(() => newMemoryStorage(first.memory, configs.length))
+      : null;
     const startOne = (
       at: number,
       more: Pick<BrokerOptions, 'beforeClients' | 'abandoned'>,

@@ -10,6 +10,7 @@ import {
   type MemoryPlan,
   planMemory,
   RUNTIME_BYTES,
+  storageGrowthBytes,
 } from '../../../src/host/memory-plan';
 
 const MIB = 2 ** 20;
@@ -88,6 +89,24 @@ test('storage in memory takes half, between 32 MiB and 1 GiB, unless its size is
   });
 });
 
+test.each([
+  ['has enough free space', 232, 58, 100, 0],
+  ['is nearly full', 232, 8, 300, 50],
+  ['nears the total', 300, 8, 430, 10],
+  ['is full in a busy process', 232, 0, 460, 0],
+  ['nears 1 GiB', 1_020, 0, 100, 4],
+])('the growth of storage in 512 MiB that %s', (_name, sizeMib, freeMib, residentMib, growthMib) => {
+  const plan = planMemory(container(512), 1, 'planned');
+  const space = { totalBytes: sizeMib * MIB, usableBytes: freeMib * MIB };
+  expect(storageGrowthBytes(plan, space, () => residentMib * MIB)).toBe(growthMib * MIB);
+});
+
+test('256 MiB allow a request of 70 MB, and have room for three copies of the largest', () => {
+  const { requestBytes } = planMemory(container(256));
+  expect(requestBytes).toBeGreaterThan(70e6);
+  expect(RUNTIME_BYTES + 3 * requestBytes).toBeLessThanOrEqual(256 * MIB);
+});
+
 test('a total that is too small for a broker is refused', () => {
   const { errors } = loadBrokerConfig({ file: null, overrides: new Map([['total.memory.bytes', '512']]) });
   expect(errors).toEqual(['total.memory.bytes=512: a broker needs at least 67108864 bytes']);
@@ -114,7 +133,7 @@ test('defaults follow the plan, also after a dynamic change, and settings overri
   const config = withDynamicSettings(loaded, { broker: new Map(), cluster });
   expect(config.int('log.cleaner.dedupe.buffer.size')).toBe(88_000_000);
   expect(config.queuedRequestSizeBytesMax).toBe(memory.queuedRequestsBytes);
-  expect(config.requestSizeBytesMax).toBe(64 * MIB);
+  expect(config.requestSizeBytesMax).toBe(Math.floor((208 * MIB) / 3));
   expect(config.maxDecompressedBatchSizeBytes).toBe(memory.decompressedBatchBytes);
   expect(config.journal).toMatchObject({
     unsentSizeBytesMax: 99_000_000,

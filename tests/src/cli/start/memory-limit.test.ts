@@ -23,7 +23,7 @@ test('a broker plans its heap and its storage in memory for total.memory.bytes, 
   const broker = await startBrokerProcess({ args });
   await broker.kill();
   expect(broker.log()).toContain(
-    'Planning for 512 MiB (total.memory.bytes): a broker has a heap of 116 MiB, and stores up to 232 MiB',
+    'Planning for 512 MiB (total.memory.bytes): a broker has a heap of 116 MiB, and 232 MiB are set aside for its data',
   );
   expect(broker.log()).not.toContain('NODE_OPTIONS');
 });
@@ -43,7 +43,11 @@ describe('the check at the start', () => {
 
   test.each<[number, string[], RegExp[]]>([
     [-1, [], [/MiB \(the (machine|cgroup)'s .*heap of \d+ MiB$/]],
-    [2 ** 28, ['--memory'], [/for 256 MiB \(total.memory.bytes\).*, and stores up to \d+ MiB$/]],
+    [
+      2 ** 28,
+      ['--memory'],
+      [/for 256 MiB \(total.memory.bytes\).*, and \d+ MiB are set aside for its data$/],
+    ],
     [availableMemory().bytes + 2 ** 20, [], [/^Planning/, /^total.memory.bytes exceeds/]],
   ])(
     'names the source of the limit, and warns of one that is too high (%#)',
