@@ -2,7 +2,9 @@
 
 export interface DescriptorPlan {
   readonly segmentFiles: number;
-  /** Kafka clients that are served. */
+  /** The journal, small files and directories, links between brokers, and the connections of mirrors. */
+  readonly ownCount: number;
+  /** Kafka clients that are served whatever the other parts use. See `DescriptorLedger`. */
   readonly connections: number;
   /** Kafka connections above a limit, which wait or may turn out to be other brokers. */
   readonly heldConnections: number;
@@ -21,12 +23,11 @@ const bounded = (count: number, min: number, max: number): number =>
 export function planDescriptors(count: number, apiPortCount = 0): DescriptorPlan {
   // Opening and closing a file takes longer than writing a batch, so thousands of logs are faster with their files open.
   const segmentFiles = bounded(Math.max(count / 4, count - PLENTY_COUNT), 8, 20_000);
-  // The journal, small files and directories, links between brokers, and the connections of mirrors.
   const ownCount = bounded(count / 12, 48, 512);
   const heldConnections = bounded(count / 16, 8, 1_280);
   const adminConnections = bounded(count / 24, 12, 384);
   const leftCount = count - segmentFiles - ownCount - heldConnections - adminConnections;
   const apiConnections = bounded(leftCount / 4, 6, 3_072);
   const connections = bounded(leftCount - apiPortCount * apiConnections, 8, 2 ** 31 - 1);
-  return { segmentFiles, connections, heldConnections, adminConnections, apiConnections };
+  return { segmentFiles, ownCount, connections, heldConnections, adminConnections, apiConnections };
 }

@@ -1,7 +1,8 @@
 /** Broker settings from a properties file, `--override`, the metadata log and Kafka's defaults. */
 
 import type { JournalConfig } from '../../storage';
-import { type DescriptorPlan, planDescriptors } from '../base/descriptor-plan';
+import { DescriptorLedger } from '../base/descriptor-ledger';
+import { planDescriptors } from '../base/descriptor-plan';
 import { DEFAULT_MEMORY_PLAN, type MemoryPlan, TOTAL_BYTES_MIN } from '../host/memory-plan';
 import { addressCounts, checkBrokerTogether } from './broker-checks';
 import { brokerKeyRows } from './broker-keys';
@@ -77,7 +78,7 @@ export interface BrokerConfig {
   readonly journal: JournalConfig;
   /** The defaults of buffer sizes come from it. Where a setting exists, read the setting. */
   readonly memory: MemoryPlan;
-  readonly descriptors: DescriptorPlan;
+  readonly descriptors: DescriptorLedger;
   readonly connectionsPerAddressOverrides: ReadonlyMap<string, number>;
   /** Values from the file and the overrides. */
   readonly settings: ReadonlyMap<string, string>;
@@ -221,10 +222,9 @@ export function loadBrokerConfig(input: BrokerConfigInput): LoadedBrokerConfig {
   const memory = input.memory?.(totalBytes < 0 ? null : totalBytes) ?? DEFAULT_MEMORY_PLAN;
   const shippedKeys = new Set(file === null ? [...shipped.keys()].filter((key) => !overrides.has(key)) : []);
   const environmentVariable: ConfigSources['variable'] = (name) => sources?.variable(name);
-  const apiPorts = ['registry.port', 'rest.port'].filter(
-    (key) => integerValue(settings.get(key) ?? '-1') >= 0,
-  );
-  const descriptors = planDescriptors(input.descriptorCount ?? Number.POSITIVE_INFINITY, apiPorts.length);
+  const apis = ['registry', 'rest'].filter((name) => integerValue(settings.get(`${name}.port`) ?? '-1') >= 0);
+  const plan = planDescriptors(input.descriptorCount ?? Number.POSITIVE_INFINITY, apis.length);
+  const descriptors = new DescriptorLedger(plan, apis);
   const built = buildConfig(
     { descriptors, settings, shippedKeys, environmentVariable, memory },
     NOTHING_DYNAMIC,
@@ -345,7 +345,8 @@ function buildConfig(
   const { descriptors, environmentVariable, memory, settings: set, shippedKeys } = fixed;
   const release = set.get('as.version');
   const defaultValue = (key: string): string | null => {
-    if (key === 'max.connections') return String(Math.min(memory.connectionCount, descriptors.connections));
+    if (key === 'max.connections')
+      return String(Math.min(memory.connectionCount, descriptors.clientLimitMax(false)));
     const part = plannedKeys.get(key);
     if (part !== undefined) return String(memory[part]);
     return defaultInRelease(key, release) ?? brokerKeys.get(key)?.defaultValue ?? null;

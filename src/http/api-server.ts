@@ -1,5 +1,7 @@
 /** Serves an HTTP port within its limits on connections, requests and memory. */
+
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { type DescriptorShare, fixedShare } from '../base/descriptor-ledger';
 import type { Logger } from '../telemetry/logger';
 import type { Api, ApiResponse, CachedResponse } from './api';
 import { Exchange, hasBody } from './api-exchange';
@@ -38,7 +40,7 @@ export interface ApiServerOptions<Client> {
   principalOf(client: Client, request: IncomingMessage): string | null;
   readonly limits?: Partial<ApiLimits>;
   /** The descriptors that the port may take. Few of them also lower the limit on requests. */
-  readonly connectionsMax?: number;
+  readonly descriptors?: DescriptorShare;
 }
 
 export interface ApiServer {
@@ -65,10 +67,12 @@ const KEEP_ALIVE_MS = 75_000;
 /** @throws AdminListenError */
 export async function startApiServer<Client>(options: ApiServerOptions<Client>): Promise<ApiServer> {
   const limits = { ...limitsOf(options.memory()), ...options.limits };
-  const { connectionsMax = Number.POSITIVE_INFINITY } = options;
-  limits.requestsMax = Math.min(limits.requestsMax, Math.floor(connectionsMax / CONNECTIONS_PER_REQUEST));
-  const requests = new Shares(() => limits.requestsMax);
-  const connections = new Connections(Math.ceil(CONNECTIONS_PER_REQUEST * limits.requestsMax));
+  const { descriptors = fixedShare(Number.POSITIVE_INFINITY) } = options;
+  const requests = new Shares(() =>
+    Math.min(limits.requestsMax, Math.floor(descriptors.limit() / CONNECTIONS_PER_REQUEST)),
+  );
+  const connections = new Connections(() => Math.ceil(CONNECTIONS_PER_REQUEST * requests.limit()));
+  descriptors.track(() => connections.count);
   const admit = async (request: IncomingMessage, response: ServerResponse, client: Client): Promise<void> => {
     // Its response may have closed already, and would never release the share.
     if (request.socket.destroyed) return;
@@ -81,7 +85,7 @@ export async function startApiServer<Client>(options: ApiServerOptions<Client>):
       if (hasShare || principal === null) return options.api.handle(exchange, client);
       throw new RejectedRequestError(
         503,
-        `The limit of ${limits.requestsMax} requests in progress is reached; retry later`,
+        `The limit of ${requests.limit()} requests in progress is reached; retry later`,
       );
     });
     exchange.whenClosed(() => {

@@ -28,7 +28,11 @@ export class Connections {
   readonly #idle = new Map<string, Set<Connection>>();
   #pipelinedCount = 0;
 
-  constructor(private readonly countMax: number) {}
+  constructor(private readonly countMax: () => number) {}
+
+  get count(): number {
+    return this.#all.size;
+  }
 
   watch(server: Server): void {
     server.prependListener('connection', (socket: Socket) => this.#add(socket));
@@ -54,10 +58,11 @@ export class Connections {
     const connection = { key: keyOf(socket), socket, address, activeCount: 0, pipelinedCount: 0 };
     const previous = this.#all.get(connection.key);
     if (previous !== undefined) this.#close(previous);
+    const hasRoom = this.#all.size < this.countMax();
     this.#all.set(connection.key, connection);
     this.#setIdle(connection, true);
     socket.once('close', () => this.#close(connection));
-    if (this.#all.size <= this.countMax) return;
+    if (hasRoom) return;
     const [oldest] = [...this.#idle.values()].reduce((most, one) => (one.size > most.size ? one : most));
     this.#close(oldest!);
   }
@@ -65,7 +70,8 @@ export class Connections {
   #addPipelined({ socket }: IncomingMessage, response: ServerResponse): void {
     const connection = this.#all.get(keyOf(socket));
     if (connection === undefined) return;
-    const countMax = ++this.#pipelinedCount > this.countMax ? PIPELINED_REQUESTS_MIN : PIPELINED_REQUESTS_MAX;
+    const countMax =
+      ++this.#pipelinedCount > this.countMax() ? PIPELINED_REQUESTS_MIN : PIPELINED_REQUESTS_MAX;
     if (++connection.pipelinedCount > countMax) this.#close(connection);
     response.once('socket', () => {
       if (connection.pipelinedCount === 0) return;

@@ -58,9 +58,6 @@ export class Admission {
   /** Closed unless their first bytes identify them as brokers. Oldest first. */
   readonly #onTrial = new Map<Connection, Rejection & { readonly timer: Timer }>();
   readonly #healthChecks = new Map<Connection, Timer>();
-  readonly #trialCountMax: number;
-  /** For each listener. */
-  readonly #waitingCountMax: number;
   #overflowWarnedMs = Number.NEGATIVE_INFINITY;
 
   /** @param admitted  Called before the first request of a connection starts. */
@@ -68,14 +65,31 @@ export class Admission {
     this.#services = services;
     this.#admitted = admitted;
     this.#limits = new ConnectionLimits(services);
-    const { cluster, descriptors, listeners, memory } = services.config;
-    const heldCountMax = Math.min(descriptors.heldConnections, memory.connectionCount * HELD_MEMORY_SHARE);
-    const listenerCount = listeners.length + (cluster?.peerListener ? 1 : 0);
-    this.#trialCountMax = Math.ceil(heldCountMax * TRIAL_SHARE);
-    this.#waitingCountMax = Math.max(1, Math.floor((heldCountMax - this.#trialCountMax) / listenerCount));
+    const { descriptors, listeners } = services.config;
+    descriptors.heldConnections.track(() => {
+      let count = this.#onTrial.size;
+      for (const { waiting } of this.#queues.values()) count += waiting.size;
+      return count;
+    });
     services.counters.reachedConnectionLimits = () => [
       ...new Set(listeners.flatMap(({ name }) => this.#reachedLimit(name) ?? [])),
     ];
+  }
+
+  get #heldCountMax(): number {
+    const { descriptors, memory } = this.#services.config;
+    return Math.min(descriptors.heldConnections.limit(), memory.connectionCount * HELD_MEMORY_SHARE);
+  }
+
+  get #trialCountMax(): number {
+    return Math.ceil(this.#heldCountMax * TRIAL_SHARE);
+  }
+
+  /** For each listener. */
+  get #waitingCountMax(): number {
+    const { cluster, listeners } = this.#services.config;
+    const listenerCount = listeners.length + (cluster?.peerListener ? 1 : 0);
+    return Math.max(1, Math.floor((this.#heldCountMax - this.#trialCountMax) / listenerCount));
   }
 
   /** Returns null if the connection is rejected. Connections of other brokers are served even while they are held. */

@@ -40,10 +40,16 @@ export class ConnectionLimits {
     this.#logger = logger;
     this.#resolveOverrides();
     const { connectionsMax, descriptors } = config;
-    if (connectionsMax > descriptors.connections && connectionsMax !== UNLIMITED)
+    descriptors.trackClients(() => this.#socketCount);
+    const reachable = descriptors.clientLimitMax(true);
+    if (connectionsMax > reachable && connectionsMax !== UNLIMITED)
       logger.warn(
-        `max.connections=${connectionsMax} cannot be reached: ${FILE_LIMIT} allows ${descriptors.connections} connections`,
+        `max.connections=${connectionsMax} cannot be reached: ${FILE_LIMIT} allows ${reachable} connections`,
       );
+  }
+
+  get #socketCount(): number {
+    return this.#total - (this.#listenerCounts.get(IN_PROCESS_LISTENER) ?? 0);
   }
 
   /** Describes the limit that one more connection from `address` would exceed; null if there is none. */
@@ -71,16 +77,14 @@ export class ConnectionLimits {
     const limit = `max.connections=${connectionsMax}`;
     const isDefault = String(connectionsMax) === defaultValue('max.connections');
     if (!isDefault && this.#total >= connectionsMax) return `${limit} are open`;
-    const socketCount = this.#total - (this.#listenerCounts.get(IN_PROCESS_LISTENER) ?? 0);
-    if (
-      listenerName === IN_PROCESS_LISTENER ||
-      socketCount < Math.min(connectionsMax, descriptors.connections)
-    )
+    const socketCount = this.#socketCount;
+    const fitting = descriptors.clientLimit(!isDefault && connectionsMax !== UNLIMITED);
+    if (listenerName === IN_PROCESS_LISTENER || socketCount < Math.min(connectionsMax, fitting))
       return this.#memory.hasRoom(listenerName)
         ? null
         : `${socketCount} of ${limit} are open, and TLS, stored state or the HTTP APIs leave no memory (total.memory.bytes) for more`;
-    const cause = connectionsMax < descriptors.connections ? 'the memory (total.memory.bytes)' : FILE_LIMIT;
-    return isDefault
+    const cause = connectionsMax < fitting ? 'the memory (total.memory.bytes)' : FILE_LIMIT;
+    return socketCount >= connectionsMax
       ? `${limit} are open, which is all that ${cause} allows`
       : `${socketCount} of ${limit} are open, which is all that ${cause} allows`;
   }

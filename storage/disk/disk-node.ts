@@ -6,6 +6,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { assert } from '../../src/base/assert';
+import type { DescriptorShare } from '../../src/base/descriptor-ledger';
 import { planDescriptors } from '../../src/base/descriptor-plan';
 import type { BlockingLimit } from './blocking';
 import type { Disk, DiskErrorCode, DiskFile, DiskSpace, Done, OpenOptions } from './disk';
@@ -288,13 +289,13 @@ class NodeDisk implements Disk {
   constructor(
     private readonly root: string,
     nowMs: () => number,
-    private readonly segmentFiles: number | undefined,
+    private readonly segmentFiles: DescriptorShare | undefined,
   ) {
     this.device = { ways: new DurableWays(nowMs), syncsInFlight: 0 };
     this.volume = new Volume(root);
   }
 
-  get openFilesMax(): number {
+  get openFilesMax(): number | DescriptorShare {
     if (process.platform === 'win32') return OPEN_FILES_ON_WINDOWS;
     return this.segmentFiles ?? planDescriptors(descriptorsPerBroker()).segmentFiles;
   }
@@ -439,9 +440,9 @@ function openOne(
  * EINVAL. There is nothing to close but the files.
  *
  * @param nowMs  Monotonic clock that measures writes.
- * @param segmentFiles  See `DescriptorPlan`. The default suits the only store of a process.
+ * @param segmentFiles  See `DescriptorLedger`. The default suits the only store of a process.
  */
-export function nodeDisk(rootDirectory: string, nowMs: () => number, segmentFiles?: number): Disk {
+export function nodeDisk(rootDirectory: string, nowMs: () => number, segmentFiles?: DescriptorShare): Disk {
   const disk = new NodeDisk(path.resolve(rootDirectory), nowMs, segmentFiles);
   return retryingHeldFiles(disk, (delayMs, run) => setTimeout(run, delayMs));
 }

@@ -5,6 +5,7 @@
  *
  * Paths are relative to the data directory and use `/`.
  */
+import type { DescriptorShare } from '../../src/base/descriptor-ledger';
 import type { ShortageCode } from '../../src/base/shortage';
 import type { BlockingLimit } from './blocking';
 
@@ -91,8 +92,8 @@ export interface Disk {
   borrowAligned?(sizeBytes: number): Buffer;
   /** Frees borrowed memory. No view of it may be used afterwards. */
   giveBack?(memory: Buffer): void;
-  /** Number of descriptors that segment files may take; undefined if unknown. A direct file takes two. */
-  readonly openFilesMax?: number | undefined;
+  /** The descriptors that segment files may take; undefined if unknown. A direct file takes two. */
+  readonly openFilesMax?: number | DescriptorShare | undefined;
   open(path: string, options: OpenOptions, done: Done<DiskFile>): void;
   /** Also creates missing parents. No error if the directory exists. */
   makeDirectory(path: string, done: Done): void;

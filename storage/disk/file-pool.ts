@@ -2,7 +2,9 @@
  * Keeps the files of thousands of logs within a number of descriptors. While all are in use, further files wait to be
  * opened, so a user must not keep one file while it waits for another.
  */
+
 import { assert } from '../../src/base/assert';
+import { type DescriptorShare, fixedShare } from '../../src/base/descriptor-ledger';
 import { type Disk, DiskError, type DiskFile, type OpenOptions } from './disk';
 
 interface PooledFile {
@@ -29,7 +31,7 @@ export type Use = (error: DiskError | null, file: DiskFile) => void;
 
 export class FilePool {
   readonly #disk: Disk;
-  readonly #descriptorsMax: number;
+  readonly #descriptors: DescriptorShare;
   /** Descriptors of the files that are open, or are being opened or closed. */
   #takenCount = 0;
   /** Descriptors that all of `#files` need. */
@@ -44,9 +46,10 @@ export class FilePool {
   /** `closeAll` has finished. */
   #isClosed = false;
 
-  constructor(disk: Disk, descriptorsMax: number) {
+  constructor(disk: Disk, descriptors: number | DescriptorShare) {
     this.#disk = disk;
-    this.#descriptorsMax = descriptorsMax;
+    this.#descriptors = typeof descriptors === 'number' ? fixedShare(descriptors) : descriptors;
+    this.#descriptors.track(() => this.#takenCount);
   }
 
   /**
@@ -94,7 +97,7 @@ export class FilePool {
 
   #openWaiting(): void {
     for (const pooled of this.#unopened) {
-      if (this.#takenCount + descriptorsOf(pooled) > this.#descriptorsMax) return;
+      if (this.#takenCount + descriptorsOf(pooled) > this.#descriptors.limit()) return;
       this.#unopened.delete(pooled);
       this.#takenCount += descriptorsOf(pooled);
       this.#open(pooled);
@@ -175,7 +178,7 @@ export class FilePool {
   }
 
   #evict(): void {
-    while (this.#neededCount > KEPT_SHARE * this.#descriptorsMax && this.#idle.size > 0) {
+    while (this.#neededCount > KEPT_SHARE * this.#descriptors.limit() && this.#idle.size > 0) {
       const [oldest] = this.#idle;
       this.#close(oldest!);
     }
@@ -190,6 +193,8 @@ export class FilePool {
   #release(pooled: PooledFile): void {
     this.#takenCount -= descriptorsOf(pooled);
     this.#openWaiting();
+    // The limit may have fallen since the last eviction.
+    if (this.#unopened.size > 0) this.#evict();
   }
 
   #close(pooled: PooledFile): void {

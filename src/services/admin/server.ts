@@ -81,7 +81,7 @@ export async function startAdmin(
     at,
     logger,
     limits: { requestsMax: REQUESTS_MAX },
-    connectionsMax: config.descriptors.adminConnections,
+    descriptors: config.descriptors.adminConnections,
     createServer(listener) {
       const created = createServer((request, response) => {
         const { localAddress, remoteAddress } = request.socket;

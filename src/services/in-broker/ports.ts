@@ -61,7 +61,7 @@ export async function openPort(
       at: { host, port },
       api,
       logger,
-      connectionsMax: config.descriptors.apiConnections,
+      descriptors: config.descriptors.apiConnections(name),
       memory: () => httpMemoryOf(broker.services),
       principalOf: ({ caller }) => principalText(caller.principal),
       createServer: (listener) => security.createServer(listener),

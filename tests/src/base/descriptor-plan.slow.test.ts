@@ -1,4 +1,5 @@
 // Broker processes with few descriptors, against clients that leak connections and against a limit that drops.
+
 import { execFile, execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -10,6 +11,7 @@ import { planDescriptors } from '../../../src/base/descriptor-plan';
 import { BrokerProcess, killBrokers } from '../../support/broker-process';
 import { isLinux, testIf } from '../../support/platform';
 import { freePorts } from '../../support/ports';
+import { waitUntil } from '../../support/wait';
 
 jest.setTimeout(180_000);
 
@@ -27,10 +29,10 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-function launch(nodeId: number, settings: Record<string, unknown>): BrokerProcess {
+function launch(nodeId: number, settings: Record<string, unknown>, limit = LIMIT): BrokerProcess {
   const all = { 'node.id': nodeId, 'log.dirs': join(directory, `${nodeId}`), 'admin.port': 0, ...settings };
   return new BrokerProcess({
-    command: ['prlimit', `--nofile=${LIMIT}`, process.execPath, 'dist/pyralog.js', 'start'],
+    command: ['prlimit', `--nofile=${limit}`, process.execPath, 'dist/pyralog.js', 'start'],
     args: Object.entries(all).flatMap(([key, value]) => ['--override', `${key}=${value}`]),
   });
 }
@@ -61,9 +63,32 @@ async function writerOf({ address }: BrokerProcess) {
 const statusOf = async (broker: BrokerProcess, path: string): Promise<number> =>
   (await fetch(`http://127.0.0.1:${await broker.adminPort()}${path}`)).status;
 
-testIf(isLinux)(
-  'connections that leak on every port take nothing from the storage or the probes',
-  async () => {
+testIf(isLinux).each([
+  [800, {}],
+  [899, { 'max.connections': 900 }],
+])('1,024 open files suffice for %d clients and a producer with %j', async (count, settings) => {
+  const [port] = await freePorts(1);
+  const listeners = `PLAINTEXT://127.0.0.1:${port}`;
+  const broker = launch(1, { listeners, 'num.partitions': PARTITIONS, ...settings }, 1_024);
+  await broker.serving();
+  const write = await writerOf(broker);
+  const apiVersions = Buffer.from('0000000a0012000000000001ffff', 'hex');
+  let servedCount = 0;
+  for (let at = 0; at < count; at++) {
+    const socket = connect(port!, '127.0.0.1').once('data', () => servedCount++);
+    cleanups.push(() => socket.destroy());
+    await new Promise((resolve) => socket.on('error', resolve).write(apiVersions, resolve));
+  }
+  await waitUntil('a response to every client', () => servedCount === count);
+  expect(await write(PARTITIONS, 110_000)).toHaveLength(PARTITIONS);
+  expect(await statusOf(broker, '/readyz')).toBe(200);
+  await broker.stop();
+  expect(broker.log()).not.toContain('EMFILE');
+});
+
+testIf(isLinux).each(['first', 'last'])(
+  'the storage and the probes work while connections leak on every port, on the Kafka port %s',
+  async (order) => {
     const [port, registry, rest] = await freePorts(3);
     const broker = launch(1, {
       listeners: `PLAINTEXT://127.0.0.1:${port}`,
@@ -74,9 +99,10 @@ testIf(isLinux)(
     await broker.serving();
     await broker.waitForLog(/HTTP API on/);
     const write = await writerOf(broker);
-    for (const one of [registry!, rest!, await broker.adminPort(), port!]) await leak(one);
-    const [, count] = await broker.waitForLog(/max\.connections=(\d+) are open, .* open files/);
-    expect(Number(count)).toBe(planDescriptors(LIMIT - 64, 2).connections);
+    const ports = [registry!, rest!, await broker.adminPort(), port!];
+    for (const one of order === 'last' ? ports : ports.reverse()) await leak(one);
+    const [, count] = await broker.waitForLog(/(\d+)(?: of max\.connections=\d+)? are open, .* open files/);
+    expect(Number(count)).toBeGreaterThan(planDescriptors(LIMIT - 64, 2).connections);
     expect(await write(PARTITIONS, 110_000)).toHaveLength(PARTITIONS);
     for (const path of ['/livez', '/readyz', '/healthz']) expect(await statusOf(broker, path)).toBe(200);
     expect(await (await fetch(`http://127.0.0.1:${rest}/topics`)).json()).toContain('orders');

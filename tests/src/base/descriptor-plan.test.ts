@@ -4,7 +4,7 @@ test.each([0, 1, 2])(
   'with %d API ports, all parts together leave room for the journal and links',
   (ports) => {
     for (let count = 128; count < 2 ** 21; count = Math.ceil(count * 1.1)) {
-      const { apiConnections, ...others } = planDescriptors(count, ports);
+      const { apiConnections, ownCount: _own, ...others } = planDescriptors(count, ports);
       const sum = Object.values(others).reduce((all, one) => all + one, ports * apiConnections);
       expect(count - sum).toBeGreaterThanOrEqual(48);
       expect(count - sum).toBeLessThanOrEqual(512);
@@ -24,6 +24,7 @@ test.each([
 test('between their bounds, all parts are fixed shares', () => {
   expect(planDescriptors(960, 2)).toEqual({
     segmentFiles: 240,
+    ownCount: 80,
     heldConnections: 60,
     adminConnections: 40,
     apiConnections: 135,

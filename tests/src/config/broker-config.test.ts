@@ -177,10 +177,10 @@ test('only a broker without peers blocks the event loop on its disk', () => {
 });
 
 test.each([
-  [{}, 540],
-  [{ 'registry.port': '-1' }, 540],
-  [{ 'registry.port': '0' }, 405],
-  [{ 'registry.port': '8081', 'rest.port': '8082' }, 270],
+  [{}, 837],
+  [{ 'registry.port': '-1' }, 837],
+  [{ 'registry.port': '0' }, 821],
+  [{ 'registry.port': '8081', 'rest.port': '8082' }, 805],
 ])('with 960 file descriptors and %j, max.connections is %d', (settings: object, expected) => {
   const overrides = new Map<string, string>(Object.entries(settings));
   const { config } = loadBrokerConfig({ file: null, overrides, descriptorCount: 960 });

@@ -1,7 +1,9 @@
 // The server of the public APIs over real HTTP, and the pure parts that APIs use with it.
+
 import { once } from 'node:events';
 import { createServer, get as httpGet } from 'node:http';
 import { connect, type Socket } from 'node:net';
+import { fixedShare } from '../../../src/base/descriptor-ledger';
 import type { Api, ApiRequest, ApiResponse } from '../../../src/http/api';
 import { type ApiLimits, type ApiServer, startApiServer } from '../../../src/http/api-server';
 import { mediaTypeOf, negotiate } from '../../../src/http/media-types';
@@ -64,7 +66,7 @@ describe('the server', () => {
       logger: { error: (_fields: unknown, message?: string) => void errors.push(message!) },
       createServer: (listener) => createServer((request, response) => listener(request, response, null)),
       limits,
-      connectionsMax,
+      descriptors: fixedShare(connectionsMax),
       memory: () => memory,
       principalOf: (_client, { url }) => (url === '/probe' ? null : url === '/bob' ? 'bob' : 'alice'),
     });

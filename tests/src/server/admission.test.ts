@@ -73,12 +73,12 @@ const openCount = (clients: readonly MemoryClient[]): number =>
   clients.filter(({ isClosed }) => !isClosed).length;
 
 test.each([
-  [FEW, {}, 50, /max.connections=50 are open, .* open files/],
+  [FEW, {}, 74, /max.connections=74 are open, .* open files/],
   [
     FEW,
     { 'max.connections': '500' },
-    50,
-    /cannot be reached.*\n.*50 of max.connections=500 are open, .* open files/,
+    106,
+    /cannot be reached.*\n.*106 of max.connections=500 are open, .* open files/,
   ],
   [
     { memory: () => ({ ...DEFAULT_MEMORY_PLAN, connectionCount: 80 }) },
@@ -101,17 +101,17 @@ test.each([
   ],
 ])('a leak stays within the resources of the machine (%#)', async (resources, settings, count, warning) => {
   const rig = await startServer([quick], settings, undefined, resources);
-  const clients = await connectMany(rig, 9092, 100);
+  const clients = await connectMany(rig, 9092, 130);
   expect([servedCount(clients), openCount(clients)]).toEqual([count, count + 10]);
   await elapse(rig.world, 2_100, 100);
-  expect([openCount(clients), rig.counters.connectionsRefused]).toEqual([count + 7, 93 - count]);
+  expect([openCount(clients), rig.counters.connectionsRefused]).toEqual([count + 7, 123 - count]);
   expect(rig.lines.join('\n')).toMatch(warning);
   expect(rig.lines.filter((line) => line.startsWith('Refusing'))).toHaveLength(1);
 });
 
 test('a client that keeps connecting does not end the trial of another address', async () => {
   const rig = await startServer([quick], {}, undefined, FEW);
-  await connectMany(rig, 9092, 60);
+  await connectMany(rig, 9092, 84);
   const other = await rig.connect('192.0.2.9');
   const later = await connectMany(rig, 9092, 10);
   expect([other.isClosed, openCount(later)]).toEqual([false, 2]);
@@ -119,7 +119,7 @@ test('a client that keeps connecting does not end the trial of another address',
 
 test('a connection that found the queue full is served if others close during its trial', async () => {
   const rig = await startServer([quick], {}, undefined, FEW);
-  const leaked = await connectMany(rig, 9092, 70);
+  const leaked = await connectMany(rig, 9092, 94);
   const late = await connectMany(rig, 9092, 1);
   for (const client of leaked) client.close();
   await elapse(rig.world, 2_100, 100);
@@ -137,7 +137,7 @@ async function healthChecks(rig: Rig, count: number): Promise<MemoryClient[]> {
   return clients;
 }
 
-test.each([50, 70])('beside %d clients, a few health checks are served for a limited time', async (count) => {
+test.each([74, 94])('beside %d clients, a few health checks are served for a limited time', async (count) => {
   const rig = await startServer([quick], {}, undefined, FEW);
   await connectMany(rig, 9092, count);
   for (let round = 0; round < 2; round++) {
@@ -201,11 +201,11 @@ test('a health check that has closed leaves the limit as it was', async () => {
 });
 
 test.each([
-  ['50', false],
-  ['51', true],
+  ['106', false],
+  ['107', true],
   ['2147483647', false],
 ])(
-  'with descriptors for 50 connections, max.connections=%s causes a warning: %s',
+  'with descriptors for 106 connections, max.connections=%s causes a warning: %s',
   async (limit, isWarned) => {
     const { lines } = await startServer([quick], { 'max.connections': limit }, undefined, FEW);
     expect(lines.some((line) => line.includes('cannot be reached'))).toBe(isWarned);

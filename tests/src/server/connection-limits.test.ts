@@ -15,17 +15,18 @@ const MEMORY = 'are open, which is all that the memory (total.memory.bytes) allo
 const SHARED =
   'are open, and TLS, stored state or the HTTP APIs leave no memory (total.memory.bytes) for more';
 
-// The descriptors allow 50 sockets.
+// The descriptors allow 74 sockets, or 106 on request.
 test.each<[Partial<MemoryPlan>, string | null, number, string]>([
-  [{}, null, 50, `max.connections=50 ${FILES}`],
-  [{}, '500', 50, `50 of max.connections=500 ${FILES}`],
+  [{}, null, 74, `max.connections=74 ${FILES}`],
+  [{}, '500', 106, `106 of max.connections=500 ${FILES}`],
+  [{}, '2147483647', 74, `74 of max.connections=2147483647 ${FILES}`],
   [{}, '20', 17, 'max.connections=20 are open'],
   [{ connectionCount: 20 }, null, 20, `max.connections=20 ${MEMORY}`],
   [
     { connectionsBytes: 5 * CONNECTION_BYTES, stateHeapBytes: 1 },
     null,
     5,
-    `5 of max.connections=50 ${SHARED}`,
+    `5 of max.connections=74 ${SHARED}`,
   ],
 ])(
   'with the plan %j and max.connections=%s, %i sockets fit beside three in-process clients',

@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { fixedShare } from '../../../src/base/descriptor-ledger';
 import { BlockingLimit, blockingLimit } from '../../../storage/disk/blocking';
 import type { Disk, DiskError, DiskFile, Done } from '../../../storage/disk/disk';
 import { nodeDisk } from '../../../storage/disk/disk-node';
@@ -384,6 +385,7 @@ testIf(!isWindows)('a sync fails if its directory cannot be opened', async () =>
 });
 
 testIf(!isWindows)('the limit on open files is the given one, or follows from that of the process', () => {
-  expect(nodeDisk(root, () => 0, 77).openFilesMax).toBe(77);
+  const share = fixedShare(77);
+  expect(nodeDisk(root, () => 0, share).openFilesMax).toBe(share);
   expect(disk.openFilesMax).toBeGreaterThan(0);
 });

@@ -1,9 +1,10 @@
+import type { DescriptorShare } from '../../../src/base/descriptor-ledger';
 import type { DiskFile } from '../../../storage/disk/disk';
 import { FilePool, type Use } from '../../../storage/disk/file-pool';
 import { memoryDisk } from '../store-fixture';
 
 /** A pool over a disk that counts open files. */
-function countedPool(openCountMax: number) {
+function countedPool(openCountMax: number | DescriptorShare) {
   const { disk, queue } = memoryDisk();
   const open = disk.open.bind(disk);
   const counts = { now: 0, most: 0, opened: 0 };
@@ -159,4 +160,24 @@ test('an idle file makes room as soon as another one is requested', () => {
   queue.settle();
   pool.use('h', true, () => {});
   expect(counts.now).toBe(6);
+});
+
+test('a file that waits is opened although the limit falls meanwhile', () => {
+  let limit = 16;
+  let usedCount = (): number => 0;
+  const { pool, queue } = countedPool({
+    limit: () => limit,
+    track: (count) => {
+      usedCount = count;
+    },
+  });
+  for (let number = 0; number < 8; number++) pool.use(`f${number}`, true, () => pool.done(`f${number}`));
+  queue.settle();
+  expect(usedCount()).toBe(8);
+  limit = 8;
+  const errors: unknown[] = [];
+  pool.use('late', true, (error) => errors.push(error));
+  limit = 4;
+  queue.settle();
+  expect([errors, usedCount()]).toEqual([[null], 3]);
 });

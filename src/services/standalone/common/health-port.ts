@@ -16,7 +16,7 @@ export async function openHealthPort(port: number, isReady: () => boolean): Prom
       else response.writeHead(503).end('starting\n');
     }),
   );
-  const connections = new Connections(CONNECTIONS_MAX);
+  const connections = new Connections(() => CONNECTIONS_MAX);
   for (const server of servers) connections.watch(server);
   return () => {
     for (const server of servers) server.close().closeAllConnections();

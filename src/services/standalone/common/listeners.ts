@@ -3,6 +3,7 @@
 import { hostname } from 'node:os';
 import { addressText } from '../../../../protocol';
 import { descriptorsPerBroker } from '../../../../storage';
+import { fixedShare } from '../../../base/descriptor-ledger';
 import { listElements } from '../../../config/keys';
 import { nodeMemoryPlan } from '../../../host/node/heap';
 import { ownersFiles } from '../../../host/node/owners-files';
@@ -107,7 +108,7 @@ export class Listeners {
         api: apiOf(at.scheme),
         logger,
         // The other half is for connections to brokers and for health checks.
-        connectionsMax: descriptorsPerBroker() / 2 / this.endpoints.length,
+        descriptors: fixedShare(descriptorsPerBroker() / 2 / this.endpoints.length),
         memory: () => this.memory,
         principalOf: ({ caller }) => principalText(caller.principal),
         createServer: (listener) => security.createServer(listener),
