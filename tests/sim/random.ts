@@ -63,6 +63,12 @@ export class SeededRandom implements Random {
     return choices[this.below(choices.length)]!;
   }
 
+  /** `count` of the items, in random order. */
+  sample<T>(items: readonly T[], count = items.length): T[] {
+    const left = [...items];
+    return Array.from({ length: count }, () => left.splice(this.below(left.length), 1)[0]!);
+  }
+
   /** Exponentially distributed with the given mean, capped at twenty times it. */
   exponential(mean: number): number {
     return Math.min(-Math.log(1 - this.fraction()) * mean, mean * 20);

@@ -1,14 +1,5 @@
 /** `npm run sim -- stops`: whenever `cluster can-stop` passes, that stop leaves every partition writable. */
-import { runProgram } from './seed-program';
-import { runStops } from './stops/run';
+import { runPreset } from './brokers/preset';
+import { drawStopsPlan } from './stops/preset';
 
-void runProgram({
-  file: __filename,
-  seedsDefault: 100,
-  play: runStops,
-  summary: (counts) =>
-    Object.entries(counts)
-      .map(([kind, count]) => `${kind}: ${count}`)
-      .sort(),
-  explain: async (seed) => (await runStops(seed)).lines,
-});
+void runPreset(drawStopsPlan, { file: __filename, seedsDefault: 100 });

@@ -24,16 +24,22 @@ const SET = 0;
 
 export class Administrator extends SimulatedClient {
   /** Creates a topic, or finds that an earlier attempt did. @throws errors that `insist` retries */
-  async create({ name, partitions, replicas, configs }: TopicPlan): Promise<void> {
+  async create({ name, partitions, replicas, nodeIds, configs }: TopicPlan): Promise<void> {
     this.scene.ledger.configured(name, configs);
     let isUnsure = false;
     await this.insist(async () => {
       const exchange = { request: CreateTopicsRequest, response: CreateTopicsResponse };
       const topic = {
         name,
-        numPartitions: partitions,
-        replicationFactor: replicas,
-        assignments: [],
+        numPartitions: nodeIds === undefined ? partitions : -1,
+        replicationFactor: nodeIds === undefined ? replicas : -1,
+        assignments:
+          nodeIds === undefined
+            ? []
+            : Array.from({ length: partitions }, (_, partitionIndex) => ({
+                partitionIndex,
+                brokerIds: nodeIds,
+              })),
         configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
       };
       const wasUnsure = isUnsure;

@@ -4,6 +4,7 @@ import { check } from '../violation';
 import { disagreement, producerDisagreement } from './agreement';
 import { LeaderTurns } from './leader-turns';
 import type { SimulatedNode } from './node';
+import { brokerIdsOf } from './plan';
 import { Reader } from './reader';
 import { compareReplicas } from './replicas';
 import type { Scene } from './scene';
@@ -32,7 +33,7 @@ export async function audit(
     const drained = new ShareMember(group, `${group.groupId}.last`).drain();
     await within(scene, drained, () => `${group.groupId} gets ${group.firstOwed()}`);
   }
-  for (const { nodeId } of plan.nodes) {
+  for (const nodeId of brokerIdsOf(plan)) {
     for (const { name } of plan.topics)
       await within(scene, auditor.findLeaders(name, nodeId), () => `node ${nodeId} knows who leads ${name}`);
   }

@@ -1,6 +1,6 @@
 /** Plans in which the cluster changes its shape during the storm. */
 import type { SeededRandom } from '../random';
-import { drawPlan, FAULTS, type Plan } from './plan';
+import { drawPlan, type Plan, withStormOf } from './plan';
 
 /** Seeds from here on have such plans. */
 export const CHANGING_SEED_MIN = 1_000_000_000;
@@ -17,14 +17,12 @@ export function drawChangingPlan(seed: number, random: SeededRandom): Plan {
     [3, plan.nodes.length],
   ]);
   // A move takes several commits, so the storm is longer, and its clients slower.
-  const stormMs = random.between(800, 3_000);
+  plan = withStormOf(random.between(800, 3_000), plan);
   const faultEveryMs = { ...plan.faultEveryMs };
-  for (const kind of FAULTS) faultEveryMs[kind] *= stormMs / plan.stormMs;
   if (movedFactors.some((factor) => factor < 3)) faultEveryMs.wipe = 0;
   return {
     ...plan,
     movedFactors,
-    stormMs,
     faultEveryMs,
     restMs: 40,
     consumerGroups: [],

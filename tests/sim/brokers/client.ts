@@ -21,6 +21,7 @@ import { DEFAULT_START_UNIX_MS } from '../host';
 import type { SeededRandom } from '../random';
 import { check, Violation } from '../violation';
 import { type Exchange, LostError, SimulatedConnection } from './connection';
+import { brokerIdsOf } from './plan';
 import type { Scene } from './scene';
 
 export interface TopicView {
@@ -125,7 +126,7 @@ export class SimulatedClient {
   }
 
   anyNode(): number {
-    return this.random.pick(this.scene.plan.nodes).nodeId;
+    return this.random.pick(brokerIdsOf(this.scene.plan));
   }
 
   /**

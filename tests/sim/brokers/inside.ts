@@ -28,9 +28,9 @@ export class InsideCheck {
   }
 
   #check(nodeId: number, partition: Partition): void {
-    // Its log is being exchanged, and no client is served from it.
-    if ((partition as PartitionReplica).membership.member?.isPaused && partition.checkReplica(-1) !== 0)
-      return;
+    // Its log is being exchanged or was dropped for a copy, and no client is served from it.
+    const { log, membership } = partition as PartitionReplica;
+    if ((membership.member?.isPaused !== false || log.isDropped) && partition.checkReplica(-1) !== 0) return;
     const { endOffset, highWatermark, leaderEpoch, startOffset } = partition;
     const seen = this.#seen.get(partition);
     if (seen === undefined) this.#seen.set(partition, { highWatermark, leaderEpoch });

@@ -2,17 +2,26 @@
 import { type RunningBroker, startBroker } from '../../../src/broker/broker';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import type { MemoryBudget } from '../../../src/config/memory-limits';
+import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { Logger } from '../../../src/telemetry/logger';
 import type { SimulatedDisk } from '../disk/disk';
 import { SimulatedMachine } from '../host';
 import { check, Violation } from '../violation';
-import type { NodePlan } from './plan';
+import { type NodePlan, PEER_PORT, type Roles } from './plan';
 import type { Scene } from './scene';
 
 const RESTART_MS_MAX = 100;
 
 export class SimulatedNode {
+  readonly nodeId: number;
+  readonly address: string;
+  /** Of its next process. */
+  roles: Roles | undefined;
   machine: SimulatedMachine;
+  /** What its last process has logged. */
+  lines: string[] = [];
+  /** Why its last start failed. */
+  startError: Error | null = null;
   /** null while the broker starts or is down. */
   broker: RunningBroker | null = null;
   /** Number of present disk faults, and whether this process has met one: only then may it log errors. */
@@ -33,6 +42,9 @@ export class SimulatedNode {
     readonly plan: NodePlan,
   ) {
     this.#scene = scene;
+    this.nodeId = plan.nodeId;
+    this.address = plan.address;
+    this.roles = plan.roles;
     this.machine = new SimulatedMachine(scene.world, { address: plan.address });
   }
 
@@ -44,6 +56,19 @@ export class SimulatedNode {
   /** Whether it has a process, which may still be starting or already be stopping. */
   get isRunning(): boolean {
     return this.#state === 'running';
+  }
+
+  get isBroker(): boolean {
+    return this.roles !== 'controller';
+  }
+
+  /** Its replicas, without those of internal topics. */
+  userReplicas(): PartitionReplica[] {
+    return this.broker?.upkeep.replicas().filter(({ topicName }) => !topicName.startsWith('__')) ?? [];
+  }
+
+  hasLogged(pattern: RegExp): boolean {
+    return this.lines.some((line) => pattern.test(line));
   }
 
   get hasDiskTrouble(): boolean {
@@ -60,21 +85,25 @@ export class SimulatedNode {
   }
 
   note(line: () => string): void {
-    this.#scene.note(() => `node ${this.plan.nodeId}  ${line()}`);
+    this.#scene.note(() => `node ${this.nodeId}  ${line()}`);
   }
 
-  start(): void {
+  /** @param attempts  With `once`, the node is held down if a faulty disk keeps it from starting. */
+  start(attempts: 'once' | 'repeatedly' = 'repeatedly'): void {
     if (this.isRunning) return;
     this.#state = 'running';
     const life = ++this.#life;
     this.starts++;
-    const startedMs = this.#scene.world.scheduler.nowMs;
+    this.lines = [];
+    this.startError = null;
+    this.note(() => 'starts');
+    const startedMs = this.#scene.nowMs;
     startBroker({
       host: this.#scene.plan.wrapHost?.(this.machine.host, this, this.#scene) ?? this.machine.host,
       loadMirrors: () => import('../../../src/migration/mirror/mirror'),
       config: defaultBrokerConfig({
-        'node.id': String(this.plan.nodeId),
-        listeners: `PLAINTEXT://:${this.plan.port}`,
+        'node.id': String(this.nodeId),
+        ...this.#roleSettings(),
         ...this.#scene.plan.brokerSettings,
         ...this.plan.settings,
       }),
@@ -84,18 +113,22 @@ export class SimulatedNode {
       (broker) => {
         if (life !== this.#life) return;
         this.broker = broker;
-        if (this.#scene.plan.fullNodeIds?.includes(this.plan.nodeId)) {
+        if (this.#scene.plan.fullNodeIds?.includes(this.nodeId)) {
           const { memory } = broker.services;
           memory.table('max.transaction.memory.bytes', () => 0.95 * memory.bytes);
           this.fullBudgets.push(memory);
         }
-        this.note(() => `serves after ${(this.#scene.world.scheduler.nowMs - startedMs).toFixed(1)} ms`);
+        this.note(() => `serves after ${(this.#scene.nowMs - startedMs).toFixed(1)} ms`);
       },
-      (error: Error) => {
+      (error: NodeJS.ErrnoException) => {
         if (life !== this.#life) return;
         this.note(() => `does not start: ${error.message}`);
-        if (this.hasDiskTrouble) this.crash('process');
-        else this.#failure = new Violation(`node ${this.plan.nodeId} does not start: ${error.stack}`);
+        this.startError = error;
+        const isRefusal =
+          this.#scene.isTampering && error.code !== undefined && error.code !== 'ERR_ASSERTION';
+        if (isRefusal || (this.hasDiskTrouble && attempts === 'once')) this.kill();
+        else if (this.hasDiskTrouble) this.crash('process');
+        else this.#failure = new Violation(`node ${this.nodeId} does not start: ${error.stack}`);
       },
     );
   }
@@ -137,7 +170,7 @@ export class SimulatedNode {
 
   #replaceMachine(snapshot?: SimulatedDisk): void {
     this.note(() => (snapshot === undefined ? 'loses its disk' : 'gets the copy of a disk'));
-    this.machine = new SimulatedMachine(this.#scene.world, { address: this.plan.address });
+    this.machine = new SimulatedMachine(this.#scene.world, { address: this.address });
     if (snapshot === undefined) return;
     this.machine.disk = snapshot.snapshot();
     this.machine.crash('process');
@@ -160,7 +193,7 @@ export class SimulatedNode {
     const life = this.#life;
     if (broker === null) return false;
     this.note(() => 'stops');
-    const sinceMs = this.#scene.world.scheduler.nowMs;
+    const sinceMs = this.#scene.nowMs;
     this.broker = null;
     const death = new Promise<void>((died) => {
       this.#onDeath = died;
@@ -171,25 +204,38 @@ export class SimulatedNode {
       check(life !== this.#life || this.hasDiskTrouble, () => `the stop failed: ${(error as Error).message}`);
     }
     if (life !== this.#life) return false;
-    this.note(() => `stopped after ${(this.#scene.world.scheduler.nowMs - sinceMs).toFixed(1)} ms`);
+    this.note(() => `stopped after ${(this.#scene.nowMs - sinceMs).toFixed(1)} ms`);
     return true;
   }
 
   /** As under SIGSTOP: nothing of the process runs for a while, then everything that has become due. */
   async freeze(durationMs: number): Promise<void> {
     this.note(() => `stands still for ${durationMs.toFixed(0)} ms`);
-    this.machine.disk.lifetime.freezeUntil(this.#scene.world.scheduler.nowMs + durationMs);
+    this.machine.disk.lifetime.freezeUntil(this.#scene.nowMs + durationMs);
     await this.#scene.pause(durationMs);
   }
 
+  #roleSettings(): Record<string, string> {
+    const { roles } = this;
+    const forClients = `PLAINTEXT://:${this.plan.port}`;
+    if (roles === undefined) return { listeners: forClients };
+    const listeners = roles
+      .split(',')
+      .map((role) => (role === 'broker' ? forClients : `CONTROLLER://:${PEER_PORT}`));
+    return { 'process.roles': roles, listeners: listeners.join(), 'controller.listener.names': 'CONTROLLER' };
+  }
+
   #logger(life: number): Logger {
+    const { lines } = this;
     const line = (level: string) => (first: object | string, message?: string) => {
       const text = typeof first === 'string' ? first : `${message} ${JSON.stringify(first)}`;
       this.note(() => `${level}: ${text}`);
+      lines.push(`${level}: ${text}`);
+      this.#scene.logged.push(`node ${this.nodeId} ${level}: ${text}`);
       // No fault of a disk makes two histories contradict each other.
       const isExcused = this.hasDiskTrouble && !text.includes(' is fenced on this node');
-      if (level !== 'error' || life !== this.#life || isExcused) return;
-      this.#failure ??= new Violation(`node ${this.plan.nodeId} logs an error without a cause: ${text}`);
+      if (level !== 'error' || life !== this.#life || isExcused || this.#scene.isTampering) return;
+      this.#failure ??= new Violation(`node ${this.nodeId} logs an error without a cause: ${text}`);
     };
     const logger: Logger = {
       debug: () => {},

@@ -7,10 +7,14 @@ import type { SimulatedNode } from './node';
 import type { Scene } from './scene';
 import type { Workload } from './workload';
 
+export type Roles = 'broker' | 'controller' | 'broker,controller';
+
 export interface NodePlan {
   readonly nodeId: number;
   readonly address: string;
   readonly port: number;
+  /** `process.roles`; by default, a broker that is also a controller if it is a voter. */
+  readonly roles?: Roles | undefined;
   /** In addition to the plan's `brokerSettings`. */
   readonly settings?: Readonly<Record<string, string>>;
 }
@@ -19,6 +23,8 @@ export interface TopicPlan {
   readonly name: string;
   readonly replicas: number;
   readonly partitions: number;
+  /** The replicas of every partition; by default the controller chooses them. */
+  readonly nodeIds?: readonly number[];
   readonly configs: Readonly<Record<string, string>>;
 }
 
@@ -56,6 +62,8 @@ export type Episode = (scene: Scene, nodes: readonly SimulatedNode[], workload: 
 export interface Plan {
   /** What clients and conditions do beyond their basic behaviour. */
   readonly features?: readonly Feature[];
+  /** Starts the nodes in its own way, before the topics are created. By default all start at once. */
+  readonly founding?: Episode;
   /** They run in this order between the storm and the audit. */
   readonly episodes?: readonly Episode[];
   /** Adds faults to the host of each process. */
@@ -104,18 +112,14 @@ export interface Plan {
 export type Preset = (seed: number) => Plan;
 
 const PORT = 9092;
-const PEER_PORT = 9093;
+export const PEER_PORT = 9093;
 /** Larger clusters have nodes without a vote on metadata. */
 export const VOTERS_MAX = 3;
 const ONLY_AMONG_SEVERAL: ReadonlySet<FaultKind> = new Set<FaultKind>(['deafness', 'isolation', 'wipe']);
 
 export function drawPlan(seed: number, random: SeededRandom, nodeCount = random.pick([1, 3, 3, 5])): Plan {
   const replicas = Math.min(3, nodeCount);
-  const nodes = Array.from({ length: nodeCount }, (_, at) => ({
-    nodeId: at + 1,
-    address: `10.0.0.${at + 1}`,
-    port: PORT,
-  }));
+  const nodes = Array.from({ length: nodeCount }, (_, at) => nodeAt(at));
   const topics = Array.from({ length: random.between(1, 3) }, (_, at) => ({
     name: `steady-${at + 1}`,
     replicas,
@@ -188,7 +192,62 @@ export function drawPlan(seed: number, random: SeededRandom, nodeCount = random.
   return { ...plan, consumerGroups, applications, brokerSettings };
 }
 
-function votersOf(nodes: readonly NodePlan[]): string {
+/** A preset begins with this, and adds the clients that it wants. */
+export const NO_CLIENTS = {
+  idempotentProducers: 0,
+  plainProducers: 0,
+  transactionalProducers: [],
+  readers: 0,
+  groups: [],
+  consumerGroups: [],
+  applications: [],
+  shareGroups: [],
+  copiers: [],
+  fleetingNames: [],
+  hastyNames: [],
+} as const satisfies Partial<Plan>;
+
+/** The same number of faults, in a storm of another length. */
+export function withStormOf(stormMs: number, plan: Plan): Plan {
+  const faultEveryMs = { ...plan.faultEveryMs };
+  for (const kind of FAULTS) faultEveryMs[kind] *= stormMs / plan.stormMs;
+  return { ...plan, stormMs, faultEveryMs };
+}
+
+/** For presets that bring their own faults and moves: one node for each of `roles`, one topic, and no clients. */
+export function drawCalmPlan(
+  seed: number,
+  random: SeededRandom,
+  roles: readonly (Roles | undefined)[],
+): Plan {
+  const plan = drawPlan(seed, random, roles.filter((one) => one !== 'controller').length);
+  const nodes = roles.map((one, at) => ({ ...nodeAt(at), roles: one }));
+  return {
+    ...withStormOf(0, plan),
+    ...NO_CLIENTS,
+    nodes,
+    topics: plan.topics.slice(0, 1),
+    features: [],
+    stormMs: 200,
+    restMs: 20,
+    answerMs: 300,
+    brokerSettings: {
+      ...plan.brokerSettings,
+      'controller.quorum.voters': votersOf(nodes),
+      'cluster.balance': 'false',
+      'offsets.topic.num.partitions': '1',
+      'transaction.state.log.num.partitions': '1',
+    },
+  };
+}
+
+/** The nodes that serve clients. */
+export const brokerIdsOf = ({ nodes }: Plan): number[] =>
+  nodes.filter(({ roles }) => roles !== 'controller').map(({ nodeId }) => nodeId);
+
+const nodeAt = (at: number): NodePlan => ({ nodeId: at + 1, address: `10.0.0.${at + 1}`, port: PORT });
+
+export function votersOf(nodes: readonly NodePlan[]): string {
   const voters = nodes.slice(0, VOTERS_MAX);
   return voters.map(({ nodeId, address }) => `${nodeId}@${address}:${PEER_PORT}`).join();
 }

@@ -102,7 +102,7 @@ class Run {
         check(scheduler.step(), () => 'stuck: nothing more happens');
         await promisesFollowed();
         for (const { failure } of this.nodes) if (failure !== null) note(failure);
-        if (scheduler.eventCount % LOOK_EVERY === 0) {
+        if (scheduler.eventCount % LOOK_EVERY === 0 && !this.scene.isTampering) {
           this.inside.look(this.nodes);
           this.workload.look();
         }
@@ -116,12 +116,14 @@ class Run {
     const failure = this.#failure;
     if (failure === null) return null;
     for (const line of describeReplicas(this.nodes)) this.scene.note(() => line);
-    if (failure instanceof Violation || !(failure instanceof Error)) return String(failure);
-    return failure.stack ?? failure.message;
+    const { steps } = this.scene;
+    const isCrash = failure instanceof Error && !(failure instanceof Violation);
+    return `${isCrash ? `crash: ${failure.stack}` : failure}${steps.length > 0 ? ` (after ${steps.join(', ')})` : ''}`;
   }
 
   async #play(): Promise<void> {
     const { scene, nodes, workload } = this;
+    await scene.plan.founding?.(scene, nodes, workload);
     for (const node of nodes) node.start();
     await workload.createTopics();
     await workload.run();

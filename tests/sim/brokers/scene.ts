@@ -1,6 +1,7 @@
 /** State shared by all clients and nodes of a run: the world, the plan, the ledgers, the phase. */
 import type { World } from '../host';
 import { Lifetime } from '../scheduler';
+import { check } from '../violation';
 import { CommitRegisters } from './commits';
 import { Coverage } from './coverage';
 import type { Feature } from './features';
@@ -14,8 +15,12 @@ import { TransactionLedger } from './transactions';
  */
 export type Phase = 'storm' | 'calm' | 'over';
 
+const POLL_MS = 50;
+
 export class Scene {
   phase: Phase = 'storm';
+  /** An operator destroys and rolls back disks: brokers may log errors and refuse to start, and epochs may repeat. */
+  isTampering = false;
   /** Requests that clients sent. */
   operations = 0;
   /** Records that members of share groups got. */
@@ -25,6 +30,10 @@ export class Scene {
   readonly coverage = new Coverage();
   /** What the episodes of a preset have counted. */
   readonly counts: Record<string, number> = {};
+  /** The steps of the episodes so far, which a failure names. */
+  readonly steps: string[] = [];
+  /** What all brokers have logged, also without tracing. */
+  readonly logged: string[] = [];
   readonly lines: string[] = [];
   readonly #lifetime = new Lifetime();
 
@@ -35,17 +44,58 @@ export class Scene {
     readonly isTracing: boolean,
   ) {}
 
+  get nowMs(): number {
+    return this.world.scheduler.nowMs;
+  }
+
   has(feature: Feature): boolean {
     return this.plan.features?.includes(feature) === true;
   }
 
   /** Adds a line to the trace; `line` is called only when tracing. */
   note(line: () => string): void {
-    if (this.isTracing) this.lines.push(`${this.world.scheduler.nowMs.toFixed(3).padStart(10)}  ${line()}`);
+    if (this.isTracing) this.lines.push(`${this.nowMs.toFixed(3).padStart(10)}  ${line()}`);
   }
 
-  count(kind: string): void {
+  count(kind: string): number {
     this.counts[kind] = (this.counts[kind] ?? 0) + 1;
+    return this.counts[kind];
+  }
+
+  /** Notes and counts a step of an episode. */
+  begin(kind: string, detail = ''): void {
+    this.count(kind);
+    this.steps.push(`${kind} ${detail}`.trim());
+    this.note(() => `--- ${this.steps.at(-1)}`);
+  }
+
+  /** Resolves to false after `timeoutMs`. */
+  async until(
+    isDone: () => boolean | Promise<boolean>,
+    timeoutMs = Number.POSITIVE_INFINITY,
+    pollMs = POLL_MS,
+  ): Promise<boolean> {
+    const endMs = this.nowMs + timeoutMs;
+    while (!(await isDone())) {
+      if (this.nowMs >= endMs) return false;
+      await this.pause(pollMs);
+    }
+    return true;
+  }
+
+  /** Fails the run unless `obstacle` returns null within `timeoutMs`. */
+  async demand(
+    invariant: string,
+    obstacle: () => string | null | Promise<string | null>,
+    timeoutMs: number,
+    pollMs = POLL_MS,
+  ): Promise<void> {
+    let last: string | null = null;
+    const isGone = async (): Promise<boolean> => {
+      last = await obstacle();
+      return last === null;
+    };
+    check(await this.until(isGone, timeoutMs, pollMs), () => `${invariant} ${last}`);
   }
 
   pause(durationMs: number): Promise<void> {

@@ -1,6 +1,6 @@
 /** Runs for share groups: fewer other clients, and a storm that outlasts the shortest lock. */
 import { SeededRandom } from '../random';
-import { drawPlan, type Plan } from './plan';
+import { drawPlan, NO_CLIENTS, type Plan, withStormOf } from './plan';
 
 /** The least that Kafka allows. */
 const LOCK_MS = 1_000;
@@ -9,24 +9,13 @@ export function drawSharePlan(seed: number): Plan {
   const random = new SeededRandom(seed);
   const plan = drawPlan(seed, random.split());
   const topic = plan.topics[0]!;
-  const stretch = (LOCK_MS * (1 + 2 * random.fraction())) / plan.stormMs;
-  const faultEveryMs = Object.entries(plan.faultEveryMs).map(([kind, ms]) => [kind, ms * stretch]);
   return {
-    ...plan,
+    ...withStormOf(LOCK_MS * (1 + 2 * random.fraction()), plan),
+    ...NO_CLIENTS,
     topics: [topic],
-    stormMs: plan.stormMs * stretch,
-    faultEveryMs: Object.fromEntries(faultEveryMs),
     restMs: random.pick([10, 30, 60]),
     idempotentProducers: 1,
-    plainProducers: 0,
     transactionalProducers: plan.transactionalProducers.slice(0, 1),
-    readers: 0,
-    groups: [],
-    consumerGroups: [],
-    applications: [],
-    copiers: [],
-    fleetingNames: [],
-    hastyNames: [],
     shareGroups: Array.from({ length: random.pick([1, 1, 2]) }, (_, at) => ({
       members: random.between(1, 4),
       lockMs: LOCK_MS,

@@ -2,19 +2,9 @@
  * Makes a failing run smaller: fewer kinds of faults, fewer clients, a shorter
  * storm, as long as it still breaks the same invariant.
  */
-import { FAULTS, type Plan, type Preset } from './plan';
+import { isDeepStrictEqual } from 'node:util';
+import { FAULTS, NO_CLIENTS, type Plan, type Preset } from './plan';
 import { type RunReport, runBrokers } from './run';
-
-const LISTS = [
-  'transactionalProducers',
-  'groups',
-  'consumerGroups',
-  'applications',
-  'shareGroups',
-  'copiers',
-  'fleetingNames',
-  'hastyNames',
-] as const;
 
 /** The message of a violation begins with the name of its invariant. */
 const invariantOf = ({ failure }: RunReport): string | undefined => failure?.match(/^(?:[\w-]+: ){0,2}/)?.[0];
@@ -37,10 +27,8 @@ export async function shrink(preset: Preset, seed: number): Promise<RunReport> {
     const { faultEveryMs } = report.plan;
     if (faultEveryMs[kind] > 0) await tryOut({ faultEveryMs: { ...faultEveryMs, [kind]: 0 } });
   }
-  for (const part of ['idempotentProducers', 'plainProducers', 'readers'] as const) {
-    if (report.plan[part] > 0) await tryOut({ [part]: 0 });
-  }
-  for (const part of LISTS) if (report.plan[part].length > 0) await tryOut({ [part]: [] });
+  for (const [part, none] of Object.entries(NO_CLIENTS))
+    if (!isDeepStrictEqual(report.plan[part as keyof Plan], none)) await tryOut({ [part]: none });
   if (report.plan.topics.length > 1) await tryOut({ topics: report.plan.topics.slice(0, 1) });
   for (let round = 0; round < 4; round++) await tryOut({ stormMs: report.plan.stormMs * 0.6 });
   return run(kept, true);

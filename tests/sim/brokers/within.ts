@@ -1,10 +1,30 @@
+/** Limits on the simulated time that something may take. */
 import { check } from '../violation';
 import type { Scene } from './scene';
 
 const CALM_MS_MAX = 30_000;
+export const PROGRESS_MS_MAX = 10_000;
+
+const ends = (scene: Scene, work: Promise<unknown>, limitMs: number): Promise<unknown> =>
+  Promise.race([work.then(() => true), scene.pause(limitMs)]);
 
 /** Without faults, every operation must end within a bound. */
-export async function within(scene: Scene, promise: Promise<unknown>, what: () => string): Promise<void> {
-  const isOver = await Promise.race([promise.then(() => true), scene.pause(CALM_MS_MAX)]);
-  check(isOver === true, () => `progress: not within ${CALM_MS_MAX} ms of calm: ${what()}`);
+export async function within(scene: Scene, work: Promise<unknown>, what: () => string): Promise<void> {
+  const isDone = await ends(scene, work, CALM_MS_MAX);
+  check(isDone === true, () => `progress: not within ${CALM_MS_MAX} ms of calm: ${what()}`);
+}
+
+/** The stricter bound on the time for which a service may be unavailable. */
+export async function inTime(
+  scene: Scene,
+  work: Promise<unknown>,
+  failure: string,
+  details: () => string,
+  limitMs = PROGRESS_MS_MAX,
+): Promise<void> {
+  const isDone = await ends(scene, work, limitMs);
+  check(
+    isDone === true,
+    () => `available: ${failure} within ${limitMs} ms, until ${Math.round(scene.nowMs)} ms; ${details()}`,
+  );
 }

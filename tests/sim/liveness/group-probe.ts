@@ -4,8 +4,8 @@ import { GroupMember } from '../../../src/client/consume/group-member';
 import { BrokerConnectionError, ResponseError } from '../../../src/client/errors';
 import { HostSocket } from '../../../src/migration/mirror/live/host-socket';
 import type { Scene } from '../brokers/scene';
+import { inTime } from '../brokers/within';
 import { SimulatedMachine } from '../host';
-import { inTime } from './in-time';
 
 const TIMEOUT_MS = 2_000;
 const COMMIT_INTERVAL_MS = 1_500;

@@ -16,14 +16,14 @@ import {
 } from '../../../protocol';
 import { accept, ResponseError } from '../brokers/client';
 import { LostError } from '../brokers/connection';
+import { NO_PRODUCER } from '../brokers/direct-writer';
 import { LOST, Producer, type Target, TOPIC_ID_VERSION } from '../brokers/producer';
 import type { Scene } from '../brokers/scene';
-import { inTime, PROGRESS_MS_MAX } from './in-time';
+import { inTime, PROGRESS_MS_MAX } from '../brokers/within';
 
 /** The default of `request.timeout.ms`, so a request that a broker leaves unanswered fails the run. */
 const REQUEST_TIMEOUT_MS = 30_000;
 const RETRY_MS = 250;
-const NO_PRODUCER = { id: -1, epoch: -1, sequence: -1 };
 
 export class Probe extends Producer {
   #nodeId: number;

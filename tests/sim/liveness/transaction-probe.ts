@@ -2,7 +2,7 @@
 import type { Target } from '../brokers/producer';
 import type { Scene } from '../brokers/scene';
 import { TransactionalProducer } from '../brokers/transactional-producer';
-import { inTime } from './in-time';
+import { inTime } from '../brokers/within';
 
 export class TransactionProbe extends TransactionalProducer {
   readonly #readyIds: () => readonly number[];

@@ -2,23 +2,25 @@
  * Writes records through every broker, and accounts for them: only the operator may destroy one, and each that is
  * on a disk is served or reported.
  */
-import { ErrorCode, FetchRequest, FetchResponse, ProduceRequest, ProduceResponse } from '../../../protocol';
+import { ErrorCode, FetchRequest, FetchResponse } from '../../../protocol';
 import { batchPositions, recordsOf } from '../../../protocol/batch';
 import { walked } from '../../../src/data-dir/directory';
 import { markedName } from '../../../src/metadata/strays';
 import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../../../src/metadata/topic-names';
+import type { Partition } from '../../../src/partition/types';
 import { type Disk, EntryKind, type Inspection, inspectDirectory, NoStoreError } from '../../../storage';
-import { textBatch } from '../../support/fixtures';
-import { LostError, SimulatedConnection } from '../brokers/connection';
+import { SimulatedClient } from '../brokers/client';
+import { LostError } from '../brokers/connection';
+import { DirectWriter } from '../brokers/direct-writer';
+import { nameIn } from '../brokers/ledger';
+import type { SimulatedNode } from '../brokers/node';
+import type { Scene } from '../brokers/scene';
 import { check } from '../violation';
-import { CLIENT_PORT, type Server, type Site } from './site';
 
-const TIMEOUT_MS = 1_000;
-
-/** Each as `VALUE@OFFSET`. A value is unique, and begins with the name of its topic. */
+/** Each as `KEY/VALUE@OFFSET`. A value is unique, and its key is the topic to which it was written. */
 const recordsIn = (batches: Buffer): string[] =>
   [...batchPositions(batches)].flatMap((at) =>
-    [...recordsOf(batches, at)].map(({ offset, value }) => `${value}@${offset}`),
+    [...recordsOf(batches, at)].map(({ key, offset, value }) => `${key}/${nameIn(value)}@${offset}`),
   );
 
 /** null: the disk is empty. */
@@ -46,63 +48,42 @@ async function recordsOn(disk: Disk, which: 'all' | 'strays' = 'all'): Promise<r
   return records;
 }
 
-/** Resolves to null if the connection fails. */
-export async function connected<T>(
-  site: Site,
-  server: Server,
-  work: (connection: SimulatedConnection) => Promise<T>,
-): Promise<T | null> {
-  const at = { address: server.address, port: CLIENT_PORT, from: '192.0.2.1' };
-  try {
-    const connection = await SimulatedConnection.open(site.world, 'client', at, TIMEOUT_MS);
-    return await work(connection).finally(() => connection.close());
-  } catch (error) {
-    if (error instanceof LostError) return null;
-    throw error;
-  }
-}
-
 export class Records {
   /** The client writes nothing meanwhile. */
   isPaused = false;
   /** Acknowledged, and neither destroyed by the operator nor reported as given up. */
   readonly #owed = new Set<string>();
-  readonly #site: Site;
   /** Counts destructions: a write that overlaps one is not owed. */
   #era = 0;
-  #written = 0;
 
-  constructor(site: Site) {
-    this.#site = site;
-  }
+  constructor(
+    private readonly scene: Scene,
+    private readonly nodes: readonly SimulatedNode[],
+  ) {}
 
   /** Writes one record to each partition that a broker claims to lead. Resolves to the topics that took it. */
   async write(): Promise<ReadonlySet<string>> {
-    const names = await Promise.all(this.#led().map(([server, name]) => this.#writeOne(server, name)));
+    const names = await Promise.all(this.#led().map((led) => this.#writeOne(...led)));
     return new Set(names.filter((name) => name !== null));
   }
 
-  #led(): (readonly [Server, string])[] {
-    return this.#site.servers.flatMap((server) =>
-      [...(server.broker?.services.partitions.all() ?? [])]
+  #led(): (readonly [SimulatedNode, Partition])[] {
+    return this.nodes.flatMap((node) =>
+      [...(node.broker?.services.partitions.all() ?? [])]
         .filter(({ isLeader, topicId }) => isLeader && topicId !== METADATA_TOPIC_ID)
-        .map(({ topicName }) => [server, topicName] as const),
+        .map((partition) => [node, partition] as const),
     );
   }
 
-  async #writeOne(server: Server, name: string): Promise<string | null> {
+  async #writeOne(node: SimulatedNode, partition: Partition): Promise<string | null> {
     const era = this.#era;
-    const value = `${name}/${++this.#written}`;
-    const topicData = [{ name, partitionData: [{ index: 0, records: textBatch(`k=${value}`) }] }];
-    const request = { transactionalId: null, acks: -1, timeoutMs: TIMEOUT_MS, topicData };
-    const response = await connected(this.#site, server, (connection) =>
-      connection.request({ request: ProduceRequest, response: ProduceResponse }, 9, request, TIMEOUT_MS),
-    );
-    const result = response?.responses[0]?.partitionResponses[0];
-    if (result?.errorCode !== ErrorCode.NONE) return null;
-    server.note(`acknowledges ${value}@${result.baseOffset}`);
-    this.#site.count('acknowledged');
-    if (era === this.#era) this.#owed.add(`${value}@${result.baseOffset}`);
+    const name = partition.topicName;
+    const result = await new DirectWriter(this.scene).write(node, partition, { key: name });
+    if (result.errorCode !== ErrorCode.NONE) return null;
+    const record = `${name}/${result.value}@${result.baseOffset}`;
+    node.note(() => `acknowledges ${record}`);
+    this.scene.ledger.acknowledged++;
+    if (era === this.#era) this.#owed.add(record);
     return name;
   }
 
@@ -121,7 +102,7 @@ export class Records {
   }
 
   #snapshots(): readonly Disk[] {
-    return this.#site.servers.map(({ machine }) => machine.disk.snapshot());
+    return this.nodes.map(({ machine }) => machine.disk.snapshot());
   }
 
   /** The operator deletes this topic. */
@@ -149,23 +130,23 @@ export class Records {
   async audit(): Promise<void> {
     const owed = [...this.#owed];
     const served = new Set<string>();
-    await this.#site.until(async () => {
-      for (const [server, name] of this.#led())
-        for (const record of await this.read(server, name)) served.add(record);
+    await this.scene.until(async () => {
+      for (const [node, { topicName }] of this.#led())
+        for (const record of await this.read(node, topicName)) served.add(record);
       return owed.every((record) => served.has(record));
     }, 300);
     const unserved = owed.filter((record) => !served.has(record));
     if (unserved.length === 0) return;
     const strays = new Set<string>();
-    for (const server of this.#site.servers.filter((one) => one.hasLogged(/stray log .* is set aside/)))
-      for (const record of await recordsOn(server.machine.disk.snapshot(), 'strays')) strays.add(record);
+    for (const node of this.nodes.filter((one) => one.hasLogged(/stray log .* is set aside/)))
+      for (const record of await recordsOn(node.machine.disk.snapshot(), 'strays')) strays.add(record);
     const silent = unserved.filter((record) => !strays.has(record));
     check(silent.length === 0, () => `served-or-reported: ${silent.slice(0, 3)} are neither`);
   }
 
   /** For a quarantined log, which must still serve the records before the damage. */
-  async auditBefore(server: Server, topic: string, offset: number): Promise<void> {
-    const served = new Set(await this.read(server, topic));
+  async auditBefore(node: SimulatedNode, topic: string, offset: number): Promise<void> {
+    const served = new Set(await this.read(node, topic));
     const unserved = [...this.#owed].filter(
       (record) =>
         record.startsWith(`${topic}/`) && Number(record.split('@')[1]) < offset && !served.has(record),
@@ -174,14 +155,19 @@ export class Records {
   }
 
   /** As in Kafka, one response may end at the end of a segment. */
-  async read(server: Server, topic: string): Promise<readonly string[]> {
+  async read(node: SimulatedNode, topic: string): Promise<readonly string[]> {
     const records: string[] = [];
     for (let fetchOffset = 0; ; ) {
       const topics = [{ topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] }];
       const request = { maxWaitMs: 0, minBytes: 0, topics };
-      const response = await connected(this.#site, server, (connection) =>
-        connection.request({ request: FetchRequest, response: FetchResponse }, 11, request, TIMEOUT_MS),
-      );
+      const client = new SimulatedClient(this.scene, 'accountant');
+      const exchange = { request: FetchRequest, response: FetchResponse };
+      const response = await client
+        .request(node.nodeId, exchange, request, { versionMin: 11, versionMax: 12 })
+        .catch((error) => {
+          if (!(error instanceof LostError)) throw error;
+        });
+      client.close();
       const partition = response?.responses[0]?.partitions[0];
       const found = recordsIn(partition?.records ?? Buffer.alloc(0));
       records.push(...found);

@@ -1,7 +1,7 @@
 /** What a seed of the operator simulation draws: the layout of the cluster, and what is done to it. */
-import type { SeededRandom } from '../random';
 
-export type Roles = 'broker' | 'controller' | 'broker,controller';
+import type { Roles } from '../brokers/plan';
+import type { SeededRandom } from '../random';
 
 export interface Layout {
   readonly name: string;
@@ -47,7 +47,7 @@ export const EPISODES = [
 ] as const;
 export type Episode = (typeof EPISODES)[number];
 
-export interface OperatorPlan {
+export interface Scenario {
   readonly layout: Layout;
   readonly clusterId: string | null;
   /** Node 1 starts long after the others, which may then found the cluster without it. */
@@ -56,11 +56,9 @@ export interface OperatorPlan {
   readonly isFounderRestored: boolean;
   readonly snapshotsOften: boolean;
   readonly episodes: readonly Episode[];
-  /** Further settings of all nodes. */
-  readonly settings?: Readonly<Record<string, string>>;
 }
 
-export function drawOperatorPlan(random: SeededRandom): OperatorPlan {
+export function drawScenario(random: SeededRandom): Scenario {
   const layout = random.pick(LAYOUTS);
   const weighted: readonly Episode[] = [...EPISODES, 'wipe', 'disaster', 'lostMajority', 'oldDisk'];
   return {

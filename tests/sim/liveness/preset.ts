@@ -1,4 +1,4 @@
-/** One seed of the liveness simulation: a short storm, then faults that last while the majority must keep working. */
+/** A short storm, then faults that last while the majority must keep working. */
 import { coordinatorPartition } from '../../../protocol';
 import {
   CONSUMER_OFFSETS_TOPIC_NAME,
@@ -7,26 +7,25 @@ import {
 import type { TopicImage } from '../../../src/metadata/types';
 import { defaultRaftConfig } from '../../../src/partition/context';
 import { Administrator } from '../brokers/administrator';
+import { LARGE_SIZE_BYTES, targetOf } from '../brokers/direct-writer';
+import { isReady, untilReady } from '../brokers/health';
+import { LastingFaults } from '../brokers/lasting-faults';
 import type { SimulatedNode } from '../brokers/node';
-import { drawPlan, FAULTS, type Plan } from '../brokers/plan';
+import { drawPlan, NO_CLIENTS, type Plan, withStormOf } from '../brokers/plan';
 import type { Target } from '../brokers/producer';
 import { Reader } from '../brokers/reader';
 import type { Scene } from '../brokers/scene';
+import { PROGRESS_MS_MAX } from '../brokers/within';
 import { SeededRandom } from '../random';
 import { check } from '../violation';
-import { LastingFaults } from './faults';
 import { GroupProbe } from './group-probe';
-import { PROGRESS_MS_MAX } from './in-time';
 import { Probe } from './probe';
 import { TransactionProbe } from './transaction-probe';
 
 const STORM_MS = 200;
 const PREFERRED_LEADER_CHECK_MS = 3_000;
 const ROUND_MS = 2_500;
-const RECOVERY_MS_MAX = 30_000;
 const POLL_MS = 50;
-/** A batch of this size goes straight into its segment, so a full disk is noticed at once. */
-const LARGE_SIZE_BYTES = 150_000;
 /** Each node is the preferred leader of one partition of these topics. */
 const BUSY = 'busy';
 /** Written only in the last round, so that a faulty replica does not fall behind and looks fit to lead. */
@@ -35,30 +34,22 @@ const QUIET = 'quiet';
 export function drawLivenessPlan(seed: number): Plan {
   const random = new SeededRandom(seed);
   const plan = drawPlan(seed, random, random.pick([3, 3, 5]));
-  const faultEveryMs = { ...plan.faultEveryMs };
-  for (const kind of FAULTS) faultEveryMs[kind] *= STORM_MS / plan.stormMs;
+  const { idempotentProducers, plainProducers, readers } = plan;
   return {
-    ...plan,
+    ...withStormOf(STORM_MS, plan),
+    ...NO_CLIENTS,
+    idempotentProducers,
+    plainProducers,
+    readers,
     topics: plan.topics.slice(0, 1),
     episodes: [lastingFaults],
-    stormMs: STORM_MS,
     restMs: 30,
-    faultEveryMs,
-    fleetingNames: [],
-    hastyNames: [],
-    transactionalProducers: [],
-    groups: [],
-    consumerGroups: [],
-    applications: [],
-    copiers: [],
     brokerSettings: {
       ...plan.brokerSettings,
       'leader.imbalance.check.interval.seconds': `${PREFERRED_LEADER_CHECK_MS / 1000}`,
     },
   };
 }
-
-const isReady = ({ broker }: SimulatedNode): boolean => broker?.notReadyReason() === null;
 
 class LastingPhase {
   readonly faults: LastingFaults;
@@ -80,7 +71,7 @@ class LastingPhase {
   /** Waits for the repairs after the storm, because a replica on a wiped disk is not part of a majority. */
   async prepare(): Promise<void> {
     const scene = this.#scene;
-    await this.#recovered();
+    await untilReady(this.#scene, this.#nodes);
     const administrator = new Administrator(scene, 'preparer');
     const { configs } = scene.plan.topics[0]!;
     for (const name of [BUSY, QUIET])
@@ -131,7 +122,7 @@ class LastingPhase {
   }
 
   async checkRecovery(): Promise<void> {
-    await this.#recovered();
+    await untilReady(this.#scene, this.#nodes);
     await this.#write(this.#newProbes().slice(0, 1));
     const reader = new Reader(this.#scene, 'liveness-auditor');
     for (const name of this.#topics) await reader.readAll(name);
@@ -159,10 +150,7 @@ class LastingPhase {
 
   #targets(topicName: string): Target[] {
     const { indexes, topic } = this.#healthyPartitions(topicName);
-    return indexes.map((index) => {
-      const location = { topicId: topic.id, index };
-      return { topicName, ...location, ledger: this.#scene.ledger.partition(topicName, location) };
-    });
+    return indexes.map((index) => targetOf(this.#scene, { topicName, topicId: topic.id, index }));
   }
 
   /** A new group id or transactional id whose coordinator has a healthy majority, if there is such a partition. */
@@ -241,21 +229,6 @@ class LastingPhase {
       () =>
         `bounded: the entries that wait for the disk of node ${plan.nodeId} grow from ${before} to ${after}`,
     );
-  }
-
-  async #recovered(): Promise<void> {
-    const { scheduler } = this.#scene.world;
-    const deadlineMs = scheduler.nowMs + RECOVERY_MS_MAX;
-    for (const node of this.#nodes) {
-      while (!isReady(node) || (await node.broker!.replicasBehind()).length > 0) {
-        check(
-          scheduler.nowMs < deadlineMs,
-          () =>
-            `progress: node ${node.plan.nodeId} does not recover: ${node.broker === null ? 'starting' : (node.broker.notReadyReason() ?? 'replicas are behind')}`,
-        );
-        await this.#scene.pause(POLL_MS);
-      }
-    }
   }
 }
 

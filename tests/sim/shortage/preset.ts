@@ -1,12 +1,14 @@
-/** One seed of the shortage simulation: some calls fail during a storm, then many for seconds, and then none. */
+/** Some calls fail during a storm, then many for seconds, and then none. */
 import { SHORTAGES, type ShortageCode } from '../../../src/base/shortage';
 import { Administrator } from '../brokers/administrator';
+import { LARGE_SIZE_BYTES, targetOf } from '../brokers/direct-writer';
+import { readiness, untilReady } from '../brokers/health';
 import type { SimulatedNode } from '../brokers/node';
 import { drawPlan, type Plan } from '../brokers/plan';
 import type { Target } from '../brokers/producer';
 import { Reader } from '../brokers/reader';
 import type { Scene } from '../brokers/scene';
-import { inTime, PROGRESS_MS_MAX } from '../liveness/in-time';
+import { inTime, PROGRESS_MS_MAX } from '../brokers/within';
 import { Probe } from '../liveness/probe';
 import { TransactionProbe } from '../liveness/transaction-probe';
 import { SeededRandom } from '../random';
@@ -14,15 +16,6 @@ import { CALLS, type Call, withShortage } from './host';
 
 const CODES = Object.keys(SHORTAGES) as ShortageCode[];
 const TOPIC = 'written';
-/** A batch of this size goes straight into its segment, so its acknowledgement needs new files. */
-const LARGE_SIZE_BYTES = 150_000;
-
-async function untilReady(scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> {
-  for (const node of nodes) {
-    while (node.broker?.notReadyReason() !== null || (await node.broker.replicasBehind()).length > 0)
-      await scene.pause(50);
-  }
-}
 
 async function createTargets(scene: Scene, nodes: readonly SimulatedNode[], name: string): Promise<Target[]> {
   const topic = { name, partitions: 3, replicas: nodes.length, configs: {} };
@@ -30,10 +23,7 @@ async function createTargets(scene: Scene, nodes: readonly SimulatedNode[], name
   const { id, partitions } = nodes.flatMap(
     ({ broker }) => broker?.services.metadata.image.topicsByName.get(name) ?? [],
   )[0]!;
-  return partitions.map(({ index }) => {
-    const location = { topicId: id, index };
-    return { topicName: name, ...location, ledger: scene.ledger.partition(name, location) };
-  });
+  return partitions.map(({ index }) => targetOf(scene, { topicName: name, topicId: id, index }));
 }
 
 export function drawShortagePlan(seed: number): Plan {
@@ -43,17 +33,7 @@ export function drawShortagePlan(seed: number): Plan {
   let failing = { rate: random.pick([0.02, 0.1]), calls: CALLS as readonly Call[], nodeIds };
 
   const lastingShortage = async (scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> => {
-    const states = (): string =>
-      nodes
-        .map(({ broker }) => (broker === null ? 'starting' : (broker.notReadyReason() ?? 'ready')))
-        .join('; ');
-    await inTime(
-      scene,
-      untilReady(scene, nodes),
-      'the brokers are not ready after the storm',
-      states,
-      30_000,
-    );
+    await untilReady(scene, nodes);
     const targets = await createTargets(scene, nodes, TOPIC);
     const durationMs = random.pick([300, 3_000, 12_000]);
     const write = (name: string, to: readonly Target[]): Promise<unknown> => {
@@ -77,7 +57,7 @@ export function drawShortagePlan(seed: number): Plan {
       await new TransactionProbe(scene, 'transactions', () => nodeIds).commit(targets, 'positions');
       await new Reader(scene, 'shortage-auditor').readAll(TOPIC);
     };
-    await inTime(scene, serve(), 'full service does not return', states);
+    await inTime(scene, serve(), 'full service does not return', () => readiness(nodes));
   };
 
   return {

@@ -1,19 +1,18 @@
-/** Faults that last. They affect a minority of the nodes and of the voters; only slow look-ups can affect any node. */
-import type { SimulatedNode } from '../brokers/node';
-import { VOTERS_MAX } from '../brokers/plan';
-import type { Scene } from '../brokers/scene';
-import { noDiskFaults } from '../disk/faults';
+/** Faults that last until an episode ends them. */
 
-export const LASTING_FAULTS = [
-  'links',
-  'isolation',
-  'fullDisk',
-  'failedDisk',
-  'stalledDisk',
-  'slowDisk',
-  'slowLookups',
-] as const;
-export type LastingFault = (typeof LASTING_FAULTS)[number];
+import { noDiskFaults } from '../disk/faults';
+import type { SimulatedNode } from './node';
+import { VOTERS_MAX } from './plan';
+import type { Scene } from './scene';
+
+type LastingFault =
+  | 'links'
+  | 'isolation'
+  | 'fullDisk'
+  | 'failedDisk'
+  | 'stalledDisk'
+  | 'slowDisk'
+  | 'slowLookups';
 
 export class LastingFaults {
   readonly present: { readonly kind: LastingFault; readonly node: SimulatedNode }[] = [];
@@ -34,6 +33,7 @@ export class LastingFaults {
     return this.present.filter(({ kind }) => kind === wanted).map(({ node }) => node);
   }
 
+  /** Chooses faults for `begin`, of a minority of the nodes and of the voters; only slow look-ups can affect any node. */
   draw(): void {
     const { random } = this.#scene.world;
     const add = (kind: LastingFault, node: SimulatedNode): void => void this.present.push({ kind, node });
@@ -51,6 +51,11 @@ export class LastingFaults {
 
   begin(): void {
     for (const { kind, node } of this.present) this.#begin(kind, node);
+  }
+
+  inject(kind: LastingFault, node: SimulatedNode): void {
+    this.present.push({ kind, node });
+    this.#begin(kind, node);
   }
 
   /** Only a broker whose disk has failed is restarted. The others must recover by themselves. */
@@ -71,8 +76,7 @@ export class LastingFaults {
     const { network, random } = this.#scene.world;
     const { disk } = node.machine;
     const others = this.#nodes.filter((other) => other !== node);
-    node.note(() => `has a lasting fault: ${kind}`);
-    this.#scene.count(`lasting ${kind}`);
+    this.#scene.begin(`lasting ${kind}`, `on node ${node.nodeId}`);
     if (kind.endsWith('Disk')) node.diskFails();
     switch (kind) {
       case 'links':
