@@ -120,6 +120,7 @@ export class BrokerParts {
     this.#registry = this.#newRegistry(peers, producerMemory);
     this.#housekeeping = new Housekeeping({
       host,
+      logger: levels.named('broker'),
       replicas,
       intervalMs: config.int('log.retention.check.interval.ms'),
       initialDelayMs: config.int('log.initial.task.delay.ms'),

@@ -17,6 +17,8 @@ export interface TopicConfig {
   /** -1: no limit. Values above 2^53 - 1 are reduced to that. */
   readonly retentionMs: number;
   readonly retentionBytes: number;
+  /** Whether the topic itself or the broker's default keeps records for ever; null if they expire. */
+  readonly unlimitedRetention: 'own' | 'inherited' | null;
   readonly segmentSizeBytes: number;
   readonly segmentMs: number;
   readonly segmentJitterMs: number;
@@ -49,6 +51,9 @@ export interface TopicConfig {
   /** The mirror that alone writes the topic, or null. */
   readonly mirrorName: string | null;
 }
+
+/** Applications also write "for ever" as a huge time, as Debezium does. */
+const CENTURY_MS = 100 * 365 * 86_400_000;
 
 const topicKeyOf = (name: string, broker: BrokerConfig): TopicKey | undefined =>
   keyInRelease(topicKeyByName.get(name), broker.value('as.version'));
@@ -104,9 +109,12 @@ export function resolveTopicConfig(
   const timestampLimit = (name: string): number => integer(decidingKey(name, overrides, broker));
   const conversion = 'message.downconversion.enable';
   const policies = listElements(text('cleanup.policy'));
+  const retentionMs = integer('retention.ms');
+  const retentionOrigin = overrides.has('retention.ms') ? 'own' : 'inherited';
   return {
     cleanupPolicies: { delete: policies.includes('delete'), compact: policies.includes('compact') },
-    retentionMs: integer('retention.ms'),
+    retentionMs,
+    unlimitedRetention: retentionMs < 0 || retentionMs >= CENTURY_MS ? retentionOrigin : null,
     retentionBytes: integer('retention.bytes'),
     segmentSizeBytes: integer(isSet('internal.segment.bytes') ? 'internal.segment.bytes' : 'segment.bytes'),
     segmentMs: integer('segment.ms'),

@@ -9,6 +9,7 @@ export type EventKind =
   | 'records-rejected'
   | 'schema-rejected'
   | 'leader-changed'
+  | 'size-cap'
   | 'transaction'
   | 'authentication-failed'
   | 'access-denied'
@@ -76,6 +77,7 @@ const MERGED: readonly EventKind[] = [
   'records-rejected',
   'schema-rejected',
   'leader-changed',
+  'size-cap',
   'authentication-failed',
   'access-denied',
   'connection-closed',

@@ -5,10 +5,11 @@
 import { ErrorCode } from '../../../protocol';
 import type { SegmentInfo } from '../../../storage';
 import type { Host, Timer } from '../../host/host';
+import { type EventLogger, logEvent } from '../../telemetry/events';
 import { proposeLogStart } from '../replica/commands';
 import type { PartitionReplica } from '../replica/partition';
 import { ageMsOf, type Moment, momentOf } from './segment-age';
-import { evictedFrom } from './total-retention';
+import { evictedFrom, isDeletedLast } from './total-retention';
 
 export interface RetentionInfo {
   /** Oldest first. */
@@ -86,6 +87,7 @@ function isLastCompactable({ config, log }: PartitionReplica): boolean {
 
 export interface HousekeepingOptions {
   readonly host: Pick<Host, 'brokerTime' | 'endOfTurn'>;
+  readonly logger: EventLogger;
   /** The current replicas of this broker. */
   replicas(): Iterable<PartitionReplica>;
   /** Limit on replicas that are checked in one turn of the event loop. Default: 500. */
@@ -185,7 +187,7 @@ export class Housekeeping {
     for (let count = 0; count < replicasPerTurn; count++) {
       const { done, value } = replicas.next();
       if (done === true) {
-        for (const [{ replica }, offset] of this.#evictions()) this.#moveStart(replica, offset);
+        this.#applyTotalLimit();
         return this.#after(this.#intervalMs);
       }
       this.#lookAt(value, now);
@@ -206,18 +208,39 @@ export class Housekeeping {
     if (newStartOffset > startOffset) this.#moveStart(replica, newStartOffset);
   }
 
+  #applyTotalLimit(): void {
+    const limit = `log.total.retention.bytes (${this.#options.totalSizeBytesMax()})`;
+    const named = new Set<string>();
+    for (const [log, offset] of this.#evictions()) {
+      const { replica, topic } = log;
+      this.#moveStart(replica, offset);
+      if (named.has(topic)) continue;
+      named.add(topic);
+      const [level, remark] = isDeletedLast(log)
+        ? (['warn', ', although its retention is unlimited'] as const)
+        : (['info', ''] as const);
+      const message = `Deleting the oldest records of topic ${topic} to stay within ${limit}${remark}`;
+      logEvent(this.#options.logger, level, { kind: 'size-cap', topic }, message);
+    }
+  }
+
   /** The new start offsets that the limit for all logs together requires. */
   #evictions() {
     const sizeBytesMax = this.#options.totalSizeBytesMax();
     if (sizeBytesMax < 0) return [];
+    const now = momentOf(this.#options.host);
     const logs = Array.from(this.#options.replicas(), (replica) => ({
       replica,
       segments: replica.log.segments,
-      startOffset: replica.log.startOffset,
+      // What retention has just decided to delete is still in the log.
+      startOffset: startAfterRetention(replica, now),
       highWatermark: replica.highWatermark,
-      isEvictable: replica.isLeader && replica.isReady && hasRetention(replica.config),
+      topic: replica.topicName,
+      unlimitedRetention: replica.config.unlimitedRetention,
+      isEvictable: hasRetention(replica.config),
+      isLeader: replica.isLeader && replica.isReady,
     }));
-    return [...evictedFrom(logs, sizeBytesMax, momentOf(this.#options.host))];
+    return [...evictedFrom(logs, sizeBytesMax, now)];
   }
 
   #moveStart(replica: PartitionReplica, newStartOffset: number): void {

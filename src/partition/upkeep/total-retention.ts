@@ -1,18 +1,29 @@
 /**
- * Limits the size of all logs of a broker together: the oldest closed segments are deleted first, whatever
- * their topic is.
+ * Limits the size of all logs of a broker together. The oldest closed segments are deleted first, whatever their topic
+ * is. Topics that have asked for unlimited retention come last, because applications keep their state in them.
  */
 import type { SegmentInfo } from '../../../storage';
+import type { TopicConfig } from '../../config/topic-config';
 import { ageMsOf, type Moment } from './segment-age';
 
 export interface CappedLog {
+  readonly topic: string;
+  readonly unlimitedRetention: TopicConfig['unlimitedRetention'];
   /** Oldest first. */
   readonly segments: readonly SegmentInfo[];
   readonly startOffset: number;
   readonly highWatermark: number;
-  /** Its segments may be deleted: this broker leads it, and its topic has the cleanup policy `delete`. */
+  /** Its segments may be deleted: its topic has the cleanup policy `delete`. */
   readonly isEvictable: boolean;
+  /** Only the leader can move the start of a log. */
+  readonly isLeader: boolean;
 }
+
+/** A topic is small if it would free at most this many bytes, or at most this share of the limit. */
+const SMALL_SIZE_BYTES_MAX = 1024 * 1024;
+const SMALL_SHARE_MAX = 0.01;
+/** For all spared topics together, so that many small ones cannot defeat the limit. */
+const SPARED_SHARE_MAX = 0.1;
 
 /**
  * New starts of logs, so that all logs together have at most `sizeBytesMax` bytes, as far as closed segments
@@ -29,12 +40,61 @@ export function evictedFrom<L extends CappedLog>(
   }
   const starts = new Map<L, number>();
   if (surplusBytes <= 0) return starts;
-  for (const { log, nextOffset, sizeBytes } of closedSegments(logs, now)) {
+  for (const { log, nextOffset, sizeBytes } of deletionOrder(closedSegments(logs, now), sizeBytesMax)) {
     if (surplusBytes <= 0) break;
-    starts.set(log, nextOffset);
+    if (log.isLeader) starts.set(log, nextOffset);
     surplusBytes -= sizeBytes;
   }
   return starts;
+}
+
+export const isDeletedLast = (log: CappedLog): boolean => log.unlimitedRetention === 'own';
+
+function deletionOrder<L extends CappedLog>(
+  oldestFirst: readonly Candidate<L>[],
+  sizeBytesMax: number,
+): Candidate<L>[] {
+  const spared = sparedTopics(oldestFirst, sizeBytesMax);
+  const all = oldestFirst.filter(({ log }) => !spared.has(log.topic));
+  return [
+    ...all.filter(({ log }) => log.isLeader && !isDeletedLast(log)),
+    // These are left to their leaders. Otherwise the broker that checks first would delete state in their place.
+    ...all.filter(({ log }) => !log.isLeader && !isDeletedLast(log)),
+    ...largestTopicFirst(all.filter(({ log }) => log.isLeader && isDeletedLast(log))),
+  ];
+}
+
+function sizesByTopic(segments: readonly Candidate<CappedLog>[]): Map<string, number> {
+  const sizes = new Map<string, number>();
+  for (const { log, sizeBytes } of segments) sizes.set(log.topic, (sizes.get(log.topic) ?? 0) + sizeBytes);
+  return sizes;
+}
+
+/** The topics with unlimited retention that are too small to matter. */
+function sparedTopics(segments: readonly Candidate<CappedLog>[], sizeBytesMax: number): Set<string> {
+  const smallBytesMax = Math.max(SMALL_SIZE_BYTES_MAX, SMALL_SHARE_MAX * sizeBytesMax);
+  const spared = new Set<string>();
+  let bytesLeft = SPARED_SHARE_MAX * sizeBytesMax;
+  for (const origin of ['own', 'inherited']) {
+    const sizes = sizesByTopic(segments.filter(({ log }) => log.unlimitedRetention === origin));
+    for (const [topic, sizeBytes] of [...sizes].sort(([, left], [, right]) => left - right)) {
+      if (sizeBytes > Math.min(smallBytesMax, bytesLeft)) break;
+      spared.add(topic);
+      bytesLeft -= sizeBytes;
+    }
+  }
+  return spared;
+}
+
+/** By age, a slowly growing topic such as a schema history would always be the first to lose records. */
+function largestTopicFirst<L extends CappedLog>(oldestFirst: readonly Candidate<L>[]): Candidate<L>[] {
+  const sizes = sizesByTopic(oldestFirst);
+  const ranked = oldestFirst.map((segment) => {
+    const topicBytes = sizes.get(segment.log.topic)!;
+    sizes.set(segment.log.topic, topicBytes - segment.sizeBytes);
+    return { segment, topicBytes };
+  });
+  return ranked.sort((left, right) => right.topicBytes - left.topicBytes).map(({ segment }) => segment);
 }
 
 interface Candidate<L> {

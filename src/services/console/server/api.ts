@@ -498,6 +498,7 @@ export type EventKind =
   | 'records-rejected'
   | 'schema-rejected'
   | 'leader-changed'
+  | 'size-cap'
   | 'transaction'
   | 'authentication-failed'
   | 'access-denied'

@@ -19,6 +19,7 @@ const KINDS: Readonly<Record<EventKind, true>> = {
   'records-rejected': true,
   'schema-rejected': true,
   'leader-changed': true,
+  'size-cap': true,
   transaction: true,
   'authentication-failed': true,
   'access-denied': true,

@@ -16,6 +16,7 @@ import type { Input } from './input';
 import { openTransactions } from './transactions';
 
 const RECENT_MS = 5 * 60_000;
+const SIZE_CAP_WARNING_MS = 24 * 3_600_000;
 const BEHIND_MS_MIN = 3_600_000;
 const REBALANCES_MIN = 5;
 const FREE_SHARE_MIN = 0.05;
@@ -92,6 +93,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
     ...memoryProblems(memory, omittedGroups),
     ...transactionProblems,
     ...(await connectorProblems(context)),
+    ...(await sizeCapProblems(context)),
     ...(await lagProblems(groups, context)),
     ...(await recentProblems(groups, context)),
   ];
@@ -182,6 +184,17 @@ async function lagProblems(reports: readonly GroupReport[], context: Context): P
       const age = hours < 48 ? counted(hours, 'hour') : counted(Math.floor(hours / 24), 'day');
       return { level: 'warn', message: `Group ${group} is more than ${age} behind.`, group };
     });
+}
+
+/** The other topics that the cap shortens are no problem, and appear only among the events. */
+async function sizeCapProblems({ cluster, nowMs }: Context): Promise<Problem[]> {
+  const { events } = await gatherEvents(cluster, { kinds: ['size-cap'], limit: 1_000 });
+  const recent = events.filter(({ atMs, level }) => level === 'warn' && nowMs - atMs < SIZE_CAP_WARNING_MS);
+  return [...new Set(recent.map(({ topic }) => topic!))].map((topic) => ({
+    level: 'warn',
+    message: `log.total.retention.bytes has deleted records of ${topic}, although its retention is unlimited.`,
+    topic,
+  }));
 }
 
 async function recentProblems(

@@ -210,6 +210,35 @@ test('with log.total.retention.bytes the oldest segments of all topics are delet
   expect([await startOf('t'), await startOf('u')]).toEqual([3, 3]);
 });
 
+test.each(['-1', '9223372036854775807'])(
+  'the size cap takes a topic with retention.ms=%s last, and names each',
+  async (ms) => {
+    await createTopic(broker, 't', { configs: { ...smallSegments, 'retention.ms': ms } });
+    await createTopic(broker, 'u', { configs: smallSegments });
+    for (const name of 'tttttttuuuuuuu') await produceOne(name);
+    const eventsWith = async (batches: number) => {
+      await alterConfigs(broker, 4, '', { 'log.total.retention.bytes': String(batches * valueSizeBytes) });
+      await pass(10 * minuteMs);
+      const events = broker.broker.services.events.all().filter(({ kind }) => kind === 'size-cap');
+      return events.map(({ level, topic }) => `${level} ${topic}`);
+    };
+    expect(await eventsWith(10)).toEqual(['info u']);
+    expect(await eventsWith(6)).toEqual(['warn t', 'info u']);
+    index = 7;
+    expect([await startOf('t'), await startOf('u')]).toEqual([3, 6]);
+  },
+);
+
+test('the size cap does not count what retention deletes in the same check', async () => {
+  await createTopic(broker, 't', { configs: { ...smallSegments, 'retention.ms': '-1' } });
+  await createTopic(broker, 'u', { configs: { 'retention.ms': '1' } });
+  for (const name of 'tttttttuuuuuuu') await produceOne(name);
+  await alterConfigs(broker, 4, '', { 'log.total.retention.bytes': String(10 * valueSizeBytes) });
+  await pass(10 * minuteMs);
+  index = 7;
+  expect([await startOf('t'), await startOf('u')]).toEqual([0, 7]);
+});
+
 test('compacted topics are not deleted by age or size', async () => {
   const configs = {
     ...smallSegments,
@@ -310,6 +339,7 @@ test('retention announces its work to a clock that skips time, and runs on reque
   const after = jest.spyOn(host.brokerTime, 'after');
   const housekeeping = new Housekeeping({
     host,
+    logger: console,
     replicas: () => [replica],
     intervalMs: dayMs,
     initialDelayMs: dayMs,

@@ -1,4 +1,5 @@
 import { type CappedLog, evictedFrom } from '../../../../src/partition/upkeep/total-retention';
+import { SeededRandom } from '../../../sim/random';
 
 /** Segments, given by their timestamps, with ten offsets and 100 bytes each. The last one still grows. */
 function log(name: string, timestamps: readonly number[], of: Partial<CappedLog> = {}, writtenMs = 0) {
@@ -12,7 +13,17 @@ function log(name: string, timestamps: readonly number[], of: Partial<CappedLog>
     writtenMs,
   }));
   const highWatermark = timestamps.length * 10;
-  return { name, segments, startOffset: 0, highWatermark, isEvictable: true, ...of };
+  return {
+    name,
+    segments,
+    startOffset: 0,
+    highWatermark,
+    topic: name,
+    unlimitedRetention: null,
+    isEvictable: true,
+    isLeader: true,
+    ...of,
+  };
 }
 
 function starts(logs: readonly ReturnType<typeof log>[], sizeBytesMax: number): string {
@@ -55,4 +66,61 @@ test('an empty segment does not make the later ones of its log look young', () =
   const emptied = log('a', [-1, 1, 9], {}, 100);
   Object.assign(emptied.segments[0]!, { sizeBytes: 0 });
   expect(starts([log('b', [50, 60]), emptied], 300)).toBe('a@20');
+});
+
+const OWN = { unlimitedRetention: 'own' } as const;
+const INHERITED = { unlimitedRetention: 'inherited' } as const;
+
+function sized(one: ReturnType<typeof log>, sizeBytes: number) {
+  return { ...one, segments: one.segments.map((segment) => ({ ...segment, sizeBytes })) };
+}
+
+test('topics with their own unlimited retention come last, and the largest of them first', () => {
+  const logs = [
+    log('history', [1, 1, 9], OWN),
+    log('archive', [2, 3, 4, 5, 9], OWN),
+    log('a', [8, 9], INHERITED),
+  ];
+  expect(starts(logs, 900)).toBe('a@10');
+  expect(starts(logs, 700)).toBe('a@10 archive@20');
+  expect(starts(logs, 600)).toBe('a@10 archive@20 history@10');
+});
+
+test('what other leaders can delete comes before a topic with unlimited retention, but after the others', () => {
+  const followed = [log('b', [1, 9], { isLeader: false }), log('c', [1, 1, 9], { ...OWN, isLeader: false })];
+  const logs = [log('history', [1, 9], OWN), log('a', [8, 9]), ...followed];
+  expect([800, 700, 699].map((limit) => starts(logs, limit))).toEqual(['a@10', 'a@10', 'a@10 history@10']);
+});
+
+test.each([
+  [100, 1_000],
+  [2 ** 20, 2e7],
+  [1e7, 1e9],
+])(
+  'up to %d bytes with unlimited retention stay under a limit of %d that cannot be met',
+  (sizeBytes, limit) => {
+    const outcome = (of: Partial<CappedLog>, bytes: number) =>
+      starts([sized(log('h', [1, 9], of), bytes), sized(log('active', [9]), limit)], limit);
+    for (const of of [OWN, INHERITED])
+      expect([outcome(of, sizeBytes), outcome(of, sizeBytes + 1)]).toEqual(['', 'h@10']);
+    expect(outcome({}, sizeBytes)).toBe('h@10');
+  },
+);
+
+test('with any mix of topics the limit is met, and a tiny history stays whole', () => {
+  for (let seed = 0; seed < 200; seed++) {
+    const random = new SeededRandom(seed);
+    const kinds = random.pick([[OWN], [INHERITED], [OWN, INHERITED, {}]]);
+    const logs = Array.from({ length: random.between(1, 60) }, (_, at) => {
+      const times = Array.from({ length: random.between(1, 9) }, () => random.between(2, 99));
+      return sized(log(`t${at}`, times, random.pick(kinds)), random.between(100, 900));
+    });
+    const history = sized(log('history', [1, 1], OWN), 5);
+    logs.push(history);
+    const limit = 1.2 * logs.reduce((sum, { segments }) => sum + segments.at(-1)!.sizeBytes, 0);
+    const evicted = evictedFrom(logs, limit, { nowMs: 100, elapsedMs: 100 });
+    const left = logs.flatMap((one) => one.segments.slice((evicted.get(one) ?? 0) / 10));
+    expect(left.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)).toBeLessThanOrEqual(limit);
+    expect([seed, evicted.has(history)]).toEqual([seed, false]);
+  }
 });

@@ -17,6 +17,7 @@ export const EVENT_NAMES: Readonly<Record<EventKind, string>> = {
   'records-rejected': 'Records rejected',
   'schema-rejected': 'Schema rejected',
   'leader-changed': 'Leader changed',
+  'size-cap': 'Size cap',
   transaction: 'Transaction',
   'authentication-failed': 'Authentication failed',
   'access-denied': 'Access denied',
