@@ -293,6 +293,11 @@ const COMMANDS = {
       build: true,
       about: 'the console in headless Chromium',
     },
+    alerts: {
+      file: 'compat-tests/alerts/run.ts',
+      build: true,
+      about: 'the alerting rules in Prometheus, against a pipeline that breaks',
+    },
     'cdc-rows': {
       file: 'compat-tests/cdc-rows/run.ts',
       build: true,

@@ -49,6 +49,13 @@ export class Postgres {
     return runOk('psql', args, { env: this.#environment });
   }
 
+  /** Keeps the data. */
+  async control(action: 'start' | 'stop'): Promise<void> {
+    const mode = action === 'stop' ? ['--mode=immediate'] : [];
+    const args = ['--skip-systemctl-redirect', ...mode, this.#environment.PGVERSION!, 'regress', action];
+    await runOk('pg_ctlcluster', args, { env: this.#environment });
+  }
+
   /** Stops the server and removes its data. */
   async stop(): Promise<void> {
     const ended = once(this.#child, 'exit');

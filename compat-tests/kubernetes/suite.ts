@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 import { readBack, write } from '../../tests/chaos/clients';
 import { Ledger } from '../../tests/chaos/ledger';
 import { freePorts } from '../../tests/support/ports';
@@ -211,6 +212,20 @@ async function upgradesEarlierChart(release: Release, folder: string): Promise<v
   assert.equal(await release.pyralog('consume greetings -e'), 'hello\n');
 }
 
+async function installsAlerts(plane: ControlPlane): Promise<void> {
+  const values = ['--set=monitoring.alerts=true', '--set=monitoring.labels.release=main'];
+  const { stdout } = await plane.helm([
+    'template',
+    CHART,
+    '--show-only=templates/monitoring.yaml',
+    ...values,
+  ]);
+  const { metadata, spec } = parse(stdout);
+  assert.deepEqual(spec, parse(readFileSync(join(CHART, 'alerts.yaml'), 'utf8')));
+  assert.equal(metadata.labels.release, 'main');
+  assert.doesNotMatch((await plane.helm(['template', CHART])).stdout, /PrometheusRule/);
+}
+
 async function permitsFounding(plane: ControlPlane): Promise<void> {
   const render = async (...args: string[]) => (await plane.helm(['template', CHART, ...args])).stdout;
   for (const [args, nodes] of [
@@ -270,6 +285,7 @@ async function runCases(plane: ControlPlane, folder: string, report: Report): Pr
     const { code, stdout } = await plane.helm(['lint', '--strict', CHART]);
     assert.equal(code, 0, stdout);
   });
+  await check('the alerts are installed on request', () => installsAlerts(plane));
   await check('values that cannot work are rejected', () => rejectsMistakes(plane));
   await check('the ports of the registry and the HTTP API reach the broker and both Services', async () => {
     const values = JSON.stringify({ ports: { registry: 8081, rest: 8082 } });

@@ -47,6 +47,12 @@ resources:
     cpu: 250m
     memory: 512Mi
 
+monitoring:
+  # Installs alerts.yaml as a PrometheusRule, which needs the Prometheus Operator.
+  alerts: false
+  # The labels by which your Prometheus selects its rules.
+  labels: {}
+
 podAnnotations: {}
 podSecurityContext:
   runAsNonRoot: true

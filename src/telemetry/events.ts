@@ -97,6 +97,8 @@ interface Entry {
 }
 
 export class EventLog {
+  /** The warnings and errors since the start, including those that are no longer kept. */
+  readonly warningCounts = new Map<EventKind, number>();
   /** The entries of a kind are in the order of their last occurrence. */
   readonly #rings = new Map<string, { entries: Map<string | number, Entry>; characters: number }>();
   #sequence = 0;
@@ -129,6 +131,7 @@ export class EventLog {
       message,
       count: (earlier?.event.count ?? 0) + 1,
     };
+    if (event.level !== 'info') this.warningCounts.set(kind, (this.warningCounts.get(kind) ?? 0) + 1);
     if (earlier === undefined) ring.characters += description.length;
     else entries.delete(key);
     entries.set(key, { event, sequence, characters: description.length });

@@ -1,5 +1,6 @@
 /** The state that the records of Kafka Connect's three topics describe. Any client may have written them. */
 import { jsonBytesOf } from '../../text/json-syntax';
+import type { ConnectorProblem } from './connect-names';
 import { fieldsOf, parseOrNull, textOf } from './json-fields';
 
 export interface RunState {
@@ -30,6 +31,8 @@ export interface Connector extends RunState {
   readonly failure: string | null;
   /** Why its data may not arrive although it has not failed: tasks that do not run, dead letters, or overdue heartbeats. */
   readonly warning: string | null;
+  /** Of the failure and the warning. */
+  readonly reasons: readonly ConnectorProblem['reason'][];
 }
 
 export interface ConnectorStatus {

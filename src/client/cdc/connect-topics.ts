@@ -3,6 +3,7 @@ import { availableOffsets, type LogRange, logRanges } from '../admin/offsets';
 import type { Cluster } from '../cluster';
 import { Reader, ReadLimitError, type ReadRecord } from '../consume/reader';
 import { ResponseError } from '../errors';
+import { LIKELY_TOPIC_NAME } from './connect-names';
 
 export type Role = 'config' | 'status' | 'offsets';
 
@@ -22,7 +23,6 @@ const RECORDS: readonly (readonly [Role, key: RegExp, value: RegExp])[] = [
   ],
   ['offsets', /^(?:\{"schema":null,"payload":)?\["/, /^\{/],
 ];
-const LIKELY_NAME = /connect|config|offset|status/i;
 /** For one look; a later one continues with the others if it gets the same `KnownRoles`. */
 const PROBES_MAX = 200;
 const KNOWN_MAX = 20_000;
@@ -145,7 +145,7 @@ export async function findConnectTopics(
   const found: ConnectTopic[] = [];
   let probes = 0;
   for (const isLikely of [true, false]) {
-    const topics = all.filter(({ id, name }) => (known.has(id) || LIKELY_NAME.test(name)) === isLikely);
+    const topics = all.filter(({ id, name }) => (known.has(id) || LIKELY_TOPIC_NAME.test(name)) === isLikely);
     const lacksRoles = new Set(found.map(({ role }) => role)).size < 3;
     if (!isLikely && !(hasWorkers && lacksRoles)) break;
     for (const topic of topics) {

@@ -6,6 +6,7 @@ import { availableOffsets, type LogRange, logRanges, offsetsByKey, partitionKey 
 import type { Cluster, Topic } from '../cluster';
 import type { ReadRecord } from '../consume/reader';
 import { ResponseError } from '../errors';
+import type { ConnectorProblem } from './connect-names';
 import { type Connector, rootCauseOf } from './connect-state';
 import { readRanges } from './connect-topics';
 import { deadLetterTopicOf, heartbeatTopicOf, serverNameOf } from './connector-topics';
@@ -269,11 +270,14 @@ export async function flowWarning(
   connector: Connector,
   mask: Masker,
   changedMs: number,
-): Promise<string | null> {
+): Promise<ConnectorProblem | null> {
+  const problem = (reason: ConnectorProblem['reason'], message: string | null) =>
+    message === null ? null : { reason, message };
   return (
-    taskWarning(context, connector, changedMs) ??
+    problem('task-not-running', taskWarning(context, connector, changedMs)) ??
     (connector.kind === 'sink'
-      ? ((await deadLetterWarning(context, connector, mask)) ?? inputWarning(context, connector, changedMs))
-      : heartbeatWarning(context, connector, changedMs))
+      ? (problem('dead-letters', await deadLetterWarning(context, connector, mask)) ??
+        problem('no-input', await inputWarning(context, connector, changedMs)))
+      : problem('no-heartbeat', await heartbeatWarning(context, connector, changedMs)))
   );
 }

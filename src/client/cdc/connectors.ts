@@ -9,6 +9,7 @@ import { counted } from '../../text/counted';
 import { listGroups } from '../admin/groups';
 import type { Cluster, Topic } from '../cluster';
 import { BrokerConnectionError, check, ResponseError } from '../errors';
+import { type ConnectorProblem, STATES_WITH_MEMBERS } from './connect-names';
 import {
   type Connector,
   type ConnectorStatus,
@@ -59,7 +60,6 @@ export const STATE_BYTES = 2 * 1024 * 1024;
 /** A source that runs exactly once writes its position with every transaction, so only the end of that topic is read. */
 const POSITION_OFFSETS = 2_000;
 const POSITIONS_MAX = 100;
-const STATES_WITH_MEMBERS: readonly string[] = ['PreparingRebalance', 'CompletingRebalance', 'Stable'];
 
 /** The members of a group of Connect workers; null for any other group. @throws ResponseError, BrokerConnectionError */
 export function describeWorkers(cluster: Cluster, group: string): Promise<Worker[] | null> {
@@ -188,7 +188,13 @@ async function withFlow(
     const connector = connectors[at]!;
     await beforeReading?.();
     try {
-      connectors[at] = { ...connector, warning: await flowWarning(context, connector, mask, changedMs) };
+      const warning = await flowWarning(context, connector, mask, changedMs);
+      if (warning !== null)
+        connectors[at] = {
+          ...connector,
+          warning: warning.message,
+          reasons: [...connector.reasons, warning.reason],
+        };
     } catch (error) {
       if (!(error instanceof BrokerConnectionError || error instanceof ResponseError)) throw error;
       problems.push(`Not all dead letters and heartbeats could be checked: ${error.message}`);
@@ -231,6 +237,7 @@ function connectorOf(
     .map(([id, run]) => ({ id, ...shown(run) }));
   const isSource = /SourceConnector$|\bMirror\w+$/.test(config?.['connector.class']?.slice(-100) ?? '');
   const kind = config && (!isSource && (config.topics || config['topics.regex']) ? 'sink' : 'source');
+  const failure = failureOf(own, tasks);
   return {
     name,
     ...own,
@@ -239,20 +246,27 @@ function connectorOf(
     topics: [...status.topics].sort(),
     config: config && publicConfig(config),
     group: kind === 'sink' ? config!['consumer.override.group.id'] || `connect-${name}` : null,
-    failure: failureOf(own, tasks),
+    failure: failure?.message ?? null,
     warning: null,
+    reasons: failure === null ? [] : [failure.reason],
   };
 }
 
-function failureOf(own: RunState, tasks: Connector['tasks']): string | null {
+function failureOf(own: RunState, tasks: Connector['tasks']): ConnectorProblem | null {
   const causeOf = ({ trace }: RunState): string => (trace === null ? '' : `: ${rootCauseOf(trace)}`);
-  if (own.state === 'FAILED') return `it has failed${causeOf(own)}`;
+  if (own.state === 'FAILED') return { reason: 'failed', message: `it has failed${causeOf(own)}` };
   const failed = tasks.filter(({ state }) => state === 'FAILED');
   if (failed.length > 0)
-    return `${failed.length === 1 ? `task ${failed[0]!.id} has` : `${counted(failed.length, 'task')} have`} failed${causeOf(failed[0]!)}`;
+    return {
+      reason: 'failed',
+      message: `${failed.length === 1 ? `task ${failed[0]!.id} has` : `${counted(failed.length, 'task')} have`} failed${causeOf(failed[0]!)}`,
+    };
   const lost = [own, ...tasks].find(({ state }) => state === 'LOST');
-  if (lost !== undefined) return `its worker ${lost.worker} has left its group`;
-  return own.state === 'UNASSIGNED' && isEvery(tasks, 'UNASSIGNED') ? 'no worker runs it' : null;
+  if (lost !== undefined)
+    return { reason: 'worker-lost', message: `its worker ${lost.worker} has left its group` };
+  return own.state === 'UNASSIGNED' && isEvery(tasks, 'UNASSIGNED')
+    ? { reason: 'unassigned', message: 'no worker runs it' }
+    : null;
 }
 
 const isEvery = (tasks: Connector['tasks'], state: string): boolean =>

@@ -3,11 +3,14 @@
 import type { RunningBroker } from '../../broker/broker';
 import { type HttpResponse, JSON_CONTENT_TYPE, textResponse, uncachedResponse } from '../../http/response';
 import { version } from '../../version';
+import type { ConnectWatch } from './connect-watch';
 import { availabilityFamilies } from './metrics/availability-metrics';
 import { brokerFamilies } from './metrics/broker-metrics';
 import { certificateFamilies } from './metrics/certificate-metrics';
 import { clientMetricFamilies } from './metrics/client-metrics';
+import { connectFamilies } from './metrics/connect-metrics';
 import { connectionFamilies } from './metrics/connection-metrics';
+import { eventFamilies } from './metrics/event-metrics';
 import { EXPOSITION_CONTENT_TYPE, expositionOf, type Family } from './metrics/exposition';
 import { groupFamilies } from './metrics/group-metrics';
 import { linkFamilies } from './metrics/link-metrics';
@@ -32,6 +35,7 @@ export interface AdminSource {
   /** The brokers of this process, all of one cluster; empty until they serve clients. */
   brokers(): readonly RunningBroker[];
   readonly process: ProcessWatch;
+  readonly connect?: ConnectWatch | undefined;
 }
 
 const PATHS: readonly string[] = ['/livez', '/readyz', '/healthz', '/syncz', '/metrics', '/version'];
@@ -96,14 +100,17 @@ export function versionInfo(source: AdminSource): HttpResponse {
 export const metrics = (source: AdminSource): HttpResponse =>
   uncachedResponse(200, EXPOSITION_CONTENT_TYPE, expositionOf(families(source)));
 
-/** Await this before `metrics`: it fetches end offsets and the faults of replicas from the other brokers. */
+/** Await this before `metrics`: it fetches end offsets, the faults of replicas and the state of connectors. */
 export async function prepareMetrics(source: AdminSource): Promise<void> {
   const brokers = source.brokers();
   const sources = [
     brokers[0]?.services.availability,
     ...brokers.map(({ remoteHighWatermarks }) => remoteHighWatermarks),
   ];
-  await Promise.all(sources.map((one) => one && new Promise<void>((done) => one.refresh(done))));
+  await Promise.all([
+    ...sources.map((one) => one && new Promise<void>((done) => one.refresh(done))),
+    source.connect?.refresh(brokers),
+  ]);
 }
 
 function* families(source: AdminSource): Generator<Family> {
@@ -127,6 +134,11 @@ function* families(source: AdminSource): Generator<Family> {
     yield* registryFamilies(broker.services);
     yield* validationFamilies(broker.services);
     yield* mirrorFamilies(broker.services);
+    yield* connectFamilies(source.connect?.health ?? null);
+    yield* eventFamilies(
+      brokers.map(({ services }) => services.events),
+      broker.services.host.brokerTime.nowMs(),
+    );
     yield* strayFamilies(broker.services);
     yield* verificationFamilies(broker.services.counters.verification);
     yield* memoryFamilies(broker.services);

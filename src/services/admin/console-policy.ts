@@ -6,6 +6,7 @@ import type { BrokerServices } from '../../handlers/handler';
 import type { ApiRequest, ApiResponse } from '../../http/api';
 import type { RequestError } from '../../http/response';
 import { adminTokenOf, hasAdminTls } from './auth';
+import type { CheckConnect } from './connect-watch';
 
 /** The two ends of a connection to the admin port. */
 export interface Peer {
@@ -15,6 +16,8 @@ export interface Peer {
 
 /** The part that is loaded at the first request. */
 export interface ConsoleServer {
+  /** For the metrics, also while the console is off. */
+  readonly checkConnect: CheckConnect;
   handle(request: ApiRequest, peer: Peer): Promise<ApiResponse>;
   errorResponse(error: RequestError, target: string): ApiResponse;
   /** null unless a user has logged in. */

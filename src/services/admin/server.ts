@@ -11,6 +11,7 @@ import type { HttpResponse } from '../../http/response';
 import type { Logger } from '../../telemetry/logger';
 import { type AccessPolicy, accessPolicyOf, checkPermissions, hasAdminTls, type Requester } from './auth';
 import { clientFor } from './client';
+import { ConnectWatch } from './connect-watch';
 import { type ConsoleServer, consolePolicyOf, type Peer } from './console-policy';
 import { httpMemoryOf } from './memory';
 import { ProcessWatch } from './metrics/process-metrics';
@@ -36,7 +37,7 @@ export interface AdminOptions {
   readonly logger: Logger;
   /** null without --test-controls. */
   readonly tests: TestEndpoint | null;
-  /** Called at the first request for the console. Without it the port has none. */
+  /** Called on first use. Without it the port has neither a console nor metrics of connectors. */
   readonly loadConsole?: LoadConsole;
 }
 
@@ -64,6 +65,12 @@ export async function startAdmin(
   const context: RouteContext & AccessPolicy = {
     brokers,
     process: new ProcessWatch(),
+    connect:
+      loadConsole &&
+      new ConnectWatch(
+        async (broker, known) => (await consoleFrom(loadConsole)).checkConnect(broker, known),
+        logger,
+      ),
     tests,
     ...accessPolicyOf(config),
     clientFor(caller, options) {
@@ -75,6 +82,15 @@ export async function startAdmin(
   const tls = hasAdminTls(config) ? (await import('./tls')).openAdminTls(config, logger) : null;
   let loading: Promise<ConsoleServer> | null = null;
   let loaded: ConsoleServer | null = null;
+  async function consoleFrom(load: LoadConsole): Promise<ConsoleServer> {
+    loading ??= load({ ...context, logger }).catch((error) => {
+      // The cause may pass, as a shortage of descriptors does.
+      loading = null;
+      throw error;
+    });
+    loaded = await loading;
+    return loaded;
+  }
   const memoryDuringStart = new HttpMemory(() => requestBytesMaxOf(0, 0));
   const server = await startApiServer<Peer>({
     name: 'admin',
@@ -115,13 +131,7 @@ export async function startAdmin(
       async handle(request, peer) {
         if (loadConsole === undefined || !isForConsole(request, brokers()))
           return serve(context, logger, request, peer);
-        loading ??= loadConsole({ ...context, logger }).catch((error) => {
-          // The cause may pass, as a shortage of descriptors does.
-          loading = null;
-          throw error;
-        });
-        loaded = await loading;
-        return loaded.handle(request, peer);
+        return (await consoleFrom(loadConsole)).handle(request, peer);
       },
       errorResponse: (error, target = '/') =>
         loaded !== null && target.startsWith(CONSOLE_PATH)

@@ -1,5 +1,7 @@
 /** Renders docs/reference/metrics.md from a scrape of a broker that has served clients and has every feature on. */
 import { defineMirror } from '../../../src/migration/mirror/admin/control';
+import { connectFamilies } from '../../../src/services/admin/metrics/connect-metrics';
+import { expositionOf } from '../../../src/services/admin/metrics/exposition';
 import { registryOf } from '../../../src/services/in-broker/registry';
 import { clientOf, Source } from '../../src/migration/common/source';
 import { readScrape, scrapeText } from '../../src/services/admin/scrape';
@@ -12,6 +14,9 @@ const labelsWithoutSamples: readonly (readonly [RegExp, readonly string[]])[] = 
   [/^kafka_server_(produce|fetch|request|controllermutation)_/, ['user', 'client_id']],
   [/^pyralog_partition_problem$/, ['topic', 'partition', 'effect', 'reason']],
   [/^pyralog_certificate_/, ['listener', 'store', 'subject']],
+  [/^pyralog_connector_problem$/, ['connector', 'status_topic', 'reason']],
+  [/^pyralog_connector_/, ['connector', 'status_topic']],
+  [/_recent_rebalances$/, ['consumergroup']],
   [/^nodejs_gc_/, ['kind']],
 ];
 
@@ -24,6 +29,7 @@ const sections: readonly (readonly [title: string, names: RegExp])[] = [
   ['Requests and connections', /^kafka_(network_|server_(socket|fetchsession|kafkarequesthandler))/],
   ['Quotas', /^kafka_server_(produce|fetch|request|controllermutation)_/],
   ['Schema registry and validation', /^pyralog_(registry|schema)_/],
+  ['Kafka Connect', /^pyralog_connect(or)?_/],
   ['Mirrors', /^pyralog_mirror_/],
   ['Broker and process', /^/],
 ];
@@ -56,7 +62,8 @@ function mergeEqualRows(rows: readonly string[][]): string[][] {
 export async function renderMetrics(): Promise<string> {
   const world = await workedBroker({ 'registry.port': '8081' });
   await useOptionalFeatures(world);
-  const text = scrapeText(world.broker);
+  const connect = connectFamilies({ connectors: [], workerCount: 0, isComplete: true });
+  const text = [scrapeText(world.broker), ...expositionOf(connect)].join('');
   await world.stop();
   const { samples, types } = readScrape(text);
   const labelsOf = (name: string): readonly string[] =>
@@ -79,7 +86,7 @@ export async function renderMetrics(): Promise<string> {
 [Monitoring](../operate/monitoring.md) explains how to scrape and aggregate these metrics. Some values have several names, because
 the rule files of the JMX exporter differ: a counter may end in \`_total\`, \`persec\` or \`persec_total\`.
 
-The metrics of the schema registry, of validation and of mirrors exist only while that feature is in use. The names of
+The metrics of the schema registry, of validation, of Connect and of mirrors exist only while that feature is in use. The names of
 [client metrics](../operate/monitoring.md#client-metrics), \`kafka_client_…\`, depend on the clients and are not listed.
 
 ${tables.join('\n\n')}

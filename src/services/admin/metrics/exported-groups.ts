@@ -5,6 +5,8 @@ import type { GroupView } from '../../../coordinator/group/types';
 export interface ExportedGroup {
   readonly group: GroupView;
   readonly broker: RunningBroker;
+  /** It has no series for single partitions. */
+  hasOnlyTotals: boolean;
 }
 
 interface EmptyGroup extends ExportedGroup {
@@ -13,18 +15,53 @@ interface EmptyGroup extends ExportedGroup {
   readonly offsetCount: number;
 }
 
-/** All groups with members, and the empty ones that have committed last. */
+/** Keeps the groups that have committed last. The group that reaches the limit is kept whole. */
+class LatestGroups {
+  readonly #groups: EmptyGroup[] = [];
+  #offsetCount = 0;
+
+  constructor(
+    private readonly offsetCountMax: number,
+    private readonly onDropped: (entry: EmptyGroup) => void,
+  ) {}
+
+  add(entry: EmptyGroup): void {
+    this.#groups.push(entry);
+    this.#offsetCount += entry.offsetCount;
+    if (this.#offsetCount > 1.25 * this.offsetCountMax) this.dropOldest();
+  }
+
+  dropOldest(): void {
+    this.#groups.sort((one, other) => other.committedAtMs - one.committedAtMs);
+    let [keptCount, offsetCount] = [0, 0];
+    while (keptCount < this.#groups.length && offsetCount < this.offsetCountMax)
+      offsetCount += this.#groups[keptCount++]!.offsetCount;
+    this.#offsetCount = Math.min(offsetCount, this.offsetCountMax);
+    for (const entry of this.#groups.splice(keptCount)) this.onDropped(entry);
+  }
+}
+
+/** All groups that have members or a lag, and the empty ones that have committed last. */
 export class ExportedGroups {
   /** Includes the omitted groups. */
   readonly countByState = new Map<string, number>();
   omittedCount = 0;
   /** By id: during a scrape a group may be created again or move to another broker. */
   readonly #groups = new Map<string, ExportedGroup>();
-  readonly #empty: EmptyGroup[] = [];
-  #offsetCount = 0;
+  readonly #empty: LatestGroups;
+  /** They have a limit of their own, so that finished jobs cannot displace a consumer that has stopped. */
+  readonly #olderLagging: LatestGroups;
 
-  /** @param offsetCountMax  For all empty groups together. The group that reaches it is exported whole. */
-  constructor(private readonly offsetCountMax: number) {}
+  constructor(offsetCountMax: number, lags: (entry: ExportedGroup) => boolean) {
+    this.#olderLagging = new LatestGroups(offsetCountMax, (entry) => {
+      entry.hasOnlyTotals = true;
+    });
+    this.#empty = new LatestGroups(offsetCountMax, (entry) => {
+      if (lags(entry)) return this.#olderLagging.add(entry);
+      this.#groups.delete(entry.group.groupId);
+      this.omittedCount++;
+    });
+  }
 
   /** Yields after each group, so that other work can run meanwhile. */
   *choose(brokers: readonly RunningBroker[]): Generator<null> {
@@ -34,7 +71,8 @@ export class ExportedGroups {
         yield null;
       }
     }
-    this.#omitOldest();
+    this.#empty.dropOldest();
+    this.#olderLagging.dropOldest();
   }
 
   values(): Iterable<ExportedGroup> {
@@ -43,7 +81,7 @@ export class ExportedGroups {
 
   #add(group: GroupView, broker: RunningBroker): void {
     this.countByState.set(group.state, (this.countByState.get(group.state) ?? 0) + 1);
-    const entry = { group, broker, committedAtMs: 0, offsetCount: 0 };
+    const entry = { group, broker, hasOnlyTotals: false, committedAtMs: 0, offsetCount: 0 };
     this.#groups.set(group.groupId, entry);
     if (group.memberCount > 0) return;
     for (const partitions of group.offsets.values()) {
@@ -52,18 +90,6 @@ export class ExportedGroups {
         entry.committedAtMs = Math.max(entry.committedAtMs, commitTimestampMs);
     }
     entry.offsetCount ||= 1;
-    this.#empty.push(entry);
-    this.#offsetCount += entry.offsetCount;
-    if (this.#offsetCount > 1.25 * this.offsetCountMax) this.#omitOldest();
-  }
-
-  #omitOldest(): void {
-    this.#empty.sort((one, other) => other.committedAtMs - one.committedAtMs);
-    let [keptCount, offsetCount] = [0, 0];
-    while (keptCount < this.#empty.length && offsetCount < this.offsetCountMax)
-      offsetCount += this.#empty[keptCount++]!.offsetCount;
-    this.#offsetCount = Math.min(offsetCount, this.offsetCountMax);
-    this.omittedCount += this.#empty.length - keptCount;
-    for (const { group } of this.#empty.splice(keptCount)) this.#groups.delete(group.groupId);
+    this.#empty.add(entry);
   }
 }

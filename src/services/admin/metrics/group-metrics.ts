@@ -1,7 +1,7 @@
 /** Metrics of the consumer groups that the brokers of this process coordinate, with the names of kafka_exporter. */
 import type { RunningBroker } from '../../../broker/broker';
 import type { GroupView } from '../../../coordinator/group/types';
-import { ExportedGroups } from './exported-groups';
+import { type ExportedGroup, ExportedGroups } from './exported-groups';
 import { type Family, type Sample, single } from './exposition';
 
 interface PartitionKey {
@@ -14,7 +14,10 @@ interface PartitionKey {
 }
 
 export function* groupFamilies(brokers: readonly RunningBroker[]): Generator<Family> {
-  const groups = new ExportedGroups(brokers[0]!.services.config.int('admin.metrics.empty.group.offsets'));
+  const groups = new ExportedGroups(
+    brokers[0]!.services.config.int('admin.metrics.empty.group.offsets'),
+    lags,
+  );
   function* members(): Generator<Sample | null> {
     yield* groups.choose(brokers);
     for (const { group } of groups.values())
@@ -28,15 +31,16 @@ export function* groupFamilies(brokers: readonly RunningBroker[]): Generator<Fam
     'Empty groups without series of their own, because of admin.metrics.empty.group.offsets',
     groups.omittedCount,
   );
-  const byPartition = (value: (topicPartition: PartitionKey) => number): Iterable<Sample> =>
-    each(groups, function* (group, broker) {
+  const byPartition = (value: (topicPartition: PartitionKey) => number): Family['samples'] =>
+    each(groups, function* ({ broker, group, hasOnlyTotals }) {
+      if (hasOnlyTotals) return;
       for (const topicPartition of placesOf(broker, group)) {
         const { topic, partition } = topicPartition;
         yield { labels: { consumergroup: group.groupId, topic, partition }, value: value(topicPartition) };
       }
     });
-  const byTopic = (value: (topicPartition: PartitionKey) => number): Iterable<Sample> =>
-    each(groups, function* (group, broker) {
+  const byTopic = (value: (topicPartition: PartitionKey) => number): Family['samples'] =>
+    each(groups, function* ({ broker, group }) {
       const sums = new Map<string, number>();
       for (const topicPartition of placesOf(broker, group))
         sums.set(topicPartition.topic, (sums.get(topicPartition.topic) ?? 0) + value(topicPartition));
@@ -80,11 +84,15 @@ const gauge = (name: string, help: string, samples: Family['samples']): Family =
 
 function* each(
   groups: ExportedGroups,
-  samples: (group: GroupView, broker: RunningBroker) => Iterable<Sample>,
-): Generator<Sample> {
+  samples: (entry: ExportedGroup) => Iterable<Sample>,
+): Generator<Sample | null> {
   // The offsets of a group may change while its samples are written.
-  for (const { broker, group } of groups.values()) yield* [...samples(group, broker)];
+  for (const entry of groups.values()) yield* [...samples(entry), null];
 }
+
+/** Looks at every partition, because that makes the next scrape request the ends that other brokers have. */
+const lags = ({ broker, group }: ExportedGroup): boolean =>
+  [...placesOf(broker, group)].some(({ lag }) => lag > 0);
 
 function* placesOf(broker: RunningBroker, group: GroupView): Generator<PartitionKey> {
   for (const [topic, offsets] of group.offsets) {

@@ -6,18 +6,12 @@ import { Operation, Resource } from '../../../security/authorizer/actions';
 import { brokerCaller } from '../../../security/principal';
 import { CONSOLE_CLIENT_ID } from '../../../telemetry/reports';
 import { clientFor } from '../../admin/client';
+import { isCompacted } from '../../admin/connect-watch';
 import type { Denial } from './common-api';
 import { callConnect, URL_KEY, urlDenial } from './connect-rest';
 import { type Context, seesCluster, seesTopic } from './context';
 import { denialOf } from './denials';
 import { ConsoleError } from './errors';
-
-/** Connect refuses topics that are not. */
-function isCompacted({ broker }: Context, topic: string): boolean {
-  const { config, metadata } = broker.services;
-  const policy = metadata.image.topicsByName.get(topic)?.configs.get('cleanup.policy');
-  return (policy ?? config.value('log.cleanup.policy'))?.includes('compact') === true;
-}
 
 const topicsOf = ({ broker }: Context) =>
   [...broker.services.metadata.image.topicsByName.values()].filter(({ isInternal }) => !isInternal);
@@ -30,7 +24,7 @@ export function connectOptionsOf(context: Context): ConnectOptions {
     seesAllGroups: seesCluster(context),
     seesGroup: (group) => context.permissions.sees(Operation.describe, Resource.group, group),
     mayRead,
-    mayBelong: (topic) => isCompacted(context, topic) && mayRead(topic),
+    mayBelong: (topic) => isCompacted(context.broker.services, topic) && mayRead(topic),
     beforeListing: () => context.memory.reserveListing('groups', 'topics'),
     beforeReading: async () => {
       await context.memory.reserve('batch', READ_MEMORY_BYTES + STATE_BYTES);
@@ -69,7 +63,10 @@ export function editDenial(context: Context): Denial {
 async function allConfigTopics(context: Context): Promise<string[]> {
   const { timeoutMs } = context.cluster;
   const cluster = clientFor(context.broker, brokerCaller, { clientId: CONSOLE_CLIENT_ID, timeoutMs });
-  const search = { ...connectOptionsOf(context), mayBelong: (topic: string) => isCompacted(context, topic) };
+  const search = {
+    ...connectOptionsOf(context),
+    mayBelong: (topic: string) => isCompacted(context.broker.services, topic),
+  };
   const names: string[] = [];
   try {
     // Without session keys, the config topic is empty until the first connector is created.

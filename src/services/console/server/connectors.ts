@@ -61,8 +61,9 @@ export async function describeConnector(input: Input, context: Context): Promise
   context.memory.release('batch');
   const sinks = sinksOf(connectors, found.topics);
   const { omitted, tables } = await measureTables(found.topics, sinks, context);
+  const { reasons: _, ...shown } = found;
   return {
-    ...found,
+    ...shown,
     tables,
     sinks: sinks.map(healthOf),
     deadLetterTopic: deadLetterTopicOf(found),

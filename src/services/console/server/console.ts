@@ -30,6 +30,7 @@ import { hostProblem, originProblem, SECURITY_HEADERS, TOKEN_HEADER } from './ac
 import type { Session } from './api';
 import { readInput, readRouteInput } from './body';
 import type { Failure } from './common-api';
+import { checkConnect } from './connect-check';
 import type { Apis, Context } from './context';
 import { ConsoleError, codeOf, invalid, statuses } from './errors';
 import { Logins, loginReason } from './logins';
@@ -69,6 +70,7 @@ const json = (value: unknown, status = 200): ApiResponse => ({
 });
 
 export class Console implements ConsoleServer {
+  readonly checkConnect = checkConnect;
   readonly #logins = new Logins();
   readonly #samples = new Samples();
   readonly #liveViews = new Shares(() => LIVE_VIEWS_MAX);

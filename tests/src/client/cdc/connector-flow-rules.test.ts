@@ -24,6 +24,7 @@ const SINK: Connector = {
   positions: [],
   failure: null,
   warning: null,
+  reasons: [],
 };
 
 async function check(connectors: Connector[], logs: Logs, options: LogOptions & Partial<FlowContext> = {}) {
@@ -40,7 +41,8 @@ async function check(connectors: Connector[], logs: Logs, options: LogOptions & 
     ...options,
   };
   const warnings: (string | null)[] = [];
-  for (const connector of connectors) warnings.push(await flowWarning(context, connector, String, 0));
+  for (const connector of connectors)
+    warnings.push((await flowWarning(context, connector, String, 0))?.message ?? null);
   return { fetches, warnings };
 }
 

@@ -134,6 +134,28 @@ test('of the groups without members, those that committed last have series, and 
   expect(sumOf(pages, 'kafka_coordinator_group_groupmetadatamanager_numgroupsempty')).toBe(7);
 }, 30_000);
 
+test('groups that lag keep their series beyond the limit, and the oldest of them their totals', async () => {
+  const cluster = new ClusterWorld({ config: { 'admin.metrics.empty.group.offsets': '4' } });
+  await cluster.start();
+  await create(cluster, 'orders', 2, 3);
+  await create(cluster, '__consumer_offsets', 1, 3);
+  await append(cluster, 'orders', 1, textBatch('a=1'));
+  for (const group of 'abcwxyz') {
+    await commit(cluster, group, 'orders', [0, group < 'w' ? 0 : 1]);
+    await cluster.pass(500);
+  }
+  const samples = scrapesOf(cluster).flatMap((page) => page.samples);
+  const groupsOf = (metric: string) =>
+    new Set(
+      samples
+        .filter(({ name }) => name === `kafka_consumergroup_${metric}`)
+        .map(({ labels }) => labels.consumergroup),
+    );
+  expect(groupsOf('lag')).toEqual(new Set('bcyz'));
+  for (const metric of ['lag_sum', 'current_offset_sum', 'members'])
+    expect(groupsOf(metric)).toEqual(new Set('abcyz'));
+}, 30_000);
+
 test('several brokers in one process tell of all partitions and groups on one page', async () => {
   const cluster = new ClusterWorld();
   await cluster.start();

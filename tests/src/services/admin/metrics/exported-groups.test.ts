@@ -25,13 +25,13 @@ test.each([
   [4, 'a1 b2 c3 d4 e5', 'bcde', 1],
   [9, 'a1 b2', 'ab', 0],
 ])('with a limit of %d offsets, the groups %s leave %s', (limit, text, ids, omittedCount) => {
-  const groups = new ExportedGroups(limit);
+  const groups = new ExportedGroups(limit, () => false);
   Array.from(groups.choose([brokerWith(text)]));
   expect([idsOf(groups), groups.omittedCount]).toEqual([ids, omittedCount]);
 });
 
 test('a group that two brokers list is counted once', () => {
-  const groups = new ExportedGroups(9);
+  const groups = new ExportedGroups(9, () => false);
   Array.from(groups.choose([brokerWith('A b'), brokerWith('b c')]));
   expect(Object.fromEntries(groups.countByState)).toEqual({ Stable: 1, Empty: 2 });
 });
@@ -40,6 +40,14 @@ test.each([
   ['a1 b2 c3 d4 e5 f6 g7 h8', 'a ab abc abcd abcde cdef cdefg efgh'],
   ['a999999 b1 c1', 'a ab a'],
 ])('of %s, the oldest are dropped whenever the limit is exceeded by a quarter', (text, steps) => {
-  const groups = new ExportedGroups(4);
+  const groups = new ExportedGroups(4, () => false);
   expect(Array.from(groups.choose([brokerWith(text)]), () => idsOf(groups)).join(' ')).toBe(steps);
+});
+
+test.each([0, 1, 4, 5])('with a limit of %d offsets, no group that lags is omitted', (limit) => {
+  const groups = new ExportedGroups(limit, ({ group }) => group.groupId < 'u');
+  Array.from(groups.choose([brokerWith('a1 b2 c3 d4 e5 v9 w9 x9 y9 z9')]));
+  const whole = [...groups.values()].filter(({ hasOnlyTotals }) => !hasOnlyTotals);
+  expect(idsOf(groups)).toBe('abcdevwxyz'.slice(0, 5 + limit));
+  expect(whole.map(({ group }) => group.groupId).join('')).toBe('abcdevwxyz'.slice(5 - limit, 5 + limit));
 });
