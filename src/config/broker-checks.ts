@@ -1,4 +1,5 @@
 /** Checks of broker settings that depend on several keys. */
+import { connectUrlsIn, isConnectUrl } from './connect-urls';
 import { DIRECT_NETWORKS, directNetworksProblems } from './direct-networks';
 import { parseFirstUsers } from './first-users';
 import { INITIAL_FEATURES, parseInitialFeatures } from './initial-features';
@@ -46,10 +47,9 @@ export function checkBrokerTogether(value: (key: string) => string | null): stri
     problems.push(
       `Invalid value ${value('console.base.path')} for configuration console.base.path: expected a path such as /kafka, which does not begin with /console`,
     );
-  const connectUrl = value('console.connect.url')?.trim();
-  if (connectUrl && !(/^https?:\/\/(?:[^?#%]|%[0-7][\da-f])+$/i.test(connectUrl) && URL.canParse(connectUrl)))
+  if (!connectUrlsIn(value('console.connect.url')).every(isConnectUrl))
     problems.push(
-      'Invalid value for configuration console.connect.url: expected a URL such as http://connect:8083',
+      'Invalid value for configuration console.connect.url: expected a URL such as http://connect:8083, or several with commas between them',
     );
   const drained = value(DRAINED_BROKERS) ?? '';
   if (!listElements(drained).every((id) => /^\d+$/.test(id)))

@@ -53,7 +53,7 @@ connection.failed.authentication.delay.ms Delay before a connection that failed 
 connections.max.idle.ms Idle time after which a connection is closed; negative for never.
 connections.max.reauth.ms Age at which an authenticated connection must authenticate again; 0 for never.
 console.base.path A further path at which the console is served, such as /kafka, for a proxy that keeps its prefix.
-console.connect.url The REST API of Kafka Connect, through which the console creates, edits, controls and deletes connectors. It may contain a user and a password.
+console.connect.url The REST API of Kafka Connect, through which the console creates, edits, controls and deletes connectors. The URLs of several workers, separated by commas, are tried in turn. Each may contain a user and a password.
 console.mode Whether the admin port serves the console. auto is on, unless clients need a certificate or a token, or admin.token is set and the console has no login.
 console.trusted.proxies IPv4 addresses or CIDR ranges of proxies that may reach the console of a broker with TLS, SASL or only loopback listeners.
 controlled.shutdown.enable Whether a stop hands leadership over first.

@@ -15,7 +15,7 @@ import { newMemoryStorage, type StoredBroker, startOn } from '../../launch/node-
 import { optimizerPause } from '../../launch/optimizer-pause';
 import type { Seeding } from '../../launch/seed/seeding';
 import { adminHostOf } from '../../services/admin/auth';
-import { consolePolicyOf } from '../../services/admin/console-policy';
+import { consolePolicyOf, openConnectWarning } from '../../services/admin/console-policy';
 import { type AdminServer, loadHttp, startAdmin } from '../../services/admin/server';
 import type { TestEndpoint } from '../../services/admin/test-controls';
 import { LogLevels, ROOT_LOGGER } from '../../telemetry/levels';
@@ -349,6 +349,8 @@ function announceConsole(admin: AdminServer, { services }: RunningBroker, logger
   const policy = consolePolicyOf(services);
   if (policy.isOn) logger.info(`Console on ${httpUrl(admin)}`);
   else logger.info(`The console is off: ${policy.reason}`);
+  const warning = openConnectWarning(services);
+  if (warning !== null) logger.warn(warning);
 }
 
 type Stoppable = Pick<RunningBroker, 'stop'>;

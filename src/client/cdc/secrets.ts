@@ -6,7 +6,7 @@ export const HIDDEN = '[hidden]';
 
 /** These patterns match a name whose words are in lower case and separated by dots. */
 const SECRET_NAME =
-  /passw|passphrase|passcode|pwd|secret|credential|jaas|webhook|token\b|user\.?info|(?:api|access|account|app|application|auth|encryption|license|master|private|sas|shared|signing|subscription)\.?key|\b(?:pass|pw|creds|sas|jwt)\b|\b(?:auth|authorization|bearer|cookie|keyfile|keytab|license|pin|salt|signature)(?:\.(?:header|value|json|base64))?$|(?:cipher|data|encryption)\.keys$/;
+  /passw|passphrase|passcode|pwd|secret|credential|jaas|webhook|token\b|user\.?info|(?:api|access|account|app|application|auth|encryption|license|master|private|sas|shared|signing|subscription)\.?key|\b(?:pass|pw|creds|sas|jwt)\b|\b(?:auth|authorization|bearer|cookie|keyfile|keytab|license|pin|salt|signature|ticket|tgt|assertion|otp|session\.?id)(?:\.(?:header|value|json|base64|content|data))?$|(?:cipher|data|encryption)\.keys$/;
 const KEY_NAME = /.key(?:\.(?:base64|content|data|json|pem))?$/;
 /** A setting about a secret, such as `basic.auth.credentials.source`. */
 const DESCRIPTIVE_NAME =
@@ -32,6 +32,11 @@ const CREDENTIALS: readonly RegExp[] = [
   /\b(?:Basic|Bearer) (?![A-Za-z][a-z]*(?![\w+/=-]))([\w.~+/=-]{8,})/dg,
   /-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----(.+?)(?:-----END|$)/dgs,
 ];
+/** Its groups are the host and the rest. */
+const HTTP_URL = /\bhttps?:\/\/([^\s/?"']{1,1024})([/?](?:(?!https?:\/\/)[^\s"'<>,;)]){1,4096})/dgi;
+/** What follows the first part of a URL that mentions a hook. */
+const HOOK_PATH = /hooks?(?![a-z])[^/?]{0,256}\/([^?]{8,})/di;
+const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/i;
 const ASSIGNMENT = /(?<![\w.-])([\w.-]{2,200})(["']?) {0,3}([=:]) {0,3}/g;
 const QUOTED = /^(?:"(?:\\.|[^"\\])*"|'(?:\\.|''|[^'\\])*'|\{(?:\}\}|[^}])*\})(?!\w)/s;
 const VALUE_LENGTH_MAX = 8_192;
@@ -77,12 +82,29 @@ function assignedSecrets(text: string, isMessage: boolean): Span[] {
   return spans;
 }
 
+/** Generated tokens change between digits, upper case and lower case more often than names do. */
+const looksRandom = (text: string): boolean =>
+  text.length >= 16 &&
+  (UUID.test(text) || (text.match(/[a-zA-Z]\d|\d[a-zA-Z]|[a-z][A-Z](?![a-z]{2})/g)?.length ?? 0) >= 3);
+
+/** Whoever knows the URL of a webhook can call it, and other services also take their token as a part of the URL. */
+function urlSecrets(text: string): Span[] {
+  return [...text.matchAll(HTTP_URL)].flatMap(({ 0: url, 2: rest, index, indices }) => {
+    const restAt = indices![2]![0];
+    const spans = [...rest!.matchAll(/[\w~+-]+/g)]
+      .filter(([word]) => looksRandom(word))
+      .map(({ 0: word, index: at }): Span => [restAt + at, restAt + at + word.length]);
+    const path = HOOK_PATH.exec(url)?.indices?.[1];
+    return path === undefined ? spans : [...spans, [index + path[0], index + path[1]] as const];
+  });
+}
+
 /** The secrets that their surroundings give away. */
 function credentialsIn(text: string, isMessage: boolean): Span[] {
   const spans = CREDENTIALS.flatMap((pattern) =>
     [...text.matchAll(pattern)].map(({ indices }) => indices![1]!),
   );
-  return [...spans, ...assignedSecrets(text, isMessage)].filter(
+  return [...spans, ...urlSecrets(text), ...assignedSecrets(text, isMessage)].filter(
     (span) => !PUBLIC_VALUE.test(text.slice(...span)),
   );
 }

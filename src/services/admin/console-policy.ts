@@ -1,11 +1,14 @@
 /** Whether a broker serves its console, and to whom. The console must not be more open than the Kafka listeners. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { isLoopback } from '../../base/loopback';
+import { connectUrlsIn } from '../../config/connect-urls';
 import type { ListenerConfig } from '../../config/listeners';
 import type { BrokerServices } from '../../handlers/handler';
 import type { ApiRequest, ApiResponse } from '../../http/api';
 import type { RequestError } from '../../http/response';
-import { adminTokenOf, hasAdminTls } from './auth';
+import { Operation, Resource } from '../../security/authorizer/actions';
+import { anonymous } from '../../security/principal';
+import { adminHostOf, adminTokenOf, hasAdminTls } from './auth';
 import type { CheckConnect } from './connect-watch';
 
 /** The two ends of a connection to the admin port. */
@@ -87,4 +90,25 @@ export function consolePolicyOf({
     null;
   const listenerHosts = hosts.some((host) => WILDCARD_HOST.test(host)) ? null : hosts;
   return { isOn: true, isReadOnly: mode === 'read-only', loginListener, localReason, listenerHosts };
+}
+
+/** Stands for any other machine in a check of ACLs. RFC 5737 reserves it for examples. */
+const REMOTE_ADDRESS = '192.0.2.1';
+
+/** A warning if other machines can create connectors without a login; otherwise null. */
+export function openConnectWarning(
+  services: Pick<BrokerServices, 'authorizer' | 'config' | 'security'>,
+): string | null {
+  const { authorizer, config } = services;
+  const policy = consolePolicyOf(services);
+  if (connectUrlsIn(config.value('console.connect.url')).length === 0) return null;
+  if (!policy.isOn || policy.isReadOnly || policy.loginListener !== null) return null;
+  if (policy.localReason !== null || isLoopback(adminHostOf(config))) return null;
+  const permissions = authorizer?.permissionsOf({
+    principal: anonymous,
+    remoteAddress: REMOTE_ADDRESS,
+    request: 'HTTP (console)',
+  });
+  if (permissions?.mayAny(Operation.write, Resource.topic) === false) return null;
+  return 'Anyone who can reach the admin port can create and edit connectors, with their stored passwords, because console.connect.url is set and the console has no login. Set admin.host=localhost or console.mode=read-only, or require SASL.';
 }

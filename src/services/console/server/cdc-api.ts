@@ -14,6 +14,8 @@ export interface CdcCalls {
   >;
   /** `statusTopic` chooses among connectors of one name. */
   connector: Call<{ connector: string; statusTopic?: string }, ConnectorDetail>;
+  /** The connector classes that a worker has installed, for those who may create connectors. */
+  plugins: Call<Empty, { classNames: string[] }>;
   /** Needs `console.connect.url`. Fails unless Connect reports the same `worker` for the connector. */
   'connector/control': Call<
     { connector: string; worker: string; action: 'pause' | 'resume' | 'restart' },

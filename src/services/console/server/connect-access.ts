@@ -9,8 +9,8 @@ import { clientFor } from '../../admin/client';
 import { isCompacted } from '../../admin/connect-watch';
 import type { Denial } from './common-api';
 import { callConnect, URL_KEY, urlDenial } from './connect-rest';
-import { type Context, seesCluster, seesTopic } from './context';
-import { denialOf } from './denials';
+import { type Context, demandOnCluster, seesCluster, seesTopic } from './context';
+import { clusterDenial, denialOf } from './denials';
 import { ConsoleError } from './errors';
 
 const topicsOf = ({ broker }: Context) =>
@@ -46,18 +46,28 @@ function denialOn(context: Context, configTopics: readonly string[], isLogged: b
   return null;
 }
 
+const foundConfigTopics = (context: Context): string[] =>
+  topicsOf(context)
+    .filter(({ id }) => context.samples.connectRoles.get(uuidText(id)) === 'config')
+    .map(({ name }) => name);
+
 /** For the buttons of a page, from the config topics that have been found so far. */
-export function editDenial(context: Context): Denial {
-  const found = topicsOf(context).filter(
-    ({ id }) => context.samples.connectRoles.get(uuidText(id)) === 'config',
-  );
-  return (
-    denialOn(
-      context,
-      found.map(({ name }) => name),
-      false,
-    ) ?? urlDenial(context)
-  );
+export const editDenial = (context: Context): Denial =>
+  denialOn(context, foundConfigTopics(context), false) ?? urlDenial(context);
+
+const mayEdit = (context: Context, configTopics: readonly string[]): boolean =>
+  configTopics.length > 0 && denialOn(context, configTopics, false) === null;
+
+/** The same for pausing, resuming and restarting. */
+export const controlDenial = (context: Context): Denial =>
+  (mayEdit(context, foundConfigTopics(context)) ? null : clusterDenial(context, 'Alter')) ??
+  urlDenial(context);
+
+/** Either Alter on the cluster or the permission to delete a connector is enough to pause, resume and restart it. */
+export async function demandControl(context: Context): Promise<void> {
+  if (clusterDenial(context, 'Alter') !== null && mayEdit(context, await allConfigTopics(context)))
+    await demandOwnWorker(context);
+  else demandOnCluster(context, 'Alter');
 }
 
 async function allConfigTopics(context: Context): Promise<string[]> {
@@ -84,7 +94,6 @@ async function allConfigTopics(context: Context): Promise<string[]> {
  * finds all of them with its own permissions, and the user must be allowed to read and write each.
  */
 export async function demandConfigAccess(context: Context): Promise<void> {
-  const { broker } = context;
   const topics = await allConfigTopics(context);
   const denial = denialOn(context, topics, true);
   if (denial !== null) throw new ConsoleError('forbidden', denial);
@@ -94,7 +103,12 @@ export async function demandConfigAccess(context: Context): Promise<void> {
       urlDenial(context) ??
         'No config topic of Connect was found, so your permissions on it cannot be checked',
     );
+  await demandOwnWorker(context);
+}
+
+/** Permissions on this cluster's topics say nothing about the Connect of another one. */
+async function demandOwnWorker(context: Context): Promise<void> {
   const worker = await callConnect<{ kafka_cluster_id: string }>(context, 'GET', '/');
-  if (worker?.kafka_cluster_id !== broker.clusterId)
+  if (worker?.kafka_cluster_id !== context.broker.clusterId)
     throw new ConsoleError('conflict', `${URL_KEY} names no Connect worker of this Kafka cluster`);
 }

@@ -1,6 +1,7 @@
 /** Sends requests to the REST API of Kafka Connect. */
 import type { Settings } from '../../../client/cdc/connect-state';
 import { withoutSecrets } from '../../../client/cdc/secrets';
+import { connectUrlsIn } from '../../../config/connect-urls';
 import { shellWords } from '../../../text/command-line';
 import type { Change, Denial } from './common-api';
 import type { Context } from './context';
@@ -13,15 +14,25 @@ const VALIDATION_TIMEOUT_MS = 100_000;
 const RESPONSE_SIZE_BYTES_MAX = 1024 * 1024;
 const MESSAGE_LENGTH_MAX = 600;
 
-const urlOf = ({ broker }: Context): string => broker.services.config.value(URL_KEY)?.trim() ?? '';
+/** A body, and the settings that it holds. */
+interface Content {
+  readonly body: object;
+  readonly settings: Settings;
+}
+
+/** A request to the console stays with the first worker that serves it, so that its checks hold for its change. */
+const chosenUrls = new WeakMap<Context, string>();
+
+const urlsOf = (context: Context): string[] =>
+  chosenUrls.has(context)
+    ? [chosenUrls.get(context)!]
+    : connectUrlsIn(context.broker.services.config.value(URL_KEY));
 
 export const urlDenial = (context: Context): Denial =>
-  urlOf(context) === '' ? `Set ${URL_KEY} on the broker to control connectors` : null;
+  urlsOf(context).length === 0 ? `Set ${URL_KEY} on the broker to control connectors` : null;
 
-function endpointOf(context: Context) {
-  const denial = urlDenial(context);
-  if (denial !== null) throw new ConsoleError('conflict', denial);
-  const { origin, password, pathname, username } = new URL(urlOf(context));
+function endpointOf(url: string) {
+  const { origin, password, pathname, username } = new URL(url);
   const credentials = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
   return { origin, base: origin + pathname.replace(/\/$/, ''), credentials };
 }
@@ -38,17 +49,42 @@ export function shownMessage(message: unknown, settings: Settings): string {
 /** The command names a file for the settings, which keeps their secrets off the screen. */
 export function curlCommand(context: Context, method: string, path: string, hasSettings = false): Change {
   const body = hasSettings ? ['--json', '@connector.json'] : [];
-  return { command: shellWords('curl', '-X', method, ...body, endpointOf(context).base + path) };
+  return { command: shellWords('curl', '-X', method, ...body, endpointOf(urlsOf(context)[0]!).base + path) };
 }
 
-/** Returns the JSON of the response, or null. @param content  The body, and the settings that it holds. */
+/** Returns the JSON of the response, or null. Only a GET is repeated on another worker. */
 export async function callConnect<Response>(
   context: Context,
   method: string,
   path: string,
-  content?: { readonly body: object; readonly settings: Settings },
+  content?: Content,
 ): Promise<Partial<Response> | null> {
-  const { base, credentials, origin } = endpointOf(context);
+  const denial = urlDenial(context);
+  if (denial !== null) throw new ConsoleError('conflict', denial);
+  const errors: ConsoleError[] = [];
+  for (const url of urlsOf(context)) {
+    try {
+      const response = await callWorker<Response>(url, method, path, content);
+      chosenUrls.set(context, url);
+      return response;
+    } catch (error) {
+      if (method !== 'GET' || !(error instanceof ConsoleError)) throw error;
+      errors.push(error);
+    }
+  }
+  throw new ConsoleError(
+    errors.find(({ code }) => code !== 'unavailable')?.code ?? 'unavailable',
+    [...new Set(errors.map(({ message }) => message))].join('\n'),
+  );
+}
+
+async function callWorker<Response>(
+  url: string,
+  method: string,
+  path: string,
+  content?: Content,
+): Promise<Partial<Response> | null> {
+  const { base, credentials, origin } = endpointOf(url);
   const chunks: Uint8Array[] = [];
   let [status, sizeBytes] = [0, 0];
   try {

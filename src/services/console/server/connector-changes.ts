@@ -1,10 +1,10 @@
 /** Creates, edits, deletes, pauses, resumes and restarts connectors, through Connect's REST API. */
 import { publicConfig } from '../../../client/cdc/secrets';
 import type { Change } from './common-api';
-import { demandConfigAccess } from './connect-access';
+import { demandConfigAccess, demandControl } from './connect-access';
 import { callConnect, curlCommand, shownMessage, URL_KEY } from './connect-rest';
 import { parseSettings, type StoredSettings, withoutNulls, withStoredSecrets } from './connector-settings';
-import { type Context, demandOnCluster } from './context';
+import type { Context } from './context';
 import { ConsoleError, invalid } from './errors';
 import { Input } from './input';
 
@@ -42,7 +42,7 @@ async function shownConnector(input: Input, context: Context): Promise<string> {
 }
 
 export async function controlConnector(input: Input, context: Context): Promise<Change> {
-  demandOnCluster(context, 'Alter');
+  await demandControl(context);
   const action = input.choice('action', Object.keys(ACTIONS) as (keyof typeof ACTIONS)[]);
   const name = await shownConnector(input, context);
   const [method, path] = ACTIONS[action];
@@ -65,6 +65,14 @@ async function validate(context: Context, body: StoredSettings): Promise<void> {
     .slice(0, ERRORS_MAX)
     .map(({ error, key }) => `${key}: ${shownMessage(error, settings)}`);
   if (lines.length > 0) throw invalid(['Connect has rejected the settings.', ...new Set(lines)].join('\n'));
+}
+
+export async function listPlugins(_input: Input, context: Context): Promise<{ classNames: string[] }> {
+  await demandConfigAccess(context);
+  const plugins = await callConnect<{ class: unknown }[]>(context, 'GET', '/connector-plugins');
+  const names = Array.isArray(plugins) ? plugins.map((plugin) => plugin?.class) : [];
+  // Connect lists each version of a plugin.
+  return { classNames: [...new Set(names.filter((name) => typeof name === 'string'))].sort() };
 }
 
 export async function createConnector(

@@ -4,10 +4,8 @@ import { deadLetterTopicOf, sinksOf } from '../../../client/cdc/connector-topics
 import { readConnect } from '../../../client/cdc/connectors';
 import type { Calls, Problem } from './api';
 import type { ConnectorDetail, ConnectorHealth, ConnectorSummary } from './cdc-api';
-import { connectOptionsOf, editDenial } from './connect-access';
-import { urlDenial } from './connect-rest';
+import { connectOptionsOf, controlDenial, editDenial } from './connect-access';
 import type { Context } from './context';
-import { clusterDenial } from './denials';
 import { ConsoleError, unlessExpected } from './errors';
 import type { Input } from './input';
 import { measureTables } from './tables';
@@ -75,7 +73,7 @@ export async function describeConnector(input: Input, context: Context): Promise
           ]
         : []),
     ],
-    denial: clusterDenial(context, 'Alter') ?? urlDenial(context),
+    denial: controlDenial(context),
     editDenial:
       editDenial(context) ??
       (found.config === null ? "Its settings cannot be read from Connect's config topic" : null),

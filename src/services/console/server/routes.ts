@@ -5,7 +5,13 @@ import type { Calls, Streams } from './api';
 import { alterSetting, describeMirrors, listSettings } from './brokers';
 import { readRecord, readRecords, tail } from './browse';
 import { connectOptionsOf } from './connect-access';
-import { alterConnector, controlConnector, createConnector, deleteConnector } from './connector-changes';
+import {
+  alterConnector,
+  controlConnector,
+  createConnector,
+  deleteConnector,
+  listPlugins,
+} from './connector-changes';
 import { describeConnector, listConnectors } from './connectors';
 import type { Context } from './context';
 import { download } from './download';
@@ -74,6 +80,7 @@ export const calls: {
   'subject/delete': deleteSubject,
   connectors: listConnectors,
   connector: describeConnector,
+  plugins: listPlugins,
   'connector/control': controlConnector,
   'connector/create': createConnector,
   'connector/alter': alterConnector,

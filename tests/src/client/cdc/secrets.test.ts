@@ -9,7 +9,7 @@ test.each(
     aws.secret.access.key aws.access.key.id camel.kamelet.aws-s3-sink.secretKey AWS_SESSION_TOKEN azblob.account.key
     fs.azure.account.key.shop.dfs.core.windows.net gcs.credentials.json keyfile snowflake.private.key
     snowflake.private.key.passphrase iceberg.catalog.credential datadog.api.key apikey connect.cosmos.master.key
-    azure.eventhubs.sas.key oauth2.client.secret http.headers.authorization slack.webhook.url confluent.license
+    azure.eventhubs.sas.key oauth2.client.secret http.headers.authorization slack.webhook.url kerberos.ticket confluent.license
     transforms.encrypt.key transforms.encrypt.cipher_data_keys transforms.encrypt.secret redis.auth`),
 )('%s is hidden, unless it refers to a config provider', (key) => {
   expect([publicValue(key, 'x'), publicValue(key, REFERENCE)]).toEqual([null, REFERENCE]);
@@ -217,4 +217,19 @@ test('a password that one of several names contains stays in the other settings'
     password: null,
     'secret.user': null,
   });
+});
+
+test.each([
+  'https://hooks.example.com/<services/T000/B000/abcdefgh>',
+  'https://example.com/api/webhooks/<123/plain-words>?wait=true',
+  'https://a.webhook.example.com/<b2/one@two/Incoming/three>',
+  'https://example.com/bot1:<AAHdqTcvCH1vGWJxfSeofSAs0K5PALDsaw>/send',
+  'http://a/b,http://example.com/ping/<12345678-1234-4234-8234-123456789012>',
+  'https://example.com/in?k=<9f86d081884c7d659a2feaa0>&v=1',
+  'https://example.com/apis/registry/v2/customerOrderLineItems/orders-2026-01-eu-west-1',
+  'https://example.com/webhook',
+])('the marked part of %s is hidden in a setting and in a message', (marked) => {
+  const [url, shown] = [marked.replace(/[<>]/g, ''), marked.replace(/<.*>/, '[hidden]')];
+  expect(publicConfig({ 'http.api.url': url })).toEqual({ 'http.api.url': shown });
+  expect(withoutSecrets(`POST ${url} failed`, {})).toBe(`POST ${shown} failed`);
 });

@@ -114,6 +114,10 @@ const consoleSamples = [
       status: 409,
     },
   ),
+  rows(`${CONSOLE}plugins`, `READ TOPIC ${CONFIG_TOPIC}, WRITE TOPIC ${CONFIG_TOPIC}`, {
+    body: {},
+    status: 409,
+  }),
   rows(`${CONSOLE}example`, READ_SCHEMA, { body: { subject } }),
   rows(`${CONSOLE}compatibility`, READ_SCHEMA, { body: newSchema }),
   rows(`${CONSOLE}subject/register`, 'WRITE TOPIC', change(newSchema)),

@@ -32,7 +32,7 @@ function Headers({ record: { headers, headerCount }, onSearch }: Props & { recor
         </span>
       </header>
       {shown.length > 0 && (
-        <table class="pairs">
+        <table class="pairs headers">
           <tbody>
             {shown.map(({ name, value }, at) => (
               <tr key={at}>

@@ -2,11 +2,12 @@
 import type { ConnectorDetail } from '../../server/cdc-api';
 import { call } from '../core/api';
 import { go, link } from '../core/router';
+import { useCall } from '../core/use-call';
 import { Confirm, type Fields, FormDialog, reportChange } from '../ui/dialog';
 
 const TEMPLATE = { name: '', 'connector.class': '', 'tasks.max': '1' } as const;
 
-function Editor({ settings, hint }: { settings: object; hint: string }) {
+function Editor({ settings, rows, hint }: { settings: object; rows: number; hint: string }) {
   return (
     <div class="field">
       <label>
@@ -15,13 +16,26 @@ function Editor({ settings, hint }: { settings: object; hint: string }) {
           required
           name="config"
           aria-label="Settings as JSON"
-          rows={18}
+          rows={rows}
           autocomplete="off"
           spellcheck={false}
           defaultValue={JSON.stringify(settings, null, 2)}
         />
       </label>
       <small>{hint}</small>
+    </div>
+  );
+}
+
+function Plugins() {
+  const { data, error } = useCall('plugins', {});
+  return (
+    <div class="field">
+      Installed connector classes
+      {data?.classNames.map((name) => (
+        <code key={name}>{name}</code>
+      ))}
+      {!data?.classNames.length && <small>{error?.message ?? (data ? 'None' : 'Loading…')}</small>}
     </div>
   );
 }
@@ -33,7 +47,8 @@ export function CreateDialog() {
   };
   return (
     <FormDialog kind="wide" title="Create a connector" action="Create" submit={submit}>
-      <Editor settings={TEMPLATE} hint={'You can also paste {"name": …, "config": {…}}.'} />
+      <Editor settings={TEMPLATE} rows={12} hint={'You can also paste {"name": …, "config": {…}}.'} />
+      <Plugins />
     </FormDialog>
   );
 }
@@ -54,6 +69,7 @@ export function EditDialog({ detail: { name, worker, config } }: { detail: Conne
     <FormDialog kind="wide" title={`Edit ${name}`} action="Save" submit={submit}>
       <Editor
         settings={Object.fromEntries(keys.map((key) => [key, original[key] ?? '[hidden]']))}
+        rows={18}
         hint="A setting with [hidden] keeps its secret if you leave it unchanged. Saving restarts the connector."
       />
     </FormDialog>

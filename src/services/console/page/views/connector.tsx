@@ -9,7 +9,6 @@ import { openDialog, reportChange, reportFailure } from '../ui/dialog';
 import { Ago, Card, Facts, GroupLink, Header, Scroller, TopicLink } from '../ui/layout';
 import { Await, Notice, Problems } from '../ui/states';
 import { type Column, Table } from '../ui/table';
-import { Explanation } from '../ui/timeline';
 import { DeleteDialog, EditDialog } from './connector-dialogs';
 import { RunBadge } from './connectors';
 
@@ -133,7 +132,7 @@ function Health({ failure, warning, deadLetterTopic, kind, sinks }: ConnectorDet
 }
 
 function Details({ detail }: { detail: ConnectorDetail }) {
-  const { name, problems, sinks, tables, tasks, positions, group, config } = detail;
+  const { problems, sinks, tables, tasks, positions, group, config } = detail;
   const columns = [...TABLE_COLUMNS, sinksColumn(sinks.filter(isUnhealthy))];
   return (
     <Scroller label="Connector">
@@ -170,9 +169,6 @@ function Details({ detail }: { detail: ConnectorDetail }) {
               />
             </Card>
           )}
-          <Card title="Current state">
-            <Explanation of={{ connector: name }} />
-          </Card>
         </div>
         <Card title="Configuration">
           <Config config={config} />

@@ -1,7 +1,9 @@
 import { HttpMemory } from '../../../../../src/http/memory';
 import {
   connectOptionsOf,
+  controlDenial,
   demandConfigAccess,
+  demandControl,
   editDenial,
 } from '../../../../../src/services/console/server/connect-access';
 import { connectorProblems, describeConnector } from '../../../../../src/services/console/server/connectors';
@@ -68,6 +70,16 @@ test.each([
   expect(editDenial(context)).toContain(shown);
   await expect(run(demandConfigAccess(context))).rejects.toThrow(thrown);
   expect(memory.usedBytes).toBe(0);
+});
+
+const NO_ALTER = 'no Alter permission on the cluster';
+test.each([
+  ['reader', NO_ALTER, NO_ALTER],
+  ['editor', NO_URL, NO_ALTER],
+  ['owner', NO_URL, NO_URL],
+])('for a pause, %s sees "%s" on the page, and "%s" after a click', async (user, shown, thrown) => {
+  expect(controlDenial(simulated.contextOf(user))).toContain(shown);
+  await expect(run(demandControl(simulated.contextOf(user)))).rejects.toThrow(thrown);
 });
 
 test.each([

@@ -95,3 +95,23 @@ test.each([
     [[`${action} connector c`]],
   ]);
 });
+
+test('a GET finds a worker that responds and the request stays there, but a change is never repeated', async () => {
+  const hangsUp = createServer((request) => request.destroy());
+  await once(hangsUp.listen(0, '127.0.0.1'), 'listening');
+  const broken = `http://127.0.0.1:${(hangsUp.address() as AddressInfo).port}`;
+  const both = await contextWith(`${broken} , http://me:a,b@${address()}`);
+  try {
+    reply = [404, ''];
+    await expect(callConnect(both, 'GET', '/')).rejects.toMatchObject({
+      code: 'not-found',
+      message: expect.stringMatching(/^Cannot reach.*\n.*404/),
+    });
+    reply = [200, '{}'];
+    await expect(callConnect(both, 'POST', '/')).rejects.toThrow(broken);
+    for (const method of ['GET', 'POST']) expect(await callConnect(both, method, '/')).toEqual({});
+    expect(received.headers.authorization).toBe(`Basic ${btoa('me:a,b')}`);
+  } finally {
+    hangsUp.close();
+  }
+});

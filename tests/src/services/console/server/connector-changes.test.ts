@@ -200,3 +200,8 @@ test('only a connector whose settings are known can be edited', async () => {
 test('a null setting is compared as an empty one', () => {
   expect(withoutNulls({ a: null, b: 'x' })).toEqual({ a: '', b: 'x' });
 });
+
+test('each installed plugin is listed once', async () => {
+  responses['GET /connector-plugins'] = [{ class: 'b' }, { class: 'a' }, { class: 'b' }, null];
+  expect(await client.asRoot(`${CONSOLE}plugins`, {})).toEqual({ classNames: ['a', 'b'] });
+});
