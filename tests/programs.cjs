@@ -301,7 +301,7 @@ const COMMANDS = {
     'cdc-rows': {
       file: 'compat-tests/cdc-rows/run.ts',
       build: true,
-      about: 'the rows of change topics against PostgreSQL and MariaDB, through Debezium',
+      about: 'the rows of change topics against four databases, through Debezium',
     },
     screenshots: {
       file: 'compat-tests/console/screenshots.ts',

@@ -1,4 +1,4 @@
-/** Runs the SQL of the matrix while one Connect worker captures it through all pipelines. */
+/** Runs the SQL of the matrix on one database after the other, while a Connect worker captures it through all pipelines. */
 import assert from 'node:assert/strict';
 import { Kafka, logLevel } from 'kafkajs';
 import { SeededRandom } from '../../tests/sim/random';
@@ -10,12 +10,17 @@ import { type Config, Worker } from '../connect/worker';
 import { fetchJars } from '../jvm';
 import type { Report } from '../report';
 import type { Dialect } from './columns';
-import { MariaDb } from './mariadb';
+import { documentPipelines, documentWorkload } from './documents';
+import { MongoDb } from './mongodb';
+import { MySql } from './mysql';
 import { PIPELINES, settingsOf, topicOf } from './pipelines';
 import { tablesOf, Workload } from './workload';
 
+export const DATABASES = ['postgres', 'mariadb', 'mysql', 'mongodb'] as const;
+export type Database = (typeof DATABASES)[number];
+
 /** The results of `SELECT *` by table, with the rows of both shards under `shard`. */
-export type Selected = Record<Dialect, Record<string, Row[]>>;
+export type Selected = Partial<Record<Database, Record<string, Row[]>>>;
 
 interface Source {
   run(statements: string): Promise<string>;
@@ -30,6 +35,10 @@ interface Setting {
 }
 
 const PLUGINS = ['apicurio-v2', 'cdc-rows'];
+const BINLOG_CONNECTORS = {
+  mariadb: 'io.debezium.connector.mariadb.MariaDbConnector',
+  mysql: 'io.debezium.connector.mysql.MySqlConnector',
+} as const;
 const WAIT = { timeoutMs: 600_000, intervalMs: 500 };
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
 
@@ -49,7 +58,7 @@ const postgresSource = (database: Postgres): Source => ({
   }),
 });
 
-const mariaDbSource = (database: MariaDb, bootstrap: string): Source => ({
+const mySqlSource = (database: MySql, connectorClass: string, bootstrap: string): Source => ({
   run: (statements) => database.run(statements),
   async select(table) {
     const [names, ...rows] = linesOf(await database.run(`SELECT * FROM ${table}`)).map((line) =>
@@ -63,7 +72,7 @@ const mariaDbSource = (database: MariaDb, bootstrap: string): Source => ({
     return rows.map((cells) => Object.fromEntries(cells.map((cell, at) => [names![at], read(cell)])));
   },
   settings: (name) => ({
-    'connector.class': 'io.debezium.connector.mariadb.MariaDbConnector',
+    'connector.class': connectorClass,
     'database.hostname': '127.0.0.1',
     'database.port': String(database.port),
     'database.user': 'root',
@@ -79,6 +88,7 @@ export async function capture(
   bootstrap: string,
   registry: string,
   seed: number,
+  databases: readonly Database[],
   report: Report,
 ): Promise<Selected> {
   for (const suite of ['connect', ...PLUGINS]) await fetchJars(suite);
@@ -88,29 +98,74 @@ export async function capture(
     headers: { 'content-type': 'application/json' },
     body: '{"compatibility":"NONE"}',
   });
-  const worker = new Worker(bootstrap, 'connect', PLUGINS);
-  const setting = { worker, registry, seed };
-  const postgres = await Postgres.start();
-  let mariaDb: MariaDb | undefined;
+  const selected: Selected = {};
+  for (const database of databases) {
+    const worker = new Worker(bootstrap, `connect-${database}`, PLUGINS);
+    const setting = { worker, registry, seed };
+    try {
+      await worker.start();
+      if (database === 'postgres') selected.postgres = await capturePostgres(setting, report);
+      else if (database === 'mongodb') selected.mongodb = await captureMongoDb(setting);
+      else selected[database] = await captureMySql(database, setting);
+    } finally {
+      await worker.dispose();
+    }
+  }
+  return selected;
+}
+
+async function capturePostgres(setting: Setting, report: Report) {
+  const database = await Postgres.start();
+  const source = postgresSource(database);
   try {
-    mariaDb = await MariaDb.start();
-    await postgres.run(`CREATE EXTENSION hstore; CREATE TYPE mood AS ENUM ('sad', 'glad');
+    await database.run(`CREATE EXTENSION hstore; CREATE TYPE mood AS ENUM ('sad', 'glad');
       CREATE PUBLICATION dbz_publication FOR ALL TABLES`);
-    await worker.start();
-    const selected = {
-      postgres: await captureTables('postgres', postgresSource(postgres), setting),
-      mariadb: await captureTables('mariadb', mariaDbSource(mariaDb, bootstrap), setting),
-    };
-    await snapshotAgain(postgresSource(postgres), setting);
+    const selected = await captureTables('postgres', source, setting);
+    await snapshotAgain(source, setting);
     await report.case('TRUNCATE stops a connector whose topic is compacted', () =>
-      truncateCompacted(postgresSource(postgres), setting),
+      truncateCompacted(source, setting),
     );
-    await worker.stop();
     return selected;
   } finally {
-    await worker.dispose();
-    await mariaDb?.stop();
-    await postgres.stop();
+    await setting.worker.stop();
+    await database.stop();
+  }
+}
+
+async function captureMySql(dialect: keyof typeof BINLOG_CONNECTORS, setting: Setting) {
+  const database = await MySql.start(dialect);
+  try {
+    return await captureTables(
+      dialect,
+      mySqlSource(database, BINLOG_CONNECTORS[dialect], setting.worker.bootstrap),
+      setting,
+    );
+  } finally {
+    await setting.worker.stop();
+    await database.stop();
+  }
+}
+
+async function captureMongoDb({ registry, seed, worker }: Setting) {
+  const database = await MongoDb.start();
+  const { changes, inserts } = documentWorkload(new SeededRandom(seed));
+  try {
+    await database.run(inserts);
+    for (const { name, settings } of documentPipelines(registry)) {
+      await worker.connect(name, { ...settings, 'mongodb.connection.string': database.url });
+      await untilWritten(worker, name, `${name}.test.people`);
+    }
+    const results = await database.run([
+      ...changes,
+      { insert: 'finished', documents: [{}] },
+      { find: 'people', batchSize: 1_000 },
+    ]);
+    for (const { name } of documentPipelines(registry))
+      await untilWritten(worker, name, `${name}.test.finished`);
+    return { people: JSON.parse(results.at(-1)!).cursor.firstBatch as Row[] };
+  } finally {
+    await worker.stop();
+    await database.stop();
   }
 }
 

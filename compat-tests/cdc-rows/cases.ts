@@ -46,7 +46,7 @@ export function casesOf(tables: Selected): TableCase[] {
     const { converter, dialect } = pipeline;
     const bytes =
       converter === 'hex' ? 'hex' : converter === 'avro' || converter === 'confluent' ? 'latin1' : 'base64';
-    return Object.entries(tables[dialect]).map(([table, selected]) => ({
+    return Object.entries(tables[dialect] ?? {}).map(([table, selected]) => ({
       topic: topicOf(pipeline, table),
       selected,
       spelling: { bytes, hasNumericTimes: isSchemaless(pipeline) },

@@ -1,7 +1,7 @@
 /** The column types of the matrix, each with a generator of SQL expressions. */
 import type { SeededRandom } from '../../tests/sim/random';
 
-export type Dialect = 'postgres' | 'mariadb';
+export type Dialect = 'postgres' | 'mariadb' | 'mysql';
 export type Column = readonly [type: string, value: (random: SeededRandom) => string];
 
 /** The first word of a column's name says how its values are compared (tests/support/table-values.ts). */
@@ -42,6 +42,18 @@ const COMMON: Columns = {
   time_micro: ['time(6)', (random) => `'${instant(random).slice(11)}'`],
 };
 
+const OF_MYSQL: Columns = {
+  number_unsigned: ['int unsigned', oneOf('4294967295', '0')],
+  unsigned_bigint: ['bigint unsigned', oneOf('18446744073709551615', '1')],
+  time_long: ['time', oneOf('838:59:59', '-100:00:01', '24:00:00')],
+  number_year: ['year', oneOf('1999', '2155')],
+  text_enum: ["enum('sad', 'glad')", oneOf('sad', 'glad')],
+  text_set: ["set('a', 'b')", oneOf('', 'a', 'a,b')],
+  bytes_short: ['varbinary(8)', (random) => `x'${hex(random, random.between(1, 8))}'`],
+  timestamp_local: ['datetime(6)', (random) => `'${instant(random)}'`],
+  timestamp_zoned: ['timestamp(6) NULL', (random) => `'${instant(random, 1e9)}'`],
+};
+
 export const ALL_TYPES: Readonly<Record<Dialect, Columns>> = {
   postgres: {
     ...COMMON,
@@ -60,16 +72,9 @@ export const ALL_TYPES: Readonly<Record<Dialect, Columns>> = {
     ...COMMON,
     // Debezium moves trailing zero bytes to the front. The result is a valid UUID, so no consumer can notice.
     text_uuid: ['uuid', (random) => uuid(random).replace(/00'$/, "01'")],
-    number_unsigned: ['int unsigned', oneOf('4294967295', '0')],
-    unsigned_bigint: ['bigint unsigned', oneOf('18446744073709551615', '1')],
-    time_long: ['time', oneOf('838:59:59', '-100:00:01', '24:00:00')],
-    number_year: ['year', oneOf('1999', '2155')],
-    text_enum: ["enum('sad', 'glad')", oneOf('sad', 'glad')],
-    text_set: ["set('a', 'b')", oneOf('', 'a', 'a,b')],
-    bytes_short: ['varbinary(8)', (random) => `x'${hex(random, random.between(1, 8))}'`],
-    timestamp_local: ['datetime(6)', (random) => `'${instant(random)}'`],
-    timestamp_zoned: ['timestamp(6) NULL', (random) => `'${instant(random, 1e9)}'`],
+    ...OF_MYSQL,
   },
+  mysql: { ...COMMON, text_uuid: ['char(36)', uuid], ...OF_MYSQL },
 };
 
 const long: Column[1] = (random) => `repeat('${hex(random, 2)}', 600)`;
@@ -92,6 +97,7 @@ export const LARGE: Readonly<Record<Dialect, Columns>> = {
     text_uuids: longArray('uuid', uuid, 140),
   },
   mariadb: { text_large: ['longtext', long], bytes_large: ['longblob', long] },
+  mysql: { text_large: ['longtext', long], bytes_large: ['longblob', long] },
 };
 
 /** Large arrays that Debezium may send as null if they have not changed. */

@@ -25,6 +25,8 @@ async function compare(expected: TableCase, api: ConsoleClient): Promise<string>
   assert.equal(code, 0, stderr);
   const [rows, warnings] = [linesOf(stdout), stderr.match(/(?<=^Warning: ).*/gm) ?? []];
   assert.equal(/^Note: .*flattened/m.test(stderr), /_(?:flattened|rewritten)\./.test(expected.topic));
+  assert.equal(page.note, /^Note: (.*)/m.exec(stderr)?.[1]);
+  assert.equal(/CASCADE/.test(stderr), !expected.topic.startsWith('postgres'));
   const isEqual = checkTable(expected, rows, warnings);
   assert.deepEqual(page.warnings.toSorted(), warnings.toSorted());
   assert.deepEqual(

@@ -21,7 +21,7 @@ const SCHEMALESS = {
   'decimal.handling.mode': 'string',
 };
 
-const CONVERTERS = {
+export const CONVERTERS = {
   json: () => JSON_CONVERTER,
   schemaless: () => SCHEMALESS,
   hex: () => ({ ...SCHEMALESS, 'binary.handling.mode': 'hex', 'hstore.handling.mode': 'map' }),
@@ -92,6 +92,8 @@ export const PIPELINES: readonly Pipeline[] = (
     ['mariadb', 'avro', 'events'],
     ['mariadb', 'confluent', 'rewritten'],
     ['mariadb', 'string', 'events'],
+    ['mysql', 'json', 'events'],
+    ['mysql', 'schemaless', 'rewritten'],
   ] as const
 ).map(([dialect, converter, transform]) => ({
   name: `${dialect}_${converter}_${transform}`,

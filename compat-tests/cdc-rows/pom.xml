@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Debezium's connector for MariaDB, as a plugin of the worker in ../connect. -->
+<!-- Debezium's connectors for MariaDB, MySQL and MongoDB, as plugins of the worker in ../connect. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>pyralog</groupId>
@@ -12,6 +12,16 @@
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-mariadb</artifactId>
       <version>3.7.1.Final</version>
+    </dependency>
+    <dependency>
+      <groupId>io.debezium</groupId>
+      <artifactId>debezium-connector-mysql</artifactId>
+      <version>3.7.1.Final</version>
+    </dependency>
+    <dependency>
+      <groupId>io.debezium</groupId>
+      <artifactId>debezium-connector-mongodb</artifactId>
+      <version>3.6.1.Final</version>
     </dependency>
   </dependencies>
 

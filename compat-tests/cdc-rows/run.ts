@@ -1,8 +1,10 @@
 /**
- * Runs random SQL against PostgreSQL and MariaDB, captures it with Debezium through several converters and transforms,
- * and compares `consume --table` and the console's rows with `SELECT *`.
+ * Makes random changes in PostgreSQL, MariaDB, MySQL and MongoDB, captures them with Debezium through several converters
+ * and transforms, and compares `consume --table` and the console's rows with the database. Needs `micromamba` to fetch
+ * MySQL and MongoDB from conda-forge.
  *
  *   --seed N        The seed of the SQL; 1 by default.
+ *   --database NAME Captures only postgres, mariadb, mysql or mongodb.
  *   --keep FOLDER   Keeps the broker's data there. If it is there already, only compares, without Java or a database.
  *   --only PATTERN  Compares only the topics that match this regular expression.
  *   --record        Renews the recording that `npm test` replays.
@@ -15,12 +17,21 @@ import { startBrokerProcess } from '../../tests/support/broker-process';
 import { readOptions } from '../../tests/support/options';
 import { freePorts } from '../../tests/support/ports';
 import { Report } from '../report';
-import { capture } from './capture';
+import { capture, DATABASES, type Selected } from './capture';
 import { casesOf } from './cases';
 import { compareAll, record } from './compare';
+import { compareDocuments, documentPipelines } from './documents';
 
 async function main(): Promise<number> {
-  const options = readOptions({ seed: 'number', keep: 'text', only: 'text', record: 'flag' });
+  const options = readOptions({
+    seed: 'number',
+    database: 'text',
+    keep: 'text',
+    only: 'text',
+    record: 'flag',
+  });
+  const databases = DATABASES.filter((name) => (options.database ?? name) === name);
+  assert.ok(databases.length > 0, `--database: expected one of ${DATABASES.join(', ')}`);
   const folder = options.keep ?? mkdtempSync(join(tmpdir(), 'compat-cdc-rows-'));
   const [data, selected] = [join(folder, 'data'), join(folder, 'selected.json')];
   assert.ok(existsSync(selected) || !existsSync(data), `${data} is left from an unfinished run; remove it`);
@@ -33,14 +44,18 @@ async function main(): Promise<number> {
     if (!existsSync(selected))
       writeFileSync(
         selected,
-        JSON.stringify(await capture(broker.address, registry, options.seed ?? 1, report)),
+        JSON.stringify(await capture(broker.address, registry, options.seed ?? 1, databases, report)),
       );
-    const cases = casesOf(JSON.parse(readFileSync(selected, 'utf8')));
+    const tables: Selected = JSON.parse(readFileSync(selected, 'utf8'));
+    const cases = casesOf(tables);
     await compareAll(
       cases.filter(({ topic }) => topic.match(options.only ?? '')),
       adminPort!,
       report,
     );
+    const people = tables.mongodb?.people;
+    for (const { name } of documentPipelines(registry))
+      if (people && name.match(options.only ?? '')) await compareDocuments(name, people, adminPort!, report);
     if (options.record) await record(cases, broker.address);
   } finally {
     await broker.stop();

@@ -79,12 +79,7 @@ async function printRows(table: TableFold, ending: Ending): Promise<void> {
   }
   if (lines.length > 0) await flush();
   for (const warning of table.warnings()) tell(`Warning: ${printable(warning)}\n`);
-  if (table.isFlattened)
-    tell(
-      'Note: Debezium has flattened these rows, so they reflect no TRUNCATE, and no DELETE if the transform drops deletions.\n',
-    );
-  else if (table.mayLackTruncate)
-    tell('Note: Debezium skips TRUNCATE by default, so truncated rows may still be shown.\n');
+  if (table.note !== null) tell(`Note: ${table.note}\n`);
 }
 
 async function partOf(

@@ -1,4 +1,5 @@
 /** Matches the keys of a change topic against what a user has typed. */
+import { unwrapJson } from '../../text/embedded-json';
 import { columnsOf } from './change-event';
 import type { ConnectSchema } from './connect-schema';
 import { parseOrNull, textOf } from './json-fields';
@@ -34,7 +35,7 @@ function possibleSchemasOf(text: string): ConnectSchema[] {
 }
 
 function valueMatcher(typed: string): (json: string) => boolean {
-  const text = unquoted(typed);
+  const text = unquoted(typed.replace(/^ObjectId\((.*)\)$/, '$1'));
   const [number, schemas, converter] = [withoutZeros(text), possibleSchemasOf(text), new ConnectJson()];
   const equals = (json: string): boolean =>
     json.startsWith('"') ? [text, typed].includes(JSON.parse(json)) : withoutZeros(json) === number;
@@ -52,22 +53,38 @@ function termMatcher(term: string): (column: readonly [name: string, json: strin
   return ([name, json]) => isTerm(json) || (name.toLowerCase() === column && isValue(json));
 }
 
-/**
- * @param query  The key's JSON, or terms separated by commas, all of which must match. A term is `column=value`,
- * `column:value`, or the value of any column of the key.
- */
-export function keyMatcher(query: string, valuesMax?: number): (key: Buffer) => boolean {
+function termsOf(query: string, valuesMax?: number): string[] {
   const members = columnsOf(parseOrNull(Buffer.from(query), valuesMax));
   const terms =
     members === null
       ? (query.match(TERM) ?? [query]).map((term) => term.trim())
       : [...members].map((member) => member.join('='));
+  return terms.length > TERMS_MAX ? [query] : terms;
+}
+
+/** Debezium's key for a MongoDB document has one column, `id`, with the JSON of the document's `_id` in a string. */
+function documentIdColumns(json: string, valuesMax?: number): [name: string, json: string][] {
+  const id = json.startsWith('"') ? unwrapJson(`id=${json}`).slice('id='.length) : json;
+  const node = id === json ? undefined : parseOrNull(Buffer.from(id), valuesMax);
+  return node === null ? [] : [['id', id], ['_id', id], ...(columnsOf(node, valuesMax) ?? [])];
+}
+
+/**
+ * @param query  The key's JSON, or terms separated by commas, all of which must match. A term is `column=value`,
+ * `column:value`, or the value of any column of the key.
+ */
+export function keyMatcher(query: string, valuesMax?: number): (key: Buffer) => boolean {
   // A value may contain commas, and a key that is a JSON string has its quotes in its bytes.
-  const readings = [terms.length > TERMS_MAX ? [query] : terms, [query], [JSON.stringify(query)]].map((all) =>
-    all.map(termMatcher),
-  );
+  const readings = [
+    termsOf(query, valuesMax),
+    [query],
+    [JSON.stringify(query)],
+    termsOf(unwrapJson(query), valuesMax),
+  ].map((all) => all.map(termMatcher));
   return (key) => {
     const columns = [...keyColumnsOf(key, valuesMax)];
+    if (columns.length === 1 && columns[0]![0] === 'id')
+      columns.push(...documentIdColumns(columns[0]![1], valuesMax));
     return readings.some((matchers) => matchers.every((matches) => columns.some(matches)));
   };
 }

@@ -38,6 +38,7 @@ const TABLE_LENGTH_MAX = 300;
 /** Sorts after all keys. */
 const KEYLESS = '\u0100';
 const SORTED_LENGTH_MAX = 60;
+const CONNECTOR_NAME = '__debezium.context.connectorName';
 const [OLD_KEY, NEW_KEY] = ['__debezium.oldkey', '__debezium.newkey'];
 
 const sortable = (text: string): string =>
@@ -104,6 +105,8 @@ interface Content {
 }
 
 export class ChangeReader {
+  /** Such as `mysql`; empty until a record tells. */
+  connector = '';
   readonly #defaults = new ColumnDefaults();
 
   constructor(
@@ -116,6 +119,10 @@ export class ChangeReader {
     const root = value === null || value.isUnreadable ? null : parseOrNull(value.bytes, this.valuesMax);
     const event = changeEventOf(root, this.valuesMax);
     if ((event?.committedAtMs ?? record.timestamp) > this.atMs || event?.operation === 'message') return [];
+    this.connector ||=
+      event?.connector ??
+      record.headers.find(({ key: name }) => name === CONNECTOR_NAME)?.value?.toString() ??
+      '';
     const content =
       event === null ? this.#plainContent(record, key, value, root) : this.#eventContent(key, event);
     const version = this.#versionOf(record, content, event, event?.schema ?? value?.schema);

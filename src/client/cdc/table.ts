@@ -1,5 +1,6 @@
 /** Folds the records of a change topic into the rows of its table. */
 import { KeyChanges } from './table-key-changes';
+import { noteOn } from './table-notes';
 import { ChangeReader, idOf, keyOrNull, leavesKey, type Part, type TableRecord } from './table-records';
 import type { RowStore } from './table-stores';
 import { compareStamps, latestVersions, type Stamp, stampOf, type Version } from './table-versions';
@@ -109,6 +110,10 @@ export class TableFold {
   /** Debezium skips TRUNCATE by default, and only such an event shows that this connector does not. */
   get mayLackTruncate(): boolean {
     return this.#warnings.hasEvents && this.#truncations.size === 0;
+  }
+
+  get note(): string | null {
+    return noteOn(this.#reader.connector, this);
   }
 
   #beginRead(): void {

@@ -103,6 +103,8 @@ export interface RowPage {
   next: string | null;
   /** Why the rows may differ from the table. */
   warnings: string[];
+  /** What the records of this database cannot reveal. */
+  note?: string;
   /** Prints all rows of that time. */
   command: string;
 }

@@ -1,4 +1,5 @@
 /** Tests records against a query. */
+import { mayEmbedJson, unwrapJson } from '../../../text/embedded-json';
 import { MATCH_STEPS_MAX } from '../../../text/regex/re2';
 import { parseTime } from '../../../text/time';
 import { compare, comparesNumbers, formsOf, holds, literalPattern } from './comparisons';
@@ -34,6 +35,8 @@ const DECIMAL = /^-?\d{1,80}\.\d+$/;
 const STEPS_PER_TEXT = 10;
 const SCAN_STEPS_PER_BYTE = 1 / 16;
 const LITERAL_STEPS_PER_BYTE_AND_CHARACTER = 1 / 256;
+
+const UNWRAPPED_SIZE_BYTES_MAX = 2 * 1024 * 1024;
 
 export class Matcher {
   /** Texts that were not tested in full, because their record had used up its steps. */
@@ -74,6 +77,15 @@ export class Matcher {
     return bytes !== null && this.#allowedLength(bytes, SCAN_STEPS_PER_BYTE) === bytes.length;
   }
 
+  /** null if no string holds JSON. */
+  #unwrapped(bytes: Buffer | null): Buffer | null {
+    if (bytes === null || !mayEmbedJson(bytes.toString('latin1', 0, UNWRAPPED_SIZE_BYTES_MAX))) return null;
+    if (bytes.length <= UNWRAPPED_SIZE_BYTES_MAX)
+      return this.#allowsWhole(bytes) ? Buffer.from(unwrapJson(bytes.toString())) : null;
+    this.shortenedTexts++;
+    return null;
+  }
+
   #testOf(term: Term, nowMs: number): (candidate: Candidate) => boolean {
     const { field, operator, path, text } = term;
     if (field === 'offset' || field === 'partition' || field === 'time') {
@@ -104,7 +116,8 @@ export class Matcher {
       if (isEquality && !isDecimal && (term.isQuoted || json.startsWith('"'))) return content === text;
       return holds(operator, compare(content, text));
     };
-    const testForm = ({ [field]: bytes }: Sides): boolean => testAt(bytes, path);
+    const testForm = ({ [field]: bytes }: Sides): boolean =>
+      testAt(bytes, path) || testAt(this.#unwrapped(bytes), path);
     const testAt = (bytes: Buffer | null, at: readonly string[]): boolean => {
       if (!this.#allowsWhole(bytes)) return false;
       for (const json of jsonAt(bytes, at)) {

@@ -2,6 +2,7 @@
 import type { RecordCursor } from '../../../../protocol/batch';
 import { mayBeEnvelope } from '../../../client/cdc/logical-values';
 import { mayHaveHeaderOrEnvelope, mayHavePrefix } from '../../../schema/framing';
+import { mayEmbedJson } from '../../../text/embedded-json';
 import { binaryFormsOf, comparesNumbers, formsOf, holds, literalPattern, NUMBER } from './comparisons';
 import { shortNumberAt } from './json-path';
 import { keyColumnOf, type Term } from './query';
@@ -50,7 +51,8 @@ function numberFinder(term: Term): Finder | null {
   const name = path.at(-1) ?? '';
   if (field === 'header' || isNegated || !comparesNumbers(term) || !isPlainName(name) || name.length > 64)
     return null;
-  const member = new RegExp(`"${literalPattern(name).source}"[\\0- ]*:[\\0- ]*`, 'g');
+  // Within a string the name ends in an escaped quote. No number follows that, so the record passes.
+  const member = new RegExp(`"${literalPattern(name).source}(?:"[\\0- ]*:[\\0- ]*|\\\\")`, 'g');
   const bound = Number(term.text);
   const mayBeRounded = term.text.length > 15;
   return (text, records, from) => {
@@ -75,10 +77,13 @@ export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOp
     .sort((left, right) => right.length - left.length);
   const find = literal ? textFinder(literal) : byNumber;
   if (find === undefined && keyTest === undefined) return undefined;
+  const hasPaths = terms.some(({ path }) => path.length > 0);
   return (records) => {
     if (records.length > PREFILTERED_SIZE_BYTES_MAX || (hasSchemas && mayHaveHeaderOrEnvelope(records)))
       return () => true;
     const text = find === undefined ? '' : records.toString('latin1');
+    // JSON within a string has its own escapes escaped again, which no finder looks for.
+    if (hasPaths && text.includes('\\\\') && mayEmbedJson(text)) return () => true;
     let hit = find?.(text, records, 0) ?? 0;
     const hasEnvelopes = records.includes('"payload"');
     if (hit === records.length && !hasSchemas && !hasEnvelopes) return null;

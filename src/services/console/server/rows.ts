@@ -127,6 +127,7 @@ function pageOf(table: TableFold, lastId: string | null): Omit<RowPage, 'command
     })),
     next,
     warnings: [...table.warnings(), ...omitted],
+    ...(table.note !== null && { note: table.note }),
   };
 }
 

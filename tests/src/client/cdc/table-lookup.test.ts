@@ -42,3 +42,24 @@ test.each([
 ])('a query of %d terms is split: %s', (count, expected) => {
   expect(matches(Array(count).fill(7).join(), '{"id":7}')).toBe(expected);
 });
+
+const OID = '65a1f0c2e4b0a1b2c3d4e5f0';
+const DOCUMENT_IDS = [
+  [
+    `{"$oid": "${OID}"}`,
+    [OID, `id=${OID}`, `_id: ObjectId('${OID}')`, `{"$oid":"${OID}"}`, `{"_id":{"$oid":"${OID}"}}`],
+  ],
+  ['"ada"', ['ada', '_id="ada"']],
+  ['7', ['7', '_id=7']],
+  ['{"$numberLong": "9007199254740993"}', ['9007199254740993']],
+  ['{"shop": "eu","n": 1}', ['shop=eu, n=1', '{"n":1,"shop":"eu"}']],
+] as const;
+
+test.each(DOCUMENT_IDS)('only the MongoDB document with the _id %s is found by %j', (wanted, queries) => {
+  const ids = DOCUMENT_IDS.map(([id]) => id);
+  for (const query of [...queries, JSON.stringify({ id: wanted })])
+    expect([query, ids.filter((id) => keyMatcher(query)(Buffer.from(JSON.stringify({ id }))))]).toEqual([
+      query,
+      [wanted],
+    ]);
+});

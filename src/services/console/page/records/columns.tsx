@@ -6,6 +6,7 @@ import { InlineJson } from '../ui/code';
 import { Badge } from '../ui/controls';
 import type { Column } from '../ui/table';
 import { InlineChange, InlinePayload, isJson, Operation } from './payload';
+import { unwrapped } from './unwrapped';
 
 /** `fields` gives JSON fields and headers their own columns; `changes` reads Debezium's events. */
 export type View = 'values' | 'fields' | 'changes';
@@ -107,7 +108,7 @@ function changeColumns(sample: readonly RecordRow[]): Column<RecordRow>[] {
     widthFor(
       sample.map(({ change }) => change?.[name].length ?? 0),
       80,
-      200,
+      name === 'key' ? 288 : 200,
     );
   return [
     {
@@ -150,7 +151,19 @@ export function recordColumns(
   showsTopic: boolean,
   nowMs: number,
 ): Column<RecordRow>[] {
-  const sample = rows.slice(0, SAMPLE_ROWS);
+  return columnsFor(rows, view, showsTopic, nowMs).map((column) => ({
+    ...column,
+    cell: (row) => column.cell(unwrapped(row)),
+  }));
+}
+
+function columnsFor(
+  rows: readonly RecordRow[],
+  view: View,
+  showsTopic: boolean,
+  nowMs: number,
+): Column<RecordRow>[] {
+  const sample = rows.slice(0, SAMPLE_ROWS).map(unwrapped);
   const width = (text: (row: RecordRow) => string, min: number, max: number) =>
     widthFor(
       sample.map((row) => text(row).length),

@@ -77,6 +77,8 @@ function HexView({ payload }: { payload: Payload }) {
 interface PayloadViewProps {
   name: 'Key' | 'Value';
   payload: Payload | null;
+  /** For the JSON view. */
+  shown: Payload | null;
   /** The name of the file that it is saved as. */
   file: string;
   /** Prints the whole record. */
@@ -84,9 +86,9 @@ interface PayloadViewProps {
   onSearch: (term: string) => void;
 }
 
-export function PayloadView({ name, payload, file, command, onSearch }: PayloadViewProps) {
+export function PayloadView({ name, payload, shown, file, command, onSearch }: PayloadViewProps) {
   const [chosen, setChosen] = useState('');
-  if (payload === null || payload.sizeBytes === 0) {
+  if (payload === null || shown === null || payload.sizeBytes === 0) {
     return (
       <section aria-label={name}>
         <header>
@@ -99,7 +101,7 @@ export function PayloadView({ name, payload, file, command, onSearch }: PayloadV
   }
   const { format, text, base64, sizeBytes, schemaId, problem, isTruncated } = payload;
   const views = [
-    isJson(payload) && 'JSON',
+    isJson(shown) && 'JSON',
     format !== 'binary' && 'Text',
     (base64 !== undefined || format === 'binary') && 'Hex',
     format === 'binary' && 'Text',
@@ -137,7 +139,10 @@ export function PayloadView({ name, payload, file, command, onSearch }: PayloadV
         </>
       )}
       {view === 'JSON' && (
-        <JsonView text={text} onPick={(path, value) => onSearch(searchTerm(root, path, value))} />
+        <JsonView text={shown.text} onPick={(path, value) => onSearch(searchTerm(root, path, value))} />
+      )}
+      {view === 'JSON' && shown.text !== text && (
+        <p class="muted">JSON inside strings is unwrapped. Text shows the original.</p>
       )}
       {view === 'Text' && (
         <div class="code">
@@ -184,6 +189,8 @@ export function InlineChange({
 }) {
   const changed = fields.filter(({ isChanged }) => isChanged);
   const shown = operation === 'update' && changed.length > 0 ? changed : fields;
+  // An update of MongoDB may lack the whole new document, which removes nothing.
+  const isReplaced = operation === 'update' && fields.some(({ after }) => after !== null);
   // The broker omits unchanged fields first.
   const hasMore = shown.length > 8 || (omittedFields !== undefined && shown.length === fields.length);
   return (
@@ -196,6 +203,8 @@ export function InlineChange({
             <>
               <del>{shortened(before, 80)}</del> → <ins>{shortened(after, 80)}</ins>
             </>
+          ) : isChanged && after === null && isReplaced ? (
+            <del title="Removed">{shortened(before ?? '', 80)}</del>
           ) : (
             <InlineJson text={shortened(after ?? before ?? '', 80)} />
           )}

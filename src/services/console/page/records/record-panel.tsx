@@ -14,6 +14,7 @@ import { decodings } from './decodings';
 import { addressOf } from './feed';
 import { ChangeView, InlinePayload, PayloadView } from './payload';
 import { ProduceDialog } from './produce';
+import { unwrapped } from './unwrapped';
 
 const HEADERS_MAX = 500;
 
@@ -70,7 +71,8 @@ function Headers({ record: { headers, headerCount }, onSearch }: Props & { recor
 }
 
 function Details({ record, onSearch }: Props & { record: RecordDetail }) {
-  const { topic, partition, offset, timestampMs, key, value, change, batch } = record;
+  const { topic, partition, offset, timestampMs, key, value, batch } = record;
+  const shown = unwrapped(record);
   const { producer } = batch;
   const file = `${topic}-${partition}-${offset}`;
   const command = commandLine('consume', [topic], ['-p', partition, '-o', offset, '-n', 1, '--json']);
@@ -101,11 +103,19 @@ function Details({ record, onSearch }: Props & { record: RecordDetail }) {
           Neighbours
         </a>
       </div>
-      {change && <ChangeView change={change} />}
-      <PayloadView name="Key" payload={key} file={`${file}.key`} command={command} onSearch={onSearch} />
+      {shown.change && <ChangeView change={shown.change} />}
+      <PayloadView
+        name="Key"
+        payload={key}
+        shown={shown.key}
+        file={`${file}.key`}
+        command={command}
+        onSearch={onSearch}
+      />
       <PayloadView
         name="Value"
         payload={value}
+        shown={shown.value}
         file={`${file}.value`}
         command={command}
         onSearch={onSearch}

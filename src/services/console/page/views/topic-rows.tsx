@@ -1,5 +1,6 @@
 /** The table that a change topic describes. */
 import { useEffect, useState } from 'preact/hooks';
+import { unwrapJson } from '../../../../text/embedded-json';
 import type { RowPage } from '../../server/cdc-api';
 import { ApiError, asApiError, lines } from '../core/api';
 import { counted } from '../core/format';
@@ -66,9 +67,13 @@ function Rows({ topic, page: { columns: names, rows } }: { topic: string; page: 
     (name, at): Column<Row> => ({
       title: name || '""',
       ...(at < names.length - 1 && {
-        width: widthFor([name.length, ...rows.map(({ values }) => values[at]?.length ?? 0)], 72, 320),
+        width: widthFor(
+          [name.length, ...rows.map(({ values }) => unwrapJson(values[at] ?? '').length)],
+          72,
+          320,
+        ),
       }),
-      cell: ({ values }) => <InlineJson text={values[at] ?? ''} />,
+      cell: ({ values }) => <InlineJson text={unwrapJson(values[at] ?? '')} />,
     }),
   );
   return (
@@ -138,10 +143,7 @@ export function TopicRows({ topic }: { topic: string }) {
         )}
         {isLater && <a href={linkHere({ cursor: null })}>First page</a>}
         {page?.next && <a href={linkHere({ cursor: page.next })}>Next page</a>}
-        <span class="muted">
-          The last state of each key. Debezium omits TRUNCATE by default, and from flattened rows, which may
-          also lack deletions.
-        </span>
+        <span class="muted">The last state of each key. {page?.note}</span>
         <div class="actions">
           <DecodingChoice />
         </div>

@@ -41,14 +41,23 @@ test.each([
   ['offset>=40 partition:2 time>-1m', true],
 ])('the query %s matches: %s', (query, isMatch) => {
   const matcher = new Matcher(parseQuery(query), 1_000_000, false);
-  const batch = buildBatch({ records: [record] });
-  const cursor = new RecordCursor();
-  cursor.open(batch, 0, Number.POSITIVE_INFINITY);
-  cursor.next();
-  const isKept =
-    matcher.prefilter === undefined ||
-    matcher.prefilter(batch)?.(cursor.startAt, cursor.endAt, cursor) === true;
-  expect([matcher.matches(record), isKept && isMatch]).toEqual([isMatch, isMatch]);
+  // Paths give the same results if the value is inside a string, with and without escapes of its own.
+  const texts = /^value\./.test(query)
+    ? [`${record.value}`, `${record.value}`.replace('\\u00e9', 'é').replace('\\u003d', '=')]
+    : [];
+  for (const one of [
+    record,
+    ...texts.map((text) => ({ ...record, value: Buffer.from(JSON.stringify(text)) })),
+  ]) {
+    const batch = buildBatch({ records: [one] });
+    const cursor = new RecordCursor();
+    cursor.open(batch, 0, Number.POSITIVE_INFINITY);
+    cursor.next();
+    const isKept =
+      matcher.prefilter === undefined ||
+      matcher.prefilter(batch)?.(cursor.startAt, cursor.endAt, cursor) === true;
+    expect([matcher.matches(one), isKept && isMatch]).toEqual([isMatch, isMatch]);
+  }
 });
 
 test.each([

@@ -5,20 +5,30 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '../../tests/support/ports';
 import { waitUntil } from '../../tests/support/wait';
+import { condaProgram } from '../conda';
 import { runOk } from '../process';
 
-/** A MariaDB server on loopback, with a row-based binary log and the database `test`. Its root has no password. */
-export class MariaDb {
+const PACKAGES = ['mysql-server=9.6', 'mysql-client=9.6'];
+
+/** A MySQL or MariaDB server on loopback, with a row-based binary log and the database `test`. Its root has no password. */
+export class MySql {
   private constructor(
     private readonly child: ChildProcess,
     private readonly folder: string,
     readonly port: number,
+    private readonly client: string,
   ) {}
 
-  static async start(): Promise<MariaDb> {
-    const [folder, port] = [mkdtempSync(join(tmpdir(), 'compat-mariadb-')), await freePort()];
+  static async start(dialect: 'mariadb' | 'mysql'): Promise<MySql> {
+    const isMariaDb = dialect === 'mariadb';
+    const server = isMariaDb ? 'mariadbd' : await condaProgram('mysqld', PACKAGES);
+    const client = isMariaDb ? 'mariadb' : await condaProgram('mysql', PACKAGES);
+    const [folder, port] = [mkdtempSync(join(tmpdir(), `compat-${dialect}-`)), await freePort()];
     const common = ['--no-defaults', `--datadir=${join(folder, 'data')}`, `--user=${userInfo().username}`];
-    await runOk('mariadb-install-db', [...common, '--auth-root-authentication-method=normal']);
+    const [installer, option] = isMariaDb
+      ? ['mariadb-install-db', '--auth-root-authentication-method=normal']
+      : [server, '--initialize-insecure'];
+    await runOk(installer, [...common, option], { timeoutMs: 600_000 });
     const log = join(folder, 'error.log');
     const args = [
       ...common,
@@ -30,11 +40,14 @@ export class MariaDb {
       '--binlog-format=ROW',
       '--default-time-zone=+00:00',
       '--innodb-flush-log-at-trx-commit=0',
+      ...(isMariaDb ? [] : ['--mysqlx=OFF']),
     ];
     const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` };
-    const database = new MariaDb(spawn('mariadbd', args, { env, stdio: 'ignore' }), folder, port);
+    const database = new MySql(spawn(server, args, { env, stdio: 'ignore' }), folder, port, client);
     try {
-      await waitUntil('MariaDB', () => database.run('ALTER DATABASE test CHARACTER SET utf8mb4; SELECT 1'), {
+      const create = 'DROP DATABASE IF EXISTS test; CREATE DATABASE test CHARACTER SET utf8mb4; SELECT 1';
+      await waitUntil(dialect, () => database.run(create, 'mysql'), {
+        timeoutMs: 300_000,
         intervalMs: 200,
         state: () => readFileSync(log, 'utf8'),
       });
@@ -46,10 +59,10 @@ export class MariaDb {
   }
 
   /** Resolves with a line of column names and a line for each row, with tabs between the values. */
-  run(statements: string): Promise<string> {
+  run(statements: string, database = 'test'): Promise<string> {
     const server = ['--no-defaults', `--socket=${join(this.folder, 'socket')}`, '--user=root'];
     const output = ['--batch', '--binary-as-hex', '--default-character-set=utf8mb4'];
-    return runOk('mariadb', [...server, ...output, 'test'], { input: statements });
+    return runOk(this.client, [...server, ...output, database], { input: statements });
   }
 
   /** Stops the server and removes its data. */

@@ -1,0 +1,54 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { freePort } from '../../tests/support/ports';
+import { condaProgram } from '../conda';
+import { virtualMachine } from '../jvm';
+import { runOk } from '../process';
+import { sourceFolder } from '../suite';
+
+/** A MongoDB replica set of one server on loopback. The first `run` waits for it and initiates it. */
+export class MongoDb {
+  private constructor(
+    private readonly child: ChildProcess,
+    private readonly folder: string,
+    readonly url: string,
+  ) {}
+
+  static async start(): Promise<MongoDb> {
+    const server = await condaProgram('mongod', ['mongodb=8']);
+    const [folder, port] = [mkdtempSync(join(tmpdir(), 'compat-mongodb-')), await freePort()];
+    const args = [
+      `--dbpath=${folder}`,
+      '--bind_ip=127.0.0.1',
+      `--port=${port}`,
+      '--nounixsocket',
+      '--replSet=rs',
+    ];
+    return new MongoDb(
+      spawn(server, args, { stdio: 'ignore' }),
+      folder,
+      `mongodb://127.0.0.1:${port}/?replicaSet=rs`,
+    );
+  }
+
+  /** Runs commands in the database `test`, and resolves with their results. The package has no shell, so it uses Debezium's driver. */
+  async run(commands: readonly object[]): Promise<string[]> {
+    const program = join(sourceFolder('cdc-rows'), 'MongoCommands.java');
+    const direct = this.url.replace(/\?.*/, '?serverSelectionTimeoutMS=200000');
+    const input = commands.map((command) => JSON.stringify(command)).join('\n');
+    const output = await runOk('java', [...virtualMachine('cdc-rows'), program, direct], {
+      input,
+      timeoutMs: 300_000,
+    });
+    return output.trim().split('\n');
+  }
+
+  /** Stops the server and removes its data. */
+  async stop(): Promise<void> {
+    if (this.child.kill('SIGKILL')) await once(this.child, 'exit');
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
