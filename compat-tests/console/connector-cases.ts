@@ -58,6 +58,7 @@ async function checkEditor(pipeline: Pipeline): Promise<void> {
   const rejects = async (changes: Config, picture: string, ...expected: (string | RegExp)[]) => {
     await create(tab, { ...config, ...changes });
     await tab.sees('dialog .notice', ...expected);
+    await tab.sees('dialog', 'FileStreamSinkConnector');
     await tab.inspect(picture);
     await tab.click('Cancel');
   };

@@ -87,7 +87,7 @@ const looksRandom = (text: string): boolean =>
   text.length >= 16 &&
   (UUID.test(text) || (text.match(/[a-zA-Z]\d|\d[a-zA-Z]|[a-z][A-Z](?![a-z]{2})/g)?.length ?? 0) >= 3);
 
-/** Whoever knows the URL of a webhook can call it, and other services also take their token as a part of the URL. */
+/** The URL of a webhook is its only credential, and other services also take their token as a part of the URL. */
 function urlSecrets(text: string): Span[] {
   return [...text.matchAll(HTTP_URL)].flatMap(({ 0: url, 2: rest, index, indices }) => {
     const restAt = indices![2]![0];

@@ -3,12 +3,12 @@
 import type { RunningBroker } from '../../broker/broker';
 import { type HttpResponse, JSON_CONTENT_TYPE, textResponse, uncachedResponse } from '../../http/response';
 import { version } from '../../version';
-import type { ConnectWatch } from './connect-watch';
 import { availabilityFamilies } from './metrics/availability-metrics';
 import { brokerFamilies } from './metrics/broker-metrics';
 import { certificateFamilies } from './metrics/certificate-metrics';
 import { clientMetricFamilies } from './metrics/client-metrics';
 import { connectFamilies } from './metrics/connect-metrics';
+import type { ConnectWatch } from './metrics/connect-watch';
 import { connectionFamilies } from './metrics/connection-metrics';
 import { eventFamilies } from './metrics/event-metrics';
 import { EXPOSITION_CONTENT_TYPE, expositionOf, type Family } from './metrics/exposition';

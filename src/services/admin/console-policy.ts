@@ -9,7 +9,7 @@ import type { RequestError } from '../../http/response';
 import { Operation, Resource } from '../../security/authorizer/actions';
 import { anonymous } from '../../security/principal';
 import { adminHostOf, adminTokenOf, hasAdminTls } from './auth';
-import type { CheckConnect } from './connect-watch';
+import type { CheckConnect } from './metrics/connect-watch';
 
 /** The two ends of a connection to the admin port. */
 export interface Peer {

@@ -1,6 +1,6 @@
 /** The connectors of Kafka Connect. The series exist while one of Connect's topics does. */
 import { PROBLEM_REASONS } from '../../../client/cdc/connect-names';
-import type { ConnectHealth, WatchedConnector } from '../connect-watch';
+import type { ConnectHealth, WatchedConnector } from './connect-watch';
 import { type Family, single } from './exposition';
 
 const labelsOf = ({ name, statusTopic }: WatchedConnector) => ({

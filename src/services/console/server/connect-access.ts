@@ -6,7 +6,7 @@ import { Operation, Resource } from '../../../security/authorizer/actions';
 import { brokerCaller } from '../../../security/principal';
 import { CONSOLE_CLIENT_ID } from '../../../telemetry/reports';
 import { clientFor } from '../../admin/client';
-import { isCompacted } from '../../admin/connect-watch';
+import { isCompacted } from '../../admin/metrics/connect-watch';
 import type { Denial } from './common-api';
 import { callConnect, URL_KEY, urlDenial } from './connect-rest';
 import { type Context, demandOnCluster, seesCluster, seesTopic } from './context';

@@ -4,8 +4,8 @@ import { readConnect, STATE_BYTES } from '../../../client/cdc/connectors';
 import { brokerCaller } from '../../../security/principal';
 import { CONSOLE_CLIENT_ID } from '../../../telemetry/reports';
 import { clientFor } from '../../admin/client';
-import { type CheckConnect, isCompacted } from '../../admin/connect-watch';
 import { httpMemoryOf } from '../../admin/memory';
+import { type CheckConnect, isCompacted } from '../../admin/metrics/connect-watch';
 
 const TIMEOUT_MS = 10_000;
 

@@ -20,13 +20,8 @@ interface Content {
   readonly settings: Settings;
 }
 
-/** A request to the console stays with the first worker that serves it, so that its checks hold for its change. */
-const chosenUrls = new WeakMap<Context, string>();
-
 const urlsOf = (context: Context): string[] =>
-  chosenUrls.has(context)
-    ? [chosenUrls.get(context)!]
-    : connectUrlsIn(context.broker.services.config.value(URL_KEY));
+  context.connectUrl ? [context.connectUrl] : connectUrlsIn(context.broker.services.config.value(URL_KEY));
 
 export const urlDenial = (context: Context): Denial =>
   urlsOf(context).length === 0 ? `Set ${URL_KEY} on the broker to control connectors` : null;
@@ -65,7 +60,7 @@ export async function callConnect<Response>(
   for (const url of urlsOf(context)) {
     try {
       const response = await callWorker<Response>(url, method, path, content);
-      chosenUrls.set(context, url);
+      context.connectUrl = url;
       return response;
     } catch (error) {
       if (method !== 'GET' || !(error instanceof ConsoleError)) throw error;

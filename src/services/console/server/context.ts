@@ -25,6 +25,8 @@ export interface Context {
   /** The name by which the browser reached this machine. */
   readonly hostName: string;
   readonly samples: Samples;
+  /** The request stays with the first Connect worker that serves it, so that its checks hold for its change. */
+  connectUrl?: string;
   readonly nowMs: number;
   loadApis(): Promise<Apis>;
   /** Whether the request has used its slice of the event loop, and should call `pause`. */

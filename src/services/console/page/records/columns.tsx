@@ -151,9 +151,11 @@ export function recordColumns(
   showsTopic: boolean,
   nowMs: number,
 ): Column<RecordRow>[] {
+  const cache = new WeakMap<RecordRow, RecordRow>();
+  const shown = (row: RecordRow) => cache.get(row) ?? cache.set(row, unwrapped(row)).get(row)!;
   return columnsFor(rows, view, showsTopic, nowMs).map((column) => ({
     ...column,
-    cell: (row) => column.cell(unwrapped(row)),
+    cell: (row) => column.cell(shown(row)),
   }));
 }
 

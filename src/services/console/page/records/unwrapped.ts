@@ -2,8 +2,6 @@
 import { unwrapJson } from '../../../../text/embedded-json';
 import type { DataChange, Payload, RecordRow } from '../../server/api';
 
-const known = new WeakMap<RecordRow, RecordRow>();
-
 /** In other records, JSON that is encoded twice may be the very mistake that the user looks for. */
 const isFromDebezium = ({ change, headers, key, value }: RecordRow): boolean =>
   change !== undefined ||
@@ -37,12 +35,10 @@ const unwrappedChange = (change: DataChange): DataChange => ({
 export function unwrapped(row: RecordRow): RecordRow {
   if (!isFromDebezium(row)) return row;
   const { change, key, value } = row;
-  if (!known.has(row))
-    known.set(row, {
-      ...row,
-      key: unwrappedPayload(key),
-      value: unwrappedPayload(value),
-      ...(change && { change: unwrappedChange(change) }),
-    });
-  return known.get(row)!;
+  return {
+    ...row,
+    key: unwrappedPayload(key),
+    value: unwrappedPayload(value),
+    ...(change && { change: unwrappedChange(change) }),
+  };
 }

@@ -1,9 +1,9 @@
-import { type CheckConnect, ConnectWatch } from '../../../../src/services/admin/connect-watch';
-import { connectFamilies } from '../../../../src/services/admin/metrics/connect-metrics';
-import { expositionOf } from '../../../../src/services/admin/metrics/exposition';
-import { checkConnect } from '../../../../src/services/console/server/connect-check';
-import { SimulatedConsole } from '../console/server/simulated-console';
-import { readScrape, scrape, sumOf } from './scrape';
+import { connectFamilies } from '../../../../../src/services/admin/metrics/connect-metrics';
+import { type CheckConnect, ConnectWatch } from '../../../../../src/services/admin/metrics/connect-watch';
+import { expositionOf } from '../../../../../src/services/admin/metrics/exposition';
+import { checkConnect } from '../../../../../src/services/console/server/connect-check';
+import { SimulatedConsole } from '../../console/server/simulated-console';
+import { readScrape, scrape, sumOf } from '../scrape';
 
 async function start() {
   const simulated = await new SimulatedConsole(1, {

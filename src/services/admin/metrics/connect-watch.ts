@@ -1,11 +1,11 @@
 /** Keeps the health of Kafka Connect for the metrics. Scrapes drive it, and the console's code does the reading. */
-import type { RunningBroker } from '../../broker/broker';
-import { LIKELY_TOPIC_NAME, STATES_WITH_MEMBERS } from '../../client/cdc/connect-names';
-import type { Connector } from '../../client/cdc/connect-state';
-import type { KnownRoles } from '../../client/cdc/connect-topics';
-import { uuidText } from '../../client/cluster';
-import type { BrokerServices } from '../../handlers/handler';
-import type { Logger } from '../../telemetry/logger';
+import type { RunningBroker } from '../../../broker/broker';
+import { LIKELY_TOPIC_NAME, STATES_WITH_MEMBERS } from '../../../client/cdc/connect-names';
+import type { Connector } from '../../../client/cdc/connect-state';
+import type { KnownRoles } from '../../../client/cdc/connect-topics';
+import { uuidText } from '../../../client/cluster';
+import type { BrokerServices } from '../../../handlers/handler';
+import type { Logger } from '../../../telemetry/logger';
 
 export interface WatchedConnector extends Pick<Connector, 'name' | 'reasons' | 'statusTopic'> {
   readonly isPaused: boolean;
