@@ -34,7 +34,6 @@ interface Setting {
   readonly seed: number;
 }
 
-const PLUGINS = ['apicurio-v2', 'cdc-rows'];
 const BINLOG_CONNECTORS = {
   mariadb: 'io.debezium.connector.mariadb.MariaDbConnector',
   mysql: 'io.debezium.connector.mysql.MySqlConnector',
@@ -91,7 +90,6 @@ export async function capture(
   databases: readonly Database[],
   report: Report,
 ): Promise<Selected> {
-  for (const suite of ['connect', ...PLUGINS]) await fetchJars(suite);
   // The schemas of two shards alternate under one subject.
   await fetch(`${registry}/config`, {
     method: 'PUT',
@@ -100,7 +98,10 @@ export async function capture(
   });
   const selected: Selected = {};
   for (const database of databases) {
-    const worker = new Worker(bootstrap, `connect-${database}`, PLUGINS);
+    const suites =
+      database === 'mongodb' ? ['connect-mongodb', 'apicurio-v2'] : ['connect', 'apicurio-v2', 'cdc-rows'];
+    for (const suite of suites) await fetchJars(suite);
+    const worker = new Worker(bootstrap, `connect-${database}`, suites.slice(1), suites[0]);
     const setting = { worker, registry, seed };
     try {
       await worker.start();

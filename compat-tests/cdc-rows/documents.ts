@@ -105,7 +105,7 @@ export async function compareDocuments(
         .map(({ _id }) => JSON.stringify(_id))
         .filter((json) => json === JSON.stringify(id));
       assert.deepEqual(
-        (await pageOf(topic, typed)).rows.map(({ values }) => values[0]),
+        (await pageOf(topic, typed)).rows.map(({ values }) => JSON.stringify(JSON.parse(values[0]!))),
         expected,
       );
     }

@@ -36,10 +36,10 @@ export class MongoDb {
 
   /** Runs commands in the database `test`, and resolves with their results. The package has no shell, so it uses Debezium's driver. */
   async run(commands: readonly object[]): Promise<string[]> {
-    const program = join(sourceFolder('cdc-rows'), 'MongoCommands.java');
+    const program = join(sourceFolder('connect-mongodb'), 'MongoCommands.java');
     const direct = this.url.replace(/\?.*/, '?serverSelectionTimeoutMS=200000');
     const input = commands.map((command) => JSON.stringify(command)).join('\n');
-    const output = await runOk('java', [...virtualMachine('cdc-rows'), program, direct], {
+    const output = await runOk('java', [...virtualMachine('connect-mongodb'), program, direct], {
       input,
       timeoutMs: 300_000,
     });

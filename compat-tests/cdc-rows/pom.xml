@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Debezium's connectors for MariaDB, MySQL and MongoDB, as plugins of the worker in ../connect. -->
+<!-- Debezium's connectors for MariaDB and MySQL, as plugins of the worker in ../connect. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>pyralog</groupId>
@@ -17,11 +17,6 @@
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-mysql</artifactId>
       <version>3.7.1.Final</version>
-    </dependency>
-    <dependency>
-      <groupId>io.debezium</groupId>
-      <artifactId>debezium-connector-mongodb</artifactId>
-      <version>3.6.1.Final</version>
     </dependency>
   </dependencies>
 

@@ -26,11 +26,13 @@ export class Worker {
   /**
    * @param name     Name of the workers' group, and prefix of its three topics.
    * @param plugins  Other suites, whose jars are added to the class path.
+   * @param runtime  The suite that has the jars of Connect itself.
    */
   constructor(
     readonly bootstrap: string,
     readonly name: string,
     private readonly plugins: readonly string[] = [],
+    private readonly runtime = 'connect',
   ) {}
 
   /** Resolves when it accepts requests. */
@@ -47,7 +49,7 @@ export class Worker {
     );
     const log = openSync(this.#logFile, 'a');
     const main = 'org.apache.kafka.connect.cli.ConnectDistributed';
-    const child = spawn('java', [...virtualMachine('connect', 512, this.plugins), main, settings], {
+    const child = spawn('java', [...virtualMachine(this.runtime, 512, this.plugins), main, settings], {
       stdio: ['ignore', log, log],
     });
     closeSync(log);
@@ -65,7 +67,8 @@ export class Worker {
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(config),
     });
-    if (!response.ok) throw new Error(`${name}: ${response.status} ${await response.text()}`);
+    if (!response.ok)
+      throw new Error(`${name}: ${response.status} ${await response.text()}\n${this.#logTail()}`);
     await this.untilRunning(name);
   }
 
@@ -114,8 +117,11 @@ export class Worker {
     const check = () => (this.#child?.exitCode === null ? holds() : new Error('the worker has ended'));
     const options = { timeoutMs: CHANGE_WITHIN_MS, intervalMs: 50 };
     const outcome = await waitUntil<boolean | Error>(what, check, options).catch((error: Error) => error);
-    if (outcome instanceof Error)
-      throw new Error(`${outcome.message}\n${readFileSync(this.#logFile, 'utf8').slice(-3_000)}`);
+    if (outcome instanceof Error) throw new Error(`${outcome.message}\n${this.#logTail()}`);
+  }
+
+  #logTail(): string {
+    return readFileSync(this.#logFile, 'utf8').slice(-3_000);
   }
 
   #properties(): Config {
