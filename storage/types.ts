@@ -211,6 +211,8 @@ export interface SavedAt {
   readonly bytes: Buffer;
   /** The same bytes in pieces. A checkpoint uses these if they are present, and writes only the new ones. */
   readonly chunks?: readonly Chunk[];
+  /** The state is known to agree with the log. Releases up to 0.4.0 drop this mark with their first manifest. */
+  readonly isChecked?: boolean;
 }
 
 /** One entry of another replica's log, and that replica's state up to it. */
@@ -227,6 +229,8 @@ export interface LogEdge {
   /** State of the partition as of `stateIndex`, as for `StoredLog.saveState`. */
   readonly state: Buffer;
   readonly stateIndex: number;
+  /** See `SavedAt.isChecked`. */
+  readonly isStateChecked?: boolean;
   /** Compaction may have removed entries up to here: see `StoredLog.compacted`. */
   readonly compactedIndex: number;
   /** See `StoredLog.isDropped`. */
@@ -384,7 +388,7 @@ export interface StoredLog {
   batchOfMaxTimestamp(endOffset: number, done: LogDone<Buffer | null>): void;
 
   /** State of the partition as of `index`. The next open replays only later entries. */
-  saveState(index: number, bytes: Buffer): void;
+  saveState(index: number, bytes: Buffer, isChecked?: boolean): void;
   /** The newest state saved at or below `lastIndex`, as recovered. */
   readonly savedState: SavedAt | null;
   /** The index of the newest saved state that is on the disk; 0 for none. */

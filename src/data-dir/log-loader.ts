@@ -129,6 +129,7 @@ export class LogLoader {
       epochs: this.#epochs,
       state: encodeSavedState({ highWatermark: endOffset, memberships, producers: this.producers }),
       stateIndex: this.#index,
+      isStateChecked: true,
       compactedIndex: this.#compactedIndex,
     };
     for (const store of stores) {

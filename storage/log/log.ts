@@ -499,10 +499,11 @@ class WritableLog implements StoredLog {
     this.#change({ hardState: true });
   }
 
-  saveState(index: number, bytes: Buffer): void {
+  saveState(index: number, bytes: Buffer, isChecked = false): void {
     assert(index <= this.lastIndex);
     const before = this.states.findLast((state) => state.index < index);
-    this.states = before === undefined ? [{ index, bytes }] : [before, { index, bytes }];
+    const saved = { index, bytes, isChecked };
+    this.states = before === undefined ? [saved] : [before, saved];
   }
 
   /** No truncation removes a committed entry, so no older state is kept. */
@@ -630,7 +631,7 @@ class WritableLog implements StoredLog {
     this.sizeBytes = sizeBytesOf(segments);
     this.epochs = isEmpty ? [] : [...edge.epochs];
     this.termIds = edge.termIds ?? NOTHING;
-    this.states = [{ index: stateIndex, bytes: state }];
+    this.states = [{ index: stateIndex, bytes: state, isChecked: edge.isStateChecked === true }];
     this.checkpoint.cut(0);
     this.bypass.cut(1);
     this.partlyCleanedTo = 0;

@@ -4,7 +4,7 @@
  */
 import { ChunkWriter } from '../format/chunks';
 import type { Log } from '../log/log';
-import { encodeLog, encodeTermIds } from './manifest';
+import { encodeExtras, encodeLog } from './manifest';
 
 /** Most logs need less. */
 const LOG_SIZE_BYTES = 256;
@@ -15,7 +15,7 @@ export class CheckpointSnapshot {
   readonly #logs: readonly Log[];
   /** Null when the snapshot is not wanted any more. */
   #fields: ChunkWriter | null;
-  readonly #termIds = new ChunkWriter();
+  readonly #extras = new ChunkWriter();
   /** All logs before this position are encoded. */
   #next = 0;
 
@@ -52,7 +52,7 @@ export class CheckpointSnapshot {
       prepare(log);
       this.take(log);
     }
-    if (this.isWhole) fields.append(this.#termIds);
+    if (this.isWhole) fields.append(this.#extras);
   }
 
   /** Encodes a log that is not in the snapshot yet. */
@@ -61,7 +61,7 @@ export class CheckpointSnapshot {
     if (this.#fields === null) return;
     log.checkpoint.captured(log.savedState?.index ?? 0);
     encodeLog(this.#fields, log);
-    encodeTermIds(this.#termIds, log);
+    encodeExtras(this.#extras, log);
   }
 
   drop(): void {

@@ -6,7 +6,7 @@
  *   place: uint32 journal file, uint32 generation, int64 position, int64 sequence of the journal write
  *   uint32 boot, uint32 next journal generation, uint32 next log number, uint32 next segment generation
  *   uint32 logs, then each log (`encodeLog`)
- *   optional: the term ids of some logs (`encodeTermIds`), which releases before 0.3.0 do not read
+ *   optional: the term ids and marks of some logs (`encodeExtras`), which releases before 0.3.0 do not read
  *   uint32 CRC-32C of all before
  *
  * Version 2 is a split manifest, whose logs lack their large chunks: see `SplitLogs`.
@@ -27,6 +27,8 @@ export const MANIFEST_NEW_PATH = 'manifest.new';
 const WHOLE_VERSION = 1;
 const SPLIT_VERSION = 2;
 const TERM_IDS_VERSION = 1;
+/** Added to the number of a log, it marks a checked state. Earlier releases take the sum for an unknown log. */
+const CHECKED_FLAG = 0x8000_0000;
 const MAGIC = 0x464d_5950;
 /** Segments or epochs in one chunk. */
 export const RUN_LENGTH = 32;
@@ -149,7 +151,11 @@ export function decodeLogs(logs: Buffer): LogImage[] {
   if (version > TERM_IDS_VERSION) throw new NewerFormatError(MANIFEST_PATH, version, TERM_IDS_VERSION);
   const termIds = new Map<number, TermIds>();
   while (fields.at < logs.length) termIds.set(fields.uint32(), many(fields, decodeTermId).slice());
-  return images.map((image) => ({ ...image, termIds: termIds.get(image.number) ?? [] }));
+  return images.map((image) => {
+    const checked = termIds.has(image.number + CHECKED_FLAG) ? image.states.at(-1) : undefined;
+    const states = image.states.map((state) => (state === checked ? { ...state, isChecked: true } : state));
+    return { ...image, states, termIds: termIds.get(image.number) ?? [] };
+  });
 }
 
 type Encode<Item> = (fields: FieldWriter, item: Item) => void;
@@ -193,10 +199,15 @@ const decodeTermId = (fields: FieldReader): TermId => ({
   id: fields.uint32(),
 });
 
-/** Adds a log to the section of term ids, which stays empty if no log has any. */
-export function encodeTermIds(section: ChunkWriter, { checkpoint, number, termIds }: Log): void {
+/** Adds a log's term ids and the mark of its state to the last section, which stays empty if no log has either. */
+export function encodeExtras(section: ChunkWriter, { checkpoint, number, savedState, termIds }: Log): void {
+  const isChecked = savedState?.isChecked === true;
+  if (section.sizeBytes === 0 && (isChecked || termIds.length > 0)) section.uint32(TERM_IDS_VERSION);
+  if (isChecked) {
+    section.uint32(number + CHECKED_FLAG);
+    section.uint32(0);
+  }
   if (termIds.length === 0) return;
-  if (section.sizeBytes === 0) section.uint32(TERM_IDS_VERSION);
   section.uint32(number);
   if (termIds.length > RUN_LENGTH) checkpoint.termIdEncoder ??= listEncoder(encodeTermId);
   encodeList(section, termIds, encodeTermId, checkpoint.termIdEncoder);

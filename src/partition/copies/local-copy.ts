@@ -35,6 +35,7 @@ export function copyLog(
     termIds: from.termIds,
     state: saved.bytes,
     stateIndex: saved.index,
+    isStateChecked: saved.isChecked === true,
     compactedIndex: compacted.index,
   };
   const add = (entries: readonly LogEntry[], next: () => void): void =>

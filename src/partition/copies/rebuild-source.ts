@@ -245,7 +245,7 @@ const sizeBytesUpTo = ({ firstIndex, segments }: StoredLog, index: number): numb
  */
 function planOf({ log, membership }: CopiedReplica): Plan {
   // The leader may need this very follower to commit its term.
-  const { index, bytes: state } = membership.appliedState ?? savedStateOf(log);
+  const { index, bytes: state, isChecked } = membership.appliedState ?? savedStateOf(log);
   const nextOffset = highWatermarkOf(state);
   const previousTerm = log.termAt(log.firstIndex - 1) ?? 0;
   return {
@@ -259,6 +259,7 @@ function planOf({ log, membership }: CopiedReplica): Plan {
       termIds: termIdsUpTo(log.termIds, index),
       state,
       stateIndex: index,
+      isStateChecked: isChecked === true,
       compactedIndex: Math.min(log.compacted.index, index),
     },
   };

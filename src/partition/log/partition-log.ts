@@ -166,8 +166,9 @@ export class PartitionLog implements AckOwner {
     return this.#sizes.between(offset, endOffset) ?? Math.max(1, this.stored.sizeBytes);
   }
 
-  /** A damaged log is not recovered. It ends before the damage. */
-  openDamaged(damageOffset: number): void {
+  /** A damaged log ends before the damage. Readers of that part need the transactions that could be recovered. */
+  openDamaged(damageOffset: number, producers = this.#producers): void {
+    this.#producers = producers;
     this.#highWatermark = this.#endOffset = Math.min(damageOffset, this.stored.endOffset);
   }
 

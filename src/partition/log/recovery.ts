@@ -48,7 +48,7 @@ export function noteAppended(producers: ProducerState, entry: LogEntry): void {
 
 /**
  * `done` may be called before this returns. Errors are those of the log's reads and of the formats of saved
- * states.
+ * states. After a failed read, the state covers the entries before it.
  */
 export function recoverState(
   log: StoredLog,
@@ -71,7 +71,7 @@ export function recoverState(
         state.starts = state.starts.concat({ index: entry.index, startOffset: decodeLogStart(entry.bytes) });
       }
     },
-    (error) => done(error, error === null ? state : null),
+    (error) => done(error, state),
   );
 }
 
@@ -114,8 +114,11 @@ export function visitEntries(
   const take = (error: Error | null, entries: readonly LogEntry[]) => {
     isReading = false;
     failure = error;
-    // Without this check, a reader that finds no entries would be called for ever.
-    if (error === null) assert(entries.length > 0);
+    // A read finds nothing only if compaction has removed the last entries of a copy.
+    if (error === null && entries.length === 0) {
+      assert(nextIndex <= log.compacted.index);
+      nextIndex = log.compacted.index + 1;
+    }
     try {
       for (const entry of error === null ? entries : []) {
         visit(entry);

@@ -38,10 +38,12 @@ export const savedStateOf = ({ savedState }: StoredLog): SavedAt =>
 /** The state for a checkpoint. A large one shares its memory with the producers, and is copied only on demand. */
 export function savedAt(index: number, state: SavedState): SavedAt {
   const chunks = chunksOf(state);
-  if (sizeOfChunks(chunks) < CHUNKED_SIZE_BYTES_MIN) return { index, bytes: joinChunks(chunks) };
+  if (sizeOfChunks(chunks) < CHUNKED_SIZE_BYTES_MIN)
+    return { index, bytes: joinChunks(chunks), isChecked: true };
   return {
     index,
     chunks,
+    isChecked: true,
     get bytes() {
       return joinChunks(chunks);
     },

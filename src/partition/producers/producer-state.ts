@@ -24,7 +24,7 @@ import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES } from './producer-memory';
 import { decodeSnapshot, encodeSnapshot, newAbortedEncoder } from './producer-snapshot';
 import { ProducerTable, UNPACKED_PRODUCER_BYTES } from './producer-table';
 import { RecentBatches } from './recent-batches';
-import { TransactionIndex } from './transaction-index';
+import { TransactionIndex, type Transactions } from './transaction-index';
 
 type Pending =
   | { readonly index: number; readonly info: BatchInfo }
@@ -78,14 +78,34 @@ export class ProducerState {
       state.recent = new RecentBatches();
       state.recent.add(Number.NEGATIVE_INFINITY);
     }
-    const open = state.applied
-      .withOpenTransaction()
-      .map(({ producerId, transactionFirstOffset }) => ({ producerId, firstOffset: transactionFirstOffset }));
+    const { open } = state.allTransactions();
     if (open.length > 0 || snapshot.aborted.length > 0) {
       state.transactions = new TransactionIndex();
-      state.transactions.restore(open, snapshot.aborted);
+      state.transactions.restore({ open, aborted: snapshot.aborted });
     }
     return state;
+  }
+
+  /** The transactions of the applied view. */
+  allTransactions(): Transactions {
+    const open = this.applied
+      .withOpenTransaction()
+      .map(({ producerId, transactionFirstOffset }) => ({ producerId, firstOffset: transactionFirstOffset }));
+    return { open, aborted: this.transactions.allAborted() };
+  }
+
+  /** Corrects a state that was just decoded. */
+  replaceTransactions(transactions: Transactions): void {
+    assert(this.pending.length === 0);
+    const applied = this.applied.copy();
+    for (const { producerId } of applied.withOpenTransaction())
+      applied.edit(producerId).transactionFirstOffset = -1;
+    for (const { firstOffset, producerId } of transactions.open)
+      applied.edit(producerId).transactionFirstOffset = firstOffset;
+    this.applied = applied;
+    this.transactions = new TransactionIndex();
+    this.transactions.restore(transactions);
+    this.#abortedEncoder = null;
   }
 
   /** The applied view, with version and checksum. */

@@ -10,6 +10,16 @@ import { added, type GrowingList, NOTHING } from '../../base/lists';
 /** Most partitions never have a transaction, so they share this empty map, which is never modified. */
 const NONE_OPEN: ReadonlyMap<number, number> = new Map();
 
+export interface OpenTransaction {
+  readonly producerId: number;
+  readonly firstOffset: number;
+}
+
+export interface Transactions {
+  readonly open: readonly OpenTransaction[];
+  readonly aborted: readonly AbortedTransaction[];
+}
+
 export class TransactionIndex {
   /** First offset to producer id, in ascending order of offsets because transactions begin in that order. */
   private open = NONE_OPEN as Map<number, number>;
@@ -84,10 +94,7 @@ export class TransactionIndex {
   }
 
   /** Restores the state from a snapshot. */
-  restore(
-    open: readonly { readonly producerId: number; readonly firstOffset: number }[],
-    aborted: readonly AbortedTransaction[],
-  ): void {
+  restore({ aborted, open }: Transactions): void {
     assert(this.open.size === 0 && this.aborted.length === 0);
     for (const { producerId, firstOffset } of [...open].sort((a, b) => a.firstOffset - b.firstOffset)) {
       this.begin(producerId, firstOffset);

@@ -17,9 +17,10 @@ import type { RebuildSource } from '../copies/rebuild-source';
 import { RepairRequest } from '../copies/repair';
 import { PartitionLog } from '../log/partition-log';
 import type { Watchers } from '../log/purgatory';
-import { recoverState } from '../log/recovery';
+import { type RecoveredState, recoverState } from '../log/recovery';
 import { type ReplayLimits, replayCommitted } from '../log/replay';
 import { decodeSavedState } from '../log/saved-state';
+import { checkSavedState } from '../log/state-check';
 import { notAppended } from '../outcomes';
 import type { ProducerState } from '../producers/producer-state';
 import { acknowledge } from '../raft/in-sync';
@@ -139,14 +140,19 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     const log = this.#partitionLog;
     const membership = this.membership;
     const { quarantine } = this.log;
-    if (quarantine !== null && !this.log.isDropped) {
+    if (quarantine !== null && !this.log.isDropped && !membership.isAlone) {
       log.openDamaged(quarantine.offset);
-      if (!membership.isAlone) this.#awaitRepair(quarantine.reason);
+      this.#awaitRepair(quarantine.reason);
       done(null);
       return;
     }
-    recoverState(this.log, (error, state) => {
+    this.#recover((error, state) => {
       if (log.isDeleted) return done(null);
+      if (quarantine !== null && !this.log.isDropped) {
+        state?.producers.applyTo(this.log.lastIndex);
+        log.openDamaged(this.log.quarantine!.offset, state?.producers);
+        return done(null);
+      }
       if (error !== null || state === null) {
         log.refuse(true);
         if (error === null || !membership.canRepair(error)) return done(error);
@@ -159,6 +165,19 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
       const known = this.#context.knownCommitOf(this.log);
       if (known !== undefined) membership.node!.rememberCommit(known);
       done(null);
+    });
+  }
+
+  /** See `recoverState`. */
+  #recover(done: (error: Error | null, state: RecoveredState | null) => void): void {
+    const { logger, replays } = this.#context;
+    checkSavedState(this.log, replays, (checkError, isRepaired) => {
+      if (isRepaired)
+        logger.warn(
+          `${this.name} had a wrong list of transactions from an earlier release, which is now repaired from its log. ` +
+            'Run `pyralog cluster verify` to compare its records with the other replicas',
+        );
+      recoverState(this.log, (error, state) => done(checkError ?? error, state));
     });
   }
 
@@ -279,7 +298,8 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     const { log, membership } = this;
     // So that the next start still knows what is committed.
     const state = membership.appliedState;
-    if (state !== null && state.index > (log.savedState?.index ?? 0)) log.saveState(state.index, state.bytes);
+    if (state !== null && state.index > (log.savedState?.index ?? 0))
+      log.saveState(state.index, state.bytes, state.isChecked);
     membership.fence();
     logger.error(
       `${this.name} is fenced on this node, and its log is kept up to offset ${this.endOffset}: ${conflict}. ` +
@@ -339,28 +359,27 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   becomeRebuilt(rebuild: LogRebuild, edge: LogEdge, done: (isDone: boolean) => void): void {
     if (this.membership.awaitsRepair) return this.#becomeRepaired(rebuild, edge, done);
     const { member } = this.membership;
-    const { highWatermark, memberships, producers } = decodeSavedState(edge.state);
+    const { memberships } = decodeSavedState(edge.state);
     const outcome = member === null ? 'busy' : member.compareWith(edge);
     if (member === null || outcome !== 'outdated') {
       rebuild.abort();
       return done(outcome === 'known');
     }
     member.exchangeLog(edge, memberships);
-    rebuild.finish(edge, (error) => {
+    const resume = (error: Error | null, state: RecoveredState | null): void => {
       if (this.#partitionLog.isDeleted) return done(false);
-      // The old log is still in place. The member stays paused until the next start.
+      // The member stays paused until the next start.
       if (error !== null) {
         this.membership.onRefusal(error);
         return done(false);
       }
-      const appliedIndex = edge.index;
-      producers.advanceStart(edge.startOffset);
-      this.#partitionLog.restart({ appliedIndex, highWatermark, memberships, producers, starts: [] });
+      this.#partitionLog.restart(state!);
       member.resume();
       this.#tellReplaced();
       this.mark();
       done(true);
-    });
+    };
+    rebuild.finish(edge, (error) => (error === null ? this.#recover(resume) : resume(error, null)));
   }
 
   /** See `RebuiltReplica`. */

@@ -1,4 +1,5 @@
 import { ErrorCode, errorName } from '../../../protocol';
+import type { Log } from '../../../storage/log/log';
 import { textBatch, topicConfig } from '../../support/fixtures';
 import {
   OTHER_TOPIC_ID,
@@ -8,6 +9,7 @@ import {
   shown,
   TOPIC_ID,
 } from '../../support/partition-world';
+import { committedOffsets, endMarker } from '../../support/random-log';
 
 /**
  * Five batches of 300 KB, which are large enough to be written to the segment file directly. The fourth is
@@ -114,3 +116,19 @@ test('a partition that is damaged when it is opened serves the records before th
   expect(shown(world.append(partition, textBatch('a=1')))).toBe('KAFKA_STORAGE_ERROR');
   expect(errorName(world.listOffset(partition, -1).errorCode)).toBe('KAFKA_STORAGE_ERROR');
 });
+
+test.each(['before', 'after'])(
+  'a damaged partition still hides records that were aborted %s its saved state',
+  (when) => {
+    const world = new PartitionWorld();
+    const partition = world.create();
+    world.append(partition, textBatch('aborted', { producer: '7/0/0', isTransactional: true }));
+    world.append(partition, endMarker(7, false), { origin: 'coordinator' });
+    for (const text of ['committed', 'damaged']) world.append(partition, textBatch(text));
+    if (when === 'before') world.restart();
+    else world.crash('process');
+    const log = world.store.log({ topicId: TOPIC_ID, partition: 0 }) as Log;
+    log.setQuarantine({ reason: 'a wrong checksum', offset: 3 });
+    expect(committedOffsets(world, world.create())).toEqual([2]);
+  },
+);

@@ -206,3 +206,12 @@ test('a rebuilt segment ends at its configured age, so that retention can remove
   queue.pass(20);
   expect(log.segments.map(({ firstTimestamp }) => firstTimestamp)).toEqual([0, segmentAgeMsMax + 1]);
 });
+
+test.each([true, false])('a manifest keeps whether the state of a copy is checked: %s', (isStateChecked) => {
+  const at = bench();
+  at.log.saveState(3, Buffer.from('state at 3'), !isStateChecked);
+  finish(at.log.rebuild(beginning), { ...edge, isStateChecked });
+  at.queue.pass(20);
+  reopen(at);
+  expect([at.log.savedState!.index, at.log.savedState!.isChecked === true]).toEqual([14, isStateChecked]);
+});

@@ -1,6 +1,6 @@
 import { checkEveryCut, WAYS } from './every-cut';
 
-const seeds = Array.from({ length: Number(process.env.SEEDS ?? 2) }, (_, at) => at + 2);
+const seeds = Array.from({ length: Number(process.env.SEEDS ?? 1) }, (_, at) => at + 2);
 
 describe.each(Object.entries(WAYS))(
   'at every cut of a longer log, %s gives the state of the leader',

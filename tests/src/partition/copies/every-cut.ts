@@ -8,7 +8,7 @@ import { PartitionCluster } from '../../../support/partition-cluster';
 import { OTHER_TOPIC_ID, Reply } from '../../../support/partition-world';
 import { compact, RANDOM_LOG_CONFIG, RandomLog } from '../../../support/random-log';
 
-function start(cluster: PartitionCluster): void {
+export function start(cluster: PartitionCluster): void {
   cluster.start(3);
   cluster.until(() => cluster.node(3).isRunning);
 }
@@ -69,10 +69,12 @@ export const WAYS = {
   },
 };
 
+/** @param isExact  If false, the states need only give readers the same results. */
 export function checkEveryCut(
   way: (cluster: PartitionCluster) => void,
   seed: number,
   stepCount: number,
+  isExact = true,
 ): void {
   const cluster = new PartitionCluster({ seed, journalFileSizeBytes: 256 << 10 });
   cluster.create(0, { config: RANDOM_LOG_CONFIG });
@@ -83,7 +85,7 @@ export function checkEveryCut(
     cluster.pass(300);
     cluster.until(() => replica.leaderId === 1 && replica.membership.appliedIndex === leader.log.lastIndex);
     const compactedOffset = Math.max(leader.log.compacted.nextOffset, replica.log.compacted.nextOffset);
-    assertSame(replica.producers, leader.producers, compactedOffset);
+    if (isExact) assertSame(replica.producers, leader.producers, compactedOffset);
     history.check(replica);
   };
   for (let step = 0; step < stepCount; step++) {

@@ -86,8 +86,11 @@ class Follower {
 
   /** Sends the steps until one is rejected, and returns what became of the log. */
   copy(outline: Partial<CopyOutline> | null, changes: Head = {}): string {
+    const edge = outline?.edge ?? EDGE;
     const isDone =
-      this.begin(outline, changes) && this.add(undefined, changes) && this.finish(outline?.edge, changes);
+      this.begin(outline, changes) &&
+      this.add(undefined, changes) &&
+      this.finish({ ...edge, stateIndex: edge.index }, changes);
     const { log } = this.cluster.replica(2, changes.key?.partition);
     if (isDone) return log.endOffset === EDGE.nextOffset ? 'replaced' : 'up to date';
     return log.isDropped ? 'dropped' : 'kept';
