@@ -35,7 +35,9 @@ async function test(version: string, skipped: readonly string[]): Promise<boolea
   const result = JSON.parse(readFileSync(report, 'utf8')) as JestResult;
   const failed = result.numFailedTests + result.numRuntimeErrorTestSuites;
   if (code !== 0) console.log(stderr);
-  console.log(`node-${version}: ${result.numPassedTests} passed, ${failed} failed, ${result.numPendingTests} skipped`);
+  console.log(
+    `node-${version}: ${result.numPassedTests} passed, ${failed} failed, ${result.numPendingTests} skipped`,
+  );
   return code === 0 && failed === 0 && result.numPassedTests > 0;
 }
 
