@@ -549,17 +549,22 @@ export class RaftMember implements NodeHost<LogEntry> {
     for (const message of messages) this.#context.peers.send(key, message);
   }
 
+  #maybeReportCompacted(to: ReplicaId, fromIndex: number): boolean {
+    // In a copied log, entries that are not applied yet may share a segment with compacted ones. They have no gaps.
+    if (fromIndex > Math.min(this.#log.stored.compacted.index, this.#log.appliedIndex)) return false;
+    this.node.entriesGone(to);
+    this.#owner.mark();
+    return true;
+  }
+
   #read(to: ReplicaId, fromIndex: number, sizeBytesMax: number): void {
     const { stored } = this.#log;
     this.#context.entryReads.take(stored.key, to.nodeId, (over) => {
       if (this.#isLeft) return over([]);
-      // In a copied log, entries that are not applied yet may share a segment with compacted ones. They have no gaps.
-      if (fromIndex <= Math.min(stored.compacted.index, this.#log.appliedIndex)) {
-        this.node.entriesGone(to);
-        this.#owner.mark();
-        return over([]);
-      }
+      if (this.#maybeReportCompacted(to, fromIndex)) return over([]);
       stored.readEntries(fromIndex, sizeBytesMax, (error, entries) => {
+        // A read that a compaction has overtaken continues in the new segments, which have gaps.
+        if (!this.#isLeft && this.#maybeReportCompacted(to, fromIndex)) return over([]);
         over(error === null ? entries : []);
         if (this.#isLeft) return;
         if (error !== null) this.#owner.onUnreadable(error, to);
