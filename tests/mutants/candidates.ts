@@ -3,6 +3,7 @@
 import { CONTROL_MUTANTS } from './control-mutants';
 import { COORDINATOR_MUTANTS } from './coordinator-mutants';
 import { FITNESS_MUTANTS } from './fitness-mutants';
+import { GENERAL_MUTANTS } from './general-mutants';
 import { GROUP_MUTANTS } from './group-mutants';
 import { LINK_MUTANTS } from './link-mutants';
 import { METADATA_MUTANTS } from './metadata-mutants';
@@ -36,6 +37,7 @@ export const CANDIDATES: readonly Candidate[] = [
   ...LINK_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...TRANSACTION_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...GROUP_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
+  ...GENERAL_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...SHARE_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...STREAMS_MUTANTS.map((mutant) => ({ mutant, seedsMax: 1 })),
   ...PARTITION_MUTANTS.map((mutant) => ({ mutant, seedsMax: 2_000 })),

@@ -7,6 +7,7 @@
  * `--only` takes a part of a name, a rule, a file or a simulation. `--count` and `--seconds` try a sample
  * of those that are killed quickly according to kills.txt, spread over all lists and starting at number K: N of
  * them, or as many as the time allows.
+ * `--first` names the first seed of the simulations of whole brokers.
  * `--record` writes the results to kills.txt; with `--seconds` it tries those that are missing there.
  */
 import { spawn } from 'node:child_process';
@@ -50,11 +51,13 @@ function mutate(mutant: Mutant | null): Plugin {
     setup(bundle) {
       if (mutant === null) return;
       bundle.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
-        if (relative(ROOT, path).replaceAll('\\', '/') !== mutant.file) return null;
+        const file = relative(ROOT, path).replaceAll('\\', '/');
+        const edit = [mutant, mutant.also].find((one) => one?.file === file);
+        if (edit === undefined) return null;
         const source = await readFile(path, 'utf8');
-        const count = countOf(source, mutant.find);
-        if (count !== 1) throw new Error(`${mutant.name}: its text stands ${count} times in ${mutant.file}`);
-        return { contents: source.replace(mutant.find, () => mutant.replace), loader: 'ts' };
+        const count = countOf(source, edit.find);
+        if (count !== 1) throw new Error(`${mutant.name}: its text stands ${count} times in ${file}`);
+        return { contents: source.replace(edit.find, () => edit.replace), loader: 'ts' };
       });
     },
   };
@@ -105,6 +108,7 @@ function outcomeOf(
 /** Runs seeds until one fails. With `--until-failure` the simulation prints a line of JSON. */
 function hunt(outfile: string, seeds: number, secondsMax = SECONDS_MAX): Promise<Outcome> {
   const args = ['--max-semi-space-size=32', outfile, '--until-failure', '--seeds', String(seeds)];
+  if (options.first !== undefined) args.push('--first', String(options.first));
   return outcomeOf(args, secondsMax, (line) =>
     line.startsWith('{"seedsNeeded"') ? (JSON.parse(line) as Outcome) : null,
   );
@@ -181,6 +185,7 @@ const options = readOptions({
   seconds: 'number',
   rotate: 'number',
   seeds: 'number',
+  first: 'number',
   record: 'flag',
 });
 

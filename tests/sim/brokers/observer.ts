@@ -96,11 +96,9 @@ export class Observer {
     };
     const becomeRebuilt = replica.becomeRebuilt.bind(replica);
     replica.becomeRebuilt = (rebuild, edge, done) => {
-      const { scheduler } = this.#scene.world;
-      const beganMs = scheduler.nowMs;
+      const { rewriteCount } = replica.log;
       becomeRebuilt(rebuild, edge, (isDone) => {
-        // A copy that the replica does not need is confirmed at once.
-        if (isDone && scheduler.nowMs > beganMs) this.#rebuilt(replica, nodeId);
+        if (isDone && replica.log.rewriteCount !== rewriteCount) this.#rebuilt(replica, nodeId);
         done(isDone);
       });
     };
