@@ -1,15 +1,5 @@
-/** `npm run sim -- copies`: backups, restores, exports, imports and mirrors in random order, against a model. */
-import { runCopies } from './copies/run';
-import { runProgram } from './seed-program';
+/** `npm run sim -- copies`: the simulation of whole brokers, with backups, restores, exports, imports and mirrors in random order. */
+import { runPreset } from './brokers/preset';
+import { drawCopiesPlan } from './copies/plan';
 
-void runProgram({
-  file: __filename,
-  seedsDefault: 20,
-  play: runCopies,
-  summary: (counts) => [
-    Object.entries(counts)
-      .map(([step, count]) => `${count} ${step}`)
-      .join(', '),
-  ],
-  explain: async (seed) => (await runCopies(seed)).lines,
-});
+void runPreset(drawCopiesPlan, { file: __filename, seedsDefault: 20 });

@@ -7,9 +7,9 @@ import { createTopic } from '../../src/client/admin/topics';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
 import { requestProducerId } from '../../src/client/produce/send-batch';
 import { Broker, type BrokerOptions } from '../../src/embedded';
-import { SequencedProducer } from '../sim/copies/clients';
-import { readCommitted } from '../sim/copies/model';
 import { runCommand } from './admin-broker';
+import { readCommitted } from './read-committed';
+import { SequencedProducer } from './surviving-clients';
 
 export function useSites() {
   let folder: string;

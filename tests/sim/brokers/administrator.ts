@@ -23,10 +23,12 @@ const TOPIC = 2;
 const SET = 0;
 
 export class Administrator extends SimulatedClient {
+  #stormCount = 0;
+
   /** Creates a topic, or finds that an earlier attempt did. @throws errors that `insist` retries */
-  async create({ name, partitions, replicas, nodeIds, configs }: TopicPlan): Promise<void> {
+  async create({ name, partitions, replicas, nodeIds, configs }: TopicPlan, mayExist = false): Promise<void> {
     this.scene.ledger.configured(name, configs);
-    let isUnsure = false;
+    let isUnsure = mayExist;
     await this.insist(async () => {
       const exchange = { request: CreateTopicsRequest, response: CreateTopicsResponse };
       const topic = {
@@ -80,8 +82,9 @@ export class Administrator extends SimulatedClient {
     const replicas = Math.min(3, plan.nodes.length);
     // A broker without contact to the others answers from old metadata.
     const knowsAll = plan.nodes.length === 1 || Object.values(plan.faultEveryMs).every((ms) => ms === 0);
-    while (this.scene.phase === 'storm') {
-      await this.create({ name, replicas, partitions: this.random.between(1, 2), configs: {} });
+    // An earlier storm, or a backup of that time, may have left the topic.
+    for (let mayExist = this.#stormCount++ > 0; this.scene.phase === 'storm'; mayExist = false) {
+      await this.create({ name, replicas, partitions: this.random.between(1, 2), configs: {} }, mayExist);
       const found = await this.insist(async () => ({ view: await this.view(name) }));
       check(!knowsAll || found?.view !== null, () => `topics: ${name} was created and is not there`);
       await this.scene.rest(400);

@@ -55,6 +55,8 @@ export class SimulatedClient {
     readonly scene: Scene,
     readonly name: string,
   ) {
+    // Records and commits are named after their clients, and those of each cluster are new.
+    if (scene.migrations > 0) this.name = `${name}~${scene.migrations}`;
     this.random = scene.world.random.split();
     this.#from = `192.0.2.${this.random.between(1, 250)}`;
   }

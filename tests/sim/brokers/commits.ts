@@ -20,23 +20,30 @@ export interface Stored {
 }
 
 export class CommitRegisters {
-  readonly #registers = new Map<string, Map<string, Commit>>();
+  private readonly registers = new Map<string, Map<string, Commit>>();
 
   /** `metadata` names the commit and is used once. */
   begin(key: string, offset: number, metadata: string, nowMs: number, owner: string | null = null): Commit {
     const commit = { offset, beganMs: nowMs, endedMs: Number.POSITIVE_INFINITY, isRefused: false, owner };
-    const register = this.#registers.get(key) ?? new Map<string, Commit>();
-    this.#registers.set(key, register.set(metadata, commit));
+    const register = this.registers.get(key) ?? new Map<string, Commit>();
+    this.registers.set(key, register.set(metadata, commit));
     return commit;
   }
 
   keys(): Iterable<string> {
-    return this.#registers.keys();
+    return this.registers.keys();
+  }
+
+  /** The commits that were answered from this time on may be lost. */
+  doubtSince(timeMs: number): void {
+    for (const register of this.registers.values())
+      for (const commit of register.values())
+        if (commit.endedMs >= timeMs) commit.endedMs = Number.POSITIVE_INFINITY;
   }
 
   /** `stored` is the answer to a question that was sent at `requestedMs`. */
   check(key: string, stored: Stored, requestedMs: number): void {
-    const register = this.#registers.get(key) ?? new Map<string, Commit>();
+    const register = this.registers.get(key) ?? new Map<string, Commit>();
     const overwritten = [...register.values()].filter((commit) => commit.endedMs < requestedMs);
     if (stored.offset < 0) {
       check(

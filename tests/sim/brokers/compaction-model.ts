@@ -21,23 +21,28 @@ const mayReplace = (record: SentRecord, offset: number): boolean =>
   (record.offset === null || record.mayRepeat || record.offset > offset);
 
 export class CompactionModel {
-  readonly #byKey = new Map<string, SentRecord[]>();
+  private readonly byKey = new Map<string, SentRecord[]>();
 
   add(record: SentRecord): void {
     if (record.key === null) return;
-    const versions = this.#byKey.get(record.key);
-    if (versions === undefined) this.#byKey.set(record.key, [record]);
+    const versions = this.byKey.get(record.key);
+    if (versions === undefined) this.byKey.set(record.key, [record]);
     else versions.push(record);
+  }
+
+  remove(record: SentRecord): void {
+    const versions = record.key === null ? [] : this.byKey.get(record.key)!;
+    versions.splice(versions.indexOf(record), 1);
   }
 
   mayRemove(record: SentRecord, offset: number): boolean {
     if (record.key === null || record.isTombstone || !isCommitted(record)) return true;
-    return this.#byKey.get(record.key)!.findLast((other) => mayReplace(other, offset)) !== undefined;
+    return this.byKey.get(record.key)!.findLast((other) => mayReplace(other, offset)) !== undefined;
   }
 
   /** @param table  The offset of each key's last record, for a consumer of committed records from `startOffset` on. */
   checkTable(where: string, table: ReadonlyMap<string, number>, startOffset: number): void {
-    for (const [key, versions] of this.#byKey) {
+    for (const [key, versions] of this.byKey) {
       const found = table.get(key);
       for (const record of versions) {
         const { isTombstone, name, offset } = record;

@@ -12,9 +12,9 @@ const TOPIC_ID_VERSION = 13;
 
 export class DeadLetters {
   readonly topic: TopicPlan;
-  readonly #nextOffsets = new Array<number>(PARTITIONS).fill(0);
+  private readonly nextOffsets = new Array<number>(PARTITIONS).fill(0);
   /** `partition/offset` of the records that have one. */
-  readonly #found = new Set<string>();
+  private readonly found = new Set<string>();
 
   constructor(
     readonly groupId: string,
@@ -33,7 +33,7 @@ export class DeadLetters {
   }
 
   has(partition: number, offset: number): boolean {
-    return this.#found.has(`${partition}/${offset}`);
+    return this.found.has(`${partition}/${offset}`);
   }
 
   /** Reads on in each partition, after the source topic was read. @throws LostError, ResponseError */
@@ -42,7 +42,7 @@ export class DeadLetters {
     const { leaders, topicId } = await client.steadyView(name);
     for (const [partition, leaderId] of leaders.entries()) {
       if (leaderId < 0) throw new LostError(`${name}-${partition} has no leader`);
-      const position = { partition, fetchOffset: this.#nextOffsets[partition]!, partitionMaxBytes: 1 << 20 };
+      const position = { partition, fetchOffset: this.nextOffsets[partition]!, partitionMaxBytes: 1 << 20 };
       const topics = [{ topic: name, topicId, partitions: [position] }];
       const { errorCode, responses } = await client.request(
         leaderId,
@@ -80,7 +80,7 @@ export class DeadLetters {
         (value === '' && ledger.mayBeCompacted(offset)),
       () => `${what} with "${value}" instead of "${expected}"`,
     );
-    this.#found.add(`${index}/${offset}`);
-    this.#nextOffsets[partition] = letter.offset + 1;
+    this.found.add(`${index}/${offset}`);
+    this.nextOffsets[partition] = letter.offset + 1;
   }
 }

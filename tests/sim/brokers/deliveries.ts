@@ -31,7 +31,7 @@ interface Confirmation {
 
 interface Outcome {
   readonly deliveries: Delivery[];
-  readonly confirmations: Confirmation[];
+  confirmations: Confirmation[];
   /** A member has asked to accept or reject it. */
   mayBeFinal: boolean;
   mayBeAccepted: boolean;
@@ -40,7 +40,7 @@ interface Outcome {
 export class Deliveries {
   /** Each of them may have used up a delivery of any record. */
   lostResponses = 0;
-  readonly #outcomes = new Map<number, Outcome>();
+  private readonly outcomes = new Map<number, Outcome>();
 
   constructor(
     readonly name: string,
@@ -51,13 +51,13 @@ export class Deliveries {
     const { requestedMs, count, isEpochSure, leaderEpoch, offset, to } = delivery;
     const what = `${this.name}: ${to} gets ${offset} as delivery ${count}`;
     check(count >= 1 && count <= this.countMax, () => `deliveries: ${what} of ${this.countMax}`);
-    const outcome = this.#outcomes.get(offset) ?? {
+    const outcome = this.outcomes.get(offset) ?? {
       deliveries: [],
       confirmations: [],
       mayBeFinal: false,
       mayBeAccepted: false,
     };
-    this.#outcomes.set(offset, outcome);
+    this.outcomes.set(offset, outcome);
     for (const { atMs, delivery: before, isFinal } of outcome.confirmations) {
       if (atMs > requestedMs || before.leaderEpoch > leaderEpoch) continue;
       check(!isFinal, () => `settled: ${what}, after ${before.to} settled it at ${atMs}`);
@@ -73,29 +73,37 @@ export class Deliveries {
 
   /** An acknowledgement is about to be sent. */
   settling({ offset }: Delivery, type: number): void {
-    if (type !== AcknowledgeType.release) this.#outcomes.get(offset)!.mayBeFinal = true;
-    if (type === AcknowledgeType.accept) this.#outcomes.get(offset)!.mayBeAccepted = true;
+    if (type !== AcknowledgeType.release) this.outcomes.get(offset)!.mayBeFinal = true;
+    if (type === AcknowledgeType.accept) this.outcomes.get(offset)!.mayBeAccepted = true;
   }
 
   /** The leader that delivered the record has taken the acknowledgement before the lock ended. */
   settled(delivery: Delivery, type: number, atMs: number): void {
     const isFinal = type !== AcknowledgeType.release;
     const isRejection = type === AcknowledgeType.reject;
-    this.#outcomes.get(delivery.offset)!.confirmations.push({ delivery, isFinal, isRejection, atMs });
+    this.outcomes.get(delivery.offset)!.confirmations.push({ delivery, isFinal, isRejection, atMs });
+  }
+
+  /** The log has gone back to `endOffset`, and what was confirmed from `timeMs` on may be lost. */
+  truncate(endOffset: number, timeMs: number): void {
+    for (const [offset, outcome] of this.outcomes) {
+      if (offset >= endOffset) this.outcomes.delete(offset);
+      else outcome.confirmations = outcome.confirmations.filter(({ atMs }) => atMs < timeMs);
+    }
   }
 
   mayBeAccepted(offset: number): boolean {
-    return this.#outcomes.get(offset)?.mayBeAccepted === true;
+    return this.outcomes.get(offset)?.mayBeAccepted === true;
   }
 
   /** The broker has confirmed that a member rejected the record. */
   isRejected(offset: number): boolean {
-    return this.#outcomes.get(offset)?.confirmations.some(({ isRejection }) => isRejection) === true;
+    return this.outcomes.get(offset)?.confirmations.some(({ isRejection }) => isRejection) === true;
   }
 
   /** Whether the group must still get this record. */
   isOwed(offset: number): boolean {
-    const outcome = this.#outcomes.get(offset);
+    const outcome = this.outcomes.get(offset);
     const count = Math.max(0, ...(outcome?.deliveries.map(({ count }) => count) ?? []));
     return outcome?.mayBeFinal !== true && count + this.lostResponses < this.countMax;
   }

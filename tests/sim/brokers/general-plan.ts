@@ -1,5 +1,6 @@
 /** The plan in which everything meets: the seed switches each feature on independently (swarm testing). */
 import { SHORTAGES, type ShortageCode } from '../../../src/base/shortage';
+import { backUpAndRestore } from '../copies/history';
 import { SeededRandom } from '../random';
 import { withShortage } from '../shortage/host';
 import { actedOn } from './conditions';
@@ -30,9 +31,11 @@ const RARE: readonly Feature[] = [
 ];
 const MIB = String(1 << 20);
 
-export function drawGeneralPlan(seed: number): Plan {
+export function drawGeneralPlan(seed: number, omitted: readonly Feature[] = []): Plan {
   const random = new SeededRandom(seed);
-  const features = FEATURES.filter((feature) => random.chance(RARE.includes(feature) ? RARE_CHANCE : CHANCE));
+  const features = FEATURES.filter(
+    (feature) => random.chance(RARE.includes(feature) ? RARE_CHANCE : CHANCE) && !omitted.includes(feature),
+  );
   const has: Has = (feature) => features.includes(feature);
   const nodeCount = random.pick([1, 2, 3, 3, 3, 4, 4, 5]);
   const base = drawPlan(seed, random, nodeCount);
@@ -80,6 +83,7 @@ export function drawGeneralPlan(seed: number): Plan {
     shareGroups: members('shareGroups').map((count) => ({ ...shares.shareGroups[0]!, members: count })),
     ...(has('moves') && nodeCount > 1 && { movedFactors: factors }),
     ...(has('littleMemory') && has('producerExpiry') && random.chance(0.5) && { fullNodeIds: [1] }),
+    ...(has('restore') && { episodes: [backUpAndRestore] }),
     ...(has('shortage') && { wrapHost: failSomeCalls }),
     brokerSettings: {
       ...Object.fromEntries(

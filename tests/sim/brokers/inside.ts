@@ -3,6 +3,7 @@
  * of each replica are plausible.
  */
 import { renderMembership } from '../../../raft';
+import type { RunningBroker } from '../../../src/broker/broker';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { Partition } from '../../../src/partition/types';
 import { check } from '../violation';
@@ -21,13 +22,13 @@ export class InsideCheck {
   readonly #seen = new WeakMap<Partition, Seen>();
 
   look(nodes: readonly SimulatedNode[]): void {
-    for (const { broker, plan } of nodes) {
+    for (const { broker } of nodes) {
       if (broker === null) continue;
-      for (const partition of broker.services.partitions.all()) this.#check(plan.nodeId, partition);
+      for (const partition of broker.services.partitions.all()) this.#check(broker, partition);
     }
   }
 
-  #check(nodeId: number, partition: Partition): void {
+  #check({ clusterId, nodeId }: RunningBroker, partition: Partition): void {
     // Its log is being exchanged or was dropped for a copy, and no client is served from it.
     const { log, membership } = partition as PartitionReplica;
     if ((membership.member?.isPaused !== false || log.isDropped) && partition.checkReplica(-1) !== 0) return;
@@ -46,11 +47,11 @@ export class InsideCheck {
       seen.highWatermark = highWatermark;
       seen.leaderEpoch = leaderEpoch;
     }
-    if (partition.isLeader) this.#leads(nodeId, partition);
+    if (partition.isLeader) this.#leads(clusterId, nodeId, partition);
   }
 
-  #leads(nodeId: number, { index, leaderEpoch, topicId, topicName }: Partition): void {
-    const key = `${topicId}/${index}/${leaderEpoch}`;
+  #leads(clusterId: string, nodeId: number, { index, leaderEpoch, topicId, topicName }: Partition): void {
+    const key = `${clusterId}/${topicId}/${index}/${leaderEpoch}`;
     const other = this.#leaders.get(key);
     if (other === nodeId) return;
     check(

@@ -75,10 +75,12 @@ export class PartitionLedger {
   startOffsetRequested = 0;
   /** Highest offset of an answered DeleteRecords: nothing below may come back. */
   startOffsetPromised = 0;
+  /** Clients know that the log reaches this far. */
+  knownEndOffset = 0;
 
   constructor(
     name: string,
-    readonly place: Location,
+    public place: Location,
     readonly cleanup: Readonly<Cleanup>,
   ) {
     this.name = name;
@@ -171,6 +173,22 @@ export class PartitionLedger {
     }
   }
 
+  /** The log has gone back to `endOffset`. Returns the records that are known to be lost. */
+  truncate(endOffset: number): readonly SentRecord[] {
+    for (const byOffset of [this.values, this.batches, this.promised])
+      for (const offset of byOffset.keys()) if (offset >= endOffset) byOffset.delete(offset);
+    this.knownEndOffset = Math.min(this.knownEndOffset, endOffset);
+    this.startOffsetRequested = Math.min(this.startOffsetRequested, endOffset);
+    const beyond = [...this.sent.values()].filter(({ offset }) => offset !== null && offset >= endOffset);
+    for (const record of beyond) record.offset = null;
+    const lost = beyond.filter(({ mayRepeat }) => !mayRepeat);
+    for (const record of lost) {
+      this.sent.delete(record.name);
+      this.compaction.remove(record);
+    }
+    return lost;
+  }
+
   #retained(startOffset: number, clockMsMax: number): void {
     for (; this.startOffsetRequested < startOffset; this.startOffsetRequested++) {
       const offset = this.startOffsetRequested;
@@ -241,6 +259,7 @@ export class PartitionLedger {
       (sent.offset ?? offset) === offset || sent.mayRepeat,
       () => `once: ${this.name}: ${value} stands at ${sent.offset} and at ${offset}`,
     );
+    this.knownEndOffset = Math.max(this.knownEndOffset, offset + 1);
     sent.offset = Math.max(offset, sent.offset ?? 0);
     return sent;
   }
@@ -296,29 +315,40 @@ export class SequenceCheck {
 }
 
 export class Ledger {
-  readonly #partitions = new Map<string, PartitionLedger>();
-  readonly #cleanups = new Map<string, Cleanup>();
+  private readonly byPlace = new Map<string, PartitionLedger>();
+  private readonly cleanups = new Map<string, Cleanup>();
   acknowledged = 0;
 
   partition(topicName: string, location: Location): PartitionLedger {
     const key = `${location.topicId}/${location.index}`;
-    const known = this.#partitions.get(key);
+    const known = this.byPlace.get(key);
     if (known !== undefined) return known;
     const ledger = new PartitionLedger(`${topicName}-${location.index}`, location, this.cleanupOf(topicName));
-    this.#partitions.set(key, ledger);
+    this.byPlace.set(key, ledger);
     return ledger;
   }
 
   partitions(): Iterable<PartitionLedger> {
-    return this.#partitions.values();
+    return this.byPlace.values();
+  }
+
+  /** A mirror has copied the topic to a cluster in which it has another id and no producers. */
+  migrate(oldTopicId: string, topicId: string): void {
+    for (const [key, ledger] of [...this.byPlace]) {
+      if (ledger.place.topicId !== oldTopicId) continue;
+      ledger.place = { ...ledger.place, topicId };
+      ledger.lastBatches.clear();
+      this.byPlace.delete(key);
+      this.byPlace.set(`${topicId}/${ledger.place.index}`, ledger);
+    }
   }
 
   cleanupOf(topicName: string): Cleanup {
-    const cleanup = this.#cleanups.get(topicName) ?? {
+    const cleanup = this.cleanups.get(topicName) ?? {
       mayCompact: false,
       retentionMs: Number.POSITIVE_INFINITY,
     };
-    this.#cleanups.set(topicName, cleanup);
+    this.cleanups.set(topicName, cleanup);
     return cleanup;
   }
 

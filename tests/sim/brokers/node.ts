@@ -2,6 +2,7 @@
 import { type RunningBroker, startBroker } from '../../../src/broker/broker';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import type { MemoryBudget } from '../../../src/config/memory-limits';
+import { ID_FLOORS_PATH, parseIdFloors } from '../../../src/host/id-floors';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { Logger } from '../../../src/telemetry/logger';
 import type { SimulatedDisk } from '../disk/disk';
@@ -98,8 +99,10 @@ export class SimulatedNode {
     this.startError = null;
     this.note(() => 'starts');
     const startedMs = this.#scene.nowMs;
+    const floors = this.machine.disk.contents(ID_FLOORS_PATH);
+    const host = { ...this.machine.host, ...(floors && { idFloors: parseIdFloors(String(floors)) }) };
     startBroker({
-      host: this.#scene.plan.wrapHost?.(this.machine.host, this, this.#scene) ?? this.machine.host,
+      host: this.#scene.plan.wrapHost?.(host, this, this.#scene) ?? host,
       loadMirrors: () => import('../../../src/migration/mirror/mirror'),
       config: defaultBrokerConfig({
         'node.id': String(this.nodeId),

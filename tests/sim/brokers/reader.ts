@@ -154,7 +154,7 @@ export class Reader extends SimulatedClient {
   }
 
   #neverLess({ ledger, node }: Position, startOffset: number, highWatermark: number): void {
-    const key = `${ledger.name} ${ledger.place.topicId} ${node}`;
+    const key = `${ledger.name} ${ledger.place.topicId} ${node} ${this.scene.rewinds}`;
     const seen = this.#seen.get(key);
     check(
       seen === undefined || (startOffset >= seen.startOffset && highWatermark >= seen.highWatermark),
@@ -205,7 +205,10 @@ export class Reader extends SimulatedClient {
     endOffsetMin: number,
     isCommittedOnly: boolean,
   ): Promise<Bounds> {
-    const sequences = new SequenceCheck(at.ledger.name, at.ledger.cleanup.mayCompact);
+    const sequences = new SequenceCheck(
+      at.ledger.name,
+      this.scene.rewinds > 0 || at.ledger.cleanup.mayCompact,
+    );
     const batches: Buffer[] = [];
     const markers = new MarkerCheck(at.ledger.name, this.scene.transactions);
     for (let offset = fromOffset; ; ) {

@@ -111,6 +111,7 @@ class Run {
     } catch (error) {
       note(error);
     }
+    for (const cleanup of this.scene.cleanups) cleanup();
     await strayPromisesTold();
     process.off('unhandledRejection', note);
     const failure = this.#failure;

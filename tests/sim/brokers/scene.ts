@@ -25,6 +25,12 @@ export class Scene {
   operations = 0;
   /** Records that members of share groups got. */
   deliveries = 0;
+  /** How often the cluster was replaced by an earlier copy of it. */
+  rewinds = 0;
+  /** How often the clients have moved to another cluster. */
+  migrations = 0;
+  /** They run after the last event, also of a run that has failed. */
+  readonly cleanups: (() => void)[] = [];
   readonly commits = new CommitRegisters();
   readonly transactions = new TransactionLedger();
   readonly coverage = new Coverage();

@@ -78,16 +78,13 @@ export class OverError extends Error {
   }
 }
 
-function goOn(errorCode: number, what: string): void {
-  if (overCodes.has(errorCode)) throw new OverError(`${what}: ${errorName(errorCode)}`, errorCode);
-  accept(errorCode, what);
-}
-
 export class TransactionalProducer extends Producer {
   protected timeoutMs = TIMEOUT_MS;
   readonly #isNewer: boolean;
   #identity: Identity | null = null;
   #transaction: Transaction | null = null;
+  /** `Scene.rewinds` when it got its identity. */
+  #rewinds = 0;
   #count = 0;
   /** Next sequence in this epoch. */
   readonly #sequences = new Map<Target['ledger'], number>();
@@ -168,7 +165,7 @@ export class TransactionalProducer extends Producer {
         body,
         requesting,
       );
-      goOn(response.errorCode, `InitProducerId of ${transactionalId}`);
+      this.#goOn(response.errorCode, `InitProducerId of ${transactionalId}`);
       this.#become({ id: response.producerId, epoch: response.producerEpoch });
       return true as const;
     });
@@ -207,7 +204,7 @@ export class TransactionalProducer extends Producer {
       }
       const responded = await sent;
       if (responded === LOST) throw new LostError('Produce');
-      goOn(responded.errorCode, `Produce of ${transaction.name}`);
+      this.#goOn(responded.errorCode, `Produce of ${transaction.name}`);
       return responded;
     });
     if (outcome === null) throw new OverError('the run is over');
@@ -245,7 +242,7 @@ export class TransactionalProducer extends Producer {
     await this.#untilDone(async () => {
       const node = await this.coordinatorOf(groupId);
       const response = await this.request(node, exchange, body, { versionMin, versionMax });
-      goOn(response.topics[0]!.partitions[0]!.errorCode, `TxnOffsetCommit of ${key}`);
+      this.#goOn(response.topics[0]!.partitions[0]!.errorCode, `TxnOffsetCommit of ${key}`);
     });
     this.note(() => `${transaction.name} moves ${key} to ${offset}`);
   }
@@ -267,7 +264,7 @@ export class TransactionalProducer extends Producer {
       const response = await this.request(node, exchange, body, requesting);
       // After a retry it is unknown whether the first request had already ended the transaction.
       if (overCodes.has(response.errorCode) && attempts === 1) transaction.ended(false, 0);
-      goOn(response.errorCode, `EndTxn of ${transaction.name}`);
+      this.#goOn(response.errorCode, `EndTxn of ${transaction.name}`);
       if (!this.#isNewer) return;
       check(response.producerId >= 0, () => `EndTxn of ${transactionalId} gives no epoch to go on with`);
       this.#become({ id: response.producerId, epoch: response.producerEpoch });
@@ -321,7 +318,16 @@ export class TransactionalProducer extends Producer {
     }
   }
 
+  #goOn(errorCode: number, what: string): void {
+    const isForgotten =
+      errorCode === ErrorCode.INVALID_PRODUCER_ID_MAPPING && this.#rewinds < this.scene.rewinds;
+    if (isForgotten || overCodes.has(errorCode))
+      throw new OverError(`${what}: ${errorName(errorCode)}`, errorCode);
+    accept(errorCode, what);
+  }
+
   #become(identity: Identity): void {
+    this.#rewinds = this.scene.rewinds;
     this.#identity = identity;
     this.#sequences.clear();
     this.note(() => `is producer ${identity.id}/${identity.epoch}`);
@@ -344,7 +350,7 @@ export class TransactionalProducer extends Producer {
       const node = await this.coordinatorOf(this.transactionalId, TRANSACTION);
       const response = await this.request(node, exchange, body, { versionMin, versionMax });
       const { partitionErrorCode } = response.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!;
-      goOn(partitionErrorCode, 'AddPartitionsToTxn');
+      this.#goOn(partitionErrorCode, 'AddPartitionsToTxn');
     });
   }
 
@@ -357,7 +363,7 @@ export class TransactionalProducer extends Producer {
     await this.#untilDone(async () => {
       const node = await this.coordinatorOf(transactionalId, TRANSACTION);
       const body = { transactionalId, producerId, producerEpoch, groupId };
-      goOn((await this.request(node, exchange, body)).errorCode, 'AddOffsetsToTxn');
+      this.#goOn((await this.request(node, exchange, body)).errorCode, 'AddOffsetsToTxn');
     });
   }
 

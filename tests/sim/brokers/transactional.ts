@@ -45,7 +45,13 @@ export class TransactionalWriter extends TransactionalProducer {
     }
     if (draws('transactionalOffsets', 0.7, 0.3)) {
       await this.insist(() => committedPosition(this, this.#group.groupId, this.#share, true));
-      await this.commitPosition(this.#group, this.#share, ++this.#position);
+      // A copy of the cluster would lower an offset beyond the end of its log.
+      const read = [...scene.ledger.partitions()].find(({ name }) => name === `${this.#share.topicName}-0`);
+      await this.commitPosition(
+        this.#group,
+        this.#share,
+        Math.min(++this.#position, read?.knownEndOffset ?? 0),
+      );
       acted('transactionalOffsets');
       await maybeLinger();
     }

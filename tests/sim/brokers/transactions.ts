@@ -80,21 +80,21 @@ export class Transaction {
 }
 
 export class TransactionLedger {
-  readonly #transactions: Transaction[] = [];
-  readonly #byValue = new Map<string, Transaction>();
+  readonly all: Transaction[] = [];
+  private readonly byValue = new Map<string, Transaction>();
 
   get committed(): number {
-    return this.#transactions.filter(({ outcome }) => outcome === 'committed').length;
+    return this.all.filter(({ outcome }) => outcome === 'committed').length;
   }
 
   begin(name: string): Transaction {
-    const transaction = new Transaction(name, this.#byValue);
-    this.#transactions.push(transaction);
+    const transaction = new Transaction(name, this.byValue);
+    this.all.push(transaction);
     return transaction;
   }
 
   of(value: string): Transaction | undefined {
-    return this.#byValue.get(value);
+    return this.byValue.get(value);
   }
 
   /** A reader of committed data got these records. */
@@ -118,9 +118,9 @@ export class TransactionLedger {
    * No two transactions consumed the same records.
    */
   close(nowMs: number): void {
-    for (const one of this.#transactions)
+    for (const one of this.all)
       if (one.outcome === 'open' && one.isShown !== null) one.ended(one.isShown, nowMs);
-    const consumed = this.#transactions
+    const consumed = this.all
       .filter(({ isCommitted }) => isCommitted)
       .flatMap(({ consumed, name }) => consumed.map((range) => ({ ...range, name })))
       .sort((left, right) => left.fromOffset - right.fromOffset);

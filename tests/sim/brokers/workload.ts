@@ -54,6 +54,10 @@ export class Workload {
     if (this.scene.plan.features !== undefined) this.observer.look(this.nodes);
   }
 
+  replaceClients(): void {
+    this.#clients = null;
+  }
+
   /** Runs one storm, and waits for the operations that it has left open. */
   async run(durationMs = this.scene.plan.stormMs): Promise<void> {
     const { scene, storm } = this;

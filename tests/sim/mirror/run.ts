@@ -12,7 +12,7 @@ import {
 } from '../../../protocol/batch';
 import { committedOffsets } from '../../../src/client/admin/groups';
 import { earliestTimestamp, latestTimestamp, partitionName } from '../../../src/client/admin/offsets';
-import { Cluster } from '../../../src/client/cluster';
+import type { Cluster } from '../../../src/client/cluster';
 import { readGroups } from '../../../src/migration/common/groups';
 import { PartitionReader } from '../../../src/migration/common/partition-reader';
 import {
@@ -22,7 +22,6 @@ import {
   type MirroredPartition,
 } from '../../../src/migration/mirror/admin/control';
 import { Standstill } from '../../../src/migration/mirror/admin/standstill';
-import { HostSocket } from '../../../src/migration/mirror/live/host-socket';
 import { Administrator } from '../brokers/administrator';
 import { Ledger } from '../brokers/ledger';
 import { SimulatedNode } from '../brokers/node';
@@ -33,6 +32,7 @@ import { Scene } from '../brokers/scene';
 import { Storm } from '../brokers/storm';
 import { TransactionalWriter } from '../brokers/transactional';
 import { createWorld, SimulatedMachine, type World } from '../host';
+import { productClient } from '../product-client';
 import type { SeedReport } from '../seed-program';
 import { check, Violation } from '../violation';
 
@@ -55,14 +55,8 @@ class Side {
     this.scene = new Scene(world, plan, new Ledger(), isTracing);
     this.nodes = plan.nodes.map((node) => new SimulatedNode(this.scene, node));
     this.storm = new Storm(this.scene, this.nodes);
-    const { monotonic, network } = new SimulatedMachine(world, { address: '192.0.2.251' }).host;
-    this.client = new Cluster({
-      bootstrap: plan.nodes.map(({ address, port }) => ({ host: address, port })),
-      clientId: 'operator',
-      timeoutMs: 3_000,
-      clock: monotonic,
-      dial: (address, timeoutMs) => HostSocket.open(network, address, null, timeoutMs),
-    });
+    const { host } = new SimulatedMachine(world, { address: '192.0.2.251' });
+    this.client = productClient(host, plan.nodes, 3_000);
   }
 
   get isUp(): boolean {

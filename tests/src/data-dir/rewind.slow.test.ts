@@ -4,9 +4,9 @@ import { producerIdExchange, requestProducerId } from '../../../src/client/produ
 import { TransactionSession } from '../../../src/client/produce/transaction-session';
 import { saveIdFloors } from '../../../src/data-dir/rewind';
 import { NO_FLOORS } from '../../../src/host/id-floors';
-import { Clients } from '../../sim/copies/clients';
-import { Members } from '../../sim/copies/members';
 import { useSites } from '../../support/backup-sites';
+import { Clients } from '../../support/surviving-clients';
+import { Members } from '../../support/surviving-members';
 
 const { path, run, start } = useSites();
 const at = { topic: 't', partition: 0 };

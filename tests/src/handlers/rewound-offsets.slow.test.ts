@@ -1,7 +1,7 @@
 import { commitOffsets, committedOffsets } from '../../../src/client/admin/groups';
 import type { Cluster } from '../../../src/client/cluster';
-import { Members } from '../../sim/copies/members';
 import { useSites } from '../../support/backup-sites';
+import { Members } from '../../support/surviving-members';
 
 const { run, start } = useSites();
 

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { Members } from '../../../sim/copies/members';
 import { useSites } from '../../../support/backup-sites';
+import { Members } from '../../../support/surviving-members';
 
 const { run, start } = useSites();
 const objects = new Map<string, Buffer>();

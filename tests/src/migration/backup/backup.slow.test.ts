@@ -11,9 +11,9 @@ import { ResourceType } from '../../../../src/config/config-entry';
 import { withoutCompaction } from '../../../../src/migration/backup/hold';
 import { metadataOf, readBackupManifest } from '../../../../src/migration/backup/manifest';
 import { intactBatches } from '../../../../src/migration/backup/salvage';
-import { SequencedProducer } from '../../../sim/copies/clients';
 import { runCommand } from '../../../support/admin-broker';
 import { damageLargest, useSites } from '../../../support/backup-sites';
+import { SequencedProducer } from '../../../support/surviving-clients';
 import { waitUntil } from '../../../support/wait';
 
 const { path, run, start } = useSites();

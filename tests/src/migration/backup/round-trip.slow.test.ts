@@ -13,10 +13,10 @@ import { TransactionSession } from '../../../../src/client/produce/transaction-s
 import { clientSecurity } from '../../../../src/client/security';
 import { ResourceType } from '../../../../src/config/config-entry';
 import { PartitionReader } from '../../../../src/migration/common/partition-reader';
-import { SequencedProducer } from '../../../sim/copies/clients';
-import { Members } from '../../../sim/copies/members';
-import { readCommitted } from '../../../sim/copies/model';
 import { useSites } from '../../../support/backup-sites';
+import { readCommitted } from '../../../support/read-committed';
+import { SequencedProducer } from '../../../support/surviving-clients';
+import { Members } from '../../../support/surviving-members';
 
 const { run, start } = useSites();
 type Site = Awaited<ReturnType<typeof start>>;

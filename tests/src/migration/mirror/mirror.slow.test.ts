@@ -20,10 +20,10 @@ import { saveClone } from '../../../../src/migration/clone/save';
 import { PartitionReader } from '../../../../src/migration/common/partition-reader';
 import { exportKafka, importKafka } from '../../../../src/migration/kafka-dir/bundle/kafka-dir';
 import { recordDifference } from '../../../../src/migration/mirror/admin/control';
-import { SequencedProducer } from '../../../sim/copies/clients';
 import { openTransaction } from '../../../support/admin-broker';
 import { certificatePath } from '../../../support/certificates';
 import { securedListener } from '../../../support/secured-listener';
+import { SequencedProducer } from '../../../support/surviving-clients';
 import { waitUntil } from '../../../support/wait';
 import { producerOf, read, type Site, Sites, write } from './clusters';
 

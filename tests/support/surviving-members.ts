@@ -17,11 +17,11 @@ import {
   StreamsGroupHeartbeatResponse,
   SyncGroupRequest,
   SyncGroupResponse,
-} from '../../../protocol';
-import type { Cluster } from '../../../src/client/cluster';
-import type { ClientConnection } from '../../../src/client/connection';
-import { check } from '../../../src/client/errors';
-import { joiningStreams } from '../../support/streams-members';
+} from '../../protocol';
+import type { Cluster } from '../../src/client/cluster';
+import type { ClientConnection } from '../../src/client/connection';
+import { check } from '../../src/client/errors';
+import { joiningStreams } from './streams-members';
 
 const TIMEOUT_MS = 600_000;
 /** It does not exist, so that the groups create no topics. */

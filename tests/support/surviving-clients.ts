@@ -1,13 +1,12 @@
 /** Clients that stay up: they keep their ids, epochs and sequence numbers, whatever happens to the data. */
 import assert from 'node:assert/strict';
-import { ErrorCode } from '../../../protocol';
-import { buildBatch } from '../../../protocol/batch';
-import { partitionName, type TopicPartition } from '../../../src/client/admin/offsets';
-import type { Cluster } from '../../../src/client/cluster';
-import { check } from '../../../src/client/errors';
-import { type ProducerIdentity, sendBatch } from '../../../src/client/produce/send-batch';
-import { Members } from './members';
-import type { ModelRecord } from './model';
+import { ErrorCode } from '../../protocol';
+import { buildBatch } from '../../protocol/batch';
+import { partitionName, type TopicPartition } from '../../src/client/admin/offsets';
+import type { Cluster } from '../../src/client/cluster';
+import { check } from '../../src/client/errors';
+import { type ProducerIdentity, sendBatch } from '../../src/client/produce/send-batch';
+import type { TextRecord } from './read-committed';
 
 export class SequencedProducer {
   readonly #sequences = new Map<string, number>();
@@ -17,7 +16,7 @@ export class SequencedProducer {
     this.#epoch = identity.producerEpoch;
   }
 
-  async send(cluster: Cluster, at: TopicPartition, key: string, value: string | null): Promise<ModelRecord> {
+  async send(cluster: Cluster, at: TopicPartition, key: string, value: string | null): Promise<TextRecord> {
     const { producerId, transactionalId } = this.identity;
     const isTransactional = transactionalId !== undefined;
     const baseSequence = this.#sequences.get(partitionName(at)) ?? 0;
@@ -47,17 +46,8 @@ export class SequencedProducer {
 }
 
 export class Clients {
-  readonly members = new Members();
-  readonly producers: SequencedProducer[] = [];
   readonly #issued = new Set<string>();
   readonly #leaderEpochs = new Map<string, number>();
-
-  /** The new clients of a mirror's target. The copied batches still have the producer ids of the source. */
-  moved(): Clients {
-    const clients = new Clients();
-    for (const what of this.#issued) if (what.includes('producer')) clients.receive(what);
-    return clients;
-  }
 
   receive(what: string): void {
     assert(!this.#issued.has(what), `${what} was issued twice`);
