@@ -24,6 +24,7 @@ export {
   writeGenerations,
 } from './format/generations-file';
 export { decodeIdentity } from './format/identity';
+export { ROW_SIZE_BYTES, rowIndex } from './format/rows';
 export type { Damage } from './inspect/damage';
 export {
   type InspectedJournal,

@@ -1,9 +1,9 @@
 /** The storage of brokers under test, and its snapshots. */
 
 import { constants } from 'node:fs';
-import { link, mkdir, readdir, rmdir } from 'node:fs/promises';
+import { link, mkdir, open, readdir, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isStoreName, type MemoryDisk } from '../../storage';
+import { isStoreName, type MemoryDisk, ROW_SIZE_BYTES, rowIndex } from '../../storage';
 import type { RunningBroker } from '../broker/broker';
 import { STATES_FOLDER } from '../data-dir/location';
 import { saveIdFloors } from '../data-dir/rewind';
@@ -144,7 +144,7 @@ async function ownFiles(directory: string) {
 }
 
 /**
- * The files of all segments but the newest are hard-linked instead of copied: a log never changes what it
+ * The files of segments that have ended are hard-linked instead of copied: a log never changes what it
  * has written there, see docs/internals/storage-format.md.
  */
 async function copyData(from: string, to: string): Promise<void> {
@@ -155,10 +155,10 @@ async function copyData(from: string, to: string): Promise<void> {
   for (const file of files) if (!transient.test(file)) await copy(file);
   for (const [log, segments] of logs) {
     await mkdir(join(to, log), { recursive: true });
-    const newest = segments.map(generationOf).reduce(larger, '');
+    const ended = await endedGenerations(join(from, log), segments);
     for (const segment of segments) {
       const path = join(log, segment);
-      if (generationOf(segment) === newest) await copy(path);
+      if (!ended.has(generationOf(segment))) await copy(path);
       // Some file systems, such as exFAT, have no hard links.
       else await link(join(from, path), join(to, path)).catch(() => copy(path));
     }
@@ -167,4 +167,28 @@ async function copyData(from: string, to: string): Promise<void> {
 
 const generationOf = (segment: string): string => segmentFile.exec(segment)![1]!;
 
-const larger = (one: string, other: string): string => (one > other ? one : other);
+/**
+ * A segment has ended if a newer one begins at a later index. Its age alone proves nothing, because compaction writes
+ * the beginning of a log under the newest generation.
+ */
+async function endedGenerations(folder: string, files: readonly string[]): Promise<ReadonlySet<string>> {
+  const rowFiles = files.filter((file) => file.endsWith('.rows')).sort();
+  const ended = new Set<string>();
+  if (rowFiles.length === 1) return ended;
+  let highestIndex = 0;
+  for (const file of rowFiles.reverse()) {
+    const index = await firstIndexIn(join(folder, file));
+    if (index > 0 && index < highestIndex) ended.add(generationOf(file));
+    highestIndex = Math.max(highestIndex, index);
+  }
+  return ended;
+}
+
+/** 0 if the file has no row yet. */
+async function firstIndexIn(path: string): Promise<number> {
+  const file = await open(path);
+  const { buffer } = await file
+    .read(Buffer.alloc(ROW_SIZE_BYTES), 0, ROW_SIZE_BYTES, 0)
+    .finally(() => file.close());
+  return rowIndex(buffer, 0);
+}

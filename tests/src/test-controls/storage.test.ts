@@ -37,3 +37,21 @@ test("saving and clearing a directory touch all of the broker's files and none o
     rmSync(directory, { recursive: true, force: true });
   }
 });
+
+test('a snapshot shares only the segments that have ended with the live log', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'pyralog-places-'));
+  try {
+    const log = join(directory, 'logs', `${'a'.repeat(36)}-0`);
+    mkdirSync(log, { recursive: true });
+    // The second segment has no row yet, the third is the active one, and compaction has written the last.
+    const paths = [5, 0, 9, 1].map((firstIndex, generation) => {
+      const path = join(log, `000000000${generation}.rows`);
+      writeFileSync(path, Buffer.from([firstIndex]));
+      return path;
+    });
+    await new DirectoryStorage(directory).save('saved');
+    expect(paths.map((path) => statSync(path).nlink)).toEqual([2, 1, 1, 1]);
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+});
