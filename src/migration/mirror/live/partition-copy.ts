@@ -5,6 +5,7 @@
 import { ErrorCode, errorName } from '../../../../protocol';
 import { baseOffsetOf, nextOffsetOf, producerIdOf, sizeBytesOf } from '../../../../protocol/batch';
 import type { Host } from '../../../host/host';
+import { infoOf } from '../../../partition/producers/producer-entry';
 import type { PartitionReplica } from '../../../partition/replica/partition';
 import type { VerbatimWrite } from '../../../partition/replica/verbatim';
 import type { Logger } from '../../../telemetry/logger';
@@ -227,14 +228,7 @@ export class PartitionCopy {
     const firstOffset = batches[0] === undefined ? emptyEndOffset : baseOffsetOf(batches[0], 0);
     const hasOlderRecords = replica.startOffset < baseOffset;
     const isSkipping = sourceStartOffset > baseOffset && firstOffset > baseOffset;
-    if (isSkipping) {
-      // Their markers may be among the deleted records, and their records here are deleted with this write.
-      for (const producer of this.#openTransactions().slice(
-        0,
-        Math.min(firstOffset, sourceStartOffset) - baseOffset,
-      ))
-        next.endTransaction(producer, false, this.host.brokerTime.nowMs());
-    }
+    if (isSkipping) this.#abortDeleted(next, Math.min(firstOffset, sourceStartOffset), batches);
     for (const batch of batches) next.add(batch);
     next.skipTo(emptyEndOffset);
     if (hasOlderRecords && sourceStartOffset < baseOffset && !this.#keepsTombstones(next)) return;
@@ -261,6 +255,20 @@ export class PartitionCopy {
       expiresProducers: false,
     };
     this.written = this.#write(write).then((isDone) => (isDone ? this.#recovered() : undefined));
+  }
+
+  /**
+   * The markers of open transactions may be among the offsets that the source has deleted, and their records here are
+   * deleted with this write. A marker needs one of those offsets. If they are too few, the producers that write again
+   * come last, because their next marker ends the transaction too.
+   */
+  #abortDeleted(next: Continuation, endOffset: number, following: readonly Buffer[]): void {
+    const writing = new Set(following.map((batch) => infoOf(batch, 0)?.producerId));
+    const open = this.#openTransactions().sort(
+      (one, other) => Number(writing.has(one.producerId)) - Number(writing.has(other.producerId)),
+    );
+    for (const producer of open.slice(0, endOffset - next.endOffset))
+      next.endTransaction(producer, false, this.host.brokerTime.nowMs());
   }
 
   /**
