@@ -5,6 +5,7 @@
 import {
   baseOffsetOf,
   buildEndMarker,
+  isControl,
   isTransactional,
   leaderEpochOf,
   maxTimestampOf,
@@ -29,8 +30,8 @@ export class OpenTransactions {
     const [producerId, baseOffset] = [producerIdOf(batch, 0), baseOffsetOf(batch, 0)];
     const transaction = this.#open.get(producerId) ?? { firstOffset: baseOffset, spansLoss: false };
     const marker = readEndMarker(batch, 0);
-    if (marker === null) this.#open.set(producerId, transaction);
-    else this.#open.delete(producerId);
+    if (isControl(batch, 0)) this.#open.delete(producerId);
+    else this.#open.set(producerId, transaction);
     if (!marker?.isCommit || !transaction.spansLoss) return batch;
     this.onProblem(
       `the records of producer ${producerId} at offsets ${transaction.firstOffset} to ${baseOffset - 1} are saved as aborted, because an abort marker may have been lost`,

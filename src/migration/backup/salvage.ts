@@ -19,6 +19,7 @@ export async function* intactBatches(
   { partition, topic }: TopicPartition,
   { endOffset, startOffset }: { readonly startOffset: number; readonly endOffset: number },
   onProblem: (problem: string) => void,
+  isCompacted = false,
 ): AsyncGenerator<readonly Buffer[]> {
   const at = { topic, partition };
   const transactions = new OpenTransactions((problem) => onProblem(`${partitionName(at)}: ${problem}`));
@@ -30,7 +31,8 @@ export async function* intactBatches(
       .map((batch) => transactions.add(batch));
   };
   try {
-    for await (const { batches } of new PartitionReader(cluster, at).read(startOffset, endOffset))
+    const reader = new PartitionReader(cluster, at);
+    for await (const { batches } of reader.read(startOffset, endOffset, { needsOneReplica: isCompacted }))
       yield take(batches);
   } catch (error) {
     if (!(error instanceof ResponseError)) throw error;

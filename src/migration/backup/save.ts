@@ -11,7 +11,7 @@ import { buildDirectory, removeTree } from '../../data-dir/staging';
 import { highestFloors, NO_FLOORS, storedFloors } from '../../host/id-floors';
 import { encodeMetadataRecord } from '../../metadata/records';
 import { SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
-import { CopyError } from '../common/errors';
+import { CopyError, REPLICA_ATTEMPTS_MAX, ReplicaChangedError } from '../common/errors';
 import { PartitionReader } from '../common/partition-reader';
 import { SegmentWriter } from '../kafka-dir/segment-writer';
 import { type CutPartition, chooseCut, newestMetadata } from './cut';
@@ -37,7 +37,8 @@ export function backUpCluster(
     const copies = new PartitionCopies(cluster, staged);
     const { brokers, cut } = await withoutCompaction(cluster, async (brokers) => {
       const cut = await chooseCut(cluster);
-      const compacted = new Set(brokers.flatMap(({ compactedTopics }) => compactedTopics));
+      const { compacted } = copies;
+      for (const topic of brokers.flatMap(({ compactedTopics }) => compactedTopics)) compacted.add(topic);
       await copies.save(cut.partitions.filter(({ topic }) => isShortLived(topic) && !compacted.has(topic)));
       await copies.save(cut.partitions.filter(({ topic }) => compacted.has(topic)));
       return { brokers, cut };
@@ -83,6 +84,8 @@ export function backUpCluster(
 class PartitionCopies {
   readonly saved = new Map<CutPartition, SavedPartition>();
   readonly problems = new Map<CutPartition, readonly string[]>();
+  /** The names of the compacted topics. */
+  readonly compacted = new Set<string>();
   readonly highest = { ...NO_FLOORS };
 
   constructor(
@@ -98,7 +101,12 @@ class PartitionCopies {
     });
   }
 
-  async #copy(at: CutPartition, startOffset: number, endOffset: number): Promise<SavedPartition> {
+  async #copy(
+    at: CutPartition,
+    startOffset: number,
+    endOffset: number,
+    attempt = 1,
+  ): Promise<SavedPartition> {
     const { partition, topic, topicId } = at;
     const problems =
       at.range === null ? [`${partitionName(at)} is missing: it has no leader, or may not be described`] : [];
@@ -109,7 +117,14 @@ class PartitionCopies {
     let failure: Error | null = null;
     try {
       const range = { startOffset, endOffset };
-      for await (const batches of intactBatches(this.cluster, at, range, (text) => problems.push(text))) {
+      const onProblem = (text: string) => problems.push(text);
+      for await (const batches of intactBatches(
+        this.cluster,
+        at,
+        range,
+        onProblem,
+        this.compacted.has(topic),
+      )) {
         for (const run of splitBefore(batches, startsSegment)) {
           const bytes = run.length === 1 ? run[0]! : Buffer.concat(run);
           await writer.add(bytes, startsSegment(run[0]!));
@@ -125,6 +140,10 @@ class PartitionCopies {
       failure = error;
     } finally {
       await writer.close();
+    }
+    if (failure instanceof ReplicaChangedError && attempt < REPLICA_ATTEMPTS_MAX) {
+      await removeTree(partitionFolder(this.folder, at));
+      return this.#copy(at, startOffset, endOffset, attempt + 1);
     }
     if (failure !== null) {
       const earliest = await new PartitionReader(this.cluster, at)

@@ -9,16 +9,21 @@ import {
   producerIdOf,
   recordCountOf,
 } from '../../../protocol/batch';
-import { earliestTimestamp, latestTimestamp } from '../../client/admin/offsets';
+import {
+  earliestTimestamp,
+  latestTimestamp,
+  partitionName,
+  type TopicPartition,
+} from '../../client/admin/offsets';
 import { isConfigTopic } from '../../client/cdc/connect-topics';
 import type { Cluster, Topic } from '../../client/cluster';
 import { BatchKinds } from '../../client/consume/fetch-batches';
 import type { RegistryClient } from '../../client/registry/registry-client';
 import { writeDurably } from '../../data-dir/files';
-import { buildDirectory } from '../../data-dir/staging';
+import { buildDirectory, removeTree } from '../../data-dir/staging';
 import { isInternalTopicName } from '../../metadata/topic-names';
 import { Continuation, type TransactionOwner } from '../common/batches';
-import { CopyError } from '../common/errors';
+import { CopyError, REPLICA_ATTEMPTS_MAX, ReplicaChangedError } from '../common/errors';
 import { readGroups } from '../common/groups';
 import { type FetchedBatches, PartitionReader } from '../common/partition-reader';
 import { matcherOf } from '../common/patterns';
@@ -151,29 +156,46 @@ class CloneWriter {
       range = null;
     }
     const partitions: ClonedPartition[] = [];
-    for (const { index } of topic.partitions) {
-      // Below the last stable offset, the outcome of every transaction is known.
-      const reader = new PartitionReader(this.source, { topic: name, partition: index }, true);
-      const [first, stable] = [
-        await reader.offsetAt(earliestTimestamp),
-        await reader.offsetAt(latestTimestamp),
-      ];
-      const within = (offset: number, least: number): number => Math.max(least, Math.min(offset, stable));
-      const startOffset = within(range?.from.get(index) ?? first, first);
-      const endOffset = within(range?.until.get(index) ?? stable, startOffset);
-      const writer = new SegmentWriter(join(this.folder, `${name}-${index}`), startOffset);
-      const batches = reader.read(startOffset, endOffset, { isComplete: !isCompacted(settings) });
-      const written = this.#writePartition(name, batches, writer, startOffset, endOffset).finally(() =>
-        writer.close(),
-      );
-      partitions.push(
-        await written.catch((error: NodeJS.ErrnoException) => {
-          // The errors of the source name the partition already.
-          throw error.syscall === undefined ? error : new CopyError(`${name}-${index}: ${error.message}`);
-        }),
-      );
+    for (const { index: partition } of topic.partitions) {
+      const wanted = { from: range?.from.get(partition), until: range?.until.get(partition) };
+      partitions.push(await this.#copyPartition({ topic: name, partition }, wanted, isCompacted(settings)));
     }
     return { name, configs: Object.fromEntries(settings), partitions };
+  }
+
+  async #copyPartition(
+    at: TopicPartition,
+    wanted: { readonly from: number | undefined; readonly until: number | undefined },
+    mayHaveGaps: boolean,
+    attempt = 1,
+  ): Promise<ClonedPartition> {
+    // Below the last stable offset, the outcome of every transaction is known.
+    const reader = new PartitionReader(this.source, at, true);
+    const [first, stable] = [
+      await reader.offsetAt(earliestTimestamp),
+      await reader.offsetAt(latestTimestamp),
+    ];
+    const within = (offset: number, least: number): number => Math.max(least, Math.min(offset, stable));
+    const startOffset = within(wanted.from ?? first, first);
+    const endOffset = within(wanted.until ?? stable, startOffset);
+    const folder = join(this.folder, partitionName(at));
+    const writer = new SegmentWriter(folder, startOffset);
+    const batches = reader.read(startOffset, endOffset, {
+      isComplete: !mayHaveGaps,
+      needsOneReplica: mayHaveGaps,
+    });
+    try {
+      return await this.#writePartition(at.topic, batches, writer, startOffset, endOffset).finally(() =>
+        writer.close(),
+      );
+    } catch (error) {
+      const { message, syscall } = error as NodeJS.ErrnoException;
+      // The errors of the source name the partition already.
+      if (syscall !== undefined) throw new CopyError(`${partitionName(at)}: ${message}`);
+      if (!(error instanceof ReplicaChangedError) || attempt === REPLICA_ATTEMPTS_MAX) throw error;
+      await removeTree(folder);
+      return this.#copyPartition(at, wanted, mayHaveGaps, attempt + 1);
+    }
   }
 
   async #writePartition(
@@ -187,7 +209,7 @@ class CloneWriter {
       number,
       TransactionOwner & { readonly isCommit: boolean; readonly timestampMs: number }
     >();
-    let [endOffset, sizeBytes] = [wantedEndOffset, 0];
+    let [endOffset, sizeBytes, recordCount] = [wantedEndOffset, 0, 0];
     const add = (batches: readonly Buffer[]): Promise<void> => {
       const bytes = Buffer.concat(batches);
       sizeBytes += bytes.length;
@@ -207,7 +229,7 @@ class CloneWriter {
         const outcome = { isCommit: kind === 'record', timestampMs: maxTimestampOf(batch, 0) };
         if (isTransactional(batch, 0))
           open.set(producerId, { producerId, producerEpoch: producerEpochOf(batch, 0), ...outcome });
-        this.#recordCount += Math.max(
+        recordCount += Math.max(
           0,
           recordCountOf(batch, 0) - Math.max(0, startOffset - baseOffsetOf(batch, 0)),
         );
@@ -221,6 +243,7 @@ class CloneWriter {
       markers.endTransaction(transaction, transaction.isCommit, transaction.timestampMs);
     await add(markers.batches);
     await writer.finish(markers.endOffset);
+    this.#recordCount += recordCount;
     return { startOffset, endOffset: markers.endOffset, sizeBytes };
   }
 }

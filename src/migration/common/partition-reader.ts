@@ -12,7 +12,7 @@ import {
 import { check } from '../../client/errors';
 import { checkedBatches } from './batches';
 import { compareBatches } from './compare';
-import { CopyError } from './errors';
+import { CopyError, ReplicaChangedError } from './errors';
 
 /** Each transfer holds about four responses or copies of them. */
 const fetchSizeBytes = (): number => Math.floor(Math.min(4 << 20, processMemoryBytes() / 256));
@@ -31,6 +31,7 @@ export class PartitionReader {
   #connection: ClientConnection | null = null;
   /** Counts retries and new connections. */
   #interruptions = 0;
+  #nodeId = -1;
 
   constructor(
     private readonly cluster: Cluster,
@@ -66,18 +67,23 @@ export class PartitionReader {
    * The first batch may begin before `fromOffset`, and the last ones may lie after `endOffset`.
    *
    * @param isComplete  The topic is not compacted, so it must have records up to `endOffset`.
+   * @param needsOneReplica  Fails with a `ReplicaChangedError` instead of continuing on another broker.
    * @throws CopyError, ResponseError, BrokerConnectionError
    */
   async *read(
     fromOffset: number,
     endOffset: number,
-    { isComplete = false, sizeBytes = fetchSizeBytes() } = {},
+    { isComplete = false, needsOneReplica = false, sizeBytes = fetchSizeBytes() } = {},
   ): AsyncGenerator<FetchedBatches> {
     let lastBatch: Buffer | undefined;
     for (let offset = fromOffset, emptyCount = 0; offset < endOffset; ) {
-      const interruptions = this.#interruptions;
+      const [interruptions, nodeId] = [this.#interruptions, this.#nodeId];
       const { aborted, highWatermark, lastStableOffset, records } = await this.#fetch(offset, sizeBytes);
       if (lastBatch !== undefined && this.#interruptions > interruptions) await this.#confirm(lastBatch);
+      if (lastBatch !== undefined && needsOneReplica && this.#nodeId !== nodeId)
+        throw new ReplicaChangedError(
+          `${partitionName(this.at)} is compacted, and its leader changed while it was read`,
+        );
       const batches = this.#checked(records).filter((batch) => nextOffsetOf(batch, 0) > offset);
       if (batches.length > 0) {
         lastBatch = batches.at(-1)!;
@@ -147,7 +153,8 @@ export class PartitionReader {
         isRetry = true;
         const topic = view.topics.find(({ name }) => name === at.topic)!;
         check(topic.errorCode, `Topic ${at.topic}`);
-        const connection = await cluster.broker(topic.partitions[at.partition]?.leaderId ?? -1);
+        this.#nodeId = topic.partitions[at.partition]?.leaderId ?? -1;
+        const connection = await cluster.broker(this.#nodeId);
         if (connection !== this.#connection) this.#interruptions++;
         this.#connection = connection;
         return send(connection);

@@ -1,10 +1,11 @@
-import { buildBatch, buildEndMarker } from '../../../../protocol/batch';
+import { buildBatch, buildEndMarker, emptyBatch } from '../../../../protocol/batch';
 import { OpenTransactions } from '../../../../src/migration/backup/open-transactions';
 
 /** `plain1` and `data1` are batches of producer 1 outside and inside a transaction; `commit1` and `abort1` are its markers. */
 function batchOf(word: string, baseOffset: number): Buffer {
   const kind = word.slice(0, -1);
   const common = { baseOffset, leaderEpoch: 3, producerId: Number(word.at(-1)), producerEpoch: 4 };
+  if (kind === 'emptied') return emptyBatch(batchOf(`commit${common.producerId}`, baseOffset));
   if (kind === 'commit' || kind === 'abort')
     return buildEndMarker({ ...common, isCommit: kind === 'commit', coordinatorEpoch: 5, timestampMs: 6 });
   return buildBatch({
@@ -19,6 +20,7 @@ test.each([
   ['data1 commit1', 'data1 commit1', []],
   ['data1 lost data1 commit1', 'data1 lost data1 abort1', ['1 at offsets 0 to 2']],
   ['data1 lost abort1', 'data1 lost abort1', []],
+  ['emptied1 lost data1 commit1', 'emptied1 lost data1 commit1', []],
   ['plain1 lost data1 commit1', 'plain1 lost data1 commit1', []],
   ['data1 commit1 lost data1 commit1', 'data1 commit1 lost data1 commit1', []],
   ['data1 lost data2 commit2 commit1', 'data1 lost data2 commit2 abort1', ['1 at offsets 0 to 3']],
