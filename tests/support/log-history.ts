@@ -21,6 +21,8 @@ export interface HistoryBatch {
 
 export type History = readonly HistoryBatch[];
 
+export const KEY_COUNT = 8;
+
 export const endOf = (history: History): number => history.at(-1)?.nextOffset ?? 0;
 export const isMarker = ({ kind }: Pick<HistoryBatch, 'kind'>): boolean =>
   kind === 'commit' || kind === 'abort';
@@ -37,7 +39,7 @@ export function randomHistory(random: SeededRandom, length: number): History {
     const baseOffset = endOf(history);
     const records = Array.from({ length: ends ? 0 : 1 + random.below(3) }, (_, at) => ({
       offset: baseOffset + at,
-      key: String(random.below(8)),
+      key: String(random.below(KEY_COUNT)),
       value: random.chance(0.2) ? null : String(baseOffset + at),
     }));
     const dataKind = producer.id === 0 ? 'plain' : 'transactional';
@@ -91,4 +93,58 @@ export function encodeBatch(batch: HistoryBatch, timestamp: number, encodeRecord
     });
   const records = batch.records.map((record) => ({ timestamp, ...encodeRecord(record) }));
   return buildBatch({ ...header, baseSequence, isTransactional: kind === 'transactional', records });
+}
+
+/** Adds a commit marker for each open transaction. */
+export function completed(history: History): History {
+  const open = producersOf(history).filter(({ transactionStartOffset }) => transactionStartOffset >= 0);
+  const markers = open.map(({ producerEpoch, producerId }, at): HistoryBatch => {
+    const baseOffset = endOf(history) + at;
+    return {
+      kind: 'commit',
+      baseOffset,
+      nextOffset: baseOffset + 1,
+      producerId,
+      producerEpoch,
+      baseSequence: -1,
+      records: [],
+    };
+  });
+  return [...history, ...markers];
+}
+
+/** A transactional batch is committed if the next marker of its producer is a commit marker. */
+export const committedRecordsOf = (history: History): HistoryRecord[] =>
+  history.flatMap(({ kind, producerId, records }, at) => {
+    const marker = history.slice(at).find((later) => later.producerId === producerId && isMarker(later));
+    return kind === 'plain' || marker?.kind === 'commit' ? records : [];
+  });
+
+export const tableOf = (records: readonly Omit<HistoryRecord, 'offset'>[]): Record<string, string | null> =>
+  Object.fromEntries(
+    [...new Map(records.map(({ key, value }) => [key, value]))].filter(([, value]) => value !== null),
+  );
+
+/** In ascending order of ids. */
+export function producersOf(history: History) {
+  const ids = [...new Set(history.map(({ producerId }) => producerId))].filter((id) => id >= 0);
+  return ids
+    .sort((one, other) => one - other)
+    .map((producerId) => {
+      const own = history.filter((batch) => batch.producerId === producerId);
+      const { producerEpoch } = own.at(-1)!;
+      const last = own.findLast((batch) => batch.producerEpoch === producerEpoch && batch.baseSequence >= 0);
+      const open = own.slice(own.findLastIndex(isMarker) + 1).find(({ kind }) => kind === 'transactional');
+      return {
+        producerId,
+        producerEpoch,
+        lastSequence: last === undefined ? -1 : last.baseSequence + last.nextOffset - last.baseOffset - 1,
+        transactionStartOffset: open?.baseOffset ?? -1,
+      };
+    });
+}
+
+export function lastStableOffsetOf(history: History, startOffset: number): number {
+  const open = producersOf(history).map(({ transactionStartOffset }) => transactionStartOffset);
+  return Math.max(startOffset, Math.min(endOf(history), ...open.filter((offset) => offset >= 0)));
 }
