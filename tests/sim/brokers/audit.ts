@@ -10,7 +10,7 @@ import { compareReplicas } from './replicas';
 import type { Scene } from './scene';
 import type { ShareGroup } from './share-group';
 import { ShareMember } from './share-member';
-
+import { verifyReplicas } from './verification';
 import { within } from './within';
 
 const POLL_MS = 20;
@@ -47,6 +47,7 @@ export async function audit(
   scene.transactions.close(scene.world.scheduler.nowMs);
   const turns = new LeaderTurns(scene, nodes);
   await turns.run();
+  await verifyReplicas(scene, nodes);
   await restartAll(scene, nodes);
   await within(scene, agreed(), () => `the brokers return after a restart: ${disagreement(nodes)}`);
   await turns.run();

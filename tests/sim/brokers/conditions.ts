@@ -5,6 +5,8 @@ import type { Scene } from './scene';
 
 type Condition = (scene: Scene, node: SimulatedNode, nodes: readonly SimulatedNode[]) => Promise<void>;
 
+const BUSY_TURN_MS = 2;
+
 const replicasOn = ({ broker }: SimulatedNode) => broker?.upkeep.replicas() ?? [];
 
 /** Records that a feature has acted on everything that the node hosts. */
@@ -22,6 +24,11 @@ const slowReads: Condition = async (scene, node) => {
 /** A busy process reads requests and messages without ending its turn. */
 const longTurns: Condition = async (scene, node, nodes) => {
   const { random, scheduler } = scene.world;
+  // Under a steady load, all turns are a little longer.
+  for (let count = random.pick([0, 0, 50]); count > 0; count--) {
+    node.machine.disk.lifetime.turnEndsAtMs = scheduler.nowMs + BUSY_TURN_MS;
+    await scene.pause(BUSY_TURN_MS);
+  }
   const durationMs = random.pick([2, 10, 30, 100]);
   const before = replicasOn(node).map((replica) => [replica, replica.endOffset] as const);
   node.machine.disk.lifetime.turnEndsAtMs = scheduler.nowMs + durationMs;
@@ -58,7 +65,19 @@ const finiteDisks: Condition = async (scene, node) => {
   node.diskRepaired();
 };
 
-const CONDITIONS = { slowReads, longTurns, finiteDisks } satisfies Partial<Record<Feature, Condition>>;
+/** One broker at a time is away for so long that the log start may pass it. */
+const rebuilds: Condition = async (scene, node, nodes) => {
+  await scene.pause(200);
+  const isSpare = nodes.length >= 3 && nodes.every(({ broker }) => broker !== null);
+  if (scene.phase !== 'storm' || !isSpare || !scene.world.random.chance(0.03)) return;
+  node.kill();
+  await scene.pause(scene.world.random.between(300, 900));
+  node.start();
+};
+
+const CONDITIONS = { rebuilds, slowReads, longTurns, finiteDisks } satisfies Partial<
+  Record<Feature, Condition>
+>;
 
 export async function playConditions(scene: Scene, nodes: readonly SimulatedNode[]): Promise<void> {
   const chosen = Object.entries(CONDITIONS).filter(([feature]) => scene.has(feature as Feature));

@@ -40,7 +40,11 @@ export function drawGeneralPlan(seed: number, omitted: readonly Feature[] = []):
   const nodeCount = random.pick([1, 2, 3, 3, 3, 4, 4, 5]);
   const base = drawPlan(seed, random, nodeCount);
   const shares = drawSharePlan(seed);
-  const factorMin = Math.min(nodeCount, random.pick([1, 1, 2, 3, 3]));
+  // A partition that is on all nodes cannot move.
+  const factorMin = Math.min(
+    has('moves') ? Math.max(1, nodeCount - 1) : nodeCount,
+    random.pick([1, 1, 2, 3, 3]),
+  );
   const factorMax = random.between(factorMin, nodeCount);
   const factors = [factorMin, random.between(factorMin, factorMax), factorMax];
   const stormMs = random.between(1_000, 3_000);
@@ -103,6 +107,7 @@ function drawSettings(has: Has, random: SeededRandom): Record<string, string> {
     'offsets.topic.num.partitions': random.pick(['1', '1', '2']),
     'transaction.state.log.num.partitions': random.pick(['1', '1', '2']),
     'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200',
+    'cluster.verify.interval.ms': random.pick(['300', '-1', '-1']),
     'log.initial.task.delay.ms': '0',
     'log.retention.check.interval.ms': '100',
     'log.segment.delete.delay.ms': random.pick(['0', '0', '200']),

@@ -6,8 +6,11 @@ import { renderMembership } from '../../../raft';
 import type { RunningBroker } from '../../../src/broker/broker';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { Partition } from '../../../src/partition/types';
+import { EntryKind } from '../../../storage';
 import { check } from '../violation';
 import type { SimulatedNode } from './node';
+
+const TAIL_ENTRIES = 12;
 
 interface Seen {
   highWatermark: number;
@@ -32,6 +35,7 @@ export class InsideCheck {
     // Its log is being exchanged or was dropped for a copy, and no client is served from it.
     const { log, membership } = partition as PartitionReplica;
     if ((membership.member?.isPaused !== false || log.isDropped) && partition.checkReplica(-1) !== 0) return;
+    if (partition.isLeader) checkTail(nodeId, partition as PartitionReplica);
     const { endOffset, highWatermark, leaderEpoch, startOffset } = partition;
     const seen = this.#seen.get(partition);
     if (seen === undefined) this.#seen.set(partition, { highWatermark, leaderEpoch });
@@ -60,6 +64,20 @@ export class InsideCheck {
     );
     this.#leaders.set(key, nodeId);
     this.elections++;
+  }
+}
+
+/** A leader may send the entries in its memory at any time, so their buffers must not have been released. */
+function checkTail(nodeId: number, { membership, name }: PartitionReplica): void {
+  const log = membership.member?.node.state.log;
+  if (log === undefined) return;
+  for (let index = log.lastIndex; index > log.lastIndex - TAIL_ENTRIES; index--) {
+    const entry = log.tailFrom(index, 0)?.[0];
+    if (entry === undefined) return;
+    check(
+      entry.kind !== EntryKind.batch || entry.bytes.readUInt32BE(4) === entry.baseOffset % 2 ** 32,
+      () => `unchanged: entry ${index} of ${name} was overwritten in the memory of node ${nodeId}`,
+    );
   }
 }
 

@@ -13,17 +13,26 @@ import {
 } from '../../../protocol';
 import { SimulatedClient } from './client';
 import { LostError } from './connection';
+import { targetOf } from './direct-writer';
+import { PlainProducer } from './producer';
 
 const timeoutMs = 200;
 const BROKER = 4;
 const SET = 0;
+const OFFSETS = ['__consumer_offsets', 'offsets.topic.num.partitions'] as const;
+/** Only the offsets topic has transactions, so it moves most. */
 const INTERNAL_TOPICS = [
-  ['__consumer_offsets', 'offsets.topic.num.partitions'],
+  OFFSETS,
+  OFFSETS,
+  OFFSETS,
   ['__transaction_state', 'transaction.state.log.num.partitions'],
   ['__share_group_state', 'share.coordinator.state.topic.num.partitions'],
 ] as const;
 
 export class Mover extends SimulatedClient {
+  readonly #producer = new PlainProducer(this.scene, `${this.name}.out`);
+  readonly #bursts: Promise<void>[] = [];
+
   async play(): Promise<void> {
     const { random, scene } = this;
     const restMs = random.pick(scene.has('moves') ? [50, 150, 300] : [10, 40, 150, 2_000]);
@@ -38,6 +47,14 @@ export class Mover extends SimulatedClient {
         if (!(error instanceof LostError)) throw error;
       }
     }
+    await Promise.all(this.#bursts.splice(0));
+  }
+
+  /** A change of the members takes a few milliseconds, in which the other clients rarely write. */
+  async #writeBurst(topicName: string, index: number): Promise<void> {
+    const view = await this.#producer.insist(() => this.#producer.steadyView(topicName));
+    if (view === null) return;
+    await this.#producer.writeTo(targetOf(this.scene, { topicName, topicId: view.topicId, index }), -1, 8, 1);
   }
 
   async #move(): Promise<void> {
@@ -52,6 +69,8 @@ export class Mover extends SimulatedClient {
       () => left.splice(random.below(left.length), 1)[0]!,
     );
     const partitionIndex = random.below(partitions);
+    if (this.scene.has('moves') && name !== internalName && random.chance(0.4))
+      this.#bursts.push(this.#writeBurst(name, partitionIndex));
     const exchange = {
       request: AlterPartitionReassignmentsRequest,
       response: AlterPartitionReassignmentsResponse,

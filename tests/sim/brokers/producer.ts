@@ -197,26 +197,29 @@ export class PlainProducer extends Producer {
   async play(): Promise<void> {
     const { scene, random } = this;
     const acks = random.pick([-1, -1, 1, 0]);
-    const isPromise = acks !== 0;
     while (scene.phase === 'storm') {
       const target = await this.target();
       if (target === null) return;
-      const leader = await this.insist(() => this.leaderOf(target));
-      if (leader === null) continue;
-      const sending: Promise<void>[] = [];
-      for (let count = random.between(1, 4); count > 0; count--) {
-        const batch = this.batch(target, { id: -1, epoch: -1, sequence: -1 });
-        const outcome = this.send(leader, target, batch.bytes, acks);
-        sending.push(
-          outcome.then((known) => {
-            if (known.errorCode === ErrorCode.NONE && isPromise) this.told(target, batch, known);
-            else if (known !== LOST && known.errorCode !== ErrorCode.NONE) this.refused(known.errorCode);
-          }),
-        );
-        await scene.rest(scene.plan.restMs);
-      }
-      await Promise.all(sending);
+      await this.writeTo(target, acks, random.between(1, 4), scene.plan.restMs);
     }
+  }
+
+  /** Sends the batches without waiting for their responses in between. */
+  async writeTo(target: Target, acks: number, batchCount: number, restMs: number): Promise<void> {
+    const leader = await this.insist(() => this.leaderOf(target));
+    if (leader === null) return;
+    const sending: Promise<void>[] = [];
+    for (let count = 0; count < batchCount; count++) {
+      const batch = this.batch(target, { id: -1, epoch: -1, sequence: -1 });
+      sending.push(
+        this.send(leader, target, batch.bytes, acks).then((known) => {
+          if (known.errorCode === ErrorCode.NONE) this.told(target, batch, known);
+          else if (known !== LOST) this.refused(known.errorCode);
+        }),
+      );
+      await this.scene.rest(restMs);
+    }
+    await Promise.all(sending);
   }
 
   private refused(errorCode: number): void {
