@@ -39,7 +39,7 @@ export interface CopiedReplica {
   onCopyEnded(): void;
   /** Appends an entry that changes nothing. */
   proposeNoop(): void;
-  /** The follower has everything up to `index`; null: the copy failed. */
+  /** The follower should have everything up to `index`; null: the copy failed. */
   onCopied(to: ReplicaId, index: number | null): void;
 }
 
@@ -73,8 +73,8 @@ export class RebuildSource {
   readonly #logger: Logger;
   readonly #pace: Pace;
   readonly #fitness: ReplicaFitness | undefined;
-  /** A throttled move may take hours, and a replica that the partition already counts on must not wait for it. */
-  readonly #moves = newLane();
+  /** By target node. A move may be throttled or paused for hours, and other nodes and repairs must not wait for it. */
+  readonly #moves = new Map<number, Lane>();
   readonly #repairs = newLane();
   #copyLast = 0;
 
@@ -104,7 +104,7 @@ export class RebuildSource {
       waiting.isWhole ||= isWhole;
       return;
     }
-    const lane = replica.membership.isAdding(to.nodeId) ? this.#moves : this.#repairs;
+    const lane = replica.membership.isAdding(to.nodeId) ? this.#movesTo(to.nodeId) : this.#repairs;
     lane.waiting.push({ replica, to, isWhole, lane, holdsLog: false });
     this.#begin(lane);
   }
@@ -115,7 +115,12 @@ export class RebuildSource {
 
   #find(list: 'running' | 'waiting', replica: CopiedReplica, nodeId: number): Copy | undefined {
     const isWanted = (copy: Copy): boolean => copy.replica === replica && copy.to.nodeId === nodeId;
-    return this.#repairs[list].find(isWanted) ?? this.#moves[list].find(isWanted);
+    return this.#repairs[list].find(isWanted) ?? this.#moves.get(nodeId)?.[list].find(isWanted);
+  }
+
+  #movesTo(nodeId: number): Lane {
+    if (!this.#moves.has(nodeId)) this.#moves.set(nodeId, newLane());
+    return this.#moves.get(nodeId)!;
   }
 
   #begin(lane: Lane): void {
@@ -165,10 +170,12 @@ export class RebuildSource {
         to.nodeId,
         { step, state, entries },
         RESPONSE_TIMEOUT_MS,
-        (_error, isDone) => {
+        (error, isDone) => {
           const isLeader =
             membership.member === member && member.node.term === term && member.node.role === 'leader';
-          if (!isDone || !isLeader) return this.#end(copy, null);
+          // Without a response, the follower may still install the copy. Raft's next probe finds out.
+          const mayBeInstalled = error !== null && step.step === 'finish' && !isWhole;
+          if (!(isDone || mayBeInstalled) || !isLeader) return this.#end(copy, null);
           next();
         },
       );

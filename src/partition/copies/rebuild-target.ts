@@ -145,7 +145,12 @@ export class RebuildTarget {
     this.#copies.set(replica, copy);
     this.#planSweep();
     if (outline?.sizeBytes === 0) return this.#accept(replica, copy, reply);
-    if (outline !== undefined && compare(replica, outline.edge) === 'known') return reply(true);
+    const outcome = outline && compare(replica, outline.edge);
+    if (outcome === 'known') return reply(true);
+    if (outcome === 'busy') {
+      this.forget(replica);
+      return reply(false);
+    }
     store.deleteSpareFiles(() =>
       host.disk.space((error, space) => {
         if (this.#copies.get(replica) !== copy || !isWanted(replica, copy.begin)) reply(false);

@@ -1,4 +1,5 @@
 import { isMoving } from '../../../../src/metadata/transitions';
+import { proposeLogStart } from '../../../../src/partition/replica/commands';
 import { MovingCluster } from '../../../support/moving-cluster';
 
 test('a move pauses before it fills a disk, and goes on when there is room', async () => {
@@ -14,6 +15,28 @@ test('a move pauses before it fills a disk, and goes on when there is room', asy
   await cluster.pass(1_000);
   expect([isMoving(cluster.partition), cluster.replicaOn(3)!.log.hasSpace]).toEqual([true, true]);
   expect(await cluster.write('a')).toBe('NONE');
+  disk.faults.spaceSizeBytes *= 4;
+  await cluster.settled();
+});
+
+test('the copy of a log whose first segment is deleted pauses too', async () => {
+  const cluster = await MovingCluster.with([[1, 2]], { nodeIds: [1, 2, 3] });
+  await cluster.write('deleted');
+  const leader = cluster.replicaOn(1)!;
+  proposeLogStart(leader, leader.highWatermark);
+  for (let count = 0; count < 16; count++) await cluster.write('x'.repeat(900_000));
+  leader.freeBelowStart();
+  await cluster.eventually(() => leader.log.firstIndex > 1);
+  const { disk } = cluster.node(3).machine;
+  const hasLogged = (text: string) => () => cluster.node(1).lines.some((line) => line.includes(text));
+  await cluster.pass(1_000);
+  const usedBytes = disk.usedSizeBytes();
+  // The copy fits, but leaves only a twentieth of the disk.
+  disk.faults.spaceSizeBytes = Math.ceil((usedBytes + leader.log.sizeBytes) / 0.95);
+  await cluster.move([1, 3]);
+  await cluster.eventually(hasLogged('is rebuilt on node 3'));
+  await cluster.eventually(hasLogged('Moves to broker 3 are paused'));
+  expect(cluster.replicaOn(3)!.endOffset).toBe(0);
   disk.faults.spaceSizeBytes *= 4;
   await cluster.settled();
 });

@@ -44,7 +44,7 @@ function leading(brokenIds: readonly number[] = []) {
     const settings = () => cleanerSettingsOf(defaultBrokerConfig());
     new Cleaner({ host, logger, replicas: () => [leader], settings }).clean(leader, () => {});
   };
-  return { cluster, finish, leader, responses, source, startCompaction, want };
+  return { cluster, finish, leader, responses, source, startCompaction, steps, want };
 }
 
 test.each([
@@ -127,11 +127,28 @@ test.each([
   }
 });
 
-test('a repair does not wait for moves', () => {
-  const { cluster, leader, source } = leading();
-  const adding = [4, 5, 6, 7, 8];
-  leader.membership.assign({ adding, floor: null, replicas: [1, 2, 3, ...adding], replicationFactor: 3 });
-  for (const nodeId of adding) source.want(leader, { nodeId, incarnation: 'new' });
-  source.want(leader, cluster.node(3).replicaId);
-  expect([3, ...adding].filter((nodeId) => source.isCopying(leader, nodeId))).toEqual([3, 4, 5, 6, 7]);
+test('moves to one node hold up neither a repair there nor a move to another node', () => {
+  const { cluster, source } = leading();
+  const targets = [3, 3, 3, 3, 3, 2, 3];
+  const isRunning = targets.map((nodeId, at) => {
+    cluster.create(at + 1);
+    const leader = cluster.elected(at + 1);
+    const adding = at < targets.length - 1 ? [nodeId] : [];
+    leader.membership.assign({ adding, floor: null, replicas: [1, 2, 3], replicationFactor: 3 });
+    source.want(leader, cluster.node(nodeId).replicaId);
+    return source.isCopying(leader, nodeId);
+  });
+  expect(isRunning).toEqual([true, true, true, true, false, true, true]);
+});
+
+test.each([
+  ['begin', null],
+  ['finish', 8],
+])('if the step %s gets no response, the follower is probed after the index %s', (step, expected) => {
+  const { cluster, leader, responses, steps, want } = leading();
+  const onCopied = jest.spyOn(leader, 'onCopied');
+  want(false);
+  for (; !steps.at(-1)!.startsWith(step); cluster.pass(20)) responses.shift()!(true);
+  cluster.pass(31_000);
+  expect(onCopied.mock.calls.map(([, index]) => index)).toEqual([expected]);
 });

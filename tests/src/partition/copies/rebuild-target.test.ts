@@ -365,3 +365,11 @@ test.each<[string, number, (follower: Follower) => void]>([
   follower.cluster.pass(3_100);
   expect(follower.sweepCount).toBe(count);
 });
+
+test('a replica that is still installing a copy rejects the next one at once', () => {
+  const follower = new Follower();
+  const { member, node } = follower.replica.membership;
+  member!.compareWith(EDGE);
+  member!.exchangeLog({ ...EDGE, state: Buffer.alloc(0) }, node!.memberships);
+  expect(follower.begin()).toBe(false);
+});
