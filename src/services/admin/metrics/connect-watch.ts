@@ -55,7 +55,10 @@ export class ConnectWatch {
 
   /** @param brokers  Those of this process. */
   async refresh(brokers: readonly RunningBroker[]): Promise<void> {
-    const serving = brokers.filter((broker) => broker.notReadyReason() !== 'stopping');
+    // A node that is only a controller has no listeners, and leaves this to the brokers.
+    const serving = brokers.filter(
+      (broker) => broker.notReadyReason() !== 'stopping' && broker.services.config.listeners.length > 0,
+    );
     const clock = serving[0]?.services.host.monotonic;
     if (clock === undefined || clock.nowMs() < this.#dueMs) return;
     if (this.#startedMs !== null) {

@@ -204,7 +204,9 @@ export function InlineChange({
               <del>{shortened(before, 80)}</del> → <ins>{shortened(after, 80)}</ins>
             </>
           ) : isChanged && after === null && isReplaced ? (
-            <del title="Removed">{shortened(before ?? '', 80)}</del>
+            <del class="removed" title="Removed">
+              {shortened(before ?? '', 80)}
+            </del>
           ) : (
             <InlineJson text={shortened(after ?? before ?? '', 80)} />
           )}

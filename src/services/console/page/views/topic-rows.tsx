@@ -132,6 +132,7 @@ export function TopicRows({ topic }: { topic: string }) {
           )}
         </div>
       )}
+      {page?.note && <div class="status wrapping">{page.note}</div>}
       <footer class="status">
         {page && (
           <span>{`${counted(page.rows.length, 'row')}${isLater || page.next ? ' on this page' : ''}`}</span>
@@ -143,7 +144,7 @@ export function TopicRows({ topic }: { topic: string }) {
         )}
         {isLater && <a href={linkHere({ cursor: null })}>First page</a>}
         {page?.next && <a href={linkHere({ cursor: page.next })}>Next page</a>}
-        <span class="muted">The last state of each key. {page?.note}</span>
+        <span class="muted">The last state of each key.</span>
         <div class="actions">
           <DecodingChoice />
         </div>
