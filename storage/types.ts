@@ -334,7 +334,7 @@ export interface StoredLog {
   /**
    * The last entry of the range from which compaction may have removed entries, and the offset after it.
    * Another replica gets that range as a whole or not at all. Without such a range, this is the entry before
-   * the first one.
+   * the first one, or entry 1 if the log begins there with an offset above 0.
    */
   readonly compacted: { readonly index: number; readonly nextOffset: number };
   /**

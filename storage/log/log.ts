@@ -268,7 +268,9 @@ class WritableLog implements StoredLog {
   get compacted(): { readonly index: number; readonly nextOffset: number } {
     const last = this.segments.findLast((each) => each.isCompacted);
     if (last !== undefined) return { index: last.nextIndex - 1, nextOffset: last.nextOffset };
-    return { index: this.firstIndex - 1, nextOffset: this.segments[0]?.baseOffset ?? this.endOffset };
+    const nextOffset = this.segments[0]?.baseOffset ?? this.endOffset;
+    // A restored or imported log may begin after offset 0. Its first entry has no records, and cannot continue an empty log.
+    return { index: Math.max(this.firstIndex - 1, nextOffset > 0 ? 1 : 0), nextOffset };
   }
 
   /** Restores the log from `image`; all of its data is in its files. */
