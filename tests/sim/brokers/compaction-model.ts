@@ -23,6 +23,8 @@ const mayReplace = (record: SentRecord, offset: number): boolean =>
 export class CompactionModel {
   private readonly byKey = new Map<string, SentRecord[]>();
 
+  constructor(private readonly cleanup: { readonly mayDropTombstones: boolean }) {}
+
   add(record: SentRecord): void {
     if (record.key === null) return;
     const versions = this.byKey.get(record.key);
@@ -36,7 +38,8 @@ export class CompactionModel {
   }
 
   mayRemove(record: SentRecord, offset: number): boolean {
-    if (record.key === null || record.isTombstone || !isCommitted(record)) return true;
+    if (record.key === null || !isCommitted(record)) return true;
+    if (record.isTombstone && this.cleanup.mayDropTombstones) return true;
     return this.byKey.get(record.key)!.findLast((other) => mayReplace(other, offset)) !== undefined;
   }
 
@@ -49,7 +52,8 @@ export class CompactionModel {
         if (offset === null || offset < startOffset || !isCommitted(record)) continue;
         check(
           found === undefined
-            ? isTombstone || versions.some((other) => other.isTombstone && mayReplace(other, offset))
+            ? this.cleanup.mayDropTombstones &&
+                (isTombstone || versions.some((other) => other.isTombstone && mayReplace(other, offset)))
             : found >= offset,
           () =>
             `table: ${where}: key ${key} ends at offset ${found ?? 'none'}, but ${name} was committed at ${offset}`,

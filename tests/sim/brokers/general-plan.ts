@@ -29,6 +29,7 @@ const RARE: readonly Feature[] = [
   'finiteDisks',
   'shortage',
 ];
+const DELETE_RETENTIONS = ['0', '300', '86400000'];
 const MIB = String(1 << 20);
 
 export function drawGeneralPlan(seed: number, omitted: readonly Feature[] = []): Plan {
@@ -68,6 +69,8 @@ export function drawGeneralPlan(seed: number, omitted: readonly Feature[] = []):
       replicas: random.pick(factors),
       configs: {
         ...topic.configs,
+        'min.compaction.lag.ms': random.pick(['0', '0', '300']),
+        'delete.retention.ms': random.pick(DELETE_RETENTIONS),
         'segment.ms': random.pick(['40', '100', '300']),
         'cleanup.policy': has('compaction')
           ? random.pick(['compact', 'compact,delete', 'compact,delete'])
@@ -113,7 +116,7 @@ function drawSettings(has: Has, random: SeededRandom): Record<string, string> {
     'log.segment.delete.delay.ms': random.pick(['0', '0', '200']),
     'log.cleaner.backoff.ms': random.pick(['100', '300']),
     'log.cleaner.min.cleanable.ratio': random.pick(['0', '0.3']),
-    'log.cleaner.delete.retention.ms': random.pick(['0', '300', '86400000']),
+    'log.cleaner.delete.retention.ms': random.pick(DELETE_RETENTIONS),
     ...(has('compaction') && { 'log.roll.ms': random.pick(['100', '300']) }),
     ...(has('producerExpiry') && {
       'producer.id.expiration.ms': random.pick(['100', '500', '5000']),

@@ -35,6 +35,7 @@ export class InsideCheck {
     // Its log is being exchanged or was dropped for a copy, and no client is served from it.
     const { log, membership } = partition as PartitionReplica;
     if ((membership.member?.isPaused !== false || log.isDropped) && partition.checkReplica(-1) !== 0) return;
+    checkTransactions(nodeId, partition as PartitionReplica);
     if (partition.isLeader) checkTail(nodeId, partition as PartitionReplica);
     const { endOffset, highWatermark, leaderEpoch, startOffset } = partition;
     const seen = this.#seen.get(partition);
@@ -64,6 +65,19 @@ export class InsideCheck {
     );
     this.#leaders.set(key, nodeId);
     this.elections++;
+  }
+}
+
+/** Compaction may remove a wrong entry of the list, together with the records that it hides, before any client reads them. */
+function checkTransactions(nodeId: number, { name, producers }: PartitionReplica): void {
+  let markerOffset = -1;
+  for (const { firstOffset, lastOffset } of producers.inspect().aborted) {
+    check(
+      firstOffset < lastOffset && markerOffset < lastOffset,
+      () =>
+        `atomic: ${name} on node ${nodeId} lists an abort from ${firstOffset} to ${lastOffset}, after one at ${markerOffset}`,
+    );
+    markerOffset = lastOffset;
   }
 }
 

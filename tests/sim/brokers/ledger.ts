@@ -39,9 +39,13 @@ export interface Reading {
   readonly clockMsMax: number;
 }
 
+const DAY_MS = 86_400_000;
+
 /** The most that any settings of a topic have allowed so far. */
 interface Cleanup {
   mayCompact: boolean;
+  /** No run lasts for the default of `delete.retention.ms`. */
+  mayDropTombstones: boolean;
   /** Infinity without retention, and -Infinity with a limit on the size. */
   retentionMs: number;
 }
@@ -65,7 +69,7 @@ export class PartitionLedger {
   readonly batches = new Map<number, Batch>();
   readonly promised = new Map<number, Promised>();
   readonly sent = new Map<string, SentRecord>();
-  readonly compaction = new CompactionModel();
+  readonly compaction: CompactionModel;
   /** The records that a reader has found to be removed by compaction. */
   readonly compacted = new Set<SentRecord>();
   /** By producer id: the last batch of each idempotent producer, if it was acknowledged. */
@@ -84,6 +88,7 @@ export class PartitionLedger {
     readonly cleanup: Readonly<Cleanup>,
   ) {
     this.name = name;
+    this.compaction = new CompactionModel(cleanup);
   }
 
   get hasRetention(): boolean {
@@ -346,6 +351,7 @@ export class Ledger {
   cleanupOf(topicName: string): Cleanup {
     const cleanup = this.cleanups.get(topicName) ?? {
       mayCompact: false,
+      mayDropTombstones: false,
       retentionMs: Number.POSITIVE_INFINITY,
     };
     this.cleanups.set(topicName, cleanup);
@@ -357,6 +363,7 @@ export class Ledger {
     const cleanup = this.cleanupOf(topicName);
     const retentionMs = Number(configs['retention.ms']);
     if (configs['cleanup.policy']?.includes('compact')) cleanup.mayCompact = true;
+    if (Number(configs['delete.retention.ms']) < DAY_MS) cleanup.mayDropTombstones = true;
     if (retentionMs >= 0) cleanup.retentionMs = Math.min(cleanup.retentionMs, retentionMs);
     if (Number(configs['retention.bytes']) >= 0) cleanup.retentionMs = Number.NEGATIVE_INFINITY;
   }

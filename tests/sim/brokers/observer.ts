@@ -74,12 +74,15 @@ export class Observer {
     const fetch = replica.fetch.bind(replica);
     replica.fetch = (request, done) => {
       const [{ nowMs }, { rewriteCount }] = [world.scheduler, log];
+      const needsAborted =
+        request.isolation === 'read_committed' && replica.producers.hasAbortedFrom(request.offset);
       fetch(request, (outcome) => {
         const waitedMs = world.scheduler.nowMs - nowMs;
         if (waitedMs > 0) {
           if (scene.has('littleMemory')) coverage.acted('littleMemory', name);
           if (waitedMs > SLOW_READ_MS) coverage.acted('slowReads', name);
-          if (replica.startOffset > request.offset) coverage.occurred('the log start passes a running read');
+          if (needsAborted && replica.startOffset > request.offset)
+            coverage.occurred('the log start passes a running read');
           if (log.rewriteCount !== rewriteCount) coverage.occurred('a compaction ends during a read');
         }
         done(outcome);
