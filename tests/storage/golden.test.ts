@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { crc32c } from '../../protocol/batch';
+import { releasedBuffers } from '../../src/base/released';
 import { MemoryDisk } from '../../storage/disk/disk-memory';
 import type { Store } from '../../storage/store/store';
 import { EntryKind, type LogStore } from '../../storage/types';
@@ -16,6 +17,9 @@ import {
   readAll,
   TOPIC,
 } from './store-fixture';
+
+// The padding between the records of a journal write keeps whatever its buffer held, and is in the golden files too.
+releasedBuffers.areOverwritten = false;
 
 // Release 0.1.0 wrote these directories, and every later version must read them. `UPDATE=format` writes them
 // again, which is only allowed together with a new format version.
