@@ -39,7 +39,11 @@ export function acquire(
   const lastOffset = isFull ? Math.min(last.lastOffset, partition.nextOffset - 1) : last.lastOffset;
   const countMax = isFull ? Math.min(request.recordCountMax, partition.nextOffset - fetchOffset) : room;
   if (countMax <= 0) return [];
-  if (fetchOffset < first.firstOffset) partition.archiveAvailable(fetchOffset, first.firstOffset - 1);
+  if (fetchOffset < first.firstOffset) {
+    partition.archiveAvailable(fetchOffset, first.firstOffset - 1);
+    // At the in-flight limit, no acknowledgement may follow that would move the start.
+    partition.moveStart();
+  }
   // A new leader takes all offsets between stored states for records, so none may be in flight on both sides.
   if (partition.inFlightCount > 0 && first.firstOffset - partition.nextOffset >= LONG_GAP_OFFSETS) {
     partition.skipTo(first.firstOffset);

@@ -265,6 +265,16 @@ test('the log has deleted or compacted what no member holds', () => {
   ]);
 });
 
+test('a group at its in-flight limit continues when compaction has removed its only released record', () => {
+  const log = logOf(1, 9, 5);
+  const world = new World(log, { ...limits, recordLocksMax: 10 });
+  expect(world.take('a')).toBe('0-9');
+  world.settle('a', 0, 0, RELEASE);
+  world.settle('a', 1, 9, ACCEPT);
+  const compacted = new World(log.slice(1), world.limits, world.partition);
+  expect([compacted.take('a'), compacted.take('a')]).toEqual(['', '10-14']);
+});
+
 test('at random: an accepted record is never delivered again, and none more often than its limit', () => {
   for (let seed = 0; seed < 60; seed++) {
     const random = new SeededRandom(seed);
