@@ -178,6 +178,11 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await remedies.move(topic, [staying, target]);
     await scene.pause(300);
     await remedies.recover([target], this.#random.chance(0.7) ? staying : null);
+    await remedies.settle('a lost target');
+    check(
+      !staying.hasLogged(new RegExp(`${name}-0 is fenced`)),
+      () => `kept: the recovered copy of ${name} was fenced`,
+    );
   }
 
   /** The others create a topic and move one while this node is down. */
@@ -198,6 +203,7 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     const snapshot = node.machine.disk.snapshot();
     if (this.#random.chance(0.3)) await remedies.createTopic(this.#some(remedies.brokers));
     await remedies.settle('a snapshot');
+    const hasWritten = node.userReplicas().length > 0;
     const isWitnessed = this.#random.chance(0.8);
     const isDetected = isWitnessed && !this.#isOnlyVoter(node);
     if (isWitnessed && this.#random.chance(0.3)) await scene.pause(WITNESSED_AFTER_MS);
@@ -206,6 +212,14 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await records.destroying(() => node.replaceDisk(snapshot));
     const linesBefore = scene.logged.length;
     await remedies.startInAnyOrder(nodes);
+    if (isDetected && hasWritten) {
+      const report = `Node ${node.nodeId} has started on an older copy`;
+      const isReported = () => scene.logged.slice(linesBefore).some((line) => line.includes(report));
+      check(
+        await scene.until(isReported, MEETING_MS),
+        () => `detected: no peer reports the old disk of node ${node.nodeId}`,
+      );
+    }
     if (isDetected) return;
     const forgetTruncated = (): void => records.forgetTruncated(scene.logged.slice(linesBefore));
     const fenced = (): SimulatedNode[] => nodes.filter((one) => one.hasLogged(/is fenced on this node/));

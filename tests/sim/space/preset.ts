@@ -44,7 +44,8 @@ export function drawSpacePlan(seed: number): Plan {
     'min.insync.replicas': '1',
     'delete.retention.ms': '0',
   };
-  const names = ['t1', 't2'].slice(0, random.pick([1, 1, 2]));
+  // The copy of one of two tables fits beside it.
+  const names = seed % 5 === 4 ? ['t1', 't2'] : ['t1'];
   return {
     ...plan,
     topics: names.map((name) => ({
@@ -90,8 +91,8 @@ class SmallDisks implements Record<Step, () => Promise<void>> {
     this.#random = scene.world.random;
     this.#tables = scene.plan.topics;
     this.#hosts = nodes.filter(({ nodeId }) => this.#tables[0]!.nodeIds!.includes(nodeId));
-    // The larger rows bypass the journal.
-    this.#rowSizeBytes = this.#random.pick([90_000, 200_000, 200_000]);
+    // The larger rows bypass the journal, which then leaves just enough room for a second copy.
+    this.#rowSizeBytes = scene.plan.seed % 7 < 3 ? 90_000 : 200_000;
     this.#rowCount = Math.ceil(LIVE_SIZE_BYTES / this.#tables.length / this.#rowSizeBytes);
   }
 
