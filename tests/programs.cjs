@@ -192,6 +192,11 @@ const COMMANDS = {
       build: true,
       about: 'kills brokers during transactions',
     },
+    'exactly-once': {
+      file: 'tests/chaos/exactly-once.ts',
+      build: true,
+      about: 'kills Kafka Streams and a librdkafka producer in transactions, while their topics move',
+    },
     groups: {
       file: 'tests/chaos/groups.ts',
       build: true,
