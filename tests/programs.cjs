@@ -369,6 +369,11 @@ const COMMANDS = {
       about: 'clients that stay connected through test controls and restores',
     },
     'testkit-go': { file: 'compat-tests/testkit-go/run.ts', build: true, about: 'the Go example' },
+    'earlier-tests': {
+      file: 'compat-tests/earlier-tests/run.ts',
+      build: true,
+      about: "the unchanged tests and examples of earlier releases, against today's build",
+    },
     'kafka-tests': {
       file: 'compat-tests/kafka-tests/run.ts',
       build: ['cache'],

@@ -18,6 +18,28 @@ const BUILD_INPUTS = [
 
 export class MissingCommitError extends Error {}
 
+async function hashOf(commit: string): Promise<string> {
+  const { code, stdout } = await run('git', ['rev-parse', '--verify', '--quiet', `${commit}^{commit}`]);
+  if (code !== 0)
+    throw new MissingCommitError(
+      `commit ${commit} is not in this checkout. Use a git clone with the full history; in a shallow one, run: git fetch --unshallow`,
+    );
+  return stdout.trim();
+}
+
+/** Replaces `folder` with the files of a commit, or with those below `paths`. @throws MissingCommitError */
+export async function extractCommit(
+  commit: string,
+  folder: string,
+  paths: readonly string[] = [],
+): Promise<void> {
+  const archive = join(folder, 'source.tar');
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  await runOk('git', ['archive', '--output', archive, await hashOf(commit), ...paths]);
+  await runOk('tar', ['-xf', archive, '-C', folder]);
+}
+
 /**
  * Builds a commit of this repository with the packages that are installed now. Returns the path of its program.
  * @param script  Up to 0.3.0, `build` also writes the code cache, without which a broker starts more slowly on Node 20.
@@ -27,19 +49,10 @@ export async function buildOf(
   commit: string,
   script: 'build' | 'build:code' = 'build:code',
 ): Promise<string> {
-  const { code, stdout } = await run('git', ['rev-parse', '--verify', '--quiet', `${commit}^{commit}`]);
-  if (code !== 0)
-    throw new MissingCommitError(
-      `commit ${commit} is not in this checkout. Use a git clone with the full history; in a shallow one, run: git fetch --unshallow`,
-    );
-  const hash = stdout.trim();
+  const hash = await hashOf(commit);
   const folder = resolve('dist/builds', hash.slice(0, 12));
-  const archive = join(folder, 'source.tar');
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
   const inputs = (await runOk('git', ['ls-tree', '--name-only', hash, ...BUILD_INPUTS])).trim().split('\n');
-  await runOk('git', ['archive', '--output', archive, hash, ...inputs]);
-  await runOk('tar', ['-xf', archive, '-C', folder]);
+  await extractCommit(hash, folder, inputs);
   await runOk('npm', ['run', '--silent', '--prefix', folder, script], { timeoutMs: 300_000 });
   return join(folder, 'dist/pyralog.js');
 }

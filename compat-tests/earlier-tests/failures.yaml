@@ -1,0 +1,57 @@
+# The tests of earlier releases that fail against today's build. A failure that breaks a program is fixed, not listed.
+#
+# releases   commits from the table of releases, separated by spaces
+# part       a piece of the part's name
+# test       a piece of the test's name
+# differs    a regular expression for a run of changed lines in the test's diff, or else for its error
+#
+# Each entry has one of these reasons:
+#
+# corrected  the wrong result that the test expects
+# wording    the text for people that differs
+# added      what is new, beside everything that the test expects
+# internal   the detail that the test relies on, and that no program could use
+
+- releases: ff6f9f6b f9bbe1c9
+  part: kafka-tools/admin.
+  test: the admin tools print what Kafka's print
+  differs: '^- CurrentVoters: .*PLAINTEXT://.*\n\+ CurrentVoters: .*CONTROLLER://.*\n$'
+  corrected: DescribeQuorum listed the voters' client listeners. Kafka lists their controller listeners.
+
+- releases: 8038d06 ff6f9f6b f9bbe1c9
+  part: kafka-tools/tools.
+  test: kafka-topics.txt
+  differs: '^- .* are registered, .*\n\+ .* are registered and not cordoned, .*\n$'
+  wording: The error for too many replicas also mentions cordoned brokers.
+
+- releases: 8038d06 ff6f9f6b f9bbe1c9
+  part: tests/src/embedded.
+  test: where the globals are not those of Node
+  differs: Cannot find module './embedded'
+  internal: The test evaluates the entry point with the `require` of another folder, so it assumes a single file.
+
+- releases: f9bbe1c9
+  part: parity/records
+  test: drops its copied schema headers
+  differs: '^(\+ +("name": "__value_schema_id",|"value": "AAAAA..=",|\},|Object \{)\n)+$'
+  corrected: >-
+    Encoded values always got Confluent's prefix, which consumers of another framing cannot read. A record that names
+    its schema in a header now gets a new header.
+
+- releases: ff6f9f6b f9bbe1c9
+  part: docs/kafka-tools
+  test: has the table of options
+  differs: '^- \| `kafka-storage format` \| all 9 .*\n\+ .* 4 of 9 .*\n$'
+  corrected: Five options of `kafka-storage format` were accepted without effect.
+
+- releases: 6bcc529e
+  part: base/descriptor-plan.slow
+  test: connections that leak on every port
+  differs: 'Expected: 122\nReceived: 336\n'
+  corrected: The default of max.connections refused clients although descriptors were unused.
+
+- releases: 6bcc529e
+  part: start/memory-limit
+  test: plans its heap and its storage in memory
+  differs: and 232 MiB are set aside for its data
+  wording: The log no longer calls the planned size of the storage its maximum.
