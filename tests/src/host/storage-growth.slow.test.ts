@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { Kafka, logLevel } from 'kafkajs';
+import { nodeMemoryPlan } from '../../../src/host/node/heap';
 import { killBrokers, startBrokerProcess } from '../../support/broker-process';
 import { isLinux, testIf } from '../../support/platform';
 
@@ -27,7 +28,8 @@ testIf(isLinux)(
     const peakKib = Number(
       /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${broker.child.pid}/status`, 'utf8'))![1],
     );
-    expect(storedBytes).toBeGreaterThan(263e6);
+    const { storageBytes } = nodeMemoryPlan({ totalBytes: TOTAL_BYTES, storage: 'planned' });
+    expect(storedBytes).toBeGreaterThan(1.1 * storageBytes);
     expect(peakKib * 1024).toBeLessThan(TOTAL_BYTES);
   },
 );
