@@ -28,13 +28,15 @@ const DISK_FAULTS = ['fullDisk', 'failedDisk', 'stalledDisk'] as const;
 /** It has no internal topics, whose obstacles would hide a wrong result for the others. */
 export function drawStopsPlan(seed: number): Plan {
   const random = new SeededRandom(seed);
-  const roles = new Array<Roles | undefined>(random.between(3, 5)).fill(undefined);
-  if (roles.length > 3 && random.chance(0.3)) roles[0] = 'controller';
+  // Only four of five in-sync replicas are more than a majority, and chance alone would rarely draw that.
+  const isStrict = seed % 5 === 0;
+  const roles = new Array<Roles | undefined>(isStrict ? 5 : random.between(3, 5)).fill(undefined);
+  if (!isStrict && roles.length > 3 && random.chance(0.3)) roles[0] = 'controller';
   const plan = drawCalmPlan(seed, random, roles);
   const topics = ['a', 'b'].map((name) => {
-    const replicas = random.between(2, brokerIdsOf(plan).length);
+    const replicas = isStrict ? 5 : random.between(2, brokerIdsOf(plan).length);
     const configs = {
-      'min.insync.replicas': `${random.between(1, replicas - 1)}`,
+      'min.insync.replicas': `${isStrict ? 4 : random.between(1, replicas - 1)}`,
       'follower.replication.throttled.replicas': '*',
     };
     return { name, replicas, partitions: PARTITIONS, configs };
