@@ -44,7 +44,7 @@ export class History {
     await operator.start(nodes);
     await within(scene, this.#producer.open(), () => 'a transaction begins');
     const saved = { rewindLedgers: this.#checkpoint(), copy: await makeCopy(operator, nodes) };
-    if (scene.world.random.chance(0.7))
+    if (scene.world.random.chance(0.5))
       await within(scene, this.#producer.finish(), () => 'a transaction ends');
     return saved;
   }
@@ -55,6 +55,8 @@ export class History {
     const delayMs = scene.world.random.between(50, 400);
     const storm = workload.run(delayMs + scene.world.random.between(50, 300));
     await scene.pause(delayMs);
+    // On a slow network, transactions have time to commit between the requests that choose the cut.
+    scene.world.network.faults.latencyMs = scene.world.random.pick([0.1, 2, 5]);
     const cutLedgers = beginCut(scene, workload.shareGroups);
     const copy = await clusterBackup(operator, nodes).catch((error: Error) => {
       if (!BACKUP_ERRORS.some((kind) => error instanceof kind)) throw error;

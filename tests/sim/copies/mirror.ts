@@ -1,6 +1,8 @@
 /** Moves the data to another cluster with a mirror, while clients write to the source. */
+import { producerIdOf } from '../../../protocol/batch';
 import { partitionName } from '../../../src/client/admin/offsets';
 import type { Cluster } from '../../../src/client/cluster';
+import { requestProducerId } from '../../../src/client/produce/send-batch';
 import { readGroups } from '../../../src/migration/common/groups';
 import { PartitionReader } from '../../../src/migration/common/partition-reader';
 import {
@@ -71,8 +73,9 @@ async function promote(operator: Operator, client: Cluster): Promise<void> {
 
 async function verify({ scene }: Operator, source: Cluster, here: Cluster): Promise<void> {
   const wait = async (): Promise<boolean> => false;
+  const { producerId } = await requestProducerId(here);
   for (const at of (await describeMirror(here, NAME)).partitions) {
-    const { difference } = await verifyPartition({
+    const { difference, endOffset, startOffset } = await verifyPartition({
       source: new PartitionReader(source, at),
       here: new PartitionReader(here, at),
       isCompacted: at.topic.startsWith('_') || scene.ledger.cleanupOf(at.topic).mayCompact,
@@ -80,6 +83,11 @@ async function verify({ scene }: Operator, source: Cluster, here: Cluster): Prom
       wait,
     });
     check(difference === null, () => `mirror: ${partitionName(at)}: ${difference}`);
+    for await (const { batches } of new PartitionReader(here, at).read(startOffset, endOffset))
+      check(
+        batches.every((batch) => producerIdOf(batch, 0) < producerId),
+        () => `ids: the new producer id ${producerId} is not above those in ${partitionName(at)}`,
+      );
   }
   const { groups } = await readGroups(source, ['*'], () => true);
   const { differences } = await compareGroups({ source, here, isPromoted: true, wait }, groups);

@@ -70,6 +70,7 @@ export class Witness {
     const subject = `s${this.operator.scene.world.scheduler.eventCount}`;
     const schema = JSON.stringify({ type: 'fixed', name: subject, size: 1 });
     const content = { schema, schemaType: 'AVRO', references: [], metadata: null, ruleSet: null } as const;
+    const taken = store.state.sortedSubjects().map((one) => store.state.latest(one)!.schema.id);
     const result = await store.write({
       kind: 'register',
       subject,
@@ -79,7 +80,10 @@ export class Witness {
       isImport: false,
       basis: null,
     });
-    check(result.kind === 'registered', () => `schemas: a registration gives ${JSON.stringify(result)}`);
+    check(
+      result.kind === 'registered' && !taken.includes(result.id),
+      () => `schemas: a registration gives ${JSON.stringify(result)}`,
+    );
     this.#clients.receive(`schema id ${result.id}`);
   }
 
