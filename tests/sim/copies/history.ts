@@ -1,6 +1,7 @@
 /** Takes copies of the cluster together with the ledgers, and brings both back. */
 import { BrokerConnectionError, ResponseError } from '../../../src/client/errors';
 import { RescueError } from '../../../src/data-dir/errors';
+import type { PartitionLedger } from '../brokers/ledger';
 import type { SimulatedNode } from '../brokers/node';
 import type { Episode } from '../brokers/plan';
 import type { Scene } from '../brokers/scene';
@@ -79,12 +80,10 @@ export class History {
     rewindLedgers();
     scene.rewinds++;
     scene.coverage.rebuilt.clear();
-    for (const { batches, lastBatches, startOffsetRequested } of scene.ledger.partitions()) {
+    for (const partition of scene.ledger.partitions()) {
       // A restored cluster remembers no producer.
-      if (copy.kind === 'cluster') lastBatches.clear();
-      // An export rewrites the batch in which the log starts.
-      if (copy.kind === 'export')
-        for (const offset of batches.keys()) if (offset < startOffsetRequested) batches.delete(offset);
+      if (copy.kind === 'cluster') partition.lastBatches.clear();
+      if (copy.kind === 'export') forgetUnexported(partition);
     }
     await copy.restore(this.nodes);
     await within(scene, this.#producer.checkFenced(), () => 'a producer learns of the restore');
@@ -99,6 +98,16 @@ export class History {
     ]);
     return checkpoint([commits, ledger, transactions, shares]);
   }
+}
+
+/** An export rewrites the batch in which the log starts, and knows producers only from the batches that are left. */
+function forgetUnexported(partition: PartitionLedger): void {
+  const { batches, hasRetention, lastBatches, startOffsetRequested } = partition;
+  for (const offset of batches.keys()) if (offset < startOffsetRequested) batches.delete(offset);
+  // No reader may have seen how far retention has come.
+  for (const [producerId, { baseOffset }] of lastBatches)
+    if (baseOffset < startOffsetRequested || hasRetention || partition.mayBeCompacted(baseOffset))
+      lastBatches.delete(producerId);
 }
 
 /** The cluster is backed up, lost, and restored onto the same nodes. Its clients stay up. */
