@@ -24,7 +24,8 @@ export class Operator {
   readonly #folder = mkdtempSync(join(tmpdir(), 'pyralog-copies-'));
   readonly #machine: SimulatedMachine;
   #pathCount = 0;
-  #outagesMs = 0;
+  /** The outages are dated back, because brokers rely on leader epochs that stay behind their clocks. */
+  #outagesMs = -24 * OUTAGE_MS;
 
   constructor(readonly scene: Scene) {
     this.#machine = new SimulatedMachine(scene.world, { address: '192.0.2.252' });
