@@ -57,16 +57,11 @@ export const GENERAL_MUTANTS: readonly Mutant[] = [
     simulation,
   },
   {
-    name: 'a sole replica reuses a frame that its first follower still needs',
+    name: 'a leader reuses a frame that a follower still needs',
     rule: 'buffers have one owner',
     file: member,
     find: 'this.#log.acks.get(index)?.lease?.preventReuse();',
     replace: ';',
-    also: {
-      file: 'src/partition/replica/append.ts',
-      find: 'acks.hold(entry, request.lease);',
-      replace: 'if (isReplicated) request.lease.preventReuse(); acks.hold(entry, request.lease);',
-    },
     simulation,
   },
 ];

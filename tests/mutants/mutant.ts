@@ -59,8 +59,6 @@ export interface Mutant {
   /** Text that stands in the file exactly once. */
   readonly find: string;
   readonly replace: string;
-  /** A second edit, in another file. Only simulations apply it. */
-  readonly also?: Pick<Mutant, 'file' | 'find' | 'replace'>;
   /** The simulation, or the file of tests, that must fail; from the root of the project. */
   readonly simulation: string;
 }

@@ -4,10 +4,7 @@ import { readKills } from './kills';
 
 // Source code changes under the mutants; `npm run mutants` would notice only after hours.
 test('the text of each mutant stands in its file exactly once', () => {
-  const edits = CANDIDATES.flatMap(({ mutant }) =>
-    mutant.also ? [mutant, { ...mutant, ...mutant.also }] : mutant,
-  );
-  const drifted = edits.flatMap(({ file, find, name }) => {
+  const drifted = CANDIDATES.flatMap(({ mutant: { file, find, name } }) => {
     const count = readFileSync(file, 'utf8').split(find).length - 1;
     return count === 1 ? [] : [`${file}: ${name}: ${count} times: ${find}`];
   });

@@ -51,13 +51,11 @@ function mutate(mutant: Mutant | null): Plugin {
     setup(bundle) {
       if (mutant === null) return;
       bundle.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
-        const file = relative(ROOT, path).replaceAll('\\', '/');
-        const edit = [mutant, mutant.also].find((one) => one?.file === file);
-        if (edit === undefined) return null;
+        if (relative(ROOT, path).replaceAll('\\', '/') !== mutant.file) return null;
         const source = await readFile(path, 'utf8');
-        const count = countOf(source, edit.find);
-        if (count !== 1) throw new Error(`${mutant.name}: its text stands ${count} times in ${file}`);
-        return { contents: source.replace(edit.find, () => edit.replace), loader: 'ts' };
+        const count = countOf(source, mutant.find);
+        if (count !== 1) throw new Error(`${mutant.name}: its text stands ${count} times in ${mutant.file}`);
+        return { contents: source.replace(mutant.find, () => mutant.replace), loader: 'ts' };
       });
     },
   };
