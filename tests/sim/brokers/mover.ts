@@ -54,7 +54,8 @@ export class Mover extends SimulatedClient {
   async #writeBurst(topicName: string, index: number): Promise<void> {
     const view = await this.#producer.insist(() => this.#producer.steadyView(topicName));
     if (view === null) return;
-    await this.#producer.writeTo(targetOf(this.scene, { topicName, topicId: view.topicId, index }), -1, 8, 1);
+    const target = targetOf(this.scene, { topicName, topicId: view.topicId, index });
+    await this.#producer.writeTo(target, -1, 8, this.random.pick([0.5, 2]));
   }
 
   async #move(): Promise<void> {
@@ -69,13 +70,14 @@ export class Mover extends SimulatedClient {
       () => left.splice(random.below(left.length), 1)[0]!,
     );
     const partitionIndex = random.below(partitions);
-    if (this.scene.has('moves') && name !== internalName && random.chance(0.4))
-      this.#bursts.push(this.#writeBurst(name, partitionIndex));
+    const mayBurst = this.scene.has('moves') && name !== internalName;
     const exchange = {
       request: AlterPartitionReassignmentsRequest,
       response: AlterPartitionReassignmentsResponse,
     };
-    for (const replicas of random.chance(0.25) ? [drawn, null] : [drawn]) {
+    for (const replicas of random.chance(0.3) ? [drawn, null] : [drawn]) {
+      if (mayBurst && (replicas === null || random.chance(0.2)))
+        this.#bursts.push(this.#writeBurst(name, partitionIndex));
       this.note(() => `${name}-${partitionIndex} is to be on ${replicas ?? 'its old brokers'}`);
       await this.request(this.anyNode(), exchange, {
         timeoutMs,

@@ -132,7 +132,10 @@ export class Reader extends SimulatedClient {
     const { errorCode, highWatermark, lastStableOffset, logStartOffset } = responded;
     if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID || errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return null;
     accept(errorCode, `Fetch of ${ledger.name}`);
-    if (at.mayLag === true && logStartOffset < startOffsetMin)
+    // The broker may have become a follower since this client looked it up.
+    const follows = async () =>
+      at.mayLag === true || (await this.view(topicName, at.node))?.leaders[index] !== at.node;
+    if (logStartOffset < startOffsetMin && (await follows()))
       throw new ResponseError(
         ErrorCode.LEADER_NOT_AVAILABLE,
         `${ledger.name} at node ${at.node} begins at ${logStartOffset}`,
