@@ -124,6 +124,7 @@ step nightly/services s3 900 suites 'npm run -s compat -- s3'
 step release capacity 3600 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s bench -- capacity --memory 256 --only compaction && npm run -s bench -- capacity'
 overlap capacity wine
 step nightly/services console-all 1800 suites '.ci/servers && npm run -s compat -- console'
+step nightly/services alerts 1800 suites '.ci/servers && npm run -s compat -- alerts'
 step nightly/services cdc-rows 1800 suites '.ci/servers && npm run -s compat -- cdc-rows --seed $SEED'
 step nightly/services table 600 one 'npm run -s bench -- table --rows 40000'
 step nightly/clients old-clients 1800 suites 'npm run -s compat -- old-clients kafka-node kafka-python-2'
@@ -148,6 +149,7 @@ step nightly/upgrades upgrade-all 2700 suites "npm run -s chaos -- upgrade --exc
 step nightly/faults chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
 place chaos-storage-more
 step nightly/faults chaos-transactions 900 one 'npm run -s chaos -- transactions --seconds 60'
+step nightly/exactly-once chaos-exactly-once 3000 one 'npm run -s chaos -- exactly-once'
 step nightly/faults chaos-recovery 900 one 'npm run -s chaos -- recovery'
 step nightly/faults chaos-rolling 1500 one 'npm run -s chaos -- rolling'
 step nightly/faults chaos-groups 900 one 'npm run -s chaos -- groups --seconds 60'
