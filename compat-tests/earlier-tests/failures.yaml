@@ -55,3 +55,57 @@
   test: plans its heap and its storage in memory
   differs: and 232 MiB are set aside for its data
   wording: The log no longer calls the planned size of the storage its maximum.
+
+- releases: 69c7f60 8038d06
+  part: commands/commands.test
+  test: what each command prints
+  differs: '^(- (.*)\n\+ \2\n)?(\+ (Deleted 1 offset|Dry run:|\w+ had) .*\n)+$'
+  added: Deletions and dry runs print a note to standard error.
+
+- releases: 69c7f60
+  part: commands/commands.test
+  test: what each command prints
+  differs: '^(\+ events +[1-4] [-0 ]+\n)+$'
+  corrected: The command `consume` committed no position for partitions without records, so the next member could skip some.
+
+- releases: 69c7f60 8038d06
+  part: commands/commands.test
+  test: what each command prints
+  differs: '^- .*(A topic named|alice exists|serves, answered|--port NaN|nothing listens there|--offset middle|mutually exclusive|exclude each other)'
+  wording: Error messages and the line of `health` were reworded. Its JSON also has two new fields.
+
+- releases: 8038d06
+  part: commands/commands.test
+  test: names the brokers of commands without -b
+  differs: 'serves",\n\+ .* is healthy'
+  wording: The line of `health` says "is healthy" instead of "serves".
+
+- releases: 8038d06
+  part: commands/commands.test
+  test: wants TLS and a login
+  differs: 'requires TLS[^]*requires authentication with PLAIN'
+  wording: The errors say "requires" instead of "wants".
+
+- releases: 69c7f60 8038d06
+  part: tests/src/embedded.
+  test: are named
+  differs: '^(- .*(from 33554432 on|host and port out).*\n\+ .*(of at least 33554432|cannot be combined).*\n)+$'
+  wording: Two errors about options were reworded.
+
+- releases: 69c7f60
+  part: tests/src/embedded.
+  test: entries of the log go where the program wants them
+  differs: 'New connections are queued: max.connections=1 are open'
+  corrected: A connection above max.connections was closed. In Kafka it waits.
+
+- releases: 8038d06
+  part: docs/kafka-tools
+  test: has the table of options
+  differs: '^(- \| `[^`]+` \| all \d+ .*\n\+ .*\n)+$'
+  added: All options of these tools work now.
+
+- releases: 8038d06
+  part: docs/kafka-tools
+  test: has the table of options
+  differs: '^- \| `kafka-console-producer` \| 14 of 23 .*--request-timeout-ms.*\n\+ .*\n$'
+  corrected: The help claimed an effect for --request-timeout-ms, which the tool never read.
