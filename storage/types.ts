@@ -213,6 +213,15 @@ export interface SavedAt {
   readonly chunks?: readonly Chunk[];
   /** The state is known to agree with the log. Releases up to 0.4.0 drop this mark with their first manifest. */
   readonly isChecked?: boolean;
+  /** Only a checked state has one. */
+  readonly awaited?: AwaitedState | undefined;
+}
+
+/** The leader's state after a later, committed entry. It replaces the state of a copied log that reaches this entry. */
+export interface AwaitedState {
+  readonly index: number;
+  readonly term: number;
+  readonly bytes: Buffer;
 }
 
 /** One entry of another replica's log, and that replica's state up to it. */
@@ -231,6 +240,7 @@ export interface LogEdge {
   readonly stateIndex: number;
   /** See `SavedAt.isChecked`. */
   readonly isStateChecked?: boolean;
+  readonly awaitedState?: AwaitedState | undefined;
   /** Compaction may have removed entries up to here: see `StoredLog.compacted`. */
   readonly compactedIndex: number;
   /** See `StoredLog.isDropped`. */
@@ -389,6 +399,8 @@ export interface StoredLog {
 
   /** State of the partition as of `index`. The next open replays only later entries. */
   saveState(index: number, bytes: Buffer, isChecked?: boolean): void;
+  /** The same for a committed entry. It replaces all older states. */
+  saveCommittedState(state: SavedAt): void;
   /** The newest state saved at or below `lastIndex`, as recovered. */
   readonly savedState: SavedAt | null;
   /** The index of the newest saved state that is on the disk; 0 for none. */

@@ -633,7 +633,14 @@ class WritableLog implements StoredLog {
     this.sizeBytes = sizeBytesOf(segments);
     this.epochs = isEmpty ? [] : [...edge.epochs];
     this.termIds = edge.termIds ?? NOTHING;
-    this.states = [{ index: stateIndex, bytes: state, isChecked: edge.isStateChecked === true }];
+    this.states = [
+      {
+        index: stateIndex,
+        bytes: state,
+        isChecked: edge.isStateChecked === true,
+        awaited: edge.awaitedState,
+      },
+    ];
     this.checkpoint.cut(0);
     this.bypass.cut(1);
     this.partlyCleanedTo = 0;

@@ -11,6 +11,7 @@
  *
  * Version 2 is a split manifest, whose logs lack their large chunks: see `SplitLogs`.
  */
+
 import { crc32c } from '../../protocol/batch';
 import type { TermId, TermIds } from '../../src/base/term-ids';
 import { DamagedStoreError, NewerFormatError } from '../errors';
@@ -21,6 +22,7 @@ import type { LeaderEpoch } from '../log/leader-epochs';
 import type { Log } from '../log/log';
 import type { LogImage } from '../log/log-image';
 import { decodeSegment, encodeSegment, type Segment } from '../log/segment';
+import type { SavedAt } from '../types';
 
 export const MANIFEST_PATH = 'manifest';
 export const MANIFEST_NEW_PATH = 'manifest.new';
@@ -151,12 +153,27 @@ export function decodeLogs(logs: Buffer): LogImage[] {
   if (version > TERM_IDS_VERSION) throw new NewerFormatError(MANIFEST_PATH, version, TERM_IDS_VERSION);
   const termIds = new Map<number, TermIds>();
   while (fields.at < logs.length) termIds.set(fields.uint32(), many(fields, decodeTermId).slice());
-  return images.map((image) => {
-    const checked = termIds.has(image.number + CHECKED_FLAG) ? image.states.at(-1) : undefined;
-    const states = image.states.map((state) => (state === checked ? { ...state, isChecked: true } : state));
-    return { ...image, states, termIds: termIds.get(image.number) ?? [] };
-  });
+  return images.map((image) => ({
+    ...image,
+    states: markedStates(image.states, termIds.get(image.number + CHECKED_FLAG)),
+    termIds: termIds.get(image.number) ?? [],
+  }));
 }
+
+/** A mark with a position says that the first of the stored states is the one that the newest awaits. */
+function markedStates(states: readonly SavedAt[], mark: TermIds | undefined): readonly SavedAt[] {
+  if (mark === undefined) return states;
+  const checked = { ...states.at(-1)!, isChecked: true };
+  const [position] = mark;
+  if (position === undefined) return states.with(-1, checked);
+  return [{ ...checked, awaited: { index: position.index, term: position.term, bytes: states[0]!.bytes } }];
+}
+
+/** An awaited state is stored under the index of the newest one and before it, where earlier releases never use it. */
+const storedStates = ({ savedState, states }: Log): readonly SavedAt[] =>
+  savedState?.awaited === undefined
+    ? states
+    : [{ index: savedState.index, bytes: savedState.awaited.bytes }, savedState];
 
 type Encode<Item> = (fields: FieldWriter, item: Item) => void;
 
@@ -205,7 +222,8 @@ export function encodeExtras(section: ChunkWriter, { checkpoint, number, savedSt
   if (section.sizeBytes === 0 && (isChecked || termIds.length > 0)) section.uint32(TERM_IDS_VERSION);
   if (isChecked) {
     section.uint32(number + CHECKED_FLAG);
-    section.uint32(0);
+    const { awaited } = savedState;
+    encodeList(section, awaited === undefined ? [] : [{ ...awaited, id: 0 }], encodeTermId, null);
   }
   if (termIds.length === 0) return;
   section.uint32(number);
@@ -231,8 +249,9 @@ export function encodeLog(fields: ChunkWriter, log: Log): void {
   encodeList(fields, log.epochs, encodeEpoch, log.checkpoint.epochEncoder);
   if (log.segments.length > RUN_LENGTH) log.checkpoint.segmentEncoder ??= listEncoder<Segment>(encodeSegment);
   encodeList<Segment>(fields, log.segments, encodeSegment, log.checkpoint.segmentEncoder);
-  fields.uint32(log.states.length);
-  for (const state of log.states) {
+  const states = storedStates(log);
+  fields.uint32(states.length);
+  for (const state of states) {
     fields.int64(state.index);
     const chunks = state.chunks ?? [state.bytes];
     fields.uint32(sizeOfChunks(chunks));

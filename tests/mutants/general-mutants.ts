@@ -2,33 +2,22 @@ import type { Mutant } from './mutant';
 
 const simulation = 'tests/sim/general-sim.ts';
 const member = 'src/partition/raft/member.ts';
-const planned = 'const plan = isWhole ? wholePlanOf(replica, member) : planOf(replica);';
+const planned = 'const { bytes } = applied;';
 
-/** A copy that ends at the compacted part and carries a filtered later state, as up to release 0.4.0. */
+/** A copy that carries only a filtered later state, as up to release 0.4.0. */
 const filteredCopy = (keepsProducer: string, abortedField: string) => ({
   rule: 'transactions end as decided' as const,
-  file: 'src/partition/copies/rebuild-source.ts',
+  file: 'src/partition/copies/copy-plan.ts',
   find: planned,
   replace: `${planned}
-    if (!isWhole) {
-      const { index, nextOffset } = log.compacted;
-      const codec = require('../log/saved-state');
-      const { memberships, producers } = codec.decodeSavedState(plan.edge.state);
-      const table = new producers.applied.constructor();
-      for (const entry of producers.applied)
-        if ((entry.batches.at(-1)?.lastOffset ?? -1) < nextOffset && ${keepsProducer})
-          Object.assign(table.edit(entry.producerId), entry);
-      producers.applied = table;
+    {
+      const { producers } = decodeSavedState(bytes);
+      producers.applied = producers.applied.map((entry) =>
+        (entry.batches.at(-1)?.lastOffset ?? -1) < nextOffset && ${keepsProducer} ? entry : null);
       producers.forgetAborted(producers.abortedBetween(0, Infinity).filter((one) => one.${abortedField} >= nextOffset));
-      const inForce = require('../../../raft').membershipAt(member.node.memberships, index);
-      Object.assign(plan.edge, {
-        index, stateIndex: index, compactedIndex: index, nextOffset,
-        term: log.termAt(index) ?? plan.beginning.previousTerm,
-        startOffset: Math.min(log.startOffset, nextOffset),
-        epochs: log.epochs.filter(({ startIndex }) => startIndex <= index),
-        termIds: termIdsUpTo(log.termIds, index),
-        state: codec.encodeSavedState({ highWatermark: nextOffset, memberships: inForce ? [inForce] : [], producers }),
-      });
+      const memberships = [membershipAt(node.memberships, index)].filter(Boolean);
+      const filtered = encodeSavedState({ highWatermark: nextOffset, memberships, producers });
+      return planUpTo(log, { index, bytes: filtered, isChecked: true });
     }`,
   simulation,
 });

@@ -88,15 +88,16 @@ export class FreeSpace {
     if (lane.waiting.length > 0 && !lane.isBusy) this.#refill(nodeId, lane);
   }
 
-  /** The compacted part of a copy is not paused: it would keep retention waiting. */
+  /** A copy of a compacted log is not paused: it would keep repairs and retention waiting. */
   #isNewReplica([{ topicId, partition }, nodeId]: Parameters<Pace>): boolean {
     const { metadata, registry } = this.#options;
     const transition = metadata().image.topicsById.get(topicId)?.partitions[partition]?.transition;
     if (transition?.adding.includes(nodeId) !== true) return false;
-    const replica = registry.get(topicId, partition);
-    const progress = replica?.membership.node?.state.progress.find(({ id }) => id.nodeId === nodeId);
-    if (progress === undefined || progress.isVoter || progress.isOutgoing) return false;
-    return progress.state !== 'snapshot' || !replica!.isBeingCopied;
+    const all = registry.get(topicId, partition)?.membership.node?.state.progress;
+    const progress = all?.find(({ id }) => id.nodeId === nodeId);
+    return (
+      progress !== undefined && !progress.isVoter && !progress.isOutgoing && progress.state !== 'snapshot'
+    );
   }
 
   #release(lane: Lane): void {

@@ -7,8 +7,8 @@ import type { LogEdge, StoredLog } from '../../../storage';
 import { encodeSavedState } from '../log/saved-state';
 import { ProducerState } from '../producers/producer-state';
 
-/** The end of a copy, without the state. */
-export type CopyEdge = Omit<LogEdge, 'state'>;
+/** The end of a copy, without the states. */
+export type CopyEdge = Omit<LogEdge, 'state' | 'awaitedState'>;
 
 /**
  * A committed entry of the copy that `log` lacks, or null. It proves that a majority without this replica has stored

@@ -36,6 +36,7 @@ export function copyLog(
     state: saved.bytes,
     stateIndex: saved.index,
     isStateChecked: saved.isChecked === true,
+    awaitedState: saved.awaited,
     compactedIndex: compacted.index,
   };
   const add = (entries: readonly LogEntry[], next: () => void): void =>

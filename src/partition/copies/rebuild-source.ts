@@ -1,23 +1,23 @@
 /**
  * The leader's side of a rebuild, which copies a log to a follower. Either the follower lacks entries that
- * the leader has deleted or compacted: then it gets the committed part with the state at its end, and the
+ * the leader has deleted or compacted: then it gets the compacted part (`copy-plan.ts`), and the
  * rest is replicated as usual. Or its own log is damaged: then it gets the whole log, because it may have
  * acknowledged any entry of it.
  */
 import type { ReplicaId } from '../../../raft';
-import type { LogBeginning, LogEdge, LogEntry, StoredLog } from '../../../storage';
-import { termIdsUpTo } from '../../base/term-ids';
+import type { LogEntry, StoredLog } from '../../../storage';
 import type { Peers } from '../../cluster/types';
 import type { Host } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
 import type { Pace, ReplicaFitness } from '../context';
-import { highWatermarkOf, savedStateOf } from '../log/saved-state';
+import { savedStateOf } from '../log/saved-state';
 import type { RaftMember } from '../raft/member';
 import type { RaftMembership } from '../raft/membership';
-import type { RebuildStep } from './rebuild-codec';
+import { planOf, wholePlanOf } from './copy-plan';
+import { awaitedEntriesOf, type RebuildStep } from './rebuild-codec';
 import { rebuildCall } from './rebuild-target';
 
-/** Limit on the concurrent copies of one lane. Each has one chunk of this size in flight. */
+/** Limit on concurrent copies. Each has one chunk of this size in flight. */
 const COPIES_MAX = 4;
 const PIECE_SIZE_BYTES = 1 << 20;
 const RESPONSE_TIMEOUT_MS = 30_000;
@@ -34,7 +34,7 @@ export interface CopiedReplica {
   readonly membership: RaftMembership;
   /** Next offset after the last entry, committed or not. */
   readonly endOffset: number;
-  /** Nothing of the log may be freed until `onCopyEnded`. */
+  /** The log is read until `onCopyEnded`: until then nothing of it may be freed. */
   onCopyBegun(): void;
   onCopyEnded(): void;
   /** Appends an entry that changes nothing. */
@@ -48,23 +48,6 @@ interface Copy {
   readonly to: ReplicaId;
   /** See `RebuildStep`. */
   isWhole: boolean;
-  readonly lane: Lane;
-  /** Between `onCopyBegun` and `onCopyEnded`. */
-  holdsLog: boolean;
-}
-
-interface Lane {
-  readonly waiting: Copy[];
-  readonly running: Copy[];
-  isBeginning: boolean;
-}
-
-const newLane = (): Lane => ({ waiting: [], running: [], isBeginning: false });
-
-/** The contents of one copy, decided when it starts. */
-interface Plan {
-  readonly beginning: LogBeginning;
-  readonly edge: LogEdge;
 }
 
 export class RebuildSource {
@@ -73,10 +56,10 @@ export class RebuildSource {
   readonly #logger: Logger;
   readonly #pace: Pace;
   readonly #fitness: ReplicaFitness | undefined;
-  /** By target node. A move may be throttled or paused for hours, and other nodes and repairs must not wait for it. */
-  readonly #moves = new Map<number, Lane>();
-  readonly #repairs = newLane();
+  readonly #waiting: Copy[] = [];
+  readonly #running: Copy[] = [];
   #copyLast = 0;
+  #isBeginning = false;
 
   constructor(
     host: Pick<Host, 'monotonic'>,
@@ -98,43 +81,32 @@ export class RebuildSource {
    * @param isWhole  The follower's log is corrupt.
    */
   want(replica: CopiedReplica, to: ReplicaId, isWhole = false): void {
-    if (this.isCopying(replica, to.nodeId)) return;
-    const waiting = this.#find('waiting', replica, to.nodeId);
+    const isKnown = (copy: Copy): boolean => copy.replica === replica && copy.to.nodeId === to.nodeId;
+    if (this.#running.some(isKnown)) return;
+    const waiting = this.#waiting.find(isKnown);
     if (waiting !== undefined) {
       waiting.isWhole ||= isWhole;
       return;
     }
-    const lane = replica.membership.isAdding(to.nodeId) ? this.#movesTo(to.nodeId) : this.#repairs;
-    lane.waiting.push({ replica, to, isWhole, lane, holdsLog: false });
-    this.#begin(lane);
+    this.#waiting.push({ replica, to, isWhole });
+    this.#begin();
   }
 
   isCopying(replica: CopiedReplica, nodeId: number): boolean {
-    return this.#find('running', replica, nodeId) !== undefined;
+    return this.#running.some((copy) => copy.replica === replica && copy.to.nodeId === nodeId);
   }
 
-  #find(list: 'running' | 'waiting', replica: CopiedReplica, nodeId: number): Copy | undefined {
-    const isWanted = (copy: Copy): boolean => copy.replica === replica && copy.to.nodeId === nodeId;
-    return this.#repairs[list].find(isWanted) ?? this.#moves.get(nodeId)?.[list].find(isWanted);
-  }
-
-  #movesTo(nodeId: number): Lane {
-    if (!this.#moves.has(nodeId)) this.#moves.set(nodeId, newLane());
-    return this.#moves.get(nodeId)!;
-  }
-
-  #begin(lane: Lane): void {
+  #begin(): void {
     // Thousands of copies may end at once, and must not recurse.
-    if (lane.isBeginning) return;
-    lane.isBeginning = true;
-    while (lane.running.length < COPIES_MAX && lane.waiting.length > 0) {
-      const copy = lane.waiting.shift()!;
-      lane.running.push(copy);
-      copy.holdsLog = true;
+    if (this.#isBeginning) return;
+    this.#isBeginning = true;
+    while (this.#running.length < COPIES_MAX && this.#waiting.length > 0) {
+      const copy = this.#waiting.shift()!;
+      this.#running.push(copy);
       copy.replica.onCopyBegun();
       this.#run(copy);
     }
-    lane.isBeginning = false;
+    this.#isBeginning = false;
   }
 
   #run(copy: Copy): void {
@@ -153,10 +125,14 @@ export class RebuildSource {
     const { term } = member.node;
     const { rewriteCount } = log;
     const head = { key: log.key, term, copy: ++this.#copyLast, isWhole };
-    const plan = isWhole ? wholePlanOf(replica, member) : planOf(replica);
+    // The leader may need this very follower to commit its term.
+    const applied = membership.appliedState ?? savedStateOf(log);
+    const plan = isWhole
+      ? wholePlanOf(log, member.node, applied, replica.endOffset)
+      : planOf(log, member.node, applied);
     if (plan === null) return this.#end(copy, null);
     const { beginning } = plan;
-    const { state: edgeState, ...edge } = plan.edge;
+    const { awaitedState, state: edgeState, ...edge } = plan.edge;
     const request = (
       step: RebuildStep,
       state: Buffer | undefined,
@@ -181,11 +157,11 @@ export class RebuildSource {
       );
     };
     const finish = (): void =>
-      request({ ...head, step: 'finish', edge }, edgeState, [], () => this.#end(copy, edge.index));
+      request({ ...head, step: 'finish', edge }, edgeState, awaitedEntriesOf(awaitedState), () =>
+        this.#end(copy, edge.index),
+      );
     const add = (index: number): void => {
       if (index > edge.index) return finish();
-      // Retention waits for the rest no more than for a follower. If it passes the copy, the copy starts again.
-      if (!isWhole && index > edge.compactedIndex) releaseLog(copy);
       this.#pace(log.key, to.nodeId, (over) => {
         if (membership.member === member) return read(index, over);
         over([]);
@@ -224,73 +200,14 @@ export class RebuildSource {
   }
 
   #end(copy: Copy, index: number | null): void {
-    const { lane, replica, to } = copy;
-    lane.running.splice(lane.running.indexOf(copy), 1);
-    releaseLog(copy);
+    this.#running.splice(this.#running.indexOf(copy), 1);
+    copy.replica.onCopyEnded();
+    const { replica, to } = copy;
     if (index !== null) replica.onCopied(to, index);
     else this.#host.monotonic.after(PAUSE_MS, () => replica.onCopied(to, null));
-    this.#begin(lane);
+    this.#begin();
   }
 }
 
-function releaseLog(copy: Copy): void {
-  if (copy.holdsLog) copy.replica.onCopyEnded();
-  copy.holdsLog = false;
-}
-
-/** Includes all of the segment that contains `index`. */
-const sizeBytesUpTo = ({ firstIndex, segments }: StoredLog, index: number): number =>
-  segments.reduce(
-    (sum, { sizeBytes }, at) =>
-      (segments[at - 1]?.nextIndex ?? firstIndex) <= index ? sum + sizeBytes : sum,
-    0,
-  );
-
-/**
- * Everything up to the last applied entry, with the state after it. A copy cannot end earlier, because the state of an
- * earlier entry cannot be derived from a later one.
- */
-function planOf({ log, membership }: CopiedReplica): Plan {
-  // The leader may need this very follower to commit its term.
-  const { index, bytes: state, isChecked } = membership.appliedState ?? savedStateOf(log);
-  const nextOffset = highWatermarkOf(state);
-  const previousTerm = log.termAt(log.firstIndex - 1) ?? 0;
-  return {
-    beginning: { index: log.firstIndex, offset: log.segments[0]?.baseOffset ?? nextOffset, previousTerm },
-    edge: {
-      index,
-      term: log.termAt(index) ?? previousTerm,
-      nextOffset,
-      startOffset: Math.min(log.startOffset, nextOffset),
-      epochs: log.epochs.filter(({ startIndex }) => startIndex <= index),
-      termIds: termIdsUpTo(log.termIds, index),
-      state,
-      stateIndex: index,
-      isStateChecked: isChecked === true,
-      compactedIndex: Math.min(log.compacted.index, index),
-    },
-  };
-}
-
-/**
- * Everything up to the last entry, committed or not. It includes all entries that the damaged log had
- * acknowledged and that may be committed. Null until the stored log has the first entry of this leader.
- */
-function wholePlanOf(replica: CopiedReplica, { node }: RaftMember): Plan | null {
-  const { log, endOffset } = replica;
-  if (log.lastTerm !== node.term) return null;
-  const { beginning, edge } = planOf(replica);
-  return {
-    beginning,
-    edge: {
-      ...edge,
-      index: node.lastIndex,
-      // A leader begins its term with an entry of its own.
-      term: node.term,
-      nextOffset: endOffset,
-      startOffset: log.startOffset,
-      epochs: [...log.epochs],
-      termIds: log.termIds,
-    },
-  };
-}
+const sizeBytesUpTo = ({ segments }: StoredLog, index: number): number =>
+  segments.reduce((sum, { nextIndex, sizeBytes }) => (nextIndex - 1 <= index ? sum + sizeBytes : sum), 0);

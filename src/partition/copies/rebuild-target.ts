@@ -10,7 +10,13 @@ import type { Host, Timer } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
 import type { RaftMembership } from '../raft/membership';
 import { type CopyEdge, missedCommitOf } from './dropped-log';
-import { decodeRebuildStep, encodeRebuildStep, RebuildFormatError, type RebuildStep } from './rebuild-codec';
+import {
+  awaitedStateOf,
+  decodeRebuildStep,
+  encodeRebuildStep,
+  RebuildFormatError,
+  type RebuildStep,
+} from './rebuild-codec';
 
 type Piece = ReturnType<typeof decodeRebuildStep>;
 
@@ -122,7 +128,12 @@ export class RebuildTarget {
     if (step.step !== 'finish' || step.edge.term > step.term) return reply(false);
     this.#copies.delete(replica);
     if (copy.lastIndex === 0) copy.rebuild ??= replica.log.rebuild(copy.begin.beginning);
-    if (copy.rebuild !== null) return replica.becomeRebuilt(copy.rebuild, { ...step.edge, state }, reply);
+    if (copy.rebuild !== null)
+      return replica.becomeRebuilt(
+        copy.rebuild,
+        { ...step.edge, state, awaitedState: awaitedStateOf(entries) },
+        reply,
+      );
     if (!maybeDrop(replica, step.edge, reply)) reply(compare(replica, step.edge) === 'known');
   }
 

@@ -10,7 +10,7 @@
 import { ErrorCode } from '../../../protocol';
 import { isControl } from '../../../protocol/batch';
 import type { MembershipAt, RaftEntryKind } from '../../../raft';
-import type { LogEntry, SavedAt, StoredLog } from '../../../storage';
+import type { AwaitedState, LogEntry, SavedAt, StoredLog } from '../../../storage';
 import { DiskFullError, EntryKind } from '../../../storage';
 import { assert } from '../../base/assert';
 import { added, type GrowingList, NOTHING } from '../../base/lists';
@@ -23,7 +23,7 @@ import { CommittedSizes } from './committed-sizes';
 import { Awaiting, PendingEntry, pendingOf } from './pending';
 import { type FetchPark, Watchers } from './purgatory';
 import { decodeLogStart, noteAppended, type RecoveredState } from './recovery';
-import { savedAt } from './saved-state';
+import { decodeSavedState, savedAt } from './saved-state';
 
 const NO_BYTES = Buffer.alloc(0);
 
@@ -55,6 +55,7 @@ export class PartitionLog implements AckOwner {
   readonly #owner: PartitionLogOwner;
   /** Its appended view ends at `lastIndex`, its applied view at `appliedIndex`. */
   #producers = new ProducerState();
+  #awaited: AwaitedState | undefined;
   #lastIndex: number;
   #endOffset: number;
   #isDeleted = false;
@@ -92,6 +93,11 @@ export class PartitionLog implements AckOwner {
 
   get producers(): ProducerState {
     return this.#producers;
+  }
+
+  /** The log was copied, and has not reached the entry of the leader's state yet: see `ProducerState.provisionalAt`. */
+  get isProvisional(): boolean {
+    return this.#awaited !== undefined;
   }
 
   get startOffset(): number {
@@ -178,6 +184,7 @@ export class PartitionLog implements AckOwner {
   restart(state: RecoveredState): void {
     const { stored } = this;
     this.#producers = state.producers;
+    this.#awaited = stored.savedState?.awaited;
     this.#held = NOTHING;
     this.#lastIndex = this.#recoveredIndex = stored.lastIndex;
     this.#endOffset = stored.endOffset;
@@ -390,6 +397,7 @@ export class PartitionLog implements AckOwner {
     const stableBefore = watchers.first === null ? 0 : this.lastStableOffset;
     const isFirst = this.#isRecovering;
     this.#isRecovering = false;
+    if (this.#awaited !== undefined) this.#maybeAdopt(this.#awaited, commitIndex);
     if (this.#appliedIndex < this.#recoveredIndex) this.#advanceRecovered();
     let sizeBytes = 0;
     for (let index = this.#appliedIndex + 1; index <= commitIndex; index++) {
@@ -408,6 +416,20 @@ export class PartitionLog implements AckOwner {
     this.#appliedIndex = commitIndex;
     if (isFirst) listener?.onRecovered();
     if (watchers.first !== null) this.#wakeGrown(watermarkBefore, stableBefore, sizeBytes);
+  }
+
+  /** After an unclean election, the awaited entry may never come. The provisional state then stays. */
+  #maybeAdopt(awaited: AwaitedState, commitIndex: number): void {
+    const { acks, stored } = this;
+    const index = Math.min(commitIndex, awaited.index);
+    const term = stored.termAt(index) ?? acks.get(index)?.term ?? 0;
+    if (index < awaited.index && term <= awaited.term) return;
+    this.#awaited = undefined;
+    if (term !== awaited.term) return;
+    const { producers } = decodeSavedState(awaited.bytes);
+    this.#producers.adopt(index, producers, stored.compacted.nextOffset);
+    // The leader lists no aborted transactions below its start.
+    this.#moveStart(Math.max(this.#wantedStartOffset, producers.logStartOffset));
   }
 
   /** The entries found when the log was opened are committed together, by the first entry of a newer term. */
@@ -479,7 +501,7 @@ export class PartitionLog implements AckOwner {
       memberships: memberships.filter((at) => at.index <= index),
       producers: this.#producers,
     };
-    return savedAt(index, state);
+    return savedAt(index, state, { isChecked: true, awaited: this.#awaited });
   }
 
   /** The state changed without a new entry: it must be saved again. */

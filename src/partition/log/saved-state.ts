@@ -23,6 +23,8 @@ export interface SavedState {
   readonly producers: ProducerState;
 }
 
+type StateMarks = Pick<SavedAt, 'awaited' | 'isChecked'>;
+
 /** The state was written by a newer release, or is damaged. */
 export class SavedStateFormatError extends Error {
   override readonly name = 'SavedStateFormatError';
@@ -36,14 +38,13 @@ export const savedStateOf = ({ savedState }: StoredLog): SavedAt =>
   savedState ?? savedAt(0, { highWatermark: 0, memberships: [], producers: new ProducerState() });
 
 /** The state for a checkpoint. A large one shares its memory with the producers, and is copied only on demand. */
-export function savedAt(index: number, state: SavedState): SavedAt {
+export function savedAt(index: number, state: SavedState, marks: StateMarks = { isChecked: true }): SavedAt {
   const chunks = chunksOf(state);
-  if (sizeOfChunks(chunks) < CHUNKED_SIZE_BYTES_MIN)
-    return { index, bytes: joinChunks(chunks), isChecked: true };
+  if (sizeOfChunks(chunks) < CHUNKED_SIZE_BYTES_MIN) return { index, bytes: joinChunks(chunks), ...marks };
   return {
     index,
     chunks,
-    isChecked: true,
+    ...marks,
     get bytes() {
       return joinChunks(chunks);
     },

@@ -108,6 +108,50 @@ export class ProducerState {
     this.#abortedEncoder = null;
   }
 
+  /**
+   * A state from which a copy can replay the log from `offset` on, until it can `adopt` this one. Readers and compaction
+   * get the right outcome of every transaction from it. But it is not the state that the log had there: it lacks older
+   * batches of the producers that wrote later, and a transaction that was committed later is not open in it.
+   */
+  provisionalAt(offset: number): ProducerState {
+    const { aborted, open } = this.allTransactions();
+    const unfinished = [...open, ...aborted.filter(({ lastOffset }) => lastOffset >= offset)];
+    const begun = unfinished.filter(({ firstOffset }) => firstOffset < offset);
+    const begunIds = new Set(begun.map(({ producerId }) => producerId));
+    const state = new ProducerState();
+    state.startOffset = Math.min(this.startOffset, offset);
+    state.applied = this.applied.map((entry) => {
+      const batches = entry.batches.filter(({ lastOffset }) => lastOffset < offset);
+      const isSequenceUnknown = batches.length === 0 && entry.batches.length > 0;
+      return isSequenceUnknown && !begunIds.has(entry.producerId) ? null : { ...entry, batches };
+    });
+    state.replaceTransactions({
+      open: begun,
+      aborted: aborted.filter(({ lastOffset }) => lastOffset < offset),
+    });
+    return state;
+  }
+
+  /**
+   * Replaces the applied view with the leader's, which belongs to the committed entry at `index`. Aborted transactions
+   * that this replica's compaction has dropped stay dropped, because their markers may be gone.
+   */
+  adopt(index: number, leader: ProducerState, compactedOffset: number): void {
+    this.applyTo(index);
+    const listed = new Set(this.abortedBetween(0, compactedOffset).map(({ lastOffset }) => lastOffset));
+    const { aborted, open } = leader.allTransactions();
+    this.applied = leader.applied;
+    this.transactions = new TransactionIndex();
+    this.transactions.restore({
+      open,
+      aborted: aborted.filter(({ lastOffset }) => lastOffset >= compactedOffset || listed.has(lastOffset)),
+    });
+    this.transactions.advanceStart(this.startOffset);
+    this.#abortedEncoder = null;
+    // This derives the appended view again, and removes nothing.
+    this.truncate(Number.POSITIVE_INFINITY);
+  }
+
   /** The applied view, with version and checksum. */
   encode(): Buffer {
     return joinChunks(this.chunks());
@@ -123,6 +167,10 @@ export class ProducerState {
     if (snapshot.aborted.length > 0) this.#abortedEncoder ??= newAbortedEncoder();
     this.#checksums = this.sizeBytes < LARGE_STATE_BYTES ? null : (this.#checksums ?? new ChunkChecksum());
     return encodeSnapshot(snapshot, this.#abortedEncoder, this.#checksums);
+  }
+
+  get logStartOffset(): number {
+    return this.startOffset;
   }
 
   /** True when there is nothing that a snapshot would have to keep. */

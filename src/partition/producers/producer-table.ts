@@ -164,6 +164,19 @@ export class ProducerTable {
     return table;
   }
 
+  /** A table of the entries that `change` returns. It must keep their ids, and must not add batches. */
+  map(change: (entry: ProducerEntry) => ProducerEntry | null): ProducerTable {
+    this.pack();
+    const table = new ProducerTable();
+    for (const page of this.#pages) {
+      let end = 0;
+      for (const entry of entriesOf(page).map(change))
+        if (entry !== null) end = writeEntry(scratch, end, entry);
+      for (const changed of pagesOf(scratch, end)) table.#append(changed);
+    }
+    return table;
+  }
+
   /** All entries, for a snapshot. */
   pages(): readonly Pick<Page, 'count' | 'latin1'>[] {
     this.pack();

@@ -132,11 +132,6 @@ export class RaftMembership implements MemberOwner {
     return this.#replicationFactor;
   }
 
-  /** Whether a reassignment is moving the partition to this node. */
-  isAdding(nodeId: number): boolean {
-    return this.#adding.includes(nodeId);
-  }
-
   /** See `MemberOwner`. */
   get floor(): LogPosition | null {
     return this.#isSuspended ? UNREACHABLE : laterOf(this.#assignedFloor, this.#ownFloor);

@@ -298,8 +298,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     const { log, membership } = this;
     // So that the next start still knows what is committed.
     const state = membership.appliedState;
-    if (state !== null && state.index > (log.savedState?.index ?? 0))
-      log.saveState(state.index, state.bytes, state.isChecked);
+    if (state !== null && state.index > (log.savedState?.index ?? 0)) log.saveCommittedState(state);
     membership.fence();
     logger.error(
       `${this.name} is fenced on this node, and its log is kept up to offset ${this.endOffset}: ${conflict}. ` +
@@ -487,6 +486,11 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
 
   get producers(): ProducerState {
     return this.#partitionLog.producers;
+  }
+
+  /** See `PartitionLog`. */
+  get isProvisional(): boolean {
+    return this.#partitionLog.isProvisional;
   }
 
   get watchers(): Watchers {

@@ -53,6 +53,7 @@ export class StateReader {
     const { log, membership, producers } = replica;
     if (membership.isOpening) return CHANGING;
     if (membership.appliedIndex > log.lastIndex) return briefly('its disk lacks committed entries');
+    if (replica.isProvisional) return briefly('it is catching up after a copy');
     const content = yield* this.#content(replica, query);
     if ('failure' in content) return content;
     if (replica.producers !== producers) return CHANGING;

@@ -19,7 +19,7 @@ test('a move pauses before it fills a disk, and goes on when there is room', asy
   await cluster.settled();
 });
 
-test('the copy of a log whose first segment is deleted pauses too', async () => {
+test('the move of a log whose first segment is deleted pauses too', async () => {
   const cluster = await MovingCluster.with([[1, 2]], { nodeIds: [1, 2, 3] });
   await cluster.write('deleted');
   const leader = cluster.replicaOn(1)!;
@@ -30,13 +30,11 @@ test('the copy of a log whose first segment is deleted pauses too', async () => 
   const { disk } = cluster.node(3).machine;
   const hasLogged = (text: string) => () => cluster.node(1).lines.some((line) => line.includes(text));
   await cluster.pass(1_000);
-  const usedBytes = disk.usedSizeBytes();
-  // The copy fits, but leaves only a twentieth of the disk.
-  disk.faults.spaceSizeBytes = Math.ceil((usedBytes + leader.log.sizeBytes) / 0.95);
+  disk.faults.spaceSizeBytes = disk.usedSizeBytes() + 12_000_000;
   await cluster.move([1, 3]);
   await cluster.eventually(hasLogged('is rebuilt on node 3'));
   await cluster.eventually(hasLogged('Moves to broker 3 are paused'));
-  expect(cluster.replicaOn(3)!.endOffset).toBe(0);
+  expect(cluster.replicaOn(3)!.endOffset).toBeLessThan(leader.endOffset);
   disk.faults.spaceSizeBytes *= 4;
   await cluster.settled();
 });

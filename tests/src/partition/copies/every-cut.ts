@@ -26,13 +26,25 @@ function assertSame(one: ProducerState, other: ProducerState, compactedOffset: n
   assert.deepEqual(actual, expected);
 }
 
+/** Gives node 3 a new disk, and returns as soon as it has installed a copy, or has all entries. */
+export function copyToNewDisk(cluster: PartitionCluster): void {
+  cluster.crash(3);
+  cluster.replaceDisk(3);
+  start(cluster);
+  cluster.setTarget([1, 2, 3]);
+  const replica = cluster.replica(3);
+  cluster.until(
+    () => replica.isProvisional || replica.membership.appliedIndex === cluster.replica(1).log.lastIndex,
+  );
+}
+
 /** What happens to the replica on node 3. */
 export const WAYS = {
-  'a copy to a new replica'(cluster: PartitionCluster): void {
+  'a copy to a new replica': copyToNewDisk,
+  'a crash after a copy'(cluster: PartitionCluster): void {
+    copyToNewDisk(cluster);
     cluster.crash(3);
-    cluster.replaceDisk(3);
     start(cluster);
-    cluster.setTarget([1, 2, 3]);
   },
   'a whole copy over a dropped log'(cluster: PartitionCluster): void {
     const replica = cluster.replica(3);

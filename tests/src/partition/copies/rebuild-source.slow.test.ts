@@ -48,7 +48,7 @@ function leading(brokenIds: readonly number[] = []) {
 }
 
 test.each([
-  ['the committed part', false, ['begin 400', 'add 1 2 4', 'add 6', 'add 7 8', 'finish']],
+  ['the compacted part', false, ['begin 200', 'add 1 2 4', 'add 6', 'finish 8']],
   ['the whole log', true, ['begin 400', 'add 1 2 4', 'add 6', 'add 7 8', 'finish']],
 ])('a copy of %s waits for a running compaction', (_, isWhole, expected) => {
   const { finish, startCompaction, want } = leading();
@@ -79,7 +79,7 @@ test.each<[string, (leader: PartitionReplica, cluster: PartitionCluster) => void
   const { cluster, finish, leader, want } = leading();
   want(false);
   change(leader, cluster);
-  expect(finish()).toEqual(['begin 600']);
+  expect(finish()).toEqual(['begin 0']);
 });
 
 test('nothing is copied from a follower', () => {
@@ -114,39 +114,12 @@ test('thousands of waiting copies can end at once', () => {
 });
 
 test.each([
-  [false, [true, true, true, false]],
-  [true, [true, true, true, true]],
-])('retention waits beyond the compacted part only for a whole copy: %s', (isWhole, expected) => {
-  const { cluster, leader, responses, startCompaction, want } = leading();
-  startCompaction();
-  want(isWhole);
-  for (const isHeld of expected) {
-    expect(leader.isBeingCopied).toBe(isHeld);
-    responses.shift()!(true);
-    cluster.pass(20);
-  }
-});
-
-test('moves to one node hold up neither a repair there nor a move to another node', () => {
-  const { cluster, source } = leading();
-  const targets = [3, 3, 3, 3, 3, 2, 3];
-  const isRunning = targets.map((nodeId, at) => {
-    cluster.create(at + 1);
-    const leader = cluster.elected(at + 1);
-    const adding = at < targets.length - 1 ? [nodeId] : [];
-    leader.membership.assign({ adding, floor: null, replicas: [1, 2, 3], replicationFactor: 3 });
-    source.want(leader, cluster.node(nodeId).replicaId);
-    return source.isCopying(leader, nodeId);
-  });
-  expect(isRunning).toEqual([true, true, true, true, false, true, true]);
-});
-
-test.each([
   ['begin', null],
-  ['finish', 8],
+  ['finish', 6],
 ])('if the step %s gets no response, the follower is probed after the index %s', (step, expected) => {
-  const { cluster, leader, responses, steps, want } = leading();
+  const { cluster, leader, responses, startCompaction, steps, want } = leading();
   const onCopied = jest.spyOn(leader, 'onCopied');
+  startCompaction();
   want(false);
   for (; !steps.at(-1)!.startsWith(step); cluster.pass(20)) responses.shift()!(true);
   cluster.pass(31_000);

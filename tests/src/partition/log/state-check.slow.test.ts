@@ -7,7 +7,7 @@ import { ProducerTable } from '../../../../src/partition/producers/producer-tabl
 import { joinChunks } from '../../../../storage';
 import type { PartitionCluster } from '../../../support/partition-cluster';
 import { Reply } from '../../../support/partition-world';
-import { checkEveryCut, start, WAYS } from '../copies/every-cut';
+import { checkEveryCut, copyToNewDisk, start } from '../copies/every-cut';
 
 const seeds = Array.from({ length: Number(process.env.SEEDS ?? 1) }, (_, at) => at + 1);
 
@@ -63,7 +63,7 @@ function sendOldCopy(cluster: PartitionCluster, to: ReplicaId, isStateChecked: b
 function replaceByOldCopy(cluster: PartitionCluster, isStateChecked: boolean): void {
   const leader = cluster.replica(1);
   leader.onSnapshotWanted = (to) => sendOldCopy(cluster, to, isStateChecked);
-  WAYS['a copy to a new replica'](cluster);
+  copyToNewDisk(cluster);
   cluster.pass(300);
   cluster.until(() => cluster.replica(3).membership.appliedIndex === leader.log.lastIndex);
 }
@@ -116,6 +116,15 @@ test.each<[string, (cluster: PartitionCluster) => void]>([
   ],
 ])('a state that %s is repaired', (_, way) => {
   expect(repairsAtEveryCut(way, false)).toBeGreaterThan(0);
+});
+
+test('an earlier follower, which keeps the provisional state of a copy, needs no repair', () => {
+  const copyWithoutAwaited = (cluster: PartitionCluster): void => {
+    copyToNewDisk(cluster);
+    upgrade(cluster);
+    expect(cluster.replica(3).isProvisional).toBe(false);
+  };
+  expect(repairsAtEveryCut(copyWithoutAwaited, false)).toBe(0);
 });
 
 test('a correct state is not changed', () => {

@@ -217,7 +217,7 @@ test('a slow copy holds up compaction only within the limit, and then starts aga
   table.heldReads = null;
   for (const read of reads) read();
   cluster.until(() => cluster.replica(3).endOffset > ROWS);
-  expect(cluster.replica(3).log.compacted.nextOffset).toBe(log.compacted.nextOffset);
+  expect(cluster.replica(3).endOffset).toBe(log.compacted.nextOffset);
   table.expectInSync(3);
 });
 
