@@ -23,7 +23,7 @@ import { CommittedSizes } from './committed-sizes';
 import { Awaiting, PendingEntry, pendingOf } from './pending';
 import { type FetchPark, Watchers } from './purgatory';
 import { decodeLogStart, noteAppended, type RecoveredState } from './recovery';
-import { decodeSavedState, savedAt } from './saved-state';
+import { decodeSavedState, hasCheckedState, savedAt } from './saved-state';
 
 const NO_BYTES = Buffer.alloc(0);
 
@@ -501,7 +501,7 @@ export class PartitionLog implements AckOwner {
       memberships: memberships.filter((at) => at.index <= index),
       producers: this.#producers,
     };
-    return savedAt(index, state, { isChecked: true, awaited: this.#awaited });
+    return savedAt(index, state, { isChecked: hasCheckedState(this.stored), awaited: this.#awaited });
   }
 
   /** The state changed without a new entry: it must be saved again. */

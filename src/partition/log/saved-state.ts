@@ -33,6 +33,10 @@ export class SavedStateFormatError extends Error {
 
 export const encodeSavedState = (state: SavedState): Buffer => joinChunks(chunksOf(state));
 
+/** False if `checkSavedState` could not read the log. The states that follow from this one are unchecked too. */
+export const hasCheckedState = ({ savedState }: StoredLog): boolean =>
+  savedState === null || savedState.isChecked === true;
+
 /** The state from which a copy of this log is recovered. */
 export const savedStateOf = ({ savedState }: StoredLog): SavedAt =>
   savedState ?? savedAt(0, { highWatermark: 0, memberships: [], producers: new ProducerState() });

@@ -148,7 +148,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     }
     this.#recover((error, state) => {
       if (log.isDeleted) return done(null);
-      if (quarantine !== null && !this.log.isDropped) {
+      if (!this.log.isDropped && (quarantine !== null || membership.servesDamaged)) {
         state?.producers.applyTo(this.log.lastIndex);
         log.openDamaged(this.log.quarantine!.offset, state?.producers);
         return done(null);
@@ -170,13 +170,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
 
   /** See `recoverState`. */
   #recover(done: (error: Error | null, state: RecoveredState | null) => void): void {
-    const { logger, replays } = this.#context;
-    checkSavedState(this.log, replays, (checkError, isRepaired) => {
-      if (isRepaired)
-        logger.warn(
-          `${this.name} had a wrong list of transactions from an earlier release, which is now repaired from its log. ` +
-            'Run `pyralog cluster verify` to compare its records with the other replicas',
-        );
+    checkSavedState(this.#context, this, (checkError) => {
       recoverState(this.log, (error, state) => done(checkError ?? error, state));
     });
   }

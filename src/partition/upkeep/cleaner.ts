@@ -2,11 +2,13 @@
  * Compacts all logs of a broker one after another, dirtiest first, then pauses in broker time. `cleaning.ts`
  * decides which logs are due.
  */
+
 import { ErrorCode } from '../../../protocol';
 import type { CompactionResult } from '../../../storage';
 import { CompactionEndedError, DiskError, OffsetOutOfRangeError } from '../../../storage';
 import type { Host, Timer } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
+import { hasCheckedState } from '../log/saved-state';
 import { proposeLogStart } from '../replica/commands';
 import type { PartitionReplica } from '../replica/partition';
 import {
@@ -188,7 +190,7 @@ export class Cleaner {
 
   #isCleanable(replica: PartitionReplica): boolean {
     if (!replica.config.cleanupPolicies.compact || replica.checkReplica(-1) !== ErrorCode.NONE) return false;
-    return !replica.isQuarantined && !this.#uncleanable.has(replica);
+    return !replica.isQuarantined && hasCheckedState(replica.log) && !this.#uncleanable.has(replica);
   }
 
   #planOf(replica: PartitionReplica, aheadMs = 0): CleaningPlan | null {
