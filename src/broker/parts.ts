@@ -121,7 +121,9 @@ export class BrokerParts {
     this.#housekeeping = new Housekeeping({
       host,
       logger: levels.named('broker'),
+      peers,
       replicas,
+      replicaOf: (topicId, index) => this.#registry.get(topicId, index),
       intervalMs: config.int('log.retention.check.interval.ms'),
       initialDelayMs: config.int('log.initial.task.delay.ms'),
       totalSizeBytesMax: () => config.int('log.total.retention.bytes'),

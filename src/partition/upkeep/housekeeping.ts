@@ -5,11 +5,11 @@
 import { ErrorCode } from '../../../protocol';
 import type { SegmentInfo } from '../../../storage';
 import type { Host, Timer } from '../../host/host';
-import { type EventLogger, logEvent } from '../../telemetry/events';
 import { proposeLogStart } from '../replica/commands';
 import type { PartitionReplica } from '../replica/partition';
 import { ageMsOf, type Moment, momentOf } from './segment-age';
-import { evictedFrom, isDeletedLast } from './total-retention';
+import { SizeCap, type SizeCapOptions } from './size-cap';
+import type { CappedLog } from './total-retention';
 
 export interface RetentionInfo {
   /** Oldest first. */
@@ -85,19 +85,24 @@ function isLastCompactable({ config, log }: PartitionReplica): boolean {
   return config.cleanupPolicies.compact && last !== undefined && last.sizeBytes >= COMPACTABLE_SIZE_BYTES_MIN;
 }
 
-export interface HousekeepingOptions {
+const cappedLogOf = (replica: PartitionReplica, now: Moment): CappedLog => ({
+  segments: replica.log.segments,
+  // What retention has just decided to delete is still in the log.
+  startOffset: startAfterRetention(replica, now),
+  highWatermark: replica.highWatermark,
+  topic: replica.topicName,
+  unlimitedRetention: replica.config.unlimitedRetention,
+  isEvictable: hasRetention(replica.config),
+});
+
+export interface HousekeepingOptions extends SizeCapOptions {
   readonly host: Pick<Host, 'brokerTime' | 'endOfTurn'>;
-  readonly logger: EventLogger;
-  /** The current replicas of this broker. */
-  replicas(): Iterable<PartitionReplica>;
   /** Limit on replicas that are checked in one turn of the event loop. Default: 500. */
   readonly replicasPerTurn?: number | undefined;
   /** Broker time between two checks of all replicas. */
   readonly intervalMs: number;
   /** Broker time before the first check. */
   readonly initialDelayMs: number;
-  /** The current limit for all logs together; -1: none. */
-  totalSizeBytesMax(): number;
   isDiskFull(): boolean;
   /**
    * This broker or a peer has a full disk: checks run more often, and files are removed without delay. Peers count because
@@ -116,6 +121,7 @@ const COMPACTABLE_SIZE_BYTES_MIN = 1 << 20;
 /** Runs retention for all replicas of a broker, on broker time. */
 export class Housekeeping {
   readonly #options: HousekeepingOptions;
+  readonly #sizeCap: SizeCap;
   /** Elapsed broker time at which the files of a replica are removed. */
   readonly #due = new Map<PartitionReplica, number>();
   #beat: Timer | null = null;
@@ -125,6 +131,12 @@ export class Housekeeping {
 
   constructor(options: HousekeepingOptions) {
     this.#options = options;
+    this.#sizeCap = new SizeCap(options, {
+      now: () => momentOf(options.host),
+      logOf: cappedLogOf,
+      moveStart: (replica, startOffset) => this.#moveStart(replica, startOffset),
+      freeLater: (replica) => this.#freeLater(replica),
+    });
   }
 
   start(): void {
@@ -134,6 +146,7 @@ export class Housekeeping {
 
   close(): void {
     this.#isClosed = true;
+    this.#sizeCap.close();
     this.#beat?.cancel();
     this.#freeing?.cancel();
     this.#due.clear();
@@ -175,7 +188,7 @@ export class Housekeeping {
       if (isLastDeleted(replica) || (this.#options.isDiskFull() && isLastCompactable(replica))) return true;
       if (startAfterRetention(replica, then) > replica.log.startOffset) return true;
     }
-    return this.#evictions().length > 0;
+    return this.#sizeCap.hasWork();
   }
 
   /** Checks a part of the replicas in each turn, so that ten thousand of them do not block the event loop. */
@@ -187,7 +200,7 @@ export class Housekeeping {
     for (let count = 0; count < replicasPerTurn; count++) {
       const { done, value } = replicas.next();
       if (done === true) {
-        this.#applyTotalLimit();
+        this.#sizeCap.apply();
         return this.#after(this.#intervalMs);
       }
       this.#lookAt(value, now);
@@ -206,41 +219,6 @@ export class Housekeeping {
     }
     const newStartOffset = startAfterRetention(replica, now);
     if (newStartOffset > startOffset) this.#moveStart(replica, newStartOffset);
-  }
-
-  #applyTotalLimit(): void {
-    const limit = `log.total.retention.bytes (${this.#options.totalSizeBytesMax()})`;
-    const named = new Set<string>();
-    for (const [log, offset] of this.#evictions()) {
-      const { replica, topic } = log;
-      this.#moveStart(replica, offset);
-      if (named.has(topic)) continue;
-      named.add(topic);
-      const [level, remark] = isDeletedLast(log)
-        ? (['warn', ', although its retention is unlimited'] as const)
-        : (['info', ''] as const);
-      const message = `Deleting the oldest records of topic ${topic} to stay within ${limit}${remark}`;
-      logEvent(this.#options.logger, level, { kind: 'size-cap', topic }, message);
-    }
-  }
-
-  /** The new start offsets that the limit for all logs together requires. */
-  #evictions() {
-    const sizeBytesMax = this.#options.totalSizeBytesMax();
-    if (sizeBytesMax < 0) return [];
-    const now = momentOf(this.#options.host);
-    const logs = Array.from(this.#options.replicas(), (replica) => ({
-      replica,
-      segments: replica.log.segments,
-      // What retention has just decided to delete is still in the log.
-      startOffset: startAfterRetention(replica, now),
-      highWatermark: replica.highWatermark,
-      topic: replica.topicName,
-      unlimitedRetention: replica.config.unlimitedRetention,
-      isEvictable: hasRetention(replica.config),
-      isLeader: replica.isLeader && replica.isReady,
-    }));
-    return [...evictedFrom(logs, sizeBytesMax, now)];
   }
 
   #moveStart(replica: PartitionReplica, newStartOffset: number): void {

@@ -13,10 +13,8 @@ export interface CappedLog {
   readonly segments: readonly SegmentInfo[];
   readonly startOffset: number;
   readonly highWatermark: number;
-  /** Its segments may be deleted: its topic has the cleanup policy `delete`. */
+  /** Its segments may be deleted: its topic has the cleanup policy `delete`, and it has a leader that cooperates. */
   readonly isEvictable: boolean;
-  /** Only the leader can move the start of a log. */
-  readonly isLeader: boolean;
 }
 
 /** A topic is small if it would free at most this many bytes, or at most this share of the limit. */
@@ -42,7 +40,7 @@ export function evictedFrom<L extends CappedLog>(
   if (surplusBytes <= 0) return starts;
   for (const { log, nextOffset, sizeBytes } of deletionOrder(closedSegments(logs, now), sizeBytesMax)) {
     if (surplusBytes <= 0) break;
-    if (log.isLeader) starts.set(log, nextOffset);
+    starts.set(log, nextOffset);
     surplusBytes -= sizeBytes;
   }
   return starts;
@@ -57,10 +55,8 @@ function deletionOrder<L extends CappedLog>(
   const spared = sparedTopics(oldestFirst, sizeBytesMax);
   const all = oldestFirst.filter(({ log }) => !spared.has(log.topic));
   return [
-    ...all.filter(({ log }) => log.isLeader && !isDeletedLast(log)),
-    // These are left to their leaders. Otherwise the broker that checks first would delete state in their place.
-    ...all.filter(({ log }) => !log.isLeader && !isDeletedLast(log)),
-    ...largestTopicFirst(all.filter(({ log }) => log.isLeader && isDeletedLast(log))),
+    ...all.filter(({ log }) => !isDeletedLast(log)),
+    ...largestTopicFirst(all.filter(({ log }) => isDeletedLast(log))),
   ];
 }
 

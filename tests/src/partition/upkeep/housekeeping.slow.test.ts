@@ -340,6 +340,8 @@ test('retention announces its work to a clock that skips time, and runs on reque
   const housekeeping = new Housekeeping({
     host,
     logger: console,
+    peers: null,
+    replicaOf: () => replica,
     replicas: () => [replica],
     intervalMs: dayMs,
     initialDelayMs: dayMs,

@@ -21,7 +21,6 @@ function log(name: string, timestamps: readonly number[], of: Partial<CappedLog>
     topic: name,
     unlimitedRetention: null,
     isEvictable: true,
-    isLeader: true,
     ...of,
   };
 }
@@ -84,12 +83,6 @@ test('topics with their own unlimited retention come last, and the largest of th
   expect(starts(logs, 900)).toBe('a@10');
   expect(starts(logs, 700)).toBe('a@10 archive@20');
   expect(starts(logs, 600)).toBe('a@10 archive@20 history@10');
-});
-
-test('what other leaders can delete comes before a topic with unlimited retention, but after the others', () => {
-  const followed = [log('b', [1, 9], { isLeader: false }), log('c', [1, 1, 9], { ...OWN, isLeader: false })];
-  const logs = [log('history', [1, 9], OWN), log('a', [8, 9]), ...followed];
-  expect([800, 700, 699].map((limit) => starts(logs, limit))).toEqual(['a@10', 'a@10', 'a@10 history@10']);
 });
 
 test.each([
