@@ -11,7 +11,7 @@ add.partitions.to.txn.retry.backoff.max.ms Maximum backoff between attempts to a
 add.partitions.to.txn.retry.backoff.ms Initial backoff between attempts to add partitions to a transaction.
 admin.allowed.hosts Public DNS names that requests to the admin port may have in their Host header; * allows all.
 admin.host Address of the admin port; empty for all interfaces. With TLS, SASL, an authorizer or only loopback listeners it defaults to localhost, unless admin.token is set.
-admin.metrics.empty.group.offsets Maximum number of offsets of groups without members in a scrape; the groups that committed last come first. Older groups that lag get as many again, and always keep their totals.
+admin.metrics.empty.group.offsets Maximum number of offsets of groups without members in a scrape; the groups that committed last come first. Older groups that lag keep their totals.
 admin.port HTTP port for health checks, metrics and the console, which can read, write and delete records (see console.mode); -1 turns it off.
 admin.security.listener The listener whose certificate the admin port presents; by default the first one with TLS.
 admin.security.protocol SSL serves the admin port over HTTPS.

@@ -41,7 +41,7 @@ export const ownKeys = [
   ['admin.port', 'INT', '-1', '[-1,...,65535]', 'read-only'],
   ['admin.host', 'STRING', '', '', 'read-only'],
   ['admin.allowed.hosts', 'LIST', '', '', 'read-only'],
-  ['admin.metrics.empty.group.offsets', 'INT', '10000', '[0,...]', 'cluster-wide'],
+  ['admin.metrics.empty.group.offsets', 'INT', '2147483647', '[0,...]', 'cluster-wide'],
   ['admin.token', 'PASSWORD', null, '', 'read-only'],
   ['admin.security.protocol', 'STRING', 'PLAINTEXT', '[PLAINTEXT, SSL]', 'read-only'],
   ['admin.security.listener', 'STRING', '', '', 'read-only'],

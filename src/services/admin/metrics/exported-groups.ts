@@ -15,32 +15,6 @@ interface EmptyGroup extends ExportedGroup {
   readonly offsetCount: number;
 }
 
-/** Keeps the groups that have committed last. The group that reaches the limit is kept whole. */
-class LatestGroups {
-  readonly #groups: EmptyGroup[] = [];
-  #offsetCount = 0;
-
-  constructor(
-    private readonly offsetCountMax: number,
-    private readonly onDropped: (entry: EmptyGroup) => void,
-  ) {}
-
-  add(entry: EmptyGroup): void {
-    this.#groups.push(entry);
-    this.#offsetCount += entry.offsetCount;
-    if (this.#offsetCount > 1.25 * this.offsetCountMax) this.dropOldest();
-  }
-
-  dropOldest(): void {
-    this.#groups.sort((one, other) => other.committedAtMs - one.committedAtMs);
-    let [keptCount, offsetCount] = [0, 0];
-    while (keptCount < this.#groups.length && offsetCount < this.offsetCountMax)
-      offsetCount += this.#groups[keptCount++]!.offsetCount;
-    this.#offsetCount = Math.min(offsetCount, this.offsetCountMax);
-    for (const entry of this.#groups.splice(keptCount)) this.onDropped(entry);
-  }
-}
-
 /** All groups that have members or a lag, and the empty ones that have committed last. */
 export class ExportedGroups {
   /** Includes the omitted groups. */
@@ -48,20 +22,14 @@ export class ExportedGroups {
   omittedCount = 0;
   /** By id: during a scrape a group may be created again or move to another broker. */
   readonly #groups = new Map<string, ExportedGroup>();
-  readonly #empty: LatestGroups;
-  /** They have a limit of their own, so that finished jobs cannot displace a consumer that has stopped. */
-  readonly #olderLagging: LatestGroups;
+  readonly #empty: EmptyGroup[] = [];
+  #offsetCount = 0;
 
-  constructor(offsetCountMax: number, lags: (entry: ExportedGroup) => boolean) {
-    this.#olderLagging = new LatestGroups(offsetCountMax, (entry) => {
-      entry.hasOnlyTotals = true;
-    });
-    this.#empty = new LatestGroups(offsetCountMax, (entry) => {
-      if (lags(entry)) return this.#olderLagging.add(entry);
-      this.#groups.delete(entry.group.groupId);
-      this.omittedCount++;
-    });
-  }
+  /** @param offsetCountMax  For all empty groups together. The group that reaches it is exported whole. */
+  constructor(
+    private readonly offsetCountMax: number,
+    private readonly lags: (entry: ExportedGroup) => boolean,
+  ) {}
 
   /** Yields after each group, so that other work can run meanwhile. */
   *choose(brokers: readonly RunningBroker[]): Generator<null> {
@@ -71,8 +39,7 @@ export class ExportedGroups {
         yield null;
       }
     }
-    this.#empty.dropOldest();
-    this.#olderLagging.dropOldest();
+    if (this.#offsetCount > this.offsetCountMax) this.#omitOldest();
   }
 
   values(): Iterable<ExportedGroup> {
@@ -90,6 +57,22 @@ export class ExportedGroups {
         entry.committedAtMs = Math.max(entry.committedAtMs, commitTimestampMs);
     }
     entry.offsetCount ||= 1;
-    this.#empty.add(entry);
+    this.#empty.push(entry);
+    this.#offsetCount += entry.offsetCount;
+    if (this.#offsetCount > 1.25 * this.offsetCountMax) this.#omitOldest();
+  }
+
+  #omitOldest(): void {
+    this.#empty.sort((one, other) => other.committedAtMs - one.committedAtMs);
+    let [keptCount, offsetCount] = [0, 0];
+    while (keptCount < this.#empty.length && offsetCount < this.offsetCountMax)
+      offsetCount += this.#empty[keptCount++]!.offsetCount;
+    this.#offsetCount = Math.min(offsetCount, this.offsetCountMax);
+    for (const entry of this.#empty.splice(keptCount)) {
+      entry.hasOnlyTotals = this.lags(entry);
+      if (entry.hasOnlyTotals) continue;
+      this.#groups.delete(entry.group.groupId);
+      this.omittedCount++;
+    }
   }
 }

@@ -134,7 +134,7 @@ test('of the groups without members, those that committed last have series, and 
   expect(sumOf(pages, 'kafka_coordinator_group_groupmetadatamanager_numgroupsempty')).toBe(7);
 }, 30_000);
 
-test('groups that lag keep their series beyond the limit, and the oldest of them their totals', async () => {
+test('groups that lag keep their totals beyond the limit', async () => {
   const cluster = new ClusterWorld({ config: { 'admin.metrics.empty.group.offsets': '4' } });
   await cluster.start();
   await create(cluster, 'orders', 2, 3);
@@ -151,7 +151,7 @@ test('groups that lag keep their series beyond the limit, and the oldest of them
         .filter(({ name }) => name === `kafka_consumergroup_${metric}`)
         .map(({ labels }) => labels.consumergroup),
     );
-  expect(groupsOf('lag')).toEqual(new Set('bcyz'));
+  expect(groupsOf('lag')).toEqual(new Set('yz'));
   for (const metric of ['lag_sum', 'current_offset_sum', 'members'])
     expect(groupsOf(metric)).toEqual(new Set('abcyz'));
 }, 30_000);

@@ -1,4 +1,5 @@
 import type { RunningBroker } from '../../../../../src/broker/broker';
+import { defaultBrokerConfig } from '../../../../../src/config/broker-config';
 import { ExportedGroups } from '../../../../../src/services/admin/metrics/exported-groups';
 
 /** `a13` is the group a with offsets that were committed at the times 1 and 3. A group in upper case has a member. */
@@ -30,6 +31,15 @@ test.each([
   expect([idsOf(groups), groups.omittedCount]).toEqual([ids, omittedCount]);
 });
 
+test('by default no group is omitted', () => {
+  const groups = new ExportedGroups(
+    defaultBrokerConfig().int('admin.metrics.empty.group.offsets'),
+    () => false,
+  );
+  Array.from(groups.choose([brokerWith(`a1 b${'2'.repeat(50_000)}`)]));
+  expect(idsOf(groups)).toBe('ab');
+});
+
 test('a group that two brokers list is counted once', () => {
   const groups = new ExportedGroups(9, () => false);
   Array.from(groups.choose([brokerWith('A b'), brokerWith('b c')]));
@@ -49,5 +59,5 @@ test.each([0, 1, 4, 5])('with a limit of %d offsets, no group that lags is omitt
   Array.from(groups.choose([brokerWith('a1 b2 c3 d4 e5 v9 w9 x9 y9 z9')]));
   const whole = [...groups.values()].filter(({ hasOnlyTotals }) => !hasOnlyTotals);
   expect(idsOf(groups)).toBe('abcdevwxyz'.slice(0, 5 + limit));
-  expect(whole.map(({ group }) => group.groupId).join('')).toBe('abcdevwxyz'.slice(5 - limit, 5 + limit));
+  expect(whole.map(({ group }) => group.groupId).join('')).toBe('vwxyz'.slice(0, limit));
 });
