@@ -9,6 +9,7 @@ import { waitUntil } from '../../tests/support/wait';
 import { startBroker } from '../broker';
 import { run } from '../process';
 import type { Suite } from '../suite';
+import { checkAlerts } from './alert-cases';
 
 /** Names that are invalid or reserved in Prometheus, equal after cleaning, or meant to break out of a label. */
 const NAMES = [
@@ -109,6 +110,7 @@ export const prometheusSuite: Suite = {
   broker: null,
   prepare: async () => {},
   run: async ({ report }) => {
+    await report.case('each alerting rule fires for its fault only', checkAlerts);
     const adminPort = await freePort();
     const broker = await startBroker(['--admin-port', String(adminPort)]);
     const [host, port] = broker.bootstrap.split(':');

@@ -68,7 +68,10 @@ groups:
         annotations:
           summary: The event loop of broker {{ $labels.instance }} delays every client.
       - alert: PyralogSizeCapDeletesUnlimitedTopic
-        expr: increase(pyralog_warnings_total{kind="size-cap"}[1h]) > 0
+        expr: |
+          increase(pyralog_warnings_total{kind="size-cap"}[1h]) > 0
+          # The first check of a broker may precede its first scrape.
+          or (pyralog_warnings_total{kind="size-cap"} > 0 and on (job, instance) time() - process_start_time_seconds < 3600)
         labels: { severity: critical }
         annotations:
           summary: The size cap of broker {{ $labels.instance }} has shortened a topic with unlimited retention; the log names it.
@@ -123,13 +126,23 @@ groups:
         annotations:
           summary: Group {{ $labels.consumergroup }} keeps rebalancing.
       - alert: PyralogConnectorStopped
-        expr: max by (job, status_topic, connector, reason) (pyralog_connector_problem{reason=~"failed|worker-lost|unassigned"}) > 0
+        expr: |
+          max by (job, status_topic, connector, reason) (
+            pyralog_connector_problem{reason=~"failed|worker-lost|unassigned"} > 0
+            # The result of an incomplete check may be old, so it counts only if no broker has a complete one.
+            unless on (job, instance) (pyralog_connect_check_complete == 0 and on (job) pyralog_connect_check_complete == 1)
+          )
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: Connector {{ $labels.connector }} has stopped ({{ $labels.reason }}); pyralog explain --connector says why.
       - alert: PyralogConnectorDegraded
-        expr: max by (job, status_topic, connector, reason) (pyralog_connector_problem{reason!~"failed|worker-lost|unassigned"}) > 0
+        expr: |
+          max by (job, status_topic, connector, reason) (
+            pyralog_connector_problem{reason!~"failed|worker-lost|unassigned"} > 0
+            # The result of an incomplete check may be old, so it counts only if no broker has a complete one.
+            unless on (job, instance) (pyralog_connect_check_complete == 0 and on (job) pyralog_connect_check_complete == 1)
+          )
         for: 1m
         labels: { severity: warning }
         annotations:

@@ -26,6 +26,8 @@ const PAUSE_MS = 5_000;
 /** A slower check serves the next scrape, so that a broker that hangs does not cost the others their metrics. */
 const WAIT_MS = 1_000;
 const OVERDUE_MS = 60_000;
+/** For this long a complete result is better than a newer partial one, as from the moment when a broker dies. */
+const PREFERRED_MS = 60_000;
 const UNKNOWN: ConnectHealth = { connectors: [], workerCount: 0, isComplete: false };
 
 /** Connect refuses topics that are not. */
@@ -46,6 +48,7 @@ export class ConnectWatch {
   health: ConnectHealth | null = null;
   readonly #known: KnownRoles = new Map();
   #startedMs: number | null = null;
+  #completeMs = Number.NEGATIVE_INFINITY;
   #dueMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -90,6 +93,12 @@ export class ConnectWatch {
       candidates.some(({ id, name }) => roleOf(id) || LIKELY_TOPIC_NAME.test(name)) ||
       (candidates.length > 0 && (await Promise.all(brokers.map(coordinatesWorkers))).includes(true));
     const health = mayBeInUse ? await this.check(brokers[0]!, this.#known) : null;
+    const nowMs = services.host.monotonic.nowMs();
+    if (health?.isComplete) this.#completeMs = nowMs;
+    else if (health !== null && this.health !== null && nowMs - this.#completeMs < PREFERRED_MS) {
+      this.health = { ...this.health, isComplete: false };
+      return;
+    }
     this.health = candidates.some(({ id }) => roleOf(id)) ? health : null;
   }
 

@@ -5,9 +5,10 @@ import { checkConnect } from '../../../../../src/services/console/server/connect
 import { SimulatedConsole } from '../../console/server/simulated-console';
 import { readScrape, scrape, sumOf } from '../scrape';
 
-async function start() {
-  const simulated = await new SimulatedConsole(1, {
+async function start(nodeCount = 1) {
+  const simulated = await new SimulatedConsole(nodeCount, {
     'log.cleanup.policy': 'compact',
+    'offsets.topic.replication.factor': `${nodeCount}`,
     'group.initial.rebalance.delay.ms': '0',
   }).start();
   const { cluster, commands } = simulated;
@@ -79,6 +80,40 @@ test('a check that fails or hangs keeps the last result, and marks it', async ()
   faults.push(() => new Promise(() => {}));
   for (const expected of [fresh, fresh, stale, stale]) expect(await seriesAfter(30_000)).toEqual(expected);
   expect(warnings).toEqual([expect.stringContaining('no leader'), expect.stringContaining('60000 ms')]);
+});
+
+test.each([2, 3])(
+  'the problems of connectors stay while broker %d of three dies',
+  async (nodeId) => {
+    const { cluster, command, seriesAfter, setState } = await start(3);
+    await command('create', 'status', '[[2,3,1]]');
+    await command('worker', 'workers', 'http://a:1/');
+    await setState('status', 'shop', 'FAILED');
+    await setState('status', 'gone', 'RUNNING', 'b:1');
+    const expected = ['gone worker-lost', 'shop failed'];
+    expect(await seriesAfter(0)).toEqual(expect.arrayContaining(['connect check_complete', ...expected]));
+    await cluster.pass(5_000);
+    cluster.crash(nodeId);
+    for (const ms of [0, 5_000, 5_000, 5_000])
+      expect(await seriesAfter(ms)).toEqual(expect.arrayContaining(expected));
+    await setState('status', 'shop', 'RUNNING');
+    await seriesAfter(6_000);
+    expect(await seriesAfter(6_000)).toEqual(
+      expect.arrayContaining(['connect check_complete', 'shop running_tasks']),
+    );
+  },
+  60_000,
+);
+
+test('a partial result replaces a complete one after a minute', async () => {
+  const { command, faults, seriesAfter, setState } = await start();
+  await command('create', 'status', '[[1]]');
+  await setState('status', 'shop', 'FAILED');
+  await seriesAfter(0);
+  for (const expected of [['shop failed', 'shop tasks'], ['connect workers']]) {
+    faults.push(async () => ({ connectors: [], workerCount: 1, isComplete: false }));
+    expect(await seriesAfter(40_000)).toEqual(expected);
+  }
 });
 
 test('warnings are counted for ever, and rebalances for five minutes', async () => {
