@@ -1,7 +1,7 @@
 /** The URLs in `console.connect.url`. A comma may also be a part of a password or a path. */
 export const connectUrlsIn = (setting: string | null): string[] =>
   (setting ?? '')
-    .split(/,(?=\s*[a-z]+:\/\/)/i)
+    .split(/,(?=[\s,]*(?:[a-z]+:\/\/|$))/i)
     .map((url) => url.trim())
     .filter(Boolean);
 

@@ -44,3 +44,9 @@ export function unwrapJson(text: string): string {
   };
   return text.replace(STRING, unwrap).replace(WRAPPER, '$1$2');
 }
+
+/** The columns `(key)` and `(value)` quote the whole text of a record's key or value, which may be a JSON string already. */
+export function unwrapCell(column: string, json: string): string {
+  const isQuotedTwice = (column === '(key)' || column === '(value)') && json.startsWith('"\\"');
+  return unwrapJson(isQuotedTwice ? unwrapJson(`id=${json}`).slice('id='.length) : json);
+}

@@ -1,4 +1,4 @@
-import { mayEmbedJson, unwrapJson } from '../../../src/text/embedded-json';
+import { mayEmbedJson, unwrapCell, unwrapJson } from '../../../src/text/embedded-json';
 
 const quoted = JSON.stringify;
 const OID = '65a1f0c2e4b0a1b2c3d4e5f0';
@@ -38,4 +38,14 @@ test('a large document is unwrapped, but nothing after 32 strings that only look
       .split(',')
       .at(-1);
   expect([endAfter(31), endAfter(32)]).toEqual(['[]]', '"[]"]']);
+});
+
+test.each([
+  ['(key)', '"k0"', '"k0"'],
+  ['(key)', 'k0', '"k0"'],
+  ['(value)', '"{\\"a\\":1}"', '{"a":1}'],
+  ['(value)', '"a" or "b"', '"\\"a\\" or \\"b\\""'],
+  ['title', '"k0"', '"\\"k0\\""'],
+])('the column %s shows the text %s as %s', (column, text, shown) => {
+  expect(unwrapCell(column, JSON.stringify(text))).toBe(shown);
 });

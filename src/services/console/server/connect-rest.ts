@@ -116,7 +116,7 @@ async function callWorker<Response>(
       : '');
   throw new ConsoleError(
     status === 404 ? 'not-found' : status === 400 && content ? 'invalid' : 'conflict',
-    `Connect responded with status ${status}. ${message}`.trim(),
+    `Connect at ${base} responded with status ${status}. ${message}`.trim(),
   );
 }
 

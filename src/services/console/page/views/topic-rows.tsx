@@ -1,6 +1,6 @@
 /** The table that a change topic describes. */
 import { useEffect, useState } from 'preact/hooks';
-import { unwrapJson } from '../../../../text/embedded-json';
+import { unwrapCell } from '../../../../text/embedded-json';
 import type { RowPage } from '../../server/cdc-api';
 import { ApiError, asApiError, lines } from '../core/api';
 import { counted } from '../core/format';
@@ -68,12 +68,12 @@ function Rows({ topic, page: { columns: names, rows } }: { topic: string; page: 
       title: name || '""',
       ...(at < names.length - 1 && {
         width: widthFor(
-          [name.length, ...rows.map(({ values }) => unwrapJson(values[at] ?? '').length)],
+          [name.length, ...rows.map(({ values }) => unwrapCell(name, values[at] ?? '').length)],
           72,
           320,
         ),
       }),
-      cell: ({ values }) => <InlineJson text={unwrapJson(values[at] ?? '')} />,
+      cell: ({ values }) => <InlineJson text={unwrapCell(name, values[at] ?? '')} />,
     }),
   );
   return (

@@ -100,12 +100,14 @@ test('a GET finds a worker that responds and the request stays there, but a chan
   const hangsUp = createServer((request) => request.destroy());
   await once(hangsUp.listen(0, '127.0.0.1'), 'listening');
   const broken = `http://127.0.0.1:${(hangsUp.address() as AddressInfo).port}`;
-  const both = await contextWith(`${broken} , http://me:a,b@${address()}`);
+  const both = await contextWith(`,${broken} ,, http://me:a,b@${address()}/ ,`);
   try {
     reply = [404, ''];
     await expect(callConnect(both, 'GET', '/')).rejects.toMatchObject({
       code: 'not-found',
-      message: expect.stringMatching(/^Cannot reach.*\n.*404/),
+      message: expect.stringMatching(
+        /^Cannot reach.*\nConnect at http:..127[\d.:]+ responded with status 404/,
+      ),
     });
     reply = [200, '{}'];
     await expect(callConnect(both, 'POST', '/')).rejects.toThrow(broken);
