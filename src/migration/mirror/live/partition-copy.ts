@@ -5,7 +5,6 @@
 import { ErrorCode, errorName } from '../../../../protocol';
 import { baseOffsetOf, nextOffsetOf, producerIdOf, sizeBytesOf } from '../../../../protocol/batch';
 import type { Host } from '../../../host/host';
-import { infoOf } from '../../../partition/producers/producer-entry';
 import type { PartitionReplica } from '../../../partition/replica/partition';
 import type { VerbatimWrite } from '../../../partition/replica/verbatim';
 import type { Logger } from '../../../telemetry/logger';
@@ -13,6 +12,7 @@ import { Continuation, checkedBatches } from '../../common/batches';
 import { compareBatches } from '../../common/compare';
 import type { PartitionStatus } from '../../common/status';
 import { FollowedTime } from './followed-time';
+import { LostMarkers, noteTransactions, type OpenTransaction } from './lost-markers';
 import { problemOf } from './problems';
 
 /** The leader in the source. Each assignment is a new object, so that late responses can be recognized. */
@@ -39,6 +39,15 @@ export interface Fetched {
   readonly isConclusive: boolean;
 }
 
+/** A response that continues the copy. */
+interface Received {
+  readonly markers: LostMarkers;
+  readonly sourceStartOffset: number;
+  /** The source has deleted offsets that were not copied. */
+  readonly isSkipping: boolean;
+  readonly atMs: number;
+}
+
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 2_000;
 /** A problem is logged when it has lasted this long; most pass with an election. */
@@ -62,6 +71,10 @@ export class PartitionCopy {
   /** Settles when the last write has. */
   written: Promise<void> = Promise.resolve();
   #writeCount = 0;
+  /** By producer id. Unlike the replica's, they include the writes in flight. */
+  #open = new Map<number, OpenTransaction>();
+  /** Waits while the leader that sent it is searched. */
+  #held: Received | null = null;
   #isChecked = false;
   #wasTruncated = false;
   #sourceStartOffset = 0;
@@ -114,6 +127,7 @@ export class PartitionCopy {
   /** After any interruption the source may have another log, so its batch at our end is compared first. */
   follow(leader: SourceLeader): void {
     this.leader = leader;
+    this.#held = null;
     this.#isChecked = false;
     this.#emptyCount = 0;
   }
@@ -124,6 +138,8 @@ export class PartitionCopy {
     const { endOffset, startOffset } = replica;
     if (leader === null) return null;
     const sentMs = this.host.monotonic.nowMs();
+    if (this.#held !== null)
+      return { leader, offset: this.#held.markers.searchOffset!, lastBatch: null, sentMs };
     if (this.#isChecked || endOffset === startOffset || this.#sourceStartOffset >= endOffset)
       return { leader, offset: Math.max(endOffset, this.#sourceStartOffset), lastBatch: null, sentMs };
     const last = await this.#lastBatch();
@@ -158,6 +174,7 @@ export class PartitionCopy {
 
   /** The source has rejected the position as out of range. */
   takeBounds({ offset }: Position, startOffset: number, endOffset: number): void {
+    this.#held = null;
     if (endOffset < this.replica.endOffset) {
       this.#wasTruncated = true;
       return this.#endsEarlier(endOffset);
@@ -181,6 +198,10 @@ export class PartitionCopy {
       const isHole = !hasRecords && this.#isHole(position, fetched);
       if (!hasRecords && !isHole && position.offset < highWatermark) return false;
       this.#emptyCount = 0;
+      if (this.#held !== null) {
+        this.#search(this.#held, batches, Math.max(position.offset, highWatermark), logStartOffset);
+        return hasRecords;
+      }
       if (!this.#isChecked && !this.#confirms(position, batches)) return false;
       this.#sourceEndOffset = highWatermark;
       this.#fetchedAtMs = position.sentMs;
@@ -217,6 +238,7 @@ export class PartitionCopy {
     }
     this.#wasTruncated = false;
     this.#isChecked = true;
+    this.#open = new Map(this.#openTransactions().map((open) => [open.producerId, open]));
     return true;
   }
 
@@ -228,18 +250,62 @@ export class PartitionCopy {
     const firstOffset = batches[0] === undefined ? emptyEndOffset : baseOffsetOf(batches[0], 0);
     const hasOlderRecords = replica.startOffset < baseOffset;
     const isSkipping = sourceStartOffset > baseOffset && firstOffset > baseOffset;
-    if (isSkipping) this.#abortDeleted(next, Math.min(firstOffset, sourceStartOffset), batches);
     for (const batch of batches) next.add(batch);
     next.skipTo(emptyEndOffset);
     if (hasOlderRecords && sourceStartOffset < baseOffset && !this.#keepsTombstones(next)) return;
-    const full = [...new Set(batches.map((batch) => producerIdOf(batch, 0)))]
+    const markers = new LostMarkers(this.#open, baseOffset, next, sourceStartOffset);
+    this.#appendOrHold({ markers, sourceStartOffset, isSkipping, atMs: this.host.brokerTime.nowMs() });
+  }
+
+  #search(
+    held: Received,
+    batches: readonly Buffer[],
+    emptyEndOffset: number,
+    sourceStartOffset: number,
+  ): void {
+    const last = batches.at(-1);
+    held.markers.note(batches, last === undefined ? emptyEndOffset : nextOffsetOf(last, 0));
+    this.#appendOrHold(held);
+    if (this.#held === null) return;
+    // A further deletion frees more offsets, so the response is fetched again.
+    if (sourceStartOffset > held.sourceStartOffset) this.#held = null;
+    else if (last === undefined)
+      this.#noteProblem(
+        'the source deleted offsets before they were copied, and its open transactions must end to show which markers were among them',
+        false,
+      );
+  }
+
+  #appendOrHold(received: Received): void {
+    const { atMs, isSkipping, markers, sourceStartOffset } = received;
+    this.#held = markers.searchOffset === null ? null : received;
+    if (this.#held !== null) return;
+    const { replica } = this;
+    const { baseOffset } = markers;
+    const hasOlderRecords = replica.startOffset < baseOffset;
+    const next = markers.repaired(atMs);
+    if (next === null)
+      return this.#stop(
+        `the source has compacted several transactions that are open at offset ${baseOffset}, and their outcomes are unknown`,
+      );
+    const full = [...new Set(next.batches.map((batch) => producerIdOf(batch, 0)))]
       .filter((id) => id >= 0)
       .map((id) => replica.admitProducer(id))
       .find(Boolean);
     if (full) return this.retry(full);
-    const nowMs = this.host.brokerTime.nowMs();
-    if (!hasOlderRecords) this.followed.restart(nowMs);
-    this.followed.note(nowMs, next.endOffset, this.#sourceEndOffset);
+    if (hasOlderRecords && sourceStartOffset >= baseOffset && this.#open.size > 0) {
+      // The records go first, because the next marker of their producer may belong to another transaction.
+      this.written = this.#write({
+        baseOffset,
+        batches: [],
+        startOffset: baseOffset,
+        expiresProducers: false,
+      }).then(() => {});
+      if (this.leader === null) return;
+    }
+    noteTransactions(this.#open, next.batches);
+    if (!hasOlderRecords) this.followed.restart(atMs);
+    this.followed.note(atMs, next.endOffset, this.#sourceEndOffset);
     if (isSkipping && hasOlderRecords)
       this.logger.warn(
         `${replica.name}: the source deleted offsets ${baseOffset} to ${sourceStartOffset - 1} before they were copied`,
@@ -255,20 +321,6 @@ export class PartitionCopy {
       expiresProducers: false,
     };
     this.written = this.#write(write).then((isDone) => (isDone ? this.#recovered() : undefined));
-  }
-
-  /**
-   * The markers of open transactions may be among the offsets that the source has deleted, and their records here are
-   * deleted with this write. A marker needs one of those offsets. If they are too few, the producers that write again
-   * come last, because their next marker ends the transaction too.
-   */
-  #abortDeleted(next: Continuation, endOffset: number, following: readonly Buffer[]): void {
-    const writing = new Set(following.map((batch) => infoOf(batch, 0)?.producerId));
-    const open = this.#openTransactions().sort(
-      (one, other) => Number(writing.has(one.producerId)) - Number(writing.has(other.producerId)),
-    );
-    for (const producer of open.slice(0, endOffset - next.endOffset))
-      next.endTransaction(producer, false, this.host.brokerTime.nowMs());
   }
 
   /**
@@ -336,10 +388,16 @@ export class PartitionCopy {
   retry(text: string, isStop = false): void {
     const nowMs = this.host.monotonic.nowMs();
     this.leader = null;
+    this.#held = null;
     this.#sourceStartOffset = 0;
     this.errorCount++;
     this.retryAtMs = nowMs + this.#retryMs;
     this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+    this.#noteProblem(text, isStop);
+  }
+
+  #noteProblem(text: string, isStop: boolean): void {
+    const nowMs = this.host.monotonic.nowMs();
     this.#problem ??= { text, isStop, sinceMs: nowMs, isLogged: false };
     const problem = Object.assign(this.#problem, { text, isStop });
     if (problem.isLogged || nowMs - problem.sinceMs < LOGGED_AFTER_MS) return;

@@ -1,6 +1,15 @@
+import { emptyBatch, nextOffsetOf } from '../../../../../protocol/batch';
 import { checkedBatches } from '../../../../../src/migration/common/batches';
 import { type Fetched, PartitionCopy } from '../../../../../src/migration/mirror/live/partition-copy';
+import { SeededRandom } from '../../../../sim/random';
 import { lineLogger, topicConfig } from '../../../../support/fixtures';
+import {
+  committedRecordsOf,
+  completed,
+  encodeBatch,
+  isMarker,
+  randomHistory,
+} from '../../../../support/log-history';
 import { PartitionCluster } from '../../../../support/partition-cluster';
 import { logOf, logText } from '../../common/source';
 
@@ -46,6 +55,21 @@ class Copying {
     const hadRecords = this.copy.take(await this.position(), { ...fetched(log, highWatermark), ...more });
     await this.settle(this.copy.written);
     return hadRecords;
+  }
+
+  /** Serves a log, `count` batches at a time, for long enough to copy it. */
+  async serve(log: readonly Buffer[], logStartOffset = 0, count = 1): Promise<void> {
+    const { copy } = this;
+    const highWatermark = nextOffsetOf(log.at(-1)!, 0);
+    for (let turn = 0; turn < 200 && copy.leader !== null && copy.replica.endOffset < highWatermark; turn++) {
+      const position = await this.position();
+      const records = Buffer.concat(
+        log.filter((batch) => nextOffsetOf(batch, 0) > position.offset).slice(0, count),
+      );
+      if (position.offset < logStartOffset) copy.takeBounds(position, logStartOffset, highWatermark);
+      else copy.take(position, { records, highWatermark, logStartOffset, isConclusive: true });
+    }
+    await this.settle(copy.written);
   }
 }
 
@@ -166,12 +190,11 @@ test.each([
   ['', '5:c', 5, 6, '5..6 5:c', false, ''],
   ['0:a/1 1:b/2', '5:c', 5, 6, '5..6 5:c', false, '2 to 4'],
   ['0:a/1 1:b/2', '', 5, 5, '5..5', false, '2 to 4'],
-  ['0:a/1 1:b/2', '3:c', 3, 4, '3..4 3:c', true, '2 to 2'],
-  ['0:a/1 1:b/2', '4:c', 3, 5, '3..5 4:c', true, '2 to 2'],
+  ['0:a/1 1:b/2', '4:c', 3, 5, '3..5 3:ABORT/2 4:c', false, '2 to 2'],
   ['0:a/1 1:b/2', '3:COMMIT/1', 3, 4, '3..4 3:COMMIT/1', false, '2 to 2'],
   ['0:a/1 1:b/2', '3:COMMIT/2', 3, 4, '3..4 3:COMMIT/2', false, '2 to 2'],
   ['0:a/1', '1:bc', 2, 3, '2..3 1:bc', true, ''],
-  ['0:a/1', '2:c', 1, 3, '1..3 2:c', true, ''],
+  ['0:a/1', '2:c', 1, 3, '1..3 1:ABORT/1 2:c', false, ''],
 ])(
   'after "%s", the response "%s" of a source with offsets %i..%i gives %s',
   async (first, response, logStartOffset, end, log, isOpen, lost) => {
@@ -189,6 +212,102 @@ test.each([
     );
   },
 );
+
+describe('lost markers', () => {
+  test.each([
+    ['0:a/1', '2:b/1 3:COMMIT/1', '0..4 0:a/1 1:ABORT/1 2:b/1 3:COMMIT/1'],
+    ['0:a/1', '0:a/1 2:b/1 3:COMMIT/1', '0..4 0:a/1 2:b/1 3:COMMIT/1'],
+    ['0:a/1', '2:ABORT/1', '0..3 0:a/1 2:ABORT/1'],
+    ['0:a/1', '1:__ 3:c', '0..4 0:a/1 1:ABORT/1 3:c'],
+    ['0:a/1 1:x 2:b/1', '1:x 2:b/1 4:COMMIT/1', '0..5 0:a/1 1:x 2:b/1 4:COMMIT/1'],
+    ['0:a/1 1:b/2', '0:a/1 3:COMMIT/1', '0..4 0:a/1 1:b/2 2:ABORT/2 3:COMMIT/1'],
+  ])('"%s" continued from the compacted log "%s" gives %s', async (first, source, log) => {
+    const run = new Copying(COMPACTED);
+    await run.take(first, 9);
+    await run.serve(logOf(source));
+    expect(run.log).toBe(log);
+  });
+
+  test('an emptied marker ends a transaction whose write is still in flight', async () => {
+    const run = new Copying(COMPACTED);
+    const source = [emptyBatch(logOf('1:ABORT/1')[0]!), ...logOf('2:COMMIT/1')];
+    for (const batches of [logOf('0:a/1'), source])
+      run.copy.take((await run.copy.position())!, { ...fetched('', 3), records: Buffer.concat(batches) });
+    await run.serve(source);
+    expect(run.log).toBe('0..3 0:a/1 1:ABORT/1 2:COMMIT/1');
+  });
+
+  test('another leader cannot vouch for the gaps of the first', async () => {
+    const run = new Copying(COMPACTED);
+    await run.take('0:a/1', 3);
+    await run.take('2:COMMIT/1', 3);
+    run.follow();
+    await run.serve(logOf('0:a/1 1:ABORT/1 2:COMMIT/1'));
+    expect(run.log).toBe('0..3 0:a/1 1:ABORT/1 2:COMMIT/1');
+  });
+
+  test('the copy stops if either of two transactions may have been aborted at one offset', async () => {
+    const run = new Copying(COMPACTED);
+    await run.take('0:a/1 1:b/2', 9);
+    await run.serve(logOf('3:c/1 4:d/2 6:COMMIT/1 7:COMMIT/2'), 0, 9);
+    expect([run.log, run.copy.stopReason]).toEqual([
+      '0..2 0:a/1 1:b/2',
+      expect.stringContaining('outcomes are unknown'),
+    ]);
+  });
+
+  test.each([1, 2])(
+    'after a deletion the copy waits until producer %i shows that it kept its marker',
+    async (id) => {
+      const run = new Copying();
+      await run.take('0:a/1 1:b/2', 2);
+      await run.serve(logOf('3:c'), 3);
+      const { state } = run.copy.status;
+      await run.serve(logOf(`3:c 4:d 5:COMMIT/${id}`), 3);
+      expect(run.copy.status).toMatchObject({ state: 'copying', hasOpenTransaction: false });
+      expect([state, run.log]).toEqual(['waiting', `3..6 3:c 4:d 5:COMMIT/${id}`]);
+    },
+  );
+
+  test('a random log that is compacted at a random cut keeps its outcomes', async () => {
+    let stopCount = 0;
+    for (let seed = 1; seed <= 40; seed++) {
+      const random = new SeededRandom(seed);
+      const history = completed(randomHistory(random, 24));
+      const committed = new Set(committedRecordsOf(history).map(({ offset }) => offset));
+      const needsMarker = new Set<number>();
+      const compacted = history.filter((batch) => {
+        if (isMarker(batch)) return needsMarker.delete(batch.producerId) || batch === history.at(-1);
+        const isKept = committed.has(batch.baseOffset) && random.chance(0.6);
+        if (isKept) needsMarker.add(batch.producerId);
+        return isKept;
+      });
+      const first = history.slice(0, random.between(1, 20));
+      const run = new Copying(COMPACTED);
+      for (const log of [first, compacted]) {
+        run.follow();
+        await run.serve(
+          log.map((batch) => encodeBatch(batch, 1)),
+          0,
+          random.between(1, 6),
+        );
+      }
+      const { replica, status } = run.copy;
+      if (status.state === 'stopped') stopCount++;
+      else expect(status).toMatchObject({ hasOpenTransaction: false, endOffset: status.sourceEndOffset });
+      const wrong = [...first, ...compacted].filter((batch) => {
+        const { baseOffset, kind, producerId } = batch;
+        if (kind !== 'transactional' || baseOffset >= replica.lastStableOffset) return false;
+        const isAborted = replica.producers
+          .abortedBetween(baseOffset, baseOffset + 1)
+          .some((one) => one.producerId === producerId);
+        return isAborted ? compacted.includes(batch) : !committed.has(baseOffset);
+      });
+      expect({ seed, wrong }).toEqual({ seed, wrong: [] });
+    }
+    expect(stopCount).toBeLessThan(4);
+  });
+});
 
 test('responses without news write nothing, and end a problem', async () => {
   const run = new Copying();
