@@ -18,7 +18,7 @@ import { type CutPartition, chooseCut, newestMetadata } from './cut';
 import { isShortLived, problemsOfDeletions } from './deleted-records';
 import { rewindsOfBrokers, withoutCompaction } from './hold';
 import { metadataOf, partitionFolder, type SavedPartition, writeBackupManifest } from './manifest';
-import { intactBatches } from './salvage';
+import { intactBatches, UnsafeJoinError } from './salvage';
 
 const SEGMENT_SIZE_BYTES_MEAN = 64 << 20;
 
@@ -106,6 +106,7 @@ class PartitionCopies {
     startOffset: number,
     endOffset: number,
     attempt = 1,
+    usesOneReplica = false,
   ): Promise<SavedPartition> {
     const { partition, topic, topicId } = at;
     const problems =
@@ -118,13 +119,10 @@ class PartitionCopies {
     try {
       const range = { startOffset, endOffset };
       const onProblem = (text: string) => problems.push(text);
-      for await (const batches of intactBatches(
-        this.cluster,
-        at,
-        range,
-        onProblem,
-        this.compacted.has(topic),
-      )) {
+      for await (const batches of intactBatches(this.cluster, at, range, onProblem, {
+        isCompacted: this.compacted.has(topic),
+        usesOneReplica,
+      })) {
         for (const run of splitBefore(batches, startsSegment)) {
           const bytes = run.length === 1 ? run[0]! : Buffer.concat(run);
           await writer.add(bytes, startsSegment(run[0]!));
@@ -141,9 +139,10 @@ class PartitionCopies {
     } finally {
       await writer.close();
     }
-    if (failure instanceof ReplicaChangedError && attempt < REPLICA_ATTEMPTS_MAX) {
+    const isUnsafeJoin = failure instanceof UnsafeJoinError;
+    if (isUnsafeJoin || (failure instanceof ReplicaChangedError && attempt < REPLICA_ATTEMPTS_MAX)) {
       await removeTree(partitionFolder(this.folder, at));
-      return this.#copy(at, startOffset, endOffset, attempt + 1);
+      return this.#copy(at, startOffset, endOffset, attempt + 1, isUnsafeJoin);
     }
     if (failure !== null) {
       const earliest = await new PartitionReader(this.cluster, at)

@@ -6,6 +6,7 @@ import { commitOffsets, committedOffsets } from '../../../../src/client/admin/gr
 import { setPassword } from '../../../../src/client/admin/passwords';
 import { requestReport } from '../../../../src/client/admin/reports';
 import { deleteRecords, deleteTopics } from '../../../../src/client/admin/topics';
+import { requestProducerId } from '../../../../src/client/produce/send-batch';
 import { TransactionSession } from '../../../../src/client/produce/transaction-session';
 import { ResourceType } from '../../../../src/config/config-entry';
 import { withoutCompaction } from '../../../../src/migration/backup/hold';
@@ -224,6 +225,23 @@ test('a backup takes a damaged batch from another replica', async () => {
   expect(await run(`backup @backup -b ${address} --timeout 2000`)).toMatch(/copied and verified\n$/);
   await run('restore @backup @new --nodes 1');
   expect(initials(await (await start('new')).read('t'))).toBe('abcd');
+});
+
+test('a damaged, compacted partition is saved again from its intact replica', async () => {
+  const first = await start('data', { nodes: 2 });
+  await first.create('t', 1, 2, 'compact');
+  const producer = new SequencedProducer(await requestProducerId(first.cluster));
+  for (const value of large('abccd'))
+    await producer.send(first.cluster, { topic: 't', partition: 0 }, value[0]!, value);
+  await first.broker.test.compact('t');
+  await first.stop();
+  const { address, broker, cluster, write } = await start('data', { nodes: 2 });
+  await write('t', ['e']);
+  damageLargest(path(`data/${(await cluster.describe([])).brokers[0]!.id}`), '.data', 200_000);
+  broker.test.fault({ api: 'Fetch', topic: 't', error: 'KAFKA_STORAGE_ERROR' });
+  expect(await run(`backup @backup -b ${address} --timeout 2000`)).toMatch(/copied and verified\n$/);
+  await run('restore @backup @new --nodes 1');
+  expect(initials(await (await start('new')).read('t'))).toBe('abcde');
 });
 
 test('damage to a backup fails its verification and its restore', async () => {

@@ -1,7 +1,8 @@
 import { ErrorCode } from '../../../../protocol';
 import { baseOffsetOf, buildBatch } from '../../../../protocol/batch';
-import { intactBatches } from '../../../../src/migration/backup/salvage';
+import { intactBatches, UnsafeJoinError } from '../../../../src/migration/backup/salvage';
 import { withReportingCluster } from '../../../support/reporting-cluster';
+import { logOf, logText } from '../common/source';
 
 const batchAt = (baseOffset: number): string =>
   buildBatch({ baseOffset, records: [{ key: null, value: null, timestamp: 0 }] }).toString('base64');
@@ -31,4 +32,39 @@ test.each([
   );
   expect(offsets).toEqual(entries.filter((entry) => entry !== null));
   expect(problems).toEqual(lost.map((range) => expect.stringContaining(`t-0 lacks offsets ${range}:`)));
+});
+
+// Each word is an entry: `!` is damaged, and `-` was removed by compaction.
+test.each([
+  ['0:a/1 ! 2:b/1 3:COMMIT/1', '- - 2:b/1 3:COMMIT/1', '2:b/1 3:COMMIT/1', []],
+  ['! - 2:b/1 3:COMMIT/1', '0:a/1 1:ABORT/1 2:b/1 3:COMMIT/1', '0:a/1 1:ABORT/1 2:b/1 3:COMMIT/1', []],
+  ['0:a ! 3:c', '- 1:_b 3:c', '1:_b 3:c', []],
+  ['0:a ! 2:c 3:d', '0:a 1:b ! 3:d', '0:a 1:b 2:c 3:d', []],
+  ['0:a ! 2:c 3:d', '- - 2:c !', '0:a 2:c 3:d', ['1 to 1']],
+])('the compacted replicas "%s" and "%s" are saved as "%s"', async (one, other, log, lost) => {
+  const saved = await withReportingCluster(
+    (nodeId, { fromIndex = 0 }) => {
+      const entries = [one, other][nodeId]!.split(' ');
+      const index = entries.findIndex((entry, at) => at >= fromIndex && entry !== '-');
+      if (index < 0) return null;
+      const batches = logOf(entries[index]!).map((batch) => batch.toString('base64'));
+      return { batches: batches.length > 0 ? batches : null, nextIndex: index + 1 };
+    },
+    (cluster) => {
+      const save = async (usesOneReplica: boolean) => {
+        const [all, problems]: [Buffer[], string[]] = [[], []];
+        const [at, range] = [
+          { topic: 't', partition: 0 },
+          { startOffset: 0, endOffset: 4 },
+        ];
+        const options = { isCompacted: true, usesOneReplica };
+        for await (const batches of intactBatches(cluster, at, range, (text) => problems.push(text), options))
+          all.push(...batches);
+        return [logText(all), problems];
+      };
+      return save(false).catch((error) => (error instanceof UnsafeJoinError ? save(true) : error));
+    },
+    [{ name: 't', errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, partitions: [] }],
+  );
+  expect(saved).toEqual([log, lost.map((range) => expect.stringContaining(`lacks offsets ${range}:`))]);
 });
