@@ -109,6 +109,8 @@ export interface VerifyStep {
   rest: VerifyRange | null;
   /** Set when the derived state has been compared: the nodes that were left out, because their release is before 0.5.0. */
   olderNodeIds?: number[];
+  /** Messages about the derived state that a limit kept from being compared. */
+  unchecked?: string[];
 }
 
 export interface VerifyFinding {

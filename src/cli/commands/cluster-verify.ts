@@ -25,7 +25,7 @@ function resultOf({ findings, replicaCount }: VerifiedPartition): Result {
   return findings.some(({ kind }) => kind === 'damaged') ? 'damaged' : 'incomplete';
 }
 
-/** What brokers of an older release kept from being checked. Their entries were compared, so it is no failure. */
+/** What a limit or an older release kept from being checked. The entries were compared, so it is no failure. */
 function omissionsOf(all: readonly VerifiedPartition[]): string[] {
   const subject = 'Transactions, producers and last values were not checked';
   const nodeIds = [...new Set(all.flatMap(({ olderNodeIds = [] }) => olderNodeIds))].sort(
@@ -34,6 +34,8 @@ function omissionsOf(all: readonly VerifiedPartition[]): string[] {
   const omissions = nodeIds.map((nodeId) => `${subject} on node ${nodeId}: it runs an older release`);
   if (all.some(({ findings, olderNodeIds }) => findings.length === 0 && olderNodeIds === undefined))
     omissions.push(`${subject}: the bootstrap server runs an older release`);
+  for (const { partition, topic, unchecked = [] } of all)
+    omissions.push(...unchecked.map((message) => `${topic}-${partition}: ${message}`));
   return omissions;
 }
 

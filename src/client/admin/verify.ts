@@ -21,6 +21,7 @@ export interface VerifiedPartition {
   findings: VerifyFinding[];
   /** See `VerifyStep`. Absent if no derived state was compared. */
   olderNodeIds?: number[] | undefined;
+  unchecked?: string[] | undefined;
   /** Begins at the first step that had a finding. */
   rest: VerifyRange | null;
 }
@@ -57,6 +58,7 @@ async function verifyRest(cluster: Cluster, verified: VerifiedPartition): Promis
       findings.set(`${finding.kind} ${finding.subject} ${finding.nodeIds}`, finding);
     verified.replicaCount = step.replicaCount;
     verified.olderNodeIds = step.olderNodeIds;
+    verified.unchecked = step.unchecked;
     range = step.rest;
     if (findings.size > 0) continue;
     verified.sizeBytes += step.sizeBytes;

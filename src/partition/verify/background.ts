@@ -67,14 +67,15 @@ export class BackgroundVerification {
   #compare(replica: PartitionReplica, range: VerifyRange, retriesLeft: number): void {
     const { logger, verifier } = this.#options;
     this.#after(STEP_INTERVAL_MS, () =>
-      verifier.step(replica.log.key, range, ({ findings, olderNodeIds = [], rest }) => {
+      verifier.step(replica.log.key, range, ({ findings, olderNodeIds = [], rest, unchecked = [] }) => {
         const differences = findings.filter(({ kind }) => kind === 'different');
         for (const { message } of differences)
           logger.error(`${replica.name}: ${message}. See "Verifying replicas" in docs/operate/cluster.md`);
         if (differences.length > 0) return this.#end(replica, 'different');
         const left = findings.length > 0 ? retriesLeft - 1 : retriesLeft;
         const next = findings.length > 0 && left >= 0 ? range : rest;
-        if (next === null) this.#end(replica, left < 0 || olderNodeIds.length > 0 ? 'incomplete' : 'equal');
+        const isIncomplete = left < 0 || olderNodeIds.length > 0 || unchecked.length > 0;
+        if (next === null) this.#end(replica, isIncomplete ? 'incomplete' : 'equal');
         else this.#compare(replica, next, left);
       }),
     );

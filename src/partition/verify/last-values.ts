@@ -12,6 +12,8 @@ import { differenceFinding, KeyRow, nodeNames, type Replicas } from './pages';
 
 /** A set of replicas is a bit mask. */
 const REPLICAS_MAX = 30;
+/** Each round may read the logs twice. */
+const ROUNDS_MAX = 8;
 const MAP_LOAD_MAX = 0.9;
 const MAP_SIZE_BYTES_MIN = 4 * SLOT_SIZE_BYTES;
 
@@ -146,7 +148,7 @@ function* confirm(
   return differenceFinding(groups, { subject: 'values', message, offset });
 }
 
-/** @param mapSizeBytes  With more suspect keys than fit, the logs are read in several rounds. */
+/** @param mapSizeBytes  With more suspect keys than fit, the logs are read in up to `ROUNDS_MAX` rounds. */
 export function* compareLastValues(
   replicas: Replicas,
   allNodeIds: readonly number[],
@@ -155,7 +157,13 @@ export function* compareLastValues(
   const nodeIds = allNodeIds.slice(0, REPLICAS_MAX);
   const { compactedOffset, lastStableOffset, startOffset } = replicas.highest;
   const endOffset = Math.min(compactedOffset, lastStableOffset);
-  for (let fromOffset = startOffset; fromOffset < endOffset; ) {
+  for (let fromOffset = startOffset, round = 0; fromOffset < endOffset; round++) {
+    if (round === ROUNDS_MAX) {
+      replicas.unchecked.push(
+        `the last values at offsets ${fromOffset} to ${endOffset - 1} were not checked: the replicas have compacted more keys differently than fit into ${ROUNDS_MAX} rounds of ${mapSizeBytes} bytes. Verify again after compaction, or raise log.cleaner.dedupe.buffer.size`,
+      );
+      break;
+    }
     const map = new OffsetMap(Math.max(mapSizeBytes, MAP_SIZE_BYTES_MIN), MAP_LOAD_MAX);
     const suspects = yield* findSuspects(
       replicas,

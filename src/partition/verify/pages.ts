@@ -76,6 +76,8 @@ export type StatePage<Kind extends StateKind = StateKind> = StatePages[Kind]['pa
 export interface Replicas {
   /** Throws if the node cannot deliver the page. The comparison then starts again without that node. */
   read<Query extends StateQuery>(nodeId: number, query: Query): Generator<Step, StatePage<Query['kind']>>;
+  /** A check adds a message here if a limit keeps it from finishing. */
+  readonly unchecked: string[];
   /** The highest values in any page so far. */
   readonly highest: Pick<ReplicaPosition, 'startOffset' | 'compactedOffset' | 'lastStableOffset'>;
 }

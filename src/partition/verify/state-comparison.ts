@@ -38,6 +38,7 @@ export class StateComparison implements Replicas {
   readonly findings: VerifyFinding[] = [];
   /** The nodes whose release cannot take part. */
   readonly olderNodeIds: number[] = [];
+  readonly unchecked: string[] = [];
   readonly highest = { startOffset: 0, compactedOffset: 0, lastStableOffset: 0 };
   readonly #options: StateComparisonOptions;
   readonly #nodeIds: Set<number>;

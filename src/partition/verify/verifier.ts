@@ -162,8 +162,14 @@ export class ReplicaVerifier {
     this.#runningCount++;
     comparison.step((isComplete) => {
       this.#runningCount--;
-      const { findings, olderNodeIds } = comparison;
-      if (isComplete) return done({ ...last, findings: [...last.findings, ...findings], olderNodeIds });
+      const { findings, olderNodeIds, unchecked } = comparison;
+      if (isComplete)
+        return done({
+          ...last,
+          findings: [...last.findings, ...findings],
+          olderNodeIds,
+          ...(unchecked.length > 0 && { unchecked }),
+        });
       if (!this.#isClosed) {
         const id = sessionKeyOf(key, range);
         const expiry = this.#options.host.monotonic.after(SESSION_IDLE_MS, () => this.#idle.delete(id));

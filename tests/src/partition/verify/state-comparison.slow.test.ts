@@ -178,6 +178,45 @@ test('keys that exceed the pages and the map are compared in rounds, and abandon
   expect(await verify()).toEqual(expected);
 });
 
+test('the rounds are limited, and the offsets that they leave out are reported', async () => {
+  const replicas = await startReplicas({
+    'log.cleaner.dedupe.buffer.size': '400',
+    'cluster.verify.interval.ms': '500',
+  });
+  const { cluster, step, write } = replicas;
+  // Tombstones of keys without a value are suspects, but no difference.
+  const tombstones = Array.from({ length: 40 }, (_, key) => `1:k${key}=`).join(' ');
+  await write(historyOf(`2:b=x 2:abort ${tombstones} 1:commit`));
+  await compactWrongly(replicas, aborted(1, 2, 42));
+  let last = await step({ fromIndex: 1 });
+  while (last.rest !== null) last = await step(last.rest);
+  expect(last).toMatchObject({
+    findings: [],
+    unchecked: [expect.stringContaining('offsets 18 to 42 were not checked')],
+  });
+  const { results } = cluster.broker(1).services.counters.verification;
+  const { incomplete } = results;
+  await cluster.eventually(() => results.incomplete > incomplete);
+});
+
+test('every read of a comparison is released', async () => {
+  const replicas = await startReplicas();
+  await replicas.write(historyOf('1:a=x 1:commit'));
+  await replicas.cluster.pass(300);
+  const { log } = replicas.on(1);
+  const read = log.read.bind(log);
+  const releases: jest.Mock[] = [];
+  jest.spyOn(log, 'read').mockImplementation((request, done) =>
+    read(request, (error, result) => {
+      const release = jest.fn(() => result.release());
+      releases.push(release);
+      done(error, { ...result, release });
+    }),
+  );
+  await compareWith(replicas, async () => undefined);
+  expect(releases.map(({ mock }) => mock.calls.length)).toEqual([1]);
+});
+
 test('the other replicas are compared if one is older, fails or restarts', async () => {
   const replicas = await startReplicas();
   const { cluster, write } = replicas;
