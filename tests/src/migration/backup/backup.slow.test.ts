@@ -231,8 +231,11 @@ test('a damaged, compacted partition is saved again from its intact replica', as
   const first = await start('data', { nodes: 2 });
   await first.create('t', 1, 2, 'compact');
   const producer = new SequencedProducer(await requestProducerId(first.cluster));
-  for (const value of large('abccd'))
+  for (const value of large('abcc'))
     await producer.send(first.cluster, { topic: 't', partition: 0 }, value[0]!, value);
+  // A follower compacts only what it knows to be committed, which a later write tells it.
+  await first.broker.test.compact('t');
+  await first.write('t', ['d']);
   await first.broker.test.compact('t');
   await first.stop();
   const { address, broker, cluster, write } = await start('data', { nodes: 2 });
