@@ -16,6 +16,8 @@ export interface Delivery {
   readonly leaderEpoch: number;
   /** The broker had the same epoch when its answer arrived. */
   readonly isEpochSure: boolean;
+  /** Identifies the load of the share partition's state. */
+  readonly load: number;
   /** The lock does not end before, unless the session does. */
   lockedUntilMs: number;
   /** Who got the record during the lock. */
@@ -65,7 +67,10 @@ export class Deliveries {
     }
     for (const before of outcome.deliveries) {
       if (!isEpochSure || !before.isEpochSure || before.leaderEpoch !== leaderEpoch) continue;
-      check(count !== before.count, () => `deliveries: ${what}, as ${before.to} did from the same leader`);
+      check(
+        count !== before.count || delivery.load !== before.load,
+        () => `deliveries: ${what}, as ${before.to} did from the same leader`,
+      );
       if (count > before.count && nowMs < before.lockedUntilMs) before.takenBy = to;
     }
     outcome.deliveries.push(delivery);

@@ -10,6 +10,8 @@ export class ShareGroup {
   /** By partition. */
   readonly deliveries: readonly Deliveries[];
   readonly deadLetters: DeadLetters | null;
+  readonly #loads = new WeakMap<object, number>();
+  #loadCount = 0;
 
   constructor(
     readonly scene: Scene,
@@ -42,6 +44,17 @@ export class ShareGroup {
   leaderEpochAt(nodeId: number, topicId: string, index: number): number {
     const { broker } = this.nodes.find(({ plan }) => plan.nodeId === nodeId)!;
     return broker?.services.partitions.get(topicId, index)?.leaderEpoch ?? -1;
+  }
+
+  /** A broker drops the state when the last member leaves, and a load has only the releases that could be stored. */
+  loadAt(nodeId: number, topicId: string, partition: number): number {
+    const { broker } = this.nodes.find(({ plan }) => plan.nodeId === nodeId)!;
+    const served = broker?.services.shares.find({ groupId: this.groupId, topicId, partition });
+    const known = served && this.#loads.get(served);
+    if (known !== undefined) return known;
+    this.#loadCount++;
+    if (served !== undefined) this.#loads.set(served, this.#loadCount);
+    return this.#loadCount;
   }
 
   /**

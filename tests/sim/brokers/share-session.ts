@@ -215,6 +215,7 @@ export class ShareSession {
       requestedMs: atMs,
       leaderEpoch,
       isEpochSure,
+      load: this.group.loadAt(nodeId, this.at.topicId, index),
       lockedUntilMs: atMs + plan.lockMs,
       takenBy: null,
     };

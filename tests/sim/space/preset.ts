@@ -55,7 +55,11 @@ export function drawSpacePlan(seed: number): Plan {
       nodeIds: random.sample(hostIds),
       configs,
     })),
-    founding: async (_, nodes) => nodes.forEach(startOnSmallDisk),
+    founding: async (scene, nodes) => {
+      nodes.forEach(startOnSmallDisk);
+      // An assignment may name only brokers that have registered.
+      await scene.demand('progress: at the start,', () => ailmentOf(nodes), SETTLE_MS_MAX);
+    },
     episodes: [(scene, nodes) => new SmallDisks(scene, nodes).run(steps)],
     brokerSettings: {
       ...plan.brokerSettings,
