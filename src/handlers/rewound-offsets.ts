@@ -1,12 +1,7 @@
-/**
- * A recovery continues each log from a different copy, so a committed offset may refer to records that are lost. Its
- * group would skip the new records at those offsets. Leader epochs jump when data goes back in time, so every node can
- * tell from its logs which offsets are older than that, and where a partition ended at that time.
- */
+/** Applies `partition/raft/surviving-offsets.ts` to the offsets that a broker serves. */
 import { ErrorCode } from '../../protocol';
-import type { CommittedOffset } from '../coordinator/group/offset-records';
 import type { FetchedOffsets, FetchOffsets } from '../coordinator/group/types';
-import { clockEpoch, lastEpochBeforeJump, RECOVERY_TERM_GAP } from '../partition/raft/recovered';
+import { hasJumped, isLost, limitingEpoch } from '../partition/raft/surviving-offsets';
 import type { Partition } from '../partition/types';
 import type { Protect } from './delayed';
 import { offsetsLogOf } from './forgotten-members';
@@ -37,7 +32,7 @@ export function fetchSurvivingOffsets(
         ...topic,
         partitions: topic.partitions.map((partition) => {
           const endOffset = endOffsets.get(partition) ?? -1;
-          if (endOffset < 0 || partition.committedOffset <= endOffset) return partition;
+          if (!isLost(partition.committedOffset, endOffset)) return partition;
           return { ...partition, committedOffset: endOffset, committedLeaderEpoch: -1 };
         }),
       }));
@@ -52,7 +47,7 @@ export function fetchSurvivingOffsets(
 }
 
 function offsetsBeforeJump(broker: BrokerServices, log: Partition, groupId: string, fetched: FetchedOffsets) {
-  if (log.leaderEpoch < RECOVERY_TERM_GAP) return [];
+  if (!hasJumped(log.leaderEpoch)) return [];
   const stored = broker.groups.storedOffsets(groupId);
   return fetched.topics.flatMap(({ name, partitions }) => {
     const topic = broker.metadata.image.topicsByName.get(name);
@@ -60,19 +55,9 @@ function offsetsBeforeJump(broker: BrokerServices, log: Partition, groupId: stri
       const index = partition.partitionIndex;
       const committed = stored?.get(name)?.get(index);
       if (committed === undefined || topic?.partitions[index] === undefined) return [];
-      const epoch = epochMaxAtCommit(committed, log);
-      return epoch < log.leaderEpoch ? { partition, query: [topic.id, index, epoch] as const } : [];
+      const batchEpoch = log.epochAt(committed.recordOffset) ?? log.leaderEpoch;
+      const epoch = limitingEpoch(committed, batchEpoch, log.leaderEpoch);
+      return epoch !== null ? { partition, query: [topic.id, index, epoch] as const } : [];
     });
   });
 }
-
-/**
- * An upper bound on the leader epoch of the consumed partition; many clients do not commit that epoch. Epochs stay
- * behind the clock, except after a recovery, which moves those of `__consumer_offsets` ahead as well.
- */
-const epochMaxAtCommit = (committed: CommittedOffset, log: Partition): number =>
-  Math.max(
-    committed.leaderEpoch,
-    clockEpoch(committed.commitTimestampMs),
-    lastEpochBeforeJump(log.epochAt(committed.recordOffset) ?? log.leaderEpoch),
-  );

@@ -197,7 +197,7 @@ class ClusterLoad {
         this.#options.warn(
           `Group ${group} had committed offset ${committed.offset} of ${partitionName({ topic, partition })}, which ends at ${endOffset}. It continues from there`,
         );
-      // The epoch tells whether the offset is older than an earlier recovery: see `handlers/rewound-offsets.ts`.
+      // The epoch tells whether the offset predates a recovery: see `partition/raft/surviving-offsets.ts`.
       if (!units.has(batchEpoch)) units.set(batchEpoch, []);
       units.get(batchEpoch)!.push([offsetRecord(group, topic, partition, { ...committed, offset })]);
     }

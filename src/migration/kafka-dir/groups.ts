@@ -21,6 +21,8 @@ export interface GroupOffset {
   readonly committed: Omit<CommittedOffset, 'recordOffset'>;
   /** The leader epoch of the batch in `__consumer_offsets`. */
   readonly batchEpoch: number;
+  /** The leader epoch that the client has committed, which `committed` omits; -1 if none. */
+  readonly consumedEpoch: number;
 }
 
 export interface GroupState {
@@ -115,5 +117,5 @@ function offsetOf(
     expireTimestampMs: current?.expireTimestamp ?? -1,
     topicId: current?.topicId ?? zeroUuid,
   };
-  return { ...record.key, committed, batchEpoch };
+  return { ...record.key, committed, batchEpoch, consumedEpoch: current?.leaderEpoch ?? -1 };
 }

@@ -211,7 +211,12 @@ function abortedIn(
  * record of it. Epochs begin at 1, so 0 comes from clients that do not know the epoch of their position.
  * Nothing that they have read was lost, and the response makes none of them rewind.
  */
-export function endOffsetForEpoch(side: ReadSide, epoch: number): { epoch: number; endOffset: number } {
+export function endOffsetForEpoch(
+  side: Pick<ReadSide, 'endOffset' | 'leaderEpoch' | 'startOffset'> & {
+    readonly log: Pick<StoredLog, 'epochs'>;
+  },
+  epoch: number,
+): { epoch: number; endOffset: number } {
   const undefinedEnd = { epoch: -1, endOffset: -1 };
   if (epoch < 0) return undefinedEnd;
   if (epoch === 0 || epoch === side.leaderEpoch) return { epoch, endOffset: side.endOffset };

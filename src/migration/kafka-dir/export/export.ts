@@ -49,6 +49,7 @@ import { securityCounts } from '../summary';
 import { TransactionOutcomes } from '../transactions';
 import { withoutRecordsBelow } from './deleted-records';
 import { kraftRecords, securityRecords } from './kraft-records';
+import { type ServedOffset, servedOffsets } from './served-offsets';
 import { type ExportedReplica, StoredCluster } from './stored-cluster';
 
 export interface ExportOptions {
@@ -120,7 +121,11 @@ async function exportOpened(
   const tasks = tasksOf(image, cluster, reporter);
   const nodeId = options.nodeId ?? (opened.length === 1 ? opened[0]!.inspection.identity!.nodeId : 1);
   const directory = resolve(options.to);
-  const copy = new ExportCopy(directory, tasks, kafkaConfig(image), reporter);
+  const served = servedOffsets(
+    opened.map((one) => one.directory),
+    new Map(tasks.map(({ name, replica }) => [name, replica.log])),
+  );
+  const copy = new ExportCopy(directory, tasks, served, kafkaConfig(image), reporter);
   await inNewDirectory(directory, await modeOfCopy(options.directories[0]!), async () => {
     await checkSpace(directory, copy.totalSizeBytes);
     await checkDistinctFolders(directory, new Set(tasks.map(({ topic }) => topic.name)));
@@ -248,6 +253,7 @@ class ExportCopy {
   producerIdMax = -1;
   readonly #directory: string;
   readonly #tasks: readonly Task[];
+  readonly #served: ServedOffset;
   readonly #reporter: Reporter;
   readonly #nowMs = Date.now();
   readonly #outcomes = new TransactionOutcomes(this.#nowMs);
@@ -256,10 +262,17 @@ class ExportCopy {
   readonly #startOffsets: string[] = [];
   #doneSizeBytes = 0;
 
-  constructor(directory: string, tasks: readonly Task[], config: BrokerConfig, reporter: Reporter) {
+  constructor(
+    directory: string,
+    tasks: readonly Task[],
+    served: ServedOffset,
+    config: BrokerConfig,
+    reporter: Reporter,
+  ) {
     this.#expiring = new ExpiringTopics(config, this.#nowMs);
     this.#directory = directory;
     this.#tasks = tasks;
+    this.#served = served;
     this.#reporter = reporter;
     this.totalSizeBytes = tasks.reduce(
       (sum, { replica, topic }) => sum + (topic.isInternal ? 0 : replica.log.sizeBytes),
@@ -359,7 +372,8 @@ class ExportCopy {
         GROUP_VERSION,
       ),
     ]);
-    for (const one of offsets) {
+    for (const stored of offsets) {
+      const one = this.#served(stored, replica.log);
       const { committed, ...key } = one;
       const { commitTimestampMs: commitTimestamp, metadata, offset } = committed;
       records.push([

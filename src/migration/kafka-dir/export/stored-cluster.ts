@@ -12,7 +12,7 @@ import { concerning, KafkaDirectoryError } from '../errors';
 import type { BatchChunk } from '../segments';
 
 export interface ExportedReplica {
-  readonly log: Pick<InspectedLog, 'endOffset' | 'lastTerm' | 'sizeBytes' | 'startOffset'> & {
+  readonly log: Pick<InspectedLog, 'endOffset' | 'epochs' | 'lastTerm' | 'sizeBytes' | 'startOffset'> & {
     readonly hardState: { readonly term: number };
   };
   readonly startOffset: number;
@@ -21,7 +21,7 @@ export interface ExportedReplica {
 
 /** A replica whose log the broker would create at its next start. */
 const emptyReplica = (term: number): ExportedReplica => ({
-  log: { startOffset: 0, endOffset: 0, lastTerm: 0, sizeBytes: 0, hardState: { term } },
+  log: { startOffset: 0, endOffset: 0, epochs: [], lastTerm: 0, sizeBytes: 0, hardState: { term } },
   startOffset: 0,
   async *chunks() {},
 });

@@ -104,7 +104,7 @@ export class ImportCopy {
       // The term of these logs is the epoch of their coordinator.
       await inParallel(ofTransactions, PARTITIONS_AT_ONCE, (task) =>
         concerning(task.partition.source.path, () =>
-          this.#writeState(task, states.get(task)!, this.#outcomes.coordinatorEpochMax),
+          this.#writeState(task, states.get(task)!, { epochMin: this.#outcomes.coordinatorEpochMax }),
         ),
       );
       await this.#writeMetadata();
@@ -201,7 +201,13 @@ export class ImportCopy {
         offset: isBeyondEnd ? endOffset : committed.offset,
       });
     });
-    await this.#writeState(task, [...others, ...records], 0);
+    // The epochs of exported partitions may have jumped. No offset must look older than that: see `limitingEpoch`.
+    const batchEpoch = offsets.reduce(
+      (highest, { partition, topic }) =>
+        Math.max(highest, (this.#ends.get(partitionName(topic, partition))?.term ?? 0) - 1),
+      1,
+    );
+    await this.#writeState(task, [...others, ...records], { batchEpoch });
   }
 
   /** Kafka removes the offsets of a deleted topic. With ZooKeeper they are the only trace of folders on other brokers. */
@@ -215,11 +221,15 @@ export class ImportCopy {
     this.#unknownTopics.add(topic);
   }
 
-  async #writeState(task: Task, records: readonly MachineRecord[], epochMin: number): Promise<void> {
+  async #writeState(
+    task: Task,
+    records: readonly MachineRecord[],
+    { batchEpoch = 1, epochMin = 0 },
+  ): Promise<void> {
     const { index, leaderEpoch, replicas } = task.partition;
     const loader = this.#loader({ topicId: task.topic.id, partition: index }, replicas, 0);
     const units = records.map((record) => [record]);
-    for (const batch of batchesOf(units, this.#options.nowMs, 1)) await loader.add(batch);
+    for (const batch of batchesOf(units, this.#options.nowMs, batchEpoch)) await loader.add(batch);
     await this.#finish(task, loader, loader.nextOffset, Math.max(leaderEpoch, epochMin));
   }
 

@@ -1,10 +1,11 @@
 // Exports of stores in states that a stopped broker may leave, and an import never does.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeGroupRecord } from '../../../../../protocol';
+import { decodeGroupRecord, encodeGroupRecord } from '../../../../../protocol';
 import {
   baseOffsetOf,
   buildBatch,
+  leaderEpochOf,
   maxTimestampOf,
   nextOffsetOf,
   recordsOf,
@@ -17,10 +18,12 @@ import { METADATA_TOPIC_ID } from '../../../../../src/metadata/topic-names';
 import { checkedBatches } from '../../../../../src/migration/common/batches';
 import { exportKafka } from '../../../../../src/migration/kafka-dir/export/export';
 import { StoredCluster } from '../../../../../src/migration/kafka-dir/export/stored-cluster';
+import { importKafka } from '../../../../../src/migration/kafka-dir/import/import';
 import { KraftMetadata } from '../../../../../src/migration/kafka-dir/kraft-metadata';
 import { readLogDirectory } from '../../../../../src/migration/kafka-dir/log-directory';
 import { segmentName } from '../../../../../src/migration/kafka-dir/segments';
 import { encodeLogStart } from '../../../../../src/partition/log/recovery';
+import { clockEpoch, RECOVERY_TERM_GAP } from '../../../../../src/partition/raft/recovered';
 import { EntryKind, type LogEntry, type LogStore } from '../../../../../storage';
 import { unixTest } from '../../../../support/platform';
 import { logText } from '../../common/source';
@@ -44,8 +47,10 @@ const incarnation = topicIdOf('node');
 
 async function writeLog(store: LogStore, topicId: string, log: Log, startOffset: number): Promise<void> {
   let nextOffset = 0;
+  let term = 1;
   const entries = log.map((item, at): LogEntry => {
-    const position = { index: at + 1, term: 1 };
+    if (typeof item !== 'number') term = Math.max(term, leaderEpochOf(item, 0));
+    const position = { index: at + 1, term };
     if (typeof item === 'number')
       return {
         ...position,
@@ -55,7 +60,7 @@ async function writeLog(store: LogStore, topicId: string, log: Log, startOffset:
         maxTimestamp: -1,
         bytes: encodeLogStart(item),
       };
-    setLeaderEpoch(item, 0, 1);
+    setLeaderEpoch(item, 0, term);
     nextOffset = nextOffsetOf(item, 0);
     return {
       ...position,
@@ -73,10 +78,12 @@ async function writeLog(store: LogStore, topicId: string, log: Log, startOffset:
     )
     .rebuild({ index: 1, offset: 0, previousTerm: 0 });
   await promised((done) => rebuild.add(entries, done));
-  const epochs = [{ epoch: 1, startOffset: 0, startIndex: 1 }];
+  const epochs = entries
+    .filter((entry, at) => entry.term !== entries[at - 1]?.term)
+    .map((entry) => ({ epoch: entry.term, startOffset: entry.baseOffset, startIndex: entry.index }));
   const edge = {
     index: log.length,
-    term: 1,
+    term,
     nextOffset,
     startOffset,
     epochs,
@@ -84,6 +91,7 @@ async function writeLog(store: LogStore, topicId: string, log: Log, startOffset:
     stateIndex: log.length,
     compactedIndex: 0,
   };
+  store.log({ topicId, partition: 0 })!.saveHardState({ term, votedFor: -1, votedForIncarnation: '' });
   store.flush();
   await promised((done) => rebuild.finish(edge, done));
 }
@@ -147,6 +155,40 @@ test('decided transactions are committed with their offsets, and open ones are a
     { name: 'OffsetCommit', key: { group: 'decided', topic: 'txn' }, value: { offset: 2, metadata: 'note' } },
   ]);
   expect(warnings).toEqual(['Aborted 1 open transaction in the export']);
+});
+
+describe('with leader epochs ahead of the clock', () => {
+  const jumped = { leaderEpoch: clockEpoch(Date.now()) + RECOVERY_TERM_GAP };
+  const offsetsIn = (to: string): string[] => String(read(to, 'group-offsets.csv')).trim().split('\n');
+  const t = () => [batch([0, 1]), batch([2, 3, 4], jumped)];
+
+  test('an export limits the offsets that are older than the jump', async () => {
+    const withEpoch = encodeGroupRecord(
+      'OffsetCommit',
+      { group: 'with-epoch', topic: 't', partition: 0 },
+      { offset: 4, metadata: '', commitTimestamp: Date.now(), ...jumped },
+      3,
+    );
+    const commits = [
+      recordBatch(0, [committed('lost', 't', 4), committed('behind', 't', 1), withEpoch]),
+      recordBatch(3, [committed('later', 't', 9)], jumped),
+    ];
+    const to = await exported(await stored({ t: t(), __consumer_offsets: commits }));
+    expect(offsetsIn(to)).toEqual(['behind,t,0,1', 'later,t,0,9', 'lost,t,0,2', 'with-epoch,t,0,4']);
+    const records = [...recordsOf(read(to, '__consumer_offsets-0', segmentName(0)), 0)];
+    expect(decodeGroupRecord(records[4]!.key!, records[4]!.value)).toMatchObject({
+      key: { group: 'lost' },
+      value: { offset: 2 },
+    });
+  });
+
+  test('an imported offset does not count as older than the jump', async () => {
+    const commits = [recordBatch(0, [committed('g', 't', 4)], jumped)];
+    const to = await exported(await stored({ t: t(), __consumer_offsets: commits }));
+    const dataDirectory = create();
+    await importKafka({ directories: [to], dataDirectory }, reporter);
+    expect(offsetsIn(await exported(dataDirectory))).toEqual(['g,t,0,4']);
+  });
 });
 
 test('deleted batches are left out, and the highest pending deletion sets the start offset', async () => {
