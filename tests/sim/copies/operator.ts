@@ -24,10 +24,11 @@ export class Operator {
   readonly #folder = mkdtempSync(join(tmpdir(), 'pyralog-copies-'));
   readonly #machine: SimulatedMachine;
   #pathCount = 0;
-  /** The outages are dated back, because brokers rely on leader epochs that stay behind their clocks. */
-  #outagesMs = -24 * OUTAGE_MS;
+  #outagesMs: number;
 
   constructor(readonly scene: Scene) {
+    // Unless the outages are dated back, leader epochs get ahead of the brokers' clocks, as after a recovery.
+    this.#outagesMs = scene.plan.seed % 2 === 0 ? -24 * OUTAGE_MS : 0;
     this.#machine = new SimulatedMachine(scene.world, { address: '192.0.2.252' });
     scene.cleanups.push(() => rmSync(this.#folder, { recursive: true }));
   }
