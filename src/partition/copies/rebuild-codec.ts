@@ -7,13 +7,7 @@
  *
  * Big-endian. A head may get new fields. A broker refuses steps that it does not know.
  */
-import {
-  type AwaitedState,
-  EntryKind,
-  type LogBeginning,
-  type LogEntry,
-  type LogKey,
-} from '../../../storage';
+import type { AwaitedState, EntryKind, LogBeginning, LogEntry, LogKey } from '../../../storage';
 import type { CopyEdge } from './dropped-log';
 
 const ENTRY_HEAD_SIZE_BYTES = 41;
@@ -41,18 +35,10 @@ export type RebuildStep = StepHead &
   (
     | { readonly step: 'begin'; readonly beginning: LogBeginning; readonly outline?: CopyOutline }
     | { readonly step: 'add' }
+    // Carries the awaited state. Releases up to 0.4.0 refuse this step, and the copy continues without it.
+    | { readonly step: 'await'; readonly entry: Omit<AwaitedState, 'bytes'> }
     | { readonly step: 'finish'; readonly edge: CopyEdge }
   );
-
-/** The step `finish` carries an awaited state as its only entry, which releases up to 0.4.0 ignore. */
-export const awaitedEntriesOf = (state: AwaitedState | undefined): LogEntry[] =>
-  state === undefined
-    ? []
-    : [{ ...state, kind: EntryKind.batch, baseOffset: 0, nextOffset: 0, maxTimestamp: -1 }];
-
-/** The state outlives the request, so its bytes are copied. */
-export const awaitedStateOf = ([entry]: readonly LogEntry[]): AwaitedState | undefined =>
-  entry && { index: entry.index, term: entry.term, bytes: Buffer.alloc(entry.bytes.length, entry.bytes) };
 
 export class RebuildFormatError extends Error {
   override readonly name = 'RebuildFormatError';

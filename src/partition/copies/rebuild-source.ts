@@ -14,7 +14,7 @@ import { savedStateOf } from '../log/saved-state';
 import type { RaftMember } from '../raft/member';
 import type { RaftMembership } from '../raft/membership';
 import { planOf, wholePlanOf } from './copy-plan';
-import { awaitedEntriesOf, type RebuildStep } from './rebuild-codec';
+import type { RebuildStep } from './rebuild-codec';
 import { rebuildCall } from './rebuild-target';
 
 /** Limit on concurrent copies. Each has one chunk of this size in flight. */
@@ -151,15 +151,20 @@ export class RebuildSource {
             membership.member === member && member.node.term === term && member.node.role === 'leader';
           // Without a response, the follower may still install the copy. Raft's next probe finds out.
           const mayBeInstalled = error !== null && step.step === 'finish' && !isWhole;
-          if (!(isDone || mayBeInstalled) || !isLeader) return this.#end(copy, null);
+          const isOptional = error === null && step.step === 'await';
+          if (!(isDone || mayBeInstalled || isOptional) || !isLeader) return this.#end(copy, null);
           next();
         },
       );
     };
-    const finish = (): void =>
-      request({ ...head, step: 'finish', edge }, edgeState, awaitedEntriesOf(awaitedState), () =>
-        this.#end(copy, edge.index),
-      );
+    const install = (): void =>
+      request({ ...head, step: 'finish', edge }, edgeState, [], () => this.#end(copy, edge.index));
+    const finish = (): void => {
+      if (awaitedState === undefined) return install();
+      // Both states in one request could exceed the backlog at which a link is closed.
+      const { bytes, ...entry } = awaitedState;
+      request({ ...head, step: 'await', entry }, bytes, [], install);
+    };
     const add = (index: number): void => {
       if (index > edge.index) return finish();
       this.#pace(log.key, to.nodeId, (over) => {

@@ -3,20 +3,23 @@
  * has no room for both, the log is dropped first (`dropped-log.ts`), and then repaired like a damaged one.
  */
 import type { LogPosition } from '../../../raft';
-import type { DiskSpace, LogEdge, LogEntry, LogKey, LogRebuild, LogStore, StoredLog } from '../../../storage';
+import type {
+  AwaitedState,
+  DiskSpace,
+  LogEdge,
+  LogEntry,
+  LogKey,
+  LogRebuild,
+  LogStore,
+  StoredLog,
+} from '../../../storage';
 import { type Codec, peerCall } from '../../cluster/peer-message';
 import type { PeerIdentity } from '../../cluster/types';
 import type { Host, Timer } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
 import type { RaftMembership } from '../raft/membership';
 import { type CopyEdge, missedCommitOf } from './dropped-log';
-import {
-  awaitedStateOf,
-  decodeRebuildStep,
-  encodeRebuildStep,
-  RebuildFormatError,
-  type RebuildStep,
-} from './rebuild-codec';
+import { decodeRebuildStep, encodeRebuildStep, RebuildFormatError, type RebuildStep } from './rebuild-codec';
 
 type Piece = ReturnType<typeof decodeRebuildStep>;
 
@@ -90,6 +93,7 @@ interface Copy {
   reservedBytes: number;
   /** The last entry that has arrived; 0 for none. */
   lastIndex: number;
+  awaited?: AwaitedState;
 }
 
 export class RebuildTarget {
@@ -125,15 +129,15 @@ export class RebuildTarget {
     const copy = this.#copies.get(replica);
     if (copy?.bootId !== bootId || copy.begin.copy !== step.copy) return reply(false);
     if (step.step === 'add') return add(copy, entries, reply);
+    if (step.step === 'await') {
+      copy.awaited = { ...step.entry, bytes: Buffer.alloc(state.length, state) };
+      return reply(true);
+    }
     if (step.step !== 'finish' || step.edge.term > step.term) return reply(false);
     this.#copies.delete(replica);
     if (copy.lastIndex === 0) copy.rebuild ??= replica.log.rebuild(copy.begin.beginning);
     if (copy.rebuild !== null)
-      return replica.becomeRebuilt(
-        copy.rebuild,
-        { ...step.edge, state, awaitedState: awaitedStateOf(entries) },
-        reply,
-      );
+      return replica.becomeRebuilt(copy.rebuild, { ...step.edge, state, awaitedState: copy.awaited }, reply);
     if (!maybeDrop(replica, step.edge, reply)) reply(compare(replica, step.edge) === 'known');
   }
 

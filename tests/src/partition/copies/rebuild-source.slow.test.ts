@@ -48,13 +48,21 @@ function leading(brokenIds: readonly number[] = []) {
 }
 
 test.each([
-  ['the compacted part', false, ['begin 200', 'add 1 2 4', 'add 6', 'finish 8']],
+  ['the compacted part', false, ['begin 200', 'add 1 2 4', 'add 6', 'await', 'finish']],
   ['the whole log', true, ['begin 400', 'add 1 2 4', 'add 6', 'add 7 8', 'finish']],
 ])('a copy of %s waits for a running compaction', (_, isWhole, expected) => {
   const { finish, startCompaction, want } = leading();
   startCompaction();
   want(isWhole);
   expect(finish()).toEqual(expected);
+});
+
+test('a copy continues if a follower of an earlier release refuses the awaited state', () => {
+  const { cluster, responses, startCompaction, steps, want } = leading();
+  startCompaction();
+  want(false);
+  for (; responses.length > 0; cluster.pass(20)) responses.shift()!(steps.at(-1) !== 'await');
+  expect(steps.slice(-2)).toEqual(['await', 'finish']);
 });
 
 test('a copy ends with a step that the follower rejects', () => {
