@@ -319,8 +319,11 @@ export class TransactionalProducer extends Producer {
   }
 
   #goOn(errorCode: number, what: string): void {
+    // Each restored node has its own floor for ids, so a later coordinator may fence a zombie with a new id.
+    const mayBeReplaced = this.scene.rewinds > 0 && this.scene.plan.transactionalProducers.includes(2);
     const isForgotten =
-      errorCode === ErrorCode.INVALID_PRODUCER_ID_MAPPING && this.#rewinds < this.scene.rewinds;
+      errorCode === ErrorCode.INVALID_PRODUCER_ID_MAPPING &&
+      (this.#rewinds < this.scene.rewinds || mayBeReplaced);
     if (isForgotten || overCodes.has(errorCode))
       throw new OverError(`${what}: ${errorName(errorCode)}`, errorCode);
     accept(errorCode, what);
