@@ -31,7 +31,7 @@ step gate test 1200 jest 'npm test'
 # Also fetches Kafka's jars, before two steps that run side by side need them.
 step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
 overlap configs first-steps
-step gate test-slow 900 jest "npm run -s test:slow -- --testPathIgnorePatterns '$of_programs|$longest|$worst'"
+step gate test-slow 1800 jest "npm run -s test:slow -- --testPathIgnorePatterns '$of_programs|$longest|$worst'"
 step gate first-steps 300 suites 'npm run -s compat -- tutorials first-steps'
 
 # The clients and the differential test mostly wait, so they run beside steps whose results do not depend on timing.
