@@ -125,8 +125,9 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
   let isOver = false;
   const ledger = new Ledger(PARTITIONS);
   const load = { bootstrap: fleet.addresses, topic: 'stream', ledger, isOver: () => isOver };
+  // These records stay on the small disks, so a run on a loaded machine must not write too many.
   const writers = ledger.acknowledged.map((_, partition) =>
-    write(load, partition, { acks: -1, batchRecords: 20, recordsPerS: 400 }),
+    write(load, partition, { acks: -1, batchRecords: 10, recordsPerS: 200 }),
   );
   const definition = new Map([
     ['bootstrap.servers', fleet.addresses],
