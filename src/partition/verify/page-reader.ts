@@ -81,7 +81,10 @@ export class PageReader {
     });
   }
 
-  *#page(replica: PartitionReplica, { fromIndex, records }: PageRequest): Generator<Step, ReplicaPage> {
+  *#page(
+    replica: PartitionReplica,
+    { fromIndex, records }: PageRequest,
+  ): Generator<Step, ReplicaPage | NoPage> {
     const { appliedIndex } = replica.membership;
     const { fault, highWatermark, isReady, log } = replica;
     const { compacted, firstIndex } = log;
@@ -100,6 +103,8 @@ export class PageReader {
       );
       return { ...about, isPlain, items: entries.map(entryChecksum), end, completeFrom: removed.index + 1 };
     }
+    // Records are requested only for entries that this replica has reported, but a move may have replaced it since.
+    if (fromIndex >= endIndex) return CHANGING;
     const wanted = entries.filter(({ baseOffset }) => baseOffset < records.endOffset);
     const page =
       wanted.length === 0
