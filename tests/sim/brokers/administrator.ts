@@ -81,7 +81,8 @@ export class Administrator extends SimulatedClient {
     const { plan } = this.scene;
     const replicas = Math.min(3, plan.nodes.length);
     // A broker without contact to the others answers from old metadata.
-    const knowsAll = plan.nodes.length === 1 || Object.values(plan.faultEveryMs).every((ms) => ms === 0);
+    const isCalm = plan.features === undefined && Object.values(plan.faultEveryMs).every((ms) => ms === 0);
+    const knowsAll = plan.nodes.length === 1 || isCalm;
     // An earlier storm, or a backup of that time, may have left the topic.
     for (let mayExist = this.#stormCount++ > 0; this.scene.phase === 'storm'; mayExist = false) {
       await this.create({ name, replicas, partitions: this.random.between(1, 2), configs: {} }, mayExist);
