@@ -76,6 +76,7 @@ async function runSuite(suite: Suite, bootstrap: string): Promise<Report> {
   const report = new Report(suite.name);
   const missing = suite.programs.filter((program) => !isInstalled(program));
   if (missing.length > 0) {
+    // A contributor need not have every client's toolchain, but CI must.
     if (process.env.CI === undefined) report.skip('the whole suite', `not installed: ${missing.join(', ')}`);
     else report.fail('the programs it needs are installed', `missing: ${missing.join(', ')}`);
     return report;

@@ -60,5 +60,6 @@ async function main(): Promise<void> {
 
 main().catch((error: Error) => {
   console.error(error.message);
+  // A child process of an interrupted test could keep this one alive.
   process.exit(1);
 });

@@ -68,6 +68,7 @@ async function pytest(
   const { code, stdout, stderr } = await run('python', ['-m', 'pytest', '-q', '-rps', ...args], project);
   const passed = [...stdout.matchAll(/^PASSED (.*)$/gm)];
   for (const [, name] of passed) report.pass(`${label}: ${name}`);
+  // These are pytest's own skips. It prints one line for all tests that it skipped for the same reason.
   for (const [, count, place, reason] of stdout.matchAll(/^SKIPPED \[(\d+)\] (\S+): (.*)$/gm))
     for (let left = Number(count); left > 0; left--) report.skip(`${label}: ${place}`, reason!);
   if (code === 0 && passed.length > 0) return;

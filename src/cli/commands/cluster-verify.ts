@@ -25,7 +25,7 @@ function resultOf({ findings, replicaCount }: VerifiedPartition): Result {
   return findings.some(({ kind }) => kind === 'damaged') ? 'damaged' : 'incomplete';
 }
 
-/** What a limit or an older release kept from being checked. The entries were compared, so it is no failure. */
+/** Checks skipped because of a limit or an older broker. The entries were compared, so the command does not fail. */
 function omissionsOf(all: readonly VerifiedPartition[]): string[] {
   const subject = 'Transactions, producers and last values were not checked';
   const nodeIds = [...new Set(all.flatMap(({ olderNodeIds = [] }) => olderNodeIds))].sort(

@@ -104,7 +104,7 @@ export class Operator {
     for (const { failure } of nodes) if (failure !== null) throw failure;
   }
 
-  /** Polls until there is no obstacle. */
+  /** Polls until the callback returns null instead of a reason to wait. */
   until(what: string, obstacle: () => Promise<string | null> | string | null): Promise<void> {
     let last: string | null = null;
     const poll = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-/** After every entry of a random log, a replica puts its state and its log together anew, and must agree with the leader. */
+/** After every entry of a random log, a replica's saved state plus the replay of its log must equal the leader's state. */
 import assert from 'node:assert/strict';
 import { copyLog } from '../../../../src/partition/copies/local-copy';
 import { recoverState } from '../../../../src/partition/log/recovery';
