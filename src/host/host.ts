@@ -209,6 +209,17 @@ export interface WebOptions {
   readonly tls: TlsSettings | null;
 }
 
+/** A limit on CPU time. Once the process has used its share of a period, it is suspended until the next one. */
+export interface CpuQuota {
+  /** 0.25 is a quarter of one core. */
+  readonly cores: number;
+  readonly periodMs: number;
+  /** A counter of the periods in which the process has run. */
+  readonly periods: number;
+  /** A counter of the periods in which it was suspended. */
+  readonly throttledPeriods: number;
+}
+
 export interface Host {
   readonly monotonic: MonotonicClock;
   readonly brokerTime: BrokerTime;
@@ -232,6 +243,8 @@ export interface Host {
   readonly keptTopicId?: (name: string, partitionCount: number) => string | undefined;
   /** This broker's part of the heap (memory-plan.ts). Absent if the host has no such limit. */
   heapLimitBytes?(): number;
+  /** null or absent without a quota. It may change at any time. Each call reads several files of the kernel. */
+  cpuQuota?(): CpuQuota | null;
   /** Clients are waiting for elections: the host should postpone its background work. Called for each partition. */
   readonly onFailover?: (() => void) | undefined;
   /**

@@ -9,6 +9,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { nodeCodecs, trafficGarbageLimiter } from '../../../protocol/batch';
 import type { Disk } from '../../../storage';
 import type { Host, Listener, MonotonicClock, Network, Random, Timer, TlsSettings } from '../host';
+import { cgroupCpuQuota } from './cgroup';
 import { realProcess } from './globals';
 import { nodeMemoryPlan } from './heap';
 import { createMixedServer } from './mixed-server';
@@ -55,6 +56,7 @@ export function nodeHost(disk: Disk, { codecThreadCount, heapBytes } = nodeMemor
       nowMs: monotonicMs,
     }),
     heapLimitBytes: () => heapBytes,
+    cpuQuota: () => cgroupCpuQuota(),
     endOfTurn: turns.endOfTurn,
     afterCall: turns.afterCall,
   };

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { cgroupLimitBytes } from '../../../../src/host/node/cgroup';
+import { cgroupCpuQuota, cgroupLimitBytes } from '../../../../src/host/node/cgroup';
 
 const NONE = Number.POSITIVE_INFINITY;
 const statistics = (limit: string): string =>
@@ -33,6 +33,38 @@ test.each<[string, string, Record<string, string>, number]>([
   ['version 2 with throttling', '0::/a/b', { 'a/b/memory.high': '400', 'a/memory.max': '500' }, 400],
   ['version 2 beside a limited cgroup', '0::/a', { 'a/memory.max': 'max', 'b/memory.max': '500' }, NONE],
 ])('%s', (_, memberships, files, limit) => {
+  expect(readFrom(memberships, files, cgroupLimitBytes)).toBe(limit);
+});
+
+const THROTTLING = 'nr_periods 70\nnr_throttled 7';
+const quota = { cores: 0.25, periodMs: 100, periods: 70, throttledPeriods: 7 };
+const firstVersion = (quotaUs: string) => ({
+  'cpu/cpu.cfs_quota_us': quotaUs,
+  'cpu/cpu.cfs_period_us': '100000',
+  'cpu/cpu.stat': THROTTLING,
+});
+
+test.each<[string, string, Record<string, string>, object | null]>([
+  ['no cgroups', '', {}, null],
+  ['version 1 in a container', '3:cpuset:/\n2:cpu,cpuacct:/task/id\n0::/', firstVersion('25000'), quota],
+  ['version 1 without a limit', '1:cpu:/', firstVersion('-1'), null],
+  ['version 2 without a limit', '0::/', { 'cpu.max': 'max 100000' }, null],
+  [
+    'version 2 in a slice',
+    '0::/a/b',
+    {
+      'a/b/cpu.max': '5000 10000',
+      'a/cpu.max': '25000 100000',
+      'a/cpu.stat': THROTTLING,
+      'cpu.max': '200000 100000',
+    },
+    quota,
+  ],
+])('the CPU quota with %s', (_, memberships, files, expected) => {
+  expect(readFrom(memberships, files, cgroupCpuQuota)).toEqual(expected);
+});
+
+function readFrom<T>(memberships: string, files: Record<string, string>, read: (root: string) => T): T {
   const root = mkdtempSync(join(tmpdir(), 'cgroup-'));
   const write = (path: string, text: string): void => {
     mkdirSync(dirname(join(root, path)), { recursive: true });
@@ -40,7 +72,7 @@ test.each<[string, string, Record<string, string>, number]>([
   };
   write('proc/self/cgroup', memberships);
   for (const [path, text] of Object.entries(files)) write(`sys/fs/cgroup/${path}`, text);
-  const found = cgroupLimitBytes(root);
+  const found = read(root);
   rmSync(root, { recursive: true });
-  expect(found).toBe(limit);
-});
+  return found;
+}
