@@ -460,6 +460,12 @@ export interface LogStoreOptions {
    * join the same journal write if there is room. Returns whether there were any.
    */
   readonly onPlaced?: () => boolean;
+  /** A journal write with records took this long to become durable, with the batches that bypass it. */
+  readonly onSyncedWrite?: (durationMs: number) => void;
+  /** A checkpoint took this long from its snapshot to its durable manifest. */
+  readonly onCheckpoint?: (durationMs: number) => void;
+  /** Appends waited this long for their journal write to start, because segment writes or a checkpoint were behind. */
+  readonly onWritesHeld?: (durationMs: number) => void;
   /** Bytes of a manifest encoded per event loop turn. Defaults to 32 KiB. */
   readonly snapshotSliceSizeBytes?: number;
   /** Largest read of a data file; a larger fetch takes several reads. Defaults to 2 MiB. */

@@ -126,6 +126,10 @@ export class GroupCommit implements LogCommit {
   #markTimer: { cancel(): void } | null = null;
   /** Completion time of the last journal write, not counting a second, overlapping one. */
   #writtenMs = 0;
+  /** When the first write began. */
+  #beganMs = 0;
+  /** Since when pending entries wait for segment writes or a checkpoint, or null. */
+  #heldSinceMs: number | null = null;
   #whenBegun: (() => void) | null = null;
   /** Set while the store is closing: called whenever a shutdown step may have finished. */
   #closing: (() => void) | null = null;
@@ -237,8 +241,13 @@ export class GroupCommit implements LogCommit {
     // The files that a rebuild gives up need no record, and an idle store must free them too.
     if ((!this.hasPending && !checkpoints.isWanted && !removals.isWaiting) || this.failure !== null) return;
     // On a full disk, the segments may be waiting for the records in this write.
-    if ((memory.isFull || checkpoints.holdsWrites) && !isClosing && space.error === null)
+    if ((memory.isFull || checkpoints.holdsWrites) && !isClosing && space.error === null) {
+      if (this.hasPending) this.#heldSinceMs ??= this.#options.timers.nowMs();
       return lazyWriter.kick();
+    }
+    if (this.#heldSinceMs !== null)
+      this.#options.onWritesHeld?.(this.#options.timers.nowMs() - this.#heldSinceMs);
+    this.#heldSinceMs = null;
     const isWhole = checkpoints.isWanted || isClosing;
     if (isWhole) this.#writeCache.handOverAll();
     const writes = this.#formWrites(isWhole, space.error !== null, this.#placed);
@@ -385,10 +394,10 @@ export class GroupCommit implements LogCommit {
     this.#unfinishedCount = 1 + write.bypassed.length;
     this.#isMarked = write.recordCount === 0;
     const { timers } = this.#options;
-    const beganMs = timers.nowMs();
+    this.#beganMs = timers.nowMs();
     const written = (): void => {
       this.#writtenMs = timers.nowMs();
-      this.#gathering.written(this.#writtenMs - beganMs);
+      this.#gathering.written(this.#writtenMs - this.#beganMs);
       this.#partWritten();
     };
     journal.write(write, written, this.#mayBlock(write) ? this.#blocking : undefined);
@@ -425,7 +434,10 @@ export class GroupCommit implements LogCommit {
     assert(this.#takesBeside() && isInSegments(write));
     this.#beside = write;
     this.#isBesideWritten = this.#isMarked = false;
+    const { onSyncedWrite, timers } = this.#options;
+    const beganMs = timers.nowMs();
     this.#parts.journal.write(write, () => {
+      onSyncedWrite?.(timers.nowMs() - beganMs);
       this.#isBesideWritten = true;
       if (this.#writes.length === 0) this.#finish();
     });
@@ -441,6 +453,8 @@ export class GroupCommit implements LogCommit {
     this.#unfinishedCount--;
     if (this.#unfinishedCount > 0 || this.failure !== null || this.#isStopped) return;
     const write = this.#writes.shift()!;
+    const endedMs = write.bypassed.length === 0 ? this.#writtenMs : this.#options.timers.nowMs();
+    if (write.recordCount > 0) this.#options.onSyncedWrite?.(endedMs - this.#beganMs);
     const failed = this.#failedLogs;
     this.#failedLogs = [];
     this.#held.push(write);

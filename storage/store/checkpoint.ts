@@ -63,6 +63,7 @@ export interface CheckpointOwner {
 /** The snapshot being taken or made durable, with the counters at the time it was taken. */
 interface Capture {
   readonly snapshot: CheckpointSnapshot;
+  readonly takenMs: number;
   readonly nextLogNumber: number;
   readonly nextSegmentGeneration: number;
 }
@@ -214,7 +215,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     for (const log of logs) if (log.compaction !== null || this.#freeing.has(log)) this.requestState(log);
     const { nextLogNumber, nextSegmentGeneration } = this.#parts.numbers;
     const snapshot = new CheckpointSnapshot(logs);
-    this.#capture = { snapshot, nextLogNumber, nextSegmentGeneration };
+    this.#capture = { snapshot, takenMs: this.#options.timers.nowMs(), nextLogNumber, nextSegmentGeneration };
     this.#phase = 'captured';
     const sliceSizeBytes = this.#options.snapshotSliceSizeBytes ?? SLICE_SIZE_BYTES;
     this.#takeSome(snapshot, isAtOnce ? Number.POSITIVE_INFINITY : sliceSizeBytes);
@@ -269,6 +270,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   }
 
   #finish(sequence: number, position: JournalPosition): void {
+    this.#options.onCheckpoint?.(this.#options.timers.nowMs() - this.#capture!.takenMs);
     this.#manifestSequence = sequence;
     this.#capture = null;
     this.#phase = 'idle';
