@@ -28,6 +28,7 @@ import {
 } from '../metadata/internal-topics';
 import type { MetadataImage, TopicImage } from '../metadata/types';
 import type { PartitionReplica } from '../partition/replica/partition';
+import type { CompactionHolds } from '../partition/upkeep/compaction-holds';
 import { DeadLetterWriter } from '../share/dead-letter-writer';
 import { SharePartitions } from '../share/share-partitions';
 import type { Logger } from '../telemetry/logger';
@@ -39,6 +40,7 @@ export interface CoordinatorsOptions {
   readonly config: BrokerConfig;
   readonly logger: Logger;
   readonly memory: MemoryBudget;
+  readonly compactionHolds: CompactionHolds;
   /** Not called before the first partition is attached. */
   readonly services: () => BrokerServices;
   /** null: a single broker. */
@@ -77,11 +79,11 @@ export class Coordinators {
   readonly shares: SharePartitions;
   readonly #routedStates: RoutedShareStates;
 
-  constructor({ config, host, logger, memory, peers, services }: CoordinatorsOptions) {
+  constructor({ compactionHolds, config, host, logger, memory, peers, services }: CoordinatorsOptions) {
     const own = ownBroker(services);
     this.brokers = peers === null ? own : allBrokers(own, peers);
     const image = (): MetadataImage => services().metadata.image;
-    this.shareStates = new LocalShareStates({ host, config, logger, memory, image });
+    this.shareStates = new LocalShareStates({ host, config, logger, memory, image, compactionHolds });
     this.#routedStates = new RoutedShareStates({ host, local: this.shareStates, services, peers });
     this.groups = new LocalGroupCoordinator({
       host,

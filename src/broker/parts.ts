@@ -152,6 +152,7 @@ export class BrokerParts {
       config,
       logger: levels.named('coordinator'),
       memory,
+      compactionHolds,
       services: () => this.services,
       peers: relay,
     });

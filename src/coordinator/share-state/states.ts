@@ -36,6 +36,8 @@ export interface LocalShareStatesOptions {
   readonly memory: MemoryBudget;
   readonly logger: Logger;
   readonly image: () => MetadataImage;
+  /** Pruning replaces older records with newer ones, as compaction does, so a backup suspends both. */
+  readonly compactionHolds: { readonly isHeld: boolean };
 }
 
 const notCoordinator: Rejection = {
@@ -104,7 +106,9 @@ export class LocalShareStates implements ShareStates {
     this.#timers[1] = this.#shards.repeat(
       this.#options.config.int('share.coordinator.state.topic.prune.interval.ms'),
       {
-        run: (led) => prune(led.runtime.machine, led.log),
+        run: (led) => {
+          if (!this.#options.compactionHolds.isHeld) prune(led.runtime.machine, led.log);
+        },
         hasWorkIn: (led) => firstNeededOffset(led.runtime.machine, led.log) > led.log.startOffset,
       },
     );

@@ -7,7 +7,7 @@ import { gatherReports, joined } from '../../client/admin/reports';
 import { type Cluster, pause } from '../../client/cluster';
 import { randomOctets } from '../../client/random';
 import { RescueError } from '../../data-dir/errors';
-import { TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
+import { SHARE_STATE_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
 import { SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
 import type { TopicImage } from '../../metadata/types';
 import type { MetadataReport } from '../../telemetry/reports';
@@ -87,9 +87,15 @@ export async function attemptCut(cluster: Cluster): Promise<Cut> {
   return { metadata, partitions, hasWholeTransactions };
 }
 
-/** Group offsets refer to records, and records to schemas. What is referred to is read later, and so is not missing. */
-const roundOf = ({ isInternal, name }: TopicImage): number =>
-  name === SCHEMAS_TOPIC_NAME ? 2 : Number(!isInternal);
+/**
+ * Groups refer to share states, both refer to records, and records refer to schemas. What is referred to is read later,
+ * and so is not missing.
+ */
+function roundOf({ isInternal, name }: TopicImage): number {
+  if (name === SCHEMAS_TOPIC_NAME) return 3;
+  if (name === SHARE_STATE_TOPIC_NAME) return 1;
+  return isInternal ? 0 : 2;
+}
 
 async function rangesOf(cluster: Cluster, topics: readonly TopicImage[]): Promise<CutPartition[]> {
   const partitions: CutPartition[] = [];

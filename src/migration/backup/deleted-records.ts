@@ -1,13 +1,14 @@
 /** Records that retention or a client deleted after a backup had chosen its offsets, and before it had copied them. */
 import { partitionKey, partitionName } from '../../client/admin/offsets';
-import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../metadata/internal-topics';
+import { CONSUMER_OFFSETS_TOPIC_NAME, SHARE_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
 import { someOf } from '../kafka-dir/errors';
 import { replayGroups } from '../kafka-dir/groups';
 import type { CutPartition } from './cut';
 import { type SavedPartition, savedBatches } from './manifest';
 
-/** Kafka Streams deletes the records of these topics within seconds after it has read them. */
-export const isShortLived = (topic: string): boolean => topic.endsWith('-repartition');
+/** Kafka Streams deletes records within seconds after it has read them, and share states are pruned every few minutes. */
+export const isShortLived = (topic: string): boolean =>
+  topic.endsWith('-repartition') || topic === SHARE_STATE_TOPIC_NAME;
 
 /**
  * Retention overtakes any long backup, which is worth a warning. The backup is incomplete if a group's saved offset lies
@@ -28,7 +29,13 @@ export async function problemsOfDeletions(
   const names = someOf(gaps.map(({ at }) => partitionName(at)));
   warn(`The oldest records of ${names} were deleted during the backup, and are left out`);
   const gapsByKey = new Map(gaps.map((gap) => [partitionKey(gap.at), gap]));
-  const problems: string[] = [];
+  // Brokers before 0.5.0 do not suspend the pruning of share states.
+  const problems = gaps
+    .filter(({ at }) => at.topic === SHARE_STATE_TOPIC_NAME)
+    .map(
+      ({ at }) =>
+        `${partitionName(at)} was pruned during the backup, and may lack the positions of share groups. Run the backup again`,
+    );
   for (const log of saved.filter(({ topic }) => topic === CONSUMER_OFFSETS_TOPIC_NAME)) {
     for (const one of (await replayGroups(savedBatches(folder, log), () => false)).offsets) {
       const gap = gapsByKey.get(partitionKey(one));

@@ -84,7 +84,7 @@ test('read_committed: records of aborted transactions are passed over', () => {
   expect(world.take('m')).toBe('');
 });
 
-test('the log of states is cut, and holds them all the same', () => {
+test('the log of states is pruned unless a backup is reading it, and keeps every state', () => {
   const world = new ShareWorld(
     {},
     {
@@ -98,7 +98,10 @@ test('the log of states is cut, and holds them all the same', () => {
     world.take('m');
     world.settle('m', offset, offset, ACCEPT!);
   }
+  world.compactionHolds.isHeld = true;
+  world.partitions.pass(61_000);
   expect(world.stateLog.startOffset).toBe(0);
+  world.compactionHolds.isHeld = false;
   world.partitions.pass(61_000);
   expect(world.stateLog.startOffset).toBeGreaterThan(10);
   world.restart('power');

@@ -25,6 +25,7 @@ const STATES = 1;
 const sharePartition: SharePartitionId = { groupId: 'g', topicId: TOPIC_ID, partition: 0 };
 
 export class ShareWorld {
+  readonly compactionHolds = { isHeld: false };
   readonly partitions: PartitionWorld;
   readonly #overrides: Readonly<Record<string, string>>;
   states!: LocalShareStates;
@@ -77,7 +78,14 @@ export class ShareWorld {
     const config = defaultBrokerConfig(this.#overrides);
     this.log = this.partitions.create(0);
     this.stateLog = this.partitions.create(STATES, topicConfig({ 'cleanup.policy': 'delete' }));
-    this.states = new LocalShareStates({ memory: testBudget(), host, config, logger: lineLogger(), image });
+    this.states = new LocalShareStates({
+      compactionHolds: this.compactionHolds,
+      memory: testBudget(),
+      host,
+      config,
+      logger: lineLogger(),
+      image,
+    });
     this.states.attach(0, 1, this.stateLog, () => 1 << 20);
     const route: DeadLetterRoute = {
       createTopic: (...request) => this.controller(...request),

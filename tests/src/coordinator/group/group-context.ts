@@ -14,6 +14,7 @@ import { testBudget } from '../../../support/memory-budget';
 export function noShareStates(host: Host): ShareStates {
   const image = () => emptyImage('c');
   return new LocalShareStates({
+    compactionHolds: { isHeld: false },
     memory: testBudget(),
     host,
     config: defaultBrokerConfig(),

@@ -64,9 +64,15 @@ test.each([
 });
 
 test.each([0, 1])(
-  'offsets end before records, and records before schemas, as broker %d leads them',
+  'groups, share states, records and schemas end in that order, as broker %d leads them',
   async (leaderId) => {
-    const topics = { _schemas: 1, t: 2, __consumer_offsets: 1, __transaction_state: 1 };
+    const topics = {
+      _schemas: 1,
+      t: 2,
+      __share_group_state: 1,
+      __consumer_offsets: 1,
+      __transaction_state: 1,
+    };
     let highWatermark = 10;
     const { partitions } = await withReportingCluster((nodeId, { name }) => {
       if (name === 'backup-metadata') return metadataWith(topics);
@@ -80,9 +86,10 @@ test.each([0, 1])(
     ).toEqual({
       '__transaction_state-0': { startOffset: 0, endOffset: 0 },
       '__consumer_offsets-0': { startOffset: 2, endOffset: 11 },
-      't-0': { startOffset: 2, endOffset: 12 },
+      '__share_group_state-0': { startOffset: 2, endOffset: 12 },
+      't-0': { startOffset: 2, endOffset: 13 },
       't-1': null,
-      '_schemas-0': { startOffset: 2, endOffset: 13 },
+      '_schemas-0': { startOffset: 2, endOffset: 14 },
     });
   },
 );

@@ -22,6 +22,7 @@ export class ShareGroupWorld extends ConsumerWorld {
     const log = this.partitions.create(1, topicConfig());
     const config = defaultBrokerConfig();
     const states = new LocalShareStates({
+      compactionHolds: { isHeld: false },
       memory: testBudget(),
       host,
       config,
