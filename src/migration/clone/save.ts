@@ -185,7 +185,7 @@ class CloneWriter {
       needsOneReplica: mayHaveGaps,
     });
     try {
-      return await this.#writePartition(at.topic, batches, writer, startOffset, endOffset).finally(() =>
+      return await this.#writePartition(at, batches, writer, startOffset, endOffset).finally(() =>
         writer.close(),
       );
     } catch (error) {
@@ -199,7 +199,7 @@ class CloneWriter {
   }
 
   async #writePartition(
-    topic: string,
+    at: TopicPartition,
     responses: AsyncIterable<FetchedBatches>,
     writer: SegmentWriter,
     startOffset: number,
@@ -209,6 +209,8 @@ class CloneWriter {
       number,
       TransactionOwner & { readonly isCommit: boolean; readonly timestampMs: number }
     >();
+    /** The producers whose aborted records were copied, but not yet their marker. */
+    const aborting = new Set<number>();
     let [endOffset, sizeBytes, recordCount] = [wantedEndOffset, 0, 0];
     const add = (batches: readonly Buffer[]): Promise<void> => {
       const bytes = Buffer.concat(batches);
@@ -222,18 +224,25 @@ class CloneWriter {
         const producerId = producerIdOf(batch, 0);
         endOffset = Math.max(endOffset, nextOffsetOf(batch, 0));
         const kind = kinds.of(batch, 0);
+        const isCommit = kind === 'record' || kind === 'commit';
+        if (isCommit && isTransactional(batch, 0) && aborting.has(producerId))
+          throw new ReplicaChangedError(
+            `Compaction removed an abort marker of ${partitionName(at)} while it was read. Raise delete.retention.ms of the topic`,
+          );
+        if (kind === 'aborted' && recordCountOf(batch, 0) > 0) aborting.add(producerId);
         if (isControl(batch, 0)) {
+          aborting.delete(producerId);
           open.delete(producerId);
           continue;
         }
-        const outcome = { isCommit: kind === 'record', timestampMs: maxTimestampOf(batch, 0) };
+        const outcome = { isCommit, timestampMs: maxTimestampOf(batch, 0) };
         if (isTransactional(batch, 0))
           open.set(producerId, { producerId, producerEpoch: producerEpochOf(batch, 0), ...outcome });
         recordCount += Math.max(
           0,
           recordCountOf(batch, 0) - Math.max(0, startOffset - baseOffsetOf(batch, 0)),
         );
-        this.#schemas?.scan(topic, batch);
+        this.#schemas?.scan(at.topic, batch);
       }
       await add(batches);
     }

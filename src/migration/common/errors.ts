@@ -6,7 +6,7 @@ export class CopyError extends Error {
 
 /**
  * Two replicas of a compacted partition cannot be joined: the second may have removed the markers and tombstones of
- * records that the first still had.
+ * records that the first still had. The same holds for one replica before and after a compaction.
  */
 export class ReplicaChangedError extends CopyError {}
 

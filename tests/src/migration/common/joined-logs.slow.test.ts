@@ -97,3 +97,29 @@ test.each(['backup', 'clone'] as const)(
     expect([follower!.isLeader, await keysOn(copy)]).toEqual([true, 'a b c d e f g h i']);
   },
 );
+
+test('a clone starts again if compaction removes the marker of aborted records that it has read', async () => {
+  const site = await startWithTable(1);
+  const large = [...'abcde'].map((key) => `${key}=${'x'.repeat(1_000_000)}`).join(' ');
+  const batches = batchesOf(`1:aborted=x ${large} 1:abort 1:f=x 1:commit g=x h=x i=x`);
+  const later = batches.splice(-3);
+  await site.write('t-0', batches);
+  const [replica] = await site.replicas('t-0');
+  /** Compacts the source after the first fetch. */
+  class SlowClient extends Cluster {
+    override async describeOnce(...args: Parameters<Cluster['describeOnce']>) {
+      while (replica!.traffic.fetchRequests > 0 && later.length > 0) {
+        await site.write('t-0', later.splice(0, 1));
+        await site.controls.compact('t');
+      }
+      return super.describeOnce(...args);
+    }
+  }
+  const client = new SlowClient({
+    bootstrap: parseBootstrap(site.address)!,
+    clientId: 'test',
+    timeoutMs: 30_000,
+  });
+  const copy = await ways.clone(client, join(create(), 'copy')).finally(() => client.destroy());
+  expect(await keysOn(copy)).toBe('a b c d e f g h i');
+});
