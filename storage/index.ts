@@ -25,6 +25,7 @@ export {
 } from './format/generations-file';
 export { decodeIdentity } from './format/identity';
 export { ROW_SIZE_BYTES, rowIndex } from './format/rows';
+export { readScanPosition, type ScanPosition, writeScanPosition } from './format/scan-file';
 export type { Damage } from './inspect/damage';
 export {
   type InspectedJournal,

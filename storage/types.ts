@@ -377,6 +377,8 @@ export interface StoredLog {
   closeFilesOf(index: number): void;
   /** Entries from `fromIndex` on, at least one if present, up to about `sizeBytesMax`. */
   readEntries(fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void;
+  /** Like `readEntries`, but damage is only returned as an error, and does not quarantine the log. */
+  checkEntries(fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void;
   /**
    * Entries from `fromIndex` on, some hundreds at most, with only the first 128 bytes of each batch: enough
    * to rebuild the state of a partition. The bytes are lent for the call of `done`. The headers of batches

@@ -57,6 +57,7 @@ const CASES: readonly Case[] = [
   ],
   ['PartitionsWithOneCopy', { pyralog_single_copy_partitions: FLAG }],
   ['ReplicasDiffer', { pyralog_divergent_partitions: FLAG }],
+  ['PartitionDamaged', { pyralog_damaged_partitions: FLAG }],
   [
     'MemoryBudgetHigh',
     { pyralog_memory_budget_used_bytes: gauge(80, 81), pyralog_memory_budget_limit_bytes: '100x99' },

@@ -33,6 +33,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Broker {{ $labels.instance }} has found replicas that differ; run pyralog cluster verify.
+      - alert: PyralogPartitionDamaged
+        expr: pyralog_damaged_partitions > 0
+        labels: { severity: critical }
+        annotations:
+          summary: Broker {{ $labels.instance }} has found damage in the only replica of a partition; the log names it.
       - alert: PyralogMemoryBudgetHigh
         expr: pyralog_memory_budget_used_bytes / pyralog_memory_budget_limit_bytes > 0.8
         for: 10m

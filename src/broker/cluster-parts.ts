@@ -5,8 +5,6 @@ import type { BrokerServices } from '../handlers/handler';
 import { readUnappliedNodes } from '../metadata/log/unapplied-nodes';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
-import { Scrubber } from '../partition/upkeep/scrubber';
-import { BackgroundVerification } from '../partition/verify/background';
 import type { BoundListener } from '../server/server';
 import type { BrokerCluster } from './cluster';
 import { Generations } from './generations';
@@ -21,8 +19,6 @@ export class ClusterParts {
   readonly generations: Generations;
   readonly remoteHighWatermarks: RemoteHighWatermarks;
   readonly recordLeader: ReturnType<typeof leaderRecorder>;
-  /** They need other copies to repair from and to compare with. */
-  readonly tasks: readonly [Scrubber, BackgroundVerification];
   readonly #options: BrokerPartsOptions;
 
   constructor(
@@ -39,10 +35,9 @@ export class ClusterParts {
       readonly services: BrokerServices;
     },
   ) {
-    const { config, driver, events, host, levels, replicasPerTurn } = options;
+    const { driver, events, host, levels } = options;
     const logger = levels.named('cluster');
     const peers = cluster.links;
-    const replicas = () => registry.all();
     this.#options = options;
     this.cluster = cluster;
     this.linkAccess = new LinkAccess({ ...options, cluster, logger });
@@ -63,17 +58,6 @@ export class ClusterParts {
     cluster.listen(fitness);
     cluster.listen(registry.peerListener);
     services.counters.links = peers.traffic;
-    this.tasks = [
-      new Scrubber({ host, replicas, replicasPerTurn }),
-      new BackgroundVerification({
-        host,
-        verifier: services.verifier,
-        logger,
-        counters: services.counters.verification,
-        intervalMs: config.int('cluster.verify.interval.ms'),
-        replicas,
-      }),
-    ];
     this.remoteHighWatermarks = new RemoteHighWatermarks({
       peers,
       partitions: registry,

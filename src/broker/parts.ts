@@ -26,6 +26,7 @@ import { cleanerSettingsOf } from '../partition/upkeep/cleaning';
 import { CompactionHolds } from '../partition/upkeep/compaction-holds';
 import { Housekeeping } from '../partition/upkeep/housekeeping';
 import { ProducerExpiry } from '../partition/upkeep/producer-expiry';
+import type { BackgroundScan } from '../partition/verify/scan';
 import { SchemaLog } from '../replicated/schema-log/schema-log';
 import type { AclSet } from '../security/authorizer/authorizer';
 import { brokerCaller } from '../security/principal';
@@ -57,7 +58,7 @@ import { ServedPartitions } from './served-partitions';
 import { StopCheck } from './stop-check';
 import { TokenSweep } from './token-sweep';
 import { Upkeep } from './upkeep';
-import { replicaVerifier } from './verification';
+import { backgroundScan, replicaVerifier } from './verification';
 
 /** Work that starts when the partitions are open, and ends before they close. */
 interface BackgroundTask {
@@ -80,6 +81,7 @@ export class BrokerParts {
   readonly #registry: PartitionRegistry;
   readonly #fitness: Fitness;
   readonly #housekeeping: Housekeeping;
+  readonly #scan: BackgroundScan;
   readonly #tasks: readonly BackgroundTask[];
   readonly #coordinators: Coordinators;
   readonly #mirrors = new LazyMirrors(
@@ -162,6 +164,7 @@ export class BrokerParts {
       cluster &&
       new ClusterParts(options, { cluster, fitness: this.#fitness, registry: this.#registry, services });
     this.inProcessClients = new InProcessClients(services, cluster);
+    this.#scan = backgroundScan(services, this.#registry);
     this.#tasks = this.#newTasks(producerMemory, cleaner);
   }
 
@@ -306,7 +309,9 @@ export class BrokerParts {
     this.#options.security.close();
     return new Promise((resolve, reject) => {
       const close = (): void =>
-        this.#options.store.close((error) => (error === null ? resolve() : reject(error)));
+        this.#scan.whenSaved(() =>
+          this.#options.store.close((error) => (error === null ? resolve() : reject(error))),
+        );
       if (this.#clusterParts === null) close();
       else this.#clusterParts.generations.close(close);
     });
@@ -370,14 +375,7 @@ export class BrokerParts {
       config.nodeId,
       config.int('delegation.token.expiry.check.interval.ms'),
     );
-    return [
-      producers,
-      earlyExpiry,
-      this.#housekeeping,
-      tokenSweep,
-      cleaner,
-      ...(this.#clusterParts?.tasks ?? []),
-    ];
+    return [producers, earlyExpiry, this.#housekeeping, tokenSweep, cleaner, this.#scan];
   }
 
   #newServices({

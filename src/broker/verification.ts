@@ -1,9 +1,11 @@
-/** Connects the comparison of replicas to the metadata of a broker. */
+/** Connects the comparison of replicas and the background scan to a broker. */
 import type { Peers } from '../cluster/types';
+import type { BrokerServices } from '../handlers/handler';
 import type { Host } from '../host/host';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { MetadataImage } from '../metadata/types';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
+import { BackgroundScan } from '../partition/verify/scan';
 import { ReplicaVerifier } from '../partition/verify/verifier';
 
 export function replicaVerifier(options: {
@@ -22,5 +24,20 @@ export function replicaVerifier(options: {
       topicId === METADATA_TOPIC_ID
         ? [...image().nodes.keys()]
         : (image().topicsById.get(topicId)?.partitions[partition]?.replicas ?? []),
+  });
+}
+
+export function backgroundScan(services: BrokerServices, registry: PartitionRegistry): BackgroundScan {
+  const { config, counters, host, logLevels, verifier } = services;
+  return new BackgroundScan({
+    host,
+    verifier,
+    logger: logLevels.named('cluster'),
+    counters: counters.verification,
+    isSingleBroker: config.cluster === null,
+    intervalMs: config.int('cluster.verify.interval.ms'),
+    rate: config.int('cluster.verify.rate'),
+    replicas: () => registry.all(),
+    find: ({ partition, topicId }) => registry.get(topicId, partition),
   });
 }

@@ -47,7 +47,8 @@ cluster.silence.limit.ms Time without traffic after which another broker is cons
 cluster.third.voter.enable Whether the controller of two configured voters makes the next node that joins a voter too.
 cluster.tls.optional Accepts other brokers both with and without TLS, while a cluster migrates between the two.
 cluster.unsent.bytes Maximum bytes queued for another broker; above it, the link is closed and reopened. The default is lower with little memory.
-cluster.verify.interval.ms Pause before each background pass that compares the replicas of the partitions that this broker leads; -1 for none.
+cluster.verify.interval.ms Pause between two passes of the background scan, and before it first compares replicas. With -1, a broker only reads its own logs, once after its start.
+cluster.verify.rate Bytes per second that the background scan reads, on a single broker too. -1 aims at a pass of one week, within 256 KiB and 1 MiB per second; 0 turns the scan off.
 config.providers Names of the providers that resolve variables in settings.
 connection.failed.authentication.delay.ms Delay before a connection that failed authentication is closed.
 connections.max.idle.ms Idle time after which a connection is closed; negative for never.

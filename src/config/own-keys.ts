@@ -133,6 +133,8 @@ export const ownKeys = [
   ['cluster.move.rate', 'LONG', '67108864', '[-1,...]', 'cluster-wide'],
   // The pause between two background comparisons of all replicas. -1: none.
   ['cluster.verify.interval.ms', 'INT', '3600000', '[-1,...]', 'read-only'],
+  // Bytes per second that the background scan reads. -1: by the size of the logs. 0: no scan.
+  ['cluster.verify.rate', 'LONG', '-1', '[-1,...]', 'read-only'],
   // For use while a cluster migrates to or from TLS.
   ['cluster.tls.optional', 'BOOLEAN', 'false', '', 'read-only'],
   // Sum over all partitions of a broker. Above it the oldest closed segments are deleted. -1: no limit.

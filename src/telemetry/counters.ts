@@ -240,8 +240,11 @@ export class BrokerCounters {
   }
 }
 
-/** The comparison of replicas in the background. */
+/** The background scan. */
 export class VerificationCounters {
   readonly results = { equal: 0, different: 0, incomplete: 0 };
   divergentPartitions = 0;
+  /** Only those without another replica, because the others are repaired. */
+  damagedPartitions = 0;
+  passes = 0;
 }

@@ -1,16 +1,11 @@
 /**
  * The generation of this data directory, and the generations that other nodes have announced. The file is
- * optional: without it a directory has generation 0.
- *
- *   uint32 magic "PYGE", uint32 format version, JSON text of `Generations`, uint32 CRC-32C
+ * optional: without it a directory has generation 0. Its magic is "PYGE".
  */
-import { crc32c } from '../../protocol/batch';
 import type { Disk } from '../disk/disk';
-import { readSmallFile, replaceSmallFile } from './small-file';
+import { type JsonFile, readJsonFile, writeJsonFile } from './json-file';
 
-const PATH = 'generations';
-const MAGIC = 0x4547_5950;
-const VERSION = 1;
+const FILE: JsonFile = { path: 'generations', magic: 0x4547_5950, version: 1 };
 
 export interface WitnessedGeneration {
   readonly nodeId: number;
@@ -36,16 +31,7 @@ const NONE: Generations = { generation: 0, isRolledBack: false, peers: [] };
 
 /** A file that cannot be read counts as missing: the node then appears rolled back, which is safe. */
 export function readGenerations(disk: Disk, done: (generations: Generations) => void): void {
-  readSmallFile(disk, PATH, (error, bytes) => {
-    const end = bytes.length - 4;
-    const isReadable =
-      error === null &&
-      end > 8 &&
-      bytes.readUInt32LE(0) === MAGIC &&
-      bytes.readUInt32LE(4) === VERSION &&
-      crc32c(bytes, 0, end) === bytes.readUInt32LE(end);
-    done(isReadable ? JSON.parse(bytes.toString('utf8', 8, end)) : NONE);
-  });
+  readJsonFile<Generations>(disk, FILE, (generations) => done(generations ?? NONE));
 }
 
 /** Durable when `done` is called. Errors: DiskError. */
@@ -54,10 +40,5 @@ export function writeGenerations(
   generations: Generations,
   done: (error: Error | null) => void,
 ): void {
-  const bytes = Buffer.concat([Buffer.alloc(8), Buffer.from(JSON.stringify(generations)), Buffer.alloc(4)]);
-  const end = bytes.length - 4;
-  bytes.writeUInt32LE(MAGIC, 0);
-  bytes.writeUInt32LE(VERSION, 4);
-  bytes.writeUInt32LE(crc32c(bytes, 0, end), end);
-  replaceSmallFile(disk, { path: PATH, temporaryPath: `${PATH}.new` }, bytes, done);
+  writeJsonFile(disk, FILE, generations, done);
 }

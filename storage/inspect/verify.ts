@@ -176,10 +176,11 @@ const ROOT_NAMES: ReadonlySet<string> = new Set([
   'logs',
   'lock',
   'lock.file',
+  'scan',
   RESERVE_PATH,
 ]);
 const ROOT_PATTERN =
-  /^(journal-\d+|generations|(identity|cluster|manifest|journals|clean|generations)\.new)$/;
+  /^(journal-\d+|generations|(identity|cluster|manifest|journals|clean|generations|scan)\.new)$/;
 const FILE_PATTERN = /^\d{10}\.(data|rows)$/;
 
 /** Finds files that no log uses. Reports no orphans if manifest or journal are damaged. */

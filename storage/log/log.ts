@@ -49,6 +49,7 @@ export interface LogReader {
   closeFiles(segment: Segment): void;
   read(log: Log, request: ReadRequest, done: LogDone<ReadResult>): void;
   readEntries(log: Log, fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void;
+  checkEntries(log: Log, fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void;
   readHeads(log: Log, fromIndex: number, done: LogDone<readonly LogEntry[]>): void;
   batchByTimestamp(
     log: Log,
@@ -669,6 +670,10 @@ class WritableLog implements StoredLog {
 
   readEntries(fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void {
     this.#owner!.reader.readEntries(this, fromIndex, sizeBytesMax, done);
+  }
+
+  checkEntries(fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void {
+    this.#owner!.reader.checkEntries(this, fromIndex, sizeBytesMax, done);
   }
 
   closeFilesOf(index: number): void {

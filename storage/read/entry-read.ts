@@ -1,4 +1,4 @@
-/** Reads and checks complete entries, for other replicas, for compaction and for scrubbing. */
+/** Reads and checks complete entries, for other replicas, for compaction and for the background scan. */
 
 import { CorruptEntryError, OffsetOutOfRangeError } from '../errors';
 import { ROW_SIZE_BYTES, rowPosition, slotsOf } from '../format/rows';

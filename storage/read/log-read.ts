@@ -81,6 +81,7 @@ export class LogFileReader implements LogReader {
   readonly #arena: Arena;
   readonly #blocking: BlockingLimit | undefined;
   readonly #entries: EntryReader;
+  readonly #checks: EntryReader;
   readonly #heads: HeadReader;
   readonly #buffers: ReadBuffers;
   readonly #pieceSizeBytes: number;
@@ -101,6 +102,7 @@ export class LogFileReader implements LogReader {
       damaged: (log, offset, error) => owner.damaged(log, offset, error),
     };
     this.#entries = new EntryReader(parts);
+    this.#checks = new EntryReader({ ...parts, damaged: nothing });
     this.#heads = new HeadReader(parts);
     this.#buffers = buffers;
     this.#pieceSizeBytes = pieceSizeBytes;
@@ -145,6 +147,10 @@ export class LogFileReader implements LogReader {
 
   readEntries(log: Log, fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void {
     this.#entries.read(log, fromIndex, sizeBytesMax, done);
+  }
+
+  checkEntries(log: Log, fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void {
+    this.#checks.read(log, fromIndex, sizeBytesMax, done);
   }
 
   readHeads(log: Log, fromIndex: number, done: LogDone<readonly LogEntry[]>): void {

@@ -74,6 +74,8 @@ class Chaos implements Scene {
       'default.replication.factor': '3',
       // A damaged replica that moves away would never report its repair.
       'cluster.balance': 'false',
+      // The background scan must find damage within a run.
+      'cluster.verify.rate': String(20 << 20),
       'offsets.topic.num.partitions': '4',
       'group.initial.rebalance.delay.ms': '0',
     };

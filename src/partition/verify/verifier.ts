@@ -40,7 +40,7 @@ export const stateCall = peerCall({
 const TIMEOUT_MS = 5_000;
 const STEPS_MAX = 8;
 const SESSIONS_MAX = 4;
-const SESSION_IDLE_MS = 30_000;
+export const SESSION_IDLE_MS = 30_000;
 
 export interface VerifierOptions {
   readonly host: Pick<Host, 'codecs' | 'endOfTurn' | 'monotonic'>;

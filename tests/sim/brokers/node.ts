@@ -106,6 +106,8 @@ export class SimulatedNode {
       loadMirrors: () => import('../../../src/migration/mirror/mirror'),
       config: defaultBrokerConfig({
         'node.id': String(this.nodeId),
+        // A pass of the background scan must fit into a run.
+        'cluster.verify.rate': String(20 << 20),
         ...this.#roleSettings(),
         ...this.#scene.plan.brokerSettings,
         ...this.plan.settings,

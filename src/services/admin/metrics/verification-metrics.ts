@@ -1,9 +1,11 @@
-/** Metrics of the comparison of replicas in the background. */
+/** Metrics of the background scan. */
 import type { VerificationCounters } from '../../../telemetry/counters';
 import { type Family, single } from './exposition';
 
 export function* verificationFamilies({
+  damagedPartitions,
   divergentPartitions,
+  passes,
   results,
 }: VerificationCounters): Generator<Family> {
   yield single(
@@ -11,6 +13,18 @@ export function* verificationFamilies({
     'gauge',
     'Partitions whose replicas this broker has found to differ: see pyralog cluster verify',
     divergentPartitions,
+  );
+  yield single(
+    'pyralog_damaged_partitions',
+    'gauge',
+    'Partitions without another replica in which the background scan has found damage',
+    damagedPartitions,
+  );
+  yield single(
+    'pyralog_scan_passes_total',
+    'counter',
+    'Passes that the background scan has completed',
+    passes,
   );
   yield {
     name: 'pyralog_replica_verifications_total',

@@ -1,9 +1,11 @@
 // Repair of a damaged log from other replicas. Until then the damaged replica does not serve, vote or
 // acknowledge.
 
+import assert from 'node:assert/strict';
 import { ErrorCode, errorName } from '../../../../protocol';
-import { Scrubber } from '../../../../src/partition/upkeep/scrubber';
-import { textBatch } from '../../../support/fixtures';
+import { BackgroundScan } from '../../../../src/partition/verify/scan';
+import { VerificationCounters } from '../../../../src/telemetry/counters';
+import { lineLogger, textBatch } from '../../../support/fixtures';
 import { PartitionCluster } from '../../../support/partition-cluster';
 import { recordsIn, shown } from '../../../support/partition-world';
 
@@ -58,7 +60,17 @@ test.each([1, 30, 100])('the scan after a start finds damage on a disk that take
   const replica = cluster.replica(3);
   // With a slow disk, the scan reaches the replica before its state is recovered.
   expect(replica.membership.isOpening).toBe(true);
-  new Scrubber({ host: node.machine.host, replicas: () => [replica] }).start();
+  new BackgroundScan({
+    host: node.machine.host,
+    verifier: { step: () => assert.fail('comparisons are turned off') },
+    logger: lineLogger([]),
+    counters: new VerificationCounters(),
+    isSingleBroker: false,
+    intervalMs: -1,
+    rate: 20 << 20,
+    replicas: () => [replica],
+    find: () => replica,
+  }).start();
   cluster.until(() => linesOf(cluster).length === 2);
   expect(linesOf(cluster)[1]).toBe('info t-0 is whole again, up to offset 5');
 });

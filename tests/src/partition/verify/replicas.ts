@@ -8,7 +8,12 @@ import { MovingCluster } from '../../../support/moving-cluster';
 export async function startReplicas(config: Record<string, string> = {}, nodeIds = [1, 2, 3]) {
   const cluster = await MovingCluster.with([[1, 2, 3]], {
     nodeIds,
-    config: { 'cluster.verify.interval.ms': '-1', 'log.cleaner.backoff.ms': '3600000', ...config },
+    config: {
+      'cluster.verify.rate': '4000000',
+      'cluster.verify.interval.ms': '-1',
+      'log.cleaner.backoff.ms': '3600000',
+      ...config,
+    },
   });
   await cluster.set('topic', { 'cleanup.policy': 'compact,delete', 'delete.retention.ms': '0' });
   await cluster.eventually(() => cluster.leaders.length === 1);
