@@ -62,6 +62,7 @@ const CASES: readonly Case[] = [
     'MemoryBudgetHigh',
     { pyralog_memory_budget_used_bytes: gauge(80, 81), pyralog_memory_budget_limit_bytes: '100x99' },
   ],
+  ['Bottleneck', { 'pyralog_bottleneck resource=disk': FLAG, 'pyralog_bottleneck resource=cpu': '0x99' }],
   ['MemoryRefusals', { 'pyralog_memory_refusals_total table=groups': COUNTER }],
   ['CertificateExpires', { pyralog_certificate_expiry_timestamp_seconds: gauge(15 * 86_400, 14 * 86_400) }],
   ['ConnectionsRefused', { kafka_server_socket_server_metrics_connection_refused_total: COUNTER }],

@@ -72,6 +72,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The event loop of broker {{ $labels.instance }} delays every client.
+      - alert: PyralogBottleneck
+        expr: pyralog_bottleneck > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The {{ $labels.resource }} of broker {{ $labels.instance }} slows clients down; the log says how much.
       - alert: PyralogSizeCapDeletesUnlimitedTopic
         expr: |
           increase(pyralog_warnings_total{kind="size-cap"}[1h]) > 0

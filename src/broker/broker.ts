@@ -20,6 +20,7 @@ import { authorizerOf } from '../security/authorizer/authorizer';
 import { ListenerSecurity } from '../security/listeners/listener-security';
 import type { Caller } from '../security/principal';
 import { type BoundListener, createServer, type Server } from '../server/server';
+import { Bottlenecks } from '../telemetry/bottlenecks';
 import { EventLog } from '../telemetry/events';
 import { type LogLevel, LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
@@ -161,9 +162,15 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
   const driver = new PartitionDriver(host, replicasPerTurn);
   const watchdog = new DiskWatchdog(stallTimeoutMs, config.cluster === null ? host.monotonic : null);
   const trouble = new DiskHealth(watchdog, retries);
+  const bottlenecks = new Bottlenecks(host, logger);
   const disk = watchdog.watch(host.disk);
   const store = await Promise.race([
-    openStore({ ...options, host: { ...host, disk }, logger: levels.named('storage') }, driver, trouble),
+    openStore(
+      { ...options, host: { ...host, disk }, logger: levels.named('storage') },
+      driver,
+      trouble,
+      bottlenecks,
+    ),
     trouble.lost,
   ]);
   retries.releaseDescriptors = () => store.closeIdleFiles();
@@ -176,6 +183,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     levels,
     events,
     trouble,
+    bottlenecks,
     closeWaitingClients: (): void => server?.closeWaiting(),
     replicasPerTurn,
     loadMirrors: options.loadMirrors ?? withoutMirrors,
@@ -270,6 +278,7 @@ async function openStore(
   { host, config, logger }: BrokerOptions,
   driver: PartitionDriver,
   trouble: DiskHealth,
+  bottlenecks: Bottlenecks,
 ): Promise<LogStore> {
   const space = await new Promise<DiskSpace>((resolve) => {
     host.disk.space((error, found) => resolve(error === null ? found : { totalBytes: -1, usableBytes: -1 }));
@@ -289,6 +298,7 @@ async function openStore(
       host.disk,
       {
         ...driver.storeEvents,
+        ...bottlenecks.storeEvents,
         onStorageFailed: (log, error) => {
           driver.storeEvents.onStorageFailed(log, error);
           if (log === null) trouble.failed(error);

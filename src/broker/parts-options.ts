@@ -6,6 +6,7 @@ import type { Host } from '../host/host';
 import type { PartitionDriver } from '../partition/replica/driver';
 import type { Authorizer } from '../security/authorizer/authorizer';
 import type { ListenerSecurity } from '../security/listeners/listener-security';
+import type { Bottlenecks } from '../telemetry/bottlenecks';
 import type { EventLog } from '../telemetry/events';
 import type { LogLevels } from '../telemetry/levels';
 import type { DiskHealth } from './disk-health';
@@ -21,6 +22,7 @@ export interface BrokerPartsOptions {
   readonly levels: LogLevels;
   readonly events: EventLog;
   readonly trouble: DiskHealth;
+  readonly bottlenecks: Bottlenecks;
   /** See `ClusterServicesOptions`. */
   readonly closeWaitingClients: () => void;
   /** See `BrokerOptions`. */

@@ -357,7 +357,7 @@ export class BrokerParts {
   }
 
   #newTasks(producerMemory: ProducerMemory, cleaner: Cleaner): readonly BackgroundTask[] {
-    const { config, host, levels, replicasPerTurn } = this.#options;
+    const { bottlenecks, config, host, levels, replicasPerTurn } = this.#options;
     const replicas = () => this.#registry.all();
     const producers = new ProducerExpiry({ host, config, memory: producerMemory, replicas, replicasPerTurn });
     const earlyExpiry = new EarlyExpiry({
@@ -375,7 +375,7 @@ export class BrokerParts {
       config.nodeId,
       config.int('delegation.token.expiry.check.interval.ms'),
     );
-    return [producers, earlyExpiry, this.#housekeeping, tokenSweep, cleaner, this.#scan];
+    return [producers, earlyExpiry, this.#housekeeping, tokenSweep, cleaner, this.#scan, bottlenecks];
   }
 
   #newServices({
@@ -389,7 +389,7 @@ export class BrokerParts {
     readonly memory: MemoryBudget;
     readonly relay: Relay | null;
   }): BrokerParts['services'] {
-    const { authorizer, config, events, host, levels, security, trouble } = this.#options;
+    const { authorizer, bottlenecks, config, events, host, levels, security, trouble } = this.#options;
     const { brokers, groups, shareStates, shares, transactions } = this.#coordinators;
     const metadata = (): BrokerMetadata => this.services.metadata;
     const peers = cluster?.links ?? null;
@@ -410,6 +410,7 @@ export class BrokerParts {
       startedAtMs: host.brokerTime.nowMs(),
       diskProblem: () => trouble.words,
       diskReport: () => trouble.report(host.disk),
+      bottlenecks,
       fitness: this.#fitness,
       clientMetrics: new ClientMetrics({
         clientSizeBytesMax: config.int('telemetry.client.bytes'),

@@ -24,6 +24,7 @@ import type { ListenerSecurity } from '../security/listeners/listener-security';
 import type { ClientSession } from '../security/listeners/session';
 import type { DelegationTokens } from '../security/sasl/delegation-tokens';
 import type { SharePartitions } from '../share/share-partitions';
+import type { Bottlenecks } from '../telemetry/bottlenecks';
 import type { ClientActivity } from '../telemetry/client-activity';
 import type { ClientMetrics } from '../telemetry/client-metrics/client-metrics';
 import type { BrokerCounters } from '../telemetry/counters';
@@ -117,6 +118,7 @@ export interface BrokerServices {
   diskProblem(): string | null;
   /** The same with its remedy, for health checks. */
   diskReport(): Promise<DiskReport | null>;
+  readonly bottlenecks: Bottlenecks;
   readonly fitness: FitnessView;
   readonly security: ListenerSecurity;
   readonly quotas: ClientQuotas;

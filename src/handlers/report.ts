@@ -161,7 +161,7 @@ function seesEvent(event: BrokerEvent, context: RequestContext): boolean {
 
 async function reportStatus(context: RequestContext): Promise<StatusReport> {
   const { totalBytes, usableBytes } = await diskSpace(context);
-  const { counters, partitions, startedAtMs } = context.broker;
+  const { bottlenecks, counters, partitions, startedAtMs } = context.broker;
   const traffic = new PartitionTraffic();
   traffic.add(counters.deletedTraffic);
   let logBytes = 0;
@@ -179,6 +179,7 @@ async function reportStatus(context: RequestContext): Promise<StatusReport> {
     diskTotalBytes: totalBytes,
     diskFreeBytes: usableBytes,
     totals: { bytesIn, bytesOut, recordsIn, requests },
+    ...(bottlenecks.messages.length > 0 && { bottlenecks: bottlenecks.messages }),
   };
 }
 

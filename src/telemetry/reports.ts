@@ -193,6 +193,8 @@ export interface StatusReport {
   diskFreeBytes: number;
   /** Since the start. */
   totals: { bytesIn: number; bytesOut: number; recordsIn: number; requests: number };
+  /** Warnings that the disk or the CPU quota slows clients down; absent if there are none. */
+  bottlenecks?: string[];
 }
 
 /** `lastWriteMs` is the largest timestamp in the newest segment that has records, or -1. */

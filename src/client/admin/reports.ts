@@ -84,6 +84,12 @@ export async function gatherReports<Name extends keyof Reports>(
 export const joined = <T>({ reports }: Gathered<readonly T[] | null>): T[] =>
   [...reports.values()].flatMap((report) => report ?? []);
 
+/** The warnings of all brokers whose disk or CPU quota slows clients down. */
+export const bottleneckMessages = ({ reports }: Gathered<Reports['status']['report']>): string[] =>
+  [...reports].flatMap(([nodeId, status]) =>
+    (status?.bottlenecks ?? []).map((message) => `Broker ${nodeId}: ${message}`),
+  );
+
 /** Newest first. */
 export async function gatherEvents(
   cluster: Cluster,

@@ -5,7 +5,7 @@ import { counted } from '../../text/counted';
 import { findGroup } from '../admin/group-descriptions';
 import { committedOffsets } from '../admin/groups';
 import { partitionKey, partitionName } from '../admin/offsets';
-import { gatherEvents, gatherReports, joined } from '../admin/reports';
+import { bottleneckMessages, gatherEvents, gatherReports, joined } from '../admin/reports';
 import { sharePartitions } from '../admin/share-groups';
 import { describeTransaction } from '../admin/transactions';
 import type { ConnectOptions } from '../cdc/connectors';
@@ -35,6 +35,19 @@ export async function explain(
   cluster: Cluster,
   subject: ExplainSubject,
   connect: ConnectOptions = { known: new Map() },
+): Promise<string[]> {
+  // A slow broker may be the reason for any wait. Both requests run together, so a silent broker delays them only once.
+  const [lines, statuses] = await Promise.all([
+    subjectLines(cluster, subject, connect),
+    gatherReports(cluster, 'status', {}),
+  ]);
+  return [...lines, ...bottleneckMessages(statuses)];
+}
+
+async function subjectLines(
+  cluster: Cluster,
+  subject: ExplainSubject,
+  connect: ConnectOptions,
 ): Promise<string[]> {
   if ('connector' in subject)
     return connectorLines(cluster, subject.connector, connect, (group) =>

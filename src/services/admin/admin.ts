@@ -4,6 +4,7 @@ import type { RunningBroker } from '../../broker/broker';
 import { type HttpResponse, JSON_CONTENT_TYPE, textResponse, uncachedResponse } from '../../http/response';
 import { version } from '../../version';
 import { availabilityFamilies } from './metrics/availability-metrics';
+import { bottleneckFamilies } from './metrics/bottleneck-metrics';
 import { brokerFamilies } from './metrics/broker-metrics';
 import { certificateFamilies } from './metrics/certificate-metrics';
 import { clientMetricFamilies } from './metrics/client-metrics';
@@ -142,6 +143,7 @@ function* families(source: AdminSource): Generator<Family> {
     yield* strayFamilies(broker.services);
     yield* verificationFamilies(broker.services.counters.verification);
     yield* memoryFamilies(broker.services);
+    yield* bottleneckFamilies(broker.services);
     yield* linkFamilies(broker.services.counters.links);
   }
   yield* source.process.families();

@@ -7,6 +7,8 @@ export const EXPOSITION_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8
 export type Labels = Readonly<Record<string, string | number>>;
 
 export interface Sample {
+  /** Follows the name of a histogram: `_bucket`, `_sum` or `_count`. */
+  readonly suffix?: string;
   /** May be text preformatted by `labelText`, for labels that many metrics share. */
   readonly labels?: Labels | string | undefined;
   readonly value: number;
@@ -16,7 +18,7 @@ export interface Family {
   readonly name: string;
   readonly help: string;
   /** `untyped` as the JMX exporter writes it for counters whose names do not end in `_total`. */
-  readonly type: 'gauge' | 'counter' | 'untyped';
+  readonly type: 'gauge' | 'counter' | 'histogram' | 'untyped';
   /**
    * Iterated once; may be long. null marks an item that was visited but has no sample, so that a long scan is
    * split into pieces too.
@@ -40,9 +42,9 @@ export function* expositionOf(
     piece += `# HELP ${name} ${escapeHelp(help)}\n# TYPE ${name} ${type}\n`;
     for (const sample of samples) {
       if (sample !== null) {
-        const { labels, value } = sample;
+        const { labels, suffix = '', value } = sample;
         const text = typeof labels === 'object' ? labelText(labels) : (labels ?? '');
-        piece += `${name}${text} ${numberText(value)}\n`;
+        piece += `${name}${suffix}${text} ${numberText(value)}\n`;
       }
       if (++count < samplesPerPiece) continue;
       yield piece;

@@ -1,6 +1,12 @@
 /** The cluster as a whole: its brokers, its clients, and what is wrong now. */
 
-import { type Gathered, gatherEvents, gatherReports, joined } from '../../../client/admin/reports';
+import {
+  bottleneckMessages,
+  type Gathered,
+  gatherEvents,
+  gatherReports,
+  joined,
+} from '../../../client/admin/reports';
 import { describeWorkers } from '../../../client/cdc/connectors';
 import { SCHEMAS_TOPIC_NAME } from '../../../metadata/schemas-topic';
 import { mergeClients } from '../../../telemetry/merge-clients';
@@ -91,6 +97,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
     ...brokerProblems([...brokers.values()], seesCluster(context) ? fitness : null),
     ...(seesCluster(context) ? await partitionProblems(context) : []),
     ...memoryProblems(memory, omittedGroups),
+    ...bottleneckMessages(statuses).map((message): Problem => ({ level: 'warn', message })),
     ...transactionProblems,
     ...(await connectorProblems(context)),
     ...(await sizeCapProblems(context)),

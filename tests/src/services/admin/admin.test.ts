@@ -35,7 +35,7 @@ const samplesOf = (world: BrokerWorld): string =>
     .filter(
       (line) =>
         !/^(200 )?#/.test(line) &&
-        !/^(process_|nodejs_|pyralog_build)|avgidle|linux_disk|commit_latency/.test(line),
+        !/^(process_|nodejs_|pyralog_build)|avgidle|linux_disk|commit_latency|^pyralog_disk_/.test(line),
     )
     .join('\n');
 
@@ -116,7 +116,8 @@ test('each metric appears once, with help and type before its samples', async ()
       seen.add(help);
       current = help;
     } else if (line.startsWith('# TYPE')) {
-      expect(line).toMatch(new RegExp(`^# TYPE ${current} (gauge|counter|untyped)$`));
+      expect(line).toMatch(new RegExp(`^# TYPE ${current} (gauge|counter|histogram|untyped)$`));
+      if (line.endsWith('histogram')) current += '_(bucket|sum|count)';
     } else {
       expect(line).toMatch(new RegExp(`^${current}(\\{.*\\})? (-?[0-9.e+-]+|NaN|[+-]Inf)$`));
     }

@@ -1,5 +1,8 @@
+import { createTopics } from '../../../../../src/client/admin/topics';
+import { explain } from '../../../../../src/client/status/explain';
 import { Input } from '../../../../../src/services/console/server/input';
 import { overview } from '../../../../../src/services/console/server/overview';
+import { scrape, sumOf } from '../../admin/scrape';
 import { SimulatedConsole } from './simulated-console';
 
 test('for a day, the overview names each topic with unlimited retention that the size cap has shortened', async () => {
@@ -17,4 +20,32 @@ test('for a day, the overview names each topic with unlimited retention that the
     [],
     [],
   ]);
+});
+
+test('a slow disk shows in the overview, in explanations, in the log and in the metrics', async () => {
+  const simulated = await new SimulatedConsole(1).start();
+  const { cluster, services } = simulated;
+  const { lines, machine } = cluster.node(1);
+  machine.disk.faults.latencyMs = 700;
+  for (let count = 0; count < 40 && !services.bottlenecks.isLimitedBy('disk'); count++) {
+    const topic = { name: `t${count}`, partitions: 1, replicationFactor: 1, configs: [] };
+    await cluster.until(createTopics(simulated.clientNamed('writer'), [topic]));
+  }
+  machine.disk.faults.latencyMs = 0;
+  const warningsFor = async (user: string): Promise<string[]> => {
+    const context = simulated.contextOf(user);
+    const { problems } = await cluster.until(overview(new Input({}), context));
+    const explanation = await cluster.until(explain(context.cluster, { disk: true }));
+    return [...problems.map(({ message }) => message), ...explanation].filter((text) => /slows/.test(text));
+  };
+  const warning = expect.stringMatching(/^Broker 1: The disk slows clients down: a synced write took \d+ ms/);
+  expect([await warningsFor('admin'), await warningsFor('guest')]).toEqual([[warning, warning], []]);
+  expect(lines.filter((line) => line.startsWith('warn The disk slows'))).toHaveLength(1);
+  const scrapes = [scrape(cluster.broker(1))];
+  const writes = (suffix: string, labels = {}) =>
+    sumOf(scrapes, `pyralog_disk_synced_write_seconds_${suffix}`, labels);
+  expect(sumOf(scrapes, 'pyralog_bottleneck', { resource: 'disk' })).toBe(1);
+  expect(writes('bucket', { le: '+Inf' })).toBe(writes('count'));
+  expect(writes('count') - writes('bucket', { le: '0.1' })).toBeGreaterThan(5);
+  expect(writes('sum')).toBeCloseTo(services.bottlenecks.syncedWrites.sumMs / 1_000);
 });
