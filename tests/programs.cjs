@@ -26,6 +26,11 @@ const COMMANDS = {
       build: true,
       about: "a rolling restart under Kafka's Java producer, beside Apache Kafka",
     },
+    rented: {
+      file: 'tests/bench/rented/run.ts',
+      build: true,
+      about: 'real clients on modelled cloud volumes, a narrow link and fractions of a core',
+    },
     log: { file: 'tests/bench/log/figures.ts', about: 'the storage engine inside a broker' },
     append: { file: 'tests/bench/log/storage-append.ts', about: 'the storage engine alone, on a directory' },
     profile: { file: 'tests/bench/profile.ts', build: true, about: 'where the CPU time goes; needs perf' },

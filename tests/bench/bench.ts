@@ -8,7 +8,7 @@
  *   --floor              another side for Produce on one broker: the minimal durable broker of floor/server.ts
  *   --like               with Kafka: both with fsync, both without, both with their defaults, and the floor; warm and in
  *                        the first ten seconds. --only then takes the parts of LIKE_PARTS in scenarios.ts
- *   --headline           the rows of the manual, both brokers with and without fsync, and the floor; takes 15 minutes
+ *   --headline           the rows of the manual, both brokers with and without fsync, and the floor; takes about 18 minutes
  *   --node 24            runs this broker, other commits and the floor on that version of Node, installed with npm
  *   --only WORD[,WORD]   scenarios whose name contains one of them; --list names all
  *   --rounds 3           measured turns of each side, after an unmeasured one

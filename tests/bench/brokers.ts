@@ -30,6 +30,15 @@ export interface Brokers {
   kill(): Promise<void>;
 }
 
+/** Where the nodes of a cluster run. */
+export interface Machines {
+  hostOf(id: number): string;
+  /** The prefix of a command that runs there. */
+  enter(id: number): readonly string[];
+}
+
+export const LOOPBACK: Machines = { hostOf: () => '127.0.0.1', enter: () => [] };
+
 /** The build of the present source. */
 export const PROGRAM = 'dist/pyralog.js';
 
@@ -62,9 +71,12 @@ export const startCommand = (
  */
 export class Nodes {
   readonly ids: readonly number[];
+  /** Set it before the first start. */
+  machines = LOOPBACK;
   readonly #data: string;
   readonly #ports: readonly number[];
-  readonly #more: readonly string[];
+  readonly #overrides: readonly string[];
+  readonly #voterCount: number;
   readonly #program: string;
   readonly #processes = new Map<number, BrokerProcess>();
 
@@ -89,15 +101,11 @@ export class Nodes {
   ) {
     const count = ports.length / 2;
     this.ids = Array.from({ length: count }, (_, at) => at + 1);
-    const voters = this.ids
-      .slice(0, voterCount)
-      .map((id) => `${id}@127.0.0.1:${ports[count + id - 1]}`)
-      .join();
-    const settings = count === 1 ? overrides : [`controller.quorum.voters=${voters}`, ...overrides];
     this.#data = data;
     this.#program = program;
     this.#ports = ports;
-    this.#more = ['--admin-port', '0', ...settings.flatMap((pair) => ['--override', pair])];
+    this.#overrides = overrides;
+    this.#voterCount = voterCount;
   }
 
   get addresses(): string {
@@ -105,7 +113,7 @@ export class Nodes {
   }
 
   address(id: number): string {
-    return `127.0.0.1:${this.#ports[id - 1]}`;
+    return `${this.machines.hostOf(id)}:${this.#ports[id - 1]}`;
   }
 
   folder(id: number): string {
@@ -116,18 +124,35 @@ export class Nodes {
     return this.#processes.get(id)!.child.pid!;
   }
 
+  get pids(): readonly number[] {
+    return this.ids.map((id) => this.pid(id));
+  }
+
+  #clusterSettings(id: number): readonly string[] {
+    const { ids, machines } = this;
+    if (ids.length === 1) return [];
+    const voters = ids
+      .slice(0, this.#voterCount)
+      .map((voter) => `${voter}@${machines.hostOf(voter)}:${this.#ports[ids.length + voter - 1]}`);
+    return [`node.id=${id}`, `controller.quorum.voters=${voters.join()}`];
+  }
+
   /** Resolves when they serve clients. */
   async start(ids: readonly number[] = this.ids): Promise<void> {
     const started = ids.map((id) => {
       const port = this.#ports[id - 1]!;
-      const number = this.ids.length === 1 ? [] : ['--override', `node.id=${id}`];
+      const host = this.machines.hostOf(id);
+      const more = ['--admin-port', '0', ...(this.machines === LOOPBACK ? [] : ['--host', host])];
       const broker = new BrokerProcess({
         name: `node ${id} of ${this.#data}`,
-        command: startCommand(port, join(this.#data, String(id - 1)), [], this.#program),
-        args: [...number, ...this.#more],
+        command: [
+          ...this.machines.enter(id),
+          ...startCommand(port, join(this.#data, String(id - 1)), more, this.#program),
+        ],
+        args: [...this.#clusterSettings(id), ...this.#overrides].flatMap((pair) => ['--override', pair]),
       });
       this.#processes.set(id, broker);
-      return broker.listening(port);
+      return broker.listening(port, host);
     });
     await Promise.all(started);
   }
@@ -156,7 +181,7 @@ export async function startOurs(
   await nodes.start();
   return {
     addresses: nodes.addresses,
-    pids: nodes.ids.map((id) => nodes.pid(id)),
+    pids: nodes.pids,
     stop: () => nodes.remove(),
     kill: () => nodes.end('SIGKILL'),
   };
@@ -192,9 +217,9 @@ export async function startProcesses(
 }
 
 /** The minimal durable broker of floor/server.ts. */
-export async function startFloor(tlsPort?: number): Promise<Brokers> {
+export async function startFloor(tlsPort?: number, directory = folder): Promise<Brokers> {
   const port = (await freePorts(1))[0]!;
-  const journal = join(folder, 'floor-journal');
+  const journal = join(directory, 'floor-journal');
   const command = [brokerNode, 'tests/support/run.cjs', 'tests/bench/floor/server.ts'];
   const args = [String(port), journal, ...(tlsPort === undefined ? [] : [String(tlsPort)])];
   const floor = await startBrokerProcess({ name: 'the floor', command, args, port });
@@ -225,8 +250,8 @@ export async function warmPageCache(sizeMb: number): Promise<void> {
  * Syncs the file system: otherwise a broker that never syncs would leave its pages to the next one's turn.
  * (Only this file system, since others may be busy.)
  */
-export async function restDisk(): Promise<void> {
-  await runOk('sync', ['-f', folder], { timeoutMs: 300_000 });
+export async function restDisk(path = folder): Promise<void> {
+  await runOk('sync', ['-f', path], { timeoutMs: 300_000 });
 }
 
 /** Replaces the text between the marks `mark` in a page. */
@@ -260,7 +285,7 @@ export class UsageError extends Error {}
 /**
  * Runs a program, sets its exit code (2: it failed or was interrupted), and ends the processes it started.
  */
-export function runProgram(main: () => Promise<number>): void {
+export function runProgram(main: () => Promise<number>, cleanUp?: () => Promise<void>): void {
   const told = new Promise<number>((tell) => {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => tell(2));
   });
@@ -270,6 +295,7 @@ export function runProgram(main: () => Promise<number>): void {
       return 2;
     })
     .then(async (code) => {
+      await cleanUp?.();
       for (const child of children) child.kill('SIGKILL');
       await killBrokers();
       rmSync(folder, { recursive: true, force: true });

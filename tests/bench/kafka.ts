@@ -1,18 +1,11 @@
 /** Apache Kafka as the benchmarks run it: its default settings, and the JVM flags of its own start script. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { MetadataRequest, MetadataResponse } from '../../protocol';
 import { ClientConnection } from '../../src/client/connection';
-import {
-  fetchKafka,
-  formatKafka,
-  kafkaNode,
-  killOnFailure,
-  type PeerNode,
-  randomId,
-} from '../differential/peer';
+import { fetchKafka, formatKafka, kafkaNode, killOnFailure, PeerNode, randomId } from '../differential/peer';
 import { freePort, freePorts } from '../support/ports';
-import { type Brokers, folder } from './brokers';
+import { type Brokers, folder, LOOPBACK, type Machines } from './brokers';
 
 /** The heap of `kafka-server-start.sh` and the performance flags of `kafka-run-class.sh`. */
 export const JVM_FLAGS = [
@@ -29,8 +22,6 @@ const PROBE_TIMEOUT_MS = 1_000;
 
 /** With its version, for the tables. Downloads Kafka if necessary. @throws NoPeerError */
 export const nameOfKafka = async (): Promise<string> => `Kafka ${await fetchKafka()}`;
-
-const loopback = (port: number): string => `127.0.0.1:${port}`;
 
 /** The settings that all nodes share. Every voter has a replica of each topic. */
 function clusterSettings(controllers: readonly string[]): readonly string[] {
@@ -53,9 +44,9 @@ function clusterSettings(controllers: readonly string[]): readonly string[] {
 }
 
 /** Whether a new connection gets an ApiVersions response, and Metadata with a controller and enough brokers. */
-async function isReady(port: number, brokerCount: number): Promise<boolean> {
+async function isReady(host: string, port: number, brokerCount: number): Promise<boolean> {
   const options = { clientId: 'probe', timeoutMs: PROBE_TIMEOUT_MS };
-  const connection = await ClientConnection.open({ host: '127.0.0.1', port }, options);
+  const connection = await ClientConnection.open({ host, port }, options);
   try {
     const exchange = { request: MetadataRequest, response: MetadataResponse };
     const { brokers, controllerId } = await connection.send(exchange, { topics: [] });
@@ -69,7 +60,8 @@ async function isReady(port: number, brokerCount: number): Promise<boolean> {
 export class KafkaCluster implements Brokers {
   /** Of the voters. */
   readonly addresses: string;
-  readonly #home: string;
+  readonly #data: string;
+  readonly #machines: Machines;
   readonly #clusterId = randomId();
   readonly #settings: readonly string[];
   readonly #nodes: PeerNode[] = [];
@@ -85,20 +77,38 @@ export class KafkaCluster implements Brokers {
     count: number,
     overrides: readonly string[] = [],
     ports?: readonly number[],
+    machines = LOOPBACK,
   ): Promise<KafkaCluster> {
     await fetchKafka();
     const all = ports ?? (await freePorts(2 * count));
     const clientPorts = all.filter((_, at) => at % 2 === 0);
-    const controllers = all.filter((_, at) => at % 2 === 1).map(loopback);
-    const cluster = new KafkaCluster(data, clientPorts, [...clusterSettings(controllers), ...overrides]);
+    const controllers = all
+      .filter((_, at) => at % 2 === 1)
+      .map((port, at) => `${machines.hostOf(at + 1)}:${port}`);
+    const cluster = new KafkaCluster(
+      data,
+      clientPorts,
+      [...clusterSettings(controllers), ...overrides],
+      machines,
+    );
     const files = clientPorts.map((port, at) => cluster.#configure(port, controllers[at]).file);
     await formatKafka(files, cluster.#clusterId, controllers);
     return cluster;
   }
 
-  private constructor(data: string, clientPorts: readonly number[], settings: readonly string[]) {
-    this.addresses = clientPorts.map(loopback).join();
-    this.#home = join(folder, data);
+  static dataFolder(data: string, id: number): string {
+    return join(folder, data, `node-${id}`, 'data');
+  }
+
+  private constructor(
+    data: string,
+    clientPorts: readonly number[],
+    settings: readonly string[],
+    machines: Machines,
+  ) {
+    this.addresses = clientPorts.map((port, at) => `${machines.hostOf(at + 1)}:${port}`).join();
+    this.#data = data;
+    this.#machines = machines;
     this.#settings = settings;
   }
 
@@ -107,17 +117,21 @@ export class KafkaCluster implements Brokers {
   }
 
   /**
-   * Starts all nodes, on the data that they have.
+   * Starts these nodes or all, on the data that they have.
    *
    * @returns Milliseconds from spawning the JVMs until each node is ready, polled every 5 ms.
    */
-  start(): Promise<number> {
-    return this.#start(this.#nodes);
+  start(ids?: readonly number[]): Promise<number> {
+    return this.#start(this.#nodesOf(ids));
   }
 
-  /** Resolves when the node has shut down gracefully. */
-  async terminate(id: number): Promise<void> {
-    await this.#nodes[id - 1]!.process.kill('SIGTERM');
+  /** Sends the signal to these nodes or to all, and waits until they have exited. */
+  async end(signal: NodeJS.Signals, ids?: readonly number[]): Promise<void> {
+    await Promise.all(this.#nodesOf(ids).map((node) => node.process.kill(signal)));
+  }
+
+  #nodesOf(ids: readonly number[] | undefined): readonly PeerNode[] {
+    return ids?.map((id) => this.#nodes[id - 1]!) ?? this.#nodes;
   }
 
   /** Kills a node, unless it is dead already, and starts it again. */
@@ -141,16 +155,19 @@ export class KafkaCluster implements Brokers {
   /** The data is discarded, so there is no need for a graceful stop, in which the last node waits for a quorum. */
   async stop(): Promise<void> {
     await this.kill();
-    rmSync(this.#home, { recursive: true, force: true });
+    rmSync(join(folder, this.#data), { recursive: true, force: true });
   }
 
   #start(nodes: readonly PeerNode[]): Promise<number> {
     return killOnFailure(nodes, async () => {
       const count = this.#nodes.length;
+      const hostOf = (node: PeerNode): string => this.#machines.hostOf(this.#nodes.indexOf(node) + 1);
       const startMs = performance.now();
       await Promise.all(
         nodes.map((node) =>
-          node.spawn().waitUntil(`metadata with ${count} broker(s)`, () => isReady(node.port, count)),
+          node
+            .spawn()
+            .waitUntil(`metadata with ${count} broker(s)`, () => isReady(hostOf(node), node.port, count)),
         ),
       );
       return performance.now() - startMs;
@@ -159,18 +176,20 @@ export class KafkaCluster implements Brokers {
 
   #configure(port: number, controller?: string): PeerNode {
     const id = this.#nodes.length + 1;
-    const home = join(this.#home, `node-${id}`);
-    const listener = `PLAINTEXT://${loopback(port)}`;
+    const data = KafkaCluster.dataFolder(this.#data, id);
+    const home = dirname(data);
+    const listener = `PLAINTEXT://${this.#machines.hostOf(id)}:${port}`;
     const roles =
       controller === undefined
         ? ['process.roles=broker', `listeners=${listener}`]
         : ['process.roles=broker,controller', `listeners=${listener},CONTROLLER://${controller}`];
-    const own = [`node.id=${id}`, `advertised.listeners=${listener}`, `log.dirs=${join(home, 'data')}`];
+    const own = [`node.id=${id}`, `advertised.listeners=${listener}`, `log.dirs=${data}`];
     const file = join(home, 'server.properties');
     mkdirSync(home, { recursive: true });
     // The last line with a key wins.
     writeFileSync(file, [...roles, ...own, ...this.#settings, ''].join('\n'));
-    const node = kafkaNode(JVM_FLAGS, file, port);
+    const { command, name } = kafkaNode(JVM_FLAGS, file, port);
+    const node = new PeerNode(name, [...this.#machines.enter(id), ...command], file, port);
     this.#nodes.push(node);
     return node;
   }

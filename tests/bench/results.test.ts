@@ -102,10 +102,10 @@ test('the parts of the like-for-like comparison name existing scenarios', () => 
   expect(scenarios.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.values(LIKE_PARTS).flat()));
 });
 
-test('a headline run has 19 rows, in the order of the scenarios', () => {
+test('a headline run has 23 rows, in the order of the scenarios', () => {
   const chosen = scenarios.filter(({ name }) => HEADLINE_SCENARIOS.includes(name));
   expect(chosen.map(({ name }) => name)).toEqual(HEADLINE_SCENARIOS);
-  expect(chosen.flatMap(({ rows }) => rows)).toHaveLength(19);
+  expect(chosen.flatMap(({ rows }) => rows)).toHaveLength(23);
 });
 
 test('the README gets only the rows that are marked for it', () => {

@@ -117,6 +117,8 @@ export const HEADLINE_SCENARIOS: readonly string[] = [
   'commits-16',
   'transactions-4',
   'replicated-12x256k',
+  'steady-2000x12',
+  'steady-10000x200',
 ];
 
 export const suitsFloor = ({ load, setup }: Scenario): boolean =>
@@ -496,6 +498,23 @@ const ofLifecycle: readonly Definition[] = [
   },
 ];
 
+/** As most applications write: a fixed rate that is spread evenly over the partitions, and a consumer that keeps up. */
+function steady(recordsPerS: number, partitions: number): Definition {
+  const name = `steady-${recordsPerS}x${partitions}`;
+  const what = `3 replicas: ${recordsPerS.toLocaleString('en-US')} records/s of 500 bytes, ${partitions} partitions`;
+  const topic = `--topic bench-${name} --partitions ${partitions} --replication 3`;
+  return {
+    name,
+    setup: 'three',
+    seconds: 5,
+    load: `latency ${topic} --rate ${recordsPerS} --record-size 500 --linger 5ms`.split(' '),
+    rows: [
+      less(`${what}: CPU time of all brokers, share of one core`, 'cpu_percent', '%'),
+      less(`${what}: acknowledgement p99`, 'p99_ms', 'ms'),
+    ],
+  };
+}
+
 const ofCluster: readonly Definition[] = [
   produce(
     'replicated-12x256k',
@@ -522,6 +541,10 @@ const ofCluster: readonly Definition[] = [
   ),
   transactions(4, 100, 'three'),
   transactions(1, 10, 'three'),
+  steady(200, 12),
+  steady(2_000, 12),
+  steady(2_000, 200),
+  steady(10_000, 200),
 ];
 
 const inSection = (section: Section, definitions: readonly Definition[]): readonly Scenario[] =>

@@ -10,7 +10,7 @@
  * after a violation, unless a broker exits or the cluster does not recover. The exit code is 1 after a violation, and
  * otherwise that of `cluster verify`. Needs Linux, root, iproute2 and gcc; no packet leaves the namespaces.
  */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,6 +21,7 @@ import { Producer } from '../../src/client/produce/producer';
 import { TransactionSession } from '../../src/client/produce/transaction-session';
 import { SeededRandom } from '../sim/random';
 import { brokerLogs } from '../support/broker-process';
+import { isInNamespaces, runInNamespaces } from '../support/namespaces';
 import { readOptions } from '../support/options';
 import { waitUntil } from '../support/wait';
 import { clusterAt, createTopic, type LoadOptions, persist, readEach, runMember, write } from './clients';
@@ -301,19 +302,6 @@ async function main(): Promise<number> {
   return code;
 }
 
-/** Runs this program again in new namespaces. When it ends, the kernel removes all its processes and devices. */
-function enterNamespaces(): void {
-  const flags = ['--net', '--pid', '--mount-proc', '--kill-child'];
-  const child = spawn('unshare', [...flags, process.execPath, __filename, ...process.argv.slice(2)], {
-    stdio: 'inherit',
-    env: { ...process.env, CHAOS_IN_NAMESPACES: '1' },
-  });
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => child.kill('SIGKILL'));
-  // This process only waits for the run in the namespaces, and passes its exit code on.
-  child.once('exit', (code) => process.exit(code ?? 1));
-}
-
 const values = readOptions({ seconds: 'number', seed: 'number', only: 'text' });
 // The exit is explicit because a client that has timed out keeps retrying.
-if (process.env.CHAOS_IN_NAMESPACES === undefined) enterNamespaces();
-else void main().then((code) => process.exit(code));
+void (isInNamespaces ? main() : runInNamespaces()).then((code) => process.exit(code));

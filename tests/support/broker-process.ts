@@ -149,8 +149,8 @@ export class BrokerProcess {
   }
 
   /** Waits until `port` accepts connections. A node of a cluster listens before it has a quorum. */
-  async listening(port: number): Promise<void> {
-    await this.waitUntil(`port ${port} to accept connections`, () => canConnect(port));
+  async listening(port: number, host?: string): Promise<void> {
+    await this.waitUntil(`port ${port} to accept connections`, () => canConnect(port, host));
     this.#port = port;
   }
 

@@ -90,9 +90,9 @@ function canListen(port: number, host?: string): Promise<boolean> {
 }
 
 /** Whether a server accepts connections on this loopback port. */
-export function canConnect(port: number): Promise<boolean> {
+export function canConnect(port: number, host = '127.0.0.1'): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ port, host: '127.0.0.1' });
+    const socket = connect({ port, host });
     socket.once('connect', () => {
       socket.destroy();
       resolve(true);

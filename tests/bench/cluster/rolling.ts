@@ -35,7 +35,7 @@ const {
 
 interface Subject {
   readonly addresses: string;
-  terminate(id: number): Promise<void>;
+  end(signal: NodeJS.Signals, ids: readonly number[]): Promise<void>;
   restart(id: number): Promise<void>;
   stop(): Promise<void>;
 }
@@ -45,7 +45,7 @@ async function startOurs(): Promise<Subject> {
   await nodes.start();
   return {
     addresses: nodes.addresses,
-    terminate: (id) => nodes.end('SIGTERM', [id]),
+    end: (signal, ids) => nodes.end(signal, ids),
     restart: (id) => nodes.start([id]),
     stop: () => nodes.remove(),
   };
@@ -87,7 +87,7 @@ async function measure(name: string, subject: Subject, table: GapTable): Promise
   };
   await step('no fault', 1, async () => {});
   for (const id of [1, 2, 3]) {
-    await step('SIGTERM', id, () => subject.terminate(id));
+    await step('SIGTERM', id, () => subject.end('SIGTERM', [id]));
     await step('return', id, () => subject.restart(id).then(() => restoreLeaders(addresses)));
   }
   const timeline = await endProducer();

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strconv"
 	"sync"
 	"time"
 
@@ -22,6 +23,7 @@ func produce(ctx context.Context, args []string) (*report, error) {
 	compression := c.String("compression", "none", "none, lz4, zstd, snappy or gzip")
 	random := c.Float64("random", .8, "share of each record that is random; the rest compresses away")
 	buffered := c.Int("buffered", 50_000, "records the client may hold")
+	keys := c.Int64("keys", 0, "number of keys, which the records take in turn (0: no keys)")
 	if err := c.parse(args); err != nil {
 		return nil, err
 	}
@@ -68,7 +70,11 @@ func produce(ctx context.Context, args []string) (*report, error) {
 		if now.Sub(start) > *duration {
 			break
 		}
-		cl.Produce(ctx, &kgo.Record{Value: values[i%int64(len(values))]}, func(_ *kgo.Record, err error) {
+		rec := &kgo.Record{Value: values[i%int64(len(values))]}
+		if *keys > 0 {
+			rec.Key = strconv.AppendInt(nil, i%*keys, 10)
+		}
+		cl.Produce(ctx, rec, func(_ *kgo.Record, err error) {
 			d := time.Since(now)
 			mu.Lock()
 			defer mu.Unlock()

@@ -77,6 +77,12 @@ export class Network {
     this.#route(from, to, `lookup ${delayMs}`);
   }
 
+  /** Limits all packets with this delay together. The link buffers 20 ms, and drops the rest. */
+  narrow(delayMs: (typeof DELAYS_MS)[number], megabitsPerS: number): void {
+    const shape = `rate ${megabitsPerS}mbit burst 16k latency 20ms`;
+    execFileSync('tc', `qdisc replace dev delay${delayMs} root tbf ${shape}`.split(' '));
+  }
+
   heal(): void {
     ip(this.#rules.splice(0).map((rule) => `rule delete ${rule}`));
   }
