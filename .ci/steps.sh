@@ -135,6 +135,7 @@ step release crowd-full 2400 one 'eval "$(compat-tests/containers/engine.sh)" &&
 step release node-24 2700 suites 'npm run -s test:nodes -- 24 --of-node'
 step nightly/tests node-26 2700 suites 'npm run -s test:nodes -- 26 --of-node'
 step release kafka-tests 1800 suites '.ci/as-root npm run -s compat -- kafka-tests --count 80 --rotate $SEED --attempts 3'
+step nightly/kafka bench-rented 1500 one '.ci/as-root npm run -s bench -- rented --sides floor,ours --volumes 500 --seconds 2 --megabytes 8 --partitions 100 --cores 0.5 --no-targets'
 step nightly/kafka bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
 step nightly/clients clients-all 3600 suites '.ci/servers && npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus'
 step nightly/clients live-clients-all 3600 suites 'npm run -s compat -- live-clients --seed $SEED'
