@@ -316,7 +316,7 @@ const COMMANDS = {
     screenshots: {
       file: 'compat-tests/console/screenshots.ts',
       build: true,
-      about: 'pictures of the console; renews docs/guides/console.png',
+      about: 'pictures of the console; renews those in docs/guides',
     },
     kubernetes: {
       file: 'compat-tests/kubernetes/run.ts',

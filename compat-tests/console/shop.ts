@@ -124,8 +124,11 @@ function seed(): object[] {
   ];
 }
 
-export const startShop = (more: readonly object[] = []): Promise<ConsoleBroker> =>
-  startBroker([...seed(), ...more], ['--registry-port', '0', '--test-controls']);
+export const startShop = (
+  more: readonly object[] = [],
+  args: readonly string[] = [],
+): Promise<ConsoleBroker> =>
+  startBroker([...seed(), ...more], ['--registry-port', '0', '--test-controls', ...args]);
 
 /** Starts consumers, has a record rejected, and leaves a transaction open. */
 export async function startClients(broker: ConsoleBroker) {
