@@ -37,6 +37,7 @@ const BUNDLES = {
   'commands/commands': LOADERS.commands,
   'kafka-tools/tools': 'src/cli/kafka-tools/tools.ts',
   codecs: 'protocol/batch/codecs-thread.ts',
+  'key-store-thread': 'src/launch/key-store-thread.ts',
   'schema-thread': 'src/services/in-broker/schema-thread.ts',
 };
 

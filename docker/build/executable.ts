@@ -29,6 +29,7 @@ const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 const THREADS = {
   'codecs.js': 'protocol/batch/codecs-thread.ts',
+  'key-store-thread.js': 'src/launch/key-store-thread.ts',
   'schema-thread.js': 'src/services/in-broker/schema-thread.ts',
 };
 

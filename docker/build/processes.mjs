@@ -14,6 +14,7 @@ export const PROCESSES = {
   'a command': ['pyralog', 'commands', 'kafka-dir', 's3', ...FORMATS],
   'a Kafka tool': ['pyralog', 'tools'],
   'a schema thread': ['schema-thread', ...FORMATS],
+  'a key store thread': ['key-store-thread', 'asn1'],
   'a compression thread': ['codecs'],
   "the console's page": ['script'],
 };

@@ -28,6 +28,7 @@ import { unfitTexts } from '../telemetry/unfit-reasons';
 import { DiskHealth, failureNotice } from './disk-health';
 import { DiskRetries } from './disk-retries';
 import { DiskWatchdog } from './disk-watchdog';
+import { linkRequirements } from './link-requirements';
 import { type LoadMirrors, withoutMirrors } from './mirrors';
 import { BrokerParts } from './parts';
 import type { RemoteHighWatermarks } from './remote-high-watermarks';
@@ -146,13 +147,14 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       `A compression thread is unavailable, and the main thread does its work until it starts: ${message}`,
     ),
   );
-  const security = new ListenerSecurity({
+  const security: ListenerSecurity = new ListenerSecurity({
     config,
     host,
     logger: levels.named('security'),
     credentialOf: (mechanism, user) => parts.credentialOf(mechanism, user),
     scramUsers: () => parts.scramUsers,
     tokenOf: (mechanism, id) => parts.services.tokens.loginOf(mechanism, id),
+    linkRequirements: (listener) => linkRequirements(listener, config, parts.nodes, authorizer),
   });
   const authorizer = authorizerOf({
     config,

@@ -153,7 +153,8 @@ export class MetadataParts {
   async start(listeners: readonly BoundListener[], closeClients: () => void): Promise<void> {
     const { clusterParts, config, registry, security } = this.#options;
     this.#applyBrokerSettings();
-    if (clusterParts === null && config.dynamic.broker.size > 0) security.tls.reload();
+    if (clusterParts === null && config.dynamic.broker.size > 0)
+      await new Promise<void>((resolve) => security.tls.reload(config, resolve));
     await this.#register(listeners);
     this.#topics.checkRole();
     if (clusterParts !== null) {
@@ -162,7 +163,8 @@ export class MetadataParts {
       await clusterParts.cluster.whenLinksSettled();
       await new Promise<void>((resolve) => this.clusterServices!.controllerSettings.load(resolve));
       // The image is complete only now.
-      this.#applyFirstBrokerSettings(clusterParts.cluster, closeClients);
+      if (security.tls.isUsed) await this.#applyFirstTlsSettings(clusterParts.cluster, closeClients);
+      this.#applyChangedBrokerSettings();
       const { isVoter, voters } = config.cluster!;
       if (isVoter && voters.length === 0 && config.bool('controller.quorum.auto.join.enable'))
         this.#joinVoters();
@@ -356,10 +358,12 @@ export class MetadataParts {
   }
 
   /** After the loss of its disk, a broker has listened with the TLS settings of its file, which may trust a removed CA. */
-  #applyFirstBrokerSettings(cluster: BrokerCluster, closeClients: () => void): void {
-    const { tls } = this.#options.security;
+  async #applyFirstTlsSettings(cluster: BrokerCluster, closeClients: () => void): Promise<void> {
+    const { config, security } = this.#options;
+    const { tls } = security;
     const before = tls.alteredFingerprint;
     this.#applyChangedBrokerSettings();
+    await new Promise<void>((resolve) => tls.reload(config, resolve));
     if (tls.alteredFingerprint === before) return;
     closeClients();
     cluster.links.reconnectAll('they were opened before the altered TLS settings were known');
@@ -369,7 +373,7 @@ export class MetadataParts {
     const defaults = (): string => JSON.stringify(resolveTopicConfig(new Map(), this.#options.config));
     const before = defaults();
     this.#applyBrokerSettings();
-    this.#options.security.tls.reload();
+    this.#options.security.tls.onSettingsChanged();
     this.clusterServices?.onSettingsChanged();
     // Changed defaults affect all topics that do not set them.
     if (defaults() !== before) this.#topics.configureAll();

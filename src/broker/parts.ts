@@ -46,6 +46,7 @@ import { Coordinators } from './coordinators';
 import { EarlyExpiry } from './early-expiry';
 import { epochEndOffsets } from './epoch-end-offsets';
 import { InProcessClients } from './in-process-clients';
+import type { BrokerImage } from '../metadata/types';
 import { MetadataParts, type MetadataPartsOptions } from './metadata-parts';
 import { LazyMirrors } from './mirrors';
 import type { BrokerPartsOptions } from './parts-options';
@@ -195,6 +196,10 @@ export class BrokerParts {
     return this.#metadataParts?.machine.committedImage.users.get(user)?.credentials.get(mechanism);
   }
 
+  get nodes(): ReadonlyMap<number, BrokerImage> {
+    return this.#metadataParts?.machine.committedImage.nodes ?? new Map();
+  }
+
   get acls(): AclSet {
     return this.#metadataParts?.machine.committedImage.acls ?? NO_ACLS;
   }
@@ -209,7 +214,7 @@ export class BrokerParts {
     );
     security.startCredentials = stored.credentials;
     if (security.tls.isUsed && stored.broker.size > 0)
-      security.tls.reload(withDynamicSettings(config, stored));
+      await new Promise<void>((resolve) => security.tls.reload(withDynamicSettings(config, stored), resolve));
   }
 
   /**

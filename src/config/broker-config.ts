@@ -82,6 +82,8 @@ export interface BrokerConfig {
   readonly connectionsPerAddressOverrides: ReadonlyMap<string, number>;
   /** Values from the file and the overrides. */
   readonly settings: ReadonlyMap<string, string>;
+  /** The entries of `settings` that have variables, as they were written. */
+  readonly unresolved: ReadonlyMap<string, string>;
   /** The keys of `settings` that the user did not set: they hold the defaults for a start without a file. */
   readonly shippedKeys: ReadonlySet<string>;
   readonly dynamic: DynamicSettings;
@@ -225,8 +227,9 @@ export function loadBrokerConfig(input: BrokerConfigInput): LoadedBrokerConfig {
   const apis = ['registry', 'rest'].filter((name) => integerValue(settings.get(`${name}.port`) ?? '-1') >= 0);
   const plan = planDescriptors(input.descriptorCount ?? Number.POSITIVE_INFINITY, apis.length);
   const descriptors = new DescriptorLedger(plan, apis);
+  const unresolved = new Map([...merged].filter(([name, text]) => filled.get(name) !== text));
   const built = buildConfig(
-    { descriptors, settings, shippedKeys, environmentVariable, memory },
+    { descriptors, settings, unresolved, shippedKeys, environmentVariable, memory },
     NOTHING_DYNAMIC,
   );
   const coordinator = settings.get('zookeeper.connect');
@@ -339,7 +342,7 @@ export function defaultBrokerConfig(overrides: Readonly<Record<string, string>> 
 }
 
 function buildConfig(
-  fixed: Pick<BrokerConfig, 'descriptors' | 'environmentVariable' | 'memory' | 'settings' | 'shippedKeys'>,
+  fixed: Pick<BrokerConfig, 'descriptors' | 'environmentVariable' | 'memory' | 'settings' | 'shippedKeys' | 'unresolved'>,
   dynamic: DynamicSettings,
 ): BuiltConfig {
   const { descriptors, environmentVariable, memory, settings: set, shippedKeys } = fixed;
@@ -417,6 +420,7 @@ function buildConfig(
     memory,
     descriptors,
     settings: set,
+    unresolved: fixed.unresolved,
     shippedKeys,
     dynamic,
     value,

@@ -8,14 +8,14 @@ import { refused } from '../metadata/api-error';
 import { previewBrokerSettings } from '../metadata/controller/configs';
 import { configsOf } from '../metadata/image';
 import type { AlteredResource, Result } from '../metadata/types';
-import { delayed } from './delayed';
+import { asIs, delayed } from './delayed';
 import type { BrokerServices } from './handler';
 
 /**
  * Sends the changes to the controller, except for broker settings that do not work. Only this broker can check those: the
  * controller does not have its files.
  */
-export function alterSettings(
+export async function alterSettings(
   broker: BrokerServices,
   resources: readonly AlteredResource[],
   validateOnly: boolean,
@@ -24,31 +24,37 @@ export function alterSettings(
   const { config, metadata, nodeId, security } = broker;
   const { results: checked, settings } = previewBrokerSettings(metadata.image, resources, nodeId, config);
   const accepted = resources.filter((resource) => checked.get(resource)?.errorCode === ErrorCode.NONE);
-  const affecting = new Set(accepted.filter((resource) => mayAffectTls(resource, broker)));
-  const problem = affecting.size === 0 ? null : security.tls.check(withDynamicSettings(config, settings));
+  const affecting = accepted.filter((resource) => tlsKeysOf(resource, broker).length > 0);
+  const keys = affecting.flatMap((resource) => tlsKeysOf(resource, broker));
+  const problem =
+    keys.length === 0
+      ? null
+      : await delayed<string | null>((respond) =>
+          security.tls.check(withDynamicSettings(config, settings), keys, respond(asIs)),
+        );
   const rejected = new Map(
     isForAllNodes ? [] : [...checked].filter(([, { errorCode }]) => errorCode !== ErrorCode.NONE),
   );
   if (problem !== null)
     for (const resource of affecting) rejected.set(resource, refused(ErrorCode.INVALID_REQUEST, problem));
   const forwarded = resources.filter((resource) => !rejected.has(resource));
-  return delayed((respond) => {
+  const results = await delayed<readonly Result[]>((respond) =>
     metadata.alterConfigs(
       { resources: forwarded, validateOnly, isForAllNodes, isCheckedByBroker: !isForAllNodes },
-      respond((results) => {
-        // As in Kafka, setting a location to the value that it has reloads the file.
-        if (affecting.size > 0 && problem === null && !validateOnly) security.tls.reload();
-        const remaining = results.values();
-        return resources.map((resource) => rejected.get(resource) ?? remaining.next().value!);
-      }),
-    );
-  });
+      respond(asIs),
+    ),
+  );
+  // As in Kafka, setting a location to the value that it has reloads the file.
+  if (keys.length > 0 && problem === null && !validateOnly)
+    await delayed((respond) => security.tls.reload(config, respond(() => null)));
+  const remaining = results.values();
+  return resources.map((resource) => rejected.get(resource) ?? remaining.next().value!);
 }
 
-function mayAffectTls(
+function tlsKeysOf(
   { changes, name, replacesAll }: AlteredResource,
   { metadata }: BrokerServices,
-): boolean {
+): readonly string[] {
   const replaced = replacesAll ? configsOf(metadata.image, ResourceType.broker, name).keys() : [];
-  return [...changes.map((change) => change.name), ...replaced].some(affectsTls);
+  return [...changes.map((change) => change.name), ...replaced].filter(affectsTls);
 }

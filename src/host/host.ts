@@ -148,6 +148,12 @@ export interface Listener {
 export interface Network {
   /** Validates settings without using them. A simulated network has no TLS to check. @throws with a reason. */
   checkTls?(settings: TlsSettings): void;
+  /**
+   * Performs a handshake in memory, without comparing host names. Calls `done` later, with the reason if it fails.
+   *
+   * @param client  null: a client that trusts the server's authority, and is not asked for a certificate.
+   */
+  tryHandshake?(client: TlsSettings | null, server: TlsSettings, done: (problem: string | null) => void): void;
   /** Calls `done` with the addresses of a host name; the list is empty if the name is unknown. */
   lookup(name: string, done: (addresses: readonly string[]) => void): void;
   /**
@@ -192,6 +198,11 @@ export interface OwnersFiles {
    * stops watching.
    */
   watch(path: string, changed: () => void): () => void;
+  /**
+   * Runs `decodeStore` of security/tls/stores.ts on another thread, and calls `done` later. The result is null if the
+   * thread's program does not exist, as when the source runs without a build.
+   */
+  decodeOnThread?(store: object, done: (error: Error | null, decoded: unknown) => void): void;
 }
 
 /** The broker's outgoing HTTP requests. */

@@ -18,6 +18,7 @@ import { checkTls, connectSecurely, createSecureServer, type Handshake } from '.
 import { checkNotShadowed } from './shadowed-port';
 import { sharedLookup } from './shared-lookup';
 import { type ClusterServices, NodeStream, socketReadingInto } from './stream';
+import { tryHandshake } from './trial-handshake';
 import { nodeTurns } from './turns';
 import { web } from './web';
 
@@ -106,6 +107,7 @@ function nodeNetwork(onAccepted: () => void): Network {
   const lookupOnce = sharedLookup(lookup);
   return {
     checkTls,
+    tryHandshake: (client, server, done) => tryHandshake(client, server, Date.now(), done),
     lookup(name, done) {
       lookup(name, { all: true }, (error, found) => {
         done(error === null ? found.map(({ address }) => canonicalAddress(address)) : []);

@@ -12,11 +12,13 @@ import {
 } from 'node:fs';
 import { isShortage, SHORTAGE_RETRY_MS } from '../../base/shortage';
 import type { OwnersFiles } from '../host';
+import { decodeOnThread } from './key-store-worker';
 
 const LOOK_MS = 5_000;
 const CHUNK_BYTES = 1 << 16;
 
 export const ownersFiles: OwnersFiles = {
+  decodeOnThread,
   read(path, sizeBytesMax) {
     if (sizeBytesMax === undefined) return readFileSync(path);
     if (!statSync(path).isFile()) throw new Error('it is not a regular file');

@@ -8,7 +8,7 @@ import { Alert, rejectWithAlert, trafficSecretOf } from './tls-alert';
 import { type Trust, trustOf } from './trust';
 
 /** Loaded on first use, because most brokers have no TLS. */
-const tls = (): typeof import('node:tls') => require('node:tls') as typeof import('node:tls');
+export const tls = (): typeof import('node:tls') => require('node:tls') as typeof import('node:tls');
 
 /** The peer has no TLS, no valid certificate, or no version or cipher in common. */
 export class TlsHandshakeError extends Error {
@@ -139,7 +139,7 @@ const alerts: Readonly<Record<string, number>> = {
 };
 
 /** null: the client is accepted. */
-function checkClient(
+export function checkClient(
   socket: TLSSocket,
   { clientCertificates, trust }: ClientPolicy,
   nowMs: number,
@@ -200,7 +200,7 @@ export const clientOptions = (settings: TlsSettings): ConnectionOptions => ({
   ...(settings.checksHostName ? {} : { checkServerIdentity: () => undefined }),
 });
 
-function contextOptions({ own, trusted, versions, ciphers }: TlsSettings): SecureContextOptions {
+export function contextOptions({ own, trusted, versions, ciphers }: TlsSettings): SecureContextOptions {
   const [minVersion, highest] = versions;
   // Node leaves the suites of TLS 1.3 on if the list has none of them.
   const isOld = ciphers !== null && highest === 'TLSv1.3' && !ciphers.some(isOfTls13);

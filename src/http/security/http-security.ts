@@ -5,7 +5,7 @@ import type { Permissions } from '../../security/authorizer/permissions';
 import { anonymous, type Caller, type Principal } from '../../security/principal';
 import { shown } from '../../security/sasl/exchange';
 import { distinguishedName } from '../../security/tls/distinguished-name';
-import type { CurrentTls } from '../../security/tls/tls-listeners';
+import type { CurrentTls } from '../../security/tls/trial';
 import { logEvent } from '../../telemetry/events';
 import type { Logger } from '../../telemetry/logger';
 import { type HostPolicy, isHostAllowed, unmapped } from '../host-check';

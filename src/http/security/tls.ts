@@ -2,7 +2,7 @@
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { createSecureServer, type Handshake } from '../../host/node/secure-server';
-import type { CurrentTls } from '../../security/tls/tls-listeners';
+import type { CurrentTls } from '../../security/tls/trial';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 

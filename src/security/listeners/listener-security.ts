@@ -9,11 +9,12 @@ import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/me
 import type { ScramCredential } from '../sasl/scram';
 import { ScramDecoys, type ScramUsers } from '../sasl/scram-decoys';
 import { hasTls, TlsListeners } from '../tls/tls-listeners';
+import type { WatchedTlsOptions } from '../tls/watched-tls';
 import { CredentialWarnings } from './credential-warnings';
 import { SaslSession, type SaslSessionOptions } from './sasl-session';
 import { brokersOnly, CertificateSession, type ClientSession, openSession } from './session';
 
-export type ListenerSecurityOptions = MechanismOptions & { readonly host: Partial<Pick<Host, 'network'>> };
+export type ListenerSecurityOptions = MechanismOptions & Pick<WatchedTlsOptions, 'linkRequirements'> & { readonly host: Partial<Pick<Host, 'network'>> };
 
 /** Creates the session of a new connection. */
 export type OpenSession = (stream: Stream) => ClientSession;
@@ -41,6 +42,8 @@ export class ListenerSecurity {
       config,
       files: host.files,
       checkTls: host.network?.checkTls,
+      tryHandshake: host.network?.tryHandshake,
+      linkRequirements: options.linkRequirements,
       clocks: host,
       logger,
     });

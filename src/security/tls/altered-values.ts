@@ -10,9 +10,9 @@ import type { OwnersFiles } from '../../host/host';
 import { decodeText } from '../../text/encoding';
 import { RefusedSettingError } from '../refused-setting';
 
-const FILE_SIZE_BYTES_MAX = 16 << 20;
+export const FILE_SIZE_BYTES_MAX = 16 << 20;
 
-const isOfProviders = ([name]: readonly [string, string]): boolean => name.startsWith('config.providers');
+export const isOfProviders = ([name]: readonly [string, string]): boolean => name.startsWith('config.providers');
 
 /**
  * The provider settings from the file and from altered settings. Altered settings cannot evade a restriction
@@ -25,11 +25,6 @@ function providerSettings({ dynamic, settings }: BrokerConfig): readonly (readon
   const all = [...ofFile, ...dynamic.cluster, ...dynamic.broker].filter(isOfProviders);
   const names = all.filter(([name]) => name === 'config.providers').map(([, value]) => value);
   return [...all, ['config.providers', names.join(',')]];
-}
-
-/** A client can name any path in altered settings, and reading a device or a pipe might never end. */
-export function filesFor({ dynamic }: BrokerConfig, files: OwnersFiles): Pick<OwnersFiles, 'read'> {
-  return dynamic.broker.size === 0 ? files : { read: (path) => files.read(path, FILE_SIZE_BYTES_MAX) };
 }
 
 /** The value of a key for one listener. @throws RefusedSettingError if a variable in it cannot be resolved. */

@@ -2,9 +2,14 @@
 import { listElements } from '../../config/keys';
 import type { OwnersFiles, TlsSettings, TlsVersion } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
-import { type OwnKey, readOwnKey, readTrusted } from './stores';
+import { type decodeStore, type OwnKey, readOwnKey, readTrusted } from './stores';
 
 export type Value = (key: string) => string | null;
+
+export interface StoreSource extends Pick<OwnersFiles, 'read'> {
+  /** Replaces `decodeStore`. */
+  readonly decode?: typeof decodeStore;
+}
 
 /** Defaults of Java's clients. */
 const clientDefaults: ReadonlyMap<string, string> = new Map([
@@ -32,14 +37,14 @@ export function readClientTls(
 export const setTo = (text: string | null): string | null =>
   text === null || text.trim() === '' ? null : text.trim();
 
-export function readKey(value: Value, files: Pick<OwnersFiles, 'read'>): OwnKey | null {
+export function readKey(value: Value, files: StoreSource): OwnKey | null {
   const [key, chain] = [value('ssl.keystore.key'), value('ssl.keystore.certificate.chain')];
   const path = value('ssl.keystore.location');
   const passwords = { store: value('ssl.keystore.password'), key: value('ssl.key.password') };
   if (key === null && chain === null) {
     return path === null
       ? null
-      : inFile('ssl.keystore.location', path, files, (store) => readOwnKey(store, passwords));
+      : inFile('ssl.keystore.location', path, files, (store) => readOwnKey(store, passwords, files.decode));
   }
   if (key === null || chain === null) {
     const [set, missing] = key === null ? ['certificate.chain', 'key'] : ['key', 'certificate.chain'];
@@ -47,10 +52,10 @@ export function readKey(value: Value, files: Pick<OwnersFiles, 'read'>): OwnKey 
   }
   if (path !== null)
     throw new RefusedSettingError('ssl.keystore.key and ssl.keystore.location: set one of them');
-  return explained('ssl.keystore.key', () => readOwnKey(Buffer.from(`${key}\n${chain}`), passwords));
+  return explained('ssl.keystore.key', () => readOwnKey(Buffer.from(`${key}\n${chain}`), passwords, files.decode));
 }
 
-export function readAuthorities(value: Value, files: Pick<OwnersFiles, 'read'>): string | null {
+export function readAuthorities(value: Value, files: StoreSource): string | null {
   const certificates = value('ssl.truststore.certificates');
   const path = value('ssl.truststore.location');
   if (certificates !== null && path !== null)
@@ -59,7 +64,7 @@ export function readAuthorities(value: Value, files: Pick<OwnersFiles, 'read'>):
     return explained('ssl.truststore.certificates', () => readTrusted(Buffer.from(certificates), null));
   if (path === null) return null;
   const password = value('ssl.truststore.password');
-  return inFile('ssl.truststore.location', path, files, (store) => readTrusted(store, password));
+  return inFile('ssl.truststore.location', path, files, (store) => readTrusted(store, password, files.decode));
 }
 
 /** @param read  Its errors must not quote settings. */

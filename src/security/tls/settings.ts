@@ -10,6 +10,7 @@ import {
   inFile,
   readAuthorities,
   readKey,
+  type StoreSource,
   setTo,
   suitesOf,
   type Value,
@@ -18,33 +19,21 @@ import {
 import { type PrincipalRules, parsePrincipalRules } from './principal-rules';
 import { checkPemCost } from './stores';
 
-/** The files that the keys name. When one changes, the settings must be reloaded. */
-export function tlsFiles(
-  config: BrokerConfig,
-  listener: Pick<ListenerConfig, 'name' | 'securityProtocol'>,
-  files: Pick<OwnersFiles, 'read'>,
-): readonly string[] {
-  return ['ssl.keystore.location', 'ssl.truststore.location'].flatMap((key) => {
-    try {
-      const path = setTo(resolvedValue(config, listener.name, key, files));
-      return path === null ? [] : [path];
-    } catch {
-      // `readTlsSettings` reports the variable.
-      return [];
-    }
-  });
+export interface TlsListener extends Pick<ListenerConfig, 'name' | 'securityProtocol'> {
+  /** Only other nodes have this listener, so this node needs no certificate unless they ask for one. */
+  readonly isRemote?: boolean;
 }
 
 /** @param check  Validates the result. @throws RefusedSettingError */
 export function readTlsSettings(
   config: BrokerConfig,
-  listener: Pick<ListenerConfig, 'name' | 'securityProtocol'>,
-  files: Pick<OwnersFiles, 'read'>,
+  listener: TlsListener,
+  files: StoreSource,
   check: Network['checkTls'] = () => {},
 ): TlsSettings {
   const value: Value = (key) => setTo(resolvedValue(config, listener.name, key, files));
   const own = readKey(value, files);
-  if (own === null) {
+  if (own === null && listener.isRemote !== true) {
     throw new RefusedSettingError(
       `Listener ${listener.name} uses TLS but has no certificate: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain`,
     );
@@ -95,7 +84,7 @@ export function checkAlteredKey(
 export function readUsableTlsSettings(
   config: BrokerConfig,
   listener: Pick<ListenerConfig, 'name' | 'securityProtocol'>,
-  files: Pick<OwnersFiles, 'read'>,
+  files: StoreSource,
   current: TlsSettings,
   check: Network['checkTls'] = () => {},
 ): TlsSettings {

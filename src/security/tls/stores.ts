@@ -36,13 +36,46 @@ export interface Passwords {
   readonly key: string | null;
 }
 
+export interface EncodedStore {
+  readonly store: Buffer;
+  readonly passwords: Passwords;
+  readonly withKeys: boolean;
+}
+
+/** Plain data, so that another thread can return it. A `problem` is the reason why that part is missing. */
+export interface DecodedStore {
+  readonly own: OwnKey | { readonly problem: string };
+  readonly trusted: string | { readonly problem: string };
+}
+
+export const unreadableStore = (problem: string): DecodedStore => ({ own: { problem }, trusted: { problem } });
+
+/** Whether `decodeStore` may have to derive keys from a password, which can take seconds. */
+export const mayBeEncrypted = (store: Buffer): boolean =>
+  isJks(store) || store[0] === SEQUENCE || decodeText(store, 'latin1').includes('ENCRYPTED');
+
+export function decodeStore({ passwords, store, withKeys }: EncodedStore): DecodedStore {
+  try {
+    const contents = contentsOf(store, passwords, withKeys);
+    const trusted = contents.trusted.map((certificate) => certificate.toString()).join('');
+    return { own: ownKeyOf(contents), trusted: trusted || { problem: 'it has no certificate' } };
+  } catch (error) {
+    return unreadableStore((error as Error).message);
+  }
+}
+
 /** The first key of a store with its certificates. @throws with a reason. */
-export function readOwnKey(store: Buffer, passwords: Passwords): OwnKey {
-  const { keys, certificates } = contentsOf(store, passwords);
-  const [key] = keys;
-  if (key === undefined) throw new Error('it has no private key');
+export function readOwnKey(store: Buffer, passwords: Passwords, decode = decodeStore): OwnKey {
+  const key = passwords.key === passwords.store ? null : passwords.key;
+  const { own } = decode({ store, passwords: { store: passwords.store, key }, withKeys: true });
+  if ('problem' in own) throw new Error(own.problem);
+  return own;
+}
+
+function ownKeyOf({ certificates, keys: [key] }: Contents): DecodedStore['own'] {
+  if (key === undefined) return { problem: 'it has no private key' };
   const own = certificates.find((certificate) => certificate.checkPrivateKey(key));
-  if (own === undefined) throw new Error('it has no certificate of its private key');
+  if (own === undefined) return { problem: 'it has no certificate of its private key' };
   const chain = [own];
   for (let last = own; !last.checkIssued(last); ) {
     const issuer = certificates.find((other) => !chain.includes(other) && last.checkIssued(other));
@@ -57,10 +90,12 @@ export function readOwnKey(store: Buffer, passwords: Passwords): OwnKey {
 }
 
 /** The certificates that a truststore names. @throws with a reason. */
-export function readTrusted(store: Buffer, password: string | null): string {
-  const { trusted } = contentsOf(store, { store: password, key: null }, false);
-  if (trusted.length === 0) throw new Error('it has no certificate');
-  return trusted.map((certificate) => certificate.toString()).join('');
+export function readTrusted(store: Buffer, password: string | null, decode = decodeStore): string {
+  // In PKCS12, the keys tell which certificates are trusted.
+  const withKeys = store[0] === SEQUENCE;
+  const { trusted } = decode({ store, passwords: { store: password, key: null }, withKeys });
+  if (typeof trusted !== 'string') throw new Error(trusted.problem);
+  return trusted;
 }
 
 /** What OpenSSL's default for scrypt costs, and 64 times its default for PBKDF2: about 50 ms. */
@@ -69,7 +104,7 @@ const CLIENT_COST_MAX = 131_072;
 const TRADITIONAL_KEY = /^-----BEGIN (?:RSA|EC|DSA) PRIVATE KEY-----\s*Proc-Type: 4,ENCRYPTED/;
 
 /**
- * For a store that a client has sent or named: decrypting it blocks the broker. A client cannot write the other formats,
+ * For a store that a client has sent or named: decrypting it holds up all other stores. A client cannot write the other formats,
  * which must begin at the first byte of a file. @throws with a reason.
  */
 export function checkPemCost(store: Buffer): void {
@@ -98,10 +133,12 @@ const SEQUENCE = 0x30;
 const WRONG_PASSWORD = 'it cannot be read with this password';
 const WRONG_KEY_PASSWORD = 'its private key cannot be read with this password';
 
-function contentsOf(store: Buffer, passwords: Passwords, withKeys = true): Contents {
+const isJks = (store: Buffer): boolean =>
+  store.length >= 4 && [JKS_MAGIC, JCEKS_MAGIC].includes(store.readUInt32BE(0));
+
+function contentsOf(store: Buffer, passwords: Passwords, withKeys: boolean): Contents {
   if (store.length === 0) throw new Error('it is empty');
-  const magic = store.length < 4 ? 0 : store.readUInt32BE(0);
-  if (magic === JKS_MAGIC || magic === JCEKS_MAGIC) return fromJks(store, passwords, withKeys);
+  if (isJks(store)) return fromJks(store, passwords, withKeys);
   if (store[0] === SEQUENCE) return fromPkcs12(store, passwords);
   const blocks = pemBlocks(decodeText(store, 'latin1'));
   if (blocks.length === 0) throw new Error('it is not in PKCS12, JKS or PEM format');

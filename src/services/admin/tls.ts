@@ -4,7 +4,9 @@ import type { BrokerConfig } from '../../config/broker-config';
 import { ownersFiles } from '../../host/node/owners-files';
 import { requireTls } from '../../http/security/tls';
 import { RefusedSettingError } from '../../security/refused-setting';
-import { type CurrentTls, hasTls, WatchedTls } from '../../security/tls/tls-listeners';
+import { hasTls } from '../../security/tls/tls-listeners';
+import type { CurrentTls } from '../../security/tls/trial';
+import { WatchedTls } from '../../security/tls/watched-tls';
 import type { Logger } from '../../telemetry/logger';
 
 export interface AdminTls {

@@ -3,7 +3,7 @@ import type { OwnersFiles, TlsSettings } from '../../../host/host';
 import { checkTls } from '../../../host/node/secure-server';
 import { explained, readClientTls } from '../../../security/tls/client-settings';
 import { type PrincipalRules, parsePrincipalRules } from '../../../security/tls/principal-rules';
-import type { CurrentTls } from '../../../security/tls/tls-listeners';
+import type { CurrentTls } from '../../../security/tls/trial';
 import type { Logger } from '../../../telemetry/logger';
 import type { Settings } from './settings';
 
