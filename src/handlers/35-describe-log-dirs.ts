@@ -59,14 +59,24 @@ export const describeLogDirs: Handler<DescribeLogDirsRequest, Response> = {
 function describeTopics({ topics }: DescribeLogDirsRequest, context: RequestContext): TopicResponse[] {
   return Array.from(requested(topics, context), ([name, partitions]) => ({
     name,
-    partitions: Array.from(partitions, ({ index, sizeBytes }) => ({
-      partitionIndex: index,
-      partitionSize: sizeBytes,
+    partitions: Array.from(partitions, (partition) => ({
+      partitionIndex: partition.index,
+      partitionSize: retainedSizeBytes(partition),
       // Replicas are never moved between directories, so there is no lag.
       offsetLag: 0,
       isFutureKey: false,
     })),
   }));
+}
+
+/** As in Kafka, deleted segments do not count while their files wait for `file.delete.delay.ms`. */
+function retainedSizeBytes({ startOffset, segments, sizeBytes }: Partition): number {
+  let deletedBytes = 0;
+  for (const segment of segments) {
+    if (segment.nextOffset > startOffset) break;
+    deletedBytes += segment.sizeBytes;
+  }
+  return sizeBytes - deletedBytes;
 }
 
 /** The requested partitions that have a replica here, once each, by topic name. */

@@ -76,7 +76,8 @@ function newToken(request: CreateDelegationTokenRequest, context: RequestContext
   const renewedMs = config.int('delegation.token.expiry.time.ms');
   const requestedMs = Number(request.maxLifetimeMs);
   const issuedMs = host.brokerTime.nowMs();
-  const latestMs = issuedMs + (requestedMs > 0 ? Math.min(longestMs, requestedMs) : longestMs);
+  const lifetimeMs = requestedMs > 0 ? Math.min(longestMs, requestedMs) : longestMs;
+  const latestMs = Math.min(issuedMs + lifetimeMs, Number.MAX_SAFE_INTEGER);
   return {
     id: uuidToBase64(randomUuid(host.random)),
     owner: ownerOf(request, context),

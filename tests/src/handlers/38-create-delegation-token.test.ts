@@ -57,3 +57,14 @@ test('a token for another user needs the permission CreateTokens', async () => {
   const token = await createToken(broker, await connectAs(broker, 'alice'), forCarol);
   expect([token.principalName, token.tokenRequesterPrincipalName]).toEqual(['carol', 'alice']);
 });
+
+test("a token works if its lifetimes are Java's largest long", async () => {
+  const longest = String(2n ** 63n - 1n);
+  const first = await startWithTokens({
+    'delegation.token.max.lifetime.ms': longest,
+    'delegation.token.expiry.time.ms': longest,
+  });
+  const token = await createToken(first, await connectAs(first, 'alice'));
+  expect(token).toMatchObject({ errorCode: 0, expiryTimestampMs: Number.MAX_SAFE_INTEGER });
+  expect(await logInWithToken(await first.restart('power'), token)).toBe(0);
+});
