@@ -11,7 +11,7 @@ import type { GrownTopic, Result, TopicImage } from '../types';
 import { checkReplicas } from './assignments';
 import { checkMirroredPartitions } from './mirrors';
 import { charged } from './mutations';
-import { placeable, placeElectable, replicasMax, tooFewBrokers } from './placement';
+import { canPlace, placeable, placeElectable, tooFewBrokers } from './placement';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 import { PARTITIONS_PER_REQUEST_MAX } from './topics';
 
@@ -99,7 +99,8 @@ function replicasOf(
   const replicationFactor = targetOf(topic.partitions[0]!).length;
   if (assignments === null) {
     const brokers = placeable(uncordonedBrokers(image), config, replicationFactor, isUnfit);
-    if (replicasMax(brokers) < replicationFactor) return tooFewBrokers(replicationFactor, brokers);
+    if (!canPlace(brokers, replicationFactor, image.features))
+      return tooFewBrokers(replicationFactor, brokers);
     const start = random.below(brokers.length) + brokers.length * count;
     return placeElectable(brokers, newCount, replicationFactor, start, reaches);
   }

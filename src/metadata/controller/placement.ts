@@ -3,6 +3,7 @@ import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import { type ApiError, refused } from '../api-error';
+import { servesMoves } from '../features';
 import { minorityOf, type RackedBroker, Racks } from '../racks';
 
 export interface PlacementBroker extends RackedBroker {
@@ -18,6 +19,19 @@ export interface PlacementBroker extends RackedBroker {
 export function replicasMax(brokers: readonly PlacementBroker[]): number {
   const presentCount = brokers.filter(({ isFenced }) => !isFenced).length;
   return Math.min(brokers.length, Math.max(0, 2 * presentCount - 1));
+}
+
+/**
+ * Like `replicasMax`, but a pair needs only one available broker, which gets the permit of
+ * docs/internals/decisions/0020-two-replicas.md.
+ */
+export function canPlace(
+  brokers: readonly PlacementBroker[],
+  replicationFactor: number,
+  features: ReadonlyMap<string, number>,
+): boolean {
+  const mayLeadAlone = replicationFactor === 2 && brokers.length >= 2 && servesMoves(features);
+  return replicasMax(brokers) >= (mayLeadAlone ? 1 : replicationFactor);
 }
 
 export function undrained(
@@ -38,7 +52,10 @@ export function placeable(
   const staying = undrained(brokers, config);
   const marked = staying.map((broker) => (isUnfit(broker.id) ? { ...broker, isFenced: true } : broker));
   if (replicasMax(marked) >= replicationFactor) return marked;
-  return replicasMax(staying) >= replicationFactor ? staying : [...brokers.values()];
+  if (replicasMax(staying) >= replicationFactor) return staying;
+  const all = [...brokers.values()];
+  const isPairWithOneAbsent = replicationFactor === 2 && replicasMax(all) === 1 && replicasMax(staying) === 1;
+  return isPairWithOneAbsent && staying.length >= 2 ? staying : all;
 }
 
 export function tooFewBrokers(wanted: number, brokers: readonly PlacementBroker[]): ApiError {
@@ -51,10 +68,11 @@ export function tooFewBrokers(wanted: number, brokers: readonly PlacementBroker[
  * `[partition] -> node ids, preferred leader first`. Leaders take turns from `start` on; the distance to the
  * other replicas grows by one each round, so that the partitions of a dead leader spread over all other
  * brokers (as in Kafka's StripedReplicaPlacer). Each follower goes to a rack that has the fewest replicas so far.
- * Unavailable brokers get a minority of the replicas at most, and only where the others are too few or share a rack.
+ * Unavailable brokers get a minority of the replicas at most, or one of a pair, and only where the others are too few or
+ * share a rack.
  *
  * @param brokers             Any order.
- * @param replicationFactor   At most `replicasMax(brokers)`.
+ * @param replicationFactor   See `canPlace`.
  * @param start               Any non-negative integer; equal starts give equal placements.
  */
 export function placeReplicas(
@@ -73,7 +91,7 @@ export function placeReplicas(
     if (replicationFactor === 1) return replicas;
     const shift = Math.floor(partition / ring.length);
     const followers = rotated(rotated(ring, start + partition).slice(1), shift);
-    let absentLeft = minorityOf(replicationFactor);
+    let absentLeft = Math.max(minorityOf(replicationFactor), replicationFactor - ring.length);
     while (replicas.length < replicationFactor) {
       const candidates = absentLeft > 0 ? followers.concat(rotated(absent, partition)) : followers;
       let next = cheapest(candidates, replicas, (id) => racks.neighbours(replicas, id));

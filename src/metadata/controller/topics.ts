@@ -14,7 +14,7 @@ import type { CreatableTopic, CreatedTopic, Result } from '../types';
 import { checkAssignments } from './assignments';
 import { checkMirroredTopic } from './mirrors';
 import { charged } from './mutations';
-import { placeable, placeElectable, replicasMax, tooFewBrokers } from './placement';
+import { canPlace, placeable, placeElectable, replicasMax, tooFewBrokers } from './placement';
 import { checkTopicValidation } from './schema-validation';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
@@ -177,7 +177,7 @@ function chooseReplicas(
   const brokers = placeable(uncordonedBrokers(state.image), config, wanted, isUnfit);
   const possible = replicasMax(brokers);
   let replicationFactor = wanted;
-  if (wanted > possible) {
+  if (!canPlace(brokers, wanted, state.image.features)) {
     const isOfRegistry = isProtectedSchemasTopic(topic.name, state.image);
     const mayClamp = config.clampReplicationFactor || isInternalTopicName(topic.name) || isOfRegistry;
     if (possible === 0 || !mayClamp) return tooFewBrokers(wanted, brokers);
