@@ -153,7 +153,11 @@ export interface Network {
    *
    * @param client  null: a client that trusts the server's authority, and is not asked for a certificate.
    */
-  tryHandshake?(client: TlsSettings | null, server: TlsSettings, done: (problem: string | null) => void): void;
+  tryHandshake?(
+    client: TlsSettings | null,
+    server: TlsSettings,
+    done: (problem: string | null) => void,
+  ): void;
   /** Calls `done` with the addresses of a host name; the list is empty if the name is unknown. */
   lookup(name: string, done: (addresses: readonly string[]) => void): void;
   /**

@@ -41,7 +41,11 @@ export function tryHandshake(
     const clientCertificates = client === null ? 'none' : server.clientCertificates;
     const policy = { clientCertificates, trust: server.trusted === null ? null : trustOf(server.trusted) };
     tls()
-      .createServer({ ...contextOptions(server), rejectUnauthorized: false, requestCert: clientCertificates !== 'none' })
+      .createServer({
+        ...contextOptions(server),
+        rejectUnauthorized: false,
+        requestCert: clientCertificates !== 'none',
+      })
       .on('tlsClientError', fail)
       .on('secureConnection', (accepted) => {
         const rejection = checkClient(accepted.on('error', fail), policy, nowMs);

@@ -12,7 +12,8 @@ import { RefusedSettingError } from '../refused-setting';
 
 export const FILE_SIZE_BYTES_MAX = 16 << 20;
 
-export const isOfProviders = ([name]: readonly [string, string]): boolean => name.startsWith('config.providers');
+export const isOfProviders = ([name]: readonly [string, string]): boolean =>
+  name.startsWith('config.providers');
 
 /**
  * The provider settings from the file and from altered settings. Altered settings cannot evade a restriction

@@ -52,7 +52,9 @@ export function readKey(value: Value, files: StoreSource): OwnKey | null {
   }
   if (path !== null)
     throw new RefusedSettingError('ssl.keystore.key and ssl.keystore.location: set one of them');
-  return explained('ssl.keystore.key', () => readOwnKey(Buffer.from(`${key}\n${chain}`), passwords, files.decode));
+  return explained('ssl.keystore.key', () =>
+    readOwnKey(Buffer.from(`${key}\n${chain}`), passwords, files.decode),
+  );
 }
 
 export function readAuthorities(value: Value, files: StoreSource): string | null {
@@ -64,7 +66,9 @@ export function readAuthorities(value: Value, files: StoreSource): string | null
     return explained('ssl.truststore.certificates', () => readTrusted(Buffer.from(certificates), null));
   if (path === null) return null;
   const password = value('ssl.truststore.password');
-  return inFile('ssl.truststore.location', path, files, (store) => readTrusted(store, password, files.decode));
+  return inFile('ssl.truststore.location', path, files, (store) =>
+    readTrusted(store, password, files.decode),
+  );
 }
 
 /** @param read  Its errors must not quote settings. */

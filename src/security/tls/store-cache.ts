@@ -10,7 +10,10 @@ type Decode = typeof decodeStore;
 type Take = (decoded: DecodedStore) => void;
 
 const keyOf = ({ passwords, store, withKeys }: EncodedStore): string =>
-  createHash('sha256').update(JSON.stringify([passwords.store, passwords.key, withKeys])).update(store).digest('hex');
+  createHash('sha256')
+    .update(JSON.stringify([passwords.store, passwords.key, withKeys]))
+    .update(store)
+    .digest('hex');
 
 export class StoreCache {
   static readonly #byFiles = new WeakMap<OwnersFiles, StoreCache>();
@@ -59,7 +62,8 @@ export class StoreCache {
   }
 
   #request(key: string, encoded: EncodedStore, take: Take): void {
-    if (this.#decoded.has(key) || this.#files.decodeOnThread === undefined) return take(this.decodeNow(encoded));
+    if (this.#decoded.has(key) || this.#files.decodeOnThread === undefined)
+      return take(this.decodeNow(encoded));
     const queued = this.#queue.get(key);
     if (queued !== undefined) queued.waiting.push(take);
     else if (this.#queue.set(key, { encoded, waiting: [take] }).size === 1) this.#decodeNext();

@@ -48,7 +48,10 @@ export interface DecodedStore {
   readonly trusted: string | { readonly problem: string };
 }
 
-export const unreadableStore = (problem: string): DecodedStore => ({ own: { problem }, trusted: { problem } });
+export const unreadableStore = (problem: string): DecodedStore => ({
+  own: { problem },
+  trusted: { problem },
+});
 
 /** Whether `decodeStore` may have to derive keys from a password, which can take seconds. */
 export const mayBeEncrypted = (store: Buffer): boolean =>

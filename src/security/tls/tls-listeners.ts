@@ -1,6 +1,7 @@
 /** TLS for a broker's listeners and links. New certificates apply to new connections; existing ones stay open. */
 import assert from 'node:assert/strict';
 import type { BrokerConfig } from '../../config/broker-config';
+import { affectsTls, listenerKey } from '../../config/listener-keys';
 import {
   listenerProtocols,
   namesUnknownListener,
@@ -10,7 +11,6 @@ import {
 import type { ListenerConfig } from '../../config/listeners';
 import { unsupportedSecuritySettings } from '../../config/security-settings';
 import type { Listener, TlsSettings } from '../../host/host';
-import { affectsTls, listenerKey } from '../../config/listener-keys';
 import type { CertificateExpiry } from './expiry';
 import type { PrincipalRules } from './principal-rules';
 import { TlsInputs } from './tls-inputs';
@@ -53,6 +53,11 @@ export class TlsListeners {
     const links = cluster !== null && hasTls(cluster.links) ? cluster.links : null;
     const own = withTls.find(({ name }) => name === links?.name);
     this.#links = links && (own ? this.#find(own) : new WatchedTls({ ...links, isRemote: true }, options));
+  }
+
+  /** For one of `ClusterConfig.extraPeerListeners`. @throws RefusedSettingError */
+  add(listener: ListenerConfig): void {
+    if (hasTls(listener)) this.#listeners.set(keyOf(listener), new WatchedTls(listener, this.#options));
   }
 
   isOptional(listener: ListenerConfig): boolean {

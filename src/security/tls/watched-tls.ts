@@ -5,7 +5,13 @@ import type { Logger } from '../../telemetry/logger';
 import { alteredFingerprint, loggedMessage, mayQuoteVariable } from './altered-values';
 import { type CertificateExpiry, expiriesOf, validityOf } from './expiry';
 import type { PrincipalRules } from './principal-rules';
-import { checkAlteredKey, readPrincipalRules, readTlsSettings, readUsableTlsSettings, type TlsListener } from './settings';
+import {
+  checkAlteredKey,
+  readPrincipalRules,
+  readTlsSettings,
+  readUsableTlsSettings,
+  type TlsListener,
+} from './settings';
 import { TlsInputs, type TlsSnapshot } from './tls-inputs';
 import { type CurrentTls, isSameTls, type LinkRequirements, runTrial, type TrialFailure } from './trial';
 
@@ -14,7 +20,9 @@ const RETRY_MS_MAX = 3_600_000;
 /** The dates of certificates have whole seconds. */
 const EXPIRY_MARGIN_MS = 1_000;
 
-export interface WatchedTlsOptions extends Pick<Network, 'checkTls' | 'tryHandshake'> {
+export interface WatchedTlsOptions {
+  readonly checkTls?: Network['checkTls'];
+  readonly tryHandshake?: Network['tryHandshake'];
   readonly config: BrokerConfig;
   readonly files: Host['files'];
   /** If omitted, a new certificate is used whatever its dates. */
@@ -202,7 +210,8 @@ export class WatchedTls {
   }
 
   #adopt({ rules, settings }: CurrentTls): void {
-    if (this.#use(settings)) this.#options.logger.info(`Listener ${this.#listener.name} has new certificates`);
+    if (this.#use(settings))
+      this.#options.logger.info(`Listener ${this.#listener.name} has new certificates`);
     this.rules = rules;
   }
 

@@ -20,6 +20,12 @@ type Protocol = ListenerConfig['securityProtocol'];
 const HOSTS_KEY = 'http.allowed.hosts';
 const ORIGINS_KEY = 'http.cors.allowed.origins';
 
+/** The broker already serves when a port opens, so `httpSecurityOf` must find its stores decrypted. */
+export async function decryptStoresOf(name: HttpPortName, services: Services): Promise<void> {
+  if (services.config.value(`${name}.security.protocol`)?.trim().endsWith('SSL'))
+    await new Promise<void>((resolve) => services.security.tls.prepare(listenerOf(name, services), resolve));
+}
+
 /** @throws RefusedSettingError */
 export function httpSecurityOf(name: HttpPortName, services: Services): HttpSecurity {
   const { authorizer, config, host, security } = services;

@@ -6,7 +6,7 @@ import type { Api } from '../../http/api';
 import { startApiServer } from '../../http/api-server';
 import type { HttpClient } from '../../http/security/http-security';
 import { principalText } from '../../security/principal';
-import { httpSecurityOf } from '../admin/api-security';
+import { decryptStoresOf, httpSecurityOf } from '../admin/api-security';
 import { httpMemoryOf } from '../admin/memory';
 import { openRegistryApi } from './registry-api';
 
@@ -51,6 +51,7 @@ export async function openPort(
   broker: RunningBroker,
 ): Promise<OpenPort> {
   const { config, logger } = broker.services;
+  await decryptStoresOf(name, broker.services);
   const security = httpSecurityOf(name, broker.services);
   const host = apiHostOf(name, config);
   let url = '';
