@@ -2,6 +2,7 @@
 import { type LogStore, readJoinedCluster, writeJoinedCluster } from '../../storage';
 import { matchesInitialId } from '../cluster/formation';
 import { type Formed, Forming } from '../cluster/forming';
+import { LinkFaults } from '../cluster/link-faults';
 import { peerConnectionLimits } from '../cluster/peer-connection';
 import { drop, PeerLinks } from '../cluster/peers';
 import type { PeerIdentity, PeerListener, RaftMessage } from '../cluster/types';
@@ -10,8 +11,7 @@ import {
   type BrokerAddress,
   type ClusterConfig,
   foundingDelayMs,
-  INTER_BROKER_ENDPOINT,
-  PEER_LISTENER,
+  hasOwnLinkSettings,
 } from '../config/quorum';
 import type { Host, Stream, StreamHandler, Timer } from '../host/host';
 import { randomUuid } from '../metadata/topic-id';
@@ -19,8 +19,9 @@ import type { BrokerImage } from '../metadata/types';
 import type { BoundListener } from '../server/server';
 import type { Logger } from '../telemetry/logger';
 import { checkEntry } from './entry-check';
+import { linkAddresses } from './link-addresses';
 import { type LinkSecurity, linkNetwork } from './link-network';
-import { endpointNamed, RecordTargets, recordTraffic } from './record-links';
+import { RecordTargets, recordTraffic } from './record-links';
 
 export interface BrokerClusterOptions {
   readonly host: Host;
@@ -60,6 +61,7 @@ const moveWaitMs = { poll: 20, max: 1_000 } as const;
 
 export class BrokerCluster {
   readonly links: PeerLinks;
+  readonly faults: LinkFaults;
   readonly #options: BrokerClusterOptions;
   readonly #listeners: Listener[] = [];
   #forming: Forming | null = null;
@@ -69,7 +71,8 @@ export class BrokerCluster {
   #delay: Timer | null = null;
   /** Port at which other brokers reach this one. */
   #port = 0;
-  #listenerName = '';
+  /** The listeners at which any node may open a link. */
+  #announced: readonly BoundListener[] = [];
   /** null: records use the same listener as everything else. */
   readonly #recordTargets: RecordTargets | null;
 
@@ -78,8 +81,10 @@ export class BrokerCluster {
     this.#options = options;
     this.#recordTargets = security.logins.interBroker === null ? null : new RecordTargets(cluster, logger);
     this.links = new PeerLinks({
-      host: { ...host, network: linkNetwork(host, cluster, security) },
+      host: { ...host, network: linkNetwork(host, config, security) },
       hasCredentials: security.logins.links !== null,
+      hasOwnSettings: hasOwnLinkSettings(cluster),
+      onFaultsChanged: (nodeId, faults) => this.faults.setOwn(nodeId, faults),
       isVoter: cluster.isVoter,
       hasSoleFounder:
         config.int(FOUNDING_NODES) === 1 && (cluster.voters.length || cluster.bootstrapServers.length) === 1,
@@ -101,6 +106,7 @@ export class BrokerCluster {
       onMemberSeen: (nodeId) => this.#forming?.seeMember(nodeId),
       address: () => ({ host: '', port: cluster.isDiallable ? this.#port : 0 }),
     });
+    this.faults = new LinkFaults(this.links);
   }
 
   /** The address from which that broker dialled this one; '' if it has not. */
@@ -119,17 +125,8 @@ export class BrokerCluster {
   }
 
   #setAddress(broker: BrokerImage): void {
-    const { cluster, security } = this.#options;
-    const ofControllers = endpointNamed(broker, PEER_LISTENER);
-    const endpoint = ofControllers ?? broker.endpoints[0];
-    if (endpoint === undefined || endpoint.host === '') return;
-    const { host, port, securityProtocol } = endpoint;
-    const isInterBrokerOnly =
-      ofControllers === undefined &&
-      securityProtocol !== cluster.links.securityProtocol &&
-      endpointNamed(broker, INTER_BROKER_ENDPOINT) !== undefined;
-    if (!isInterBrokerOnly) this.links.setAddress(broker.id, host, port, 'registered');
-    else if (security.logins.interBroker !== null) this.links.setInterBrokerAddress(broker.id, host, port);
+    const addresses = linkAddresses(broker, this.#options.config, this.#options.security);
+    if (addresses !== null) this.links.setRegisteredAddresses(broker.id, addresses);
   }
 
   /**
@@ -156,7 +153,9 @@ export class BrokerCluster {
    * this broker knows its own cluster.
    */
   accept(stream: Stream, hello: Buffer, listenerName: string): StreamHandler {
-    const isAnnounced = stream.localPort === this.#port && listenerName === this.#listenerName;
+    const isAnnounced = this.#announced.some(
+      ({ name, port }) => stream.localPort === port && listenerName === name,
+    );
     const isAllowed =
       isAnnounced || (this.#options.cluster.interBroker !== null && this.links.isKnown(hello));
     return this.#forming !== null && isAllowed ? this.links.accept(stream, hello) : drop(stream);
@@ -229,7 +228,7 @@ export class BrokerCluster {
         listeners.find(({ name }) => name === config.interBrokerListenerName) ??
         listeners[0];
       this.#port = ofBrokers?.port ?? 0;
-      this.#listenerName = ofBrokers?.name ?? '';
+      this.#announced = listeners.filter((listener) => listener === ofBrokers || listener.isForPeers);
       for (const { nodeId, host: name, port } of cluster.voters) this.links.setAddress(nodeId, name, port);
       if (cluster.mayBeNewcomer && initialVoterIds === undefined && joined === null)
         this.#requestIdentityAt(cluster.bootstrapServers[0]!);
@@ -349,5 +348,6 @@ export class BrokerCluster {
 
   #onPeer(event: 'onPeerUp' | 'onPeerDown', peer: PeerIdentity): void {
     for (const listener of this.#listeners) listener[event]?.(peer);
+    this.faults[event](peer);
   }
 }

@@ -24,7 +24,7 @@ const RESPONSE_SIZE_BYTES_MAX = 64 * 1024;
 const NONCE_BYTES = 24;
 
 /** The other broker does not accept the login. */
-class LinkLoginError extends Error {
+export class LinkLoginError extends Error {
   override readonly name = 'LinkLoginError';
   readonly code = 'SASL';
 }
@@ -73,7 +73,7 @@ class LoggingIn implements StreamHandler {
     const { host, login, timeoutMs } = this.#options;
     this.#stream = stream;
     this.#late = host.monotonic.after(timeoutMs, () =>
-      this.#fail(new LinkLoginError(`no login response within ${timeoutMs} ms`)),
+      this.#fail(new Error(`no login response within ${timeoutMs} ms`)),
     );
     this.#send(SaslHandshakeRequest, HANDSHAKE_VERSION, { mechanism: login.mechanism });
   }
@@ -106,7 +106,7 @@ class LoggingIn implements StreamHandler {
   onClose(error: Error | null): void {
     if (this.#state === 'open') this.#options.handler.onClose(error);
     else if (this.#state !== 'failed')
-      this.#fail(error ?? new LinkLoginError('it closed the connection during the login'));
+      this.#fail(error ?? new Error('it closed the connection during the login'));
   }
 
   #take(frame: Buffer): void {

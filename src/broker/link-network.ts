@@ -1,37 +1,53 @@
 /** The network of links: each connection has the TLS and SASL settings of the listener that it goes to. */
+import { isRejection } from '../cluster/dial-rejections';
 import type { Address } from '../cluster/peer-address';
-import type { ClusterConfig } from '../config/quorum';
+import type { BrokerConfig } from '../config/broker-config';
 import type { Host, Network, TlsSettings } from '../host/host';
 import type { ListenerSecurity } from '../security/listeners/listener-security';
-import type { LoginSource } from '../security/sasl/client';
-import { withLogin } from './link-login';
+import type { LoginAttempt } from '../security/sasl/link-login';
+import { hasTls } from '../security/tls/tls-listeners';
+import { LinkLoginError, withLogin } from './link-login';
 
-export type LinkSecurity = Pick<ListenerSecurity, 'logins' | 'tls'>;
+export type LinkSecurity = Pick<ListenerSecurity, 'loginFor' | 'logins' | 'tls'>;
 
-export function linkNetwork(host: Host, cluster: ClusterConfig, { logins, tls }: LinkSecurity): Network {
-  const { network } = host;
-  const secured = (settings: () => TlsSettings | null, source: LoginSource | null): Network['connect'] => {
-    const connect: Network['connect'] = (at, handler, done) =>
-      network.connect({ ...at, tls: settings() }, handler, done);
-    if (source === null) return connect;
-    return (at, handler, done) => {
-      const login = source.current();
-      if (login instanceof Error) host.endOfTurn(() => done(login, null));
-      else withLogin(connect, login, host)(at, handler, done);
-    };
-  };
-  const toController = secured(() => tls.linkSettings(), logins.links);
-  const toBroker: Network['connect'] = (at, handler, done) => {
-    const { login, problem } = logins.interBroker!;
-    const { listener } = cluster.interBroker!;
-    const settings = (): TlsSettings | null =>
-      listener.securityProtocol.endsWith('SSL') ? tls.settingsOf(listener) : null;
-    if (problem === null) secured(settings, login)(at, handler, done);
-    else host.endOfTurn(() => done(problem, null));
+export function linkNetwork(host: Host, config: BrokerConfig, security: LinkSecurity): Network {
+  const { logins, tls } = security;
+  const settingsFor = ({ listenerName }: Address): readonly [TlsSettings | null, LoginAttempt] => {
+    const listener = config.listeners.find(({ name }) => name === listenerName);
+    return listener === undefined
+      ? [tls.linkSettings(), { login: logins.links, problem: null }]
+      : [hasTls(listener) ? tls.settingsOf(listener) : null, security.loginFor(listener)];
   };
   return {
-    ...network,
-    connect: (at, handler, done) =>
-      ((at as Address).isInterBroker === true ? toBroker : toController)(at, handler, done),
+    ...host.network,
+    connect(at, handler, done) {
+      const [settings, { login: source, problem }] = settingsFor(at);
+      const connect = withTls(host.network, settings, tls);
+      const login = problem ?? source?.current();
+      if (login === undefined) connect(at, handler, done);
+      else if (login instanceof Error) host.endOfTurn(() => done(new LinkLoginError(login.message), null));
+      else withLogin(connect, login, host)(at, handler, done);
+    },
   };
+}
+
+/**
+ * If a renewal has replaced the authority on all nodes at once, each has postponed its new stores. The first node that
+ * restarts has only those, and the others follow when they meet it.
+ */
+function withTls(
+  network: Network,
+  settings: TlsSettings | null,
+  tls: LinkSecurity['tls'],
+): Network['connect'] {
+  return (at, handler, done) =>
+    network.connect({ ...at, tls: settings }, handler, (error, stream) => {
+      const postponed = settings !== null && isRejection(error) ? tls.postponedFor(settings) : null;
+      if (postponed === null) return done(error, stream);
+      network.connect({ ...at, tls: postponed }, handler, (_error, renewed) => {
+        if (renewed === null) return done(error, null);
+        tls.adoptPostponed(postponed);
+        done(null, renewed);
+      });
+    });
 }

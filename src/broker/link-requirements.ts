@@ -1,5 +1,5 @@
 import type { BrokerConfig } from '../config/broker-config';
-import { isAlone, PEER_LISTENER } from '../config/quorum';
+import { controllerEndpointName, isAlone, PEER_LISTENER, peerListenersOf } from '../config/quorum';
 import type { BrokerImage } from '../metadata/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import type { Authorizer } from '../security/authorizer/authorizer';
@@ -16,7 +16,7 @@ export function linkRequirements(
 ): LinkRequirements | null {
   if (cluster === null || (isAlone(cluster) && nodes.size <= 1)) return null;
   const { interBroker, links, peerListener, voters } = cluster;
-  const isOfControllers = [links, peerListener].some((one) => one?.name === name);
+  const isOfControllers = [links, ...peerListenersOf(cluster)].some((one) => one.name === name);
   const isOfBrokers =
     name === interBrokerListenerName &&
     (peerListener === null ||
@@ -25,11 +25,21 @@ export function linkRequirements(
   if (!isOfControllers && !isOfBrokers) return null;
   const self = nodes.get(nodeId);
   const registered = (endpointName: string) => self && endpointNamed(self, endpointName);
-  const ofControllers = voters.find((voter) => voter.nodeId === nodeId) ?? registered(PEER_LISTENER);
+  const ofControllers =
+    voters.find((voter) => voter.nodeId === nodeId) ??
+    registered(controllerEndpointName(name)) ??
+    registered(PEER_LISTENER);
   const { host = '' } = (isOfControllers ? ofControllers : undefined) ?? registered(name) ?? {};
   const mayLink = (user: string): boolean =>
     authorizer
-      ?.permissionsOf({ principal: { type: 'User', name: user }, remoteAddress: host, request: 'a link between brokers' })
+      ?.permissionsOf({
+        principal: { type: 'User', name: user },
+        remoteAddress: host,
+        request: 'a link between brokers',
+      })
       .sees(Operation.clusterAction, Resource.cluster, CLUSTER_NAME) ?? true;
-  return { hosts: host === '' || isRemote ? [] : [host], mayLink: securityProtocol === 'SSL' ? mayLink : null };
+  return {
+    hosts: host === '' || isRemote ? [] : [host],
+    mayLink: securityProtocol === 'SSL' ? mayLink : null,
+  };
 }

@@ -18,6 +18,7 @@ import type { BrokerMetadata } from '../metadata/log/metadata';
 import { snapshotRecords } from '../metadata/log/snapshot';
 import { readStoredSettings, type StoredSettings } from '../metadata/log/stored-settings';
 import { isInternalTopicName, METADATA_TOPIC_ID } from '../metadata/topic-names';
+import type { BrokerImage } from '../metadata/types';
 import { FetchMemory, fetchMemoryBytes } from '../partition/fetch-memory';
 import { PartitionRegistry } from '../partition/hosted/partitions';
 import { ProducerMemory } from '../partition/producers/producer-memory';
@@ -46,7 +47,6 @@ import { Coordinators } from './coordinators';
 import { EarlyExpiry } from './early-expiry';
 import { epochEndOffsets } from './epoch-end-offsets';
 import { InProcessClients } from './in-process-clients';
-import type { BrokerImage } from '../metadata/types';
 import { MetadataParts, type MetadataPartsOptions } from './metadata-parts';
 import { LazyMirrors } from './mirrors';
 import type { BrokerPartsOptions } from './parts-options';
@@ -400,6 +400,10 @@ export class BrokerParts {
     const peers = cluster?.links ?? null;
     const ofReplicas = { fitness: this.#fitness, config, peers, registry: this.#registry, metadata };
     const availability = new Availability(ofReplicas);
+    const linkFaults = () =>
+      cluster?.faults.list(
+        (id) => this.#fitness.reaches(config.nodeId, id) || this.#fitness.isReachedByPeer(id),
+      ) ?? [];
     return {
       nodeId: config.nodeId,
       config,
@@ -434,7 +438,8 @@ export class BrokerParts {
       metadata: null!,
       partitions: cluster === null ? this.#registry : new ServedPartitions(this.#registry, metadata),
       availability,
-      stopCheck: new StopCheck({ ...ofReplicas, availability, clock: host.monotonic }),
+      linkFaults,
+      stopCheck: new StopCheck({ ...ofReplicas, availability, linkFaults, clock: host.monotonic }),
       groups,
       transactions,
       shareStates,

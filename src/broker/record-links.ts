@@ -44,7 +44,7 @@ function recordTargetOf(
   if (advertised !== undefined) addresses.push({ host: advertised.host, port: advertised.port });
   if (direct !== undefined)
     addresses.push({ host: '', port: direct.port }, { host: direct.host, port: direct.port });
-  return addresses.map((address) => ({ ...address, isInterBroker: true }));
+  return addresses.map((address) => ({ ...address, listenerName: own.name, isInterBroker: true }));
 }
 
 /** Finds the target of each registered broker, and warns once about each that has no protected one. */

@@ -18,13 +18,14 @@ import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names'
 import { isMoving, originOf, targetOf } from '../metadata/transitions';
 import type { PartitionImage, QuorumImage, TopicImage } from '../metadata/types';
 import type { RaftNode } from '../partition/context';
-import type { StopObstacle } from '../telemetry/reports';
+import type { LinkFaultReport, StopObstacle } from '../telemetry/reports';
 import { unfitTexts } from '../telemetry/unfit-reasons';
 import { type Availability, type AvailabilityOptions, keyOf } from './availability';
 
 export interface StopCheckOptions extends AvailabilityOptions {
   readonly clock: MonotonicClock;
   readonly availability: Availability;
+  readonly linkFaults: () => readonly LinkFaultReport[];
   readonly metadata: () => BrokerMetadata;
 }
 
@@ -124,6 +125,10 @@ export class StopCheck {
     const { availability, fitness, metadata } = this.#options;
     const { image, voterIds } = metadata();
     const ofQuorum = { topic: METADATA_TOPIC_NAME, partition: 0 };
+    // The only suspect may stop, because correcting its settings takes a restart.
+    for (const { message, suspectIds } of this.#options.linkFaults())
+      if (suspectIds.some((id) => id !== nodeId))
+        yield { ...ofQuorum, message, isUnavoidable: false, isLinkFault: true };
     const controllers = quorum && this.#quorumGroup(quorum, responses);
     if (controllers === null)
       return yield { ...ofQuorum, message: 'no controller responds', isUnavoidable: false };

@@ -39,10 +39,18 @@ export interface Hello extends PeerIdentity {
   readonly voterId?: number | null;
   /** The connection is for the receiver's link to the sender: see `OfferedLink`. */
   readonly isOffer?: boolean;
+  /** The settings of the controller listener may not fit `port`, so the sender would rather make an offer. */
+  readonly hasOwnSettings?: boolean;
 }
 
 export type HelloResponse =
-  | (PeerIdentity & { readonly refused: null; readonly format: number; readonly wantsOffer?: boolean })
+  | (PeerIdentity & {
+      readonly refused: null;
+      readonly format: number;
+      readonly wantsOffer?: boolean;
+      /** Why the responder cannot open its own link to the sender. */
+      readonly dialFault?: string;
+    })
   /** The reason, for the log of the refused node. */
   | { readonly refused: string };
 
@@ -88,6 +96,7 @@ export function decodeHelloBody(body: Buffer): Hello {
       ? {}
       : { voterId: fields.voterId === null ? null : wholeNumber(fields.voterId, 'voterId') }),
     ...(fields.isOffer === true ? { isOffer: true } : {}),
+    ...(fields.hasOwnSettings === true ? { hasOwnSettings: true } : {}),
   };
 }
 
@@ -109,6 +118,7 @@ export function decodeHelloResponse(frame: Buffer): HelloResponse {
     ...identityIn(fields),
     format: wholeNumber(fields.format, 'format'),
     ...(fields.wantsOffer === true ? { wantsOffer: true } : {}),
+    ...(typeof fields.dialFault === 'string' ? { dialFault: fields.dialFault } : {}),
   };
 }
 

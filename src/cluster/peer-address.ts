@@ -3,8 +3,12 @@
 export interface Address {
   readonly host: string;
   readonly port: number;
-  /** It is dialled with the settings of the inter-broker listener instead of those of the controller listener. */
+  /** The listener whose TLS and SASL settings apply. Left out: the controller listener. */
+  readonly listenerName?: string;
+  /** A link to it may carry records: see `RecordRoute`. */
   readonly isInterBroker?: boolean;
+  /** It is dialled only after the node has sent a hello without `hasOwnSettings`. */
+  readonly isForOlderPeer?: boolean;
 }
 
 /**
@@ -14,16 +18,24 @@ export interface Address {
 export type AddressSource = 'configured' | 'registered' | 'announced';
 
 export const isSameAddress = (one: Address | null, other: Address | null): boolean =>
-  one?.host === other?.host && one?.port === other?.port && one?.isInterBroker === other?.isInterBroker;
+  one?.host === other?.host && one?.port === other?.port && one?.listenerName === other?.listenerName;
 
 export class PeerAddress {
-  #given: Address | null = null;
+  /** One address with each of the settings that may fit it. */
+  #choices: readonly Address[] = [];
+  #choiceIndex = 0;
+  #mayBeOlder = false;
   #isConfigured = false;
   #isInConfiguration = false;
   #announced: Address | null = null;
   #usesAnnounced = false;
   /** The last attempt started while the node was alive, and failed to reach it. */
   #hasMissed = false;
+
+  get #given(): Address | null {
+    const choice = this.#choices[this.#choiceIndex] ?? null;
+    return choice?.isForOlderPeer === true && !this.#mayBeOlder ? null : choice;
+  }
 
   get current(): Address | null {
     return (this.#usesAnnounced ? this.#announced : null) ?? this.#given ?? this.#announced;
@@ -43,14 +55,17 @@ export class PeerAddress {
     return this.#isInConfiguration;
   }
 
-  learn(address: Address, source: AddressSource): void {
+  /** @param choices  Empty if the source has no address that this node can dial. */
+  learn(choices: readonly Address[], source: AddressSource): void {
     if (source === 'announced') {
-      this.#announced = address;
+      this.#announced = choices[0] ?? null;
       return;
     }
-    if (source === 'configured' || !isSameAddress(address, this.#given))
+    if (source === 'configured' || JSON.stringify(choices) !== JSON.stringify(this.#choices)) {
       this.#usesAnnounced = this.#hasMissed = false;
-    this.#given = address;
+      this.#choiceIndex = 0;
+    }
+    this.#choices = choices;
     this.#isConfigured = source === 'configured';
     this.#isInConfiguration ||= this.#isConfigured;
   }
@@ -64,6 +79,15 @@ export class PeerAddress {
     if (this.#hasMissed && !this.#isConfigured) this.#usesAnnounced = !this.#usesAnnounced;
     this.#hasMissed = isAlive;
     return this.current;
+  }
+
+  onHello(hasOwnSettings: boolean): void {
+    this.#mayBeOlder = !hasOwnSettings;
+  }
+
+  /** The node keeps rejecting the present settings. */
+  tryOtherSettings(): void {
+    if (++this.#choiceIndex >= this.#choices.length) this.#choiceIndex = 0;
   }
 
   /** The process is gone, and the IP address that it announced may pass to any other. */

@@ -13,8 +13,10 @@ import type { LinkTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
 import { AcceptedLink, type AcceptedLinkEvents } from './accepted-link';
 import { DIAL_TIMEOUT_MS_MAX, type FailedDials, longerTimeoutMs, retryDelayMs } from './dial-backoff';
+import { type DialFault, DialRejections, REASON_LENGTH_MAX, reasonOf } from './dial-rejections';
 import { DialledLink } from './dialled-link';
 import type { Hello, HelloResponse } from './hello';
+import type { LinkFault } from './link-faults';
 import { FrameKind } from './link-frames';
 import { OfferedLink } from './offered-link';
 import { type Address, type AddressSource, isSameAddress, PeerAddress } from './peer-address';
@@ -56,6 +58,8 @@ export interface PeerConnectionContext {
   readonly hasCredentials: boolean;
   readonly records: RecordTraffic | null;
   readonly hasSoleFounder: boolean;
+  /** Gets all faults of the two links with that node. */
+  onFaultsChanged(nodeId: number, faults: readonly LinkFault[]): void;
   hello(link: number): Hello;
   /** See `PeerLinks.accept`. */
   accept(stream: Stream, hello: Buffer): StreamHandler;
@@ -121,6 +125,10 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   /** The last logged connection problem, so that each is logged once. */
   #obstacle: string | null = null;
   #routeObstacle: string | null = null;
+  readonly #rejections = new DialRejections();
+  /** See `HelloResponse.dialFault`. */
+  #peersFault: string | undefined;
+  #reportedReasons: { readonly own?: string | undefined; readonly peers?: string | undefined } = {};
   #isClosed = false;
 
   constructor(nodeId: number, context: PeerConnectionContext) {
@@ -221,7 +229,31 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
    */
   get wantsOffer(): boolean {
     if (this.#out?.state === 'open' || this.#address.isConfigured) return false;
-    return this.#context.hasCredentials || this.#in?.hello.port === 0 || this.#dialBack === 'missed';
+    return !this.#mayDialAnnounced || this.#dialBack === 'missed';
+  }
+
+  /** A hello may name any address, so none of them gets this node's credentials. */
+  get #mayDialAnnounced(): boolean {
+    const hello = this.#in?.hello;
+    return !this.#context.hasCredentials && hello?.port !== 0 && hello?.hasOwnSettings !== true;
+  }
+
+  /** Why this node cannot open its link, or cannot move it to the inter-broker listener. */
+  get dialFault(): DialFault | null {
+    const isStuck = this.#routeObstacle !== null && this.#isUp && this.withholdsRecords;
+    return isStuck
+      ? { reason: this.#routeObstacle!.slice(0, REASON_LENGTH_MAX), isCertain: true }
+      : this.#rejections.fault;
+  }
+
+  #reportFaults(own: DialFault | null, peers: string | undefined): void {
+    if (own?.reason === this.#reportedReasons.own && peers === this.#reportedReasons.peers) return;
+    this.#reportedReasons = { own: own?.reason, peers };
+    const [selfId, peerId] = [this.#context.self.nodeId, this.nodeId];
+    this.#context.onFaultsChanged(peerId, [
+      ...(own === null ? [] : [{ ...own, fromId: selfId, toId: peerId }]),
+      ...(peers === undefined ? [] : [{ reason: peers, isCertain: true, fromId: peerId, toId: selfId }]),
+    ]);
   }
 
   setRecordTarget(target: RecordTarget): void {
@@ -229,11 +261,12 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (this.#hasWithheld && !this.withholdsRecords) this.#out?.break(null);
   }
 
-  setAddress(address: Address, source: AddressSource): void {
+  setAddress(choices: readonly Address[], source: AddressSource): void {
     const before = this.#address.current;
-    this.#address.learn(address, source);
+    this.#address.learn(choices, source);
     if (isSameAddress(before, this.#address.current)) return;
     this.#failures = 0;
+    this.#rejections.clear();
     this.#dialAgain();
   }
 
@@ -361,8 +394,8 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     this.#in = new AcceptedLink(stream, hello, self, limits.frameSizeBytesMax, this);
     this.#break();
     const address = { host: hello.host === '' ? stream.remoteAddress : hello.host, port: hello.port };
-    // A hello may name any address, so none of them gets this node's credentials.
-    if (!this.#context.hasCredentials && hello.port > 0) this.setAddress(address, 'announced');
+    this.#address.onHello(hello.hasOwnSettings === true);
+    this.setAddress(this.#mayDialAnnounced ? [address] : [], 'announced');
     // The process is alive, so whatever made dialling fail may be resolved.
     if (this.#out === null || (this.#out.state === 'dialling' && this.#dialTicks > 0)) this.#dialAgain();
     this.#sendHeartbeat();
@@ -391,6 +424,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   #dialAgain(): void {
     if (this.#out?.state === 'open') return;
     this.#retireAttempt();
+    this.#out = null;
     this.#retry?.cancel();
     this.#retry = null;
     this.#dial();
@@ -473,6 +507,8 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
       this.#out = this.#route.stop();
       this.#break();
     }
+    this.#rejections.clear();
+    this.#peersFault = response.refused === null ? response.dialFault : undefined;
     if (obstacle !== null) {
       this.#noteObstacle(obstacle);
       link.close();
@@ -515,7 +551,9 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   }
 
   #onDialledClosed(link: DialledLink, error: Error | null): void {
-    if (link === this.#route?.attempt) return this.#route.fail(error?.message ?? 'the connection was closed');
+    if (link === this.#route?.attempt)
+      return this.#route.fail(error === null ? 'the connection was closed' : reasonOf(error));
+    if (link === this.#out || this.#overdue.has(link)) this.#countRejection(error);
     if (link !== this.#out) {
       if (this.#overdue.delete(link)) this.#noteDialError(error);
       return;
@@ -526,9 +564,16 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     } else this.#onAttemptEnded(ABSENCE_CODES.includes(codeOf(error)) ? 'absent' : 'obstructed', error);
   }
 
+  #countRejection(error: Error | null): void {
+    const isUnreached = [...ABSENCE_CODES, 'ENETUNREACH', 'ETIMEDOUT'].includes(codeOf(error));
+    if (isUnreached) this.#rejections.clear();
+    else if (this.#rejections.add(error)) this.#address.tryOtherSettings();
+    if (isUnreached || this.#rejections.fault !== null) this.#peersFault = undefined;
+  }
+
   #noteDialError(error: Error | null): void {
     if (codeOf(error) !== 'ECONNREFUSED' && isFault(error))
-      this.#noteObstacle(`The link to ${this.#name} fails: ${error.message}`);
+      this.#noteObstacle(`The link to ${this.#name} fails: ${reasonOf(error)}`);
   }
 
   #onAttemptEnded(outcome: FailedDials['outcome'], error: Error | null): void {
@@ -585,6 +630,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   /** Called once in each heartbeat interval. */
   tick(nowMs: number): void {
+    this.#reportFaults(this.dialFault, this.#peersFault);
     if (this.isHeard) this.#silenceLimit.tick(this.#silentTicks, nowMs);
     if (this.#graceTicks > 0) this.#graceTicks--;
     else this.#silentTicks++;
@@ -610,6 +656,8 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     this.#isPresumedGone = false;
     this.#failures = 0;
     this.#dialBack = 'pending';
+    this.#routeObstacle = null;
+    this.#rejections.clear();
     this.#silenceLimit.restart();
     this.#identity = { nodeId, incarnation, bootId };
   }
@@ -619,6 +667,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     // The heartbeats sent during the deferral did not tell the peer that it is heard.
     if (this.#route !== null) this.#sendHeartbeat();
     this.#isComplete = true;
+    this.#peersFault = undefined;
     this.#failures = 0;
     this.#retry?.cancel();
     this.#retry = this.#obstacle = null;
@@ -663,6 +712,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   close(): void {
     this.#isClosed = true;
+    this.#reportFaults(null, undefined);
     this.#retry?.cancel();
     this.#closeOverdue();
     this.#offer?.withdraw();

@@ -43,6 +43,9 @@ export interface PeerLinksOptions {
    * dialled.
    */
   readonly hasCredentials?: boolean;
+  /** See `Hello`. */
+  readonly hasOwnSettings?: boolean;
+  readonly onFaultsChanged?: PeerConnectionContext['onFaultsChanged'];
   /** Sent only to the inter-broker listener: see `setRecordTarget`. Left out: every link carries everything. */
   readonly records?: RecordTraffic | null;
   /** The only configured node may found a cluster by itself: see `FailedDials`. */
@@ -91,6 +94,7 @@ export class PeerLinks implements Peers {
       hasCredentials: options.hasCredentials ?? false,
       records: options.records ?? null,
       hasSoleFounder: options.hasSoleFounder ?? false,
+      onFaultsChanged: options.onFaultsChanged ?? (() => {}),
       hello: (link) => this.#hello(link),
       accept: (stream, hello) => this.accept(stream, hello),
       whyRefused: (hello) => this.#whyRefused(hello),
@@ -150,13 +154,12 @@ export class PeerLinks implements Peers {
 
   /** Sets the address of a node from configuration or registration, and dials it from now on. */
   setAddress(nodeId: number, host: string, port: number, source: AddressSource = 'configured'): void {
-    if (nodeId !== this.self.nodeId) this.#contact(nodeId).setAddress({ host, port }, source);
+    if (nodeId !== this.self.nodeId) this.#contact(nodeId).setAddress([{ host, port }], source);
   }
 
-  /** For a registered broker whose only listener for other nodes is its inter-broker listener. */
-  setInterBrokerAddress(nodeId: number, host: string, port: number): void {
-    if (nodeId !== this.self.nodeId)
-      this.#contact(nodeId).setAddress({ host, port, isInterBroker: true }, 'registered');
+  /** See `PeerAddress.learn`. */
+  setRegisteredAddresses(nodeId: number, choices: readonly Address[]): void {
+    if (nodeId !== this.self.nodeId) this.#contact(nodeId).setAddress(choices, 'registered');
   }
 
   setRecordTarget(nodeId: number, target: RecordTarget): void {
@@ -245,8 +248,14 @@ export class PeerLinks implements Peers {
     // A sender without a link only asks for this node's identity.
     const handler = hello.link === 0 ? deaf : this.#contact(hello.nodeId).accept(stream, hello);
     if (handler === null) return refuse('there is a newer link');
-    const wantsOffer = handler !== deaf && this.#contact(hello.nodeId).wantsOffer;
-    respond({ refused: null, ...this.self, format, ...(wantsOffer ? { wantsOffer } : {}) });
+    const contact = handler === deaf ? null : this.#contact(hello.nodeId);
+    respond({
+      refused: null,
+      ...this.self,
+      format,
+      ...(contact?.wantsOffer ? { wantsOffer: true } : {}),
+      ...(contact?.dialFault ? { dialFault: contact.dialFault.reason } : {}),
+    });
     if (handler === deaf) stream.end();
     return handler;
   }
@@ -312,6 +321,7 @@ export class PeerLinks implements Peers {
       ...(founding === null ? {} : { founding }),
       link,
       ...address(),
+      ...(this.#options.hasOwnSettings === true ? { hasOwnSettings: true } : {}),
     };
   }
 

@@ -342,7 +342,10 @@ export function defaultBrokerConfig(overrides: Readonly<Record<string, string>> 
 }
 
 function buildConfig(
-  fixed: Pick<BrokerConfig, 'descriptors' | 'environmentVariable' | 'memory' | 'settings' | 'shippedKeys' | 'unresolved'>,
+  fixed: Pick<
+    BrokerConfig,
+    'descriptors' | 'environmentVariable' | 'memory' | 'settings' | 'shippedKeys' | 'unresolved'
+  >,
   dynamic: DynamicSettings,
 ): BuiltConfig {
   const { descriptors, environmentVariable, memory, settings: set, shippedKeys } = fixed;

@@ -13,6 +13,9 @@ export const PEER_LISTENER = 'CONTROLLER';
  */
 export const INTER_BROKER_ENDPOINT = 'inter-broker';
 
+/** Name under which a node with several controller listeners registers each of them, beside `PEER_LISTENER`. */
+export const controllerEndpointName = (listenerName: string): string => `controller-${listenerName}`;
+
 export const INITIAL_CONTROLLERS = 'initial.controllers';
 
 export interface BrokerAddress {
@@ -46,8 +49,10 @@ export interface ClusterConfig {
   readonly mayBeNewcomer: boolean;
   /** The listener for other brokers; null if they use the listeners of clients. */
   readonly peerListener: ListenerConfig | null;
-  /** Its entry in advertised.listeners; null if there is none that another machine could use. */
-  readonly advertisedPeer: BrokerAddress | null;
+  /** The other controller listeners, at which this node only accepts connections. */
+  readonly extraPeerListeners: readonly ListenerConfig[];
+  /** The entries of advertised.listeners for controller listeners that another machine could use. */
+  readonly advertisedPeers: readonly ListenerConfig[];
   /**
    * The listener of other nodes that this node connects to: its protocol, and the name under which it is
    * configured.
@@ -66,6 +71,17 @@ export interface InterBrokerConfig {
   /** Whether a setting selects it explicitly. Otherwise it is merely the first listener. */
   readonly isSelected: boolean;
 }
+
+export const peerListenersOf = (cluster: ClusterConfig | null): readonly ListenerConfig[] =>
+  cluster?.peerListener ? [cluster.peerListener, ...cluster.extraPeerListeners] : [];
+
+/** Whether other nodes need other settings to dial this one than to dial a controller. */
+export const hasOwnLinkSettings = ({
+  interBroker,
+  isDiallable,
+  isVoter,
+  peerListener,
+}: ClusterConfig): boolean => peerListener === null && !isVoter && (interBroker !== null || !isDiallable);
 
 /** Whether the configuration names no other broker that this one could wait for. */
 export const isAlone = (cluster: ClusterConfig | null): boolean =>
@@ -175,6 +191,7 @@ export function parseCluster(
   // If no listener has the voter's port, it is opened for brokers with the security settings of their
   // listener.
   const peerListener =
+    controllerListeners.find(({ name }) => name === controllers[0]?.name) ??
     controllerListeners[0] ??
     (self === undefined || shared !== undefined || ofBrokers === undefined
       ? null
@@ -192,9 +209,8 @@ export function parseCluster(
             value('security.inter.broker.protocol')?.trim().toUpperCase() === ofBrokers.name,
         };
   const isDiallable = links.securityProtocol === own.securityProtocol;
-  // An address does not reveal its protocol, so all nodes must use the same one. The exception is a
-  // non-voting broker, which opens the connections to the controllers itself.
-  if (!isDiallable && !(interBroker?.isStronger && interBroker.isSelected && !isVoter)) {
+  // The address of a voter does not reveal its protocol, so all voters must use the same one.
+  if (!isDiallable && (isVoter || peerListener !== null)) {
     problems.push(
       `${links.name} has ${links.securityProtocol}, and ${own.name} ${own.securityProtocol}: brokers connect to each other on both, so they must use the same protocol`,
     );
@@ -213,7 +229,11 @@ export function parseCluster(
       isVoter,
       mayBeNewcomer,
       peerListener,
-      advertisedPeer: advertisedAddress(parsed.advertisedControllers, peerListener),
+      extraPeerListeners: controllerListeners.filter((listener) => listener !== peerListener),
+      // Kafka's sample files advertise localhost, which a static quorum never uses.
+      advertisedPeers: parsed.advertisedControllers.filter(
+        ({ host }) => host !== '' && !ownHosts.includes(host),
+      ),
       links,
       interBroker,
       isDiallable,
@@ -240,15 +260,6 @@ function voterOf(text: string): QuorumVoter | null {
   const [, id, rest = ''] = voterPattern.exec(text) ?? [];
   const address = addressOf(rest);
   return address === null ? null : { nodeId: Number(id), ...address };
-}
-
-function advertisedAddress(
-  advertised: readonly ListenerConfig[],
-  listener: ListenerConfig | null,
-): BrokerAddress | null {
-  const { host = '', port = 0 } = advertised.find(({ name }) => name === listener?.name) ?? {};
-  // Kafka's sample files advertise localhost, which a static quorum never uses.
-  return host === '' || ownHosts.includes(host) ? null : { host, port };
 }
 
 /** Ranks listeners: encryption counts more than the authentication of clients. */

@@ -9,7 +9,7 @@ import { METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import type { QuorumImage } from '../metadata/types';
 import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
-import { controllerAddress } from './voters';
+import { controllerAddress, controllerListenerName } from './voters';
 
 type Response = InputOf<typeof DescribeQuorumResponse>;
 type PartitionResponse = Response['topics'][number]['partitions'][number];
@@ -118,7 +118,7 @@ function listenersOf(nodeId: number, context: RequestContext) {
   const { broker, connection } = context;
   const { cluster } = broker.config;
   const address = cluster === null ? null : controllerAddress(nodeId, context);
-  if (address !== null) return [{ name: cluster!.links.name, ...address }];
+  if (address !== null) return [{ name: controllerListenerName(context), ...address }];
   const endpoint = broker.advertisedEndpoint(nodeId, connection);
   return endpoint === null ? [] : [{ name: connection.listenerName, ...endpoint }];
 }

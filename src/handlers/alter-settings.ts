@@ -46,7 +46,12 @@ export async function alterSettings(
   );
   // As in Kafka, setting a location to the value that it has reloads the file.
   if (keys.length > 0 && problem === null && !validateOnly)
-    await delayed((respond) => security.tls.reload(config, respond(() => null)));
+    await delayed((respond) =>
+      security.tls.reload(
+        config,
+        respond(() => null),
+      ),
+    );
   const remaining = results.values();
   return resources.map((resource) => rejected.get(resource) ?? remaining.next().value!);
 }

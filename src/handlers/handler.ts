@@ -32,7 +32,7 @@ import type { EventLog } from '../telemetry/events';
 import type { LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
 import type { MirrorMetrics } from '../telemetry/mirrors';
-import type { DiskReport, StopObstacle } from '../telemetry/reports';
+import type { DiskReport, LinkFaultReport, StopObstacle } from '../telemetry/reports';
 import type { FitnessView } from '../telemetry/unfit-reasons';
 import type { FetchSessions } from './fetch/fetch-sessions';
 import type { PendingResponse } from './pending-response';
@@ -88,6 +88,7 @@ export interface BrokerServices {
     refresh(done: () => void): void;
     problems(): Iterable<(PartitionProblem & { readonly leaderId: number }) | null>;
   };
+  linkFaults(): LinkFaultReport[];
   readonly stopCheck: { check(nodeId: number, done: (obstacles: StopObstacle[]) => void): void };
   readonly groups: GroupCoordinator;
   /** Reaches the group's coordinator, here or on another broker. */

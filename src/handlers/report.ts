@@ -61,6 +61,7 @@ const reporters: Reporters = {
   memory: (_query, context) => (seesCluster(context) ? reportMemory(context) : null),
   disk: (_query, context) => (seesCluster(context) ? context.broker.diskReport() : null),
   unfit: (_query, context) => (seesCluster(context) ? reportUnfit(context) : []),
+  'link-faults': (_query, context) => (seesCluster(context) ? context.broker.linkFaults() : []),
   'stop-check': ({ node }, context) => (seesCluster(context) ? reportStopCheck(Number(node), context) : null),
   strays: (_query, context) => (seesCluster(context) ? reportStrays(context) : []),
   partitions: reportPartitions,

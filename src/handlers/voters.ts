@@ -2,7 +2,7 @@
 
 import { ErrorCode, hostForClient, type RemoveRaftVoterRequest, zeroUuid } from '../../protocol';
 import { namedHost } from '../config/listeners';
-import { type BrokerAddress, PEER_LISTENER } from '../config/quorum';
+import { type BrokerAddress, controllerEndpointName, PEER_LISTENER } from '../config/quorum';
 import { refused } from '../metadata/api-error';
 import type { Result, VoterChange } from '../metadata/types';
 import { asIs, delayed } from './delayed';
@@ -13,23 +13,35 @@ export const isAtController = ({ broker, connection }: RequestContext): boolean 
   connection.listenerName === PEER_LISTENER &&
   broker.config.listeners.every(({ name }) => name !== PEER_LISTENER);
 
-/** The address of a node's controller listener; null if it has none. */
-export function controllerAddress(
-  nodeId: number,
-  { broker, connection: { localAddress, localPort } }: RequestContext,
-): BrokerAddress | null {
+/** The controller listener through which the request came, or else the one that this node dials. */
+export function controllerListenerName({ broker, connection }: RequestContext): string {
+  const { extraPeerListeners, links } = broker.config.cluster ?? {};
+  return (extraPeerListeners?.find(({ port }) => port === connection.localPort) ?? links)?.name ?? '';
+}
+
+/** The address of a node's listener with the `controllerListenerName`; null if it has no controller listener. */
+export function controllerAddress(nodeId: number, context: RequestContext): BrokerAddress | null {
+  const { broker } = context;
+  const { localAddress, localPort } = context.connection;
   const { cluster } = broker.config;
-  const ownHost = cluster?.advertisedPeer?.host ?? namedHost(cluster?.peerListener?.host ?? '');
-  if (nodeId === broker.nodeId) {
-    const { endpoints = [] } = broker.metadata.image.nodes.get(nodeId) ?? {};
-    const own = endpoints.find(({ listenerName }) => listenerName === PEER_LISTENER);
-    if (own !== undefined) return { host: ownHost || localAddress, port: own.port };
-  }
+  const name = controllerListenerName(context);
+  const extra = cluster?.extraPeerListeners.find((one) => one.name === name);
+  const own = extra ?? cluster?.peerListener;
+  const ownHost =
+    cluster?.advertisedPeers.find((one) => one.name === own?.name)?.host ?? namedHost(own?.host ?? '');
+  const { endpoints = [] } = broker.metadata.image.nodes.get(nodeId) ?? {};
+  const registered =
+    endpoints.find(({ listenerName }) => listenerName === controllerEndpointName(name)) ??
+    endpoints.find(({ listenerName }) => listenerName === PEER_LISTENER);
+  if (nodeId === broker.nodeId && registered !== undefined)
+    return { host: ownHost || localAddress, port: registered.port };
   const voter = cluster?.voters.find((one) => one.nodeId === nodeId);
+  const listenerName = registered?.listenerName ?? PEER_LISTENER;
   if (voter === undefined)
-    return broker.advertisedEndpoint(nodeId, { listenerName: PEER_LISTENER, localAddress, localPort });
+    return broker.advertisedEndpoint(nodeId, { listenerName, localAddress, localPort });
+  const { port } = (extra && registered) ?? voter;
   // Only a listener on all addresses can be reached at another one than the configured one.
-  return { host: ownHost === '' ? hostForClient(voter.host, localAddress) : voter.host, port: voter.port };
+  return { host: ownHost === '' ? hostForClient(voter.host, localAddress) : voter.host, port };
 }
 
 export async function changeVoter(

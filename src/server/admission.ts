@@ -1,6 +1,8 @@
 /** Decides whether a new connection is served, waits or is rejected. */
+
 import { decodeRequestHeader } from '../../protocol';
 import { HEALTH_CLIENT_ID } from '../config/health-client';
+import { peerListenersOf } from '../config/quorum';
 import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
 import type { Timer } from '../host/host';
 import type { Connection } from './connection';
@@ -88,7 +90,7 @@ export class Admission {
   /** For each listener. */
   get #waitingCountMax(): number {
     const { cluster, listeners } = this.#services.config;
-    const listenerCount = listeners.length + (cluster?.peerListener ? 1 : 0);
+    const listenerCount = listeners.length + peerListenersOf(cluster).length;
     return Math.max(1, Math.floor((this.#heldCountMax - this.#trialCountMax) / listenerCount));
   }
 

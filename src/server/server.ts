@@ -3,7 +3,7 @@ import { addressText, FramePool } from '../../protocol';
 import type { BrokerConfig } from '../config/broker-config';
 import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
 import type { ListenerConfig } from '../config/listeners';
-import { PEER_LISTENER } from '../config/quorum';
+import { PEER_LISTENER, peerListenersOf } from '../config/quorum';
 import type { BrokerServices, ConnectionInfo, Handler } from '../handlers/handler';
 import { RequestOrder } from '../handlers/request-order';
 import type { Listener, Stream, StreamHandler, Timer } from '../host/host';
@@ -25,6 +25,8 @@ export interface BoundListener {
   readonly name: string;
   /** Only for other brokers, and not shown to clients. */
   readonly isForPeers: boolean;
+  /** Only for those listeners, whose `name` is always `PEER_LISTENER`. */
+  readonly configuredName?: string;
   readonly host: string;
   readonly port: number;
 }
@@ -141,15 +143,17 @@ class RunningServer implements Server {
   async listen(): Promise<readonly BoundListener[]> {
     const bound: BoundListener[] = [];
     const { cluster, listeners } = this.#config;
-    const peerListener = cluster?.peerListener ?? null;
-    const all: readonly (readonly [ListenerConfig, boolean])[] = [
-      ...listeners.map((listener) => [listener, false] as const),
-      ...(peerListener === null ? [] : [[peerListener, true] as const]),
-    ];
-    for (const [listener, isForPeers] of all) {
+    for (const listener of [...listeners, ...peerListenersOf(cluster)]) {
       try {
-        bound.push(await this.#bind(listener, isForPeers));
+        bound.push(await this.#bind(listener, !listeners.includes(listener)));
       } catch (error) {
+        // Releases before 0.5.0 ignored these listeners, and their files must still start.
+        if (cluster?.extraPeerListeners.includes(listener)) {
+          this.#context.logger.error(
+            `Controller listener ${listener.name} stays closed: ${(error as Error).message}`,
+          );
+          continue;
+        }
         for (const open of this.#listeners.splice(0)) open.close(() => {});
         throw error;
       }
@@ -213,6 +217,7 @@ class RunningServer implements Server {
           resolve({
             name,
             isForPeers,
+            ...(isForPeers ? { configuredName: config.name } : {}),
             host: config.host === '' ? 'localhost' : config.host,
             port: listener.port,
           });

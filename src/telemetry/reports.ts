@@ -21,6 +21,8 @@ export interface Reports {
   disk: { query: object; report: DiskReport | null };
   /** The nodes that the broker knows to be unfit. Empty without Describe on the cluster. */
   unfit: { query: object; report: { id: number; reason: UnfitReason; message: string }[] };
+  /** Those of the broker and of its peers. Empty without Describe on the cluster. */
+  'link-faults': { query: object; report: LinkFaultReport[] };
   /** Concerns the whole cluster. `nodeIds` are all its nodes. null without Describe on the cluster. */
   'stop-check': { query: { node: string }; report: { nodeIds: number[]; obstacles: StopObstacle[] } | null };
   /** The logs that the broker has set aside. Empty without Describe on the cluster. */
@@ -67,6 +69,15 @@ export interface DiskReport {
   readonly remedy: 'restart' | 'space' | 'wait';
 }
 
+/** A link between two nodes whose login or TLS handshake keeps failing. */
+export interface LinkFaultReport {
+  readonly fromId: number;
+  readonly toId: number;
+  /** The ends whose settings are probably wrong. */
+  readonly suspectIds: readonly number[];
+  readonly message: string;
+}
+
 /** A partition that would take no writes if a node stopped. */
 export interface StopObstacle {
   readonly topic: string;
@@ -74,6 +85,8 @@ export interface StopObstacle {
   readonly message: string;
   /** It needs the node even while all its replicas are healthy. */
   readonly isUnavoidable: boolean;
+  /** It stands for a `LinkFaultReport`, and names the metadata log so that older clients can show it. */
+  readonly isLinkFault?: true;
 }
 
 export interface StrayReport {

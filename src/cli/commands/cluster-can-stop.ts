@@ -62,7 +62,7 @@ export async function canStop(
       );
       return;
     }
-    const progress = `Waiting for ${first.topic}: ${first.message}`;
+    const progress = `Waiting for ${first.isLinkFault ? 'a link' : first.topic}: ${first.message}`;
     if (!isJson && progress !== printed) await line(progress);
     printed = progress;
     await pause(RETRY_MS);
@@ -72,9 +72,13 @@ export async function canStop(
 async function showObstacles(
   { line, table }: Session,
   nodeId: number,
-  all: Report['obstacles'],
+  obstacles: Report['obstacles'],
   blocking: Report['obstacles'],
 ): Promise<void> {
+  for (const { isLinkFault, message } of obstacles) if (isLinkFault) await line(message);
+  const all = obstacles.filter(({ isLinkFault }) => !isLinkFault);
+  if (all.length === 0)
+    return void (await line(`Node ${nodeId} cannot stop: the links between the nodes must work first`));
   const result = blocking.length === 0 ? 'can stop, but' : 'cannot stop:';
   await line(`Node ${nodeId} ${result} ${counted(all.length, 'partition')} would take no writes`);
   const rows = problemRows(all.map((one) => ({ ...one, effect: 'no-writes' })));

@@ -64,8 +64,14 @@ async function showProblems({ line, table }: Session, problems: readonly Partiti
 
 const unfitOf = async ({ cluster }: Session) => (await requestReport(cluster, null, 'unfit', {})) ?? [];
 
-async function showUnfit(session: Session, unfit: readonly { readonly message: string }[]): Promise<void> {
-  for (const { message } of unfit) await session.line(message);
+const linkFaultsOf = async ({ cluster }: Session) =>
+  (await requestReport(cluster, null, 'link-faults', {})) ?? [];
+
+async function showMessages(
+  session: Session,
+  reports: readonly { readonly message: string }[],
+): Promise<void> {
+  for (const { message } of reports) await session.line(message);
 }
 
 type PlacedStray = StrayLog & { readonly nodeId: number };
@@ -104,8 +110,9 @@ export async function status(session: Session): Promise<void> {
     session.failed(error);
     const problems = await problemsOf(cluster, await cluster.describe(null));
     const unfit = await unfitOf(session);
-    return void (await session.show({ problems, unfit }, async () => {
-      await showUnfit(session, unfit);
+    const linkFaults = await linkFaultsOf(session);
+    return void (await session.show({ problems, unfit, linkFaults }, async () => {
+      await showMessages(session, [...unfit, ...linkFaults]);
       await showProblems(session, problems);
     }));
   }
@@ -119,6 +126,7 @@ async function showStatus(
   problems: readonly PartitionProblem[],
 ): Promise<void> {
   const unfit = await unfitOf(session);
+  const linkFaults = await linkFaultsOf(session);
   const strays = await straysOf(
     session,
     all.map(({ id }) => id).filter((id) => spaces.has(id)),
@@ -175,6 +183,7 @@ async function showStatus(
       unresponsive,
       problems,
       unfit,
+      linkFaults,
       strays,
       quorumWarning,
       rackWarning,
@@ -184,7 +193,7 @@ async function showStatus(
         ['NODE', 'ADDRESS', 'RACK', 'STATE', 'QUORUM', 'REPLICAS', 'LEADERS', 'BYTES'],
         nodes.map((node) => Object.values(node)),
       );
-      await showUnfit(session, unfit);
+      await showMessages(session, [...unfit, ...linkFaults]);
       for (const warning of [quorumWarning, rackWarning])
         if (warning !== undefined) await session.line(warning);
       for (const id of unresponsive) await session.line(`Broker ${id} does not respond to this client`);

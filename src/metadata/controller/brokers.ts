@@ -3,7 +3,7 @@
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { namedHost } from '../../config/listeners';
-import { INTER_BROKER_ENDPOINT, PEER_LISTENER } from '../../config/quorum';
+import { controllerEndpointName, INTER_BROKER_ENDPOINT, PEER_LISTENER } from '../../config/quorum';
 import { refused } from '../api-error';
 import { initialFeatureLevels, SHARE_VERSION } from '../features';
 import type { MetadataRecord } from '../records';
@@ -68,10 +68,13 @@ export function registerBroker(
 function withKnownPeerHost(request: BrokerRegistration, known: BrokerImage | undefined): BrokerRegistration {
   const host = known?.endpoints.find(({ listenerName }) => listenerName === PEER_LISTENER)?.host ?? '';
   const endpoints = request.endpoints.map((endpoint) =>
-    endpoint.listenerName === PEER_LISTENER && endpoint.host === '' ? { ...endpoint, host } : endpoint,
+    isOfControllers(endpoint) && endpoint.host === '' ? { ...endpoint, host } : endpoint,
   );
   return { ...request, endpoints };
 }
+
+const isOfControllers = ({ listenerName }: EndpointImage): boolean =>
+  listenerName === PEER_LISTENER || listenerName.startsWith(controllerEndpointName(''));
 
 /** Clients do not learn of a fenced broker, and it gets new replicas only where other brokers are too few. */
 export function fenceBroker(
@@ -140,7 +143,12 @@ function saysTheSame(known: BrokerImage, registration: BrokerRegistration): bool
  */
 export function endpointsOf(
   { advertisedListeners, cluster, interBrokerListenerName, listeners }: BrokerConfig,
-  bound: readonly { readonly name: string; readonly port: number; readonly isForPeers: boolean }[],
+  bound: readonly {
+    readonly name: string;
+    readonly port: number;
+    readonly isForPeers: boolean;
+    readonly configuredName?: string;
+  }[],
 ): readonly EndpointImage[] {
   const portOf = (name: string, port: number): number =>
     port === 0 ? (bound.find((listener) => listener.name === name)?.port ?? 0) : port;
@@ -156,16 +164,22 @@ export function endpointsOf(
       Number(other.listenerName === interBrokerListenerName) -
       Number(one.listenerName === interBrokerListenerName),
   );
-  const ofPeers = bound.filter(({ isForPeers }) => isForPeers);
+  const ofPeers = bound
+    .filter(({ isForPeers }) => isForPeers)
+    .map(({ configuredName = PEER_LISTENER, port }) => {
+      const advertised = cluster?.advertisedPeers.find(({ name }) => name === configuredName);
+      return {
+        listenerName: controllerEndpointName(configuredName),
+        securityProtocol: 'PLAINTEXT',
+        host: advertised?.host ?? '',
+        port: advertised?.port || port,
+      };
+    });
   const forLinks = cluster?.interBroker ? [cluster.interBroker.listener] : [];
   return [
     ...ofClients,
-    ...ofPeers.map(({ name, port }) => ({
-      listenerName: name,
-      securityProtocol: 'PLAINTEXT',
-      host: cluster?.advertisedPeer?.host ?? '',
-      port: cluster?.advertisedPeer?.port || port,
-    })),
+    ...ofPeers.slice(0, 1).map((endpoint) => ({ ...endpoint, listenerName: PEER_LISTENER })),
+    ...(ofPeers.length > 1 ? ofPeers : []),
     ...forLinks.map(({ name, port, securityProtocol }) => ({
       listenerName: INTER_BROKER_ENDPOINT,
       securityProtocol,

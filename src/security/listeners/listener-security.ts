@@ -4,7 +4,14 @@ import { listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
 import type { Host, Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
-import { type LinkLogins, linkLogins, loginSources, withOwnUsers } from '../sasl/link-login';
+import {
+  anyLogin,
+  type LinkLogins,
+  type LoginAttempt,
+  linkLogins,
+  loginSources,
+  withOwnUsers,
+} from '../sasl/link-login';
 import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/mechanisms';
 import type { ScramCredential } from '../sasl/scram';
 import { ScramDecoys, type ScramUsers } from '../sasl/scram-decoys';
@@ -14,7 +21,8 @@ import { CredentialWarnings } from './credential-warnings';
 import { SaslSession, type SaslSessionOptions } from './sasl-session';
 import { brokersOnly, CertificateSession, type ClientSession, openSession } from './session';
 
-export type ListenerSecurityOptions = MechanismOptions & Pick<WatchedTlsOptions, 'linkRequirements'> & { readonly host: Partial<Pick<Host, 'network'>> };
+export type ListenerSecurityOptions = MechanismOptions &
+  Pick<WatchedTlsOptions, 'linkRequirements'> & { readonly host: Partial<Pick<Host, 'network'>> };
 
 /** Creates the session of a new connection. */
 export type OpenSession = (stream: Stream) => ClientSession;
@@ -28,7 +36,7 @@ export class ListenerSecurity {
   /** By `keyOf`. */
   readonly #mechanisms = new Map<string, Mechanisms>();
   /** By listener name and port, because the configuration is rebuilt when settings change. */
-  readonly #openers = new Map<string, OpenSession>();
+  readonly #openers = new Map<string, OpenSession | RefusedSettingError>();
   /** See `StoredSettings.credentials`. Listeners for links accept these users until the metadata log is replayed. */
   startCredentials: ReadonlyMap<string, ScramCredential> | null = null;
 
@@ -52,6 +60,7 @@ export class ListenerSecurity {
     try {
       for (const listener of [...config.listeners, ...(peerListener === null ? [] : [peerListener])])
         this.#openers.set(keyOf(listener), this.#openerOf(listener, options));
+      for (const listener of config.cluster?.extraPeerListeners ?? []) this.#addExtra(listener);
     } catch (error) {
       this.close();
       throw error;
@@ -59,9 +68,32 @@ export class ListenerSecurity {
     for (const source of loginSources(this.logins)) source.start?.();
   }
 
+  #addExtra(listener: ListenerConfig): void {
+    try {
+      this.tls.add(listener);
+      this.#openers.set(keyOf(listener), this.#openerOf(listener, this.#options));
+    } catch (error) {
+      if (!(error instanceof RefusedSettingError)) throw error;
+      this.#openers.set(keyOf(listener), error);
+    }
+  }
+
+  /** The login for another broker's listener of the same name. */
+  loginFor(listener: ListenerConfig): LoginAttempt {
+    const { byListener } = this.logins;
+    if (!byListener.has(listener.name)) {
+      const found = anyLogin(listener, this.#options);
+      byListener.set(listener.name, found);
+      found.login?.start?.();
+    }
+    return byListener.get(listener.name)!;
+  }
+
+  /** @throws RefusedSettingError */
   sessionsOf(listener: ListenerConfig): OpenSession {
     const open = this.#openers.get(keyOf(listener));
     if (open === undefined) throw new RefusedSettingError(`Listener ${listener.name} is not known`);
+    if (open instanceof RefusedSettingError) throw open;
     return open;
   }
 

@@ -3,7 +3,7 @@ import type { BrokerConfig } from '../../config/broker-config';
 import { listElements } from '../../config/keys';
 import { listenerKey, listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
-import { type ClusterConfig, isAlone } from '../../config/quorum';
+import { type ClusterConfig, hasOwnLinkSettings, isAlone, peerListenersOf } from '../../config/quorum';
 import { RefusedSettingError } from '../refused-setting';
 import type { LoginSource } from './client';
 import { optionsOf, PLAIN_MODULE } from './jaas';
@@ -31,7 +31,7 @@ type Options = Pick<MechanismOptions, 'config' | 'host' | 'logger'>;
 type Listener = ClusterConfig['links'];
 
 /** `login` is null for a listener without SASL, or if there is a problem. */
-interface Attempt {
+export interface LoginAttempt {
   readonly login: LoginSource | null;
   readonly problem: RefusedSettingError | null;
 }
@@ -40,16 +40,58 @@ export interface LinkLogins {
   /** For the listener of `ClusterConfig.links`. */
   readonly links: LoginSource | null;
   /** null: links do not move to the inter-broker listener. With a problem they cannot, and carry no records. */
-  readonly interBroker: Attempt | null;
+  readonly interBroker: LoginAttempt | null;
+  /** By name, for all other listeners at which this node dials or accepts links. See `ListenerSecurity.loginFor`. */
+  readonly byListener: Map<string, LoginAttempt>;
 }
 
 /** @throws RefusedSettingError */
 export function linkLogins(options: Options): LinkLogins {
-  return { links: linkLogin(options), interBroker: interBrokerLogin(options) };
+  const { cluster, interBrokerListenerName } = options.config;
+  const [links, interBroker] = [linkLogin(options), interBrokerLogin(options)];
+  const byListener = new Map(cluster?.extraPeerListeners.map((one) => [one.name, anyLogin(one, options)]));
+  const own =
+    interBroker ??
+    (cluster !== null && hasOwnLinkSettings(cluster) ? brokerOnlyLogin(cluster, options) : null);
+  if (own !== null) byListener.set(interBrokerListenerName, own);
+  return { links, interBroker, byListener };
 }
 
-export const loginSources = ({ interBroker, links }: LinkLogins): readonly LoginSource[] =>
-  [links, interBroker?.login].flatMap((source) => source ?? []);
+export const loginSources = ({ byListener, links }: LinkLogins): readonly LoginSource[] =>
+  [links, ...Array.from(byListener.values(), ({ login }) => login)].flatMap((source) => source ?? []);
+
+/**
+ * Prefers the configured mechanism. While a cluster moves to another listener, that setting fits only one of the two,
+ * so the other mechanisms of the listener are tried too.
+ */
+export function anyLogin(listener: Listener, options: Options): LoginAttempt {
+  const configured = attempt(listener, options);
+  if (configured.problem === null) return configured;
+  for (const mechanism of enabledMechanisms(options.config, listener.name)) {
+    const other = attempt(listener, options, mechanism);
+    if (other.problem === null) return other;
+  }
+  return configured;
+}
+
+/** For a broker that accepts all its links at its inter-broker listener. @throws RefusedSettingError */
+function brokerOnlyLogin(
+  { interBroker, isDiallable, links }: ClusterConfig,
+  options: Options,
+): LoginAttempt | null {
+  if (interBroker === null) {
+    options.logger.warn(
+      `Listener ${options.config.interBrokerListenerName} accepts links between brokers without TLS or a login, although ${links.name} has ${links.securityProtocol}: keep its port closed to clients`,
+    );
+    return null;
+  }
+  const found = attempt(interBroker.listener, options);
+  if (found.problem !== null && !isDiallable) throw found.problem;
+  return found;
+}
+
+const enabledMechanisms = (config: BrokerConfig, listenerName: string): readonly string[] =>
+  listElements(listenerValue(config, listenerName, 'sasl.enabled.mechanisms') ?? '');
 
 /** null: the other brokers require no authentication, or there are none. @throws RefusedSettingError */
 export function linkLogin(options: Options): LoginSource | null {
@@ -64,7 +106,7 @@ export function linkLogin(options: Options): LoginSource | null {
 const expectsPeers = ({ cluster, listeners }: BrokerConfig): boolean =>
   !isAlone(cluster) || listeners.length === 0;
 
-function interBrokerLogin(options: Options): Attempt | null {
+function interBrokerLogin(options: Options): LoginAttempt | null {
   const { config, logger } = options;
   const { cluster } = config;
   if (cluster?.interBroker?.isStronger !== true) return null;
@@ -85,26 +127,31 @@ function interBrokerLogin(options: Options): Attempt | null {
   return found;
 }
 
-function attempt(listener: Listener, options: Options): Attempt {
+function attempt(listener: Listener, options: Options, mechanism?: string): LoginAttempt {
   try {
-    return { login: loginAt(listener, options), problem: null };
+    return { login: loginAt(listener, options, mechanism), problem: null };
   } catch (error) {
     if (!(error instanceof RefusedSettingError)) throw error;
     return { login: null, problem: error };
   }
 }
 
-function loginAt({ name, securityProtocol }: Listener, options: Options): LoginSource | null {
+function loginAt(
+  { name, securityProtocol }: Listener,
+  options: Options,
+  chosen?: string,
+): LoginSource | null {
   if (!securityProtocol.startsWith('SASL_')) return null;
   const { config } = options;
   const key = mechanismKey(config, name);
-  const mechanism = config.value(key)?.trim() ?? '';
+  const mechanism = chosen ?? config.value(key)?.trim() ?? '';
   if (!servedMechanisms.includes(mechanism)) {
     throw new RefusedSettingError(
       `${key}=${mechanism}: brokers log in to each other with PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER`,
     );
   }
-  if (!listElements(listenerValue(config, name, 'sasl.enabled.mechanisms') ?? '').includes(mechanism))
+  const isOwn = [...config.listeners, ...peerListenersOf(config.cluster)].some((one) => one.name === name);
+  if (isOwn && !enabledMechanisms(config, name).includes(mechanism))
     throw new RefusedSettingError(
       `Listener ${name}: sasl.enabled.mechanisms lacks ${mechanism}, which ${key} names`,
     );
@@ -136,7 +183,7 @@ function mechanismKey(config: BrokerConfig, name: string): string {
  */
 export function withOwnUsers<T extends MechanismOptions>(
   { name, port }: ListenerConfig,
-  { interBroker, links }: LinkLogins,
+  { byListener, links }: LinkLogins,
   options: T,
   startCredentialOf?: (key: string) => ScramCredential | undefined,
 ): T {
@@ -147,7 +194,7 @@ export function withOwnUsers<T extends MechanismOptions>(
     peerListener === null
       ? isInterBroker || name === cluster?.links.name
       : name === peerListener.name && port === peerListener.port;
-  const logins = [isForLinks ? links : null, isInterBroker ? (interBroker?.login ?? null) : null];
+  const logins = [isForLinks ? links : null, byListener.get(name)?.login];
   const own = new Map<string, ScramCredential>();
   for (const login of logins.flatMap((source) => source?.current() ?? [])) {
     if (login instanceof Error || !isScram(login.mechanism)) continue;

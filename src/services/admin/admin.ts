@@ -79,6 +79,11 @@ export async function syncState(source: AdminSource): Promise<HttpResponse> {
   if (brokers.length === 0) return textResponse(503, 'starting\n');
   const avoided = brokers.find(({ services }) => services.fitness.shouldBeAvoided);
   if (avoided !== undefined) return textResponse(503, `${avoided.notReadyReason()}\n`);
+  const [fault] = brokers.flatMap(({ nodeId, services }) =>
+    services.linkFaults().filter(({ suspectIds }) => suspectIds.includes(nodeId)),
+  );
+  if (fault !== undefined)
+    return textResponse(503, `node ${fault.fromId} cannot open a link to node ${fault.toId}\n`);
   const behind = (await Promise.all(brokers.map((broker) => broker.replicasBehind()))).flat();
   return behind.length === 0
     ? textResponse(200, 'in sync\n')

@@ -120,6 +120,7 @@ describe('a check by node 4, which has no vote and no replica,', () => {
     const { peers, services } = cluster.broker(4);
     const surveyedIds: number[] = [];
     const stopCheck = new StopCheck({
+      linkFaults: () => [],
       availability: services.availability as StopCheckOptions['availability'],
       config: services.config,
       fitness: services.fitness,

@@ -13,7 +13,8 @@ test('without quorum settings the broker is alone', () => {
 test('a voter listens for other brokers at its own address', () => {
   const voters = '1@one:9093,2@two:9193,3@[::1]:9293';
   expect(cluster({ 'node.id': '2', 'controller.quorum.voters': voters })).toEqual({
-    advertisedPeer: null,
+    advertisedPeers: [],
+    extraPeerListeners: [],
     voters: [
       { nodeId: 1, host: 'one', port: 9093 },
       { nodeId: 2, host: 'two', port: 9193 },
@@ -70,7 +71,7 @@ test.each([
   ).toMatchObject({ mayBeNewcomer });
 });
 
-test('all brokers are dialled with one protocol', () => {
+test('all voters are dialled with one protocol', () => {
   const both = {
     'process.roles': 'broker',
     'controller.quorum.voters': '7@one:9093',
@@ -80,7 +81,9 @@ test('all brokers are dialled with one protocol', () => {
   expect(cluster({ ...both, listeners: 'SSL://:9092' })).toMatchObject({
     links: { name: 'CONTROLLER', securityProtocol: 'SSL' },
   });
-  expect(load({ ...both, listeners: 'PLAINTEXT://:9092' }).errors).toEqual([
+  const plain = { ...both, listeners: 'PLAINTEXT://:9092' };
+  expect(cluster(plain)).toMatchObject({ isDiallable: false });
+  expect(load({ ...plain, 'node.id': '7', 'process.roles': 'broker,controller' }).errors).toEqual([
     'CONTROLLER has SSL, and PLAINTEXT PLAINTEXT: brokers connect to each other on both, so they must use the same protocol',
   ]);
 });

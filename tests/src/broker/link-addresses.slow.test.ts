@@ -1,0 +1,120 @@
+// The simulated network has no TLS: link-matrix.slow.test.ts covers that.
+import { type AdminSource, syncState } from '../../../src/services/admin/admin';
+import type { StopObstacle } from '../../../src/telemetry/reports';
+import { ClusterWorld } from '../../support/cluster-world';
+import { loginOf, type Settings } from '../../support/link-security';
+import { MovingCluster } from '../../support/moving-cluster';
+
+const config = {
+  'controller.quorum.voters': '1@10.0.0.1:9093',
+  'controller.listener.names': 'CONTROLLER',
+  'inter.broker.listener.name': 'INNER',
+  'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT,INNER:SASL_PLAINTEXT',
+  'sasl.mechanism.controller.protocol': 'PLAIN',
+  'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+  ...loginOf('controller', 'PLAIN'),
+  ...loginOf('inner', 'PLAIN'),
+};
+
+/** Node 1 is a dedicated controller, and the others are only brokers. */
+const dedicated = (nodeIds: number[], ofBroker: (nodeId: number) => Settings) => ({
+  nodeIds,
+  config,
+  configOf: (nodeId: number): Settings =>
+    nodeId === 1
+      ? { 'process.roles': 'controller', listeners: 'CONTROLLER://:9093' }
+      : { 'process.roles': 'broker', listeners: 'PLAINTEXT://:9092,INNER://:9094', ...ofBroker(nodeId) },
+});
+
+const faultsAt = (cluster: ClusterWorld, nodeId: number): string[] =>
+  cluster
+    .broker(nodeId)
+    .services.linkFaults()
+    .map(({ fromId, toId }) => `${fromId}>${toId}`);
+
+/** The status of `/syncz` on a node, and whether the links allow it to stop. */
+async function signalsOf(cluster: ClusterWorld, nodeId: number): Promise<[number, boolean]> {
+  const broker = cluster.broker(nodeId);
+  const { status } = await cluster.until(syncState({ brokers: () => [broker] } as unknown as AdminSource));
+  const obstacles = await cluster.until(
+    new Promise<StopObstacle[]>((resolve) => broker.services.stopCheck.check(nodeId, resolve)),
+  );
+  return [status, !obstacles.some(({ isLinkFault }) => isLinkFault)];
+}
+
+const acceptingController = (account: string): Settings => ({
+  'listener.name.inner.plain.sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required ${account} user_controller="controller-secret";`,
+});
+
+test.each([
+  ['has its own user', {}, false],
+  [
+    'has its own SCRAM user',
+    { ...loginOf('inner', 'SCRAM-SHA-256'), 'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-256' },
+    false,
+  ],
+  ["has no login, and accepts the controller's", acceptingController(''), false],
+  ["has a wrong login, and accepts the controller's", acceptingController('username="x" password="y"'), true],
+])('brokers replicate if the inter-broker listener %s', async (_name, settings, hasFailedLogins) => {
+  const cluster = await MovingCluster.with(
+    [[2, 3]],
+    dedicated([1, 2, 3], () => settings),
+  );
+  await cluster.write('one');
+  await cluster.eventually(() => [2, 3].every((id) => cluster.replicaOn(id)!.highWatermark === 1));
+  expect(cluster.running.some(({ lines }) => /Authentication failed/.test(lines.join()))).toBe(
+    hasFailedLogins,
+  );
+  expect(faultsAt(cluster, 2)).toEqual([]);
+});
+
+test('rejected logins are reported everywhere, and make only the suspect unready', async () => {
+  const wrong = loginOf('inner', 'PLAIN', 'inner', 'wrong');
+  const cluster = new ClusterWorld(dedicated([1, 2, 3, 4], (nodeId) => (nodeId === 4 ? wrong : {})));
+  await cluster.start();
+  await cluster.untilTrue(() => faultsAt(cluster, 1).length === 4);
+  expect(faultsAt(cluster, 2)).toEqual(['2>4', '3>4']);
+  expect(await signalsOf(cluster, 2)).toEqual([200, false]);
+  expect(await signalsOf(cluster, 4)).toEqual([503, true]);
+  // With one other broker, nothing tells which of the two is wrong.
+  await cluster.stop(3);
+  await cluster.untilTrue(() => faultsAt(cluster, 1).length === 2);
+  for (const nodeId of [2, 4]) expect(await signalsOf(cluster, nodeId)).toEqual([503, false]);
+  await cluster.stop(4);
+  await cluster.until(cluster.launch(4, loginOf('inner', 'PLAIN')));
+  await cluster.untilTrue(() => faultsAt(cluster, 1).length === 0);
+  expect(await signalsOf(cluster, 2)).toEqual([200, true]);
+});
+
+test('a voter that cannot log in, and so cannot start, is named by the others', async () => {
+  const { 'controller.quorum.voters': _, ...common } = config;
+  const cluster = new ClusterWorld({
+    config: { ...common, listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093,INNER://:9094' },
+  });
+  await cluster.start();
+  await cluster.stop(3);
+  const [jaas] = Object.values(acceptingController('username="controller" password="wrong"'));
+  void cluster.launch(3, { 'listener.name.controller.plain.sasl.jaas.config': jaas! });
+  await cluster.untilTrue(() => faultsAt(cluster, 1).length === 2);
+  expect(cluster.broker(1).services.linkFaults()[0]!.message).toMatch(
+    /^Node 3 cannot open a link to node 1: Authentication failed/,
+  );
+  expect(await signalsOf(cluster, 1)).toEqual([200, false]);
+  cluster.crash(3, 'process');
+  await cluster.untilTrue(() => faultsAt(cluster, 1).length === 0);
+});
+
+test('a broker joins through a second controller listener, and an unusable third does not stop the start', async () => {
+  const options = dedicated([1, 2], () => ({}));
+  const ofController = {
+    listeners: 'OLD://:9095,CONTROLLER://:9093,BROKEN://:9096',
+    'controller.listener.names': 'OLD,CONTROLLER,BROKEN',
+    'controller.quorum.voters': '1@10.0.0.1:9095',
+    'listener.security.protocol.map': `${config['listener.security.protocol.map']},OLD:PLAINTEXT,BROKEN:SSL`,
+  };
+  const cluster = new ClusterWorld(options);
+  await cluster.until(Promise.all([cluster.launch(1, ofController), cluster.launch(2)]));
+  expect(cluster.node(1).lines.join()).toContain(
+    'Controller listener BROKEN stays closed: Listener BROKEN uses TLS but has no certificate',
+  );
+});
