@@ -214,6 +214,8 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   /** The first attempt to make contact has neither succeeded nor failed yet. */
   get isConnecting(): boolean {
+    // A node that this one cannot dial needs time to make the attempt itself.
+    if (!this.isMet && this.#address.current === null) return true;
     return !this.#isComplete && this.#failures === 0 && (this.#out !== null || this.#in !== null);
   }
 

@@ -13,7 +13,8 @@ export const LAYOUTS = {
   combined: ['broker,controller', 'broker,controller', 'broker,controller'],
 } as const;
 
-const UNSECURED_VALIDATOR = 'org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler';
+const UNSECURED_VALIDATOR =
+  'org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler';
 
 /** The login of a listener, which accepts no other. */
 export function loginOf(
@@ -30,7 +31,9 @@ export function loginOf(
   const module = modules[mechanism] ?? `scram.ScramLoginModule required ${account}`;
   return {
     [`listener.name.${listener}.sasl.enabled.mechanisms`]: mechanism,
-    ...(mechanism === 'OAUTHBEARER' ? { [`listener.name.${listener}.oauthbearer.sasl.server.callback.handler.class`]: UNSECURED_VALIDATOR } : {}),
+    ...(mechanism === 'OAUTHBEARER'
+      ? { [`listener.name.${listener}.oauthbearer.sasl.server.callback.handler.class`]: UNSECURED_VALIDATOR }
+      : {}),
     [`listener.name.${listener}.${mechanism.toLowerCase()}.sasl.jaas.config`]: `org.apache.kafka.common.security.${module};`,
   };
 }

@@ -1,4 +1,9 @@
-import { DeleteRecordsRequest, DeleteRecordsResponse, DescribeLogDirsRequest, DescribeLogDirsResponse } from '../../../protocol';
+import {
+  DeleteRecordsRequest,
+  DeleteRecordsResponse,
+  DescribeLogDirsRequest,
+  DescribeLogDirsResponse,
+} from '../../../protocol';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
 
@@ -74,7 +79,10 @@ test('a volume of unknown size has -1', async () => {
 test('a segment stops counting when its last record is deleted, although its file remains', async () => {
   const records = batch(['a', 'b']);
   await produceTo(broker, 'u', records);
-  for (const [offset, sizeBytes] of [[1, records.length], [2, 0]] as const) {
+  for (const [offset, sizeBytes] of [
+    [1, records.length],
+    [2, 0],
+  ] as const) {
     const topics = [{ name: 'u', partitions: [{ partitionIndex: 0, offset }] }];
     await broker.request(DeleteRecordsRequest, DeleteRecordsResponse, 2, { topics, timeoutMs: 1_000 });
     const { results } = await describe([{ topic: 'u', partitions: [0] }]);

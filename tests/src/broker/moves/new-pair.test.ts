@@ -1,4 +1,9 @@
-import { CreatePartitionsRequest, CreatePartitionsResponse, CreateTopicsRequest, CreateTopicsResponse } from '../../../../protocol';
+import {
+  CreatePartitionsRequest,
+  CreatePartitionsResponse,
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+} from '../../../../protocol';
 import { MovingCluster } from '../../../support/moving-cluster';
 
 test('while one of two brokers is down, partitions with two replicas are created and take writes', async () => {

@@ -21,7 +21,11 @@ afterEach(() => jest.restoreAllMocks());
 
 test.each<[string, object[], string]>([
   ['0', [], CAN_STOP],
-  ['0', [{ ...LAGGING, isLinkFault: true }], 'why\nNode 0 cannot stop: the links between the nodes must work first\nexit 1\n'],
+  [
+    '0',
+    [{ ...LAGGING, isLinkFault: true }],
+    'why\nNode 0 cannot stop: the links between the nodes must work first\nexit 1\n',
+  ],
   ['0 --wait', [SINGLE, LAGGING], `${BOTH}${ADVICE}exit 1\n`],
   ['0 --ignore-unavoidable', [SINGLE, LAGGING], `${BOTH}exit 1\n`],
   [

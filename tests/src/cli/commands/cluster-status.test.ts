@@ -22,3 +22,10 @@ test.each([
     expected,
   );
 });
+
+test('the status names the links that cannot be opened', async () => {
+  const fault = { fromId: 0, toId: 1, suspectIds: [1], message: 'Node 0 cannot open a link to node 1: why' };
+  const state = { reports: { 'link-faults': [[fault]] } };
+  expect(await runOnCluster('status', state)).toContain(`\n${fault.message}\n`);
+  expect(JSON.parse(await runOnCluster('status --json', state)).linkFaults).toEqual([fault]);
+});

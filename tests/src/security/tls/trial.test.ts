@@ -28,7 +28,7 @@ test.each<[string, string, string, LinkRequirements | null, RegExp]>([
     'the key moves to a trusted authority',
     'broker ca other/ca',
     'other/broker ca other/ca',
-    { hosts: ['localhost', 'unknown'], mayLink: () => true },
+    { hosts: ['127.0.0.1', 'unknown'], mayLink: () => true },
     /^passed/,
   ],
   [
