@@ -145,6 +145,7 @@ export function checkDeadFiles(
     'src/index.ts',
     'src/embedded.ts',
     'src/host/node/globals.ts',
+    'src/launch/key-store-thread.ts',
     'src/services/console/page/main.tsx',
   ]);
   const tests = [...sources.keys()].filter((path) => path.endsWith('.test.ts'));

@@ -2,7 +2,7 @@
 
 import { type BrokerConfig, brokerKeys, loadBrokerConfig } from '../../../src/config/broker-config';
 import { shownValue } from '../../../src/config/keys';
-import type { ListenerConfig } from '../../../src/config/listeners';
+import { type ListenerConfig, parseListeners } from '../../../src/config/listeners';
 import { PropertiesError, readProperties } from '../../../src/config/properties';
 import { describeTopicConfigs } from '../../../src/config/topic-config';
 import { releaseNames } from '../../../src/handlers/releases';
@@ -38,7 +38,10 @@ function valuesOf(config: BrokerConfig): Values {
   values['(listeners)'] = textOf(config.listeners);
   values['(advertised)'] = textOf(config.advertisedListeners ?? config.listeners);
   const { interBrokerListenerName: ofBrokers, cluster } = config;
-  const ofControllers = cluster?.peerListener ?? null;
+  // Kafka lists them in the order of `listeners`.
+  const [first] = parseListeners(config.value).controllerListeners;
+  const ofControllers =
+    cluster?.extraPeerListeners.find(({ name }) => name === first?.name) ?? cluster?.peerListener ?? null;
   values['(inter-broker listener)'] = ofBrokers;
   values['(controller listener)'] =
     ofControllers === null ? null : `${ofControllers.host}/${ofControllers.port}`;
