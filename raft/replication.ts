@@ -29,7 +29,7 @@ export function sendMissing<E extends Entry>(raft: Raft<E>, progress: Progress):
     }
     if (needsSnapshot(raft, progress)) return;
     const entries = log.tailFrom(progress.nextIndex, config.appendSizeBytesMax);
-    if (entries === null) {
+    if (entries === null || (entries.length > 0 && raft.host.hasRoom?.(progress.id, entries) === false)) {
       progress.readPending = true;
       const read = {
         to: progress.id,

@@ -171,7 +171,7 @@ export interface Leadership {
   readonly leader: ReplicaId | null;
 }
 
-/** A follower needs entries that are no longer in memory: the host responds with `entriesRead`. */
+/** A follower needs entries that are no longer in memory, or must wait: the host responds with `entriesRead`. */
 export interface EntryRead {
   readonly to: ReplicaId;
   readonly fromIndex: number;
@@ -212,6 +212,8 @@ export interface NodeHost<E extends Entry> {
   newTermId?(): number | undefined;
   /** Can its process and ours reach each other? False if the host cannot tell: see `Node.needsTime`. */
   isConnected(id: ReplicaId): boolean;
+  /** False: the way to this follower is congested. The entries become an `EntryRead`, which the host can delay. */
+  hasRoom?(to: ReplicaId, entries: readonly E[]): boolean;
   /** `membership`, or an equal one that other groups use: thousands of groups have few distinct ones. */
   shared(membership: Membership): Membership;
 }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type { ReplicaId } from '../../raft';
 import type { LogKey } from '../../storage';
 import type { Stream, StreamHandler } from '../host/host';
+import { FramePieces } from './frame-pieces';
 import { LinkFormatError, LinkReader, type ReceivedFrame } from './frame-reader';
 import { decodeHelloBody, type Hello } from './hello';
 import { FrameKind, LOGS_MAX } from './link-frames';
@@ -33,6 +34,7 @@ export class AcceptedLink implements StreamHandler {
   readonly #stream: Stream;
   readonly #events: AcceptedLinkEvents;
   readonly #reader: LinkReader;
+  readonly #pieces: FramePieces;
   readonly #logs: LogKey[] = [];
   #isClosed = false;
 
@@ -48,6 +50,7 @@ export class AcceptedLink implements StreamHandler {
     this.#self = self;
     this.#from = { nodeId: hello.nodeId, incarnation: hello.incarnation };
     this.#reader = new LinkReader(frameSizeBytesMax);
+    this.#pieces = new FramePieces(frameSizeBytesMax);
     this.#events = events;
   }
 
@@ -57,7 +60,7 @@ export class AcceptedLink implements StreamHandler {
 
   /** The memory that grows with what the sender sends. */
   get heldSizeBytes(): number {
-    return this.#reader.heldSizeBytes + this.#logs.length * LOG_NAME_SIZE_BYTES;
+    return this.#reader.heldSizeBytes + this.#pieces.heldSizeBytes + this.#logs.length * LOG_NAME_SIZE_BYTES;
   }
 
   readBuffer(): Uint8Array {
@@ -110,6 +113,11 @@ export class AcceptedLink implements StreamHandler {
       case FrameKind.log:
         this.#name(frame);
         return;
+      case FrameKind.piece: {
+        const whole = this.#pieces.add(frame);
+        if (whole !== null) this.#take(whole);
+        return;
+      }
       case FrameKind.told:
       case FrameKind.request:
       case FrameKind.response:

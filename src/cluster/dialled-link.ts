@@ -1,17 +1,33 @@
 /** The link that this node opened: it carries everything sent to one peer. */
 
-import type { LogKey } from '../../storage';
-import type { Host, Network, Stream, StreamHandler } from '../host/host';
+import { EntryKind, type LogEntry, type LogKey } from '../../storage';
+import type { Host, Network, Stream, StreamHandler, Timer } from '../host/host';
 import type { LinkTraffic } from '../telemetry/counters';
 import { LinkFormatError } from './frame-reader';
 import { FrameWriter } from './frame-writer';
 import { decodeHelloResponse, encodeHello, type Hello, type HelloResponse } from './hello';
-import { FrameKind, LOGS_MAX } from './link-frames';
+import { type FlowId, LinkBacklog } from './link-backlog';
+import { type BodyFlow, BULK_TOPICS, FrameKind, LOGS_MAX, MARK_TOPIC } from './link-frames';
 import { writeMessage } from './message-codec';
 import type { Address } from './peer-address';
+import { type Interval, SendWindow } from './send-window';
 import type { RaftMessage } from './types';
 
 const RESPONSE_SIZE_BYTES_MAX = 4 * 1024;
+/** An estimate for the fields of a frame or an entry. */
+const HEAD_SIZE_BYTES = 32;
+/** A log may always have this much in the backlog, even if large batches of others have overfilled it. */
+const SHARE_SIZE_BYTES_MIN = 1024;
+const NO_BYTES = new Uint8Array(0);
+
+/** See `Peers.whenRoom`. */
+interface RoomWaiter {
+  readonly sizeBytesMax: number;
+  readonly flow: BodyFlow | undefined;
+  /** The link's `#flushedSizeBytes` when the wait began. */
+  readonly since: number;
+  readonly run: () => void;
+}
 
 type FlushTime = 'afterCall' | 'endOfTurn';
 
@@ -57,7 +73,16 @@ export class DialledLink implements StreamHandler {
   #format = 0;
   #logCount = 0;
   readonly #logs = new Map<string, number[]>();
-  #waiting: { readonly sizeBytesMax: number; readonly run: () => void }[] = [];
+  #waiting: RoomWaiter[] = [];
+  /** All bytes that were passed to the stream. */
+  #flushedSizeBytes = 0;
+  #backlog = new LinkBacklog();
+  /** null outside of a contact, where the peer responds to no mark. */
+  #window: SendWindow | null = null;
+  /** What the next mark ends. */
+  #interval: Interval = 'free';
+  #maySplit = false;
+  #pause: Timer | null = null;
 
   constructor(options: DialledLinkOptions) {
     this.#options = options;
@@ -72,7 +97,11 @@ export class DialledLink implements StreamHandler {
   }
 
   get unsentSizeBytes(): number {
-    return this.#writingSizeBytes + this.#writer.sizeBytes;
+    return this.#writingSizeBytes + this.#writer.sizeBytes + this.#backlog.sizeBytes;
+  }
+
+  get #position(): number {
+    return this.#flushedSizeBytes + this.#writer.sizeBytes;
   }
 
   get #ageMs(): number {
@@ -112,6 +141,7 @@ export class DialledLink implements StreamHandler {
       if (decoded.refused === null) {
         this.state = 'open';
         this.#format = decoded.format;
+        this.#maySplit = decoded.joinsPieces === true;
       }
       this.#options.onResponse(this, decoded);
     } catch (error) {
@@ -133,7 +163,7 @@ export class DialledLink implements StreamHandler {
   close(): void {
     this.state = 'closed';
     this.#stream?.destroy();
-    this.#wake();
+    this.endContact();
   }
 
   /** Flushes pending frames, then closes; `onClosed` is not called. */
@@ -142,10 +172,11 @@ export class DialledLink implements StreamHandler {
     this.state = 'closed';
     if (!isOpen) this.#stream?.destroy();
     else {
+      this.#backlog.writeTo(this.#writer, Number.POSITIVE_INFINITY, false);
       if (this.#writer.sizeBytes > 0) this.#stream!.write(this.#writer.take(), () => {});
       this.#stream!.end();
     }
-    this.#wake();
+    this.endContact();
   }
 
   /** Tells the peer that it is not heard, then closes. Only closes when earlier bytes are still unsent. */
@@ -165,7 +196,20 @@ export class DialledLink implements StreamHandler {
     this.#stream?.destroy();
   }
 
-  /** Whether the link accepts another frame, which then arrives in order unless the link breaks. */
+  beginContact(): void {
+    this.#window = new SendWindow(this.#position, this.roundTripMs);
+    this.#interval = 'free';
+  }
+
+  /** Drops the backlog, which must not arrive as a part of the next contact. */
+  endContact(): void {
+    this.#pause?.cancel();
+    this.#window = this.#pause = null;
+    this.#backlog = new LinkBacklog();
+    this.#wake();
+  }
+
+  /** Whether the link accepts another frame, which then arrives unless the link breaks. */
   #takes(flushTime: FlushTime = 'endOfTurn'): boolean {
     if (this.state !== 'open' || this.#fault !== null) return false;
     // Checked before adding: a single frame may have any size.
@@ -193,33 +237,80 @@ export class DialledLink implements StreamHandler {
    * step of an election or a commit would first wait for the requests of all clients.
    */
   message(key: LogKey, message: RaftMessage): void {
-    if (this.#takes('afterCall')) writeMessage(this.#writer, this.#numberOf(key), message, this.#format);
+    if (!this.#takes('afterCall')) return;
+    const log = this.#numberOf(key);
+    const sizeBytes = message.kind === 'append' ? batchSizeBytes(message.entries) : 0;
+    if (this.#mustWait(log, sizeBytes)) this.#postpone(log, message, sizeBytes);
+    else writeMessage(this.#writer, log, message, this.#format);
+  }
+
+  /** A closure inside `message` would cost an allocation for the messages that do not wait, too. */
+  #postpone(log: number, message: RaftMessage, sizeBytes: number): void {
+    this.#backlog.add(log, {
+      sizeBytes: HEAD_SIZE_BYTES + sizeBytes,
+      write: (writer) => writeMessage(writer, log, message, this.#format),
+    });
+  }
+
+  /** A frame without bulk data waits only for the earlier ones of its flow. */
+  #mustWait(flow: FlowId, bulkSizeBytes: number): boolean {
+    if (this.#backlog.sizeBytes > 0) return bulkSizeBytes > 0 || this.#backlog.sizeBytesOf(flow) > 0;
+    return bulkSizeBytes > 0 && this.#position + bulkSizeBytes > this.#window!.endPosition;
+  }
+
+  /**
+   * See `Peers.hasRoom`. Logs share half of the limit, and each may have as much as is still free of it. So the heaviest
+   * ones stop first, and leave room for the others.
+   */
+  hasRoom({ topicId, partition }: LogKey, entries: readonly LogEntry[]): boolean {
+    if (this.#backlog.sizeBytes === 0 && this.#writingSizeBytes === 0) return true;
+    const ownBytes = this.#backlog.sizeBytesOf(this.#logs.get(topicId)?.[partition] ?? -1);
+    const freeBytes = this.#options.unsentSizeBytesMax / 2 - this.unsentSizeBytes;
+    return ownBytes + batchSizeBytes(entries) <= Math.max(freeBytes, SHARE_SIZE_BYTES_MIN);
   }
 
   /** False: it was not sent. */
   body(kind: number, id: number, topic: string, body: Uint8Array): boolean {
     if (!this.#takes()) return false;
-    const writer = this.#writer;
-    writer.begin(kind);
-    writer.number(id);
-    writer.name(topic);
-    writer.bytes(body);
-    writer.end();
+    const flow = BULK_TOPICS.get(topic);
+    const sizeBytes = HEAD_SIZE_BYTES + body.length;
+    const write = (writer: FrameWriter): void => writeBody(writer, kind, id, topic, body);
+    if (flow !== undefined && this.#mustWait(flow, sizeBytes)) this.#backlog.add(flow, { sizeBytes, write });
+    else write(this.#writer);
     return true;
   }
 
-  /**
-   * `run` is called once, from the event loop, when at most `sizeBytesMax` are unsent or the link is closed.
-   */
-  whenRoom(sizeBytesMax: number, run: () => void): void {
-    this.#waiting.push({ sizeBytesMax, run });
-    if (this.unsentSizeBytes <= sizeBytesMax) this.#wake();
+  /** Takes a mark of the peer, or the response to one of this link. */
+  onMark(kind: number, id: number, body: Buffer): void {
+    if (!this.#takes('afterCall')) return;
+    const nowMs = this.#options.host.monotonic.nowMs();
+    if (kind === FrameKind.request) {
+      const time = Buffer.allocUnsafe(8);
+      time.writeBigInt64BE(BigInt(Math.round(nowMs * 1_000)));
+      writeBody(this.#writer, FrameKind.response, id, MARK_TOPIC, time);
+    } else {
+      const readAtMs = kind === FrameKind.response ? Number(body.readBigInt64BE()) / 1_000 : nowMs;
+      this.#window!.onMarkRead(id, readAtMs, nowMs);
+    }
+  }
+
+  /** See `Peers.whenRoom`. */
+  whenRoom(sizeBytesMax: number, run: () => void, flow?: BodyFlow): void {
+    this.#waiting.push({ sizeBytesMax, run, flow, since: this.#flushedSizeBytes });
+    this.#wake();
+  }
+
+  #hasRoomFor({ flow, since, sizeBytesMax }: RoomWaiter): boolean {
+    const { unsentSizeBytes } = this;
+    if (flow !== undefined)
+      return unsentSizeBytes - this.#backlog.sizeBytes + this.#backlog.sizeBytesOf(flow) <= sizeBytesMax;
+    if (unsentSizeBytes > this.#options.unsentSizeBytesMax / 2) return false;
+    return unsentSizeBytes <= sizeBytesMax || this.#flushedSizeBytes - since > sizeBytesMax;
   }
 
   #wake(): void {
     if (this.#waiting.length === 0) return;
-    const isReady = ({ sizeBytesMax }: { readonly sizeBytesMax: number }): boolean =>
-      this.state === 'closed' || this.unsentSizeBytes <= sizeBytesMax;
+    const isReady = (waiter: RoomWaiter): boolean => this.state === 'closed' || this.#hasRoomFor(waiter);
     const ready = this.#waiting.filter(isReady);
     this.#waiting = this.#waiting.filter((one) => !isReady(one));
     for (const { run } of ready) this.#options.host.endOfTurn(run);
@@ -231,6 +322,8 @@ export class DialledLink implements StreamHandler {
     const known = ofTopic?.[partition];
     if (known !== undefined) return known;
     if (this.#logCount === LOGS_MAX) {
+      // The waiting frames have the old numbers.
+      if (this.#backlog.sizeBytes > 0) this.break(null);
       this.#logs.clear();
       this.#logCount = 0;
       ofTopic = undefined;
@@ -249,11 +342,53 @@ export class DialledLink implements StreamHandler {
     return number;
   }
 
+  /** Moves frames from the backlog to the writer as far as the window allows, and adds the marks. */
+  #fillWindow(window: SendWindow): void {
+    const backlog = this.#backlog;
+    if (backlog.sizeBytes > 0 && this.#interval !== 'burst' && this.#mayStep(window)) {
+      // This mark ends its write. In the first packet or TLS record of the burst it would be late, as if the link had
+      // been idle.
+      this.#mark(window);
+      this.#interval = 'burst';
+      return;
+    }
+    if (this.#interval === 'burst') {
+      do {
+        backlog.writeTo(this.#writer, window.stepSizeBytes, this.#maySplit);
+        this.#mark(window);
+      } while (backlog.sizeBytes > 0 && this.#mayStep(window));
+    } else if (window.needsMark(this.#position)) this.#mark(window);
+    this.#interval = backlog.sizeBytes > 0 ? 'wait' : 'free';
+  }
+
+  /** If it is too early for the next step, a flush follows in time. */
+  #mayStep(window: SendWindow): boolean {
+    if (this.#position >= window.endPosition) return false;
+    const { monotonic } = this.#options.host;
+    const nowMs = monotonic.nowMs();
+    const pauseMs = window.pauseMs(nowMs);
+    if (pauseMs === 0) return true;
+    this.#pause ??= monotonic.after(pauseMs, () => {
+      this.#pause = null;
+      window.onPauseEnded(monotonic.nowMs() - nowMs - pauseMs);
+      this.#flush();
+    });
+    return false;
+  }
+
+  #mark(window: SendWindow): void {
+    const position = this.#position;
+    window.onMarkSent(position, this.#interval, this.#options.host.monotonic.nowMs());
+    writeBody(this.#writer, FrameKind.request, position, MARK_TOPIC, NO_BYTES);
+  }
+
   readonly #flush = (): void => {
     this.#flushTime = null;
+    if (this.#writingSizeBytes > 0 || this.state !== 'open' || this.#fault !== null) return;
+    if (this.#window !== null) this.#fillWindow(this.#window);
     const sizeBytes = this.#writer.sizeBytes;
-    if (sizeBytes === 0 || this.#writingSizeBytes > 0 || this.state !== 'open' || this.#fault !== null)
-      return;
+    if (sizeBytes === 0) return;
+    this.#flushedSizeBytes += sizeBytes;
     this.#writingSizeBytes = sizeBytes;
     this.#options.traffic.bytesOut += sizeBytes;
     this.#stream!.write(this.#writer.take(), this.#written);
@@ -265,4 +400,20 @@ export class DialledLink implements StreamHandler {
     this.#flush();
     this.#wake();
   };
+}
+
+/** 0 for the entries that Raft writes itself, so that no election waits for the window. */
+function batchSizeBytes(entries: readonly LogEntry[]): number {
+  let sizeBytes = 0;
+  for (const { bytes, kind } of entries)
+    if (kind === EntryKind.batch) sizeBytes += HEAD_SIZE_BYTES + bytes.length;
+  return sizeBytes;
+}
+
+function writeBody(writer: FrameWriter, kind: number, id: number, topic: string, body: Uint8Array): void {
+  writer.begin(kind);
+  writer.number(id);
+  writer.name(topic);
+  writer.bytes(body);
+  writer.end();
 }

@@ -50,6 +50,8 @@ export type HelloResponse =
       readonly wantsOffer?: boolean;
       /** Why the responder cannot open its own link to the sender. */
       readonly dialFault?: string;
+      /** See `FrameKind.piece`. Absent in releases before 0.5.0. */
+      readonly joinsPieces?: boolean;
     })
   /** The reason, for the log of the refused node. */
   | { readonly refused: string };
@@ -119,6 +121,7 @@ export function decodeHelloResponse(frame: Buffer): HelloResponse {
     format: wholeNumber(fields.format, 'format'),
     ...(fields.wantsOffer === true ? { wantsOffer: true } : {}),
     ...(typeof fields.dialFault === 'string' ? { dialFault: fields.dialFault } : {}),
+    ...(fields.joinsPieces === true ? { joinsPieces: true } : {}),
   };
 }
 

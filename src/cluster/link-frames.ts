@@ -16,7 +16,28 @@ export const FrameKind = {
   hello: 22,
   /** The sender has not heard the receiver for the silence limit, and gives up the link. */
   farewell: 23,
+  /** A part of a frame: its lane, 1 for the first part, and the bytes. Only for a receiver that `joinsPieces`. */
+  piece: 24,
 } as const;
 
 /** Limit for log numbers on one link; after the last one, numbering starts again. */
 export const LOGS_MAX = 1 << 20;
+
+/** Each lane has at most one incomplete frame. */
+export const LANE_COUNT = 8;
+
+/**
+ * The topic of the requests that are the marks of a `SendWindow`. The response has the receiver's time. Releases before
+ * 0.5.0 reject the request at once, which also shows that they have read it.
+ */
+export const MARK_TOPIC = 'mark';
+
+export type BodyFlow = 'copies' | 'clients';
+
+/** The topics whose bodies wait for the window, as record batches do. All others may overtake them. */
+export const BULK_TOPICS: ReadonlyMap<string, BodyFlow> = new Map([
+  ['partition.rebuild', 'copies'],
+  ['rest-consumer', 'clients'],
+  ['tunnel-to-acceptor', 'clients'],
+  ['tunnel-to-opener', 'clients'],
+]);

@@ -6,7 +6,7 @@
  * outside of a complete contact belong to an older one and are dropped.
  */
 import { addressText } from '../../protocol';
-import type { LogKey } from '../../storage';
+import type { LogEntry, LogKey } from '../../storage';
 import type { BrokerConfig } from '../config/broker-config';
 import type { Host, Network, Stream, StreamHandler, Timer } from '../host/host';
 import type { LinkTraffic } from '../telemetry/counters';
@@ -17,7 +17,7 @@ import { type DialFault, DialRejections, REASON_LENGTH_MAX, reasonOf } from './d
 import { DialledLink } from './dialled-link';
 import type { Hello, HelloResponse } from './hello';
 import type { LinkFault } from './link-faults';
-import { FrameKind } from './link-frames';
+import { type BodyFlow, FrameKind, MARK_TOPIC } from './link-frames';
 import { OfferedLink } from './offered-link';
 import { type Address, type AddressSource, isSameAddress, PeerAddress } from './peer-address';
 import { PeerRequests, type ResponseCallback } from './peer-requests';
@@ -303,10 +303,14 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     this.#requests.request(topic, timeoutMs, send, done);
   }
 
-  whenRoom(sizeBytesMax: number, run: () => void): void {
+  hasRoom(key: LogKey, entries: readonly LogEntry[]): boolean {
+    return this.#out?.hasRoom(key, entries) ?? true;
+  }
+
+  whenRoom(sizeBytesMax: number, run: () => void, flow?: BodyFlow): void {
     const link = this.#open();
     if (link === null) this.#context.host.endOfTurn(run);
-    else link.whenRoom(sizeBytesMax, run);
+    else link.whenRoom(sizeBytesMax, run, flow);
   }
 
   helloAgain(): void {
@@ -359,7 +363,8 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   onBody(kind: number, id: number, topic: string, body: Buffer): void {
     if (!this.#isComplete) return;
-    if (kind === FrameKind.response) this.#requests.onResponse(id, body);
+    if (topic === MARK_TOPIC) this.#out!.onMark(kind, id, body);
+    else if (kind === FrameKind.response) this.#requests.onResponse(id, body);
     else if (kind === FrameKind.noResponse) this.#requests.onNoResponse(id, topic);
     else if (kind === FrameKind.told) this.#context.onTold(this.identity, topic, body);
     else {
@@ -670,6 +675,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (this.#route !== null) this.#sendHeartbeat();
     this.#isComplete = true;
     this.#peersFault = undefined;
+    this.#out.beginContact();
     this.#failures = 0;
     this.#retry?.cancel();
     this.#retry = this.#obstacle = null;
@@ -682,6 +688,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   #break(): void {
     if (!this.#isComplete) return;
     this.#isComplete = false;
+    this.#out?.endContact();
     this.#requests.lose();
   }
 

@@ -1,6 +1,6 @@
 /** The links of one node to all others: opens and accepts them, and has one heartbeat timer for all. */
 
-import type { LogKey } from '../../storage';
+import type { LogEntry, LogKey } from '../../storage';
 import { assert } from '../base/assert';
 import type { Host, Stream, StreamHandler, Timer } from '../host/host';
 import { LinkTraffic } from '../telemetry/counters';
@@ -14,6 +14,7 @@ import {
   type HelloResponse,
   linkFormats,
 } from './hello';
+import type { BodyFlow } from './link-frames';
 import type { Address, AddressSource } from './peer-address';
 import { PeerConnection, type PeerConnectionContext, type PeerConnectionLimits } from './peer-connection';
 import { PeerDiscovery } from './peer-discovery';
@@ -148,8 +149,12 @@ export class PeerLinks implements Peers {
     this.#requested.set(topic, take);
   }
 
-  whenRoom(nodeId: number, sizeBytesMax: number, run: () => void): void {
-    this.#contact(nodeId).whenRoom(sizeBytesMax, run);
+  whenRoom(nodeId: number, sizeBytesMax: number, run: () => void, flow?: BodyFlow): void {
+    this.#contact(nodeId).whenRoom(sizeBytesMax, run, flow);
+  }
+
+  hasRoom(nodeId: number, key: LogKey, entries: readonly LogEntry[]): boolean {
+    return this.#contacts.get(nodeId)?.hasRoom(key, entries) ?? true;
   }
 
   /** Sets the address of a node from configuration or registration, and dials it from now on. */
@@ -255,6 +260,7 @@ export class PeerLinks implements Peers {
       format,
       ...(contact?.wantsOffer ? { wantsOffer: true } : {}),
       ...(contact?.dialFault ? { dialFault: contact.dialFault.reason } : {}),
+      joinsPieces: true,
     });
     if (handler === deaf) stream.end();
     return handler;

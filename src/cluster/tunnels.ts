@@ -165,7 +165,7 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
     if (state.isWaitingForRoom || state.scheduled.size === 0) return;
     state.isWaitingForRoom = true;
     const { peers, unsentSizeBytesMax } = this.#options;
-    peers.whenRoom(nodeId, Math.min(LINK_BACKLOG_BYTES_MAX, unsentSizeBytesMax / 4), () => {
+    const send = (): void => {
       state.isWaitingForRoom = false;
       let sizeBytes = 0;
       for (const tunnel of state.scheduled) {
@@ -174,7 +174,8 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
         if (sizeBytes >= CHUNK_SIZE_BYTES_MAX) break;
       }
       this.#sendWhenRoom(nodeId, state);
-    });
+    };
+    peers.whenRoom(nodeId, Math.min(LINK_BACKLOG_BYTES_MAX, unsentSizeBytesMax / 4), send, 'clients');
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Message } from '../../raft';
 import type { LogEntry, LogKey } from '../../storage';
+import type { BodyFlow } from './link-frames';
 
 /**
  * A process of a broker. The incarnation changes with a wiped data directory, the boot id with every start.
@@ -44,8 +45,9 @@ export interface PeerListener {
   onMessage(key: LogKey, message: RaftMessage): void;
   /**
    * A new contact: the first one, one after a break, or one with the node's next process. Earlier
-   * messages in either direction may be lost. Later ones arrive in order and without gaps until
-   * `onPeerDown` or the next `onPeerUp`.
+   * messages in either direction may be lost. Later ones arrive without gaps until `onPeerDown` or the
+   * next `onPeerUp`. They keep their order, except that a log with waiting batches, or one of the
+   * `BULK_TOPICS`, may fall behind the rest.
    */
   onPeerUp(peer: PeerIdentity): void;
   /**
@@ -87,8 +89,14 @@ export interface Peers {
   /**
    * Calls `run` once, from the event loop, when at most `sizeBytesMax` bytes to this node are unsent, or when
    * the link is gone. For senders without a natural limit: more than `cluster.unsent.bytes` break the link.
+   * So that other senders cannot starve the caller, it is enough that as many bytes have left since the call,
+   * if half of that limit is free.
+   *
+   * @param flow  Instead, ignores the backlogs of all other flows.
    */
-  whenRoom(nodeId: number, sizeBytesMax: number, run: () => void): void;
+  whenRoom(nodeId: number, sizeBytesMax: number, run: () => void, flow?: BodyFlow): void;
+  /** False: the log has its share of the link's backlog, and these entries should wait for `whenRoom`. */
+  hasRoom(nodeId: number, key: LogKey, entries: readonly LogEntry[]): boolean;
   /**
    * Another node has declared this peer down. While it is silent here too, the limit applies without the
    * extension for earlier false positives; the next message from it ends that.

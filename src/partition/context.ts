@@ -92,6 +92,7 @@ export interface ReplicaPeers {
   isConnected(nodeId: number, incarnation?: string): boolean;
   /** See `Peers.doubt`. */
   doubt(nodeId: number): void;
+  readonly hasRoom: Peers['hasRoom'];
   /** See `Peers.whenRoom`. */
   whenRoom(nodeId: number, sizeBytesMax: number, run: () => void): void;
 }
@@ -102,6 +103,7 @@ export const noPeers: ReplicaPeers = {
   tell: () => assert.fail('there is no other broker to tell'),
   isConnected: () => false,
   doubt: () => {},
+  hasRoom: () => true,
   whenRoom: () => assert.fail('there is no other broker to send to'),
 };
 
@@ -110,6 +112,7 @@ export function replicaPeersOf(peers: Peers): ReplicaPeers {
     send: (key, message) => peers.send(key, message),
     tell: (nodeId, topic, body) => peers.tell(nodeId, topic, body),
     whenRoom: (nodeId, sizeBytesMax, run) => peers.whenRoom(nodeId, sizeBytesMax, run),
+    hasRoom: peers.hasRoom.bind(peers),
     doubt: (nodeId) => peers.doubt(nodeId),
     isConnected: (nodeId, incarnation) => {
       const peer = peers.peer(nodeId);

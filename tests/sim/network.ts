@@ -25,6 +25,19 @@ const RETRANSMISSION_MS_MAX = 400;
 /** Bytes a stream takes before its writer must wait: two socket buffers. */
 const WINDOW_SIZE_BYTES = 256 * 1024;
 
+const PACKET_SIZE_BYTES = 9_000;
+
+/** One direction between two addresses. All their streams share its queue, which loses nothing. */
+export interface LinkShape {
+  readonly bytesPerSecond: number;
+  /** The travel time after the queue. */
+  readonly delayMs: number;
+  /** What a stream takes before its writer must wait. The default is the 4 MiB of a socket on Linux. */
+  readonly bufferSizeBytes?: number;
+}
+
+type ShapedLink = Required<LinkShape> & { busyUntilMs: number };
+
 interface Binding {
   readonly lifetime: Lifetime;
   readonly accept: (stream: Stream) => StreamHandler | null;
@@ -42,6 +55,7 @@ export class SimulatedNetwork {
   readonly #endpoints = new Set<Endpoint>();
   /** `from>to`, by address. */
   readonly #cuts = new Set<string>();
+  readonly #shapes = new Map<string, ShapedLink>();
 
   constructor(
     readonly scheduler: Scheduler,
@@ -95,6 +109,18 @@ export class SimulatedNetwork {
    */
   cut(from: string, to: string): void {
     this.#cuts.add(`${from}>${to}`);
+  }
+
+  /** Limits what `from` sends to `to` from now on; null lifts the limit. */
+  shape(from: string, to: string, shape: LinkShape | null): void {
+    const busyUntilMs = this.shapeOf(from, to)?.busyUntilMs ?? 0;
+    if (shape === null) this.#shapes.delete(`${from}>${to}`);
+    else this.#shapes.set(`${from}>${to}`, { bufferSizeBytes: 4 << 20, ...shape, busyUntilMs });
+  }
+
+  /** @internal */
+  shapeOf(from: string, to: string): ShapedLink | undefined {
+    return this.#shapes.size === 0 ? undefined : this.#shapes.get(`${from}>${to}`);
   }
 
   /** Cuts both directions. */
@@ -296,17 +322,31 @@ export class Endpoint implements Stream {
   }
 
   #pump(): void {
-    while (this.#outbox.length > 0 && this.peer.#unreadSizeBytes < WINDOW_SIZE_BYTES) {
+    const link = this.network.shapeOf(this.localAddress, this.remoteAddress);
+    while (
+      this.#outbox.length > 0 &&
+      this.peer.#unreadSizeBytes < (link?.bufferSizeBytes ?? WINDOW_SIZE_BYTES)
+    ) {
       // A larger write cannot complete while the peer does not read.
       if (this.peer.#isPaused && sizeBytesOf(this.#outbox[0]!) > WINDOW_SIZE_BYTES) break;
       const write = this.#outbox.shift()!;
       const bytes = write.early ?? Buffer.concat(write.buffers);
-      for (const piece of this.#pieces(bytes)) this.#send(piece);
+      if (link !== undefined) this.#sendPackets(bytes, link);
+      else for (const piece of this.#pieces(bytes)) this.#send(piece);
       this.#later(write.written);
     }
     if (this.#outbox.length > 0 || !this.#isEnding || this.#isEndSent) return;
     this.#isEndSent = true;
     this.#send(null);
+  }
+
+  #sendPackets(bytes: Buffer, link: ShapedLink): void {
+    const { nowMs } = this.network.scheduler;
+    for (let at = 0; at < bytes.length; at += PACKET_SIZE_BYTES) {
+      const packet = bytes.subarray(at, at + PACKET_SIZE_BYTES);
+      link.busyUntilMs = Math.max(link.busyUntilMs, nowMs) + (1_000 * packet.length) / link.bytesPerSecond;
+      this.#send(packet, link.busyUntilMs + link.delayMs);
+    }
   }
 
   #pieces(bytes: Buffer): Buffer[] {
@@ -319,10 +359,10 @@ export class Endpoint implements Stream {
   }
 
   /** Sends a piece, or with null the end of the stream, after everything sent before. */
-  #send(piece: Buffer | null): void {
+  #send(piece: Buffer | null, earliestMs = this.network.scheduler.nowMs): void {
     const { peer, network } = this;
     if (piece !== null) peer.#unreadSizeBytes += piece.length;
-    peer.#lastArrivalMs = Math.max(peer.#lastArrivalMs, network.scheduler.nowMs + network.latencyMs());
+    peer.#lastArrivalMs = Math.max(peer.#lastArrivalMs, earliestMs + network.latencyMs());
     network.scheduler.at(peer.#lastArrivalMs, peer.lifetime, () =>
       peer.#receive(() => {
         if (peer.#isClosed) return;

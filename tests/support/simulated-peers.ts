@@ -40,6 +40,8 @@ export class PeerNetwork {
   latencyMs = 0.2;
   /** After this time without a message a node counts as gone. */
   silenceMs = 250;
+  /** Probability that a link has no room for an append. */
+  congestionRate = 0;
   messageCount = 0;
   readonly scheduler: Scheduler;
   readonly random: SeededRandom;
@@ -188,6 +190,10 @@ export class SimulatedPeers implements Peers {
       const copy = copyOf(message);
       return (target) => target.listener?.onMessage(key, copy);
     });
+  }
+
+  hasRoom(): boolean {
+    return this.#network.congestionRate === 0 || !this.#network.random.chance(this.#network.congestionRate);
   }
 
   whenRoom(_nodeId: number, _sizeBytesMax: number, run: () => void): void {

@@ -154,6 +154,11 @@ export class RaftMember implements NodeHost<LogEntry> {
   }
 
   /** See `NodeHost`. */
+  hasRoom({ nodeId }: ReplicaId, entries: readonly LogEntry[]): boolean {
+    return this.#context.peers.hasRoom(nodeId, this.#log.stored.key, entries);
+  }
+
+  /** See `NodeHost`. */
   shared(membership: Membership): Membership {
     return this.#context.memberships.shared(membership);
   }

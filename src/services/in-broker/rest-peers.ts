@@ -12,7 +12,7 @@ const consumerCall = peerCall({
   response: opaque,
 });
 
-/** Messages wait while more than this is unsent on the link, so that they do not delay replication for long. */
+/** Messages wait while more than this is unsent for clients, so that they cannot overflow the link. */
 const LINK_BACKLOG_BYTES_MAX = 256 * 1024;
 /** The response of a broker that may not send records over its link. */
 const WITHHELD = Buffer.alloc(0);
@@ -22,7 +22,9 @@ export function restPeersOf(peers: Peers): RestPeers {
   /** One at a time, since all that wait for room would otherwise be sent together. */
   const whenRoom = (nodeId: number, send: () => void): void => {
     const turn = (): Promise<void> =>
-      new Promise<void>((resolve) => peers.whenRoom(nodeId, LINK_BACKLOG_BYTES_MAX, resolve)).then(send);
+      new Promise<void>((resolve) => peers.whenRoom(nodeId, LINK_BACKLOG_BYTES_MAX, resolve, 'clients')).then(
+        send,
+      );
     queues.set(nodeId, (queues.get(nodeId) ?? Promise.resolve()).then(turn));
   };
   const isWithheld = (nodeId: number): boolean => peers.peer(nodeId)?.withholdsRecords === true;

@@ -65,6 +65,7 @@ export class PartitionChaos {
       journalFileSizeBytes,
       metadataDelayMs: () => (delayMs === 0 ? 0 : random.exponential(delayMs)),
     });
+    this.cluster.network.congestionRate = clusterSeed % 5 === 0 ? 0.3 : 0;
     const config = topicConfig({
       'min.insync.replicas': `${random.between(1, 2)}`,
       'segment.bytes': random.pick(['1000', '1000000']),

@@ -101,6 +101,10 @@ export function runLinks(seed: number, steps = 400): number {
     else if (chance < 5) network.heal();
     else if (chance === 5) one.machine.disk.lifetime.freezeUntil(scheduler.nowMs + random.below(600));
     else if (chance === 6) network.faults.latencyMs = random.pick([0.1, 5, 20, 60]);
+    else if (chance === 7) {
+      const shape = { bytesPerSecond: random.pick([500_000, 10_000_000]), delayMs: random.below(30) };
+      network.shape(one.address, other.address, random.chance(0.7) ? shape : null);
+    }
     for (let count = random.below(10); count > 0; count--)
       of(one).send(other.nodeId, other.incarnation, random.pick([10, 100, 6_000, 100_000]));
     cluster.advance(random.pick([0, 0.1, 1, 10, 100]));

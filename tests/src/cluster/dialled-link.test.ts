@@ -1,0 +1,87 @@
+import { DialledLink } from '../../../src/cluster/dialled-link';
+import { FramePieces } from '../../../src/cluster/frame-pieces';
+import { LinkReader, ReceivedFrame } from '../../../src/cluster/frame-reader';
+import { encodeHelloResponse } from '../../../src/cluster/hello';
+import { FrameKind, LANE_COUNT } from '../../../src/cluster/link-frames';
+import type { Stream, StreamHandler } from '../../../src/host/host';
+import { LinkTraffic } from '../../../src/telemetry/counters';
+import { createWorld, SimulatedMachine } from '../../sim/host';
+import { type BulkLoad, runBulkLoad, sendBatch } from './bulk-load';
+import { Cluster, type LinkedNode } from './rig';
+
+test.each<BulkLoad>([
+  { megabits: 4, roundTripMs: 30, batchBytes: 1_000_000 },
+  { megabits: 10, roundTripMs: 30, batchBytes: 16_000, isMutual: true, durationMs: 1_000 },
+  { megabits: 50, roundTripMs: 100, batchBytes: 200_000, durationMs: 1_000 },
+])('a bulk load with %j fills the link, and at most triples a light round trip', (load) => {
+  const { utilization, waitMs } = runBulkLoad(load);
+  expect(waitMs).toBeLessThan(3 * load.roundTripMs);
+  expect(utilization).toBeGreaterThan(0.9);
+});
+
+test('a backlog that never ends starves no sender that waits for room', () => {
+  const cluster = new Cluster(1, [1, 2]);
+  const [one, two] = cluster.nodes as [LinkedNode, LinkedNode];
+  cluster.world.network.shape(one.address, two.address, { bytesPerSecond: 1_000_000, delayMs: 1 });
+  cluster.advance(100);
+  for (const term of [1, 2, 3]) sendBatch(one, two, 1, term, Buffer.alloc(500_000));
+  const woken: string[] = [];
+  one.links.whenRoom(2, 300_000, () => woken.push('reader'));
+  one.links.whenRoom(2, 300_000, () => woken.push('tunnel'), 'clients');
+  cluster.advance(100);
+  expect(woken).toEqual(['tunnel']);
+  cluster.advance(300);
+  expect([woken, two.received.length]).toEqual([['tunnel', 'reader'], 0]);
+});
+
+test('a peer of release 0.4.0 gets whole frames, and moves the window by rejecting marks', () => {
+  const world = createWorld(1);
+  const { host } = new SimulatedMachine(world);
+  const identity = { nodeId: 2, incarnation: 'disk', bootId: 'boot' };
+  const marks: number[] = [];
+  let bodyCount = 0;
+  const accept = (stream: Stream): StreamHandler => {
+    const reader = new LinkReader(1 << 20);
+    stream.write([encodeHelloResponse(1, { refused: null, format: 2, ...identity })], () => {});
+    return {
+      readBuffer: () => reader.readBuffer(),
+      onData(sizeBytes) {
+        reader.advance(sizeBytes);
+        for (let frame = reader.next(); frame !== null; frame = reader.next()) {
+          if (frame.kind === FrameKind.request) marks.push(frame.number());
+          if (frame.kind === FrameKind.told) bodyCount++;
+        }
+      },
+      onClose() {},
+    };
+  };
+  const at = { host: '', port: 9093, timeoutMs: 100 };
+  host.network.listen(at, accept, () => {});
+  const link = new DialledLink({
+    host,
+    at,
+    unsentSizeBytesMax: 4 << 20,
+    traffic: new LinkTraffic(),
+    onConnected: () => ({ ...identity, ...at, formats: [1, 2], clusterId: null, link: 1 }),
+    onResponse: (opened) => opened.beginContact(),
+    onClosed() {},
+  });
+  world.scheduler.advance(10);
+  for (let count = 0; count < 2; count++)
+    link.body(FrameKind.told, 0, 'tunnel-to-opener', Buffer.alloc(500_000));
+  world.scheduler.advance(100);
+  expect(bodyCount).toBe(1);
+  for (const id of marks) link.onMark(FrameKind.noResponse, id, Buffer.alloc(0));
+  world.scheduler.advance(100);
+  expect(bodyCount).toBe(2);
+});
+
+test.each([
+  ['where no frame has begun', [0, 0, 1, 0]],
+  ['where no frame has begun', [LANE_COUNT, 1, 1, 0]],
+  ['a piece inside a piece', [0, 1, 5, 0, 0, 0, 1, FrameKind.piece]],
+  ['the limit is 1000', [0, 1, 4, 0, 0, 4, 0]],
+])('a piece is rejected with "%s"', (message, fields) => {
+  const bytes = Buffer.from([FrameKind.piece, ...fields]);
+  expect(() => new FramePieces(1_000).add(new ReceivedFrame(bytes, 0, bytes.length, true))).toThrow(message);
+});
