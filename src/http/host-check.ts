@@ -64,7 +64,16 @@ export function isHostAllowed(
   const matches = (known: string): boolean =>
     known.startsWith('*') ? name.endsWith(known.slice(1)) : name === known;
   if (NOT_PUBLIC.test(name) || names.some(matches)) return true;
-  return !isStrict && !isFromLoopback && !mayBeBrowser(headers);
+  return !isStrict && (!isFromLoopback || isServiceName(name, names)) && !mayBeBrowser(headers);
+}
+
+/**
+ * Whether the name is SERVICE.NAMESPACE in the broker's own Kubernetes namespace. The sidecar of a service mesh delivers
+ * such requests over loopback. Browsers get no exception, because a namespace such as `dev` is also a public domain.
+ */
+function isServiceName(name: string, known: readonly string[]): boolean {
+  const namespace = /^[^.]+\.([^.]+)$/.exec(name)?.[1];
+  return namespace !== undefined && known.some((own) => `${own}.`.includes(`.${namespace}.svc.`));
 }
 
 /**

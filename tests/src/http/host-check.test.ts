@@ -50,3 +50,18 @@ test.each([
   for (const client of [browser, prometheus])
     expect(isHostAllowed({ ...client, host }, false, policy)).toBe(isAllowed);
 });
+
+test.each([
+  ['pyralog.dev:8081', prometheus, '', true],
+  ['registry.dev', prometheus, '', true],
+  ['pyralog.dev', browser, '', false],
+  ['pyralog.dev', prometheus, 'a.test', false],
+  ['pyralog.app', prometheus, '', false],
+  ['www.pyralog.dev', prometheus, '', false],
+])('a sidecar in the namespace dev forwards a request for %s (%#)', (host, client, allowed, isAllowed) => {
+  const policy = policyOf({
+    'advertised.listeners': 'PLAINTEXT://pyralog-broker-0.dev.svc.cluster.local:9092',
+    'admin.allowed.hosts': allowed,
+  });
+  expect(isHostAllowed({ ...client, host }, true, policy)).toBe(isAllowed);
+});
