@@ -20,7 +20,7 @@ export class ClientSecurityError extends Error {
 }
 
 const protocols: readonly string[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
-const mechanisms: readonly string[] = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
+export const loginMechanisms: readonly string[] = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
 /**
  * @param jaasFile  Supplies the user if `sasl.jaas.config` is not set; null: no file.
@@ -87,11 +87,11 @@ export function saslOf(
   const mechanism = settings.get('sasl.mechanism');
   if (mechanism === undefined)
     throw new ClientSecurityError(
-      `sasl.mechanism is not set, and its default GSSAPI is not supported by Pyralog. Supported mechanisms: ${mechanisms.join(', ')}`,
+      `sasl.mechanism is not set, and its default GSSAPI is not supported by Pyralog. Supported mechanisms: ${loginMechanisms.join(', ')}`,
     );
-  if (!mechanisms.includes(mechanism))
+  if (!loginMechanisms.includes(mechanism))
     throw new ClientSecurityError(
-      `sasl.mechanism=${mechanism} is not supported by Pyralog. Supported mechanisms: ${mechanisms.join(', ')}`,
+      `sasl.mechanism=${mechanism} is not supported by Pyralog. Supported mechanisms: ${loginMechanisms.join(', ')}`,
     );
   if (account !== null) return { mechanism, ...account };
   const options = jaasOptions(settings.get('sasl.jaas.config') ?? null, jaasFile);

@@ -79,7 +79,7 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
   let memory: MemoryReport | null = null;
   let respondedMs: number | null = null;
   try {
-    const protection = await protectionOf(argv);
+    const protection = await protectionOf(argv, [address]);
     cluster = new Cluster({ ...protection, bootstrap: [address], clientId: HEALTH_CLIENT_ID, timeoutMs });
     const view = await cluster.describe(null);
     respondedMs = performance.now();

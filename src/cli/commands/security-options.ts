@@ -1,8 +1,10 @@
 /** Options for connecting to a broker that requires TLS or authentication. */
 import { readFileSync } from 'node:fs';
 import type { Argv } from 'yargs';
+import type { Address } from '../../client/connection';
 import type { ClientSecurity } from '../../client/security';
 import { unappliedSettings, unappliedWarning } from '../../client/unapplied-settings';
+import type { BrokerAccess } from './broker-settings';
 import { ArgumentError, tell } from './output';
 import { passwordIn, typedPassword } from './passwords';
 
@@ -18,6 +20,8 @@ export interface SecurityArguments {
 
 /** A properties file for commands without `--command-config`. */
 const CONFIG_VARIABLE = 'PYRALOG_COMMAND_CONFIG';
+/** A broker's properties file, for commands that connect to that broker and have no file of their own. */
+const BROKER_VARIABLE = 'PYRALOG_BROKER_CONFIG';
 /** The password of the user of `--sasl`. */
 const PASSWORD_VARIABLE = 'PYRALOG_PASSWORD';
 
@@ -60,9 +64,11 @@ export function withSecurityOptions<T>(command: Argv<T>): Argv<T & SecurityArgum
  */
 export async function protectionOf(
   argv: SecurityArguments & { readonly bootstrap?: string | undefined },
+  addresses: readonly Address[],
   isAppliedElsewhere: (key: string) => boolean = () => false,
 ): Promise<ClientSecurity> {
-  const settings = new Map(await commandSettings(argv));
+  const broker = await brokerAccessOf(argv, addresses);
+  const settings = new Map(broker?.settings ?? (await commandSettings(argv)));
   const protocol = settings.get('security.protocol') ?? 'PLAINTEXT';
   const { ca, cert, sasl: user, saslMechanism: mechanism, saslPasswordFile: file } = argv;
   if (user === undefined && (mechanism ?? file) !== undefined)
@@ -89,8 +95,32 @@ export async function protectionOf(
   return clientSecurity(
     settings,
     null,
-    user === undefined ? null : { user, password: await passwordOf(user, file) },
+    user === undefined ? broker?.account : { user, password: await passwordOf(user, file) },
   );
+}
+
+/** What the broker's own settings add to the options; null if they do not apply. @throws ArgumentError */
+async function brokerAccessOf(
+  argv: SecurityArguments,
+  addresses: readonly Address[],
+): Promise<BrokerAccess | null> {
+  const path = process.env[BROKER_VARIABLE];
+  if (!path || (argv.commandConfig ?? process.env[CONFIG_VARIABLE])) return null;
+  const { brokerAccess } = await import('./broker-settings');
+  try {
+    const access = brokerAccess(path, addresses);
+    if (access === null) return null;
+    if (access.settings.get('security.protocol')!.startsWith('SASL') && !access.account && !argv.sasl)
+      throw new Error(
+        'the listener needs a login, but its JAAS line has no username and password. Use --sasl',
+      );
+    const isReplaced = (key: string): boolean =>
+      (argv.ca !== undefined && key.startsWith('ssl.truststore.')) ||
+      (argv.cert !== undefined && key.startsWith('ssl.key'));
+    return { ...access, settings: new Map([...access.settings].filter(([key]) => !isReplaced(key))) };
+  } catch (error) {
+    throw new ArgumentError(`${BROKER_VARIABLE}=${path}: ${(error as Error).message}`);
+  }
 }
 
 /** The settings in the properties file, if there is one. @throws ArgumentError */

@@ -79,7 +79,7 @@ export async function inSession(
     if (bootstrap === null)
       throw new ArgumentError(`--bootstrap ${argv.bootstrap}: expected host:port, separated by commas`);
     checkTimeout(argv.timeout);
-    const protection = await protectionOf(argv, isSettingApplied);
+    const protection = await protectionOf(argv, bootstrap, isSettingApplied);
     cluster = new Cluster({ ...protection, bootstrap, clientId: 'pyralog-cli', timeoutMs: argv.timeout });
     await work({
       cluster,
