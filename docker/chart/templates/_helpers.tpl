@@ -9,14 +9,25 @@ app.kubernetes.io/name: pyralog
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
+{{/* The pod that adds users must not be taken for a broker. */}}
+{{- define "pyralog.usersSelector" -}}
+app.kubernetes.io/name: pyralog-users
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
 {{- define "pyralog.labels" -}}
-{{ include "pyralog.selector" . }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- $manager := dict "app.kubernetes.io/managed-by" .Release.Service -}}
+{{ merge (include "pyralog.selector" . | fromYaml) $manager (.Values.commonLabels | default dict) | toYaml }}
+{{- end -}}
+
+{{/* What follows the name of a Service in its DNS name. */}}
+{{- define "pyralog.serviceDomain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
 {{/* What follows the name of a pod in its DNS name. */}}
 {{- define "pyralog.domain" -}}
-{{ include "pyralog.name" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{ include "pyralog.name" . }}-headless.{{ include "pyralog.serviceDomain" . }}
 {{- end -}}
 
 {{/* The same at every rendering. Kafka's form is 16 bytes in base64, so the last character has only two bits. */}}
@@ -24,65 +35,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ include "pyralog.domain" . | sha256sum | trunc 21 }}A
 {{- end -}}
 
-{{/* The settings that follow from the objects of the chart, as YAML. Kubernetes expands $(NAME). */}}
-{{- define "pyralog.ownSettings" -}}
-{{- $domain := include "pyralog.domain" . -}}
-{{- $ports := .Values.ports -}}
-{{- $voters := list -}}
-{{- range until (int .Values.voters) -}}
-{{- $voters = append $voters (printf "%d@%s-%d.%s:%d" . (include "pyralog.name" $) . $domain (int $ports.controller)) -}}
-{{- end -}}
-node.id: $(POD_INDEX)
-log.dirs: /var/lib/kafka/data/pyralog
-listeners: CLIENT://:{{ $ports.client }},CONTROLLER://:{{ $ports.controller }}
-advertised.listeners: CLIENT://$(POD_NAME).{{ $domain }}:{{ $ports.client }},CONTROLLER://$(POD_NAME).{{ $domain }}:{{ $ports.controller }}
-listener.security.protocol.map: CLIENT:{{ .Values.securityProtocol }},CONTROLLER:{{ .Values.securityProtocol }}
-controller.listener.names: CONTROLLER
-controller.quorum.voters: {{ join "," $voters }}
-cluster.founding.nodes: $(FOUNDING_NODES)
-initial.cluster.id: {{ include "pyralog.clusterId" . | quote }}
-admin.port: {{ $ports.admin | quote }}
-{{- if include "pyralog.memoryResource" . }}
-total.memory.bytes: $(MEMORY_BYTES)
-{{- end }}
-{{- range $api, $number := pick $ports "registry" "rest" }}
-{{ $api }}.port: {{ $number | quote }}
-{{- end }}
-{{- if .Values.secretConfig }}
-config.providers: env
-config.providers.env.class: org.apache.kafka.common.config.provider.EnvVarConfigProvider
-{{- end }}
-{{- end -}}
-
-{{/* The limit that the brokers plan for; empty if there is none, or if the user has set the total. */}}
-{{- define "pyralog.memoryResource" -}}
-{{- if has "total.memory.bytes" (keys .Values.config .Values.secretConfig) -}}
-{{- else if ((.Values.resources).limits).memory -}}
-limits.memory
-{{- end -}}
-{{- end -}}
-
 {{/* A value of `config` as text. Helm would print large numbers with an exponent. */}}
 {{- define "pyralog.text" -}}
 {{- if kindIs "string" . }}{{ . }}{{ else if kindIs "slice" . }}{{ join "," . }}{{ else }}{{ toJson . }}{{ end -}}
 {{- end -}}
 
-{{- define "pyralog.validate" -}}
-{{- if gt (int .Values.voters) (int .Values.replicas) -}}
-{{- fail (printf "voters=%d needs as many pods, but replicas=%d" (int .Values.voters) (int .Values.replicas)) -}}
-{{- end -}}
-{{- $own := include "pyralog.ownSettings" . | fromYaml -}}
-{{- $keys := keys .Values.config .Values.secretConfig -}}
-{{- range $keys -}}
-{{- if or (hasKey $own .) (has . (list "broker.id" "log.dir" "process.roles" "admin.host")) -}}
-{{- fail (printf "%s is set by the chart: remove it from config and secretConfig" .) -}}
-{{- end -}}
-{{- if and (hasKey $.Values.config .) (hasKey $.Values.secretConfig .) -}}
-{{- fail (printf "%s is in both config and secretConfig" .) -}}
-{{- end -}}
-{{- end -}}
-{{- $isSecured := or (ne .Values.securityProtocol "PLAINTEXT") (has "authorizer.class.name" $keys) -}}
-{{- if and $isSecured (not (has "admin.token" $keys)) -}}
-{{- fail "a secured cluster needs admin.token in secretConfig: without it the probes cannot reach the admin port" -}}
-{{- end -}}
+{{/* One word of a shell command. */}}
+{{- define "pyralog.shellWord" -}}
+'{{ replace "'" "'\\''" . }}'
 {{- end -}}

@@ -1,4 +1,4 @@
-{{- $mayFound := kindIs "bool" .Values.founding | ternary .Values.founding .Release.IsInstall -}}
+{{- include "pyralog.prepare" . -}}
 # Pods read this when they start. It is not in their template, so that a change restarts none of them.
 apiVersion: v1
 kind: ConfigMap
@@ -6,6 +6,6 @@ metadata:
   name: {{ include "pyralog.name" . }}-founding
   labels: {{- include "pyralog.labels" . | nindent 4 }}
 data:
-  # The permission lasts until the first upgrade, and with `helm template` for ever. So it requires every pod to be
+  # The permission lasts until a later upgrade, and with `helm template` for ever. So it requires every pod to be
   # present and empty, which rules out that a cluster exists.
-  nodes: {{ $mayFound | ternary (int .Values.replicas) 0 | quote }}
+  nodes: {{ .Values.derived.mayFound | ternary (int .Values.replicas) 0 | quote }}

@@ -1,0 +1,93 @@
+{{/* Rejects values that cannot work, or that would have no effect. */}}
+{{- define "pyralog.validate" -}}
+{{- $derived := .Values.derived -}}
+{{- if eq (toString .Values.enabled) "false" -}}
+  {{- fail "enabled=false works only for a dependency: add `condition: pyralog.enabled` to it in your Chart.yaml" -}}
+{{- end -}}
+{{- if gt (int $derived.voters) (int .Values.replicas) -}}
+  {{- fail (printf "voters=%d needs as many pods, but replicas=%d" (int $derived.voters) (int .Values.replicas)) -}}
+{{- end -}}
+{{- if ne (len $derived.ports) (values $derived.ports | uniq | len) -}}
+  {{- fail (printf "the ports must differ: %s" (toJson $derived.ports)) -}}
+{{- end -}}
+{{- $reserved := list "broker.id" "log.dir" "process.roles" "admin.host" "advertised.listeners" -}}
+{{- $reserved = concat $reserved (include "pyralog.ownSettings" . | fromYaml | keys) -}}
+{{- if .Values.rackAwareness.enabled }}{{ $reserved = append $reserved "broker.rack" }}{{ end -}}
+{{- if .Values.tls.secretName }}{{ $reserved = append $reserved "ssl.keystore.location" }}{{ end -}}
+{{- range keys .Values.config .Values.secretConfig -}}
+  {{- if has . $reserved -}}
+    {{- fail (printf "%s is set by the chart: remove it from config and secretConfig" .) -}}
+  {{- end -}}
+  {{- if and (hasKey $.Values.config .) (hasKey $.Values.secretConfig .) -}}
+    {{- fail (printf "%s is in both config and secretConfig" .) -}}
+  {{- end -}}
+{{- end -}}
+{{- range keys .Values.podLabels (.Values.commonLabels | default dict) -}}
+  {{- if has . (list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/managed-by") -}}
+    {{- fail (printf "the label %s is set by the chart: remove it from podLabels and commonLabels" .) -}}
+  {{- end -}}
+{{- end -}}
+{{- if and .Values.serviceAccountName .Values.serviceAccount.name -}}
+  {{- fail "set only one of serviceAccountName and serviceAccount.name" -}}
+{{- end -}}
+{{- if and .Values.serviceAccount.annotations (not $derived.createsAccount) -}}
+  {{- fail "serviceAccount.annotations needs serviceAccount.create=true" -}}
+{{- end -}}
+{{- if and $derived.discovers (not $derived.account) -}}
+  {{- fail "pods that look up their rack or load balancer need serviceAccount.name or serviceAccount.create=true" -}}
+{{- end -}}
+{{- include "pyralog.validateSecurity" . -}}
+{{- if .Values.external.enabled }}{{ include "pyralog.validateExternal" . }}{{ end -}}
+{{- end -}}
+
+{{- define "pyralog.validateSecurity" -}}
+{{- $keys := keys .Values.config .Values.secretConfig -}}
+{{- $protocols := .Values.derived.protocols -}}
+{{- $all := values $protocols | join "," -}}
+{{- $sasl := .Values.sasl -}}
+{{- if and (or (regexMatch "SSL|SASL" $all) (has "authorizer.class.name" $keys)) (not (has "admin.token" $keys)) -}}
+  {{- fail "a secured cluster needs admin.token in secretConfig: without it the probes cannot reach the admin port" -}}
+{{- end -}}
+{{- if and .Values.tls.secretName (not (contains "SSL" $all)) (not (regexMatch "cluster\\.tls\\.optional|\\.security\\.protocol" (join "," $keys))) -}}
+  {{- fail "no listener uses tls.secretName: set securityProtocol, or the protocol of a listener, to SSL or SASL_SSL" -}}
+{{- end -}}
+{{- if and (contains "SSL" $all) (not .Values.tls.secretName) (not (contains "ssl.keystore." (join "," $keys))) -}}
+  {{- fail "a listener with TLS needs tls.secretName, or a key store in config" -}}
+{{- end -}}
+{{- if and $sasl.existingSecret (not (contains "SASL" $all)) -}}
+  {{- fail "no listener uses sasl.existingSecret: set securityProtocol, or the protocol of a listener, to SASL_SSL or SASL_PLAINTEXT" -}}
+{{- end -}}
+{{- if and (contains "SASL" $all) (not $sasl.existingSecret) (not (contains "sasl.enabled.mechanisms" (join "," $keys))) -}}
+  {{- fail "a listener with SASL needs sasl.existingSecret, or sasl.enabled.mechanisms in config" -}}
+{{- end -}}
+{{- range $sasl.users -}}
+  {{- if not $sasl.existingSecret }}{{ fail "sasl.users needs sasl.existingSecret, which holds their passwords" }}{{ end -}}
+  {{- if has .name (list "admin" "broker" "token") -}}
+    {{- fail (printf "the name %s belongs to the chart: remove it from sasl.users" .name) -}}
+  {{- end -}}
+  {{- if and .acls (not $sasl.authorizer) }}{{ fail (printf "the ACLs of %s need sasl.authorizer=true" .name) }}{{ end -}}
+{{- end -}}
+{{- if and $sasl.existingSecret $sasl.authorizer (not (has "super.users" $keys)) -}}
+  {{- range $listener, $protocol := omit $protocols "external" -}}
+    {{- if not (hasPrefix "SASL" $protocol) -}}
+      {{- fail (printf "the %s listener has no SASL, so the ACLs would lock the chart's own pods out. Give it SASL, or trust everyone who reaches a listener without it: set super.users to User:ANONYMOUS in config" $listener) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "pyralog.validateExternal" -}}
+{{- $external := .Values.external -}}
+{{- $replicas := int .Values.replicas -}}
+{{- if and $external.addresses $external.domain }}{{ fail "set only one of external.addresses and external.domain" }}{{ end -}}
+{{- if and (gt (len $external.addresses) 1) (lt (len $external.addresses) $replicas) -}}
+  {{- fail (printf "external.addresses needs one host, or one for each of %d brokers" $replicas) -}}
+{{- end -}}
+{{- with $external.advertisedPorts -}}
+  {{- if lt (len .) $replicas }}{{ fail (printf "external.advertisedPorts needs a port for each of %d brokers" $replicas) }}{{ end -}}
+  {{- if and $.Values.derived.externalPortStep (ne (len .) (len (uniq .))) }}{{ fail "external.advertisedPorts must differ" }}{{ end -}}
+{{- end -}}
+{{- if and $external.loadBalancerSourceRanges (ne $external.type "LoadBalancer") -}}
+  {{- fail "external.loadBalancerSourceRanges needs external.type=LoadBalancer" -}}
+{{- end -}}
+{{- end -}}
