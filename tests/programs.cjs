@@ -320,8 +320,7 @@ const COMMANDS = {
     },
     kubernetes: {
       file: 'compat-tests/kubernetes/run.ts',
-      build: true,
-      about: 'the Helm chart in a real API server',
+      about: 'the Helm chart and its manual with real pods; name scenarios to run only those',
     },
     platforms: {
       file: 'compat-tests/platforms/run.ts',

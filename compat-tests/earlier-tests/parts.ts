@@ -21,12 +21,15 @@ const WAYS_IN = [
   'tests/support/broker-process.ts',
 ];
 
-/** Each has the file that shows that a release has it, the program of compat-tests/, and its arguments. */
+/**
+ * Each has the file that shows that a release has it, the program of compat-tests/, and its arguments. Earlier suites of
+ * the chart cannot run today's pods, so `compat -- kubernetes` tests earlier values and upgrades itself.
+ */
 const SUITES: readonly (readonly [file: string, program: string, ...args: string[]])[] = [
   ...['pyralog', 'testing', 'prometheus', 'registry', 'standalone'].map(
     (name) => [`compat-tests/${name}/suite.ts`, 'run.ts', name] as const,
   ),
-  ...['testkit-python', 'testkit-java', 'testkit-go', 'kubernetes'].map(
+  ...['testkit-python', 'testkit-java', 'testkit-go'].map(
     (name) => [`compat-tests/${name}/run.ts`, `${name}/run.ts`] as const,
   ),
   ...['first-steps', 'secured-cluster', 'node-tests', 'python-tests', 'java-tests'].map(
@@ -82,9 +85,7 @@ async function runSuite(tree: string, args: readonly string[]): Promise<readonly
     await runOk('npm', ['run', '--silent', 'testkits', '--', kit], { timeoutMs: TIMEOUT_MS });
     builtKits.add(kit);
   }
-  // The chart's suite takes an earlier chart from git.
-  const git = args[0]!.includes('kubernetes') && (await runOk('git', ['rev-parse', '--absolute-git-dir']));
-  const options = { cwd: tree, env: git ? { ...ENV, GIT_DIR: git.trim() } : ENV, timeoutMs: TIMEOUT_MS };
+  const options = { cwd: tree, env: ENV, timeoutMs: TIMEOUT_MS };
   return resultsOfSuite(await run(process.execPath, ['tests/support/run.cjs', ...args], options));
 }
 

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer, type IncomingMessage, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -15,15 +15,13 @@ import { CreateBucketCommand, ListObjectsV2Command, PutObjectCommand, S3Client }
 import { startBrokerProcess } from '../../tests/support/broker-process';
 import { freePorts } from '../../tests/support/ports';
 import { waitUntil } from '../../tests/support/wait';
-import { runOk } from '../process';
 import { runSuites } from '../runner';
-import { cacheFolder, type SuiteContext } from '../suite';
+import type { SuiteContext } from '../suite';
+import { minioProgram } from './minio';
 
-const MINIO_VERSION = '2025.01.20.14.49.07';
 const CASE_WITHIN_MS = 180_000;
 const ADDRESS = 's3://backups/node-1';
 const credentials = { accessKeyId: 'backup-test', secretAccessKey: randomBytes(16).toString('hex') };
-const minioPrefix = (): string => join(cacheFolder('s3'), MINIO_VERSION);
 
 type Fault = (incoming: IncomingMessage) => 'throttle' | 'break' | 'hold' | null;
 
@@ -60,13 +58,7 @@ async function run({ report }: SuiteContext): Promise<void> {
   const minio = await startBrokerProcess({
     name: 'MinIO',
     port,
-    command: [
-      join(minioPrefix(), 'bin', 'minio'),
-      'server',
-      join(folder, 'minio'),
-      '--certs-dir',
-      join(folder, 'certs'),
-    ],
+    command: [await minioProgram(), 'server', join(folder, 'minio'), '--certs-dir', join(folder, 'certs')],
     args: ['--address', `127.0.0.1:${port}`, '--console-address', `127.0.0.1:${consolePort}`],
     env: {
       MINIO_ROOT_USER: credentials.accessKeyId,
@@ -227,11 +219,7 @@ async function run({ report }: SuiteContext): Promise<void> {
   }
 }
 
-async function prepare(): Promise<void> {
-  if (existsSync(join(minioPrefix(), 'bin', 'minio'))) return;
-  const args = ['create', '-y', '-p', minioPrefix(), '-c', 'conda-forge', `minio-server=${MINIO_VERSION}`];
-  await runOk('micromamba', args, { timeoutMs: 600_000 });
-}
+const prepare = async (): Promise<void> => void (await minioProgram());
 
 runSuites(
   [{ name: 's3', programs: ['micromamba'], timeoutMs: 4 * CASE_WITHIN_MS, broker: null, prepare, run }],

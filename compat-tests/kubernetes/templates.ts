@@ -1,0 +1,160 @@
+/** What `helm template` shows without a cluster. */
+import assert from 'node:assert/strict';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parse, parseAllDocuments } from 'yaml';
+import { condaProgram } from '../conda';
+import { runOk } from '../process';
+import type { Suite } from '../suite';
+import { CHART, EARLIER_RELEASE, manualStep } from './release';
+
+const helm = (): Promise<string> => condaProgram('helm', ['kubernetes-helm=4.2']);
+
+const render = async (values: object, flags: readonly string[] = [], chart = CHART): Promise<string> =>
+  runOk(await helm(), ['template', 'pyralog', chart, '-f', '-', ...flags], { input: JSON.stringify(values) });
+
+const objectOf = (text: string, kind: string) =>
+  parseAllDocuments(text)
+    .map((document) => document.toJS())
+    .find((object) => object?.kind === kind);
+
+const secured = () => parse(manualStep('secure.yaml'));
+
+async function rejectsMistakes(): Promise<void> {
+  for (const [values, message] of [
+    [{ replicas: 1, voters: 3 }, /voters=3 needs as many pods/],
+    [{ config: { 'node.id': 7 } }, /node.id is set by the chart/],
+    [{ securityProtocol: 'SSL' }, /needs admin.token/],
+    [{ replicaCount: 5 }, /replicaCount/],
+    [{ config: { num: { partitions: 3 } } }, /config\/num/],
+    [{ tls: { secretName: 'tls' } }, /no listener uses tls.secretName/],
+    [{ sasl: { existingSecret: 'passwords' } }, /no listener uses sasl.existingSecret/],
+    [{ ...secured(), tls: {} }, /needs tls.secretName/],
+    [{ ...secured(), listeners: { client: { protocol: 'PLAINTEXT' } } }, /client listener has no SASL/],
+    [{ external: { enabled: true, addresses: ['a', 'b'] } }, /one for each of 3 brokers/],
+    [{ external: { enabled: true }, ports: { client: 9094 } }, /ports must differ/],
+    [{ rackAwareness: { enabled: true }, config: { 'broker.rack': 'a' } }, /broker.rack is set/],
+  ] as const)
+    await assert.rejects(render(values), message);
+}
+
+async function appliesUsualValues(): Promise<void> {
+  const text = await render({
+    enabled: true,
+    replicas: 1,
+    commonLabels: { team: 'shop' },
+    podLabels: { tier: 'data' },
+    extraEnvVars: [{ name: 'TZ', value: 'UTC' }],
+    serviceAccount: { create: true },
+    priorityClassName: 'high',
+    topologySpreadConstraints: [{ maxSkew: 1, topologyKey: 'zone' }],
+    scratchVolume: { emptyDir: { sizeLimit: '1Gi' } },
+    restarts: { maxWaitSeconds: 0 },
+    ports: { registry: 8081, rest: 8082 },
+  });
+  const { selector, template, updateStrategy } = objectOf(text, 'StatefulSet').spec;
+  const { metadata, spec } = template;
+  assert.deepEqual(updateStrategy, { type: 'RollingUpdate', rollingUpdate: { partition: 0 } });
+  assert.deepEqual(
+    [metadata.labels.team, metadata.labels.tier, spec.priorityClassName],
+    ['shop', 'data', 'high'],
+  );
+  assert.equal(spec.serviceAccountName, objectOf(text, 'ServiceAccount').metadata.name);
+  assert.deepEqual(spec.topologySpreadConstraints[0].labelSelector, selector);
+  assert.deepEqual(spec.containers[0].env.at(-1), { name: 'TZ', value: 'UTC' });
+  assert.equal(spec.containers[0].lifecycle, undefined);
+  assert.match(text, /sizeLimit: 1Gi/);
+  assert.equal(text.match(/--override=(?:registry\.port=8081|rest\.port=8082)| port: 808[12]$/gm)?.length, 6);
+}
+
+async function addsOptionalObjects(): Promise<void> {
+  const monitoring = { enabled: true, alerts: true, labels: { release: 'main' } };
+  const text = await render({ ...secured(), monitoring, networkPolicy: { enabled: true } });
+  const { metadata, spec } = objectOf(text, 'PrometheusRule');
+  assert.deepEqual(spec, parse(readFileSync(join(CHART, 'alerts.yaml'), 'utf8')));
+  assert.equal(metadata.labels.release, 'main');
+  const [{ authorization }] = objectOf(text, 'ServiceMonitor').spec.endpoints;
+  assert.deepEqual(authorization.credentials, { name: 'pyralog-passwords', key: 'token' });
+  const { ingress, podSelector } = objectOf(text, 'NetworkPolicy').spec;
+  assert.deepEqual(ingress, [{ from: [{ podSelector }] }, { ports: [{ port: 9644 }, { port: 9092 }] }]);
+  assert.doesNotMatch(
+    await render({}),
+    /^kind: (?:PrometheusRule|ServiceMonitor|NetworkPolicy|Job|\w*Role)/m,
+  );
+}
+
+async function plansMemory(): Promise<void> {
+  for (const [values, expected] of [
+    [{}, []],
+    [{ resources: { limits: { memory: '1Gi' } } }, ['bytes=$(MEMORY_BYTES)', 'limits.memory']],
+    [
+      { resources: { limits: { memory: '1Gi' } }, config: { 'total.memory.bytes': 300_000_000 } },
+      ['bytes=300000000'],
+    ],
+    [{ resources: { requests: { memory: '4Gi' } } }, []],
+    [{ resources: { requests: { memory: null } } }, []],
+    [{ resources: null }, []],
+  ] as const)
+    assert.deepEqual(
+      [...((await render(values)).match(/(?<=total\.memory\.|resource: )\S+/g) ?? [])],
+      expected,
+    );
+}
+
+async function permitsFounding(): Promise<void> {
+  for (const [values, flags, nodes] of [
+    [{ replicas: 5 }, [], 5],
+    [{ founding: false }, [], 0],
+    [{}, ['--is-upgrade'], 0],
+    [{ founding: true }, ['--is-upgrade'], 3],
+  ] as const)
+    assert.match(await render(values, flags), new RegExp(`nodes: "${nodes}"`));
+  const idIn = async (namespace: string) => /cluster\.id=(\w+)/.exec(await render({}, ['-n', namespace]))![1];
+  assert.notEqual(await idIn('one'), await idIn('other'));
+}
+
+/** With `--reuse-values`, the earlier file takes the place of today's values.yaml. */
+async function takesEarlierValues(): Promise<void> {
+  const chart = mkdtempSync(join(tmpdir(), 'pyralog-chart-'));
+  const enabled = { enabled: true };
+  const everything = {
+    ...secured(),
+    external: enabled,
+    monitoring: enabled,
+    rackAwareness: enabled,
+    networkPolicy: enabled,
+  };
+  const expected = [await render({}), await render(everything)];
+  try {
+    cpSync(CHART, chart, { recursive: true });
+    for (const commit of ['ff6f9f6b', 'f9bbe1c9', EARLIER_RELEASE]) {
+      const file = await runOk('git', ['show', `${commit}:${CHART}/values.yaml`]);
+      assert.equal(await render(parse(file)), expected[0]);
+      writeFileSync(join(chart, 'values.yaml'), file);
+      assert.deepEqual([await render({}, [], chart), await render(everything, [], chart)], expected);
+    }
+  } finally {
+    rmSync(chart, { recursive: true });
+  }
+}
+
+export const templates: Suite = {
+  name: 'templates',
+  programs: ['micromamba'],
+  timeoutMs: 600_000,
+  broker: null,
+  prepare: async () => void (await helm()),
+  async run({ report }) {
+    await report.case(
+      'helm lint accepts the chart',
+      async () => void (await runOk(await helm(), ['lint', '--strict', CHART])),
+    );
+    await report.case('values that cannot work are rejected', rejectsMistakes);
+    await report.case('the usual values reach the pods', appliesUsualValues);
+    await report.case('alerts, a monitor and a network policy are added on request', addsOptionalObjects);
+    await report.case('brokers plan for the memory limit and never for the request', plansMemory);
+    await report.case('an installation permits founding, and each release has its own id', permitsFounding);
+    await report.case("the values of earlier releases give the same objects as today's", takesEarlierValues);
+  },
+};
