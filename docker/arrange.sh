@@ -60,6 +60,9 @@ install -d -m 777 /etc/kafka/secrets /opt/bitnami/kafka/config/certs /mnt/shared
 install -d -m 1777 /var/lib/kafka /var/lib/kafka/data /tmp/kafka-logs /tmp/kraft-combined-logs /bitnami/kafka /kafka \
   /kafka/data /kafka/logs /opt/kafka/logs /var/log/kafka /data
 
+# Launchers write their start scripts to the folders that the user of a public image owns.
+install -d -m 1777 /opt/kafka /opt/bitnami/kafka
+
 # Commands for the images of Strimzi and Debezium name these relative to the working directory.
 ln -s /opt/kafka/bin /opt/kafka/config /var/lib/kafka/
 ln -s /opt/kafka/bin /kafka/

@@ -50,7 +50,7 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
   const protocols = parseProtocols(value('listener.security.protocol.map') ?? '', invalid);
   // Without a valid map, every listener would be reported as a separate error.
   if (problems.length > 0) return { ...nothing, problems };
-  const controllers = new Set(listElements(value('controller.listener.names') ?? '').map(normalized));
+  const controllers = new Set(filledElements(value('controller.listener.names') ?? '').map(normalized));
   const protocolOf = (name: string): string | null => {
     if (securityProtocols.includes(name)) return protocols.get(name) ?? name;
     // As in Kafka, a controller listener that is not in the map is PLAINTEXT.
@@ -161,7 +161,7 @@ function checkAdvertised(
 /** The first element of `listeners` that is for clients. */
 export function clientListener(listeners: string, controllerNames: string): string | undefined {
   const controllers = listElements(controllerNames).map(normalized);
-  return listElements(listeners).find((text) => !controllers.includes(normalized(text.split('://')[0]!)));
+  return filledElements(listeners).find((text) => !controllers.includes(normalized(text.split('://')[0]!)));
 }
 
 /** `listeners` with the client listener's port replaced. Hosts and other listeners are unchanged. */
@@ -172,13 +172,14 @@ export function withClientPort(listeners: string, controllerNames: string, port:
     .join();
 }
 
+/** Scripts that join optional listeners leave stray commas, which Kafka 3 accepts. */
+const filledElements = (list: string): string[] => listElements(list).filter((text) => text !== '');
+
 const normalized = (name: string): string => name.trim().toUpperCase();
 
 function parseProtocols(map: string, invalid: Invalid): ReadonlyMap<string, string> {
   const protocols = new Map<string, string>();
-  for (const pair of listElements(map)) {
-    // As in Kafka, a comma may follow the last pair.
-    if (pair === '') continue;
+  for (const pair of filledElements(map)) {
     const colon = pair.lastIndexOf(':');
     const protocol = normalized(pair.slice(colon + 1));
     if (colon > 0 && securityProtocols.includes(protocol)) {
@@ -199,7 +200,7 @@ function parseList(
 ): readonly ListenerConfig[] {
   const parsed: ListenerConfig[] = [];
   // As in Kafka, duplicate elements are allowed.
-  for (const text of new Set(listElements(list))) {
+  for (const text of new Set(filledElements(list))) {
     const match = listenerPattern.exec(text);
     const port = Number(match?.[3]);
     if (match === null || port > 65_535) {

@@ -5,6 +5,7 @@ import { apache, MOUNTED_FILE } from './apache';
 import { withBaseFiles } from './base-files';
 import { bitnami, isForBitnami } from './bitnami';
 import { confluent } from './confluent';
+import { confluentLocalDefaults } from './confluent-local';
 import { debezium, isForDebezium } from './debezium';
 import { withSecurityVariables } from './security-variables';
 import { otherBrokers } from './several-brokers';
@@ -53,10 +54,13 @@ export function dialectOf(sources: ContainerSources): DialectName {
 export function readEnvironment(sources: ContainerSources, name: DialectName | null): Environment {
   const dialect = name ?? dialectOf(sources);
   const own = withLoginFile(dialects[dialect].read(sources), sources);
-  const image = withStagedUsers(
+  const read = withStagedUsers(
     withBaseFiles(withSecurityVariables(own, sources), dialects[dialect], sources),
     sources,
   );
+  const defaults =
+    dialect === 'apache' || dialect === 'confluent' ? confluentLocalDefaults(read.settings) : [];
+  const image = { ...read, settings: new Map([...read.settings, ...defaults]) };
   const settings = new Map(image.settings);
   if (!settings.has('log.dirs') && !settings.has('log.dir'))
     settings.set('log.dirs', directoryOf(sources, dialect));
