@@ -6,9 +6,9 @@
 
 import { addressText } from '../protocol';
 import { EmbeddedNodes, InvalidOptionsError } from './embedded/nodes';
-import { loadConsole } from './launch/console';
+import { EmbeddedControls } from './embedded/test-api';
+import { loadConsole, loadRecordSchemas } from './launch/console';
 import { type AdminServer, startAdmin } from './services/admin/server';
-import { TestControls } from './test-controls/controls';
 import { say as sayTo } from './test-controls/dispatch';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
@@ -126,7 +126,7 @@ export class BrokerOptionsError extends Error {
   readonly code = 'BROKER_OPTIONS';
 }
 
-/** A fault to inject. See docs/start/other-languages.md. */
+/** A fault to inject. See docs/guides/test-controls.md. */
 export interface FaultRule {
   /** Kafka API names, such as `Produce`. Defaults to every API. */
   readonly api?: string | readonly string[];
@@ -185,8 +185,78 @@ export interface WaitOptions {
   readonly timeout?: number | string | undefined;
 }
 
-/** Fake time, fault injection and snapshots for tests. See docs/start/other-languages.md. */
+/** A subject, whose latest version is meant, or the id of a schema, or the details. */
+export type RecordSchema =
+  | string
+  | number
+  | {
+      /** Defaults to `TOPIC-key` or `TOPIC-value`. */
+      readonly subject?: string | undefined;
+      readonly id?: number | undefined;
+      /** The text of a schema to register, or its JSON. */
+      readonly schema?: string | object | undefined;
+      /** Defaults to `'AVRO'`. */
+      readonly schemaType?: 'AVRO' | 'JSON' | 'PROTOBUF' | undefined;
+      /** Defaults to the first message of a Protobuf schema. */
+      readonly message?: string | undefined;
+      /** As for `pyralog produce`. Defaults to that of the topic's records, or else to Confluent's. */
+      readonly framing?: string | undefined;
+    };
+
+/** Keys and values are strings or bytes; anything else is serialized as JSON, or encoded with its schema. */
+export interface RecordToSend {
+  readonly key?: unknown;
+  readonly value: unknown;
+  readonly headers?: Readonly<Record<string, string | Uint8Array | null>> | undefined;
+  /** Defaults to the key's partition, or to 0 without a key. */
+  readonly partition?: number | undefined;
+  /** Unix milliseconds. Defaults to the broker's time. */
+  readonly timestamp?: number | undefined;
+  readonly keySchema?: RecordSchema | undefined;
+  readonly valueSchema?: RecordSchema | undefined;
+}
+
+export interface RecordPosition {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+/** Data with a schema is decoded to the text of its JSON. Other data is a string if it is UTF-8, and otherwise bytes. */
+export interface ReceivedRecord<Json = unknown> extends RecordPosition {
+  readonly timestamp: number;
+  readonly key: string | Uint8Array | null;
+  readonly value: string | Uint8Array | null;
+  /** The parsed value; undefined if it is not JSON. */
+  readonly json: Json;
+  /** The last value of each name. */
+  readonly headers: Readonly<Record<string, string | Uint8Array | null>>;
+}
+
+/** A record must meet all conditions that are set. */
+export interface RecordWaitOptions<Json = unknown> extends WaitOptions {
+  /** Waits for at least this many records; defaults to 1. With 0, the call returns what is there. */
+  readonly count?: number | undefined;
+  readonly key?: string | undefined;
+  /** A part of the decoded value. */
+  readonly contains?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly where?: ((record: ReceivedRecord<Json>) => boolean) | undefined;
+}
+
+/** Records, fake time, fault injection and snapshots for tests. See docs/guides/test-controls.md. */
 export interface BrokerTest {
+  /** Writes a record, and resolves when it is committed. Injected request faults do not affect it. */
+  send(topic: string, record: RecordToSend): Promise<RecordPosition>;
+  /** Waits for committed records, and returns all that match since the last reset, oldest first. It needs no group. */
+  waitForRecords<Json = unknown>(
+    topic: string,
+    options?: RecordWaitOptions<Json>,
+  ): Promise<ReceivedRecord<Json>[]>;
+  /** Call when the application has started: its topics and consumers outlive resets, unlike those of tests. */
+  endSetup(): Promise<void>;
+  /** Call before an application starts between tests. A new broker is in a setup already. */
+  beginSetup(): Promise<void>;
   /** The broker's current time, in Unix milliseconds. */
   now(): number;
   /**
@@ -206,8 +276,11 @@ export interface BrokerTest {
   snapshots(): Promise<readonly string[]>;
   /** Restores a snapshot, including its clock offset. To clients this looks like a broker restart. */
   restore(name: string): Promise<void>;
-  /** Returns to the initial state: no topics, groups or faults, and real time. See also the option `liveClients`. */
-  reset(): Promise<void>;
+  /**
+   * Deletes all records but the seeds, removes all faults, and returns to real time. The topics of running consumers
+   * stay, and with `liveClients` also those of the application, which after a failure gets time to finish its work.
+   */
+  reset(options?: { readonly afterFailure?: boolean | undefined }): Promise<void>;
   /** Starts recording client requests. */
   record(): void;
   /** Stops recording and returns the requests as JSON values, which a test can store and edit. */
@@ -272,15 +345,18 @@ export interface BrokerNode {
 export class Broker {
   readonly #nodes: EmbeddedNodes;
   readonly #admin: AdminServer | null;
-  readonly #controls: TestControls;
+  readonly #controls: EmbeddedControls;
   readonly test: BrokerTest;
 
-  private constructor(nodes: EmbeddedNodes, admin: AdminServer | null, controls: TestControls) {
+  private constructor(nodes: EmbeddedNodes, admin: AdminServer | null, controls: EmbeddedControls) {
     this.#nodes = nodes;
     this.#admin = admin;
     this.#controls = controls;
     // Warnings reach a program through its log, so the declared results are empty.
-    this.test = controls as Omit<BrokerTest, 'advance' | 'reset' | 'restore'> as BrokerTest;
+    this.test = controls as Omit<
+      BrokerTest,
+      'advance' | 'reset' | 'restore' | 'waitForRecords'
+    > as BrokerTest;
   }
 
   /**
@@ -291,9 +367,10 @@ export class Broker {
    */
   static async start(options: BrokerOptions = {}): Promise<Broker> {
     // By default only errors are logged, and a control that has no effect must not go unseen.
-    const controls = new TestControls(
+    const controls = new EmbeddedControls(
       (message) => nodes.brokers[0]!.services.logger.error(message),
       options?.liveClients === true,
+      loadRecordSchemas,
     );
     const nodes: EmbeddedNodes = await EmbeddedNodes.start(options, controls).catch((error: Error) => {
       throw error instanceof InvalidOptionsError ? new BrokerOptionsError(error.message) : error;

@@ -3,8 +3,11 @@
  * broker.
  */
 
-/** `lines`: on the command line, a file with one JSON value per line. */
-export type Kind = 'text' | 'duration' | 'texts' | 'number' | 'numbers' | 'flag' | 'lines';
+/**
+ * `lines`: on the command line, a file with one JSON value per line. `data` and `json` take any value, and the command
+ * checks it; on the command line the first is a text, and the second is JSON or else a text.
+ */
+export type Kind = 'text' | 'duration' | 'texts' | 'number' | 'numbers' | 'flag' | 'lines' | 'data' | 'json';
 
 export interface Value {
   readonly kind: Kind;
@@ -58,7 +61,39 @@ const ruleValues: Readonly<Record<string, Value>> = {
   seed: value('number', 'Random seed, to make --probability repeatable'),
 };
 
+const sideValues = (side: string): Readonly<Record<string, Value>> => ({
+  [side]: value('data', `The ${side}; by default null`),
+  [`${side}Json`]: value('text', `The ${side} as JSON, whose numbers keep all their digits`),
+  [`${side}Base64`]: value('text', `The bytes of the ${side}`),
+  [`${side}Schema`]: value('json', `Encode the ${side} with this subject, schema id, or {"schema": …}`),
+});
+
 export const words: Readonly<Record<string, TestCommand>> = {
+  send: {
+    describe: 'Write one record',
+    first: 'topic',
+    values: {
+      topic,
+      ...sideValues('key'),
+      ...sideValues('value'),
+      headers: value('json', 'Headers, such as {"source":"shop"}'),
+      partition: value('number', 'By default that of the key, or 0 without a key'),
+      timestamp: value('text', "Unix milliseconds, or a time with its zone; by default the broker's time"),
+    },
+  },
+  'wait-for-records': {
+    describe: 'Wait until a topic has committed records, and print them',
+    first: 'topic',
+    values: {
+      topic,
+      count: value('number', 'Wait for at least this many; by default 1'),
+      key: value('text', 'Only records with this key'),
+      contains: value('text', 'Only records whose decoded value contains this text'),
+      headers: value('json', 'Only records with these headers, such as {"source":"shop"}'),
+      rejected: value('number', 'For a condition of your own: how many records of the last result failed it'),
+      timeout,
+    },
+  },
   time: { describe: 'Show the time of the broker', values: {} },
   advance: {
     describe: 'Advance the clock, and run everything that becomes due',
@@ -124,5 +159,13 @@ export const words: Readonly<Record<string, TestCommand>> = {
       disk: value('flag', 'Disk usage by topic'),
     },
   },
-  reset: { describe: 'Delete all data and faults, and return to real time', values: { dryRun } },
+  'begin-setup': { describe: "Count new topics and consumers as the application's", values: {} },
+  'end-setup': { describe: "Count new topics and consumers as a test's again", values: {} },
+  reset: {
+    describe: 'Delete all data and faults, and return to real time',
+    values: {
+      dryRun,
+      afterFailure: value('flag', 'The last test failed, and may have left work and clients behind'),
+    },
+  },
 };

@@ -5,40 +5,39 @@
  */
 import type { RunningBroker } from '../broker/broker';
 import { comparePartitions, type LogRange, partitionKey } from '../client/admin/offsets';
-import { type ExplainSubject, explain } from '../client/status/explain';
 import type { BrokerConfig } from '../config/broker-config';
 import type { Handler } from '../handlers/handler';
 import type { Host } from '../host/host';
 import type { IdFloors } from '../host/id-floors';
-import { controlClient, isRunning, runningOf } from './common/control-client';
+import { isRunning, runningOf } from './common/control-client';
 import { TestControlError } from './common/errors';
 import { ControlledDisk, isInjected } from './disk-controls';
+import { Explanations, type Subject } from './explanations';
 import { durationMs } from './fault-rule';
 import { Faults, type OrderedFault } from './faults';
 import { faultyHandlers } from './faulty-handlers';
 import { IdLedger } from './id-ledger';
+import { Operations } from './live/operations';
 import { MovedTime } from './moved-time';
 import { ControlledPorts, controlledNetwork } from './network-controls';
 import { NodeControls } from './node-controls';
-import { overview } from './overview';
+import { type Arrived, RecordControls } from './record-controls';
 import type { Line } from './recording/lines';
 import { Recorder } from './recording/recorder';
 import { type Replayed, type ReplayMode, replay } from './recording/replay';
+import type { LoadSchemas } from './records/schemas';
+import type { Sending, Sent } from './records/send';
 import { RunningClients } from './running-clients';
 import { Settling } from './settling';
 import type { TestWorld } from './storage';
 import { type FaultWait, type LagWait, type StableWait, Waits } from './waits';
 
-const EXPLAIN_TIMEOUT_MS = 10_000;
+/** How long the application may take to finish the records of a failed test. Most clients commit every 5 s. */
+const FAILED_DRAIN_MS = 6_000;
+/** The same for a record whose result no test has waited for, from when it was sent. */
+const PENDING_DRAIN_MS = 250;
 
 export { TestControlError };
-
-export interface Subject {
-  readonly group?: string | undefined;
-  readonly topic?: string | undefined;
-  readonly transaction?: string | undefined;
-  readonly disk?: boolean | undefined;
-}
 
 /** The result of a command that may affect running clients; undefined if there is nothing to say. */
 export type Warned = { readonly warnings: readonly string[] } | undefined;
@@ -75,6 +74,10 @@ export class TestControls implements Controlled {
     brokers: () => this.#brokers.brokers,
   });
   readonly #clients: RunningClients;
+  readonly #records: RecordControls;
+  readonly #explanations: Explanations;
+  /** Warnings that arose during a test. They are logged at once, and are also in the result of the next reset. */
+  readonly #testWarnings: string[] = [];
   /** See `FaultyOptions`. */
   readonly #stalled = new Set<() => void>();
   /** The clock offset of each snapshot. */
@@ -96,13 +99,21 @@ export class TestControls implements Controlled {
   constructor(
     private readonly warn: (message: string) => void = () => {},
     private readonly liveClients = false,
+    loadSchemas: LoadSchemas = () => Promise.reject(new TestControlError('there is no schema registry')),
   ) {
     this.#clients = new RunningClients({
       isLive: liveClients,
       faults: this.#faults,
       nowMs: () => this.#host.monotonic.nowMs(),
       world: () => this.#brokers,
+      warn: (message) => {
+        this.#testWarnings.push(message);
+        warn(message);
+      },
     });
+    const brokers = () => this.#brokers.brokers;
+    this.#records = new RecordControls(new Operations(brokers), this.#waits, loadSchemas);
+    this.#explanations = new Explanations(brokers, this.#faults, this.#clients);
   }
 
   /** See `Controlled`. */
@@ -237,11 +248,32 @@ export class TestControls implements Controlled {
   }
 
   waitForStableGroup(group: string, options?: StableWait): Promise<string> {
-    return this.#waits.forStableGroup(group, options);
+    return this.#explanations.forGroupWait(group, this.#waits.forStableGroup(group, options));
   }
 
   waitForZeroLag(group: string, options?: LagWait): Promise<string> {
-    return this.#waits.forZeroLag(group, options);
+    return this.#explanations.forGroupWait(group, this.#waits.forZeroLag(group, options));
+  }
+
+  async sendRecord(values: Sending): Promise<Sent> {
+    await this.#last;
+    return this.#records.send(values);
+  }
+
+  async awaitRecords(...wait: Parameters<RecordControls['waitFor']>): Promise<Arrived> {
+    await this.#last;
+    const arrived = await this.#explanations.forRecordWait(wait[0], this.#records.waitFor(...wait));
+    this.#report(arrived.warnings ?? []);
+    return arrived;
+  }
+
+  /** See `Setup`. */
+  beginSetup(): Promise<void> {
+    return this.#next(async () => this.#clients.watch.setup.begin());
+  }
+
+  endSetup(): Promise<void> {
+    return this.#next(async () => this.#clients.watch.setup.end());
   }
 
   /** Waits for a `reset` or `restore` in progress, but not for other nodes that are starting or stopping. */
@@ -304,14 +336,8 @@ export class TestControls implements Controlled {
    * Explains what a group, topic or transaction is waiting for and what happened to it, or what uses the disk
    * space. Without a subject it gives an overview.
    */
-  async explain(subject: Subject = {}): Promise<readonly string[]> {
-    const brokers = runningOf(this.#brokers.brokers);
-    const name = (['group', 'topic', 'transaction'] as const).find((one) => subject[one] !== undefined);
-    const cluster = controlClient(brokers, EXPLAIN_TIMEOUT_MS);
-    if (name === undefined && subject.disk !== true)
-      return overview(cluster, this.faults()).finally(() => cluster.close());
-    const named = name === undefined ? { disk: true } : { [name]: String(subject[name]) };
-    return explain(cluster, named as ExplainSubject).finally(() => cluster.close());
+  explain(subject: Subject = {}): Promise<readonly string[]> {
+    return this.#explanations.of(subject);
   }
 
   /** Unix milliseconds, as the brokers see them. */
@@ -434,18 +460,38 @@ export class TestControls implements Controlled {
 
   /** Restores the saved data and clock offset. Clients see a broker restart. */
   restore(name: string): Promise<Warned> {
-    return this.#warning(async () => {
+    return this.#beginTest(async () => {
       await this.checkSnapshot(name);
-      return this.#rewind(name);
+      return this.#rewind(name, false);
     });
   }
 
   /** Deletes all data and faults, and returns to real time. */
-  reset(): Promise<Warned> {
-    return this.#warning(() => {
+  reset(options?: { readonly afterFailure?: boolean | undefined }): Promise<Warned> {
+    const hasFailed = options?.afterFailure === true;
+    return this.#beginTest(() => {
       this.#faults.remove();
-      return this.liveClients ? this.#clients.clear(() => this.#recover()) : this.#rewind(null);
+      if (!this.liveClients) return this.#rewind(null, hasFailed);
+      return this.#clients.clear(async () => {
+        await this.#recover();
+        // What the application writes after the reset would count as the next test's.
+        const pendingMs = this.#records.endTest() ?? PENDING_DRAIN_MS;
+        const drainMs = hasFailed ? FAILED_DRAIN_MS : Math.floor(PENDING_DRAIN_MS - pendingMs);
+        const groups = this.#clients.endTest(hasFailed);
+        if (drainMs > 0) await this.#waits.drain(groups, drainMs);
+      });
     });
+  }
+
+  async #beginTest(replaceData: () => Promise<readonly string[]>): Promise<Warned> {
+    const own = await this.#warning(async () => {
+      const warnings = await replaceData();
+      this.#clients.watch.consumers.beginTest();
+      this.#records.beginTest();
+      return warnings;
+    });
+    const warnings = [...this.#testWarnings.splice(0), ...(own?.warnings ?? [])];
+    return warnings.length === 0 ? undefined : { warnings };
   }
 
   /** Ends the effects of removed faults, of stopped nodes and of a moved clock. */
@@ -461,7 +507,7 @@ export class TestControls implements Controlled {
     await this.#settling.still();
   }
 
-  async #rewind(name: string | null): Promise<readonly string[]> {
+  async #rewind(name: string | null, hasFailed: boolean): Promise<readonly string[]> {
     await this.#nodes.abandonStarts();
     this.#faults.isSuspended = true;
     this.#ignoresDiskFailure = true;
@@ -469,6 +515,7 @@ export class TestControls implements Controlled {
       for (const disk of this.#disks.values()) disk.hurry();
       // A client that has just closed its connections must not count as running.
       await this.#settling.still();
+      this.#clients.endTest(hasFailed);
       return await this.#clients.rewind(name === null ? 'reset' : 'restore', async (stopped) => {
         await this.#brokers.restart(() => this.#replaceData(name).then(stopped), name === null);
         for (const disk of this.#disks.values()) disk.sharesFiles = name !== null;

@@ -17,6 +17,8 @@ const kinds: Readonly<Record<Kind, readonly [expected: string, accepts: (value: 
   numbers: ['a list', Array.isArray],
   flag: ['true or false', (value) => typeof value === 'boolean'],
   lines: ['a list', Array.isArray],
+  data: ['any value', () => true],
+  json: ['any value', () => true],
 };
 
 type Values = Readonly<Record<string, unknown>>;
@@ -38,6 +40,18 @@ const action =
 const commands: Readonly<
   Record<string, (controls: TestControls, values: Values) => Result | Promise<Result>>
 > = {
+  send: async (controls, values) => ({ ...(await controls.sendRecord(values)) }),
+  'wait-for-records': async (controls, { topic, ...options }) => ({
+    ...(await controls.awaitRecords(topic as string, options)),
+  }),
+  'begin-setup': action(
+    (controls) => controls.beginSetup(),
+    () => 'Began a setup',
+  ),
+  'end-setup': action(
+    (controls) => controls.endSetup(),
+    () => 'Ended the setup',
+  ),
   time: clockOf,
   advance: action((controls, { duration }) => controls.advance(duration as string)),
   freeze: action((controls) => controls.freeze()),
@@ -98,7 +112,7 @@ const commands: Readonly<
   }),
   explain: async (controls, values) => ({ explanation: await controls.explain(values) }),
   reset: action(
-    (controls) => controls.reset(),
+    (controls, values) => controls.reset(values),
     () => 'Reset the data, the faults and the clock',
   ),
 };
@@ -167,7 +181,7 @@ export async function say(controls: TestControls, command: string, args: unknown
 }
 
 /** A number where text is expected, such as the topic 2024, becomes text. */
-function checked(command: string, values: Values): Values {
+export function checked(command: string, values: Values): Values {
   const { first, values: known } = words[command]!;
   const entries = Object.entries(values).map(([name, value]) => {
     if (!Object.hasOwn(known, name))

@@ -17,6 +17,8 @@ import { counted } from '../text/counted';
 export interface Observation {
   readonly holds: boolean;
   readonly state: string;
+  /** The observer has waited for a change by itself, so it can be called again at once. */
+  readonly hasWaited?: boolean;
 }
 
 const PARTITIONS_SHOWN = 10;

@@ -4,6 +4,7 @@ import type { MemberName } from '../host/host';
 import { TestControlError } from './common/errors';
 import type { Faults } from './faults';
 import { Clearing } from './live/clear';
+import type { LateStarts } from './live/late-starts';
 import { RECONNECT_MS } from './live/links';
 import { clientsOf, type SeenMember } from './live/members';
 import { Operations } from './live/operations';
@@ -22,6 +23,8 @@ export interface RunningClientsOptions {
   /** Monotonic. */
   nowMs(): number;
   world(): TestWorld;
+  /** For what happens between commands. */
+  warn(message: string): void;
 }
 
 export class RunningClients {
@@ -36,11 +39,12 @@ export class RunningClients {
   readonly #advised = new Set<string>();
 
   constructor(private readonly options: RunningClientsOptions) {
-    this.watch = new ClientWatch(this.#operations, options.nowMs, options.isLive);
+    this.watch = new ClientWatch(this.#operations, options.nowMs, options.isLive, options.warn);
   }
 
   /** Call once the brokers are ready. */
   serve(): void {
+    this.watch.setup.serve();
     if (this.options.isLive)
       this.#clearing = new Clearing(this.watch, this.#operations, this.options.world().seeds ?? null);
   }
@@ -112,13 +116,34 @@ export class RunningClients {
     return this.#advise('advance', 'ended the sessions of', [...this.#evicted]);
   }
 
+  /** Call before `rewind` or `clear`. Returns the groups whose work may still reach the next test. */
+  endTest(hasFailed: boolean): readonly string[] {
+    const { consumers, lateStarts, members, setup } = this.watch;
+    // Without the option nothing says that an application is running, so only a marked setup declares topics.
+    if (setup.isOpen) setup.endAtReset(this.#clearing?.declarations() ?? (() => null));
+    consumers.endTest(hasFailed);
+    lateStarts.clear();
+    const all = members.live().map(({ groupId }) => groupId);
+    const ofApplication = all.filter((groupId) => !consumers.isOfTests(groupId));
+    return ofApplication.length > 0 ? ofApplication : all;
+  }
+
+  /** What the controls know about the consumers of a group, of a topic, or about all. */
+  explain(only: Parameters<LateStarts['explain']>[0]): readonly string[] {
+    const { consumers, lateStarts } = this.watch;
+    return [...lateStarts.explain(only), ...(only.topic === undefined ? consumers.explain(only.group) : [])];
+  }
+
   /** @param restart  Restarts the brokers on other data, and calls `stopped` in between. */
   async rewind(
     command: 'reset' | 'restore',
     restart: (stopped: () => void) => Promise<void>,
   ): Promise<readonly string[]> {
     const { watch } = this;
-    const rewind = new Rewind(watch, this.#operations, this.options.isLive);
+    const rewind = new Rewind(watch, this.#operations);
+    // A reset that restarts the brokers keeps only the topics of running consumers.
+    for (const name of command === 'reset' ? watch.setup.topics.keys() : [])
+      if (!rewind.topics.some((topic) => topic.name === name)) watch.setup.topics.delete(name);
     const risks = this.#producerRisks();
     this.#jump = null;
     this.#clearing?.forget();

@@ -29,7 +29,7 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 const POLL_MS_MIN = 2;
 const POLL_MS_MAX = 50;
 /** Bounds each request of a poll, and so the time by which a wait can exceed its timeout. */
-const REQUEST_TIMEOUT_MS = 1_000;
+export const REQUEST_TIMEOUT_MS = 1_000;
 
 /** Each wait resolves with a description of the state that it found. */
 export class Waits {
@@ -48,7 +48,7 @@ export class Waits {
   async forFault(id: number, options: FaultWait = {}): Promise<string> {
     const wanted = countOf(options, 'hits', 1) ?? 1;
     const { faults } = this.#context;
-    return this.#until(`fault ${id} to hit ${counted(wanted, 'time')}`, options, ['hits'], () => {
+    return this.until(`fault ${id} to hit ${counted(wanted, 'time')}`, options, ['hits'], () => {
       const fault = faults.list().find((one) => one.id === id);
       if (fault === undefined) throw new TestControlError(`there is no fault ${id}`);
       const { hits, rule, seen } = fault;
@@ -64,15 +64,32 @@ export class Waits {
   async forStableGroup(group: string, options: StableWait = {}): Promise<string> {
     const members = countOf(options, 'members', 0);
     const goal = `group ${group} to be stable${members === undefined ? '' : ` with ${counted(members, 'member')}`}`;
-    return this.#until(goal, options, ['members'], () =>
+    return this.until(goal, options, ['members'], () =>
       this.#observeGroup(group, members === 0, (cluster) => observeStability(cluster, group, members)),
     );
   }
 
   async forZeroLag(group: string, options: LagWait = {}): Promise<string> {
-    return this.#until(`the lag of group ${group} to be 0`, options, ['topic'], () =>
+    return this.until(`the lag of group ${group} to be 0`, options, ['topic'], () =>
       this.#observeGroup(group, false, (cluster) => observeLag(cluster, group, options.topic)),
     );
+  }
+
+  /** Gives groups some time to commit all their records. Running out of it is no error. */
+  async drain(groups: readonly string[], timeout: number): Promise<void> {
+    const observe = async (): Promise<Observation> => {
+      // Twice, because one group may write to the topic of another that was checked before it.
+      for (const group of [...groups, ...groups]) {
+        const seen = await this.#observeGroup(group, true, (cluster) =>
+          observeLag(cluster, group, undefined),
+        );
+        if (!seen.holds) return seen;
+      }
+      return { holds: true, state: '' };
+    };
+    await this.until('the application', { timeout }, [], observe).catch((error: unknown) => {
+      if (!(error instanceof WaitTimeoutError)) throw error;
+    });
   }
 
   async #observeGroup(
@@ -101,11 +118,12 @@ export class Waits {
     }
   }
 
-  async #until(
+  /** @param ownOptions  The names of the options besides `timeout`. @throws WaitTimeoutError */
+  async until(
     goal: string,
     options: WaitOptions,
     ownOptions: readonly string[],
-    observe: () => Observation | Promise<Observation>,
+    observe: (leftMs: number) => Observation | Promise<Observation>,
   ): Promise<string> {
     const timeoutMs = timeoutOf(options, ownOptions);
     const clock = this.#context.clock();
@@ -114,16 +132,17 @@ export class Waits {
       if (this.#isClosed) throw new TestControlError(`the broker was stopped while waiting for ${goal}`);
       // Read first, so that a process that was descheduled past the deadline gets a last look.
       const leftMs = deadlineMs - clock.nowMs();
-      const { holds, state } = await observe();
+      const { hasWaited, holds, state } = await observe(leftMs);
       if (holds) return state;
       if (leftMs <= 0)
         throw new WaitTimeoutError(`timed out after ${timeoutMs} ms waiting for ${goal}: ${state}`);
+      if (hasWaited && leftMs >= 1) continue;
       await new Promise<void>((resume) => void clock.after(Math.min(pauseMs, leftMs), resume));
     }
   }
 }
 
-function timeoutOf(options: WaitOptions, ownOptions: readonly string[]): number {
+export function timeoutOf(options: WaitOptions, ownOptions: readonly string[]): number {
   const known = [...ownOptions, 'timeout'];
   if (typeof options !== 'object')
     throw new TestControlError(`${JSON.stringify(options)}: expected options, such as { timeout: '5s' }`);
@@ -137,7 +156,7 @@ function timeoutOf(options: WaitOptions, ownOptions: readonly string[]): number 
   );
 }
 
-function countOf<Name extends string>(
+export function countOf<Name extends string>(
   options: { readonly [name in Name]?: number | undefined },
   name: Name,
   least: number,

@@ -29,6 +29,8 @@ const optionOf: Readonly<Record<Kind, Options>> = {
   numbers: { type: 'string', array: true },
   flag: { type: 'boolean' },
   lines: { type: 'string' },
+  data: { type: 'string' },
+  json: { type: 'string' },
 };
 
 const dashed = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
@@ -72,7 +74,7 @@ async function run(word: string, argv: TestArguments & Readonly<Record<string, u
         .filter(([, value]) => value !== undefined),
     );
     const response = await send(argv.admin, word, values);
-    const { warnings, ...result } = response;
+    const { remainingMs: _remainingMs, warnings, ...result } = response;
     if (Array.isArray(warnings)) for (const warning of warnings) tell(printable(String(warning)));
     await write(argv.json ? jsonText(response) : readable(result));
     if (Array.isArray(response.differences) && response.differences.length > 0) process.exitCode = 1;
@@ -85,6 +87,8 @@ async function run(word: string, argv: TestArguments & Readonly<Record<string, u
 /** The elements of a list may be separated by commas. The broker reports those that are not numbers. */
 function parsed(kind: Kind, value: unknown): unknown {
   if (kind === 'lines') return linesIn(value);
+  if (kind === 'json' && typeof value === 'string')
+    return /^\d+$/.test(value) ? Number(value) : (objectOrNull(value) ?? value);
   if (!Array.isArray(value)) return value;
   const elements = value.flatMap((text) => String(text).split(',')).map((text) => text.trim());
   return kind === 'numbers' ? elements.map((text) => (/^\d+$/.test(text) ? Number(text) : text)) : elements;

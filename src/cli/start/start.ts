@@ -10,7 +10,7 @@ import type { BrokerConfig } from '../../config/broker-config';
 import { nodeMemoryPlan } from '../../host/node/heap';
 import { ApiPorts, type WithApis } from '../../launch/apis';
 import { onFreePorts, startTogether } from '../../launch/cluster-start';
-import { loadConsole } from '../../launch/console';
+import { loadConsole, loadRecordSchemas } from '../../launch/console';
 import { newMemoryStorage, type StoredBroker, startOn } from '../../launch/node-storage';
 import { optimizerPause } from '../../launch/optimizer-pause';
 import type { Seeding } from '../../launch/seed/seeding';
@@ -257,7 +257,7 @@ function controlsOf(
   if (testControls === undefined && faults === undefined) return null;
   if (testControls !== undefined && configs[0]!.value('admin.port') === '-1')
     throw new UsageError('--test-controls: there is no admin port; add --admin-port 9644');
-  const controls = new TestControls((message) => logger.warn(message), liveClients);
+  const controls = new TestControls((message) => logger.warn(message), liveClients, loadRecordSchemas);
   controls.expectNodes(configs);
   if (faults !== undefined)
     for (const warning of injectFaults(controls, faults, readBytes(faults))) logger.warn(warning);

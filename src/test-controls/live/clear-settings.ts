@@ -16,20 +16,19 @@ const RESTORED_TYPES: readonly number[] = [
 
 type Values = ReadonlyMap<string, unknown>;
 
-const areEqual = (one: Values = new Map(), other: Values = new Map()): boolean =>
+export const areEqual = (one: Values = new Map(), other: Values = new Map()): boolean =>
   one.size === other.size && [...one].every(([key, value]) => other.get(key) === value);
 
-/** @param originals  By id: topics as they were created. */
 export async function restoreConfigs(
   operations: Operations,
   initial: MetadataImage,
-  originals: ReadonlyMap<string, TopicImage>,
+  settingsOf: (topic: TopicImage) => TopicImage['configs'],
   liveGroupIds: ReadonlySet<string>,
 ): Promise<void> {
   const { image } = operations.metadata;
-  const resources = operations.topics().flatMap(({ configs, id, name }) => {
-    const wanted = originals.get(id)?.configs ?? configs;
-    return areEqual(configs, wanted) ? [] : withConfigs(ResourceType.topic, name, wanted);
+  const resources = operations.topics().flatMap((topic) => {
+    const wanted = settingsOf(topic);
+    return areEqual(topic.configs, wanted) ? [] : withConfigs(ResourceType.topic, topic.name, wanted);
   });
   for (const [key, { name, type }] of new Map([...initial.resources, ...image.resources])) {
     if (!RESTORED_TYPES.includes(type) || (type === ResourceType.group && liveGroupIds.has(name))) continue;

@@ -8,6 +8,7 @@ import type { Reseeding } from '../common/reseeding';
 import { removeAccess, restoreConfigs, restoreQuotas } from './clear-settings';
 import { clientsOf, type LiveGroup, needsTopic } from './members';
 import { type Operations, type PartitionOffset, TIMEOUT_MS } from './operations';
+import { lostSettings } from './setup';
 import type { ClientWatch } from './watch';
 
 /** How long a connected producer has to end its transaction. Kafka Streams commits every 100 ms. */
@@ -37,6 +38,16 @@ export class Clearing {
     this.#seeded = new Set();
   }
 
+  /** See `Setup.endAtReset`. Records in a topic that no running client uses are the work of a finished test. */
+  declarations(): (topic: TopicImage) => TopicImage | null {
+    const { operations, watch } = this;
+    const used = this.#usedTopics(watch.members.survey(operations.brokers()));
+    return (topic) => {
+      if (operations.isEmpty(topic)) return topic;
+      return used.includes(topic) ? (watch.originals.get(topic.id) ?? topic) : null;
+    };
+  }
+
   /** All nodes must be running without faults. Returns warnings. */
   async run(): Promise<readonly string[]> {
     const { operations, seeds, watch } = this;
@@ -47,14 +58,24 @@ export class Clearing {
     const seedNames = (await seeds?.topicNames()) ?? new Set();
     const used = this.#usedTopics(groups);
     const isPristine = (topic: TopicImage): boolean => seedNames.has(topic.name) && this.#isPristine(topic);
+    const declared = watch.setup.topics;
+    const stays = (topic: TopicImage): boolean =>
+      used.includes(topic) ||
+      isPristine(topic) ||
+      topic.partitions.length === declared.get(topic.name)?.partitions.length;
     await Promise.all([
       this.#deleteGroups(liveGroupIds),
-      this.#deleteTopics(operations.topics().filter((topic) => !used.includes(topic) && !isPristine(topic))),
+      this.#deleteTopics(operations.topics().filter((topic) => !stays(topic))),
     ]);
-    await restoreConfigs(operations, this.#initial, watch.originals, liveGroupIds);
+    await Promise.all(Array.from(declared.values(), (topic) => this.#restoreDeclared(topic)));
+    const usedIds = new Set(used.map(({ id }) => id));
+    const kept = operations.topics().filter(({ id, name }) => usedIds.has(id) || declared.has(name));
+    const ofTests = kept.filter((topic) => watch.setup.settingsOf(topic, groups) === undefined);
+    const settingsOf = (topic: TopicImage) => watch.setup.settingsOf(topic, groups) ?? new Map();
+    await restoreConfigs(operations, this.#initial, settingsOf, liveGroupIds);
     await restoreQuotas(operations, this.#initial);
     await removeAccess(operations, this.#initial, this.#principals());
-    const starts = (await Promise.all(used.map((topic) => this.#deleteRecords(topic)))).flat();
+    const starts = (await Promise.all(kept.map((topic) => this.#deleteRecords(topic)))).flat();
     // Without an offset, a rebalance would move a consumer past the next test's records.
     await Promise.all(
       groups
@@ -71,12 +92,24 @@ export class Clearing {
       STARTING_MS_MAX,
     );
     await seeds?.reapply(operations.brokers()[0]!, { starts: offsetsByKey(starts), liveGroupIds });
-    watch.keptTopics.ids = new Set(used.filter(({ name }) => !seedNames.has(name)).map(({ id }) => id));
-    const touched = new Set([...used, ...this.#usedTopics(groups)].map(({ id }) => id));
+    watch.keptTopics.ids = new Set(kept.filter(({ name }) => !seedNames.has(name)).map(({ id }) => id));
+    watch.keptTopics.irreplaceableIds = new Set(
+      [...usedIds].filter((id) => !ofTests.some((one) => one.id === id)),
+    );
+    const touched = new Set([...kept, ...this.#usedTopics(groups)].map(({ id }) => id));
     const untouched = operations.topics().filter(({ id }) => !touched.has(id));
     this.#seeded = new Set(untouched.map((topic) => this.#fingerprint(topic)));
     for (const id of this.offsets.keys()) if (!touched.has(id)) this.offsets.delete(id);
-    return warnings;
+    return [...warnings, ...ofTests.flatMap(lostSettings)];
+  }
+
+  /** A test may have deleted the topic, and a client may have created it again with the default partitions. */
+  async #restoreDeclared(declared: TopicImage): Promise<void> {
+    const { name, partitions } = declared;
+    const topic = this.operations.metadata.image.topicsByName.get(name);
+    if (topic === undefined) await this.operations.createTopic(declared);
+    else if (topic.partitions.length < partitions.length)
+      await this.operations.addPartitions(name, partitions.length);
   }
 
   /** A consumer that has just found no committed offset would look up the latest one after the test has sent. */

@@ -1,4 +1,4 @@
-/** Topics that a reset would have deleted if no running client used them. */
+/** Topics that outlive a reset, because the application has declared them or a running client uses them. */
 import { type CreateTopicsRequest, type CreateTopicsResponse, ErrorCode } from '../../../protocol';
 import { ResourceType } from '../../config/config-entry';
 import type { AlteredResource, TopicImage } from '../../metadata/types';
@@ -23,12 +23,12 @@ export const withConfigs = (
 /** A test that creates its topics expects to succeed after a reset, so each kept topic can be created once more. */
 export class KeptTopics {
   ids = new Set<string>();
+  /** The application uses these. Another topic that cannot be altered as requested is deleted first. */
+  irreplaceableIds: ReadonlySet<string> = new Set();
 
-  /** @param mayReplace  A topic that cannot be altered as requested is deleted first, which disturbs its clients. */
   constructor(
     private readonly operations: Operations,
     private readonly topicIds: TopicIds,
-    private readonly mayReplace: boolean,
   ) {}
 
   async adopt(
@@ -52,13 +52,14 @@ export class KeptTopics {
     const wanted = topics.find((one) => one.name === name)!;
     const { assignments, configs, numPartitions, replicationFactor } = wanted;
     const [keptCount, keptFactor] = [kept.partitions.length, kept.partitions[0]!.replicas.length];
-    const defaultCount = this.mayReplace ? config.numPartitions : keptCount;
+    const mayReplace = !this.irreplaceableIds.has(kept.id);
+    const defaultCount = mayReplace ? config.numPartitions : keptCount;
     const count = numPartitions === -1 ? defaultCount : numPartitions;
     const factor = config.clampReplicationFactor
       ? Math.min(replicationFactor, metadata.image.brokers.size)
       : replicationFactor;
     if (count < keptCount || assignments.length > 0 || ![-1, keptFactor].includes(factor)) {
-      if (this.mayReplace && !validateOnly && (await this.#maybeDelete(kept)))
+      if (mayReplace && !validateOnly && (await this.#maybeDelete(kept)))
         return (await create({ ...request, topics: [wanted] })).topics[0]!;
       const errorMessage = `Topic '${name}' has outlived the reset with other partitions or replicas, because a running client uses it.`;
       return { ...result, errorMessage };
@@ -85,10 +86,7 @@ export class KeptTopics {
   /** A topic that has been written since the reset stays. */
   async #maybeDelete(topic: TopicImage): Promise<boolean> {
     const { operations } = this;
-    const isEmpty = topic.partitions.every(
-      ({ index }) => operations.leaderOf(topic.id, index)?.log.endOffset === 0,
-    );
-    if (!isEmpty) return false;
+    if (!operations.isEmpty(topic)) return false;
     this.ids.delete(topic.id);
     this.topicIds.forgetExisting(operations.metadata.image);
     await operations.deleteTopics([topic]);

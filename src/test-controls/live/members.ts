@@ -170,5 +170,8 @@ export const clientsOf = (groups: readonly LiveGroup[]): readonly string[] => [
 ];
 
 /** Kafka Streams names its internal topics after its group, and fails if one of them disappears. */
-export const needsTopic = ({ groupId, topics }: LiveGroup, name: string): boolean =>
-  topics.includes(name) || (name.startsWith(`${groupId}-`) && /-(?:changelog|repartition)$/.test(name));
+export const isStreamsTopic = ({ groupId }: LiveGroup, name: string): boolean =>
+  name.startsWith(`${groupId}-`) && /-(?:changelog|repartition)$/.test(name);
+
+export const needsTopic = (group: LiveGroup, name: string): boolean =>
+  group.topics.includes(name) || isStreamsTopic(group, name);

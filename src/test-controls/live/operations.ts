@@ -3,6 +3,7 @@ import { ErrorCode, errorName, errorOf } from '../../../protocol';
 import type { RunningBroker } from '../../broker/broker';
 import { byTopic, type LogRange, partitionName, type TopicPartition } from '../../client/admin/offsets';
 import { ResourceType } from '../../config/config-entry';
+import type { GroupView } from '../../coordinator/group/types';
 import type { BrokerServices } from '../../handlers/handler';
 import { keptIn, whenInternalTopic } from '../../handlers/internal-topics';
 import { resourceKey } from '../../metadata/image';
@@ -74,6 +75,33 @@ export class Operations {
     return undefined;
   }
 
+  /** The leader's log, if it is in this process. */
+  logOf({ partition, topic }: TopicPartition): Partition | undefined {
+    return this.leaderOf(this.metadata.image.topicsByName.get(topic)?.id ?? '', partition)?.log;
+  }
+
+  isEmpty({ id, partitions }: TopicImage): boolean {
+    const logs = partitions.map(({ index }) => this.leaderOf(id, index)?.log);
+    return logs.every((log) => log !== undefined && log.startOffset === log.endOffset);
+  }
+
+  coordinatorOf(groupId: string): BrokerServices['groups'] | undefined {
+    const { services } = this;
+    const topic = services.metadata.image.topicsByName.get(CONSUMER_OFFSETS_TOPIC_NAME);
+    return topic && this.leaderOf(topic.id, keptIn(topic.name, groupId, services)!)?.broker.services.groups;
+  }
+
+  groupView(groupId: string): GroupView | undefined {
+    for (const view of this.coordinatorOf(groupId)?.views() ?? []) if (view.groupId === groupId) return view;
+    return undefined;
+  }
+
+  committedOffsets(groupId: string): readonly PartitionOffset[] {
+    return [...(this.groupView(groupId)?.offsets ?? [])].flatMap(([topic, offsets]) =>
+      Array.from(offsets, ([partition, { offset }]) => ({ topic, partition, offset })),
+    );
+  }
+
   /** Polls in real time. Returns false after the timeout. */
   async until(holds: () => boolean | Promise<boolean>, timeoutMs = TIMEOUT_MS): Promise<boolean> {
     const { monotonic } = this.services.host;
@@ -125,6 +153,32 @@ export class Operations {
     );
   }
 
+  /** Creates an empty topic like this one. */
+  async createTopic({ configs, name, partitions }: TopicImage): Promise<void> {
+    const topic = {
+      name,
+      numPartitions: partitions.length,
+      replicationFactor: partitions[0]!.replicas.length,
+      assignments: null,
+      configs: Array.from(configs, ([key, value]) => ({ name: key, value })),
+    };
+    const request = { topics: [topic], validateOnly: false, timeoutMs: TIMEOUT_MS, isAutomatic: true };
+    await this.run(`create topic ${name}`, (done) => this.metadata.createTopics(request, done), [
+      ErrorCode.TOPIC_ALREADY_EXISTS,
+    ]);
+  }
+
+  async addPartitions(name: string, count: number): Promise<void> {
+    const request = {
+      topics: [{ name, count, assignments: null }],
+      validateOnly: false,
+      timeoutMs: TIMEOUT_MS,
+    };
+    await this.run(`add partitions to topic ${name}`, (done) =>
+      this.metadata.createPartitions(request, done),
+    );
+  }
+
   async deleteTopics(topics: readonly TopicImage[]): Promise<void> {
     const request = { topics: topics.map(({ id }) => ({ name: null, topicId: id })), timeoutMs: TIMEOUT_MS };
     await this.run('delete the topics', (done) => this.metadata.deleteTopics(request, done), [
@@ -149,11 +203,9 @@ export class Operations {
     harmless?: readonly number[],
   ): Promise<void> {
     const attempt = (done: Done): void => {
-      const { services } = this;
-      const topic = services.metadata.image.topicsByName.get(CONSUMER_OFFSETS_TOPIC_NAME);
-      const leader = topic && this.leaderOf(topic.id, keptIn(topic.name, groupId, services)!);
-      if (leader === undefined) done([{ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE }]);
-      else operation(leader.broker.services.groups, done);
+      const groups = this.coordinatorOf(groupId);
+      if (groups === undefined) done([{ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE }]);
+      else operation(groups, done);
     };
     return this.run(
       `${goal} group ${groupId}`,

@@ -6,7 +6,8 @@ import { ErrorCode } from '../../../protocol';
 import { byTopic, type LogRange, partitionKey, partitionName } from '../../client/admin/offsets';
 import type { TopicImage } from '../../metadata/types';
 import { clientsOf, type LiveGroup, needsTopic } from './members';
-import { type Operations, TIMEOUT_MS } from './operations';
+import type { Operations } from './operations';
+import { lostSettings } from './setup';
 import type { OldPosition } from './stale-positions';
 import type { ClientWatch } from './watch';
 
@@ -15,6 +16,8 @@ const RETURN_MS_MAX = 3_000;
 const RESUME_MS_MAX = 750;
 /** A member learns that it must join again from its next heartbeat, by default within 5 s. */
 const REJOIN_MS_MAX = 12_000;
+/** The consumer of a finished test may never poll again. */
+const TEST_REJOIN_MS_MAX = 6_000;
 
 export class Rewind {
   /** The topics that running consumers use, as they were before. */
@@ -23,16 +26,10 @@ export class Rewind {
   readonly #groups: readonly LiveGroup[];
   readonly #positions: OldPosition[] = [];
 
-  /**
-   * Call before the brokers stop.
-   *
-   * @param keepsSettings  Whether topics return with their settings. A consumer that a failed test has left open
-   *                       would pass those on to the next test.
-   */
+  /** Call before the brokers stop. */
   constructor(
     private readonly watch: ClientWatch,
     private readonly operations: Operations,
-    private readonly keepsSettings: boolean,
   ) {
     this.#groups = watch.members
       .survey(operations.brokers())
@@ -140,31 +137,24 @@ export class Rewind {
         return live.includes(group) && (view?.state !== 'Stable' || view.memberCount < group.memberCount);
       });
     };
-    await this.operations.until(() => late().length === 0, REJOIN_MS_MAX);
+    const isOfTests = ({ groupId }: LiveGroup): boolean => this.watch.consumers.isOfTests(groupId);
+    await this.operations.until(() => late().length === 0, TEST_REJOIN_MS_MAX);
+    await this.operations.until(() => late().every(isOfTests), REJOIN_MS_MAX - TEST_REJOIN_MS_MAX);
     for (const group of late())
       this.warnings.push(
-        `Group ${group.groupId} has not formed again within ${REJOIN_MS_MAX / 1000} s, so its consumers (${clientsOf([group]).join(', ')}) may get records twice`,
+        `Group ${group.groupId} has not formed again within ${(isOfTests(group) ? TEST_REJOIN_MS_MAX : REJOIN_MS_MAX) / 1000} s, so its consumers (${clientsOf([group]).join(', ')}) may get records twice`,
       );
   }
 
-  async #prepareTopic({ configs, id, name, partitions }: TopicImage): Promise<readonly LogRange[]> {
+  async #prepareTopic(old: TopicImage): Promise<readonly LogRange[]> {
+    const { id, name, partitions } = old;
     const { operations } = this;
     const find = (): TopicImage | undefined => operations.metadata.image.topicsByName.get(name);
     if (find() === undefined) {
-      const topic = {
-        name,
-        numPartitions: partitions.length,
-        replicationFactor: partitions[0]!.replicas.length,
-        assignments: null,
-        configs: this.keepsSettings ? Array.from(configs, ([key, value]) => ({ name: key, value })) : [],
-      };
-      const request = { topics: [topic], validateOnly: false, timeoutMs: TIMEOUT_MS, isAutomatic: true };
-      await operations.run(`create topic ${name}`, (done) => operations.metadata.createTopics(request, done));
+      const configs = this.watch.setup.settingsOf(old, this.#groups);
+      await operations.createTopic({ ...old, configs: configs ?? new Map() });
       this.watch.keptTopics.ids.add(id);
-      if (topic.configs.length < configs.size)
-        this.warnings.push(
-          `Topic ${name} exists again for its running consumers, but without its settings (${[...configs.keys()].join(', ')}). To keep them, seed the topic or use --live-clients`,
-        );
+      if (configs === undefined) this.warnings.push(...lostSettings(old));
     }
     const topic = find()!;
     if (topic.id !== id || topic.partitions.length < partitions.length)

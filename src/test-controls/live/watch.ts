@@ -6,61 +6,40 @@ import {
   type CreateTopicsResponse,
   ErrorCode,
   type FetchRequest,
+  type FindCoordinatorRequest,
   type LeaveGroupRequest,
   type ListOffsetsRequest,
   type ListOffsetsResponse,
   type OffsetFetchRequest,
   type OffsetFetchResponse,
 } from '../../../protocol';
-import { earliestTimestamp, latestTimestamp, partitionKey } from '../../client/admin/offsets';
+import {
+  earliestTimestamp,
+  latestTimestamp,
+  partitionKey,
+  type TopicPartition,
+} from '../../client/admin/offsets';
 import { IN_PROCESS_LISTENER } from '../../config/in-process-listener';
 import type { Handled, Handler, RequestContext } from '../../handlers/handler';
 import { findTopic } from '../../handlers/topics';
 import { handledLater, withPromise } from '../../handlers/with-promise';
 import type { TopicImage } from '../../metadata/types';
 import { isControlRequest, SEED_CLIENT_ID } from '../common/control-client';
+import { Key } from './api-keys';
+import { Consumers, type MemberRequest } from './consumers';
 import { KeptTopics } from './kept-topics';
-import { Links, RestartRisk } from './links';
+import { LateStarts } from './late-starts';
+import { type Link, Links, RestartRisk } from './links';
 import { Members } from './members';
 import type { Operations } from './operations';
+import { Setup } from './setup';
 import { StalePositions } from './stale-positions';
 import { TopicIds } from './topic-ids';
-
-const Key = {
-  produce: 0,
-  fetch: 1,
-  listOffsets: 2,
-  metadata: 3,
-  offsetCommit: 8,
-  offsetFetch: 9,
-  joinGroup: 11,
-  heartbeat: 12,
-  leaveGroup: 13,
-  syncGroup: 14,
-  createTopics: 19,
-  deleteTopics: 20,
-  offsetForLeaderEpoch: 23,
-  addPartitionsToTxn: 24,
-  addOffsetsToTxn: 25,
-  txnOffsetCommit: 28,
-  alterConfigs: 33,
-  incrementalAlterConfigs: 44,
-  consumerGroupHeartbeat: 68,
-  shareGroupHeartbeat: 76,
-  shareFetch: 78,
-  streamsGroupHeartbeat: 88,
-} as const;
 
 const WATCHED_KEYS: ReadonlySet<number> = new Set(Object.values(Key));
 /** A consumer that polls sends its next fetch within this time after a response. */
 const FETCH_GAP_MS = 1_000;
-
-interface MemberRequest {
-  readonly groupId: string;
-  readonly memberId: string;
-  /** Absent in the classic protocol; negative to leave. */
-  readonly memberEpoch?: number;
-}
+const GROUP_KEY_TYPE = 0;
 
 interface WriterRequest {
   readonly acks?: number;
@@ -71,6 +50,9 @@ interface WriterRequest {
 export class ClientWatch {
   readonly links: Links;
   readonly members: Members;
+  readonly setup: Setup;
+  readonly consumers: Consumers;
+  readonly lateStarts: LateStarts;
   readonly keptTopics: KeptTopics;
   readonly stalePositions = new StalePositions(() => this.links.nowMs());
   readonly topicIds = new TopicIds();
@@ -81,13 +63,17 @@ export class ClientWatch {
 
   /** @param clears  Also watch what only a clear needs. */
   constructor(
-    operations: Operations,
+    private readonly operations: Operations,
     nowMs: () => number,
     private readonly clears: boolean,
+    warn: (message: string) => void,
   ) {
     this.links = new Links(nowMs);
     this.members = new Members(this.links);
-    this.keptTopics = new KeptTopics(operations, this.topicIds, !clears);
+    this.keptTopics = new KeptTopics(operations, this.topicIds);
+    this.setup = new Setup(operations);
+    this.consumers = new Consumers(this.setup, this.links, operations, warn);
+    this.lateStarts = new LateStarts(operations);
   }
 
   /** Clients' requests wait until `releaseRequests`. */
@@ -146,28 +132,50 @@ export class ClientWatch {
       case Key.consumerGroupHeartbeat:
       case Key.shareGroupHeartbeat:
       case Key.streamsGroupHeartbeat: {
-        const { groupId, memberEpoch, memberId } = body as MemberRequest;
-        const heartbeatKey = memberEpoch === undefined ? Key.heartbeat : inner.apiKey;
-        if ((memberEpoch ?? 0) < 0) this.members.left(groupId, memberId);
-        else this.members.seen(groupId, memberId, heartbeatKey, this.links.of(context));
+        const response = this.#noteMember(inner.apiKey, body as MemberRequest, this.links.of(context));
+        if (response !== null) return { response };
+        break;
+      }
+      case Key.findCoordinator: {
+        const { coordinatorKeys, key, keyType } = body as FindCoordinatorRequest;
+        for (const groupId of context.header.apiVersion < 4 ? [key] : coordinatorKeys)
+          if (keyType === GROUP_KEY_TYPE) this.consumers.lookedUp(groupId, this.links.of(context));
         break;
       }
       case Key.leaveGroup: {
         const request = body as LeaveGroupRequest;
         for (const { memberId } of context.header.apiVersion < 3 ? [request] : request.members)
-          this.members.left(request.groupId, memberId);
+          this.#noteLeave(request.groupId, memberId, this.links.of(context));
         break;
       }
       case Key.offsetFetch:
         return this.#offsetFetch(body as OffsetFetchRequest, context, inner.handle(body, context));
       case Key.alterConfigs:
       case Key.incrementalAlterConfigs:
-        if (this.clears) this.#noteOriginals(context);
+        if (this.clears && this.setup.isOpen) this.#noteOriginals(context);
         break;
       default:
         this.#noteWriter(body as WriterRequest, context);
     }
     return inner.handle(body, context);
+  }
+
+  /** See `Consumers.intercept`. */
+  #noteMember(apiKey: number, request: MemberRequest, link: Link): object | null {
+    const { groupId, memberEpoch, memberId, subscribedTopicNames } = request;
+    if ((memberEpoch ?? 0) < 0) {
+      this.#noteLeave(groupId, memberId, link);
+      return null;
+    }
+    this.members.seen(groupId, memberId, memberEpoch === undefined ? Key.heartbeat : apiKey, link);
+    if (apiKey === Key.shareGroupHeartbeat && memberEpoch === 0)
+      this.lateStarts.joinsShareGroup(groupId, subscribedTopicNames ?? []);
+    return this.consumers.intercept(apiKey, request, link);
+  }
+
+  #noteLeave(groupId: string, memberId: string, link: Link): void {
+    this.members.left(groupId, memberId);
+    this.consumers.left(groupId, memberId, link);
   }
 
   #noteOriginals({ broker }: RequestContext): void {
@@ -207,6 +215,7 @@ export class ClientWatch {
         if (topic?.partitions[partition] === undefined) continue;
         const reading = { topic: topic.name, partition, offset: asOffset(fetchOffset), activeUntilMs };
         const key = partitionKey(reading);
+        if (!link.readings.has(key)) this.lateStarts.beganReading(link, reading);
         if (link.readings.has(key) || this.stalePositions.admits(link, key, reading.offset))
           this.links.noteReading(link, key, reading);
         else stale.push(requested);
@@ -226,14 +235,48 @@ export class ClientWatch {
     handled: Handled<unknown>,
   ): Handled<unknown> {
     const link = this.links.of(context);
-    return withResponse<Partial<OffsetFetchResponse>>(handled, (response) => {
+    const id = groups[0]?.groupId ?? groupId;
+    return withResponse<Partial<OffsetFetchResponse>>(handled, (stored) => {
+      const response = this.consumers.isMember(id, link)
+        ? this.#withFirstOffsets(stored, id, context)
+        : stored;
       const topics = response.groups?.[0]?.topics ?? response.topics ?? [];
       const hasFoundAll =
         topics.length > 0 &&
         topics.every(({ partitions }) => partitions.every((one) => one.committedOffset >= 0));
-      this.members.fetchedOffsets(groups[0]?.groupId ?? groupId, link, hasFoundAll);
+      this.members.fetchedOffsets(id, link, hasFoundAll);
       return response;
     });
+  }
+
+  #withFirstOffsets(
+    response: Partial<OffsetFetchResponse>,
+    groupId: string,
+    context: RequestContext,
+  ): Partial<OffsetFetchResponse> {
+    const fill = <Topic extends OffsetFetchResponse['topics'][number] & { readonly topicId?: string }>(
+      topic: Topic,
+    ): Topic => ({
+      ...topic,
+      partitions: topic.partitions.map((one) => {
+        if (one.committedOffset >= 0 || one.errorCode !== ErrorCode.NONE) return one;
+        const name = topic.name || context.broker.metadata.image.topicsById.get(topic.topicId ?? '')?.name;
+        const partition = { topic: name ?? '', partition: one.partitionIndex };
+        return { ...one, committedOffset: this.#firstOffset(groupId, this.links.of(context), partition) };
+      }),
+    });
+    const [first, ...others] = response.groups ?? [];
+    if (first !== undefined)
+      return { ...response, groups: [{ ...first, topics: first.topics.map(fill) }, ...others] };
+    return response.topics === undefined ? response : { ...response, topics: response.topics.map(fill) };
+  }
+
+  /** An application that was still starting at the reset gets the offset that the reset would have committed for it. */
+  #firstOffset(groupId: string, link: Link, partition: TopicPartition): number {
+    if (this.clears && this.consumers.isLate(groupId))
+      return this.operations.logOf(partition)?.startOffset ?? -1;
+    this.lateStarts.foundNoOffset(groupId, link, partition);
+    return -1;
   }
 
   #listOffsets(

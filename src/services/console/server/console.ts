@@ -34,6 +34,7 @@ import { checkConnect } from './connect-check';
 import type { Apis, Context } from './context';
 import { ConsoleError, codeOf, invalid, statuses } from './errors';
 import { Logins, loginReason } from './logins';
+import { recordSchemasOf } from './record-schemas';
 import { ResponseBuffers } from './response-buffers';
 import { calls, isChange, streams } from './routes';
 import { Samples } from './samples';
@@ -361,3 +362,6 @@ function pageFile(method: string, path: string): ApiResponse {
     body: [files[name]!.text],
   };
 }
+
+// This file is the entry point of the console's bundle.
+export { recordSchemasOf };

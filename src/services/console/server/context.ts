@@ -38,6 +38,11 @@ export interface Context {
   changed(what: string, subject?: Pick<EventSubject, 'group' | 'topic'>): void;
 }
 
+/** The part of a context that encoding and decoding need. */
+export interface SchemaContext extends Pick<Context, 'broker' | 'loadApis' | 'memory' | 'permissions'> {
+  readonly cluster: Pick<Cluster, 'timeoutMs'>;
+}
+
 export const seesCluster = ({ permissions }: Context): boolean =>
   permissions.sees(Operation.describe, Resource.cluster, CLUSTER_NAME);
 

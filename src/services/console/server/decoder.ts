@@ -13,7 +13,7 @@ import type { RestSchema, RestSchemas } from '../../rest/context';
 import type { Payload, RecordRow } from './api';
 import { changeOf, lacksEarlierState } from './changes';
 import type { Decoding } from './common-api';
-import type { Context } from './context';
+import type { SchemaContext } from './context';
 import { ConsoleError, codeOf, invalid } from './errors';
 import type { Input } from './input';
 import { BASE64_SIZE_BYTES_MAX, chosenForm, DECODINGS, type Decoded, payloadOf } from './payloads';
@@ -47,11 +47,15 @@ const UNCONVERTED = "it is too large for Connect's dates and decimals to be conv
 const formats = { AVRO: 'avro', PROTOBUF: 'protobuf', JSON: 'json-schema' } as const;
 
 /** Without its topic the registry is empty, and its code need not be loaded. */
-export const hasSchemas = ({ broker }: Context): boolean =>
+export const hasSchemas = ({ broker }: SchemaContext): boolean =>
   broker.services.metadata.image.topicsByName.has(SCHEMAS_TOPIC_NAME);
 
-export async function schemasOf(context: Context): Promise<RestSchemas> {
+export async function schemasOf(context: SchemaContext): Promise<RestSchemas> {
   if (!hasSchemas(context)) throw new ConsoleError('not-found', 'the schema registry has no schemas');
+  return openSchemas(context);
+}
+
+export async function openSchemas(context: SchemaContext): Promise<RestSchemas> {
   const { registryOf, restSchemasOf, subjectAccessOf } = await context.loadApis();
   return restSchemasOf(registryOf(context.broker.services), subjectAccessOf(context.permissions));
 }
@@ -81,7 +85,7 @@ export class Decoder {
 
   /** @param input  May choose a decoding for keys or values. */
   constructor(
-    private readonly context: Context,
+    private readonly context: SchemaContext,
     input?: Input,
   ) {
     for (const side of ['key', 'value'] as const)
@@ -109,7 +113,7 @@ export class Decoder {
     if (decoding !== 'auto') return chosenForm(bytes, decoding);
     if (isCoordinatorTopic(record.topic)) return ofCoordinator(record, side);
     const frames = framesOf(record, side);
-    return frames.length === 0 ? this.#unwrapped(bytes) : this.#withSchema(bytes, frames, record.topic, side);
+    return frames.length === 0 ? this.#unwrapped(bytes) : this.withSchema(bytes, frames, record.topic, side);
   }
 
   /** Connect's schema for the latest result of `decode`, if it has one. */
@@ -125,7 +129,7 @@ export class Decoder {
     return this.#connect.exceedsLimit(bytes) ? { bytes, problem: UNCONVERTED } : { bytes };
   }
 
-  async #withSchema(bytes: Buffer, frames: readonly Frame[], topic: string, side: Side): Promise<Decoded> {
+  async withSchema(bytes: Buffer, frames: readonly Frame[], topic: string, side: Side): Promise<Decoded> {
     const subject = `${topic}-${side}`;
     const result = await decodeFrames(
       frames,

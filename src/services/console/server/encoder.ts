@@ -11,7 +11,7 @@ import { CONSOLE_CLIENT_ID } from '../../../telemetry/reports';
 import { EXPECTED_FRAMING, type Framing, isFraming } from '../../../text/framing-names';
 import { clientFor } from '../../admin/client';
 import { readTopicFraming } from '../../rest/framings';
-import type { Context } from './context';
+import type { SchemaContext } from './context';
 import { codecOf, PAYLOAD_STEPS, schemasOf } from './decoder';
 import { ConsoleError, invalid } from './errors';
 import type { Input } from './input';
@@ -22,7 +22,7 @@ export async function encode(
   side: Side,
   named: Input,
   topic: string,
-  context: Context,
+  context: SchemaContext,
 ): Promise<ProducedRecord> {
   const requested = framingNamed(named, side);
   const schemas = await schemasOf(context);
@@ -56,7 +56,7 @@ export async function encode(
 
 /** Only for a user who may write to the topic. */
 export async function topicFraming(
-  context: Context,
+  context: SchemaContext,
   topic: string,
   side: Side,
 ): Promise<TopicFraming | null> {

@@ -12,7 +12,15 @@ import { commitOffsets, committedOffsets, listGroups } from '../../../../src/cli
 import { alterCredentials, alterQuotas, describeQuotas } from '../../../../src/client/admin/quotas';
 import { createTopic } from '../../../../src/client/admin/topics';
 import { TransactionSession } from '../../../../src/client/produce/transaction-session';
-import { type ControlledSite, fetchAt, heartbeat, joinShareGroup, onSite, produce } from './controlled-site';
+import {
+  type ControlledSite,
+  fetchAt,
+  heartbeat,
+  inTest,
+  joinShareGroup,
+  onSite,
+  produce,
+} from './controlled-site';
 
 const reset = (site: ControlledSite) => site.outcomeOf(site.controls.reset());
 const group = (name: string) => ({ type: ResourceType.group, name });
@@ -25,7 +33,7 @@ test.each<[string, number, { reader?: string; second?: string; pauseMs?: number 
   ['shares its client id with a group that may be the reader', 2, { reader: 'app', second: 'app' }],
   ['has fetched, unlike the group of another client', 0, { reader: 'app', second: 'other' }],
 ])('a starting consumer that %s delays a reset by %d s', (_name, seconds, { pauseMs = 0, reader, second }) =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const app = site.connect();
     await site.create('written');
     await produce(app, 'written');
@@ -46,7 +54,7 @@ test.each<[Record<string, number[]>, number]>([
 ])(
   'with an offset only for orders-0, a member that looks up %j delays a reset by %d s',
   (requested, seconds) =>
-    onSite(true, async (site) => {
+    inTest(true, async (site) => {
       const app = site.connect();
       await commitOffsets(app, 'g', [{ topic: 'orders', partition: 0, offset: 0 }]);
       await heartbeat(app);
@@ -63,7 +71,7 @@ test.each<[Record<string, number[]>, number]>([
 );
 
 test('the group of a connected member whose session has ended is not deleted', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const app = site.connect();
     await heartbeat(app);
     await site.pass(50_000);
@@ -74,7 +82,7 @@ test('the group of a connected member whose session has ended is not deleted', (
   }));
 
 test('a reader of a topic or partition that does not exist gets the usual error, and keeps nothing', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const app = site.connect();
     const partitions = [{ partition: 1, fetchOffset: 0, partitionMaxBytes: 1_000 }];
     const topics = ['orders', 'missing'].map((topic) => ({ topic, partitions }));
@@ -86,7 +94,7 @@ test('a reader of a topic or partition that does not exist gets the usual error,
   }));
 
 test('a running share group keeps its settings and its dead-letter topic', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const key = 'errors.deadletterqueue.topic.name';
     for (const id of ['g', 'ended']) {
       await site.create(`dlq.${id}`);
@@ -104,7 +112,7 @@ test('a running share group keeps its settings and its dead-letter topic', () =>
   }));
 
 test('settings, quotas, ACLs and users return to their state when the controls began to serve', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const admin = site.connect();
     const entity = [{ type: 'client-id', name: 'limited' }] as const;
     const acl: Acl = {
@@ -150,7 +158,7 @@ test('settings, quotas, ACLs and users return to their state when the controls b
   }));
 
 test('a restore brings back the records that a reset has cleared', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const cleared = () => site.operations.services.host.clearedOffset!(site.topic('orders')!.id, 0);
     await produce(site.connect());
     await site.controls.snapshot('saved');
@@ -164,7 +172,7 @@ test.each<[string, (site: ControlledSite) => Promise<unknown>]>([
   ['a stopped node', (site) => site.controls.stopNode(1)],
   ['a restore', (site) => site.controls.restore('saved')],
 ])('the topic of a consumer that %s has disconnected is kept for 15 s', (_name, disconnect) =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     await site.controls.snapshot('saved');
     await fetchAt(site.connect(), [0]);
     await disconnect(site);
@@ -181,7 +189,7 @@ test.each([
   [{ loseAnswer: true }, true],
   [{ error: 'NOT_LEADER_OR_FOLLOWER' }, false],
 ])('a consumer that disconnects after the fault %j is expected back: %s', (rule, isExpected) =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     site.controls.fault({ api: 'Fetch', ...rule });
     await site.once((client) => fetchAt(client, [0]).catch(() => []));
     await reset(site);
@@ -192,7 +200,7 @@ test.each([
 test.each(['full', 'failing'])(
   'the first write after a reset succeeds, though the disk fault was "%s"',
   (disk) =>
-    onSite(true, async (site) => {
+    inTest(true, async (site) => {
       const app = site.connect();
       await produce(app);
       site.controls.fault({ disk });
@@ -213,7 +221,7 @@ test.each<[object | null, number, string]>([
 ])(
   'with 35 s of its session left and the fault %j, a heartbeat %d s after an advance gets %s',
   (rule, seconds, expected) =>
-    onSite(true, async (site) => {
+    inTest(true, async (site) => {
       const app = site.connect();
       const { memberEpoch } = await heartbeat(app);
       await site.pass(10_000);
@@ -277,7 +285,7 @@ test.each<[boolean, [fields: object, validateOnly: boolean, error: string, parti
 );
 
 test('an operation is repeated only after a retriable error, and for at most 15 s', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const { INVALID_REQUEST, NON_EMPTY_GROUP, NONE, NOT_COORDINATOR } = ErrorCode;
     /** The last error code repeats. */
     const outcomeOf = (...codes: number[]) =>
@@ -300,7 +308,7 @@ test('an operation is repeated only after a retriable error, and for at most 15 
   }));
 
 test('operations pass over a topic that a client has just deleted', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const topic = site.topic('orders')!;
     for (let round = 0; round < 2; round++) await site.operations.deleteTopics([topic]);
     await site.operations.commit('g', [{ topic: 'orders', partition: 0, offset: 0 }]);
@@ -311,7 +319,7 @@ test('operations pass over a topic that a client has just deleted', () =>
   }));
 
 test('a reset waits for a starting consumer whose client id one member of another group shares', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const app = site.connect();
     await heartbeat(app);
     await heartbeat(app, { groupId: 'h' });
@@ -322,7 +330,7 @@ test('a reset waits for a starting consumer whose client id one member of anothe
   }));
 
 test('a reset with nothing to undo writes no metadata, and restarts no broker', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     await site.set({ type: ResourceType.topic, name: 'orders' }, 'retention.bytes', '1000000');
     await site.set(group('g'), 'share.auto.offset.reset', 'earliest');
     site.controls.serve(site);
@@ -335,7 +343,7 @@ test('a reset with nothing to undo writes no metadata, and restarts no broker', 
   }));
 
 test('a running group protects its own topics and settings, but not those of a broker with its name', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     await heartbeat(site.connect(), { groupId: '1' });
     await heartbeat(site.connect(), { topics: ['missing'] });
     await site.set({ type: ResourceType.broker, name: '1' }, 'compression.type', 'gzip');
@@ -345,7 +353,7 @@ test('a running group protects its own topics and settings, but not those of a b
   }));
 
 test('a reset forgets the id and the cleared offset of a topic that it deletes', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const { id } = site.topic('orders')!;
     await site.once(produce);
     await site.controls.snapshot('saved');
@@ -360,7 +368,7 @@ test('a reset forgets the id and the cleared offset of a topic that it deletes',
   }));
 
 test('a reset ends the delays of a slow disk, and lets a frozen clock run', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     site.controls.freeze();
     site.controls.fault({ disk: 'slow', delay: '4s' });
     const producing = produce(site.connect());
@@ -384,7 +392,7 @@ describe('an open transaction', () => {
     ],
     ['commits', [0]],
   ])('of a producer that %s', (behavior, expected) =>
-    onSite(true, async (site) => {
+    inTest(true, async (site) => {
       const app = site.connect();
       await produce(site.connect('other'));
       const transaction = await TransactionSession.open(app, 'shop', 60_000);
@@ -400,7 +408,7 @@ describe('an open transaction', () => {
   );
 
   test('that begins during the reset is not aborted', () =>
-    onSite(true, async (site) => {
+    inTest(true, async (site) => {
       await produce(site.connect('other'));
       const transaction = await TransactionSession.open(site.connect(), 'shop', 60_000);
       await transaction.include(ORDERS);
@@ -413,7 +421,7 @@ describe('an open transaction', () => {
     }));
 
   test('that cannot be aborted fails the reset', () =>
-    onSite(true, async (site) => {
+    inTest(true, async (site) => {
       await (await TransactionSession.open(site.connect(), 'shop', 60_000)).include(ORDERS);
       await site.set({ type: ResourceType.topic, name: '__transaction_state' }, 'max.message.bytes', '1');
       await expect(reset(site)).rejects.toThrow('cannot end the transaction of shop within 15000 ms');
@@ -438,7 +446,7 @@ describe('a seeded topic', () => {
     ['has a record', false, (site) => site.once(produce)],
     ['has another partition', false, (site) => site.grow('orders', 3)],
   ])('that %s keeps its id: %s, and keeps it at the next reset', (_name, isKept, change) =>
-    onSite(true, async (site) => {
+    inTest(true, async (site) => {
       await site.create('unseeded');
       await seed(site);
       await change(site);
@@ -451,7 +459,7 @@ describe('a seeded topic', () => {
   );
 
   test('cannot be created again, though a running client uses it', () =>
-    onSite(true, async (site) => {
+    inTest(true, async (site) => {
       await seed(site);
       await produce(site.connect());
       await reset(site);
@@ -460,7 +468,7 @@ describe('a seeded topic', () => {
 });
 
 test('a reset closes a silenced connection, and expects its consumer back', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     site.controls.fault({ api: 'Fetch', silence: true });
     const fetching = fetchAt(site.connect(), [0]).then(
       () => 'served',
@@ -477,7 +485,7 @@ test('a reset closes a silenced connection, and expects its consumer back', () =
   }));
 
 test('a delayed request runs once, however many resets follow', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     site.controls.fault({ api: 'Produce', delay: '1h' });
     const producing = produce(site.connect());
     await site.pass(50);
@@ -505,7 +513,7 @@ test.each([true, false])(
 );
 
 test('a request that names a kept topic twice is still rejected', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     const app = site.connect();
     await produce(app);
     await reset(site);
@@ -518,7 +526,7 @@ test('a request that names a kept topic twice is still rejected', () =>
   }));
 
 test('a restore ends the effect of an earlier advance on sessions', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     await site.controls.snapshot('saved');
     await site.controls.advance('10m');
     await site.controls.restore('saved');
@@ -529,7 +537,7 @@ test('a restore ends the effect of an earlier advance on sessions', () =>
   }));
 
 test('a frozen clock does not hold up the assignment of a second member', () =>
-  onSite(true, async (site) => {
+  inTest(true, async (site) => {
     site.controls.freeze();
     const { memberEpoch } = await heartbeat(site.connect());
     expect((await heartbeat(site.connect(), { memberId: 'second' })).memberEpoch).toBe(memberEpoch + 1);

@@ -120,12 +120,14 @@ export async function onSite(
   hasLiveClients: boolean,
   run: (site: ControlledSite) => Promise<void>,
   nodeIds: readonly number[] = [1],
+  isAfterSetup = false,
 ): Promise<void> {
   const world = createWorld(1);
   const site = new ControlledSite(world, hasLiveClients, nodeIds);
   let isDone = false;
   const running = site
     .start()
+    .then(() => (isAfterSetup ? site.controls.endSetup() : undefined))
     .then(() => site.create('orders'))
     .then(() => run(site))
     .finally(() => {
@@ -133,6 +135,9 @@ export async function onSite(
     });
   await Promise.all([running, elapseUntil(world, () => isDone, 120_000)]);
 }
+
+/** Like `onSite`, but all topics belong to a test, so that only running clients keep them. */
+export const inTest: typeof onSite = (hasLiveClients, run) => onSite(hasLiveClients, run, [1], true);
 
 export async function produce(client: Cluster, name = 'orders'): Promise<void> {
   const topicData = [{ name, partitionData: [{ index: 0, records: textBatch('a') }] }];

@@ -29,6 +29,7 @@ function started(isLive = true) {
   const clients = new RunningClients({
     isLive,
     faults,
+    warn() {},
     nowMs: () => connections.nowMs,
     world: () => ({ brokers: [], storages: [], async restart() {}, async startNode() {} }),
   });
@@ -105,7 +106,7 @@ test.each<[unknown, boolean]>([
   async (response, isStarting) => {
     const { send, watch } = started();
     await send(Key.joinGroup, MEMBER);
-    expect(await send(Key.offsetFetch, { groups: [MEMBER] }, response)).toBe(response);
+    expect(await send(Key.offsetFetch, { groups: [MEMBER] }, response)).toStrictEqual(response);
     expect(watch.members.live()[0]!.startingClient !== null).toBe(isStarting);
     await send(Key.listOffsets, { topics: [] });
     expect(watch.members.live()).toMatchObject([{ startingClient: null, startsAtEarliest: false }]);

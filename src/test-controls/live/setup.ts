@@ -1,0 +1,86 @@
+/**
+ * The rule that separates tests: what is created during a setup belongs to the application, and everything else to the
+ * test that created it. The brokers start in a setup, and each `reset` or `restore` begins a test.
+ */
+import type { MetadataImage, TopicImage } from '../../metadata/types';
+import { areEqual } from './clear-settings';
+import { isStreamsTopic, type LiveGroup } from './members';
+import type { Operations } from './operations';
+
+const isSame = (one: TopicImage, other: TopicImage | undefined): boolean =>
+  one.partitions.length === other?.partitions.length && areEqual(one.configs, other.configs);
+
+export class Setup {
+  /** By name: the application's topics, as they were at the end of their setup. */
+  readonly topics = new Map<string, TopicImage>();
+  #isOpen = true;
+  #isExplicit = false;
+  /** At the first start, with the seeds. */
+  #initial: MetadataImage | null = null;
+  #atBeginning: MetadataImage | null = null;
+
+  constructor(private readonly operations: Operations) {}
+
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** Whether the tests mark their setups. If not, an application may also have started after a reset. */
+  get isExplicit(): boolean {
+    return this.#isExplicit;
+  }
+
+  /** Call once the brokers are ready. */
+  serve(): void {
+    this.#initial = this.operations.metadata.image;
+    this.#atBeginning = this.#initial;
+  }
+
+  begin(): void {
+    this.#isExplicit = true;
+    if (!this.#isOpen) this.#atBeginning = this.operations.metadata.image;
+    this.#isOpen = true;
+  }
+
+  /** Declares the topics that were created or altered since the beginning. */
+  end(): void {
+    this.#isExplicit = true;
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
+    const { topicsById, topicsByName } = this.#atBeginning!;
+    for (const name of topicsByName.keys())
+      if (!this.operations.metadata.image.topicsByName.has(name)) this.topics.delete(name);
+    for (const topic of this.operations.topics())
+      if (!isSame(topic, topicsById.get(topic.id))) this.topics.set(topic.name, topic);
+  }
+
+  /**
+   * Ends a setup that is still open at a reset. Unless it was marked, a test may have run already.
+   *
+   * @param declaredAs  The form in which a new topic is declared in that case; null if it counts as a test's.
+   */
+  endAtReset(declaredAs: (topic: TopicImage) => TopicImage | null): void {
+    if (this.#isExplicit) this.end();
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
+    for (const topic of this.operations.topics()) {
+      const declared = this.#initial!.topicsByName.has(topic.name) ? null : declaredAs(topic);
+      if (declared !== null) this.topics.set(topic.name, declared);
+    }
+  }
+
+  /** The settings with which a topic goes into the next test; undefined if a test has created it. */
+  settingsOf({ configs, name }: TopicImage, groups: readonly LiveGroup[]): TopicImage['configs'] | undefined {
+    const declared = this.topics.get(name) ?? this.#initial!.topicsByName.get(name);
+    // Kafka Streams creates its topics in the background, often after the first test has begun.
+    return declared?.configs ?? (groups.some((group) => isStreamsTopic(group, name)) ? configs : undefined);
+  }
+}
+
+/** The warning for a topic of a test that running clients keep in existence. */
+export const lostSettings = ({ configs, name }: TopicImage): string[] =>
+  configs.size === 0
+    ? []
+    : [
+        `Topic ${name} stays for its running clients, but without its settings (${[...configs.keys()].join(', ')}), because it counts as a test's. If the application creates it, let it do so between begin-setup and end-setup, or seed the topic`,
+      ];

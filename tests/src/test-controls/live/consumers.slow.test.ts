@@ -1,0 +1,211 @@
+import {
+  ErrorCode,
+  encodeConsumerProtocolSubscription,
+  HeartbeatRequest,
+  HeartbeatResponse,
+  JoinGroupRequest,
+  JoinGroupResponse,
+  OffsetFetchRequest,
+  OffsetFetchResponse,
+  SyncGroupRequest,
+  SyncGroupResponse,
+} from '../../../../protocol';
+import type { Cluster } from '../../../../src/client/cluster';
+import { type ControlledSite, fetchAt, heartbeat, joinShareGroup, onSite, produce } from './controlled-site';
+
+const memberCount = (site: ControlledSite) => site.operations.groupView('g')!.memberCount;
+const named = (client: string, reason: string) =>
+  expect.stringMatching(new RegExp(`^Consumer "${client}" .* group g was left open.*${reason}`));
+
+/** Joins with the classic protocol, and returns a function that sends a heartbeat. */
+async function joinClassic(client: Cluster, topic = 'orders'): Promise<() => Promise<number>> {
+  const connection = await client.coordinator('g');
+  const protocols = [{ name: 'range', metadata: encodeConsumerProtocolSubscription({ topics: [topic] }, 0) }];
+  const { generationId, memberId } = await connection.send(
+    { request: JoinGroupRequest, response: JoinGroupResponse, versionMax: 3 },
+    {
+      groupId: 'g',
+      memberId: '',
+      sessionTimeoutMs: 45_000,
+      rebalanceTimeoutMs: 300_000,
+      protocolType: 'consumer',
+      protocols,
+    },
+  );
+  const member = { groupId: 'g', generationId, memberId };
+  const { errorCode } = await connection.send(
+    { request: SyncGroupRequest, response: SyncGroupResponse, versionMax: 3 },
+    { ...member, assignments: [] },
+  );
+  expect(errorCode).toBe(ErrorCode.NONE);
+  return async () =>
+    (await connection.send({ request: HeartbeatRequest, response: HeartbeatResponse }, member)).errorCode;
+}
+
+async function joinModern(client: Cluster, memberId: string): Promise<() => Promise<number>> {
+  const { memberEpoch } = await heartbeat(client, { memberId });
+  return async () => (await heartbeat(client, { memberId, memberEpoch })).errorCode;
+}
+
+async function offsetFor(client: Cluster): Promise<number> {
+  const { topics } = await (await client.any()).send(
+    { request: OffsetFetchRequest, response: OffsetFetchResponse, versionMax: 7 },
+    { groupId: 'g', topics: [{ name: 'orders', partitionIndexes: [0] }] },
+  );
+  return topics[0]!.partitions[0]!.committedOffset;
+}
+
+test.each([
+  ['classic', (client: Cluster) => joinClassic(client)],
+  ['consumer', joinModern],
+])('a %s member that was left open gives way at once, and its commits are undone', (_name, join) =>
+  onSite(true, async (site) => {
+    await site.controls.reset();
+    const old = site.connect('old');
+    const beat = await join(old, 'old');
+    await site.once(produce);
+    await site.controls.reset();
+    await site.once(produce);
+    await site.operations.commit('g', [{ topic: 'orders', partition: 0, offset: 2 }]);
+
+    const fresh = site.connect('new');
+    expect(await site.outcomeOf(join(fresh, 'new').then(() => undefined))).toEqual([0]);
+    expect([await offsetFor(fresh), await beat()]).toEqual([1, ErrorCode.UNKNOWN_MEMBER_ID]);
+    const idleBeat = await join(old, 'old');
+    expect([await idleBeat(), memberCount(site)]).toEqual([ErrorCode.NONE, 1]);
+    expect(await site.controls.explain({ group: 'g' })).toContainEqual(named('old', 'a later test uses'));
+    expect(await site.outcomeOf(site.controls.reset())).toEqual([0, named('old', 'a later test uses')]);
+    expect(await idleBeat()).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  }),
+);
+
+test.each([
+  [true, 'orders', 0],
+  [true, 'other', 6],
+  [false, 'orders', 6],
+])(
+  'with two partitions and a marked setup %s, a member of %s that is no longer polled costs %d s',
+  (isMarked, topic, seconds) =>
+    onSite(true, async (site) => {
+      await site.grow('orders', 2);
+      if (isMarked) await site.controls.endSetup();
+      await site.controls.reset();
+      await joinClassic(site.connect('old'), topic);
+      await site.controls.reset();
+      expect(await site.outcomeOf(joinClassic(site.connect('new')).then(() => undefined))).toEqual([seconds]);
+      expect(site.lines).toContainEqual(named('old', 'removed'));
+    }),
+);
+
+test.each<[string, (site: ControlledSite, app: Cluster) => Promise<unknown>]>([
+  ['joined in the setup', (site, app) => heartbeat(app).then(() => site.controls.endSetup())],
+  [
+    'only looked for its group in the setup',
+    async (site, app) => {
+      await app.coordinator('g');
+      await site.controls.endSetup();
+      await site.controls.reset();
+      await heartbeat(app);
+    },
+  ],
+  [
+    'was restarted by a test',
+    async (site, app) => {
+      await heartbeat(app);
+      await site.controls.endSetup();
+      await site.controls.reset();
+      await heartbeat(app, { memberEpoch: -1 });
+      await heartbeat(site.connect('restarted'));
+    },
+  ],
+  [
+    'has partitions to share, and tests that mark no setup',
+    async (site, app) => {
+      await site.grow('orders', 2);
+      await site.controls.reset();
+      await heartbeat(app);
+    },
+  ],
+])('an application that %s stays in its group', (_name, start) =>
+  onSite(true, async (site) => {
+    await start(site, site.connect());
+    await site.controls.reset();
+    await heartbeat(site.connect('second'), { memberId: 'second' });
+    expect(memberCount(site)).toBe(2);
+  }),
+);
+
+test.each([true, false])(
+  "a test's member leaves the application's group if the test failed: %s",
+  (afterFailure) =>
+    onSite(true, async (site) => {
+      await heartbeat(site.connect());
+      await site.controls.reset();
+      const extra = site.connect('extra');
+      await joinModern(extra, 'extra');
+      await site.controls.reset({ afterFailure });
+      await site.controls.reset();
+      await joinModern(extra, 'extra');
+      expect(memberCount(site)).toBe(afterFailure ? 1 : 2);
+    }),
+);
+
+test.each([
+  [2_000, 2],
+  [10_000, 6],
+])('if the application commits after %d ms, the reset after a failure takes %d s', (delayMs, seconds) =>
+  onSite(true, async (site) => {
+    await heartbeat(site.connect());
+    await site.controls.reset();
+    await site.once(produce);
+    const resetting = site.outcomeOf(site.controls.reset({ afterFailure: true }));
+    await site.pass(delayMs);
+    await site.operations.commit('g', [{ topic: 'orders', partition: 0, offset: 1 }]);
+    expect(await resetting).toEqual([seconds]);
+  }),
+);
+
+test('a reset removes the prompt result of a record for which the test did not wait', () =>
+  onSite(true, async (site) => {
+    const app = site.connect();
+    await site.create('shipped');
+    await heartbeat(app);
+    await site.controls.reset();
+    await site.controls.sendRecord({ topic: 'orders', value: 'a' });
+    await Promise.all([site.controls.reset(), site.pass(100).then(() => produce(app, 'shipped'))]);
+    expect(site.controls.logsWithRecords('shipped')).toEqual([]);
+  }));
+
+test('an application that was starting at the reset gets the records of the test', () =>
+  onSite(true, async (site) => {
+    const app = site.connect();
+    await app.coordinator('g');
+    await site.controls.reset();
+    await site.once(produce);
+    await heartbeat(app);
+    expect([await offsetFor(app), await offsetFor(site.connect('admin'))]).toEqual([0, -1]);
+  }));
+
+test.each([0, 1, 'share'] as const)(
+  "a test's group that starts at %s is reported if it skips a record",
+  (start) =>
+    onSite(true, async (site) => {
+      await site.controls.reset();
+      await site.once(produce);
+      const app = site.connect();
+      if (start === 'share') await joinShareGroup(app);
+      else {
+        await heartbeat(app);
+        expect(await offsetFor(app)).toBe(-1);
+        await fetchAt(app, [start]);
+      }
+      const isReported = (wait: Promise<unknown>) =>
+        wait.catch(({ message }: Error) =>
+          message.includes('Group g started after records were sent to orders-0'),
+        );
+      expect(await isReported(site.controls.awaitRecords('shipped', { timeout: 0 }))).toBe(start !== 0);
+      expect(await isReported(site.controls.waitForZeroLag('g', { timeout: 0 }))).toBe(start !== 0);
+      await site.controls.reset();
+      expect(await isReported(site.controls.awaitRecords('shipped', { timeout: 0 }))).toBe(false);
+    }),
+);
