@@ -8,7 +8,6 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -20,6 +19,7 @@ import { FAST_JVM, fetchLibraries, GROUP_FOLDER, PLATFORM } from '../../src/test
 import { version } from '../../src/version';
 import { readOptions } from '../../tests/support/options';
 import { writeExamples } from '../examples';
+import { junitResults } from '../junit-results';
 import { run, runOk } from '../process';
 import type { Report } from '../report';
 import { runSuites } from '../runner';
@@ -150,15 +150,10 @@ async function runTests(
 ): Promise<void> {
   const label = cwd.slice(work.length + 1);
   const { code, stdout, stderr } = await run(tool, args, { cwd, env, timeoutMs: 600_000 });
-  const folder = join(cwd, results);
-  const cases = (existsSync(folder) ? readdirSync(folder) : [])
-    .filter((name) => name.endsWith('.xml'))
-    .flatMap((name) => readFileSync(join(folder, name), 'utf8').split('<testcase ').slice(1));
-  for (const text of cases) {
-    const [, method, owner] = /^name="([^"]*)" classname="([^"]*)"/.exec(text)!;
-    const problem = /<(?:failure|error|skipped)\b.*/s.exec(text);
+  const cases = junitResults(join(cwd, results));
+  for (const { method, owner, problem } of cases) {
     if (problem === null) report.pass(`${label}: ${owner}.${method}`);
-    else report.fail(`${label}: ${owner}.${method}`, problem[0]);
+    else report.fail(`${label}: ${owner}.${method}`, problem);
   }
   if (code === 0 && cases.length > 0) return;
   console.log(stdout.slice(-4_000), stderr.slice(-4_000));

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"net/http"
 	"os"
 	"os/exec"
@@ -21,6 +22,25 @@ type Broker struct {
 	BootstrapServers string `json:"bootstrapServers"`
 	AdminURL         string `json:"adminUrl"`
 	RegistryURL      string `json:"registryUrl"`
+	hasFailedTest    bool
+}
+
+// Record is a record from WaitForRecords. Data with a schema is decoded to the text of its JSON.
+// Data that is not UTF-8 is in the fields for bytes instead.
+type Record struct {
+	Topic      string
+	Partition  int32
+	Offset     int64
+	Timestamp  int64
+	Key        string
+	KeyBytes   []byte `json:"keyBase64"`
+	Value      string
+	ValueBytes []byte `json:"valueBase64"`
+	Headers    []struct {
+		Name       string
+		Value      string
+		ValueBytes []byte `json:"valueBase64"`
+	}
 }
 
 // Args are the arguments of a test control, or its result.
@@ -86,6 +106,46 @@ func (b *Broker) Addresses() []string {
 	return strings.Split(b.BootstrapServers, ",")
 }
 
+// BeginTest resets the broker for a subtest. What exists at the first call belongs to the application.
+func (b *Broker) BeginTest(t testing.TB) {
+	t.Helper()
+	b.Control(t, "end-setup", nil)
+	b.Control(t, "reset", Args{"afterFailure": b.hasFailedTest})
+	t.Cleanup(func() { b.hasFailedTest = t.Failed() })
+}
+
+// Send writes a record with fields such as "key", "value", "headers" and "valueSchema".
+func (b *Broker) Send(t testing.TB, topic string, record Args) {
+	t.Helper()
+	args := Args{"topic": topic}
+	for name, value := range record {
+		if _, isBytes := value.([]byte); isBytes && (name == "key" || name == "value") {
+			name += "Base64"
+		}
+		args[name] = value
+	}
+	b.Control(t, "send", args)
+}
+
+// WaitForRecords waits for count committed records, and returns all since the last reset.
+// The options are "timeout", and the conditions "key", "contains" and "headers".
+func (b *Broker) WaitForRecords(t testing.TB, topic string, count int, options Args) []Record {
+	t.Helper()
+	args := Args{"topic": topic, "count": count}
+	maps.Copy(args, options)
+	var result struct {
+		Records  []Record
+		Warnings []string
+	}
+	if err := b.post("wait-for-records", args, &result); err != nil {
+		t.Fatal(err)
+	}
+	for _, warning := range result.Warnings {
+		t.Log(warning)
+	}
+	return result.Records
+}
+
 // Control runs a test control, such as "fault" or "advance". The test fails if the broker rejects it.
 func (b *Broker) Control(t testing.TB, command string, args Args) Args {
 	t.Helper()
@@ -125,6 +185,10 @@ func (b *Broker) post(command string, args Args, result any) error {
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
 		message, _ := io.ReadAll(response.Body)
+		var failure struct{ Error string }
+		if json.Unmarshal(message, &failure) == nil {
+			message = []byte(failure.Error)
+		}
 		return fmt.Errorf("%s: %s", command, message)
 	}
 	return json.NewDecoder(response.Body).Decode(result)

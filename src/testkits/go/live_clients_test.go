@@ -47,3 +47,19 @@ func TestWithoutLiveClientsAWarningNamesTheFlag(t *testing.T) {
 		t.Fatalf("got %q", &output)
 	}
 }
+
+func TestEachSubtestGetsOnlyItsOwnRecords(t *testing.T) {
+	t.Parallel()
+	broker := StartBroker(t, LiveClients)
+	for _, key := range []string{"first", "second"} {
+		t.Run(key, func(t *testing.T) {
+			broker.BeginTest(t)
+			broker.Send(t, "orders", Args{"value": "other"})
+			broker.Send(t, "orders", Args{"key": key, "value": []byte{0xff}, "headers": Args{"source": "shop"}})
+			records := broker.WaitForRecords(t, "orders", 1, Args{"headers": Args{"source": "shop"}})
+			if len(records) != 1 || records[0].Key != key || string(records[0].ValueBytes) != "\xff" {
+				t.Fatalf("got %v", records)
+			}
+		})
+	}
+}

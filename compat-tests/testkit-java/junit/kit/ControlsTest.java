@@ -15,6 +15,8 @@ import pyralog.junit.Fault;
 import pyralog.junit.PyralogBroker;
 import pyralog.junit.PyralogException;
 import pyralog.junit.PyralogTest;
+import pyralog.junit.ReceivedRecord;
+import pyralog.junit.RecordToSend;
 
 @PyralogTest(topics = "orders", partitions = 3, config = "admin.token=secret", registry = true)
 class ControlsTest {
@@ -30,6 +32,21 @@ class ControlsTest {
         assertTrue(broker.explainTopic("orders").contains("orders-2"));
         assertEquals(0, Clients.send(broker, "orders"));
         broker.fault(Fault.on().close());
+    }
+
+    @Test
+    void recordsAreSentAndAwaited() {
+        broker.send("orders", "a \"hat\" \\ \u00e4\n");
+        Map<String, Object> schema = Map.of("schema", Map.of("type", "map", "values", "long"));
+        broker.send(RecordToSend.to("orders").partition(2).key(new byte[] {-1}).header("source", "shop")
+                .value(Map.of("id", Long.MAX_VALUE)).valueSchema(schema));
+        assertEquals("a \"hat\" \\ \u00e4\n", broker.waitForRecords("orders", 2).get(0).value());
+        ReceivedRecord record = broker.waitForRecords("orders", 1, one -> "shop".equals(one.header("source"))).get(0);
+        assertEquals(List.of(2, (byte) -1, Map.of("id", Long.MAX_VALUE)),
+                List.of(record.partition(), record.keyBytes()[0], record.json()));
+        var late = assertThrows(PyralogException.class,
+                () -> broker.waitForRecords("orders", 2, one -> one.key() == null, Duration.ofMillis(50)));
+        assertTrue(late.getMessage().contains("2 records arrived, of which 1 matched"), late.getMessage());
     }
 
     @Test

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, TypeAlias
 from urllib.parse import urlsplit
 
+from ._aio import AsyncControls, is_in_event_loop
 from ._command import with_program
 from ._controls import Controls
 from ._errors import ControlError, PyralogError, warn
@@ -109,6 +110,8 @@ class Broker(Controls):
         self._token = settings.get("admin.token")
         self._start_timeout = start_timeout
         self._running: _Running | None = None
+        self._has_failed_test = False
+        self.aio = AsyncControls(self)
 
     def start(self) -> "Broker":
         """Returns when clients can connect. Raises `StartError` with the broker's message."""
@@ -201,9 +204,13 @@ class Broker(Controls):
         """Returns the broker's log since the last reset: by default, its warnings and errors."""
         return self._started.process.log()
 
-    def reset(self) -> None:
-        """Deletes all data but the seeds, removes all faults, and returns to real time."""
-        super().reset()
+    def reset(self, *, after_failure: bool = False) -> None:
+        """Deletes all records but the seeds, removes all faults, and returns to real time.
+
+        After a failure, which pytest reports by itself, a running application first finishes its records.
+        """
+        after_failure, self._has_failed_test = after_failure or self._has_failed_test, False
+        self.aio._beside_loop(lambda: Controls.reset(self, after_failure=after_failure))
         self._started.process.forget_log()
 
     def _send(self, command: str, arguments: Mapping[str, object]) -> Any:
@@ -224,7 +231,13 @@ class Broker(Controls):
             result = json.loads(body)
             _show_warnings(result)
             return result
-        raise ControlError(json.loads(body)["error"] if body.startswith("{") else body.strip())
+        message = json.loads(body)["error"] if body.startswith("{") else body.strip()
+        if message.startswith("timed out") and is_in_event_loop():
+            message += (
+                "\nThis wait has blocked the running event loop, and with it any application on that loop."
+                f" Use `await broker.aio.{command.replace('-', '_')}(...)` instead."
+            )
+        raise ControlError(message)
 
 
 def _show_warnings(response: Mapping[str, Any]) -> None:

@@ -1,10 +1,12 @@
 """The test controls, as methods over `POST /test/COMMAND`."""
 
 from abc import ABC, abstractmethod
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, Literal, TypeAlias
+
+from ._records import Data, Position, Record, Schema, data_argument, header_argument, record_of
 
 Duration: TypeAlias = timedelta | float | str
 """A number is in seconds. A string has a unit, as in `"500ms"`, `"2h"` or `"7d"`."""
@@ -36,9 +38,65 @@ class Controls(ABC):
     def _run(self, command: str, **arguments: object) -> Any:
         return self._send(command, {name: value for name, value in arguments.items() if value is not None})
 
-    def reset(self) -> None:
-        """Deletes all data but the seeds, removes all faults, and returns to real time."""
-        self._run("reset")
+    def send(
+        self,
+        topic: str,
+        value: object,
+        *,
+        key: object = None,
+        headers: Mapping[str, Data] | None = None,
+        partition: int | None = None,
+        timestamp: datetime | int | None = None,
+        key_schema: Schema | None = None,
+        value_schema: Schema | None = None,
+    ) -> Position:
+        """Writes a record. Data other than `str` and `bytes` becomes JSON, or is encoded with its schema."""
+        result = self._run(
+            "send",
+            topic=topic,
+            headers=[header_argument(name, data) for name, data in (headers or {}).items()],
+            partition=partition,
+            timestamp=round(1000 * timestamp.timestamp()) if isinstance(timestamp, datetime) else timestamp,
+            keySchema=key_schema,
+            valueSchema=value_schema,
+            **data_argument("key", key),
+            **data_argument("value", value),
+        )
+        return Position(result["topic"], result["partition"], result["offset"])
+
+    def wait_for_records(
+        self,
+        topic: str,
+        count: int = 1,
+        *,
+        key: str | None = None,
+        contains: str | None = None,
+        headers: Mapping[str, str] | None = None,
+        where: Callable[[Record], object] | None = None,
+        timeout: Duration = 30,
+    ) -> list[Record]:
+        """Waits for `count` committed records that match, and returns all such ones since the last reset."""
+        selection = {"topic": topic, "count": count, "key": key, "contains": contains, "headers": headers}
+        rejected, remaining = 0, _milliseconds(timeout)
+        while True:
+            result = self._run("wait-for-records", **selection, rejected=rejected, timeout=remaining)
+            records = [record_of(fields) for fields in result["records"]]
+            matching = [record for record in records if where is None or where(record)]
+            if len(matching) >= count:
+                return matching
+            rejected, remaining = len(records) - len(matching), result["remainingMs"]
+
+    def begin_setup(self) -> None:
+        """Counts new topics and consumers as the application's. The pytest fixtures call this themselves."""
+        self._run("begin-setup")
+
+    def end_setup(self) -> None:
+        """Counts new topics and consumers as a test's. A new broker is in a setup until this is called."""
+        self._run("end-setup")
+
+    def reset(self, *, after_failure: bool = False) -> None:
+        """Deletes all records but the seeds, removes all faults, and returns to real time."""
+        self._run("reset", afterFailure=after_failure or None)
 
     def snapshot(self, name: str) -> None:
         self._run("snapshot", name=name)

@@ -1,7 +1,7 @@
 """Fixtures for pytest, which loads this module by its entry point. Each xdist worker has its own broker."""
 
 from collections.abc import Callable, Generator, Iterator, Mapping
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from typing import Any
 
 import pytest
@@ -11,9 +11,12 @@ from ._errors import PyralogError, StartError
 
 _LOG_LINES_SHOWN = 20
 _USED_BROKER = pytest.StashKey[Broker]()
+# The shared brokers, and whether each is in a setup.
+_IN_SETUP = pytest.StashKey[dict[Broker, bool]]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    config.stash[_IN_SETUP] = {}
     config.addinivalue_line(
         "markers", "pyralog(**options): give the test a broker of its own, with these arguments of Broker"
     )
@@ -26,7 +29,7 @@ def pyralog_options() -> Mapping[str, Any]:
 
 
 @pytest.fixture(scope="session")
-def _pyralog_shared() -> Iterator[Callable[[Mapping[str, Any]], Broker]]:
+def _pyralog_shared(pytestconfig: pytest.Config) -> Iterator[Callable[[Mapping[str, Any]], Broker]]:
     """One broker for each value of `pyralog_options`, which may differ between directories."""
     running: list[tuple[Mapping[str, Any], Broker]] = []
     with ExitStack() as stack:
@@ -37,6 +40,7 @@ def _pyralog_shared() -> Iterator[Callable[[Mapping[str, Any]], Broker]]:
                 if known == options:
                     return broker
             running.append((options, stack.enter_context(_start(options))))
+            pytestconfig.stash[_IN_SETUP][running[-1][1]] = True
             return running[-1][1]
 
         yield broker_with
@@ -52,7 +56,7 @@ def pyralog_session_broker(
 
 @pytest.fixture
 def pyralog_broker(request: pytest.FixtureRequest, pyralog_options: Mapping[str, Any]) -> Iterator[Broker]:
-    """A broker with nothing but its seed data: the shared one after a reset, unless the test is marked."""
+    """The shared broker after a reset, or a new one if the test is marked."""
     markers = list(request.node.iter_markers("pyralog"))
     if not markers:
         shared: Broker = request.getfixturevalue("_pyralog_shared")(pyralog_options)
@@ -60,6 +64,8 @@ def pyralog_broker(request: pytest.FixtureRequest, pyralog_options: Mapping[str,
             # An earlier test has stopped or killed it.
             shared.stop()
             shared.start()
+            shared.end_setup()
+        _mark_setup(request.config, False)
         shared.reset()
         request.node.stash[_USED_BROKER] = shared
         yield shared
@@ -83,6 +89,31 @@ def _start(options: Mapping[str, Any]) -> Broker:
         raise StartError(str(error)) from None
 
 
+def _mark_setup(config: pytest.Config, is_setup: bool) -> None:
+    states = config.stash[_IN_SETUP]
+    for broker, was_setup in states.items():
+        states[broker] = is_setup
+        # A test may have stopped the broker, which must not fail an unrelated fixture.
+        with suppress(PyralogError):
+            if is_setup and not was_setup:
+                broker.begin_setup()
+            elif was_setup and not is_setup:
+                broker.end_setup()
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any, None]:
+    """What a fixture creates belongs to the application if the fixture outlives the test."""
+    _mark_setup(request.config, request.scope != "function")
+    yield
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
+    _mark_setup(item.config, False)
+    yield
+
+
 # The older kind of wrapper, which pytest 7 has too.
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
@@ -92,6 +123,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     values = [item.stash.get(_USED_BROKER, None), *(getattr(item, "funcargs", None) or {}).values()]
     for broker in dict.fromkeys(value for value in values if isinstance(value, Broker)):
         report.sections.append(("Pyralog", _explanation(broker)))
+        broker._has_failed_test = True
 
 
 def _explanation(broker: Broker) -> str:

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The test controls. Each throws {@link PyralogException} with the broker's message if the broker rejects it, or if a
@@ -14,10 +15,69 @@ public interface Controls {
     record Replay(int requests, List<String> differences) {
     }
 
+    /** Where {@link #send} has stored a record. */
+    record Position(String topic, int partition, long offset) {
+    }
+
     /** Sends any control with any arguments, as {@code POST /test/COMMAND} takes them, and returns its result. */
     Map<String, Object> control(String command, Map<String, ?> arguments);
 
-    /** Deletes all data but the seeds, removes all faults, and returns to real time. */
+    /** Writes a record, and returns when it is committed. Injected request faults do not affect it. */
+    default Position send(RecordToSend record) {
+        Map<String, Object> sent = control("send", record.arguments());
+        return new Position((String) sent.get("topic"), Json.integer(sent.get("partition")), (Long) sent.get("offset"));
+    }
+
+    default Position send(String topic, Object value) {
+        return send(topic, null, value);
+    }
+
+    default Position send(String topic, Object key, Object value) {
+        return send(RecordToSend.to(topic).key(key).value(value));
+    }
+
+    /** Waits for at least {@code count} committed records, and returns all since the last reset, oldest first. */
+    default List<ReceivedRecord> waitForRecords(String topic, int count) {
+        return waitForRecords(topic, count, record -> true);
+    }
+
+    default List<ReceivedRecord> waitForRecords(String topic, int count, Duration timeout) {
+        return waitForRecords(topic, count, record -> true, timeout);
+    }
+
+    /** Counts and returns only the records that meet the condition. */
+    default List<ReceivedRecord> waitForRecords(String topic, int count, Predicate<ReceivedRecord> condition) {
+        return waitForRecords(topic, count, condition, Duration.ofSeconds(30));
+    }
+
+    default List<ReceivedRecord> waitForRecords(
+            String topic, int count, Predicate<ReceivedRecord> condition, Duration timeout) {
+        Object remaining = timeout;
+        int rejected = 0;
+        while (true) {
+            Map<String, Object> result = control("wait-for-records",
+                    Map.of("topic", topic, "count", count, "rejected", rejected, "timeout", remaining));
+            List<ReceivedRecord> records = Json.list(result.get("records"), ReceivedRecord::new);
+            List<ReceivedRecord> matching = records.stream().filter(condition).toList();
+            if (matching.size() >= count) {
+                return matching;
+            }
+            rejected = records.size() - matching.size();
+            remaining = result.get("remainingMs");
+        }
+    }
+
+    /** Counts new topics and consumers as the application's, until {@link #endSetup} or the next reset. */
+    default void beginSetup() {
+        control("begin-setup", Map.of());
+    }
+
+    /** Counts new topics and consumers as a test's. The extensions for JUnit and Spring call this themselves. */
+    default void endSetup() {
+        control("end-setup", Map.of());
+    }
+
+    /** Deletes all records but the seeds, removes all faults, and returns to real time. */
     default void reset() {
         control("reset", Map.of());
     }

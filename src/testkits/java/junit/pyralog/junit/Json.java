@@ -49,7 +49,9 @@ final class Json {
     private static String quote(CharSequence string) {
         StringBuilder quoted = new StringBuilder("\"");
         for (char c : string.toString().toCharArray()) {
-            if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+            if (c == '"' || c == '\\') {
+                quoted.append('\\').append(c);
+            } else if (c < ' ' || Character.isSurrogate(c)) {
                 quoted.append(String.format("\\u%04x", (int) c));
             } else {
                 quoted.append(c);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A broker or a cluster in a child process, which never outlives this JVM. Its addresses never change. */
 public final class PyralogBroker implements Controls, AutoCloseable {
@@ -22,6 +23,7 @@ public final class PyralogBroker implements Controls, AutoCloseable {
     private final String adminToken;
     private final Path folder;
     private final Set<String> warnings = new CopyOnWriteArraySet<>();
+    private final AtomicBoolean hasFailedTest = new AtomicBoolean();
 
     /** One broker of the cluster. A URL is null if its service is off. */
     public record Node(int nodeId, String host, int port, String registryUrl, String restUrl) {
@@ -121,16 +123,20 @@ public final class PyralogBroker implements Controls, AutoCloseable {
 
     @Override
     public void reset() {
-        Controls.super.reset();
+        control("reset", hasFailedTest.getAndSet(false) ? Map.of("afterFailure", true) : Map.of());
         process.forgetLog();
     }
 
-    /** Adds the broker's explanation and log to a test's failure, as a suppressed exception that reports print. */
+    /**
+     * Adds the broker's explanation and log to a test's failure, as a suppressed exception that reports print. The next
+     * reset then lets a running application finish that test's records.
+     */
     public void explainFailure(Throwable failure) {
         // An assumption that does not hold skips the test. The class is absent without JUnit.
         if (failure.getClass().getName().equals("org.opentest4j.TestAbortedException")) {
             return;
         }
+        hasFailedTest.set(true);
         String text;
         try {
             String state = explain();

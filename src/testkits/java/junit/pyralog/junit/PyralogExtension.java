@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -27,6 +28,8 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
 
     /** null if they come from the annotation. */
     private final PyralogOptions options;
+    /** null if the extension starts its own broker. */
+    private Supplier<PyralogBroker> borrowed;
     private volatile PyralogBroker broker;
     /** Classes that inherit one static extension may run at the same time, and then share its broker. */
     private Running own;
@@ -40,6 +43,13 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
         this.options = options;
     }
 
+    /** For a broker that something else starts and closes, such as a test resource of Quarkus. */
+    public static PyralogExtension using(Supplier<PyralogBroker> broker) {
+        PyralogExtension extension = new PyralogExtension(new PyralogOptions());
+        extension.borrowed = broker;
+        return extension;
+    }
+
     public PyralogBroker broker() {
         if (broker == null) {
             throw new PyralogException("The broker has not started: register the extension with @RegisterExtension");
@@ -47,9 +57,10 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
         return broker;
     }
 
+    /** What is created before the first test of a class belongs to the application. The reset ends the setup. */
     @Override
     public void beforeAll(ExtensionContext context) {
-        running(context);
+        running(context).broker.beginSetup();
     }
 
     @Override
@@ -103,8 +114,10 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
     }
 
     private synchronized Running shareOwn() {
-        if (own == null || !own.share()) {
-            own = new Running(options == null ? new PyralogOptions() : options);
+        if (own == null || borrowed != null && borrowed.get() != own.broker || !own.share()) {
+            own = borrowed != null
+                    ? new Running(borrowed.get())
+                    : new Running(options == null ? new PyralogOptions() : options);
         }
         return own;
     }
@@ -148,6 +161,15 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
 
         Running(PyralogOptions options) {
             broker = PyralogBroker.start(options);
+        }
+
+        /** Its owner counts as a user that never releases it. */
+        Running(PyralogBroker borrowed) {
+            if (borrowed == null) {
+                throw new PyralogException("The broker for PyralogExtension.using has not started yet");
+            }
+            broker = borrowed;
+            users++;
         }
 
         /** Returns false if the broker has ended. */

@@ -25,6 +25,7 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.util.Assert;
 import pyralog.junit.PyralogBroker;
+import pyralog.junit.PyralogException;
 import pyralog.junit.PyralogOptions;
 
 /** Takes the place of {@code EmbeddedKafkaKraftBroker}. {@link #pyralog} has the test controls. */
@@ -47,6 +48,7 @@ public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
     private String brokerListProperty = "spring.kafka.bootstrap-servers";
     private Duration adminTimeout = Duration.ofSeconds(DEFAULT_ADMIN_TIMEOUT);
     private volatile PyralogBroker broker;
+    private PyralogBroker brokerInTests;
 
     /** The broker starts in {@link #afterPropertiesSet}, which Spring calls if this is a bean. */
     public EmbeddedPyralogBroker(int count, int partitions, String... topics) {
@@ -98,6 +100,21 @@ public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
 
     void warn(String message) {
         warnings.add(message);
+    }
+
+    /** Call before each test: what exists before the first one belongs to the application. */
+    synchronized void endFirstSetup() {
+        PyralogBroker running = broker;
+        if (running == null || running == brokerInTests) {
+            return;
+        }
+        brokerInTests = running;
+        try {
+            running.endSetup();
+        } catch (PyralogException e) {
+            // Tests that use no controls must also run if their settings keep the kit from the admin port.
+            System.getLogger("pyralog").log(System.Logger.Level.DEBUG, e.getMessage());
+        }
     }
 
     void explainFailure(Throwable failure) {

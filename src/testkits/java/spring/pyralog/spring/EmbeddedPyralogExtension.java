@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -23,7 +24,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 /** Runs the broker of a class that has {@link EmbeddedPyralog} and no application context. */
 final class EmbeddedPyralogExtension implements TestInstancePreConstructCallback, BeforeAllCallback,
-        AfterTestExecutionCallback, ParameterResolver {
+        BeforeEachCallback, AfterTestExecutionCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(EmbeddedPyralogExtension.class);
 
     /** With one instance for all tests, the constructor runs before {@link #beforeAll}. */
@@ -35,6 +36,11 @@ final class EmbeddedPyralogExtension implements TestInstancePreConstructCallback
     @Override
     public void beforeAll(ExtensionContext context) {
         brokerOf(context);
+    }
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        brokerOf(context).ifPresent(EmbeddedPyralogBroker::endFirstSetup);
     }
 
     @Override

@@ -1,0 +1,35 @@
+package pyralog.spring;
+
+import java.util.function.Consumer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestExecutionListener;
+
+/** Tells each broker in the application context when the application has started, and when a test has failed. */
+final class BrokerTestListener implements TestExecutionListener {
+    @Override
+    public void beforeTestMethod(TestContext test) {
+        forEachBroker(test, EmbeddedPyralogBroker::endFirstSetup);
+    }
+
+    @Override
+    public void afterTestExecution(TestContext test) {
+        Throwable failure = test.getTestException();
+        if (failure != null) {
+            forEachBroker(test, broker -> broker.explainFailure(failure));
+        }
+    }
+
+    private static void forEachBroker(TestContext test, Consumer<EmbeddedPyralogBroker> action) {
+        if (!test.hasApplicationContext() || !EmbeddedKafkaBroker.class.isInterface()) {
+            return;
+        }
+        ApplicationContext context = test.getApplicationContext();
+        for (Object bean : context.getBeansOfType(EmbeddedKafkaBroker.class, false, false).values()) {
+            if (bean instanceof EmbeddedPyralogBroker broker) {
+                action.accept(broker);
+            }
+        }
+    }
+}

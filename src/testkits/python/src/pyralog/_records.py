@@ -1,0 +1,66 @@
+"""Converts records between Python values and the JSON of the test controls."""
+
+import json
+from base64 import b64decode, b64encode
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any, TypeAlias
+
+Data: TypeAlias = str | bytes | None
+Schema: TypeAlias = str | int | Mapping[str, object]
+"""A subject, the id of a schema, or a dictionary such as `{"schema": text, "schemaType": "PROTOBUF"}`."""
+
+
+@dataclass(frozen=True)
+class Position:
+    """Where a record is stored."""
+
+    topic: str
+    partition: int
+    offset: int
+
+
+@dataclass(frozen=True)
+class Record(Position):
+    """Data with a schema is decoded to JSON text. Other data is a `str` if it is UTF-8, or else `bytes`."""
+
+    timestamp: int
+    key: Data
+    value: Data
+    headers: Mapping[str, Data]
+    """The last value of each name."""
+
+    def json(self) -> Any:
+        """Parses the value. A null value gives `None`."""
+        return None if self.value is None else json.loads(self.value)
+
+
+def data_argument(name: str, data: object) -> dict[str, object]:
+    if data is None or isinstance(data, str):
+        return {name: data}
+    if isinstance(data, bytes | bytearray | memoryview):
+        return {f"{name}Base64": b64encode(data).decode()}
+    return {f"{name}Json": json.dumps(data, ensure_ascii=False, allow_nan=False, separators=(",", ":"))}
+
+
+def header_argument(name: str, data: Data) -> dict[str, object]:
+    if not isinstance(data, str | bytes | None):
+        raise TypeError(f"header {name}: expected a string, bytes or None, not {data!r}")
+    return {"name": name, **data_argument("value", data)}
+
+
+def record_of(fields: Mapping[str, Any]) -> Record:
+    return Record(
+        topic=fields["topic"],
+        partition=fields["partition"],
+        offset=fields["offset"],
+        timestamp=fields["timestamp"],
+        key=_data_in(fields, "key"),
+        value=_data_in(fields, "value"),
+        headers={header["name"]: _data_in(header, "value") for header in fields["headers"]},
+    )
+
+
+def _data_in(fields: Mapping[str, Any], name: str) -> Data:
+    data: Data = fields[name] if name in fields else b64decode(fields[f"{name}Base64"])
+    return data
