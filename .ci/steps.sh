@@ -24,7 +24,7 @@ step setup install 600 one 'npm ci'
 # Slow tests that the gate leaves out: those of the test, build and release programs, the longest, and the worst
 # requests.
 of_programs='tests/(differential/|fuzz/|mutants/|programs|release/(build|ci-run|scripts)|sim/inspect|support/)'
-longest='tests/parity/|/(commands|backup|link-matrix|send-window|many-partitions|admin/verify|mirror/mirror|memory-estimate|common/every-cut)[.]slow'
+longest='tests/parity/|/(commands|backup|link-matrix|send-window|many-partitions|admin/verify|mirror/mirror|memory-estimate|test-controls/records|common/every-cut)[.]slow'
 worst='worst-(requests|listings)'
 
 step gate test 1200 jest 'npm test'
@@ -142,6 +142,7 @@ step nightly/clients live-clients-all 3600 suites 'npm run -s compat -- live-cli
 step nightly/packages release 1200 one '.ci/release/rehearse --no-image'
 step nightly/packages testkit-python 1200 suites 'npm run -s compat -- testkit-python'
 step nightly/packages testkit-java 2400 suites 'npm run -s compat -- testkit-java'
+step nightly/frameworks frameworks 3000 suites 'npm run -s compat -- frameworks --seed $SEED --rounds 4'
 step nightly/packages testkit-go 900 suites 'npm run -s compat -- testkit-go'
 step nightly/packages runtimes 900 suites 'npm run -s compat -- platforms bun deno'
 step nightly/packages package-managers 900 suites 'npm run -s compat -- platforms npm pnpm yarn git-url'

@@ -44,6 +44,11 @@ const COMMANDS = {
       file: 'tests/bench/testkit.ts',
       about: "start and reset of the Java test kit, against Spring's embedded Kafka",
     },
+    'test-records': {
+      file: 'compat-tests/frameworks/bench.ts',
+      build: true,
+      about: 'tests that use send and wait-for-records, against tests with clients of their own',
+    },
     'live-clients': {
       file: 'compat-tests/live-clients/bench.ts',
       build: true,
@@ -371,6 +376,12 @@ const COMMANDS = {
       file: 'compat-tests/live-clients/run.ts',
       build: true,
       about: 'clients that stay connected through test controls and restores',
+    },
+    frameworks: {
+      file: 'compat-tests/frameworks/run.ts',
+      build: true,
+      about:
+        'Spring Cloud Stream, Quarkus and FastStream tests in random order, beside tests that fail and leak clients',
     },
     'testkit-go': { file: 'compat-tests/testkit-go/run.ts', build: true, about: 'the Go example' },
     'earlier-tests': {

@@ -1,0 +1,132 @@
+/**
+ * Runs the tests of small Spring Cloud Stream, Quarkus and FastStream projects in random order. Some of them fail halfway
+ * on purpose and leak their clients, and all others must pass.
+ *
+ *   --seed N           chooses the first order; by default 1
+ *   --rounds N         the number of orders; by default 1
+ *   --only NAME,NAME   by default all projects
+ *   --no-build         takes the Java kit that dist/testkits already has
+ */
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { FAST_JVM, GROUP_FOLDER } from '../../src/testkits/java/build';
+import { readOptions } from '../../tests/support/options';
+import { writeExamples } from '../examples';
+import { junitResults } from '../junit-results';
+import { run } from '../process';
+import { prepareEnvironment, pythonOf } from '../python';
+import type { Report } from '../report';
+import { runSuites } from '../runner';
+import { cacheFolder, type Suite, sourceFolder } from '../suite';
+import { unpackKit } from '../testkit-java/kit';
+import { PYTHON_KIT } from './python-kit';
+
+const NAME = 'frameworks';
+const ROUND_TIMEOUT_MS = 900_000;
+
+const {
+  only,
+  rounds = 1,
+  seed: firstSeed = 1,
+} = readOptions({ seed: 'number', rounds: 'number', only: 'text', 'no-build': 'flag' });
+const work = mkdtempSync(join(tmpdir(), 'pyralog-frameworks-'));
+process.once('exit', () => rmSync(work, { recursive: true, force: true }));
+const localRepository = join(cacheFolder('testkit-java'), 'maven');
+
+/** @param results  The folder in which `runTests` leaves its reports. */
+async function runRounds(
+  report: Report,
+  results: string,
+  testCount: number,
+  runTests: (seed: number) => ReturnType<typeof run>,
+): Promise<void> {
+  for (let seed = firstSeed; seed < firstSeed + rounds; seed++) {
+    rmSync(results, { recursive: true, force: true });
+    const { stderr, stdout } = await runTests(seed);
+    const cases = junitResults(results);
+    for (const { method, problem } of cases) {
+      const mustFail = /^(?:test_)?fails/.test(method);
+      const isRight = mustFail
+        ? /^<failure message="(?:Failed: )?on purpose"/.test(problem ?? '')
+        : problem === null;
+      if (isRight) report.pass(`seed ${seed}: ${method}`);
+      else report.fail(`seed ${seed}: ${method}`, problem ?? 'it passed');
+    }
+    if (cases.length !== testCount)
+      report.fail(`seed ${seed}: ${cases.length} of ${testCount} tests ran`, (stdout + stderr).slice(-4_000));
+  }
+}
+
+let javaKit: Promise<void> | undefined;
+
+async function prepareJavaKit(): Promise<void> {
+  await unpackKit(work);
+  // Maven would keep the jars of an earlier build with the same version.
+  rmSync(join(localRepository, GROUP_FOLDER), { recursive: true, force: true });
+  for (const language of ['xml', 'java']) writeExamples('docs/start/java-tests.md', language, work);
+}
+
+/** @param examples  The classes that the project takes from the manual. */
+function mavenSuite(name: string, artifact: string, examples: readonly string[]): Suite {
+  const cwd = join(work, name);
+  const env = { JAVA_TOOL_OPTIONS: FAST_JVM.join(' '), PYRALOG_EXECUTABLE: PYTHON_KIT.PYRALOG_EXECUTABLE };
+  return {
+    name,
+    programs: ['java', 'javac', 'jar', 'mvn'],
+    broker: null,
+    timeoutMs: rounds * ROUND_TIMEOUT_MS,
+    prepare: async () => {
+      javaKit ??= prepareJavaKit();
+      await javaKit;
+      cpSync(join(sourceFolder(NAME), name), cwd, { recursive: true });
+      cpSync(join(sourceFolder(NAME), 'java'), join(cwd, 'src/test/java'), { recursive: true });
+      for (const file of examples) cpSync(join(work, file), join(cwd, 'src/test/java/shop', file));
+      const kit = readFileSync(join(work, 'pom.xml'), 'utf8')
+        .replace('>pyralog-spring<', `>${artifact}<`)
+        .replace('</dependencies>', '');
+      const pom = readFileSync(join(cwd, 'pom.xml'), 'utf8');
+      writeFileSync(
+        join(cwd, 'pom.xml'),
+        pom.replace(/<dependencies>\s*<!-- The test kit .*/, () => kit),
+      );
+    },
+    run: ({ report }) =>
+      runRounds(report, join(cwd, 'target/surefire-reports'), 9, (seed) => {
+        const properties = [
+          `-Dmaven.repo.local=${localRepository}`,
+          '-Djunit.jupiter.testmethod.order.default=org.junit.jupiter.api.MethodOrderer$Random',
+          `-Djunit.jupiter.execution.order.random.seed=${seed}`,
+        ];
+        return run('mvn', ['-B', '-q', ...properties, 'test'], { cwd, env, timeoutMs: ROUND_TIMEOUT_MS });
+      }),
+  };
+}
+
+const fastStreamSuite = (client: string): Suite => ({
+  name: `faststream-${client}`,
+  programs: ['python3'],
+  broker: null,
+  timeoutMs: rounds * ROUND_TIMEOUT_MS,
+  prepare: () => prepareEnvironment(NAME),
+  run: ({ report }) =>
+    runRounds(report, join(work, client), 17, (seed) => {
+      const plugins = ['-p', 'pyralog.pytest_plugin', '-p', 'no:cacheprovider'];
+      const options = [`--random-order-seed=${seed}`, `--junitxml=${join(work, client, 'results.xml')}`];
+      return run(pythonOf(NAME), ['-m', 'pytest', ...plugins, ...options], {
+        cwd: join(sourceFolder(NAME), 'faststream'),
+        env: { ...PYTHON_KIT, CLIENT: client },
+        timeoutMs: ROUND_TIMEOUT_MS,
+      });
+    }),
+});
+
+runSuites(
+  [
+    mavenSuite('spring-cloud-stream', 'pyralog-spring', []),
+    mavenSuite('quarkus', 'pyralog-junit', ['KafkaResource.java']),
+    fastStreamSuite('kafka'),
+    fastStreamSuite('confluent'),
+  ],
+  only?.split(',') ?? [],
+);
