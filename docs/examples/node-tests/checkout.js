@@ -1,17 +1,10 @@
-exports.placeOrder = async (kafka, order) => {
+exports.startCheckout = async (kafka) => {
   const producer = kafka.producer({ idempotent: true });
-  await producer.connect();
-  try {
-    await producer.send({ topic: 'orders', messages: [{ value: order }] });
-  } finally {
-    await producer.disconnect();
-  }
-};
-
-exports.startShipping = async (kafka, ship) => {
-  const consumer = kafka.consumer({ groupId: 'shipping', maxWaitTimeInMs: 100 });
-  await consumer.connect();
+  const consumer = kafka.consumer({ groupId: 'checkout', maxWaitTimeInMs: 100 });
+  await Promise.all([producer.connect(), consumer.connect()]);
   await consumer.subscribe({ topic: 'orders' });
-  await consumer.run({ eachMessage: async ({ message }) => ship(String(message.value)) });
-  return consumer;
+  await consumer.run({
+    eachMessage: ({ message }) => producer.send({ topic: 'shipments', messages: [{ value: message.value }] }),
+  });
+  return () => consumer.disconnect().then(() => producer.disconnect());
 };

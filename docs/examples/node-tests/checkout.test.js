@@ -1,37 +1,34 @@
 const { Kafka, logLevel } = require('kafkajs');
 const { Broker } = require('pyralog');
-const { placeOrder, startShipping } = require('./checkout');
+const { startCheckout } = require('./checkout');
 
 let broker;
-let kafka;
-let shipping;
-let shipped;
+let stopCheckout;
 
 beforeAll(async () => {
-  broker = await Broker.start({ liveClients: true, seed: [{ topic: 'orders', partitions: 1 }] });
-  kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
-  shipping = await startShipping(kafka, (order) => shipped.push(order));
+  broker = await Broker.start({ liveClients: true });
+  const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
+  stopCheckout = await startCheckout(kafka);
+  await broker.test.endSetup();
 });
 
-beforeEach(async () => {
-  await broker.test.reset();
-  shipped = [];
-});
+beforeEach(() => broker.test.reset());
 
 afterAll(async () => {
-  await shipping.disconnect();
+  await stopCheckout();
   await broker.stop();
 });
 
 test('an order is shipped', async () => {
-  await placeOrder(kafka, 'two shirts');
-  await broker.test.waitForZeroLag('shipping');
-  expect(shipped.length).toBe(1);
+  await broker.test.send('orders', { value: 'two shirts' });
+  const [shipment] = await broker.test.waitForRecords('shipments', { timeout: '4s' });
+  expect(shipment.value).toBe('two shirts');
 });
 
 test('an order is shipped once if the response is lost', async () => {
   broker.test.fault({ api: 'Produce', loseAnswer: true, times: 1 });
-  await placeOrder(kafka, 'two shirts');
-  await broker.test.waitForZeroLag('shipping');
-  expect(shipped.length).toBe(1);
+  await broker.test.send('orders', { value: 'two shirts' });
+  await broker.test.waitForZeroLag('checkout');
+  const shipments = await broker.test.waitForRecords('shipments');
+  expect(shipments.length).toBe(1);
 });

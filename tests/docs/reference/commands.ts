@@ -22,7 +22,7 @@ const pages: Readonly<Record<string, string>> = {
   stray: '../operate/recovery.md#stray-logs',
   import: '../guides/moving-from-kafka.md',
   export: '../guides/moving-from-kafka.md',
-  test: '../start/other-languages.md#test-controls',
+  test: '../guides/test-controls.md',
   registry: '../operate/standalone.md',
   'rest-proxy': '../operate/standalone.md',
   tools: 'kafka-tools.md',
