@@ -6,6 +6,7 @@ const ADVERTISED = 'PLAINTEXT://localhost:29092,PLAINTEXT_HOST://localhost:9092'
 
 /** The settings to add. Only that image accepts its listener names without a protocol, so those identify it. */
 export function confluentLocalDefaults(settings: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  if (settings.has('listener.security.protocol.map') || settings.has('zookeeper.connect')) return new Map();
   const names = listElements(settings.get('listeners') ?? '').map((text) =>
     text.split('://')[0]!.toUpperCase(),
   );
@@ -13,7 +14,7 @@ export function confluentLocalDefaults(settings: ReadonlyMap<string, string>): R
   const needsDefaults =
     names.includes('PLAINTEXT_HOST') || (hasController && !settings.has('controller.listener.names'));
   const isPlain = names.every((name) => ['', 'CONTROLLER', 'PLAINTEXT', 'PLAINTEXT_HOST'].includes(name));
-  if (!needsDefaults || !isPlain || settings.has('listener.security.protocol.map')) return new Map();
+  if (!needsDefaults || !isPlain) return new Map();
   const defaults = new Map([
     ['listener.security.protocol.map', PROTOCOLS],
     ['offsets.topic.replication.factor', '1'],
