@@ -18,11 +18,10 @@ type Work = () => Promise<unknown>;
 interface Kind {
   readonly name: string;
   readonly nodeCount?: number;
-  /** The other producer, which writes 100 records a second in both phases. */
-  readonly writes?: { readonly partitions: number; readonly recordBytes: number };
   prepare(deployment: Deployment, trial: Trial): Promise<Work>;
 }
 
+const TRIGGER_MB = 3;
 const SETTINGS = ['log.cleaner.backoff.ms=100', 'log.initial.task.delay.ms=500', 'min.insync.replicas=1'];
 
 /** All measured topics are on node 1. */
@@ -50,14 +49,19 @@ async function prepareCompaction(deployment: Deployment, topic: string, sizeMb: 
 const manifestTime = ({ volume }: Deployment): number | undefined =>
   statSync(join(volume.path, 'manifest'), { throwIfNoEntry: false })?.mtimeMs;
 
-/** Even the smallest compaction ends with a checkpoint of all logs. Kafka's counterpart is the kernel's writeback. */
-async function prepareCheckpoint(deployment: Deployment, { side }: Trial, topic = 'trigger'): Promise<Work> {
+/** A compaction begins with a checkpoint of all logs, unless an earlier one covers its records. */
+async function completeCheckpoint(deployment: Deployment, { side }: Trial): Promise<void> {
+  if (!isKafka(side)) await (await prepareCompaction(deployment, 'first-trigger', TRIGGER_MB))();
+}
+
+/** Kafka's counterpart is the kernel's writeback. */
+async function prepareCheckpoint(deployment: Deployment, { side }: Trial): Promise<Work> {
   if (isKafka(side)) return () => deployment.volume.sync();
-  const compact = await prepareCompaction(deployment, topic, 3);
+  const compact = await prepareCompaction(deployment, 'trigger', TRIGGER_MB);
   return async () => {
     const before = manifestTime(deployment);
     await compact();
-    await waitUntil('a checkpoint', () => manifestTime(deployment) !== before, POLLING);
+    if (manifestTime(deployment) === before) throw new Error('The compaction has triggered no checkpoint.');
   };
 }
 
@@ -83,7 +87,7 @@ async function prepareReader(deployment: Deployment, { megabytes }: Trial): Prom
 }
 
 const kinds: readonly Kind[] = [
-  { name: 'checkpoint', writes: { partitions: 300, recordBytes: 10_000 }, prepare: prepareCheckpoint },
+  { name: 'checkpoint', prepare: prepareCheckpoint },
   {
     name: 'compaction',
     prepare: (deployment, { megabytes }) => prepareCompaction(deployment, 'history', megabytes),
@@ -92,16 +96,21 @@ const kinds: readonly Kind[] = [
   { name: 'cold-reader', prepare: prepareReader },
 ];
 
-async function measure({ nodeCount = 1, prepare, writes }: Kind, trial: Trial): Promise<Figures> {
+async function measure({ name, nodeCount = 1, prepare }: Kind, trial: Trial): Promise<Figures> {
   const { limits, megabytes, seconds } = trial;
-  const { partitions, recordBytes } = writes ?? { partitions: 12, recordBytes: 1_000 };
+  const isCheckpoint = name === 'checkpoint';
+  // The other producer's writes make up a checkpoint, which may also become more urgent towards its end.
+  const { partitions, recordBytes, workPhases } = isCheckpoint
+    ? { partitions: 300, recordBytes: 10_000, workPhases: 4 }
+    : { partitions: 12, recordBytes: 1_000, workPhases: 1 };
   const deployment = await Deployment.start(trial, { count: nodeCount, settings: SETTINGS });
   await deployment.createTopic('small', 1, onFirstNode(deployment, 1));
   await deployment.createTopic('other', partitions, onFirstNode(deployment, partitions));
-  const work = await prepare(deployment, trial);
+  const covered = isCheckpoint ? null : await prepare(deployment, trial);
   // The first phase must include neither the creation of files nor a checkpoint.
   await deployment.fill('other', megabytes);
-  await (await prepareCheckpoint(deployment, trial, 'first-trigger'))();
+  await completeCheckpoint(deployment, trial);
+  const work = covered ?? (await prepare(deployment, trial));
   for (const volume of deployment.volumes) await volume.evict();
   const [stopSmall, stopOther] = await Promise.all([
     startProducer(deployment, '--topic small --rate 100'),
@@ -114,7 +123,7 @@ async function measure({ nodeCount = 1, prepare, writes }: Kind, trial: Trial): 
     throw new Error('The broker wrote a checkpoint in the phase without bulk work; lower --seconds.');
   const [meter, workMs] = [await deployment.volume.meter(), Date.now()];
   const working = work().then(() => 1);
-  const complete = await Promise.race([working, pause(1_000 * seconds, 0)]);
+  const complete = await Promise.race([working, pause(1_000 * seconds * workPhases, 0)]);
   const [usage, endMs] = [await meter(), Date.now()];
   const waits = await stopSmall();
   await deployment.limit(UNLIMITED);
