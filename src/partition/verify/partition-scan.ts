@@ -9,6 +9,7 @@ import type { VerifyRange } from '../../telemetry/reports';
 import { isDamage } from '../errors';
 import type { PartitionReplica } from '../replica/partition';
 import { READ_SIZE_BYTES } from './checksums';
+import type { ScanCost } from './scan-pace';
 import type { ReplicaVerifier } from './verifier';
 
 /** A follower is often a moment behind at the end of the log. */
@@ -18,13 +19,8 @@ const OPENING_STEPS_MAX = 200;
 /** `read`: the replica was not compared. `damaged`: it has no other copy to be repaired from. */
 export type ScanResult = keyof VerificationCounters['results'] | 'read' | 'damaged';
 
-export interface ScanStep {
-  /** Summed over the replicas. */
-  readonly sizeBytes: number;
-  readonly replicaCount: number;
-  /** null: the partition needs another step. */
-  readonly result: ScanResult | null;
-}
+/** @param result  null: the partition needs another step. */
+type StepDone = (result: ScanResult | null, sizeBytes?: number, replicaCount?: number) => void;
 
 export interface PartitionScanOptions {
   readonly verifier: Pick<ReplicaVerifier, 'step'>;
@@ -40,6 +36,8 @@ export class PartitionScan {
   /** Negative once a replica has been left out. */
   #retriesLeft = RETRIES_MAX;
   #openingSteps = 0;
+  /** The base offset of the segment that the last step has read. */
+  #segmentOffset = -1;
 
   constructor(
     options: PartitionScanOptions,
@@ -57,13 +55,20 @@ export class PartitionScan {
   }
 
   /** A comparison that has begun continues, even if the leader changes. `done` may be called before this returns. */
-  step(beginsComparison: boolean, done: (step: ScanStep) => void): void {
-    if (beginsComparison) this.#comparedFromIndex ??= this.#range.fromIndex;
-    if (this.#comparedFromIndex !== null) this.#compare(done);
-    else this.#read((result, sizeBytes = 0) => done({ sizeBytes, replicaCount: 1, result }));
+  step(beginsComparison: boolean, done: (result: ScanResult | null, cost: ScanCost) => void): void {
+    const { fromIndex } = this.#range;
+    const segment = this.replica.log.segments.find(({ nextIndex }) => nextIndex > fromIndex);
+    const opensSegment =
+      segment !== undefined && segment.sizeBytes > 0 && segment.baseOffset !== this.#segmentOffset;
+    if (opensSegment) this.#segmentOffset = segment.baseOffset;
+    const end: StepDone = (result, sizeBytes = 0, replicaCount = 1) =>
+      done(result, { sizeBytes, replicaCount, opensSegment });
+    if (beginsComparison) this.#comparedFromIndex ??= fromIndex;
+    if (this.#comparedFromIndex === null) this.#read(end);
+    else this.#compare(end);
   }
 
-  #read(done: (result: ScanResult | null, sizeBytes?: number) => void): void {
+  #read(done: StepDone): void {
     const { log, membership } = this.replica;
     if (membership.isOpening && ++this.#openingSteps < OPENING_STEPS_MAX) return done(null);
     if (log.isDeleted) return done('read');
@@ -97,14 +102,14 @@ export class PartitionScan {
     return 'damaged';
   }
 
-  #compare(done: (step: ScanStep) => void): void {
+  #compare(done: StepDone): void {
     const { logger, verifier } = this.#options;
     const { log, name } = this.replica;
     verifier.step(log.key, this.#range, (step) => {
       const { findings, olderNodeIds = [], replicaCount, rest, unchecked = [] } = step;
       // The steps that compare the derived state do not report what they read.
       const sizeBytes = step.sizeBytes || replicaCount * Math.min(READ_SIZE_BYTES, this.replica.sizeBytes);
-      const end = (result: ScanResult | null): void => done({ sizeBytes, replicaCount, result });
+      const end = (result: ScanResult | null): void => done(result, sizeBytes, replicaCount);
       const differences = findings.filter(({ kind }) => kind === 'different');
       for (const { message } of differences)
         logger.error(`${name}: ${message}. See "Verifying replicas" in docs/operate/cluster.md`);

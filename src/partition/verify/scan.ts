@@ -119,12 +119,10 @@ export class BackgroundScan {
     const { replica } = scan;
     const fault = this.#faults.get(replica);
     const leadsOthers = replica.isLeader && !replica.membership.isOnlyCopy;
-    scan.step(fault === 'different' || (leadsOthers && this.#nowMs >= this.#compareAtMs), (step) => {
+    scan.step(fault === 'different' || (leadsOthers && this.#nowMs >= this.#compareAtMs), (result, cost) => {
       if (this.#isClosed) return;
-      const { replicaCount, result, sizeBytes } = step;
       const { endIndex, fromIndex, session } = scan.range;
-      this.#stepAtMs =
-        Math.max(this.#stepAtMs, this.#nowMs) + scanPauseMs(this.#rate, sizeBytes, replicaCount);
+      this.#stepAtMs = Math.max(this.#stepAtMs, this.#nowMs) + scanPauseMs(this.#rate, cost);
       if (result !== null) this.#record(replica, result);
       const pause = (): void => {
         const pauseMs = this.#stepAtMs - this.#nowMs;

@@ -9,7 +9,7 @@ export async function startReplicas(config: Record<string, string> = {}, nodeIds
   const cluster = await MovingCluster.with([[1, 2, 3]], {
     nodeIds,
     config: {
-      'cluster.verify.rate': '4000000',
+      'cluster.verify.rate': '12000000',
       'cluster.verify.interval.ms': '-1',
       'log.cleaner.backoff.ms': '3600000',
       ...config,

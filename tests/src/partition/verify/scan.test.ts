@@ -7,7 +7,7 @@ const KIB = 1_024;
 const MINUTE_MS = 60_000;
 const PARTITIONS = 6;
 /** Each of the small logs takes one minute: a step for its file, and one for its entries in memory. */
-const SLOW = { 'cluster.verify.rate': '8738', 'cluster.verify.interval.ms': '1000' };
+const SLOW = { 'cluster.verify.rate': '17000', 'cluster.verify.interval.ms': '1000' };
 
 let world: BrokerWorld;
 
@@ -54,13 +54,15 @@ test('a pass takes a week, unless that needs too low or too high a rate', () => 
 });
 
 test.each([
-  [256, 1_024, 1, 4_000],
-  [256, 3_072, 3, 12_000],
-  [256, 1, 3, 3_000],
-  [256, 0, 0, 1_000],
-  [1e9, 1_024, 3, 150],
-])('at %d KiB/s, %d KiB from %d replicas are followed by %d ms', (rate, size, replicas, pauseMs) => {
-  expect(scanPauseMs(rate * KIB, size * KIB, replicas)).toBe(pauseMs);
+  [256, 1_024, 1, [4_000, 6_000]],
+  [256, 3_072, 3, [12_000, 18_000]],
+  [256, 1, 3, [3_000, 9_000]],
+  [256, 0, 0, [1_000, 3_000]],
+  [1e9, 1_024, 3, [150, 150]],
+])('at %d KiB/s, %d KiB from %d replicas are followed by %j ms', (rate, size, replicaCount, pausesMs) => {
+  const pauseMs = (opensSegment: boolean): number =>
+    scanPauseMs(rate * KIB, { sizeBytes: size * KIB, replicaCount, opensSegment });
+  expect([false, true].map(pauseMs)).toEqual(pausesMs);
 });
 
 test('a single broker reports damage until the topic is deleted, and keeps serving the partition', async () => {
@@ -93,7 +95,7 @@ test.each(['restart', 'crash'] as const)('a pass ends although a %s keeps interr
 
 test('a pass continues in the middle of a log, at the configured rate', async () => {
   await start({ ...SLOW, 'cluster.verify.rate': '10000' }, 1, 600_000);
-  pass(1.9);
+  pass(3.8);
   await world.restart();
   flipBit(0);
   expect(minutesUntil(() => counters().passes === 1)).toBe(1);

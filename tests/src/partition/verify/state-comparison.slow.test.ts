@@ -1,6 +1,7 @@
 import type { ProducerTable } from '../../../../src/partition/producers/producer-table';
 import { PageReader } from '../../../../src/partition/verify/page-reader';
 import { type NoPage, type StateQuery, unavailable } from '../../../../src/partition/verify/pages';
+import { BackgroundScan } from '../../../../src/partition/verify/scan';
 import { StateComparison } from '../../../../src/partition/verify/state-comparison';
 import type { AbortedTransaction } from '../../../../storage';
 import { SeededRandom } from '../../../sim/random';
@@ -197,6 +198,32 @@ test('the rounds are limited, and the offsets that they leave out are reported',
   const { results } = cluster.broker(1).services.counters.verification;
   const { incomplete } = results;
   await cluster.eventually(() => results.incomplete > incomplete);
+});
+
+test('a slow scan keeps its session alive, and so ends a comparison of many steps', async () => {
+  const replicas = await startReplicas({
+    'log.cleaner.dedupe.buffer.size': '400',
+  });
+  const { cluster, on, write } = replicas;
+  const tombstones = Array.from({ length: 40 }, (_, key) => `1:k${key}=`).join(' ');
+  await write(historyOf(`2:b=x 2:abort ${tombstones} 1:commit`));
+  await compactWrongly(replicas, aborted(1, 2, 42));
+  const { counters, host, logger, verifier } = cluster.broker(1).services;
+  // At this rate, the pause after a step would be 31 s, which is longer than a session may be idle.
+  const settings = { isSingleBroker: false, intervalMs: 0, rate: 25_000 };
+  const partition = { replicas: () => [on(1)], find: () => on(1) };
+  new BackgroundScan({
+    host,
+    logger,
+    verifier,
+    counters: counters.verification,
+    ...settings,
+    ...partition,
+  }).start();
+  const { results } = counters.verification;
+  for (let seconds = 0; seconds < 600 && results.incomplete === 0; seconds++)
+    cluster.world.scheduler.advance(1_000);
+  expect(results).toEqual({ equal: 0, different: 0, incomplete: 1 });
 });
 
 test('every read of a comparison is released', async () => {

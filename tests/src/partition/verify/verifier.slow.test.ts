@@ -11,7 +11,7 @@ import { startSimulatedBroker } from '../../../support/simulated-broker';
 let cluster: MovingCluster;
 
 async function start(intervalMs = -1): Promise<void> {
-  const config = { 'cluster.verify.rate': '4000000', 'cluster.verify.interval.ms': String(intervalMs) };
+  const config = { 'cluster.verify.rate': '12000000', 'cluster.verify.interval.ms': String(intervalMs) };
   cluster = await MovingCluster.with([[1, 2, 3]], { nodeIds: [1, 2, 3], config });
   await cluster.set('topic', { 'cleanup.policy': 'compact,delete' });
   for (const text of ['a=old b=kept', 'c=old d=right', 'a=new c=new']) await cluster.write(text);
