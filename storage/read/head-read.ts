@@ -23,9 +23,10 @@ import { entryAt, payloadDamage } from './row-entries';
 export const HEAD_SIZE_BYTES = 128;
 
 const HEADS_MAX = 512;
-/** If batches are smaller on average, one read of all bytes is faster than one read per batch. */
-const SPARSE_SIZE_BYTES_MIN = 16_384;
-const BULK_SIZE_BYTES_MAX = 4 << 20;
+/** Reading over a gap of this size takes a volume, or the page cache, about as long as another read. */
+const GAP_SIZE_BYTES_MAX = 64 << 10;
+/** The limit for all reads of one call. */
+const READ_SIZE_BYTES_MAX = 4 << 20;
 
 /** An entry, and the position of its batch in the data file. */
 interface Head {
@@ -34,6 +35,14 @@ interface Head {
   readonly length: number;
   /** `bytes` is empty for a batch that is not read yet. */
   readonly entry: LogEntry;
+}
+
+/** A range of a data file that one read covers, and the batches whose heads it has. */
+interface Run {
+  readonly segment: Segment;
+  readonly from: number;
+  to: number;
+  readonly batches: Head[];
 }
 
 const NO_BYTES = Buffer.alloc(0);
@@ -95,58 +104,21 @@ export class HeadReader {
   }
 
   #readAll(log: Log, heads: readonly Head[], done: LogDone<readonly LogEntry[]>): void {
-    const batches = heads.filter(({ entry }) => entry.kind === EntryKind.batch);
-    const first = batches[0];
-    if (first === undefined) {
-      return done(
-        null,
-        heads.map(({ entry }) => entry),
-      );
-    }
-    const bulk = bulkOf(batches);
-    if (bulk.length > 1) return this.#readBulk(log, heads, bulk, done);
-    this.#readEach(log, heads, batches, done);
-  }
-
-  /** Reads `bulk`, the first batches among `heads`, in one operation, because they are close together. */
-  #readBulk(
-    log: Log,
-    heads: readonly Head[],
-    bulk: readonly Head[],
-    done: LogDone<readonly LogEntry[]>,
-  ): void {
-    const { segment, position: from } = bulk[0]!;
-    const last = bulk[bulk.length - 1]!;
-    const bytes = Buffer.allocUnsafeSlow(last.position + last.length - from);
-    this.#owner.readBytes(log, segment, from, bytes, (error) => {
-      if (error !== null) return done(error, []);
-      const end = heads.indexOf(last) + 1;
-      const viewOf = ({ position, length }: Head): Buffer =>
-        bytes.subarray(position - from, position - from + Math.min(length, HEAD_SIZE_BYTES));
-      this.#check(log, heads.slice(0, end), viewOf, done);
-    });
-  }
-
-  #readEach(
-    log: Log,
-    heads: readonly Head[],
-    batches: readonly Head[],
-    done: LogDone<readonly LogEntry[]>,
-  ): void {
-    const bytes = Buffer.allocUnsafeSlow(batches.length * HEAD_SIZE_BYTES);
+    const { runs, headCount } = runsOf(heads);
     const views = new Map<Head, Buffer>();
-    let missing = batches.length;
+    const check = (): void => this.#check(log, heads.slice(0, headCount), (head) => views.get(head)!, done);
+    let missing = runs.length;
     let failure: Error | null = null;
-    for (const [number, batch] of batches.entries()) {
-      const at = number * HEAD_SIZE_BYTES;
-      const view = bytes.subarray(at, at + Math.min(batch.length, HEAD_SIZE_BYTES));
-      views.set(batch, view);
-      this.#owner.readBytes(log, batch.segment, batch.position, view, (error) => {
+    if (missing === 0) return check();
+    for (const { batches, from, segment, to } of runs) {
+      const bytes = Buffer.allocUnsafe(to - from);
+      for (const batch of batches)
+        views.set(batch, bytes.subarray(batch.position - from, endOf(batch) - from));
+      this.#owner.readBytes(log, segment, from, bytes, (error) => {
         failure ??= error;
-        missing--;
-        if (missing > 0) return;
-        if (failure !== null) return done(failure, []);
-        this.#check(log, heads, (head) => views.get(head)!, done);
+        if (--missing > 0) return;
+        if (failure === null) check();
+        else done(failure, []);
       });
     }
   }
@@ -178,18 +150,26 @@ export class HeadReader {
   }
 }
 
-/** Returns the first of `batches` that are close together in one segment, at least one. */
-function bulkOf(batches: readonly Head[]): readonly Head[] {
-  const first = batches[0]!;
-  let count = 1;
-  while (count < batches.length) {
-    const next = batches[count]!;
-    const sizeBytes = next.position + next.length - first.position;
-    if (next.segment !== first.segment || sizeBytes > BULK_SIZE_BYTES_MAX) break;
-    if (sizeBytes > (count + 1) * SPARSE_SIZE_BYTES_MIN) break;
-    count++;
+const endOf = ({ length, position }: Head): number => position + Math.min(length, HEAD_SIZE_BYTES);
+
+/** Plans the reads for the first `headCount` of `heads`. */
+function runsOf(heads: readonly Head[]): { readonly runs: readonly Run[]; readonly headCount: number } {
+  const runs: Run[] = [];
+  let sizeBytes = 0;
+  for (const [number, head] of heads.entries()) {
+    if (head.entry.kind !== EntryKind.batch) continue;
+    if (sizeBytes >= READ_SIZE_BYTES_MAX) return { runs, headCount: number };
+    const { position, segment } = head;
+    let run = runs.at(-1);
+    if (run?.segment !== segment || position < run.to || position - run.to > GAP_SIZE_BYTES_MAX) {
+      run = { segment, from: position, to: position, batches: [] };
+      runs.push(run);
+    }
+    sizeBytes += endOf(head) - run.to;
+    run.to = endOf(head);
+    run.batches.push(head);
   }
-  return batches.slice(0, count);
+  return { runs, headCount: heads.length };
 }
 
 /** Returns the entries from `fromIndex` up to the first one whose bytes are not in memory. */
