@@ -87,6 +87,7 @@ place sim-liveness-more
 step nightly/sim-features sim-shortage 1800 seeds 'npm run -s sim -- shortage --seeds 10 --first $FIRST_SEED'
 step nightly/sim-cluster sim-stops 1800 seeds 'npm run -s sim -- stops --seeds 20 --first $FIRST_SEED'
 step nightly/sim-cluster sim-space 1800 seeds 'npm run -s sim -- space --seeds 30 --first $FIRST_SEED'
+step nightly/sim-features sim-volumes 600 one 'npm run -s sim -- volumes'
 step nightly/sim-cluster sim-scale 1800 one 'npm run -s sim -- scale --brokers 3,10,20'
 step nightly/sim-features sim-copies 1800 seeds 'npm run -s sim -- copies --seeds 6 --first $FIRST_SEED'
 

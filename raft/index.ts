@@ -4,6 +4,7 @@ export {
   allReplicas,
   bootstrapMembership,
   isJoint,
+  isVoter,
   type MembershipTarget,
   membershipAt,
   sameReplica,

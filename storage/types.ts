@@ -319,6 +319,9 @@ export interface StoredLog {
    * @throws DiskFullError  for batches on a full disk; StorageFailedError when the log takes nothing more.
    */
   append(entries: readonly LogEntry[], isPromised?: boolean): void;
+  /** No client waits for the appends to this log, so its large batches are written as bulk work. It is not persisted. */
+  readonly isBackground: boolean;
+  setBackground(isBackground: boolean): void;
   /**
    * Removes entries from `index` on, durable ones too; the removal is durable with the next flush. If the row
    * of `index` is in memory, as it is for new entries, `done` is called before this returns. Otherwise the

@@ -136,6 +136,10 @@ const COMMANDS = {
       file: 'tests/sim/shortage-sim.ts',
       about: 'full service after a shortage of descriptors or memory',
     },
+    volumes: {
+      file: 'tests/sim/volumes-sim.ts',
+      about: 'a small producer beside bulk work, on volumes with limited rates',
+    },
     scale: {
       file: 'tests/sim/scale-sim.ts',
       about: 'growth of messages, bytes and work with the number of brokers',

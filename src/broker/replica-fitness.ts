@@ -27,7 +27,8 @@ export function replicaFitness(
       for (const nodeId of nodeIds) if (fitness.reasonOf(nodeId) === 'disk-full') fullCount++;
       return 2 * fullCount > nodeIds.length;
     },
-    isBacklogged: () => store.pendingSizeBytes > queuedRequestSizeBytesMax,
+    isBacklogged: (isBackground) =>
+      store.pendingSizeBytes > queuedRequestSizeBytesMax / (isBackground ? 2 : 1),
     isOverrun: () => {
       const sizeBytes = store.pendingSizeBytes;
       if (sizeBytes <= queuedRequestSizeBytesMax) return false;

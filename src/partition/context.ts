@@ -74,8 +74,11 @@ export interface ReplicaFitness {
    * So their leader rejects new batches, and they use their reserve for those that it has accepted already.
    */
   isMajorityFull(nodeIds: readonly number[]): boolean;
-  /** So much is waiting for the local disk that replicas must not run further ahead of it. */
-  isBacklogged(): boolean;
+  /**
+   * So much is waiting for the local disk that replicas must not run further ahead of it. Background logs leave half of the
+   * room to the others.
+   */
+  isBacklogged(isBackground?: boolean): boolean;
   /** Delaying acknowledgements has not stopped the backlog from growing, so appends are rejected. */
   isOverrun(): boolean;
 }

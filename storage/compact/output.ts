@@ -11,9 +11,12 @@ import { EntryKind, type LogEntry } from '../types';
 import type { RewriteOwner } from './rewrite-owner';
 
 /** `space` is null for a rewrite that will not free any space. */
-export interface OutputOwner extends Pick<RewriteOwner, 'disk' | 'files'> {
+export interface OutputOwner extends Pick<RewriteOwner, 'disk' | 'files' | 'gate'> {
   readonly space: RewriteOwner['space'] | null;
 }
+
+/** The journal would queue behind one sync of a whole segment. */
+const UNSYNCED_SIZE_BYTES_MAX = 2 << 20;
 
 type Written = (error: DiskError | null) => void;
 
@@ -24,6 +27,8 @@ export class CompactOutput {
   #rows: Buffer[] = [];
   #batchesSizeBytes = 0;
   #slots = 0;
+  /** By path. */
+  readonly #unsyncedSizeBytes = new Map<string, number>();
 
   /** @param first  Gives the first index and offset of the new segment. */
   constructor(owner: OutputOwner, first: Segment, generation: number) {
@@ -69,7 +74,7 @@ export class CompactOutput {
     });
   }
 
-  /** Writes the added entries, without a sync. */
+  /** Writes the added entries. They are durable only after `finish`. */
   write(done: Written): void {
     const { segment } = this;
     const batches = this.#batches;
@@ -121,11 +126,18 @@ export class CompactOutput {
 
   #write(path: string, position: number, buffers: readonly Buffer[], done: Written): void {
     if (buffers.length === 0) return done(null);
+    const sizeBytes = buffers.reduce(
+      (sum, { length }) => sum + length,
+      this.#unsyncedSizeBytes.get(path) ?? 0,
+    );
+    this.#unsyncedSizeBytes.set(path, sizeBytes);
+    const written: Written = (error) =>
+      error === null && sizeBytes >= UNSYNCED_SIZE_BYTES_MAX ? this.#sync(path, done) : done(error);
     this.#tryWrite(path, position, buffers, (error) => {
       const { space } = this.#owner;
-      if (error?.code !== 'ENOSPC' || space === null) return done(error);
+      if (error?.code !== 'ENOSPC' || space === null) return written(error);
       space.lend((isLent) => {
-        if (isLent) this.#tryWrite(path, position, buffers, done);
+        if (isLent) this.#tryWrite(path, position, buffers, written);
         else done(error);
       });
     });
@@ -134,7 +146,7 @@ export class CompactOutput {
   #tryWrite(path: string, position: number, buffers: readonly Buffer[], done: Written): void {
     this.#owner.files.use(path, false, (openError, file) => {
       if (openError !== null) return done(openError);
-      file.write(position, buffers, (error) => {
+      this.#owner.gate.write(file, { position, buffers, isDirect: false }, (error) => {
         this.#owner.files.done(path);
         done(error);
       });
@@ -144,7 +156,9 @@ export class CompactOutput {
   #sync(path: string, done: Written): void {
     this.#owner.files.use(path, false, (openError, file) => {
       if (openError !== null) return done(openError);
-      file.sync((error) => {
+      const sizeBytes = this.#unsyncedSizeBytes.get(path) ?? 0;
+      this.#unsyncedSizeBytes.delete(path);
+      this.#owner.gate.sync(file.sync.bind(file), { sizeBytes }, (error) => {
         this.#owner.files.done(path);
         done(error);
       });

@@ -48,8 +48,8 @@ export class Rebuild implements LogRebuild {
     const index = before?.nextIndex ?? this.#beginning.index;
     const offset = before?.nextOffset ?? this.#beginning.offset;
     const begin = new Segment(this.#log, 0, index, offset);
-    const { disk, files, numbers } = this.#owner;
-    const created = new CompactOutput({ disk, files, space: null }, begin, numbers.takeGeneration());
+    const { disk, files, gate, numbers } = this.#owner;
+    const created = new CompactOutput({ disk, files, gate, space: null }, begin, numbers.takeGeneration());
     this.#output = created;
     this.#makeDirectory((directoryError) => {
       if (directoryError !== null) return this.#fail(directoryError, done);

@@ -1,6 +1,7 @@
 import type { Codecs } from '../../protocol/batch';
 import type { Disk } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
+import type { DiskGate } from '../disk/gate';
 import type { LogDirectories } from '../disk/log-directories';
 import type { SpaceWatch } from '../disk/space-watch';
 import type { LogCommit } from '../log/log';
@@ -11,6 +12,7 @@ export interface RewriteOwner {
   readonly disk: Disk;
   readonly directories: LogDirectories;
   readonly files: FilePool;
+  readonly gate: DiskGate;
   readonly numbers: Numbers;
   readonly space: Pick<SpaceWatch, 'lend' | 'segmentSizeBytesMax'>;
   /** Monotonic. */

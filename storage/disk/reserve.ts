@@ -3,6 +3,7 @@
  * finish and a checkpoint and the deletion of old segments can free more space.
  */
 import type { Disk, DiskFile } from './disk';
+import type { DiskGate } from './gate';
 
 export const RESERVE_PATH = 'reserve';
 
@@ -14,6 +15,7 @@ const SHARE_MAX = 1 / 20;
 
 export class Reserve {
   readonly #disk: Disk;
+  readonly #gate: DiskGate;
   readonly #sizeBytesMax: number;
   /** Number of releases. When it changes, a running `restore` stops. */
   #releases = 0;
@@ -22,8 +24,9 @@ export class Reserve {
   #mayExist = true;
 
   /** @param sizeBytesMax  0 disables the reserve. */
-  constructor(disk: Disk, sizeBytesMax: number) {
+  constructor(disk: Disk, gate: DiskGate, sizeBytesMax: number) {
     this.#disk = disk;
+    this.#gate = gate;
     this.#sizeBytesMax = sizeBytesMax;
   }
 
@@ -97,7 +100,8 @@ export class Reserve {
       return file.close(() => done(isWanted));
     }
     const sizeBytes = Math.min(zeros.length, to - from);
-    file.write(from, [zeros.subarray(0, sizeBytes)], (error) => {
+    const write = { position: from, buffers: [zeros.subarray(0, sizeBytes)], isDirect: true };
+    this.#gate.write(file, write, (error) => {
       if (error !== null) return this.#giveUp(file, done);
       this.#fill(file, zeros, { from: from + sizeBytes, to }, turn, done);
     });

@@ -8,6 +8,7 @@
  * use up the margin, but not the file.
  */
 import { type Disk, DiskError, type DiskSpace } from './disk';
+import type { DiskGate } from './gate';
 import { Reserve } from './reserve';
 
 const RETRY_MS = 100;
@@ -78,11 +79,11 @@ export class SpaceWatch {
   #creditBytes = Number.POSITIVE_INFINITY;
   #overdraft: { cancel(): void } | null = null;
 
-  constructor(disk: Disk, options: SpaceWatchOptions, users: SpaceUsers) {
+  constructor(disk: Disk, gate: DiskGate, options: SpaceWatchOptions, users: SpaceUsers) {
     this.#disk = disk;
     this.#options = options;
     this.#users = users;
-    this.#reserve = new Reserve(disk, options.reserve?.sizeBytes ?? 0);
+    this.#reserve = new Reserve(disk, gate, options.reserve?.sizeBytes ?? 0);
     this.#reserveSizeBytes = this.#reserve.sizeBytesOn(-1);
   }
 

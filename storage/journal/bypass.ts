@@ -4,6 +4,7 @@
  * in its segment. Earlier entries that are not in a file yet are written to the segment first.
  */
 import { added, NOTHING } from '../../src/base/lists';
+import type { DiskGate } from '../disk/gate';
 import type { Log } from '../log/log';
 import type { Segment } from '../log/segment';
 import type { TailEntry } from '../log/tail-entry';
@@ -29,6 +30,7 @@ export class Bypass {
   /** Appends below this size never bypass the journal. */
   readonly sizeBytesMin: number;
   readonly #writer: SegmentWriter;
+  readonly #gate: DiskGate;
   readonly #options: BypassOptions;
   readonly #synced: (log: Log) => void;
   #runningCount = 0;
@@ -36,8 +38,9 @@ export class Bypass {
   /**
    * @param synced  Called when entries of the log are synced, perhaps before a journal write has their rows.
    */
-  constructor(writer: SegmentWriter, options: BypassOptions, synced: (log: Log) => void) {
+  constructor(writer: SegmentWriter, gate: DiskGate, options: BypassOptions, synced: (log: Log) => void) {
     this.#writer = writer;
+    this.#gate = gate;
     this.#options = options;
     this.#synced = synced;
     this.sizeBytesMin = Math.min(options.bypassSizeBytesMin, options.inlineSizeBytesMax);
@@ -70,6 +73,7 @@ export class Bypass {
   whenSynced(log: Log, entry: TailEntry, done: () => void): void {
     if (entry.isSynced) return done();
     log.ownBypass().awaited = { entry, done };
+    if (log.isBackground) this.#gate.reconsider();
   }
 
   /** Stops all writes of the log. Returns whether the journal write in flight was waiting for them. */
@@ -92,7 +96,10 @@ export class Bypass {
 
   #nextStep(log: Log): TailEntry[] {
     const entries = log.bypass.entries.filter(isWanted);
-    const capBytes = log.config.writeCaching?.sizeBytesMax ?? Number.POSITIVE_INFINITY;
+    // A background log takes the smallest steps, so that its leader sees progress while the writes yield.
+    const capBytes = log.isBackground
+      ? 0
+      : (log.config.writeCaching?.sizeBytesMax ?? Number.POSITIVE_INFINITY);
     let leftBytes = Math.max(capBytes / BACKLOG_STEPS, STEP_FACTOR_MIN * this.sizeBytesMin);
     let count = 0;
     while (count < entries.length && leftBytes > 0) leftBytes -= entries[count++]!.length;
@@ -117,8 +124,9 @@ export class Bypass {
     state.isRunning = true;
     this.#runningCount++;
     const run = (): void => this.#run(log);
-    if (log.files.isBusy) log.files.after(run);
-    else run();
+    if (!log.files.isBusy) return run();
+    log.files.after(run);
+    this.#gate.reconsider();
   }
 
   #run(log: Log): void {

@@ -17,6 +17,7 @@ import { added, type GrowingList, NOTHING } from '../../src/base/lists';
 import type { Arena } from '../disk/arena';
 import { type BlockingLimit, blockingLimit } from '../disk/blocking';
 import type { DiskError } from '../disk/disk';
+import type { DiskGate } from '../disk/gate';
 import type { FullDiskUse, SpaceWatch } from '../disk/space-watch';
 import { DiskFullError, StorageFailedError } from '../errors';
 import { JournalFlag } from '../format/journal-format';
@@ -78,6 +79,7 @@ export interface GroupCommitParts {
   readonly arena: Arena;
   readonly checkpoints: Checkpoints;
   readonly endRecorder: EndRecorder;
+  readonly gate: DiskGate;
   readonly journal: Journal;
   readonly lazyWriter: LazyWriter;
   readonly memory: LazyMemory;
@@ -144,7 +146,7 @@ export class GroupCommit implements LogCommit {
       bypassSizeBytesMin: options.journal.bypassSizeBytesMin,
       inlineSizeBytesMax: inlineSizeBytesMax(writeOptions.sizeBytesMax),
     };
-    this.#bypass = new Bypass(parts.writer, bypassOptions, (log) => this.#bypassed(log));
+    this.#bypass = new Bypass(parts.writer, parts.gate, bypassOptions, (log) => this.#bypassed(log));
     this.#writeCache = new WriteCache(options.timers, parts.memory, this);
   }
 
@@ -368,7 +370,11 @@ export class GroupCommit implements LogCommit {
     if (ready.length === queue.length) return ready;
     if (isWhole) return queue.map((log) => ({ log, lastIndex: log.lastIndex }));
     if (ready.length === 0 && !hasOther)
-      return queue.map((log) => ({ log, lastIndex: this.#bypass.nextSyncedIndex(log) }));
+      for (const log of queue) {
+        // Clients would queue behind a write that waits for a background log.
+        const isLeft = log.isBackground && readyIndex(log) < log.lastIndex;
+        if (!isLeft) ready.push({ log, lastIndex: this.#bypass.nextSyncedIndex(log) });
+      }
     const taken = new Set(ready.map(({ log }) => log));
     for (const log of queue) if (!taken.has(log)) this.#queue.push(log);
     return ready;
@@ -397,7 +403,9 @@ export class GroupCommit implements LogCommit {
     this.#beganMs = timers.nowMs();
     const written = (): void => {
       this.#writtenMs = timers.nowMs();
-      this.#gathering.written(this.#writtenMs - this.#beganMs);
+      const tookMs = this.#writtenMs - this.#beganMs;
+      this.#gathering.written(tookMs);
+      this.#parts.gate.journalWritten(tookMs, this.#writtenMs, write.parts.some(isForClient));
       this.#partWritten();
     };
     journal.write(write, written, this.#mayBlock(write) ? this.#blocking : undefined);
@@ -645,3 +653,6 @@ export class GroupCommit implements LogCommit {
 
 /** The bypassing entries were synced earlier. */
 const isInSegments = (write: JournalWrite): boolean => write.bypassed.every(({ entry }) => entry.isSynced);
+
+const isForClient = ({ hasEntries, log }: JournalWrite['parts'][number]): boolean =>
+  hasEntries && !log.isBackground;

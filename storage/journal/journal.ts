@@ -6,6 +6,7 @@
 import { assert } from '../../src/base/assert';
 import type { BlockingLimit } from '../disk/blocking';
 import type { Disk, DiskError, DiskFile, Done } from '../disk/disk';
+import type { DiskGate } from '../disk/gate';
 import { writeJournalCount } from '../format/journal-count';
 import { JournalFlag, writeJournalHeader } from '../format/journal-format';
 
@@ -91,6 +92,7 @@ export interface JournalOptions {
 export class Journal {
   readonly writeSizeBytesMax: number;
   readonly #disk: Disk;
+  readonly #gate: DiskGate;
   readonly #options: JournalOptions;
   readonly #fileSizeBytes: number;
   readonly #files: JournalFile[] = [];
@@ -117,8 +119,9 @@ export class Journal {
   #hasFailed = false;
   #isClosed = false;
 
-  constructor(disk: Disk, options: JournalOptions) {
+  constructor(disk: Disk, gate: DiskGate, options: JournalOptions) {
     this.#disk = disk;
+    this.#gate = gate;
     this.#options = options;
     const align = disk.alignmentBytes;
     this.#fileSizeBytes = Math.max(4 * align, Math.ceil(options.fileSizeBytes / align) * align);
@@ -171,6 +174,13 @@ export class Journal {
   /** All files are in use and the next write does not fit: only a checkpoint helps. */
   get isStuck(): boolean {
     return this.#waiting !== null && this.#files.length >= JOURNAL_FILES_MAX;
+  }
+
+  /** The share of the journal's largest size that only a checkpoint can free. */
+  get usedShare(): number {
+    let count = this.#position / this.#fileSizeBytes;
+    for (const file of this.#files) if (file !== this.#current && file.lastSequence > 0) count++;
+    return count / JOURNAL_FILES_MAX;
   }
 
   /** Whether a write of this size can start now, positioned after the one in flight. */
@@ -325,16 +335,21 @@ export class Journal {
     return Math.min(this.#fileSizeBytes, from + ahead * aheadSizeBytes);
   }
 
+  #isShort(file: JournalFile): boolean {
+    return file.filledSizeBytes < this.#wantedSizeBytes(file, 0.5);
+  }
+
   /** Does the next preparation step: keeps the current file open and zero-filled ahead, and a free file ready. */
   #prepare(): void {
-    if (this.#isFilling || this.#hasFailed || this.#isClosed) return;
+    if (this.#hasFailed || this.#isClosed) return;
+    if (this.#isFilling) return this.#gate.reconsider();
     const unready = this.#files.find(
       (each) =>
         (each === this.#current || each.lastSequence === 0) &&
         (!each.isCounted || each.filledSizeBytes < this.#wantedSizeBytes(each)),
     );
     if (unready !== undefined) {
-      const isUrgent = !unready.isCounted || unready.filledSizeBytes < this.#wantedSizeBytes(unready, 0.5);
+      const isUrgent = !unready.isCounted || this.#isShort(unready);
       // This is called again when the write in flight finishes.
       this.#isFillDeferred = this.#writingCount > 0 && !isUrgent;
       if (this.#isFillDeferred) return;
@@ -388,7 +403,9 @@ export class Journal {
       FILL_SIZE_BYTES_MAX,
     );
     const sizeBytes = Math.min(piece, this.#fileSizeBytes - from);
-    target.file.write(from, [this.#zerosOf(sizeBytes)], (error) => {
+    const isUrgent = (): boolean => this.#waiting !== null || this.#isShort(this.#current);
+    const write = { position: from, buffers: [this.#zerosOf(sizeBytes)], isDirect: true, isUrgent };
+    this.#gate.write(target.file, write, (error) => {
       if (error !== null) return again(error);
       target.filledSizeBytes += sizeBytes;
       this.#options.onHealed();

@@ -117,6 +117,7 @@ class WritableLog implements StoredLog {
   /** Short name of the log in the journal; never used again. */
   readonly number: number;
   config: LogConfig;
+  isBackground = false;
   hardState = NO_HARD_STATE;
   firstIndex = 1;
   lastIndex = 0;
@@ -455,6 +456,10 @@ class WritableLog implements StoredLog {
   /** Compaction has seen every key below `offset`. */
   cleanedTo(offset: number): void {
     this.partlyCleanedTo = offset;
+  }
+
+  setBackground(isBackground: boolean): void {
+    this.isBackground = isBackground;
   }
 
   append(entries: readonly LogEntry[], isPromised = false): void {

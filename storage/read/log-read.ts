@@ -7,6 +7,7 @@ import type { Arena, Slab } from '../disk/arena';
 import type { BlockingLimit } from '../disk/blocking';
 import type { Done } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
+import type { DiskGate } from '../disk/gate';
 import { CorruptEntryError, OffsetOutOfRangeError, readFailure } from '../errors';
 import { ROW_SIZE_BYTES, rowBaseOffset } from '../format/rows';
 import { epochAtOffset } from '../log/leader-epochs';
@@ -67,6 +68,7 @@ interface LogReaderParts {
   readonly blocking: BlockingLimit | undefined;
   readonly buffers: ReadBuffers;
   readonly files: FilePool;
+  readonly gate: DiskGate;
   /**
    * Largest read of a data file. Larger requests take several reads, so that checksums block the event loop
    * for half a millisecond at most.
@@ -82,20 +84,22 @@ export class LogFileReader implements LogReader {
   readonly #blocking: BlockingLimit | undefined;
   readonly #entries: EntryReader;
   readonly #checks: EntryReader;
+  readonly #gate: DiskGate;
   readonly #heads: HeadReader;
   readonly #buffers: ReadBuffers;
   readonly #pieceSizeBytes: number;
   readonly #owner: LogReaderOwner;
 
   constructor(
-    { ahead, arena, blocking, buffers, files, pieceSizeBytes }: LogReaderParts,
+    { ahead, arena, blocking, buffers, files, gate, pieceSizeBytes }: LogReaderParts,
     owner: LogReaderOwner,
   ) {
     this.#ahead = ahead;
     this.#arena = arena;
     this.#blocking = blocking;
     this.files = files;
-    this.rows = new RowFiles(files);
+    this.#gate = gate;
+    this.rows = new RowFiles(files, gate);
     const parts: EntryReaderOwner = {
       rows: this.rows,
       readBytes: (log, segment, position, into, done) => this.#readBytes(log, segment, position, into, done),
@@ -546,8 +550,8 @@ export class LogFileReader implements LogReader {
     into: Buffer,
     done: (error: Error | null) => void,
   ): void {
-    const isSmall = into.length <= BLOCKING_SIZE_BYTES_MAX;
-    const mayBlock = isSmall && segment.checked.has(position, position + into.length, this.#owner.nowMs());
+    const isCached = segment.checked.has(position, position + into.length, this.#owner.nowMs());
+    const blocking = isCached && into.length <= BLOCKING_SIZE_BYTES_MAX ? this.#blocking : undefined;
     this.files.use(segment.dataPath, false, (openError, file) => {
       if (openError !== null) return done(readFailure(openError));
       const read: Done<number> = (error, sizeBytes) => {
@@ -558,7 +562,7 @@ export class LogFileReader implements LogReader {
         // Only after `done`, which may read more: closing must wait until all reads have finished.
         this.files.done(segment.dataPath);
       };
-      file.read(position, into, read, mayBlock ? this.#blocking : undefined);
+      this.#gate.read(file, { position, into, isCached, blocking }, read);
     });
   }
 

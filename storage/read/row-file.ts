@@ -1,6 +1,7 @@
 /** Searches the row file of a segment. */
 
 import type { FilePool } from '../disk/file-pool';
+import type { DiskGate } from '../disk/gate';
 import { CorruptEntryError, readFailure } from '../errors';
 import {
   isOverflowSlot,
@@ -29,8 +30,10 @@ type Found = (error: Error | null, row: FoundRow) => void;
 
 export class RowFiles {
   readonly #files: FilePool;
+  readonly #gate: DiskGate;
 
-  constructor(files: FilePool) {
+  constructor(files: FilePool, gate: DiskGate) {
+    this.#gate = gate;
     this.#files = files;
   }
 
@@ -44,7 +47,8 @@ export class RowFiles {
     const rows = Buffer.allocUnsafe(count * ROW_SIZE_BYTES);
     this.#files.use(segment.rowsPath, false, (openError, file) => {
       if (openError !== null) return done(readFailure(openError), rows);
-      file.read(from * ROW_SIZE_BYTES, rows, (error, sizeBytes) => {
+      const read = { position: from * ROW_SIZE_BYTES, into: rows, isCached: !segment.isSealed };
+      this.#gate.read(file, read, (error, sizeBytes) => {
         done(error ?? checkSlots(segment, rows, from, sizeBytes), rows);
         // Only after `done`, which may read the data file: closing must wait until all reads have finished.
         this.#files.done(segment.rowsPath);

@@ -68,9 +68,17 @@ export class LazyMemory {
 
   /** If true, entries are written to their segments even in small pieces. */
   get isPressed(): boolean {
-    const limitBytes = this.#limitBytes;
-    const easyBytes = Math.max(limitBytes / 2, limitBytes - HEADROOM_BYTES);
+    const easyBytes = this.#easyBytes;
     return this.#sizeBytes > easyBytes || this.#arena.usedSizeBytes > easyBytes + this.#arena.slabSizeBytes;
+  }
+
+  /** Segment writes do not keep up: half of the headroom is used. */
+  get isBehind(): boolean {
+    return 2 * this.#sizeBytes > this.#easyBytes + this.#limitBytes;
+  }
+
+  get #easyBytes(): number {
+    return Math.max(this.#limitBytes / 2, this.#limitBytes - HEADROOM_BYTES);
   }
 
   /** Called after a start, when `hold` was called for all replayed entries. */

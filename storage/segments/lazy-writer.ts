@@ -1,33 +1,24 @@
 /**
  * Decides which log is next to be written from memory to its segments. Normally it is one log at a time that
  * has much to write. When memory gets short, it is the oldest ones, a few at a time. A checkpoint writes and
- * syncs all logs.
+ * syncs all logs. The gate decides when their operations reach the disk.
  */
+
+import type { DiskGate } from '../disk/gate';
 import type { Log } from '../log/log';
 import type { Segment } from '../log/segment';
-import type { LogStoreOptions } from '../types';
 import type { LazyMemory } from './lazy-memory';
 import { PIECE_BUFFERS_MAX, type SegmentWriter } from './segment-writer';
-import { TurnLength } from './turn-length';
 
 const PIECE_SIZE_BYTES_MIN = 1 << 20;
-/**
- * Number of logs with little to write that are written at once. Most of their time is waiting for a thread.
- */
-const SMALL_AT_ONCE_MAX = 4;
-/** The same while the journal waits for them. */
+/** Number of logs that keep the gate supplied. A checkpoint writes this many at once, and as many may be written beside it. */
+const AT_ONCE_MAX = 4;
+/** The same while the journal waits for memory. */
 const URGENT_AT_ONCE_MAX = 32;
-/** Number of logs that a checkpoint writes at once. This leaves one of four threads for the journal. */
-const SYNCED_AT_ONCE_MAX = 3;
-/**
- * A log takes up to ten operations, one in each turn of the event loop. Hundreds of clients make turns long, and the threads
- * would be idle for most of each. So the numbers above grow by about as many operations as the threads complete in a turn.
- */
-const EXTRA_LOGS_PER_MS = 4;
-const EXTRA_LOGS_MAX = 256;
+/** A log takes up to ten operations, one in each turn of the event loop, and only some of them pass the gate. */
+const LOGS_PER_EXTRA_WRITE = 2;
 /** No extra log starts while this many entries are being written. Each takes CPU time, which makes the turns longer still. */
 const WRITING_ENTRIES_MAX = 8192;
-const USUAL_TURN_MS = 8;
 const BACKLOG_SLOTS_MAX = 256;
 /**
  * Unsynced bytes that cause a sync. A sync of 4 MiB delays journal writes by 6 to 9 ms; each takes CPU time.
@@ -46,7 +37,7 @@ export class LazyWriter {
   readonly #writer: SegmentWriter;
   readonly #memory: LazyMemory;
   readonly #written: () => void;
-  readonly #turns: TurnLength;
+  readonly #gate: DiskGate;
   /** Logs with entries in memory, in the order of their first such entry. */
   #queue: Log[] = [];
   #queueHead = 0;
@@ -67,13 +58,8 @@ export class LazyWriter {
   #whenStopped: (() => void) | null = null;
 
   /** @param written  Called after a write, which has freed memory. */
-  constructor(
-    writer: SegmentWriter,
-    memory: LazyMemory,
-    timers: LogStoreOptions['timers'],
-    written: () => void,
-  ) {
-    this.#turns = new TurnLength(timers, () => this.kick());
+  constructor(writer: SegmentWriter, memory: LazyMemory, gate: DiskGate, written: () => void) {
+    this.#gate = gate;
     this.#writer = writer;
     this.#memory = memory;
     this.#written = written;
@@ -130,7 +116,6 @@ export class LazyWriter {
   stop(done: () => void): void {
     this.#logSync = null;
     this.#isStopped = true;
-    this.#turns.reset();
     this.#whenStopped = done;
     this.kick();
   }
@@ -162,9 +147,6 @@ export class LazyWriter {
     const toSync = logSync === null ? null : this.#nextToSync(logSync);
     const log = toSync ?? this.#next();
     if (log === null) return;
-    const pressedCount = this.#memory.isPressed ? this.#queue.length - this.#queueHead : 0;
-    if (pressedCount + (logSync?.logCount ?? 0) > URGENT_AT_ONCE_MAX) this.#turns.measure();
-    else this.#turns.reset();
     this.#active.add(log);
     if (toSync !== null) logSync!.active.add(log);
     const process = (): void => this.#process(log, toSync === null ? null : logSync);
@@ -174,21 +156,15 @@ export class LazyWriter {
     this.kick();
   }
 
-  /** How many more logs a checkpoint may write at once. As many again may be written beside it. */
+  /** How many more logs may be written at once. */
   get #extraCount(): number {
     if (this.#entryCount >= WRITING_ENTRIES_MAX) return 0;
-    return Math.min(Math.max(0, this.#turns.lengthMs - USUAL_TURN_MS) * EXTRA_LOGS_PER_MS, EXTRA_LOGS_MAX);
-  }
-
-  get #hasRoomDuringSync(): boolean {
-    return this.#active.size < SYNCED_AT_ONCE_MAX + 2 * this.#extraCount;
+    return LOGS_PER_EXTRA_WRITE * this.#gate.extraWriteCount;
   }
 
   #nextToSync(logSync: LogSync): Log | null {
     const { logs, active } = logSync;
-    // Under pressure other logs must be written too, or appends would wait for the end of the sync.
-    const countMax = this.#memory.isPressed ? SYNCED_AT_ONCE_MAX - 1 : SYNCED_AT_ONCE_MAX;
-    if (active.size >= countMax + this.#extraCount || !this.#hasRoomDuringSync) return null;
+    if (active.size >= AT_ONCE_MAX + this.#extraCount) return null;
     for (let at = logs.length - 1; at >= 0; at--) {
       const log = logs[at]!;
       if (this.#active.has(log)) continue;
@@ -205,13 +181,14 @@ export class LazyWriter {
   #next(): Log | null {
     const { isPressed } = this.#memory;
     const otherCount = this.#active.size - (this.#logSync?.active.size ?? 0);
-    if (this.#logSync !== null && (!isPressed || !this.#hasRoomDuringSync)) return null;
+    // Under pressure other logs must be written too, or appends would wait for the end of the sync.
+    if (this.#logSync !== null && !isPressed) return null;
     if (otherCount > this.#extraCount && this.#large.length > 0) return null;
     for (let large = this.#large.shift(); large !== undefined; large = this.#large.shift()) {
       large.files.isInLargeQueue = false;
       if (isWritable(large) && !this.#active.has(large)) return large;
     }
-    const countMax = this.#memory.isFull ? URGENT_AT_ONCE_MAX : SMALL_AT_ONCE_MAX;
+    const countMax = this.#memory.isFull ? URGENT_AT_ONCE_MAX : AT_ONCE_MAX;
     if (!isPressed || otherCount >= countMax + this.#extraCount) return null;
     while (this.#queueHead < this.#queue.length) {
       const log = this.#queue[this.#queueHead]!;

@@ -5,8 +5,9 @@
 import { assert } from '../../src/base/assert';
 import { NOTHING } from '../../src/base/lists';
 import type { Arena } from '../disk/arena';
-import type { Disk, DiskError } from '../disk/disk';
+import type { Disk, DiskError, Done } from '../disk/disk';
 import type { FilePool, Use } from '../disk/file-pool';
+import type { DiskGate } from '../disk/gate';
 import type { LogDirectories } from '../disk/log-directories';
 import type { SpaceWatch } from '../disk/space-watch';
 import { CorruptEntryError } from '../errors';
@@ -18,6 +19,7 @@ import type { TailEntry } from '../log/tail-entry';
 import { EntryKind } from '../types';
 import type { Extents } from './extents';
 import type { LazyMemory } from './lazy-memory';
+import { Permits } from './permits';
 import type { RecycledFiles } from './recycled-files';
 
 const PIECE_SIZE_BYTES = 1 << 20;
@@ -33,6 +35,8 @@ const BUFFERED_AFTER_READ_MS = 10_000;
  * thread, and delay the journal.
  */
 const DIRECT_WRITES_MAX = 8;
+/** Those of background logs are counted apart, because they may wait at the gate. */
+const BACKGROUND_WRITES_MAX = 3;
 
 /** Handles I/O failures in a log's files. */
 export interface WriteFaults {
@@ -51,6 +55,7 @@ export interface SegmentWriterParts {
   readonly arena: Arena;
   readonly directories: LogDirectories;
   readonly files: FilePool;
+  readonly gate: DiskGate;
   readonly extents: Extents;
   readonly memory: LazyMemory;
   readonly recycled: RecycledFiles;
@@ -67,6 +72,7 @@ export class SegmentWriter {
   readonly #arena: Arena;
   readonly #directories: LogDirectories;
   readonly #files: FilePool;
+  readonly #gate: DiskGate;
   readonly #extents: Extents;
   readonly #memory: LazyMemory;
   readonly #recycled: RecycledFiles;
@@ -74,15 +80,16 @@ export class SegmentWriter {
   readonly #timers: SegmentWriterParts['timers'];
   readonly #faults: WriteFaults;
   readonly #rowMemory = new RowMemory();
-  #directWrites = 0;
+  readonly #directWrites = new Permits(DIRECT_WRITES_MAX);
+  readonly #backgroundWrites = new Permits(BACKGROUND_WRITES_MAX);
   #isStopped = false;
-  readonly #waitingToWrite: (() => void)[] = [];
 
   constructor(disk: Disk, parts: SegmentWriterParts, faults: WriteFaults) {
     this.#disk = disk;
     this.#arena = parts.arena;
     this.#directories = parts.directories;
     this.#files = parts.files;
+    this.#gate = parts.gate;
     this.#extents = parts.extents;
     this.#memory = parts.memory;
     this.#recycled = parts.recycled;
@@ -224,9 +231,10 @@ export class SegmentWriter {
   }
 
   syncData(log: Log, segment: Segment, done: Written): void {
-    if (segment.unsyncedSizeBytes === 0) return done();
+    const { unsyncedSizeBytes } = segment;
+    if (unsyncedSizeBytes === 0) return done();
     segment.syncingData();
-    this.#sync(log, segment, segment.dataPath, done);
+    this.#sync(log, segment, segment.dataPath, done, unsyncedSizeBytes);
   }
 
   /** Creates the files of a segment if needed, and syncs the directories that lead to them. */
@@ -249,7 +257,8 @@ export class SegmentWriter {
   #syncDirectory(log: Log, segment: Segment, sync: DirectorySync, done: Written): void {
     if (this.#isStopped) return;
     const retry = (): void => this.#syncDirectory(log, segment, sync, done);
-    this.#disk.syncDirectory(sync.path, (error) => {
+    const run = (synced: Done): void => this.#disk.syncDirectory(sync.path, synced);
+    this.#gate.sync(run, { sizeBytes: 0, isUrgent: () => isUrgent(log) }, (error) => {
       if (error !== null) return this.#retryOrFail(log, segment, error, retry, done);
       sync.synced();
       done();
@@ -287,12 +296,12 @@ export class SegmentWriter {
     this.#directories.create(log.directory, then(createFiles));
   }
 
-  #sync(log: Log, segment: Segment, path: string, done: Written): void {
+  #sync(log: Log, segment: Segment, path: string, done: Written, sizeBytes = 0): void {
     if (this.#isStopped) return;
     this.#files.use(path, false, (openError, file) => {
-      const retry = (): void => this.#sync(log, segment, path, done);
+      const retry = (): void => this.#sync(log, segment, path, done, sizeBytes);
       if (openError !== null) return this.#retryOrFail(log, segment, openError, retry, done);
-      file.sync((error) => {
+      this.#gate.sync(file.sync.bind(file), { sizeBytes, isUrgent: () => isUrgent(log) }, (error) => {
         this.#files.done(path);
         // A second sync would prove nothing: the system may consider the lost pages clean.
         if (error !== null) return this.#failed(log, segment, error, done);
@@ -319,17 +328,13 @@ export class SegmentWriter {
     const { sizeBytes } = piece;
     if (sizeBytes === 0) return done();
     const isExtent = piece.isBypassed && sizeBytes <= this.#extents.sizeBytesMax;
-    if (isExtent) return this.#writeExtent(log, piece, done);
-    this.#writeBuffered(log, piece, buffersOf(piece), done);
+    if (!isExtent) return this.#writeBuffered(log, piece, buffersOf(piece), done);
+    const permits = isUrgent(log) ? this.#directWrites : this.#backgroundWrites;
+    permits.take(() => this.#writeExtent(log, piece, done, permits.release));
   }
 
   /** Writes a batch that bypasses the journal, directly if possible. */
-  #writeExtent(log: Log, piece: Piece, done: Written): void {
-    if (this.#directWrites === DIRECT_WRITES_MAX) {
-      this.#waitingToWrite.push(() => this.#writeExtent(log, piece, done));
-      return;
-    }
-    this.#directWrites++;
+  #writeExtent(log: Log, piece: Piece, done: Written, ended: () => void): void {
     const { segment, entries, position, sizeBytes } = piece;
     if (this.#space.error === null) this.#recycled.want();
     const extent = this.#extents.build(segment, entries, position, sizeBytes);
@@ -339,7 +344,6 @@ export class SegmentWriter {
     };
     if (extent.isWhole && this.#isDirect(log)) {
       const { blocksFrom, blocks } = extent;
-      const ended = this.#directWriteEnded;
       const write = {
         path: segment.dataPath,
         position: blocksFrom,
@@ -354,13 +358,8 @@ export class SegmentWriter {
     }
     const { blocksFrom, from, to } = extent;
     const bytes = extent.blocks.subarray(from - blocksFrom, to - blocksFrom);
-    this.#writeBuffered(log, piece, [bytes], keep, this.#directWriteEnded);
+    this.#writeBuffered(log, piece, [bytes], keep, ended);
   }
-
-  readonly #directWriteEnded = (): void => {
-    this.#directWrites--;
-    this.#waitingToWrite.shift()?.();
-  };
 
   /** If consumers read the file of this log, the page cache makes their reads faster. */
   #isDirect(log: Log): boolean {
@@ -399,7 +398,7 @@ export class SegmentWriter {
         if (!isLost(log, segment, openError)) return fail();
         return this.#recreate(log, segment, () => this.#put(log, segment, write, done), fail);
       }
-      file.write(position, buffers, (error) => {
+      this.#gate.write(file, { position, buffers, isDirect, isUrgent: () => isUrgent(log) }, (error) => {
         if (isDirect) this.#files.doneDirect(path);
         else this.#files.done(path);
         if (error?.code !== 'ENOSPC') write.ended?.();
@@ -466,6 +465,9 @@ export class SegmentWriter {
     });
   }
 }
+
+/** Batches that bypass the journal wait for all earlier work on the files of their log. */
+const isUrgent = (log: Log): boolean => log.bypass.isRunning && (!log.isBackground || log.isAwaited);
 
 const isLost = (log: Log, segment: Segment, error: DiskError): boolean =>
   error.code === 'ENOENT' && !segment.isDropped && !log.isDeleted;

@@ -36,10 +36,17 @@ const REPLAYED_ENTRY_BYTES = 400;
 /** Writes that are held continue within this time if the checkpoint is aborted or the disk fills up. */
 const HOLD_CHECK_MS = 50;
 /**
- * This share of the memory for a replay is released as a checkpoint progresses. Writes then wait several times briefly:
+ * This share of the journal's room is released as a checkpoint progresses. Writes then wait several times briefly:
  * one wait for thousands of logs would outlast the timeout of an offset commit.
  */
 const PACED_SHARE = 1 / 3;
+/** A checkpoint stops yielding to clients when their writes are within this share of the room from being held. */
+const MARGIN_SHARE = 0.1;
+/** It also keeps up with a schedule of about this length, because retention, compaction and copies wait for it. */
+const SCHEDULE_MS = 60_000;
+/** A store without writes for one or two such periods takes a checkpoint, if a start would have this much to read. */
+const IDLE_MS = 5_000;
+const IDLE_SIZE_BYTES_MIN = 4 << 20;
 
 export interface CheckpointerParts {
   readonly journal: Journal;
@@ -63,7 +70,6 @@ export interface CheckpointOwner {
 /** The snapshot being taken or made durable, with the counters at the time it was taken. */
 interface Capture {
   readonly snapshot: CheckpointSnapshot;
-  readonly takenMs: number;
   readonly nextLogNumber: number;
   readonly nextSegmentGeneration: number;
 }
@@ -83,6 +89,11 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   holdsWrites = false;
   #recordsSinceCheck = 0;
   #nextCountMs: number;
+  #idleTimer: { cancel(): void } | null = null;
+  #isIdle = false;
+  #isClosing = false;
+  /** When the running checkpoint began, with its aborted attempts. */
+  #beganMs: number | null = null;
   #capture: Capture | null = null;
   #phase: 'idle' | 'captured' | 'syncing' | 'writing' = 'idle';
   /** Up to this position, all data that the snapshot refers to is in the segments. */
@@ -109,7 +120,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   }
 
   get isWanted(): boolean {
-    return this.#isWanted;
+    return this.#isWanted && !this.isRunning;
   }
 
   get isRunning(): boolean {
@@ -161,13 +172,25 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     for (const log of this.#owner.liveLogs()) this.#replayBytes += log.tailCount * REPLAYED_ENTRY_BYTES;
   }
 
-  get #isAheadOfSync(): boolean {
-    const share = 1 - PACED_SHARE * this.#parts.lazyWriter.unsyncedShare;
-    return this.isEnding && this.#replayBytes >= share * this.#replayBytesMax;
+  /** The share of the journal's room that writes may use before they wait for the checkpoint. Files and memory limit it. */
+  get #freeShare(): number {
+    const { journal, lazyWriter } = this.#parts;
+    const usedShare = Math.max(this.#replayBytes / this.#replayBytesMax, journal.usedShare);
+    return 1 - PACED_SHARE * lazyWriter.unsyncedShare - usedShare;
   }
 
-  #limitReplay(): void {
-    if (!this.isRunning) this.#isWanted = true;
+  get #isAheadOfSync(): boolean {
+    return this.isEnding && this.#freeShare <= 0;
+  }
+
+  /** The running checkpoint needs the disk at least as much as clients do. */
+  get isBehind(): boolean {
+    if (!this.isEnding) return false;
+    const dueShare = (this.#options.timers.nowMs() - this.#beganMs!) / SCHEDULE_MS - MARGIN_SHARE;
+    return this.#freeShare < MARGIN_SHARE || 1 - this.#parts.lazyWriter.unsyncedShare < dueShare;
+  }
+
+  #holdIfAhead(): void {
     if (this.holdsWrites || !this.#isAheadOfSync) return;
     this.holdsWrites = true;
     const check = (): void => {
@@ -179,12 +202,38 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
 
   stored({ memory, pendingSizeBytes, recordCount }: JournalWrite): void {
     this.#replayBytes += memory.length + recordCount * REPLAYED_ENTRY_BYTES;
-    if (2 * this.#replayBytes >= this.#replayBytesMax) this.#limitReplay();
+    if (2 * this.#replayBytes >= this.#replayBytesMax && !this.isRunning) this.#isWanted = true;
+    this.#holdIfAhead();
     // Large batches do not fill the journal, but still have to be replayed.
     this.#sizeBytesSince += pendingSizeBytes;
     if (this.#sizeBytesSince >= REPLAYED_FILES * this.#options.journal.fileSizeBytes) this.#isWanted = true;
     this.#recordsSinceCheck += recordCount;
     if (this.#recordsSinceCheck >= RECORDS_PER_CHECK) this.#countEntries();
+    this.#isIdle = false;
+    if (this.#isWorthIdleCheckpoint)
+      this.#idleTimer ??= this.#options.timers.after(IDLE_MS, this.#onIdleTimer);
+  }
+
+  get #isWorthIdleCheckpoint(): boolean {
+    return !this.#isClosing && Math.max(this.#replayBytes, this.#sizeBytesSince) >= IDLE_SIZE_BYTES_MIN;
+  }
+
+  readonly #onIdleTimer = (): void => {
+    this.#idleTimer = null;
+    if (!this.#isWorthIdleCheckpoint) return;
+    if (this.#isIdle && !this.isRunning) {
+      this.#isWanted = true;
+      this.#owner.resume();
+      return;
+    }
+    this.#isIdle = true;
+    this.#idleTimer = this.#options.timers.after(IDLE_MS, this.#onIdleTimer);
+  };
+
+  /** The store is closing: this requests its last checkpoint, and idleness causes no other. */
+  wantLast(): void {
+    this.#isWanted = this.#isClosing = true;
+    this.#idleTimer?.cancel();
   }
 
   /** Also counts entries from before the last start, and those of logs that had no state at the last checkpoint. */
@@ -215,8 +264,9 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     for (const log of logs) if (log.compaction !== null || this.#freeing.has(log)) this.requestState(log);
     const { nextLogNumber, nextSegmentGeneration } = this.#parts.numbers;
     const snapshot = new CheckpointSnapshot(logs);
-    this.#capture = { snapshot, takenMs: this.#options.timers.nowMs(), nextLogNumber, nextSegmentGeneration };
+    this.#capture = { snapshot, nextLogNumber, nextSegmentGeneration };
     this.#phase = 'captured';
+    this.#beganMs ??= this.#options.timers.nowMs();
     const sliceSizeBytes = this.#options.snapshotSliceSizeBytes ?? SLICE_SIZE_BYTES;
     this.#takeSome(snapshot, isAtOnce ? Number.POSITIVE_INFINITY : sliceSizeBytes);
   }
@@ -233,7 +283,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     if (this.#phase !== 'captured') return;
     this.#phase = 'syncing';
     this.#coveredReplayBytes = this.#replayBytes;
-    this.#limitReplay();
+    this.#holdIfAhead();
     const logs = this.#owner
       .liveLogs()
       .filter((log) => log.tailCount > 0 || log.files.unsavedOf(log.segments).length > 0);
@@ -270,7 +320,8 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   }
 
   #finish(sequence: number, position: JournalPosition): void {
-    this.#options.onCheckpoint?.(this.#options.timers.nowMs() - this.#capture!.takenMs);
+    this.#options.onCheckpoint?.(this.#options.timers.nowMs() - this.#beganMs!);
+    this.#beganMs = null;
     this.#manifestSequence = sequence;
     this.#capture = null;
     this.#phase = 'idle';

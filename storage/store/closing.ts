@@ -6,6 +6,7 @@
 import type { Arena } from '../disk/arena';
 import type { Disk } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
+import type { DiskGate } from '../disk/gate';
 import type { SpaceWatch } from '../disk/space-watch';
 import { StorageFailedError } from '../errors';
 import { CLEAN_PATH, encodeCleanMark } from '../format/clean-mark';
@@ -26,8 +27,10 @@ import type { Checkpointer } from './checkpoint';
 import type { ManifestWriter } from './manifest-files';
 import type { Rewrites } from './rewrites';
 
-/** Time limit for writing to the segments during a clean shutdown. */
-export const CLOSE_WRITING_MS_MAX = 300;
+/** With the transfer of leaderships, a stop still ends within the 10 s after which container runtimes kill a process. */
+export const CLOSE_WRITING_MS_MAX = 6_000;
+const SPACE_CHECK_MS = 300;
+const JOURNAL_CHECK_MS = 30;
 
 export interface ClosingParts {
   readonly disk: Disk;
@@ -40,6 +43,7 @@ export interface ClosingParts {
   readonly endRecorder: EndRecorder;
   readonly extents: Extents;
   readonly files: FilePool;
+  readonly gate: DiskGate;
   readonly journal: Journal;
   readonly lazyWriter: LazyWriter;
   readonly manifests: ManifestWriter;
@@ -67,11 +71,12 @@ export class Closing {
   }
 
   begin(done: (error: Error | null) => void): void {
-    const { checkpointer, commit, rewrites, timers } = this.#parts;
+    const { checkpointer, commit, gate, rewrites, timers } = this.#parts;
+    gate.close();
     rewrites.stop();
     this.#done = done;
     commit.close(() => this.continue());
-    checkpointer.want();
+    checkpointer.wantLast();
     this.#timer = timers.after(CLOSE_WRITING_MS_MAX, () => this.#hurry());
     this.#watchSpace();
     this.continue();
@@ -84,7 +89,7 @@ export class Closing {
   #watchSpace(): void {
     const { rewrites, space, timers, writer } = this.#parts;
     const { writeCount } = space;
-    this.#spaceTimer = timers.after(CLOSE_WRITING_MS_MAX, () => {
+    this.#spaceTimer = timers.after(SPACE_CHECK_MS, () => {
       if (this.#isOver) return;
       const isStuck = space.isAwaited && space.writeCount === writeCount && rewrites.compactionCount === 0;
       if (!isStuck) return this.#watchSpace();
@@ -140,7 +145,7 @@ export class Closing {
     if (this.#isOver) return;
     if (this.#awaitsJournal) {
       // It may wait for the very files that the checkpoint will free.
-      this.#timer = timers.after(CLOSE_WRITING_MS_MAX / 10, () => this.#hurry());
+      this.#timer = timers.after(JOURNAL_CHECK_MS, () => this.#hurry());
       return;
     }
     if (!checkpointer.giveUp()) return;

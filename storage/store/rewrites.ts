@@ -7,6 +7,7 @@ import { Rebuild } from '../compact/rebuild';
 import type { RewriteOwner } from '../compact/rewrite-owner';
 import type { Disk } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
+import type { DiskGate } from '../disk/gate';
 import type { LogDirectories } from '../disk/log-directories';
 import type { SpaceWatch } from '../disk/space-watch';
 import type { GroupCommit } from '../journal/group-commit';
@@ -26,6 +27,7 @@ export interface RewritesParts {
   readonly disk: Disk;
   readonly directories: LogDirectories;
   readonly files: FilePool;
+  readonly gate: DiskGate;
   readonly numbers: Numbers;
   readonly checkpointer: Checkpointer;
   readonly commit: GroupCommit;
@@ -36,6 +38,7 @@ export class Rewrites implements LogRewrites, RewriteOwner {
   readonly disk: Disk;
   readonly directories: LogDirectories;
   readonly files: FilePool;
+  readonly gate: DiskGate;
   readonly numbers: Numbers;
   readonly commit: GroupCommit;
   readonly space: SpaceWatch;
@@ -51,6 +54,7 @@ export class Rewrites implements LogRewrites, RewriteOwner {
     this.disk = parts.disk;
     this.directories = parts.directories;
     this.files = parts.files;
+    this.gate = parts.gate;
     this.numbers = parts.numbers;
     this.commit = parts.commit;
     this.space = parts.space;

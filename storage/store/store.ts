@@ -7,6 +7,7 @@ import { Arena } from '../disk/arena';
 import { blockingLimit } from '../disk/blocking';
 import type { Disk } from '../disk/disk';
 import { FilePool } from '../disk/file-pool';
+import { DiskGate } from '../disk/gate';
 import { LogDirectories } from '../disk/log-directories';
 import { SpaceWatch } from '../disk/space-watch';
 import type { CorruptEntryError } from '../errors';
@@ -84,13 +85,14 @@ export class Store implements LogStore {
     this.isNew = start.isNew;
     this.wasClean = start.wasClean;
     const numbers = new Numbers(start);
-    const space = new SpaceWatch(disk, options, {
+    const gate = new DiskGate(timers, () => this.#isBehind);
+    const space = new SpaceWatch(disk, gate, options, {
       freeSpace: (done) => this.#recycled.clear(done),
       unwrittenSizeBytes: () => this.#commit.pendingSizeBytes + this.#memory.unwrittenSizeBytes,
     });
     const files = new FilePool(disk, disk.openFilesMax ?? OPEN_FILES_MAX);
     this.#files = files;
-    const journal = new Journal(disk, this.#journalOptions(start, space));
+    const journal = new Journal(disk, gate, this.#journalOptions(start, space));
     const slabSizeBytes = Math.min(slabSizeBytesMaxOf(lazySizeBytesMax), 2 * journal.writeSizeBytesMax);
     const arena = new Arena(disk, { slabSizeBytes, freeSizeBytesMax: lazySizeBytesMax, timers });
     const memory = new LazyMemory(arena, lazySizeBytesMax, place.sequence);
@@ -101,13 +103,13 @@ export class Store implements LogStore {
     });
     const extents = new Extents(disk, slabSizeBytes, options, () => recycled.clear());
     const directories = new LogDirectories(disk, (path) => this.#logs.has(path.slice('logs/'.length)));
-    const writerParts = { arena, directories, files, extents, memory, recycled, space, timers };
+    const writerParts = { arena, directories, files, gate, extents, memory, recycled, space, timers };
     const writer = new SegmentWriter(disk, writerParts, {
       damaged: (log, offset, error) => this.#damaged(log, offset, error),
       logFailed: (log, error) => this.#faults.logFailed(log, error),
       droppedFailed: (log, error, done) => this.#faults.droppedFailed(log, error, done),
     });
-    const lazyWriter = new LazyWriter(writer, memory, timers, () => this.#commit.formIfIdle());
+    const lazyWriter = new LazyWriter(writer, memory, gate, () => this.#commit.formIfIdle());
     const removals = new Removals(disk, files, recycled, directories);
     const { manifestSequence } = start;
     const manifests = new ManifestWriter(disk, space, start, options.splitManifestSizeBytesMin);
@@ -124,13 +126,24 @@ export class Store implements LogStore {
     const sizeBytesMax = Math.min(journal.writeSizeBytesMax, slabSizeBytes);
     const endRecorder = new EndRecorder(disk, timers, start.journal.salt);
     const commit = new GroupCommit(
-      { arena, checkpoints: checkpointer, endRecorder, journal, lazyWriter, memory, removals, space, writer },
+      {
+        arena,
+        checkpoints: checkpointer,
+        endRecorder,
+        gate,
+        journal,
+        lazyWriter,
+        memory,
+        removals,
+        space,
+        writer,
+      },
       options,
       { arena, alignmentBytes: disk.alignmentBytes, sizeBytesMax, boot },
     );
     const ended = (): void => this.#closing.continue();
     const rewrites = new Rewrites(
-      { directories, disk, files, numbers, checkpointer, commit, space },
+      { directories, disk, files, gate, numbers, checkpointer, commit, space },
       options,
       ended,
     );
@@ -139,10 +152,10 @@ export class Store implements LogStore {
     const ahead = new ReadAhead(buffers, unsentSizeBytesMax / 4, timers);
     const pieceSizeBytes = options.readPieceSizeBytes ?? READ_BUFFER_SIZE_BYTES_MAX;
     const reader = new LogFileReader(
-      { ahead, arena, blocking: blockingLimit(blockingMsMax), buffers, files, pieceSizeBytes },
+      { ahead, arena, blocking: blockingLimit(blockingMsMax), buffers, files, gate, pieceSizeBytes },
       { nowMs: () => timers.nowMs(), damaged: (log, offset, error) => this.#damaged(log, offset, error) },
     );
-    const closed = { extents, files, journal, lazyWriter, buffers, removals, space, recycled, writer };
+    const closed = { extents, files, gate, journal, lazyWriter, buffers, removals, space, recycled, writer };
     this.directories = directories;
     this.numbers = numbers;
     this.rewrites = rewrites;
@@ -180,6 +193,10 @@ export class Store implements LogStore {
       onCheckpointDue: () => this.#checkpointer.want(),
       onStuck: () => this.#faults.isRoomComing(),
     };
+  }
+
+  get #isBehind(): boolean {
+    return this.#memory.isBehind || this.#checkpointer.isBehind || this.#space.error !== null;
   }
 
   logs(): Iterable<StoredLog> {

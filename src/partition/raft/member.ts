@@ -5,6 +5,7 @@
 
 import {
   bootstrapMembership,
+  isVoter,
   type LogPosition,
   type Membership,
   type MembershipAt,
@@ -272,7 +273,9 @@ export class RaftMember implements NodeHost<LogEntry> {
     if (heldCount === 0 || namesLeader) return false;
     if (heldCount >= HELD_MESSAGES_MAX) return kind === 'append' || kind === 'heartbeat';
     if (kind !== 'append') return false;
-    return !this.#log.takesCommands || this.#context.fitness?.isBacklogged() === true;
+    return (
+      !this.#log.takesCommands || this.#context.fitness?.isBacklogged(this.#log.stored.isBackground) === true
+    );
   }
 
   /** Ends this leadership without a successor. */
@@ -540,6 +543,9 @@ export class RaftMember implements NodeHost<LogEntry> {
         );
         return;
       }
+      // No commit waits for a replica without a vote, such as the target of a move.
+      const { membership, state } = this.node;
+      this.#log.stored.setBackground(membership != null && !isVoter(membership, state.self));
       const refusal = this.#log.store(ready.entries);
       if (refusal !== null) this.#owner.onRefusal(refusal);
     }

@@ -3,6 +3,7 @@
  * testing); tests script single faults with `failNext`.
  */
 import type { DiskErrorCode } from '../../../storage/disk/disk';
+import type { SimulatedVolume } from './volume';
 
 export type DiskOperation =
   | 'open'
@@ -53,6 +54,8 @@ export interface DiskFaults {
   readMs: number;
   /** Mean latency of a read; the other operations scale with it. Milliseconds. */
   latencyMs: number;
+  /** Limits the rate, and replaces the drawn latencies. */
+  volume: SimulatedVolume | null;
   /** Space of the whole disk in bytes; writes beyond it fail with ENOSPC. May change at any time. */
   spaceSizeBytes: number;
   /** The next operations that fail, first match first; each entry is used once. */
@@ -74,6 +77,7 @@ export function noDiskFaults(): DiskFaults {
     syncMs: 0,
     readMs: 0,
     latencyMs: 0.1,
+    volume: null,
     spaceSizeBytes: Number.POSITIVE_INFINITY,
     failNext: [],
   };

@@ -49,12 +49,21 @@ export class SimulatedFile implements DiskFile {
     this.#assertOpen();
     this.disk.statistics.reads++;
     const effect = (): number => this.image.read(position, into);
-    this.disk.submit({ operation: 'read', path: this.path, done, effect, interrupted: () => {} });
+    this.disk.submit({
+      operation: 'read',
+      path: this.path,
+      done,
+      effect,
+      sizeBytes: into.length,
+      interrupted: () => {},
+    });
   }
 
   write(position: number, buffers: readonly Uint8Array[], done: Done): void {
     this.#assertOpen();
     const { disk, image, path } = this;
+    const sizeBytes = buffers.reduce((sum, { length }) => sum + length, 0);
+    const isGrowing = position + sizeBytes > image.sizeBytes;
     if (this.isDirect) {
       disk.assertAligned(position, buffers);
       if (!isZeros(buffers)) disk.statistics.directWrites++;
@@ -65,7 +74,14 @@ export class SimulatedFile implements DiskFile {
     if (early !== null && !this.isDirect && disk.isSpaceUnbounded && disk.random.chance(0.5)) {
       disk.traceBytes(early);
       image.write(position, early, false, true);
-      disk.submit<void>({ operation: 'write', path, done, effect: () => {}, interrupted: () => {} });
+      disk.submit<void>({
+        operation: 'write',
+        path,
+        done,
+        sizeBytes,
+        effect: () => {},
+        interrupted: () => {},
+      });
       return;
     }
     const bytesNow = (): Buffer =>
@@ -73,7 +89,7 @@ export class SimulatedFile implements DiskFile {
     const applyPart = (): void => this.#applyPart(position, bytesNow());
     const effect = (): undefined | DiskErrorCode => this.#complete(position, bytesNow());
     const parts = { failed: applyPart, interrupted: applyPart, isDirectWrite: this.isDirect };
-    disk.submit<void>({ operation: 'write', path, done, effect, ...parts });
+    disk.submit<void>({ operation: 'write', path, done, effect, sizeBytes, isGrowing, ...parts });
   }
 
   sync(done: Done): void {

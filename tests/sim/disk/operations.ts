@@ -23,6 +23,9 @@ export interface Submission<T> {
   /** The effect of a failed operation; nothing by default. */
   readonly failed?: () => void;
   readonly isDirectWrite?: boolean;
+  /** The bytes that a read or a write transfers, and whether the write makes the file longer. */
+  readonly sizeBytes?: number;
+  readonly isGrowing?: boolean;
   /** The effect of an operation that a crash interrupts; all or nothing by default. */
   readonly interrupted?: () => void;
 }
@@ -88,6 +91,9 @@ export class DiskOperations {
         done(new DiskError(result, operation, path, 'simulated'), undefined as T);
       } else done(null, result);
     };
+    const { stuckUntilMs, volume } = this.#faults;
+    if (volume !== null)
+      return volume.run(submission, () => this.#scheduler.at(stuckUntilMs, this.#lifetime, complete));
     const isSync = pending.isDirectWrite || operation === 'sync' || operation === 'syncDirectory';
     const { readMs, syncMs } = this.#faults;
     const latencyMs = this.#latencyMs(operation) + (isSync ? syncMs : operation === 'read' ? readMs : 0);

@@ -74,6 +74,7 @@ function appendEntries(
     baseOffset = entry.nextOffset;
   }
   world.note(() => `append ${name(model.key)} ${entries.map(show).join(' ')}`);
+  log.setBackground(term % 3 === 0);
   try {
     log.append(entries.map((entry) => world.lend(model, entry)));
   } catch (error) {

@@ -1,5 +1,6 @@
 import { DiskError } from '../../../storage/disk/disk';
 import { MemoryDisk } from '../../../storage/disk/disk-memory';
+import { DiskGate } from '../../../storage/disk/gate';
 import { RESERVE_PATH } from '../../../storage/disk/reserve';
 import { SpaceWatch } from '../../../storage/disk/space-watch';
 import type { FullDiskUse, StoredLog } from '../../../storage/types';
@@ -134,7 +135,8 @@ describe('while a check of the free space is pending', () => {
     disk.space = (done) => void checks.push(done);
     const freeSpace = jest.fn();
     const options = storeOptions(queue, { lines: [] }, { reserve: RESERVE });
-    const watch = new SpaceWatch(disk, options, { freeSpace, unwrittenSizeBytes: () => 0 });
+    const gate = new DiskGate(options.timers, () => false);
+    const watch = new SpaceWatch(disk, gate, options, { freeSpace, unwrittenSizeBytes: () => 0 });
     const report = (freeBytes: number, error: DiskError | null = null, at = 0): void =>
       checks.splice(at, 1)[0]!(error, { totalBytes: 64 * MIB, usableBytes: MARGIN_BYTES + freeBytes });
     const isFullAfter = (sizeBytes: number, durationMs = 100): boolean => {

@@ -3,6 +3,7 @@
 import { BlockingLimit } from '../../../storage/disk/blocking';
 import type { Disk, DiskFile } from '../../../storage/disk/disk';
 import { MemoryDisk } from '../../../storage/disk/disk-memory';
+import { DiskGate } from '../../../storage/disk/gate';
 import { Journal } from '../../../storage/journal/journal';
 import { Queue } from '../store-fixture';
 
@@ -43,7 +44,8 @@ function bench(): Bench {
       }
       done(error, file);
     });
-  at.journal = new Journal(disk, {
+  const gate = new DiskGate({ nowMs: () => queue.nowMs, after: queue.after }, () => false);
+  at.journal = new Journal(disk, gate, {
     fileSizeBytes: FILE_SIZE_BYTES,
     salt: 1,
     boot: 1,

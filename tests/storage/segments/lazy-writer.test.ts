@@ -2,6 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Arena } from '../../../storage/disk/arena';
 import { FilePool } from '../../../storage/disk/file-pool';
+import { DiskGate } from '../../../storage/disk/gate';
 import { LogDirectories } from '../../../storage/disk/log-directories';
 import { SpaceWatch } from '../../../storage/disk/space-watch';
 import { Log } from '../../../storage/log/log';
@@ -84,11 +85,13 @@ function lazyWriter(): LazyWriter {
   const memory = new LazyMemory(arena, 4096, 0);
   const recycled = new RecycledFiles(disk, files, { sizeBytesMin: 1, sizeBytesMax: 0, boot: 1 });
   const extents = new Extents(disk, 4096, options);
-  const space = new SpaceWatch(disk, options, { freeSpace: () => {}, unwrittenSizeBytes: () => 0 });
+  const gate = new DiskGate(options.timers, () => false);
+  const space = new SpaceWatch(disk, gate, options, { freeSpace: () => {}, unwrittenSizeBytes: () => 0 });
   const parts = {
     directories: new LogDirectories(disk, () => true),
     arena,
     files,
+    gate,
     extents,
     memory,
     recycled,
@@ -96,7 +99,7 @@ function lazyWriter(): LazyWriter {
     timers: options.timers,
   };
   const faults = { damaged: () => {}, logFailed: () => {}, droppedFailed: () => {} };
-  return new LazyWriter(new SegmentWriter(disk, parts, faults), memory, options.timers, () => {});
+  return new LazyWriter(new SegmentWriter(disk, parts, faults), memory, gate, () => {});
 }
 
 // These logs have nothing to write and end at once. Starting each one from the previous one would overflow
@@ -134,30 +137,32 @@ test('deleted logs can be garbage collected', async () => {
   expect(logs.filter((log) => log.deref() !== undefined).length).toBeLessThan(100);
 });
 
-test.each([
-  [100, 1, 3],
-  [100, 10, 11],
-  [100, 12, 19],
-  [32, 12, 3],
-])('a checkpoint of %i logs in turns of %i ms writes %i at a time', (logCount, turnMs, atOnce) => {
+/** The most logs whose data files a checkpoint opens in one turn. The disk completes every operation by the next turn. */
+function mostAtOnce(logCount: number, entryCount: number, turnMs: number): number {
   const { disk, queue } = memoryDisk();
-  const { store } = openStore(disk, queue);
+  const journal = { ...JOURNAL, fileSizeBytes: 32 << 20, lazySizeBytesMax: 32 << 20 };
+  const { store } = openStore(disk, queue, { journal });
   for (let partition = 0; partition < logCount; partition++) {
     const log = store.create({ topicId: TOPIC, partition }, LOG_CONFIG);
-    log.append([batchEntry(log)]);
+    for (let count = 0; count < entryCount; count++) log.append([batchEntry(log, { valueSizeBytes: 1 })]);
+    store.flush();
+    queue.settle();
   }
-  store.flush();
-  queue.settle();
-  let startedCount = 0;
+  const counts: number[] = [];
   const open = disk.open.bind(disk);
   disk.open = (path, options, done) => {
-    if (path.endsWith('.data')) startedCount++;
-    else open(path, options, done);
+    if (path.endsWith('.data')) counts[counts.length - 1]!++;
+    open(path, options, done);
   };
-  // The close takes a checkpoint, whose logs never get their data files.
   store.close(() => {});
-  for (let turn = 0; turn < 50; turn++) queue.turn(turnMs);
-  expect(startedCount).toBe(atOnce);
+  while (counts.push(0) < 40) queue.turn(turnMs);
+  return Math.max(...counts);
+}
+
+test('in long turns, a checkpoint writes more logs at once, unless they have many entries', () => {
+  expect(mostAtOnce(60, 1, 1)).toBe(4);
+  expect(mostAtOnce(60, 1, 30)).toBeGreaterThan(16);
+  expect(mostAtOnce(60, 512, 30)).toBeLessThanOrEqual(16);
 });
 
 test('the unsynced share counts the logs that wait and those that are being written', () => {
@@ -187,54 +192,22 @@ function stalledStore(lazySizeBytesMax: number) {
 }
 
 test.each([
-  { memory: 'short', logCount: 100, turnMs: 10, hasCheckpoint: false, atOnce: 12 },
-  { memory: 'full', logCount: 100, turnMs: 10, hasCheckpoint: false, atOnce: 40 },
-  // Long turns count only while more than 32 logs wait.
-  { memory: 'short', logCount: 36, turnMs: 10, hasCheckpoint: false, atOnce: 4 },
-  { memory: 'short', logCount: 37, turnMs: 10, hasCheckpoint: false, atOnce: 5 },
-  { memory: 'short', logCount: 100, turnMs: 1, hasCheckpoint: true, atOnce: 4 },
-  { memory: 'short', logCount: 100, turnMs: 10, hasCheckpoint: true, atOnce: 19 },
-])(
-  'the number of logs that are written at once: %j',
-  ({ atOnce, hasCheckpoint, logCount, memory, turnMs }) => {
-    const { queue, started, store } = stalledStore(logCount * (memory === 'short' ? 1_500 : 1_000));
-    for (let partition = 0; partition < logCount; partition++) {
-      const log = store.create({ topicId: TOPIC, partition }, LOG_CONFIG);
-      log.append([batchEntry(log, { valueSizeBytes: 1_000 })]);
-    }
-    store.flush();
-    queue.settle();
-    if (hasCheckpoint) store.close(() => {});
-    queue.settle();
-    for (let turn = 0; turn < 50; turn++) queue.turn(turnMs);
-    expect(started).toHaveLength(atOnce);
-  },
-);
-
-test.each([
-  [256, 32],
-  [600, 16],
-])('in long turns, a checkpoint of logs with %i entries each writes %i at a time', (entryCount, atOnce) => {
-  const { disk, queue } = memoryDisk();
-  const journal = { ...JOURNAL, fileSizeBytes: 16 << 20, lazySizeBytesMax: 16 << 20 };
-  const { store } = openStore(disk, queue, { journal });
-  for (let partition = 0; partition < 40; partition++) {
+  { memory: 'short', hasCheckpoint: false, atOnce: 4 },
+  { memory: 'full', hasCheckpoint: false, atOnce: 32 },
+  { memory: 'short', hasCheckpoint: true, atOnce: 8 },
+])('long turns start no more logs while the disk completes none: %j', ({ atOnce, hasCheckpoint, memory }) => {
+  const [logCount, turnMs] = [100, 60];
+  const { queue, started, store } = stalledStore(logCount * (memory === 'short' ? 1_500 : 1_000));
+  for (let partition = 0; partition < logCount; partition++) {
     const log = store.create({ topicId: TOPIC, partition }, LOG_CONFIG);
-    for (let count = 0; count < entryCount; count++) log.append([batchEntry(log, { valueSizeBytes: 1 })]);
-    store.flush();
-    queue.settle();
+    log.append([batchEntry(log, { valueSizeBytes: 1_000 })]);
   }
-  const opens: (() => void)[] = [];
-  const open = disk.open.bind(disk);
-  disk.open = (path, options, done) =>
-    path.endsWith('.data') ? void opens.push(() => open(path, options, done)) : open(path, options, done);
-  store.close(() => {});
+  store.flush();
   queue.settle();
-  for (let turn = 0; turn < 5; turn++) queue.turn(30);
-  expect(opens).toHaveLength(atOnce);
-  opens[0]!();
+  if (hasCheckpoint) store.close(() => {});
   queue.settle();
-  expect(opens).toHaveLength(atOnce + 1);
+  for (let turn = 0; turn < 50; turn++) queue.turn(turnMs);
+  expect(started).toHaveLength(atOnce);
 });
 
 test('logs with much to write are written one at a time', () => {

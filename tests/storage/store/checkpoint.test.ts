@@ -192,3 +192,20 @@ test.each([
     expect(Math.round((logs[0]!.durableIndex * 25_000) / 100_000)).toBe(sixths);
   },
 );
+
+test.each([
+  ['takes a checkpoint after many bytes', 5, 0],
+  ['takes none for a few bytes', 1, 16],
+])('a store that has become idle %s', (_, megabytes, replayedCount) => {
+  const { disk, queue } = memoryDisk();
+  const store = open(disk, queue);
+  const log = store.create(KEY, LOG_CONFIG);
+  for (let count = 0; count < megabytes; count++) log.append([batchEntry(log, { valueSizeBytes: 1e6 })]);
+  for (let second = 0; second < 15; second++) {
+    append(store, queue, 1);
+    queue.pass(900);
+  }
+  expect(log.checkpointedIndex).toBe(0);
+  queue.pass(10_000);
+  expect(log.lastIndex - log.checkpointedIndex).toBe(replayedCount);
+});
