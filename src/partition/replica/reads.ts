@@ -1,7 +1,6 @@
 /** Reads of one partition: fetches, offsets by time, ends of epochs. They change nothing. */
 import { ErrorCode } from '../../../protocol';
 import {
-  baseOffsetOf,
   batchEnd,
   buildBatch,
   firstRecordAtOrAfter,
@@ -281,8 +280,8 @@ export function listOffset(
       return done(offsetOutcome(side.isQuarantined ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NONE));
     }
     const outcome = recordIn(side, batch, isMax ? null : request.timestamp, startOffset);
-    // If the log begins within this batch, the records that match may all be deleted.
-    if (!isMax && isNone(outcome) && baseOffsetOf(batch, 0) < startOffset) {
+    // The records that match may be below the start of the log, or compaction may have removed them before a restore.
+    if (!isMax && isNone(outcome)) {
       return side.log.batchByTimestamp(request.timestamp, nextOffsetOf(batch, 0), endOffset, found);
     }
     done(outcome);

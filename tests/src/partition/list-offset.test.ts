@@ -1,4 +1,5 @@
 import { ErrorCode, errorName } from '../../../protocol';
+import { buildBatch, emptyBatch } from '../../../protocol/batch/record-build';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { DeleteRecordsOutcome, OffsetOutcome } from '../../../src/partition/types';
 import { textBatch, topicConfig } from '../../support/fixtures';
@@ -123,4 +124,24 @@ test('a replica that does not lead answers NOT_LEADER_OR_FOLLOWER', () => {
   const partition = world.partitions.get(TOPIC_ID, 0)!;
   expect(show(world.listOffset(partition, -2))).toBe('NOT_LEADER_OR_FOLLOWER');
   expect(errorName(world.fetch(partition, 0).errorCode)).toBe('NOT_LEADER_OR_FOLLOWER');
+});
+
+test('a search by timestamp continues after a copied batch that compaction has emptied', () => {
+  const world = new PartitionWorld();
+  const partition = world.create();
+  const batchAt = (baseOffset: number): Buffer =>
+    buildBatch({
+      records: [{ timestamp: START_MS + 10, key: null, value: null }],
+      baseOffset,
+      leaderEpoch: 1,
+    });
+  const batches = [emptyBatch(batchAt(0)), batchAt(1)];
+  const written = new Reply<ErrorCode>();
+  partition.writeVerbatim(
+    { baseOffset: 0, batches, startOffset: -1, expiresProducers: false },
+    -1,
+    written.take,
+  );
+  world.until(() => written.isThere);
+  expect(show(world.listOffset(partition, START_MS))).toBe('1 at +10 epoch 1');
 });
