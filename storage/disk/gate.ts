@@ -127,7 +127,7 @@ export class DiskGate {
       isUrgent,
       start: (ended) => {
         const isPaced = this.#durableWrites.isYielding && isUrgent?.() !== true;
-        const [piece, rest] = isPaced ? splitAt(buffers, PIECE_SIZE_BYTES) : [buffers, []];
+        const [piece, rest] = splitAt(buffers, isPaced ? PIECE_SIZE_BYTES : Number.POSITIVE_INFINITY);
         const sizeBytes = piece.reduce((sum, { length }) => sum + length, 0);
         const next: Done = (error) => {
           if (error !== null || rest.length === 0) done(error);
