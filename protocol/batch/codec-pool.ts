@@ -1,4 +1,4 @@
-/** The threads for batches of ordinary size. They start one by one as the load requires, and no task waits for a start. */
+/** The threads for batches of ordinary size. They start one by one as the load requires. */
 import { type CodecWorker, EMPTY_TASK, type OnResponse } from './codec-worker';
 import type { CodecTask } from './codecs-thread';
 
@@ -10,6 +10,7 @@ const RETRY_MS = 5_000;
 export class CodecPool {
   readonly #queue: { readonly create: () => CodecTask; readonly onResponse: OnResponse }[] = [];
   #mayGrowAtMs = 0;
+  #runningCount = 0;
 
   constructor(
     private readonly workers: readonly CodecWorker[],
@@ -40,7 +41,7 @@ export class CodecPool {
     });
   }
 
-  /** @param create  Called when a thread has room. The pool must be ready. */
+  /** @param create  Called when a thread has room. Unless the pool is ready, the task waits for a start. */
   submit(create: () => CodecTask, onResponse: OnResponse): void {
     this.#queue.push({ create, onResponse });
     this.#dispatch();
@@ -56,9 +57,12 @@ export class CodecPool {
       const worker = this.workers.reduce((best, each) =>
         each.isReady && (!best.isReady || each.taskCount < best.taskCount) ? each : best,
       );
-      if (worker.taskCount >= TASKS_PER_THREAD) return;
+      // A thread may have tasks from elsewhere, whose end would not bring this queue its turn.
+      if (worker.taskCount >= TASKS_PER_THREAD && this.#runningCount > 0) return;
+      this.#runningCount++;
       const { create, onResponse } = this.#queue.shift()!;
       worker.submit(create(), (error, response) => {
+        this.#runningCount--;
         this.#dispatch();
         onResponse(error, response);
       });

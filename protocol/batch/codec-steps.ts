@@ -3,8 +3,9 @@
  * for a thread: compaction works on one at a time, and could not keep up with the producers that fill the queue.
  */
 import { compressionOf, HEADER_SIZE_BYTES, sizeBytesOf } from './batch';
+import { OFFLOADED_SIZE_BYTES_MIN } from './codec-load';
 import type { CodecDone, Codecs } from './codecs';
-import { CompressionCode, compress, decompress } from './compression/compression';
+import { CompressionCode, compress, decompress, isSlowLevel } from './compression/compression';
 import { CompressionError } from './compression/error';
 import { DECOMPRESSED_SIZE_BYTES_MAX } from './records';
 
@@ -99,7 +100,8 @@ export function* compressSteps(
   level: number | null = null,
 ): Generator<Step, Buffer> {
   if (codecs === null || code === CompressionCode.none) return compress(code, level, bytes);
-  const isSmall = bytes.length <= codecs.hereSizeBytesMax;
+  const isSmall =
+    bytes.length <= (isSlowLevel(code, level) ? OFFLOADED_SIZE_BYTES_MIN : codecs.hereSizeBytesMax);
   if (isSmall && !codecs.offloads(bytes.length, false)) return compress(code, level, bytes);
   return yield* resultOf((done) => codecs.compress(code, level, bytes, done));
 }

@@ -64,6 +64,8 @@ class ThreadCodecs implements Codecs {
   /** At most one for each task that the pool runs at a time. */
   readonly #freeMemory: SharedArrayBuffer[] = [];
   readonly #large: CodecWorker;
+  /** The same thread, for work that must leave the event loop while the pool has none. */
+  readonly #sparePool: CodecPool;
   /** Start the validation of one large batch each. One runs at a time, because each copies its batch. */
   readonly #produced: (() => void)[] = [];
   /** Does the work of a thread that cannot start. The next task tries the thread again. */
@@ -78,6 +80,7 @@ class ThreadCodecs implements Codecs {
     );
     this.#pool = new CodecPool(workers, nowMs);
     this.#large = new CodecWorker(program, LARGE_IDLE_MS, this.#onFailure);
+    this.#sparePool = new CodecPool([this.#large], nowMs);
     this.#nowMs = nowMs;
   }
 
@@ -124,12 +127,13 @@ class ThreadCodecs implements Codecs {
   }
 
   validateAhead(batches: readonly ProducedBatch[], done: (results: (BatchResult | null)[]) => void): void {
+    const pool = this.#pool.isReady ? this.#pool : this.#sparePool;
     const groups = groupsOf(batches);
     const results: (BatchResult | null)[][] = [];
     let leftCount = groups.length;
     groups.forEach((group, at) => {
       let joined: Buffer;
-      this.#pool.submit(
+      pool.submit(
         () => {
           joined = this.#join(group);
           return validationTask(group, joined, this.validatedHereSizeBytesMax);

@@ -38,8 +38,8 @@ export interface Codecs extends CodecLimits {
   /** See `validateBatch`. The records are borrowed until `done` is called. */
   validate(batch: ProducedBatch, done: (result: BatchResult) => void): void;
   /**
-   * Validates ordinary batches, right after `offloads` has returned true. Calls may complete in any order. A batch whose
-   * result is null is unchanged, and needs `validate`: it was too large, or its thread failed.
+   * Validates ordinary batches, for which it starts a thread unless `offloads` has just returned true. Calls may complete in
+   * any order. A batch whose result is null is unchanged, and needs `validate`: it was too large, or its thread failed.
    */
   validateAhead(batches: readonly ProducedBatch[], done: (results: (BatchResult | null)[]) => void): void;
   /** Calls `warn`, at most once a minute, when a thread cannot start or has failed. */

@@ -8,6 +8,7 @@ import {
   compressionCodeOf,
   compressionOf,
   HEADER_SIZE_BYTES,
+  isSlowLevel,
   OFFLOADED_SIZE_BYTES_MIN,
   type ProducedBatch,
   zstdFrameAt,
@@ -98,11 +99,12 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
   }
   if (sizeBytes <= codecs.hereSizeBytesMax && found.every(isCheap)) return null;
   const mayQueue = sizeBytes > SMALL_SIZE_BYTES_MAX || connection.order.isPipelining;
-  if (hasTimeQuota(context) || !codecs.offloads(sizeBytes, mayQueue)) return null;
+  const isOffloaded = !hasTimeQuota(context) && codecs.offloads(sizeBytes, mayQueue);
+  if (!isOffloaded && !found.some(isSlow)) return null;
   const nowMs = brokerTime.nowMs();
   return found.map(({ partition: { topicName, index, config }, records }) => ({
     records,
-    config: validationOf(topicName, index, config!),
+    config: { ...validationOf(topicName, index, config!), reportsContents: false },
     nowMs,
     apiVersion,
   }));
@@ -122,6 +124,14 @@ function isCheap({ partition, records }: Candidate): boolean {
   return frame?.end === records.length && frame.contentSizeBytesMax <= CHEAP_ZSTD_RATIO_MAX * records.length;
 }
 
+/** One such batch can take hundreds of milliseconds to recompress, so it leaves the event loop under any load. */
+function isSlow({ partition, records }: Candidate): boolean {
+  const { compressionLevels, compressionType } = partition.config!;
+  if (compressionType !== 'gzip' && compressionType !== 'zstd') return false;
+  const code = compressionCodeOf(compressionType);
+  return code !== compressionOf(records, 0) && isSlowLevel(code, compressionLevels[compressionType]);
+}
+
 /** Such a client's work stays in the handler, where its time is measured. */
 function hasTimeQuota(context: RequestContext): boolean {
   const { host, quotas } = context.broker;
@@ -130,8 +140,10 @@ function hasTimeQuota(context: RequestContext): boolean {
 }
 
 /** False where the event loop needs the decompressed records: to check their schemas, or to store them. */
-function gainsFromThread({ config }: Partition, records: Buffer): boolean {
-  if (config === null || config.schemaValidation !== null || records.length < HEADER_SIZE_BYTES) return false;
+function gainsFromThread(partition: Partition, records: Buffer): boolean {
+  const { config } = partition;
+  if (config === null || records.length < HEADER_SIZE_BYTES) return false;
+  if (config.schemaValidation !== null) return isSlow({ partition, records });
   if (config.compressionType === 'producer') return compressionOf(records, 0) !== CompressionCode.none;
   return config.compressionType !== 'uncompressed';
 }

@@ -45,6 +45,12 @@ export function compress(code: CompressionCode, level: number | null, bytes: Buf
   }
 }
 
+/** These levels take from several to a hundred times as long as the default, so the size does not tell what a batch costs. */
+export function isSlowLevel(code: CompressionCode, level: number | null): boolean {
+  if (level === null) return false;
+  return (code === CompressionCode.zstd && level >= 9) || (code === CompressionCode.gzip && level >= 7);
+}
+
 /** Largest compression ratio of the format. */
 const GZIP_RATIO_MAX = 1032;
 

@@ -216,6 +216,14 @@ describe('the pool', () => {
   const ahead = (batches: readonly ProducedBatch[]) =>
     new Promise<(BatchResult | null)[]>((resolve) => codecs.validateAhead(batches, resolve));
 
+  test('without a pool, batches are validated on the thread of large ones, even behind its backlog', async () => {
+    codecs = nodeCodecs(file);
+    for (let count = 0; count < 10; count++)
+      codecs.compress(CompressionCode.gzip, 9, Buffer.alloc(100), () => {});
+    expect(await ahead([produced(Buffer.alloc(5000))])).toMatchObject([{ errorCode: 0 }]);
+    expect(threads).toHaveLength(1);
+  });
+
   test('a light load starts no thread, however long it lasts', async () => {
     for (let count = 0; count < 1000; count++, nowMs += 100)
       expect(codecs.offloads(100_000, true)).toBe(false);

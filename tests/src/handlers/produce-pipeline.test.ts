@@ -233,3 +233,23 @@ test('a request that no thread takes keeps the next one from starting until it i
   tasks[0]!();
   await elapseUntil(broker.world, () => tasks.length === 2);
 });
+
+test.each([
+  ['zstd', 8, none, 0],
+  ['zstd', 9, none, 1],
+  ['zstd', 19, lz4, 1],
+  ['zstd', 19, zstd, 0],
+  ['gzip', 6, none, 0],
+  ['gzip', 7, none, 1],
+])(
+  'on an idle broker, a topic with %s level %d and a batch of codec %d make %d tasks',
+  async (type, level, compression, count) => {
+    const configs = { 'compression.type': type, [`compression.${type}.level`]: String(level) };
+    await createTopic(broker, 't', { configs });
+    const tasks = pauseThreads();
+    broker.broker.services.host.codecs.offloads = () => false;
+    send(batch([noise(5000).repeat(5)], { compression }));
+    await elapse(broker.world, 100);
+    expect([tasks.length, client.frames.length]).toEqual([count, 1 - count]);
+  },
+);
