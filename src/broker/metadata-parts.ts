@@ -90,6 +90,7 @@ export class MetadataParts {
     const leaders = this.leaders;
     this.#options = options;
     this.machine = new MetadataMachine(options.clusterId, (_image, delta) => this.#onImage(delta));
+    this.machine.onRecord = () => this.clusterServices?.link.keepAlive();
     this.strays = new StrayLogs({
       store: options.store,
       host,

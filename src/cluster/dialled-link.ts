@@ -232,6 +232,15 @@ export class DialledLink implements StreamHandler {
     this.#writer.end();
   }
 
+  /** Writes a notice that has no handler, ahead of all frames that wait. Any bytes end a silence. */
+  keepAlive(): void {
+    if (this.state !== 'open' || this.#fault !== null) return;
+    const writer = new FrameWriter();
+    writeBody(writer, FrameKind.told, 0, '', NO_BYTES);
+    this.#options.traffic.bytesOut += writer.sizeBytes;
+    this.#stream!.write([Buffer.concat(writer.take())], () => {});
+  }
+
   /**
    * All partitions send their messages in one call at the end of a turn. If they left at the end of the next turn, each
    * step of an election or a commit would first wait for the requests of all clients.

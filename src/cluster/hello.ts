@@ -41,6 +41,8 @@ export interface Hello extends PeerIdentity {
   readonly isOffer?: boolean;
   /** The settings of the controller listener may not fit `port`, so the sender would rather make an offer. */
   readonly hasOwnSettings?: boolean;
+  /** See `quotaStallMs`. Absent without a CPU quota, and in releases before 0.5.0. */
+  readonly quotaStallMs?: number;
 }
 
 export type HelloResponse =
@@ -99,6 +101,9 @@ export function decodeHelloBody(body: Buffer): Hello {
       : { voterId: fields.voterId === null ? null : wholeNumber(fields.voterId, 'voterId') }),
     ...(fields.isOffer === true ? { isOffer: true } : {}),
     ...(fields.hasOwnSettings === true ? { hasOwnSettings: true } : {}),
+    ...(fields.quotaStallMs === undefined
+      ? {}
+      : { quotaStallMs: wholeNumber(fields.quotaStallMs, 'quotaStallMs') }),
   };
 }
 

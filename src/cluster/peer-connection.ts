@@ -313,6 +313,10 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     else link.whenRoom(sizeBytesMax, run, flow);
   }
 
+  keepAlive(): void {
+    this.#open()?.keepAlive();
+  }
+
   helloAgain(): void {
     if (this.#in !== null) this.onHelloAgain(this.#in, this.#in.hello);
     const link = this.#out;
@@ -379,6 +383,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   onHelloAgain(link: AcceptedLink, hello: Hello): void {
     if (this.#context.whyRefused(hello) !== null) link.onClose(null);
+    else if (hello !== link.hello) this.#silenceLimit.quotaStallMs = hello.quotaStallMs ?? 0;
   }
 
   // Links.
@@ -395,6 +400,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (before?.bootId === hello.bootId && before.link >= hello.link) return null;
     if (this.#identity?.bootId === hello.bootId && this.#dialBack === 'pending') this.#dialBack = 'missed';
     this.#meet(hello, null);
+    this.#silenceLimit.quotaStallMs = hello.quotaStallMs ?? 0;
     this.#in?.close();
     this.#onGreeted(ROUND_TRIP_MS_MAX);
     this.#remoteAddress = stream.remoteAddress;

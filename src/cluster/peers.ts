@@ -20,7 +20,7 @@ import { PeerConnection, type PeerConnectionContext, type PeerConnectionLimits }
 import { PeerDiscovery } from './peer-discovery';
 import type { ResponseCallback } from './peer-requests';
 import type { RecordTarget } from './record-route';
-import { OwnStalls } from './silence-limit';
+import { OwnStalls, quotaStallMs } from './silence-limit';
 import type { PeerIdentity, PeerListener, PeerState, Peers, RaftMessage, RecordTraffic } from './types';
 
 export interface PeerLinksOptions {
@@ -62,6 +62,8 @@ type RequestHandler = (from: PeerIdentity, body: Buffer, respond: (body: Buffer)
 const REFUSALS_MAX = 1_000;
 /** Far above the size of any cluster: bounds the memory that invented node ids can take. */
 const PEER_CONNECTIONS_MAX = 1_000;
+/** A container's quota can be changed while it runs. */
+const QUOTA_CHECK_MS = 2_000;
 
 const SECOND_CLUSTER_ADVICE =
   'If one of them has started on an empty disk, it has founded a second cluster: stop it, move its data directory ' +
@@ -78,6 +80,8 @@ export class PeerLinks implements Peers {
   readonly #refusals = new Map<number, string>();
   readonly #seekers = new Set<PeerDiscovery>();
   #timer: Timer | null = null;
+  #quotaCheckAtMs = Number.NEGATIVE_INFINITY;
+  #beatAtMs = 0;
   #isClosed = false;
 
   constructor(options: PeerLinksOptions) {
@@ -125,6 +129,14 @@ export class PeerLinks implements Peers {
 
   send(key: LogKey, message: RaftMessage): void {
     this.#contacts.get(message.to.nodeId)?.send(key, message);
+  }
+
+  keepAlive(): void {
+    const { host, limits } = this.#options;
+    const nowMs = host.monotonic.nowMs();
+    if (nowMs - this.#beatAtMs < 2 * limits.heartbeatIntervalMs) return;
+    this.#beatAtMs = nowMs;
+    for (const contact of this.#contacts.values()) contact.keepAlive();
   }
 
   doubt(nodeId: number): void {
@@ -288,7 +300,9 @@ export class PeerLinks implements Peers {
 
   #beat(): void {
     const { host, limits } = this.#options;
-    const dueMs = host.monotonic.nowMs() + limits.heartbeatIntervalMs;
+    this.#beatAtMs = host.monotonic.nowMs();
+    const dueMs = this.#beatAtMs + limits.heartbeatIntervalMs;
+    if (dueMs >= this.#quotaCheckAtMs) this.#checkQuota(dueMs);
     this.#timer = host.monotonic.after(limits.heartbeatIntervalMs, () => {
       const nowMs = host.monotonic.nowMs();
       this.#context.ownStalls.add(nowMs, nowMs - dueMs);
@@ -296,6 +310,15 @@ export class PeerLinks implements Peers {
       for (const contact of this.#contacts.values()) contact.tick(nowMs);
       this.#limitBuffers();
     });
+  }
+
+  #checkQuota(nowMs: number): void {
+    this.#quotaCheckAtMs = nowMs + QUOTA_CHECK_MS;
+    const { ownStalls } = this.#context;
+    const stallMs = quotaStallMs(this.#options.host.cpuQuota?.());
+    if (stallMs === ownStalls.quotaStallMs) return;
+    ownStalls.quotaStallMs = stallMs;
+    this.sayHello();
   }
 
   /** Each link has its own limits, but there may be many. Two peers may reach theirs at once. */
@@ -319,12 +342,14 @@ export class PeerLinks implements Peers {
 
   #hello(link: number): Hello {
     const { clusterId, address } = this.#options;
+    const stallMs = this.#context.ownStalls.quotaStallMs;
     const founding = this.#options.founding?.() ?? null;
     return {
       ...this.self,
       formats: this.#formats,
       clusterId: clusterId(),
       ...(founding === null ? {} : { founding }),
+      ...(stallMs === 0 ? {} : { quotaStallMs: stallMs }),
       link,
       ...address(),
       ...(this.#options.hasOwnSettings === true ? { hasOwnSettings: true } : {}),

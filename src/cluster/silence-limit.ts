@@ -1,12 +1,14 @@
 /**
  * Decides after how many silent ticks a peer is declared down. On an overloaded machine a live process may be
  * silent for longer than the configured limit, and each such false positive causes elections. The limit
- * therefore rises for two reasons:
+ * therefore rises for three reasons:
  *
+ * - The peer or this node has a small CPU quota, under which the first long task of a quiet broker comes without warning.
  * - The peer or this node stalls frequently (`StallHistory`). This prevents false positives.
  * - The peer was declared down and then heard again. The first such extension is short, because a starting
  *   process often blocks once, and a later crash must be detected quickly.
  */
+import type { CpuQuota } from '../host/host';
 import { StallHistory } from './stall-history';
 
 export interface SilenceSettings {
@@ -29,8 +31,19 @@ const CALM_TICKS = { first: 80, most: 1_200 } as const;
 const CALM_FACTOR = 4;
 const FORGOTTEN_TICKS = 6_000;
 
+/** The CPU time of a long turn, with the compiler's and the garbage collector's threads, which share the quota. */
+const LONG_TURN_CPU_MS = 400;
+
+/** How long a process with this quota may be silent although it is working. */
+export function quotaStallMs(quota: CpuQuota | null | undefined): number {
+  if (quota == null) return 0;
+  return Math.ceil(LONG_TURN_CPU_MS / (quota.cores * quota.periodMs)) * Math.ceil(quota.periodMs);
+}
+
 /** The stalls of this node's own event loop, which all its contacts take into account. */
 export class OwnStalls {
+  /** See `quotaStallMs`. */
+  quotaStallMs = 0;
   readonly #settings: SilenceSettings;
   readonly #history = new StallHistory();
 
@@ -46,11 +59,13 @@ export class OwnStalls {
   }
 
   predictedMs(nowMs: number): number {
-    return this.#history.predictedMs(nowMs);
+    return Math.max(this.quotaStallMs, this.#history.predictedMs(nowMs));
   }
 }
 
 export class SilenceLimit {
+  /** The peer's: see `quotaStallMs`. */
+  quotaStallMs = 0;
   readonly #intervalMs: number;
   readonly #configuredTicks: number;
   readonly #ceilingTicks: number;
@@ -91,7 +106,11 @@ export class SilenceLimit {
 
   /** What `ticksMin` would be if the peer were heard now. */
   predictedTicks(nowMs: number): number {
-    const predictedMs = Math.max(this.#history.predictedMs(nowMs), this.#own.predictedMs(nowMs));
+    const predictedMs = Math.max(
+      this.quotaStallMs,
+      this.#history.predictedMs(nowMs),
+      this.#own.predictedMs(nowMs),
+    );
     return Math.min(this.#ceilingTicks, Math.max(this.#configuredTicks, this.#ticksOf(predictedMs)));
   }
 

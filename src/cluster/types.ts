@@ -102,6 +102,8 @@ export interface Peers {
    * extension for earlier false positives; the next message from it ends that.
    */
   doubt(nodeId: number): void;
+  /** For each step of long work that cannot yield to the event loop: replaces a heartbeat that is overdue. */
+  keepAlive?(): void;
   /** Sends a one-way notice; `topic` selects the handler. Dropped under the same conditions as `send`. */
   tell(nodeId: number, topic: string, body: Buffer): void;
   /** Sends a request. `done` is called once. `timeoutMs` limits the wait, not the work of the peer. */

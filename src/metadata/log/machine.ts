@@ -42,6 +42,8 @@ export class MetadataMachine implements Machine, ControllerState {
   readonly deletedTopics = new DeletedTopics();
   /** The newest committed image. Goes back only with `changeHistory`, not while the log is replayed again. */
   committedImage: ClusterImage;
+  /** Called before each record. A batch is replayed in one turn, and may have tens of thousands. */
+  onRecord = (): void => {};
   readonly #clusterId: string;
   readonly #onImage: (image: ClusterImage, delta: ImageDelta) => void;
   #edit: ImageEdit | null = null;
@@ -74,6 +76,7 @@ export class MetadataMachine implements Machine, ControllerState {
 
   replay(record: MachineRecord, offset: number): void {
     if (this.#isRepeated) return;
+    this.onRecord();
     const decoded = decodeMetadataRecord(record.value, offset);
     // Needed only as the first record of a shortened log; readers of the earlier log have this state already.
     if (decoded.kind === 'snapshot') {

@@ -92,6 +92,8 @@ export interface MetadataPeers {
     timeoutMs: number,
     done: () => void,
   ): void;
+  /** See `Peers.keepAlive`. */
+  keepAlive(): void;
   /** This broker or one of its peers hears that node. */
   isAlive(nodeId: number): boolean;
   /** Asks a partition's leader to transfer leadership. False if it will not, or if the outcome is unknown. */
@@ -576,7 +578,10 @@ export class BrokerMetadata implements Metadata {
             return { records: [], response: change.refuse(request, diskFull(nodeId)) };
           const error = checkReleases(machine.image, records) ?? this.#memory.check(machine.image, records);
           if (error !== null) return { records: [], response: change.refuse(request, error) };
-          const encoded = records.map((record) => ({ key: null, value: encodeMetadataRecord(record) }));
+          const encoded = records.map((record) => {
+            this.#options.peers?.keepAlive();
+            return { key: null, value: encodeMetadataRecord(record) };
+          });
           isChanged = records.length > 0;
           return { records: encoded, response };
         } catch (error) {

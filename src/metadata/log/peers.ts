@@ -112,6 +112,10 @@ export class MetadataLink implements MetadataPeers {
     for (const { identity } of peers.peers()) leadersWantedNotice.send(peers, identity.nodeId, null);
   }
 
+  keepAlive(): void {
+    this.#peers.keepAlive?.();
+  }
+
   isAlive(nodeId: number): boolean {
     return this.#peers.peer(nodeId)?.isHeard === true || this.#fitness.isReachedByPeer(nodeId);
   }
