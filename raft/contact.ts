@@ -66,13 +66,15 @@ export function needsTime<E extends Entry>(raft: Raft<E>): boolean {
  * Every connected follower either has the whole log, or was sent the rest and has room in its window for more.
  * What the next `ready` sends counts as sent: an overloaded host takes several ticks to call it.
  * So does the probe of a new leader, until its term is committed. After that the progress of the others would hide a
- * follower that has lost its probe.
+ * follower that has lost its probe, unless the host limits that wait itself and `awaitsProbes`.
  */
-export function awaitsOnlyResponses<E extends Entry>(raft: Raft<E>): boolean {
+export function awaitsOnlyResponses<E extends Entry>(raft: Raft<E>, awaitsProbes = false): boolean {
   const { commitIndex, lastIndex } = raft.log;
   const isNewLeader = commitIndex < raft.termStartIndex;
-  return raft.progress.every(({ id, inflight, isConnected, matchIndex, probeSent, state }) => {
+  return raft.progress.every(({ id, inflight, isConnected, matchIndex, probeSent, readPending, state }) => {
     if (sameReplica(id, raft.self) || !isConnected) return true;
+    if (awaitsProbes && (readPending || (state === 'probe' && (probeSent || raft.mustReplicate))))
+      return true;
     if (state === 'probe') return isNewLeader && (probeSent || raft.mustReplicate);
     if (state !== 'replicate' || inflight.length >= raft.config.inflightMessagesMax) return false;
     return raft.mustReplicate || matchIndex === lastIndex || inflight[inflight.length - 1] === lastIndex;

@@ -147,6 +147,10 @@ export class Node<E extends Entry> {
   get awaitsOnlyResponses(): boolean {
     return awaitsOnlyResponses(this.#raft);
   }
+  /** The same, where followers may also wait for a probe's response or for an `EntryRead`. */
+  get awaitsOnlyCatchUp(): boolean {
+    return awaitsOnlyResponses(this.#raft, true);
+  }
 
   /**
    * Why this replica is fenced, or null: a message has shown that its history and the sender's contradict each

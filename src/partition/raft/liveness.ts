@@ -168,20 +168,32 @@ export class Liveness implements PeerListener {
   }
 
   /**
-   * Partitions in use elect their next leader first, then the others. The partitions that this broker leads
-   * come last: they continue with one replica fewer. Thousands of changes at once would delay every election.
+   * Partitions in use elect their next leader first, and then the rest of their topics, to which the next key may lead.
+   * Idle topics follow later. The partitions that this broker leads come last: they continue with one replica fewer.
+   * Thousands of changes at once would delay every election.
    */
   #lose(nodeId: number): void {
     // The walk may arrive late: if the node is connected again, the walk after that connection follows.
-    const visit: Visit = (member, membership) =>
-      !this.#options.isConnected(nodeId) && this.#lost(member, membership, nodeId);
-    this.#walkFirst((member, membership) => {
-      if (this.#isDeserted(member, membership)) return true;
-      if (member.node.role === 'leader' || !membership.isInUse || !visit(member, membership)) return false;
+    const visit = (member: RaftMember, membership: RaftMembership, isUrgent?: boolean): boolean =>
+      !this.#options.isConnected(nodeId) && this.#lost(member, membership, nodeId, isUrgent);
+    const hurry: Visit = (member, membership) => {
+      if (member.node.role === 'leader' || !visit(member, membership, true)) return false;
       this.#elections.hurry();
       this.#options.host.onFailover?.();
       return true;
-    });
+    };
+    const topicsInUse = new Set<string>();
+    this.#walkFirst(
+      (member, membership) => {
+        const { isInUse } = membership;
+        if (isInUse) topicsInUse.add(membership.topicId);
+        return this.#isDeserted(member, membership) || (isInUse && hurry(member, membership));
+      },
+      (member, membership) =>
+        member.node.leader?.nodeId === nodeId &&
+        topicsInUse.has(membership.topicId) &&
+        hurry(member, membership),
+    );
     this.#walk(
       (member, membership) => member.node.role !== 'leader' && visit(member, membership),
       MAX_WAIT_TICKS,
@@ -202,11 +214,11 @@ export class Liveness implements PeerListener {
     return true;
   }
 
-  #lost(member: RaftMember, membership: RaftMembership, nodeId: number): boolean {
+  #lost(member: RaftMember, membership: RaftMembership, nodeId: number, isUrgent?: boolean): boolean {
     // The first election of a partition may be waiting for that node.
     const wasAwaited = member.node.term === 0 && membership.replicas.includes(nodeId);
     if (!member.contactLost(nodeId) && !wasAwaited) return false;
-    this.#elect(member, membership, 0);
+    this.#elect(member, membership, 0, PRECEDENCE_TICKS, isUrgent);
     return true;
   }
 
@@ -226,6 +238,7 @@ export class Liveness implements PeerListener {
     { replicas, isInUse }: RaftMembership,
     maxWaitTicks: number,
     precedenceTicks = PRECEDENCE_TICKS,
+    isUrgent = isInUse,
   ): void {
     let precedence = 0;
     const { isConnected, isFit, selfId } = this.#options;
@@ -236,9 +249,9 @@ export class Liveness implements PeerListener {
         precedence++;
     }
     const ticks = maxWaitTicks + precedence * precedenceTicks;
-    if (ticks === 0) return this.#elections.plan(member, isInUse);
+    if (ticks === 0) return this.#elections.plan(member, isUrgent);
     member.expectLeader(ticks);
-    if (isInUse && maxWaitTicks === 0) this.#elections.watch(member);
+    if (isUrgent && maxWaitTicks === 0) this.#elections.watch(member);
   }
 
   #walk(visit: Visit, maxWaitTicks = 0): void {
@@ -248,9 +261,9 @@ export class Liveness implements PeerListener {
   }
 
   /** The walks that have begun continue afterwards. */
-  #walkFirst(visit: Visit): void {
+  #walkFirst(...visits: Visit[]): void {
     if (this.#isClosed) return;
-    this.#walks.unshift({ visit, latestTick: 0, memberships: null });
+    this.#walks.unshift(...visits.map((visit) => ({ visit, latestTick: 0, memberships: null })));
     this.#resume();
   }
 

@@ -35,6 +35,11 @@ const STALLED_TICKS_MAX = 128;
  * they are only slow, and probes would add to their load.
  */
 const IN_FLIGHT_TICKS = 50;
+/**
+ * After a new contact, a follower that is catching up gets one heartbeat in this many ticks. A broker takes seconds to open
+ * thousands of logs, and keeps their messages until then. A voter that has lost its probe requests votes, which renews it.
+ */
+const RETURN_TICKS = 100;
 
 /**
  * While batches follow each other within this time, followers learn the commit index from the next append. That takes
@@ -94,6 +99,8 @@ export class RaftMember implements NodeHost<LogEntry> {
   /** Sum of the indexes of all replicas at the last tick, and the number of ticks since it changed. */
   #reached = 0;
   #stalledTicks = 0;
+  /** Ticks since a follower has returned; -1 once all have caught up, or one needs more than time. */
+  #returnTicks = -1;
   /** Ticks since the last proposal. */
   #quietTicks = 0;
   /** Consecutive small batches that came within `COMMIT_DELAY_MS` of a batch. */
@@ -343,6 +350,8 @@ export class RaftMember implements NodeHost<LogEntry> {
     const { node } = this;
     if (node.role === 'leader') {
       node.contactMade(nodeId);
+      if (node.state.progress.some(({ id, isVoter }) => id.nodeId === nodeId && isVoter))
+        this.#returnTicks = 0;
       this.#owner.mark();
       return false;
     }
@@ -424,12 +433,13 @@ export class RaftMember implements NodeHost<LogEntry> {
     if (this.#isLeft) return false;
     const defersCommit = this.#tickDeferredCommit();
     if (!node.needsTime && !this.#awaitsLeader) {
+      this.#returnTicks = -1;
       node.rest();
       return defersCommit;
     }
     if (node.role === 'leader' && !this.#isReminderDue(isBusyTick)) {
       // A turn checks whether lagging followers are still in sync.
-      if (isBusyTick) this.#owner.mark();
+      if (isBusyTick && this.#returnTicks < 0) this.#owner.mark();
       return true;
     }
     if (node.leader === null) this.#awaitsLeader = false;
@@ -445,6 +455,9 @@ export class RaftMember implements NodeHost<LogEntry> {
   #isReminderDue(isBusyTick: boolean): boolean {
     const { state, commitIndex } = this.node;
     if (state.transferTarget !== null || state.pendingReads.length > 0) return true;
+    if (this.#returnTicks >= 0 && this.node.awaitsOnlyCatchUp)
+      return this.#returnTicks++ % RETURN_TICKS >= RETURN_TICKS - state.config.heartbeatTicks;
+    this.#returnTicks = -1;
     const reached = state.progress.reduce((sum, { matchIndex }) => sum + matchIndex, commitIndex);
     const isMoving = reached !== this.#reached;
     this.#reached = reached;
@@ -480,6 +493,7 @@ export class RaftMember implements NodeHost<LogEntry> {
     if (ready.leadership?.role === 'leader') {
       this.#ledSinceMs = this.#context.host.monotonic.nowMs();
       this.#awaySinceMs = null;
+      this.#returnTicks = -1;
     }
     if (ready.hardState !== null) stored.saveHardState(ready.hardState);
     // A fenced replica stores no more entries. It still tells its followers that it has stepped down.

@@ -122,6 +122,10 @@ export class RaftMembership implements MemberOwner {
     return this.#member === null ? null : this.#member.node;
   }
 
+  get topicId(): string {
+    return this.#log.stored.key.topicId;
+  }
+
   /** Node ids, preferred leader first. */
   get replicas(): readonly number[] {
     return this.#replicas;
