@@ -201,6 +201,11 @@ export class DialledLink implements StreamHandler {
     this.#interval = 'free';
   }
 
+  /** See `SendWindow.tick`. */
+  tick(elapsedMs: number, stallMs: number): void {
+    this.#window?.tick(elapsedMs, stallMs);
+  }
+
   /** Drops the backlog, which must not arrive as a part of the next contact. */
   endContact(): void {
     this.#pause?.cancel();
@@ -363,7 +368,7 @@ export class DialledLink implements StreamHandler {
     }
     if (this.#interval === 'burst') {
       do {
-        backlog.writeTo(this.#writer, window.stepSizeBytes, this.#maySplit);
+        backlog.writeTo(this.#writer, window.stepSizeBytes, this.#maySplit && window.needsPieces);
         this.#mark(window);
       } while (backlog.sizeBytes > 0 && this.#mayStep(window));
     } else if (window.needsMark(this.#position)) this.#mark(window);

@@ -641,13 +641,16 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   // State.
 
-  /** Called once in each heartbeat interval. */
-  tick(nowMs: number): void {
+  /** Called once in each heartbeat interval, `lateMs` after its end. */
+  tick(nowMs: number, lateMs: number): void {
     this.#reportFaults(this.dialFault, this.#peersFault);
     if (this.isHeard) this.#silenceLimit.tick(this.#silentTicks, nowMs);
     if (this.#graceTicks > 0) this.#graceTicks--;
     else this.#silentTicks++;
     this.#route?.tick();
+    const intervalMs = this.#context.limits.heartbeatIntervalMs;
+    // Two ticks may fall between two punctual heartbeats.
+    this.#out?.tick(intervalMs + lateMs, Math.max(lateMs, (this.#silentTicks - 2) * intervalMs));
     this.#dialTicks++;
     if (this.#out !== null && this.#out.state !== 'open' && this.#isOverdue(this.#out)) {
       this.#retireAttempt();

@@ -307,7 +307,7 @@ export class PeerLinks implements Peers {
       const nowMs = host.monotonic.nowMs();
       this.#context.ownStalls.add(nowMs, nowMs - dueMs);
       this.#beat();
-      for (const contact of this.#contacts.values()) contact.tick(nowMs);
+      for (const contact of this.#contacts.values()) contact.tick(nowMs, nowMs - dueMs);
       this.#limitBuffers();
     });
   }

@@ -14,6 +14,10 @@ const TARGET = { roundTrips: 1.25, lateTimers: 2, extraMs: 4 } as const;
 /** Steps leave a little faster than the link carries them, and early enough for a timer that is late. */
 const PACING = { gain: 1.1, aheadMs: 1, stepMsMax: 20 } as const;
 const DECAY_MS = 300;
+/** A process that is suspended in the middle of a burst looks like a slow link. So delays of a few stalls are no queue. */
+const STALLS = { count: 3, decayMs: 3_000, jitterMs: 5 } as const;
+/** If a link this short needs such a window, a whole append delays others very little, and pieces would cost a copy. */
+const WHOLE_FRAMES = { roundTripMs: 1, sizeBytes: 1 << 20 } as const;
 /**
  * The window grows if the link could have carried `min` times as much. One such round may be a stall, so the factor rises
  * from `first` to `max` only while they follow each other.
@@ -53,6 +57,8 @@ export class SendWindow {
   #nextStepAtMs = 0;
   /** How late the ends of recent pauses were. */
   #lateMs = 0;
+  /** The longest recent stall of either process. */
+  #stallMs = 0;
 
   constructor(position: number, roundTripMs: number) {
     this.#markedPosition = this.#readPosition = position;
@@ -66,7 +72,7 @@ export class SendWindow {
 
   /** The distance between the marks of a burst. */
   get stepSizeBytes(): number {
-    const share = (STEP.durationMs * Math.max(...this.#bytesPerMs)) / this.#sizeBytes;
+    const share = ((STEP.durationMs + this.#stallMs / 2) * Math.max(...this.#bytesPerMs)) / this.#sizeBytes;
     return Math.ceil(this.#sizeBytes * Math.min(STEP.shareMax, Math.max(STEP.shareMin, share)));
   }
 
@@ -81,6 +87,18 @@ export class SendWindow {
 
   onPauseEnded(lateMs: number): void {
     this.#lateMs = Math.max(this.#lateMs, lateMs);
+  }
+
+  /** Called periodically. One of the two processes has not run for `stallMs`. */
+  tick(elapsedMs: number, stallMs: number): void {
+    this.#stallMs = Math.max(
+      stallMs - STALLS.jitterMs,
+      this.#stallMs * Math.exp(-elapsedMs / STALLS.decayMs),
+    );
+  }
+
+  get needsPieces(): boolean {
+    return this.#sizeBytes < WHOLE_FRAMES.sizeBytes || this.#roundTripMsMin > WHOLE_FRAMES.roundTripMs;
   }
 
   needsMark(position: number): boolean {
@@ -113,7 +131,7 @@ export class SendWindow {
       round.waitBytes += sizeBytes;
       return;
     }
-    if (interval === 'free' && delayMs < WATCH.delayMs) {
+    if (interval === 'free' && delayMs < WATCH.delayMs + STALLS.count * this.#stallMs) {
       // A stall of either process looks like a slow link, and must not leave the window small for ever.
       if (this.#sizeBytes < SIZE_BYTES.initial) this.#sizeBytes += WATCH.recoveryShare * sizeBytes;
       return;
@@ -139,8 +157,11 @@ export class SendWindow {
     if (waitBytes > 0) this.#growthMax = Math.min(GROWTH.max, Math.max(GROWTH.first, growth ** 1.5));
     if (growth >= GROWTH.min) this.#sizeBytes *= growth;
     else if (targetBytes < this.#sizeBytes) {
-      const excessBytes = (this.#sizeBytes - targetBytes) * decay;
-      this.#sizeBytes = Math.max(SIZE_BYTES.min, targetBytes + excessBytes);
+      const excessBytes = Math.max(
+        0,
+        this.#sizeBytes - targetBytes - bytesPerMs * STALLS.count * this.#stallMs,
+      );
+      this.#sizeBytes = Math.max(SIZE_BYTES.min, this.#sizeBytes - excessBytes * (1 - decay));
     } else if (waitBytes > 0) this.#sizeBytes = Math.min(targetBytes, this.#sizeBytes * GROWTH.min);
   }
 }

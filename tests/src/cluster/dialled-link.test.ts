@@ -3,6 +3,7 @@ import { FramePieces } from '../../../src/cluster/frame-pieces';
 import { LinkReader, ReceivedFrame } from '../../../src/cluster/frame-reader';
 import { encodeHelloResponse } from '../../../src/cluster/hello';
 import { FrameKind, LANE_COUNT } from '../../../src/cluster/link-frames';
+import { SendWindow } from '../../../src/cluster/send-window';
 import type { Stream, StreamHandler } from '../../../src/host/host';
 import { LinkTraffic } from '../../../src/telemetry/counters';
 import { createWorld, SimulatedMachine } from '../../sim/host';
@@ -17,6 +18,20 @@ test.each<BulkLoad>([
   const { utilization, waitMs } = runBulkLoad(load);
   expect(waitMs).toBeLessThan(3 * load.roundTripMs);
   expect(utilization).toBeGreaterThan(0.9);
+});
+
+test.each([
+  [0, true],
+  [400, false],
+])('after a stall of %d ms, a burst that takes 500 ms shrinks the window: %s', (stallMs, shrinks) => {
+  const window = new SendWindow(0, 1);
+  const sizeBytes = window.endPosition;
+  window.onMarkSent(0, 'free', 0);
+  window.onMarkSent(sizeBytes, 'burst', 0);
+  window.onMarkRead(0, 1, 1);
+  window.tick(500, stallMs);
+  window.onMarkRead(sizeBytes, 500, 500);
+  expect(window.endPosition < 2 * sizeBytes).toBe(shrinks);
 });
 
 test('a backlog that never ends starves no sender that waits for room', () => {
