@@ -285,7 +285,7 @@ function topicsOf({
   protocolType,
   subscribedTopicNames,
 }: MemberRequest): readonly string[] | null {
-  const [first] = protocolType === 'consumer' ? protocols! : [];
+  const first = protocolType === 'consumer' ? protocols?.[0] : undefined;
   if (first === undefined || first.name === 'stream') return subscribedTopicNames ?? null;
   return subscriptionOf(first.metadata, 0)?.topics ?? null;
 }

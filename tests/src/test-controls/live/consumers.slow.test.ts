@@ -34,8 +34,8 @@ async function joinClassic(client: Cluster, topic = 'orders'): Promise<() => Pro
   );
   const member = { groupId: 'g', generationId, memberId };
   const { errorCode } = await connection.send(
-    { request: SyncGroupRequest, response: SyncGroupResponse, versionMax: 3 },
-    { ...member, assignments: [] },
+    { request: SyncGroupRequest, response: SyncGroupResponse },
+    { ...member, protocolType: 'consumer', protocolName: 'range', assignments: [] },
   );
   expect(errorCode).toBe(ErrorCode.NONE);
   return async () =>
