@@ -33,11 +33,14 @@ const FORGOTTEN_TICKS = 6_000;
 
 /** The CPU time of a long turn, with the compiler's and the garbage collector's threads, which share the quota. */
 const LONG_TURN_CPU_MS = 400;
+/** A quota is only an upper limit. With less than a core, a process shares it with others, and may get much less. */
+const SHARED_CORE_FACTOR = 3;
 
 /** How long a process with this quota may be silent although it is working. */
 export function quotaStallMs(quota: CpuQuota | null | undefined): number {
   if (quota == null) return 0;
-  return Math.ceil(LONG_TURN_CPU_MS / (quota.cores * quota.periodMs)) * Math.ceil(quota.periodMs);
+  const cpuMs = LONG_TURN_CPU_MS * (quota.cores < 1 ? SHARED_CORE_FACTOR : 1);
+  return Math.ceil(cpuMs / (quota.cores * quota.periodMs)) * Math.ceil(quota.periodMs);
 }
 
 /** The stalls of this node's own event loop, which all its contacts take into account. */

@@ -19,17 +19,17 @@ function pair(quota: { cores: number }) {
 }
 
 test.each([
-  [0.01, 5_000],
-  [0.1, 4_000],
-  [0.25, 1_600],
-  [0.5, 800],
+  [0.1, 5_000],
+  [0.25, 4_800],
+  [0.5, 2_400],
+  [1, 400],
   [2, 250],
 ])('a peer with %d cores may be silent for %d ms', (cores, limitMs) => {
   expect(pair({ cores }).toleratedMs()).toBe(limitMs);
 });
 
 test.each([
-  [4, 0.5, 800],
+  [4, 0.5, 2_400],
   [0.5, 4, 250],
 ])('the limit follows a quota that changes from %d to %d cores', (before, after, limitMs) => {
   const quota = { cores: before };
