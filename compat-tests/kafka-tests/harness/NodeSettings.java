@@ -31,7 +31,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Turns the configuration that a test made for a node of Kafka into a properties file. Every change to it is here. */
+/** Turns the configuration that a test made for a node of Kafka into a properties file. See also `Fixtures`. */
 final class NodeSettings {
     private static final String JAAS_FILE = "java.security.auth.login.config";
     private static final String PRINCIPAL_BUILDER = "principal.builder.class";
@@ -95,6 +95,7 @@ final class NodeSettings {
         if (new File(System.getProperty(JAAS_FILE, "")).isFile()) {
             values.put(JAAS_FILE, System.getProperty(JAAS_FILE));
         }
+        Fixtures.substitute(values);
         setDirectory();
         setListeners();
         setVoters();

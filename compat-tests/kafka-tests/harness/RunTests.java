@@ -53,6 +53,7 @@ public final class RunTests implements TestExecutionListener, ExecutionCondition
             System.setErr(output);
             Files.write(NodeProcess.LOG.toPath(), new byte[0]);
             failure = "";
+            Fixtures.test = test;
             var run = new RunTests();
             String[] names = test.split("#");
             Class<?> type = Class.forName(names[0], false, RunTests.class.getClassLoader());

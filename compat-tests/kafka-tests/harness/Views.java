@@ -31,6 +31,7 @@ public final class Views {
     public static void main(String[] args) throws Exception {
         writeSubstitute("kafka.server.BrokerServer", BrokerView.class, args[0]);
         writeSubstitute("kafka.server.ControllerServer", ControllerView.class, args[0]);
+        Fixtures.writeClasses(args[0]);
         // Each Connect worker would scan all jars, only to check that the manifests list the same plugins.
         var pool = new ClassPool(true);
         String scanners = "org.apache.kafka.connect.runtime.isolation.";
