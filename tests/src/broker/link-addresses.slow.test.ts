@@ -118,3 +118,12 @@ test('a broker joins through a second controller listener, and an unusable third
     'Controller listener BROKEN stays closed: Listener BROKEN uses TLS but has no certificate',
   );
 });
+
+test('a broker that the controller rejects after a restart is named by the other brokers', async () => {
+  const cluster = new ClusterWorld(dedicated([1, 2, 3], () => ({})));
+  await cluster.start();
+  await cluster.stop(3);
+  void cluster.launch(3, loginOf('controller', 'PLAIN', 'controller', 'wrong'));
+  await cluster.untilTrue(() => faultsAt(cluster, 2).length > 0);
+  expect(faultsAt(cluster, 2)).toEqual(['3>1']);
+});
