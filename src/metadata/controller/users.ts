@@ -25,20 +25,23 @@ export function alterCredentials(
   for (const { user } of [...deletions, ...settings]) counts.set(user, (counts.get(user) ?? 0) + 1);
   const records: MetadataRecord[] = [];
   const results = new Map<string, Result>();
+  // As in Kafka, the first error of a user counts, so an invalid entry takes precedence over its duplicate.
   const decide = (user: string, result: MetadataRecord | Result): void => {
-    const isRecord = 'kind' in result;
-    if (isRecord) records.push(result);
-    results.set(user, isRecord ? { errorCode: ErrorCode.NONE, errorMessage: null } : result);
+    if (results.has(user)) return;
+    if (!('kind' in result)) results.set(user, result);
+    else if (counts.get(user)! > 1) results.set(user, twice);
+    else {
+      records.push(result);
+      results.set(user, { errorCode: ErrorCode.NONE, errorMessage: null });
+    }
   };
-  for (const { user } of [...deletions, ...settings]) if (counts.get(user)! > 1) results.set(user, twice);
-  const isOnce = ({ user }: { readonly user: string }): boolean => !results.has(user);
-  for (const deletion of deletions.filter(isOnce)) {
+  for (const deletion of deletions) {
     const isThere = (mechanism: ScramMechanism): boolean =>
       image.users.get(deletion.user)?.credentials.has(mechanism) ?? false;
     decide(deletion.user, removal(deletion, isThere));
   }
   const decoyKey = decoyKeyOf(image.users) ?? random.bytes(DECOY_KEY_BYTES);
-  for (const setting of settings.filter(isOnce)) decide(setting.user, addition(setting, decoyKey));
+  for (const setting of settings) decide(setting.user, addition(setting, decoyKey));
   return { records, response: [...results].map(([user, result]) => ({ user, ...result })) };
 }
 

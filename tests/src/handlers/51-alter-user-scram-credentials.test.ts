@@ -67,19 +67,20 @@ test('each user succeeds or fails by itself', async () => {
         set('few', 1, 'x', 4095),
         set('many', 1, 'x', 16_385),
         set('', 1, 'x'),
+        set('', 2, 'x'),
         { ...set('unknown', 1, 'x'), mechanism: 3 },
         set('twice', 1, 'x'),
         set('twice', 2, 'x'),
       ],
     }),
   ).toEqual([
-    'twice: 92 A user credential cannot be altered twice in the same request',
     'gone: 91 Attempt to delete a user credential that does not exist',
     'ok: 0 null',
     'few: 93 Too few iterations',
     'many: 93 Too many iterations',
     ': 93 Username must not be empty',
     'unknown: 33 Unknown SCRAM mechanism',
+    'twice: 92 A user credential cannot be altered twice in the same request',
   ]);
   expect(await alter({ deletions: [{ name: 'ok', mechanism: 1 }], upsertions: [] })).toEqual(['ok: 0 null']);
   const left = await exchange(world, client, describeApi, 0, { users: null });
