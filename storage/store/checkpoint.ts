@@ -203,15 +203,15 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   stored({ memory, pendingSizeBytes, recordCount }: JournalWrite): void {
     this.#replayBytes += memory.length + recordCount * REPLAYED_ENTRY_BYTES;
     if (2 * this.#replayBytes >= this.#replayBytesMax && !this.isRunning) this.#isWanted = true;
-    this.#holdIfAhead();
+    if (this.#phase !== 'idle') this.#holdIfAhead();
     // Large batches do not fill the journal, but still have to be replayed.
     this.#sizeBytesSince += pendingSizeBytes;
     if (this.#sizeBytesSince >= REPLAYED_FILES * this.#options.journal.fileSizeBytes) this.#isWanted = true;
     this.#recordsSinceCheck += recordCount;
     if (this.#recordsSinceCheck >= RECORDS_PER_CHECK) this.#countEntries();
     this.#isIdle = false;
-    if (this.#isWorthIdleCheckpoint)
-      this.#idleTimer ??= this.#options.timers.after(IDLE_MS, this.#onIdleTimer);
+    if (this.#idleTimer === null && this.#isWorthIdleCheckpoint)
+      this.#idleTimer = this.#options.timers.after(IDLE_MS, this.#onIdleTimer);
   }
 
   get #isWorthIdleCheckpoint(): boolean {
