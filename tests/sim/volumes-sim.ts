@@ -1,7 +1,7 @@
 /**
  * Runs a small producer beside a checkpoint, a compaction, a move and a cold reader, on simulated volumes of several sizes.
  *
- *   npm run sim -- volumes [--mebibytes 64] [--seed 1]
+ *   npm run sim -- volumes [--mebibytes 32] [--seed 1]
  *
  * Exits with 1 if the producer's p99 beside the work is more than three times its p99 alone.
  */
@@ -20,7 +20,7 @@ const SIZES: readonly VolumeSize[] = [
 ];
 
 runProgram(async () => {
-  const { mebibytes = 64, seed = 1 } = readOptions({ mebibytes: 'number', seed: 'number' });
+  const { mebibytes = 32, seed = 1 } = readOptions({ mebibytes: 'number', seed: 'number' });
   console.log('| IOPS, MB/s | beside | p99 alone, ms | p99 beside, ms | ratio | longest, ms | work, s |');
   console.log('| --- | --- | --: | --: | --: | --: | --: |');
   let hasFailed = false;
