@@ -21,7 +21,9 @@ def connect(stack, broker, group, topic):
 
 
 def start_application(stack):
-    broker = stack.enter_context(Broker(live_clients=True, seed=[{"topic": "orders"}, {"topic": "shipments"}]))
+    broker = stack.enter_context(
+        Broker(live_clients=True, seed=[{"topic": "orders"}, {"topic": "shipments"}])
+    )
     producer, consumer = connect(stack, broker, "shipping", "orders")
     stopping = Event()
 

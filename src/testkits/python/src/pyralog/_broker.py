@@ -4,18 +4,18 @@ import os
 import shutil
 import tempfile
 from collections.abc import Mapping, Sequence
-from contextlib import ExitStack, closing
+from contextlib import ExitStack
 from dataclasses import dataclass
 from datetime import timedelta
-from http.client import HTTPConnection, HTTPException
+from http.client import HTTPException
 from pathlib import Path
 from typing import Any, TypeAlias
-from urllib.parse import urlsplit
 
 from ._aio import AsyncControls, is_in_event_loop
 from ._command import with_program
 from ._controls import Controls
 from ._errors import ControlError, PyralogError, warn
+from ._http import AdminClient
 from ._process import BrokerProcess
 from ._seed import Seed, seed_arguments, seed_sources
 
@@ -40,6 +40,7 @@ class Node:
 class _Running:
     process: BrokerProcess
     ready: Mapping[str, Any]
+    admin: AdminClient
     cleanup: ExitStack
     owner_pid: int
 
@@ -130,7 +131,9 @@ class Broker(Controls):
             process = BrokerProcess(program, arguments, directory / "log")
             cleanup.callback(process.stop)
             ready = process.wait_until_ready(self._start_timeout)
-            return _Running(process, ready, cleanup.pop_all(), os.getpid())
+            admin = AdminClient()
+            cleanup.callback(admin.close)
+            return _Running(process, ready, admin, cleanup.pop_all(), os.getpid())
 
     def stop(self) -> None:
         """Does nothing if the broker is not running, or in a forked child of the process that started it."""
@@ -214,15 +217,12 @@ class Broker(Controls):
         self._started.process.forget_log()
 
     def _send(self, command: str, arguments: Mapping[str, object]) -> Any:
-        # Unlike urllib, this ignores the proxies that the environment names.
         has_own_limit = command.startswith("wait-for-") or command == "replay"
         timeout = None if has_own_limit else _CONTROL_SECONDS
         headers = {"Authorization": f"Bearer {self._token}".encode()} if self._token else {}
+        url = f"{self.admin_url}/test/{command}"
         try:
-            with closing(HTTPConnection(urlsplit(self.admin_url).netloc, timeout=timeout)) as connection:
-                connection.request("POST", f"/test/{command}", json.dumps(arguments).encode(), headers)
-                with connection.getresponse() as response:
-                    status, body = response.status, response.read().decode()
+            status, body = self._started.admin.post(url, json.dumps(arguments).encode(), headers, timeout)
         except (OSError, HTTPException) as error:
             code = self._started.process.await_exit_code()
             state = f"did not respond: {error}" if code is None else f"has exited with code {code}"
