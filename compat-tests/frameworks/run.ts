@@ -32,6 +32,7 @@ const {
 } = readOptions({ seed: 'number', rounds: 'number', only: 'text', 'no-build': 'flag' });
 const work = mkdtempSync(join(tmpdir(), 'pyralog-frameworks-'));
 process.once('exit', () => rmSync(work, { recursive: true, force: true }));
+const ofManual = mkdtempSync(join(work, 'examples-'));
 const localRepository = join(cacheFolder('testkit-java'), 'maven');
 
 /** @param results  The folder in which `runTests` leaves its reports. */
@@ -64,7 +65,7 @@ async function prepareJavaKit(): Promise<void> {
   await unpackKit(work);
   // Maven would keep the jars of an earlier build with the same version.
   rmSync(join(localRepository, GROUP_FOLDER), { recursive: true, force: true });
-  for (const language of ['xml', 'java']) writeExamples('docs/start/java-tests.md', language, work);
+  for (const language of ['xml', 'java']) writeExamples('docs/start/java-tests.md', language, ofManual);
 }
 
 /** @param examples  The classes that the project takes from the manual. */
@@ -81,8 +82,8 @@ function mavenSuite(name: string, artifact: string, examples: readonly string[])
       await javaKit;
       cpSync(join(sourceFolder(NAME), name), cwd, { recursive: true });
       cpSync(join(sourceFolder(NAME), 'java'), join(cwd, 'src/test/java'), { recursive: true });
-      for (const file of examples) cpSync(join(work, file), join(cwd, 'src/test/java/shop', file));
-      const kit = readFileSync(join(work, 'pom.xml'), 'utf8')
+      for (const file of examples) cpSync(join(ofManual, file), join(cwd, 'src/test/java/shop', file));
+      const kit = readFileSync(join(ofManual, 'pom.xml'), 'utf8')
         .replace('>pyralog-spring<', `>${artifact}<`)
         .replace('</dependencies>', '');
       const pom = readFileSync(join(cwd, 'pom.xml'), 'utf8');

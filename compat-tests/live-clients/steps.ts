@@ -172,6 +172,21 @@ export const STEPS: readonly Step[] = [
     },
   },
   {
+    name: 'records',
+    async run(scenario, random) {
+      const { brokers, timeoutMs } = scenario;
+      for (const command of ['begin-setup', 'end-setup']) await brokers.control(command);
+      await scenario.forAll(async (application) => {
+        const [topic, value] = [application.name, `sent-${random.between(0, 1_000_000)}`];
+        await brokers.control('send', { topic, key: value, value });
+        await scenario.expect(application, [value]);
+        const contains = scenario.send(application, 'own');
+        await brokers.control('wait-for-records', { topic, contains, timeout: timeoutMs });
+        await scenario.expect(application, [contains]);
+      });
+    },
+  },
+  {
     name: 'inspect',
     async run(scenario) {
       const { brokers } = scenario;
