@@ -37,8 +37,10 @@ export class KnownCommits {
       const { member } = membership;
       if (member === null || !member.isWritten || membership.isOnlyCopy) continue;
       const index = Math.min(member.node.commitIndex, log.durableIndex);
-      if (index > (this.of(log)?.index ?? 0))
-        this.#positions.set(log, { index, term: log.termAt(index) ?? 0 });
+      const term = log.termAt(index) ?? 0;
+      // Until a truncation reaches the store, it has uncommitted entries in the place of those that Raft has committed.
+      if (term !== member.node.state.log.termAt(index)) continue;
+      if (index > (this.of(log)?.index ?? 0)) this.#positions.set(log, { index, term });
     }
     const commits: KnownCommit[] = [];
     for (const [log, { index, term }] of this.#positions) {
