@@ -152,13 +152,24 @@ export class Reader extends SimulatedClient {
       clockMsMax: this.scene.plan.faultEveryMs.clockJump > 0 ? Number.POSITIVE_INFINITY : this.trueTimeMs + 1,
     });
     if (isCommittedOnly) this.scene.transactions.read(ledger, records, responded.abortedTransactions ?? []);
-    this.#neverLess(at, logStartOffset, highWatermark);
+    await this.#neverLess(at, logStartOffset, highWatermark, follows);
     return { nextOffset, startOffset: logStartOffset, highWatermark, records };
   }
 
-  #neverLess({ ledger, node }: Position, startOffset: number, highWatermark: number): void {
+  /** As in Kafka, a follower that has restarted may have an older high watermark until its leader reaches it. */
+  async #neverLess(
+    { ledger, node }: Position,
+    startOffset: number,
+    highWatermark: number,
+    follows: () => Promise<boolean>,
+  ): Promise<void> {
     const key = `${ledger.name} ${ledger.place.topicId} ${node} ${this.scene.rewinds}`;
     const seen = this.#seen.get(key);
+    if (seen !== undefined && highWatermark < seen.highWatermark && (await follows()))
+      throw new ResponseError(
+        ErrorCode.LEADER_NOT_AVAILABLE,
+        `${ledger.name} at node ${node} ends at ${highWatermark}`,
+      );
     check(
       seen === undefined || (startOffset >= seen.startOffset && highWatermark >= seen.highWatermark),
       () =>

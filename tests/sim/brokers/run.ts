@@ -136,6 +136,8 @@ class Run {
 }
 
 export async function runBrokers(options: RunOptions): Promise<RunReport> {
+  // Node runs ticks before promise jobs, unless it is in such a job. Every run starts in one, and so has the same order.
+  await Promise.resolve();
   const run = new Run(options);
   const failure = await run.drive();
   const { scene, nodes } = run;
