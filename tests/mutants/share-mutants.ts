@@ -157,6 +157,6 @@ export const SHARE_MUTANTS: readonly Mutant[] = [
     file: 'src/coordinator/share-state/shard.ts',
     find: 'prunesItsLog = true',
     replace: 'prunesItsLog = false',
-    simulation,
+    simulation: 'tests/src/coordinator/share-state/pruning.test.ts',
   },
 ];

@@ -55,3 +55,25 @@ test('the log is needed from the oldest of the latest snapshots, and idle states
     expect([firstNeededOffset(runtime.machine, log), log.endOffset]).toEqual([22, 42]);
   }
 });
+
+test('a load starts again if the states are pruned while it waits for its read', () => {
+  const { log, runtime, world, write } = filledShard();
+  for (let number = 0; number < 20; number++) write(number);
+  const offset = firstNeededOffset(runtime.machine, log);
+  world.restart();
+  const cold = world.create();
+  world.machine.disk.faults.readMs = 500;
+  // Other loads take the few reads that may run at a time.
+  for (let count = 0; count < 8; count++)
+    cold.replayCommitted(
+      0,
+      () => {},
+      () => {},
+    );
+  const loading = runtimeOn(new ShareStateShard(), cold, world.machine.host);
+  cold.deleteRecords({ offset, timeoutMs: 1_000 }, () => {});
+  world.until(() => cold.startOffset === 20);
+  expect(loading.isReady).toBe(false);
+  world.until(() => loading.isReady);
+  expect([...loading.machine.all()]).toHaveLength(20);
+});
