@@ -99,8 +99,8 @@ function offloadedBatches(request: ProduceRequest, context: RequestContext): Pro
   }
   if (sizeBytes <= codecs.hereSizeBytesMax && found.every(isCheap)) return null;
   const mayQueue = sizeBytes > SMALL_SIZE_BYTES_MAX || connection.order.isPipelining;
-  const isOffloaded = !hasTimeQuota(context) && codecs.offloads(sizeBytes, mayQueue);
-  if (!isOffloaded && !found.some(isSlow)) return null;
+  if (hasTimeQuota(context)) return null;
+  if (!codecs.offloads(sizeBytes, mayQueue) && !found.some(isSlow)) return null;
   const nowMs = brokerTime.nowMs();
   return found.map(({ partition: { topicName, index, config }, records }) => ({
     records,

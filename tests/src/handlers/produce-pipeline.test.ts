@@ -161,11 +161,12 @@ test('another client overtakes a batch that is being validated, and log append t
   });
 });
 
-test.each([
-  ['request_percentage', 0],
-  ['producer_byte_rate', 1],
-])('a client with a %s quota makes %d tasks, so that its time is still charged', async (key, count) => {
-  await createTopic(broker, 't');
+test.each<[string, number, Record<string, string>]>([
+  ['request_percentage', 0, {}],
+  ['request_percentage', 0, { 'compression.type': 'zstd', 'compression.zstd.level': '9' }],
+  ['producer_byte_rate', 1, {}],
+])('a client with a %s quota makes %d tasks with %j, so its time is charged', async (key, count, configs) => {
+  await createTopic(broker, 't', { configs });
   await broker.request(AlterClientQuotasRequest, AlterClientQuotasResponse, 1, {
     entries: [
       { entity: [{ entityType: 'user', entityName: null }], ops: [{ key, value: 1e6, remove: false }] },
