@@ -77,6 +77,11 @@ export class DialledLink implements StreamHandler {
   /** All bytes that were passed to the stream. */
   #flushedSizeBytes = 0;
   #backlog = new LinkBacklog();
+  /**
+   * The largest frame of bulk data since the link was last idle. The limit ignores it: such a frame takes several round trips,
+   * so one above the limit would break the link at every attempt.
+   */
+  #largestSizeBytes = 0;
   /** null outside of a contact, where the peer responds to no mark. */
   #window: SendWindow | null = null;
   /** What the next mark ends. */
@@ -218,7 +223,7 @@ export class DialledLink implements StreamHandler {
   #takes(flushTime: FlushTime = 'endOfTurn'): boolean {
     if (this.state !== 'open' || this.#fault !== null) return false;
     // Checked before adding: a single frame may have any size.
-    if (this.unsentSizeBytes > this.#options.unsentSizeBytesMax) {
+    if (this.unsentSizeBytes - this.#largestSizeBytes > this.#options.unsentSizeBytesMax) {
       this.break(new Error(`${this.unsentSizeBytes} bytes wait to be sent: it does not keep up`));
       return false;
     }
@@ -254,6 +259,7 @@ export class DialledLink implements StreamHandler {
     if (!this.#takes('afterCall')) return;
     const log = this.#numberOf(key);
     const sizeBytes = message.kind === 'append' ? batchSizeBytes(message.entries) : 0;
+    this.#largestSizeBytes = Math.max(this.#largestSizeBytes, sizeBytes);
     if (this.#mustWait(log, sizeBytes)) this.#postpone(log, message, sizeBytes);
     else writeMessage(this.#writer, log, message, this.#format);
   }
@@ -288,6 +294,7 @@ export class DialledLink implements StreamHandler {
     if (!this.#takes()) return false;
     const flow = BULK_TOPICS.get(topic);
     const sizeBytes = HEAD_SIZE_BYTES + body.length;
+    if (flow !== undefined) this.#largestSizeBytes = Math.max(this.#largestSizeBytes, sizeBytes);
     const write = (writer: FrameWriter): void => writeBody(writer, kind, id, topic, body);
     if (flow !== undefined && this.#mustWait(flow, sizeBytes)) this.#backlog.add(flow, { sizeBytes, write });
     else write(this.#writer);
@@ -411,6 +418,7 @@ export class DialledLink implements StreamHandler {
   readonly #written = (): void => {
     this.#writingSizeBytes = 0;
     this.#writer.left();
+    if (this.unsentSizeBytes === 0) this.#largestSizeBytes = 0;
     this.#flush();
     this.#wake();
   };

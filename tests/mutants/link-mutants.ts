@@ -33,8 +33,9 @@ export const LINK_MUTANTS: readonly Mutant[] = [
     name: 'messages that a full link cannot take are dropped silently',
     rule: 'a contact has no gaps',
     file: 'src/cluster/dialled-link.ts',
-    find: 'if (this.unsentSizeBytes > this.#options.unsentSizeBytesMax) {',
-    replace: 'if (this.unsentSizeBytes > this.#options.unsentSizeBytesMax) {\n      return false;',
+    find: 'if (this.unsentSizeBytes - this.#largestSizeBytes > this.#options.unsentSizeBytesMax) {',
+    replace:
+      'if (this.unsentSizeBytes - this.#largestSizeBytes > this.#options.unsentSizeBytesMax) {\n      return false;',
     simulation,
   },
 ];

@@ -8,7 +8,7 @@ import type { Stream, StreamHandler } from '../../../src/host/host';
 import { LinkTraffic } from '../../../src/telemetry/counters';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import { type BulkLoad, runBulkLoad, sendBatch } from './bulk-load';
-import { Cluster, type LinkedNode } from './rig';
+import { Cluster, type LinkedNode, limits } from './rig';
 
 test.each<BulkLoad>([
   { megabits: 4, roundTripMs: 30, batchBytes: 1_000_000 },
@@ -48,6 +48,25 @@ test('a backlog that never ends starves no sender that waits for room', () => {
   cluster.advance(300);
   expect([woken, two.received.length]).toEqual([['tunnel', 'reader'], 0]);
 });
+
+test.each([
+  [[1_000_000], 1],
+  [[250_000, 100_000], 2],
+  [[1_000_000, 400_000], 0],
+])(
+  'the limit of 300,000 unsent bytes ignores the largest of the batches %j, and %d arrive',
+  (sizes, count) => {
+    const cluster = new Cluster(1, [1, 2], () => ({ limits: { ...limits, unsentSizeBytesMax: 300_000 } }));
+    const [one, two] = cluster.nodes as [LinkedNode, LinkedNode];
+    cluster.advance(100);
+    for (const sizeBytes of sizes) sendBatch(one, two, 1, 1, Buffer.alloc(sizeBytes));
+    cluster.advance(100);
+    expect([two.received.length, one.events.join().includes('does not keep up')]).toEqual([
+      count,
+      count === 0,
+    ]);
+  },
+);
 
 test('a peer of release 0.4.0 gets whole frames, and moves the window by rejecting marks', () => {
   const world = createWorld(1);
