@@ -39,7 +39,9 @@ export function peerConnectionLimits(config: BrokerConfig): PeerConnectionLimits
   return {
     heartbeatIntervalMs: config.int('cluster.heartbeat.interval.ms'),
     silenceMsMax: config.int('cluster.silence.limit.ms'),
-    ...(config.isSet('cluster.silence.limit.ms') ? {} : { silenceCeilingMs: SILENCE_CEILING_MS }),
+    ...(config.isSet('cluster.silence.limit.ms')
+      ? {}
+      : { silenceCeilingMs: SILENCE_CEILING_MS, followsQuotas: true }),
     unsentSizeBytesMax: config.int('cluster.unsent.bytes'),
     frameSizeBytesMax: config.requestSizeBytesMax + APPEND_SIZE_BYTES_MAX,
   };

@@ -4,6 +4,7 @@
  * therefore rises for three reasons:
  *
  * - The peer or this node has a small CPU quota, under which the first long task of a quiet broker comes without warning.
+ *   This does not apply to a limit that the operator has set.
  * - The peer or this node stalls frequently (`StallHistory`). This prevents false positives.
  * - The peer was declared down and then heard again. The first such extension is short, because a starting
  *   process often blocks once, and a later crash must be detected quickly.
@@ -17,6 +18,8 @@ export interface SilenceSettings {
   readonly silenceMsMax: number;
   /** Upper bound of the raised limit. Default: four times `silenceMsMax`. */
   readonly silenceCeilingMs?: number;
+  /** Whether CPU quotas raise the limit. Default: false. */
+  readonly followsQuotas?: boolean;
 }
 
 /** A silence of more than this many times the limit was an outage, not a stall. */
@@ -62,7 +65,7 @@ export class OwnStalls {
   }
 
   predictedMs(nowMs: number): number {
-    return Math.max(this.quotaStallMs, this.#history.predictedMs(nowMs));
+    return Math.max(this.#settings.followsQuotas ? this.quotaStallMs : 0, this.#history.predictedMs(nowMs));
   }
 }
 
@@ -72,6 +75,7 @@ export class SilenceLimit {
   readonly #intervalMs: number;
   readonly #configuredTicks: number;
   readonly #ceilingTicks: number;
+  readonly #followsQuotas: boolean;
   readonly #own: OwnStalls;
   #history = new StallHistory();
   #heardAtMs = Number.NEGATIVE_INFINITY;
@@ -85,6 +89,7 @@ export class SilenceLimit {
   constructor(settings: SilenceSettings, own: OwnStalls) {
     const { heartbeatIntervalMs, silenceCeilingMs, silenceMsMax } = settings;
     this.#intervalMs = heartbeatIntervalMs;
+    this.#followsQuotas = settings.followsQuotas ?? false;
     this.#own = own;
     this.#ticksMin = this.#configuredTicks = this.#ticksOf(silenceMsMax);
     this.#ceilingTicks = Math.max(
@@ -110,7 +115,7 @@ export class SilenceLimit {
   /** What `ticksMin` would be if the peer were heard now. */
   predictedTicks(nowMs: number): number {
     const predictedMs = Math.max(
-      this.quotaStallMs,
+      this.#followsQuotas ? this.quotaStallMs : 0,
       this.#history.predictedMs(nowMs),
       this.#own.predictedMs(nowMs),
     );

@@ -43,7 +43,7 @@ cluster.heartbeat.interval.ms Interval between heartbeats on the links between b
 cluster.id Cluster id of a new data directory. An existing directory must have the same id.
 cluster.move.rate Bytes per second that a broker sends to new replicas on top of what clients are writing; -1 for no limit.
 cluster.replace.after.ms With cluster.balance, how long a broker may be down before its replicas are rebuilt on other brokers; -1 for never.
-cluster.silence.limit.ms Time without traffic after which another broker is considered dead. Recent stalls and small CPU quotas raise it: up to 5 s by default, or up to four times an explicit value.
+cluster.silence.limit.ms Time without traffic after which another broker is considered dead. Recent stalls and small CPU quotas raise the default to at most 5 s. Only stalls raise an explicit value, at most fourfold.
 cluster.third.voter.enable Whether the controller of two configured voters makes the next node that joins a voter too.
 cluster.tls.optional Accepts other brokers both with and without TLS, while a cluster migrates between the two.
 cluster.unsent.bytes Maximum bytes queued for another broker; above it, the link is closed and reopened. The default is lower with little memory.

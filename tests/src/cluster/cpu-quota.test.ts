@@ -1,11 +1,13 @@
-import { Cluster, type LinkedNode, limits } from './rig';
+import { peerConnectionLimits } from '../../../src/cluster/peer-connection';
+import { defaultBrokerConfig } from '../../../src/config/broker-config';
+import { Cluster, type LinkedNode } from './rig';
 
-/** Only the second node has a quota, of `quota.cores` at each moment. */
-function pair(quota: { cores: number }) {
+/** Only one node has a quota, of `quota.cores` at each moment. */
+function pair(quota: { cores: number }, config: Record<string, string> = {}, limitedId = 2) {
   const cpuQuota = () => ({ ...quota, periodMs: 100, periods: 0, throttledPeriods: 0 });
   const cluster = new Cluster(1, [1, 2], ({ machine: { host }, nodeId }) => ({
-    limits: { ...limits, silenceCeilingMs: 5_000 },
-    host: nodeId === 2 ? { ...host, cpuQuota } : host,
+    limits: peerConnectionLimits(defaultBrokerConfig(config)),
+    host: nodeId === limitedId ? { ...host, cpuQuota } : host,
   }));
   const [one, two] = cluster.nodes as [LinkedNode, LinkedNode];
   cluster.advance(200);
@@ -39,6 +41,11 @@ test.each([
   // This checks the peer's first hello again, whose quota is outdated.
   one.links.sayHello();
   expect(toleratedMs()).toBe(limitMs);
+});
+
+test.each([1, 2])('a quota of node %d raises the default limit, but not an explicit one', (nodeId) => {
+  expect(pair({ cores: 0.5 }, {}, nodeId).toleratedMs()).toBe(2_400);
+  expect(pair({ cores: 0.5 }, { 'cluster.silence.limit.ms': '500' }, nodeId).toleratedMs()).toBe(500);
 });
 
 test('a killed process with a small quota is noticed at once', () => {
