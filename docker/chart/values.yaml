@@ -16,7 +16,7 @@ maintenance: false
 restarts:
   # How long a deleted pod keeps running while the cluster needs its broker. 0 turns the wait off.
   maxWaitSeconds: 300
-  # Lets `helm upgrade` proceed although it will interrupt writes.
+  # Lets `helm upgrade` proceed, and deleted pods stop, although that will interrupt writes.
   force: false
 updateStrategy:
   # With OnDelete, an upgrade restarts nothing, and you delete the pods yourself.

@@ -16,7 +16,7 @@ is_serving() { curl -fsk --noproxy '*' --max-time 5 -o /dev/null "$admin_url/rea
 # A single failure may only be an election. But waiting is of no use to a broker that is broken or cannot be checked.
 failures=0
 logged=
-until [ -e /tmp/stop-now ] || no_pod_stays; do
+until [ -e /tmp/stop-now ] || [ -e /etc/pyralog/scripts/force ] || no_pod_stays; do
   result='The broker is not ready'
   if is_serving && result=$(pyralog cluster can-stop "$POD_INDEX" --ignore-unavoidable 2>&1); then exit 0; fi
   [ "$result" = "$logged" ] || log "$result"

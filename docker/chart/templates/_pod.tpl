@@ -5,6 +5,8 @@ enableServiceLinks: false
 securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 {{- with .Values.derived.account }}
 serviceAccountName: {{ quote . }}
+{{- /* Kubernetes would fill in this older field itself, and restore the account from it after an upgrade removes it. */}}
+serviceAccount: {{ quote . }}
 {{- end }}
 {{- range $key, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
 {{- if $value }}
