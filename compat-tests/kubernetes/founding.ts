@@ -11,7 +11,11 @@ export const founding: Scenario = {
   async run(release, check) {
     const uninstall = () => release.shell('helm uninstall pyralog; kubectl delete pvc --all');
     await check('a first installation starts after two corrections', async () => {
-      await release.install({ image: 'INVALID', voters: 1, resources: { requests: { cpu: '1000' } } }, '');
+      const mistakes = { image: 'INVALID', resources: { requests: { cpu: '1000' } } };
+      await assert.rejects(
+        release.install({ ...mistakes, voters: 1 }, '--wait --timeout=5s'),
+        /INSTALLATION FAILED/,
+      );
       await release.upgrade({ resources: { requests: { cpu: '100m' } } }, '');
       await release.shell('until kubectl get pods | grep InvalidImageName; do sleep 2; done');
       await release.step('upgrade');

@@ -1,9 +1,9 @@
 /** Upgrades, restarts and an uninstallation while a pod is down. */
 import assert from 'node:assert/strict';
-import type { Release } from './release';
+import { type Release, until } from './release';
 import type { Scenario } from './scenario';
 
-/** An image that is absent stands in for a node or a volume that is unavailable. */
+/** An invalid image name stands in for a node or a volume that is unavailable. */
 async function breakFirstPod(release: Release): Promise<void> {
   await release.shell('kubectl set image pod/pyralog-0 pyralog=INVALID');
   await release.untilReady(2);
@@ -29,7 +29,6 @@ export const guards: Scenario = {
       const before = await release.readyPods();
       const change = { config: { 'log.retention.hours': 100 } };
       await assert.rejects(release.upgrade(change, ''), /pyralog-0 is not ready/);
-      await release.upgrade({ ...change, restarts: { force: true } }, '--dry-run=server');
       await release.step('forbid-founding');
       assert.deepEqual(await release.readyPods(), before);
     });
@@ -52,6 +51,17 @@ export const guards: Scenario = {
     await check('the failing pod gets new values first', async () => {
       await release.step('repair');
       assert.equal(await release.pyralog('consume orders -e'), 'written\n');
+    });
+    await check('restarts.force overrides both guards', async () => {
+      await breakFirstPod(release);
+      await release.upgrade(
+        { podLabels: { forced: 'yes' }, restarts: { force: true } },
+        '--wait --timeout=280s',
+      );
+      await release.upgrade({ restarts: { force: false } });
+      await until('pod 2 to see the value', () =>
+        release.shell('kubectl exec pyralog-2 -- test ! -e /etc/pyralog/scripts/force'),
+      );
     });
     await check('a waiting pod does not hold up an uninstallation', async () => {
       await breakFirstPod(release);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { waitUntil } from '../../tests/support/wait';
 import { runOk } from '../process';
 
@@ -39,7 +39,7 @@ export class Release {
     readonly images: Images,
   ) {
     this.namespace = `pyralog-${name}-${randomBytes(2).toString('hex')}`;
-    symlinkSync(resolve('docker'), join(this.folder, 'docker'));
+    cpSync(CHART, join(this.folder, CHART), { recursive: true });
   }
 
   get bootstrap(): string {

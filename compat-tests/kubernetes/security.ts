@@ -110,7 +110,7 @@ export const security: Scenario = {
       await setPasswords(release, { checkout: AWKWARD_PASSWORD });
       await release.upgrade({});
       const list = (password: string) =>
-        release.pyralog('topic list --sasl checkout --sasl-password-file -', password);
+        release.pyralog('topic list --sasl checkout --sasl-password-file=-', password);
       assert.doesNotMatch(await list(AWKWARD_PASSWORD), /private/);
       await assert.rejects(list('first'), /SASL|password/);
     });
