@@ -70,5 +70,14 @@ export const guards: Scenario = {
         'helm uninstall pyralog; kubectl wait pod pyralog-1 pyralog-2 --for=delete --timeout=150s',
       );
     });
+    await check('nor does a broker that has only just started', async () => {
+      // Every shell in the pod reads BASH_ENV, and that of process 1 then pauses before it runs the broker.
+      release.write('start', '[ $$ != 1 ] || { echo loading; sleep 20; }');
+      await release.shell('kubectl create secret generic slow --from-file=start; kubectl delete pvc --all');
+      const extraEnvVars = [{ name: 'BASH_ENV', value: '/etc/pyralog/secrets/slow/start' }];
+      await release.install({ replicas: 1, secretMounts: ['slow'], extraEnvVars }, '');
+      await release.untilLogged(0, 'loading');
+      await release.shell('helm uninstall pyralog; kubectl wait pod pyralog-0 --for=delete --timeout=150s');
+    });
   },
 };

@@ -13,6 +13,12 @@ no_pod_stays() { ! resolves "$ready_service" && resolves kubernetes.default; }
 
 is_serving() { curl -fsk --noproxy '*' --max-time 5 -o /dev/null "$admin_url/readyz"; }
 
+# This is curl's exit code for a refused connection.
+is_loading() { is_serving; (($? == 7)); }
+
+# Process 1 ignores SIGTERM until it has a handler, so a broker that has only just started would run for the whole grace period.
+while is_loading; do sleep 1; done
+
 # A single failure may only be an election. But waiting is of no use to a broker that is broken or cannot be checked.
 failures=0
 logged=
