@@ -54,10 +54,8 @@ export const guards: Scenario = {
     });
     await check('restarts.force overrides both guards', async () => {
       await breakFirstPod(release);
-      await release.upgrade(
-        { podLabels: { forced: 'yes' }, restarts: { force: true } },
-        '--wait --timeout=280s',
-      );
+      await release.upgrade({ podLabels: { forced: 'yes' }, restarts: { force: true } }, '');
+      await release.shell('kubectl rollout status statefulset/pyralog --timeout=280s');
       await release.upgrade({ restarts: { force: false } });
       await until('pod 2 to see the value', () =>
         release.shell('kubectl exec pyralog-2 -- test ! -e /etc/pyralog/scripts/force'),
