@@ -1,6 +1,6 @@
 /** Upgrades, restarts and an uninstallation while a pod is down. */
 import assert from 'node:assert/strict';
-import { type Release, until } from './release';
+import type { Release } from './release';
 import type { Scenario } from './scenario';
 
 /** An invalid image name stands in for a node or a volume that is unavailable. */
@@ -57,9 +57,6 @@ export const guards: Scenario = {
       await release.upgrade({ podLabels: { forced: 'yes' }, restarts: { force: true } }, '');
       await release.shell('kubectl rollout status statefulset/pyralog --timeout=280s');
       await release.upgrade({ restarts: { force: false } });
-      await until('pod 2 to see the value', () =>
-        release.shell('kubectl exec pyralog-2 -- test ! -e /etc/pyralog/scripts/force'),
-      );
     });
     await check('a waiting pod does not hold up an uninstallation', async () => {
       await breakFirstPod(release);

@@ -8,7 +8,8 @@ log() { echo "preStop: $*" >/proc/1/fd/2; }
 
 resolves() { getent hosts "$1.svc.$cluster_domain." >/dev/null; }
 
-# This holds after an uninstallation, and when all pods were deleted. The second name rules out a failure of DNS itself.
+# This holds after an uninstallation, with restarts.force, and when all pods were deleted.
+# The second name rules out a failure of DNS itself.
 no_pod_stays() { ! resolves "$ready_service" && resolves kubernetes.default; }
 
 is_serving() { curl -fsk --noproxy '*' --max-time 5 -o /dev/null "$admin_url/readyz"; }
@@ -22,7 +23,7 @@ while is_loading; do sleep 1; done
 # A single failure may only be an election. But waiting is of no use to a broker that is broken or cannot be checked.
 failures=0
 logged=
-until [ -e /tmp/stop-now ] || [ -e /etc/pyralog/scripts/force ] || no_pod_stays; do
+until [ -e /tmp/stop-now ] || no_pod_stays; do
   result='The broker is not ready'
   if is_serving && result=$(pyralog cluster can-stop "$POD_INDEX" --ignore-unavoidable 2>&1); then exit 0; fi
   [ "$result" = "$logged" ] || log "$result"

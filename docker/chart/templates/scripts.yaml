@@ -9,10 +9,6 @@ data:
   replicas: {{ quote .Values.replicas }}
   # The next upgrade keeps this number.
   voters: {{ quote .Values.derived.voters }}
-  {{- if .Values.restarts.force }}
-  # Ends the wait of pre-stop.sh, also in pods that already run.
-  force: "true"
-  {{- end }}
   {{- range $path, $_ := .Files.Glob "scripts/*" }}
   {{ base $path }}: | {{- $.Files.Get $path | trim | nindent 4 }}
   {{- end }}

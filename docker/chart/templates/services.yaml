@@ -29,8 +29,9 @@ spec:
     - name: {{ $port }}
       port: {{ $number }}
     {{- end }}
+{{- if not .Values.restarts.force }}
 ---
-# Has a DNS name only while some pod is ready and is not being deleted. scripts/pre-stop.sh looks it up.
+# Has a DNS name only while some pod is ready and is not being deleted. scripts/pre-stop.sh waits only then.
 apiVersion: v1
 kind: Service
 metadata:
@@ -42,6 +43,7 @@ spec:
   ports:
     - name: client
       port: {{ .Values.ports.client }}
+{{- end }}
 {{- $external := .Values.external }}
 {{- range until (int .Values.replicas) }}
 ---
