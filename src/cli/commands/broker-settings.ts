@@ -50,14 +50,17 @@ export function brokerAccess(path: string, bootstrap: readonly Address[]): Broke
     (key) => config.value(key) ?? brokerKeys.get(key)?.defaultValue ?? null,
   );
   const hosts = [
-    ...[...listeners, ...(advertised ?? []), ...advertisedControllers].map(({ host }) => host),
+    ...[...listeners, ...advertisedControllers].map(({ host }) => host),
     ...listElements(config.value('controller.quorum.voters') ?? '').map((voter) =>
       voter.replace(/^\d+@\[?|\]?:\d+$/g, ''),
     ),
     'localhost',
   ];
+  // An advertised host may be a gateway, whose other ports lead to other clusters.
+  const isOwn = ({ host, port }: Address): boolean =>
+    hosts.includes(host) || (advertised ?? []).some((one) => one.host === host && one.port === port);
   const listener = listeners.find((one) =>
-    bootstrap.every(({ host, port }) => port === one.port && hosts.includes(host)),
+    bootstrap.every((address) => address.port === one.port && isOwn(address)),
   );
   if (listener === undefined) return null;
   if (filled.problems.length > 0) throw new Error(filled.problems[0]);
@@ -76,7 +79,9 @@ export function brokerAccess(path: string, bootstrap: readonly Address[]): Broke
   if (!securityProtocol.startsWith('SASL')) return { settings, account: null };
   const enabled = listElements(listenerValue(config, name, 'sasl.enabled.mechanisms') ?? '');
   for (const source of [listener, ...controllers]) {
+    const losesTls = source.securityProtocol.endsWith('SSL') && !securityProtocol.endsWith('SSL');
     for (const mechanism of loginMechanisms.filter((one) => enabled.includes(one))) {
+      if (losesTls && mechanism === 'PLAIN') continue;
       const account = accountOf(config, source.name, mechanism);
       if (account !== null) return { settings: settings.set('sasl.mechanism', mechanism), account };
     }

@@ -70,13 +70,28 @@ test("the listener's own user comes first, then that of the JAAS file, and then 
     ],
   ]) {
     lines.push(line!);
-    expect(accessOf('SASL_PLAINTEXT', lines)).toEqual({
-      'security.protocol': 'SASL_PLAINTEXT',
+    expect(accessOf('SASL_SSL', lines)).toEqual({
+      'security.protocol': 'SASL_SSL',
       'sasl.mechanism': mechanism,
       user,
       password: user && 'secret',
     });
   }
+});
+
+test.each([
+  ['PLAIN', 'plain.Plain', undefined],
+  ['SCRAM-SHA-512', 'scram.Scram', 'peer'],
+] as const)("the controllers' password does not lose its encryption with %s", (mechanism, module, user) => {
+  const lines = [
+    `sasl.enabled.mechanisms=${mechanism}`,
+    `listener.name.controller.${mechanism.toLowerCase()}.sasl.jaas.config=${jaas(module, 'peer')}`,
+  ];
+  expect(accessOf('SASL_PLAINTEXT', lines)?.user).toBe(user);
+});
+
+test('another port of an advertised host may belong to another cluster', () => {
+  expect(accessOf('SSL', ['advertised.listeners=CLIENT://gateway:31090'], 'gateway:9092')).toBeNull();
 });
 
 test('variables are resolved, or else named', () => {
