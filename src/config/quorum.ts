@@ -263,7 +263,7 @@ function voterOf(text: string): QuorumVoter | null {
 }
 
 /** Ranks listeners: encryption counts more than the authentication of clients. */
-function protectionOf(
+export function protectionOf(
   { name, securityProtocol }: ClusterConfig['links'],
   value: (key: string) => string | null,
 ): number {

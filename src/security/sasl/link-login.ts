@@ -3,7 +3,13 @@ import type { BrokerConfig } from '../../config/broker-config';
 import { listElements } from '../../config/keys';
 import { listenerKey, listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
-import { type ClusterConfig, hasOwnLinkSettings, isAlone, peerListenersOf } from '../../config/quorum';
+import {
+  type ClusterConfig,
+  hasOwnLinkSettings,
+  isAlone,
+  peerListenersOf,
+  protectionOf,
+} from '../../config/quorum';
 import { RefusedSettingError } from '../refused-setting';
 import type { LoginSource } from './client';
 import { optionsOf, PLAIN_MODULE } from './jaas';
@@ -54,7 +60,21 @@ export function linkLogins(options: Options): LinkLogins {
     interBroker ??
     (cluster !== null && hasOwnLinkSettings(cluster) ? brokerOnlyLogin(cluster, options) : null);
   if (own !== null) byListener.set(interBrokerListenerName, own);
+  if (cluster !== null) warnOfWeakerListeners(cluster, options);
   return { links, interBroker, byListener };
+}
+
+/** Releases before 0.5.0 left these listeners closed, so a file may have one that nobody expects to be open. */
+function warnOfWeakerListeners(
+  { extraPeerListeners, links }: ClusterConfig,
+  { config, logger }: Options,
+): void {
+  for (const extra of extraPeerListeners) {
+    if (protectionOf(extra, config.value) < protectionOf(links, config.value))
+      logger.warn(
+        `Controller listener ${extra.name} (${extra.securityProtocol}) is less protected than ${links.name}, and also accepts links between brokers: remove it when no node uses it`,
+      );
+  }
 }
 
 export const loginSources = ({ byListener, links }: LinkLogins): readonly LoginSource[] =>

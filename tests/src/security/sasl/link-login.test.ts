@@ -72,6 +72,22 @@ test.each([
   expect(userOf(settings)).toBe(message);
 });
 
+test.each([
+  ['SSL', 'PLAINTEXT', true],
+  ['SSL', 'SSL', false],
+  ['PLAINTEXT', 'SSL', false],
+])('controller listeners with %s and then %s cause a warning: %s', (first, second, warns) => {
+  const lines: string[] = [];
+  const config = defaultBrokerConfig({
+    listeners: 'PLAINTEXT://:9092,FIRST://:9093,SECOND://:9094',
+    'controller.listener.names': 'FIRST,SECOND',
+    'listener.security.protocol.map': `PLAINTEXT:PLAINTEXT,FIRST:${first},SECOND:${second}`,
+    'controller.quorum.voters': '1@one:9093,2@two:9093',
+  });
+  linkLogins({ config, host, logger: lineLogger(lines) });
+  expect(lines).toEqual(warns ? [expect.stringContaining('SECOND (PLAINTEXT) is less protected')] : []);
+});
+
 describe('beside a PLAINTEXT controller listener', () => {
   function outcomeOf(protocol: string, settings: Record<string, string>): string[] {
     const lines: string[] = [];
