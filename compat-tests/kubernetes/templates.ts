@@ -22,6 +22,8 @@ const objectOf = (text: string, kind: string) =>
 const secured = () => parse(manualStep('secure.yaml'));
 
 async function rejectsMistakes(): Promise<void> {
+  const listeners = { client: { protocol: 'SASL_SSL' }, controller: { protocol: 'SASL_SSL' } };
+  const securedInside = { securityProtocol: 'PLAINTEXT', listeners };
   for (const [values, message] of [
     [{ replicas: 1, voters: 3 }, /voters=3 needs as many pods/],
     [{ config: { 'node.id': 7 } }, /node.id is set by the chart/],
@@ -32,6 +34,7 @@ async function rejectsMistakes(): Promise<void> {
     [{ sasl: { existingSecret: 'passwords' } }, /no listener uses sasl.existingSecret/],
     [{ ...secured(), tls: {} }, /needs tls.secretName/],
     [{ ...secured(), listeners: { client: { protocol: 'PLAINTEXT' } } }, /client listener has no SASL/],
+    [{ ...secured(), ...securedInside, external: { enabled: true } }, /set listeners.external.protocol/],
     [{ external: { enabled: true, addresses: ['a', 'b'] } }, /one for each of 3 brokers/],
     [{ external: { enabled: true }, ports: { client: 9094 } }, /ports must differ/],
     [{ rackAwareness: { enabled: true }, config: { 'broker.rack': 'a' } }, /broker.rack is set/],
@@ -114,6 +117,26 @@ async function permitsFounding(): Promise<void> {
   assert.notEqual(await idIn('one'), await idIn('other'));
 }
 
+/** `helm template` finds no objects, so a copy of the chart looks them up in its values. */
+async function keepsVolumes(): Promise<void> {
+  const chart = mkdtempSync(join(tmpdir(), 'pyralog-chart-'));
+  const upgrade = (whenDeleted: string) => {
+    const StatefulSet = { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted } } };
+    const found = { StatefulSet, Pod: { spec: {}, status: {} }, ConfigMap: {} };
+    return render({ found }, ['--is-upgrade', '--skip-schema-validation'], chart);
+  };
+  try {
+    cpSync(CHART, chart, { recursive: true });
+    const path = join(chart, 'templates/_live.tpl');
+    const lookup = /lookup "\S+" "(\w+)" \S+ (?:\(.*?\)|\S+)/g;
+    writeFileSync(path, readFileSync(path, 'utf8').replace(lookup, '$$.Values.found.$1'));
+    assert.match(await upgrade('Retain'), /hook: pre-upgrade/);
+    await assert.rejects(upgrade('Delete'), /would delete the volumes/);
+  } finally {
+    rmSync(chart, { recursive: true });
+  }
+}
+
 /** With `--reuse-values`, the earlier file takes the place of today's values.yaml. */
 async function takesEarlierValues(): Promise<void> {
   const chart = mkdtempSync(join(tmpdir(), 'pyralog-chart-'));
@@ -155,6 +178,7 @@ export const templates: Suite = {
     await report.case('alerts, a monitor and a network policy are added on request', addsOptionalObjects);
     await report.case('brokers plan for the memory limit and never for the request', plansMemory);
     await report.case('an installation permits founding, and each release has its own id', permitsFounding);
+    await report.case('an upgrade does not replace a StatefulSet that owns its volumes', keepsVolumes);
     await report.case("the values of earlier releases give the same objects as today's", takesEarlierValues);
   },
 };

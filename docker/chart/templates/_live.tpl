@@ -23,6 +23,7 @@ pods    An entry for each ordinal, which is empty if there is no such pod.
   {{- /* Earlier charts kept the number only in the arguments. */ -}}
   {{- $voters = $voters | default (regexFindAll "@" (toJson $set.spec | regexFind "quorum\\.voters=[^\"]*") -1 | len) -}}
   {{- $live = dict "hasRun" $hasRun "pods" $pods "voters" (int $voters) "isInMaintenance" (toJson $set.spec | contains `["sleep","infinity"]`) -}}
+  {{- $_ := dig "spec" "persistentVolumeClaimRetentionPolicy" "whenDeleted" "" $set | eq "Delete" | set $live "ownsVolumes" -}}
 {{- end -}}
 {{ toYaml $live }}
 {{- end -}}
@@ -86,5 +87,10 @@ must be replaced together. Takes the root context and the checksum of the new po
   {{- fail (printf "%s. To accept an outage, set restarts.force=true" $problem) -}}
 {{- end -}}
 {{- /* The first new pod cannot become ready alone. After maintenance, the operator deletes the pods. */ -}}
-{{- if or $splits (and $isAnyOutdated (not $isAnyReady) (not $live.isInMaintenance)) }}true{{ end -}}
+{{- if or $splits (and $isAnyOutdated (not $isAnyReady) (not $live.isInMaintenance)) -}}
+  {{- if $live.ownsVolumes -}}
+    {{- fail "this upgrade must replace the StatefulSet, whose persistentVolumeClaimRetentionPolicy would delete the volumes. Upgrade with updateStrategy.type=OnDelete, and delete all pods" -}}
+  {{- end -}}
+  true
+{{- end -}}
 {{- end -}}

@@ -80,6 +80,14 @@
 {{- define "pyralog.validateExternal" -}}
 {{- $external := .Values.external -}}
 {{- $replicas := int .Values.replicas -}}
+{{- $protocols := .Values.derived.protocols -}}
+{{- if and (ne $external.type "localhost") (not .Values.listeners.external.protocol) -}}
+  {{- range list "SASL" "SSL" -}}
+    {{- if and (contains . $protocols.client) (not (contains . $protocols.external)) -}}
+      {{- fail (printf "clients inside Kubernetes need %s, but those outside would need only %s: set listeners.external.protocol" $protocols.client $protocols.external) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
 {{- if and $external.addresses $external.domain }}{{ fail "set only one of external.addresses and external.domain" }}{{ end -}}
 {{- if and (gt (len $external.addresses) 1) (lt (len $external.addresses) $replicas) -}}
   {{- fail (printf "external.addresses needs one host, or one for each of %d brokers" $replicas) -}}
