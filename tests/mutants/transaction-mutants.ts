@@ -4,6 +4,8 @@ import type { Mutant } from './mutant';
 const simulation = 'tests/src/coordinator/transaction/chaos-sim.ts';
 /** Whole clusters, for rules between several brokers. */
 const brokers = 'tests/sim/brokers-sim.ts';
+/** Clusters with many more transactions. */
+const general = 'tests/sim/general-sim.ts';
 /** Crashes in short intervals, which hundreds of seeds may miss. */
 const decisionOrder = 'tests/src/coordinator/transaction/decision-order.test.ts';
 
@@ -23,7 +25,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     file: 'src/coordinator/transaction/coordinator.ts',
     find: 'ending.markers.send();',
     replace: 'ending.markers.send();\n    written();',
-    simulation: brokers,
+    simulation: general,
   },
   {
     name: 'markers are written before the decision is kept',
@@ -91,7 +93,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     file: 'src/coordinator/transaction/decisions.ts',
     find: 'if (transaction !== undefined && isPrepared(transaction)) return respond(ErrorCode.CONCURRENT_TRANSACTIONS);',
     replace: '',
-    simulation: brokers,
+    simulation: general,
   },
   {
     name: 'what is open for too long stays open',
