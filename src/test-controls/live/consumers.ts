@@ -44,8 +44,9 @@ interface Consumer {
 
 interface Group {
   consumers: Consumer[];
-  /** These two are as of the beginning of this test. */
+  /** As of the beginning of this test. */
   applicationCount: number;
+  /** From when the consumers of earlier tests were last let in. */
   offsets: ReadonlyMap<string, number>;
 }
 
@@ -98,7 +99,12 @@ export class Consumers {
 
   left(groupId: string, memberId: string, link: Link): void {
     const [group, leaving] = [this.#groups.get(groupId), this.#find(groupId, memberId, link)];
-    if (group !== undefined) group.consumers = group.consumers.filter((one) => one !== leaving);
+    if (group === undefined) return;
+    group.consumers = group.consumers.filter((one) => one !== leaving);
+    if (this.setup.isExplicit || this.#running(groupId).some(({ state }) => state === 'member')) return;
+    // Without marked setups, those that gave way may be an application, which the rest of the test needs.
+    for (const one of group.consumers) if (!one.staysOut) one.state = 'member';
+    this.#noteOffsets(groupId, group);
   }
 
   /** Call before the data is cleared or replaced. */
@@ -109,8 +115,9 @@ export class Consumers {
     for (const group of this.#groups.values()) {
       const application = group.consumers.filter(({ isOfApplication }) => isOfApplication);
       const fresh = group.consumers.filter((one) => !one.isOfApplication && one.test === this.#test);
-      // The test has restarted consumers of the application.
-      application.push(...fresh.splice(0, group.applicationCount - application.length));
+      // The test has restarted consumers of the application, unless that has ended and a failure left these open.
+      if (!hasFailed || application.length > 0)
+        application.push(...fresh.splice(0, group.applicationCount - application.length));
       for (const one of application) one.isOfApplication = true;
       group.applicationCount = application.length;
       for (const one of group.consumers) {
@@ -126,10 +133,7 @@ export class Consumers {
 
   /** Call when the data is ready for the next test. */
   beginTest(): void {
-    for (const [groupId, group] of this.#groups) {
-      const offsets = this.operations.committedOffsets(groupId);
-      group.offsets = new Map(offsets.map((one) => [partitionKey(one), one.offset]));
-    }
+    for (const [groupId, group] of this.#groups) this.#noteOffsets(groupId, group);
   }
 
   isMember(groupId: string, link: Link): boolean {
@@ -153,6 +157,11 @@ export class Consumers {
       .flatMap((groupId) => this.#running(groupId))
       .filter((one) => one.isNamed || (one.link.isOpen && this.#isLeftOver(one)))
       .map(describe);
+  }
+
+  #noteOffsets(groupId: string, group: Group): void {
+    const offsets = this.operations.committedOffsets(groupId);
+    group.offsets = new Map(offsets.map((one) => [partitionKey(one), one.offset]));
   }
 
   #isLeftOver({ isOfApplication, test }: Consumer): boolean {
@@ -236,9 +245,15 @@ export class Consumers {
       this.#running(groupId).filter(
         (one) => earlier.includes(one) && one.state === 'member' && one.joinedMs < joinedMs,
       );
-    const isOver = (): boolean => late().length === 0 || operations.groupView(groupId) === undefined;
-    void operations.until(isOver, limitMs).then(() => {
-      if (operations.groupView(groupId)?.state !== waiting) return;
+    let hasBegun = false;
+    // In the newer protocols no member joins again, so only the state shows the end of this rebalance.
+    const isOver = (): boolean => {
+      const state = operations.groupView(groupId)?.state;
+      hasBegun ||= state === waiting;
+      return late().length === 0 || state === undefined || (hasBegun && state === 'Stable');
+    };
+    void operations.until(isOver, limitMs).then((hasEnded) => {
+      if (hasEnded || operations.groupView(groupId)?.state !== waiting) return;
       for (const one of late()) {
         this.#remove(one, `it held up a rebalance for ${limitMs / 1000} s`);
         // If it was only slow, it joins again.

@@ -209,3 +209,56 @@ test.each([0, 1, 'share'] as const)(
       expect(await isReported(site.controls.awaitRecords('shipped', { timeout: 0 }))).toBe(false);
     }),
 );
+
+test('a member that has completed one rebalance is not removed during the next', () =>
+  onSite(true, async (site) => {
+    const app = site.connect();
+    let { memberEpoch } = await heartbeat(app);
+    await site.controls.reset();
+    await site.pass(2_000);
+    await joinModern(site.connect('second'), 'second');
+    await site.pass(1_000);
+    ({ memberEpoch } = await heartbeat(app, { memberEpoch }));
+    expect(site.operations.groupView('g')!.state).toBe('Stable');
+    await site.pass(10_000);
+    await joinModern(site.connect('third'), 'third');
+    await site.pass(2_000);
+    expect((await heartbeat(app, { memberEpoch })).errorCode).toBe(ErrorCode.NONE);
+  }));
+
+test.each([
+  [false, 1],
+  [true, 0],
+])('with a marked setup %s, %d displaced members return when the new one has left', (isMarked, count) =>
+  onSite(true, async (site) => {
+    if (isMarked) await site.controls.endSetup();
+    await site.controls.reset();
+    const [old, second] = [site.connect('old'), site.connect('second')];
+    await joinModern(old, 'old');
+    await site.controls.reset();
+    await joinModern(second, 'second');
+    await joinModern(old, 'old');
+    await site.once(produce);
+    await site.operations.commit('g', [{ topic: 'orders', partition: 0, offset: 1 }]);
+    await heartbeat(second, { memberId: 'second', memberEpoch: -1 });
+    await joinModern(old, 'old');
+    expect(memberCount(site)).toBe(count);
+
+    const third = site.connect('third');
+    await joinModern(third, 'third');
+    expect([memberCount(site), await offsetFor(third)]).toEqual([1, 1]);
+  }),
+);
+
+test("a failed test's member does not take the place of an application that has ended", () =>
+  onSite(true, async (site) => {
+    const app = site.connect();
+    await heartbeat(app);
+    await site.controls.endSetup();
+    await site.controls.reset();
+    await joinModern(site.connect('old'), 'old');
+    await heartbeat(app, { memberEpoch: -1 });
+    await site.controls.reset({ afterFailure: true });
+    await joinModern(site.connect('new'), 'new');
+    expect(memberCount(site)).toBe(1);
+  }));
