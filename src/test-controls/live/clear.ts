@@ -70,8 +70,8 @@ export class Clearing {
     await Promise.all(Array.from(declared.values(), (topic) => this.#restoreDeclared(topic)));
     const usedIds = new Set(used.map(({ id }) => id));
     const kept = operations.topics().filter(({ id, name }) => usedIds.has(id) || declared.has(name));
-    const ofTests = kept.filter((topic) => watch.setup.settingsOf(topic, groups) === undefined);
-    const settingsOf = (topic: TopicImage) => watch.setup.settingsOf(topic, groups) ?? new Map();
+    const ofTests = kept.filter((topic) => watch.keptSettingsOf(topic, groups) === undefined);
+    const settingsOf = (topic: TopicImage) => watch.keptSettingsOf(topic, groups) ?? new Map();
     await restoreConfigs(operations, this.#initial, settingsOf, liveGroupIds);
     await restoreQuotas(operations, this.#initial);
     await removeAccess(operations, this.#initial, this.#principals());

@@ -151,7 +151,7 @@ export class Rewind {
     const { operations } = this;
     const find = (): TopicImage | undefined => operations.metadata.image.topicsByName.get(name);
     if (find() === undefined) {
-      const configs = this.watch.setup.settingsOf(old, this.#groups);
+      const configs = this.watch.keptSettingsOf(old, this.#groups);
       await operations.createTopic({ ...old, configs: configs ?? new Map() });
       this.watch.keptTopics.ids.add(id);
       if (configs === undefined) this.warnings.push(...lostSettings(old));

@@ -30,7 +30,7 @@ import { Consumers, type MemberRequest } from './consumers';
 import { KeptTopics } from './kept-topics';
 import { LateStarts } from './late-starts';
 import { type Link, Links, RestartRisk } from './links';
-import { Members } from './members';
+import { type LiveGroup, Members } from './members';
 import type { Operations } from './operations';
 import { Setup } from './setup';
 import { StalePositions } from './stale-positions';
@@ -86,6 +86,13 @@ export class ClientWatch {
   releaseRequests(): void {
     this.#gate = null;
     this.#openGate();
+  }
+
+  /** Like `Setup.settingsOf`, but without marked setups a live application may have created any topic in use. */
+  keptSettingsOf(topic: TopicImage, groups: readonly LiveGroup[]): TopicImage['configs'] | undefined {
+    const declared = this.setup.settingsOf(topic, groups);
+    if (!this.clears || this.setup.isExplicit) return declared;
+    return declared ?? (this.originals.get(topic.id) ?? topic).configs;
   }
 
   handler(inner: Handler): Handler {
@@ -152,7 +159,7 @@ export class ClientWatch {
         return this.#offsetFetch(body as OffsetFetchRequest, context, inner.handle(body, context));
       case Key.alterConfigs:
       case Key.incrementalAlterConfigs:
-        if (this.clears && this.setup.isOpen) this.#noteOriginals(context);
+        if (this.clears && !this.setup.isExplicit) this.#noteOriginals(context);
         break;
       default:
         this.#noteWriter(body as WriterRequest, context);

@@ -1,4 +1,5 @@
 import { ResourceType } from '../../../../src/client/admin/configs';
+import { createTopic } from '../../../../src/client/admin/topics';
 import { type ControlledSite, heartbeat, onSite, produce } from './controlled-site';
 
 const KEY = 'retention.bytes';
@@ -90,3 +91,19 @@ test('a topic that a later setup deletes is no longer declared', () =>
     await site.controls.reset();
     expect(shapeOf(site, 'orders')).toBe('gone');
   }));
+
+test.each(['reset', 'restore'] as const)(
+  'if no setup is marked, an application that starts after a reset keeps its settings through a %s',
+  (command) =>
+    onSite(true, async (site) => {
+      await site.controls.reset();
+      await site.controls.snapshot('before');
+      const topic = { name: 'priced', partitions: 3, replicationFactor: 1 };
+      await site.once((client) => createTopic(client, { ...topic, configs: [[KEY, '1000000']] }, false));
+      await heartbeat(site.connect(), { topics: ['priced'] });
+      await limit(site, 'priced', '2000000');
+      const result = await (command === 'reset' ? site.controls.reset() : site.controls.restore('before'));
+      expect(shapeOf(site, 'priced')).toBe(AS_CREATED);
+      expect(JSON.stringify(result ?? {})).not.toContain('without its settings');
+    }),
+);
