@@ -1,5 +1,5 @@
 /** `broker.test`: the controls, with records as JavaScript values instead of the JSON of the admin port. */
-import { isUint8Array } from 'node:util/types';
+import { isAnyArrayBuffer } from 'node:util/types';
 import { TestControlError, TestControls } from '../test-controls/controls';
 import { checked } from '../test-controls/dispatch';
 import type { Sent } from '../test-controls/records/send';
@@ -15,7 +15,7 @@ export class EmbeddedControls extends TestControls {
       "send: expected a record, such as { value: 'a' }",
     );
     const listed = Object.entries(fieldsOf(headers ?? {}, 'send: headers: expected an object')).map(
-      ([name, one]) => ({ name, ...(isUint8Array(one) ? argumentOf('value', one) : { value: one }) }),
+      ([name, one]) => ({ name, ...(isBytes(one) ? argumentOf('value', one) : { value: one }) }),
     );
     const data = { ...argumentOf('key', key), ...argumentOf('value', value) };
     return this.sendRecord(checked('send', { ...others, ...data, topic, headers: listed }));
@@ -43,10 +43,18 @@ function fieldsOf(value: unknown, problem: string): Fields {
   return Object.fromEntries(Object.entries(value).filter(([, one]) => one !== undefined));
 }
 
+const isBytes = (value: unknown): value is ArrayBufferLike | ArrayBufferView =>
+  isAnyArrayBuffer(value) || ArrayBuffer.isView(value);
+
+const bufferOf = (bytes: ArrayBufferLike | ArrayBufferView): Buffer =>
+  ArrayBuffer.isView(bytes)
+    ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+    : Buffer.from(bytes);
+
 function argumentOf(name: string, value: unknown): Fields {
   if (value === undefined || value === null) return {};
   if (typeof value === 'string') return { [name]: value };
-  if (isUint8Array(value)) return { [`${name}Base64`]: Buffer.from(value).toString('base64') };
+  if (isBytes(value)) return { [`${name}Base64`]: bufferOf(value).toString('base64') };
   return { [`${name}Json`]: JSON.stringify(value) };
 }
 

@@ -46,6 +46,12 @@ test('a wait that began before its topic existed gets the record, without a grou
   expect(await listGroups(client)).toEqual([]);
 });
 
+test('an ArrayBuffer and its views are stored as bytes', async () => {
+  const { buffer } = Uint8Array.of(97, 98, 99);
+  for (const value of [buffer, new DataView(buffer, 1, 1), new Int8Array(buffer, 2)]) await send({ value });
+  expect(await valuesOf()).toEqual(['abc', 'b', 'c']);
+});
+
 test('records are selected by each condition, and ordered by time without reordering a partition', async () => {
   const timestamp = Date.now();
   await send({ partition: 0, key: 'a', value: 'two', timestamp });
