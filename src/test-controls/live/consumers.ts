@@ -44,9 +44,8 @@ interface Consumer {
 
 interface Group {
   consumers: Consumer[];
-  /** As of the beginning of this test. */
+  /** These two are as of the beginning of this test. */
   applicationCount: number;
-  /** From when the consumers of earlier tests were last let in. */
   offsets: ReadonlyMap<string, number>;
 }
 
@@ -99,12 +98,7 @@ export class Consumers {
 
   left(groupId: string, memberId: string, link: Link): void {
     const [group, leaving] = [this.#groups.get(groupId), this.#find(groupId, memberId, link)];
-    if (group === undefined) return;
-    group.consumers = group.consumers.filter((one) => one !== leaving);
-    if (this.setup.isExplicit || this.#running(groupId).some(({ state }) => state === 'member')) return;
-    // Without marked setups, those that gave way may be an application, which the rest of the test needs.
-    for (const one of group.consumers) if (!one.staysOut) one.state = 'member';
-    this.#noteOffsets(groupId, group);
+    if (group !== undefined) group.consumers = group.consumers.filter((one) => one !== leaving);
   }
 
   /** Call before the data is cleared or replaced. */
@@ -217,15 +211,12 @@ export class Consumers {
   }
 
   #makeRoomFor(newcomer: Consumer): void {
-    const { apiKey, groupId, topics } = newcomer;
+    const { groupId } = newcomer;
     const members = this.#running(groupId).filter((one) => one !== newcomer && one.state === 'member');
     const rivals = members.filter((one) => overlaps(one, newcomer));
     const leftOver = rivals.filter((one) => this.#isLeftOver(one));
-    const isTooSmall = (name: string): boolean =>
-      apiKey !== Key.shareGroupHeartbeat &&
-      (this.operations.metadata.image.topicsByName.get(name)?.partitions.length ?? 1) <= leftOver.length;
-    // Without marked setups they may be an application, so they give way only if there is nothing to share.
-    if (leftOver.length > 0 && (this.setup.isExplicit || topics.some(isTooSmall))) {
+    // Without marked setups they may be an application.
+    if (leftOver.length > 0 && this.setup.isExplicit) {
       for (const one of leftOver) this.#remove(one, 'a later test uses the group');
       if (leftOver.length === rivals.length && leftOver.some(({ link }) => link.isOpen))
         this.#undoCommits(newcomer);

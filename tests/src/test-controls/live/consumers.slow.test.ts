@@ -60,6 +60,7 @@ test.each([
   ['consumer', joinModern],
 ])('a %s member that was left open gives way at once, and its commits are undone', (_name, join) =>
   onSite(true, async (site) => {
+    await site.controls.endSetup();
     await site.controls.reset();
     const old = site.connect('old');
     const beat = await join(old, 'old');
@@ -119,9 +120,8 @@ test.each<[string, (site: ControlledSite, app: Cluster) => Promise<unknown>]>([
     },
   ],
   [
-    'has partitions to share, and tests that mark no setup',
+    'started after a reset, with tests that mark no setup,',
     async (site, app) => {
-      await site.grow('orders', 2);
       await site.controls.reset();
       await heartbeat(app);
     },
@@ -225,30 +225,6 @@ test('a member that has completed one rebalance is not removed during the next',
     await site.pass(2_000);
     expect((await heartbeat(app, { memberEpoch })).errorCode).toBe(ErrorCode.NONE);
   }));
-
-test.each([
-  [false, 1],
-  [true, 0],
-])('with a marked setup %s, %d displaced members return when the new one has left', (isMarked, count) =>
-  onSite(true, async (site) => {
-    if (isMarked) await site.controls.endSetup();
-    await site.controls.reset();
-    const [old, second] = [site.connect('old'), site.connect('second')];
-    await joinModern(old, 'old');
-    await site.controls.reset();
-    await joinModern(second, 'second');
-    await joinModern(old, 'old');
-    await site.once(produce);
-    await site.operations.commit('g', [{ topic: 'orders', partition: 0, offset: 1 }]);
-    await heartbeat(second, { memberId: 'second', memberEpoch: -1 });
-    await joinModern(old, 'old');
-    expect(memberCount(site)).toBe(count);
-
-    const third = site.connect('third');
-    await joinModern(third, 'third');
-    expect([memberCount(site), await offsetFor(third)]).toEqual([1, 1]);
-  }),
-);
 
 test("a failed test's member does not take the place of an application that has ended", () =>
   onSite(true, async (site) => {
