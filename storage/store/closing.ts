@@ -29,7 +29,7 @@ import type { Rewrites } from './rewrites';
 
 /** With the transfer of leaderships, a stop still ends within the 10 s after which container runtimes kill a process. */
 export const CLOSE_WRITING_MS_MAX = 6_000;
-const SPACE_CHECK_MS = 300;
+const PROGRESS_CHECK_MS = 300;
 const JOURNAL_CHECK_MS = 30;
 
 export interface ClosingParts {
@@ -59,7 +59,7 @@ export class Closing {
   readonly #liveLogs: () => readonly Log[];
   #done: ((error: Error | null) => void) | null = null;
   #timer: { cancel(): void } | null = null;
-  #spaceTimer: { cancel(): void } | null = null;
+  #progressTimer: { cancel(): void } | null = null;
   /** It took too long to write everything into the segments. */
   #isHurried = false;
   /** Only the mark remains to be written. */
@@ -78,7 +78,7 @@ export class Closing {
     commit.close(() => this.continue());
     checkpointer.wantLast();
     this.#timer = timers.after(CLOSE_WRITING_MS_MAX, () => this.#hurry());
-    this.#watchSpace();
+    this.#watchProgress();
     this.continue();
   }
 
@@ -86,15 +86,19 @@ export class Closing {
    * On a full disk, closing could wait for space forever, so it gives up. Acknowledged data is in the
    * journal, and no client was told that the rest is durable.
    */
-  #watchSpace(): void {
+  #watchProgress(): void {
     const { rewrites, space, timers, writer } = this.#parts;
     const { writeCount } = space;
-    this.#spaceTimer = timers.after(SPACE_CHECK_MS, () => {
+    this.#progressTimer = timers.after(PROGRESS_CHECK_MS, () => {
       if (this.#isOver) return;
       const isStuck = space.isAwaited && space.writeCount === writeCount && rewrites.compactionCount === 0;
-      if (!isStuck) return this.#watchSpace();
-      writer.stop();
-      this.#finish(null);
+      if (isStuck) {
+        writer.stop();
+        return this.#finish(null);
+      }
+      this.#watchProgress();
+      // No checkpoint is possible beside a failed log, so more time would not help.
+      if (!this.#isHurried && this.#liveLogs().some((log) => log.failure !== null)) this.#hurry();
     });
   }
 
@@ -143,6 +147,7 @@ export class Closing {
   #hurry(): void {
     const { checkpointer, timers } = this.#parts;
     if (this.#isOver) return;
+    this.#timer?.cancel();
     if (this.#awaitsJournal) {
       // It may wait for the very files that the checkpoint will free.
       this.#timer = timers.after(JOURNAL_CHECK_MS, () => this.#hurry());
@@ -158,7 +163,7 @@ export class Closing {
     const { files, journal, manifests, removals, space } = this.#parts;
     this.#isOver = true;
     this.#timer?.cancel();
-    this.#spaceTimer?.cancel();
+    this.#progressTimer?.cancel();
     const done = this.#done!;
     commit.stop();
     extents.stop();
