@@ -15,6 +15,7 @@ import {
 } from '../format/rows';
 import type { Log } from '../log/log';
 import type { Segment } from '../log/segment';
+import { Permits } from '../segments/permits';
 import { EntryKind, type LogDone, type LogEntry } from '../types';
 import type { EntryReaderOwner } from './entry-read';
 import { entryAt, payloadDamage } from './row-entries';
@@ -27,6 +28,8 @@ const HEADS_MAX = 512;
 const GAP_SIZE_BYTES_MAX = 64 << 10;
 /** The limit for all reads of one call. */
 const READ_SIZE_BYTES_MAX = 4 << 20;
+/** All partitions recover at once, so only this many calls may have memory for more than their heads. */
+const LARGE_CALLS_MAX = 4;
 
 /** An entry, and the position of its batch in the data file. */
 interface Head {
@@ -49,6 +52,7 @@ const NO_BYTES = Buffer.alloc(0);
 
 export class HeadReader {
   readonly #owner: EntryReaderOwner;
+  readonly #largeCalls = new Permits(LARGE_CALLS_MAX);
 
   constructor(owner: EntryReaderOwner) {
     this.#owner = owner;
@@ -105,8 +109,25 @@ export class HeadReader {
 
   #readAll(log: Log, heads: readonly Head[], done: LogDone<readonly LogEntry[]>): void {
     const { runs, headCount } = runsOf(heads);
+    const read = (then: typeof done): void => this.#readRuns(log, heads.slice(0, headCount), runs, then);
+    const sizeBytes = runs.reduce((sum, { from, to }) => sum + to - from, 0);
+    if (sizeBytes <= HEADS_MAX * HEAD_SIZE_BYTES) return read(done);
+    this.#largeCalls.take(() =>
+      read((error, entries) => {
+        this.#largeCalls.release();
+        done(error, entries);
+      }),
+    );
+  }
+
+  #readRuns(
+    log: Log,
+    heads: readonly Head[],
+    runs: readonly Run[],
+    done: LogDone<readonly LogEntry[]>,
+  ): void {
     const views = new Map<Head, Buffer>();
-    const check = (): void => this.#check(log, heads.slice(0, headCount), (head) => views.get(head)!, done);
+    const check = (): void => this.#check(log, heads, (head) => views.get(head)!, done);
     let missing = runs.length;
     let failure: Error | null = null;
     if (missing === 0) return check();

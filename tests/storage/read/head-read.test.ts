@@ -37,3 +37,26 @@ test.each([
   expect(heads).toEqual(expected.slice(0, headCount));
   expect(calls).toHaveLength(readCount);
 });
+
+test('only four logs at a time have memory for a large read, and closing waits for the others', () => {
+  const { disk, queue } = memoryDisk();
+  const first = openStore(disk, queue).store;
+  for (let partition = 0; partition < 20; partition++) {
+    const log = first.create({ ...KEY, partition }, LOG_CONFIG);
+    for (let count = 0; count < 3; count++) log.append([batchEntry(log, { valueSizeBytes: 50_000 })]);
+  }
+  closeStore(first, queue);
+  const { store } = openStore(disk, queue);
+  const allocate = jest.spyOn(Buffer, 'allocUnsafe');
+  const headCounts: number[] = [];
+  let peakCount = 0;
+  for (const log of store.logs())
+    log.readHeads(1, (_error, entries) => {
+      headCounts.push(entries.length);
+      const allocatedCount = allocate.mock.calls.filter(([sizeBytes]) => sizeBytes > 100_000).length;
+      peakCount = Math.max(peakCount, allocatedCount - headCounts.length);
+    });
+  closeStore(store, queue);
+  allocate.mockRestore();
+  expect([headCounts, peakCount]).toEqual([new Array(20).fill(3), 4]);
+});
