@@ -13,6 +13,8 @@ import { SESSION_IDLE_MS } from './verifier';
 const SAVE_INTERVAL_MS = 60_000;
 /** A cluster begins at once, while it can still repair what it finds. A single broker often lives only for one test. */
 const SINGLE_BROKER_DELAY_MS = 300_000;
+/** Damage is most likely after a start. If its logs are this small, a broker of a cluster then reads at full speed for a moment. */
+const quickStart = { sizeBytesMax: 8 << 20, durationMs: 10_000 } as const;
 
 export interface ScanOptions extends PartitionScanOptions {
   readonly host: Pick<Host, 'disk' | 'monotonic'>;
@@ -44,6 +46,9 @@ export class BackgroundScan {
   /** When the rate allows the next step. */
   #stepAtMs = 0;
   #rate = 0;
+  #quickUntilMs = 0;
+  /** This pass began before the start. A whole one follows at once, because the earlier logs may have been damaged since. */
+  #isResumed = false;
   #hasFile = false;
   /** Not null while the file is being written. */
   #afterSave: (() => void) | null = null;
@@ -58,6 +63,7 @@ export class BackgroundScan {
   start(): void {
     const { host, isSingleBroker, rate } = this.#options;
     if (rate === 0) return;
+    if (rate < 0 && !isSingleBroker) this.#quickUntilMs = this.#nowMs + quickStart.durationMs;
     this.#compareAtMs = this.#nowMs + this.#intervalMs;
     this.#after(isSingleBroker ? Math.min(this.#intervalMs, SINGLE_BROKER_DELAY_MS) : 0, () =>
       readScanPosition(host.disk, (position) => this.#after(0, () => this.#beginPass(position))),
@@ -89,6 +95,8 @@ export class BackgroundScan {
     const all = [...replicas()];
     const storedBytes = all.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     this.#rate = scanRate(rate, storedBytes);
+    if (storedBytes > quickStart.sizeBytesMax) this.#quickUntilMs = 0;
+    this.#isResumed = position !== null;
     this.#queue = all
       .map(({ log }) => log.key)
       .filter((key) => position === null || compareKeys(key, position) > 0)
@@ -110,7 +118,9 @@ export class BackgroundScan {
     }
     if (replica !== undefined) return this.#step(new PartitionScan(this.#options, replica));
     this.#options.counters.passes++;
-    const pause = (): void => this.#after(this.#intervalMs, () => this.#beginPass(null));
+    if (!this.#isResumed) this.#quickUntilMs = 0;
+    const pause = (): void =>
+      this.#after(this.#isResumed ? 0 : this.#intervalMs, () => this.#beginPass(null));
     if (this.#hasFile) this.#save(null, pause);
     else pause();
   }
@@ -122,7 +132,8 @@ export class BackgroundScan {
     scan.step(fault === 'different' || (leadsOthers && this.#nowMs >= this.#compareAtMs), (result, cost) => {
       if (this.#isClosed) return;
       const { endIndex, fromIndex, session } = scan.range;
-      this.#stepAtMs = Math.max(this.#stepAtMs, this.#nowMs) + scanPauseMs(this.#rate, cost);
+      const rate = this.#nowMs < this.#quickUntilMs ? Number.POSITIVE_INFINITY : this.#rate;
+      this.#stepAtMs = Math.max(this.#stepAtMs, this.#nowMs) + scanPauseMs(rate, cost);
       if (result !== null) this.#record(replica, result);
       const pause = (): void => {
         const pauseMs = this.#stepAtMs - this.#nowMs;

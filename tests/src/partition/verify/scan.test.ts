@@ -1,4 +1,6 @@
 import { ErrorCode, zeroUuid } from '../../../../protocol';
+import type { PartitionReplica } from '../../../../src/partition/replica/partition';
+import { BackgroundScan } from '../../../../src/partition/verify/scan';
 import { scanPauseMs, scanRate } from '../../../../src/partition/verify/scan-pace';
 import { BrokerWorld } from '../../../support/broker-world';
 import { textBatch } from '../../../support/fixtures';
@@ -117,5 +119,38 @@ test.each([
 ])('%s=%s allows %d passes', async (key, value, passes) => {
   await start({ [key]: value }, 1);
   pass(70);
+  expect(counters().passes).toBe(passes);
+});
+
+test('without further passes, a start still reads the logs before the stored position', async () => {
+  await start({ ...SLOW, 'cluster.verify.interval.ms': '-1' });
+  pass(8.5);
+  expect(world.machine.disk.contents('scan')).toBeTruthy();
+  await world.restart();
+  flipBit(0);
+  pass(30);
+  expect([findings(), counters().passes]).toEqual([['t-0'], 2]);
+});
+
+test.each([
+  [-1, 100, 1],
+  [-1, 500_000, 0],
+  [256 * KIB, 100, 0],
+])('in a cluster, rate %d and batches of %d bytes give %d passes in 3 s', async (rate, sizeBytes, passes) => {
+  await start({ 'cluster.verify.rate': '0' }, PARTITIONS, sizeBytes);
+  const { host, logger, partitions, verifier } = world.broker.services;
+  const all = [...partitions.all()] as PartitionReplica[];
+  new BackgroundScan({
+    host,
+    logger,
+    verifier,
+    counters: counters(),
+    isSingleBroker: false,
+    intervalMs: 0,
+    rate,
+    replicas: () => all,
+    find: (key) => all.find(({ log }) => log.key === key),
+  }).start();
+  pass(0.05);
   expect(counters().passes).toBe(passes);
 });
