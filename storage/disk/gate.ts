@@ -43,6 +43,7 @@ export class DiskGate {
   readonly #durableWrites: Lane;
   #activeUntilMs = 0;
   #isClosing = false;
+  #recoveryCount = 0;
   #roundTripMs = Number.POSITIVE_INFINITY;
   #windowMinMs = Number.POSITIVE_INFINITY;
   #writeCount = 0;
@@ -95,8 +96,15 @@ export class DiskGate {
     this.#windowMinMs = Number.POSITIVE_INFINITY;
   }
 
+  /** Clients wait for a partition that recovers, so reads pass at once until the returned function is called. */
+  beginRecoveryRead(): () => void {
+    this.#recoveryCount++;
+    return () => void this.#recoveryCount--;
+  }
+
   /** Like `DiskFile.read`. */
   read(file: DiskFile, { blocking, into, isCached, position }: GatedRead, done: Done<number>): void {
+    if (this.#recoveryCount > 0) return file.read(position, into, done, blocking);
     const lane = isCached === true ? this.#cachedReads : this.#reads;
     const readFrom = (from: number): void =>
       lane.submit({

@@ -163,7 +163,16 @@ export class LogFileReader implements LogReader {
     }
     const segment = log.segments[log.segmentOfIndex(fromIndex)]!;
     const again = (index: number): void => this.readHeads(log, index, done);
-    this.#heads.read(log, fromIndex, again, unlessGone(log, segment, fromIndex, again, done));
+    const take = unlessGone(log, segment, fromIndex, again, done);
+    const ended = this.#gate.beginRecoveryRead();
+    const skip = (index: number): void => {
+      again(index);
+      ended();
+    };
+    this.#heads.read(log, fromIndex, skip, (error, entries) => {
+      take(error, entries);
+      ended();
+    });
   }
 
   /** Finds the row of `index` in the row file, which must contain it. */
