@@ -10,7 +10,7 @@ export const REASON_LENGTH_MAX = 400;
 const REJECTION_CODE = /^(?:SASL$|EPROTO$|ERR_(?:SSL|TLS)_|UNABLE_TO_|INVALID_(?:CA|PURPOSE)$)|CERT/;
 
 /** Whether a login or a TLS handshake has failed, which proves that a process is at the address. */
-export const isRejection = (error: Error | null): boolean =>
+const isRejection = (error: Error | null): boolean =>
   REJECTION_CODE.test((error as { code?: string } | null)?.code ?? '');
 
 /** OpenSSL's messages contain addresses and source positions, and its `reason` does not. */

@@ -94,16 +94,6 @@ export class TlsListeners {
     return this.#links?.settings ?? null;
   }
 
-  /** The renewed stores that wait to replace `settings` until another node is seen to use their authority. */
-  postponedFor(settings: TlsSettings): TlsSettings | null {
-    return this.#all().find((tls) => tls.settings === settings)?.postponed ?? null;
-  }
-
-  /** A handshake with another node has succeeded with these postponed stores, and failed with the present ones. */
-  adoptPostponed({ trusted }: TlsSettings): void {
-    for (const tls of this.#all()) if (tls.postponed?.trusted === trusted) tls.adoptPostponed();
-  }
-
   /** From now on the listener gets new certificates when their files or settings change. */
   onBound(listener: ListenerConfig, bound: Listener): void {
     if (this.settingsOf(listener) !== null)

@@ -37,8 +37,6 @@ export class WatchedTls {
   rules: PrincipalRules;
   /** Of the last `reconfigure`, whether its settings worked or not. */
   alteredFingerprint: string;
-  /** Renewed stores that wait for the other nodes: see `TrialFailure.isOnlyIncompatible`. */
-  postponed: TlsSettings | null = null;
   readonly #listener: TlsListener;
   readonly #options: WatchedTlsOptions;
   readonly #inputs: TlsInputs;
@@ -116,13 +114,6 @@ export class WatchedTls {
     });
   }
 
-  /** Another node has shown that it uses the authority of the `postponed` stores. */
-  adoptPostponed(): void {
-    this.#retry?.cancel();
-    this.#adopt({ settings: this.postponed!, rules: this.rules });
-    this.postponed = null;
-  }
-
   #read({ config, files }: TlsSnapshot): CurrentTls {
     return {
       settings: readTlsSettings(config, this.#listener, files, this.#options.checkTls),
@@ -131,8 +122,16 @@ export class WatchedTls {
   }
 
   #try(next: CurrentTls, done: (failure: TrialFailure | null) => void): void {
-    const { linkRequirements, tryHandshake } = this.#options;
-    runTrial({ present: this, next, links: linkRequirements?.(this.#listener) ?? null, tryHandshake }, done);
+    const { linkRequirements, logger, tryHandshake } = this.#options;
+    const links = linkRequirements?.(this.#listener) ?? null;
+    runTrial({ present: this, next, links, tryHandshake }, (failure) => {
+      if (failure?.isOnlyIncompatible !== true) return done(failure);
+      // Both stores may move to another authority at once, because the open links last until all nodes have followed.
+      logger.warn(
+        `All nodes need the new stores of listener ${this.#listener.name}, because ${failure.reason}`,
+      );
+      done(null);
+    });
   }
 
   #reload(done: () => void = () => {}): void {
@@ -140,7 +139,6 @@ export class WatchedTls {
     const reloading = { waiting: [...(this.#reloading?.waiting ?? []), done] };
     this.#reloading = reloading;
     this.#retry?.cancel();
-    this.postponed = null;
     const snapshot = this.#inputs.snapshot(this.#config);
     this.#inputs.decrypt(snapshot, (decrypted) => {
       if (this.#reloading !== reloading) return;
@@ -188,7 +186,6 @@ export class WatchedTls {
     this.#try(next, (failure) => {
       if (this.#reloading !== reloading) return;
       if (failure !== null) {
-        if (failure.isOnlyIncompatible) this.postponed = next.settings;
         this.#retryAt((validityOf(this.settings)?.toMs ?? 0) + EXPIRY_MARGIN_MS);
         return keep(failure.reason);
       }

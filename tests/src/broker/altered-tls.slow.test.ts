@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
@@ -41,30 +41,27 @@ test('a broker rejoins its cluster after the authority of the links was replaced
     });
   };
   await Promise.all(nodes.map(start));
-  const alter = async (node: number, store: string, value: string) => {
-    const changes = [
-      { name: `listener.name.controller.ssl.${store}.location`, operation: 'set' as const, value },
-    ];
+  const changes = Object.entries({ keystore: 'other/broker', truststore: 'other/ca' }).map(
+    ([store, file]) => ({
+      name: `listener.name.controller.ssl.${store}.location`,
+      operation: 'set' as const,
+      value: certificatePath(file),
+    }),
+  );
+  const isAltered = (node: number): boolean => running[node]!.services.config.dynamic.broker.size === 2;
+  for (const node of nodes) {
     const resource = { type: ResourceType.broker, name: String(node), changes, replacesAll: false };
-    return (await alterSettings(running[node]!.services, [resource], false))[0];
-  };
-  expect(await alter(0, 'keystore', certificatePath('other/broker'))).toEqual({
-    errorCode: 42,
-    errorMessage: expect.stringContaining('a handshake between two brokers'),
-  });
-  const both = join(folder, 'both.pem');
-  writeFileSync(both, certificateText('ca') + certificateText('other/ca'));
-  const steps = [
-    ['truststore', both],
-    ['keystore', certificatePath('other/broker')],
-    ['truststore', certificatePath('other/ca')],
-  ] as const;
-  for (const [store, path] of steps)
-    for (const node of nodes)
-      expect(await alter(node, store, path)).toEqual({ errorCode: 0, errorMessage: null });
+    const keyOnly = { ...resource, changes: changes.slice(0, 1) };
+    expect(await alterSettings(running[node]!.services, [keyOnly], false)).toEqual([
+      { errorCode: 42, errorMessage: expect.stringContaining('a handshake between two brokers') },
+    ]);
+    const results = await alterSettings(running[node]!.services, [resource], false);
+    expect(results).toEqual([{ errorCode: 0, errorMessage: null }]);
+    await waitUntil('the settings to apply', () => isAltered(node));
+  }
   await running[1]!.stop();
   await start(1);
-  expect(running[1]!.services.config.dynamic.broker.size).toBe(2);
+  expect(isAltered(1)).toBe(true);
 });
 
 test('a broker that has lost its disk drops the clients that only its file trusts', async () => {

@@ -247,7 +247,7 @@ test.each([...layouts.map((layout) => [layout, false] as const), ['combined', tr
 );
 
 test.each(['combined', 'dedicated'] as const)(
-  '%s nodes whose authority is replaced all at once follow the first that restarts',
+  '%s nodes whose authority is replaced all at once adopt it with a warning',
   async (layout) => {
     await create(layout);
     const pathOf = (name: string): string => join(cluster.folder, name);
@@ -265,8 +265,8 @@ test.each(['combined', 'dedicated'] as const)(
     install('other/');
     for (const { services } of cluster.running.values())
       await new Promise<void>((resolve) => services.security.tls.reload(services.config, resolve));
-    expect(cluster.lines.join()).toContain('Listener CONTROLLER keeps its certificates');
-    expect(cluster.lines.join()).not.toContain('Listener CONTROLLER has new certificates');
+    expect(cluster.lines.join()).toContain('All nodes need the new stores of listener CONTROLLER');
+    expect(cluster.lines.join()).toContain('Listener CONTROLLER has new certificates');
     await cluster.roll([plan]);
   },
   300_000,

@@ -39,8 +39,20 @@ test.each<[string, string, string, LinkRequirements | null, RegExp]>([
     /^failed.*the server is rejected/,
   ],
   ['the authority in use is removed', 'broker ca', 'broker other/ca', anyPeer, /^failed/],
-  ['both stores change at once', 'broker ca', 'other/broker other/ca', anyPeer, /^postponed.*first add it/],
-  ['the old authority goes too early', 'broker ca other/ca', 'other/broker other/ca', anyPeer, /^postponed/],
+  [
+    'both stores change at once',
+    'broker ca',
+    'other/broker other/ca',
+    anyPeer,
+    /^incompatible.*first add it/,
+  ],
+  [
+    'the old authority goes too early',
+    'broker ca other/ca',
+    'other/broker other/ca',
+    anyPeer,
+    /^incompatible/,
+  ],
   [
     'the certificate is only for servers',
     'broker ca chain/issuing',
@@ -86,7 +98,7 @@ test.each<[string, string, string, LinkRequirements | null, RegExp]>([
         resolve(
           failure === null
             ? 'passed'
-            : `${failure.isOnlyIncompatible ? 'postponed' : 'failed'}: ${failure.reason}`,
+            : `${failure.isOnlyIncompatible ? 'incompatible' : 'failed'}: ${failure.reason}`,
         ),
     ),
   );
