@@ -4,7 +4,7 @@
  * rest is replicated as usual. Or its own log is damaged: then it gets the whole log, because it may have
  * acknowledged any entry of it.
  */
-import type { ReplicaId } from '../../../raft';
+import { type ReplicaId, sameReplica } from '../../../raft';
 import type { LogEntry, StoredLog } from '../../../storage';
 import type { Peers } from '../../cluster/types';
 import type { Host } from '../../host/host';
@@ -46,6 +46,8 @@ export interface CopiedReplica {
 interface Copy {
   readonly replica: CopiedReplica;
   readonly to: ReplicaId;
+  /** The followers that await the result. A node whose disk was replaced is another follower than `to`. */
+  readonly awaiting: ReplicaId[];
   /** See `RebuildStep`. */
   isWhole: boolean;
 }
@@ -82,13 +84,14 @@ export class RebuildSource {
    */
   want(replica: CopiedReplica, to: ReplicaId, isWhole = false): void {
     const isKnown = (copy: Copy): boolean => copy.replica === replica && copy.to.nodeId === to.nodeId;
-    if (this.#running.some(isKnown)) return;
-    const waiting = this.#waiting.find(isKnown);
-    if (waiting !== undefined) {
-      waiting.isWhole ||= isWhole;
+    const running = this.#running.find(isKnown);
+    const known = running ?? this.#waiting.find(isKnown);
+    if (known !== undefined) {
+      if (running === undefined) known.isWhole ||= isWhole;
+      if (!known.awaiting.some((id) => sameReplica(id, to))) known.awaiting.push(to);
       return;
     }
-    this.#waiting.push({ replica, to, isWhole });
+    this.#waiting.push({ replica, to, awaiting: [to], isWhole });
     this.#begin();
   }
 
@@ -207,9 +210,11 @@ export class RebuildSource {
   #end(copy: Copy, index: number | null): void {
     this.#running.splice(this.#running.indexOf(copy), 1);
     copy.replica.onCopyEnded();
-    const { replica, to } = copy;
-    if (index !== null) replica.onCopied(to, index);
-    else this.#host.monotonic.after(PAUSE_MS, () => replica.onCopied(to, null));
+    const report = (): void => {
+      for (const to of copy.awaiting) copy.replica.onCopied(to, index);
+    };
+    if (index !== null) report();
+    else this.#host.monotonic.after(PAUSE_MS, report);
     this.#begin();
   }
 }

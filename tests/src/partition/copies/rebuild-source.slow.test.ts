@@ -133,3 +133,19 @@ test.each([
   cluster.pass(31_000);
   expect(onCopied.mock.calls.map(([, index]) => index)).toEqual([expected]);
 });
+
+test.each([true, false])(
+  'a node with a new disk learns the result (%s) of the copy for its old disk',
+  (isDone) => {
+    const { cluster, finish, leader, source, want } = leading();
+    const current = cluster.node(3).replicaId;
+    const former = { ...current, incarnation: 'former' };
+    const onCopied = jest.spyOn(leader, 'onCopied');
+    source.want(leader, former, true);
+    want();
+    want();
+    finish(isDone);
+    cluster.pass(1_000);
+    expect(onCopied.mock.calls).toEqual([former, current].map((id) => [id, isDone ? 8 : null]));
+  },
+);
