@@ -9,7 +9,7 @@ import signal
 import sys
 import time
 
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 
 BOOTSTRAP, ACCOUNTS = sys.argv[1], int(sys.argv[2])
 # Several batches make a transaction long enough for segments to end inside it.
@@ -27,7 +27,8 @@ def retrying(call, *args):
         try:
             return call(*args)
         except KafkaException as error:
-            if not error.args[0].retriable():
+            # librdkafka passes NOT_COORDINATOR on to the caller of committed() while the coordinator moves.
+            if not error.args[0].retriable() and error.args[0].code() != KafkaError.NOT_COORDINATOR:
                 raise
 
 
@@ -66,7 +67,7 @@ def transact(first, should_commit):
 
 
 retrying(producer.init_transactions)
-[stored] = group.committed([TopicPartition("payments", 0)])
+[stored] = retrying(group.committed, [TopicPartition("payments", 0)])
 assert stored.error is None, stored
 count = max(0, stored.offset)
 print("resumed", count, flush=True)
