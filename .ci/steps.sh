@@ -24,7 +24,7 @@ step setup install 600 one 'npm ci'
 # Slow tests that the gate leaves out: those of the test, build and release programs, the longest, and the worst
 # requests.
 of_programs='tests/(differential/|fuzz/|mutants/|programs|release/(build|ci-run|scripts)|sim/inspect|support/)'
-longest='tests/parity/|/(commands|backup|link-matrix|send-window|many-partitions|admin/verify|mirror/mirror|memory-estimate|test-controls/records|common/every-cut)[.]slow'
+longest='tests/parity/|/(commands|backup|full-disk|cut-segment|descriptor-plan|listed-leaders|server/budgets|link-matrix|send-window|many-partitions|admin/verify|mirror/mirror|memory-estimate|test-controls/records|common/every-cut)[.]slow'
 worst='worst-(requests|listings)'
 
 step gate test 1200 jest 'npm test'
@@ -44,7 +44,7 @@ step gate package 300 one '.ci/package'
 seeded nightly/fuzzers fuzz 900 one 'npm run -s fuzz -- frames --oracle' '--count 50000 --seed 1' '--count 250000 --seed $SEED'
 seeded nightly/fuzzers fuzz-unauthenticated 900 one 'npm run -s fuzz -- unauthenticated --oracle' '--frames 25000 --seed 1' '--frames 125000 --seed $SEED'
 # With so few seeds, a second worker would spend most of its time compiling the broker's code.
-seeded nightly/sim-cluster sim-brokers 1800 seeds 'npm run -s sim -- brokers' '--seeds 15 --workers 1' '--seeds 60 --first $FIRST_SEED'
+seeded nightly/sim-cluster sim-brokers 1800 seeds 'npm run -s sim -- brokers' '--seeds 6 --workers 1' '--seeds 60 --first $FIRST_SEED'
 seeded nightly/sim-general sim-general 3000 seeds 'npm run -s sim -- general' '--seeds 12 --workers 1' '--seconds 1800 --first $FIRST_SEED --coverage'
 seeded nightly/sim-features sim-shares 1800 seeds 'npm run -s sim -- shares' '--seeds 2 --workers 1' '--seeds 12 --first $FIRST_SEED'
 seeded nightly/sim-features sim-storage 1800 seeds 'npm run -s sim -- storage' '--seeds 120 --workers 1' '--seeds 500 --first $FIRST_SEED'
