@@ -6,7 +6,17 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, Literal, TypeAlias
 
-from ._records import Data, Position, Record, Schema, data_argument, header_argument, record_of
+from ._records import (
+    Data,
+    Position,
+    Record,
+    Schema,
+    data_argument,
+    header_argument,
+    meets,
+    record_of,
+    schema_argument,
+)
 
 Duration: TypeAlias = timedelta | float | str
 """A number is in seconds. A string has a unit, as in `"500ms"`, `"2h"` or `"7d"`."""
@@ -44,21 +54,22 @@ class Controls(ABC):
         value: object,
         *,
         key: object = None,
-        headers: Mapping[str, Data] | None = None,
+        headers: Mapping[str, Data] | Sequence[tuple[str, Data]] | None = None,
         partition: int | None = None,
         timestamp: datetime | int | None = None,
         key_schema: Schema | None = None,
         value_schema: Schema | None = None,
     ) -> Position:
         """Writes a record. Data other than `str` and `bytes` becomes JSON, or is encoded with its schema."""
+        pairs = headers.items() if isinstance(headers, Mapping) else headers or ()
         result = self._run(
             "send",
             topic=topic,
-            headers=[header_argument(name, data) for name, data in (headers or {}).items()],
+            headers=[header_argument(name, data) for name, data in pairs],
             partition=partition,
             timestamp=round(1000 * timestamp.timestamp()) if isinstance(timestamp, datetime) else timestamp,
-            keySchema=key_schema,
-            valueSchema=value_schema,
+            keySchema=schema_argument(key_schema),
+            valueSchema=schema_argument(value_schema),
             **data_argument("key", key),
             **data_argument("value", value),
         )
@@ -76,12 +87,15 @@ class Controls(ABC):
         timeout: Duration = 30,
     ) -> list[Record]:
         """Waits for `count` committed records that match, and returns all such ones since the last reset."""
+        texts: list[object] = [key, contains, *dict(headers or {}).values()]
+        if any(isinstance(text, bytes | bytearray | memoryview) for text in texts):
+            raise TypeError("key, contains and headers take strings; use where to select records by bytes")
         selection = {"topic": topic, "count": count, "key": key, "contains": contains, "headers": headers}
         rejected, remaining = 0, _milliseconds(timeout)
         while True:
             result = self._run("wait-for-records", **selection, rejected=rejected, timeout=remaining)
             records = [record_of(fields) for fields in result["records"]]
-            matching = [record for record in records if where is None or where(record)]
+            matching = [record for record in records if meets(record, where)]
             if len(matching) >= count:
                 return matching
             rejected, remaining = len(records) - len(matching), result["remainingMs"]

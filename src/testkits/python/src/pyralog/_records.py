@@ -1,14 +1,15 @@
 """Converts records between Python values and the JSON of the test controls."""
 
+import inspect
 import json
 from base64 import b64decode, b64encode
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, TypeAlias
 
 Data: TypeAlias = str | bytes | None
 Schema: TypeAlias = str | int | Mapping[str, object]
-"""A subject, the id of a schema, or a dictionary such as `{"schema": text, "schemaType": "PROTOBUF"}`."""
+"""A subject, the id of a schema, or a dictionary such as `{"schema": text, "schema_type": "PROTOBUF"}`."""
 
 
 @dataclass(frozen=True)
@@ -47,6 +48,21 @@ def header_argument(name: str, data: Data) -> dict[str, object]:
     if not isinstance(data, str | bytes | None):
         raise TypeError(f"header {name}: expected a string, bytes or None, not {data!r}")
     return {"name": name, **data_argument("value", data)}
+
+
+def schema_argument(schema: Schema | None) -> Schema | None:
+    if not isinstance(schema, Mapping):
+        return schema
+    return {"schemaType" if name == "schema_type" else name: value for name, value in schema.items()}
+
+
+def meets(record: Record, where: Callable[[Record], object] | None) -> bool:
+    result = where is None or where(record)
+    if inspect.iscoroutine(result):
+        result.close()
+    if inspect.isawaitable(result):
+        raise TypeError("where: expected a function that is not async")
+    return bool(result)
 
 
 def record_of(fields: Mapping[str, Any]) -> Record:
