@@ -147,6 +147,7 @@ export class RunningClients {
     const risks = this.#producerRisks();
     this.#jump = null;
     this.#clearing?.forget();
+    watch.consumers.restart();
     watch.links.nodeStops();
     try {
       await restart(() => {

@@ -40,6 +40,10 @@ interface Consumer {
   isNamed: boolean;
   /** It would compete with the application, so a reset does not let it back in. */
   staysOut: boolean;
+  /** It has not joined since the data was replaced. */
+  mustRejoin: boolean;
+  /** In this test it was recognized only by its client id, so it may be a new consumer with the same one. */
+  isPresumed: boolean;
 }
 
 interface Group {
@@ -48,6 +52,8 @@ interface Group {
   applicationCount: number;
   offsets: ReadonlyMap<string, number>;
 }
+
+const keyOf = (groupId: string, { client }: Link): string => `${client} ${groupId}`;
 
 const overlaps = (one: Consumer, other: Consumer): boolean =>
   one.topics.some((topic) => other.topics.includes(topic));
@@ -59,6 +65,8 @@ export class Consumers {
   readonly #groups = new Map<string, Group>();
   /** The clients that have looked for a group during a setup, and have not joined it yet. */
   readonly #expected = new Map<string, Link>();
+  /** The clients of the application that a restart has cut off from a group. They may return without a member id. */
+  readonly #restarted = new Map<string, Link>();
   #test = 0;
   #sweepAtSize = 0;
 
@@ -72,20 +80,23 @@ export class Consumers {
   /** Frameworks start their consumers in the background, so those may join only after the setup. */
   lookedUp(groupId: string, link: Link): void {
     if (this.setup.isOpen && !this.isMember(groupId, link) && this.#expected.size < LOOKUPS_MAX)
-      this.#expected.set(`${link.client} ${groupId}`, link);
+      this.#expected.set(keyOf(groupId, link), link);
   }
 
   /** Notes a request of a member. Returns the response if the request must not reach the coordinator. */
   intercept(apiKey: number, request: MemberRequest, link: Link): object | null {
     const { groupId, memberEpoch, memberId } = request;
     const isJoin = apiKey === Key.joinGroup || memberEpoch === 0;
-    const known = this.#find(groupId, memberId, link);
+    const known = this.#find(groupId, memberId, link) ?? (isJoin ? this.#presume(groupId, link) : undefined);
     if (known === undefined && !isJoin) return null;
     const consumer = known ?? this.#add(groupId, apiKey, link);
     consumer.link = link;
     consumer.memberId = memberId || consumer.memberId;
     consumer.topics = topicsOf(request) ?? consumer.topics;
-    if (isJoin) consumer.joinedMs = this.links.nowMs();
+    if (isJoin) {
+      consumer.joinedMs = this.links.nowMs();
+      consumer.mustRejoin = false;
+    }
     if (known === undefined) this.#makeRoomFor(consumer);
     if (consumer.state === 'removed') {
       // If it was just joining when it was removed, its id is known only now.
@@ -96,6 +107,12 @@ export class Consumers {
     return idleResponse(apiKey, request, consumer.memberId || `idle-${link.connection.id}`);
   }
 
+  /** After a restart, a commit may be the only request in which a consumer uses its old member id. */
+  commits({ groupId, memberId }: MemberRequest, link: Link): void {
+    const consumer = this.#find(groupId, memberId, link);
+    if (consumer?.mustRejoin) consumer.link = link;
+  }
+
   left(groupId: string, memberId: string, link: Link): void {
     const [group, leaving] = [this.#groups.get(groupId), this.#find(groupId, memberId, link)];
     if (group !== undefined) group.consumers = group.consumers.filter((one) => one !== leaving);
@@ -104,8 +121,8 @@ export class Consumers {
   /** Call before the data is cleared or replaced. */
   endTest(hasFailed: boolean): void {
     this.#sweep();
-    for (const [key, { client }] of this.#expected)
-      if (!this.links.hasClient(client)) this.#expected.delete(key);
+    for (const clients of [this.#expected, this.#restarted])
+      for (const [key, { client }] of clients) if (!this.links.hasClient(client)) clients.delete(key);
     for (const group of this.#groups.values()) {
       const application = group.consumers.filter(({ isOfApplication }) => isOfApplication);
       const fresh = group.consumers.filter((one) => !one.isOfApplication && one.test === this.#test);
@@ -115,6 +132,7 @@ export class Consumers {
       for (const one of application) one.isOfApplication = true;
       group.applicationCount = application.length;
       for (const one of group.consumers) {
+        one.isPresumed = false;
         const isSuspect = one.staysOut || (hasFailed && fresh.includes(one));
         one.staysOut = isSuspect && application.some((other) => overlaps(one, other));
         // It may be an application after all, which the next test needs.
@@ -123,6 +141,16 @@ export class Consumers {
       }
     }
     this.#test++;
+  }
+
+  /** Call after `endTest` if the brokers restart on other data. */
+  restart(): void {
+    if (!this.setup.isExplicit) return;
+    for (const [groupId, { consumers }] of this.#groups)
+      for (const one of consumers) {
+        one.mustRejoin = true;
+        if (one.isOfApplication) this.#restarted.set(keyOf(groupId, one.link), one.link);
+      }
   }
 
   /** Call when the data is ready for the next test. */
@@ -175,6 +203,20 @@ export class Consumers {
     );
   }
 
+  #belongsToApplication(groupId: string, link: Link): boolean {
+    const key = keyOf(groupId, link);
+    return this.setup.isOpen || this.#expected.has(key) || this.#restarted.has(key);
+  }
+
+  /** When kafkajs learns that a restart has voided its member id, it joins without one on yet another connection. */
+  #presume(groupId: string, link: Link): Consumer | undefined {
+    if (link.isLibrdkafka || this.#belongsToApplication(groupId, link)) return undefined;
+    const [only, ...others] = this.#running(groupId).filter((one) => one.link.client === link.client);
+    if (!only?.mustRejoin || others.length > 0 || !(only.link.isOpen || only.staysOut)) return undefined;
+    only.isPresumed = true;
+    return only;
+  }
+
   #sweep(): void {
     for (const [groupId, group] of this.#groups) {
       group.consumers = this.#running(groupId);
@@ -187,14 +229,13 @@ export class Consumers {
     if (this.#groups.size > this.#sweepAtSize) this.#sweep();
     // Some clients forget their member id when they lose their connection.
     const former = this.#running(groupId).find(
-      (one) => one.isOfApplication && !one.link.isOpen && one.link.client === link.client,
+      (one) => one.isOfApplication && (one.mustRejoin || !one.link.isOpen) && one.link.client === link.client,
     );
     const consumer: Consumer = {
       groupId,
       test: this.#test,
       apiKey,
-      isOfApplication:
-        this.#expected.delete(`${link.client} ${groupId}`) || this.setup.isOpen || former !== undefined,
+      isOfApplication: this.#belongsToApplication(groupId, link) || former !== undefined,
       link,
       memberId: '',
       topics: [],
@@ -203,7 +244,10 @@ export class Consumers {
       reason: null,
       isNamed: false,
       staysOut: false,
+      mustRejoin: false,
+      isPresumed: false,
     };
+    this.#expected.delete(keyOf(groupId, link));
     const group = this.#groups.get(groupId) ?? { consumers: [], applicationCount: 0, offsets: new Map() };
     group.consumers = [...this.#running(groupId).filter((one) => one !== former), consumer];
     this.#groups.set(groupId, group);
@@ -214,7 +258,9 @@ export class Consumers {
     const { groupId } = newcomer;
     const members = this.#running(groupId).filter((one) => one !== newcomer && one.state === 'member');
     const rivals = members.filter((one) => overlaps(one, newcomer));
-    const leftOver = rivals.filter((one) => this.#isLeftOver(one));
+    const leftOver = rivals.filter(
+      (one) => this.#isLeftOver(one) && !(one.isPresumed && one.link.client === newcomer.link.client),
+    );
     // Without marked setups they may be an application.
     if (leftOver.length > 0 && this.setup.isExplicit) {
       for (const one of leftOver) this.#remove(one, 'a later test uses the group');

@@ -143,6 +143,9 @@ export class ClientWatch {
         if (response !== null) return { response };
         break;
       }
+      case Key.offsetCommit:
+        this.consumers.commits(body as MemberRequest, this.links.of(context));
+        break;
       case Key.findCoordinator: {
         const { coordinatorKeys, key, keyType } = body as FindCoordinatorRequest;
         for (const groupId of context.header.apiVersion < 4 ? [key] : coordinatorKeys)

@@ -5,6 +5,8 @@ import {
   HeartbeatResponse,
   JoinGroupRequest,
   JoinGroupResponse,
+  OffsetCommitRequest,
+  OffsetCommitResponse,
   OffsetFetchRequest,
   OffsetFetchResponse,
   SyncGroupRequest,
@@ -238,3 +240,59 @@ test("a failed test's member does not take the place of an application that has 
     await joinModern(site.connect('new'), 'new');
     expect(memberCount(site)).toBe(1);
   }));
+
+describe('after a reset that restarts the broker', () => {
+  const beat = (client: Cluster, memberId: string) => heartbeat(client, { memberId, memberEpoch: 1 });
+  const leave = (client: Cluster, memberId: string) => heartbeat(client, { memberId, memberEpoch: -1 });
+  const commit = async (client: Cluster, memberId: string) =>
+    (await client.coordinator('g')).send(
+      { request: OffsetCommitRequest, response: OffsetCommitResponse, versionMax: 9 },
+      { groupId: 'g', memberId, generationIdOrMemberEpoch: 1, topics: [] },
+    );
+  const join = (site: ControlledSite, clientId: string, memberId = clientId) =>
+    joinModern(site.connect(clientId), memberId);
+
+  test.each([beat, commit, leave])('the application stays if it joins on a new connection after %p', (use) =>
+    onSite(false, async (site) => {
+      await join(site, 'app');
+      await site.controls.endSetup();
+      await site.controls.reset();
+      await use(site.connect('app'), 'app');
+      await join(site, 'app', 'again');
+      await site.controls.reset({ afterFailure: true });
+      await join(site, 'app', 'again');
+      await join(site, 'new');
+      expect(memberCount(site)).toBe(2);
+    }),
+  );
+
+  test.each([
+    [beat, ['old', 'new'], 1],
+    [beat, ['new', 'old'], 1],
+    [commit, ['new', 'old'], 1],
+    [beat, ['old', 'old'], 2],
+  ])('%p of an old member and joins of the clients %j leave %d in the group', (use, clientIds, count) =>
+    onSite(false, async (site) => {
+      await site.controls.endSetup();
+      await join(site, 'old');
+      await site.controls.reset();
+      await use(site.connect('old'), 'old');
+      for (const [index, clientId] of clientIds.entries()) await join(site, clientId, `member-${index}`);
+      expect(memberCount(site)).toBe(count);
+      expect(site.lines).not.toContainEqual(named('new', 'removed'));
+    }),
+  );
+
+  test("a failed test's member stays out of the application's group", () =>
+    onSite(false, async (site) => {
+      await join(site, 'app');
+      await site.controls.endSetup();
+      await join(site, 'old');
+      for (const afterFailure of [true, false]) {
+        await site.controls.reset({ afterFailure });
+        await join(site, 'old', `old-${afterFailure}`);
+        await join(site, 'app', `app-${afterFailure}`);
+        expect(memberCount(site)).toBe(1);
+      }
+    }));
+});
