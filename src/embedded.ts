@@ -207,11 +207,14 @@ export type RecordSchema =
 export interface RecordToSend {
   readonly key?: unknown;
   readonly value: unknown;
-  readonly headers?: Readonly<Record<string, string | Uint8Array | null>> | undefined;
+  /** An array repeats the header. */
+  readonly headers?:
+    | Readonly<Record<string, string | Uint8Array | null | readonly (string | Uint8Array)[]>>
+    | undefined;
   /** Defaults to the key's partition, or to 0 without a key. */
   readonly partition?: number | undefined;
-  /** Unix milliseconds. Defaults to the broker's time. */
-  readonly timestamp?: number | undefined;
+  /** A number is in Unix milliseconds. Defaults to the broker's time. */
+  readonly timestamp?: Date | number | undefined;
   readonly keySchema?: RecordSchema | undefined;
   readonly valueSchema?: RecordSchema | undefined;
 }

@@ -1,5 +1,5 @@
 /** `broker.test`: the controls, with records as JavaScript values instead of the JSON of the admin port. */
-import { isAnyArrayBuffer } from 'node:util/types';
+import { isAnyArrayBuffer, isDate } from 'node:util/types';
 import { TestControlError, TestControls } from '../test-controls/controls';
 import { checked } from '../test-controls/dispatch';
 import type { Sent } from '../test-controls/records/send';
@@ -14,11 +14,15 @@ export class EmbeddedControls extends TestControls {
       record,
       "send: expected a record, such as { value: 'a' }",
     );
-    const listed = Object.entries(fieldsOf(headers ?? {}, 'send: headers: expected an object')).map(
-      ([name, one]) => ({ name, ...(isBytes(one) ? argumentOf('value', one) : { value: one }) }),
+    const listed = Object.entries(fieldsOf(headers ?? {}, 'send: headers: expected an object')).flatMap(
+      ([name, values]) =>
+        [values]
+          .flat()
+          .map((one) => ({ name, ...(isBytes(one) ? argumentOf('value', one) : { value: one }) })),
     );
     const data = { ...argumentOf('key', key), ...argumentOf('value', value) };
-    return this.sendRecord(checked('send', { ...others, ...data, topic, headers: listed }));
+    const time = isDate(others.timestamp) ? { timestamp: others.timestamp.getTime() } : {};
+    return this.sendRecord(checked('send', { ...others, ...time, ...data, topic, headers: listed }));
   }
 
   async waitForRecords(topic: string, options: unknown = {}): Promise<TestRecord[]> {
@@ -55,7 +59,11 @@ function argumentOf(name: string, value: unknown): Fields {
   if (value === undefined || value === null) return {};
   if (typeof value === 'string') return { [name]: value };
   if (isBytes(value)) return { [`${name}Base64`]: bufferOf(value).toString('base64') };
-  return { [`${name}Json`]: JSON.stringify(value) };
+  try {
+    return { [`${name}Json`]: JSON.stringify(value) };
+  } catch (error) {
+    throw new TestControlError(`send: ${name}: ${(error as Error).message}; pass the JSON as a string`);
+  }
 }
 
 const dataOf = (text: string | null | undefined, base64: string | undefined): string | Uint8Array | null =>

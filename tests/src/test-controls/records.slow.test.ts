@@ -52,6 +52,15 @@ test('an ArrayBuffer and its views are stored as bytes', async () => {
   expect(await valuesOf()).toEqual(['abc', 'b', 'c']);
 });
 
+test('a timestamp may be a date, and an array repeats a header', async () => {
+  const timestamp = new Date();
+  await send({ value: 'a', timestamp, headers: { h: ['1', Buffer.from('2')] } });
+  expect(await broker.test.waitForRecords('orders', { headers: { h: '1' }, count: 0 })).toMatchObject([
+    { timestamp: timestamp.getTime(), headers: { h: '2' } },
+  ]);
+  await expect(send({ value: 'a', timestamp: new Date(Number.NaN) })).rejects.toThrow(/NaN|timestamp/);
+});
+
 test('records are selected by each condition, and ordered by time without reordering a partition', async () => {
   const timestamp = Date.now();
   await send({ partition: 0, key: 'a', value: 'two', timestamp });
@@ -181,6 +190,7 @@ test('the API rejects what its types do not allow, and passes on the error of a 
   await send({ value: 'a' });
   await expect(send('a' as never)).rejects.toThrow('expected a record');
   await expect(send({ vaule: 'a' } as never)).rejects.toThrow('did you mean value');
+  await expect(send({ value: { id: 1n } })).rejects.toThrow(/value: .*BigInt; pass the JSON as a string/);
   await expect(valuesOf(2 as never)).rejects.toThrow('expected options');
   await expect(valuesOf({ where: (async () => false) as never })).rejects.toThrow('not async');
   await expect(valuesOf({ where: ({ value }) => JSON.parse(String(value)) })).rejects.toThrow('JSON');
