@@ -91,6 +91,7 @@ class ProcessTest {
     void anExecutableThatCannotStartIsReplacedByNode(@TempDir Path cache, @TempDir Path bin) throws Exception {
         Map<String, String> env = Map.of("PYRALOG_CACHE", cache.toString(), "PATH", bin.toString());
         Path executable = kill(runner("kafka-clients", env));
+        assertTrue(executable.startsWith(cache.toRealPath()), "This test must not overwrite " + executable);
         Path node = Path.of(System.getenv("TEST_NODE"));
         // A missing dynamic loader, a missing library, and a crash.
         for (String script : List.of("#!/absent/loader", "#!/bin/sh\nexit 127", "#!/bin/sh\nkill -9 $$")) {
