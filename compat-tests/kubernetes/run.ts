@@ -85,5 +85,6 @@ async function main(): Promise<void> {
 
 main().catch((error: Error) => {
   console.error(error.message);
+  // The exit is explicit because a client of the failed scenario may still be running.
   process.exit(1);
 });

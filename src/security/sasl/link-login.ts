@@ -64,7 +64,7 @@ export function linkLogins(options: Options): LinkLogins {
   return { links, interBroker, byListener };
 }
 
-/** Releases before 0.5.0 left these listeners closed, so a file may have one that nobody expects to be open. */
+/** Releases before 0.5.0 left these listeners closed, so a file may have one that its operator believes to be closed. */
 function warnOfWeakerListeners(
   { extraPeerListeners, links }: ClusterConfig,
   { config, logger }: Options,
