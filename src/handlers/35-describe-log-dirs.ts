@@ -70,10 +70,10 @@ function describeTopics({ topics }: DescribeLogDirsRequest, context: RequestCont
 }
 
 /** As in Kafka, deleted segments do not count while their files wait for `file.delete.delay.ms`. */
-function retainedSizeBytes({ startOffset, segments, sizeBytes }: Partition): number {
+function retainedSizeBytes({ deletedOffset, segments, sizeBytes }: Partition): number {
   let deletedBytes = 0;
   for (const segment of segments) {
-    if (segment.nextOffset > startOffset) break;
+    if (segment.nextOffset > deletedOffset) break;
     deletedBytes += segment.sizeBytes;
   }
   return sizeBytes - deletedBytes;

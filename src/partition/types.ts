@@ -218,6 +218,8 @@ export interface Partition {
   readonly highWatermark: number;
   readonly lastStableOffset: number;
   readonly sizeBytes: number;
+  /** A retention check has deleted the segments that end at or below this offset. Their files may remain for a while. */
+  readonly deletedOffset: number;
   /** Node ids. */
   readonly replicas: readonly number[];
   /** Only voters. */

@@ -42,6 +42,7 @@ export class RemotePartition implements Partition {
   readonly highWatermark = -1;
   readonly lastStableOffset = -1;
   readonly sizeBytes = 0;
+  readonly deletedOffset = 0;
   readonly reportedInSync: readonly number[];
   readonly caughtUpReplicas: readonly number[] = [];
   readonly traffic = new PartitionTraffic();

@@ -95,6 +95,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   #config: TopicConfig;
   /** Copies from or over this log that are in progress. */
   #copyCount = 0;
+  deletedOffset = 0;
 
   constructor({ context, log, topicName, replicas, bootstrapVoters, config }: PartitionOptions) {
     this.#context = context;

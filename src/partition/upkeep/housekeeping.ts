@@ -232,6 +232,7 @@ export class Housekeeping {
 
   /** Removes the files after `file.delete.delay.ms`. Files that are already scheduled keep their time. */
   #freeLater(replica: PartitionReplica): void {
+    replica.deletedOffset = replica.log.startOffset;
     if (this.#isClosed || this.#due.has(replica)) return;
     const delayMs = this.#options.isSpaceAwaited() ? 0 : replica.config.fileDeleteDelayMs;
     const dueMs = this.#options.host.brokerTime.elapsedMs() + delayMs;

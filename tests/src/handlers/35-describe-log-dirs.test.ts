@@ -4,6 +4,7 @@ import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
 } from '../../../protocol';
+import { elapse } from '../../support/memory-client';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
 
@@ -76,16 +77,14 @@ test('a volume of unknown size has -1', async () => {
   expect((await describe([])).results[0]).toMatchObject({ totalBytes: -1, usableBytes: -1 });
 });
 
-test('a segment stops counting when its last record is deleted, although its file remains', async () => {
+test('a segment without records counts until the next retention check, although its file remains longer', async () => {
   const records = batch(['a', 'b']);
   await produceTo(broker, 'u', records);
-  for (const [offset, sizeBytes] of [
-    [1, records.length],
-    [2, 0],
-  ] as const) {
-    const topics = [{ name: 'u', partitions: [{ partitionIndex: 0, offset }] }];
-    await broker.request(DeleteRecordsRequest, DeleteRecordsResponse, 2, { topics, timeoutMs: 1_000 });
-    const { results } = await describe([{ topic: 'u', partitions: [0] }]);
-    expect(results[0]!.topics[0]!.partitions[0]!.partitionSize).toBe(sizeBytes);
-  }
+  const size = async () =>
+    (await describe([{ topic: 'u', partitions: [0] }])).results[0]!.topics[0]!.partitions[0]!.partitionSize;
+  const topics = [{ name: 'u', partitions: [{ partitionIndex: 0, offset: 2 }] }];
+  await broker.request(DeleteRecordsRequest, DeleteRecordsResponse, 2, { topics, timeoutMs: 1_000 });
+  expect(await size()).toBe(records.length);
+  await elapse(broker.world, 31_000);
+  expect(await size()).toBe(0);
 });
