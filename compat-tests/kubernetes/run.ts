@@ -60,6 +60,7 @@ const skipped = (suite: Suite): Suite => ({
   ...suite,
   programs: [],
   prepare: async () => {},
+  // No pod can start on such a machine, so the scenario must not count as passed.
   run: async ({ report }) => report.skip('the whole scenario', 'starting a cluster needs root and cgroup v1'),
 });
 

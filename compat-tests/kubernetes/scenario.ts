@@ -23,12 +23,14 @@ export const suiteOf = (scenario: Scenario, images: Images): Suite => ({
   broker: null,
   prepare: async () => void (await scenario.prepare?.()),
   async run({ report }) {
+    // The clients run on this machine, which cannot reach the brokers of a remote cluster.
     if (scenario.needsNetwork && !(await lookup('kubernetes.default.svc.cluster.local').catch(() => null)))
       return report.skip('the whole scenario', "this machine does not resolve the cluster's Services");
     const release = new Release(scenario.name, images);
     try {
       await release.createNamespace();
       await scenario.run(release, async (name, body) => {
+        // Each case continues with the release that the previous one has left.
         if (report.failed > 0) return report.skip(name, 'an earlier case has failed');
         await report.case(name, async () => void (await body()), CASE_TIMEOUT_MS);
         if (report.failed > 0) console.log(await release.describe());

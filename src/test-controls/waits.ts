@@ -75,7 +75,7 @@ export class Waits {
     );
   }
 
-  /** Gives groups some time to commit all their records. Running out of it is no error. */
+  /** Waits until the groups have no lag. It also resolves if the timeout expires. */
   async drain(groups: readonly string[], timeout: number): Promise<void> {
     const observe = async (): Promise<Observation> => {
       // Twice, because one group may write to the topic of another that was checked before it.

@@ -22,7 +22,7 @@ export interface ScanOptions extends PartitionScanOptions {
   readonly isSingleBroker: boolean;
   /** The pause between two passes, and before the first comparison. Negative: there is one pass, which compares nothing. */
   readonly intervalMs: number;
-  /** See `scanRate`. 0: there is no scan. */
+  /** See `scanRate`. A rate of 0 disables the scan. */
   readonly rate: number;
   replicas(): Iterable<PartitionReplica>;
   find(key: LogKey): PartitionReplica | undefined;
