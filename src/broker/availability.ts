@@ -1,5 +1,6 @@
 /** Partition problems across the cluster. Replica faults are known only to their brokers, so those are queried. */
 
+import { inOrder } from '../base/in-order';
 import { json, noBody, peerCall } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
@@ -54,14 +55,15 @@ export class Availability {
   refresh(done: () => void): void {
     const { peers } = this.#options;
     const heard = [...(peers?.peers() ?? [])].filter(({ isHeard }) => isHeard);
-    let missing = heard.length;
-    if (missing === 0) done();
-    for (const { identity } of heard) {
-      faultsCall.send(peers!, identity.nodeId, null, REQUEST_TIMEOUT_MS, (_error, faults) => {
-        this.#faults.set(identity.nodeId, new Map(faults));
-        if (--missing === 0) done();
-      });
-    }
+    inOrder(
+      heard,
+      ({ identity }, next) =>
+        faultsCall.send(peers!, identity.nodeId, null, REQUEST_TIMEOUT_MS, (_error, faults) => {
+          this.#faults.set(identity.nodeId, new Map(faults));
+          next();
+        }),
+      () => done(),
+    );
   }
 
   /** Yields once for each partition, null for a healthy one, so that the caller can pause in between. */

@@ -4,6 +4,7 @@
  * anything, so a broker that needs more room sends requests to the leaders of the partitions that it follows.
  */
 
+import { inOrder } from '../base/in-order';
 import { type Codec, noBody, type PeerCall, peerCall } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import {
@@ -12,7 +13,6 @@ import {
   type MemoryBudget,
   type MemoryTable,
 } from '../config/memory-limits';
-import { inOrder } from '../coordinator/in-order';
 import type { LocalTransactionCoordinator } from '../coordinator/transaction/coordinator';
 import type { Host, Timer } from '../host/host';
 import type { ProducerExpiry } from '../partition/upkeep/producer-expiry';

@@ -1,7 +1,8 @@
 /** Looks up where leader epochs end, at the leaders of their partitions. */
+
+import { inOrder } from '../base/in-order';
 import { json, peerCall } from '../cluster/peer-message';
 import type { PeerRequester } from '../cluster/types';
-import { inOrder } from '../coordinator/in-order';
 import type { BrokerServices } from '../handlers/handler';
 import type { Metadata } from '../metadata/types';
 import type { Partitions } from '../partition/types';

@@ -3,6 +3,7 @@
  * coordinator needs them to compute its lag.
  */
 
+import { inOrder } from '../base/in-order';
 import { json, peerCall } from '../cluster/peer-message';
 import type { Peers } from '../cluster/types';
 import type { Metadata } from '../metadata/types';
@@ -65,22 +66,17 @@ export class RemoteHighWatermarks {
       const { leaderId } = metadata().leadership(...name);
       if (ends[at] === -1 && leaderId >= 0) byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), at]);
     }
-    let missing = 1;
-    const onResponse = (): void => {
-      if (--missing === 0) done(ends);
-    };
-    for (const [leaderId, topicPartitions] of byLeader) {
-      missing++;
-      this.#requestOne(
-        leaderId,
-        topicPartitions.map((at) => names[at]!),
-        (found) => {
-          for (const [index, at] of topicPartitions.entries()) ends[at] = found[index] ?? -1;
-          onResponse();
-        },
-      );
-    }
-    onResponse();
+    inOrder(
+      [...byLeader],
+      ([leaderId, positions], next) => {
+        const requested = positions.map((at) => names[at]!);
+        this.#requestOne(leaderId, requested, (found) => {
+          for (const [index, at] of positions.entries()) ends[at] = found[index] ?? -1;
+          next();
+        });
+      },
+      () => done(ends),
+    );
   }
 
   #requestOne(leaderId: number, names: readonly Name[], done: (ends: readonly number[]) => void): void {
@@ -112,25 +108,22 @@ export class RemoteHighWatermarks {
       if (ofLeader === undefined) byLeader.set(leaderId, [remote]);
       else ofLeader.push(remote);
     }
-    let missing = 1;
-    const onResponse = (): void => {
-      missing--;
-      if (missing === 0) done();
-    };
-    for (const [leaderId, remotes] of byLeader) {
-      missing++;
-      const take = (ends: readonly number[]): void => {
-        for (const [at, remote] of remotes.entries()) remote.end = ends[at] ?? -1;
-        onResponse();
-      };
-      if (leaderId < 0) take([]);
-      else
-        this.#requestOne(
-          leaderId,
-          remotes.map(({ name }) => name),
-          take,
-        );
-    }
-    onResponse();
+    inOrder(
+      [...byLeader],
+      ([leaderId, remotes], next) => {
+        const take = (ends: readonly number[]): void => {
+          for (const [at, remote] of remotes.entries()) remote.end = ends[at] ?? -1;
+          next();
+        };
+        if (leaderId < 0) take([]);
+        else
+          this.#requestOne(
+            leaderId,
+            remotes.map(({ name }) => name),
+            take,
+          );
+      },
+      () => done(),
+    );
   }
 }

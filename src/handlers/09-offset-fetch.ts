@@ -5,6 +5,7 @@ import {
   type OffsetFetchResponse,
   zeroUuid,
 } from '../../protocol';
+import { inOrder } from '../base/in-order';
 import type { FetchedOffsets } from '../coordinator/group/types';
 import { delayed, type Protect } from './delayed';
 import { mayBeForgotten } from './forgotten-members';
@@ -42,19 +43,15 @@ export const offsetFetch: Handler<OffsetFetchRequest, Response> = {
   apiKey: 9,
   handle(request, context) {
     const groups = requestedGroups(request, context);
-    const responses: GroupResponse[] = new Array(groups.length);
-    if (groups.length === 0) return { response: reply(responses, context) };
+    if (groups.length === 0) return { response: reply([], context) };
     return {
-      response: delayed((respond, protect) => {
-        let missing = groups.length;
-        const finish = respond(() => reply(responses, context));
-        groups.forEach((group, at) => {
-          fetchGroup(group, request.requireStable, context, protect, (fetched) => {
-            responses[at] = fetched;
-            if (--missing === 0) finish();
-          });
-        });
-      }),
+      response: delayed((respond, protect) =>
+        inOrder<RequestedGroup, GroupResponse>(
+          groups,
+          (group, done) => fetchGroup(group, request.requireStable, context, protect, done),
+          respond((responses) => reply(responses, context)),
+        ),
+      ),
     };
   },
   errorResponse: (request, errorCode, context) =>

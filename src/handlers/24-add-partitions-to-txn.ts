@@ -5,6 +5,7 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
+import { inOrder } from '../base/in-order';
 import type { AddPartitions, TopicPartition } from '../coordinator/transaction/types';
 import type { RespondWhen } from '../replicated/machine';
 import { asIs, delayed, type Protect } from './delayed';
@@ -48,22 +49,18 @@ export function joinTransactions(
   protect: Protect = (step) => step,
 ): void {
   const transactions = transactionsOf(request, apiVersion);
-  const results: TopicResults[] = new Array(transactions.length);
-  let missing = transactions.length;
-  if (missing === 0) done(reply(transactions, results, apiVersion));
-  for (const [at, transaction] of transactions.entries()) {
-    join(
-      transaction,
-      apiVersion,
-      respondWhen,
-      broker,
-      protect((codes) => {
-        results[at] = resultsOf(transaction, codes);
-        missing--;
-        if (missing === 0) done(reply(transactions, results, apiVersion));
-      }),
-    );
-  }
+  inOrder<Transaction, TopicResults>(
+    transactions,
+    (transaction, joined) =>
+      join(
+        transaction,
+        apiVersion,
+        respondWhen,
+        broker,
+        protect((codes) => joined(resultsOf(transaction, codes))),
+      ),
+    (results) => done(reply(transactions, results, apiVersion)),
+  );
 }
 
 /** Up to v3 a request has one transaction: returned as a list of one. */

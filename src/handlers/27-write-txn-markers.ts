@@ -6,7 +6,7 @@ import {
   type WriteTxnMarkersResponse,
 } from '../../protocol';
 import { buildEndMarker } from '../../protocol/batch';
-import { inOrder } from '../coordinator/in-order';
+import { inOrder } from '../base/in-order';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { ownedMemory } from '../partition/types';
 import type { RespondWhen, TransactionEnd } from '../replicated/machine';

@@ -5,8 +5,8 @@ import {
   errorOf,
   type InputOf,
 } from '../../protocol';
+import { inOrder } from '../base/in-order';
 import type { DescribedShareOffsets } from '../coordinator/group/share/types';
-import { inOrder } from '../coordinator/in-order';
 import { delayed } from './delayed';
 import type { BrokerServices, Handler } from './handler';
 import { areSharesServed } from './share-groups';

@@ -1,7 +1,7 @@
 /** Shared by the inter-broker APIs for share partition state, which all have the same shape. */
 
 import { ErrorCode, errorOf } from '../../protocol';
-import { inOrder } from '../coordinator/in-order';
+import { inOrder } from '../base/in-order';
 import type { StateCall, StateCalls } from '../coordinator/share-state/types';
 import { delayed } from './delayed';
 import type { Handler } from './handler';

@@ -1,6 +1,6 @@
 /** One member's share fetch: waits for available records, reads them, and acquires them. */
 import { ErrorCode, errorOf } from '../../protocol';
-import { inOrder } from '../coordinator/in-order';
+import { inOrder } from '../base/in-order';
 import type { SharePartitionId } from '../coordinator/share-state/types';
 import type { Host, Timer } from '../host/host';
 import type { ResponseBudget } from '../partition/fetch-memory';

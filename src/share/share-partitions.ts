@@ -1,6 +1,7 @@
 /** The partitions that share groups read from this broker, and the members that do so. */
 
 import { ErrorCode, errorOf } from '../../protocol';
+import { inOrder } from '../base/in-order';
 import type { MemoryBudget } from '../config/memory-limits';
 import type { SharePartitionId } from '../coordinator/share-state/types';
 import type { ParkedFetch, Partition, Partitions } from '../partition/types';
@@ -129,18 +130,16 @@ export class SharePartitions {
    * elsewhere.
    */
   #release(groupId: string, memberId: string): void {
-    let missing = 1;
-    const released = (): void => {
-      if (--missing > 0 || this.sessions.has(groupId)) return;
-      for (const served of this.#served.values()) if (served.place.groupId === groupId) served.retire();
-    };
     // The member may hold records of partitions that were removed from its session.
-    for (const served of this.#served.values()) {
-      if (served.place.groupId !== groupId) continue;
-      missing++;
-      served.release(memberId, released);
-    }
-    released();
+    const ofGroup = () => [...this.#served.values()].filter(({ place }) => place.groupId === groupId);
+    inOrder(
+      ofGroup(),
+      (served, released) => served.release(memberId, () => released()),
+      () => {
+        if (!this.sessions.has(groupId)) for (const served of ofGroup()) served.retire();
+      },
+      Number.POSITIVE_INFINITY,
+    );
   }
 }
 

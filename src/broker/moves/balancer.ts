@@ -5,6 +5,7 @@
 
 import { ErrorCode } from '../../../protocol';
 import type { DiskSpace } from '../../../storage';
+import { inOrder } from '../../base/in-order';
 import type { Peers } from '../../cluster/types';
 import type { BrokerConfig } from '../../config/broker-config';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
@@ -116,18 +117,18 @@ export class Balancer {
 
   #measureSpace(done: () => void): void {
     const living = this.#brokers().filter(({ isAlive }) => isAlive);
-    let missing = living.length + 1;
-    const over = (): void => {
-      if (--missing === 0 && !this.#isClosed) done();
-    };
-    for (const { id } of living) {
-      this.#options.freeSpace.measure(id, (space) => {
-        // A broker that is too busy to respond keeps its last measurement.
-        if (space.totalBytes >= 0) this.#spaces.set(id, space);
-        over();
-      });
-    }
-    over();
+    inOrder(
+      living,
+      ({ id }, next) =>
+        this.#options.freeSpace.measure(id, (space) => {
+          // A broker that is too busy to respond keeps its last measurement.
+          if (space.totalBytes >= 0) this.#spaces.set(id, space);
+          next();
+        }),
+      () => {
+        if (!this.#isClosed) done();
+      },
+    );
   }
 
   #brokers(): BalancedBroker[] {

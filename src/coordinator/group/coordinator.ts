@@ -1,6 +1,7 @@
 /** The groups whose partitions of `__consumer_offsets` this node leads. */
 
 import { ErrorCode } from '../../../protocol';
+import { inOrder } from '../../base/in-order';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { MemoryBudget } from '../../config/memory-limits';
 import type { Host, MemberName, Timer } from '../../host/host';
@@ -18,7 +19,6 @@ import type { LogRuntime, MachineLog } from '../../replicated/runtime';
 import type { Logger } from '../../telemetry/logger';
 import type { DeadlineHeap } from '../deadlines';
 import { coordinatorErrorOf } from '../errors';
-import { inOrder } from '../in-order';
 import { type CoordinatorShard, CoordinatorShards } from '../shards';
 import type { Change, GroupContext, Step } from './context';
 import { type DeletedTopicName, deleteGroup } from './expiry';

@@ -1,6 +1,7 @@
 /** The transactions whose partitions of `__transaction_state` this node leads. */
 
 import { ErrorCode } from '../../../protocol';
+import { inOrder } from '../../base/in-order';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { MemoryBudget, MemoryClient, MemoryTable } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
@@ -10,7 +11,6 @@ import { logEvent } from '../../telemetry/events';
 import type { Logger } from '../../telemetry/logger';
 import type { CommitsReport } from '../../telemetry/reports';
 import { coordinatorErrorOf } from '../errors';
-import { inOrder } from '../in-order';
 import { type CoordinatorShard, CoordinatorShards } from '../shards';
 import type { TransactionBrokers } from './brokers';
 import { CommitPause } from './commit-pause';

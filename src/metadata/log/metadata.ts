@@ -5,6 +5,7 @@
 
 import { ErrorCode } from '../../../protocol';
 import type { FullDiskUse } from '../../../storage';
+import { inOrder } from '../../base/in-order';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { MemoryBudget } from '../../config/memory-limits';
 import type { Host } from '../../host/host';
@@ -627,14 +628,12 @@ export class BrokerMetadata implements Metadata {
 
   /** Calls `done` when this broker knows leaders of all `partitions`. */
   whenAllStand(partitions: readonly PartitionName[], done: () => void): void {
-    // Starts at one more, so that synchronous calls inside the loop do not finish early.
-    let missing = 1 + partitions.length;
-    const stands = (): void => {
-      missing--;
-      if (missing === 0) done();
-    };
-    for (const { topicId, index } of partitions) this.#options.whenLeaderStands(topicId, index, stands);
-    stands();
+    inOrder(
+      partitions,
+      ({ topicId, index }, stands) => this.#options.whenLeaderStands(topicId, index, stands),
+      () => done(),
+      Number.POSITIVE_INFINITY,
+    );
   }
 
   #deadline(timeoutMs: number, onTimeout: () => void): RequestDeadline {

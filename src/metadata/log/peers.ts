@@ -1,6 +1,7 @@
 /** Messages about metadata between brokers: changes for the controller, progress of images, leaders. */
 
 import { ErrorCode } from '../../../protocol';
+import { inOrder } from '../../base/in-order';
 import type { Fitness } from '../../cluster/fitness';
 import type { PeerIdentity, Peers } from '../../cluster/types';
 import type { BrokerRegistration } from '../controller/brokers';
@@ -184,17 +185,12 @@ export class MetadataLink implements MetadataPeers {
       else indexes.push(index);
     }
     const send = hasCall.prepare(this.#peers, { endOffset, timeoutMs, partitions: [...topics] }, timeoutMs);
-    let missing = 1;
-    const onResponse = (): void => {
-      missing--;
-      if (missing === 0) done();
-    };
-    for (const { identity, isHeard } of this.#peers.peers()) {
-      if (!isHeard) continue;
-      missing++;
-      send(identity.nodeId, onResponse);
-    }
-    onResponse();
+    const heard = [...this.#peers.peers()].filter(({ isHeard }) => isHeard);
+    inOrder(
+      heard,
+      ({ identity }, next) => send(identity.nodeId, () => next()),
+      () => done(),
+    );
   }
 
   /** Called when the committed image was replaced. */

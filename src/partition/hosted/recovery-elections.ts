@@ -5,6 +5,7 @@
  */
 import { type LogPosition, type ReplicaId, sameReplica } from '../../../raft';
 import type { LogKey } from '../../../storage';
+import { inOrder } from '../../base/in-order';
 import type { Peers } from '../../cluster/types';
 import type { MonotonicClock, Timer } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
@@ -59,19 +60,18 @@ export class RecoveryElections {
     const some = [...this.#waiting.keys()].slice(0, KEYS_PER_REQUEST);
     const copies = some.map((): Copy[] => []);
     const heard = some.length === 0 ? [] : [...peers.peers()].filter(({ isHeard }) => isHeard);
-    let missing = heard.length + 1;
-    const over = (): void => {
-      if (--missing > 0) return;
-      for (const [at, replica] of some.entries()) this.#decide(replica, copies[at]!);
-      this.#timer = this.#waiting.size === 0 ? null : clock.after(INTERVAL_MS, this.#poll);
-    };
-    for (const { identity } of heard) {
-      requestCopyStates(peers, identity.nodeId, some, (states) => {
-        for (const [at, state] of states?.entries() ?? []) copies[at]?.push({ ...state, ...identity });
-        over();
-      });
-    }
-    over();
+    inOrder(
+      heard,
+      ({ identity }, next) =>
+        requestCopyStates(peers, identity.nodeId, some, (states) => {
+          for (const [at, state] of states?.entries() ?? []) copies[at]?.push({ ...state, ...identity });
+          next();
+        }),
+      () => {
+        for (const [at, replica] of some.entries()) this.#decide(replica, copies[at]!);
+        this.#timer = this.#waiting.size === 0 ? null : clock.after(INTERVAL_MS, this.#poll);
+      },
+    );
   };
 
   #decide(replica: PartitionReplica, responses: readonly Copy[]): void {

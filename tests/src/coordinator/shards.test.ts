@@ -1,5 +1,5 @@
 import { ErrorCode } from '../../../protocol';
-import { inOrder } from '../../../src/coordinator/in-order';
+import { inOrder } from '../../../src/base/in-order';
 import { CoordinatorShards } from '../../../src/coordinator/shards';
 import { topicConfig } from '../../support/fixtures';
 import { PartitionWorld } from '../../support/partition-world';

@@ -1,10 +1,10 @@
 /** Requests of the classic protocol, on the groups that this node coordinates. */
 
 import { ErrorCode } from '../../../../protocol';
+import { inOrder } from '../../../base/in-order';
 import { estimateBytes } from '../../../config/memory-estimate';
 import type { Outcome } from '../../../replicated/machine';
 import { coordinatorErrorOf } from '../../errors';
-import { inOrder } from '../../in-order';
 import { nothingToWrite, type Step } from '../context';
 import type { GroupOperations } from '../coordinator';
 import { memoryClientOf } from '../memory';

@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../../../protocol';
+import { inOrder } from '../../../base/in-order';
 import { estimateBytes } from '../../../config/memory-estimate';
 import { coordinatorErrorOf } from '../../errors';
-import { inOrder } from '../../in-order';
 import type { Change } from '../context';
 import type { GroupOperations } from '../coordinator';
 import type { GroupTable } from '../group';

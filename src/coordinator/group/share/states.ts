@@ -1,6 +1,6 @@
 /** Sends state requests for several share partitions at once. */
 import { ErrorCode } from '../../../../protocol';
-import { inOrder } from '../../in-order';
+import { inOrder } from '../../../base/in-order';
 import type {
   SharePartitionId,
   ShareStates,

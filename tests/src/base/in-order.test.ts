@@ -1,4 +1,4 @@
-import { inOrder } from '../../../src/coordinator/in-order';
+import { inOrder } from '../../../src/base/in-order';
 
 test.each([
   [undefined, 2_000],

@@ -2,7 +2,7 @@
 const PENDING_MAX = 2_000;
 
 /** Calls `request` for each item with bounded concurrency, then `done` with the results in the items' order. */
-export function inOrder<Item, Result>(
+export function inOrder<Item, Result = void>(
   items: readonly Item[],
   request: (item: Item, onResponse: (response: Result) => void) => void,
   done: (responses: readonly Result[]) => void,
