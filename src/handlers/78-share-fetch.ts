@@ -10,7 +10,7 @@ import type { ParkedFetch } from '../partition/types';
 import { ShareError } from '../share/partition/types';
 import { type Fetched, unfetched } from '../share/share-fetch';
 import { CLOSES, OPENS, type TopicPartitionId } from '../share/share-sessions';
-import { delayed } from './delayed';
+import { delayed, type Protect } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { quotaClient } from './quota-client';
 import {
@@ -97,7 +97,7 @@ class ShareFetching {
     const errorCode = this.#enterSession();
     if (errorCode === ErrorCode.SHARE_SESSION_LIMIT_REACHED) return this.#refuseLater(errorCode);
     if (errorCode !== ErrorCode.NONE) return { response: refused(errorCode) };
-    const response = delayed<Response>((respond) => {
+    const response = delayed<Response>((respond, protect) => {
       let missing = 2;
       let acknowledged: readonly Acknowledged[] = [];
       const finish = respond(() => this.#response(acknowledged));
@@ -110,7 +110,7 @@ class ShareFetching {
           onResponse();
         });
       } else onResponse();
-      this.#fetch(onResponse);
+      this.#fetch(onResponse, protect);
     });
     return {
       response,
@@ -164,7 +164,7 @@ class ShareFetching {
     return { response, cancelled };
   }
 
-  #fetch(done: () => void): void {
+  #fetch(done: () => void, protect: Protect): void {
     const { batchSize, isRenewAck, maxBytes, maxRecords, maxWaitMs, minBytes, shareAcquireMode } =
       this.#request;
     const { config, shares } = this.#context.broker;
@@ -183,6 +183,11 @@ class ShareFetching {
     }
     const sizeBytesMax = Math.min(maxBytes, config.fetchSizeBytesMax, Math.max(1, allowedSizeBytes));
     let isDone = false;
+    const unpark = (): void => {
+      isDone = true;
+      this.#parked = null;
+      this.#context.connection.endLongPoll = undefined;
+    };
     const parked = shares.fetch(
       {
         groupId: this.#member.groupId,
@@ -197,12 +202,14 @@ class ShareFetching {
         sizeBytesMin: Math.min(minBytes, sizeBytesMax),
       },
       (fetched) => {
-        isDone = true;
-        this.#parked = null;
-        this.#context.connection.endLongPoll = undefined;
+        unpark();
         this.#fetched = [...fetched, ...failed];
         done();
       },
+      protect((error) => {
+        unpark();
+        throw error;
+      }),
     );
     if (isDone) return;
     this.#context.connection.endLongPoll = parked.finish;

@@ -60,25 +60,32 @@ export class ShareFetch {
   readonly #isolation: Isolation;
   readonly #untilMs: number;
   #done: ((partitions: readonly Fetched[]) => void) | null;
+  readonly #onError: (error: unknown) => void;
   #served: ServedPartition[] = [];
   readonly #failed: Fetched[] = [];
   /** Functions that cancel the current waits. */
   #waits: (() => void)[] = [];
   #isReading = false;
+  /** The partition that no other member can read until this fetch calls its `endReading`. */
+  #locked: ServedPartition | null = null;
+  /** The reads that this fetch must release, unless it passes them to `done`. */
+  readonly #outcomes: FetchOutcome[] = [];
 
   constructor(
     context: ShareFetchContext,
     request: FetchRequest,
     done: (partitions: readonly Fetched[]) => void,
+    onError: (error: unknown) => void,
   ) {
     this.#context = context;
     this.#request = request;
     this.#isolation = isolationOf(context.source, request.groupId);
     this.#untilMs = context.host.monotonic.nowMs() + request.waitMs;
     this.#done = done;
+    this.#onError = onError;
   }
 
-  run(serve: (sharePartition: SharePartitionId) => ServedPartition | ErrorCode): void {
+  readonly run = this.#guarded((serve: (sharePartition: SharePartitionId) => ServedPartition | ErrorCode) => {
     const { groupId, partitions, recordCountMax, sizeBytesMax } = this.#request;
     if (partitions.length === 0 || recordCountMax === 0 || sizeBytesMax === 0) {
       this.#response([]);
@@ -95,7 +102,7 @@ export class ShareFetch {
         this.#look();
       });
     this.#look();
-  }
+  });
 
   cancel(): void {
     this.#stopWaiting();
@@ -103,8 +110,29 @@ export class ShareFetch {
   }
 
   /** The wait has timed out: responds with whatever is available. */
-  finish(): void {
+  readonly finish = this.#guarded(() => {
     if (this.#done !== null && !this.#isReading) this.#read(this.#ready());
+  });
+
+  /** A step runs inside a timer, a read or a commit, which has other requests to complete. Its exception ends only this fetch. */
+  #guarded<Args extends unknown[]>(step: (...args: Args) => void): (...args: Args) => void {
+    return (...args) => {
+      try {
+        step(...args);
+      } catch (error) {
+        this.cancel();
+        this.#unlock();
+        this.#response([]);
+        this.#request.budget.release();
+        this.#onError(error);
+      }
+    };
+  }
+
+  #unlock(): void {
+    const locked = this.#locked;
+    this.#locked = null;
+    locked?.endReading();
   }
 
   #fail(sharePartition: TopicPartitionId, refusal: ShareError): void {
@@ -130,7 +158,7 @@ export class ShareFetch {
       if (!failed.has(keyOf(place))) this.#fail(place, refusalOf(ErrorCode.NOT_LEADER_OR_FOLLOWER));
   }
 
-  readonly #look = (): void => {
+  readonly #look = this.#guarded((): void => {
     if (this.#done === null || this.#isReading) return;
     this.#stopWaiting();
     this.#dropFenced();
@@ -141,7 +169,7 @@ export class ShareFetch {
     const isEnough = ready.length > 0 && sizeBytes >= Math.max(1, this.#request.sizeBytesMin);
     if (this.#served.length === 0 || isEnough || isLate) this.#read(ready);
     else this.#wait(ready);
-  };
+  });
 
   #readableSizeBytes(ready: readonly ServedPartition[]): number {
     let sizeBytes = 0;
@@ -197,6 +225,7 @@ export class ShareFetch {
       if (count >= recordCountMax || served.isReading) return done(unfetched(served.place, null));
       const fetchOffset = served.share!.fetchOffset();
       served.beginReading();
+      this.#locked = served;
       served.log.fetch(
         {
           offset: fetchOffset,
@@ -211,13 +240,14 @@ export class ShareFetch {
           currentLeaderEpoch: -1,
           lastFetchedEpoch: -1,
         },
-        (outcome) => {
+        this.#guarded((outcome) => {
+          this.#outcomes.push(outcome);
           budget.add(outcome.sizeBytes);
           const own = this.#take(served, outcome, fetchOffset, recordCountMax - count);
           for (const { firstOffset, lastOffset } of own.acquired) count += lastOffset - firstOffset + 1;
-          served.endReading();
+          this.#unlock();
           done(own);
-        },
+        }),
       );
     };
     inOrder(ready, readPartition, (fetched) => this.#endRead(fetched), 1);
@@ -229,10 +259,12 @@ export class ShareFetch {
     if (this.#done === null) budget.release();
     if (this.#done === null || !budget.shouldWait || this.#readableSizeBytes(this.#ready()) === 0)
       return this.#response(fetched);
-    const waiting = budget.wait(() => {
-      this.#dropFenced();
-      this.#read(this.#ready());
-    });
+    const waiting = budget.wait(
+      this.#guarded(() => {
+        this.#dropFenced();
+        this.#read(this.#ready());
+      }),
+    );
     this.#waits.push(() => waiting.cancel());
   }
 
@@ -245,7 +277,7 @@ export class ShareFetch {
     const { partition, topicId } = served.place;
     const share = served.share!;
     const drop = (refusal: ShareError | null): Fetched => {
-      outcome.release();
+      this.#outcomes.pop()!.release();
       return unfetched(served.place, refusal);
     };
     if (outcome.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
@@ -280,7 +312,8 @@ export class ShareFetch {
     this.#isReading = false;
     const done = this.#done;
     this.#done = null;
+    const outcomes = this.#outcomes.splice(0);
     if (done !== null) done([...fetched, ...this.#failed]);
-    else for (const { release } of fetched) release();
+    else for (const outcome of outcomes) outcome.release();
   }
 }

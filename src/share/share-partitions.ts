@@ -65,9 +65,11 @@ export class SharePartitions {
     return served;
   }
 
+  /** After an exception, the fetch releases its memory and calls `onError`. Records that it has acquired stay locked. */
   fetch(
     request: FetchRequest,
     done: (partitions: readonly Fetched[]) => void,
+    onError: (error: unknown) => void,
   ): ParkedFetch & { finish(): void } {
     const { host, partitions } = this.#options;
     const fetch = new ShareFetch(
@@ -77,11 +79,15 @@ export class SharePartitions {
         this.#waiting.delete(fetch);
         done(fetched);
       },
+      (error) => {
+        this.#waiting.delete(fetch);
+        onError(error);
+      },
     );
     this.#waiting.add(fetch);
     fetch.run((sharePartition) => this.serve(sharePartition));
     return {
-      finish: () => fetch.finish(),
+      finish: fetch.finish,
       cancel: () => {
         this.#waiting.delete(fetch);
         fetch.cancel();

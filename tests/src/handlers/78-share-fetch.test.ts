@@ -80,3 +80,37 @@ test('a long poll can be ended early, and its memory is released with the respon
   expect(heldTexts(await member.fetch(topicId))).toEqual(['0:a']);
   await elapseUntil(broker.world, () => fetchMemory.usedBytes === 0);
 });
+
+test.each(['a commit', 'its timeout', 'a read'])(
+  'an exception after %s fails only that fetch, which keeps nothing',
+  async (event) => {
+    const { counters, fetchMemory, host, partitions } = broker.broker.services;
+    const member = await ShareMember.join(broker, 'one');
+    const { info } = [...counters.connections].at(-1) as Connection;
+    await member.fetch(topicId);
+    const waiting = member.send(topicId, { maxWaitMs: 200 });
+    await elapseUntil(broker.world, () => info.endLongPoll !== undefined);
+    const log = partitions.get(topicId, 0)!;
+    const { fetch } = log;
+    const release = jest.fn();
+    const fail = (): never => {
+      throw new Error('injected');
+    };
+    log.fetch = (request, done) => {
+      log.fetch = fetch;
+      if (event !== 'a read') fail();
+      log.fetch(request, (outcome) => {
+        release.mockImplementation(() => outcome.release());
+        host.endOfTurn(() => done(Object.defineProperty({ ...outcome, release }, 'buffers', { get: fail })));
+      });
+    };
+    const produce = async () => expect((await produceTo(broker, 't', batch(['a']))).errorCode).toBe(0);
+    if (event !== 'its timeout') await produce();
+    expect((await waiting()).errorCode).toBe(ErrorCode.UNKNOWN_SERVER_ERROR);
+    expect([info.endLongPoll, fetchMemory.usedBytes]).toEqual([undefined, 0]);
+    expect(release).toHaveBeenCalledTimes(event === 'a read' ? 1 : 0);
+    if (event === 'its timeout') await produce();
+    const other = await ShareMember.join(broker, 'other');
+    expect(heldTexts(await other.fetch(topicId))).toEqual(['0:a']);
+  },
+);

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { FetchMemory, ResponseBudget } from '../../../src/partition/fetch-memory';
 import type { Fetched } from '../../../src/share/share-fetch';
 import { textBatch } from '../../support/fixtures';
@@ -30,6 +31,7 @@ function startFetch() {
   const fetch = world.shares.fetch(
     { groupId: 'g', memberId: 'm', partitions, ...limits, waitMs: 0, budget: new ResponseBudget(memory) },
     reply.take,
+    assert.ifError,
   );
   const stateAfter = (durationMs: number): string => {
     world.partitions.pass(durationMs);

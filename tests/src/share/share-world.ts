@@ -122,6 +122,7 @@ export class ShareWorld {
     this.shares.fetch(
       { groupId: 'g', memberId, partitions, ...limits, sizeBytesMax: 1 << 20, waitMs: 0, budget, ...request },
       response.take,
+      assert.ifError,
     );
     return response;
   }
