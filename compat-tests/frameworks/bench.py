@@ -1,4 +1,7 @@
-"""Prints the seconds of each pair of runs as JSON: with the kit's calls, and with clients that stay open."""
+"""Prints the seconds of each pair of runs as JSON: with the kit's calls, and with clients that stay open.
+
+The third number is the time in which those clients connect and join.
+"""
 
 import json
 import sys
@@ -41,9 +44,7 @@ def start_application(stack):
     return broker
 
 
-def with_calls(stack):
-    broker = start_application(stack)
-
+def with_calls(broker):
     def test(order):
         broker.reset()
         broker.send("orders", order)
@@ -52,8 +53,7 @@ def with_calls(stack):
     return test
 
 
-def with_clients(stack):
-    broker = start_application(stack)
+def with_clients(stack, broker):
     producer, consumer = connect(stack, broker, "check", "shipments")
     broker.wait_for_stable_group("check")
 
@@ -69,7 +69,10 @@ def with_clients(stack):
 def measure_pair():
     """The two kinds of test take turns, so that other load on the machine affects both alike."""
     with ExitStack() as stack:
-        tests, seconds = [with_calls(stack), with_clients(stack)], [0.0, 0.0]
+        first, second = start_application(stack), start_application(stack)
+        start = time.perf_counter()
+        tests = [with_calls(first), with_clients(stack, second)]
+        seconds = [0.0, 0.0, time.perf_counter() - start]
         for test in tests:
             test("the clients connect")
         for number in range(TESTS):

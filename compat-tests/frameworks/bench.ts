@@ -1,7 +1,7 @@
 /**
  * Tests of a running application, each with a reset: with `send` and `wait-for-records` of the Python kit, and with a
  * producer and a consumer of librdkafka that stay open. The calls should take no longer. Each run has a new broker, and
- * the time in which its clients connect and join is not counted.
+ * the time in which its clients connect and join is shown, but not counted.
  *
  *   --tests N   by default 100
  *   --pairs N   by default 5
@@ -21,10 +21,14 @@ runProgram(async () => {
   await prepareEnvironment(NAME);
   const args = [join(sourceFolder(NAME), 'bench.py'), String(tests), String(pairs)];
   const output = await runOk(pythonOf(NAME), args, { env: PYTHON_KIT, timeoutMs: 1_800_000 });
-  const seconds = JSON.parse(output) as [calls: number, clients: number][];
-  console.log(`| ${tests} tests with the calls | with open clients | ratio |\n| --: | --: | --: |`);
-  for (const [calls, clients] of seconds)
-    console.log(`| ${calls.toFixed(2)} s | ${clients.toFixed(2)} s | ${(calls / clients).toFixed(2)} |`);
+  const seconds = JSON.parse(output) as [calls: number, clients: number, joining: number][];
+  console.log(
+    `| ${tests} tests with the calls | with open clients | ratio | opening the clients |\n| --: | --: | --: | --: |`,
+  );
+  for (const [calls, clients, joining] of seconds)
+    console.log(
+      `| ${calls.toFixed(2)} s | ${clients.toFixed(2)} s | ${(calls / clients).toFixed(2)} | ${joining.toFixed(2)} s |`,
+    );
   const ratios = seconds.map(([calls, clients]) => calls / clients).sort((one, other) => one - other);
   const median = ratios[pairs >> 1]!;
   console.log(`The median ratio is ${median.toFixed(2)}, and the target is at most 1.`);

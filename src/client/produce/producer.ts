@@ -83,10 +83,10 @@ export class Producer {
     return this.#topic!.partitions.length;
   }
 
-  /** Finds the topic. @throws ResponseError, BrokerConnectionError */
-  async start(): Promise<void> {
+  /** Finds the topic, unless it is `known`. @throws ResponseError, BrokerConnectionError */
+  async start(known?: Topic): Promise<void> {
     const { topic, partition, acks, allowAutoTopicCreation } = this.#options;
-    this.#topic = await this.#cluster.topic(topic, allowAutoTopicCreation);
+    this.#topic = known ?? (await this.#cluster.topic(topic, allowAutoTopicCreation));
     const count = this.#topic.partitions.length;
     if (partition !== null && partition >= count) {
       throw new ResponseError(

@@ -2,7 +2,7 @@
 import type { Cluster } from '../../client/cluster';
 import type { Listing } from '../../http/memory';
 import { type HttpResponse, jsonError, type RequestError, textError } from '../../http/response';
-import { type Match, type RoutePattern, RouteTable } from '../../http/route-table';
+import type { Match, RoutePattern, RouteTable } from '../../http/route-table';
 import type { Caller } from '../../security/principal';
 import * as admin from './admin';
 import type { Permission } from './auth';
@@ -86,6 +86,10 @@ export type RouteMatch = Match<Route>;
  * @param target  The request target, with or without a query.
  * @returns null if no path matches.
  */
-export function matchRoute(table: readonly Route[], method: string, target: string): RouteMatch | null {
-  return new RouteTable(table).match(method, target.split('?', 1)[0]!);
+export function matchRoute(
+  table: Readonly<RouteTable<Route>>,
+  method: string,
+  target: string,
+): RouteMatch | null {
+  return table.match(method, target.split('?', 1)[0]!);
 }

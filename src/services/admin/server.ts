@@ -8,6 +8,7 @@ import { unmapped } from '../../http/host-check';
 import { reserveValues } from '../../http/json';
 import { HttpMemory, requestBytesMaxOf } from '../../http/memory';
 import type { HttpResponse } from '../../http/response';
+import { RouteTable } from '../../http/route-table';
 import type { Logger } from '../../telemetry/logger';
 import { type AccessPolicy, accessPolicyOf, checkPermissions, hasAdminTls, type Requester } from './auth';
 import { clientFor } from './client';
@@ -15,7 +16,7 @@ import { type ConsoleServer, consolePolicyOf, type Peer } from './console-policy
 import { httpMemoryOf } from './memory';
 import { ConnectWatch } from './metrics/connect-watch';
 import { ProcessWatch } from './metrics/process-metrics';
-import { matchRoute, type RouteContext, type RouteMatch, routes } from './router';
+import { matchRoute, type Route, type RouteContext, type RouteMatch, routes } from './router';
 import type { TestEndpoint } from './test-controls';
 
 export interface AdminServer {
@@ -161,8 +162,10 @@ function isForConsole({ headers, method, target }: ApiRequest, [broker]: readonl
   return isPage && (broker === undefined || consolePolicyOf(broker.services).isOn);
 }
 
+const table: Readonly<RouteTable<Route>> = new RouteTable(routes);
+
 /** The last route matches every path. */
-const matchOf = (method: string, target: string): RouteMatch => matchRoute(routes, method, target)!;
+const matchOf = (method: string, target: string): RouteMatch => matchRoute(table, method, target)!;
 
 /** null for a probe. */
 function principalOf(target: string, requester: Requester, policy: AccessPolicy): string | null {

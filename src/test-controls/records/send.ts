@@ -1,4 +1,5 @@
 /** The command `send`: one record, in the form of a seed or of `produce --json`. */
+import { ErrorCode } from '../../../protocol';
 import { CompressionCode } from '../../../protocol/batch';
 import type { Cluster } from '../../client/cluster';
 import { type ProducedRecord, Producer } from '../../client/produce/producer';
@@ -17,6 +18,7 @@ export interface Sent {
 }
 
 export interface SendContext {
+  /** Its cached topics are current, except for their leaders. */
   readonly cluster: Cluster;
   readonly nowMs: number;
   /** Only a change of leader makes the client send a record again. */
@@ -35,7 +37,8 @@ export async function sendRecord(values: Sending, context: SendContext): Promise
     allowAutoTopicCreation: true,
     isIdempotent: context.mayFailOver,
   });
-  await producer.start();
+  const { topics } = await context.cluster.describeOnce([topic]);
+  await producer.start(topics.find(({ errorCode, name }) => name === topic && errorCode === ErrorCode.NONE));
   for (const side of SIDES)
     if (values[`${side}Schema`] != null && record[side] !== null)
       record = await encoded(record, side, values, await context.schemas());

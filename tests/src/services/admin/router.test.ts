@@ -1,4 +1,5 @@
 import { textError, textResponse } from '../../../../src/http/response';
+import { RouteTable } from '../../../../src/http/route-table';
 import { matchRoute, type Route } from '../../../../src/services/admin/router';
 
 const table = [
@@ -14,7 +15,8 @@ const table = [
   return { method, path, permissions: [], bodySizeBytesMax: null, errorResponse: textError, handle };
 });
 
-const match = (request: string) => matchRoute(table, ...(request.split(' ') as [string, string]));
+const match = (request: string) =>
+  matchRoute(new RouteTable(table), ...(request.split(' ') as [string, string]));
 
 test.each([
   ['GET /subjects', 'GET /subjects', {}],
@@ -41,7 +43,7 @@ test.each([
 test.each(['', '*', '/', '/subjects/', '//subjects', '/Subjects', '/%73ubjects', '/subjects/a/', '/files'])(
   'the target "%s" matches no route',
   (target) => {
-    expect(matchRoute(table, 'GET', target)).toBeNull();
+    expect(matchRoute(new RouteTable(table), 'GET', target)).toBeNull();
   },
 );
 
