@@ -29,7 +29,10 @@ export async function encode(
   const schema = await (named.has('id')
     ? ((await schemas.byId(named.integer('id'), `${topic}-${side}`)) ?? schemas.byId(named.integer('id'), ''))
     : schemas.version(named.name('subject'), 'latest'));
-  if (schema === null) throw new ConsoleError('not-found', `${side}: there is no such schema`);
+  if (schema === null) {
+    const wanted = named.has('id') ? `id ${named.integer('id')}` : `subject ${named.name('subject')}`;
+    throw new ConsoleError('not-found', `${side}: there is no such schema (${wanted})`);
+  }
   const { guid, id, parsed } = schema;
   const indexes =
     parsed.type === 'PROTOBUF' && named.has('message')
