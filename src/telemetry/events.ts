@@ -142,6 +142,12 @@ export class EventLog {
     }
   }
 
+  /** Forgets the rejected records and clients. */
+  forgetFailures(): void {
+    for (const name of this.#rings.keys())
+      if ([...FAILURES, 'connection-closed'].some((kind) => name.startsWith(kind))) this.#rings.delete(name);
+  }
+
   /** Newest first. */
   all(): BrokerEvent[] {
     return [...this.#rings.values()]

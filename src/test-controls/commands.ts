@@ -161,6 +161,7 @@ export const words: Readonly<Record<string, TestCommand>> = {
   },
   'begin-setup': { describe: "Count new topics and consumers as the application's", values: {} },
   'end-setup': { describe: "Count new topics and consumers as a test's again", values: {} },
+  'begin-test': { describe: 'End the setup or the last test; resets then no longer end tests', values: {} },
   reset: {
     describe: 'Delete all data and faults, and return to real time',
     values: {

@@ -146,7 +146,8 @@ export class TestControls implements Controlled {
 
   /** See `Controlled`. */
   handlers(real: readonly Handler[]): readonly Handler[] {
-    const recorded = real.map((handler) => this.#recorder.handler(handler));
+    const { inheritedSettings } = this.#clients.watch;
+    const recorded = real.map((handler) => this.#recorder.handler(inheritedSettings.handler(handler)));
     return faultyHandlers(recorded, {
       faults: this.#faults,
       clock: this.#host.monotonic,
@@ -274,6 +275,10 @@ export class TestControls implements Controlled {
 
   endSetup(): Promise<void> {
     return this.#next(async () => this.#clients.watch.setup.end());
+  }
+
+  beginTest(): Promise<void> {
+    return this.#next(async () => this.#clients.watch.setup.beginTest());
   }
 
   /** Waits for a `reset` or `restore` in progress, but not for other nodes that are starting or stopping. */
@@ -460,7 +465,7 @@ export class TestControls implements Controlled {
 
   /** Restores the saved data and clock offset. Clients see a broker restart. */
   restore(name: string): Promise<Warned> {
-    return this.#beginTest(async () => {
+    return this.#startOver(async () => {
       await this.checkSnapshot(name);
       return this.#rewind(name, false);
     });
@@ -469,25 +474,31 @@ export class TestControls implements Controlled {
   /** Deletes all data and faults, and returns to real time. */
   reset(options?: { readonly afterFailure?: boolean | undefined }): Promise<Warned> {
     const hasFailed = options?.afterFailure === true;
-    return this.#beginTest(() => {
+    return this.#startOver(() => {
       this.#faults.remove();
       if (!this.liveClients) return this.#rewind(null, hasFailed);
       return this.#clients.clear(async () => {
         await this.#recover();
-        // What the application writes after the reset would count as the next test's.
-        const pendingMs = this.#records.endTest() ?? PENDING_DRAIN_MS;
-        const drainMs = hasFailed ? FAILED_DRAIN_MS : Math.floor(PENDING_DRAIN_MS - pendingMs);
-        const groups = this.#clients.endTest(hasFailed);
-        if (drainMs > 0) await this.#waits.drain(groups, drainMs);
+        await this.#finishWork(hasFailed);
       });
     });
   }
 
-  async #beginTest(replaceData: () => Promise<readonly string[]>): Promise<Warned> {
+  /** What the application writes after a reset would count as the next test's. */
+  async #finishWork(hasFailed: boolean): Promise<void> {
+    const pendingMs = this.#records.beforeReset() ?? PENDING_DRAIN_MS;
+    const drainMs = hasFailed ? FAILED_DRAIN_MS : Math.floor(PENDING_DRAIN_MS - pendingMs);
+    const groups = this.#clients.beforeReset(hasFailed);
+    if (drainMs <= 0 || groups.length === 0) return;
+    for (const end of [...this.#stalled]) end();
+    await this.#waits.drain(groups, drainMs);
+  }
+
+  async #startOver(replaceData: () => Promise<readonly string[]>): Promise<Warned> {
     const own = await this.#warning(async () => {
       const warnings = await replaceData();
-      this.#clients.watch.consumers.beginTest();
-      this.#records.beginTest();
+      this.#clients.afterReset();
+      this.#records.afterReset();
       return warnings;
     });
     const warnings = [...this.#testWarnings.splice(0), ...(own?.warnings ?? [])];
@@ -515,7 +526,7 @@ export class TestControls implements Controlled {
       for (const disk of this.#disks.values()) disk.hurry();
       // A client that has just closed its connections must not count as running.
       await this.#settling.still();
-      this.#clients.endTest(hasFailed);
+      await this.#finishWork(hasFailed);
       return await this.#clients.rewind(name === null ? 'reset' : 'restore', async (stopped) => {
         await this.#brokers.restart(() => this.#replaceData(name).then(stopped), name === null);
         for (const disk of this.#disks.values()) disk.sharesFiles = name !== null;

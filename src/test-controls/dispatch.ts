@@ -52,6 +52,10 @@ const commands: Readonly<
     (controls) => controls.endSetup(),
     () => 'Ended the setup',
   ),
+  'begin-test': action(
+    (controls) => controls.beginTest(),
+    () => 'Began a test',
+  ),
   time: clockOf,
   advance: action((controls, { duration }) => controls.advance(duration as string)),
   freeze: action((controls) => controls.freeze()),

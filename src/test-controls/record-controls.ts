@@ -46,14 +46,14 @@ export class RecordControls {
   }
 
   /** Returns how long ago the test sent a record whose result it has not waited for, or null. */
-  endTest(): number | null {
+  beforeReset(): number | null {
     const sinceMs = this.#pendingSinceMs;
     this.#pendingSinceMs = null;
     return sinceMs === null ? null : this.operations.services.host.monotonic.nowMs() - sinceMs;
   }
 
   /** Pending waits forget what they have read. */
-  beginTest(): void {
+  afterReset(): void {
     this.#test++;
     this.#writers.dropIfStale();
     this.#readers.dropIfStale();

@@ -117,15 +117,24 @@ export class RunningClients {
   }
 
   /** Call before `rewind` or `clear`. Returns the groups whose work may still reach the next test. */
-  endTest(hasFailed: boolean): readonly string[] {
+  beforeReset(hasFailed: boolean): readonly string[] {
     const { consumers, lateStarts, members, setup } = this.watch;
     // Without the option nothing says that an application is running, so only a marked setup declares topics.
     if (setup.isOpen) setup.endAtReset(this.#clearing?.declarations() ?? (() => null));
-    consumers.endTest(hasFailed);
+    setup.beforeReset(hasFailed);
+    consumers.beforeReset(hasFailed);
     lateStarts.clear();
     const all = members.live().map(({ groupId }) => groupId);
     const ofApplication = all.filter((groupId) => !consumers.isOfTests(groupId));
-    return ofApplication.length > 0 ? ofApplication : all;
+    return ofApplication.length === 0 && this.options.isLive ? all : ofApplication;
+  }
+
+  afterReset(): void {
+    const { watch } = this;
+    watch.setup.afterReset();
+    watch.consumers.afterReset();
+    // The next test may create a kept topic again, with other settings.
+    if (watch.setup.isExplicit) watch.originals = new Map();
   }
 
   /** What the controls know about the consumers of a group, of a topic, or about all. */
@@ -140,6 +149,7 @@ export class RunningClients {
     restart: (stopped: () => void) => Promise<void>,
   ): Promise<readonly string[]> {
     const { watch } = this;
+    await watch.consumers.beforeStop();
     const rewind = new Rewind(watch, this.#operations);
     // A reset that restarts the brokers keeps only the topics of running consumers.
     for (const name of command === 'reset' ? watch.setup.topics.keys() : [])
@@ -147,7 +157,6 @@ export class RunningClients {
     const risks = this.#producerRisks();
     this.#jump = null;
     this.#clearing?.forget();
-    watch.consumers.restart();
     watch.links.nodeStops();
     try {
       await restart(() => {
@@ -155,11 +164,12 @@ export class RunningClients {
       });
       await rewind.prepare();
     } finally {
+      watch.consumers.afterStop();
       watch.links.nodeStarted();
       watch.releaseRequests();
     }
     if (this.options.isLive) await rewind.awaitMembers();
-    await rewind.awaitConsumers();
+    await Promise.all([rewind.awaitConsumers(), watch.consumers.awaitLeftOvers()]);
     const advice =
       command === 'reset' ? this.#advise(command, 'restarted the broker under', rewind.clients()) : [];
     return [...advice, ...risks, ...rewind.warnings];

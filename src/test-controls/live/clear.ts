@@ -100,6 +100,8 @@ export class Clearing {
     const untouched = operations.topics().filter(({ id }) => !touched.has(id));
     this.#seeded = new Set(untouched.map((topic) => this.#fingerprint(topic)));
     for (const id of this.offsets.keys()) if (!touched.has(id)) this.offsets.delete(id);
+    // They would appear in the explanation of a later test's failure.
+    for (const { services } of operations.brokers()) services.events.forgetFailures();
     return [...warnings, ...ofTests.flatMap(lostSettings)];
   }
 

@@ -6,12 +6,15 @@ import { Key } from './api-keys';
 import { idleResponse } from './idle-member';
 import type { Link, Links } from './links';
 import type { Operations } from './operations';
+import { removeMember } from './remove-member';
 import type { Setup } from './setup';
 
 /** A classic member that polls joins again at its next heartbeat: after 3 s, or in kafkajs after a fetch of 5 s. */
 const REJOIN_MS_MAX = 6_000;
 /** In the consumer protocol, handing a partition over takes two heartbeats of 5 s. */
 const RECONCILE_MS_MAX = 12_000;
+/** How long a restart waits for members to join, before and after it. That may take a heartbeat interval of 3 s. */
+const JOINING_MS_MAX = 4_000;
 const LOOKUPS_MAX = 10_000;
 
 export interface MemberRequest extends Partial<Pick<JoinGroupRequest, 'protocols' | 'protocolType'>> {
@@ -26,8 +29,11 @@ interface Consumer {
   readonly groupId: string;
   /** The number of the test in which it first joined. */
   readonly test: number;
+  /** The number of resets before it first joined. */
+  readonly resetCount: number;
   /** The API with which it joins. */
   readonly apiKey: number;
+  readonly isOfSetup: boolean;
   isOfApplication: boolean;
   link: Link;
   memberId: string;
@@ -38,12 +44,13 @@ interface Consumer {
   /** Why it was last removed; null if it never was. */
   reason: string | null;
   isNamed: boolean;
-  /** It would compete with the application, so a reset does not let it back in. */
-  staysOut: boolean;
-  /** It has not joined since the data was replaced. */
+  isOfFailedTest: boolean;
+  /** It has not joined since it was removed or the data was replaced. */
   mustRejoin: boolean;
-  /** In this test it was recognized only by its client id, so it may be a new consumer with the same one. */
-  isPresumed: boolean;
+  /** When it began to join or was told to; null once it has asked for its assignment. */
+  joiningSinceMs: number | null;
+  /** A new member with the same client id, which counts as this one unless this one is heard from again. */
+  successor: Consumer | null;
 }
 
 interface Group {
@@ -55,6 +62,10 @@ interface Group {
 
 const keyOf = (groupId: string, { client }: Link): string => `${client} ${groupId}`;
 
+/** Java and librdkafka have one connection to their coordinator, and survive a restart at any moment. */
+const isFragile = ({ apiKey, link }: Consumer): boolean =>
+  apiKey === Key.joinGroup && !link.isClientUnique && !link.isLibrdkafka;
+
 const overlaps = (one: Consumer, other: Consumer): boolean =>
   one.topics.some((topic) => other.topics.includes(topic));
 
@@ -65,15 +76,18 @@ export class Consumers {
   readonly #groups = new Map<string, Group>();
   /** The clients that have looked for a group during a setup, and have not joined it yet. */
   readonly #expected = new Map<string, Link>();
-  /** The clients of the application that a restart has cut off from a group. They may return without a member id. */
-  readonly #restarted = new Map<string, Link>();
-  #test = 0;
+  #resetCount = 0;
+  #testAtLastReset = 0;
+  #isStopping = false;
+  /** During a restart: the fragile consumers of tests that it has cut off. */
+  #cutOff: readonly Consumer[] = [];
   #sweepAtSize = 0;
 
   constructor(
     private readonly setup: Setup,
     private readonly links: Links,
     private readonly operations: Operations,
+    private readonly hasLiveClients: boolean,
     private readonly warn: (message: string) => void,
   ) {}
 
@@ -87,74 +101,106 @@ export class Consumers {
   intercept(apiKey: number, request: MemberRequest, link: Link): object | null {
     const { groupId, memberEpoch, memberId } = request;
     const isJoin = apiKey === Key.joinGroup || memberEpoch === 0;
-    const known = this.#find(groupId, memberId, link) ?? (isJoin ? this.#presume(groupId, link) : undefined);
+    const known = this.#find(groupId, memberId, link);
     if (known === undefined && !isJoin) return null;
     const consumer = known ?? this.#add(groupId, apiKey, link);
-    consumer.link = link;
+    if (this.#isStopping && apiKey === Key.heartbeat && isFragile(consumer))
+      return idleResponse(apiKey, request, consumer);
+    this.#heardFrom(consumer, link);
+    if (isJoin) consumer.joiningSinceMs = this.links.nowMs();
+    else if (apiKey === Key.syncGroup && !consumer.mustRejoin) consumer.joiningSinceMs = null;
     consumer.memberId = memberId || consumer.memberId;
     consumer.topics = topicsOf(request) ?? consumer.topics;
-    if (isJoin) {
-      consumer.joinedMs = this.links.nowMs();
-      consumer.mustRejoin = false;
-    }
-    if (known === undefined) this.#makeRoomFor(consumer);
+    if (isJoin) consumer.joinedMs = this.links.nowMs();
+    if (known === undefined && !this.#maybeKeepOut(consumer) && !this.#isLeftOver(consumer))
+      this.#makeRoomFor(consumer);
     if (consumer.state === 'removed') {
       // If it was just joining when it was removed, its id is known only now.
       this.#remove(consumer, consumer.reason!);
       if (isJoin) consumer.state = 'idle';
     }
+    if (isJoin) consumer.mustRejoin = false;
     if (consumer.state !== 'idle') return null;
-    return idleResponse(apiKey, request, consumer.memberId || `idle-${link.connection.id}`);
+    consumer.memberId ||= `idle-${link.connection.id}`;
+    return idleResponse(apiKey, request, consumer);
   }
 
   /** After a restart, a commit may be the only request in which a consumer uses its old member id. */
   commits({ groupId, memberId }: MemberRequest, link: Link): void {
     const consumer = this.#find(groupId, memberId, link);
-    if (consumer?.mustRejoin) consumer.link = link;
+    if (consumer?.mustRejoin) this.#heardFrom(consumer, link);
+  }
+
+  /** Whether the response needs `asRebalance`. */
+  mustKeepId({ groupId, memberId }: MemberRequest, link: Link): boolean {
+    const consumer = this.#find(groupId, memberId, link);
+    return consumer?.mustRejoin === true && isFragile(consumer);
   }
 
   left(groupId: string, memberId: string, link: Link): void {
     const [group, leaving] = [this.#groups.get(groupId), this.#find(groupId, memberId, link)];
-    if (group !== undefined) group.consumers = group.consumers.filter((one) => one !== leaving);
+    // Some clients recover from a restart by leaving and joining again.
+    if (group === undefined || (leaving?.isOfApplication && leaving.mustRejoin)) return;
+    group.consumers = group.consumers.filter((one) => one !== leaving);
   }
 
   /** Call before the data is cleared or replaced. */
-  endTest(hasFailed: boolean): void {
+  beforeReset(hasFailed: boolean): void {
     this.#sweep();
-    for (const clients of [this.#expected, this.#restarted])
-      for (const [key, { client }] of clients) if (!this.links.hasClient(client)) clients.delete(key);
+    for (const [key, { client }] of this.#expected)
+      if (!this.links.hasClient(client)) this.#expected.delete(key);
     for (const group of this.#groups.values()) {
-      const application = group.consumers.filter(({ isOfApplication }) => isOfApplication);
-      const fresh = group.consumers.filter((one) => !one.isOfApplication && one.test === this.#test);
+      const application = group.consumers.filter((one) => one.isOfApplication && !this.#isReplaced(one));
+      const fresh = group.consumers.filter(({ test }) => test >= this.#testAtLastReset);
+      const ofTest = fresh.filter(({ isOfApplication }) => !isOfApplication);
       // The test has restarted consumers of the application, unless that has ended and a failure left these open.
       if (!hasFailed || application.length > 0)
-        application.push(...fresh.splice(0, group.applicationCount - application.length));
+        application.push(...ofTest.splice(0, group.applicationCount - application.length));
       for (const one of application) one.isOfApplication = true;
+      for (const one of fresh) one.isOfFailedTest ||= hasFailed;
       group.applicationCount = application.length;
-      for (const one of group.consumers) {
-        one.isPresumed = false;
-        const isSuspect = one.staysOut || (hasFailed && fresh.includes(one));
-        one.staysOut = isSuspect && application.some((other) => overlaps(one, other));
-        // It may be an application after all, which the next test needs.
-        if (!one.staysOut) one.state = 'member';
-        else if (one.state === 'member') this.#remove(one, 'it competes with the application');
-      }
+      // The consumer of a test that has passed may be an application after all, which the next test needs.
+      for (const one of group.consumers)
+        if (!this.#maybeKeepOut(one) && !one.isOfFailedTest && one.state !== 'member') {
+          one.state = 'member';
+          one.mustRejoin = true;
+        }
     }
-    this.#test++;
+    this.#resetCount++;
+    this.#testAtLastReset = this.setup.test;
   }
 
-  /** Call after `endTest` if the brokers restart on other data. */
-  restart(): void {
+  /**
+   * Call after `beforeReset` if the brokers restart on other data. A consumer that is cut off while it joins has no member
+   * id, and kafkajs may even stop for good. So joins in progress are completed, and no heartbeat causes another one.
+   */
+  async beforeStop(): Promise<void> {
     if (!this.setup.isExplicit) return;
-    for (const [groupId, { consumers }] of this.#groups)
-      for (const one of consumers) {
-        one.mustRejoin = true;
-        if (one.isOfApplication) this.#restarted.set(keyOf(groupId, one.link), one.link);
-      }
+    const all = () => [...this.#groups.values()].flatMap(({ consumers }) => consumers);
+    const isJoining = ({ joiningSinceMs, link }: Consumer): boolean =>
+      link.isOpen && joiningSinceMs !== null && this.links.nowMs() < joiningSinceMs + JOINING_MS_MAX;
+    await this.operations.until(() => !all().filter(isFragile).some(isJoining), JOINING_MS_MAX);
+    for (const one of all()) one.mustRejoin = true;
+    this.#cutOff = all().filter((one) => isFragile(one) && this.#isLeftOver(one) && one.link.isOpen);
+    this.#isStopping = true;
+  }
+
+  afterStop(): void {
+    this.#isStopping = false;
+  }
+
+  /** No test runs yet, so a consumer that now joins without a member id is an old one that has lost its id. */
+  async awaitLeftOvers(): Promise<void> {
+    await this.operations.until(() => this.#missing().length === 0, JOINING_MS_MAX);
+    this.#cutOff = [];
+  }
+
+  #missing(): readonly Consumer[] {
+    return this.#cutOff.filter((one) => !one.link.isOpen && !this.#isReplaced(one));
   }
 
   /** Call when the data is ready for the next test. */
-  beginTest(): void {
+  afterReset(): void {
     for (const [groupId, group] of this.#groups) this.#noteOffsets(groupId, group);
   }
 
@@ -164,7 +210,8 @@ export class Consumers {
 
   /** Whether this is a group of the application that had no offsets yet when the test began. */
   isLate(groupId: string): boolean {
-    if (this.#test === 0 || this.setup.isOpen || this.#groups.get(groupId)?.offsets.size !== 0) return false;
+    if (this.#resetCount === 0 || this.setup.isOpen || this.#groups.get(groupId)?.offsets.size !== 0)
+      return false;
     return this.#running(groupId).some(({ isOfApplication }) => isOfApplication);
   }
 
@@ -186,8 +233,12 @@ export class Consumers {
     group.offsets = new Map(offsets.map((one) => [partitionKey(one), one.offset]));
   }
 
-  #isLeftOver({ isOfApplication, test }: Consumer): boolean {
-    return !isOfApplication && test < this.#test;
+  #isLeftOver({ isOfApplication, resetCount, test }: Consumer): boolean {
+    return !isOfApplication && test < this.setup.test && resetCount < this.#resetCount;
+  }
+
+  #isReplaced({ groupId, successor }: Consumer): boolean {
+    return successor !== null && this.#running(groupId).includes(successor);
   }
 
   #running(groupId: string): Consumer[] {
@@ -203,18 +254,23 @@ export class Consumers {
     );
   }
 
-  #belongsToApplication(groupId: string, link: Link): boolean {
-    const key = keyOf(groupId, link);
-    return this.setup.isOpen || this.#expected.has(key) || this.#restarted.has(key);
+  #heardFrom(consumer: Consumer, link: Link): void {
+    consumer.link = link;
+    if (consumer.mustRejoin && consumer.state !== 'idle') consumer.joiningSinceMs ??= this.links.nowMs();
+    const mistaken = this.#isReplaced(consumer) ? consumer.successor : null;
+    consumer.successor = null;
+    if (mistaken === null) return;
+    mistaken.isOfApplication = mistaken.isOfSetup;
+    this.#maybeKeepOut(mistaken);
   }
 
-  /** When kafkajs learns that a restart has voided its member id, it joins without one on yet another connection. */
-  #presume(groupId: string, link: Link): Consumer | undefined {
-    if (link.isLibrdkafka || this.#belongsToApplication(groupId, link)) return undefined;
-    const [only, ...others] = this.#running(groupId).filter((one) => one.link.client === link.client);
-    if (!only?.mustRejoin || others.length > 0 || !(only.link.isOpen || only.staysOut)) return undefined;
-    only.isPresumed = true;
-    return only;
+  /** The consumer of a failed test must not take partitions from the application. */
+  #maybeKeepOut(consumer: Consumer): boolean {
+    const { groupId, isOfApplication, isOfFailedTest, state } = consumer;
+    if (isOfApplication || !isOfFailedTest) return false;
+    if (!this.#running(groupId).some((one) => one.isOfApplication && overlaps(one, consumer))) return false;
+    if (state === 'member') this.#remove(consumer, 'it competes with the application');
+    return true;
   }
 
   #sweep(): void {
@@ -227,15 +283,21 @@ export class Consumers {
 
   #add(groupId: string, apiKey: number, link: Link): Consumer {
     if (this.#groups.size > this.#sweepAtSize) this.#sweep();
+    const isOfSetup = this.#expected.delete(keyOf(groupId, link)) || this.setup.isOpen;
     // Some clients forget their member id when they lose their connection.
-    const former = this.#running(groupId).find(
-      (one) => one.isOfApplication && (one.mustRejoin || !one.link.isOpen) && one.link.client === link.client,
+    const former = this.#running(groupId)
+      .filter((one) => one.isOfApplication && one.link.client === link.client && !this.#isReplaced(one))
+      .find((one) => one.mustRejoin || !one.link.isOpen);
+    const leftOver = this.#missing().find(
+      (one) => one.groupId === groupId && one.link.client === link.client,
     );
     const consumer: Consumer = {
       groupId,
-      test: this.#test,
+      test: leftOver?.test ?? this.setup.test,
+      resetCount: leftOver?.resetCount ?? this.#resetCount,
       apiKey,
-      isOfApplication: this.#belongsToApplication(groupId, link) || former !== undefined,
+      isOfSetup,
+      isOfApplication: isOfSetup || former !== undefined,
       link,
       memberId: '',
       topics: [],
@@ -243,13 +305,15 @@ export class Consumers {
       state: 'member',
       reason: null,
       isNamed: false,
-      staysOut: false,
+      isOfFailedTest: leftOver?.isOfFailedTest ?? false,
       mustRejoin: false,
-      isPresumed: false,
+      joiningSinceMs: null,
+      successor: null,
     };
-    this.#expected.delete(keyOf(groupId, link));
+    const replaced = former ?? leftOver;
+    if (replaced !== undefined) replaced.successor = consumer;
     const group = this.#groups.get(groupId) ?? { consumers: [], applicationCount: 0, offsets: new Map() };
-    group.consumers = [...this.#running(groupId).filter((one) => one !== former), consumer];
+    group.consumers = [...this.#running(groupId), consumer];
     this.#groups.set(groupId, group);
     return consumer;
   }
@@ -258,19 +322,16 @@ export class Consumers {
     const { groupId } = newcomer;
     const members = this.#running(groupId).filter((one) => one !== newcomer && one.state === 'member');
     const rivals = members.filter((one) => overlaps(one, newcomer));
-    const leftOver = rivals.filter(
-      (one) => this.#isLeftOver(one) && !(one.isPresumed && one.link.client === newcomer.link.client),
-    );
+    const leftOver = rivals.filter((one) => this.#isLeftOver(one));
     // Without marked setups they may be an application.
     if (leftOver.length > 0 && this.setup.isExplicit) {
       for (const one of leftOver) this.#remove(one, 'a later test uses the group');
       if (leftOver.length === rivals.length && leftOver.some(({ link }) => link.isOpen))
         this.#undoCommits(newcomer);
     }
-    const earlier = members.filter((one) =>
-      this.setup.isExplicit ? this.#isLeftOver(one) : one.test < this.#test,
-    );
-    if (earlier.some(({ state }) => state === 'member')) this.#limitRebalance(newcomer, earlier);
+    const earlier = members.filter((one) => this.#isLeftOver(one) && one.state === 'member');
+    // After a restart, only consumers that are polled have joined again.
+    if (earlier.length > 0 && this.hasLiveClients) this.#limitRebalance(newcomer, earlier);
   }
 
   /** A consumer that is no longer polled still sends heartbeats, and would hold up the rebalance for minutes. */
@@ -316,18 +377,12 @@ export class Consumers {
   #remove(consumer: Consumer, reason: string): void {
     consumer.state = 'removed';
     consumer.reason = reason;
-    this.#leave(consumer);
+    consumer.mustRejoin = true;
+    removeMember(this.operations, consumer);
     // If a control has closed its connection, the new member may be the same consumer.
     if (consumer.isNamed || !consumer.link.isOpen) return;
     consumer.isNamed = true;
     this.warn(describe(consumer));
-  }
-
-  #leave({ apiKey, groupId, memberId }: Consumer): void {
-    const groups = this.operations.coordinatorOf(groupId);
-    const members = [{ memberId, groupInstanceId: null, reason: 'an earlier test left it open' }];
-    if (apiKey === Key.joinGroup) groups?.classic.leave({ groupId, members }, () => {});
-    else groups?.expireMembers((one) => one.groupId === groupId && one.memberId === memberId);
   }
 }
 

@@ -2,14 +2,21 @@
  * Responds to a consumer as if it were a member without partitions. An error would make some clients fail, and others
  * reconnect under a new identity. Once its requests reach the coordinator again, it is unknown there and joins.
  */
-import { ErrorCode, type JoinGroupRequest, type SyncGroupRequest } from '../../../protocol';
+import {
+  ErrorCode,
+  encodeConsumerProtocolAssignment,
+  type JoinGroupRequest,
+  type SyncGroupRequest,
+} from '../../../protocol';
 import { Key } from './api-keys';
 
-/** Version 0 of the consumer protocol, with no topics and empty user data. */
-const NO_PARTITIONS = Buffer.alloc(10);
 const HEARTBEAT_INTERVAL_MS = 1_000;
 
-export function idleResponse(apiKey: number, request: unknown, memberId: string): object {
+export function idleResponse(
+  apiKey: number,
+  request: unknown,
+  { memberId, topics }: { readonly memberId: string; readonly topics: readonly string[] },
+): object {
   const errorCode = ErrorCode.NONE;
   switch (apiKey) {
     case Key.joinGroup: {
@@ -27,7 +34,13 @@ export function idleResponse(apiKey: number, request: unknown, memberId: string)
     }
     case Key.syncGroup: {
       const { protocolName, protocolType } = request as SyncGroupRequest;
-      return { errorCode, protocolType, protocolName, assignment: NO_PARTITIONS };
+      // In kafkajs the consumers of a group share their offsets, and one without the topic would crash the others.
+      const assignedPartitions = topics.map((topic) => ({ topic, partitions: [] }));
+      const assignment = encodeConsumerProtocolAssignment(
+        { assignedPartitions, userData: Buffer.alloc(0) },
+        0,
+      );
+      return { errorCode, protocolType, protocolName, assignment };
     }
     case Key.heartbeat:
       return { errorCode };

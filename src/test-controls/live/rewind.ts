@@ -77,9 +77,10 @@ export class Rewind {
 
   /** Call when the brokers run on the new data, before they serve clients. */
   async prepare(): Promise<void> {
-    const { keptTopics, links, stalePositions } = this.watch;
+    const { inheritedSettings, keptTopics, links, stalePositions } = this.watch;
     stalePositions.clear();
     keptTopics.ids.clear();
+    inheritedSettings.configs.clear();
     for (const link of links.live()) link.readings.clear();
     if (this.topics.length === 0) return;
     if (!this.operations.hasWholeCluster)
@@ -148,13 +149,15 @@ export class Rewind {
 
   async #prepareTopic(old: TopicImage): Promise<readonly LogRange[]> {
     const { id, name, partitions } = old;
-    const { operations } = this;
+    const { operations, watch } = this;
     const find = (): TopicImage | undefined => operations.metadata.image.topicsByName.get(name);
     if (find() === undefined) {
-      const configs = this.watch.keptSettingsOf(old, this.#groups);
+      const configs = watch.keptSettingsOf(old, this.#groups);
       await operations.createTopic({ ...old, configs: configs ?? new Map() });
-      this.watch.keptTopics.ids.add(id);
+      watch.keptTopics.ids.add(id);
       if (configs === undefined) this.warnings.push(...lostSettings(old));
+      else if (configs.size > 0 && !watch.clears && watch.setup.settingsOf(old, this.#groups) === undefined)
+        watch.inheritedSettings.configs.set(id, configs);
     }
     const topic = find()!;
     if (topic.id !== id || topic.partitions.length < partitions.length)

@@ -1,6 +1,7 @@
 /**
  * The rule that separates tests: what is created during a setup belongs to the application, and everything else to the
- * test that created it. The brokers start in a setup, and each `reset` or `restore` begins a test.
+ * test that created it. The brokers start in a setup, and a test begins with `begin-test`. Until that is first used,
+ * each `reset` or `restore` begins one.
  */
 import type { MetadataImage, TopicImage } from '../../metadata/types';
 import { areEqual } from './clear-settings';
@@ -15,6 +16,10 @@ export class Setup {
   readonly topics = new Map<string, TopicImage>();
   #isOpen = true;
   #isExplicit = false;
+  #marksTests = false;
+  #test = 0;
+  /** The topics as `begin-test` found them, until a reset has dealt with them. */
+  #beforeTest: MetadataImage | null = null;
   /** At the first start, with the seeds. */
   #initial: MetadataImage | null = null;
   #atBeginning: MetadataImage | null = null;
@@ -28,6 +33,11 @@ export class Setup {
   /** Whether the tests mark their setups. If not, an application may also have started after a reset. */
   get isExplicit(): boolean {
     return this.#isExplicit;
+  }
+
+  /** The number of the current test. */
+  get test(): number {
+    return this.#test;
   }
 
   /** Call once the brokers are ready. */
@@ -52,6 +62,30 @@ export class Setup {
       if (!this.operations.metadata.image.topicsByName.has(name)) this.topics.delete(name);
     for (const topic of this.operations.topics())
       if (!isSame(topic, topicsById.get(topic.id))) this.topics.set(topic.name, topic);
+  }
+
+  beginTest(): void {
+    this.end();
+    this.#marksTests = true;
+    this.#nextTest();
+  }
+
+  beforeReset(hasFailed: boolean): void {
+    if (hasFailed || !this.#marksTests) this.#nextTest();
+  }
+
+  afterReset(): void {
+    this.#beforeTest = null;
+  }
+
+  #nextTest(): void {
+    this.#test++;
+    this.#beforeTest = this.operations.metadata.image;
+  }
+
+  /** During a reset: whether a topic that is not declared is known to belong to a test that has ended. */
+  isOfEarlierTest({ id }: TopicImage): boolean {
+    return this.#isExplicit && this.#beforeTest?.topicsById.has(id) === true;
   }
 
   /**

@@ -27,11 +27,13 @@ import type { TopicImage } from '../../metadata/types';
 import { isControlRequest, SEED_CLIENT_ID } from '../common/control-client';
 import { Key } from './api-keys';
 import { Consumers, type MemberRequest } from './consumers';
+import { InheritedSettings } from './inherited-settings';
 import { KeptTopics } from './kept-topics';
 import { LateStarts } from './late-starts';
 import { type Link, Links, RestartRisk } from './links';
 import { type LiveGroup, Members } from './members';
 import type { Operations } from './operations';
+import { asRebalance } from './rejoin';
 import { Setup } from './setup';
 import { StalePositions } from './stale-positions';
 import { TopicIds } from './topic-ids';
@@ -54,6 +56,7 @@ export class ClientWatch {
   readonly consumers: Consumers;
   readonly lateStarts: LateStarts;
   readonly keptTopics: KeptTopics;
+  readonly inheritedSettings: InheritedSettings;
   readonly stalePositions = new StalePositions(() => this.links.nowMs());
   readonly topicIds = new TopicIds();
   /** By id: topics as they were before the first request that could alter them. */
@@ -65,14 +68,15 @@ export class ClientWatch {
   constructor(
     private readonly operations: Operations,
     nowMs: () => number,
-    private readonly clears: boolean,
+    readonly clears: boolean,
     warn: (message: string) => void,
   ) {
     this.links = new Links(nowMs);
     this.members = new Members(this.links);
     this.keptTopics = new KeptTopics(operations, this.topicIds);
+    this.inheritedSettings = new InheritedSettings(operations, this.keptTopics, warn);
     this.setup = new Setup(operations);
-    this.consumers = new Consumers(this.setup, this.links, operations, warn);
+    this.consumers = new Consumers(this.setup, this.links, operations, clears, warn);
     this.lateStarts = new LateStarts(operations);
   }
 
@@ -88,10 +92,10 @@ export class ClientWatch {
     this.#openGate();
   }
 
-  /** Like `Setup.settingsOf`, but without marked setups a live application may have created any topic in use. */
+  /** Like `Setup.settingsOf`, but a topic in use loses its settings only if its test is known to have ended. */
   keptSettingsOf(topic: TopicImage, groups: readonly LiveGroup[]): TopicImage['configs'] | undefined {
     const declared = this.setup.settingsOf(topic, groups);
-    if (!this.clears || this.setup.isExplicit) return declared;
+    if (this.setup.isOfEarlierTest(topic)) return declared;
     return declared ?? (this.originals.get(topic.id) ?? topic).configs;
   }
 
@@ -140,12 +144,11 @@ export class ClientWatch {
       case Key.shareGroupHeartbeat:
       case Key.streamsGroupHeartbeat: {
         const response = this.#noteMember(inner.apiKey, body as MemberRequest, this.links.of(context));
-        if (response !== null) return { response };
-        break;
+        return response === null ? this.#ofMember(inner, body as MemberRequest, context) : { response };
       }
       case Key.offsetCommit:
         this.consumers.commits(body as MemberRequest, this.links.of(context));
-        break;
+        return this.#ofMember(inner, body as MemberRequest, context);
       case Key.findCoordinator: {
         const { coordinatorKeys, key, keyType } = body as FindCoordinatorRequest;
         for (const groupId of context.header.apiVersion < 4 ? [key] : coordinatorKeys)
@@ -162,12 +165,18 @@ export class ClientWatch {
         return this.#offsetFetch(body as OffsetFetchRequest, context, inner.handle(body, context));
       case Key.alterConfigs:
       case Key.incrementalAlterConfigs:
-        if (this.clears && !this.setup.isExplicit) this.#noteOriginals(context);
+        if (this.clears) this.#noteOriginals(context);
         break;
       default:
         this.#noteWriter(body as WriterRequest, context);
     }
     return inner.handle(body, context);
+  }
+
+  #ofMember(inner: Handler, request: MemberRequest, context: RequestContext): Handled<unknown> {
+    const handled = inner.handle(request, context);
+    const mustKeepId = this.consumers.mustKeepId(request, this.links.of(context));
+    return mustKeepId ? withResponse(handled, asRebalance) : handled;
   }
 
   /** See `Consumers.intercept`. */

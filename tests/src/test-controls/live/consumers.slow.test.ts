@@ -12,6 +12,7 @@ import {
   SyncGroupRequest,
   SyncGroupResponse,
 } from '../../../../protocol';
+import { findGroup } from '../../../../src/client/admin/group-descriptions';
 import type { Cluster } from '../../../../src/client/cluster';
 import { type ControlledSite, fetchAt, heartbeat, joinShareGroup, onSite, produce } from './controlled-site';
 
@@ -19,21 +20,23 @@ const memberCount = (site: ControlledSite) => site.operations.groupView('g')!.me
 const named = (client: string, reason: string) =>
   expect.stringMatching(new RegExp(`^Consumer "${client}" .* group g was left open.*${reason}`));
 
-/** Joins with the classic protocol, and returns a function that sends a heartbeat. */
-async function joinClassic(client: Cluster, topic = 'orders'): Promise<() => Promise<number>> {
-  const connection = await client.coordinator('g');
-  const protocols = [{ name: 'range', metadata: encodeConsumerProtocolSubscription({ topics: [topic] }, 0) }];
-  const { generationId, memberId } = await connection.send(
+const sendJoin = async (client: Cluster, memberId: string, topic = 'orders') =>
+  (await client.coordinator('g')).send(
     { request: JoinGroupRequest, response: JoinGroupResponse, versionMax: 3 },
     {
       groupId: 'g',
-      memberId: '',
+      memberId,
       sessionTimeoutMs: 45_000,
       rebalanceTimeoutMs: 300_000,
       protocolType: 'consumer',
-      protocols,
+      protocols: [{ name: 'range', metadata: encodeConsumerProtocolSubscription({ topics: [topic] }, 0) }],
     },
   );
+
+/** Joins with the classic protocol, and returns a function that sends a heartbeat. */
+async function joinClassic(client: Cluster, topic = 'orders'): Promise<() => Promise<number>> {
+  const connection = await client.coordinator('g');
+  const { generationId, memberId } = await sendJoin(client, '', topic);
   const member = { groupId: 'g', generationId, memberId };
   const { errorCode } = await connection.send(
     { request: SyncGroupRequest, response: SyncGroupResponse },
@@ -58,9 +61,9 @@ async function offsetFor(client: Cluster): Promise<number> {
 }
 
 test.each([
-  ['classic', (client: Cluster) => joinClassic(client)],
-  ['consumer', joinModern],
-])('a %s member that was left open gives way at once, and its commits are undone', (_name, join) =>
+  ['classic', (client: Cluster) => joinClassic(client), ErrorCode.REBALANCE_IN_PROGRESS],
+  ['consumer', joinModern, ErrorCode.UNKNOWN_MEMBER_ID],
+])('a %s member that was left open gives way at once, and its commits are undone', (_name, join, rejoin) =>
   onSite(true, async (site) => {
     await site.controls.endSetup();
     await site.controls.reset();
@@ -73,12 +76,13 @@ test.each([
 
     const fresh = site.connect('new');
     expect(await site.outcomeOf(join(fresh, 'new').then(() => undefined))).toEqual([0]);
-    expect([await offsetFor(fresh), await beat()]).toEqual([1, ErrorCode.UNKNOWN_MEMBER_ID]);
+    expect([await offsetFor(fresh), await beat()]).toEqual([1, rejoin]);
     const idleBeat = await join(old, 'old');
     expect([await idleBeat(), memberCount(site)]).toEqual([ErrorCode.NONE, 1]);
     expect(await site.controls.explain({ group: 'g' })).toContainEqual(named('old', 'a later test uses'));
     expect(await site.outcomeOf(site.controls.reset())).toEqual([0, named('old', 'a later test uses')]);
-    expect(await idleBeat()).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+    expect(await idleBeat()).toBe(rejoin);
+    expect(site.lines.join()).not.toContain('without a heartbeat');
   }),
 );
 
@@ -153,18 +157,23 @@ test.each([true, false])(
 );
 
 test.each([
-  [2_000, 2],
-  [10_000, 6],
-])('if the application commits after %d ms, the reset after a failure takes %d s', (delayMs, seconds) =>
-  onSite(true, async (site) => {
-    await heartbeat(site.connect());
-    await site.controls.reset();
-    await site.once(produce);
-    const resetting = site.outcomeOf(site.controls.reset({ afterFailure: true }));
-    await site.pass(delayMs);
-    await site.operations.commit('g', [{ topic: 'orders', partition: 0, offset: 1 }]);
-    expect(await resetting).toEqual([seconds]);
-  }),
+  [2_000, 2, true],
+  [10_000, 6, true],
+  [2_000, 2, false],
+])(
+  'if the application commits after %d ms, the reset after a failure takes %d s (live clients: %s)',
+  (delayMs, seconds, isLive) =>
+    onSite(isLive, async (site) => {
+      const app = site.connect();
+      await heartbeat(app);
+      await site.controls.reset();
+      await heartbeat(isLive ? app : site.connect());
+      await site.once(produce);
+      const resetting = site.outcomeOf(site.controls.reset({ afterFailure: true }));
+      await site.pass(delayMs);
+      await site.operations.commit('g', [{ topic: 'orders', partition: 0, offset: 1 }]);
+      expect(await resetting).toEqual([seconds]);
+    }),
 );
 
 test('a reset removes the prompt result of a record for which the test did not wait', () =>
@@ -241,6 +250,40 @@ test("a failed test's member does not take the place of an application that has 
     expect(memberCount(site)).toBe(1);
   }));
 
+test.each([true, false])(
+  'without marks, an application may hold up a rebalance (live clients: %s)',
+  (isLive) =>
+    onSite(isLive, async (site) => {
+      if (!isLive) await site.controls.reset();
+      const { memberId } = await sendJoin(site.connect(), '');
+      await site.controls.reset();
+      if (!isLive) {
+        const again = site.connect();
+        await sendJoin(again, memberId);
+        await joinClassic(again);
+      }
+      await site.pass(10);
+      joinClassic(site.connect('second')).catch(() => {});
+      await site.pass(10_000);
+      expect(memberCount(site)).toBe(2);
+    }),
+);
+
+test.each([
+  [['reset'], 2],
+  [['beginTest'], 2],
+  [['beginTest', 'reset'], 1],
+  [['reset', 'beginTest'], 1],
+] as const)('if tests are marked, %j between two members leaves %d in the group', (commands, count) =>
+  onSite(true, async (site) => {
+    await site.controls.beginTest();
+    await joinModern(site.connect('old'), 'old');
+    for (const command of commands) await site.controls[command]();
+    await joinModern(site.connect('new'), 'new');
+    expect(memberCount(site)).toBe(count);
+  }),
+);
+
 describe('after a reset that restarts the broker', () => {
   const beat = (client: Cluster, memberId: string) => heartbeat(client, { memberId, memberEpoch: 1 });
   const leave = (client: Cluster, memberId: string) => heartbeat(client, { memberId, memberEpoch: -1 });
@@ -266,33 +309,95 @@ describe('after a reset that restarts the broker', () => {
     }),
   );
 
-  test.each([
-    [beat, ['old', 'new'], 1],
-    [beat, ['new', 'old'], 1],
-    [commit, ['new', 'old'], 1],
-    [beat, ['old', 'old'], 2],
-  ])('%p of an old member and joins of the clients %j leave %d in the group', (use, clientIds, count) =>
+  /** Like kafkajs, but with a new connection for each step. All have the same client id. */
+  class Wanderer {
+    memberId = '';
+
+    constructor(readonly site: ControlledSite) {}
+
+    async join(): Promise<void> {
+      const client = this.site.connect('same');
+      let response = await sendJoin(client, this.memberId);
+      if (response.errorCode === ErrorCode.UNKNOWN_MEMBER_ID) response = await sendJoin(client, '');
+      this.memberId = response.memberId;
+      await this.#beat(client);
+    }
+
+    async recover(): Promise<void> {
+      const { errorCode } = await this.#beat(this.site.connect('same'));
+      if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) this.memberId = '';
+      if (errorCode !== ErrorCode.NONE) await this.join();
+    }
+
+    async #beat(client: Cluster) {
+      return (await client.coordinator('g')).send(
+        { request: HeartbeatRequest, response: HeartbeatResponse },
+        { groupId: 'g', generationId: 1, memberId: this.memberId },
+      );
+    }
+  }
+
+  test('the next reset waits for a member that has been told to join again', () =>
     onSite(false, async (site) => {
+      const { memberId } = await sendJoin(site.connect(), '');
       await site.controls.endSetup();
-      await join(site, 'old');
       await site.controls.reset();
-      await use(site.connect('old'), 'old');
-      for (const [index, clientId] of clientIds.entries()) await join(site, clientId, `member-${index}`);
-      expect(memberCount(site)).toBe(count);
-      expect(site.lines).not.toContainEqual(named('new', 'removed'));
-    }),
+      const app = site.connect();
+      await sendJoin(app, memberId);
+      const resetting = site.outcomeOf(site.controls.reset());
+      await site.pass(1_000);
+      await joinClassic(app);
+      expect(await resetting).toEqual([1]);
+    }));
+
+  const membersOf = async (site: ControlledSite) =>
+    (await site.once((client) => findGroup(client, 'g')))!.members.map(({ memberId }) => memberId);
+
+  test.each([true, false])(
+    'an old member gives way to one with its client id (it returns first: %s)',
+    (isFirst) =>
+      onSite(false, async (site) => {
+        const [old, fresh] = [new Wanderer(site), new Wanderer(site)];
+        await site.controls.endSetup();
+        await old.join();
+        await site.controls.reset();
+        if (isFirst) await old.recover();
+        await fresh.join();
+        await old.recover();
+        expect(await membersOf(site)).toEqual([fresh.memberId]);
+      }),
   );
 
-  test("a failed test's member stays out of the application's group", () =>
+  test('an old member that has lost its id and joins during the reset still gives way', () =>
     onSite(false, async (site) => {
-      await join(site, 'app');
       await site.controls.endSetup();
-      await join(site, 'old');
-      for (const afterFailure of [true, false]) {
-        await site.controls.reset({ afterFailure });
-        await join(site, 'old', `old-${afterFailure}`);
-        await join(site, 'app', `app-${afterFailure}`);
-        expect(memberCount(site)).toBe(1);
-      }
+      await joinClassic(site.connect('same'));
+      await Promise.all([
+        site.controls.reset(),
+        site.pass(1_000).then(() => joinClassic(site.connect('same'))),
+      ]);
+      const fresh = new Wanderer(site);
+      await fresh.join();
+      expect(await membersOf(site)).toEqual([fresh.memberId]);
     }));
+
+  test.each(['before', 'during', 'after'])(
+    "a failed test's member with the client id of the application stays out if that returns %s the test",
+    (when) =>
+      onSite(false, async (site) => {
+        const [app, leaked] = [new Wanderer(site), new Wanderer(site)];
+        await app.join();
+        await site.controls.endSetup();
+        await site.controls.reset();
+        if (when === 'before') await app.recover();
+        const later = (one: Wanderer) => site.pass(100).then(() => one.recover());
+        await Promise.all([leaked.join(), when === 'before' && later(app)]);
+        if (when === 'during') await Promise.all([app.recover(), later(leaked)]);
+        for (const afterFailure of [true, false]) {
+          await site.controls.reset({ afterFailure });
+          for (const one of [leaked, app, leaked]) await one.recover();
+          expect(await membersOf(site)).toEqual([app.memberId]);
+        }
+      }),
+  );
 });

@@ -172,13 +172,16 @@ test.each(['created again', 'enlarged'])(
 );
 
 test.each([
-  ['reset', false, []],
-  ['restore', false, []],
-  ['restore', true, ['cleanup.policy']],
+  ['reset', false, true, []],
+  ['restore', false, true, []],
+  ['reset', false, false, ['cleanup.policy']],
+  ['restore', false, false, ['cleanup.policy']],
+  ['restore', true, false, ['cleanup.policy']],
 ] as const)(
-  'after %s (live clients: %s), the topic of an open consumer has the settings %j',
-  (command, isLive, keys) =>
+  'after %s (live clients: %s, marked setup: %s), the topic of an open consumer has the settings %j',
+  (command, isLive, isMarked, keys) =>
     onSite(isLive, async (site) => {
+      if (isMarked) await site.controls.endSetup();
       await site.controls.snapshot('before');
       await site.create('stock', 3);
       await site.set({ type: ResourceType.topic, name: 'stock' }, 'cleanup.policy', 'compact');
@@ -186,7 +189,7 @@ test.each([
       const result = await site.controls[command]('before');
       const { configs, partitions } = site.topic('stock')!;
       expect([partitions.length, [...configs.keys()]]).toEqual([3, keys]);
-      expect(JSON.stringify(result ?? {}).includes('without its settings (cleanup.policy)')).toBe(!isLive);
+      expect(JSON.stringify(result ?? {}).includes('without its settings (cleanup.policy)')).toBe(isMarked);
     }),
 );
 

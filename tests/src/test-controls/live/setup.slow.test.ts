@@ -46,7 +46,7 @@ test.each([
   [true, true, [AS_CREATED, AS_CREATED, AS_CREATED]],
   [true, false, [AS_CREATED, 'gone', AS_CREATED]],
   [false, true, ['gone', 'gone', AS_CREATED]],
-  [false, false, ['gone', 'gone', '3 default']],
+  [false, false, ['gone', 'gone', AS_CREATED]],
 ])(
   'with live clients %s and a marked setup %s, an idle, a written and a consumed topic become %j',
   (isLive, isMarked, shapes) =>
@@ -107,3 +107,67 @@ test.each(['reset', 'restore'] as const)(
       expect(JSON.stringify(result ?? {})).not.toContain('without its settings');
     }),
 );
+
+test.each([true, false])(
+  'a reset within a test keeps the settings of its topics (live clients: %s)',
+  (isLive) =>
+    onSite(isLive, async (site) => {
+      await site.controls.beginTest();
+      const topic = { name: 'priced', partitions: 3, replicationFactor: 1 };
+      await site.once((client) => createTopic(client, { ...topic, configs: [[KEY, '1000000']] }, false));
+      await heartbeat(site.connect(), { topics: ['priced'] });
+      await site.controls.reset();
+      expect(shapeOf(site, 'priced')).toBe(AS_CREATED);
+      await site.controls.beginTest();
+      await site.controls.reset();
+      expect(shapeOf(site, 'priced')).toBe('3 default');
+    }),
+);
+
+describe('settings that outlive a restart without a marked setup', () => {
+  const send = (site: ControlledSite) =>
+    site.controls.sendRecord({ topic: 'orders', value: 'a', timestamp: 1 });
+
+  async function consumeWith(site: ControlledSite, key: string, value: string): Promise<void> {
+    await site.set({ type: ResourceType.topic, name: 'orders' }, key, value);
+    await heartbeat(site.connect());
+  }
+
+  test.each([
+    ['cleanup.policy', 'compact', 0],
+    ['max.message.bytes', '10', 0],
+    ['message.timestamp.before.max.ms', '10', 0],
+    ['max.message.bytes', '1000', 1],
+  ])('reject no record: with %s=%s, %d remain', (key, value, count) =>
+    onSite(false, async (site) => {
+      await consumeWith(site, key, value);
+      await site.controls.reset();
+      expect(site.topic('orders')!.configs.get(key)).toBe(value);
+      expect([(await send(site)).offset, site.topic('orders')!.configs.size]).toEqual([0, count]);
+    }),
+  );
+
+  test.each(['declared', 'altered', 'created again'])('do reject records if the topic was %s', (how) =>
+    onSite(false, async (site) => {
+      await consumeWith(site, 'cleanup.policy', 'compact');
+      if (how === 'declared') await site.controls.endSetup();
+      await site.controls.reset();
+      if (how === 'altered') await limit(site, 'orders', '1000000');
+      const topic = { name: 'orders', partitions: 1, replicationFactor: 1 };
+      if (how === 'created again')
+        await site.once((client) =>
+          createTopic(client, { ...topic, configs: [['cleanup.policy', 'compact']] }, false),
+        );
+      await expect(send(site)).rejects.toThrow(/key/);
+    }),
+  );
+});
+
+test('an explanation leaves out the rejected records of earlier tests', () =>
+  onSite(true, async (site) => {
+    await site.set({ type: ResourceType.topic, name: 'orders' }, 'cleanup.policy', 'compact');
+    await expect(site.controls.sendRecord({ topic: 'orders', value: 'a' })).rejects.toThrow(/key/);
+    expect(await site.controls.explain()).toContain('rejected records:');
+    await site.controls.reset();
+    expect(await site.controls.explain()).not.toContain('rejected records:');
+  }));
