@@ -7,6 +7,7 @@
 import { addressText } from '../protocol';
 import { EmbeddedNodes, InvalidOptionsError } from './embedded/nodes';
 import { EmbeddedControls } from './embedded/test-api';
+import { isolateTests } from './embedded/test-hooks';
 import { loadConsole, loadRecordSchemas } from './launch/console';
 import { type AdminServer, startAdmin } from './services/admin/server';
 import { say as sayTo } from './test-controls/dispatch';
@@ -251,7 +252,7 @@ export interface RecordWaitOptions<Json = unknown> extends WaitOptions {
 export interface BrokerTest {
   /** Writes a record, and resolves when it is committed. Injected request faults do not affect it. */
   send(topic: string, record: RecordToSend): Promise<RecordPosition>;
-  /** Waits for committed records, and returns all that match since the last reset, oldest first. It needs no group. */
+  /** Waits for committed records, and returns all that match since the last reset, by timestamp. It needs no group. */
   waitForRecords<Json = unknown>(
     topic: string,
     options?: RecordWaitOptions<Json>,
@@ -260,6 +261,8 @@ export interface BrokerTest {
   endSetup(): Promise<void>;
   /** Call before an application starts between tests. A new broker is in a setup already. */
   beginSetup(): Promise<void>;
+  /** Ends the setup or the last test. Call it before the first reset of every test, or use `Broker.isolateTests`. */
+  beginTest(): Promise<void>;
   /** The broker's current time, in Unix milliseconds. */
   now(): number;
   /**
@@ -281,7 +284,7 @@ export interface BrokerTest {
   restore(name: string): Promise<void>;
   /**
    * Deletes all records but the seeds, removes all faults, and returns to real time. The topics of running consumers
-   * stay, and with `liveClients` also those of the application, which after a failure gets time to finish its work.
+   * stay, and with `liveClients` also those of the application. After a failure, that gets time to finish its work.
    */
   reset(options?: { readonly afterFailure?: boolean | undefined }): Promise<void>;
   /** Starts recording client requests. */
@@ -324,6 +327,12 @@ export interface BrokerTest {
     group: string,
     options?: WaitOptions & { readonly topic?: string | undefined },
   ): Promise<string>;
+}
+
+/** The hooks of jest, vitest, Mocha or `node:test`. */
+export interface TestHooks {
+  beforeEach(hook: () => Promise<void>): unknown;
+  afterEach(hook: () => Promise<void>): unknown;
 }
 
 /** One broker of a cluster in this process. */
@@ -393,6 +402,16 @@ export class Broker {
       await nodes.stop();
       throw error;
     }
+  }
+
+  /**
+   * Resets the broker before each test of this file or group. What is created outside the tests belongs to the
+   * application, and what a failed test leaves behind is kept from the next. Call it before your own `beforeEach`.
+   *
+   * @param hooks  Needed only if the test runner's hooks are not global.
+   */
+  static isolateTests(broker: () => Broker, hooks?: TestHooks): void {
+    isolateTests(broker, hooks ?? globalThis);
   }
 
   get #running(): EmbeddedNodes['brokers'] {

@@ -1,5 +1,5 @@
 /**
- * Runs the tests of small Spring Cloud Stream, Quarkus and FastStream projects in random order. Some of them fail halfway
+ * Runs the tests of small Spring Cloud Stream, Quarkus, FastStream and jest projects in random order. Some of them fail halfway
  * on purpose and leak their clients, and all others must pass.
  *
  *   --seed N           chooses the first order; by default 1
@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FAST_JVM, GROUP_FOLDER } from '../../src/testkits/java/build';
 import { readOptions } from '../../tests/support/options';
+import { resultsOfJest } from '../earlier-tests/results';
 import { writeExamples } from '../examples';
 import { junitResults } from '../junit-results';
 import { run } from '../process';
@@ -122,12 +123,52 @@ const fastStreamSuite = (client: string): Suite => ({
     }),
 });
 
+const jestSuite = (mode: 'live' | 'plain'): Suite => ({
+  name: `jest-${mode}`,
+  programs: [],
+  broker: null,
+  timeoutMs: rounds * ROUND_TIMEOUT_MS,
+  prepare: async () => {},
+  async run({ report }) {
+    const rootDir = join(sourceFolder(NAME), 'jest');
+    const config = JSON.stringify({
+      rootDir,
+      testRegex: 'shop.test.cjs',
+      transform: {},
+      testTimeout: 120_000,
+    });
+    const jest = [
+      'node_modules/jest/bin/jest.js',
+      `--config=${config}`,
+      '--json',
+      '--forceExit',
+      '--randomize',
+    ];
+    for (let seed = firstSeed; seed < firstSeed + rounds; seed++) {
+      const options = { env: { MODE: mode }, timeoutMs: ROUND_TIMEOUT_MS };
+      const results = resultsOfJest(
+        (await run(process.execPath, [...jest, `--seed=${seed}`], options)).stdout,
+      );
+      for (const { failure, test } of results) {
+        const isRight = test.startsWith('fails')
+          ? failure?.startsWith('Error: on purpose')
+          : failure === null;
+        if (isRight) report.pass(`seed ${seed}: ${test}`);
+        else report.fail(`seed ${seed}: ${test}`, failure ?? 'it passed');
+      }
+      if (results.length === 0) report.fail(`seed ${seed}`, 'no test ran');
+    }
+  },
+});
+
 runSuites(
   [
     mavenSuite('spring-cloud-stream', 'pyralog-spring', []),
     mavenSuite('quarkus', 'pyralog-junit', ['KafkaResource.java']),
     fastStreamSuite('kafka'),
     fastStreamSuite('confluent'),
+    jestSuite('live'),
+    jestSuite('plain'),
   ],
   only?.split(',') ?? [],
 );

@@ -9,10 +9,9 @@ beforeAll(async () => {
   broker = await Broker.start({ liveClients: true });
   const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
   stopCheckout = await startCheckout(kafka);
-  await broker.test.endSetup();
 });
 
-beforeEach(() => broker.test.reset());
+Broker.isolateTests(() => broker);
 
 afterAll(async () => {
   await stopCheckout();

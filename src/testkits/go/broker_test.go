@@ -109,7 +109,7 @@ func (b *Broker) Addresses() []string {
 // BeginTest resets the broker for a subtest. What exists at the first call belongs to the application.
 func (b *Broker) BeginTest(t testing.TB) {
 	t.Helper()
-	b.Control(t, "end-setup", nil)
+	b.Control(t, "begin-test", nil)
 	b.Control(t, "reset", Args{"afterFailure": b.hasFailedTest})
 	t.Cleanup(func() { b.hasFailedTest = t.Failed() })
 }

@@ -108,6 +108,10 @@ class Controls(ABC):
         """Counts new topics and consumers as a test's. A new broker is in a setup until this is called."""
         self._run("end-setup")
 
+    def begin_test(self) -> None:
+        """Ends the setup or the last test. The fixtures call this before each test."""
+        self._run("begin-test")
+
     def reset(self, *, after_failure: bool = False) -> None:
         """Deletes all records but the seeds, removes all faults, and returns to real time."""
         self._run("reset", afterFailure=after_failure or None)

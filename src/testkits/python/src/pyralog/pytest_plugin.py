@@ -13,6 +13,8 @@ _LOG_LINES_SHOWN = 20
 _USED_BROKER = pytest.StashKey[Broker]()
 # The shared brokers, and whether each is in a setup.
 _IN_SETUP = pytest.StashKey[dict[Broker, bool]]()
+# The brokers that know that this test has begun.
+_BEGUN = pytest.StashKey[set[Broker]]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -64,8 +66,8 @@ def pyralog_broker(request: pytest.FixtureRequest, pyralog_options: Mapping[str,
             # An earlier test has stopped or killed it.
             shared.stop()
             shared.start()
-            shared.end_setup()
-        _mark_setup(request.config, False)
+            shared.begin_test()
+        _mark_test(request.node, uses_broker=True)
         shared.reset()
         request.node.stash[_USED_BROKER] = shared
         yield shared
@@ -89,28 +91,49 @@ def _start(options: Mapping[str, Any]) -> Broker:
         raise StartError(str(error)) from None
 
 
-def _mark_setup(config: pytest.Config, is_setup: bool) -> None:
+def _mark_setup(config: pytest.Config) -> None:
     states = config.stash[_IN_SETUP]
-    for broker, was_setup in states.items():
-        states[broker] = is_setup
+    for broker, is_in_setup in states.items():
+        states[broker] = True
         # A test may have stopped the broker, which must not fail an unrelated fixture.
         with suppress(PyralogError):
-            if is_setup and not was_setup:
+            if not is_in_setup:
                 broker.begin_setup()
-            elif was_setup and not is_setup:
+
+
+def _mark_test(item: pytest.Item, *, uses_broker: bool = False) -> None:
+    fixtures = getattr(item, "fixturenames", ())
+    uses_broker = uses_broker or "pyralog_broker" in fixtures or "pyralog_session_broker" in fixtures
+    states, begun = item.config.stash[_IN_SETUP], item.stash.setdefault(_BEGUN, set())
+    for broker, is_in_setup in states.items():
+        states[broker] = False
+        with suppress(PyralogError):
+            if uses_broker and broker not in begun:
+                begun.add(broker)
+                broker.begin_test()
+            elif is_in_setup:
                 broker.end_setup()
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_setup(item: pytest.Item) -> Generator[None, Any, None]:
+    item.stash[_BEGUN] = set()
+    yield
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any, None]:
     """What a fixture creates belongs to the application if the fixture outlives the test."""
-    _mark_setup(request.config, request.scope != "function")
+    if request.scope == "function":
+        _mark_test(request.node)
+    else:
+        _mark_setup(request.config)
     yield
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
-    _mark_setup(item.config, False)
+    _mark_test(item)
     yield
 
 

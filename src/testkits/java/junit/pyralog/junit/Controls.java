@@ -77,6 +77,11 @@ public interface Controls {
         control("end-setup", Map.of());
     }
 
+    /** Ends the setup or the last test. The extensions call this before each test. */
+    default void beginTest() {
+        control("begin-test", Map.of());
+    }
+
     /** Deletes all records but the seeds, removes all faults, and returns to real time. */
     default void reset() {
         control("reset", Map.of());

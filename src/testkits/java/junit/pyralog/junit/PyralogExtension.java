@@ -57,7 +57,7 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
         return broker;
     }
 
-    /** What is created before the first test of a class belongs to the application. The reset ends the setup. */
+    /** What is created before the first test of a class belongs to the application. */
     @Override
     public void beforeAll(ExtensionContext context) {
         running(context).broker.beginSetup();
@@ -68,6 +68,7 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
         Running running = running(context);
         running.turn.acquire();
         context.getStore(NAMESPACE).put(running, running.turn);
+        running.broker.beginTest();
         running.broker.reset();
     }
 

@@ -6,11 +6,11 @@ import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestExecutionListener;
 
-/** Tells each broker in the application context when the application has started, and when a test has failed. */
+/** Tells each broker in the application context when a test begins, and when it has failed. */
 final class BrokerTestListener implements TestExecutionListener {
     @Override
     public void beforeTestMethod(TestContext test) {
-        forEachBroker(test, EmbeddedPyralogBroker::endFirstSetup);
+        forEachBroker(test, EmbeddedPyralogBroker::beginTest);
     }
 
     @Override

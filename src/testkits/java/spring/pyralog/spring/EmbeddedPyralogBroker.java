@@ -48,7 +48,7 @@ public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
     private String brokerListProperty = "spring.kafka.bootstrap-servers";
     private Duration adminTimeout = Duration.ofSeconds(DEFAULT_ADMIN_TIMEOUT);
     private volatile PyralogBroker broker;
-    private PyralogBroker brokerInTests;
+    private PyralogBroker unreachableBroker;
 
     /** The broker starts in {@link #afterPropertiesSet}, which Spring calls if this is a bean. */
     public EmbeddedPyralogBroker(int count, int partitions, String... topics) {
@@ -103,16 +103,16 @@ public final class EmbeddedPyralogBroker implements EmbeddedKafkaBroker {
     }
 
     /** Call before each test: what exists before the first one belongs to the application. */
-    synchronized void endFirstSetup() {
+    synchronized void beginTest() {
         PyralogBroker running = broker;
-        if (running == null || running == brokerInTests) {
+        if (running == null || running == unreachableBroker) {
             return;
         }
-        brokerInTests = running;
         try {
-            running.endSetup();
+            running.beginTest();
         } catch (PyralogException e) {
             // Tests that use no controls must also run if their settings keep the kit from the admin port.
+            unreachableBroker = running;
             System.getLogger("pyralog").log(System.Logger.Level.DEBUG, e.getMessage());
         }
     }

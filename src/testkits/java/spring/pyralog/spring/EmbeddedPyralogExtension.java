@@ -40,7 +40,7 @@ final class EmbeddedPyralogExtension implements TestInstancePreConstructCallback
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        brokerOf(context).ifPresent(EmbeddedPyralogBroker::endFirstSetup);
+        brokerOf(context).ifPresent(EmbeddedPyralogBroker::beginTest);
     }
 
     @Override

@@ -1,0 +1,57 @@
+/** `Broker.isolateTests`: tells the controls through a test runner's hooks when tests begin, end and fail. */
+import { TestControlError } from '../test-controls/common/errors';
+import { hasJestTestPassed } from './jest-internals';
+
+/** A reset after a failure can take longer than the runners allow a hook by default. */
+const HOOK_TIMEOUT_MS = 60_000;
+
+interface Marks {
+  beginSetup(): Promise<void>;
+  beginTest(): Promise<void>;
+  reset(options: { readonly afterFailure: boolean }): Promise<void>;
+}
+
+/** The `this` of a hook in Mocha. */
+interface MochaContext {
+  readonly currentTest?: { readonly state?: string };
+  timeout?(timeoutMs: number): void;
+}
+
+/** The argument of a hook: `passed` in node:test, and `task` in vitest. */
+interface TestContext {
+  readonly passed?: boolean;
+  readonly task?: { readonly result?: { readonly state?: string } };
+}
+
+/** A test whose result is unknown counts as failed, which costs only time. */
+function hasPassed(mocha: MochaContext | undefined, context: TestContext | undefined): boolean {
+  const state = mocha?.currentTest?.state ?? context?.task?.result?.state;
+  if (state !== undefined) return !state.startsWith('fail');
+  return context?.passed ?? hasJestTestPassed() ?? false;
+}
+
+export function isolateTests(broker: () => { readonly test: Marks } | undefined, hooks: object): void {
+  const { afterEach, beforeEach } = hooks as Record<string, unknown>;
+  if (typeof broker !== 'function')
+    throw new TestControlError('isolateTests: expected a function that returns the broker');
+  if (typeof beforeEach !== 'function' || typeof afterEach !== 'function')
+    throw new TestControlError('isolateTests: pass { beforeEach, afterEach } of your test runner');
+  let afterFailure = false;
+
+  beforeEach(async function (this: MochaContext | undefined) {
+    this?.timeout?.(HOOK_TIMEOUT_MS);
+    const marks = broker()?.test;
+    if (marks === undefined)
+      throw new TestControlError('isolateTests: the broker must have started before the first test');
+    await marks.beginTest();
+    await marks.reset({ afterFailure });
+  }, HOOK_TIMEOUT_MS);
+
+  async function endTest(this: MochaContext | undefined, ...args: TestContext[]): Promise<void> {
+    afterFailure = !hasPassed(this, args[0]);
+    // The next group of tests may start an application of its own.
+    await broker()?.test.beginSetup();
+  }
+  // Jest takes a named parameter for a callback. Vitest looks for fixtures in a hook's source, which the proxy hides.
+  afterEach(new Proxy(endTest, {}));
+}

@@ -1,0 +1,31 @@
+import { hasJestTestPassed } from '../../../src/embedded/jest-internals';
+import { isolateTests } from '../../../src/embedded/test-hooks';
+
+test('the result of the current test can be read from this version of jest', () => {
+  expect(hasJestTestPassed()).toBe(true);
+});
+
+test.each([
+  [undefined, globalThis, 'expected a function that returns the broker'],
+  [() => undefined, {}, 'pass { beforeEach, afterEach }'],
+])('wrong arguments are explained', (broker, hooks, message) => {
+  expect(() => isolateTests(broker!, hooks)).toThrow(message);
+});
+
+test.each([
+  ['Mocha', { currentTest: { state: 'failed' } }, undefined, true],
+  ['Mocha', { currentTest: { state: 'passed' } }, undefined, false],
+  ['vitest', undefined, { task: { result: { state: 'fail' } } }, true],
+  ['vitest', undefined, { task: { result: { state: 'pass' } } }, false],
+  ['node:test', undefined, { passed: false }, true],
+  ['jest', {}, undefined, false],
+])('the hooks of %s pass the result on to the next reset', async (_runner, self, context, afterFailure) => {
+  const calls: unknown[] = [];
+  const note = async (call: unknown) => void calls.push(call);
+  const hooks: ((context: unknown) => Promise<void>)[] = [];
+  const add = (hook: () => Promise<void>) => hooks.push(hook);
+  const marks = { beginSetup: () => note('setup'), beginTest: () => note('test'), reset: note };
+  isolateTests(() => ({ test: marks }), { beforeEach: add, afterEach: add });
+  for (const index of [0, 1, 0]) await hooks[index]!.call(self, context);
+  expect(calls).toEqual(['test', { afterFailure: false }, 'setup', 'test', { afterFailure }]);
+});
