@@ -109,3 +109,9 @@
   test: has the table of options
   differs: '^- \| `kafka-console-producer` \| 14 of 23 .*--request-timeout-ms.*\n\+ .*\n$'
   corrected: The help claimed an effect for --request-timeout-ms, which the tool never read.
+
+- releases: ff6f9f6b f9bbe1c9 6bcc529e
+  part: kubernetes
+  test: kubernetes
+  differs: 'The rest of this case needs pods|git archive[^]*not a git repository'
+  internal: The release's stand-in for the kubelet depends on the command of the container, and one case on the git history.

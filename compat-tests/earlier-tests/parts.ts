@@ -21,15 +21,12 @@ const WAYS_IN = [
   'tests/support/broker-process.ts',
 ];
 
-/**
- * Each has the file that shows that a release has it, the program of compat-tests/, and its arguments. Earlier suites of
- * the chart cannot run today's pods, so `compat -- kubernetes` tests earlier values and upgrades itself.
- */
+/** Each has the file that shows that a release has it, the program of compat-tests/, and its arguments. */
 const SUITES: readonly (readonly [file: string, program: string, ...args: string[]])[] = [
   ...['pyralog', 'testing', 'prometheus', 'registry', 'standalone'].map(
     (name) => [`compat-tests/${name}/suite.ts`, 'run.ts', name] as const,
   ),
-  ...['testkit-python', 'testkit-java', 'testkit-go'].map(
+  ...['kubernetes', 'testkit-python', 'testkit-java', 'testkit-go'].map(
     (name) => [`compat-tests/${name}/run.ts`, `${name}/run.ts`] as const,
   ),
   ...['first-steps', 'secured-cluster', 'node-tests', 'python-tests', 'java-tests'].map(
@@ -77,13 +74,12 @@ async function runJest(tree: string, cwd: string, test: string): Promise<readonl
   return resultsOfJest(readFileSync(output, 'utf8'));
 }
 
-const builtKits = new Set<string>();
+let hasKits = process.argv.includes('--no-build');
 
 async function runSuite(tree: string, args: readonly string[]): Promise<readonly Result[]> {
-  const kit = /python|java/.exec(args.join(' '))?.[0];
-  if (kit !== undefined && !builtKits.has(kit)) {
-    await runOk('npm', ['run', '--silent', 'testkits', '--', kit], { timeoutMs: TIMEOUT_MS });
-    builtKits.add(kit);
+  if (!hasKits && /python|java/.test(args.join(' '))) {
+    await runOk('npm', ['run', '--silent', 'testkits'], { timeoutMs: TIMEOUT_MS });
+    hasKits = true;
   }
   const options = { cwd: tree, env: ENV, timeoutMs: TIMEOUT_MS };
   return resultsOfSuite(await run(process.execPath, ['tests/support/run.cjs', ...args], options));

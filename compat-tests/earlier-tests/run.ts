@@ -4,7 +4,7 @@
  * time, and fails the check if it has one again.
  *
  * `--release` takes a commit from the table of releases, or `all`. `--only` is a regular expression for the parts, which
- * `--list` prints. The tutorials need the ports that their pages name.
+ * `--list` prints. The tutorials need the ports that their pages name. `--no-build` takes the types and kits that dist has.
  */
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,13 @@ import { type Part, partsOf } from './parts';
 import { parseExplanations, problemsOf, WHOLE_PART } from './results';
 import { prepareTree } from './tree';
 
-const options = readOptions({ release: 'text', only: 'text', list: 'flag', 'no-retry': 'flag' });
+const options = readOptions({
+  release: 'text',
+  only: 'text',
+  list: 'flag',
+  'no-retry': 'flag',
+  'no-build': 'flag',
+});
 const explanations = parseExplanations(readFileSync('compat-tests/earlier-tests/failures.yaml', 'utf8'));
 
 async function passes(commit: string, part: Part): Promise<boolean> {
@@ -36,7 +42,8 @@ async function main(): Promise<void> {
   const wanted = options.release ?? [...all.keys()].at(-1)!;
   const releases = selectByName(all, wanted === 'all' ? [] : [wanted], undefined);
   const only = new RegExp(options.only ?? '');
-  await runOk(process.execPath, ['docker/build/build.mjs', 'types'], { timeoutMs: 600_000 });
+  if (!options['no-build'])
+    await runOk(process.execPath, ['docker/build/build.mjs', 'types'], { timeoutMs: 600_000 });
   const work = realpathSync(mkdtempSync(join(tmpdir(), 'pyralog-earlier-')));
   process.once('exit', () => rmSync(work, { recursive: true, force: true }));
   const failed: string[] = [];

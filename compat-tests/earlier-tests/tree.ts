@@ -13,6 +13,7 @@ import { dirname, join, resolve } from 'node:path';
 import { extractCommit } from '../../tests/support/earlier-build';
 import { builtFiles } from '../../tests/support/fresh-build.cjs';
 import type { EarlierRelease } from '../../tests/support/releases';
+import { CLUSTER_FILES } from './without-cluster';
 
 /** The sources through which tests enter the product, wherever a release kept them, and the bundles that replace them. */
 export const ENTRY_POINTS: Readonly<Record<string, string>> = {
@@ -64,6 +65,8 @@ export async function prepareTree(release: EarlierRelease, tree: string): Promis
   for (const [source, bundle] of Object.entries(ENTRY_POINTS))
     if (existsSync(join(tree, source)))
       write(source, `const path = ${JSON.stringify(join(tree, bundle))};\nmodule.exports = require(path);\n`);
+  const withoutCluster = JSON.stringify(resolve('compat-tests/earlier-tests/without-cluster'));
+  for (const path of CLUSTER_FILES) write(path, `export * from ${withoutCluster};\n`);
   // A test that builds the program in some other way must fail, rather than test the release against itself.
   rmSync(join(tree, 'src/main.ts'));
   const inDist = built.map((path) => path.slice('dist/'.length));

@@ -2,6 +2,7 @@
  * Builds the wheels, installs each into a new project outside the checkout, and runs ruff, mypy, the tests of
  * project/ and the examples of docs/start/python-tests.md there. The wheel with the executable runs without Node on
  * the PATH. `--quick` builds only the small wheel, and leaves out the tests that are marked as slow.
+ * `--no-build` takes the wheels that dist/testkits already has.
  */
 import assert from 'node:assert/strict';
 import {
@@ -32,7 +33,7 @@ const KIT = resolve('src/testkits/python');
 const SMALL_WHEEL = `pyralog-${version}-py3-none-any.whl`;
 const SITE_PACKAGES = ['-c', 'import sysconfig; print(sysconfig.get_path("purelib"))'];
 
-const { quick: isQuick = false } = readOptions({ quick: 'flag' });
+const { quick: isQuick = false, 'no-build': isBuilt } = readOptions({ quick: 'flag', 'no-build': 'flag' });
 const work = mkdtempSync(join(tmpdir(), 'pyralog-python-'));
 process.once('exit', () => rmSync(work, { recursive: true, force: true }));
 const wheels = isQuick ? work : resolve('dist/testkits');
@@ -171,7 +172,8 @@ const suite: Suite = {
   prepare: async () => {
     await prepareEnvironment(NAME);
     if (isQuick) buildWheel([await stagePayload(join(work, 'payload'))], 'any', wheels, version);
-    else await runOk('npm', ['run', '--silent', 'testkits', '--', 'python'], { timeoutMs: 600_000 });
+    else if (!isBuilt)
+      await runOk('npm', ['run', '--silent', 'testkits', '--', 'python'], { timeoutMs: 600_000 });
   },
   run: async ({ report }) => {
     await checkSmallWheel(report);
