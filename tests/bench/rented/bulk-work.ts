@@ -8,7 +8,7 @@ import { alterTopic } from '../../../src/client/admin/topics';
 import { waitUntil } from '../../support/wait';
 import type { Figures } from '../turns';
 import { Deployment, isKafka, POLLING } from './deployment';
-import { type Row, type Trial, upTo } from './row';
+import { from, type Row, type Trial, upTo } from './row';
 import { startProducer } from './steady-producer';
 import { UNLIMITED } from './volume';
 
@@ -22,7 +22,12 @@ interface Kind {
 }
 
 const TRIGGER_MB = 3;
+/** A checkpoint may take a minute. */
+const WORK_MS_MAX = 90_000;
 const SETTINGS = ['log.cleaner.backoff.ms=100', 'log.initial.task.delay.ms=500', 'min.insync.replicas=1'];
+
+/** Work that writes keeps a small share of the volume, so its size follows the volume's. */
+const rewrittenMb = ({ limits, megabytes }: Trial): number => Math.min(megabytes, 1.6 * limits.mbPerS);
 
 /** All measured topics are on node 1. */
 const onFirstNode = ({ volumes }: Deployment, partitions: number) =>
@@ -66,10 +71,10 @@ async function prepareCheckpoint(deployment: Deployment, { side }: Trial): Promi
 }
 
 /** Node 1 sends one partition to node 2, and receives another. */
-async function prepareMove(deployment: Deployment, { megabytes }: Trial): Promise<Work> {
+async function prepareMove(deployment: Deployment, trial: Trial): Promise<Work> {
   const { cluster } = deployment;
   await deployment.createTopic('history', 2, { assignments: [[1], [2]] });
-  await deployment.fill('history', megabytes);
+  await deployment.fill('history', rewrittenMb(trial));
   const isMoved = async (): Promise<boolean> =>
     (await cluster.describe(['history'])).topics[0]!.partitions.every(
       ({ index, replicas }) => replicas.join() === String(2 - index),
@@ -90,7 +95,7 @@ const kinds: readonly Kind[] = [
   { name: 'checkpoint', prepare: prepareCheckpoint },
   {
     name: 'compaction',
-    prepare: (deployment, { megabytes }) => prepareCompaction(deployment, 'history', megabytes),
+    prepare: (deployment, trial) => prepareCompaction(deployment, 'history', rewrittenMb(trial)),
   },
   { name: 'move', nodeCount: 2, prepare: prepareMove },
   { name: 'cold-reader', prepare: prepareReader },
@@ -99,10 +104,10 @@ const kinds: readonly Kind[] = [
 async function measure({ name, nodeCount = 1, prepare }: Kind, trial: Trial): Promise<Figures> {
   const { limits, megabytes, seconds } = trial;
   const isCheckpoint = name === 'checkpoint';
-  // The other producer's writes make up a checkpoint, which may also become more urgent towards its end.
-  const { partitions, recordBytes, workPhases } = isCheckpoint
-    ? { partitions: 300, recordBytes: 10_000, workPhases: 4 }
-    : { partitions: 12, recordBytes: 1_000, workPhases: 1 };
+  // The other producer's writes make up a checkpoint.
+  const { partitions, recordBytes } = isCheckpoint
+    ? { partitions: 300, recordBytes: 10_000 }
+    : { partitions: 12, recordBytes: 1_000 };
   const deployment = await Deployment.start(trial, { count: nodeCount, settings: SETTINGS });
   await deployment.createTopic('small', 1, onFirstNode(deployment, 1));
   await deployment.createTopic('other', partitions, onFirstNode(deployment, partitions));
@@ -123,7 +128,7 @@ async function measure({ name, nodeCount = 1, prepare }: Kind, trial: Trial): Pr
     throw new Error('The broker wrote a checkpoint in the phase without bulk work; lower --seconds.');
   const [meter, workMs] = [await deployment.volume.meter(), Date.now()];
   const working = work().then(() => 1);
-  const complete = await Promise.race([working, pause(1_000 * seconds * workPhases, 0)]);
+  const complete = await Promise.race([working, pause(WORK_MS_MAX, 0, { ref: false })]);
   const [usage, endMs] = [await meter(), Date.now()];
   const waits = await stopSmall();
   await deployment.limit(UNLIMITED);
@@ -134,6 +139,7 @@ async function measure({ name, nodeCount = 1, prepare }: Kind, trial: Trial): Pr
     alone_p99_ms: alone,
     beside_p99_ms: beside,
     beside_max_ms: waits.quantileMs(1, workMs, endMs),
+    queued_percent: (100 * usage.queuedWrites) / usage.writes,
     work_s: usage.seconds,
     complete,
     read_mb: usage.readMb,
@@ -146,5 +152,8 @@ export const bulkWorkRows: readonly Row[] = kinds.map((kind) => ({
   sides: ['ours'],
   optionalSides: ['earlier', 'kafka'],
   measure: (trial) => measure(kind, trial),
-  judge: ({ ours }) => [upTo("a small producer's p99 beside it ÷ without", ours?.ratio, '×', 3)],
+  judge: ({ ours }) => [
+    upTo("a small producer's p99 beside it ÷ without", ours?.ratio, '×', 3),
+    from(`completed within ${WORK_MS_MAX / 1_000} s`, ours && 100 * ours.complete!, '%', 100),
+  ],
 }));

@@ -3,7 +3,8 @@
  *
  * Requests pass one queue in their order. Each takes the time that the IOPS or the throughput allow, whichever is
  * longer, and completes one latency later. A line "IOPS BYTES_PER_SECOND LATENCY_SECONDS" on standard input sets these
- * limits, and is answered with the totals "READS READ_BYTES WRITES WRITTEN_BYTES". The program ends with its input.
+ * limits, and is answered with the totals "READS READ_BYTES WRITES WRITTEN_BYTES QUEUED_WRITES". The program ends
+ * with its input.
  */
 #define _GNU_SOURCE
 #include <err.h>
@@ -30,7 +31,7 @@ enum { OPERATION_BYTES = 256 << 10, REQUEST_BYTES_MAX = 1 << 20, QUEUE_LENGTH = 
 
 static struct request { double due; uint64_t id, offset; uint32_t size; int is_write; } queue[QUEUE_LENGTH];
 static unsigned long queue_first, queue_end;
-static struct { double operations, bytes; } totals[2];
+static struct { double operations, bytes, queued; } totals[2];
 static double iops = INFINITY, bytes_per_second = INFINITY, latency, busy_until;
 static char *data;
 static int fuse;
@@ -53,6 +54,7 @@ static void enqueue(uint64_t id, uint64_t offset, uint32_t size, int is_write) {
   totals[is_write].operations += operations;
   totals[is_write].bytes += size;
   busy_until = fmax(busy_until, time - BURST_SECONDS) + fmax(operations / iops, size / bytes_per_second);
+  if (busy_until - time > 2 * latency) totals[is_write].queued += operations;
   queue[queue_end++ % QUEUE_LENGTH] = (struct request){fmax(time, busy_until) + latency, id, offset, size, is_write};
 }
 
@@ -114,7 +116,8 @@ static void handle_command(void) {
   char line[128];
   if (fgets(line, sizeof line, stdin) == NULL) exit(0);
   if (sscanf(line, "%lf %lf %lf", &iops, &bytes_per_second, &latency) != 3) errx(2, "invalid limits: %s", line);
-  printf("%.0f %.0f %.0f %.0f\n", totals[0].operations, totals[0].bytes, totals[1].operations, totals[1].bytes);
+  printf("%.0f %.0f %.0f %.0f %.0f\n", totals[0].operations, totals[0].bytes, totals[1].operations, totals[1].bytes,
+         totals[1].queued);
   fflush(stdout);
 }
 

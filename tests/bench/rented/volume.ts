@@ -27,6 +27,8 @@ export interface Usage {
   readonly readMb: number;
   readonly writes: number;
   readonly writtenMb: number;
+  /** The writes that the limits delayed by more than two latencies. A busy machine does not add to them. */
+  readonly queuedWrites: number;
 }
 
 const program = join(cache, 'volume');
@@ -77,9 +79,18 @@ export class Volume {
   async meter(): Promise<() => Promise<Usage>> {
     const [before, startMs] = [await this.#totals(), performance.now()];
     return async () => {
-      const [reads, read, writes, written] = (await this.#totals()).map((total, at) => total - before[at]!);
+      const [reads, read, writes, written, queued] = (await this.#totals()).map(
+        (total, at) => total - before[at]!,
+      );
       const seconds = (performance.now() - startMs) / 1_000;
-      return { seconds, reads: reads!, readMb: read! / 1e6, writes: writes!, writtenMb: written! / 1e6 };
+      return {
+        seconds,
+        reads: reads!,
+        readMb: read! / 1e6,
+        writes: writes!,
+        writtenMb: written! / 1e6,
+        queuedWrites: queued!,
+      };
     };
   }
 
