@@ -6,6 +6,7 @@ export { MemoryDisk } from './disk/disk-memory';
 export { nodeDisk } from './disk/disk-node';
 export { HELD_HINT, heldPauseMs, mayBeHeld } from './disk/held-files';
 export { descriptorsPerBroker } from './disk/open-files';
+export type { ProcessUsage } from './disk/process-usage';
 export * from './errors';
 export { ChunkChecksum } from './format/chunk-checksum';
 export { checksumOfChunks, joinChunks, ListEncoder, sizeOfChunks } from './format/chunks';

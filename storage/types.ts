@@ -7,6 +7,7 @@
 import type { Codecs } from '../protocol/batch';
 import type { TermIds } from '../src/base/term-ids';
 import type { DiskError } from './disk/disk';
+import type { ProcessUsage } from './disk/process-usage';
 import type { FullDiskUse } from './disk/space-watch';
 
 /** The kind of an entry, stored as one byte. A store with an unknown kind is not opened. */
@@ -322,6 +323,8 @@ export interface StoredLog {
   /** No client waits for the appends to this log, so its large batches are written as bulk work. It is not persisted. */
   readonly isBackground: boolean;
   setBackground(isBackground: boolean): void;
+  /** Wraps the callback of a read that holds up the partition. Until it is called, this log's reads do not yield to writes. */
+  expedited<T>(done: LogDone<T>): LogDone<T>;
   /**
    * Removes entries from `index` on, durable ones too; the removal is durable with the next flush. If the row
    * of `index` is in memory, as it is for new entries, `done` is called before this returns. Otherwise the
@@ -471,6 +474,9 @@ export interface LogStoreOptions {
   readonly onCheckpoint?: (durationMs: number) => void;
   /** Appends waited this long for their journal write to start, because segment writes or a checkpoint were behind. */
   readonly onWritesHeld?: (durationMs: number) => void;
+  readonly processUsage?: ProcessUsage | undefined;
+  /** `close` gives its checkpoint only a few seconds, even if that progresses. */
+  readonly isCloseBounded?: boolean;
   /** Bytes of a manifest encoded per event loop turn. Defaults to 32 KiB. */
   readonly snapshotSliceSizeBytes?: number;
   /** Largest read of a data file; a larger fetch takes several reads. Defaults to 2 MiB. */
@@ -516,6 +522,8 @@ export interface LogStore {
   deleteSpareFiles(done: () => void): void;
   /** Bytes that were appended and are not durable yet. The broker limits what it accepts by this. */
   readonly pendingSizeBytes: number;
+  /** Bulk work pauses to leave a slow disk to the journal, and will continue by itself. */
+  readonly isResting: boolean;
   /** `close` was called. */
   readonly isClosing: boolean;
   /** Makes everything durable in the segments and writes the clean shutdown mark. No call is allowed afterwards. */

@@ -277,7 +277,7 @@ function journalOn({ totalBytes }: DiskSpace, journal: JournalConfig): JournalCo
 }
 
 async function openStore(
-  { host, config, logger }: BrokerOptions,
+  { host, config, controls, logger }: BrokerOptions,
   driver: PartitionDriver,
   trouble: DiskHealth,
   bottlenecks: Bottlenecks,
@@ -317,6 +317,9 @@ async function openStore(
         elapsedMs: () => host.brokerTime.elapsedMs(),
         endOfTurn: host.endOfTurn,
         afterCall: host.afterCall,
+        // A test that has made the disk slow must not wait for a whole checkpoint.
+        isCloseBounded: controls != null,
+        processUsage: host.processUsage,
         journal,
         codecs: host.codecs,
         // Room for one more journal file. Reserved after a delay, so that short-lived

@@ -12,7 +12,7 @@ const NEW_SEGMENT_WAIT_MS = 10_000;
 
 export class Upkeep {
   readonly #options: {
-    readonly store: Pick<LogStore, 'assumeFull' | 'flushAll' | 'pendingSizeBytes'>;
+    readonly store: Pick<LogStore, 'assumeFull' | 'flushAll' | 'isResting' | 'pendingSizeBytes'>;
     readonly housekeeping: Housekeeping;
     readonly cleaner: Cleaner;
     /** The current replicas of this broker. */
@@ -20,7 +20,7 @@ export class Upkeep {
   };
 
   constructor(options: {
-    readonly store: Pick<LogStore, 'assumeFull' | 'flushAll' | 'pendingSizeBytes'>;
+    readonly store: Pick<LogStore, 'assumeFull' | 'flushAll' | 'isResting' | 'pendingSizeBytes'>;
     readonly housekeeping: Housekeeping;
     readonly cleaner: Cleaner;
     replicas(): Iterable<PartitionReplica>;
@@ -35,6 +35,11 @@ export class Upkeep {
 
   get isCompacting(): boolean {
     return this.#options.cleaner.isAtWork;
+  }
+
+  /** See `LogStore.isResting`. */
+  get isResting(): boolean {
+    return this.#options.store.isResting;
   }
 
   #of(topic: string | null): PartitionReplica[] {

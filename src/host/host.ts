@@ -3,7 +3,7 @@
  * tests use the simulator. No other code may access them directly.
  */
 import type { Codecs } from '../../protocol/batch';
-import type { Disk } from '../../storage';
+import type { Disk, ProcessUsage } from '../../storage';
 import type { IdFloors, IssuedIds } from './id-floors';
 
 /** A scheduled call. `cancel` may be repeated, and has no effect after the call. */
@@ -260,6 +260,7 @@ export interface Host {
   heapLimitBytes?(): number;
   /** null or absent without a quota. It may change at any time. Each call reads several files of the kernel. */
   cpuQuota?(): CpuQuota | null;
+  readonly processUsage?: ProcessUsage | undefined;
   /** Clients are waiting for elections: the host should postpone its background work. Called for each partition. */
   readonly onFailover?: (() => void) | undefined;
   /**

@@ -75,7 +75,9 @@ export class Settling {
 
   get #isBusy(): boolean {
     return (
-      this.#turnsPlanned > 0 || [...this.context.disks.values()].some(({ runningCount }) => runningCount > 0)
+      this.#turnsPlanned > 0 ||
+      [...this.context.disks.values()].some(({ runningCount }) => runningCount > 0) ||
+      this.context.brokers().some(({ upkeep }) => upkeep.isResting)
     );
   }
 

@@ -1,6 +1,6 @@
 /** The queue of the gate for one kind of operation. */
 import type { DiskClock, Timers } from './disk-clock';
-import { Pace } from './gate-pace';
+import type { Completion, Pace } from './gate-pace';
 
 /** Timers are no finer than this, so shorter rests are added up. */
 const REST_MS_MIN = 1;
@@ -9,7 +9,9 @@ export interface Operation {
   /** If true, a client waits for the operation, and it does not queue. */
   readonly isUrgent?: (() => boolean) | undefined;
   /** `ended` must be called once, and not before this has returned. */
-  start(ended: (sizeBytes: number) => void): void;
+  start(ended: () => void): void;
+  /** Called when it has ended, with its time in the disk. */
+  movedSizeBytes(diskMs: number): Completion['sizeBytes'];
 }
 
 export interface LaneOptions {
@@ -17,21 +19,26 @@ export interface LaneOptions {
   readonly clock: DiskClock;
   /** The operations in flight while the lane does not yield. */
   readonly width: number;
-  /** See `Completion.floorMs`. */
-  floorMs(): number;
+  readonly pace: Pace;
+  /** Lanes may share this, so that neither uses up the credit that the other saves. */
+  readonly rest: { untilMs: number };
   isYielding(nowMs: number): boolean;
 }
 
 export class Lane {
-  readonly pace = new Pace();
+  readonly pace: Pace;
   readonly #options: LaneOptions;
   readonly #waiting = new Set<Operation>();
   #inFlightCount = 0;
-  #restUntilMs = 0;
   #timer: { cancel(): void } | null = null;
 
   constructor(options: LaneOptions) {
     this.#options = options;
+    this.pace = options.pace;
+  }
+
+  get isResting(): boolean {
+    return this.#timer !== null;
   }
 
   /** If true, operations should have the size of one piece. They run one at a time, with rests between them. */
@@ -58,12 +65,12 @@ export class Lane {
   readonly #admit = (): void => {
     this.#timer?.cancel();
     this.#timer = null;
-    const { timers, width } = this.#options;
+    const { rest, timers, width } = this.#options;
     for (const operation of this.#waiting) {
       const nowMs = timers.nowMs();
       const isYielding = this.#options.isYielding(nowMs);
       if (this.#inFlightCount >= (isYielding ? 1 : width) + this.pace.extraCount(nowMs)) return;
-      const restMs = isYielding ? Math.max(0, this.#restUntilMs - nowMs) : 0;
+      const restMs = isYielding ? Math.max(0, rest.untilMs - nowMs) : 0;
       if (restMs >= REST_MS_MIN) {
         this.#timer = timers.after(restMs, this.#admit);
         return;
@@ -74,16 +81,17 @@ export class Lane {
   };
 
   #start(operation: Operation, beganMs: number, skippedRestMs: number): void {
-    const { clock, floorMs, timers } = this.#options;
+    const { clock, isYielding, rest, timers } = this.#options;
     const inFlightCount = ++this.#inFlightCount;
     const clockMs = clock.begin(beganMs);
-    operation.start((sizeBytes) => {
+    operation.start(() => {
       const nowMs = timers.nowMs();
       const diskMs = clock.end(nowMs) - clockMs;
       const lagMs = nowMs - beganMs - diskMs;
-      const completion = { diskMs, floorMs: floorMs(), inFlightCount, lagMs, sizeBytes };
+      const completion = { diskMs, inFlightCount, lagMs, sizeBytes: operation.movedSizeBytes(diskMs) };
+      const restMs = this.pace.completed(completion, nowMs);
       // The disk has already rested while the callback waited.
-      this.#restUntilMs = nowMs - lagMs + skippedRestMs + this.pace.completed(completion, nowMs);
+      if (isYielding(nowMs)) rest.untilMs = Math.max(rest.untilMs, nowMs - lagMs + skippedRestMs + restMs);
       this.#inFlightCount--;
       this.#admit();
     });

@@ -1,26 +1,36 @@
 /** Derives from the durations of one kind of operation how many of them may be in flight, and how long to rest after each. */
+import type { JournalLoad } from './gate-journal';
 
 /** Cloud volumes count up to this size as one operation. */
 export const PIECE_SIZE_BYTES = 256 << 10;
 
 /** `DiskClock` may show this much for an operation that was complete by the next turn of the event loop. */
-const PROMPT_MS = 2.5;
-/** The disk is slow if pieces take this much longer than that on average. */
-const SLOW_MS = 0.75;
+export const PROMPT_MS = 2.5;
+/** The disk is slow if pieces take this much longer than that on average. Syncs take a few milliseconds on a busy local disk too. */
+const SLOW_MS = { reads: 0.75, writes: 3 } as const;
 /** With these, it takes at least two outliers to make a disk count as slow. */
-const SAMPLE_MS_MAX = 5;
+const SAMPLE_FACTOR_MAX = 7;
 const PIECE_WEIGHT = 1 / 16;
 const WEIGHT_MAX = 1 / 8;
 /** Paced operations are fast, so a disk counts as slow for this long after the last sign of it. */
 const SLOW_FOR_MS = 15_000;
 
+/** A sync writes the data, and then the file system's journal and its commit block. */
+const SYNC_ROUND_TRIPS = 3;
 /** An operation has queued in the volume if it took this much longer than its round trips. */
 const LATE_FACTOR = 1.25;
 const LATE_MS = 1;
-/** The rest is a multiple of the operation's time. It rises quickly and falls slowly, so that the volume seldom has a queue. */
+/** An operation counts for at most this time or that limit, so that a stall does not prolong its rest. */
+const COUNTED_MS_MAX = 10;
+/** Read-ahead hides the time of a read, so each piece counts for at least this many round trips, up to a limit. */
+const PIECE_ROUND_TRIPS = 1.5;
+const PIECE_MS_MAX = 5;
+/** The rest is a multiple of that time. It starts high, rises quickly and falls slowly, so that the volume seldom has a queue. */
 const REST_FACTOR_MAX = 5;
 const REST_FACTOR_STEP = 1.5;
 const REST_FACTOR_DECAY = 1 - 1 / 256;
+/** Rests leave time for this multiple of the bytes that clients write, so that a consumer or a replica can catch up. */
+const CATCH_UP_FACTOR = 2;
 
 /** If callbacks wait this long for the event loop, the threads are idle for most of a turn. */
 const LAG_MS = 4;
@@ -31,9 +41,8 @@ const EXTRA_FOR_MS = 2_000;
 const EXTRA_MS_MAX = 50;
 
 export interface Completion {
-  readonly sizeBytes: number;
-  /** The time that the operation needs on an idle volume, whatever its size. */
-  readonly floorMs: number;
+  /** The bytes that it moved to or from the volume, or null if the page cache served it. */
+  readonly sizeBytes: number | null;
   /** The time in the disk, and the time that the callback then waited for the event loop. */
   readonly diskMs: number;
   readonly lagMs: number;
@@ -42,14 +51,24 @@ export interface Completion {
 }
 
 export class Pace {
+  readonly #journal: JournalLoad;
+  readonly #isReading: boolean;
+  readonly #slowMs: number;
+  #completedMs = 0;
   #meanMs = 0;
   #slowUntilMs = 0;
-  #restFactor = 0;
+  #restFactor = REST_FACTOR_MAX;
   #extraCount = 0;
   #extraUntilMs = 0;
   #lagMs = 0;
   /** The disk's time for each of the operations that were not prompt. */
   #costMs = 0;
+
+  constructor(journal: JournalLoad, kind: 'reads' | 'writes') {
+    this.#journal = journal;
+    this.#isReading = kind === 'reads';
+    this.#slowMs = SLOW_MS[kind];
+  }
 
   isSlow(nowMs: number): boolean {
     return nowMs < this.#slowUntilMs;
@@ -65,12 +84,18 @@ export class Pace {
   }
 
   /** Returns how long to rest if clients need the disk. */
-  completed({ diskMs, floorMs, inFlightCount, lagMs, sizeBytes }: Completion, nowMs: number): number {
+  completed(completion: Completion, nowMs: number): number {
+    const { diskMs, sizeBytes } = completion;
+    this.#followTurns(completion, nowMs);
+    if (sizeBytes === null) return 0;
     const pieceCount = Math.max(1, sizeBytes / PIECE_SIZE_BYTES);
-    const sampleMs = Math.min(Math.max(0, diskMs - PROMPT_MS) / pieceCount, SAMPLE_MS_MAX);
+    const sampleMs = Math.min(Math.max(0, diskMs - PROMPT_MS) / pieceCount, SAMPLE_FACTOR_MAX * this.#slowMs);
     this.#meanMs += (sampleMs - this.#meanMs) * Math.min(pieceCount * PIECE_WEIGHT, WEIGHT_MAX);
-    if (this.#meanMs > SLOW_MS) this.#slowUntilMs = nowMs + SLOW_FOR_MS;
+    if (this.#meanMs > this.#slowMs) this.#slowUntilMs = nowMs + SLOW_FOR_MS;
+    return this.#restMs(diskMs, sizeBytes, nowMs);
+  }
 
+  #followTurns({ diskMs, inFlightCount, lagMs }: Completion, nowMs: number): void {
     if (diskMs > PROMPT_MS)
       this.#costMs += ((diskMs / inFlightCount - this.#costMs) * WEIGHT_MAX) / inFlightCount;
     // The sync of a directory takes three turns, which neither raises nor lowers the count.
@@ -80,10 +105,21 @@ export class Pace {
       this.#lagMs = lagMs;
       this.#extraUntilMs = nowMs + EXTRA_FOR_MS;
     }
+  }
 
+  #restMs(diskMs: number, sizeBytes: number, nowMs: number): number {
+    const { bytesPerMs, lateAtMs, roundTripMs } = this.#journal;
+    const floorMs = this.#isReading ? roundTripMs : SYNC_ROUND_TRIPS * roundTripMs;
     const lateMs = Math.max(PROMPT_MS, floorMs * LATE_FACTOR + LATE_MS);
-    if (diskMs <= lateMs) this.#restFactor *= REST_FACTOR_DECAY;
+    if (diskMs <= lateMs && lateAtMs <= this.#completedMs) this.#restFactor *= REST_FACTOR_DECAY;
     else this.#restFactor = Math.min(this.#restFactor + REST_FACTOR_STEP, REST_FACTOR_MAX);
-    return this.#restFactor * Math.min(diskMs, lateMs);
+    this.#completedMs = nowMs;
+    const pieceMs = this.#isReading ? Math.min(PIECE_ROUND_TRIPS * roundTripMs, PIECE_MS_MAX) : 0;
+    const countedMs = Math.max(
+      Math.min(diskMs, Math.max(lateMs, COUNTED_MS_MAX)),
+      (sizeBytes / PIECE_SIZE_BYTES) * pieceMs,
+    );
+    const spareMs = Math.max(sizeBytes, PIECE_SIZE_BYTES) / (CATCH_UP_FACTOR * bytesPerMs) - diskMs;
+    return Math.max(0, Math.min(this.#restFactor * countedMs, spareMs));
   }
 }

@@ -5,23 +5,28 @@
 import type { BlockingLimit } from './blocking';
 import { DiskError, type DiskFile, type Done } from './disk';
 import { DiskClock, type Timers } from './disk-clock';
-import { Lane } from './gate-lane';
-import { PIECE_SIZE_BYTES } from './gate-pace';
+import { JournalLoad } from './gate-journal';
+import { Lane, type LaneOptions } from './gate-lane';
+import { Pace, PIECE_SIZE_BYTES, PROMPT_MS } from './gate-pace';
+import { type ProcessUsage, UNKNOWN_USAGE } from './process-usage';
 
 /** This leaves one of Node's four threads for the journal. */
 const WIDTH = 3;
-/** A sync writes the data, and then the file system's journal and its commit block. */
-const SYNC_ROUND_TRIPS = 3;
-/** Clients count as active for this long after their last write. */
-const ACTIVE_FOR_MS = 2_000;
-/** The round trip is the shortest journal write in the last one or two windows of this many. */
-const WINDOW_WRITES = 64;
+/** A volume's credit hides its limits until bulk work has used it up, but a round trip of this length gives it away. */
+const REMOTE_ROUND_TRIP_MS = 0.8;
+/** Writes that yield cannot keep up with clients at this rate, and their load makes any disk seem slow. */
+const HEAVY_BYTES_PER_MS = 32_000;
+/** Bytes this close to a recent miss of the page cache are probably not cached either. */
+const NEAR_SIZE_BYTES = 4 << 20;
+const NEAR_MS = 10_000;
 
 export interface GatedRead {
   readonly position: number;
   readonly into: Uint8Array;
   /** The bytes are probably in the page cache. */
   readonly isCached?: boolean;
+  /** A partition cannot serve its clients without these bytes, so the read does not yield. */
+  readonly isAwaited?: boolean;
   readonly blocking?: BlockingLimit | undefined;
 }
 
@@ -35,45 +40,55 @@ export interface GatedWrite {
 }
 
 export class DiskGate {
+  readonly journal: JournalLoad;
   readonly #timers: Timers;
-  /** Each kind has its own speed, and none should wait for the rests of another. */
+  readonly #usage: ProcessUsage;
+  readonly #awaitedReads: Lane;
   readonly #cachedReads: Lane;
-  readonly #reads: Lane;
+  readonly #coldReads: Lane;
   readonly #bufferedWrites: Lane;
   readonly #durableWrites: Lane;
-  #activeUntilMs = 0;
+  /** The last read of each file that missed the page cache. */
+  readonly #misses = new WeakMap<DiskFile, { readonly position: number; readonly atMs: number }>();
   #isClosing = false;
-  #recoveryCount = 0;
-  #roundTripMs = Number.POSITIVE_INFINITY;
-  #windowMinMs = Number.POSITIVE_INFINITY;
-  #writeCount = 0;
 
   /** @param isBehind  Whether appends will soon have to wait for bulk writes. These then do not yield. */
-  constructor(timers: Timers, isBehind: () => boolean) {
+  constructor(timers: Timers, isBehind: () => boolean, usage = UNKNOWN_USAGE) {
     this.#timers = timers;
-    const delaysClients = ({ pace }: Lane, nowMs: number): boolean =>
-      pace.isSlow(nowMs) && nowMs < this.#activeUntilMs && !this.#isClosing;
-    const options = {
-      timers,
-      clock: new DiskClock(timers),
-      width: WIDTH,
-      floorMs: () => this.#roundTripMs,
-    };
-    this.#cachedReads = new Lane({
-      ...options,
-      isYielding: (nowMs) => delaysClients(this.#cachedReads, nowMs),
-    });
-    this.#reads = new Lane({
-      ...options,
-      isYielding: (nowMs) => delaysClients(this.#reads, nowMs) || delaysClients(this.#durableWrites, nowMs),
-    });
+    this.#usage = usage;
+    this.journal = new JournalLoad(usage);
+    const { journal } = this;
+    const clock = new DiskClock(timers);
+    const lane = (pace: Pace, more: Partial<LaneOptions> = {}): Lane =>
+      new Lane({ timers, clock, pace, isYielding: () => false, rest: { untilMs: 0 }, width: WIDTH, ...more });
+    const rest = { untilMs: 0 };
+    const [reads, writes] = [new Pace(journal, 'reads'), new Pace(journal, 'writes')];
+    const isSlow = (nowMs: number): boolean =>
+      journal.bytesPerMs < HEAVY_BYTES_PER_MS && (this.#isRemote || writes.isSlow(nowMs));
+    const readsYield = (nowMs: number): boolean =>
+      this.#hasClients(nowMs) && (isSlow(nowMs) || reads.isSlow(nowMs));
+    this.#awaitedReads = lane(new Pace(journal, 'reads'));
+    this.#cachedReads = lane(reads, { isYielding: readsYield });
+    this.#coldReads = lane(reads, { isYielding: readsYield, rest });
     // These do not reach the volume, and their callers limit them by `extraWriteCount`.
-    this.#bufferedWrites = new Lane({ ...options, width: Number.POSITIVE_INFINITY, isYielding: () => false });
-    this.#durableWrites = new Lane({
-      ...options,
-      floorMs: () => SYNC_ROUND_TRIPS * this.#roundTripMs,
-      isYielding: (nowMs) => delaysClients(this.#durableWrites, nowMs) && !isBehind(),
+    this.#bufferedWrites = lane(new Pace(journal, 'writes'), { width: Number.POSITIVE_INFINITY });
+    this.#durableWrites = lane(writes, {
+      isYielding: (nowMs) => this.#hasClients(nowMs) && isSlow(nowMs) && !isBehind(),
+      rest,
     });
+  }
+
+  get #isRemote(): boolean {
+    return this.journal.roundTripMs >= REMOTE_ROUND_TRIP_MS;
+  }
+
+  #hasClients(nowMs: number): boolean {
+    return nowMs < this.journal.activeUntilMs && !this.#isClosing;
+  }
+
+  /** Operations wait, although none may be in the disk. */
+  get isResting(): boolean {
+    return this.#cachedReads.isResting || this.#coldReads.isResting || this.#durableWrites.isResting;
   }
 
   /** Further writes that the disk completes within a turn of a busy event loop. */
@@ -86,64 +101,86 @@ export class DiskGate {
     );
   }
 
-  /** Called after each journal write. */
-  journalWritten(tookMs: number, nowMs: number, isForClient: boolean): void {
-    if (isForClient) this.#activeUntilMs = nowMs + ACTIVE_FOR_MS;
-    this.#windowMinMs = Math.min(this.#windowMinMs, tookMs);
-    this.#roundTripMs = Math.min(this.#roundTripMs, tookMs);
-    if (++this.#writeCount % WINDOW_WRITES !== 0) return;
-    this.#roundTripMs = this.#windowMinMs;
-    this.#windowMinMs = Number.POSITIVE_INFINITY;
-  }
-
-  /** Clients wait for a partition that recovers, so reads pass at once until the returned function is called. */
-  beginRecoveryRead(): () => void {
-    this.#recoveryCount++;
-    return () => void this.#recoveryCount--;
-  }
-
   /** Like `DiskFile.read`. */
-  read(file: DiskFile, { blocking, into, isCached, position }: GatedRead, done: Done<number>): void {
-    if (this.#recoveryCount > 0) return file.read(position, into, done, blocking);
-    const lane = isCached === true ? this.#cachedReads : this.#reads;
-    const readFrom = (from: number): void =>
-      lane.submit({
-        start: (ended) => {
-          const { isYielding } = lane;
-          const piece = into.subarray(from, isYielding ? from + PIECE_SIZE_BYTES : into.length);
-          const read: Done<number> = (error, sizeBytes) => {
-            ended(piece.length);
-            if (error !== null) return done(error, sizeBytes);
-            const to = from + sizeBytes;
-            if (sizeBytes < piece.length || to === into.length) done(null, to);
-            else readFrom(to);
-          };
-          file.read(position + from, piece, read, isYielding ? undefined : blocking);
-        },
-      });
-    readFrom(0);
+  read(file: DiskFile, read: GatedRead, done: Done<number>): void {
+    const { blocking, into, isAwaited, isCached, position } = read;
+    const isFree =
+      isAwaited === true
+        ? !this.#coldReads.isYielding
+        : isCached === true && !this.#hasClients(this.#timers.nowMs());
+    if (isFree) file.read(position, into, done, blocking);
+    else this.#readFrom(file, read, 0, done);
+  }
+
+  #readFrom(file: DiskFile, read: GatedRead, from: number, done: Done<number>): void {
+    const { blocking, into, isAwaited } = read;
+    const position = read.position + from;
+    const isCached = read.isCached === true && !this.#isNearMiss(file, position);
+    const lane = isAwaited === true ? this.#awaitedReads : isCached ? this.#cachedReads : this.#coldReads;
+    let piece = into;
+    let countedBytes = 0;
+    lane.submit({
+      start: (ended) => {
+        const { isYielding } = lane;
+        // The system evicts the oldest pages first, so what follows a cached piece is cached too.
+        const isWhole = !isYielding || (isCached && from > 0);
+        piece = into.subarray(from, isWhole ? into.length : from + PIECE_SIZE_BYTES);
+        countedBytes = this.#usage.deviceReadBytes();
+        const next: Done<number> = (error, sizeBytes) => {
+          ended();
+          if (error !== null) return done(error, sizeBytes);
+          const to = from + sizeBytes;
+          if (sizeBytes < piece.length || to === into.length) done(null, to);
+          else this.#readFrom(file, read, to, done);
+        };
+        file.read(position, piece, next, isCached && !isYielding ? blocking : undefined);
+      },
+      movedSizeBytes: (diskMs) => {
+        const sizeBytes = this.#fetchedSizeBytes(countedBytes, piece.length, diskMs);
+        if (sizeBytes === 0) return null;
+        this.#misses.set(file, { position, atMs: this.#timers.nowMs() });
+        return sizeBytes;
+      },
+    });
+  }
+
+  #isNearMiss(file: DiskFile, position: number): boolean {
+    const miss = this.#misses.get(file);
+    if (miss === undefined || this.#timers.nowMs() - miss.atMs > NEAR_MS) return false;
+    return Math.abs(position - miss.position) < NEAR_SIZE_BYTES;
+  }
+
+  /** What a read has made the system fetch from the volume. Only its time can tell where the system does not count that. */
+  #fetchedSizeBytes(countedBeforeBytes: number, sizeBytes: number, diskMs: number): number {
+    const countedBytes = this.#usage.deviceReadBytes();
+    if (countedBytes > 0) return countedBytes - countedBeforeBytes;
+    return diskMs >= (this.#isRemote ? REMOTE_ROUND_TRIP_MS : PROMPT_MS) ? sizeBytes : 0;
   }
 
   /**
-   * Like `DiskFile.write`. While writes yield, each buffered piece is also synced: the system would write the pages of
+   * Like `DiskFile.write`. While writes yield, buffered pieces are also synced: the system would write the pages of
    * hundreds of files at once, ahead of the journal. The caller must still sync the file.
    */
   write(file: DiskFile, write: GatedWrite, done: Done): void {
     const { buffers, isDirect, isUrgent, position } = write;
     if (isUrgent?.() === true) return file.write(position, buffers, done);
+    let sizeBytes = 0;
     (isDirect ? this.#durableWrites : this.#bufferedWrites).submit({
       isUrgent,
+      movedSizeBytes: () => sizeBytes,
       start: (ended) => {
         const isPaced = this.#durableWrites.isYielding && isUrgent?.() !== true;
         const [piece, rest] = splitAt(buffers, isPaced ? PIECE_SIZE_BYTES : Number.POSITIVE_INFINITY);
-        const sizeBytes = piece.reduce((sum, { length }) => sum + length, 0);
+        sizeBytes = piece.reduce((sum, { length }) => sum + length, 0);
         const next: Done = (error) => {
           if (error !== null || rest.length === 0) done(error);
           else this.write(file, { ...write, position: position + sizeBytes, buffers: rest }, done);
         };
         file.write(position, piece, (error) => {
-          ended(sizeBytes);
-          if (error !== null || isDirect || !isPaced) return next(error);
+          ended();
+          // A local disk also seems slow while the CPU is busy, and a sync for each small write would add to that.
+          const isSynced = isPaced && !isDirect && (this.#isRemote || rest.length > 0);
+          if (error !== null || !isSynced) return next(error);
           this.sync(file.sync.bind(file), { sizeBytes, isUrgent }, (failure) => next(asFinal(failure)));
         });
       },
@@ -158,9 +195,10 @@ export class DiskGate {
   ): void {
     this.#durableWrites.submit({
       isUrgent,
+      movedSizeBytes: () => sizeBytes,
       start: (ended) =>
         run((error) => {
-          ended(sizeBytes);
+          ended();
           done(error);
         }),
     });
@@ -174,7 +212,7 @@ export class DiskGate {
   /** The store is closing, so nothing yields any more. */
   close(): void {
     this.#isClosing = true;
-    for (const lane of [this.#cachedReads, this.#reads, this.#durableWrites]) lane.reconsider();
+    for (const lane of [this.#cachedReads, this.#coldReads, this.#durableWrites]) lane.reconsider();
   }
 }
 

@@ -405,7 +405,7 @@ export class GroupCommit implements LogCommit {
       this.#writtenMs = timers.nowMs();
       const tookMs = this.#writtenMs - this.#beganMs;
       this.#gathering.written(tookMs);
-      this.#parts.gate.journalWritten(tookMs, this.#writtenMs, write.parts.some(isForClient));
+      this.#parts.gate.journal.written(tookMs, this.#writtenMs, write.clientSizeBytes);
       this.#partWritten();
     };
     journal.write(write, written, this.#mayBlock(write) ? this.#blocking : undefined);
@@ -445,7 +445,9 @@ export class GroupCommit implements LogCommit {
     const { onSyncedWrite, timers } = this.#options;
     const beganMs = timers.nowMs();
     this.#parts.journal.write(write, () => {
-      onSyncedWrite?.(timers.nowMs() - beganMs);
+      const nowMs = timers.nowMs();
+      onSyncedWrite?.(nowMs - beganMs);
+      this.#parts.gate.journal.written(nowMs - beganMs, nowMs, write.clientSizeBytes);
       this.#isBesideWritten = true;
       if (this.#writes.length === 0) this.#finish();
     });
@@ -653,6 +655,3 @@ export class GroupCommit implements LogCommit {
 
 /** The bypassing entries were synced earlier. */
 const isInSegments = (write: JournalWrite): boolean => write.bypassed.every(({ entry }) => entry.isSynced);
-
-const isForClient = ({ hasEntries, log }: JournalWrite['parts'][number]): boolean =>
-  hasEntries && !log.isBackground;

@@ -50,6 +50,8 @@ export interface JournalWrite {
   readonly bypassed: readonly BypassedPart[];
   /** Bytes of entries that become durable with it. */
   readonly pendingSizeBytes: number;
+  /** The part of it that is not for background logs. */
+  readonly clientSizeBytes: number;
 }
 
 export interface JournalWriteOptions {
@@ -82,6 +84,7 @@ export class JournalWriteBuilder {
   #parts: StoredPart[] = [];
   #bypassed: BypassedPart[] = [];
   #pendingSizeBytes = 0;
+  #clientSizeBytes = 0;
 
   /** @param sizeHintBytes  Approximate total size of the records. */
   constructor(options: JournalWriteOptions, firstSequence: number, sizeHintBytes: number) {
@@ -213,6 +216,7 @@ export class JournalWriteBuilder {
       }
       if (entry.isBypassed) bypassed = entry;
       this.#pendingSizeBytes += entry.length;
+      if (!log.isBackground) this.#clientSizeBytes += entry.length;
     }
     if (bypassed !== null) this.#bypassed.push({ log, entry: bypassed });
     return true;
@@ -308,13 +312,14 @@ export class JournalWriteBuilder {
       parts: this.#parts,
       bypassed: this.#bypassed,
       pendingSizeBytes: this.#pendingSizeBytes,
+      clientSizeBytes: this.#clientSizeBytes,
     };
     this.#sequence++;
     this.#slab = null;
     this.#recordCount = 0;
     this.#parts = [];
     this.#bypassed = [];
-    this.#pendingSizeBytes = 0;
+    this.#pendingSizeBytes = this.#clientSizeBytes = 0;
     return write;
   }
 }

@@ -118,6 +118,7 @@ class WritableLog implements StoredLog {
   readonly number: number;
   config: LogConfig;
   isBackground = false;
+  expeditedCount = 0;
   hardState = NO_HARD_STATE;
   firstIndex = 1;
   lastIndex = 0;
@@ -462,6 +463,14 @@ class WritableLog implements StoredLog {
     this.isBackground = isBackground;
   }
 
+  expedited<T>(done: LogDone<T>): LogDone<T> {
+    this.expeditedCount++;
+    return (error, result) => {
+      this.expeditedCount--;
+      done(error, result);
+    };
+  }
+
   append(entries: readonly LogEntry[], isPromised = false): void {
     const { checkpoints, commit } = this.#owner!;
     commit.admit(this, entries, isPromised);
@@ -687,7 +696,7 @@ class WritableLog implements StoredLog {
   }
 
   readHeads(fromIndex: number, done: LogDone<readonly LogEntry[]>): void {
-    this.#owner!.reader.readHeads(this, fromIndex, done);
+    this.#owner!.reader.readHeads(this, fromIndex, this.expedited(done));
   }
 
   batchByTimestamp(

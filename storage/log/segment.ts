@@ -69,7 +69,11 @@ class WritableSegment implements SegmentBounds {
   readonly firstIndex: number;
   readonly baseOffset: number;
   /** The log, or another owner of the directory with the files. */
-  readonly home: { readonly directory: string; readonly files?: { unsavedFromIndex: number } };
+  readonly home: {
+    readonly directory: string;
+    readonly expeditedCount?: number;
+    readonly files?: { unsavedFromIndex: number };
+  };
   nextIndex: number;
   nextOffset: number;
   sizeBytes = 0;
@@ -168,6 +172,11 @@ class WritableSegment implements SegmentBounds {
 
   get directory(): string {
     return this.home.directory;
+  }
+
+  /** See `StoredLog.expedited`. */
+  get isExpedited(): boolean {
+    return (this.home.expeditedCount ?? 0) > 0;
   }
 
   get dataPath(): string {

@@ -163,16 +163,7 @@ export class LogFileReader implements LogReader {
     }
     const segment = log.segments[log.segmentOfIndex(fromIndex)]!;
     const again = (index: number): void => this.readHeads(log, index, done);
-    const take = unlessGone(log, segment, fromIndex, again, done);
-    const ended = this.#gate.beginRecoveryRead();
-    const skip = (index: number): void => {
-      again(index);
-      ended();
-    };
-    this.#heads.read(log, fromIndex, skip, (error, entries) => {
-      take(error, entries);
-      ended();
-    });
+    this.#heads.read(log, fromIndex, again, unlessGone(log, segment, fromIndex, again, done));
   }
 
   /** Finds the row of `index` in the row file, which must contain it. */
@@ -571,7 +562,7 @@ export class LogFileReader implements LogReader {
         // Only after `done`, which may read more: closing must wait until all reads have finished.
         this.files.done(segment.dataPath);
       };
-      this.#gate.read(file, { position, into, isCached, blocking }, read);
+      this.#gate.read(file, { position, into, isAwaited: segment.isExpedited, isCached, blocking }, read);
     });
   }
 

@@ -47,7 +47,12 @@ export class RowFiles {
     const rows = Buffer.allocUnsafe(count * ROW_SIZE_BYTES);
     this.#files.use(segment.rowsPath, false, (openError, file) => {
       if (openError !== null) return done(readFailure(openError), rows);
-      const read = { position: from * ROW_SIZE_BYTES, into: rows, isCached: !segment.isSealed };
+      const read = {
+        position: from * ROW_SIZE_BYTES,
+        into: rows,
+        isAwaited: segment.isExpedited,
+        isCached: !segment.isSealed,
+      };
       this.#gate.read(file, read, (error, sizeBytes) => {
         done(error ?? checkSlots(segment, rows, from, sizeBytes), rows);
         // Only after `done`, which may read the data file: closing must wait until all reads have finished.

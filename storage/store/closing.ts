@@ -1,7 +1,6 @@
 /**
- * Clean shutdown: all pending data becomes durable, a checkpoint covers it, and a mark records that. Bytes
- * that do not reach the segments in time stay in the journal; the next start then finds no mark and replays
- * them.
+ * Clean shutdown: all pending data becomes durable, a checkpoint covers it, and a mark records that. If the
+ * checkpoint stalls, the rest stays in the journal; the next start then finds no mark and replays it.
  */
 import type { Arena } from '../disk/arena';
 import type { Disk } from '../disk/disk';
@@ -27,14 +26,15 @@ import type { Checkpointer } from './checkpoint';
 import type { ManifestWriter } from './manifest-files';
 import type { Rewrites } from './rewrites';
 
-/** With the transfer of leaderships, a stop still ends within the 10 s after which container runtimes kill a process. */
-export const CLOSE_WRITING_MS_MAX = 6_000;
+/** The last checkpoint is given up after a period of this length without progress. */
+export const CLOSE_STALL_MS = 6_000;
 const PROGRESS_CHECK_MS = 300;
 const JOURNAL_CHECK_MS = 30;
 
 export interface ClosingParts {
   readonly disk: Disk;
   readonly timers: LogStoreOptions['timers'];
+  readonly isCloseBounded: boolean;
   readonly ahead: ReadAhead;
   readonly arena: Arena;
   readonly buffers: ReadBuffers;
@@ -60,7 +60,7 @@ export class Closing {
   #done: ((error: Error | null) => void) | null = null;
   #timer: { cancel(): void } | null = null;
   #progressTimer: { cancel(): void } | null = null;
-  /** It took too long to write everything into the segments. */
+  /** The last checkpoint was given up. */
   #isHurried = false;
   /** Only the mark remains to be written. */
   #isOver = false;
@@ -71,15 +71,26 @@ export class Closing {
   }
 
   begin(done: (error: Error | null) => void): void {
-    const { checkpointer, commit, gate, rewrites, timers } = this.#parts;
+    const { checkpointer, commit, gate, rewrites } = this.#parts;
     gate.close();
     rewrites.stop();
     this.#done = done;
     commit.close(() => this.continue());
     checkpointer.wantLast();
-    this.#timer = timers.after(CLOSE_WRITING_MS_MAX, () => this.#hurry());
     this.#watchProgress();
     this.continue();
+    this.#watchCheckpoint();
+  }
+
+  #watchCheckpoint(): void {
+    if (this.#isOver) return;
+    const { isCloseBounded, lazyWriter, space, timers } = this.#parts;
+    const [{ unsyncedShare }, { writeCount }] = [lazyWriter, space];
+    this.#timer = timers.after(CLOSE_STALL_MS, () => {
+      const hasStalled = lazyWriter.unsyncedShare === unsyncedShare && space.writeCount === writeCount;
+      if (hasStalled || isCloseBounded) this.#hurry();
+      else this.#watchCheckpoint();
+    });
   }
 
   /**

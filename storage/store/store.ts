@@ -67,6 +67,7 @@ export class Store implements LogStore {
   readonly #commit: GroupCommit;
   readonly #faults: Faults;
   readonly #files: FilePool;
+  readonly #gate: DiskGate;
   readonly #lazyWriter: LazyWriter;
   readonly #memory: LazyMemory;
   readonly #space: SpaceWatch;
@@ -85,7 +86,8 @@ export class Store implements LogStore {
     this.isNew = start.isNew;
     this.wasClean = start.wasClean;
     const numbers = new Numbers(start);
-    const gate = new DiskGate(timers, () => this.#isBehind);
+    const gate = new DiskGate(timers, () => this.#isBehind, options.processUsage);
+    this.#gate = gate;
     const space = new SpaceWatch(disk, gate, options, {
       freeSpace: (done) => this.#recycled.clear(done),
       unwrittenSizeBytes: () => this.#commit.pendingSizeBytes + this.#memory.unwrittenSizeBytes,
@@ -161,7 +163,19 @@ export class Store implements LogStore {
     this.rewrites = rewrites;
     this.#checkpointer = checkpointer;
     this.#closing = new Closing(
-      { ...closed, ahead, arena, disk, endRecorder, manifests, timers, checkpointer, commit, rewrites },
+      {
+        ...closed,
+        isCloseBounded: options.isCloseBounded === true,
+        ahead,
+        arena,
+        disk,
+        endRecorder,
+        manifests,
+        timers,
+        checkpointer,
+        commit,
+        rewrites,
+      },
       liveLogs,
     );
     this.#commit = commit;
@@ -197,6 +211,10 @@ export class Store implements LogStore {
 
   get #isBehind(): boolean {
     return this.#memory.isBehind || this.#checkpointer.isBehind || this.#space.error !== null;
+  }
+
+  get isResting(): boolean {
+    return this.#gate.isResting;
   }
 
   logs(): Iterable<StoredLog> {

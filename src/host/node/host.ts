@@ -57,6 +57,12 @@ export function nodeHost(disk: Disk, { codecThreadCount, heapBytes } = nodeMemor
       nowMs: monotonicMs,
     }),
     heapLimitBytes: () => heapBytes,
+    processUsage: {
+      // Linux counts blocks of 512 bytes. Other systems count operations, and Windows includes cached ones.
+      deviceReadBytes: () =>
+        process.platform === 'linux' ? 512 * (process.resourceUsage?.().fsRead ?? 0) : 0,
+      idleMs: () => performance.eventLoopUtilization?.().idle ?? 0,
+    },
     cpuQuota: () => cgroupCpuQuota(),
     endOfTurn: turns.endOfTurn,
     afterCall: turns.afterCall,

@@ -1,5 +1,5 @@
 import { baseOffsetOf, batchEnd, nextOffsetOf } from '../../../protocol/batch';
-import type { StoredLog } from '../../../storage';
+import type { ReadResult, StoredLog } from '../../../storage';
 import { type TurnHost, TurnQueue } from '../../host/turn-queue';
 
 /** The replay of one read blocks the event loop, so reads are small. */
@@ -58,7 +58,7 @@ export function replayCommitted(
   const read = () => {
     const endOffset = replica.highWatermark;
     const request = { offset, endOffset, sizeBytesMax: READ_SIZE_BYTES, atLeastOne: true };
-    replica.log.read(request, (error, result) => {
+    const take = replica.log.expedited<ReadResult>((error, result) => {
       const sizeBytes = error === null ? result.buffers.reduce((sum, { length }) => sum + length, 0) : 0;
       limits.endRead();
       limits.turns.run(sizeBytes, () => {
@@ -74,6 +74,7 @@ export function replayCommitted(
         if (!isLooping) loop();
       });
     });
+    replica.log.read(request, take);
   };
   // Reads from memory complete at once: a loop instead of a call per piece keeps the stack flat.
   const loop = () => {

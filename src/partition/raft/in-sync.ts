@@ -51,6 +51,13 @@ export class InSyncReplicas {
     return progress.filter((one) => one.id.nodeId === self.nodeId || (one.isConnected && votes(one))).length;
   }
 
+  /** Acknowledgements may depend on the voters that are in sync, and on any follower while those are too few. */
+  isAwaited(leader: RaftNode, nodeId: number, copiesMin: number): boolean {
+    const count = this.#voterIds.length;
+    const areTooFew = count < copiesMin || 2 * count <= leader.state.progress.filter(votes).length;
+    return areTooFew || this.#voterIds.includes(nodeId);
+  }
+
   /** @param adding  See `Assignment`. */
   update(leader: RaftNode, log: PartitionLog, adding: readonly number[]): void {
     const { progress: all, self, term } = leader.state;

@@ -17,7 +17,7 @@ import {
   type ReplicaId,
   sameReplica,
 } from '../../../raft';
-import { EntryKind, type LogEdge, type LogEntry } from '../../../storage';
+import { EntryKind, type LogDone, type LogEdge, type LogEntry } from '../../../storage';
 import { assert } from '../../base/assert';
 import type { RaftMessage } from '../../cluster/types';
 import { noPeers, type RaftNode, type ReplicaContext } from '../context';
@@ -69,6 +69,8 @@ export interface MemberOwner {
    * old metadata would bring back replicas that are about to be deleted.
    */
   confirmTarget(done: (isConfirmed: boolean) => void): void;
+  /** Whether producers may have to wait until this follower has caught up. */
+  isAwaited(follower: ReplicaId): boolean;
   /** The disk rejects entries that Raft wants stored. */
   onRefusal(error: Error): void;
   /** The reads of this round can be served once `index` is applied; -1 if this replica does not lead. */
@@ -587,7 +589,7 @@ export class RaftMember implements NodeHost<LogEntry> {
     this.#context.entryReads.take(stored.key, to.nodeId, (over) => {
       if (this.#isLeft) return over([]);
       if (this.#maybeReportCompacted(to, fromIndex)) return over([]);
-      stored.readEntries(fromIndex, sizeBytesMax, (error, entries) => {
+      const take: LogDone<readonly LogEntry[]> = (error, entries) => {
         // A read that a compaction has overtaken continues in the new segments, which have gaps.
         if (!this.#isLeft && this.#maybeReportCompacted(to, fromIndex)) return over([]);
         over(error === null ? entries : []);
@@ -595,7 +597,8 @@ export class RaftMember implements NodeHost<LogEntry> {
         if (error !== null) this.#owner.onUnreadable(error, to);
         this.node.entriesRead(to, error === null ? entries : []);
         this.#owner.mark();
-      });
+      };
+      stored.readEntries(fromIndex, sizeBytesMax, this.#owner.isAwaited(to) ? stored.expedited(take) : take);
     });
   }
 }

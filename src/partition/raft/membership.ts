@@ -29,6 +29,7 @@ import { ReadConfirmations } from './read-confirmations';
 export interface MembershipOwner {
   /** `topic-index`, for messages. */
   readonly name: string;
+  readonly appends: { readonly copiesMin: number };
   /** Schedules the partition for the driver's next turn. */
   mark(): void;
   /** See `MemberOwner`. */
@@ -217,6 +218,12 @@ export class RaftMembership implements MemberOwner {
   get caughtUpReplicas(): readonly number[] {
     const { node } = this;
     return node !== null && this.isReady ? caughtUpNodes(node, this.inSyncReplicas) : [];
+  }
+
+  /** See `MemberOwner`. */
+  isAwaited({ nodeId }: ReplicaId): boolean {
+    const { node } = this;
+    return node !== null && this.#inSync.isAwaited(node, nodeId, this.#owner.appends.copiesMin);
   }
 
   /** This replica leads and has no followers. */

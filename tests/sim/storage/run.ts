@@ -4,7 +4,7 @@
  */
 
 import { RECORD_END_AFTER_MS } from '../../../storage/journal/end-recorder';
-import { CLOSE_WRITING_MS_MAX } from '../../../storage/store/closing';
+import { CLOSE_STALL_MS } from '../../../storage/store/closing';
 import type { DiskStatistics } from '../disk/faults';
 import { loseRandomEnd, restoreCleanMark } from '../disk/lost-ends';
 import { check, Violation } from '../violation';
@@ -267,7 +267,7 @@ function reopen(world: StorageWorld, interrupts: boolean): void {
   check(world.unanswered === 0, () => `closed with ${world.unanswered} questions open`);
   check(world.disk.openHandleCount === 0, () => `closed with ${world.disk.openHandleCount} files open`);
   // A longer close leaves the rest to the journal and writes no mark.
-  const wasInTime = world.scheduler.nowMs - sinceMs < CLOSE_WRITING_MS_MAX;
+  const wasInTime = world.scheduler.nowMs - sinceMs < CLOSE_STALL_MS;
   world.settleAll();
   world.crash(random.chance(0.5) ? 'power' : 'process');
   openUntilOpen(world);

@@ -1,15 +1,15 @@
+import { CLOSE_STALL_MS } from '../../../storage/store/closing';
 import { BULK_WORK, compare, RATIO_MAX } from './bulk-work';
 import { VolumeWorld } from './world';
 
-const SMALL = { iops: 500, megabytesPerSecond: 25, latencyMs: 3, burstMs: 100 };
-const TINY = { ...SMALL, iops: 120 };
+const TINY = { iops: 120, megabytesPerSecond: 25, latencyMs: 3, burstMs: 100 };
 
 // `npm run sim -- volumes` has more work and more sizes.
 test.each([
   ['checkpoint', TINY],
-  ['compaction', SMALL],
+  ['compaction', TINY],
   ['move', TINY],
-  ['cold reader', SMALL],
+  ['cold reader', TINY],
 ] as const)('a %s progresses, and hardly delays a small producer', (name, size) => {
   const { aloneMs, besideMs, workMs } = compare(BULK_WORK[name], size, 8, 1);
   expect(besideMs / aloneMs).toBeLessThanOrEqual(RATIO_MAX);
@@ -29,17 +29,35 @@ test.each([
   expect(Math.max(...waitsMs)).toBeLessThan(world.checkpointsMs[0]! / 10);
 });
 
-test.each([
-  [150, true],
-  [600, false],
-])('a stop with %i changed logs on a small volume ends in time; clean: %s', (count, isClean) => {
+test('the reads of a recovery do not yield, and those of other logs still do', () => {
   const world = new VolumeWorld(1);
-  world.wait((done) =>
-    world.fill(world.createLogs(count), { count, inFlightCount: 50, sizeBytes: 100 }, done),
-  );
-  world.limit(SMALL);
-  expect(world.wait((done) => world.store.close(done))).toBeLessThan(6_500);
-  world.restart();
-  expect(world.store.wasClean).toBe(isClean);
-  expect([...world.store.logs()].filter(({ lastIndex }) => lastIndex === 1)).toHaveLength(count);
+  const logs = world.createLogs(2);
+  world.wait((done) => world.fill(logs, { count: 16, inFlightCount: 4, sizeBytes: 260_000 }, done));
+  world.wait((done) => world.store.rewrites.checkpointThen(done));
+  world.limit({ ...TINY, iops: 10_000, megabytesPerSecond: 1_000 });
+  world.produce(100);
+  world.scheduler.advance(2_000);
+  const [recovering, other] = [logs[0]!, logs[1]!];
+  expect(world.wait((done) => recovering.readHeads(1, done))).toBeLessThan(30);
+  const recover = (): void => recovering.readHeads(1, recover);
+  recover();
+  expect(world.wait((done) => other.readEntries(1, 2 << 20, done))).toBeGreaterThan(100);
 });
+
+test.each([false, true])(
+  'a stop finishes a checkpoint that progresses, unless it is bounded: %s',
+  (isBounded) => {
+    const count = 300;
+    const world = new VolumeWorld(1, {}, isBounded);
+    world.wait((done) =>
+      world.fill(world.createLogs(count), { count, inFlightCount: 50, sizeBytes: 100 }, done),
+    );
+    world.limit(TINY);
+    const tookMs = world.wait((done) => world.store.close(done));
+    if (isBounded) expect(tookMs).toBeLessThan(CLOSE_STALL_MS + 500);
+    else expect(tookMs).toBeGreaterThan(2 * CLOSE_STALL_MS);
+    world.restart();
+    expect(world.store.wasClean).toBe(!isBounded);
+    expect([...world.store.logs()].filter(({ lastIndex }) => lastIndex === 1)).toHaveLength(count);
+  },
+);

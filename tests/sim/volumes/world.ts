@@ -28,7 +28,11 @@ export class VolumeWorld {
   readonly #unstored = new Map<StoredLog, { readonly index: number; readonly done: () => void }[]>();
 
   /** The disk is fast until `limit` is called. */
-  constructor(seed: number, journal: Partial<JournalConfig> = {}) {
+  constructor(
+    seed: number,
+    journal: Partial<JournalConfig> = {},
+    private readonly isCloseBounded = false,
+  ) {
     this.#random = new SeededRandom(seed);
     this.#journal = { ...JOURNAL, ...journal };
     this.disk = new SimulatedDisk({ scheduler: this.scheduler, random: this.#random.split() });
@@ -116,6 +120,7 @@ export class VolumeWorld {
       { lines: [] },
       {
         timers: simulatedMonotonicClock(scheduler, disk.lifetime),
+        isCloseBounded: this.isCloseBounded,
         journal: this.#journal,
         snapshotState: (log) => ({ index: log.lastIndex, bytes: Buffer.from('state') }),
         onCheckpoint: (durationMs) => this.checkpointsMs.push(durationMs),

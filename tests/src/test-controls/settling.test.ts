@@ -58,6 +58,11 @@ test('a pending operation of any disk counts as work', async () => {
   expect(await turnsOf(settling.still())).toBe('10');
 });
 
+test('so does an operation that rests before it reaches the disk', async () => {
+  const { settling, turnsOf } = started(10, [brokerWith({ isResting: true })]);
+  expect(await turnsOf(settling.still())).toBe('10');
+});
+
 test('the wait for the disks fails after 10 s', async () => {
   const { disks, settling, stallDisk, turnsOf } = started(1_000);
   await settling.quiet(disks);

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { DiskError, type DiskFile, type Done } from '../../../storage/disk/disk';
-import { DiskGate } from '../../../storage/disk/gate';
+import { DiskGate, type GatedRead } from '../../../storage/disk/gate';
 import { memoryDisk, noteFileCalls } from '../store-fixture';
 
 class Bench {
@@ -8,19 +8,22 @@ class Bench {
   readonly queue = this.memory.queue;
   readonly calls = noteFileCalls(this.memory.disk, 'file');
   isBehind = false;
+  deviceReadBytes = 1;
+  idleMs = 1;
   readonly gate = new DiskGate(
     { nowMs: () => this.queue.nowMs, after: this.queue.after },
     () => this.isBehind,
+    { deviceReadBytes: () => this.deviceReadBytes, idleMs: () => this.idleMs },
   );
   file!: DiskFile;
 
-  /** The gate has seen a client's write of 1 ms, and then syncs of these durations. */
-  constructor(syncsMs = [20, 20, 20, 20]) {
+  /** The gate has seen clients' writes of `roundTripMs`, and then syncs of these durations. */
+  constructor(syncsMs = [20, 20, 20, 20], roundTripMs = 0.5) {
     this.memory.disk.open('file', { create: 'exclusive' }, (_error, file) => {
       this.file = file;
     });
     this.queue.settle();
-    this.gate.journalWritten(1, 0, true);
+    for (let left = 64; left > 0; left--) this.gate.journal.written(roundTripMs, 0, 100);
     for (const tookMs of syncsMs) {
       this.syncs(1, tookMs);
       this.queue.pass(tookMs + 50);
@@ -39,14 +42,91 @@ class Bench {
     for (let left = count; left > 0; left--) this.gate.sync(run, { sizeBytes: 0, isUrgent }, () => {});
     return waitsMs;
   }
+
+  /** Reads 1 MiB of a file whose reads complete at once, as with read-ahead. The list collects when each piece began. */
+  read(isEvicted: boolean, hints: Partial<GatedRead> = {}): number[] {
+    const { queue } = this;
+    const beganMs = queue.nowMs;
+    const startsMs: number[] = [];
+    const file: DiskFile = Object.create(this.file);
+    file.read = (_position, { length }, done) => {
+      startsMs.push(Math.round(queue.nowMs - beganMs));
+      if (isEvicted) this.deviceReadBytes += length;
+      queue.after(0, () => done(null, length));
+    };
+    this.gate.read(file, { position: 0, into: Buffer.alloc(1 << 20), ...hints }, () => {});
+    return startsMs;
+  }
+
+  /** Clients write at this rate for a second. */
+  produce(megabytes: number): void {
+    this.queue.pass(1_000);
+    this.gate.journal.written(3, this.queue.nowMs, megabytes * 1e6);
+  }
 }
 
 test('on a slow disk, syncs run one at a time, with rests that a stall does not prolong', () => {
   const bench = new Bench();
   const waitsMs = bench.syncs(3, 500);
   bench.queue.pass(2_000);
-  expect(waitsMs).toEqual([0, 524, 1_048]);
+  expect(waitsMs).toEqual([0, 550, 1_100]);
   expect(bench.queue.timerCount).toBe(0);
+});
+
+test.each([
+  ['cold bytes come in pieces with rests', true, {}, [0, 15, 30, 45]],
+  ['so do bytes that were evicted early', true, { isCached: true }, [0, 0, 15, 30]],
+  ['old bytes in the page cache need no rests', false, {}, [0, 0, 0, 0]],
+  ['one piece shows that recent bytes are cached', false, { isCached: true }, [0, 0]],
+  ['awaited bytes come at once', true, { isAwaited: true }, [0]],
+])('on a volume with a long round trip, %s', (_, isEvicted, hints, expected) => {
+  const bench = new Bench([], 2);
+  const startsMs = bench.read(isEvicted, hints);
+  bench.queue.pass(5);
+  expect(bench.gate.isResting).toBe(expected.at(-1)! > 5);
+  bench.queue.pass(100);
+  expect(startsMs).toEqual(expected);
+});
+
+test('rests shrink while the journal is prompt, and grow when it is late', () => {
+  const bench = new Bench([], 2);
+  const restAfter = (journalMs: number): number => {
+    bench.gate.journal.written(journalMs, bench.queue.nowMs, 100);
+    const startsMs = bench.read(true);
+    bench.queue.pass(100);
+    return startsMs[1]!;
+  };
+  for (let left = 50; left > 0; left--) restAfter(2);
+  expect([restAfter(2), restAfter(10)]).toEqual([7, 11]);
+});
+
+test('a cold reader may be twice as fast as the producers', () => {
+  const bench = new Bench([], 2);
+  bench.produce(26);
+  const startsMs = bench.read(true);
+  bench.queue.pass(100);
+  expect(startsMs).toEqual([0, 5, 10, 15]);
+});
+
+test('a cached read sets no timer while no client writes', () => {
+  const { file, gate, queue } = new Bench();
+  queue.pass(2_000);
+  gate.read(file, { position: 0, into: Buffer.alloc(1), isCached: true }, () => {});
+  expect(queue.timerCount).toBe(0);
+});
+
+test.each([
+  ['small writes and an idle event loop', 100, 8, 1],
+  ['a busy event loop', 100, 2, 3],
+  ['large writes', 100_000, 8, 3],
+])('a slow journal shows a slow disk only if nothing else explains it: %s', (_, sizeBytes, idleMs, count) => {
+  const bench = new Bench([]);
+  for (let left = 64; left > 0; left--) {
+    bench.queue.pass(10);
+    bench.idleMs += idleMs;
+    bench.gate.journal.written(3, bench.queue.nowMs, sizeBytes);
+  }
+  expect(bench.syncs(5, 1)).toHaveLength(count);
 });
 
 test('a single stall does not make a disk slow', () => {
@@ -56,6 +136,7 @@ test('a single stall does not make a disk slow', () => {
 test.each<[string, (bench: Bench) => void]>([
   ['no client writes', ({ queue }) => queue.pass(2_000)],
   ['appends will soon wait for them', (bench) => Object.assign(bench, { isBehind: true })],
+  ['clients write faster than pieces could', (bench) => bench.produce(100)],
   ['the store closes', ({ gate }) => gate.close()],
 ])('three syncs run at once on a slow disk if %s', (_, change) => {
   const bench = new Bench();
@@ -87,10 +168,11 @@ test.each([
 });
 
 test.each([
-  ['fast', [], 'write at 7, read at 7'],
-  ['slow', undefined, 'write at 7, sync, write at 262151, sync, read at 7, read at 262151'],
-])('bytes pass the gate of a %s disk unchanged', (_, syncsMs, expected) => {
-  const { calls, file, gate, queue } = new Bench(syncsMs);
+  ['fast', [], 0.5, 'write at 7, read at 7'],
+  ['busy', undefined, 0.5, 'write at 7, sync, write at 262151, read at 7, read at 262151'],
+  ['remote', [], 1, 'write at 7, sync, write at 262151, sync, read at 7, read at 262151'],
+])('bytes pass the gate of a %s disk unchanged', (_, syncsMs, roundTripMs, expected) => {
+  const { calls, file, gate, queue } = new Bench(syncsMs, roundTripMs);
   const buffers = [100_000, 200_000, 5].map((sizeBytes) => randomBytes(sizeBytes));
   const into = Buffer.alloc(1 << 20);
   const read = jest.fn();

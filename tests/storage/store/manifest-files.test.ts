@@ -1,5 +1,5 @@
 import { type Chunk, inspectDirectory, isChunkFile, joinChunks, type MemoryDisk } from '../../../storage';
-import { CLOSE_WRITING_MS_MAX } from '../../../storage/store/closing';
+import { CLOSE_STALL_MS } from '../../../storage/store/closing';
 import type { Store } from '../../../storage/store/store';
 import { batchEntry, closeStore, LOG_CONFIG, memoryDisk, openStore, readAll, TOPIC } from '../store-fixture';
 
@@ -78,7 +78,7 @@ test('so does a shutdown that has no time for a checkpoint, also after a crash',
   queue.clear();
   let hurry = (): void => {};
   const after = (delayMs: number, run: () => void) => {
-    if (delayMs === CLOSE_WRITING_MS_MAX && timerCount++ === 0) hurry = run;
+    if (delayMs === CLOSE_STALL_MS && timerCount++ === 0) hurry = run;
     return queue.after(delayMs, run);
   };
   let timerCount = 0;

@@ -51,6 +51,22 @@ test('before its first commit, a leader expects no copy on a learner', () => {
   expect(cluster.replica(2).membership).toMatchObject({ isReady: false, copyCount: 2 });
 });
 
+test('producers may wait for a follower that is out of sync only if the others are too few', () => {
+  const cluster = new PartitionCluster({ registry: { announcedInSync: () => [] } });
+  cluster.create();
+  cluster.elected();
+  cluster.pass(100);
+  cluster.crash(1);
+  cluster.until(() => cluster.replica(2).isLeader);
+  const { membership } = cluster.replica(2);
+  const awaited = (): boolean[] => [1, 3].map((nodeId) => membership.isAwaited({ nodeId, incarnation: '' }));
+  stallDisk(cluster, 3, 100);
+  cluster.pass(10);
+  expect(awaited()).toEqual([true, true]);
+  cluster.pass(1_000);
+  expect(awaited()).toEqual([false, true]);
+});
+
 test('the time for which a follower may lag starts when it falls behind, each time', () => {
   const cluster = new PartitionCluster({ registry: { replicaLagMsMax: 500 } });
   cluster.create();
