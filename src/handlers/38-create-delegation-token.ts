@@ -9,7 +9,7 @@ import { Operation, Resource } from '../security/authorizer/actions';
 import type { DelegationToken } from '../security/sasl/delegation-token';
 import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
-import { asNamed, asText, requesterOf, tokenProblem } from './tokens';
+import { asNamed, asText, asWireTime, requesterOf, tokenProblem } from './tokens';
 
 type Response = InputOf<typeof CreateDelegationTokenResponse>;
 
@@ -38,8 +38,8 @@ export const createDelegationToken: Handler<CreateDelegationTokenRequest, Respon
             return {
               ...refusal(request, errorCode, context, 0),
               issueTimestampMs: token.issuedMs,
-              expiryTimestampMs: token.endsMs,
-              maxTimestampMs: token.latestMs,
+              expiryTimestampMs: asWireTime(token.endsMs),
+              maxTimestampMs: asWireTime(token.latestMs),
               tokenId: token.id,
               hmac: tokens.hmacOf(token.id),
             };

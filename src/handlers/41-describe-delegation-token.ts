@@ -7,7 +7,7 @@ import {
 import { Operation, Resource } from '../security/authorizer/actions';
 import type { DelegationToken } from '../security/sasl/delegation-token';
 import type { Handler, RequestContext } from './handler';
-import { asNamed, asText, requesterOf, tokenProblem } from './tokens';
+import { asNamed, asText, asWireTime, requesterOf, tokenProblem } from './tokens';
 
 type Response = InputOf<typeof DescribeDelegationTokenResponse>;
 
@@ -59,8 +59,8 @@ function described(token: DelegationToken, hmac: Buffer): Response['tokens'][num
     tokenRequesterPrincipalType: requester.principalType,
     tokenRequesterPrincipalName: requester.principalName,
     issueTimestamp: token.issuedMs,
-    expiryTimestamp: token.endsMs,
-    maxTimestamp: token.latestMs,
+    expiryTimestamp: asWireTime(token.endsMs),
+    maxTimestamp: asWireTime(token.latestMs),
     tokenId: token.id,
     hmac,
     renewers: token.renewers.map(asNamed),

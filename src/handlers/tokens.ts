@@ -1,6 +1,6 @@
 /** Who may make delegation token requests, and how principals are encoded in them. */
 
-import { ErrorCode } from '../../protocol';
+import { ErrorCode, type Int64 } from '../../protocol';
 import { anonymous, type Principal, principalText } from '../security/principal';
 import type { DelegationToken } from '../security/sasl/delegation-token';
 import { delayed } from './delayed';
@@ -22,6 +22,10 @@ export const asText = ({ principalName, principalType }: NamedPrincipal): string
 export const requesterOf = ({ connection }: RequestContext): string =>
   principalText(connection.session.principal);
 
+/** A token's times saturate at the largest safe integer, and clients expect Java's largest long in its place. */
+export const asWireTime = (unixMs: number): Int64 =>
+  unixMs < Number.MAX_SAFE_INTEGER ? unixMs : 2n ** 63n - 1n;
+
 export const mayRenew = ({ owner, renewers }: DelegationToken, principal: string): boolean =>
   owner === principal || renewers.includes(principal);
 
@@ -37,13 +41,13 @@ export function tokenProblem({ connection }: RequestContext): ErrorCode {
 export const changedToken = (
   { broker }: RequestContext,
   token: DelegationToken,
-): Promise<{ errorCode: number; expiryTimestampMs: number }> =>
+): Promise<{ errorCode: number; expiryTimestampMs: Int64 }> =>
   delayed((respond) => {
     broker.metadata.alterTokens(
       { created: [], changed: [token], removed: [] },
       respond(({ errorCode }) => ({
         errorCode,
-        expiryTimestampMs: errorCode === ErrorCode.NONE ? token.endsMs : 0,
+        expiryTimestampMs: errorCode === ErrorCode.NONE ? asWireTime(token.endsMs) : 0,
       })),
     );
   });

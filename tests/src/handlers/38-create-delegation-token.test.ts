@@ -65,6 +65,10 @@ test("a token works if its lifetimes are Java's largest long", async () => {
     'delegation.token.expiry.time.ms': longest,
   });
   const token = await createToken(first, await connectAs(first, 'alice'));
-  expect(token).toMatchObject({ errorCode: 0, expiryTimestampMs: Number.MAX_SAFE_INTEGER });
+  expect(token).toMatchObject({
+    errorCode: 0,
+    expiryTimestampMs: BigInt(longest),
+    maxTimestampMs: BigInt(longest),
+  });
   expect(await logInWithToken(await first.restart('power'), token)).toBe(0);
 });

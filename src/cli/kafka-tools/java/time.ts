@@ -1,5 +1,6 @@
 /** Times and durations as Java reads them. */
 
+import type { Int64 } from '../../../../protocol';
 import { parseTimestamp } from '../../../text/time';
 import { illegal, JavaError } from './errors';
 
@@ -36,10 +37,13 @@ export function durationOf(text: string): number {
   return Math.round(sign === '-' ? -total : total);
 }
 
+/** The Gregorian calendar repeats itself after this time. */
+const CYCLE = { years: 400, ms: 146_097n * 86_400_000n } as const;
+
 /** Formats local time with the numeric fields of a `SimpleDateFormat` pattern. @throws JavaError */
-export function dateFormatOf(pattern: string): (timeMs: number) => string {
-  const fields: Readonly<Record<string, (date: Date) => number>> = {
-    y: (date) => date.getFullYear(),
+export function dateFormatOf(pattern: string): (timeMs: Int64) => string {
+  const fields: Readonly<Record<string, (date: Date, addedYears: number) => number>> = {
+    y: (date, addedYears) => date.getFullYear() + addedYears,
     M: (date) => date.getMonth() + 1,
     d: (date) => date.getDate(),
     H: (date) => date.getHours(),
@@ -53,7 +57,15 @@ export function dateFormatOf(pattern: string): (timeMs: number) => string {
     const field = fields[part[0]!];
     if (field === undefined || part.startsWith('MMM'))
       throw illegal(`Unsupported date pattern ${part}: Pyralog supports y, M, d, H, m, s and S as numbers`);
-    return (date: Date) => String(part === 'yy' ? field(date) % 100 : field(date)).padStart(part.length, '0');
+    return (date: Date, addedYears: number) => {
+      const value = field(date, addedYears);
+      return String(part === 'yy' ? value % 100 : value).padStart(part.length, '0');
+    };
   });
-  return (timeMs) => parts.map((part) => part(new Date(timeMs))).join('');
+  return (timeMs) => {
+    // A Date ends long before Java's largest long, so it is moved back. One cycle remains, to keep today's zone rules.
+    const cycles = timeMs < CYCLE.ms ? 0n : BigInt(timeMs) / CYCLE.ms - 1n;
+    const date = new Date(Number(cycles === 0n ? timeMs : BigInt(timeMs) - cycles * CYCLE.ms));
+    return parts.map((part) => part(date, Number(cycles) * CYCLE.years)).join('');
+  };
 }

@@ -68,3 +68,7 @@ test('a date pattern formats local time, and keeps quoted text', () => {
   const timeMs = new Date(2026, 4, 1, 9, 5, 7, 42).getTime();
   expect(dateFormatOf("yy/M/dd'T'HH:mm:ss.SSS 'o''clock'")(timeMs)).toBe("26/5/01T09:05:07.042 o'clock");
 });
+
+test("Java's largest long, at which a token without a limit expires, is a date", () => {
+  expect(dateFormatOf('yyyy-MM ss.SSS')(2n ** 63n - 1n)).toBe('292278994-08 55.807');
+});
