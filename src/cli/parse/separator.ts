@@ -15,9 +15,16 @@ const markedIfNegative = (word: string): string =>
 /** yargs reads `-K::` as an option with its value, but kcat's usual `-K:` as two options. */
 const withExplicitValue = (word: string): string => word.replace(/^(-[a-z])([^a-z\d=])$/i, '$1=$2');
 
+/** yargs would not take a lone `-`, which stands for standard input, as the value of the option before it. */
+const markedIfDash = (word: string, at: number, words: readonly string[]): string =>
+  word === '-' && /^--?[a-z][a-z-]*$/i.test(words[at - 1] ?? '') ? MARK + word : word;
+
 export function withMarkedNames(args: readonly string[]): readonly string[] {
   const at = args.indexOf('--');
-  const options = (at < 0 ? args : args.slice(0, at)).map(markedIfNegative).map(withExplicitValue);
+  const options = (at < 0 ? args : args.slice(0, at))
+    .map(markedIfDash)
+    .map(markedIfNegative)
+    .map(withExplicitValue);
   if (at < 0 || options.includes('--help') || options.includes('-h')) return options;
   const names = args.slice(at + 1).map((name) => (needsSeparator(name) ? MARK + name : name));
   return [...options, END_OF_OPTIONS, ...names];

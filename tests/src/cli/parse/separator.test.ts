@@ -43,6 +43,14 @@ test.each(['-15m', '-1h30m', '-1.5h', '-.5d', '-2 h', '-100', '-1,2'])(
   },
 );
 
+test('a lone - is the value of the option before it', () => {
+  const argv = yargs([...withMarkedNames(['--password-file', '-', '-K', '-', 'orders'])])
+    .middleware(removeMarks, true)
+    .string(['password-file', 'K'])
+    .parseSync();
+  expect(argv).toMatchObject({ passwordFile: '-', K: '-', _: ['orders'] });
+});
+
 test.each([...':|,;_-#\t ', '::', '\\t'])('the delimiter %j may be attached to its option', (value) => {
   const args = withMarkedNames([`-K${value}`, 'orders']);
   expect(
