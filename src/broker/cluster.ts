@@ -12,6 +12,7 @@ import {
   type ClusterConfig,
   foundingDelayMs,
   hasOwnLinkSettings,
+  needsAdmission,
 } from '../config/quorum';
 import type { Host, Stream, StreamHandler, Timer } from '../host/host';
 import { randomUuid } from '../metadata/topic-id';
@@ -20,6 +21,7 @@ import type { BoundListener } from '../server/server';
 import type { Logger } from '../telemetry/logger';
 import { checkEntry } from './entry-check';
 import { linkAddresses } from './link-addresses';
+import { LinkAdmission } from './link-admission';
 import { type LinkSecurity, linkNetwork } from './link-network';
 import { RecordTargets, recordTraffic } from './record-links';
 
@@ -63,6 +65,7 @@ export class BrokerCluster {
   readonly links: PeerLinks;
   readonly faults: LinkFaults;
   readonly #options: BrokerClusterOptions;
+  readonly #admission: LinkAdmission;
   readonly #listeners: Listener[] = [];
   #forming: Forming | null = null;
   #waitNotice: Timer | null = null;
@@ -71,7 +74,7 @@ export class BrokerCluster {
   #delay: Timer | null = null;
   /** Port at which other brokers reach this one. */
   #port = 0;
-  /** The listeners at which any node may open a link. */
+  /** The listeners at which a process may open its first link. */
   #announced: readonly BoundListener[] = [];
   /** null: records use the same listener as everything else. */
   readonly #recordTargets: RecordTargets | null;
@@ -107,6 +110,7 @@ export class BrokerCluster {
       address: () => ({ host: '', port: cluster.isDiallable ? this.#port : 0 }),
     });
     this.faults = new LinkFaults(this.links);
+    this.#admission = new LinkAdmission(this.links, cluster.isVoter);
   }
 
   /** The address from which that broker dialled this one; '' if it has not. */
@@ -156,8 +160,10 @@ export class BrokerCluster {
     const isAnnounced = this.#announced.some(
       ({ name, port }) => stream.localPort === port && listenerName === name,
     );
-    const isAllowed =
-      isAnnounced || (this.#options.cluster.interBroker !== null && this.links.isKnown(hello));
+    const { cluster } = this.#options;
+    const isAllowed = this.links.isKnown(hello)
+      ? isAnnounced || cluster.interBroker !== null
+      : isAnnounced && (!needsAdmission(cluster) || this.#admission.admits(hello));
     return this.#forming !== null && isAllowed ? this.links.accept(stream, hello) : drop(stream);
   }
 

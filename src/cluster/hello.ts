@@ -83,6 +83,16 @@ export function decodeHello(frame: Buffer): Hello {
   return decodeHelloBody(frame.subarray(10 + Math.max(0, frame.readInt16BE(8))));
 }
 
+/** null if the hello is malformed. */
+export function senderOf(frame: Buffer): PeerIdentity | null {
+  try {
+    return decodeHello(frame);
+  } catch (error) {
+    if (!(error instanceof LinkFormatError)) throw error;
+    return null;
+  }
+}
+
 /** @throws LinkFormatError */
 export function decodeHelloBody(body: Buffer): Hello {
   if (body.length > HELLO_SIZE_BYTES_MAX) throw new LinkFormatError(`a hello of ${body.length} bytes`);

@@ -13,6 +13,7 @@ import {
   type Hello,
   type HelloResponse,
   linkFormats,
+  senderOf,
 } from './hello';
 import type { BodyFlow } from './link-frames';
 import type { Address, AddressSource } from './peer-address';
@@ -231,13 +232,8 @@ export class PeerLinks implements Peers {
    * links, so a client cannot know it.
    */
   isKnown(frame: Buffer): boolean {
-    try {
-      const { bootId, nodeId } = decodeHello(frame);
-      return this.peer(nodeId)?.identity.bootId === bootId;
-    } catch (error) {
-      if (!(error instanceof LinkFormatError)) throw error;
-      return false;
-    }
+    const sender = senderOf(frame);
+    return sender !== null && this.peer(sender.nodeId)?.identity.bootId === sender.bootId;
   }
 
   /** Takes a connection whose first frame `isHello`. Returns the handler for the rest. */

@@ -83,6 +83,13 @@ export const hasOwnLinkSettings = ({
   peerListener,
 }: ClusterConfig): boolean => peerListener === null && !isVoter && (interBroker !== null || !isDiallable);
 
+const prefersInterBroker = (interBroker: InterBrokerConfig | null): boolean =>
+  interBroker?.isStronger === true && interBroker.isSelected;
+
+/** See `LinkAdmission`. Releases before 0.5.0 rejected these settings, so no cluster of theirs is affected. */
+export const needsAdmission = ({ interBroker, isDiallable }: ClusterConfig): boolean =>
+  !isDiallable && !prefersInterBroker(interBroker);
+
 /** Whether the configuration names no other broker that this one could wait for. */
 export const isAlone = (cluster: ClusterConfig | null): boolean =>
   cluster === null ||
@@ -191,8 +198,7 @@ export function parseCluster(
   // If no listener has the voter's port, it is opened for brokers with the security settings of their
   // listener.
   const peerListener =
-    controllerListeners.find(({ name }) => name === controllers[0]?.name) ??
-    controllerListeners[0] ??
+    mainControllerListener(parsed, self === undefined ? bootstrapServers : [self]) ??
     (self === undefined || shared !== undefined || ofBrokers === undefined
       ? null
       : { ...ofBrokers, host: isLocal ? self.host : '', port: self.port });
@@ -210,7 +216,7 @@ export function parseCluster(
         };
   const isDiallable = links.securityProtocol === own.securityProtocol;
   // The address of a voter does not reveal its protocol, so all voters must use the same one.
-  if (!isDiallable && (isVoter || peerListener !== null)) {
+  if (!isDiallable && (isVoter || (peerListener !== null && !prefersInterBroker(interBroker)))) {
     problems.push(
       `${links.name} has ${links.securityProtocol}, and ${own.name} ${own.securityProtocol}: brokers connect to each other on both, so they must use the same protocol`,
     );
@@ -240,6 +246,23 @@ export function parseCluster(
     },
     problems,
   };
+}
+
+/**
+ * As in Kafka, the first in controller.listener.names. Releases before 0.5.0 opened only the first in `listeners`, so
+ * that one keeps its role in a file whose quorum is dialled there.
+ */
+function mainControllerListener(
+  { controllerListeners, controllers }: Pick<ParsedListeners, 'controllerListeners' | 'controllers'>,
+  dialled: readonly BrokerAddress[],
+): ListenerConfig | undefined {
+  const [first] = controllerListeners;
+  const named = controllerListeners.find(({ name }) => name === controllers[0]?.name);
+  if (first === undefined || named === undefined) return first;
+  const isDialled = ({ port }: ListenerConfig): boolean => dialled.some((address) => address.port === port);
+  return first.securityProtocol === named.securityProtocol && isDialled(first) && !isDialled(named)
+    ? first
+    : named;
 }
 
 /** Returns the ids of the first voters, and the addresses of all but this node; null for an invalid value. */

@@ -144,11 +144,13 @@ class RunningServer implements Server {
     const bound: BoundListener[] = [];
     const { cluster, listeners } = this.#config;
     for (const listener of [...listeners, ...peerListenersOf(cluster)]) {
+      const isExtra = cluster?.extraPeerListeners.includes(listener) === true;
       try {
+        if (isExtra) this.#checkUnreserved(listener);
         bound.push(await this.#bind(listener, !listeners.includes(listener)));
       } catch (error) {
         // Releases before 0.5.0 ignored these listeners, and their files must still start.
-        if (cluster?.extraPeerListeners.includes(listener)) {
+        if (isExtra) {
           this.#context.logger.error(
             `Controller listener ${listener.name} stays closed: ${(error as Error).message}`,
           );
@@ -159,6 +161,12 @@ class RunningServer implements Server {
       }
     }
     return bound;
+  }
+
+  /** The HTTP services bind their ports after the broker, and the start fails if they cannot. */
+  #checkUnreserved({ port }: ListenerConfig): void {
+    for (const key of ['registry.port', 'rest.port'] as const)
+      if (port !== 0 && this.#config.int(key) === port) throw new Error(`${key} is ${port} too`);
   }
 
   closeConnections(): void {

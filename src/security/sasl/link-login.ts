@@ -101,7 +101,7 @@ function brokerOnlyLogin(
 ): LoginAttempt | null {
   if (interBroker === null) {
     options.logger.warn(
-      `Listener ${options.config.interBrokerListenerName} accepts links between brokers without TLS or a login, although ${links.name} has ${links.securityProtocol}: keep its port closed to clients`,
+      `Listener ${options.config.interBrokerListenerName} carries links between brokers without TLS or a login, although ${links.name} has ${links.securityProtocol}: whoever can read that traffic can act as a broker`,
     );
     return null;
   }

@@ -1,8 +1,10 @@
 // The simulated network has no TLS: link-matrix.slow.test.ts covers that.
+import { encodeHello } from '../../../src/cluster/hello';
 import { type AdminSource, syncState } from '../../../src/services/admin/admin';
 import type { StopObstacle } from '../../../src/telemetry/reports';
 import { ClusterWorld } from '../../support/cluster-world';
 import { loginOf, type Settings } from '../../support/link-security';
+import { MemoryClient } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
 
 const config = {
@@ -126,4 +128,71 @@ test('a broker that the controller rejects after a restart is named by the other
   void cluster.launch(3, loginOf('controller', 'PLAIN', 'controller', 'wrong'));
   await cluster.untilTrue(() => faultsAt(cluster, 2).length > 0);
   expect(faultsAt(cluster, 2)).toEqual(['3>1']);
+});
+
+test.each<[string, Settings]>([
+  ['no authorizer', {}],
+  [
+    'ClusterAction for anonymous clients',
+    {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:controller;User:ANONYMOUS',
+    },
+  ],
+])(
+  'with %s, a PLAINTEXT inter-broker port admits only nodes that have logged in to a voter',
+  async (_, settings) => {
+    const plain = { ...settings, 'inter.broker.listener.name': 'PLAINTEXT' };
+    const cluster = await MovingCluster.with(
+      [[2, 3]],
+      dedicated([1, 2, 3], () => plain),
+    );
+    const { self } = cluster.broker(3).peers!;
+    await cluster.stop(3);
+    // A rejected hello makes the broker ask the voters, so each is sent twice.
+    for (const nodeId of [7, 7, 3, 3]) {
+      const client = await MemoryClient.connect(cluster.world, 9092, '10.0.0.2');
+      client.sendBytes(
+        encodeHello({
+          ...self,
+          nodeId,
+          bootId: 'other',
+          formats: [1, 2],
+          clusterId: null,
+          link: 1,
+          host: '',
+          port: 0,
+        }),
+      );
+      await cluster.pass(100);
+      expect(client.isClosed).toBe(true);
+    }
+    await cluster.until(cluster.launch(3));
+    await cluster.write('one');
+    await cluster.eventually(() => [2, 3].every((id) => cluster.replicaOn(id)!.highWatermark === 1));
+    expect(faultsAt(cluster, 2)).toEqual([]);
+  },
+);
+
+test.each<[string, Settings, string]>([
+  ['is named first, but is not dialled', { 'controller.listener.names': 'EXTRA,CONTROLLER' }, 'Port in use'],
+  ['has the port of the registry', { 'registry.port': '9095' }, 'registry.port is 9095 too'],
+  ['has the port of the HTTP API', { 'rest.port': '9095' }, 'rest.port is 9095 too'],
+])('a node starts without a controller listener that %s', async (_, settings, reason) => {
+  const cluster = new ClusterWorld({
+    nodeIds: [1],
+    config: {
+      listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093,EXTRA://:9095',
+      'controller.listener.names': 'CONTROLLER,EXTRA',
+      ...settings,
+    },
+  });
+  const started = cluster.launch(1);
+  cluster.node(1).machine.host.network.listen(
+    { host: '', port: 9095 },
+    () => null,
+    () => {},
+  );
+  await cluster.until(started);
+  expect(cluster.node(1).lines.join()).toContain(`Controller listener EXTRA stays closed: ${reason}`);
 });
