@@ -8,16 +8,27 @@
  *   --attempts N      how often a test may run until it agrees with the list (2); many of them depend on timing
  *   --workers N       how many tests run at a time (4)
  *   --kafka           runs the tests on Kafka itself, where only those with the reason `kafka` may fail
+ *   --record          adds the results to passes.json; use it before you remove a test from failures.txt
  *   --output FOLDER   for results.jsonl and the logs of failed tests
  */
 import { createHash } from 'node:crypto';
-import { appendFileSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
 import { builtFiles } from '../../tests/support/fresh-build.cjs';
 import { readOptions } from '../../tests/support/options';
 import { Report } from '../report';
 import { cacheFolder, sourceFolder } from '../suite';
 import { type Entry, mismatch, parseFailures, REASONS, type Result } from './failures';
+import { withResults } from './passes';
 import { buildHarness, type Setup, SUITE, Worker } from './worker';
 
 const options = readOptions({
@@ -28,6 +39,7 @@ const options = readOptions({
   attempts: 'number',
   workers: 'number',
   kafka: 'flag',
+  record: 'flag',
   output: 'text',
 });
 const output = resolve(options.output ?? join(cacheFolder(SUITE), options.kafka ? 'kafka' : 'pyralog'));
@@ -110,7 +122,14 @@ function summarize(tests: readonly string[]): boolean {
   return report.failed === 0;
 }
 
+function record(all: readonly string[]): void {
+  const file = join(sourceFolder(SUITE), 'passes.json');
+  const passes = withResults(JSON.parse(readFileSync(file, 'utf8')), all, readResults(), entries);
+  writeFileSync(file, `${JSON.stringify(passes, null, 2)}\n`);
+}
+
 async function main(): Promise<boolean> {
+  if (options.record && options.kafka) throw new Error('--record cannot be combined with --kafka.');
   const { harness, tests: all } = await buildHarness();
   const setup = prepare(harness);
   const unknown = [...entries.keys()].filter((test) => !all.includes(test));
@@ -128,6 +147,7 @@ async function main(): Promise<boolean> {
     await Promise.all(Array.from({ length: options.workers || 4 }, () => runQueue(queue, setup)));
     if (isInterrupted) return false;
   }
+  if (options.record) record(all);
   return summarize(tests);
 }
 

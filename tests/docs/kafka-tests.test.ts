@@ -2,9 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mismatch, parseFailures, type Result } from '../../compat-tests/kafka-tests/failures';
+import { type Passes, withResults } from '../../compat-tests/kafka-tests/passes';
 
 const read = (path: string): string => readFileSync(join(__dirname, '../..', path), 'utf8');
-const entries = [...parseFailures(read('compat-tests/kafka-tests/failures.txt')).values()];
+const failures = parseFailures(read('compat-tests/kafka-tests/failures.txt'));
+const entries = [...failures.values()];
 const page = read('docs/reference/differences.md');
 
 test('each difference that explains a failure is a row of the manual', () => {
@@ -24,6 +26,20 @@ test.each([
 ])('the manual has the number of tests with the reason %s', (reason, row) => {
   const count = entries.filter((entry) => entry.reason === reason).length;
   expect(page.split('\n').find((line) => line.startsWith(`| ${row} |`))).toBe(`| ${row} | ${count} |`);
+});
+
+test('the manual has the recorded number of passes, and every other method has a reason', () => {
+  const { passedLater, totals }: Passes = JSON.parse(read('compat-tests/kafka-tests/passes.json'));
+  const passed = totals.passed + passedLater.length;
+  expect(passedLater.filter((test) => failures.has(test))).toEqual([]);
+  expect(passed + totals.skipped + entries.length).toBe(totals.methods);
+  expect(page.replaceAll(/(?<=\d),(?=\d)/g, '').split('\n')).toEqual(
+    expect.arrayContaining([
+      `| result | of ${totals.methods} methods |`,
+      `| passes | ${passed} |`,
+      `| is disabled in Kafka, or starts no broker | ${totals.skipped} |`,
+    ]),
+  );
 });
 
 const LIST =
@@ -50,4 +66,23 @@ test.each([
   [`${LIST}  A#listed`, 'listed twice'],
 ])('a malformed list is rejected: %#', (text, problem) => {
   expect(() => parseFailures(text)).toThrow(problem);
+});
+
+test('a partial run records the listed tests that pass, and a complete run replaces the totals', () => {
+  const before = { totals: { methods: 9, passed: 5, skipped: 1 }, passedLater: ['A#broken', 'A#earlier'] };
+  const run = ['A#other', 'A#listed', 'A#racing', 'A#broken'];
+  const results = new Map<string, Result>(
+    run.map((test) => [
+      test,
+      { test, status: test === 'A#broken' ? 'failed' : 'passed', failure: '', durationMs: 0 },
+    ]),
+  );
+  expect(withResults(before, [...run, 'A#earlier'], results, parseFailures(LIST))).toEqual({
+    totals: before.totals,
+    passedLater: ['A#earlier', 'A#listed'],
+  });
+  expect(withResults(before, run, results, parseFailures(LIST))).toEqual({
+    totals: { methods: 4, passed: 2, skipped: 0 },
+    passedLater: [],
+  });
 });

@@ -12,6 +12,7 @@ public final class Fixtures {
 
     private static final String PRINCIPAL_BUILDER = "principal.builder.class";
     private static final String AUTHORIZER = "authorizer.class.name";
+    private static final String SERVER_RULES = "RULE:^O=A server,CN=.*$/server/,RULE:^O=A .*,CN=super-user$/server/,";
 
     /** `CLASS#METHOD` of the running test. */
     static volatile String test = "";
@@ -20,9 +21,14 @@ public final class Fixtures {
         return test.matches(".*\\.(" + pattern + ")(#.*)?");
     }
 
-    /** Only for tests that use GSSAPI because it is Kafka's default, and are not about Kerberos. */
+    /** These use GSSAPI because it is Kafka's default. Tests about Kerberos or about several mechanisms keep it. */
     public static boolean replacesKerberos() {
-        return isTest("SaslSslAdminIntegrationTest#testAclOperations");
+        return isTest("SaslSslAdminIntegrationTest|SaslSslConsumerTest|SaslPlaintextConsumerTest");
+    }
+
+    /** These wait for an altered store to appear in the broker's KafkaConfig object. */
+    static boolean readsAlteredStores() {
+        return isTest("DynamicBrokerReconfigurationTest#test(Key|Trust)StoreAlter");
     }
 
     /** The short names of the principals that the tests would create in Kerberos. */
@@ -48,6 +54,14 @@ public final class Fixtures {
         if (replacesKerberos()) {
             node.put("sasl.enabled.mechanisms", "PLAIN");
             node.put("sasl.mechanism.inter.broker.protocol", "PLAIN");
+        } else if (isTest("SslEndToEndAuthorizationTest")) {
+            node.remove(PRINCIPAL_BUILDER);
+            node.put("ssl.principal.mapping.rules", SERVER_RULES + "DEFAULT");
+        } else if (isTest("SslAdminIntegrationTest") && !test.contains("ynchronousAuthorizer")) {
+            node.remove(PRINCIPAL_BUILDER);
+            node.put("ssl.principal.mapping.rules", SERVER_RULES + "RULE:^O=A .*,CN=client$/client/,RULE:^.*$/ANONYMOUS/");
+            // The subclass only adds hooks for the tests of synchronous and asynchronous authorizers.
+            node.put(AUTHORIZER, "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         } else if (isTest("AlterUserScramCredentialsRequestTest")) {
             // Together they allow everything.
             node.remove(PRINCIPAL_BUILDER);

@@ -3,6 +3,7 @@ package pyralog;
 import java.util.HashMap;
 import kafka.server.KafkaConfig;
 import kafka.server.SharedServer;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.raft.LogOffsetMetadata;
@@ -35,9 +36,14 @@ public abstract class ServerView {
     /** `shutdown` has already waited. */
     public void awaitShutdown() {}
 
-    /** The initial configuration, without dynamic changes. */
+    /** The initial configuration, without dynamic changes other than those that `Fixtures` names. */
     public KafkaConfig config() {
-        return config;
+        if (!Fixtures.readsAlteredStores() || node.inspector == null) return config;
+        var values = new HashMap<>(config.originals());
+        node.inspector.configs(ConfigResource.Type.BROKER, String.valueOf(config.nodeId()), false).forEach((key, value) -> {
+            if (key.toString().endsWith("store.location")) values.put(key.toString(), value);
+        });
+        return new KafkaConfig(values, false);
     }
 
     public String clusterId() {
