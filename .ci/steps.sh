@@ -161,5 +161,5 @@ step nightly/faults chaos-groups 900 one 'npm run -s chaos -- groups --seconds 6
 step nightly/faults chaos-overload 1200 one 'npm run -s chaos -- overload --minutes 2'
 step release worst-requests 3600 jest "TMPDIR=/dev/shm WORST_REQUESTS=all npm run -s test:slow -- --testPathPatterns '$worst'"
 step nightly/containers containers 3600 suites '.ci/containers'
-step nightly/containers tutorials 3600 suites '.ci/servers && eval "$(compat-tests/containers/engine.sh)" && npm run -s compat -- tutorials'
+step nightly/containers tutorials 3600 suites '.ci/servers && eval "$(compat-tests/containers/engine.sh --for-compose)" && npm run -s compat -- tutorials'
 step nightly/kubernetes kubernetes 3400 suites 'eval "$(compat-tests/containers/engine.sh)" && npm run -s compat -- kubernetes'

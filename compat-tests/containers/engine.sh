@@ -4,6 +4,8 @@
 # A machine with Docker is left as it is. On Debian, as root, this installs podman and docker-compose, and makes the
 # images that docker/Dockerfile begins with from packages, so that no registry of images is needed. Where neither is
 # possible it ends with 1 and says why.
+#
+# With --for-compose it also changes one kernel setting of the machine, which networks of several containers need.
 set -euo pipefail
 
 exec 4>&2
@@ -39,7 +41,7 @@ printf 'unqualified-search-registries = ["docker.io"]\nshort-name-mode = "permis
 export CONTAINERS_CONF=$home/containers.conf CONTAINERS_REGISTRIES_CONF=$home/registries.conf
 # The bridge of a network changes its address while containers join. Those that are not told lose their name server for
 # half a minute.
-sysctl -q -w net.ipv4.conf.all.arp_notify=1 || echo 'networks may take a while'
+if [[ ${1-} == --for-compose ]]; then sysctl -q -w net.ipv4.conf.all.arp_notify=1 || echo 'networks may take a while'; fi
 
 debian=docker.io/library/debian:bookworm-slim
 podman image exists "$debian" || {
@@ -72,7 +74,10 @@ command -v docker-compose >/dev/null || [[ -x $home/compose/bin/docker-compose ]
 socket=$home/podman.sock
 answers() { curl -sf --unix-socket "$socket" http://podman/_ping >/dev/null; }
 answers || {
-  setsid podman system service --time=1800 "unix://$socket" </dev/null >"$home/service.log" 2>&1 3>&- 4>&- &
+  # With job control the service has a process group of its own, and outlives the caller.
+  set -m
+  nohup podman system service --time=1800 "unix://$socket" </dev/null >"$home/service.log" 2>&1 3>&- 4>&- &
+  set +m
   for _ in $(seq 100); do answers && break || sleep 0.1; done
   answers
 }

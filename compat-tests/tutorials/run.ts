@@ -3,7 +3,7 @@
  * (page.ts has the notation). A tutorial begins in an empty folder that has the clone as `pyralog`, with the `pyralog`
  * command on the PATH. It uses the ports that its page names, and does not start if one of them is taken.
  *
- * Without Docker, `compose` needs `eval "$(compat-tests/containers/engine.sh)"` first.
+ * Without Docker, `compose` needs `eval "$(compat-tests/containers/engine.sh --for-compose)"` first.
  * VERBOSE=1 prints the output of every command.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
