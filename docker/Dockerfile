@@ -17,14 +17,16 @@ COPY . .
 RUN npm run testkits -- executable && mv dist/executable/pyralog /usr/local/bin/
 
 # What scripts in containers use: bash, curl, wget, nc, ps, netstat and the usual small programs. Documentation, the
-# tools for disks and debuggers, the texts of package dialogs and the time zones with leap seconds are removed. Licenses stay.
+# tools for disks, hardware and debuggers, the texts of package dialogs and the time zones with leap seconds are removed.
+# Licenses stay. The Helm chart also uses Perl, which is part of every Debian.
 FROM debian:bookworm-slim AS system
 RUN apt-get update && apt-get install -y --no-install-recommends curl net-tools netcat-openbsd procps wget && \
   dpkg --purge --force-remove-protected e2fsprogs libext2fs2 libss2 logsave && \
   rm -rf /var/lib/apt/lists/* /var/lib/dpkg/*-old /var/cache/* /var/log/* /usr/lib/*/gconv && \
   cd /usr/share && mkdir licenses && tar -czf licenses/debian.tar.gz doc/*/copyright && \
   rm -rf bash-completion doc gcc gdb info lintian locale man zoneinfo/right && \
-  rm -f /sbin/*.bfs /sbin/*.cramfs /sbin/*.minix
+  cd /sbin && rm -f -- *.bfs *.cramfs *.minix *getty *swap* blk* blockdev chcpu chmem fsck fsfreeze fstrim hwclock \
+    isosize losetup mkfs rtcwake sulogin wipefs zramctl
 COPY --from=program /usr/local/bin/pyralog /usr/local/bin/
 COPY --from=program /pyralog/dist/executable /usr/share/licenses/pyralog
 COPY docker /docker
