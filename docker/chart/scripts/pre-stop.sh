@@ -1,38 +1,70 @@
 # shellcheck shell=bash
-# pre-stop.sh ADMIN_URL READY_SERVICE CLUSTER_DOMAIN: keeps the broker of a deleted pod running while the cluster needs it.
-# The caller limits the time.
-admin_url=$1 ready_service=$2 cluster_domain=$3
+# pre-stop.sh ADMIN_URL PEERS_SERVICE CLUSTER_DOMAIN STATE_PORT: keeps the broker of a deleted pod running while the
+# cluster needs it. The caller limits the time.
+admin_url=$1 peers_service=$2 cluster_domain=$3 state_port=$4
+state_file=/run/pyralog/stop-state
 
 # Kubernetes discards the output of a hook, so this writes to the broker's log.
 log() { echo "preStop: $*" >/proc/1/fd/2; }
 
-resolves() { getent hosts "$1.svc.$cluster_domain." >/dev/null; }
+get() { curl -fsk --noproxy '*' --max-time "$@"; }
 
-# This holds after an uninstallation, with restarts.force, and when all pods were deleted.
-# The second name rules out a failure of DNS itself.
-no_pod_stays() { ! resolves "$ready_service" && resolves kubernetes.default; }
-
-is_serving() { curl -fsk --noproxy '*' --max-time 5 -o /dev/null "$admin_url/readyz"; }
+is_serving() { get 5 "$admin_url/readyz" >/dev/null; }
 
 # This is curl's exit code for a refused connection.
 is_loading() { is_serving; (($? == 7)); }
 
+addresses_of() { getent ahosts "$1.svc.$cluster_domain." | awk '/STREAM/ { print $1 }'; }
+
+# announce STATE: tells the other pods that this one is `waiting` or `stopping`.
+announce() { echo "$1 $POD_NAME" >"$state_file.new" && mv "$state_file.new" "$state_file"; }
+
+# state_of ADDRESS: prints what a deleted pod announces, or `staying` for another pod whose broker runs, ready or not.
+state_of() {
+  local host=$1
+  [[ $host != *:* ]] || host=[$host]
+  get 2 "http://$host:$state_port" || { nc -z -w 2 "$1" "${CONTROLLER_ADDRESS##*:}" 2>/dev/null && echo staying; }
+}
+
+# The Service is missing after an uninstallation, and with restarts.force.
+other_states() {
+  for address in $(addresses_of "$peers_service"); do state_of "$address" & done | grep -v " $POD_NAME\$"
+}
+
+announce waiting
+perl "${0%/*}/serve-file.pl" "$state_port" "$state_file" || log 'Pods that are deleted together may stop together'
+
 # Process 1 ignores SIGTERM until it has a handler, so a broker that has only just started would run for the whole grace period.
 while is_loading; do sleep 1; done
 
-# A single failure may only be an election. But waiting is of no use to a broker that is broken or cannot be checked.
 failures=0
 logged=
-until [ -e /tmp/stop-now ] || no_pod_stays; do
-  result='The broker is not ready'
-  if is_serving && result=$(pyralog cluster can-stop "$POD_INDEX" --ignore-unavoidable 2>&1); then exit 0; fi
+while true; do
+  # Each pod announces before it looks, so of two pods at least one sees the other.
+  announce stopping
+  [ ! -e /tmp/stop-now ] || exit 0
+  others=$(other_states)
+  # The second name rules out a failure of DNS itself.
+  if ! grep -qx staying <<<"$others" && [ -n "$(addresses_of kubernetes.default)" ]; then exit 0; fi
+  first_rival=$(sed -n 's/^stopping .*-//p' <<<"$others" | sort -n | head -n 1)
+  if ! is_serving; then
+    result='The broker does not serve clients'
+  elif [ -n "$first_rival" ]; then
+    result="Node $POD_INDEX cannot stop: it is the turn of another deleted pod"
+  elif result=$(pyralog cluster can-stop "$POD_INDEX" --ignore-unavoidable 2>&1); then
+    exit 0
+  fi
   [ "$result" = "$logged" ] || log "$result"
   logged=$result
+  # A single failure may only be an election. But waiting is of no use to a broker that is broken or cannot be checked.
   if [[ $result == *'cannot stop:'* ]]; then
     failures=0
   elif ((++failures == 4)); then
     log 'Stopping without the check'
     exit 0
   fi
-  sleep 2
+  # Of the pods that see each other, the lowest does not yield.
+  ((POD_INDEX < ${first_rival:-0})) || announce waiting
+  # The pause varies, so that a pod does not always look during the check of another.
+  sleep "$((1 + RANDOM % 3)).$((RANDOM % 10))"
 done

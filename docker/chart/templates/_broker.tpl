@@ -125,8 +125,11 @@ lifecycle:
         - bash
         - /etc/pyralog/scripts/pre-stop.sh
         - {{ $scheme }}://localhost:{{ $.Values.ports.admin }}
-        - {{ include "pyralog.name" $ }}-ready.{{ $.Release.Namespace }}
+        - {{ include "pyralog.name" $ }}-peers.{{ $.Release.Namespace }}
         - {{ $.Values.clusterDomain }}
+        {{- $free := untilStep 9645 9652 1 }}
+        {{- range $.Values.derived.ports }}{{ $free = without $free (int .) }}{{ end }}
+        - {{ first $free | quote }}
 {{- end }}
 {{- end }}
 {{- end -}}

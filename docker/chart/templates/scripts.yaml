@@ -7,8 +7,9 @@ metadata:
 data:
   # Tells start.sh which pods have a Service.
   replicas: {{ quote .Values.replicas }}
-  # The next upgrade keeps this number.
+  # The next upgrade keeps these numbers.
   voters: {{ quote .Values.derived.voters }}
+  keptServices: {{ int .Values.derived.live.keptServices | quote }}
   {{- range $path, $_ := .Files.Glob "scripts/*" }}
   {{ base $path }}: | {{- $.Files.Get $path | trim | nindent 4 }}
   {{- end }}

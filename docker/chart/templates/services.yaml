@@ -31,20 +31,36 @@ spec:
     {{- end }}
 {{- if not .Values.restarts.force }}
 ---
-# Has a DNS name only while some pod is ready and is not being deleted. scripts/pre-stop.sh waits only then.
+# Lists the pods for scripts/pre-stop.sh, which does not wait without it.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $name }}-ready
+  name: {{ $name }}-peers
   labels: {{- include "pyralog.labels" . | nindent 4 }}
 spec:
   clusterIP: None
+  publishNotReadyAddresses: true
   selector: {{- include "pyralog.selector" . | nindent 4 }}
   ports:
     - name: client
       port: {{ .Values.ports.client }}
 {{- end }}
 {{- $external := .Values.external }}
+{{- $kept := int .Values.derived.live.keptServices }}
+{{- range until $kept }}
+---
+# Makes an uninstallation delete the kept Service of the same name.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-broker-{{ . }}
+  labels: {{- include "pyralog.labels" $ | nindent 4 }}
+  annotations:
+    helm.sh/hook: post-delete
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+spec:
+  clusterIP: None
+{{- end }}
 {{- range until (int .Values.replicas) }}
 ---
 # An address that outlives the pod. It exists even if it is not advertised, so that a rolling update can change that.
@@ -53,6 +69,11 @@ kind: Service
 metadata:
   name: {{ $name }}-broker-{{ . }}
   labels: {{- include "pyralog.labels" $ | nindent 4 }}
+  {{- if lt . $kept }}
+  annotations:
+    # After a rollback to a chart without this Service, the broker advertises it until its pod has been replaced.
+    helm.sh/resource-policy: keep
+  {{- end }}
 spec:
   publishNotReadyAddresses: true
   selector:
