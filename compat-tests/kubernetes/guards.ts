@@ -1,6 +1,6 @@
 /** Upgrades, restarts and an uninstallation while a pod is down. */
 import assert from 'node:assert/strict';
-import type { Release } from './release';
+import { type Release, until } from './release';
 import type { Scenario } from './scenario';
 
 /** An invalid image name stands in for a node or a volume that is unavailable. */
@@ -22,13 +22,27 @@ export const guards: Scenario = {
   name: 'guards',
   needsNetwork: false,
   async run(release, check) {
-    await check('an upgrade that would stop a second broker is rejected', async () => {
+    await check('two pods that are deleted together stop one after the other', async () => {
       await release.step('install');
       await release.pyralog('topic create orders -r 3');
+      // The replacements run no broker, so the second pod has to wait for as long as the test looks.
+      await release.upgrade({ maintenance: true }, '');
+      await release.shell('kubectl delete pod pyralog-1 pyralog-2 --wait=false');
+      const log = await until('one of the pods to wait for the other', () =>
+        release.shell(
+          'for n in 1 2; do kubectl logs pyralog-$n || true; done | grep "cannot stop: .* would take no writes"',
+        ),
+      );
+      await release.pyralog('topic create still-writable -r 2');
+      await release.upgrade({ maintenance: false }, '');
+      await release.shell(`kubectl delete pod pyralog-${log.includes('Node 1') ? 2 : 1} --ignore-not-found`);
+      await release.untilReady(3);
+    });
+    await check('an upgrade that would stop a second broker is rejected', async () => {
       await breakFirstPod(release);
       const before = await release.readyPods();
       const change = { config: { 'log.retention.hours': 100 } };
-      await assert.rejects(release.upgrade(change, ''), /pyralog-0 is not ready/);
+      await assert.rejects(release.upgrade(change, ''), /only 2 of 3 pods are ready/);
       await release.step('forbid-founding');
       assert.deepEqual(await release.readyPods(), before);
     });
@@ -58,9 +72,19 @@ export const guards: Scenario = {
       await release.shell('kubectl rollout status statefulset/pyralog --timeout=280s');
       await release.upgrade({ restarts: { force: false } });
     });
-    await check('a waiting pod does not hold up an uninstallation', async () => {
+    await check('a pod also waits if the only other broker is not ready', async () => {
+      await release.upgrade({ updateStrategy: { type: 'OnDelete' } }, '');
+      // Nothing opens this gate, so the new pod serves and stays unready, like one that is catching up.
+      const patch = { spec: { template: { spec: { readinessGates: [{ conditionType: 'Never' }] } } } };
+      await release.shell(`kubectl patch statefulset pyralog -p '${JSON.stringify(patch)}'
+        kubectl delete pod pyralog-1`);
+      await release.untilReady(3);
       await breakFirstPod(release);
       await deleteNeededPod(release);
+      // This outlasts the DNS entries from before the deletion.
+      await assert.rejects(release.shell('kubectl delete pod pyralog-2 --timeout=20s'), /timed out|deadline/);
+    });
+    await check('a waiting pod does not hold up an uninstallation', async () => {
       await release.shell(
         'helm uninstall pyralog; kubectl wait pod pyralog-1 pyralog-2 --for=delete --timeout=150s',
       );

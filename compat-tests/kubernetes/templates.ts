@@ -37,6 +37,11 @@ async function rejectsMistakes(): Promise<void> {
     [{ ...secured(), ...securedInside, external: { enabled: true } }, /set listeners.external.protocol/],
     [{ external: { enabled: true, addresses: ['a', 'b'] } }, /one for each of 3 brokers/],
     [{ external: { enabled: true }, ports: { client: 9094 } }, /ports must differ/],
+    [{ storage: { size: null } }, /missing property 'size'/],
+    [
+      { ...secured(), sasl: { existingSecret: 's', users: [{ name: 'a', acls: [{ topic: 't' }] }] } },
+      /of a needs one of operation/,
+    ],
     [{ rackAwareness: { enabled: true }, config: { 'broker.rack': 'a' } }, /broker.rack is set/],
   ] as const)
     await assert.rejects(render(values), message);
@@ -69,6 +74,31 @@ async function appliesUsualValues(): Promise<void> {
   assert.equal(spec.containers[0].lifecycle, undefined);
   assert.match(text, /sizeLimit: 1Gi/);
   assert.equal(text.match(/--override=(?:registry\.port=8081|rest\.port=8082)| port: 808[12]$/gm)?.length, 6);
+}
+
+async function takesUntidyValues(): Promise<void> {
+  const spelled = (spell: (value: unknown) => unknown) => ({
+    podAnnotations: { scrape: spell(true) },
+    commonLabels: { account: spell(12_345_678) },
+    nodeSelector: { gpu: spell(false) },
+    extraEnvVars: [
+      { name: 'A', value: spell(0) },
+      { name: 'B', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } },
+    ],
+    seeds: [{ topic: 'orders' }],
+  });
+  assert.equal(
+    await render({
+      ...spelled((value) => value),
+      imagePullSecrets: ['registry'],
+      config: { largest: 2 ** 63, list: [10_000_000, 'a'], unset: null },
+    }),
+    await render({
+      ...spelled(String),
+      imagePullSecrets: [{ name: 'registry' }],
+      config: { largest: '9223372036854775807', list: '10000000,a' },
+    }),
+  );
 }
 
 async function addsOptionalObjects(): Promise<void> {
@@ -118,20 +148,48 @@ async function permitsFounding(): Promise<void> {
 }
 
 /** `helm template` finds no objects, so a copy of the chart looks them up in its values. */
-async function keepsVolumes(): Promise<void> {
+async function judgesUpgrades(): Promise<void> {
   const chart = mkdtempSync(join(tmpdir(), 'pyralog-chart-'));
-  const upgrade = (whenDeleted: string) => {
-    const StatefulSet = { spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted } } };
-    const found = { StatefulSet, Pod: { spec: {}, status: {} }, ConfigMap: {} };
-    return render({ found }, ['--is-upgrade', '--skip-schema-validation'], chart);
+  const installed = objectOf(await render({}), 'StatefulSet').spec;
+  const upgrade = (ready: number, updated: number, values: object, spec = {}, changedAt = '00:00:01') => {
+    const condition = {
+      type: 'DisruptionAllowed',
+      status: 'False',
+      lastTransitionTime: `2020-01-01T${changedAt}Z`,
+    };
+    const found = {
+      StatefulSet: {
+        spec: { ...installed, ...spec },
+        status: { readyReplicas: ready, updatedReplicas: updated },
+      },
+      PodDisruptionBudget: {
+        metadata: { creationTimestamp: '2020-01-01T00:00:00Z' },
+        status: { conditions: [condition] },
+      },
+      ConfigMap: { data: { nodes: '3' } },
+    };
+    return render({ ...values, found }, ['--is-upgrade', '--skip-schema-validation'], chart);
   };
+  const change = { image: 'other' };
+  const replacesAll = /hook: pre-upgrade/;
   try {
     cpSync(CHART, chart, { recursive: true });
     const path = join(chart, 'templates/_live.tpl');
     const lookup = /lookup "\S+" "(\w+)" \S+ (?:\(.*?\)|\S+)/g;
     writeFileSync(path, readFileSync(path, 'utf8').replace(lookup, '$$.Values.found.$1'));
-    assert.match(await upgrade('Retain'), /hook: pre-upgrade/);
-    await assert.rejects(upgrade('Delete'), /would delete the volumes/);
+    assert.doesNotMatch(await upgrade(3, 3, change), replacesAll);
+    assert.doesNotMatch(await upgrade(2, 3, {}), replacesAll);
+    assert.doesNotMatch(await upgrade(2, 1, change), replacesAll);
+    assert.doesNotMatch(await upgrade(3, 4, change, { replicas: 4 }), replacesAll);
+    await assert.rejects(upgrade(2, 3, change), /only 2 of 3 pods/);
+    await assert.rejects(upgrade(1, 1, change), /only 1 of 3 pods/);
+    await assert.rejects(upgrade(2, 1, {}, { updateStrategy: { type: 'OnDelete' } }), /only 2 of 3 pods/);
+    assert.match(await upgrade(3, 3, secured()), replacesAll);
+    await assert.rejects(upgrade(2, 1, secured()), /before the last one has reached all pods/);
+    assert.match(await upgrade(0, 3, change), /nodes: "3".*hook: pre-upgrade/s);
+    assert.match(await upgrade(0, 3, {}, {}, '00:01:00'), /nodes: "0"/);
+    const ownsVolumes = { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } };
+    await assert.rejects(upgrade(0, 3, change, ownsVolumes), /would delete the volumes/);
   } finally {
     rmSync(chart, { recursive: true });
   }
@@ -175,10 +233,14 @@ export const templates: Suite = {
     );
     await report.case('values that cannot work are rejected', rejectsMistakes);
     await report.case('the usual values reach the pods', appliesUsualValues);
+    await report.case('untidy values give the same objects as tidy ones', takesUntidyValues);
     await report.case('alerts, a monitor and a network policy are added on request', addsOptionalObjects);
     await report.case('brokers plan for the memory limit and never for the request', plansMemory);
     await report.case('an installation permits founding, and each release has its own id', permitsFounding);
-    await report.case('an upgrade does not replace a StatefulSet that owns its volumes', keepsVolumes);
+    await report.case(
+      'an upgrade rolls, replaces all pods or fails, as their state requires',
+      judgesUpgrades,
+    );
     await report.case("the values of earlier releases give the same objects as today's", takesEarlierValues);
   },
 };

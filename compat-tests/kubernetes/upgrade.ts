@@ -42,6 +42,11 @@ export const upgrade: Scenario = {
       await traffic.flows();
       await assertValuesApply(release);
     });
+    await check('an upgrade needs no permission beyond the objects of the release', async () => {
+      await release.shell(`kubectl create role deployer --verb='*' --resource=secrets,configmaps,services,statefulsets,pdb
+        kubectl create rolebinding deployer --role=deployer --user=deployer`);
+      await release.upgrade({}, '--kube-as-user=deployer');
+    });
     await check("a restart does not leave Java waiting for a pod's old address", () =>
       traffic.assertNoStall(() => release.step('restart')),
     );
@@ -57,10 +62,19 @@ export const upgrade: Scenario = {
       await release.wipe(1);
       await release.untilReady(3);
     });
-    await check('the release is rolled back to 0.4.0', async () => {
+    await check('the release is rolled back to 0.4.0, and the advertised addresses stay', async () => {
       await release.shell('helm rollback pyralog 1 --wait');
+      await release.shell(`for n in 0 1 2; do kcat -L -m 30 -b pyralog-broker-$n.${release.namespace}; done`);
       await traffic.flows();
     });
     await check('no record is lost or duplicated', () => traffic.assertExactCount());
+    await check(
+      'a second upgrade takes those Services over, and an uninstallation deletes them',
+      async () => {
+        await release.upgrade({ updateStrategy: { type: 'OnDelete' } }, '');
+        await release.shell('helm uninstall pyralog');
+        assert.equal(await release.shell('kubectl get services -o name'), '');
+      },
+    );
   },
 };

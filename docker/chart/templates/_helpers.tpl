@@ -35,9 +35,15 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ include "pyralog.domain" . | sha256sum | trunc 21 }}A
 {{- end -}}
 
-{{/* A value of `config` as text. Helm would print large numbers with an exponent. */}}
+{{/* A value as text. Helm would print large numbers with an exponent, and rounds Kafka's largest one up. */}}
 {{- define "pyralog.text" -}}
-{{- if kindIs "string" . }}{{ . }}{{ else if kindIs "slice" . }}{{ join "," . }}{{ else }}{{ toJson . }}{{ end -}}
+{{- if kindIs "string" . -}}
+{{ . }}
+{{- else if kindIs "slice" . -}}
+{{ range $index, $element := . }}{{ if $index }},{{ end }}{{ include "pyralog.text" $element }}{{ end }}
+{{- else -}}
+{{ toJson . | replace "9223372036854776000" "9223372036854775807" }}
+{{- end -}}
 {{- end -}}
 
 {{/* One word of a shell command. */}}

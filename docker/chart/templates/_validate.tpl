@@ -67,6 +67,12 @@
     {{- fail (printf "the name %s belongs to the chart: remove it from sasl.users" .name) -}}
   {{- end -}}
   {{- if and .acls (not $sasl.authorizer) }}{{ fail (printf "the ACLs of %s need sasl.authorizer=true" .name) }}{{ end -}}
+  {{- $user := .name -}}
+  {{- range .acls -}}
+    {{- if not (and (or .operation .producer .consumer) (or .topic .group .transactionalId .cluster)) -}}
+      {{- fail (printf "the ACL %s of %s needs one of operation, producer and consumer, and one of topic, group, transactionalId and cluster" (toJson .) $user) -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 {{- if and $sasl.existingSecret $sasl.authorizer (not (has "super.users" $keys)) -}}
   {{- range $listener, $protocol := omit $protocols "external" -}}
@@ -87,6 +93,10 @@
       {{- fail (printf "clients inside Kubernetes need %s, but those outside would need only %s: set listeners.external.protocol" $protocols.client $protocols.external) -}}
     {{- end -}}
   {{- end -}}
+{{- end -}}
+{{- $lastService := printf "%s-%d-external" (include "pyralog.name" .) (sub $replicas 1) -}}
+{{- if and (ne $external.type "localhost") (gt (len $lastService) 63) -}}
+  {{- fail (printf "the name of the Service %s has more than 63 characters: shorten the name of the release" $lastService) -}}
 {{- end -}}
 {{- if and $external.addresses $external.domain }}{{ fail "set only one of external.addresses and external.domain" }}{{ end -}}
 {{- if and (gt (len $external.addresses) 1) (lt (len $external.addresses) $replicas) -}}

@@ -29,6 +29,16 @@ Only the first call does the work, so all templates see the same state of the ru
     {{- end -}}
     {{- $_ := set $values $group $defaults -}}
   {{- end -}}
+  {{- /* Kubernetes takes only text in these places, where YAML reads 9644 as a number and true as a Boolean. */ -}}
+  {{- $maps := list $values.podAnnotations $values.podLabels $values.commonLabels $values.nodeSelector $values.monitoring.labels $values.external.annotations $values.serviceAccount.annotations -}}
+  {{- range $map := concat $maps ($values.extraEnvVars | default list) ($values.extraEnv | default list) | compact -}}
+    {{- range $key, $value := $map -}}
+      {{- if not (has (kindOf $value) (list "map" "invalid")) }}{{ $_ := set $map $key (include "pyralog.text" $value) }}{{ end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $pullSecrets := list -}}
+  {{- range $values.imagePullSecrets }}{{ $pullSecrets = append $pullSecrets (kindIs "string" . | ternary (dict "name" .) .) }}{{ end -}}
+  {{- $_ := set $values "imagePullSecrets" $pullSecrets -}}
   {{- if and $values.sasl.existingSecret (not (has "admin.token" (keys $values.config $values.secretConfig))) -}}
     {{- $_ := set $values.secretConfig "admin.token" (dict "name" $values.sasl.existingSecret "key" "token") -}}
   {{- end -}}

@@ -1,3 +1,4 @@
+{{- include "pyralog.prepare" . -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

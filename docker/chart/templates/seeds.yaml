@@ -1,3 +1,4 @@
+{{- include "pyralog.prepare" . -}}
 {{- if .Values.seeds -}}
 apiVersion: v1
 kind: ConfigMap
