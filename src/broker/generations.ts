@@ -202,7 +202,7 @@ export class Generations {
   #schedule(): void {
     if (this.#timer !== null || !this.#isOpen) return;
     const { monotonic } = this.#options.host;
-    const isSteady = monotonic.nowMs() - this.#savedAtMs < DELAY_MS_MIN;
+    const isSteady = this.#isSaving || monotonic.nowMs() - this.#savedAtMs < DELAY_MS_MIN;
     this.#delayMs = isSteady ? Math.min(2 * this.#delayMs, DELAY_MS_MAX) : DELAY_MS_MIN;
     this.#timer = monotonic.after(this.#delayMs, () => this.#save());
   }

@@ -239,3 +239,19 @@ test('a closed node begins no generation, and ignores objections', () => {
   pass();
   expect([one.stored.generation, one.rollbacks]).toEqual([1, 0]);
 });
+
+test.each([0, 5, 50, 500].flatMap((syncMs) => [1, 20].map((intervalMs) => [syncMs, intervalMs])))(
+  'with an fsync of %i ms and a write every %i ms, a generation lasts about 3.2 s',
+  (syncMs, intervalMs) => {
+    one.machine.disk.faults.syncMs = syncMs;
+    const writeFor = (durationMs: number): number => {
+      for (let passedMs = 0; passedMs < durationMs; passedMs += intervalMs) {
+        one.generations.noteWrite();
+        pass(intervalMs);
+      }
+      return one.stored.generation;
+    };
+    const before = writeFor(10_000);
+    expect([9, 10, 11]).toContain(writeFor(32_000) - before);
+  },
+);
