@@ -116,6 +116,11 @@ export function drainWarning(
   return `Without broker ${leaving.id}, ${counted(exposed.length, 'partition')} cannot survive the loss of a rack. Add a broker to its rack or to a new one`;
 }
 
+export function removalWarning(leaving: ClusterNode, nodes: readonly ClusterNode[]): string | null {
+  if (!leaving.isVoter || nodes.filter(({ isVoter }) => isVoter).length !== 3) return null;
+  return `Without node ${leaving.id}, two voters remain, and the cluster has no controller while either is down. Add a third with "pyralog cluster add ID --voter"`;
+}
+
 /** The node that takes a vote: of the same role if possible, and then in the rack with the fewest other voters. */
 export function heirOf(
   leaving: ClusterNode,
@@ -190,6 +195,8 @@ async function retire(
   const heir = heirOf(node, before.nodes, drained);
   if (passesVote && heir === undefined)
     throw new ArgumentError(`No node can take the vote of node ${nodeId}: start another one first`);
+  const warning = isReplaced ? null : removalWarning(node, before.nodes);
+  if (warning !== null) tell(`warning: ${warning}\n`);
   await evacuate(session, nodeId);
   if (passesVote) await setVoter(cluster, heir!, true);
   if (node.isVoter) await setVoter(cluster, node, false);

@@ -1,4 +1,4 @@
-import { drainWarning, heirOf } from '../../../../src/cli/commands/cluster-changes';
+import { drainWarning, heirOf, removalWarning } from '../../../../src/cli/commands/cluster-changes';
 import type { ClusterNode } from '../../../../src/client/admin/membership';
 import { runOnCluster } from './scripted-cluster';
 
@@ -7,6 +7,14 @@ const nodesIn = (racks: string): ClusterNode[] =>
   [...racks].map(
     (rack, id) => ({ id, rack, address: `b${id}:9092`, isAlive: true, isVoter: id < 3 }) as ClusterNode,
   );
+
+test('a removal warns only if it leaves two voters', () => {
+  const nodes = nodesIn('aaaa');
+  expect(removalWarning(nodes[2]!, nodes)).toMatch(/^Without node 2, two voters remain/);
+  expect(removalWarning(nodes[3]!, nodes)).toBeNull();
+  const fourVoters = nodes.map((node) => ({ ...node, isVoter: true }));
+  expect(removalWarning(fourVoters[2]!, fourVoters)).toBeNull();
+});
 
 test.each([
   ['abcb', '1 partition'],
