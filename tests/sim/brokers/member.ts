@@ -210,13 +210,15 @@ export class Member extends Reader {
     const sentMs = scheduler.nowMs;
     const { errorCode } = await this.request(node, exchange, body);
     const maxWaitMs = Math.min(this.scene.plan.sessionMs, REBALANCE_TIMEOUT_MS);
+    const mayHaveExpired = scheduler.nowMs - this.#heardMs >= maxWaitMs;
     check(
-      errorCode !== ErrorCode.UNKNOWN_MEMBER_ID || scheduler.nowMs - this.#heardMs >= maxWaitMs,
+      errorCode !== ErrorCode.UNKNOWN_MEMBER_ID || mayHaveExpired,
       () => `${this.groupId}: ${this.name} was expelled, though it was heard at ${this.#heardMs}`,
     );
     if (rejoinCodes.has(errorCode)) return false;
     accept(errorCode, `Heartbeat of ${this.groupId}`);
-    this.#heardMs = sentMs;
+    // As in Kafka, a coordinator that is loading accepts every heartbeat, even one whose session has expired.
+    if (!mayHaveExpired) this.#heardMs = sentMs;
     return true;
   }
 
