@@ -42,5 +42,8 @@ function atInterBrokerListener(
   // A controller does not send the metadata log over a weaker listener than its own.
   if (peerListener !== null && !fitsLinks && !isInterBroker) return [];
   if (security.loginFor(own).problem !== null) return fallback;
-  return [{ host, port, listenerName: own.name, isInterBroker }, ...fallback];
+  return [
+    { host, port, listenerName: own.name, isInterBroker },
+    ...fallback.map((address) => ({ ...address, isFallback: true })),
+  ];
 }

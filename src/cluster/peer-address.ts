@@ -9,6 +9,8 @@ export interface Address {
   readonly isInterBroker?: boolean;
   /** It is dialled only after the node has sent a hello without `hasOwnSettings`. */
   readonly isForOlderPeer?: boolean;
+  /** The proper settings have been rejected. Their error is the one to log, because these may never have fitted. */
+  readonly isFallback?: boolean;
 }
 
 /**

@@ -570,7 +570,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
       return this.#route.fail(error === null ? 'the connection was closed' : reasonOf(error));
     if (link === this.#out || this.#overdue.has(link)) this.#countRejection(error);
     if (link !== this.#out) {
-      if (this.#overdue.delete(link)) this.#noteDialError(error);
+      if (this.#overdue.delete(link)) this.#noteDialError(link, error);
       return;
     }
     if (codeOf(error) === 'ETIMEDOUT') {
@@ -586,12 +586,13 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (isUnreached || this.#rejections.fault !== null) this.#peersFault = undefined;
   }
 
-  #noteDialError(error: Error | null): void {
-    if (codeOf(error) !== 'ECONNREFUSED' && isFault(error))
+  #noteDialError(link: DialledLink | null, error: Error | null): void {
+    if (link?.address.isFallback !== true && codeOf(error) !== 'ECONNREFUSED' && isFault(error))
       this.#noteObstacle(`The link to ${this.#name} fails: ${reasonOf(error)}`);
   }
 
   #onAttemptEnded(outcome: FailedDials['outcome'], error: Error | null): void {
+    const ended = this.#out;
     this.#out = null;
     this.#outcome = outcome;
     const attempt = this.#route?.stop();
@@ -604,7 +605,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     }
     attempt?.close();
     this.#isRefused = codeOf(error) === 'ECONNREFUSED';
-    this.#noteDialError(error);
+    this.#noteDialError(ended, error);
     this.#break();
     // While the process still has a link to this node it is alive, even if it refuses new connections.
     if (this.#isRefused && this.#in === null) this.#lose('it refuses connections');

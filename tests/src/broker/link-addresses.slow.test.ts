@@ -196,3 +196,17 @@ test.each<[string, Settings, string]>([
   await cluster.until(started);
   expect(cluster.node(1).lines.join()).toContain(`Controller listener EXTRA stays closed: ${reason}`);
 });
+
+test("a wrong password is logged once, without the failures of the controller listener's settings", async () => {
+  const cluster = new ClusterWorld(
+    dedicated([1, 2, 3], (nodeId) => ({
+      ...loginOf('inner', 'SCRAM-SHA-256', 'inner', `password-${nodeId}`),
+      'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-256',
+    })),
+  );
+  await cluster.start();
+  await cluster.untilTrue(() => faultsAt(cluster, 1).length === 2);
+  expect(cluster.node(2).lines.filter((line) => line.includes('The link to node 3'))).toEqual([
+    expect.stringContaining('invalid credentials'),
+  ]);
+});
