@@ -27,6 +27,8 @@ export interface BackupManifest {
   readonly voterIds: readonly number[];
   /** The highest values that the cluster was known to have issued. */
   readonly floors: IdFloors;
+  /** The leader epochs of `__consumer_offsets`, by partition, as far as known. Releases up to 0.4.0 do not write them. */
+  readonly coordinatorEpochs?: Readonly<Record<number, number>>;
   /** Records of the metadata log, in Base64. */
   readonly records: readonly string[];
   /** Secrets, which brokers do not disclose. */

@@ -25,7 +25,7 @@ import type { MachineRecord } from '../../replicated/machine';
 import { counted } from '../../text/counted';
 import { version } from '../../version';
 import { concerning } from '../kafka-dir/errors';
-import { replayGroups } from '../kafka-dir/groups';
+import { replayGroups, restoredEpochOf } from '../kafka-dir/groups';
 import { withNewStores } from '../kafka-dir/new-stores';
 import { batchesOf } from '../kafka-dir/record-batches';
 import { TransactionOutcomes } from '../kafka-dir/transactions';
@@ -188,7 +188,10 @@ class ClusterLoad {
     const { offsets, others } = await replayGroups(savedBatches(this.#options.folder, saved), () => false);
     // The first start removes the members among `others`: see `coordinator/group/rewound-members.ts`.
     const units = new Map([[1, others.map((record) => [record])]]);
-    for (const { batchEpoch, committed, group, partition, topic } of offsets) {
+    const { coordinatorEpochs, floors } = this.#options.manifest;
+    const coordinatorEpoch = coordinatorEpochs?.[saved.partition] ?? floors.leaderEpoch;
+    for (const stored of offsets) {
+      const { committed, group, partition, topic } = stored;
       const endOffset = this.#endOffsets.get(partitionKey({ topic, partition }));
       if (endOffset === undefined) continue;
       const isBeyondEnd = committed.offset > endOffset;
@@ -197,7 +200,7 @@ class ClusterLoad {
         this.#options.warn(
           `Group ${group} had committed offset ${committed.offset} of ${partitionName({ topic, partition })}, which ends at ${endOffset}. It continues from there`,
         );
-      // The epoch tells whether the offset predates a recovery: see `partition/raft/surviving-offsets.ts`.
+      const batchEpoch = restoredEpochOf(stored, coordinatorEpoch, floors.leaderEpoch);
       if (!units.has(batchEpoch)) units.set(batchEpoch, []);
       units.get(batchEpoch)!.push([offsetRecord(group, topic, partition, { ...committed, offset })]);
     }

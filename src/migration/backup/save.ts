@@ -9,6 +9,7 @@ import { inParallel, transfersAtOnce } from '../../data-dir/files';
 import { schemaIdMaxOf } from '../../data-dir/rewound-start';
 import { buildDirectory, removeTree } from '../../data-dir/staging';
 import { highestFloors, NO_FLOORS, storedFloors } from '../../host/id-floors';
+import { CONSUMER_OFFSETS_TOPIC_NAME } from '../../metadata/internal-topics';
 import { encodeMetadataRecord } from '../../metadata/records';
 import { SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
 import { CopyError, REPLICA_ATTEMPTS_MAX, ReplicaChangedError } from '../common/errors';
@@ -72,6 +73,7 @@ export function backUpCluster(
       clusterId,
       voterIds,
       floors: storedFloors(floors),
+      coordinatorEpochs: copies.coordinatorEpochs,
       records,
       omittedSettings,
       partitions,
@@ -87,6 +89,7 @@ class PartitionCopies {
   /** The names of the compacted topics. */
   readonly compacted = new Set<string>();
   readonly highest = { ...NO_FLOORS };
+  readonly coordinatorEpochs: Record<number, number> = {};
 
   constructor(
     private readonly cluster: Cluster,
@@ -95,7 +98,11 @@ class PartitionCopies {
 
   async save(partitions: readonly CutPartition[]): Promise<void> {
     for (const topic of (await this.cluster.describe(null)).topics)
-      for (const { leaderEpoch } of topic.partitions) this.#note('leaderEpoch', leaderEpoch);
+      for (const { index, leaderEpoch, leaderId } of topic.partitions) {
+        this.#note('leaderEpoch', leaderEpoch);
+        if (topic.name === CONSUMER_OFFSETS_TOPIC_NAME && leaderId >= 0)
+          this.coordinatorEpochs[index] = leaderEpoch;
+      }
     await inParallel(partitions, transfersAtOnce(), async (at) => {
       this.saved.set(at, await this.#copy(at, at.range?.startOffset ?? 0, at.range?.endOffset ?? 0));
     });

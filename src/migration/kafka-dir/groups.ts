@@ -10,6 +10,8 @@ import {
   recordsOf,
 } from '../../../protocol/batch';
 import type { CommittedOffset } from '../../coordinator/group/offset-records';
+import { RECOVERY_TERM_GAP } from '../../partition/raft/recovered';
+import { limitingEpoch } from '../../partition/raft/surviving-offsets';
 import type { MachineRecord } from '../../replicated/machine';
 import { KafkaDirectoryError } from './errors';
 import type { BatchChunk } from './segments';
@@ -23,6 +25,20 @@ export interface GroupOffset {
   readonly batchEpoch: number;
   /** The leader epoch that the client has committed, which `committed` omits; -1 if none. */
   readonly consumedEpoch: number;
+}
+
+/**
+ * The epoch of the batch for an offset, such that it is served as it was at the backup. The restore drops the epoch that
+ * the client committed, and moves the coordinator above `highestEpoch`, so the batch alone must give the same limit.
+ */
+export function restoredEpochOf(
+  { batchEpoch, committed, consumedEpoch }: GroupOffset,
+  coordinatorEpoch: number,
+  highestEpoch: number,
+): number {
+  const limit = limitingEpoch({ ...committed, leaderEpoch: consumedEpoch }, batchEpoch, coordinatorEpoch);
+  // This is the inverse of `lastEpochBeforeJump`.
+  return Math.max(batchEpoch, (limit === null ? highestEpoch : consumedEpoch) - RECOVERY_TERM_GAP / 2);
 }
 
 export interface GroupState {

@@ -1,7 +1,13 @@
 import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
+import { offlineHost } from '../../../../src/data-dir/directory';
+import { storeDirectory } from '../../../../src/data-dir/location';
+import type { RecoveryStep } from '../../../../src/data-dir/recovery-plan';
+import { applyRecovery } from '../../../../src/data-dir/recovery-steps';
+import { uuidOf } from '../../../../src/migration/common/uuid';
+import { clockEpoch } from '../../../../src/partition/raft/recovered';
 import { useSites } from '../../../support/backup-sites';
 
-const { run, start } = useSites();
+const { path, run, start } = useSites();
 
 test('offsets from several leader epochs are restored, and only one beyond its log is changed', async () => {
   const at = (partition: number, offset: number) => ({ topic: 't', partition, offset });
@@ -30,4 +36,30 @@ test('offsets from several leader epochs are restored, and only one beyond its l
     at(2, 2),
     at(3, 2),
   ]);
+});
+
+test.each([
+  ['after the epochs of its partition alone have jumped', false, 2],
+  ['before all epochs have jumped', true, 1],
+])('an offset that was committed %s is restored as it was served', async (_, isBefore, offset) => {
+  const commit = [{ topic: 't', partition: 0, offset: 2 }];
+  const first = await start('data');
+  await first.create('t');
+  await first.write('t', ['a']);
+  if (isBefore) await commitOffsets(first.cluster, 'g', commit);
+  const steps: RecoveryStep[] = [];
+  for (const name of isBefore ? ['t', '__consumer_offsets'] : ['t']) {
+    const topicId = uuidOf((await first.cluster.topic(name)).id);
+    const knownTerm = clockEpoch(Date.now());
+    steps.push({ name, topicName: name, topicId, partition: 0, outcome: 'kept', knownTerm });
+  }
+  await first.stop();
+  await applyRecovery(offlineHost(storeDirectory(path('data'))), steps, []);
+  const { address, cluster, write } = await start('data');
+  await write('t', ['b', 'c']);
+  if (!isBefore) await commitOffsets(cluster, 'g', commit);
+  expect(await committedOffsets(cluster, 'g')).toMatchObject([{ offset }]);
+  await run(`backup @backup -b ${address}`);
+  await run('restore @backup @restored');
+  expect(await committedOffsets((await start('restored')).cluster, 'g')).toMatchObject([{ offset }]);
 });
