@@ -8,7 +8,7 @@ export class FollowedTime {
 
   constructor(public ms: number) {}
 
-  /** Call it after each response, with the end of the copy including its batches. */
+  /** Call it when a response is stored, with the time of its arrival and the committed end of the copy. */
   note(nowMs: number, endOffset: number, sourceEndOffset: number): void {
     if (this.#target !== null && endOffset < this.#target.endOffset) return;
     this.ms = endOffset >= sourceEndOffset ? nowMs : (this.#target?.atMs ?? this.ms);

@@ -84,6 +84,11 @@ export class PartitionCopy {
   #emptyCount = 0;
   #problem: { text: string; isStop: boolean; readonly sinceMs: number; isLogged: boolean } | null = null;
   #retryMs = RETRY_MS_MIN;
+  /** Raising `delete.retention.ms` does not keep the tombstones whose removal is already scheduled. */
+  #deleteRetentionMsMin: number;
+  /** In broker time, like `followed`: the end of the last interruption, and the last warning about tombstones. */
+  #resumedAtMs = Number.NEGATIVE_INFINITY;
+  #warnedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     readonly replica: PartitionReplica,
@@ -92,6 +97,7 @@ export class PartitionCopy {
     followedMs: number | null,
   ) {
     this.leaderEpoch = replica.leaderEpoch;
+    this.#deleteRetentionMsMin = replica.config.deleteRetentionMs;
     this.followed = new FollowedTime(followedMs ?? host.brokerTime.nowMs());
   }
 
@@ -127,6 +133,7 @@ export class PartitionCopy {
   /** After any interruption the source may have another log, so its batch at our end is compared first. */
   follow(leader: SourceLeader): void {
     this.leader = leader;
+    this.#resumedAtMs = this.host.brokerTime.nowMs();
     this.#held = null;
     this.#isChecked = false;
     this.#emptyCount = 0;
@@ -305,7 +312,12 @@ export class PartitionCopy {
     }
     noteTransactions(this.#open, next.batches);
     if (!hasOlderRecords) this.followed.restart(atMs);
-    this.followed.note(atMs, next.endOffset, this.#sourceEndOffset);
+    const sourceEndOffset = this.#sourceEndOffset;
+    const finish = (): void => {
+      // Records that are not committed here may have to be fetched again.
+      this.followed.note(atMs, replica.highWatermark, sourceEndOffset);
+      this.#recovered();
+    };
     if (isSkipping && hasOlderRecords)
       this.logger.warn(
         `${replica.name}: the source deleted offsets ${baseOffset} to ${sourceStartOffset - 1} before they were copied`,
@@ -313,29 +325,45 @@ export class PartitionCopy {
     const startOffset = Math.min(sourceStartOffset, next.endOffset);
     const movesStart = startOffset > Math.max(replica.startOffset, this.#proposedStartOffset);
     if (movesStart) this.#proposedStartOffset = startOffset;
-    if (!movesStart && next.batches.length === 0) return this.#recovered();
+    if (!movesStart && next.batches.length === 0) return finish();
     const write = {
       baseOffset,
       batches: next.batches,
       startOffset: movesStart ? startOffset : -1,
       expiresProducers: false,
     };
-    this.written = this.#write(write).then((isDone) => (isDone ? this.#recovered() : undefined));
+    this.written = this.#write(write).then((isDone) => (isDone ? finish() : undefined));
   }
 
   /**
    * The source removes a tombstone `delete.retention.ms` after the records that it deletes. If the copy is further
-   * behind than that, a hole may have been the tombstone of a record here.
+   * behind than that, a hole may have been the tombstone of a record here. The copy only warns if it cannot tell: after an
+   * interruption, the source may have had another setting, or have a leader that compacted earlier than the last one.
    */
   #keepsTombstones({ hasHoles }: Continuation): boolean {
     const { cleanupPolicies, deleteRetentionMs } = this.replica.config;
+    this.#deleteRetentionMsMin = Math.min(this.#deleteRetentionMsMin, deleteRetentionMs);
+    if (!hasHoles || !cleanupPolicies.compact) return true;
     const behindMs = this.host.brokerTime.nowMs() - this.followed.ms;
-    if (!hasHoles || !cleanupPolicies.compact || behindMs <= Math.max(deleteRetentionMs, BEHIND_MS_MIN))
+    if (behindMs <= Math.max(deleteRetentionMs, BEHIND_MS_MIN)) {
+      if (behindMs > this.#deleteRetentionMsMin || this.followed.ms < this.#resumedAtMs)
+        this.#warnOfTombstones();
       return true;
+    }
     this.#stop(
       `the mirror was ${behindMs} ms behind, more than delete.retention.ms (${deleteRetentionMs}), and the source has compacted records after offset ${this.replica.endOffset}: deletions may be missing`,
     );
     return false;
+  }
+
+  /** Warns once until the copy has caught up. */
+  #warnOfTombstones(): void {
+    if (this.followed.ms < this.#warnedAtMs) return;
+    this.#warnedAtMs = this.host.brokerTime.nowMs();
+    this.logger.warn(
+      `${this.replica.name}: the source compacted records after offset ${this.replica.endOffset} before they were copied. ` +
+        'When the mirror has caught up, run `pyralog mirror verify` to check that no deletion is missing',
+    );
   }
 
   /** Aborts the open transactions and expires all producers. Returns the end of the copy; null: try again. */

@@ -370,6 +370,55 @@ test('the followed time begins with the first record, and advances only when the
   expect(minutesBehind).toEqual([0, 1, 0]);
 });
 
+describe('tombstones that may have expired', () => {
+  const retaining = (ms: number) => ({ ...COMPACTED, 'mirror.name': 'old', 'delete.retention.ms': `${ms}` });
+
+  test('a copy falls behind while it cannot write, although its fetches reach the end', async () => {
+    const run = new Copying(retaining(60_000));
+    await run.take('0:a', 1);
+    run.copy.replica.onStorageFailed(new Error('the disk has failed'), true);
+    run.machine.brokerTime.advance(61_000);
+    await run.take('1:b', 2);
+    expect(run.copy.status.reason).toContain('cannot write here');
+    run.follow();
+    await run.take('2:c', 3);
+    expect(run.copy.stopReason).toContain('deletions may be missing');
+  });
+
+  test('a fetch does not count while the write before it may still be lost', async () => {
+    const run = new Copying(COMPACTED, 3);
+    await run.take('0:a', 1);
+    const { ms } = run.copy.followed;
+    run.cluster.network.isolate(1);
+    for (const response of ['1:b', '']) run.copy.take(await run.position(), fetched(response, 2));
+    expect(run.copy.followed.ms).toBe(ms);
+  });
+
+  test.each<[string, number, number, (run: Copying) => void]>([
+    ['within the retention', 0, 1, () => {}],
+    ['after a short retention', 1, 20, () => {}],
+    ['after an interruption', 1, 1, (run) => run.follow()],
+    [
+      'after the retention was raised',
+      1,
+      60,
+      ({ copy }) => copy.replica.configure(topicConfig(retaining(1e6))),
+    ],
+  ])('holes %s cause %i warnings until the copy has caught up', async (_, count, seconds, change) => {
+    const run = new Copying(retaining(10_000));
+    await run.take('0:a', 5);
+    run.machine.brokerTime.advance(seconds * 1_000);
+    change(run);
+    for (const response of ['2:b', '4:c']) await run.take(response, 5);
+    await run.take('6:d', 7);
+    expect(run.copy.status).toMatchObject({ state: 'copying', endOffset: 7 });
+    expect(run.lines).toEqual(Array(count).fill(expect.stringContaining('pyralog mirror verify')));
+    run.follow();
+    await run.take('8:e', 9);
+    expect(run.lines).toHaveLength(count + 1);
+  });
+});
+
 test('two writes may be in flight, but none before a comparison or a seal', async () => {
   const run = new Copying();
   const { copy } = run;
