@@ -32,8 +32,10 @@ const wasAlwaysAlone = ({ peers }: CheckContext, { memberships }: SavedState): b
   memberships.every(({ index, membership }) => index <= 1 && membership.voters.length === 1);
 
 /** A wrong state contradicts itself, unless compaction has since dropped the entries that show it. */
-function hasCompactedTransactions(log: StoredLog, { producers }: SavedState): boolean {
+function mayHaveCompactedTransactions(log: StoredLog, { producers }: SavedState): boolean {
   if (log.compacted.index < log.firstIndex) return false;
+  // The state of a new copy lacks the producers that wrote after its end, and so may show no transaction at all.
+  if (log.savedState!.index <= log.compacted.index) return true;
   const { aborted, open } = producers.allTransactions();
   if (aborted.length + open.length > 0) return true;
   for (const { coordinatorEpoch } of producers.describe()) if (coordinatorEpoch >= 0) return true;
@@ -61,7 +63,7 @@ export function checkSavedState(
   const { highWatermark, producers } = state;
   const stored = producers.allTransactions();
   const isPlausible = isConsistent(stored, highWatermark);
-  if (isPlausible && (wasAlwaysAlone(context, state) || !hasCompactedTransactions(log, state))) {
+  if (isPlausible && (wasAlwaysAlone(context, state) || !mayHaveCompactedTransactions(log, state))) {
     log.saveState(saved.index, saved.bytes, true);
     return done(null);
   }
@@ -83,10 +85,12 @@ export function checkSavedState(
     const aborted = stored.aborted.filter(({ lastOffset }) => lastOffset >= startOffset);
     producers.replaceTransactions({ ...stored, aborted });
     const before = encodeSavedState(state);
+    // A correct provisional state also leaves out open transactions, so these are no reason for a warning.
+    producers.replaceTransactions(repair.result({ opensUnlisted: false }));
+    const wasWrong = !encodeSavedState(state).equals(before);
     producers.replaceTransactions(repair.result());
-    const after = encodeSavedState(state);
-    log.saveState(saved.index, after, true);
-    if (!after.equals(before))
+    log.saveState(saved.index, encodeSavedState(state), true);
+    if (wasWrong)
       logger.warn(
         `${name} had a wrong list of transactions from an earlier release, which is now repaired from its log. ` +
           'Run `pyralog cluster verify` to compare its records with the other replicas',

@@ -1,9 +1,9 @@
 /**
  * Releases up to 0.4.0 sent a copied replica a filtered later state. Such a replica may list an aborted transaction twice,
- * out of order, with a wrong first offset, before its marker or not at all, and may take a later transaction for open.
- * The batches and markers of its log decide what is true.
+ * out of order, with a wrong first offset, before its marker or not at all, and may take a later transaction for open,
+ * or an open one for committed. The batches and markers of its log decide what is true.
  */
-import { recordCountOf } from '../../../protocol/batch';
+import { baseOffsetOf, nextOffsetOf, recordCountOf } from '../../../protocol/batch';
 import type { AbortedTransaction } from '../../../storage';
 import { infoOf } from './producer-entry';
 import type { OpenTransaction, Transactions } from './transaction-index';
@@ -45,6 +45,9 @@ export class TransactionRepair {
   readonly #unfinished = new Map<number, number>();
   /** The offset of each producer's first record since its last marker. */
   readonly #begun = new Map<number, number>();
+  /** The producers with a record after the last gap in the log. Compaction cannot have removed a marker after it. */
+  readonly #afterLastGap = new Set<number>();
+  #nextOffset = 0;
   readonly #aborted: AbortedTransaction[] = [];
 
   /** @param endOffset  The next offset after the entry that `stored` belongs to. */
@@ -63,8 +66,13 @@ export class TransactionRepair {
   /** Takes the head of every batch from the start of the log up to the end offset, in order. */
   visit(batch: Buffer): void {
     const info = infoOf(batch, 0);
-    if (info === null || !info.isTransactional || recordCountOf(batch, 0) === 0) return;
+    const isEmpty = recordCountOf(batch, 0) === 0;
+    if (baseOffsetOf(batch, 0) > this.#nextOffset || (isEmpty && info === null)) this.#afterLastGap.clear();
+    this.#nextOffset = nextOffsetOf(batch, 0);
+    if (info === null || !info.isTransactional || isEmpty) return;
     const { firstOffset: offset, marker, producerId } = info;
+    if (marker === null) this.#afterLastGap.add(producerId);
+    else this.#afterLastGap.delete(producerId);
     const begunOffset = this.#begun.get(producerId) ?? NONE;
     if (marker === null) return void this.#begun.set(producerId, Math.min(begunOffset, offset));
     this.#begun.delete(producerId);
@@ -76,12 +84,14 @@ export class TransactionRepair {
   }
 
   /**
-   * Records without a marker do not alone open a transaction. Compaction with a wrong list may have removed the marker,
-   * and consumers would then wait for ever.
+   * Records without a marker open an unlisted transaction only if no gap follows them. Otherwise compaction with a wrong
+   * list may have removed the marker, and consumers would then wait for ever.
    */
-  result(): Transactions {
+  result({ opensUnlisted = true } = {}): Transactions {
+    const unlisted = opensUnlisted && this.#nextOffset === this.#endOffset ? this.#afterLastGap : [];
     const open: OpenTransaction[] = [];
-    for (const [producerId, storedOffset] of this.#unfinished) {
+    for (const producerId of new Set([...this.#unfinished.keys(), ...unlisted])) {
+      const storedOffset = this.#unfinished.get(producerId) ?? NONE;
       const firstOffset = Math.min(storedOffset, this.#begun.get(producerId) ?? NONE);
       if (firstOffset < this.#endOffset) open.push({ producerId, firstOffset });
     }

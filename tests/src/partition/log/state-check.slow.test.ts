@@ -28,7 +28,10 @@ function sendOldCopy(cluster: PartitionCluster, to: ReplicaId, isStateChecked: b
   const [leader, follower] = [cluster.replica(1), cluster.replica(3)];
   if (to.incarnation !== cluster.node(3).replicaId.incarnation) return;
   const { log } = leader;
-  const { index, nextOffset } = log.compacted;
+  // A log that was itself copied may have uncompacted entries, and so open transactions, in a compacted segment.
+  const mixed = cluster.world.random.chance(0.5) ? log.segments.at(-2) : undefined;
+  const { index, nextOffset } =
+    mixed === undefined ? log.compacted : { index: mixed.nextIndex - 1, nextOffset: mixed.nextOffset };
   const edge = {
     index,
     term: log.lastTerm,
