@@ -17,6 +17,7 @@ import { type Codec, peerCall } from '../../cluster/peer-message';
 import type { PeerIdentity } from '../../cluster/types';
 import type { Host, Timer } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
+import { decodeSavedState } from '../log/saved-state';
 import type { RaftMembership } from '../raft/membership';
 import { type CopyEdge, missedCommitOf } from './dropped-log';
 import { decodeRebuildStep, encodeRebuildStep, RebuildFormatError, type RebuildStep } from './rebuild-codec';
@@ -134,10 +135,16 @@ export class RebuildTarget {
       return reply(true);
     }
     if (step.step !== 'finish' || step.edge.term > step.term) return reply(false);
+    const edge = { ...step.edge, state, awaitedState: copy.awaited };
+    const problem = problemOfStates(edge, step.term);
+    if (problem !== null) {
+      this.#options.logger.warn(`${replica.name} rejects the copy from its leader: ${problem}`);
+      this.forget(replica);
+      return reply(false);
+    }
     this.#copies.delete(replica);
     if (copy.lastIndex === 0) copy.rebuild ??= replica.log.rebuild(copy.begin.beginning);
-    if (copy.rebuild !== null)
-      return replica.becomeRebuilt(copy.rebuild, { ...step.edge, state, awaitedState: copy.awaited }, reply);
+    if (copy.rebuild !== null) return replica.becomeRebuilt(copy.rebuild, edge, reply);
     if (!maybeDrop(replica, step.edge, reply)) reply(compare(replica, step.edge) === 'known');
   }
 
@@ -227,6 +234,21 @@ function add(copy: Copy, entries: readonly LogEntry[], reply: Reply): void {
     for (const { bytes } of entries) copy.reservedBytes = Math.max(0, copy.reservedBytes - bytes.length);
     reply(error === null);
   });
+}
+
+/** Once it is stored, an invalid awaited state would end the broker at its entry, and again after each restart. */
+function problemOfStates({ awaitedState, state, stateIndex }: LogEdge, leaderTerm: number): string | null {
+  try {
+    decodeSavedState(state);
+    if (awaitedState === undefined) return null;
+    decodeSavedState(awaitedState.bytes);
+  } catch (error) {
+    return (error as Error).message;
+  }
+  const { index, term } = awaitedState;
+  return [index, term].every(Number.isSafeInteger) && index > stateIndex && term > 0 && term <= leaderTerm
+    ? null
+    : `the state of entry ${stateIndex} from term ${leaderTerm} cannot await entry ${index} of term ${term}`;
 }
 
 /** See `RaftMember.compareWith`. A damaged log is always outdated. */

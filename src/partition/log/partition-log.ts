@@ -45,6 +45,8 @@ export interface LogDriver {
 export interface PartitionLogOwner {
   /** Whether a quorum has the entry at `index` on its disks, as far as this leader knows. */
   isKept(index: number): boolean;
+  /** The entry of the awaited state will never be committed, so the provisional state stays. */
+  onAwaitedStateLost(): void;
 }
 
 export class PartitionLog implements AckOwner {
@@ -98,6 +100,11 @@ export class PartitionLog implements AckOwner {
   /** The log was copied, and has not reached the entry of the leader's state yet: see `ProducerState.provisionalAt`. */
   get isProvisional(): boolean {
     return this.#awaited !== undefined;
+  }
+
+  /** The estimated memory of the producers, including those of an awaited state. */
+  get producerSizeBytes(): number {
+    return this.#producers.sizeBytes + (this.#awaited?.bytes.length ?? 0);
   }
 
   get startOffset(): number {
@@ -418,14 +425,14 @@ export class PartitionLog implements AckOwner {
     if (watchers.first !== null) this.#wakeGrown(watermarkBefore, stableBefore, sizeBytes);
   }
 
-  /** After an unclean election, the awaited entry may never come. The provisional state then stays. */
+  /** After an unclean election or a recovery, the awaited entry may never come. */
   #maybeAdopt(awaited: AwaitedState, commitIndex: number): void {
     const { acks, stored } = this;
     const index = Math.min(commitIndex, awaited.index);
     const term = stored.termAt(index) ?? acks.get(index)?.term ?? 0;
     if (index < awaited.index && term <= awaited.term) return;
     this.#awaited = undefined;
-    if (term !== awaited.term) return;
+    if (term !== awaited.term) return this.#owner.onAwaitedStateLost();
     const { producers } = decodeSavedState(awaited.bytes);
     this.#producers.adopt(index, producers, stored.compacted.nextOffset);
     // The leader lists no aborted transactions below its start.

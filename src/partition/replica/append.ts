@@ -279,7 +279,7 @@ export class Appends {
   }
 
   get producerSizeBytes(): number {
-    return this.#log.producers.sizeBytes + (this.#verifications?.count ?? 0) * VERIFICATION_BYTES;
+    return this.#log.producerSizeBytes + (this.#verifications?.count ?? 0) * VERIFICATION_BYTES;
   }
 
   /** See `MachinePartition.propose`. */

@@ -580,6 +580,15 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     return this.membership.isKept(index);
   }
 
+  /** See `PartitionLogOwner`. */
+  onAwaitedStateLost(): void {
+    this.#context.logger.warn(
+      `${this.name} was catching up after a copy when a recovery or an unclean election lost committed records. ` +
+        'This replica may store a retried batch twice, and may treat records as committed whose commit marker was lost. ' +
+        'Run `pyralog cluster verify`',
+    );
+  }
+
   transferLeadership(nodeId: number): boolean {
     return this.membership.transferLeadership(nodeId);
   }

@@ -1,3 +1,4 @@
+import type { LogPosition } from '../../../../raft';
 import type { CopyOutline, RebuildStep } from '../../../../src/partition/copies/rebuild-codec';
 import { RebuildTarget } from '../../../../src/partition/copies/rebuild-target';
 import { encodeSavedState } from '../../../../src/partition/log/saved-state';
@@ -8,6 +9,7 @@ import { batchEntry } from '../../../storage/store-fixture';
 import { lineLogger, textBatch } from '../../../support/fixtures';
 import { PartitionCluster } from '../../../support/partition-cluster';
 import { Reply, TOPIC_ID } from '../../../support/partition-world';
+import { logOf } from '../../migration/common/source';
 
 const keyOf = (partition: number) => ({ topicId: TOPIC_ID, partition });
 const head = { key: keyOf(0), term: 1, copy: 1, isWhole: false };
@@ -37,6 +39,9 @@ class Follower {
   leader = { nodeId: 1, incarnation: 'disk-1', bootId: 'first' };
   spaceError: DiskError | null = null;
   sweepCount = 0;
+  /** The step whose state is cut off. */
+  damagedStep = '';
+  entryAt = entryAt;
   whileMeasuring = (): void => {};
 
   constructor(public usableBytes = 3_000) {
@@ -77,11 +82,15 @@ class Follower {
   }
 
   add(indexes = [8, 9, 10], changes: Head = {}): boolean {
-    return this.#send({ ...head, ...changes, step: 'add' }, indexes.map(entryAt));
+    return this.#send({ ...head, ...changes, step: 'add' }, indexes.map(this.entryAt));
   }
 
   finish(edge: CopyOutline['edge'] = EDGE, changes: Head = {}): boolean {
     return this.#send({ ...head, ...changes, step: 'finish', edge });
+  }
+
+  await(entry: LogPosition): boolean {
+    return this.#send({ ...head, step: 'await', entry });
   }
 
   /** Sends the steps until one is rejected, and returns what became of the log. */
@@ -98,7 +107,8 @@ class Follower {
 
   #send(step: RebuildStep, entries: readonly LogEntry[] = []): boolean {
     const memberships = [...this.cluster.replica(2, 1).membership.node!.memberships];
-    const state = encodeSavedState({ highWatermark: 10, memberships, producers: new ProducerState() });
+    const whole = encodeSavedState({ highWatermark: 10, memberships, producers: new ProducerState() });
+    const state = step.step === this.damagedStep ? whole.subarray(0, -1) : whole;
     const reply = new Reply<boolean>();
     this.target.take(this.leader, { step, state, entries }, reply.take);
     this.cluster.until(() => reply.isThere);
@@ -372,4 +382,31 @@ test('a replica that is still installing a copy rejects the next one at once', (
   member!.compareWith(EDGE);
   member!.exchangeLog({ ...EDGE, state: Buffer.alloc(0) }, node!.memberships);
   expect(follower.begin()).toBe(false);
+});
+
+test.each<[string, Partial<LogPosition>, string, string | null]>([
+  ['valid states', {}, '', null],
+  ['a damaged awaited state', {}, 'await', 'cut off'],
+  ['a damaged provisional state', {}, 'finish', 'cut off'],
+  ['an awaited entry that it has passed', { index: 10 }, '', 'cannot await'],
+  ['an awaited index that is not an integer', { index: 11.5 }, '', 'cannot await'],
+  ['an awaited term after that of its leader', { term: 2 }, '', 'cannot await'],
+  ['an awaited term of 0', { term: 0 }, '', 'cannot await'],
+])('a copy with %s is checked before it replaces the log', (_, entry, damagedStep, problem) => {
+  const follower = new Follower();
+  follower.damagedStep = damagedStep;
+  follower.begin();
+  follower.add();
+  follower.await({ index: 11, term: 1, ...entry });
+  const isDone = follower.finish({ ...EDGE, isStateChecked: true });
+  expect([isDone, follower.replica.log.endOffset, follower.lines]).toEqual(
+    problem === null ? [true, 10, []] : [false, 1, [expect.stringContaining(problem)]],
+  );
+});
+
+test('a transaction stays open although an earlier leader has left its producer out of the copy', () => {
+  const follower = new Follower();
+  const batches = logOf('7:a 8:b/5 9:c', { leaderEpoch: 1 });
+  follower.entryAt = (index) => ({ ...entryAt(index), maxTimestamp: 1, bytes: batches[index - 8]! });
+  expect([follower.copy({}), follower.replica.lastStableOffset]).toEqual(['replaced', 8]);
 });

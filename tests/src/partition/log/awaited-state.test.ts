@@ -1,6 +1,10 @@
-import { encodeSavedState } from '../../../../src/partition/log/saved-state';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { decodeSavedState, encodeSavedState } from '../../../../src/partition/log/saved-state';
 import { infoOf } from '../../../../src/partition/producers/producer-entry';
 import { ProducerState } from '../../../../src/partition/producers/producer-state';
+import { memoryDisk, openStore } from '../../../storage/store-fixture';
 import { textBatch } from '../../../support/fixtures';
 import { PartitionWorld, TOPIC_ID } from '../../../support/partition-world';
 
@@ -29,6 +33,12 @@ test.each([
   // The replica commits one entry of the next term.
   const partition = world.create();
   expect([...partition.describeProducers()].map(({ producerId }) => producerId)).toEqual(producerIds);
+  expect(world.lines.filter((line) => line.includes('pyralog cluster verify'))).toHaveLength(
+    outcome.startsWith('is dropped') ? 1 : 0,
+  );
+  expect(partition.producerSizeBytes - partition.producers.sizeBytes).toBe(
+    outcome.startsWith('waits') ? awaited.bytes.length : 0,
+  );
   world.restart();
   expect(world.store.log(log.key)!.savedState!.awaited).toEqual(
     outcome.startsWith('waits') ? awaited : undefined,
@@ -47,4 +57,22 @@ test('an adopted state does not bring back aborted transactions that compaction 
   follower.replaceTransactions({ open: [], aborted: aborted.slice(1, 2) });
   follower.adopt(9, leader, 5);
   expect(follower.allTransactions().aborted).toEqual(aborted.slice(1));
+});
+
+// Every later version must read this directory. Its node was killed just after it had installed a copy that ends with the
+// abort marker of producer 7. On the leader, producer 8 had begun a transaction since.
+test('both states of a copy are read from a golden directory', () => {
+  const { disk, queue } = memoryDisk();
+  const packed = readFileSync(join(__dirname, 'testdata', 'awaited-state.json.gz'));
+  for (const [path, text] of Object.entries<string>(JSON.parse(gunzipSync(packed).toString()).files))
+    disk.put(path, Buffer.from(text, 'base64'));
+  const saved = openStore(disk, queue).store.log({ topicId: TOPIC_ID, partition: 0 })!.savedState!;
+  expect(saved).toMatchObject({ index: 10, isChecked: true, awaited: { index: 12, term: 1 } });
+  const aborted = [{ producerId: 7, firstOffset: 0, lastOffset: 7, lastStableOffset: 8 }];
+  expect(
+    [saved, saved.awaited!].map(({ bytes }) => decodeSavedState(bytes).producers.allTransactions()),
+  ).toEqual([
+    { open: [], aborted },
+    { open: [{ producerId: 8, firstOffset: 8 }], aborted },
+  ]);
 });
