@@ -33,6 +33,9 @@ const rewrittenMb = ({ limits, megabytes }: Trial): number => Math.min(megabytes
 const onFirstNode = ({ volumes }: Deployment, partitions: number) =>
   volumes.length === 1 ? {} : { assignments: Array.from({ length: partitions }, () => [1]) };
 
+const startCompaction = ({ cluster }: Deployment, topic: string) =>
+  alterTopic(cluster, topic, [{ operation: 'set', key: 'cleanup.policy', value: 'compact' }]);
+
 async function prepareCompaction(deployment: Deployment, topic: string, sizeMb: number): Promise<Work> {
   const { cluster } = deployment;
   const configs = [['segment.bytes', String(Math.max(1 << 20, sizeMb << 16))]] as const;
@@ -46,7 +49,7 @@ async function prepareCompaction(deployment: Deployment, topic: string, sizeMb: 
   // Half of the records go, except for those whose successor is in the active segment.
   const compactedBytes = (await sizeBytes()) / 2 + Number(configs[0][1]);
   return async () => {
-    await alterTopic(cluster, topic, [{ operation: 'set', key: 'cleanup.policy', value: 'compact' }]);
+    await startCompaction(deployment, topic);
     await waitUntil(`the compaction of ${topic}`, async () => (await sizeBytes()) <= compactedBytes, POLLING);
   };
 }
@@ -62,11 +65,11 @@ async function completeCheckpoint(deployment: Deployment, { side }: Trial): Prom
 /** Kafka's counterpart is the kernel's writeback. */
 async function prepareCheckpoint(deployment: Deployment, { side }: Trial): Promise<Work> {
   if (isKafka(side)) return () => deployment.volume.sync();
-  const compact = await prepareCompaction(deployment, 'trigger', TRIGGER_MB);
+  await prepareCompaction(deployment, 'trigger', TRIGGER_MB);
   return async () => {
     const before = manifestTime(deployment);
-    await compact();
-    if (manifestTime(deployment) === before) throw new Error('The compaction has triggered no checkpoint.');
+    await startCompaction(deployment, 'trigger');
+    await waitUntil('the checkpoint', () => manifestTime(deployment) !== before, POLLING);
   };
 }
 
