@@ -36,10 +36,12 @@ const REPLAYED_ENTRY_BYTES = 400;
 /** Writes that are held continue within this time if the checkpoint is aborted or the disk fills up. */
 const HOLD_CHECK_MS = 50;
 /**
- * This share of the journal's room is released as a checkpoint progresses. Writes then wait several times briefly:
- * one wait for thousands of logs would outlast the timeout of an offset commit.
+ * This share of the room that is left when a checkpoint begins is released as it progresses. Writes then wait several
+ * times briefly: one wait for thousands of logs would outlast the timeout of an offset commit.
  */
-const PACED_SHARE = 1 / 3;
+const PACED_SHARE = 2 / 3;
+/** The limit for it, as a share of the journal's whole room. */
+const PACED_SHARE_MAX = 1 / 3;
 /** A checkpoint stops yielding to clients when their writes are within this share of the room from being held. */
 const MARGIN_SHARE = 0.1;
 /** It also keeps up with a schedule of about this length, because retention, compaction and copies wait for it. */
@@ -86,6 +88,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   #replayBytes = 0;
   #coveredReplayBytes = 0;
   readonly #replayBytesMax: number;
+  #pacedShare = 0;
   holdsWrites = false;
   #recordsSinceCheck = 0;
   #nextCountMs: number;
@@ -172,11 +175,14 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     for (const log of this.#owner.liveLogs()) this.#replayBytes += log.tailCount * REPLAYED_ENTRY_BYTES;
   }
 
-  /** The share of the journal's room that writes may use before they wait for the checkpoint. Files and memory limit it. */
+  /** Files and memory limit the journal's room. */
+  get #usedShare(): number {
+    return Math.max(this.#replayBytes / this.#replayBytesMax, this.#parts.journal.usedShare);
+  }
+
+  /** The share of that room that writes may use before they wait for the checkpoint. */
   get #freeShare(): number {
-    const { journal, lazyWriter } = this.#parts;
-    const usedShare = Math.max(this.#replayBytes / this.#replayBytesMax, journal.usedShare);
-    return 1 - PACED_SHARE * lazyWriter.unsyncedShare - usedShare;
+    return 1 - this.#pacedShare * this.#parts.lazyWriter.unsyncedShare - this.#usedShare;
   }
 
   get #isAheadOfSync(): boolean {
@@ -283,6 +289,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     if (this.#phase !== 'captured') return;
     this.#phase = 'syncing';
     this.#coveredReplayBytes = this.#replayBytes;
+    this.#pacedShare = Math.min(PACED_SHARE * Math.max(0, 1 - this.#usedShare), PACED_SHARE_MAX);
     this.#holdIfAhead();
     const logs = this.#owner
       .liveLogs()

@@ -29,6 +29,17 @@ test.each([
   expect(Math.max(...waitsMs)).toBeLessThan(world.checkpointsMs[0]! / 10);
 });
 
+test('so they do if a checkpoint begins with little room, because the one before it began early', () => {
+  const world = new VolumeWorld(1, { replaySizeBytesMax: 4 << 20 });
+  const logs = world.createLogs(100);
+  world.wait((done) => world.fill(logs, { count: 100, inFlightCount: 50, sizeBytes: 5_000 }, done));
+  world.limit(TINY);
+  const waitsMs = world.produce(10);
+  world.store.rewrites.checkpointThen(() => {});
+  world.wait((done) => world.fill(logs, { count: 400, inFlightCount: 4, sizeBytes: 10_000 }, done));
+  expect(Math.max(...waitsMs)).toBeLessThan(world.checkpointsMs[0]! / 10);
+});
+
 test('the reads of a recovery do not yield, and those of other logs still do', () => {
   const world = new VolumeWorld(1);
   const logs = world.createLogs(2);
