@@ -115,3 +115,21 @@
   test: kubernetes
   differs: 'The rest of this case needs pods|git archive[^]*not a git repository'
   internal: The release's stand-in for the kubelet depends on the command of the container, and one case on the git history.
+
+- releases: ff6f9f6b f9bbe1c9 6bcc529e
+  part: kubernetes
+  test: values that cannot work are rejected
+  differs: '\{"replicas":1\}: \n'
+  added: A single replica works without also setting voters.
+
+- releases: f9bbe1c9 6bcc529e
+  part: kubernetes
+  test: the ports of the registry and the HTTP API
+  differs: 'AssertionError.*: ---\n'
+  internal: The test expects quotation marks around the arguments in the YAML. Today's version makes the same check without them.
+
+- releases: 6bcc529e
+  part: kubernetes
+  test: brokers plan for the memory limit
+  differs: '\+ \[\]\n[^]*requests\.memory'
+  corrected: Without a limit, brokers planned for their memory request, and refused connections that 0.3.0 accepted.
