@@ -1,9 +1,14 @@
 /** `Broker.isolateTests`: tells the controls through a test runner's hooks when tests begin, end and fail. */
+import timers from 'node:timers/promises';
 import { TestControlError } from '../test-controls/common/errors';
 import { hasJestTestPassed } from './jest-internals';
 
 /** A reset after a failure can take longer than the runners allow a hook by default. */
 const HOOK_TIMEOUT_MS = 60_000;
+/** The consumers that a failed test was just starting get this long to join, so that they count as that test's. */
+const STARTING_MS = 1_000;
+/** This is taken before a test can replace it with a fake timer. */
+const delay = timers.setTimeout;
 
 interface Marks {
   beginSetup(): Promise<void>;
@@ -48,7 +53,9 @@ export function isolateTests(broker: () => { readonly test: Marks } | undefined,
   }, HOOK_TIMEOUT_MS);
 
   async function endTest(this: MochaContext | undefined, ...args: TestContext[]): Promise<void> {
+    this?.timeout?.(HOOK_TIMEOUT_MS);
     afterFailure = !hasPassed(this, args[0]);
+    if (afterFailure) await delay(STARTING_MS);
     // The next group of tests may start an application of its own.
     await broker()?.test.beginSetup();
   }

@@ -36,6 +36,8 @@ import { type FaultWait, type LagWait, type StableWait, Waits } from './waits';
 const FAILED_DRAIN_MS = 6_000;
 /** The same for a record whose result no test has waited for, from when it was sent. */
 const PENDING_DRAIN_MS = 250;
+/** After a failure such a record gets this long in any case, because an automatic commit can come before the result. */
+const FAILED_PENDING_MS = 3_000;
 
 export { TestControlError };
 
@@ -486,12 +488,16 @@ export class TestControls implements Controlled {
 
   /** What the application writes after a reset would count as the next test's. */
   async #finishWork(hasFailed: boolean): Promise<void> {
-    const pendingMs = this.#records.beforeReset() ?? PENDING_DRAIN_MS;
+    const pendingMs = this.#records.beforeReset() ?? Number.POSITIVE_INFINITY;
     const drainMs = hasFailed ? FAILED_DRAIN_MS : Math.floor(PENDING_DRAIN_MS - pendingMs);
     const groups = this.#clients.beforeReset(hasFailed);
     if (drainMs <= 0 || groups.length === 0) return;
     for (const end of [...this.#stalled]) end();
-    await this.#waits.drain(groups, drainMs);
+    const leastMs = hasFailed ? FAILED_PENDING_MS - pendingMs : 0;
+    await Promise.all([
+      this.#waits.drain(groups, drainMs),
+      leastMs > 0 && new Promise<void>((resume) => void this.#host.monotonic.after(leastMs, resume)),
+    ]);
   }
 
   async #startOver(replaceData: () => Promise<readonly string[]>): Promise<Warned> {

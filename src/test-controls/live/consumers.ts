@@ -165,6 +165,9 @@ export class Consumers {
           one.state = 'member';
           one.mustRejoin = true;
         }
+      // Those in groups of their own keep running, and their output may surprise the next test.
+      for (const one of hasFailed ? ofTest : [])
+        if (!one.isNamed && one.link.isOpen) this.warn(describe(one));
     }
     this.#resetCount++;
     this.#testAtLastReset = this.setup.test;

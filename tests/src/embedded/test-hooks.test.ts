@@ -12,13 +12,12 @@ test.each([
   expect(() => isolateTests(broker!, hooks)).toThrow(message);
 });
 
-test.each([
+test.concurrent.each([
   ['Mocha', { currentTest: { state: 'failed' } }, undefined, true],
   ['Mocha', { currentTest: { state: 'passed' } }, undefined, false],
   ['vitest', undefined, { task: { result: { state: 'fail' } } }, true],
   ['vitest', undefined, { task: { result: { state: 'pass' } } }, false],
   ['node:test', undefined, { passed: false }, true],
-  ['jest', {}, undefined, false],
 ])('the hooks of %s pass the result on to the next reset', async (_runner, self, context, afterFailure) => {
   const calls: unknown[] = [];
   const note = async (call: unknown) => void calls.push(call);

@@ -176,6 +176,22 @@ test.each([
     }),
 );
 
+test("after a failure, a reset removes a result that follows its commit, and names the test's consumers", () =>
+  onSite(true, async (site) => {
+    const app = site.connect();
+    await site.create('shipped');
+    await heartbeat(app, { groupId: 'app' });
+    await site.controls.beginTest();
+    await joinModern(site.connect('worker'), 'worker');
+    await site.controls.sendRecord({ topic: 'orders', value: 'a' });
+    await site.operations.commit('app', [{ topic: 'orders', partition: 0, offset: 1 }]);
+    const resetting = site.outcomeOf(site.controls.reset({ afterFailure: true }));
+    await site.pass(2_000);
+    await produce(app, 'shipped');
+    expect(await resetting).toEqual([3, named('worker', '')]);
+    expect(site.controls.logsWithRecords('shipped')).toEqual([]);
+  }));
+
 test('a reset removes the prompt result of a record for which the test did not wait', () =>
   onSite(true, async (site) => {
     const app = site.connect();
