@@ -141,6 +141,7 @@ step nightly/kafka bench 900 one '(cd tests/bench/load && go test ./...) && npm 
 step nightly/clients clients-all 3600 suites '.ci/servers && npm run -s compat -- --except kafkajs,kcat,librdkafka,franz-go,kafka-go,java,prometheus'
 step nightly/clients live-clients-all 3600 suites 'npm run -s compat -- live-clients --seed $SEED'
 step nightly/packages release 1200 one '.ci/release/rehearse --no-image'
+step nightly/frameworks live-clients-marked 1500 suites 'npm run -s compat -- live-clients --setups plain1 --clients kafkajs,aiokafka-classic,kafka-python-classic,franz-go-classic,librdkafka-classic --steps records,reset,restore-backlog,reset'
 step nightly/packages testkit-python 1200 suites 'npm run -s compat -- testkit-python'
 step nightly/packages testkit-java 2400 suites 'npm run -s compat -- testkit-java'
 step nightly/frameworks frameworks 3000 suites 'npm run -s compat -- frameworks --seed $SEED --rounds 4'

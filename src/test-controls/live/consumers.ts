@@ -62,9 +62,9 @@ interface Group {
 
 const keyOf = (groupId: string, { client }: Link): string => `${client} ${groupId}`;
 
-/** Java and librdkafka have one connection to their coordinator, and survive a restart at any moment. */
+/** Whether a consumer may become unrecognizable when it has to join again. */
 const isFragile = ({ apiKey, link }: Consumer): boolean =>
-  apiKey === Key.joinGroup && !link.isClientUnique && !link.isLibrdkafka;
+  apiKey === Key.joinGroup && !link.hasOneGroupConnection;
 
 const overlaps = (one: Consumer, other: Consumer): boolean =>
   one.topics.some((topic) => other.topics.includes(topic));

@@ -33,6 +33,8 @@ export class Link {
   /** The Java client gives each consumer its own id. */
   readonly isClientUnique: boolean;
   readonly isLibrdkafka: boolean;
+  /** The client is known to send all requests of a group member on one connection. */
+  readonly hasOneGroupConnection: boolean;
   readonly nodeId: number;
   readonly connection: ConnectionInfo;
   /** By `partitionKey`. */
@@ -54,6 +56,8 @@ export class Link {
     const software = connection.activity && this.#activities.open.get(connection.activity)?.software;
     this.isClientUnique = software?.name === 'apache-kafka-java';
     this.isLibrdkafka = /rdkafka|^confluent-kafka/.test(software?.name ?? '');
+    this.hasOneGroupConnection =
+      this.isClientUnique || this.isLibrdkafka || software?.name === 'kafka-python';
   }
 
   get isOpen(): boolean {
