@@ -12,7 +12,7 @@ export interface Part {
 
 const TIMEOUT_MS = 3_600_000;
 /** No expected text is rewritten, and no suite is skipped for lack of a program. */
-const ENV = { UPDATE: '', CI: '1', FORCE_COLOR: '0' };
+const ENV = { UPDATE: '', CI: '1', FORCE_COLOR: '0', PY_COLORS: '0' };
 
 /** A test that imports one of these, also through its helpers, uses the product as a program does. */
 const WAYS_IN = [
