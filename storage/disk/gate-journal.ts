@@ -16,6 +16,8 @@ const LATE_MS = 1.5;
 
 export class JournalLoad {
   activeUntilMs = 0;
+  /** Appends wait for segment writes or a checkpoint. Clients are active then, although the journal is idle. */
+  isHeld = false;
   /** 0 until the first window is complete: the first writes of a process are slow on any disk. */
   roundTripMs = 0;
   /** What clients have written in the last window. */

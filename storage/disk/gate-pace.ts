@@ -29,6 +29,8 @@ const PIECE_MS_MAX = 5;
 const REST_FACTOR_MAX = 5;
 const REST_FACTOR_STEP = 1.5;
 const REST_FACTOR_DECAY = 1 - 1 / 256;
+/** The system's count of fetched bytes includes all other reads of the process, so it does not limit a rest. */
+const REST_MS_MAX = 250;
 /** Rests leave time for this multiple of the bytes that clients write, so that a consumer or a replica can catch up. */
 const CATCH_UP_FACTOR = 2;
 
@@ -92,7 +94,7 @@ export class Pace {
     const sampleMs = Math.min(Math.max(0, diskMs - PROMPT_MS) / pieceCount, SAMPLE_FACTOR_MAX * this.#slowMs);
     this.#meanMs += (sampleMs - this.#meanMs) * Math.min(pieceCount * PIECE_WEIGHT, WEIGHT_MAX);
     if (this.#meanMs > this.#slowMs) this.#slowUntilMs = nowMs + SLOW_FOR_MS;
-    return this.#restMs(diskMs, sizeBytes, nowMs);
+    return Math.min(this.#restMs(diskMs, sizeBytes, nowMs), REST_MS_MAX);
   }
 
   #followTurns({ diskMs, inFlightCount, lagMs }: Completion, nowMs: number): void {
@@ -108,12 +110,14 @@ export class Pace {
   }
 
   #restMs(diskMs: number, sizeBytes: number, nowMs: number): number {
-    const { bytesPerMs, lateAtMs, roundTripMs } = this.#journal;
+    const { bytesPerMs, isHeld, lateAtMs, roundTripMs } = this.#journal;
     const floorMs = this.#isReading ? roundTripMs : SYNC_ROUND_TRIPS * roundTripMs;
     const lateMs = Math.max(PROMPT_MS, floorMs * LATE_FACTOR + LATE_MS);
     if (diskMs <= lateMs && lateAtMs <= this.#completedMs) this.#restFactor *= REST_FACTOR_DECAY;
     else this.#restFactor = Math.min(this.#restFactor + REST_FACTOR_STEP, REST_FACTOR_MAX);
     this.#completedMs = nowMs;
+    // Clients wait for bulk writes, which need most of the volume's time.
+    if (isHeld && this.#isReading) return REST_FACTOR_MAX * diskMs;
     const pieceMs = this.#isReading ? Math.min(PIECE_ROUND_TRIPS * roundTripMs, PIECE_MS_MAX) : 0;
     const countedMs = Math.max(
       Math.min(diskMs, Math.max(lateMs, COUNTED_MS_MAX)),

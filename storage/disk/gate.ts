@@ -83,7 +83,7 @@ export class DiskGate {
   }
 
   #hasClients(nowMs: number): boolean {
-    return nowMs < this.journal.activeUntilMs && !this.#isClosing;
+    return (this.journal.isHeld || nowMs < this.journal.activeUntilMs) && !this.#isClosing;
   }
 
   /** Operations wait, although none may be in the disk. */

@@ -238,18 +238,20 @@ export class GroupCommit implements LogCommit {
 
   /** Lays out everything that is pending, and begins to write it. Nothing may be in flight. */
   form(): void {
-    const { checkpoints, journal, lazyWriter, memory, removals, space } = this.#parts;
+    const { checkpoints, gate, journal, lazyWriter, memory, removals, space } = this.#parts;
     const isClosing = this.#closing !== null;
     // The files that a rebuild gives up need no record, and an idle store must free them too.
     if ((!this.hasPending && !checkpoints.isWanted && !removals.isWaiting) || this.failure !== null) return;
     // On a full disk, the segments may be waiting for the records in this write.
     if ((memory.isFull || checkpoints.holdsWrites) && !isClosing && space.error === null) {
       if (this.hasPending) this.#heldSinceMs ??= this.#options.timers.nowMs();
+      gate.journal.isHeld = this.hasPending;
       return lazyWriter.kick();
     }
     if (this.#heldSinceMs !== null)
       this.#options.onWritesHeld?.(this.#options.timers.nowMs() - this.#heldSinceMs);
     this.#heldSinceMs = null;
+    gate.journal.isHeld = false;
     const isWhole = checkpoints.isWanted || isClosing;
     if (isWhole) this.#writeCache.handOverAll();
     const writes = this.#formWrites(isWhole, space.error !== null, this.#placed);

@@ -40,6 +40,32 @@ test('so they do if a checkpoint begins with little room, because the one before
   expect(Math.max(...waitsMs)).toBeLessThan(world.checkpointsMs[0]! / 10);
 });
 
+test('cold readers leave the volume to a checkpoint that appends wait for, and still progress', () => {
+  const run = (readerCount: number): { waitMs: number; readCount: number } => {
+    const world = new VolumeWorld(1, { replaySizeBytesMax: 4 << 20 });
+    const old = world.createLogs(1);
+    world.wait((done) => world.fill(old, { count: 4, inFlightCount: 4, sizeBytes: 260_000 }, done));
+    world.wait((done) => world.store.rewrites.checkpointThen(done));
+    world.limit({ ...TINY, iops: 250, megabytesPerSecond: 10 });
+    const waitsMs = world.produce(50);
+    world.scheduler.advance(3_000);
+    let readCount = 0;
+    const read = (): void =>
+      old[0]!.readEntries(1, 1 << 20, () => {
+        readCount++;
+        read();
+      });
+    for (let left = readerCount; left > 0; left--) read();
+    world.wait((done) =>
+      world.fill(world.createLogs(100), { count: 600, inFlightCount: 200, sizeBytes: 10_000 }, done),
+    );
+    return { waitMs: Math.max(...waitsMs), readCount };
+  };
+  const [alone, beside] = [run(0), run(3)];
+  expect(beside.waitMs / alone.waitMs).toBeLessThan(1.5);
+  expect(beside.readCount).toBeGreaterThan(3);
+});
+
 test('the reads of a recovery do not yield, and those of other logs still do', () => {
   const world = new VolumeWorld(1);
   const logs = world.createLogs(2);

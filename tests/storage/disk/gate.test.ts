@@ -108,6 +108,16 @@ test('a cold reader may be twice as fast as the producers', () => {
   expect(startsMs).toEqual([0, 5, 10, 15]);
 });
 
+test('the other reads of the process do not stop bulk work for long', () => {
+  const bench = new Bench([], 2);
+  const startsMs = bench.read(true);
+  bench.deviceReadBytes += 1 << 30;
+  bench.queue.pass(1);
+  const waitsMs = bench.syncs(1, 0);
+  bench.queue.pass(300);
+  expect([startsMs.length, waitsMs.length]).toEqual([4, 1]);
+});
+
 test('a cached read sets no timer while no client writes', () => {
   const { file, gate, queue } = new Bench();
   queue.pass(2_000);
