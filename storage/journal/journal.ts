@@ -350,8 +350,10 @@ export class Journal {
     );
     if (unready !== undefined) {
       const isUrgent = !unready.isCounted || this.#isShort(unready);
-      // This is called again when the write in flight finishes.
-      this.#isFillDeferred = this.#writingCount > 0 && !isUrgent;
+      // Zeros would take the disk from the segment writes that held appends wait for.
+      const isHeld = this.#gate.journal.isHeld && this.#waiting === null;
+      // This is called again when the next write finishes.
+      this.#isFillDeferred = isHeld || (this.#writingCount > 0 && !isUrgent);
       if (this.#isFillDeferred) return;
       this.#isFilling = true;
       this.#makeReady(unready);

@@ -12,6 +12,7 @@ const FILE_SIZE_BYTES = 64 << 20;
 interface Bench {
   readonly journal: Journal;
   readonly queue: Queue;
+  readonly gate: DiskGate;
   /** Sizes of the pieces of zeros, and where the last one ends in the first file. */
   readonly pieces: number[];
   filledSizeBytes: number;
@@ -22,7 +23,8 @@ interface Bench {
 function bench(): Bench {
   const queue = new Queue();
   const disk: Disk = new MemoryDisk(queue.schedule);
-  const at = { queue, pieces: [], filledSizeBytes: 0, writeCount: 0 } as unknown as Bench & {
+  const gate = new DiskGate({ nowMs: () => queue.nowMs, after: queue.after }, () => false);
+  const at = { gate, queue, pieces: [], filledSizeBytes: 0, writeCount: 0 } as unknown as Bench & {
     journal: Journal;
   };
   const open = disk.open.bind(disk);
@@ -44,7 +46,6 @@ function bench(): Bench {
       }
       done(error, file);
     });
-  const gate = new DiskGate({ nowMs: () => queue.nowMs, after: queue.after }, () => false);
   at.journal = new Journal(disk, gate, {
     fileSizeBytes: FILE_SIZE_BYTES,
     salt: 1,
@@ -89,6 +90,18 @@ test.each([
     expect([...new Set(at.pieces)]).toEqual(pieces);
   },
 );
+
+test('while appends are held, zeros are written only for a write that waits for them', () => {
+  const at = bench();
+  at.gate.journal.isHeld = true;
+  write(at, 1 << 20);
+  at.queue.settle();
+  expect([at.writeCount, at.filledSizeBytes]).toEqual([1, 1 << 20]);
+  at.gate.journal.isHeld = false;
+  write(at, 1 << 20);
+  at.queue.settle();
+  expect(at.filledSizeBytes).toBeGreaterThan(8 << 20);
+});
 
 test('writes may block while they hold few records on average', () => {
   const at = bench();
