@@ -39,6 +39,7 @@ import {
   type JournalWriteOptions,
   pendingRecordsSizeBytes,
 } from './journal-write';
+import { ration } from './ration';
 import { WriteCache } from './write-cache';
 
 /** Limit for payloads of entries that are not batches: they must fit in one read of the row file. */
@@ -65,6 +66,8 @@ export interface Checkpoints {
   readonly isCaptured: boolean;
   /** The journal must not grow until the running checkpoint has ended. */
   readonly holdsWrites: boolean;
+  /** How much it may grow before that is so. */
+  readonly roomBytes: number;
   /** Called when memory matches the journal, once the writes already formed are stored. */
   capture(isAtOnce: boolean): void;
   /** Called when a write has become durable. */
@@ -313,7 +316,8 @@ export class GroupCommit implements LogCommit {
       this.#queue = [];
       this.#deleted = [];
       const hasOther = builder !== null || deleted.length > 0;
-      const taken = isDiskFull ? this.#chooseInSegments(queue) : this.#choose(queue, isWhole, hasOther);
+      const ready = isDiskFull ? this.#chooseInSegments(queue) : this.#choose(queue, isWhole, hasOther);
+      const taken = isDiskFull || isWhole ? ready : this.#withinRoom(ready);
       if (taken.length === 0 && deleted.length === 0) break;
       let sizeHintBytes = DELETED_SIZE_BYTES * deleted.length;
       for (const { log, lastIndex } of taken) sizeHintBytes += pendingRecordsSizeBytes(log, lastIndex);
@@ -380,6 +384,23 @@ export class GroupCommit implements LogCommit {
     const taken = new Set(ready.map(({ log }) => log));
     for (const log of queue) if (!taken.has(log)) this.#queue.push(log);
     return ready;
+  }
+
+  /** Returns the logs that the journal has room for, and queues the others again. Only entries can wait. */
+  #withinRoom(ready: readonly Taken[]): readonly Taken[] {
+    const { roomBytes } = this.#parts.checkpoints;
+    if (this.pendingSizeBytes <= roomBytes) return ready;
+    const sized = ready.map((each) => ({
+      ...each,
+      sizeBytes: pendingRecordsSizeBytes(each.log, each.lastIndex),
+    }));
+    const chosen = ration(sized, roomBytes);
+    const taken: Taken[] = [];
+    for (const each of sized) {
+      if (chosen.has(each) || each.log.hasChanges) taken.push(each);
+      else this.#queue.push(each.log);
+    }
+    return taken;
   }
 
   /** Begins to write `writes`, one after the other. Nothing may be in flight. */

@@ -6,7 +6,7 @@
 import type { DiskError } from '../disk/disk';
 import type { SpaceWatch } from '../disk/space-watch';
 import type { Checkpoints } from '../journal/group-commit';
-import type { Journal, JournalPosition } from '../journal/journal';
+import { JOURNAL_FILES_MAX, type Journal, type JournalPosition } from '../journal/journal';
 import type { JournalWrite } from '../journal/journal-write';
 import type { Log, LogCheckpoints } from '../log/log';
 import type { Numbers } from '../log/numbers';
@@ -183,6 +183,12 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   /** The share of that room that writes may use before they wait for the checkpoint. */
   get #freeShare(): number {
     return 1 - this.#pacedShare * this.#parts.lazyWriter.unsyncedShare - this.#usedShare;
+  }
+
+  get roomBytes(): number {
+    if (!this.isEnding) return Number.POSITIVE_INFINITY;
+    const filesSizeBytes = JOURNAL_FILES_MAX * this.#options.journal.fileSizeBytes;
+    return this.#freeShare * Math.min(this.#replayBytesMax, filesSizeBytes);
   }
 
   get #isAheadOfSync(): boolean {

@@ -40,6 +40,19 @@ test('so they do if a checkpoint begins with little room, because the one before
   expect(Math.max(...waitsMs)).toBeLessThan(world.checkpointsMs[0]! / 10);
 });
 
+test.each([
+  ['memory', { replaySizeBytesMax: 4 << 20 }],
+  ['files', { fileSizeBytes: 512 << 10 }],
+])("a backlog does not use up the journal's %s in one write", (_, journal) => {
+  const world = new VolumeWorld(1, journal);
+  world.limit(TINY);
+  const waitsMs = world.produce(10);
+  world.wait((done) =>
+    world.fill(world.createLogs(100), { count: 500, inFlightCount: 80, sizeBytes: 10_000 }, done),
+  );
+  expect(Math.max(...waitsMs)).toBeLessThan(world.checkpointsMs[0]! / 5);
+});
+
 test('cold readers leave the volume to a checkpoint that appends wait for, and still progress', () => {
   const run = (readerCount: number): { waitMs: number; readCount: number } => {
     const world = new VolumeWorld(1, { replaySizeBytesMax: 4 << 20 });
