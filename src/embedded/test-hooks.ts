@@ -22,8 +22,11 @@ interface MochaContext {
   timeout?(timeoutMs: number): void;
 }
 
-/** The argument of a hook: `passed` in node:test, and `task` in vitest. */
+/** The argument of a hook: `task` is of vitest, and the rest of node:test. */
 interface TestContext {
+  readonly diagnostic?: unknown;
+  /** It is aborted when the test ends, also if a skip leaves out its afterEach. */
+  readonly signal?: AbortSignal;
   readonly passed?: boolean;
   readonly task?: { readonly result?: { readonly state?: string } };
 }
@@ -42,23 +45,30 @@ export function isolateTests(broker: () => { readonly test: Marks } | undefined,
   if (typeof beforeEach !== 'function' || typeof afterEach !== 'function')
     throw new TestControlError('isolateTests: pass { beforeEach, afterEach } of your test runner');
   let afterFailure = false;
+  /** node:test also runs the hooks for subtests, which are parts of their parent. */
+  let outermost: TestContext | undefined;
 
-  beforeEach(async function (this: MochaContext | undefined) {
+  async function beginTest(this: MochaContext | undefined, ...args: TestContext[]): Promise<void> {
+    if (outermost?.signal?.aborted === false) return;
+    outermost = args[0]?.diagnostic === undefined ? undefined : args[0];
     this?.timeout?.(HOOK_TIMEOUT_MS);
     const marks = broker()?.test;
     if (marks === undefined)
       throw new TestControlError('isolateTests: the broker must have started before the first test');
     await marks.beginTest();
     await marks.reset({ afterFailure });
-  }, HOOK_TIMEOUT_MS);
+  }
 
   async function endTest(this: MochaContext | undefined, ...args: TestContext[]): Promise<void> {
     this?.timeout?.(HOOK_TIMEOUT_MS);
+    if (outermost !== undefined && outermost !== args[0]) return;
+    outermost = undefined;
     afterFailure = !hasPassed(this, args[0]);
     if (afterFailure) await delay(STARTING_MS);
     // The next group of tests may start an application of its own.
     await broker()?.test.beginSetup();
   }
   // Jest takes a named parameter for a callback. Vitest looks for fixtures in a hook's source, which the proxy hides.
+  beforeEach(new Proxy(beginTest, {}), HOOK_TIMEOUT_MS);
   afterEach(new Proxy(endTest, {}));
 }

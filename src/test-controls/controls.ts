@@ -260,6 +260,7 @@ export class TestControls implements Controlled {
 
   async sendRecord(values: Sending): Promise<Sent> {
     await this.#last;
+    await this.#clients.watch.consumers.stopping;
     return this.#records.send(values);
   }
 

@@ -73,6 +73,8 @@ const describe = ({ groupId, link, reason }: Consumer): string =>
   `Consumer ${link.client} of group ${groupId} was left open by an earlier test${reason === null ? '' : `, and was removed from the group because ${reason}`}`;
 
 export class Consumers {
+  /** Resolves when the workers of failed tests have noticed their removal, or have had the time to. */
+  stopping: Promise<unknown> = Promise.resolve();
   readonly #groups = new Map<string, Group>();
   /** The clients that have looked for a group during a setup, and have not joined it yet. */
   readonly #expected = new Map<string, Link>();
@@ -220,7 +222,7 @@ export class Consumers {
 
   /** Whether all members of a group are known to belong to tests. */
   isOfTests(groupId: string): boolean {
-    return this.setup.isExplicit && !this.#running(groupId).some(({ isOfApplication }) => isOfApplication);
+    return this.setup.isExplicit && this.#running(groupId).every((one) => this.#isLeak(one));
   }
 
   /** One line for each consumer that is left over from an earlier test. */
@@ -238,6 +240,10 @@ export class Consumers {
 
   #isLeftOver({ isOfApplication, resetCount, test }: Consumer): boolean {
     return !isOfApplication && test < this.setup.test && resetCount < this.#resetCount;
+  }
+
+  #isLeak(consumer: Consumer): boolean {
+    return this.#isLeftOver(consumer) && this.setup.isLeak(consumer.isOfFailedTest);
   }
 
   #isReplaced({ groupId, successor }: Consumer): boolean {
@@ -325,16 +331,33 @@ export class Consumers {
     const { groupId } = newcomer;
     const members = this.#running(groupId).filter((one) => one !== newcomer && one.state === 'member');
     const rivals = members.filter((one) => overlaps(one, newcomer));
-    const leftOver = rivals.filter((one) => this.#isLeftOver(one));
-    // Without marked setups they may be an application.
-    if (leftOver.length > 0 && this.setup.isExplicit) {
+    const leftOver = rivals.filter((one) => this.#isLeak(one));
+    this.#stopOtherReaders(newcomer);
+    if (leftOver.length > 0) {
       for (const one of leftOver) this.#remove(one, 'a later test uses the group');
       if (leftOver.length === rivals.length && leftOver.some(({ link }) => link.isOpen))
         this.#undoCommits(newcomer);
     }
-    const earlier = members.filter((one) => this.#isLeftOver(one) && one.state === 'member');
-    // After a restart, only consumers that are polled have joined again.
-    if (earlier.length > 0 && this.hasLiveClients) this.#limitRebalance(newcomer, earlier);
+    // A setup can follow a test without a reset. After a restart, only consumers that are polled have joined again.
+    const mayBeStuck = (one: Consumer): boolean =>
+      this.setup.isOpen ? !one.isOfApplication : this.hasLiveClients && this.#isLeftOver(one);
+    const earlier = members.filter((one) => one.state === 'member' && mayBeStuck(one));
+    if (earlier.length > 0) this.#limitRebalance(newcomer, earlier);
+  }
+
+  /** A failed test's worker in a group of its own would repeat the work of the next test's. */
+  #stopOtherReaders(newcomer: Consumer): void {
+    const others = [...this.#groups.keys()]
+      .flatMap((groupId) => (groupId === newcomer.groupId ? [] : this.#running(groupId)))
+      .filter(
+        (one) => one.isOfFailedTest && one.state === 'member' && this.#isLeak(one) && overlaps(one, newcomer),
+      );
+    if (others.length === 0) return;
+    for (const one of others) this.#remove(one, 'a later test reads its topic');
+    this.stopping = this.operations.until(
+      () => others.every(({ state }) => state !== 'removed'),
+      REJOIN_MS_MAX,
+    );
   }
 
   /** A consumer that is no longer polled still sends heartbeats, and would hold up the rebalance for minutes. */

@@ -18,8 +18,8 @@ export class Setup {
   #isExplicit = false;
   #marksTests = false;
   #test = 0;
-  /** The topics as `begin-test` found them, until a reset has dealt with them. */
-  #beforeTest: MetadataImage | null = null;
+  #isAfterFailure = false;
+  #afterLastReset: MetadataImage | null = null;
   /** At the first start, with the seeds. */
   #initial: MetadataImage | null = null;
   #atBeginning: MetadataImage | null = null;
@@ -67,25 +67,31 @@ export class Setup {
   beginTest(): void {
     this.end();
     this.#marksTests = true;
-    this.#nextTest();
+    this.#test++;
   }
 
   beforeReset(hasFailed: boolean): void {
-    if (hasFailed || !this.#marksTests) this.#nextTest();
+    this.#isAfterFailure = hasFailed;
+    if (hasFailed || !this.#marksTests) this.#test++;
   }
 
   afterReset(): void {
-    this.#beforeTest = null;
+    this.#afterLastReset = this.operations.metadata.image;
   }
 
-  #nextTest(): void {
-    this.#test++;
-    this.#beforeTest = this.operations.metadata.image;
+  /**
+   * Whether what a test has left running is a leak. The kits mark the tests of every suite, also of one whose first test
+   * starts the application, so with them only a failure shows that.
+   */
+  isLeak(isOfFailedTest: boolean): boolean {
+    return this.#isExplicit && (isOfFailedTest || !this.#marksTests);
   }
 
-  /** During a reset: whether a topic that is not declared is known to belong to a test that has ended. */
-  isOfEarlierTest({ id }: TopicImage): boolean {
-    return this.#isExplicit && this.#beforeTest?.topicsById.has(id) === true;
+  /** Like `isLeak`, during a reset and for a topic in use that is not declared. */
+  isLeakedTopic(topic: TopicImage): boolean {
+    return this.isLeak(
+      this.#isAfterFailure && !isSame(topic, this.#afterLastReset?.topicsById.get(topic.id)),
+    );
   }
 
   /**

@@ -92,10 +92,10 @@ export class ClientWatch {
     this.#openGate();
   }
 
-  /** Like `Setup.settingsOf`, but a topic in use loses its settings only if its test is known to have ended. */
+  /** Like `Setup.settingsOf`, but a topic in use loses its settings only if it is known to be a leak. */
   keptSettingsOf(topic: TopicImage, groups: readonly LiveGroup[]): TopicImage['configs'] | undefined {
     const declared = this.setup.settingsOf(topic, groups);
-    if (this.setup.isOfEarlierTest(topic)) return declared;
+    if (this.setup.isLeakedTopic(topic)) return declared;
     return declared ?? (this.originals.get(topic.id) ?? topic).configs;
   }
 

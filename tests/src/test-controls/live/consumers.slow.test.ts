@@ -190,6 +190,8 @@ test("after a failure, a reset removes a result that follows its commit, and nam
     await produce(app, 'shipped');
     expect(await resetting).toEqual([3, named('worker', '')]);
     expect(site.controls.logsWithRecords('shipped')).toEqual([]);
+    await heartbeat(site.connect('next'), { groupId: 'next' });
+    expect(memberCount(site)).toBe(0);
   }));
 
 test('a reset removes the prompt result of a record for which the test did not wait', () =>
@@ -288,17 +290,28 @@ test.each([true, false])(
 test.each([
   [['reset'], 2],
   [['beginTest'], 2],
-  [['beginTest', 'reset'], 1],
-  [['reset', 'beginTest'], 1],
+  [['beginTest', 'reset'], 2],
+  [['beginTest', 'failure'], 1],
+  [['failure', 'beginTest'], 1],
 ] as const)('if tests are marked, %j between two members leaves %d in the group', (commands, count) =>
   onSite(true, async (site) => {
     await site.controls.beginTest();
     await joinModern(site.connect('old'), 'old');
-    for (const command of commands) await site.controls[command]();
+    for (const command of commands)
+      await (command === 'failure' ? site.controls.reset({ afterFailure: true }) : site.controls[command]());
     await joinModern(site.connect('new'), 'new');
     expect(memberCount(site)).toBe(count);
   }),
 );
+
+test("a test's member that is no longer polled costs the next setup 6 s", () =>
+  onSite(false, async (site) => {
+    await site.controls.beginTest();
+    await joinClassic(site.connect('old'));
+    await site.controls.beginSetup();
+    await site.pass(10);
+    expect(await site.outcomeOf(joinClassic(site.connect()).then(() => undefined))).toEqual([6]);
+  }));
 
 describe('after a reset that restarts the broker', () => {
   const beat = (client: Cluster, memberId: string) => heartbeat(client, { memberId, memberEpoch: 1 });

@@ -109,7 +109,7 @@ test.each(['reset', 'restore'] as const)(
 );
 
 test.each([true, false])(
-  'a reset within a test keeps the settings of its topics (live clients: %s)',
+  'if tests are marked, only the topics of a failed one lose their settings (live clients: %s)',
   (isLive) =>
     onSite(isLive, async (site) => {
       await site.controls.beginTest();
@@ -119,8 +119,10 @@ test.each([true, false])(
       await site.controls.reset();
       expect(shapeOf(site, 'priced')).toBe(AS_CREATED);
       await site.controls.beginTest();
-      await site.controls.reset();
-      expect(shapeOf(site, 'priced')).toBe('3 default');
+      await create(site, 'leaked');
+      await heartbeat(site.connect('other'), { groupId: 'other', topics: ['leaked'] });
+      await site.controls.reset({ afterFailure: true });
+      expect([shapeOf(site, 'priced'), shapeOf(site, 'leaked')]).toEqual([AS_CREATED, '3 default']);
     }),
 );
 
