@@ -10,8 +10,13 @@ const BAD_WINDOWS_MIN = 3;
 const REPEAT_MS = 600_000;
 /** A window is bad if the resource has caused waits during this share of it. */
 const WAITING_SHARE_MIN = 0.25;
-/** Group commit keeps any disk busy, so the time in faster writes does not count as waiting. */
-const SLOW_WRITE_MS = 100;
+/**
+ * Group commit keeps any disk busy, so the time in faster writes does not count as waiting. With writes this slow, an
+ * idempotent producer, which has five requests in flight, completes at most 200 a second.
+ */
+const SLOW_WRITE_MS = 25;
+/** An event loop that is this late holds appends back by itself. */
+const BLOCKED_LOOP_MS = 100;
 
 export const resources = ['disk', 'cpu'] as const;
 export type Resource = (typeof resources)[number];
@@ -48,7 +53,7 @@ function diskSymptom(from: Totals, to: Totals, delayMs: number): string | null {
   if (writeMs >= WAITING_SHARE_MIN * elapsedMs && meanMs - delayMs >= SLOW_WRITE_MS)
     return `a synced write took ${Math.round(meanMs)} ms on average`;
   const heldShare = (to.heldMs - from.heldMs) / elapsedMs;
-  if (heldShare < WAITING_SHARE_MIN || delayMs >= SLOW_WRITE_MS) return null;
+  if (heldShare < WAITING_SHARE_MIN || delayMs >= BLOCKED_LOOP_MS) return null;
   return `producers waited ${percent(heldShare)} of the time until earlier records were in their segments`;
 }
 

@@ -44,7 +44,8 @@ function started(hasQuota = false) {
 const OF_CPU = "the broker used up its 0.25 CPU and was suspended in 80% of the scheduler's periods";
 
 test.each<[string, Window, string[]]>([
-  ['a fast disk that is always busy', { writes: [50, 99] }, []],
+  ['a fast disk that is always busy', { writes: [200, 24] }, []],
+  ['a saturated volume', { writes: [200, 25] }, ['a synced write took 25 ms on average']],
   ['a rare slow write', { writes: [1, 1_000] }, []],
   ['slow writes', { writes: [13, 100] }, ['a synced write took 100 ms on average']],
   ['a little backpressure', { heldMs: 1_200 }, []],
