@@ -5,7 +5,7 @@ import { HEALTH_CLIENT_ID } from '../config/health-client';
 import { peerListenersOf } from '../config/quorum';
 import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
 import type { Timer } from '../host/host';
-import type { Connection } from './connection';
+import type { ConnectionGate } from './connection-gate';
 import { ConnectionLimits } from './connection-limits';
 
 /** Connections that are not served may take this much memory on top of those that are. */
@@ -26,7 +26,7 @@ const RECHECK_MS = 1_000;
 /** The connections that wait on one listener. As in Kafka, they are accepted one after the other. */
 interface Queue {
   /** Oldest first. */
-  readonly waiting: Set<Connection>;
+  readonly waiting: Set<ConnectionGate>;
   /** When the creation rate allows the next connection; null until that one has been counted. */
   dueMs: number | null;
   timer: Timer | null;
@@ -53,17 +53,17 @@ function isOfHealthCheck(frame: Buffer): boolean {
 
 export class Admission {
   readonly #services: Services;
-  readonly #admitted: (connection: Connection) => void;
+  readonly #admitted: (gate: ConnectionGate) => void;
   readonly #limits: ConnectionLimits;
   /** By listener name. */
   readonly #queues = new Map<string, Queue>();
   /** Closed unless their first bytes identify them as brokers. Oldest first. */
-  readonly #onTrial = new Map<Connection, Rejection & { readonly timer: Timer }>();
-  readonly #healthChecks = new Map<Connection, Timer>();
+  readonly #onTrial = new Map<ConnectionGate, Rejection & { readonly timer: Timer }>();
+  readonly #healthChecks = new Map<ConnectionGate, Timer>();
   #overflowWarnedMs = Number.NEGATIVE_INFINITY;
 
   /** @param admitted  Called before the first request of a connection starts. */
-  constructor(services: Services, admitted: (connection: Connection) => void) {
+  constructor(services: Services, admitted: (gate: ConnectionGate) => void) {
     this.#services = services;
     this.#admitted = admitted;
     this.#limits = new ConnectionLimits(services);
@@ -95,7 +95,7 @@ export class Admission {
   }
 
   /** Returns null if the connection is rejected. Connections of other brokers are served even while they are held. */
-  accept(info: ConnectionInfo, create: (isHeld: boolean) => Connection): Connection | null {
+  accept(info: ConnectionInfo, create: (isHeld: boolean) => ConnectionGate): ConnectionGate | null {
     const { acceptPeer, host, logger, quotas } = this.#services;
     const { listenerName, remoteAddress } = info;
     const ofAddress = this.#limits.exceededByAddress(remoteAddress);
@@ -119,45 +119,45 @@ export class Admission {
     }
     const obstacle = size === 0 ? this.#obstacle(listenerName, queue) : null;
     const isHeld = size > 0 || obstacle !== null;
-    const connection = create(isHeld);
-    if (isHeld) queue.waiting.add(connection);
-    else this.#admit(connection, queue);
+    const gate = create(isHeld);
+    if (isHeld) queue.waiting.add(gate);
+    else this.#admit(gate, queue);
     if (obstacle !== null) logger.warn(`New connections are queued: ${obstacle}`);
-    return connection;
+    return gate;
   }
 
   /**
    * Admits a held connection of `pyralog health` above the broker's limit, because a broker that is merely full should not
    * be restarted. Any client can claim to be one, so all other limits apply.
    */
-  maybeAdmitHealthCheck(connection: Connection, firstFrame: Buffer): boolean {
-    const { listenerName, remoteAddress } = connection.info;
-    const trial = this.#onTrial.get(connection);
+  maybeAdmitHealthCheck(gate: ConnectionGate, firstFrame: Buffer): boolean {
+    const { listenerName, remoteAddress } = gate.info;
+    const trial = this.#onTrial.get(gate);
     const limits = this.#limits;
     if (!isOfHealthCheck(firstFrame) || this.#healthChecks.size >= HEALTH_CHECKS_MAX) return false;
     if ((trial !== undefined && !trial.isOverflow) || limits.exceededByBroker(listenerName) === null)
       return false;
     if (limits.exceededByAddress(remoteAddress) ?? limits.exceededByListener(listenerName)) return false;
-    this.withdraw(connection);
-    const timer = this.#services.host.monotonic.after(HEALTH_CHECK_MS, () => connection.destroy());
-    this.#healthChecks.set(connection, timer);
-    limits.add(connection.info);
-    this.#admitted(connection);
+    this.withdraw(gate);
+    const timer = this.#services.host.monotonic.after(HEALTH_CHECK_MS, () => gate.connection.destroy());
+    this.#healthChecks.set(gate, timer);
+    limits.add(gate.info);
+    this.#admitted(gate);
     return true;
   }
 
   /** A connection that was not admitted has closed, or belongs to another broker now. */
-  withdraw(connection: Connection): void {
-    this.#onTrial.get(connection)?.timer.cancel();
-    this.#onTrial.delete(connection);
-    this.#queues.get(connection.info.listenerName)?.waiting.delete(connection);
+  withdraw(gate: ConnectionGate): void {
+    this.#onTrial.get(gate)?.timer.cancel();
+    this.#onTrial.delete(gate);
+    this.#queues.get(gate.info.listenerName)?.waiting.delete(gate);
   }
 
   /** An admitted connection has closed, or belongs to another broker now. */
-  release(connection: Connection): void {
-    this.#healthChecks.get(connection)?.cancel();
-    this.#healthChecks.delete(connection);
-    this.#limits.remove(connection.info);
+  release(gate: ConnectionGate): void {
+    this.#healthChecks.get(gate)?.cancel();
+    this.#healthChecks.delete(gate);
+    this.#limits.remove(gate.info);
     for (const [listenerName, queue] of this.#queues) this.#advance(listenerName, queue);
   }
 
@@ -165,9 +165,9 @@ export class Admission {
   stop(): void {
     for (const { timer, waiting } of this.#queues.values()) {
       timer?.cancel();
-      for (const connection of waiting) connection.destroy();
+      for (const gate of waiting) gate.connection.destroy();
     }
-    for (const connection of this.#onTrial.keys()) connection.destroy();
+    for (const gate of this.#onTrial.keys()) gate.connection.destroy();
   }
 
   #queueOf(listenerName: string): Queue {
@@ -200,57 +200,57 @@ export class Admission {
   }
 
   #advance(listenerName: string, queue: Queue): void {
-    for (const connection of queue.waiting) {
+    for (const gate of queue.waiting) {
       if (this.#obstacle(listenerName, queue) !== null) return;
-      queue.waiting.delete(connection);
-      const ofAddress = this.#limits.exceededByAddress(connection.info.remoteAddress);
+      queue.waiting.delete(gate);
+      const ofAddress = this.#limits.exceededByAddress(gate.info.remoteAddress);
       if (ofAddress === null) {
-        this.#admit(connection, queue);
-        connection.admit();
+        this.#admit(gate, queue);
+        gate.admit();
       } else {
-        this.#reject(connection.info, { reason: ofAddress });
-        connection.destroy();
+        this.#reject(gate.info, { reason: ofAddress });
+        gate.connection.destroy();
       }
     }
   }
 
-  #admit(connection: Connection, queue: Queue): void {
+  #admit(gate: ConnectionGate, queue: Queue): void {
     queue.dueMs = null;
     queue.timer?.cancel();
     queue.timer = null;
-    this.#limits.add(connection.info);
-    this.#admitted(connection);
+    this.#limits.add(gate.info);
+    this.#admitted(gate);
   }
 
-  #rejectLater(connection: Connection, rejection: Rejection, delayMs: number): Connection {
+  #rejectLater(gate: ConnectionGate, rejection: Rejection, delayMs: number): ConnectionGate {
     if (this.#onTrial.size >= this.#trialCountMax) this.#endTrial(this.#oldestOfBusiestSource());
-    const timer = this.#services.host.monotonic.after(delayMs, () => this.#endTrial(connection));
-    this.#onTrial.set(connection, { ...rejection, timer });
-    return connection;
+    const timer = this.#services.host.monotonic.after(delayMs, () => this.#endTrial(gate));
+    this.#onTrial.set(gate, { ...rejection, timer });
+    return gate;
   }
 
   /** A client that keeps connecting displaces its own connections, and not a broker's that is still authenticating. */
-  #oldestOfBusiestSource(): Connection {
-    const bySource = new Map<string, Connection[]>();
-    for (const connection of this.#onTrial.keys()) {
-      const source = `${connection.info.listenerName} ${connection.info.remoteAddress}`;
+  #oldestOfBusiestSource(): ConnectionGate {
+    const bySource = new Map<string, ConnectionGate[]>();
+    for (const gate of this.#onTrial.keys()) {
+      const source = `${gate.info.listenerName} ${gate.info.remoteAddress}`;
       if (!bySource.has(source)) bySource.set(source, []);
-      bySource.get(source)!.push(connection);
+      bySource.get(source)!.push(gate);
     }
     return [...bySource.values()].reduce((most, one) => (one.length > most.length ? one : most))[0]!;
   }
 
-  #endTrial(connection: Connection): void {
-    const rejection = this.#onTrial.get(connection)!;
-    const { listenerName } = connection.info;
+  #endTrial(gate: ConnectionGate): void {
+    const rejection = this.#onTrial.get(gate)!;
+    const { listenerName } = gate.info;
     const queue = this.#queueOf(listenerName);
-    this.withdraw(connection);
+    this.withdraw(gate);
     if (rejection.isOverflow && queue.waiting.size < this.#waitingCountMax) {
-      queue.waiting.add(connection);
+      queue.waiting.add(gate);
       return this.#advance(listenerName, queue);
     }
-    this.#reject(connection.info, rejection);
-    connection.destroy();
+    this.#reject(gate.info, rejection);
+    gate.connection.destroy();
   }
 
   #reject({ remoteAddress }: ConnectionInfo, { isOverflow, reason }: Rejection): null {

@@ -1,5 +1,7 @@
 /**
- * One client connection. Requests start in the order of their arrival, each when `RequestOrder` allows it,
+ * Serves the requests of one client, as far as its `ConnectionGate` admits it.
+ *
+ * Requests start in the order of their arrival, each when `RequestOrder` allows it,
  * and their responses keep that order. Responses that are ready together are sent in one
  * write, right after the current callback: waiting for another turn of the event loop would add a tenth to
  * the time of a small request.
@@ -7,35 +9,49 @@
  * Every method that the event loop calls catches its exceptions, and closes this connection only.
  */
 
-import { type Frame, type ProduceRequest, peekApi } from '../../protocol';
+import type { Frame, ProduceRequest } from '../../protocol';
 import { added, type GrowingList, NOTHING } from '../base/lists';
-import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
 import { PendingResponse } from '../handlers/pending-response';
 import type { Stream, StreamHandler, Timer } from '../host/host';
-import { isAuthenticated, type SaslDialogue, type TokenResponse } from '../security/listeners/session';
 import type { ConnectionDetails } from '../telemetry/counters';
-import { logEvent } from '../telemetry/events';
 import { charge } from './charge';
 import { softwareOf } from './client-software';
+import type { CloseLog } from './close-log';
+import { ConnectionTurns } from './connection-turns';
 import type { ServerContext } from './context';
 import { API_VERSIONS_KEY, RefusedRequestError } from './dispatch';
 import type { RequestHolder } from './frames-in-flight';
-import { Inbox } from './inbox';
-import { errorText, logText } from './log-text';
+import { type HelloFilter, Inbox } from './inbox';
 import { Outbox, type OutboxOwner } from './outbox';
 import { Pause } from './pause';
 import type { Receiver } from './receive-budget';
-import { elapsedUs, type Slot, slotOf } from './slot';
-import type { TurnTaker } from './turn-budget';
-import type { PendingConnection } from './unauthenticated';
+import { apiKeyOf, elapsedUs, type Slot, slotOf } from './slot';
 import type { ResponseHolder } from './unsent-responses';
 
-export interface ConnectionContext extends ServerContext {
-  /** Called once: the stream has ended, or belongs to another broker now. */
-  connectionClosed(connection: Connection): void;
-  /** See `Admission`. */
-  maybeAdmitHealthCheck(connection: Connection, firstFrame: Buffer): boolean;
+/** What serving requests needs to know about admission. The flags are fields, because every request reads them. */
+export interface Gate extends HelloFilter {
+  readonly info: ConnectionInfo;
+  readonly log: CloseLog;
+  /** The connection exceeds a limit, so its requests wait. */
+  readonly isHeld: boolean;
+  /** The client had not authenticated at the last `update`. */
+  readonly isPending: boolean;
+  readonly isAuthenticated: boolean;
+  /** Whether the request starts even if the connection is held or the server is not open. */
+  isExempt(frame: Frame): boolean;
+  /** Handles a frame that is a SASL token instead of a request. */
+  takeToken(slot: Slot): void;
+  update(): void;
+  /** Called once, when the connection serves no more requests. */
+  release(): void;
+}
+
+/** Responds to a frame that no handler sees. */
+export interface RawResponder {
+  send(buffers: readonly Uint8Array[]): void;
+  /** Drops the later frames now, and closes the connection after `send`. */
+  closeAfter(): void;
 }
 
 /** How far the broker has closed the connection. The state only moves down this list, and may skip steps. */
@@ -69,37 +85,20 @@ const DRAIN_MS_MAX = 30_000;
 
 const PRODUCE_KEY = 0;
 const FETCH_KEY = 1;
-const SASL_HANDSHAKE_KEY = 17;
 const SASL_AUTHENTICATE_KEY = 36;
-const SHARE_FETCH_KEY = 78;
 
-const apiKeyOf = ({ frame }: Slot): number =>
-  frame!.buffer.length >= 4 ? peekApi(frame!.buffer).apiKey : -1;
 const isProduce = (slot: Slot): boolean => apiKeyOf(slot) === PRODUCE_KEY;
 
 export class Connection
-  implements
-    StreamHandler,
-    ConnectionDetails,
-    OutboxOwner,
-    PendingConnection,
-    Receiver,
-    RequestHolder,
-    ResponseHolder,
-    TurnTaker
+  implements StreamHandler, ConnectionDetails, OutboxOwner, Receiver, RequestHolder, ResponseHolder
 {
   readonly info: ConnectionInfo;
   software: ConnectionDetails['software'] = null;
   lastActiveMs: number;
-  virtualUs: number;
-  lightTurn = -1;
-  extraUs = 0;
-  recentUs = 0;
-  awaitsTurn = false;
-  dueUs = 0;
-  waitingSinceMs = Number.POSITIVE_INFINITY;
   readonly #stream: Stream;
-  readonly #context: ConnectionContext;
+  readonly #context: ServerContext;
+  readonly #gate: Gate;
+  readonly #turns: ConnectionTurns;
   readonly #inbox: Inbox;
   readonly #outbox: Outbox;
   #isPaused = false;
@@ -112,39 +111,19 @@ export class Connection
   #settled: GrowingList<Settled> = NOTHING;
   #isFlushPlanned = false;
   #state: State = 'open';
-  #isCloseLogged = false;
   /** The last Produce had acks other than 0, so the client retries its records after a broken connection. */
   #awaitsAcks = false;
-  /** The stream has closed, and the requests that are left run without responses. */
-  #isClientGone = false;
   /** Set once the client sends nothing more. */
   #drainTimer: Timer | null = null;
-  /** Counts towards the limits of unauthenticated connections. */
-  #isPending: boolean;
-  /** No data has arrived on a TLS listener. Where TLS is optional, data may arrive without a handshake. */
-  #awaitsTls: boolean;
-  /** Only authentication requests have arrived: the next frame may be a hello. */
-  #mayBeBroker = true;
-  /** Takes over the stream if the client is another broker of the cluster. */
-  #successor: StreamHandler | null = null;
 
-  /**
-   * @param isHeld  Requests wait until `admit`. Another broker need not wait.
-   */
-  constructor(
-    stream: Stream,
-    info: ConnectionInfo,
-    context: ConnectionContext,
-    private isHeld = false,
-  ) {
+  constructor(stream: Stream, context: ServerContext, gate: Gate) {
     this.#stream = stream;
-    this.info = info;
+    this.info = gate.info;
     this.#context = context;
-    this.#inbox = new Inbox(context, info.session, (frame) => this.#mayBeBroker && this.#divert(frame));
+    this.#gate = gate;
+    this.#inbox = new Inbox(context, gate.info.session, gate);
     this.#outbox = new Outbox(stream, context.counters, context.unsent, this);
-    this.virtualUs = context.turns.virtualUs;
-    this.#awaitsTls = info.securityProtocol === 'SSL';
-    this.#isPending = !this.isAuthenticated;
+    this.#turns = new ConnectionTurns(context.turns.virtualUs, this.#inbox, this);
     this.lastActiveMs = context.host.monotonic.nowMs();
   }
 
@@ -153,9 +132,13 @@ export class Connection
     return this.#outbox.count === 0 && (this.#inbox.count === 0 || this.#outbox.unsentSizeBytes > 0);
   }
 
-  /** False before the end of the TLS handshake too. */
-  get isAuthenticated(): boolean {
-    return isAuthenticated(this.info.session) && !(this.#awaitsTls && this.#stream.hasTls === false);
+  get isClosed(): boolean {
+    return this.#state === 'closed';
+  }
+
+  /** No request has begun to arrive, waits or runs. */
+  get isEmpty(): boolean {
+    return this.#outbox.count + this.#inbox.count + this.#inbox.pendingSizeBytes === 0;
   }
 
   get savesMemory(): boolean {
@@ -171,7 +154,7 @@ export class Connection
   }
 
   get #awaitsBroker(): boolean {
-    return !this.#context.isOpen || this.awaitsTurn || this.#awaitsMemory || this.#outbox.awaitsLog;
+    return !this.#context.isOpen || this.#turns.awaitsTurn || this.#awaitsMemory || this.#outbox.awaitsLog;
   }
 
   unblock(): void {
@@ -180,12 +163,6 @@ export class Connection
 
   get hasQueuedRequest(): boolean {
     return this.#inbox.count > 0;
-  }
-
-  get isFetching(): boolean {
-    const { first } = this.#inbox;
-    const apiKey = first === null ? -1 : apiKeyOf(first);
-    return apiKey === FETCH_KEY || apiKey === SHARE_FETCH_KEY;
   }
 
   get isHeldBack(): boolean {
@@ -206,7 +183,6 @@ export class Connection
   }
 
   readBuffer(): Uint8Array {
-    if (this.#successor !== null) return this.#successor.readBuffer();
     try {
       return this.#inbox.readBuffer();
     } catch (error) {
@@ -216,14 +192,9 @@ export class Connection
   }
 
   onData(sizeBytes: number): void {
-    if (this.#successor !== null) {
-      this.#successor.onData(sizeBytes);
-      return;
-    }
     if (this.#dropsRequests || this.#inbox.invalidFrame !== null) return;
     try {
       this.touch();
-      this.#awaitsTls = false;
       this.#inbox.advance(sizeBytes);
       this.#fillInbox();
       this.#startRequests();
@@ -238,51 +209,10 @@ export class Connection
     if (this.#inbox.invalidFrame !== null) this.#stream.pauseReading();
   }
 
-  #divert(frame: Frame): boolean {
-    if (this.#handOver(frame)) return true;
-    if (this.isHeld && this.#context.maybeAdmitHealthCheck(this, frame.buffer)) this.isHeld = false;
-    this.#mayBeBroker = this.#isOfLogin(frame);
-    return false;
-  }
-
-  /**
-   * Hands the stream over if the frame is another broker's hello, or closes it if the client is not
-   * authorized to act as a broker. Connections of brokers are exempt from the limits and the idle timeout.
-   */
-  #handOver(frame: Frame): boolean {
-    const { acceptPeer } = this.#context;
-    if (!isHello(frame) || !acceptPeer || this.info.session.checkApi(HELLO_API_KEY) !== null) return false;
-    // A broker sends its hello once it has authenticated, and then waits for the response.
-    if (this.#outbox.count + this.#inbox.count + this.#inbox.pendingSizeBytes > 0) return false;
-    const hello = Buffer.from(frame.buffer);
-    frame.release();
-    if (!this.#context.isBroker(this.info)) {
-      this.destroy();
-      return true;
-    }
-    this.#inbox.close();
-    this.#state = 'closed';
-    this.#context.connectionClosed(this);
-    this.#successor = acceptPeer(this.#stream, hello, this.info);
-    return true;
-  }
-
-  /** Other brokers authenticate before this one is open to clients, and regardless of connection limits. */
-  #isOfLogin({ buffer }: Frame): boolean {
-    const { sasl } = this.info.session;
-    if (sasl === null || sasl.takesBareTokens || !this.#context.acceptPeer || buffer.length < 4) return false;
-    const { apiKey } = peekApi(buffer);
-    return apiKey === SASL_HANDSHAKE_KEY || apiKey === SASL_AUTHENTICATE_KEY;
-  }
-
-  onClose(error: Error | null): void {
-    this.#successor?.onClose(error);
+  onClose(): void {
     if (this.#state === 'closed') return;
-    if ((error as { readonly code?: unknown } | null)?.code === 'TLS_HANDSHAKE')
-      this.#logClose(error!.message);
     const drains = this.#drainTimer !== null || (!this.#awaitsAcks && this.#hasWaitingProduce);
-    if (!drains || this.#isDrained) return this.#close();
-    this.#isClientGone = true;
+    if (!drains || this.#isDrained) return this.close();
     this.#outbox.discardResponses();
     this.#drain();
   }
@@ -301,7 +231,7 @@ export class Connection
   }
 
   get #isServed(): boolean {
-    return this.#context.isOpen && !this.isHeld;
+    return this.#context.isOpen && !this.#gate.isHeld;
   }
 
   /** TCP does not tell a close from a half-close, so the requests that have arrived get their responses. */
@@ -323,10 +253,11 @@ export class Connection
 
   /** The stream ends after the last response. */
   get #isEnding(): boolean {
-    return this.#state === 'ending' || (this.#drainTimer !== null && !this.#isClientGone);
+    return this.#state === 'ending' || (this.#drainTimer !== null && !this.#outbox.isClientGone);
   }
 
-  #close(): void {
+  /** Stops serving and releases the memory, but leaves the stream as it is. */
+  close(): void {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
     this.#drainTimer?.cancel();
@@ -336,13 +267,7 @@ export class Connection
     this.#inbox.close();
     // Running requests keep their frames until they finish.
     this.#outbox.close();
-    this.notify(() => this.#context.connectionClosed(this));
-  }
-
-  /** The connection is within the limits: its requests may start. */
-  admit(): void {
-    this.isHeld = false;
-    this.begin();
+    this.notify(() => this.#gate.release());
   }
 
   /** Starts the requests that waited for the server to open, for a quota or for their turn. */
@@ -361,21 +286,20 @@ export class Connection
   }
 
   abort(reason: string): void {
-    this.#logClose(reason);
+    this.#gate.log.warn(reason);
     this.destroy();
   }
 
   destroy(): void {
     this.#stream.destroy();
-    this.#successor?.onClose(null);
-    this.#close();
+    this.close();
   }
 
   proceed(): void {
     if (this.#state === 'closed') return;
     try {
       this.#startRequests();
-      if (this.#isClientGone && this.#isDrained) return this.#close();
+      if (this.#outbox.isClientGone && this.#isDrained) return this.close();
       if (this.#isPaused) this.resumeIfRoom();
       if (this.#isEnding) this.#endIfDone();
     } catch (error) {
@@ -394,47 +318,43 @@ export class Connection
       !this.#awaitsMemory &&
       !order.isBlocked &&
       (!order.isPipelining || isProduce(inbox.first!)) &&
-      (isServed || (this.#mayBeBroker && this.#isOfLogin(inbox.first!.frame!))) &&
+      (isServed || this.#gate.isExempt(inbox.first!.frame!)) &&
       this.#outbox.count < this.#context.requestsPerConnectionMax &&
       this.#hasRoomForResponse()
     ) {
-      if (!turns.admits(this)) {
-        turns.wait(this);
+      if (!turns.admits(this.#turns)) {
+        turns.wait(this.#turns);
         break;
       }
       this.#start(inbox.take());
       if (inbox.count === 0 && inbox.hasBacklog) this.#fillInbox();
     }
-    if (inbox.count > 0 && !this.#awaitsMemory && !this.awaitsTurn)
+    if (inbox.count > 0 && !this.#awaitsMemory && !this.#turns.awaitsTurn)
       this.#context.requestMemory.forget(this.info);
-    if (this.#isPending) {
-      this.#isPending = !this.isAuthenticated;
-      this.#context.unauthenticated.update(this);
-    }
+    if (this.#gate.isPending) this.#gate.update();
     if (inbox.invalidFrame === null || inbox.count > 0 || this.#dropsRequests) return;
     if (!isServed || this.#pause?.isOn || order.isBlocked) return;
-    this.#logClose(inbox.invalidFrame);
+    this.#gate.log.warn(inbox.invalidFrame);
     this.#reject(slotOf(null, 0));
   }
 
   #hasRoomForResponse(): boolean {
     const { unsentSizeBytes } = this.#outbox;
     if (unsentSizeBytes < SMALL_UNSENT_SIZE_BYTES_MAX) return true;
-    return unsentSizeBytes < UNSENT_SIZE_BYTES_MAX && !this.#isPending && !this.#context.unsent.isScarce;
+    return unsentSizeBytes < UNSENT_SIZE_BYTES_MAX && !this.#gate.isPending && !this.#context.unsent.isScarce;
   }
 
   #start(slot: Slot): void {
     slot.startedUs = elapsedUs(slot, this.lastActiveMs);
     const { activity, session } = this.info;
     if (activity !== undefined) activity.atMs = this.lastActiveMs;
-    const { sasl } = session;
-    const isCharged = !this.#isPending || this.isAuthenticated;
+    const isCharged = !this.#gate.isPending || this.#gate.isAuthenticated;
     try {
-      if (sasl?.takesBareTokens === true) return this.#takeToken(slot, sasl);
+      if (session.sasl?.takesBareTokens === true) return this.#gate.takeToken(slot);
       slot.request = this.#context.dispatcher.start(slot.frame!, this.info);
     } catch (error) {
-      if (error instanceof RefusedRequestError) this.#logClose(error.message);
-      else this.#logError(error);
+      if (error instanceof RefusedRequestError) this.#gate.log.warn(error.message);
+      else this.#gate.log.error(error);
       return this.#reject(slot);
     }
     const { request } = slot;
@@ -444,7 +364,7 @@ export class Connection
     if (slot.apiKey === PRODUCE_KEY) this.#awaitsAcks = (request.body as ProduceRequest).acks !== 0;
     this.touch();
     slot.handledUs = elapsedUs(slot, this.lastActiveMs);
-    this.#context.turns.spend(this, slot.handledUs - slot.startedUs, slot.frame!.buffer.length);
+    this.#context.turns.spend(this.#turns, slot.handledUs - slot.startedUs, slot.frame!.buffer.length);
     this.#outbox.add(slot);
     const throttleTimeMs = this.#context.quotas.isActive && isCharged ? this.#charge(slot) : 0;
     if (slot.apiKey === FETCH_KEY) {
@@ -466,7 +386,7 @@ export class Connection
     );
     if (ordered === 'now') return;
     this.info.order.block();
-    (ordered ?? finished).then(this.#onOrdered, this.#onOrdered);
+    (ordered ?? finished).then(this.onOrdered, this.onOrdered);
   }
 
   #waitForMemory(slot: Slot): void {
@@ -481,7 +401,7 @@ export class Connection
   #listen(slot: Slot, response: PendingResponse<unknown>, throttleTimeMs: number): void {
     const { ordered } = slot.request!;
     if (ordered !== 'now') this.info.order.block();
-    if (ordered instanceof Promise) ordered.then(this.#onOrdered, this.#onOrdered);
+    if (ordered instanceof Promise) ordered.then(this.onOrdered, this.onOrdered);
     response.listen((result, hasFailed) => {
       this.#settled = added(this.#settled, { slot, result, hasFailed, throttleTimeMs });
       this.#planFlush();
@@ -506,37 +426,19 @@ export class Connection
     }
   }
 
-  /** After version 0 of SaslHandshake, tokens are frames of their own, and a failure has no response. */
-  #takeToken(slot: Slot, sasl: SaslDialogue): void {
-    const step = sasl.authenticate(Buffer.from(slot.frame!.buffer));
+  /** Releases the frame of a slot, and keeps its position among the responses. */
+  startRaw(slot: Slot): RawResponder {
     this.#inbox.release(slot);
     this.#outbox.add(slot);
-    this.#context.turns.spend(this, 0, 0);
-    if (typeof step !== 'function') return this.#finishToken(slot, step, sasl.failureDelayMs);
-    this.info.order.block();
-    this.notify(() =>
-      step((result) => {
-        this.notify(() => this.#finishToken(slot, result, sasl.failureDelayMs));
-        this.#onOrdered();
-      }),
-    );
+    this.#context.turns.spend(this.#turns, 0, 0);
+    return {
+      send: (buffers) => this.#queueResponse(slot, buffers),
+      closeAfter: () => this.#closeAfter(slot),
+    };
   }
 
-  #finishToken(slot: Slot, { failure, rejection, token }: TokenResponse, failureDelayMs: number): void {
-    if (rejection !== undefined)
-      this.#context.logger.warn(`Rejected the token from ${this.info.remoteAddress}: ${logText(rejection)}`);
-    if (this.#state === 'closed') return;
-    if (failure === null) {
-      const size = Buffer.alloc(4);
-      size.writeInt32BE(token.length);
-      return this.#queueResponse(slot, [size, token]);
-    }
-    this.#logClose(failure);
-    this.#closeAfter(slot);
-    this.#context.host.monotonic.after(failureDelayMs, () => this.#queueResponse(slot, []));
-  }
-
-  readonly #onOrdered = (): void => {
+  /** The request that has blocked `info.order` lets the next one start. */
+  readonly onOrdered = (): void => {
     this.info.order.unblock();
     if (this.#inbox.count > 0) this.touch();
     this.proceed();
@@ -560,7 +462,7 @@ export class Connection
         buffers = this.#context.dispatcher.encode(request, body);
       }
     } catch (error) {
-      this.#logError(error);
+      this.#gate.log.error(error);
     }
     this.#inbox.release(slot);
     if (buffers === null || request.closes === true) this.#closeAfter(slot);
@@ -628,8 +530,9 @@ export class Connection
       this.#fail(error);
     }
     const { count, invalidFrame } = this.#inbox;
-    if (this.#isClientGone && this.#isDrained) return this.#close();
-    const hasMore = count > 0 || invalidFrame !== null || this.#isPending || this.#isPaused || this.#isEnding;
+    if (this.#outbox.isClientGone && this.#isDrained) return this.close();
+    const hasMore =
+      count > 0 || invalidFrame !== null || this.#gate.isPending || this.#isPaused || this.#isEnding;
     if (hasMore && !this.#outbox.isEnded) this.proceed();
   };
 
@@ -645,7 +548,8 @@ export class Connection
   #pauseIfFull(): void {
     if (this.#isPaused || this.#state === 'closed') return;
     const inbox = this.#inbox;
-    const isHeldClient = this.isHeld && (inbox.count > 0 || inbox.pendingSizeBytes > HELLO_SIZE_BYTES_MAX);
+    const isHeldClient =
+      this.#gate.isHeld && (inbox.count > 0 || inbox.pendingSizeBytes > HELLO_SIZE_BYTES_MAX);
     if (!inbox.isFull && !isHeldClient && this.#acquireRoom()) return;
     this.#isPaused = true;
     this.#stream.pauseReading();
@@ -653,7 +557,7 @@ export class Connection
 
   resumeIfRoom(): void {
     if (!this.#isPaused || this.#state !== 'open') return;
-    if (this.isHeld || this.#pause?.isOn || this.#inbox.isHalfFull || this.#inbox.invalidFrame !== null)
+    if (this.#gate.isHeld || this.#pause?.isOn || this.#inbox.isHalfFull || this.#inbox.invalidFrame !== null)
       return;
     if (!this.#acquireRoom()) return;
     this.#isPaused = false;
@@ -709,27 +613,7 @@ export class Connection
   }
 
   #fail(error: unknown): void {
-    this.#logError(error);
+    this.#gate.log.error(error);
     this.destroy();
-  }
-
-  #logError(error: unknown): void {
-    this.#logClose(`unexpected error: ${errorText(error)}`, 'error');
-  }
-
-  /** Only the first reason is logged. */
-  #logClose(reason: string, level: 'warn' | 'error' = 'warn'): void {
-    if (this.#isCloseLogged) return;
-    this.#isCloseLogged = true;
-    const { activity, id, listenerName, remoteAddress, remotePort } = this.info;
-    const clientId = activity?.shortClientId ?? '';
-    logEvent(
-      this.#context.logger,
-      level,
-      // The text of an unexpected error may name anything.
-      level === 'error' ? { kind: 'broker' } : { kind: 'connection-closed', clientId },
-      `Closing the connection from ${remoteAddress}:${remotePort}: ${logText(reason)}`,
-      { connection: id, listener: listenerName },
-    );
   }
 }

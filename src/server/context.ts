@@ -1,5 +1,5 @@
 import type { FramePool } from '../../protocol';
-import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
+import type { ConnectionInfo } from '../handlers/handler';
 import type { Host } from '../host/host';
 import type { ClientQuotas } from '../quotas/client-quotas';
 import type { BrokerCounters } from '../telemetry/counters';
@@ -9,7 +9,6 @@ import type { FramesInFlight } from './frames-in-flight';
 import type { ReceiveBudget } from './receive-budget';
 import type { RequestMemory } from './request-memory';
 import type { TurnBudget } from './turn-budget';
-import type { UnauthenticatedConnections } from './unauthenticated';
 import type { UnsentResponses } from './unsent-responses';
 
 /** Shared by all connections of a server. */
@@ -25,7 +24,6 @@ export interface ServerContext {
   readonly turns: TurnBudget;
   readonly unsent: UnsentResponses;
   readonly quotas: ClientQuotas;
-  readonly unauthenticated: UnauthenticatedConnections;
   readonly requestSizeBytesMax: number;
   /** Limit on the unanswered requests of one connection. Above it the socket is not read. */
   readonly requestsPerConnectionMax: number;
@@ -33,10 +31,6 @@ export interface ServerContext {
   isCrowded(): boolean;
   /** False while the broker starts: requests wait. */
   isOpen: boolean;
-  /** See `BrokerServices`. */
-  readonly acceptPeer: BrokerServices['acceptPeer'];
   /** Releases the resources that the client held on this connection. */
   connectionEnded(connection: ConnectionInfo): void;
-  /** Whether this client may act as another broker. Logs a denial. */
-  isBroker(connection: ConnectionInfo): boolean;
 }

@@ -22,6 +22,13 @@ const UNRESERVED_SIZE_BYTES_MAX = 8 * 1024;
  */
 const UNCOUNTED_SIZE_BYTES_MAX = 64 * 1024;
 
+export interface HelloFilter {
+  /** While this is true, `divert` sees each frame first. */
+  readonly mayBeBroker: boolean;
+  /** Returns true if it has taken the frame and closed the inbox. */
+  divert(frame: Frame): boolean;
+}
+
 export class Inbox {
   /** Number of waiting requests. */
   count = 0;
@@ -41,11 +48,10 @@ export class Inbox {
   /** For the next frame of the reader. */
   #reservation: Reservation | null = null;
 
-  /** @param divert  Sees each frame first. true: it has taken the frame and closed the inbox. */
   constructor(
     private readonly context: ServerContext,
     private readonly session: ClientSession,
-    private readonly divert: (frame: Frame) => boolean,
+    private readonly filter: HelloFilter,
   ) {
     this.savesMemory = context.isCrowded();
     this.#reader = new FrameReader(context.framePool, this);
@@ -110,7 +116,7 @@ export class Inbox {
     try {
       while (this.count < countMax) {
         const frame = this.#reader.next();
-        if (frame === null || this.divert(frame)) return;
+        if (frame === null || (this.filter.mayBeBroker && this.filter.divert(frame))) return;
         this.context.inFlight.add(frame.buffer.length);
         this.heldSizeBytes += frame.buffer.length;
         this.#waitingSizeBytes += frame.buffer.length;

@@ -30,11 +30,12 @@ export class Outbox {
   unsentSinceMs = 0;
   /** `stream.end` was called: no more writes. */
   isEnded = false;
+  /** The stream has closed, and the requests that are left run without responses. */
+  isClientGone = false;
   /** Oldest first: the order of the responses. */
   readonly #slots = new SlotQueue();
   #pieces: PieceWriter | null = null;
   #isClosed = false;
-  #discards = false;
 
   constructor(
     private readonly stream: Stream,
@@ -83,7 +84,7 @@ export class Outbox {
     }
     if (this.#needsPieces(buffers)) return this.#writePieces(buffers, first, sizeBytes);
     if (buffers.length === 0) this.#notifySent(first);
-    else if (this.#discards || this.stream.tryWrite?.(buffers)) this.#written(first, sizeBytes);
+    else if (this.isClientGone || this.stream.tryWrite?.(buffers)) this.#written(first, sizeBytes);
     else {
       const written = (): void => {
         this.#written(first, sizeBytes);
@@ -96,7 +97,7 @@ export class Outbox {
 
   /** The stream has closed, but requests keep running. */
   discardResponses(): void {
-    this.#discards = true;
+    this.isClientGone = true;
   }
 
   /** Drops the responses that are ready, and cancels the running requests. */
@@ -119,7 +120,7 @@ export class Outbox {
   }
 
   #needsPieces(buffers: readonly Uint8Array[]): boolean {
-    if (this.#discards) return false;
+    if (this.isClientGone) return false;
     if (this.#pieces?.isBusy) return true;
     const { offered } = this.total.records;
     if (offered.size > 0) for (const buffer of buffers) if (offered.has(buffer)) return true;

@@ -10,7 +10,8 @@ import type { Listener, Stream, StreamHandler, Timer } from '../host/host';
 import { type ClientSession, inProcessSession } from '../security/listeners/session';
 import { type Caller, thisBroker } from '../security/principal';
 import { Admission } from './admission';
-import { Connection, type ConnectionContext } from './connection';
+import type { Connection } from './connection';
+import { ConnectionGate, type GateContext } from './connection-gate';
 import { dispatcher } from './dispatch';
 import { FramesInFlight } from './frames-in-flight';
 import { errorText } from './log-text';
@@ -86,7 +87,7 @@ export function createServer(services: BrokerServices, handlers: readonly Handle
 }
 
 class RunningServer implements Server {
-  readonly #context: ConnectionContext;
+  readonly #context: GateContext;
   readonly #config: BrokerConfig;
   readonly #security: BrokerServices['security'];
   readonly #connections = new Set<Connection>();
@@ -104,7 +105,7 @@ class RunningServer implements Server {
     this.#config = config;
     this.#security = security;
     counters.connections = this.#connections;
-    this.#admission = new Admission(services, (connection) => this.#admit(connection));
+    this.#admission = new Admission(services, (gate) => this.#admit(gate));
     const incompleteSizeBytesMax = config.int('socket.incomplete.request.bytes');
     const requestMemory = new RequestMemory(services, (info, reason) => this.#abort(info, reason));
     this.#context = {
@@ -132,8 +133,8 @@ class RunningServer implements Server {
       requestsPerConnectionMax: config.int('queued.max.requests'),
       isCrowded: () => this.#connections.size > config.memory.connectionCount * CROWDED_SHARE,
       isOpen: false,
-      connectionClosed: (connection) => this.#forget(connection),
-      maybeAdmitHealthCheck: (connection, frame) => this.#admission.maybeAdmitHealthCheck(connection, frame),
+      connectionClosed: (gate) => this.#forget(gate),
+      maybeAdmitHealthCheck: (gate, frame) => this.#admission.maybeAdmitHealthCheck(gate, frame),
       acceptPeer: services.acceptPeer,
       connectionEnded: ({ id }) => services.shares.sessions.connectionClosed(id),
       isBroker: brokerCheck(services),
@@ -189,13 +190,13 @@ class RunningServer implements Server {
     if (this.#isStopping) return null;
     const info = inProcessInfo(inProcessIdMin + this.#inProcessCount++, caller);
     if (caller.principal !== thisBroker) return this.#accept(stream, info);
-    const connectionClosed = (closed: Connection): void => {
-      this.#own.delete(closed);
+    const connectionClosed = (closed: ConnectionGate): void => {
+      this.#own.delete(closed.connection);
       this.#context.connectionEnded(info);
     };
-    const connection = new Connection(stream, info, { ...this.#context, isOpen: true, connectionClosed });
-    this.#own.add(connection);
-    return connection;
+    const gate = new ConnectionGate(stream, info, { ...this.#context, isOpen: true, connectionClosed });
+    this.#own.add(gate.connection);
+    return gate;
   }
 
   #bind(config: ListenerConfig, isForPeers: boolean): Promise<BoundListener> {
@@ -236,14 +237,15 @@ class RunningServer implements Server {
 
   #accept(stream: Stream, info: ConnectionInfo): StreamHandler | null {
     if (this.#isStopping) return null;
-    return this.#admission.accept(info, (isHeld) => new Connection(stream, info, this.#context, isHeld));
+    return this.#admission.accept(info, (isHeld) => new ConnectionGate(stream, info, this.#context, isHeld));
   }
 
-  #admit(connection: Connection): void {
+  #admit(gate: ConnectionGate): void {
+    const { connection } = gate;
     this.#connections.add(connection);
     this.#context.counters.opened(connection.info.listenerName);
     connection.info.activity = this.#context.counters.clients.opened(connection, connection.lastActiveMs);
-    this.#context.unauthenticated.add(connection);
+    this.#context.unauthenticated.add(gate);
     this.#planIdleSweep();
   }
 
@@ -251,15 +253,16 @@ class RunningServer implements Server {
     for (const connection of this.#connections) if (connection.info === info) return connection.abort(reason);
   }
 
-  #forget(connection: Connection): void {
-    if (!this.#connections.delete(connection)) return this.#admission.withdraw(connection);
+  #forget(gate: ConnectionGate): void {
+    const { connection } = gate;
+    if (!this.#connections.delete(connection)) return this.#admission.withdraw(gate);
     const { activity, listenerName } = connection.info;
     this.#context.counters.closed(listenerName);
     // Requests over HTTP open many short connections, which would displace those of Kafka clients.
     this.#context.counters.clients.close(activity!, listenerName !== IN_PROCESS_LISTENER);
-    this.#context.unauthenticated.remove(connection);
+    this.#context.unauthenticated.remove(gate);
     this.#context.connectionEnded(connection.info);
-    this.#admission.release(connection);
+    this.#admission.release(gate);
     if (this.#connections.size > 0) return;
     this.#idleSweep?.cancel();
     this.#idleSweep = null;

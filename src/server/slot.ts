@@ -1,4 +1,4 @@
-import type { Frame } from '../../protocol';
+import { type Frame, peekApi } from '../../protocol';
 import type { RequestStages } from '../telemetry/counters';
 import type { StartedRequest } from './dispatch';
 
@@ -41,6 +41,10 @@ export const slotOf = (frame: Frame | null, arrivedMs: number): Slot => ({
   readyUs: 0,
   sentUs: 0,
 });
+
+/** The API key of a request that has not started; -1 if its frame is too short. */
+export const apiKeyOf = ({ frame }: Slot): number =>
+  frame!.buffer.length >= 4 ? peekApi(frame!.buffer).apiKey : -1;
 
 /** Time since the request arrived. An integer, for which V8 makes no object; it overflows after half an hour. */
 export const elapsedUs = ({ arrivedMs }: Slot, nowMs: number): number => ((nowMs - arrivedMs) * 1000) | 0;

@@ -53,8 +53,8 @@ export const SECURITY_MUTANTS: readonly Mutant[] = [
   {
     name: 'each user may act as a broker',
     rule: 'only proven users are served',
-    file: 'src/server/connection.ts',
-    find: 'if (!this.#context.isBroker(this.info)) {',
+    file: 'src/server/connection-gate.ts',
+    find: 'if (!this.context.isBroker(this.info)) {',
     replace: 'if (false) {',
     simulation: links,
   },

@@ -17,11 +17,10 @@ function openInbox(inFlightBytesMax = 1) {
     isCrowded: (): boolean => false,
     requestSizeBytesMax: 1 << 20,
   } as ServerContext;
-  const inbox = new Inbox(
-    context,
-    { sasl: null, requestSizeBytesMax: 1 << 20 } as ClientSession,
-    () => false,
-  );
+  const inbox = new Inbox(context, { sasl: null, requestSizeBytesMax: 1 << 20 } as ClientSession, {
+    mayBeBroker: false,
+    divert: () => false,
+  });
   const receive = (sizeBytes: number, arrivedBytes = sizeBytes): void => {
     const bytes = Buffer.alloc(4 + arrivedBytes);
     bytes.writeInt32BE(sizeBytes);

@@ -1,0 +1,37 @@
+import type { ConnectionInfo } from '../handlers/handler';
+import { logEvent } from '../telemetry/events';
+import type { Logger } from '../telemetry/logger';
+import { errorText, logText } from './log-text';
+
+/** Logs why the broker closes a connection. Only the first reason is logged. */
+export class CloseLog {
+  #isLogged = false;
+
+  constructor(
+    private readonly logger: Logger,
+    private readonly info: ConnectionInfo,
+  ) {}
+
+  warn(reason: string): void {
+    this.#log('warn', reason);
+  }
+
+  error(error: unknown): void {
+    this.#log('error', `unexpected error: ${errorText(error)}`);
+  }
+
+  #log(level: 'warn' | 'error', reason: string): void {
+    if (this.#isLogged) return;
+    this.#isLogged = true;
+    const { activity, id, listenerName, remoteAddress, remotePort } = this.info;
+    const clientId = activity?.shortClientId ?? '';
+    logEvent(
+      this.logger,
+      level,
+      // The text of an unexpected error may name anything.
+      level === 'error' ? { kind: 'broker' } : { kind: 'connection-closed', clientId },
+      `Closing the connection from ${remoteAddress}:${remotePort}: ${logText(reason)}`,
+      { connection: id, listener: listenerName },
+    );
+  }
+}
