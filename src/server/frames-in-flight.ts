@@ -17,7 +17,7 @@ export interface RequestHolder {
 const STALL_MS = 3_000;
 
 export class FramesInFlight {
-  #sizeBytes = 0;
+  usedBytes = 0;
   readonly #waiting = new Set<() => void>();
   /** Runs only while connections wait. */
   #timer: Timer | null = null;
@@ -29,7 +29,7 @@ export class FramesInFlight {
   ) {}
 
   get isFull(): boolean {
-    return this.#sizeBytes >= this.sizeBytesMax;
+    return this.usedBytes >= this.sizeBytesMax;
   }
 
   get hasWaiters(): boolean {
@@ -37,12 +37,12 @@ export class FramesInFlight {
   }
 
   add(sizeBytes: number): void {
-    this.#sizeBytes += sizeBytes;
+    this.usedBytes += sizeBytes;
   }
 
   remove(sizeBytes: number): void {
-    this.#sizeBytes -= sizeBytes;
-    if (this.#waiting.size === 0 || this.#sizeBytes > this.sizeBytesMax * 0.75) return;
+    this.usedBytes -= sizeBytes;
+    if (this.#waiting.size === 0 || this.usedBytes > this.sizeBytesMax * 0.75) return;
     for (const resume of [...this.#waiting]) {
       this.stopWaiting(resume);
       resume();

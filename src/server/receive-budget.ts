@@ -39,6 +39,10 @@ export class ReceiveBudget {
     this.#large = new Lane(clock, sizeBytesMax / 2, reason);
   }
 
+  get usedBytes(): number {
+    return this.#ordinary.usedBytes + this.#large.usedBytes;
+  }
+
   /** If it is not granted at once, `receiver.resumeIfRoom` is called when it is. */
   reserve(receiver: Receiver, sizeBytes: number): Reservation {
     const reservation = { receiver, sizeBytes, isGranted: false, progressSizeBytes: 0, checkCount: 0 };
@@ -59,7 +63,7 @@ class Lane {
   readonly #granted = new Set<Reservation>();
   /** Oldest first. */
   readonly #waiting = new Set<Reservation>();
-  #sizeBytes = 0;
+  usedBytes = 0;
   /** Runs only while reservations wait. */
   #timer: Timer | null = null;
 
@@ -76,7 +80,7 @@ class Lane {
   }
 
   remove(reservation: Reservation): void {
-    if (this.#granted.delete(reservation)) this.#sizeBytes -= reservation.sizeBytes;
+    if (this.#granted.delete(reservation)) this.usedBytes -= reservation.sizeBytes;
     else this.#waiting.delete(reservation);
     for (const next of this.#waiting) {
       if (!this.#fits(next)) return;
@@ -90,13 +94,13 @@ class Lane {
 
   /** One request always fits, whatever its size. */
   #fits({ sizeBytes }: Reservation): boolean {
-    return this.#granted.size === 0 || this.#sizeBytes + sizeBytes <= this.sizeBytesMax;
+    return this.#granted.size === 0 || this.usedBytes + sizeBytes <= this.sizeBytesMax;
   }
 
   #grant(reservation: Reservation): void {
     reservation.isGranted = true;
     this.#granted.add(reservation);
-    this.#sizeBytes += reservation.sizeBytes;
+    this.usedBytes += reservation.sizeBytes;
   }
 
   readonly #closeSlow = (): void => {

@@ -61,7 +61,7 @@ export class RequestMemory {
   readonly #granted = new Map<ConnectionInfo, number>();
   /** Runs only while requests wait. */
   #timer: Timer | null = null;
-  #usedBytes = 0;
+  usedBytes = 0;
   /** These three describe the last decoded request. */
   #elementCount = 0;
   #isFetch = false;
@@ -72,7 +72,7 @@ export class RequestMemory {
   constructor(options: Pick<BrokerServices, 'host' | 'memory'>, abort: AbortConnection) {
     this.#host = options.host;
     this.#abort = abort;
-    this.#limit = options.memory.table('max.request.memory.bytes', () => this.#usedBytes);
+    this.#limit = options.memory.table('max.request.memory.bytes', () => this.usedBytes);
   }
 
   /**
@@ -113,14 +113,14 @@ export class RequestMemory {
 
   /** Counts a request that has started. Returns the function that releases its memory. */
   hold(bytes: number, connection: ConnectionInfo): () => void {
-    this.#usedBytes += bytes;
+    this.usedBytes += bytes;
     const holder = { bytes, connection, sinceMs: this.#host.monotonic.nowMs() };
     this.#holders.add(holder);
     const [first] = this.#waiting.values();
     if (first !== undefined && first.roundCount > 0) connection.endLongPoll?.();
     return () => {
       this.#holders.delete(holder);
-      this.#usedBytes -= bytes;
+      this.usedBytes -= bytes;
       this.#grant();
     };
   }
@@ -141,14 +141,14 @@ export class RequestMemory {
   /** One request always fits, whatever the other users of the table hold. */
   #fits(bytes: number, isFetch: boolean): boolean {
     const limitBytes = this.#limit.bytes * (isFetch ? FETCH_SHARE_MAX : 1);
-    return this.#usedBytes === 0 || this.#limit.usedBytes + bytes <= limitBytes;
+    return this.usedBytes === 0 || this.#limit.usedBytes + bytes <= limitBytes;
   }
 
   #takeGrant(connection: ConnectionInfo): number {
     if (this.#granted.size === 0) return 0;
     const bytes = this.#granted.get(connection) ?? 0;
     this.#granted.delete(connection);
-    this.#usedBytes -= bytes;
+    this.usedBytes -= bytes;
     return bytes;
   }
 
@@ -160,7 +160,7 @@ export class RequestMemory {
       if (!this.#fits(bytes, isFetch)) return;
       this.#waiting.delete(connection);
       this.#granted.set(connection, bytes);
-      this.#usedBytes += bytes;
+      this.usedBytes += bytes;
       this.#host.endOfTurn(resume);
     }
     if (isFetchWaiting) return;

@@ -139,6 +139,15 @@ class RunningServer implements Server {
       connectionEnded: ({ id }) => services.shares.sessions.connectionClosed(id),
       isBroker: brokerCheck(services),
     };
+    const { inFlight, receiveBudget, unauthenticated, unsent } = this.#context;
+    counters.heldBytes = () => ({
+      'authentication.pending.bytes': unauthenticated.usedBytes,
+      'socket.incomplete.request.bytes': receiveBudget.usedBytes,
+      'queued.request.bytes': inFlight.usedBytes,
+      'max.request.memory.bytes': requestMemory.usedBytes,
+      'fetch.unsent.bytes': services.fetchMemory.usedBytes,
+      'socket.unsent.response.bytes': unsent.usedBytes,
+    });
   }
 
   async listen(): Promise<readonly BoundListener[]> {

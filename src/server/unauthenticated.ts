@@ -19,7 +19,7 @@ export class UnauthenticatedConnections {
   readonly #sizeBytesMax: number;
   /** Oldest first. */
   readonly #entries = new Map<PendingConnection, { sinceMs: number; sizeBytes: number }>();
-  #sizeBytes = 0;
+  usedBytes = 0;
   #timer: Timer | null = null;
   #isOpen = false;
 
@@ -52,11 +52,11 @@ export class UnauthenticatedConnections {
     if (entry === undefined) return;
     if (connection.isAuthenticated) return this.remove(connection);
     const sizeBytes = CONNECTION_OVERHEAD_BYTES + connection.memorySizeBytes;
-    this.#sizeBytes += sizeBytes - entry.sizeBytes;
+    this.usedBytes += sizeBytes - entry.sizeBytes;
     entry.sizeBytes = sizeBytes;
-    if (this.#sizeBytes <= this.#sizeBytesMax) return;
+    if (this.usedBytes <= this.#sizeBytesMax) return;
     for (const oldest of this.#entries.keys()) {
-      if (this.#sizeBytes <= this.#sizeBytesMax) return;
+      if (this.usedBytes <= this.#sizeBytesMax) return;
       if (oldest === connection) continue;
       this.#close(
         oldest,
@@ -69,7 +69,7 @@ export class UnauthenticatedConnections {
     const entry = this.#entries.get(connection);
     if (entry === undefined) return;
     this.#entries.delete(connection);
-    this.#sizeBytes -= entry.sizeBytes;
+    this.usedBytes -= entry.sizeBytes;
     if (this.#entries.size > 0) return;
     this.#timer?.cancel();
     this.#timer = null;

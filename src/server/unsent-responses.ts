@@ -29,7 +29,7 @@ const COPY_COUNT = 512;
 export class UnsentResponses {
   /** See `Stream.write`. */
   readonly copySizeBytesMax: number;
-  #sizeBytes = 0;
+  usedBytes = 0;
   /** Runs only above the limit. */
   #timer: Timer | null = null;
 
@@ -46,18 +46,18 @@ export class UnsentResponses {
 
   /** A connection that has unsent responses should start no further request. */
   get isScarce(): boolean {
-    return this.#sizeBytes - this.records.evictedBytes > this.sizeBytesMax / 2;
+    return this.usedBytes - this.records.evictedBytes > this.sizeBytesMax / 2;
   }
 
   add(sizeBytes: number): void {
-    this.#sizeBytes += sizeBytes;
-    if (this.#sizeBytes > this.sizeBytesMax)
+    this.usedBytes += sizeBytes;
+    if (this.usedBytes > this.sizeBytesMax)
       this.#timer ??= this.clock.after(CHECK_INTERVAL_MS, this.#closeStalled);
   }
 
   remove(sizeBytes: number): void {
-    this.#sizeBytes -= sizeBytes;
-    if (this.#timer === null || this.#sizeBytes > this.sizeBytesMax) return;
+    this.usedBytes -= sizeBytes;
+    if (this.#timer === null || this.usedBytes > this.sizeBytesMax) return;
     this.#timer.cancel();
     this.#timer = null;
   }
@@ -65,7 +65,7 @@ export class UnsentResponses {
   /** Called after a write. Above twice the limit, other connections with large responses get no grace. */
   makeRoomFor(writer: ResponseHolder): void {
     const ceilingBytes = 2 * this.sizeBytesMax;
-    if (this.#sizeBytes <= ceilingBytes || writer.unsentSizeBytes <= ORDINARY_SIZE_BYTES_MAX) return;
+    if (this.usedBytes <= ceilingBytes || writer.unsentSizeBytes <= ORDINARY_SIZE_BYTES_MAX) return;
     this.#close(
       ceilingBytes,
       (holder) => holder !== writer && holder.unsentSizeBytes > ORDINARY_SIZE_BYTES_MAX,
@@ -91,7 +91,7 @@ export class UnsentResponses {
   #close(targetBytes: number, mayClose: (holder: ResponseHolder) => boolean): void {
     const oldestFirst = [...this.holders].filter(mayClose).sort((a, b) => a.unsentSinceMs - b.unsentSinceMs);
     for (const holder of oldestFirst) {
-      if (this.#sizeBytes - this.records.evictedBytes - this.records.extraBytes <= targetBytes) return;
+      if (this.usedBytes - this.records.evictedBytes - this.records.extraBytes <= targetBytes) return;
       holder.abort(
         `it has not read ${holder.unsentSizeBytes} bytes of responses, and all connections together exceed socket.unsent.response.bytes=${this.sizeBytesMax}`,
       );

@@ -192,6 +192,8 @@ export class BrokerCounters {
   connectionsRefused = 0;
   /** Describes each limit for which a new connection would have to wait now. The server sets it. */
   reachedConnectionLimits: () => readonly string[] = () => [];
+  /** The bytes that connections hold, by the setting that limits them. The server sets it. */
+  heldBytes: () => Readonly<Record<string, number>> = () => ({});
   /** How often the in-sync replica set of a partition led by this broker shrank or expanded. */
   inSyncShrinks = 0;
   inSyncExpansions = 0;

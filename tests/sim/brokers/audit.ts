@@ -1,5 +1,6 @@
 /** The checks at the end of every run. */
 
+import { leakedBytes } from '../../support/leaked-bytes';
 import { check } from '../violation';
 import { disagreement, producerDisagreement } from './agreement';
 import { LeaderTurns } from './leader-turns';
@@ -48,6 +49,15 @@ export async function audit(
   const turns = new LeaderTurns(scene, nodes);
   await turns.run();
   await verifyReplicas(scene, nodes);
+  // A restart would hide what the faults have left in the accounts.
+  for (const { broker } of nodes) {
+    if (broker === null) continue;
+    const leaks = await leakedBytes(broker.services.counters, (durationMs) => scene.pause(durationMs));
+    check(
+      leaks.length === 0,
+      () => `memory: node ${broker.services.config.nodeId} still holds ${leaks.join(', ')}`,
+    );
+  }
   await restartAll(scene, nodes);
   await within(scene, agreed(), () => `the brokers return after a restart: ${disagreement(nodes)}`);
   await turns.run();

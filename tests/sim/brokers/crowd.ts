@@ -4,6 +4,7 @@
  */
 import type { Connection } from '../../../src/server/connection';
 import { FetchLoop } from '../../support/fetch-loop';
+import { leakedBytes } from '../../support/leaked-bytes';
 import { elapse } from '../../support/memory-client';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
@@ -57,10 +58,12 @@ class Crowd {
     await this.#run(() => this.#consumers.every(({ recordCount }) => recordCount === this.#recordCount));
     while (this.#consumers.length > 0) this.#leave(0);
     await elapse(this.broker.world, 100);
-    const { fetchMemory, memory } = this.broker.broker.services;
+    const { counters, fetchMemory, memory } = this.broker.broker.services;
     const leftBytes =
       fetchMemory.usedBytes + fetchMemory.evictedBytes + memory.table('max.request.memory.bytes').usedBytes;
     check(leftBytes === 0, () => `${leftBytes} bytes were not released`);
+    const leaks = await leakedBytes(counters, (durationMs) => elapse(this.broker.world, durationMs));
+    check(leaks.length === 0, () => `${leaks.join(', ')} were not released`);
   }
 
   async #playRound(): Promise<void> {

@@ -69,7 +69,10 @@ describe('an exception closes only its connection, with one bounded log line', (
   });
 
   test('the cancellation of a request', async () => {
-    const handle: Handler['handle'] = () => ({ response: new Promise(() => {}), cancelled: fail });
+    const handle: Handler['handle'] = (...request) => ({
+      ...scripted(60).handler.handle(...request),
+      cancelled: fail,
+    });
     const rig = await startServer([quick, { apiKey: 60, handle, errorResponse: fail }]);
     const client = await rig.connect();
     client.send(DescribeClusterRequest, 1, cluster);

@@ -16,11 +16,32 @@ import { createServer, type Server } from '../../../src/server/server';
 import { BrokerCounters } from '../../../src/telemetry/counters';
 import type { Logger } from '../../../src/telemetry/logger';
 import { createWorld, SimulatedMachine, type World } from '../../sim/host';
+import { leakedBytes } from '../../support/leaked-bytes';
 import { testBudget } from '../../support/memory-budget';
 import { elapse, MemoryClient } from '../../support/memory-client';
 import { noShares } from '../../support/no-shares';
+import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 
 const port = 9092;
+
+const rigs: (Pick<Rig, 'counters' | 'world'> & Partial<Rig>)[] = [];
+const unfinished: ((response: unknown) => void)[] = [];
+
+// Whatever a test has done, every account is at zero once its connections are closed and its handlers have ended.
+afterEach(async () => {
+  for (const { counters, server, world } of rigs.splice(0)) {
+    server?.closeConnections();
+    for (const finish of unfinished.splice(0)) finish(null);
+    expect(await leakedBytes(counters, (ms) => elapse(world, ms, ms))).toEqual([]);
+  }
+});
+
+/** Starts a whole broker whose accounts are checked after the test. */
+export async function startCheckedBroker(overrides?: Record<string, string>): Promise<SimulatedBroker> {
+  const started = await startSimulatedBroker(overrides);
+  rigs.push({ counters: started.broker.services.counters, world: started.world });
+  return started;
+}
 
 /** `started` has the correlation ids of the requests, `finish[n]` answers the nth. */
 export interface Scripted {
@@ -36,7 +57,9 @@ export function scripted(apiKey: number, options: { ordered?: 'now'; sent?: () =
     apiKey,
     handle: (_request, { header }): Handled<unknown> => {
       started.push(header.correlationId);
-      return { response: new Promise((resolve) => finish.push(resolve)), ...options };
+      const response = new Promise((resolve) => finish.push(resolve));
+      unfinished.push(finish.at(-1)!);
+      return { response, ...options };
     },
     errorResponse: (_request, errorCode) => producerId(errorCode),
   };
@@ -171,6 +194,7 @@ export async function startClosedServer(
     memory: testBudget(config),
   } as BrokerServices;
   const server = createServer(services, handlers);
+  rigs.push({ counters, server, world });
   const listening = server.listen();
   await elapse(world, 1);
   await listening;

@@ -12,9 +12,8 @@ import type { Handler } from '../../../src/handlers/handler';
 import { FetchLoop } from '../../support/fetch-loop';
 import { Member, startGroupBroker } from '../../support/groups';
 import { elapse, elapseUntil, type MemoryClient } from '../../support/memory-client';
-import { startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
-import { cluster, idempotent, producerId, type Rig, scripted, startServer } from './rig';
+import { cluster, idempotent, producerId, type Rig, scripted, startCheckedBroker, startServer } from './rig';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -133,7 +132,7 @@ describe('queued.request.bytes', () => {
   });
 
   test('long polls end early for the requests behind them while others wait', async () => {
-    const broker = await startSimulatedBroker(limit);
+    const broker = await startCheckedBroker(limit);
     await createTopic(broker, 't');
     const [blocked, polling, producer] = await connectMany(broker, 3);
     for (const client of [blocked!, blocked!, blocked!, polling!]) client.send(FetchRequest, 12, longPoll(1));
@@ -145,7 +144,7 @@ describe('queued.request.bytes', () => {
   });
 
   test('long polls do not count', async () => {
-    const broker = await startSimulatedBroker(limit);
+    const broker = await startCheckedBroker(limit);
     await createTopic(broker, 't');
     const [producer, ...consumers] = await connectMany(broker, 40);
     for (const client of consumers) client.send(FetchRequest, 12, longPoll(900));
@@ -156,7 +155,7 @@ describe('queued.request.bytes', () => {
   });
 
   test('nor do fetches that wait for max.request.memory.bytes', async () => {
-    const broker = await startSimulatedBroker({ ...limit, 'max.request.memory.bytes': String(MIB) });
+    const broker = await startCheckedBroker({ ...limit, 'max.request.memory.bytes': String(MIB) });
     await createTopic(broker, 't');
     const [producer, ...consumers] = await connectMany(broker, 50);
     for (const client of consumers) client.send(FetchRequest, 12, longPoll(900));
@@ -272,7 +271,7 @@ describe('max.request.memory.bytes', () => {
   const metadata = (count: number) => ({ topics: Array(count).fill({ name: 't' }) });
 
   test('a long poll that fills it ends early for another request', async () => {
-    const broker = await startSimulatedBroker(limit);
+    const broker = await startCheckedBroker(limit);
     await createTopic(broker, 't');
     const polling = await broker.connect();
     polling.send(FetchRequest, 12, longPoll(2_400));
@@ -286,7 +285,7 @@ describe('max.request.memory.bytes', () => {
   });
 
   test('idle consumers of many partitions take turns without a busy loop, and delay no other request', async () => {
-    const broker = await startSimulatedBroker(limit);
+    const broker = await startCheckedBroker(limit);
     await createTopic(broker, 't');
     const [other, ...clients] = await connectMany(broker, 16);
     const consumers = clients.map(

@@ -13,8 +13,16 @@ import { DEFAULT_MEMORY_PLAN } from '../../../src/host/memory-plan';
 import type { Connection } from '../../../src/server/connection';
 import { elapse } from '../../support/memory-client';
 import { setQuotas } from '../../support/quotas';
-import { startSimulatedBroker } from '../../support/simulated-broker';
-import { cluster, idempotent, producerId, type Rig, scripted, startClosedServer, startServer } from './rig';
+import {
+  cluster,
+  idempotent,
+  producerId,
+  type Rig,
+  scripted,
+  startCheckedBroker,
+  startClosedServer,
+  startServer,
+} from './rig';
 
 const header = { correlationId: 1, clientId: 'c' };
 const produce = (sizeBytes: number) =>
@@ -147,7 +155,7 @@ describe('an invalid frame closes its connection only', () => {
   });
 
   test('when the client is no longer throttled', async () => {
-    const broker = await startSimulatedBroker();
+    const broker = await startCheckedBroker();
     await setQuotas(broker, [{ entity: { 'client-id': 'c' }, values: { producer_byte_rate: 1_000 } }]);
     const client = await broker.connect();
     client.sendBytes(bytesOf('largeProduce', 'invalid'));
