@@ -4,7 +4,8 @@
  * Replication reads the log on another path, and never waits here.
  */
 import type { BrokerConfig } from '../config/broker-config';
-import type { Host, Timer } from '../host/host';
+import { ByteAccount, type Waiter } from '../host/byte-account';
+import type { Host } from '../host/host';
 
 const SHARE_OF_FREE = 1 / 8;
 /** The buffers of a socket take this much even if its client does not read. */
@@ -42,12 +43,6 @@ export interface Evictable {
   reload(done: () => void): void;
 }
 
-interface Waiter {
-  readonly sizeBytes: number;
-  readonly timer?: Timer;
-  readonly granted: () => void;
-}
-
 export class FetchMemory {
   /** Called when a fetch has waited in vain, and one response has held the room outside the limit all that time. */
   onStarved: (() => void) | null = null;
@@ -57,24 +52,23 @@ export class FetchMemory {
   readonly evictable = new Set<Evictable>();
   /** Bytes of unsent responses that are not in memory. */
   evictedBytes = 0;
-  /** Without `#extra`. */
-  #countedBytes = 0;
+  /** It also counts `#extra`. */
+  readonly #account: ByteAccount;
   /** One reservation may lie outside the limit, so that a batch of any size can be read. */
   #extra: Reservation | null = null;
-  /** Oldest first. None of them fits. */
-  readonly #waiting = new Map<Reservation, Waiter>();
-  /** The same for evicted batches. They go first, because their responses cannot end without them. */
-  readonly #resuming = new Map<Reservation, Waiter>();
-  /** Runs only while reservations wait. */
-  #evictionTimer: Timer | null = null;
 
   constructor(
     readonly host: Pick<Host, 'endOfTurn' | 'monotonic'>,
     readonly sizeBytesMax: number,
-  ) {}
+  ) {
+    const relieve = (): void => {
+      for (const batch of this.evictable) if (++batch.idleCheckCount >= IDLE_CHECK_COUNT) batch.evict();
+    };
+    this.#account = new ByteAccount({ clock: host.monotonic, intervalMs: EVICTION_INTERVAL_MS, relieve });
+  }
 
   get usedBytes(): number {
-    return this.#countedBytes + this.extraBytes;
+    return this.#account.usedBytes;
   }
 
   /** The part of `usedBytes` that lies outside the limit. */
@@ -84,7 +78,7 @@ export class FetchMemory {
 
   /** The size of the next response. */
   get shareBytes(): number {
-    const freeBytes = this.sizeBytesMax * LARGE_SHARE_MAX - this.#countedBytes;
+    const freeBytes = this.sizeBytesMax * LARGE_SHARE_MAX - this.#account.usedBytes + this.extraBytes;
     return Math.max(SHARE_BYTES_MIN, Math.floor(freeBytes * SHARE_OF_FREE));
   }
 
@@ -92,30 +86,23 @@ export class FetchMemory {
   maybeReserve(reservation: Reservation, sizeBytes: number): boolean {
     const { reservedBytes } = reservation;
     if (sizeBytes <= reservedBytes) return true;
-    if (reservation !== this.#extra) {
-      if (this.#fits(sizeBytes, reservedBytes)) this.#countedBytes += sizeBytes - reservedBytes;
-      else if (this.#extra !== null) return false;
-      else {
-        this.#extra = reservation;
-        this.#countedBytes -= reservedBytes;
-      }
+    const extra = this.#extra;
+    if (reservation !== extra && !this.#fits(sizeBytes, reservedBytes + (extra?.reservedBytes ?? 0))) {
+      if (extra !== null) return false;
+      this.#extra = reservation;
     }
+    this.#account.add(sizeBytes - reservedBytes);
     reservation.reservedBytes = sizeBytes;
     return true;
   }
 
   /** Sets a reservation to the size that is really in use, and passes the rest on to those that wait. */
   settle(reservation: Reservation, sizeBytes: number): void {
-    if (reservation !== this.#extra) this.#countedBytes += sizeBytes - reservation.reservedBytes;
+    const freedBytes = reservation.reservedBytes - sizeBytes;
     reservation.reservedBytes = sizeBytes;
-    if (this.#extra !== null && (this.extraBytes === 0 || this.#fits(this.extraBytes, 0))) {
-      this.#countedBytes += this.extraBytes;
-      this.#extra = null;
-    }
-    if (!this.#hasWaiters) return;
-    this.#evictionTimer ??= this.host.monotonic.after(EVICTION_INTERVAL_MS, this.#evictIdle);
-    this.#grant(this.#resuming);
-    this.#grant(this.#waiting);
+    const extraBytes = this.#extra?.reservedBytes ?? 0;
+    if (extraBytes === 0 || this.#fits(extraBytes, extraBytes + freedBytes)) this.#extra = null;
+    this.#account.remove(freedBytes);
   }
 
   /** If `bytes` is an offered batch, returns that batch. The caller must then no longer use `bytes`. */
@@ -128,50 +115,37 @@ export class FetchMemory {
   /** Gives up the reservation, and calls `done` from the event loop once it has `sizeBytes` or the time is over. */
   wait(reservation: Reservation, sizeBytes: number, done: (isGranted: boolean) => void): void {
     const extra = this.#extra;
-    const timer = this.host.monotonic.after(WAIT_MS_MAX, () => {
+    const timeout = this.host.monotonic.after(WAIT_MS_MAX, () => {
       this.stopWaiting(reservation);
       if (this.#extra === extra) this.onStarved?.();
       done(false);
     });
-    this.#waiting.set(reservation, { sizeBytes, timer, granted: () => done(true) });
-    this.settle(reservation, 0);
+    this.#wait(reservation, sizeBytes, () => done(true), { timeout });
   }
 
-  /** Like `wait`, but without a time limit. */
+  /** For an evicted batch, without which its response cannot end: it goes first, and has no time limit. */
   waitToResume(reservation: Reservation, sizeBytes: number, granted: () => void): void {
-    this.#resuming.set(reservation, { sizeBytes, granted });
-    this.settle(reservation, 0);
+    this.#wait(reservation, sizeBytes, granted, { isUrgent: true });
   }
 
   stopWaiting(reservation: Reservation): void {
-    this.#waiting.get(reservation)?.timer?.cancel();
-    this.#waiting.delete(reservation);
-    this.#resuming.delete(reservation);
-    if (this.#hasWaiters) return;
-    this.#evictionTimer?.cancel();
-    this.#evictionTimer = null;
+    this.#account.stopWaiting(reservation);
   }
 
-  get #hasWaiters(): boolean {
-    return this.#waiting.size + this.#resuming.size > 0;
+  /** Smaller reservations pass larger ones, which get the room outside the limit in their order. */
+  #wait(reservation: Reservation, sizeBytes: number, granted: () => void, options: Partial<Waiter>): void {
+    this.#account.wait(reservation, {
+      ...options,
+      rank: sizeBytes,
+      maybeTake: () => this.maybeReserve(reservation, sizeBytes),
+      granted: () => this.host.endOfTurn(granted),
+    });
+    this.settle(reservation, 0);
   }
 
-  #grant(waiters: ReadonlyMap<Reservation, Waiter>): void {
-    for (const [reservation, waiter] of waiters) {
-      if (!this.maybeReserve(reservation, waiter.sizeBytes)) continue;
-      this.stopWaiting(reservation);
-      this.host.endOfTurn(waiter.granted);
-    }
-  }
-
-  readonly #evictIdle = (): void => {
-    this.#evictionTimer = this.host.monotonic.after(EVICTION_INTERVAL_MS, this.#evictIdle);
-    for (const batch of this.evictable) if (++batch.idleCheckCount >= IDLE_CHECK_COUNT) batch.evict();
-  };
-
-  #fits(sizeBytes: number, ownBytes: number): boolean {
+  #fits(sizeBytes: number, uncountedBytes: number): boolean {
     const limitBytes = this.sizeBytesMax * (sizeBytes > READING_BYTES ? LARGE_SHARE_MAX : 1);
-    return this.#countedBytes - ownBytes + sizeBytes <= limitBytes;
+    return this.#account.usedBytes - uncountedBytes + sizeBytes <= limitBytes;
   }
 }
 

@@ -21,13 +21,11 @@ import type { CloseLog } from './close-log';
 import { ConnectionTurns } from './connection-turns';
 import type { ServerContext } from './context';
 import { API_VERSIONS_KEY, RefusedRequestError } from './dispatch';
-import type { RequestHolder } from './frames-in-flight';
 import { type HelloFilter, Inbox } from './inbox';
+import type { MemoryHolder } from './memory-holder';
 import { Outbox, type OutboxOwner } from './outbox';
 import { Pause } from './pause';
-import type { Receiver } from './receive-budget';
 import { apiKeyOf, elapsedUs, type Slot, slotOf } from './slot';
-import type { ResponseHolder } from './unsent-responses';
 
 /** What serving requests needs to know about admission. The flags are fields, because every request reads them. */
 export interface Gate extends HelloFilter {
@@ -89,9 +87,7 @@ const SASL_AUTHENTICATE_KEY = 36;
 
 const isProduce = (slot: Slot): boolean => apiKeyOf(slot) === PRODUCE_KEY;
 
-export class Connection
-  implements StreamHandler, ConnectionDetails, OutboxOwner, Receiver, RequestHolder, ResponseHolder
-{
+export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner, MemoryHolder {
   readonly info: ConnectionInfo;
   software: ConnectionDetails['software'] = null;
   lastActiveMs: number;
@@ -102,7 +98,6 @@ export class Connection
   readonly #inbox: Inbox;
   readonly #outbox: Outbox;
   #isPaused = false;
-  #isWaitingForRoom = false;
   /** The first request of the inbox waits for `RequestMemory`. */
   #awaitsMemory = false;
   /** Nothing is read and no request starts. null: the client was never above its quota. */
@@ -167,7 +162,8 @@ export class Connection
 
   get isHeldBack(): boolean {
     const isPolling = this.info.endLongPoll !== undefined;
-    return this.#isWaitingForRoom || (this.#isPaused && this.#awaitsBroker && !isPolling);
+    const awaitsRoom = this.#context.inFlight.account.waiters.has(this);
+    return awaitsRoom || (this.#isPaused && this.#awaitsBroker && !isPolling);
   }
 
   get unsentSizeBytes(): number {
@@ -262,7 +258,7 @@ export class Connection
     this.#state = 'closed';
     this.#drainTimer?.cancel();
     this.#pause?.cancel();
-    if (this.#isWaitingForRoom) this.#stopWaiting();
+    this.#context.inFlight.account.stopWaiting(this);
     this.#context.requestMemory.forget(this.info);
     this.#inbox.close();
     // Running requests keep their frames until they finish.
@@ -370,7 +366,7 @@ export class Connection
     if (slot.apiKey === FETCH_KEY) {
       // A decoded Fetch has no views of its frame, and long polls must not keep producers from being read.
       this.#inbox.release(slot);
-      if (this.#context.inFlight.hasWaiters) this.unblock();
+      if (this.#context.inFlight.account.waiters.size > 0) this.unblock();
     }
     if (response instanceof PendingResponse) return this.#listen(slot, response, throttleTimeMs);
     if (!(response instanceof Promise)) return this.#finish(slot, response, throttleTimeMs);
@@ -571,25 +567,11 @@ export class Connection
   #acquireRoom(): boolean {
     const { inFlight } = this.#context;
     const { heldSizeBytes, needsReservation } = this.#inbox;
-    if (inFlight.isFull && (needsReservation || heldSizeBytes > 0)) {
-      this.#isWaitingForRoom = true;
-      inFlight.waitForRoom(this.#onRoom);
-      return false;
-    }
-    if (this.#isWaitingForRoom) this.#stopWaiting();
+    if ((needsReservation || heldSizeBytes > 0) && inFlight.maybeWait(this)) return false;
+    if (inFlight.account.waiters.size > 0) inFlight.account.stopWaiting(this);
     // What is read ahead from a client with a quota would hold shared memory throughout its next pause.
     if (this.#pause !== null && this.#inbox.count > 0) return false;
     return !needsReservation || this.#inbox.reserve(this);
-  }
-
-  readonly #onRoom = (): void => {
-    this.#isWaitingForRoom = false;
-    this.resumeIfRoom();
-  };
-
-  #stopWaiting(): void {
-    this.#isWaitingForRoom = false;
-    this.#context.inFlight.stopWaiting(this.#onRoom);
   }
 
   #endIfDone(): void {

@@ -2,80 +2,48 @@
  * Applies `queued.request.bytes` to the requests without a response on all connections. Above the limit sockets are not
  * read, and TCP slows the clients down. Reading resumes at three quarters of the limit, to avoid switching too often.
  */
-import type { MonotonicClock, Timer } from '../host/host';
 
-export interface RequestHolder {
-  /** Bytes of its requests that wait for its own client: behind a quota, an unread response or a rebalance. */
-  readonly blockedSizeBytes: number;
-  /** Ends a long poll that other requests wait behind. */
-  unblock(): void;
-  /** Logs the reason and closes the connection at once. */
-  abort(reason: string): void;
-}
+import { ByteAccount, type Stalled } from '../host/byte-account';
+import type { MonotonicClock } from '../host/host';
+import type { MemoryHolder } from './memory-holder';
 
 /** How long connections wait for room before blocked requests must give way. */
 const STALL_MS = 3_000;
 
 export class FramesInFlight {
-  usedBytes = 0;
-  readonly #waiting = new Set<() => void>();
-  /** Runs only while connections wait. */
-  #timer: Timer | null = null;
+  readonly account: ByteAccount;
 
   constructor(
-    private readonly clock: MonotonicClock,
+    clock: MonotonicClock,
     private readonly sizeBytesMax: number,
-    private readonly holders: Iterable<RequestHolder>,
-  ) {}
-
-  get isFull(): boolean {
-    return this.usedBytes >= this.sizeBytesMax;
+    private readonly holders: Iterable<MemoryHolder>,
+  ) {
+    const relieve = (): void => {
+      for (const holder of holders) holder.unblock();
+    };
+    this.account = new ByteAccount({ clock, intervalMs: STALL_MS, relieve, stalled: () => this.#blocked() });
   }
 
-  get hasWaiters(): boolean {
-    return this.#waiting.size > 0;
+  /** Returns whether the limit is reached. If so, `holder.resumeIfRoom` is called once, when reading may resume. */
+  maybeWait(holder: Pick<MemoryHolder, 'resumeIfRoom'>): boolean {
+    if (this.account.usedBytes < this.sizeBytesMax) return false;
+    this.account.wait(holder, { maybeTake: this.#hasRoom, granted: holder.resumeIfRoom.bind(holder) });
+    return true;
   }
 
-  add(sizeBytes: number): void {
-    this.usedBytes += sizeBytes;
-  }
+  readonly #hasRoom = (): boolean => this.account.fits(0, this.sizeBytesMax * 0.75);
 
-  remove(sizeBytes: number): void {
-    this.usedBytes -= sizeBytes;
-    if (this.#waiting.size === 0 || this.usedBytes > this.sizeBytesMax * 0.75) return;
-    for (const resume of [...this.#waiting]) {
-      this.stopWaiting(resume);
-      resume();
+  /** The smallest blocked requests keep half of the limit. The rest of it waits for the log, and drains by itself. */
+  #blocked(): Stalled[] {
+    const blocked = Array.from(this.holders, (holder) => ({ holder, sizeBytes: holder.blockedSizeBytes }));
+    let leftBytes = blocked.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    const stalled: Stalled[] = [];
+    for (const { holder, sizeBytes } of blocked.sort((a, b) => b.sizeBytes - a.sizeBytes)) {
+      if (leftBytes <= this.sizeBytesMax / 2) break;
+      leftBytes -= sizeBytes;
+      const reason = `its blocked requests hold ${sizeBytes} bytes while others wait for queued.request.bytes=${this.sizeBytesMax}`;
+      stalled.push([holder, reason]);
     }
+    return stalled;
   }
-
-  /** Calls `resume` once, when reading may resume. */
-  waitForRoom(resume: () => void): void {
-    this.#waiting.add(resume);
-    this.#timer ??= this.clock.after(STALL_MS, this.#closeBlocked);
-  }
-
-  stopWaiting(resume: () => void): void {
-    if (!this.#waiting.delete(resume) || this.#waiting.size > 0) return;
-    this.#timer?.cancel();
-    this.#timer = null;
-  }
-
-  /** Leaves half of the limit to blocked requests. The rest waits for the log, and drains by itself. */
-  readonly #closeBlocked = (): void => {
-    this.#timer = this.clock.after(STALL_MS, this.#closeBlocked);
-    const largestFirst = Array.from(this.holders, (holder) => ({
-      holder,
-      sizeBytes: holder.blockedSizeBytes,
-    })).sort((a, b) => b.sizeBytes - a.sizeBytes);
-    for (const { holder } of largestFirst) holder.unblock();
-    let blockedSizeBytes = largestFirst.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-    for (const { holder, sizeBytes } of largestFirst) {
-      if (blockedSizeBytes <= this.sizeBytesMax / 2) return;
-      blockedSizeBytes -= sizeBytes;
-      holder.abort(
-        `its blocked requests hold ${sizeBytes} bytes while others wait for queued.request.bytes=${this.sizeBytesMax}`,
-      );
-    }
-  };
 }

@@ -3,7 +3,8 @@ import { type Frame, FrameReader, FrameSizeError } from '../../protocol';
 import { type ClientSession, isAuthenticated } from '../security/listeners/session';
 import type { ServerContext } from './context';
 import { describeInvalidFrame } from './foreign-protocol';
-import type { Receiver, Reservation } from './receive-budget';
+import type { MemoryHolder } from './memory-holder';
+import type { Reservation } from './receive-budget';
 import { type Slot, SlotQueue, slotOf } from './slot';
 
 /** Further frames stay in the read buffer, where they need no objects. */
@@ -93,8 +94,8 @@ export class Inbox {
   }
 
   /** Returns whether the reservation is granted. May be repeated. */
-  reserve(receiver: Receiver): boolean {
-    this.#reservation ??= this.context.receiveBudget.reserve(receiver, this.#reader.incompleteSizeBytes);
+  reserve(holder: MemoryHolder): boolean {
+    this.#reservation ??= this.context.receiveBudget.reserve(holder, this.#reader.incompleteSizeBytes);
     return this.#reservation.isGranted;
   }
 
@@ -117,7 +118,7 @@ export class Inbox {
       while (this.count < countMax) {
         const frame = this.#reader.next();
         if (frame === null || (this.filter.mayBeBroker && this.filter.divert(frame))) return;
-        this.context.inFlight.add(frame.buffer.length);
+        this.context.inFlight.account.add(frame.buffer.length);
         this.heldSizeBytes += frame.buffer.length;
         this.#waitingSizeBytes += frame.buffer.length;
         this.#waiting.push(slotOf(frame, nowMs));
@@ -139,7 +140,7 @@ export class Inbox {
     this.count--;
     this.#waitingSizeBytes -= slot.frame!.buffer.length;
     this.context.counters.requestsWaiting--;
-    this.context.inFlight.add(this.#uncountedSizeBytes);
+    this.context.inFlight.account.add(this.#uncountedSizeBytes);
     this.#uncountedSizeBytes = 0;
     return slot;
   }
@@ -151,7 +152,7 @@ export class Inbox {
     this.#waitingSizeBytes += slot.frame!.buffer.length;
     this.context.counters.requestsWaiting++;
     this.#uncountedSizeBytes = Math.min(slot.frame!.buffer.length, UNCOUNTED_SIZE_BYTES_MAX);
-    this.context.inFlight.remove(this.#uncountedSizeBytes);
+    this.context.inFlight.account.remove(this.#uncountedSizeBytes);
   }
 
   /** Releases the frame of a request. May be repeated. */
@@ -160,7 +161,7 @@ export class Inbox {
     if (frame === null) return;
     slot.frame = null;
     this.heldSizeBytes -= frame.buffer.length;
-    this.context.inFlight.remove(frame.buffer.length);
+    this.context.inFlight.account.remove(frame.buffer.length);
     frame.release();
   }
 

@@ -103,7 +103,8 @@ export class Outbox {
   /** Drops the responses that are ready, and cancels the running requests. */
   close(): void {
     this.isEnded = true;
-    this.#subtract(this.unsentSizeBytes);
+    this.total.account.remove(this.unsentSizeBytes);
+    this.unsentSizeBytes = 0;
     this.#isClosed = true;
     const slots = this.#slots.toArray();
     // Unlinked, so that a request that keeps running does not hold the responses behind it.
@@ -138,11 +139,6 @@ export class Outbox {
     });
   }
 
-  #subtract(sizeBytes: number): void {
-    this.unsentSizeBytes -= sizeBytes;
-    this.total.remove(sizeBytes);
-  }
-
   #handOver(slot: Slot, nowMs: number): void {
     this.count--;
     if (slot.apiKey < 0) return;
@@ -162,7 +158,10 @@ export class Outbox {
   }
 
   #written(first: Slot, sizeBytes: number): void {
-    if (!this.#isClosed) this.#subtract(sizeBytes);
+    if (!this.#isClosed) {
+      this.unsentSizeBytes -= sizeBytes;
+      this.total.account.remove(sizeBytes);
+    }
     this.#notifySent(first);
     const nowMs = this.owner.touch();
     this.unsentSinceMs = nowMs;

@@ -2,18 +2,14 @@
  * Applies `socket.incomplete.request.bytes`. A large request reserves its whole size before the rest of it is read, so
  * every request that has a reservation can be completed. The others wait in the order of their arrival.
  */
-import type { MonotonicClock, Timer } from '../host/host';
 
-export interface Receiver {
-  /** The broker does not read it, for a reason that is not its client's fault. */
-  readonly isHeldBack: boolean;
-  resumeIfRoom(): void;
-  /** Logs the reason and closes the connection at once, which releases its reservation. */
-  abort(reason: string): void;
-}
+import { ByteAccount, type Stalled } from '../host/byte-account';
+import type { MonotonicClock } from '../host/host';
+import type { MemoryHolder } from './memory-holder';
 
 export interface Reservation {
-  readonly receiver: Receiver;
+  readonly holder: MemoryHolder;
+  readonly account: ByteAccount;
   readonly sizeBytes: number;
   isGranted: boolean;
   /** Bytes received, and checks passed, since it last made enough progress. */
@@ -30,87 +26,54 @@ const SLOW_CHECK_COUNT = 3;
 const requiredProgress = ({ sizeBytes }: Reservation): number => Math.min(sizeBytes / 10, 1024 * 1024);
 
 export class ReceiveBudget {
-  readonly #ordinary: Lane;
-  readonly #large: Lane;
+  readonly #ordinary: ByteAccount;
+  readonly #large: ByteAccount;
+  readonly #granted = new Set<Reservation>();
 
-  constructor(clock: MonotonicClock, sizeBytesMax: number) {
-    const reason = `its request arrives too slowly while others wait for socket.incomplete.request.bytes=${sizeBytesMax}`;
-    this.#ordinary = new Lane(clock, sizeBytesMax / 2, reason);
-    this.#large = new Lane(clock, sizeBytesMax / 2, reason);
+  constructor(
+    clock: MonotonicClock,
+    private readonly sizeBytesMax: number,
+  ) {
+    const intervalMs = CHECK_INTERVAL_MS;
+    this.#ordinary = new ByteAccount({ clock, intervalMs, stalled: () => this.#slow(this.#ordinary) });
+    this.#large = new ByteAccount({ clock, intervalMs, stalled: () => this.#slow(this.#large) });
   }
 
   get usedBytes(): number {
     return this.#ordinary.usedBytes + this.#large.usedBytes;
   }
 
-  /** If it is not granted at once, `receiver.resumeIfRoom` is called when it is. */
-  reserve(receiver: Receiver, sizeBytes: number): Reservation {
-    const reservation = { receiver, sizeBytes, isGranted: false, progressSizeBytes: 0, checkCount: 0 };
-    this.#laneOf(reservation).add(reservation);
+  /** If it is not granted at once, `holder.resumeIfRoom` is called when it is. */
+  reserve(holder: MemoryHolder, sizeBytes: number): Reservation {
+    const account = sizeBytes > ORDINARY_SIZE_BYTES_MAX ? this.#large : this.#ordinary;
+    const reservation = { holder, account, sizeBytes, isGranted: false, progressSizeBytes: 0, checkCount: 0 };
+    const maybeTake = (): boolean => {
+      if (!account.fits(sizeBytes, this.sizeBytesMax / 2)) return false;
+      account.add(sizeBytes);
+      this.#granted.add(reservation);
+      reservation.isGranted = true;
+      return true;
+    };
+    if (account.waiters.size > 0 || !maybeTake())
+      account.wait(reservation, { maybeTake, granted: () => holder.resumeIfRoom() });
     return reservation;
   }
 
   release(reservation: Reservation): void {
-    this.#laneOf(reservation).remove(reservation);
+    if (this.#granted.delete(reservation)) reservation.account.remove(reservation.sizeBytes);
+    else reservation.account.stopWaiting(reservation);
   }
 
-  #laneOf({ sizeBytes }: Reservation): Lane {
-    return sizeBytes > ORDINARY_SIZE_BYTES_MAX ? this.#large : this.#ordinary;
-  }
-}
-
-class Lane {
-  readonly #granted = new Set<Reservation>();
-  /** Oldest first. */
-  readonly #waiting = new Set<Reservation>();
-  usedBytes = 0;
-  /** Runs only while reservations wait. */
-  #timer: Timer | null = null;
-
-  constructor(
-    private readonly clock: MonotonicClock,
-    private readonly sizeBytesMax: number,
-    private readonly slowReason: string,
-  ) {}
-
-  add(reservation: Reservation): void {
-    if (this.#waiting.size === 0 && this.#fits(reservation)) return this.#grant(reservation);
-    this.#waiting.add(reservation);
-    this.#timer ??= this.clock.after(CHECK_INTERVAL_MS, this.#closeSlow);
-  }
-
-  remove(reservation: Reservation): void {
-    if (this.#granted.delete(reservation)) this.usedBytes -= reservation.sizeBytes;
-    else this.#waiting.delete(reservation);
-    for (const next of this.#waiting) {
-      if (!this.#fits(next)) return;
-      this.#waiting.delete(next);
-      this.#grant(next);
-      next.receiver.resumeIfRoom();
-    }
-    this.#timer?.cancel();
-    this.#timer = null;
-  }
-
-  /** One request always fits, whatever its size. */
-  #fits({ sizeBytes }: Reservation): boolean {
-    return this.#granted.size === 0 || this.usedBytes + sizeBytes <= this.sizeBytesMax;
-  }
-
-  #grant(reservation: Reservation): void {
-    reservation.isGranted = true;
-    this.#granted.add(reservation);
-    this.usedBytes += reservation.sizeBytes;
-  }
-
-  readonly #closeSlow = (): void => {
-    this.#timer = this.clock.after(CHECK_INTERVAL_MS, this.#closeSlow);
-    for (const reservation of [...this.#granted]) {
-      if (reservation.receiver.isHeldBack || reservation.progressSizeBytes >= requiredProgress(reservation)) {
+  #slow(account: ByteAccount): Stalled[] {
+    const reason = `its request arrives too slowly while others wait for socket.incomplete.request.bytes=${this.sizeBytesMax}`;
+    const slow: Stalled[] = [];
+    for (const reservation of this.#granted) {
+      if (reservation.account !== account) continue;
+      if (reservation.holder.isHeldBack || reservation.progressSizeBytes >= requiredProgress(reservation)) {
         reservation.progressSizeBytes = 0;
         reservation.checkCount = 0;
-      } else if (++reservation.checkCount >= SLOW_CHECK_COUNT && this.#waiting.size > 0)
-        reservation.receiver.abort(this.slowReason);
+      } else if (++reservation.checkCount >= SLOW_CHECK_COUNT) slow.push([reservation.holder, reason]);
     }
-  };
+    return slow;
+  }
 }

@@ -6,7 +6,8 @@
 import { decode, FetchRequest, type Message } from '../../protocol';
 import type { MemoryTable } from '../config/memory-limits';
 import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
-import type { Host, Timer } from '../host/host';
+import { ByteAccount, type Stalled } from '../host/byte-account';
+import type { Host } from '../host/host';
 import { ABANDONED_MS } from './unsent-responses';
 
 /** An array element: decoded, in the handler's maps, and in the response. */
@@ -34,14 +35,6 @@ interface Holder {
   readonly sinceMs: number;
 }
 
-interface Waiter {
-  readonly bytes: number;
-  readonly isFetch: boolean;
-  readonly resume: () => void;
-  /** How often long polls were ended for it. */
-  roundCount: number;
-}
-
 export class RequestMemoryError extends Error {
   override readonly name = 'RequestMemoryError';
   readonly code = 'REQUEST_MEMORY';
@@ -51,17 +44,13 @@ export class RequestMemoryError extends Error {
 const NO_ROOM = Symbol('no room');
 
 export class RequestMemory {
+  readonly account: ByteAccount;
   readonly #limit: MemoryTable;
   readonly #host: Host;
   readonly #abort: AbortConnection;
   readonly #holders = new Set<Holder>();
-  /** Oldest first. */
-  readonly #waiting = new Map<ConnectionInfo, Waiter>();
   /** Bytes that are set aside for connections whose wait is over. */
   readonly #granted = new Map<ConnectionInfo, number>();
-  /** Runs only while requests wait. */
-  #timer: Timer | null = null;
-  usedBytes = 0;
   /** These three describe the last decoded request. */
   #elementCount = 0;
   #isFetch = false;
@@ -72,7 +61,15 @@ export class RequestMemory {
   constructor(options: Pick<BrokerServices, 'host' | 'memory'>, abort: AbortConnection) {
     this.#host = options.host;
     this.#abort = abort;
-    this.#limit = options.memory.table('max.request.memory.bytes', () => this.usedBytes);
+    this.account = new ByteAccount({
+      clock: options.host.monotonic,
+      intervalMs: WAIT_MS,
+      stalled: () => this.#abandoned(),
+      relieve: () => {
+        for (const { connection } of [...this.#holders]) connection.endLongPoll?.();
+      },
+    });
+    this.#limit = options.memory.table('max.request.memory.bytes', () => this.account.usedBytes);
   }
 
   /**
@@ -88,7 +85,7 @@ export class RequestMemory {
   ): unknown {
     this.#elementCount = 0;
     this.#isFetch = message === FetchRequest;
-    this.#grantedBytes = this.#takeGrant(connection);
+    this.#grantedBytes = this.#granted.size === 0 ? 0 : this.#takeGrant(connection, false);
     this.costBytes = 0;
     try {
       const body = decode(message, version, buffer, position, this.#beforeDecoding);
@@ -102,26 +99,34 @@ export class RequestMemory {
 
   /** Calls `resume` from the event loop when there is room for the request that `decode` has just put off. */
   wait(connection: ConnectionInfo, resume: () => void): void {
-    this.#waiting.set(connection, { bytes: this.costBytes, isFetch: this.#isFetch, resume, roundCount: 0 });
-    this.#timer ??= this.#host.monotonic.after(WAIT_MS, this.#makeRoom);
+    const [bytes, isFetch] = [this.costBytes, this.#isFetch];
+    this.account.wait(connection, {
+      rank: isFetch ? 1 : 0,
+      maybeTake: () => {
+        if (!this.#fits(bytes, isFetch)) return false;
+        this.#granted.set(connection, bytes);
+        this.account.add(bytes);
+        return true;
+      },
+      granted: () => this.#host.endOfTurn(resume),
+    });
   }
 
   /** The connection has closed, or cannot start its request for another reason. */
   forget(connection: ConnectionInfo): void {
-    if (this.#waiting.delete(connection) || this.#takeGrant(connection) > 0) this.#grant();
+    if (this.account.waiters.size > 0) this.account.stopWaiting(connection);
+    this.#takeGrant(connection, true);
   }
 
   /** Counts a request that has started. Returns the function that releases its memory. */
   hold(bytes: number, connection: ConnectionInfo): () => void {
-    this.usedBytes += bytes;
+    this.account.add(bytes);
     const holder = { bytes, connection, sinceMs: this.#host.monotonic.nowMs() };
     this.#holders.add(holder);
-    const [first] = this.#waiting.values();
-    if (first !== undefined && first.roundCount > 0) connection.endLongPoll?.();
+    if (this.account.waitedCheckCount > 0) connection.endLongPoll?.();
     return () => {
       this.#holders.delete(holder);
-      this.usedBytes -= bytes;
-      this.#grant();
+      this.account.remove(bytes);
     };
   }
 
@@ -134,56 +139,32 @@ export class RequestMemory {
     this.costBytes += bytes;
     if (this.costBytes > this.#limit.bytes) throw new RequestMemoryError(this.#limit.check(this.costBytes)!);
     if (this.costBytes <= this.#grantedBytes) return;
-    const mustQueue = this.#isFetch && this.#waiting.size > 0;
+    const mustQueue = this.#isFetch && this.account.waiters.size > 0;
     if (mustQueue || !this.#fits(this.costBytes, this.#isFetch)) throw NO_ROOM;
   }
 
   /** One request always fits, whatever the other users of the table hold. */
   #fits(bytes: number, isFetch: boolean): boolean {
-    const limitBytes = this.#limit.bytes * (isFetch ? FETCH_SHARE_MAX : 1);
-    return this.usedBytes === 0 || this.#limit.usedBytes + bytes <= limitBytes;
+    const othersBytes = this.#limit.usedBytes - this.account.usedBytes;
+    return this.account.fits(bytes, this.#limit.bytes * (isFetch ? FETCH_SHARE_MAX : 1) - othersBytes);
   }
 
-  #takeGrant(connection: ConnectionInfo): number {
-    if (this.#granted.size === 0) return 0;
+  #takeGrant(connection: ConnectionInfo, passesOn: boolean): number {
     const bytes = this.#granted.get(connection) ?? 0;
-    this.#granted.delete(connection);
-    this.usedBytes -= bytes;
+    if (this.#granted.delete(connection)) this.account.remove(bytes, passesOn);
     return bytes;
   }
 
-  #grant(): void {
-    let isFetchWaiting = false;
-    for (const [connection, { bytes, isFetch, resume }] of this.#waiting) {
-      isFetchWaiting ||= isFetch && !this.#fits(bytes, true);
-      if (isFetch && isFetchWaiting) continue;
-      if (!this.#fits(bytes, isFetch)) return;
-      this.#waiting.delete(connection);
-      this.#granted.set(connection, bytes);
-      this.usedBytes += bytes;
-      this.#host.endOfTurn(resume);
-    }
-    if (isFetchWaiting) return;
-    this.#timer?.cancel();
-    this.#timer = null;
-  }
-
-  readonly #makeRoom = (): void => {
-    this.#timer = this.#host.monotonic.after(WAIT_MS, this.#makeRoom);
-    let isStarved = false;
-    for (const waiter of this.#waiting.values())
-      if (++waiter.roundCount >= STARVED_ROUND_COUNT) isStarved = true;
+  #abandoned(): Stalled[] {
+    if (this.account.waitedCheckCount < STARVED_ROUND_COUNT) return [];
     const dueMs = this.#host.monotonic.nowMs() - ABANDONED_MS;
-    for (const { bytes, connection, sinceMs } of [...this.#holders]) {
-      if (connection.endLongPoll !== undefined) connection.endLongPoll();
-      else if (isStarved && sinceMs <= dueMs)
-        this.#abort(
-          connection,
-          `its request has held about ${bytes} bytes of max.request.memory.bytes for ${ABANDONED_MS} ms, while others wait`,
-        );
-    }
-    this.#grant();
-  };
+    return [...this.#holders]
+      .filter(({ connection, sinceMs }) => connection.endLongPoll === undefined && sinceMs <= dueMs)
+      .map(({ bytes, connection }) => [
+        { abort: (reason) => this.#abort(connection, reason) },
+        `its request has held about ${bytes} bytes of max.request.memory.bytes for ${ABANDONED_MS} ms, while others wait`,
+      ]);
+  }
 }
 
 /**

@@ -141,12 +141,12 @@ class RunningServer implements Server {
     };
     const { inFlight, receiveBudget, unauthenticated, unsent } = this.#context;
     counters.heldBytes = () => ({
-      'authentication.pending.bytes': unauthenticated.usedBytes,
+      'authentication.pending.bytes': unauthenticated.account.usedBytes,
       'socket.incomplete.request.bytes': receiveBudget.usedBytes,
-      'queued.request.bytes': inFlight.usedBytes,
-      'max.request.memory.bytes': requestMemory.usedBytes,
+      'queued.request.bytes': inFlight.account.usedBytes,
+      'max.request.memory.bytes': requestMemory.account.usedBytes,
       'fetch.unsent.bytes': services.fetchMemory.usedBytes,
-      'socket.unsent.response.bytes': unsent.usedBytes,
+      'socket.unsent.response.bytes': unsent.account.usedBytes,
     });
   }
 

@@ -1,5 +1,6 @@
 /** Bounds the time and the total memory of connections whose clients have not authenticated. */
 import type { BrokerServices } from '../handlers/handler';
+import { ByteAccount } from '../host/byte-account';
 import type { MonotonicClock, Timer } from '../host/host';
 
 export interface PendingConnection {
@@ -14,12 +15,12 @@ export interface PendingConnection {
 const CONNECTION_OVERHEAD_BYTES = 8 * 1024;
 
 export class UnauthenticatedConnections {
+  readonly account = new ByteAccount();
   readonly #clock: MonotonicClock;
   readonly #timeoutMs: number;
   readonly #sizeBytesMax: number;
   /** Oldest first. */
   readonly #entries = new Map<PendingConnection, { sinceMs: number; sizeBytes: number }>();
-  usedBytes = 0;
   #timer: Timer | null = null;
   #isOpen = false;
 
@@ -52,11 +53,11 @@ export class UnauthenticatedConnections {
     if (entry === undefined) return;
     if (connection.isAuthenticated) return this.remove(connection);
     const sizeBytes = CONNECTION_OVERHEAD_BYTES + connection.memorySizeBytes;
-    this.usedBytes += sizeBytes - entry.sizeBytes;
+    this.account.add(sizeBytes - entry.sizeBytes);
     entry.sizeBytes = sizeBytes;
-    if (this.usedBytes <= this.#sizeBytesMax) return;
+    if (this.account.usedBytes <= this.#sizeBytesMax) return;
     for (const oldest of this.#entries.keys()) {
-      if (this.usedBytes <= this.#sizeBytesMax) return;
+      if (this.account.usedBytes <= this.#sizeBytesMax) return;
       if (oldest === connection) continue;
       this.#close(
         oldest,
@@ -69,7 +70,7 @@ export class UnauthenticatedConnections {
     const entry = this.#entries.get(connection);
     if (entry === undefined) return;
     this.#entries.delete(connection);
-    this.usedBytes -= entry.sizeBytes;
+    this.account.remove(entry.sizeBytes);
     if (this.#entries.size > 0) return;
     this.#timer?.cancel();
     this.#timer = null;

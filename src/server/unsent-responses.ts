@@ -5,15 +5,11 @@
  */
 
 import type { BrokerServices } from '../handlers/handler';
-import type { MonotonicClock, Timer } from '../host/host';
+import { ByteAccount, type Stalled } from '../host/byte-account';
+import type { MonotonicClock } from '../host/host';
+import type { MemoryHolder } from './memory-holder';
 
-export interface ResponseHolder {
-  readonly unsentSizeBytes: number;
-  /** Since when it has had unsent responses without completing a write. */
-  readonly unsentSinceMs: number;
-  /** Logs the reason and closes the connection at once, which removes its bytes. */
-  abort(reason: string): void;
-}
+export type ResponseHolder = Pick<MemoryHolder, 'abort' | 'unsentSinceMs' | 'unsentSizeBytes'>;
 
 /** Time that a client gets to read a response while the total is above the limit. */
 const GRACE_MS = 3_000;
@@ -29,9 +25,7 @@ const COPY_COUNT = 512;
 export class UnsentResponses {
   /** See `Stream.write`. */
   readonly copySizeBytesMax: number;
-  usedBytes = 0;
-  /** Runs only above the limit. */
-  #timer: Timer | null = null;
+  readonly account: ByteAccount;
 
   constructor(
     private readonly clock: MonotonicClock,
@@ -41,60 +35,53 @@ export class UnsentResponses {
   ) {
     const recordCount = Math.floor(sizeBytesMax / COPY_COUNT / TLS_RECORD_SIZE_BYTES);
     this.copySizeBytesMax = Math.max(1, recordCount) * TLS_RECORD_SIZE_BYTES;
+    const stalled = () => this.#above(sizeBytesMax, this.#unreadFor(GRACE_MS));
+    this.account = new ByteAccount({ clock, intervalMs: CHECK_INTERVAL_MS, stalled });
     records.onStarved = () => this.#closeAbandoned();
   }
 
   /** A connection that has unsent responses should start no further request. */
   get isScarce(): boolean {
-    return this.usedBytes - this.records.evictedBytes > this.sizeBytesMax / 2;
+    return this.account.usedBytes - this.records.evictedBytes > this.sizeBytesMax / 2;
   }
 
+  /** A response cannot wait, so the excess waits in its place. */
   add(sizeBytes: number): void {
-    this.usedBytes += sizeBytes;
-    if (this.usedBytes > this.sizeBytesMax)
-      this.#timer ??= this.clock.after(CHECK_INTERVAL_MS, this.#closeStalled);
+    this.account.add(sizeBytes);
+    if (this.account.usedBytes > this.sizeBytesMax) this.account.wait(this, this.#excess);
   }
 
-  remove(sizeBytes: number): void {
-    this.usedBytes -= sizeBytes;
-    if (this.#timer === null || this.usedBytes > this.sizeBytesMax) return;
-    this.#timer.cancel();
-    this.#timer = null;
-  }
+  readonly #excess = { maybeTake: (): boolean => this.account.fits(0, this.sizeBytesMax) };
 
   /** Called after a write. Above twice the limit, other connections with large responses get no grace. */
   makeRoomFor(writer: ResponseHolder): void {
     const ceilingBytes = 2 * this.sizeBytesMax;
-    if (this.usedBytes <= ceilingBytes || writer.unsentSizeBytes <= ORDINARY_SIZE_BYTES_MAX) return;
-    this.#close(
-      ceilingBytes,
+    if (this.account.usedBytes <= ceilingBytes || writer.unsentSizeBytes <= ORDINARY_SIZE_BYTES_MAX) return;
+    const large = [...this.holders].filter(
       (holder) => holder !== writer && holder.unsentSizeBytes > ORDINARY_SIZE_BYTES_MAX,
     );
+    for (const [holder, reason] of this.#above(ceilingBytes, large)) holder.abort(reason);
   }
 
-  readonly #closeStalled = (): void => {
-    this.#timer = this.clock.after(CHECK_INTERVAL_MS, this.#closeStalled);
-    const dueMs = this.clock.nowMs() - GRACE_MS;
-    this.#close(this.sizeBytesMax, (holder) => holder.unsentSizeBytes > 0 && holder.unsentSinceMs <= dueMs);
-  };
+  #unreadFor(durationMs: number): ResponseHolder[] {
+    const dueMs = this.clock.nowMs() - durationMs;
+    return [...this.holders].filter((holder) => holder.unsentSizeBytes > 0 && holder.unsentSinceMs <= dueMs);
+  }
 
   #closeAbandoned(): void {
-    const dueMs = this.clock.nowMs() - ABANDONED_MS;
-    for (const holder of this.holders) {
-      if (holder.unsentSizeBytes === 0 || holder.unsentSinceMs > dueMs) continue;
+    for (const holder of this.#unreadFor(ABANDONED_MS)) {
       holder.abort(
         `it has not read ${holder.unsentSizeBytes} bytes of responses for ${ABANDONED_MS} ms, while other consumers wait for fetch.unsent.bytes=${this.records.sizeBytesMax}`,
       );
     }
   }
 
-  #close(targetBytes: number, mayClose: (holder: ResponseHolder) => boolean): void {
-    const oldestFirst = [...this.holders].filter(mayClose).sort((a, b) => a.unsentSinceMs - b.unsentSinceMs);
-    for (const holder of oldestFirst) {
-      if (this.usedBytes - this.records.evictedBytes - this.records.extraBytes <= targetBytes) return;
-      holder.abort(
-        `it has not read ${holder.unsentSizeBytes} bytes of responses, and all connections together exceed socket.unsent.response.bytes=${this.sizeBytesMax}`,
-      );
+  /** Yields the holders, oldest first, for as long as the responses in memory exceed the target. */
+  *#above(targetBytes: number, holders: ResponseHolder[]): Iterable<Stalled> {
+    for (const holder of holders.sort((a, b) => a.unsentSinceMs - b.unsentSinceMs)) {
+      if (this.account.usedBytes - this.records.evictedBytes - this.records.extraBytes <= targetBytes) return;
+      const reason = `it has not read ${holder.unsentSizeBytes} bytes of responses, and all connections together exceed socket.unsent.response.bytes=${this.sizeBytesMax}`;
+      yield [holder, reason];
     }
   }
 }

@@ -190,16 +190,16 @@ test('an exception while pending responses are completed closes their connection
 test('all waiting connections resume once, below three quarters of the limit', () => {
   const frames = new FramesInFlight(new SimulatedMachine(createWorld(1)).host.monotonic, 100, []);
   const woken: string[] = [];
-  frames.add(100);
-  frames.waitForRoom(() => woken.push('a'));
-  frames.waitForRoom(() => woken.push('b'));
-  frames.remove(20);
+  frames.account.add(100);
+  frames.maybeWait({ resumeIfRoom: () => woken.push('a') });
+  frames.maybeWait({ resumeIfRoom: () => woken.push('b') });
+  frames.account.remove(20);
   expect(woken).toEqual([]);
-  frames.remove(10);
-  frames.remove(70);
+  frames.account.remove(10);
+  frames.account.remove(70);
   expect(woken).toEqual(['a', 'b']);
-  frames.add(99);
-  expect(frames.isFull).toBe(false);
+  frames.account.add(99);
+  expect(frames.maybeWait({ resumeIfRoom() {} })).toBe(false);
 });
 
 test('the measured time of a request includes waiting for the previous one', async () => {

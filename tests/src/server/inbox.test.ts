@@ -65,7 +65,7 @@ test.each([
   const { inFlight, inbox, receive } = openInbox();
   receive(sizeBytes);
   inbox.putBack(inbox.take());
-  expect(inFlight.isFull).toBe(expected);
+  expect(inFlight.maybeWait({ resumeIfRoom() {} })).toBe(expected);
 });
 
 test.each([
@@ -78,5 +78,5 @@ test.each([
   inbox.putBack(inbox.take());
   inbox.take();
   inbox.take();
-  expect(inFlight.isFull).toBe(expected);
+  expect(inFlight.maybeWait({ resumeIfRoom() {} })).toBe(expected);
 });
