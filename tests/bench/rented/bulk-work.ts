@@ -24,7 +24,13 @@ interface Kind {
 const TRIGGER_MB = 3;
 /** A checkpoint may take a minute. */
 const WORK_MS_MAX = 90_000;
-const SETTINGS = ['log.cleaner.backoff.ms=100', 'log.initial.task.delay.ms=500', 'min.insync.replicas=1'];
+const SETTINGS = [
+  'log.cleaner.backoff.ms=100',
+  'log.initial.task.delay.ms=500',
+  'min.insync.replicas=1',
+  // The balancer would move the measured topics away from node 1.
+  'cluster.balance=false',
+];
 
 /** Work that writes keeps a small share of the volume, so its size follows the volume's. */
 const rewrittenMb = ({ limits, megabytes }: Trial): number => Math.min(megabytes, 1.6 * limits.mbPerS);
@@ -133,6 +139,8 @@ async function measure({ name, nodeCount = 1, prepare }: Kind, trial: Trial): Pr
   const working = work().then(() => 1);
   const complete = await Promise.race([working, pause(WORK_MS_MAX, 0, { ref: false })]);
   const [usage, endMs] = [await meter(), Date.now()];
+  if (!isCheckpoint && complete === 1 && usage.readMb < rewrittenMb(trial) / 4)
+    throw new Error(`The bulk work read only ${usage.readMb} MB from the measured volume.`);
   const waits = await stopSmall();
   await deployment.limit(UNLIMITED);
   await Promise.all([working, stopOther()]);
