@@ -3,7 +3,7 @@ import { batchPositions, recordsOf } from '../../protocol/batch';
 import { EntryKind, type Inspection, inspectDirectory, nodeDisk } from '../../storage';
 import { highestFloors, type IdFloors } from '../host/id-floors';
 import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
-import { MS_PER_EPOCH } from '../partition/raft/recovered';
+import { MS_PER_EPOCH, markedAsLost, RECOVERY_TERM_GAP } from '../partition/raft/recovered';
 import { floorsAt } from './clock-floors';
 import { walked } from './directory';
 import { RescueError } from './errors';
@@ -33,7 +33,15 @@ export async function skipIssuedIds(directory: string, { cause }: RewindMark): P
   ]);
   // An import continues where Kafka has stopped, so the members of groups can continue too.
   const fencedLeaderEpoch = cause === 'import' ? 0 : known.leaderEpoch;
-  const skipped = { ...highestFloors([known, floorsAt(Date.now(), known)]), fencedLeaderEpoch };
+  // Logs that a recovery has left out jump as far as the recovered ones: see `partition/raft/surviving-offsets.ts`. The
+  // clock alone does not get them there if the data has gone back in time before.
+  const leaderEpoch = inspection.logs
+    .filter((log) => markedAsLost(log) !== null)
+    .reduce((highest, log) => Math.max(highest, log.hardState.term + RECOVERY_TERM_GAP), known.leaderEpoch);
+  const skipped = {
+    ...highestFloors([known, floorsAt(Date.now(), { ...known, leaderEpoch })]),
+    fencedLeaderEpoch,
+  };
   // The clients of a Kafka without schemas hold no schema id.
   const floors = cause === 'import' && known.schemaId === 0 ? { ...skipped, schemaId: 0 } : skipped;
   // Another copy of this backup must not get the same floors, however soon it replaces this one.
