@@ -51,6 +51,8 @@ export interface ClusterConfig {
   readonly peerListener: ListenerConfig | null;
   /** The other controller listeners, at which this node only accepts connections. */
   readonly extraPeerListeners: readonly ListenerConfig[];
+  /** The first of them, if it takes the place of a `peerListener` that cannot be opened. Both have the same protocol. */
+  readonly fallbackPeerListener?: ListenerConfig | undefined;
   /** The entries of advertised.listeners for controller listeners that another machine could use. */
   readonly advertisedPeers: readonly ListenerConfig[];
   /**
@@ -74,6 +76,15 @@ export interface InterBrokerConfig {
 
 export const peerListenersOf = (cluster: ClusterConfig | null): readonly ListenerConfig[] =>
   cluster?.peerListener ? [cluster.peerListener, ...cluster.extraPeerListeners] : [];
+
+/** The listeners without which a node does not start. Any other controller listener may stay closed. */
+export function requiredListenersOf(config: {
+  readonly cluster: ClusterConfig | null;
+  readonly listeners: readonly ListenerConfig[];
+}): readonly ListenerConfig[] {
+  const ofPeers = config.cluster?.fallbackPeerListener ?? config.cluster?.peerListener;
+  return ofPeers ? [...config.listeners, ofPeers] : config.listeners;
+}
 
 /** Whether other nodes need other settings to dial this one than to dial a controller. */
 export const hasOwnLinkSettings = ({
@@ -197,13 +208,12 @@ export function parseCluster(
     [...listeners, ...(parsed.advertised ?? [])].every(({ host }) => isLoopback(host));
   // If no listener has the voter's port, it is opened for brokers with the security settings of their
   // listener.
-  const peerListener =
-    mainControllerListener(parsed, self === undefined ? bootstrapServers : [self]) ??
-    (self === undefined || shared !== undefined || ofBrokers === undefined
+  const implied =
+    self === undefined || shared !== undefined || ofBrokers === undefined
       ? null
-      : { ...ofBrokers, host: isLocal ? self.host : '', port: self.port });
-  const own = peerListener ?? shared ?? ofBrokers ?? { name: '', securityProtocol: 'PLAINTEXT' };
-  const links = controllers[0] ?? own;
+      : { ...ofBrokers, host: isLocal ? self.host : '', port: self.port };
+  const ofClients = implied ?? shared ?? ofBrokers ?? { name: '', securityProtocol: 'PLAINTEXT' };
+  const links = controllers[0] ?? ofClients;
   const interBroker =
     ofBrokers === undefined || ofBrokers.securityProtocol === 'PLAINTEXT' || ofBrokers.name === links.name
       ? null
@@ -214,6 +224,13 @@ export function parseCluster(
             value('inter.broker.listener.name') !== null ||
             value('security.inter.broker.protocol')?.trim().toUpperCase() === ofBrokers.name,
         };
+  const { fallback, main } = chooseControllerListeners(
+    parsed,
+    self === undefined ? bootstrapServers : [self],
+    !isVoter && prefersInterBroker(interBroker),
+  );
+  const peerListener = main ?? implied;
+  const own = main ?? ofClients;
   const isDiallable = links.securityProtocol === own.securityProtocol;
   // The address of a voter does not reveal its protocol, so all voters must use the same one.
   if (!isDiallable && (isVoter || (peerListener !== null && !prefersInterBroker(interBroker)))) {
@@ -236,6 +253,7 @@ export function parseCluster(
       mayBeNewcomer,
       peerListener,
       extraPeerListeners: controllerListeners.filter((listener) => listener !== peerListener),
+      fallbackPeerListener: fallback,
       // Kafka's sample files advertise localhost, which a static quorum never uses.
       advertisedPeers: parsed.advertisedControllers.filter(
         ({ host }) => host !== '' && !ownHosts.includes(host),
@@ -249,20 +267,22 @@ export function parseCluster(
 }
 
 /**
- * As in Kafka, the first in controller.listener.names. Releases before 0.5.0 opened only the first in `listeners`, so
- * that one keeps its role in a file whose quorum is dialled there.
+ * As in Kafka, the main listener is the first in controller.listener.names. Releases before 0.5.0 opened only the first
+ * in `listeners`, so a file that they accepted needs only that one. It keeps its role if the quorum is dialled there.
+ *
+ * @param allowsOtherProtocol  Whether this node can do without a listener that has the protocol of its links.
  */
-function mainControllerListener(
+function chooseControllerListeners(
   { controllerListeners, controllers }: Pick<ParsedListeners, 'controllerListeners' | 'controllers'>,
   dialled: readonly BrokerAddress[],
-): ListenerConfig | undefined {
+  allowsOtherProtocol: boolean,
+): { readonly main: ListenerConfig | undefined; readonly fallback?: ListenerConfig } {
   const [first] = controllerListeners;
   const named = controllerListeners.find(({ name }) => name === controllers[0]?.name);
-  if (first === undefined || named === undefined) return first;
+  if (first === undefined || named === undefined || named === first) return { main: first };
+  if (first.securityProtocol !== named.securityProtocol) return { main: allowsOtherProtocol ? first : named };
   const isDialled = ({ port }: ListenerConfig): boolean => dialled.some((address) => address.port === port);
-  return first.securityProtocol === named.securityProtocol && isDialled(first) && !isDialled(named)
-    ? first
-    : named;
+  return isDialled(first) && !isDialled(named) ? { main: first } : { main: named, fallback: first };
 }
 
 /** Returns the ids of the first voters, and the addresses of all but this node; null for an invalid value. */

@@ -3,7 +3,7 @@ import { addressText, FramePool } from '../../protocol';
 import type { BrokerConfig } from '../config/broker-config';
 import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
 import type { ListenerConfig } from '../config/listeners';
-import { PEER_LISTENER, peerListenersOf } from '../config/quorum';
+import { PEER_LISTENER, peerListenersOf, requiredListenersOf } from '../config/quorum';
 import type { BrokerServices, ConnectionInfo, Handler } from '../handlers/handler';
 import { RequestOrder } from '../handlers/request-order';
 import type { Listener, Stream, StreamHandler, Timer } from '../host/host';
@@ -153,14 +153,15 @@ class RunningServer implements Server {
   async listen(): Promise<readonly BoundListener[]> {
     const bound: BoundListener[] = [];
     const { cluster, listeners } = this.#config;
+    const required = requiredListenersOf(this.#config);
     for (const listener of [...listeners, ...peerListenersOf(cluster)]) {
-      const isExtra = cluster?.extraPeerListeners.includes(listener) === true;
+      const isOptional = !required.includes(listener);
       try {
-        if (isExtra) this.#checkUnreserved(listener);
+        if (isOptional) this.#checkUnreserved(listener);
         bound.push(await this.#bind(listener, !listeners.includes(listener)));
       } catch (error) {
         // Releases before 0.5.0 ignored these listeners, and their files must still start.
-        if (isExtra) {
+        if (isOptional) {
           this.#context.logger.error(
             `Controller listener ${listener.name} stays closed: ${(error as Error).message}`,
           );

@@ -2,6 +2,7 @@
 import { integerValue } from '../../config/keys';
 import { listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
+import { peerListenersOf, requiredListenersOf } from '../../config/quorum';
 import type { Host, Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
 import {
@@ -56,11 +57,11 @@ export class ListenerSecurity {
       logger,
     });
     this.warnings = new CredentialWarnings(options, this.tls, this.logins);
-    const peerListener = config.cluster?.peerListener ?? null;
+    const required = requiredListenersOf(config);
     try {
-      for (const listener of [...config.listeners, ...(peerListener === null ? [] : [peerListener])])
-        this.#openers.set(keyOf(listener), this.#openerOf(listener, options));
-      for (const listener of config.cluster?.extraPeerListeners ?? []) this.#addExtra(listener);
+      for (const listener of required) this.#openers.set(keyOf(listener), this.#openerOf(listener, options));
+      for (const listener of peerListenersOf(config.cluster))
+        if (!required.includes(listener)) this.#addOptional(listener);
     } catch (error) {
       this.close();
       throw error;
@@ -68,7 +69,7 @@ export class ListenerSecurity {
     for (const source of loginSources(this.logins)) source.start?.();
   }
 
-  #addExtra(listener: ListenerConfig): void {
+  #addOptional(listener: ListenerConfig): void {
     try {
       this.tls.add(listener);
       this.#openers.set(keyOf(listener), this.#openerOf(listener, this.#options));
@@ -87,6 +88,11 @@ export class ListenerSecurity {
       found.login?.start?.();
     }
     return byListener.get(listener.name)!;
+  }
+
+  /** False for a controller listener that stays closed because of its settings. */
+  isUsable(listener: ListenerConfig): boolean {
+    return typeof this.#openers.get(keyOf(listener)) === 'function';
   }
 
   /** @throws RefusedSettingError */

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { BrokerConfig } from '../../config/broker-config';
+import { peerListenersOf } from '../../config/quorum';
 import type { Stream } from '../../host/host';
 import { anonymous, type Principal } from '../principal';
 import type { ListenerSecurity } from './listener-security';
@@ -12,7 +13,7 @@ export function ownPrincipal(config: BrokerConfig, security: ListenerSecurity): 
   const login = security.logins.links?.current();
   if (login !== undefined) return login instanceof Error ? null : { type: 'User', name: login.user };
   const listener =
-    config.cluster!.peerListener ??
+    peerListenersOf(config.cluster).find((one) => security.isUsable(one)) ??
     config.listeners.find(({ name }) => name === config.interBrokerListenerName);
   const own = config.cluster!.links.securityProtocol === 'SSL' ? security.tls.linkSettings()?.own : null;
   if (!own || listener?.securityProtocol !== 'SSL') return anonymous;

@@ -65,14 +65,13 @@ export function linkLogins(options: Options): LinkLogins {
 }
 
 /** Releases before 0.5.0 left these listeners closed, so a file may have one that its operator believes to be closed. */
-function warnOfWeakerListeners(
-  { extraPeerListeners, links }: ClusterConfig,
-  { config, logger }: Options,
-): void {
-  for (const extra of extraPeerListeners) {
-    if (protectionOf(extra, config.value) < protectionOf(links, config.value))
+function warnOfWeakerListeners(cluster: ClusterConfig, { config, logger }: Options): void {
+  const { extraPeerListeners, links } = cluster;
+  if (extraPeerListeners.length === 0) return;
+  for (const listener of peerListenersOf(cluster)) {
+    if (protectionOf(listener, config.value) < protectionOf(links, config.value))
       logger.warn(
-        `Controller listener ${extra.name} (${extra.securityProtocol}) is less protected than ${links.name}, and also accepts links between brokers: remove it when no node uses it`,
+        `Controller listener ${listener.name} (${listener.securityProtocol}) is less protected than ${links.name}, and also accepts links between brokers: remove it when no node uses it`,
       );
   }
 }
@@ -213,7 +212,7 @@ export function withOwnUsers<T extends MechanismOptions>(
   const isForLinks =
     peerListener === null
       ? isInterBroker || name === cluster?.links.name
-      : name === peerListener.name && port === peerListener.port;
+      : [peerListener, cluster?.fallbackPeerListener].some((one) => name === one?.name && port === one.port);
   const logins = [isForLinks ? links : null, byListener.get(name)?.login];
   const own = new Map<string, ScramCredential>();
   for (const login of logins.flatMap((source) => source?.current() ?? [])) {

@@ -9,6 +9,7 @@ import {
   unknownListenerReason,
 } from '../../config/listener-overrides';
 import type { ListenerConfig } from '../../config/listeners';
+import { requiredListenersOf } from '../../config/quorum';
 import { unsupportedSecuritySettings } from '../../config/security-settings';
 import type { Listener, TlsSettings } from '../../host/host';
 import type { CertificateExpiry } from './expiry';
@@ -27,7 +28,7 @@ export class TlsListeners {
   /** By `keyOf`: the listeners that accept connections with and without TLS. */
   readonly #optional: ReadonlySet<string>;
   /** null: this broker connects to the others without TLS, or there are none. */
-  readonly #links: WatchedTls | null;
+  #links: WatchedTls | null;
   /** For HTTP ports that use a listener's settings with another protocol. */
   readonly #derived: WatchedTls[] = [];
   readonly #options: WatchedTlsOptions;
@@ -41,10 +42,11 @@ export class TlsListeners {
     this.#config = options.config;
     this.#altered = alteredTlsOf(options.config);
     const { cluster, listeners } = options.config;
-    const all = [...listeners, ...(cluster?.peerListener ? [cluster.peerListener] : [])];
+    const all = requiredListenersOf(options.config);
     const isOptional = cluster !== null && options.config.bool('cluster.tls.optional');
     // If brokers have a dedicated listener, the client listeners are unaffected.
-    const mixed = !isOptional ? [] : cluster.peerListener ? [cluster.peerListener] : listeners;
+    const dedicated = [cluster?.peerListener, cluster?.fallbackPeerListener].flatMap((one) => one ?? []);
+    const mixed = !isOptional ? [] : dedicated.length > 0 ? dedicated : listeners;
     this.#optional = new Set(mixed.map(keyOf));
     const withTls = all.filter((listener) => hasTls(listener) || this.isOptional(listener));
     this.#listeners = new Map(
@@ -55,9 +57,12 @@ export class TlsListeners {
     this.#links = links && (own ? this.#find(own) : new WatchedTls({ ...links, isRemote: true }, options));
   }
 
-  /** For one of `ClusterConfig.extraPeerListeners`. @throws RefusedSettingError */
+  /** For a listener that is not among `requiredListenersOf`. @throws RefusedSettingError */
   add(listener: ListenerConfig): void {
-    if (hasTls(listener)) this.#listeners.set(keyOf(listener), new WatchedTls(listener, this.#options));
+    if (!hasTls(listener) && !this.isOptional(listener)) return;
+    const tls = new WatchedTls(listener, this.#options);
+    this.#listeners.set(keyOf(listener), tls);
+    if (this.#links?.listenerName === listener.name) this.#links = tls;
   }
 
   isOptional(listener: ListenerConfig): boolean {
