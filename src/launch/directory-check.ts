@@ -16,6 +16,7 @@ import {
   numberedNodes,
   pathsBelow,
   type StoredNode,
+  siblingIds,
   storedNode,
 } from './directory-contents';
 import { type ImportOutput, planKafkaImport } from './kafka-import';
@@ -242,7 +243,19 @@ async function adviceFor({ config, nodes, spell }: PlannedStart, node: StoredNod
   const command = spell({ directory, nodes: null, settings });
   const hasCluster = nodes === null && config.cluster !== null;
   if (hasCluster || (await otherVoters(node)).length === 0) return `To use that data: ${command}`;
-  const lost = (await membersOf(node))?.nodeIds.filter((id) => id !== nodeId) ?? [];
+  const { nodeIds = [], voters: voterIds = [] } = (await membersOf(node)) ?? {};
+  const present = await siblingIds(node);
+  if (
+    voterIds.filter((id) => present.includes(id)).length * 2 > voterIds.length &&
+    present.includes(nodeId)
+  ) {
+    return (
+      `${dirname(directory)} has nodes ${present.join(', ')} of one cluster, but one command starts several nodes only if their ids begin at 0. ` +
+      'Start each node with its own directory, node.id and port, and with the controller.quorum.* settings of the cluster. ' +
+      `If they were just restored, you can instead restore them with ids from 0: pyralog cluster restore BACKUP NEW_DIRECTORY --nodes ${present.length}`
+    );
+  }
+  const lost = nodeIds.filter((id) => id !== nodeId);
   return (
     `Start it with the configuration of node ${nodeId}, including the controller.quorum.* settings of its cluster. ` +
     `If it is a backup, or the other nodes are lost for good, run "pyralog cluster recover ${directory} --lost ${lost.join()}" and then: ${command}`
@@ -251,14 +264,12 @@ async function adviceFor({ config, nodes, spell }: PlannedStart, node: StoredNod
 
 /** The N of the `--nodes N` that this node belongs to; null if it was started in another way. */
 async function localClusterSize(node: StoredNode): Promise<number | null> {
-  const { clusterId, directory, founders, nodeId } = node;
+  const { directory, founders, nodeId } = node;
   if (basename(directory) !== String(nodeId) || !founders.includes(0)) return null;
-  const siblings = [...(await numberedNodes(dirname(directory)))].filter(
-    ([index, other]) => other.nodeId === index && other.clusterId === clusterId,
-  );
+  const siblings = await siblingIds(node);
   // A copy of one node's directory has no siblings.
   if (siblings.length * 2 <= founders.length) return null;
-  return Math.max(...founders, ...siblings.map(([index]) => index)) + 1;
+  return Math.max(...founders, ...siblings) + 1;
 }
 
 /** The voters without which this node cannot elect a controller. */

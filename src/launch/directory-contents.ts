@@ -1,6 +1,6 @@
 /** Finds out who has written a directory. Changes nothing, and takes what it cannot read for empty. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { decodeIdentity, type JoinedCluster, nodeDisk, readJoinedCluster } from '../../storage';
 import { storeDirectory } from '../data-dir/location';
 
@@ -62,6 +62,16 @@ export async function numberedNodes(directory: string): Promise<ReadonlyMap<numb
     if (node !== null && node.clusterId !== '') nodes.set(Number(name), node);
   }
   return nodes;
+}
+
+/** The nodes of the same cluster whose directories have the same parent and are named after their ids, in ascending order. */
+export async function siblingIds({ clusterId, directory }: StoredNode): Promise<readonly number[]> {
+  const ids: number[] = [];
+  for (const name of namesIn(dirname(directory)).filter((one) => /^\d+$/.test(one))) {
+    const node = await storedNode(join(dirname(directory), name));
+    if (node?.clusterId === clusterId && String(node.nodeId) === name) ids.push(node.nodeId);
+  }
+  return ids.sort((left, right) => left - right);
 }
 
 const KAFKA_PARTITION = /-\d+(?:\.[0-9a-f]{32}-(?:future|stray))?$/;

@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs';
 import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
 import { offlineHost } from '../../../../src/data-dir/directory';
 import { storeDirectory } from '../../../../src/data-dir/location';
@@ -62,4 +63,29 @@ test.each([
   await run(`backup @backup -b ${address}`);
   await run('restore @backup @restored');
   expect(await committedOffsets((await start('restored')).cluster, 'g')).toMatchObject([{ offset }]);
+});
+
+test('a start on restored nodes whose ids do not begin at 0 suggests a recovery only without a majority', async () => {
+  await run(`backup @backup -b ${(await start('data')).address}`);
+  const refusalOf = (name: string, nodes: number): Promise<string> =>
+    start(name, { nodes }).then(
+      () => 'started',
+      (error) => error.message,
+    );
+  await run('restore @backup @low --node-ids 1,2,3');
+  await run('restore @backup @high --node-ids 101,102,103');
+  for (const [name, nodes] of [
+    ['low', 3],
+    ['low', 1],
+    ['low/2', 1],
+    ['high', 3],
+  ] as const) {
+    const refusal = await refusalOf(name, nodes);
+    expect(refusal).not.toContain('cluster recover');
+    expect(refusal).toContain('pyralog cluster restore BACKUP NEW_DIRECTORY --nodes 3');
+  }
+  rmSync(path('low/1'), { recursive: true });
+  expect(await refusalOf('low/3', 1)).not.toContain('cluster recover');
+  rmSync(path('low/2'), { recursive: true });
+  expect(await refusalOf('low/3', 1)).toContain('--lost 1,2');
 });
