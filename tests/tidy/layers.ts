@@ -49,7 +49,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   cluster: ground,
   partition: [...ground, 'cluster'],
   replicated: [...ground, 'partition'],
-  metadata: [...ground, 'quotas', 'security', 'cluster', 'partition', 'replicated'],
+  metadata: [...ground, 'text', 'quotas', 'security', 'cluster', 'partition', 'replicated'],
   coordinator: [...ground, 'text', 'replicated', 'metadata'],
   // Share partitions, on the partition's leader; the coordinator stores their state.
   share: [...ground, 'partition', 'metadata', 'coordinator'],
@@ -113,6 +113,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // Constructs everything over the host that it is given: the simulator builds it too.
   broker: [
     ...ground,
+    'text',
     'quotas',
     'security',
     'cluster',

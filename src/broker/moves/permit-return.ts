@@ -7,6 +7,7 @@ import type { MonotonicClock } from '../../host/host';
 import { targetOf } from '../../metadata/transitions';
 import type { Metadata } from '../../metadata/types';
 import type { Logger } from '../../telemetry/logger';
+import { counted } from '../../text/counted';
 import type { ReassignmentReporter } from './reassignment-reporter';
 
 /** For a replica that is catching up. Container runtimes kill a process 10 s after SIGTERM. */
@@ -44,7 +45,7 @@ export function returnPermits(options: PermitReturnOptions, done: () => void): v
     }
     if (permitted.length > 0)
       logger.warn(
-        `${permitted.length} partitions will have no leader until this broker returns: their other replica is not in sync`,
+        `${counted(permitted.length, 'partition')} will have no leader until this broker returns: the other replica is not in sync`,
       );
     done();
   };

@@ -290,7 +290,7 @@ export async function balance(session: Session, isDryRun: boolean): Promise<void
     const moves = movesOf(layout, drained, factors);
     for (const move of moves.slice(0, Math.max(0, MOVES_MAX - moving.length))) await startMove(session, move);
     if (moving.length + moves.length === 0) return null;
-    return `${moving.length} partitions with ${megabytesOf(moving)} are moving, ${moves.length} are queued`;
+    return `${counted(moving.length, 'partition')} with ${megabytesOf(moving)} ${moving.length === 1 ? 'is' : 'are'} moving, ${moves.length} ${moves.length === 1 ? 'is' : 'are'} queued`;
   });
   await cluster.retrying(() => electPreferredLeaders(cluster));
   await session.show({ result: 'balanced' }, () => session.line('The cluster is balanced'));

@@ -9,6 +9,7 @@ import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import { awaitsLostDisk, type PartitionProblem } from '../../metadata/availability';
 import { Racks } from '../../metadata/racks';
 import type { StrayLog } from '../../metadata/strays';
+import { counted } from '../../text/counted';
 import { problemRows, problemsOf } from './partition-problems';
 import type { Session } from './session';
 
@@ -198,7 +199,7 @@ async function showStatus(
         if (warning !== undefined) await session.line(warning);
       for (const id of unresponsive) await session.line(`Broker ${id} does not respond to this client`);
       await session.line(
-        `${partitions.length} partitions: ${leaderless} without a leader, ${underReplicated} under-replicated, ${moves.length} moving`,
+        `${counted(partitions.length, 'partition')}: ${leaderless} without a leader, ${underReplicated} under-replicated, ${moves.length} moving`,
       );
       await showProblems(session, problems);
       await showStrays(session, strays);

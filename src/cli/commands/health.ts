@@ -9,6 +9,7 @@ import { AuthenticationError } from '../../client/errors';
 import { HEALTH_CLIENT_ID } from '../../config/health-client';
 import type { MemoryReport } from '../../config/memory-limits';
 import type { PartitionProblem } from '../../metadata/availability';
+import { counted } from '../../text/counted';
 import { printable } from '../../text/printable';
 import { jsonText, tableText, tell, write } from './output';
 import { problemRows, problemsOf } from './partition-problems';
@@ -87,7 +88,8 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
     memory = (await requestReport(cluster, null, 'memory', {})) ?? null;
     for (const { partitions } of view.topics)
       leaderless += partitions.filter(({ leaderId }) => leaderId < 0).length;
-    if (leaderless > 0) problem = `${leaderless} partitions have no leader`;
+    if (leaderless > 0)
+      problem = `${counted(leaderless, 'partition')} ${leaderless === 1 ? 'has' : 'have'} no leader`;
     const disk = await requestReport(cluster, null, 'disk', {});
     if (disk && disk.remedy !== 'space') problem = printable(disk.message);
   } catch (error) {

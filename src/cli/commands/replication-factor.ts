@@ -3,6 +3,7 @@
 import { type Layout, reassign } from '../../client/admin/membership';
 import { check } from '../../client/errors';
 import { planMoves } from '../../metadata/controller/balance';
+import { counted } from '../../text/counted';
 import { balanceInputOf, MOVES_MAX } from './cluster-changes';
 import { drainedOf, isMoving, megabytesOf, targetOf, watch } from './cluster-status';
 import { ArgumentError } from './output';
@@ -37,9 +38,9 @@ export async function setReplicationFactor(session: Session, name: string, facto
     if (moving.length + moves.length > 0) progressMs = performance.now();
     else if (performance.now() - progressMs > cluster.timeoutMs)
       throw new ArgumentError(
-        `Topic ${name}: ${open.length} partitions cannot be changed: ${obstacleOf(layout, name)}`,
+        `Topic ${name}: ${counted(open.length, 'partition')} cannot be changed: ${obstacleOf(layout, name)}`,
       );
-    return `${moving.length} partitions of ${name} with ${megabytesOf(moving)} are moving, ${open.length} are queued`;
+    return `${counted(moving.length, 'partition')} of ${name} with ${megabytesOf(moving)} ${moving.length === 1 ? 'is' : 'are'} moving, ${open.length} ${open.length === 1 ? 'is' : 'are'} queued`;
   });
 }
 

@@ -2,6 +2,7 @@
 
 import { ErrorCode } from '../../../protocol';
 import type { MutationOrigin } from '../../quotas/client-quotas';
+import { counted } from '../../text/counted';
 import { type ApiError, refused } from '../api-error';
 import { uncordonedBrokers } from '../cordoned';
 import type { MetadataRecord } from '../records';
@@ -83,8 +84,8 @@ function checkCount({ name, partitions }: TopicImage, { count }: GrownTopic): Ap
   return refused(
     ErrorCode.INVALID_PARTITIONS,
     count === present
-      ? `Topic '${name}' has ${present} partitions already.`
-      : `Topic '${name}' has ${present} partitions and cannot shrink to ${count}.`,
+      ? `Topic '${name}' has ${counted(present, 'partition')} already.`
+      : `Topic '${name}' has ${counted(present, 'partition')} and cannot shrink to ${count}.`,
   );
 }
 
@@ -105,7 +106,9 @@ function replicasOf(
     return placeElectable(brokers, newCount, replicationFactor, start, reaches);
   }
   if (assignments.length !== newCount) {
-    return wrong(`${newCount} partitions are to be added, and ${assignments.length} are assigned.`);
+    return wrong(
+      `${counted(newCount, 'partition')} ${newCount === 1 ? 'is' : 'are'} to be added, and ${assignments.length} ${assignments.length === 1 ? 'is' : 'are'} assigned.`,
+    );
   }
   for (const [at, nodeIds] of assignments.entries()) {
     const index = topic.partitions.length + at;

@@ -25,6 +25,7 @@ import { check, ResponseError } from '../../client/errors';
 import { sendBatch } from '../../client/produce/send-batch';
 import { SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
 import { encodeVerbatim } from '../../partition/replica/verbatim';
+import { counted } from '../../text/counted';
 import { Continuation, checkedBatches } from '../common/batches';
 import { compareBatches } from '../common/compare';
 import { CopyError } from '../common/errors';
@@ -62,7 +63,7 @@ export async function loadClone(
       const { length } = (await cluster.topic(topic.name, true)).partitions;
       if (length < topic.partitions.length)
         throw new CopyError(
-          `${folder}: ${topic.name} has ${topic.partitions.length} partitions in the clone, but ${length} here`,
+          `${folder}: ${topic.name} has ${counted(topic.partitions.length, 'partition')} in the clone, but ${length} here`,
         );
       for (const [partition, cloned] of topic.partitions.entries()) {
         const at = { topic: topic.name, partition };
