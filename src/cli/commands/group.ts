@@ -122,6 +122,43 @@ async function describe(session: Session, names: readonly string[]): Promise<voi
         if (one.note !== null && one.committed !== null) tell(`${partitionName(one)}: ${one.note}\n`);
     }
   });
+  for (const { group, partitions } of groups) {
+    const all = await partitionsOfTopics(session.cluster, partitions);
+    tellOmitted(group, all, partitions, () => 'the list and the lag leave out');
+  }
+}
+
+/** All partitions of the topics of `some`. They serve only for a note, so a failed request returns none. */
+async function partitionsOfTopics(
+  cluster: Cluster,
+  some: readonly TopicPartition[],
+): Promise<readonly TopicPartition[]> {
+  const view = await cluster.describe([...new Set(some.map(({ topic }) => topic))]).catch(unknownCount);
+  return (view?.topics ?? []).flatMap(({ name, partitions }) =>
+    partitions.map(({ index }) => ({ topic: name, partition: index })),
+  );
+}
+
+const NAMED_PARTITIONS_MAX = 10;
+
+/** As in `kafka-consumer-groups`, a partition without an offset gets no row. This names them on standard error. */
+function tellOmitted(
+  group: string,
+  all: readonly TopicPartition[],
+  shown: readonly TopicPartition[],
+  effectOn: (topic: string) => string,
+): void {
+  const shownKeys = new Set(shown.map(partitionKey));
+  const omitted = new Map<string, Set<number>>();
+  for (const { partition, topic } of all.filter((one) => !shownKeys.has(partitionKey(one))))
+    omitted.set(topic, (omitted.get(topic) ?? new Set<number>()).add(partition));
+  for (const [topic, indexes] of omitted) {
+    const named = [...indexes].slice(0, NAMED_PARTITIONS_MAX).join(', ');
+    const more = indexes.size > NAMED_PARTITIONS_MAX ? ', ...' : '';
+    tell(
+      `Group ${group} has no committed offset in ${counted(indexes.size, 'partition')} of ${topic} (${named}${more}), which ${effectOn(topic)}\n`,
+    );
+  }
 }
 
 /** The shape of the JSON output. */
@@ -224,6 +261,10 @@ async function seek(
       ['TOPIC', 'PARTITION', 'BEFORE', 'AFTER'],
       rows.map((row) => [row.topic, row.partition, row.before, row.after]),
     ),
+  );
+  const all = argv.topic.length === 0 ? await partitionsOfTopics(cluster, chosen) : chosen;
+  tellOmitted(source.group, all, logs, (topic) =>
+    point === null ? 'this command skips' : `this command skips without --topic ${topic}`,
   );
   if (argv.dryRun) tellDryRun();
 }
