@@ -43,6 +43,13 @@ def test_time(pyralog_broker: Broker) -> None:
     pyralog_broker.resume()
 
 
+def test_a_negative_duration_is_reported_in_seconds(pyralog_broker: Broker) -> None:
+    with pytest.raises(ControlError, match=r"^timeout: -1\.5: expected 0 or more seconds"):
+        pyralog_broker.wait_for_records("orders", timeout=-1.5)
+    with pytest.raises(ControlError, match=r"^duration: -60: expected 0 or more seconds"):
+        pyralog_broker.advance(timedelta(minutes=-1))
+
+
 def test_snapshots_and_recordings(pyralog_broker: Broker) -> None:
     produce(pyralog_broker, b"first")
     pyralog_broker.snapshot("one order")

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any, Literal, TypeAlias
 
+from ._errors import ControlError
 from ._records import (
     Data,
     Position,
@@ -91,7 +92,7 @@ class Controls(ABC):
         if any(isinstance(text, bytes | bytearray | memoryview) for text in texts):
             raise TypeError("key, contains and headers take strings; use where to select records by bytes")
         selection = {"topic": topic, "count": count, "key": key, "contains": contains, "headers": headers}
-        rejected, remaining = 0, _milliseconds(timeout)
+        rejected, remaining = 0, _milliseconds("timeout", timeout)
         while True:
             result = self._run("wait-for-records", **selection, rejected=rejected, timeout=remaining)
             records = [record_of(fields) for fields in result["records"]]
@@ -132,7 +133,7 @@ class Controls(ABC):
 
     def advance(self, duration: Duration) -> None:
         """Moves the clock forward, and runs all retention, compaction and timeouts that become due."""
-        self._run("advance", duration=_milliseconds(duration))
+        self._run("advance", duration=_milliseconds("duration", duration))
 
     def freeze(self) -> None:
         """Stops the clock until `resume`; only `advance` moves it."""
@@ -189,8 +190,8 @@ class Controls(ABC):
             close=close or None,
             silence=silence or None,
             loseAnswer=lose_answer or None,
-            delay=_milliseconds(delay),
-            throttle=_milliseconds(throttle),
+            delay=_milliseconds("delay", delay),
+            throttle=_milliseconds("throttle", throttle),
             skip=skip,
             times=times,
             probability=probability,
@@ -207,17 +208,19 @@ class Controls(ABC):
         self._run("remove-fault", id=fault_id)
 
     def wait_for_fault(self, fault_id: int, *, hits: int = 1, timeout: Duration = 30) -> None:
-        self._run("wait-for-fault", id=fault_id, hits=hits, timeout=_milliseconds(timeout))
+        self._run("wait-for-fault", id=fault_id, hits=hits, timeout=_milliseconds("timeout", timeout))
 
     def wait_for_stable_group(
         self, group: str, *, members: int | None = None, timeout: Duration = 30
     ) -> None:
         """Waits until the group has members, or exactly `members`, and all have their assignments."""
-        self._run("wait-for-stable-group", group=group, members=members, timeout=_milliseconds(timeout))
+        self._run(
+            "wait-for-stable-group", group=group, members=members, timeout=_milliseconds("timeout", timeout)
+        )
 
     def wait_for_zero_lag(self, group: str, *, topic: str | None = None, timeout: Duration = 30) -> None:
         """Waits until the group has committed every record of its topics, or of `topic`."""
-        self._run("wait-for-zero-lag", group=group, topic=topic, timeout=_milliseconds(timeout))
+        self._run("wait-for-zero-lag", group=group, topic=topic, timeout=_milliseconds("timeout", timeout))
 
     def stop_node(self, node_id: int) -> None:
         self._run("stop-node", node=node_id)
@@ -254,7 +257,11 @@ class Controls(ABC):
         return "\n".join(result["explanation"])
 
 
-def _milliseconds(duration: Duration | None) -> int | str | None:
+def _milliseconds(name: str, duration: Duration | None) -> int | str | None:
     if duration is None or isinstance(duration, str):
         return duration
-    return round(1000 * (duration.total_seconds() if isinstance(duration, timedelta) else duration))
+    seconds = duration.total_seconds() if isinstance(duration, timedelta) else duration
+    milliseconds = round(1000 * seconds)
+    if milliseconds < 0:
+        raise ControlError(f"{name}: {seconds:g}: expected 0 or more seconds, or a duration such as 5s")
+    return milliseconds
