@@ -133,3 +133,33 @@
   test: brokers plan for the memory limit
   differs: '\+ \[\]\n[^]*requests\.memory'
   corrected: Without a limit, brokers planned for their memory request, and refused connections that 0.3.0 accepted.
+
+- releases: f9bbe1c9 6bcc529e
+  part: console/server/transcripts
+  test: decoding.txt
+  differs: '^- (.*warnings: \[\])(.*)\n\+ \1, note: ''[^'']*''(, command: ''[^'']*'')?\2\n$'
+  added: A page of rows has the fields `note` and `command`.
+
+- releases: f9bbe1c9
+  part: console/server/transcripts
+  test: decoding.txt
+  differs: '^- (.*OffsetCommit.*0000019b76da)\w{4}(.*)\n\+ \1\w{4}\2\n$'
+  internal: The bytes of a commit contain its time, which depends on the steps of the simulation.
+
+- releases: f9bbe1c9 6bcc529e
+  part: console/server/transcripts
+  test: schemas.txt
+  differs: '^- (.*no such schema)\n\+ \1 \(id 9\)\n$'
+  wording: The error names the id of the missing schema.
+
+- releases: f9bbe1c9
+  part: console/server/transcripts
+  test: connectors.txt
+  differs: '^- (.*)(.*) \}\n\+ \1(warning: null, )?\2, creationDenial: ''[^'']*'' \}\n$'
+  added: The list of connectors has the fields `warning` and `creationDenial`.
+
+- releases: f9bbe1c9
+  part: console/server/transcripts
+  test: connectors.txt
+  differs: '^- (.*)(?:null|\[hidden\])(.*)(.*)\n\+ \1''?jdbc://\[hidden\]@db''?\2(sinks: \[\], )?\3\n$'
+  corrected: A whole URL was hidden although only its credentials are secret. A connector also has the new field `sinks`.

@@ -21,6 +21,9 @@ const WAYS_IN = [
   'tests/support/broker-process.ts',
 ];
 
+/** These helpers import a way in, but the tests that use them run only the release's own source. */
+const DEAD_ENDS = ['tests/src/services/console/server/simulated-console.ts', 'tests/bench/brokers.ts'];
+
 /** Each has the file that shows that a release has it, the program of compat-tests/, and its arguments. */
 const SUITES: readonly (readonly [file: string, program: string, ...args: string[]])[] = [
   ...['pyralog', 'testing', 'prometheus', 'registry', 'standalone'].map(
@@ -38,6 +41,7 @@ const SUITES: readonly (readonly [file: string, program: string, ...args: string
 const TRANSCRIPTS = {
   'tests/src/services/rest/transcripts': 'tests/src/services/rest/routes.test.ts',
   'tests/src/services/registry/transcripts': 'tests/src/services/registry/requests.test.ts',
+  'tests/src/services/console/server/transcripts': 'tests/src/services/console/server/requests.slow.test.ts',
 };
 
 /** A test beside this file compares it with what a broker exports. */
@@ -47,7 +51,7 @@ export function isBlackBox(tree: string, test: string): boolean {
   const reached = new Set([test]);
   for (const path of reached) {
     if (WAYS_IN.includes(path)) return true;
-    if (!path.startsWith('tests/') || !existsSync(join(tree, path))) continue;
+    if (!path.startsWith('tests/') || DEAD_ENDS.includes(path) || !existsSync(join(tree, path))) continue;
     const source = readFileSync(join(tree, path), 'utf8');
     for (const [, name] of source.matchAll(/^import (?!type )[^;]*? from '(\.[^']*)';/gm))
       reached.add(`${posix.join(path, '..', name!)}.ts`);

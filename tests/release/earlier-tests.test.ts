@@ -48,6 +48,7 @@ test('metrics and labels may be added, but not removed', () => {
 test('a test counts as black-box if it reaches an entry point', () => {
   expect(isBlackBox('.', 'tests/src/embedded.slow.test.ts')).toBe(true);
   expect(isBlackBox('.', 'tests/src/base/descriptor-plan.test.ts')).toBe(false);
+  expect(isBlackBox('.', 'tests/src/services/console/server/requests.slow.test.ts')).toBe(false);
 });
 
 test('each explained failure has a reason, and names releases of the table', () => {
