@@ -123,6 +123,7 @@ export class Clearing {
     // A fetch names no group, so the groups that share a client id are counted together.
     const sharing = all.filter((other) => clientsOf([other]).some((client) => clients.includes(client)));
     return starts.some((start) => {
+      if (!group.topics.includes(start.topic)) return false;
       const readerCount = own.filter(({ readings }) => readings.has(partitionKey(start))).length;
       return readerCount < sharing.filter(({ topics }) => topics.includes(start.topic)).length;
     });

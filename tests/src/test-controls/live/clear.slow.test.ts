@@ -329,6 +329,17 @@ test('a reset waits for a starting consumer whose client id one member of anothe
     expect(await reset(site)).toEqual([2]);
   }));
 
+test('a reset does not wait for a group that shares a client id with a started one, but no topic', () =>
+  inTest(true, async (site) => {
+    const app = site.connect();
+    await site.create('shipments');
+    await heartbeat(app);
+    await heartbeat(site.connect(), { groupId: 'h', topics: ['shipments'] });
+    await committedOffsets(app, 'g');
+    await fetchAt(app, [0]);
+    expect(await reset(site)).toEqual([0]);
+  }));
+
 test('a reset with nothing to undo writes no metadata, and restarts no broker', () =>
   inTest(true, async (site) => {
     await site.set({ type: ResourceType.topic, name: 'orders' }, 'retention.bytes', '1000000');
