@@ -369,7 +369,7 @@ export class GroupCommit implements LogCommit {
     const mayBypass = this.pendingSizeBytes >= this.#bypass.sizeBytesMin;
     for (const log of queue) {
       if (mayBypass) this.#bypass.claim(log);
-      const takesAll = isWhole || log.bypass.entries.length === 0 || log.hasChanges;
+      const takesAll = isWhole || log.bypass.entries.length === 0 || log.changesNeedEntries;
       const lastIndex = takesAll ? log.lastIndex : readyIndex(log);
       if (lastIndex > log.formedIndex || log.hasChanges) ready.push({ log, lastIndex });
     }

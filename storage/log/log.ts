@@ -210,9 +210,18 @@ class WritableLog implements StoredLog {
     return this.#owner!.commit.hasSpace(use);
   }
 
-  /** Whether changes other than entries are pending. If so, everything goes into one journal write. */
+  /** Whether changes other than entries are pending. They go into the next journal write. */
   get hasChanges(): boolean {
     return this.changes !== NO_CHANGES;
+  }
+
+  /**
+   * Whether the pending changes need all entries in the same journal write. The configuration and the term of a
+   * background log do not, because every client would then wait for its backlog.
+   */
+  get changesNeedEntries(): boolean {
+    const { replacements, start, truncation } = this.changes;
+    return this.isBackground ? start || truncation !== null || replacements.length > 0 : this.hasChanges;
   }
 
   /** The journal write in flight waits for an entry of this log that bypasses the journal. */

@@ -1,4 +1,6 @@
 import { CLOSE_STALL_MS } from '../../../storage/store/closing';
+import type { StoredLog } from '../../../storage/types';
+import { LOG_CONFIG } from '../../storage/store-fixture';
 import { BULK_WORK, compare, RATIO_MAX } from './bulk-work';
 import { VolumeWorld } from './world';
 
@@ -14,6 +16,24 @@ test.each([
   const { aloneMs, besideMs, workMs } = compare(BULK_WORK[name], size, 8, 1);
   expect(besideMs / aloneMs).toBeLessThanOrEqual(RATIO_MAX);
   expect(workMs).toBeLessThan(10_000);
+});
+
+test.each<[string, (world: VolumeWorld, log: StoredLog) => void]>([
+  ['configuration', ({ store }, log) => store.configure(log, LOG_CONFIG)],
+  ['term', (_, log) => log.saveHardState({ ...log.hardState, term: 2 })],
+])('a producer does not wait for the backlog of a move when its %s changes', (_, change) => {
+  const world = new VolumeWorld(1);
+  const [moved, other] = world.createLogs(2);
+  world.limit(TINY);
+  world.produce(40);
+  world.scheduler.advance(2_000);
+  moved!.setBackground(true);
+  world.fill([moved!], { count: 4, inFlightCount: 4, sizeBytes: 1_040_000 }, () => {});
+  world.scheduler.runUntil(() => moved!.storedIndex > 0);
+  change(world, moved!);
+  world.wait((done) => world.append(other!, 1, done));
+  expect(moved!.storedIndex).toBe(1);
+  expect(world.scheduler.runUntil(() => moved!.storedIndex === 4)).toBe(true);
 });
 
 test.each([
