@@ -53,6 +53,8 @@ const clientSide = (): Promise<typeof import('./cli/commands/commands')> =>
   usesCache ? loadClient('commands/commands.js') : import('./cli/commands/commands');
 
 async function start(args: ServiceArguments): Promise<void> {
+  // On an overloaded disk, syncs would occupy Node's four threads and starve consumers. libuv reads this at its first task.
+  if (args.service === undefined) process.env.UV_THREADPOOL_SIZE ??= '16';
   if (!usesCache) return (await import('./cli/start/start')).start(args);
   const cache = openCodeCache(args.service ?? 'broker');
   return (cache.load(join(__dirname, 'start.js')) as typeof import('./cli/start/start')).start(args, cache);

@@ -23,6 +23,8 @@ export interface LaneOptions {
   /** Lanes may share this, so that neither uses up the credit that the other saves. */
   readonly rest: { untilMs: number };
   isYielding(nowMs: number): boolean;
+  /** Whether operations run one at a time, without rests, even while the lane does not yield. */
+  isSerial?(nowMs: number): boolean;
 }
 
 export class Lane {
@@ -35,6 +37,10 @@ export class Lane {
   constructor(options: LaneOptions) {
     this.#options = options;
     this.pace = options.pace;
+  }
+
+  get isBusy(): boolean {
+    return this.#inFlightCount > 0;
   }
 
   get isResting(): boolean {
@@ -69,7 +75,8 @@ export class Lane {
     for (const operation of this.#waiting) {
       const nowMs = timers.nowMs();
       const isYielding = this.#options.isYielding(nowMs);
-      if (this.#inFlightCount >= (isYielding ? 1 : width) + this.pace.extraCount(nowMs)) return;
+      const isSerial = isYielding || this.#options.isSerial?.(nowMs) === true;
+      if (this.#inFlightCount >= (isSerial ? 1 : width) + this.pace.extraCount(nowMs)) return;
       const restMs = isYielding ? Math.max(0, rest.untilMs - nowMs) : 0;
       if (restMs >= REST_MS_MIN) {
         this.#timer = timers.after(restMs, this.#admit);

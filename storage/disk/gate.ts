@@ -8,10 +8,13 @@ import { DiskClock, type Timers } from './disk-clock';
 import { JournalLoad } from './gate-journal';
 import { Lane, type LaneOptions } from './gate-lane';
 import { Pace, PIECE_SIZE_BYTES, PROMPT_MS } from './gate-pace';
+import { Permits } from './permits';
 import { type ProcessUsage, UNKNOWN_USAGE } from './process-usage';
 
-/** This leaves one of Node's four threads for the journal. */
+/** This leaves a thread for the journal, even in an embedded broker with Node's default of four. */
 const WIDTH = 3;
+/** Large batches for many partitions would otherwise take every thread, and even cached reads would wait for the volume. */
+const URGENT_SYNCS_MAX = 8;
 /** A volume's credit hides its limits until bulk work has used it up, but a round trip of this length gives it away. */
 const REMOTE_ROUND_TRIP_MS = 0.8;
 /** Writes that yield cannot keep up with clients at this rate, and their load makes any disk seem slow. */
@@ -50,6 +53,7 @@ export class DiskGate {
   readonly #durableWrites: Lane;
   /** The last read of each file that missed the page cache. */
   readonly #misses = new WeakMap<DiskFile, { readonly position: number; readonly atMs: number }>();
+  readonly #urgentSyncs = new Permits(URGENT_SYNCS_MAX);
   #isClosing = false;
 
   /** @param isBehind  Whether appends will soon have to wait for bulk writes. These then do not yield. */
@@ -67,13 +71,16 @@ export class DiskGate {
       journal.bytesPerMs < HEAVY_BYTES_PER_MS && (this.#isRemote || writes.isSlow(nowMs));
     const readsYield = (nowMs: number): boolean =>
       this.#hasClients(nowMs) && (isSlow(nowMs) || reads.isSlow(nowMs));
+    const isSerial = (nowMs: number): boolean =>
+      this.#isRemote && this.#hasClients(nowMs) && isSlow(nowMs) && !journal.isHeld;
     this.#awaitedReads = lane(new Pace(journal, 'reads'));
     this.#cachedReads = lane(reads, { isYielding: readsYield });
     this.#coldReads = lane(reads, { isYielding: readsYield, rest });
-    // These do not reach the volume, and their callers limit them by `extraWriteCount`.
-    this.#bufferedWrites = lane(new Pace(journal, 'writes'), { width: Number.POSITIVE_INFINITY });
+    // These reach the volume only to read an evicted last page. Their callers limit them by `extraWriteCount`.
+    this.#bufferedWrites = lane(new Pace(journal, 'writes'), { isSerial, width: Number.POSITIVE_INFINITY });
     this.#durableWrites = lane(writes, {
       isYielding: (nowMs) => this.#hasClients(nowMs) && isSlow(nowMs) && !isBehind(),
+      isSerial,
       rest,
     });
   }
@@ -84,6 +91,11 @@ export class DiskGate {
 
   #hasClients(nowMs: number): boolean {
     return (this.journal.isHeld || nowMs < this.journal.activeUntilMs) && !this.#isClosing;
+  }
+
+  /** A network volume is busy with a bulk write. A second journal write in flight would only lengthen its queue. */
+  get isVolumeShared(): boolean {
+    return this.#isRemote && this.#durableWrites.isBusy;
   }
 
   /** Operations wait, although none may be in the disk. */
@@ -193,15 +205,13 @@ export class DiskGate {
     { isUrgent, sizeBytes }: { readonly sizeBytes: number; readonly isUrgent?: (() => boolean) | undefined },
     done: Done,
   ): void {
-    this.#durableWrites.submit({
-      isUrgent,
-      movedSizeBytes: () => sizeBytes,
-      start: (ended) =>
-        run((error) => {
-          ended();
-          done(error);
-        }),
-    });
+    const start = (ended: () => void): void =>
+      run((error) => {
+        ended();
+        done(error);
+      });
+    if (isUrgent?.() === true) this.#urgentSyncs.take(() => start(this.#urgentSyncs.release));
+    else this.#durableWrites.submit({ isUrgent, movedSizeBytes: () => sizeBytes, start });
   }
 
   /** Called when a write or a sync may have become urgent. */

@@ -455,6 +455,7 @@ export class GroupCommit implements LogCommit {
       this.#writes.length === 1 &&
       this.#beside === null &&
       this.#held.length === 0 &&
+      !this.#parts.gate.isVolumeShared &&
       isInSegments(first) &&
       first.memory.length <= BESIDE_SIZE_BYTES_MAX &&
       this.#parts.journal.takesBeside(BESIDE_SIZE_BYTES_MAX)

@@ -3,6 +3,7 @@
  * payloads of other entries. So a start need not read all batches since the last saved state.
  */
 import { baseOffsetOf, HEADER_SIZE_BYTES, leaderEpochOf, magicOf, sizeBytesOf } from '../../protocol/batch';
+import { Permits } from '../disk/permits';
 import { CorruptEntryError } from '../errors';
 import {
   ROW_SIZE_BYTES,
@@ -15,7 +16,6 @@ import {
 } from '../format/rows';
 import type { Log } from '../log/log';
 import type { Segment } from '../log/segment';
-import { Permits } from '../segments/permits';
 import { EntryKind, type LogDone, type LogEntry } from '../types';
 import type { EntryReaderOwner } from './entry-read';
 import { entryAt, payloadDamage } from './row-entries';

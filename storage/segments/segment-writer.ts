@@ -9,6 +9,7 @@ import type { Disk, DiskError, Done } from '../disk/disk';
 import type { FilePool, Use } from '../disk/file-pool';
 import type { DiskGate } from '../disk/gate';
 import type { LogDirectories } from '../disk/log-directories';
+import { Permits } from '../disk/permits';
 import type { SpaceWatch } from '../disk/space-watch';
 import { CorruptEntryError } from '../errors';
 import { ROW_SIZE_BYTES, slotsOf, writeOverflow, writeRow } from '../format/rows';
@@ -19,7 +20,6 @@ import type { TailEntry } from '../log/tail-entry';
 import { EntryKind } from '../types';
 import type { Extents } from './extents';
 import type { LazyMemory } from './lazy-memory';
-import { Permits } from './permits';
 import type { RecycledFiles } from './recycled-files';
 
 const PIECE_SIZE_BYTES = 1 << 20;
@@ -31,8 +31,8 @@ const COPY_SIZE_BYTES_MAX = 1024;
 /** After a read of its file, a log is written through the page cache for this time. */
 const BUFFERED_AFTER_READ_MS = 10_000;
 /**
- * Number of direct writes at a time. Each needs a copy of its bytes. More of them would only wait for a
- * thread, and delay the journal.
+ * Number of direct writes at a time. Each needs a copy of its bytes. More of them would only wait for the
+ * disk, and delay the journal.
  */
 const DIRECT_WRITES_MAX = 8;
 /** Those of background logs are counted apart, because they may wait at the gate. */

@@ -2,7 +2,7 @@
  * The timing of a rented volume below Node and a journaling file system: four threads, a page cache that is written back
  * after half a minute, and one queue with limits on operations and bytes. Every read misses the page cache.
  */
-import { Permits } from '../../../storage/segments/permits';
+import { Permits } from '../../../storage/disk/permits';
 import { Lifetime, type Scheduler } from '../scheduler';
 import type { Submission } from './operations';
 

@@ -154,6 +154,34 @@ test.each<[string, (bench: Bench) => void]>([
   expect(bench.syncs(5, 20)).toHaveLength(3);
 });
 
+test('on a network volume, syncs that are behind run one at a time without rests, until appends wait', () => {
+  const bench = new Bench([], 3);
+  bench.isBehind = true;
+  const waitsMs = bench.syncs(3, 20);
+  expect(bench.gate.isVolumeShared).toBe(true);
+  bench.queue.pass(100);
+  expect([waitsMs, bench.gate.isVolumeShared]).toEqual([[0, 20, 40], false]);
+  bench.gate.journal.isHeld = true;
+  expect(bench.syncs(5, 20)).toHaveLength(3);
+});
+
+test.each([
+  [3, 1],
+  [0.5, 5],
+])('with a round trip of %s ms, %s of five buffered writes are in flight', (roundTripMs, count) => {
+  const bench = new Bench([], roundTripMs);
+  for (let position = 0; position < 5; position++)
+    bench.gate.write(bench.file, { position, buffers: [Buffer.alloc(1)], isDirect: false }, () => {});
+  expect(bench.calls).toHaveLength(count);
+});
+
+test('urgent syncs leave threads for reads', () => {
+  const bench = new Bench();
+  const waitsMs = bench.syncs(10, 20, () => true);
+  bench.queue.pass(100);
+  expect(waitsMs).toEqual([...new Array(8).fill(0), 20, 20]);
+});
+
 test('a sync that becomes urgent passes the others', () => {
   const bench = new Bench();
   let isUrgent = false;
