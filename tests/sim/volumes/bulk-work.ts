@@ -90,6 +90,9 @@ const p99 = (waitsMs: readonly number[]): number =>
 export function compare(work: BulkWork, size: VolumeSize, mebibytes: number, seed: number): Comparison {
   const world = new VolumeWorld(seed);
   const run = work(world, mebibytes);
+  // A new store fills its journal and its reserve, which would count as waits without bulk work.
+  world.wait((done) => world.append(world.createLogs(1)[0]!, 1, done));
+  world.scheduler.advance(1_000);
   world.limit(size);
   const perSecond = Math.min(IOPS_SHARE * size.iops, BATCHES_PER_SECOND_MAX);
   const waitsMs = world.produce(perSecond);
