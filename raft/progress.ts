@@ -8,6 +8,12 @@
 import { added, type GrowingList, NOTHING } from '../src/base/lists';
 import type { ReplicaId } from './types';
 
+/**
+ * A replica drops the appends that its disk cannot take, and would get most of a full window again and again. So after a
+ * loss the window holds one append, and widens by one after this many acknowledgements.
+ */
+const ACKS_PER_WIDENING = 16;
+
 export interface Progress {
   readonly id: ReplicaId;
   state: 'probe' | 'replicate' | 'snapshot';
@@ -21,6 +27,8 @@ export interface Progress {
   probeSent: boolean;
   /** replicate: last index of each append that awaits its response, ascending. */
   inflight: GrowingList<number>;
+  /** Acknowledgements since pipelined appends were last lost; null: none were lost. */
+  acksSinceLoss: number | null;
   /** Largest commit index sent along with entries that reach it. */
   commitSent: number;
   /** The host is reading entries for this replica; nothing is sent meanwhile. */
@@ -44,6 +52,7 @@ export function newProgress(id: ReplicaId, nextIndex: number, isConnected: boole
     nextIndex,
     probeSent: false,
     inflight: NOTHING,
+    acksSinceLoss: null,
     commitSent: 0,
     readPending: false,
     // A new replica has a whole election timeout to respond.
@@ -87,7 +96,10 @@ export function becomeSnapshot(progress: Progress): void {
 /** Must appends with entries wait? */
 export function isPaused(progress: Progress, inflightMessagesMax: number): boolean {
   if (progress.readPending || progress.state === 'snapshot') return true;
-  return progress.state === 'probe' ? progress.probeSent : progress.inflight.length >= inflightMessagesMax;
+  if (progress.state === 'probe') return progress.probeSent;
+  const { acksSinceLoss, inflight } = progress;
+  if (acksSinceLoss !== null && inflight.length * ACKS_PER_WIDENING > acksSinceLoss) return true;
+  return inflight.length >= inflightMessagesMax;
 }
 
 /** An append with entries up to `lastIndex` was sent. */
@@ -109,6 +121,7 @@ export function accepted(progress: Progress, matchIndex: number): boolean {
   if (progress.state === 'probe') progress.probeSent = false;
   if (matchIndex <= progress.matchIndex) return false;
   progress.matchIndex = matchIndex;
+  if (progress.acksSinceLoss !== null) progress.acksSinceLoss++;
   progress.nextIndex = Math.max(progress.nextIndex, matchIndex + 1);
   return true;
 }
@@ -121,6 +134,7 @@ export function rejected(progress: Progress, rejectedIndex: number, nextIndex: n
   if (progress.state === 'snapshot') return false;
   if (progress.state === 'replicate') {
     if (rejectedIndex <= progress.matchIndex) return false;
+    progress.acksSinceLoss = 0;
     becomeProbe(progress, progress.matchIndex + 1);
     return true;
   }
