@@ -194,9 +194,12 @@ export function parseCluster(
   if (roles.length > 0 && voters.length > 0 && isController !== (self !== undefined)) {
     const message = isController ? 'has controller, and' : 'lacks controller, and';
     const where = isController ? 'is not in' : 'is in';
+    const remedy = isController
+      ? 'set process.roles=broker, or list the node there if it is a voter'
+      : 'add controller to process.roles, or take the node off that list if it is not a voter';
     return {
       cluster: null,
-      problems: [`process.roles ${message} node.id=${nodeId} ${where} controller.quorum.voters`],
+      problems: [`process.roles ${message} node.id=${nodeId} ${where} controller.quorum.voters: ${remedy}`],
     };
   }
   const isVoter = roles.length > 0 ? isController : self !== undefined || voters.length === 0;

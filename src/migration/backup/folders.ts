@@ -99,11 +99,22 @@ async function withoutDamaged(folder: string, manifest: BackupManifest): Promise
   return { ...manifest, partitions, problems: [...manifest.problems, ...losses] };
 }
 
+const LAYOUT_FLAGS: Readonly<Record<keyof LayoutOptions, string>> = {
+  brokerIds: '--nodes or --node-ids',
+  racks: '--racks',
+  voterIds: '--voters',
+  replicationFactor: '--replication-factor',
+  only: '--only-node, --restore-id',
+};
+
 /** @throws RescueError */
 export function checkNoLayout(options: LayoutOptions): void {
-  if (Object.values(options).some((value) => value !== undefined))
+  const flags = Object.entries(LAYOUT_FLAGS).flatMap(([key, flag]) =>
+    options[key as keyof LayoutOptions] === undefined ? [] : flag,
+  );
+  if (flags.length > 0)
     throw new RescueError(
-      'This is the backup of one data directory, so its nodes and replicas cannot be chosen',
+      `This is the backup of one data directory, so its nodes and replicas cannot be chosen: leave out ${flags.join(', ')}`,
     );
 }
 

@@ -102,7 +102,13 @@ test('refuses invalid voters and bootstrap servers by name', () => {
   expect(
     load({ 'node.id': '4', 'process.roles': 'controller,broker', 'controller.quorum.voters': '1@one:9093' })
       .errors,
-  ).toEqual(['process.roles has controller, and node.id=4 is not in controller.quorum.voters']);
+  ).toEqual([
+    'process.roles has controller, and node.id=4 is not in controller.quorum.voters: set process.roles=broker, or list the node there if it is a voter',
+  ]);
+  expect(
+    load({ 'node.id': '1', 'process.roles': 'broker', 'controller.quorum.voters': '1@one:9093,2@two:9093' })
+      .errors,
+  ).toEqual([expect.stringMatching(/^process.roles lacks controller, .*: add controller to process.roles/)]);
 });
 
 describe('initial.controllers', () => {

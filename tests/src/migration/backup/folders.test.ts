@@ -47,11 +47,12 @@ test('a manifest that fails in an unforeseen way is listed with a problem too', 
   expect(await listFolders(folder)).toMatchObject([{ problems: [expect.any(String)] }]);
 });
 
-test.each([{ brokerIds: [1] }, { voterIds: [1] }, { replicationFactor: 1 }])(
-  'the backup of one directory refuses %j',
-  (options) => {
-    const absent = { brokerIds: undefined, voterIds: undefined, replicationFactor: undefined };
-    expect(() => checkNoLayout(absent)).not.toThrow();
-    expect(() => checkNoLayout({ ...absent, ...options })).toThrow('cannot be chosen');
-  },
-);
+test.each([
+  [{ brokerIds: [1] }, '--nodes or --node-ids'],
+  [{ voterIds: [1] }, '--voters'],
+  [{ replicationFactor: 1 }, '--replication-factor'],
+])('the backup of one directory refuses %j', (options, flags) => {
+  const absent = { brokerIds: undefined, voterIds: undefined, replicationFactor: undefined };
+  expect(() => checkNoLayout(absent)).not.toThrow();
+  expect(() => checkNoLayout({ ...absent, ...options })).toThrow(`cannot be chosen: leave out ${flags}`);
+});
