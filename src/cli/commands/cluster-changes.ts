@@ -96,12 +96,37 @@ async function evacuate(session: Session, nodeId: number): Promise<Layout> {
   await setDrained(session, nodeId, true);
   return watch(session, (now) => {
     const own = ownOf(now);
-    const stuck = own.find(({ leaderId }) => leaderId < 0);
-    const why = stuck === undefined ? '' : `; ${stuck.name}-${stuck.index} is waiting for a leader`;
+    const obstacle = drainObstacle(own, now);
+    const why = obstacle === null ? '' : `; ${obstacle}`;
     return own.length === 0
       ? null
       : `${own.length} replicas with ${megabytesOf(own)} are left on broker ${nodeId}${why}`;
   });
+}
+
+/** Why the partitions in `own` cannot all move. A stalled move of another partition may keep them queued. */
+export function drainObstacle(
+  own: Layout['partitions'],
+  { nodes, partitions }: Pick<Layout, 'nodes' | 'partitions'>,
+): string | null {
+  const lostMajority = (replicas: readonly number[]): string | null => {
+    const down = nodes.filter(({ id, isAlive }) => !isAlive && replicas.includes(id)).map(({ id }) => id);
+    if (down.length * 2 < replicas.length) return null;
+    return down.length === 1 ? `broker ${down[0]} is down` : `brokers ${down.join(', ')} are down`;
+  };
+  const leaderless = own.find(({ leaderId }) => leaderId < 0);
+  if (leaderless !== undefined) {
+    const down = lostMajority(leaderless.replicas);
+    const advice =
+      down === null ? '' : `, and ${down}: if several disks are lost, see "pyralog cluster recover --help"`;
+    return `${leaderless.name}-${leaderless.index} is waiting for a leader${advice}`;
+  }
+  for (const partition of partitions.filter((one) => isMoving(one) && one.leaderId >= 0)) {
+    const down = lostMajority(targetOf(partition));
+    if (down !== null)
+      return `${partition.name}-${partition.index} cannot move while ${down}: start or replace each dead broker`;
+  }
+  return null;
 }
 
 /** Nothing reports these partitions after the drain, because no better placement exists then. */
@@ -176,34 +201,48 @@ export async function remove(session: Session, nodeId: number, isReplaced: boole
   const drained = await drainedOf(session);
   // An interrupted command may have left only the drain marker.
   const isUnregistered = drained.includes(nodeId) && before.nodes.every(({ id }) => id !== nodeId);
-  if (!isUnregistered) await retire(session, before, nodeOf(before, nodeId), drained, isReplaced);
+  const newVoter = isUnregistered
+    ? undefined
+    : await retire(session, before, nodeOf(before, nodeId), drained, isReplaced);
   await setDrained(session, nodeId, false);
-  await session.show({ node: nodeId, result: 'removed' }, () => session.line(`Node ${nodeId} is removed`));
+  await session.show({ node: nodeId, result: 'removed', newVoter }, () =>
+    session.line(`Node ${nodeId} is removed`),
+  );
 }
 
+/** Returns the id of the node that became a voter, if any. */
 async function retire(
   session: Session,
   before: Layout,
   node: ClusterNode,
   drained: readonly number[],
   isReplaced: boolean,
-): Promise<void> {
+): Promise<number | undefined> {
   const { cluster } = session;
   const nodeId = node.id;
   const passesVote =
     isReplaced && node.isVoter && (await needsHeir(session, before, drained.includes(nodeId)));
-  const heir = heirOf(node, before.nodes, drained);
-  if (passesVote && heir === undefined)
+  const heirIn = ({ nodes }: Layout): ClusterNode => {
+    const heir = heirOf(node, nodes, drained);
+    if (heir !== undefined) return heir;
     throw new ArgumentError(`No node can take the vote of node ${nodeId}: start another one first`);
+  };
+  // Fails before any replica moves. The choice is made afterwards, because nodes may have failed or been promoted by then.
+  if (passesVote) heirIn(before);
   const warning = isReplaced ? null : removalWarning(node, before.nodes);
   if (warning !== null) tell(`warning: ${warning}\n`);
-  await evacuate(session, nodeId);
-  if (passesVote) await setVoter(cluster, heir!, true);
+  const after = await evacuate(session, nodeId);
+  const heir = passesVote ? heirIn(after) : undefined;
+  if (heir !== undefined) {
+    await setVoter(cluster, heir, true);
+    if (!session.isJson) await session.line(`Node ${heir.id} is now a voter in place of node ${nodeId}`);
+  }
   if (node.isVoter) await setVoter(cluster, node, false);
   await watch(session, (layout) =>
     nodeOf(layout, nodeId).isAlive ? `Node ${nodeId} has no replicas and is not a voter: stop it now` : null,
   );
   await cluster.retrying(() => unregister(cluster, node));
+  return heir?.id;
 }
 
 export const MOVES_MAX = 8;

@@ -1,5 +1,10 @@
-import { drainWarning, heirOf, removalWarning } from '../../../../src/cli/commands/cluster-changes';
-import type { ClusterNode } from '../../../../src/client/admin/membership';
+import {
+  drainObstacle,
+  drainWarning,
+  heirOf,
+  removalWarning,
+} from '../../../../src/cli/commands/cluster-changes';
+import type { ClusterNode, PlacedPartition } from '../../../../src/client/admin/membership';
 import { runOnCluster } from './scripted-cluster';
 
 /** One node for each letter, which is its rack. The first three vote. */
@@ -56,4 +61,17 @@ test.each([
   ],
 ])('a drain in the racks %s counts only the brokers that stay', async (racks, warning) => {
   expect(await runOnCluster('drain 0', { racks, voters: [9] })).toBe(`${warning}Broker 0 has no replicas\n`);
+});
+
+test.each([
+  [0, [0, 1, 2], /^none$/],
+  [0, [0, 2], /^t-0 cannot move while broker 2 is down/],
+  [0, [0, 1, 2, 3], /^t-0 cannot move while brokers 2, 3 are down/],
+  [-1, [0, 2], /^t-0 is waiting for a leader, and brokers 2, 4 are down/],
+  [-1, [0, 1], /^t-0 is waiting for a leader$/],
+])('a drain names what blocks a move with the leader %i and the target %j', (leaderId, target, expected) => {
+  const nodes = nodesIn('aaaaa').map((node) => ({ ...node, isAlive: node.id < 2 }));
+  const move: Partial<PlacedPartition> = { replicas: [...target, 4], adding: [], removing: [4] };
+  const partitions = [{ ...move, name: 't', index: 0, leaderId } as PlacedPartition];
+  expect(drainObstacle(partitions, { nodes, partitions }) ?? 'none').toMatch(expected);
 });
