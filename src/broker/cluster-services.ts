@@ -377,7 +377,12 @@ export class ClusterServices {
     const learners = [...image.nodes.values()]
       .filter(({ id }) => !voterIds.includes(id))
       .map(({ id, incarnation }) => ({ nodeId: id, incarnation }));
-    registry.setTarget(METADATA_TOPIC_ID, 0, voters, learners);
+    registry.setTarget(METADATA_TOPIC_ID, 0, voters, learners, {
+      replicas: voters.map(({ nodeId }) => nodeId),
+      replicationFactor: voters.length,
+      floor: null,
+      absentVoters: 'deferred',
+    });
   }
 
   /** Writes no record if nothing has changed. */

@@ -320,6 +320,7 @@ export class HostedTopics {
 }
 
 const assignmentOf = (partition: PartitionImage): Assignment => ({
+  absentVoters: 'promoted',
   replicas: hostsOf(partition),
   replicationFactor: Math.min(originOf(partition).length, targetOf(partition).length),
   adding: partition.transition?.adding,

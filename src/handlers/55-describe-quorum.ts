@@ -86,8 +86,13 @@ function describe(quorum: QuorumImage, context: RequestContext): Response {
     lastFetchTimestamp: isConnected ? nowMs : -1,
     lastCaughtUpTimestamp: isConnected && endOffset >= highWatermark ? nowMs : -1,
   }));
+  // A voter that `cluster recover` declared lost is a learner until it is back. Tools must still replace it as a voter.
+  const lostIds = metadata.voterIds.filter((id) =>
+    replicas.every(({ isConnected, isVoter, nodeId }) => nodeId !== id || !(isConnected || isVoter)),
+  );
+  const areVoters = replicas.map(({ isVoter, nodeId }) => isVoter || lostIds.includes(nodeId));
   const nodes = replicas
-    .filter(({ isVoter }) => isVoter)
+    .filter((_replica, at) => areVoters[at])
     .map(({ nodeId }) => ({ nodeId, listeners: listenersOf(nodeId, context) }));
   return {
     errorCode: ErrorCode.NONE,
@@ -103,8 +108,8 @@ function describe(quorum: QuorumImage, context: RequestContext): Response {
             leaderId,
             leaderEpoch,
             highWatermark,
-            currentVoters: states.filter((_state, at) => replicas[at]!.isVoter),
-            observers: states.filter((_state, at) => !replicas[at]!.isVoter),
+            currentVoters: states.filter((_state, at) => areVoters[at]),
+            observers: states.filter((_state, at) => !areVoters[at]),
           },
         ],
       },

@@ -38,6 +38,12 @@ export interface Assignment {
   readonly adding?: readonly number[] | undefined;
   /** See `Node.setFloor`. */
   readonly floor: LogPosition | null;
+  /**
+   * What becomes of a replica that should vote but does not, is down, and is not in `adding`, such as a lost one after
+   * `cluster recover`. `promoted`: it becomes a voter with the others, so that a move can end. `deferred`: it stays a
+   * learner until it is back. By default, the other new voters wait for it.
+   */
+  readonly absentVoters?: 'promoted' | 'deferred' | undefined;
 }
 
 export interface ReplicaContext {

@@ -10,7 +10,12 @@ import type { Peers } from '../../cluster/types';
 import type { BrokerConfig } from '../../config/broker-config';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import type { MonotonicClock, Timer } from '../../host/host';
-import { type BalancedBroker, type BalancedPartition, planMoves } from '../../metadata/controller/balance';
+import {
+  type BalancedBroker,
+  type BalancedPartition,
+  type PlannedMove,
+  planMoves,
+} from '../../metadata/controller/balance';
 import { isCordoned } from '../../metadata/cordoned';
 import { servesMoves } from '../../metadata/features';
 import { isMoving, targetOf } from '../../metadata/transitions';
@@ -42,6 +47,18 @@ const BUSY_MS = 200;
 const RESPONSE_MS = 5_000;
 /** A few small partitions that an operator has placed by hand stay where they are. */
 const SLACK_COUNT = 8;
+
+/** New targets for moves in progress, which the limit on moves has counted already; null if there are none. */
+function redirect(
+  brokers: readonly BalancedBroker[],
+  partitions: readonly BalancedPartition[],
+  positions: ReadonlySet<number>,
+): readonly PlannedMove[] | null {
+  if (positions.size === 0) return null;
+  const chosen = partitions.map((partition, at) => ({ ...partition, isMovable: positions.has(at) }));
+  const moves = planMoves(brokers, chosen, { evens: false, movesMax: positions.size, slackCount: 0 });
+  return moves.length === 0 ? null : moves;
+}
 
 export class Balancer {
   readonly #options: BalancerOptions;
@@ -154,6 +171,11 @@ export class Balancer {
     const brokers = this.#brokers();
     const staying = new Set(brokers.filter(({ isLeaving }) => !isLeaving).map(({ id }) => id));
     const partitions: BalancedPartition[] = [];
+    const lasting = new Set(
+      brokers.filter(({ isAlive, isLeaving }) => isAlive || !isLeaving).map(({ id }) => id),
+    );
+    /** Positions in `partitions` of the moves that keep a replica on a broker that will not return. */
+    const stalled = new Set<number>();
     let movingCount = 0;
     let isComplete = true;
     for (const { id, name, partitions: all } of metadata().image.topicsById.values()) {
@@ -163,7 +185,10 @@ export class Balancer {
         const replicas = targetOf(partition);
         // A reassignment to a broker that is leaving may never complete, so it gets a new target.
         const isUnderWay = isMoving(partition) && partition.transition!.adding.every((to) => staying.has(to));
-        if (isUnderWay && usage !== undefined) movingCount++;
+        if (isUnderWay && usage !== undefined) {
+          movingCount++;
+          if (!replicas.every((nodeId) => lasting.has(nodeId))) stalled.add(partitions.length);
+        }
         if (usage === undefined && replicas.some((nodeId) => staying.has(nodeId))) isComplete = false;
         const isMovable = usage !== undefined && !isUnderWay;
         const { adding, removing } = partition.transition ?? {};
@@ -181,12 +206,14 @@ export class Balancer {
       }
     }
     const movesMax = config.int('cluster.balance.moves') - movingCount;
-    const moves = planMoves(brokers, partitions, {
-      evens: this.#isOn && isComplete,
-      movesMax,
-      slackCount: SLACK_COUNT,
-      factorOf: ({ name, replicas }) => Math.max(replicas.length, factors.get(name) ?? 0),
-    });
+    const moves =
+      redirect(brokers, partitions, stalled) ??
+      planMoves(brokers, partitions, {
+        evens: this.#isOn && isComplete,
+        movesMax,
+        slackCount: SLACK_COUNT,
+        factorOf: ({ name, replicas }) => Math.max(replicas.length, factors.get(name) ?? 0),
+      });
     if (movingCount === 0) this.#noteBlockedDrain(moves.length === 0, brokers, partitions);
     this.#retryMs = moves.length === 0 && movingCount === 0 && factors.size > 0 ? 2 * this.#retryMs : BUSY_MS;
     if (moves.length === 0) return this.#wait(movingCount > 0, factors.size > 0 ? this.#retryMs : undefined);

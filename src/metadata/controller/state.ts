@@ -26,6 +26,8 @@ export interface ControllerContext {
   /** The voters of the metadata log, unless the image names others. */
   readonly configuredVoterIds: readonly number[];
   isAlive(nodeId: number): boolean;
+  /** The Raft group of the metadata log does not count this node's vote, as after `cluster recover` declared it lost. */
+  readonly lacksVote?: (nodeId: number) => boolean;
   /** The broker is running, but should get no leaderships. */
   readonly isUnfit?: (nodeId: number) => boolean;
   /** Whether two nodes are connected. */

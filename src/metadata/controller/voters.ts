@@ -17,10 +17,18 @@ const refuse = (errorCode: ErrorCode, message: string): ControllerOutcome<Result
 export function changeVoter(
   { image }: Pick<ControllerState, 'image'>,
   { nodeId, incarnation, isVoter }: VoterChange,
-  { configuredVoterIds, isAlive }: Pick<ControllerContext, 'configuredVoterIds' | 'isAlive'>,
+  {
+    config,
+    configuredVoterIds,
+    isAlive,
+    lacksVote,
+  }: Pick<ControllerContext, 'config' | 'configuredVoterIds' | 'isAlive' | 'lacksVote'>,
 ): ControllerOutcome<Result> {
   if (!servesMoves(image.features)) return refuse(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
-  const present = image.voterIds ?? configuredVoterIds;
+  const isLost = (id: number): boolean => !isAlive(id) && lacksVote?.(id) === true;
+  const listed = image.voterIds ?? configuredVoterIds;
+  // If all voters were lost, `cluster recover` has given this node a vote that no list records yet.
+  const present = listed.every(isLost) ? [...listed, config.nodeId] : listed;
   const known = image.nodes.get(nodeId)?.incarnation;
   const isOther = known !== undefined && incarnation !== known;
   if (isVoter && present.includes(nodeId))
@@ -38,7 +46,9 @@ export function changeVoter(
     );
   const nodeIds = isVoter ? [...present, nodeId] : without(present, [nodeId]);
   if (nodeIds.length === 0) return refuse(ErrorCode.VOTER_NOT_FOUND, `Node ${nodeId} is the last voter.`);
-  if (nodeIds.filter(isAlive).length * 2 <= nodeIds.length)
+  // A node gets its vote only while it is up, so no majority will need a lost one.
+  const voting = nodeIds.filter((id) => !isLost(id));
+  if (voting.filter(isAlive).length * 2 <= voting.length)
     return refuse(ErrorCode.INVALID_REQUEST, `No majority of the voters ${nodeIds.join()} is alive.`);
   return { records: [{ kind: 'voters', nodeIds }], response: taken };
 }

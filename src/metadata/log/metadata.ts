@@ -181,6 +181,7 @@ export class BrokerMetadata implements Metadata {
       highestEpoch,
       configuredVoterIds,
       isAlive,
+      lacksVote: (id) => options.quorum()?.replicas.some((one) => one.nodeId === id && one.isVoter) === false,
       isUnfit: (id) => options.fitness.reasonOf(id) !== null,
       reaches: (fromId, toId) => options.fitness.reaches(fromId, toId),
       controllerEpoch: () => options.partitions.get(METADATA_TOPIC_ID, 0)?.leaderEpoch ?? 0,

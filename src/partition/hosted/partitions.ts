@@ -305,7 +305,8 @@ export class PartitionRegistry implements Partitions {
     const membership = this.get(topicId, index)?.membership;
     const nodeIds = replicas.map(({ nodeId }) => nodeId);
     membership?.assign(assignment ?? { replicas: nodeIds, replicationFactor: nodeIds.length, floor: null });
-    membership?.setTarget({ voters: replicas, learners });
+    const { absentVoters, adding } = assignment ?? {};
+    membership?.setTarget({ voters: replicas, learners, absentVoters, adding });
   }
 
   /**

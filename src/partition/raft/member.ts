@@ -9,7 +9,6 @@ import {
   type LogPosition,
   type Membership,
   type MembershipAt,
-  type MembershipTarget,
   Node,
   type NodeHost,
   type RaftEntryKind,
@@ -24,7 +23,7 @@ import { noPeers, type RaftNode, type ReplicaContext } from '../context';
 import type { PartitionLog } from '../log/partition-log';
 import { PendingEntry } from '../log/pending';
 import type { RecoveredState } from '../log/recovery';
-import { Approach, reachedAt } from './target';
+import { Approach, reachedAt, type Target } from './target';
 
 /** Compaction waits no longer than this for an absent replica, however much space is free. */
 const AWAY_MS_MAX = 3_600_000;
@@ -361,7 +360,7 @@ export class RaftMember implements NodeHost<LogEntry> {
   }
 
   /** Called on every member; the leader carries out the change. */
-  setTarget(wanted: MembershipTarget): void {
+  setTarget(wanted: Target): void {
     this.#approach = new Approach(wanted, (done) => this.#owner.confirmTarget(done));
     this.#owner.mark();
   }

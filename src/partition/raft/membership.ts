@@ -4,14 +4,7 @@
  * change once.
  */
 import { ErrorCode } from '../../../protocol';
-import {
-  allReplicas,
-  type LogPosition,
-  type Membership,
-  type MembershipTarget,
-  membershipAt,
-  type ReplicaId,
-} from '../../../raft';
+import { allReplicas, type LogPosition, type Membership, membershipAt, type ReplicaId } from '../../../raft';
 import type { SavedAt } from '../../../storage';
 import { NOTHING } from '../../base/lists';
 import type { Timer } from '../../host/host';
@@ -24,6 +17,7 @@ import { caughtUpNodes, InSyncReplicas, isKept, replicaInfo } from './in-sync';
 import { type MemberOwner, RaftMember } from './member';
 import { laterOf } from './positions';
 import { ReadConfirmations } from './read-confirmations';
+import type { Target } from './target';
 
 /** The part of the partition that its membership uses. */
 export interface MembershipOwner {
@@ -81,7 +75,7 @@ export class RaftMembership implements MemberOwner {
   #isSuspended = false;
   #isFenced = false;
   /** The replicas that the metadata wants; null: unchanged since the start. */
-  #target: MembershipTarget | null = null;
+  #target: Target | null = null;
   #member: RaftMember | null = null;
   /** Why the log of this replica cannot be relied on. */
   #damage: string | null = null;
@@ -386,7 +380,7 @@ export class RaftMembership implements MemberOwner {
   }
 
   /** See `PartitionRegistry.setTarget`. */
-  setTarget(target: MembershipTarget): void {
+  setTarget(target: Target): void {
     if (JSON.stringify(target) === JSON.stringify(this.#target)) return;
     this.#target = target;
     this.#member?.setTarget(target);

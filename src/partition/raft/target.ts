@@ -8,10 +8,12 @@ import {
   type ReplicaId,
   sameReplica,
 } from '../../../raft';
-import type { RaftNode } from '../context';
+import type { Assignment, RaftNode } from '../context';
 
 /** In a target, matches whichever replica the group has on that node. */
 export const ANY_INCARNATION = '00000000-0000-0000-0000-000000000000';
+
+export type Target = MembershipTarget & Pick<Assignment, 'absentVoters' | 'adding'>;
 
 const includes = (ids: readonly ReplicaId[], id: ReplicaId): boolean =>
   ids.some((each) => sameReplica(each, id));
@@ -28,18 +30,27 @@ function resolved(target: MembershipTarget, membership: Membership): MembershipT
   return { voters, learners: target.learners };
 }
 
+/** The new voters that a change does not wait for: see `Assignment.absentVoters`. */
+function absentOf(leader: RaftNode, target: Target, newcomers: readonly ReplicaId[]): readonly ReplicaId[] {
+  if (target.absentVoters === undefined) return [];
+  const { progress } = leader.state;
+  return newcomers.filter(
+    (id) =>
+      target.adding?.includes(id.nodeId) !== true &&
+      progress.some((one) => sameReplica(one.id, id) && !one.isConnected) &&
+      // An earlier disk of the node keeps its vote until the new one has the records.
+      !progress.some((one) => one.id.nodeId === id.nodeId && one.isVoter),
+  );
+}
+
 /**
  * The next change of membership on the way to `target`, or null when there is none now. New voters are
- * learners first. They become voters together, through a joint configuration, when all of them and a majority
- * of the target have caught up: otherwise no client could write until they have.
+ * learners first. They become voters together, through a joint configuration, when all but the absent ones
+ * and a majority of the next voters have caught up: otherwise no client could write until they have.
  *
  * @param caughtUpIndex  A replica that has this entry has caught up.
  */
-export function nextChange(
-  leader: RaftNode,
-  target: MembershipTarget,
-  caughtUpIndex: number,
-): MembershipTarget | null {
+export function nextChange(leader: RaftNode, target: Target, caughtUpIndex: number): MembershipTarget | null {
   const { membership, state } = leader;
   if (membership === null || isJoint(membership)) return null;
   const wanted = resolved(target, membership);
@@ -47,7 +58,13 @@ export function nextChange(
   const newcomers = wanted.voters.filter((id) => !includes(voters, id));
   const learning = [...newcomers, ...wanted.learners.filter((id) => !includes(voters, id))];
   if (!areSame(learning, learners)) return { voters, learners: learning };
-  if (areSame(wanted.voters, voters)) return null;
+  const absent = absentOf(leader, target, newcomers);
+  const isPresent = (id: ReplicaId): boolean => !includes(absent, id);
+  const next =
+    target.absentVoters === 'deferred'
+      ? { voters: wanted.voters.filter(isPresent), learners: [...wanted.learners, ...absent] }
+      : wanted;
+  if (areSame(next.voters, voters)) return null;
   const able = state.progress
     .filter(
       ({ isConnected, matchIndex, state: progress }) =>
@@ -56,8 +73,8 @@ export function nextChange(
     .map(({ id }) => id)
     .concat(state.self);
   const isAble = (id: ReplicaId): boolean => includes(able, id);
-  const hasMajority = wanted.voters.filter(isAble).length * 2 > wanted.voters.length;
-  return hasMajority && newcomers.every(isAble) ? wanted : null;
+  const hasMajority = next.voters.filter(isAble).length * 2 > next.voters.length;
+  return hasMajority && newcomers.filter(isPresent).every(isAble) ? next : null;
 }
 
 /** A committed entry since which the group has exactly the members of `target`; null if there is none yet. */
@@ -79,7 +96,7 @@ const ROUND_MS = 100;
 
 /** One member's progress toward one target. */
 export class Approach {
-  readonly target: MembershipTarget;
+  readonly target: Target;
   readonly #confirm: (done: (isConfirmed: boolean) => void) => void;
   #isRequesting = false;
   #awaitsConfirmation = false;
@@ -89,7 +106,7 @@ export class Approach {
   #roundEndMs = Number.NEGATIVE_INFINITY;
 
   /** @param confirm  See `MemberOwner.confirmTarget`. */
-  constructor(target: MembershipTarget, confirm: (done: (isConfirmed: boolean) => void) => void) {
+  constructor(target: Target, confirm: (done: (isConfirmed: boolean) => void) => void) {
     this.target = target;
     this.#confirm = confirm;
   }

@@ -1,5 +1,6 @@
 /** What operators do to a healthy cluster, by intent or by mistake. Each episode ends with the documented remedy. */
 import { zeroUuid } from '../../../protocol';
+import { isSettled } from '../../../src/metadata/transitions';
 import type { TopicImage } from '../../../src/metadata/types';
 import { SimulatedNode } from '../brokers/node';
 import { compareReplicas } from '../brokers/replicas';
@@ -161,6 +162,28 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     const keeper = [...voters, ...nodes].find((node) => !lost.includes(node))!;
     if (this.#random.chance(0.6)) await this.#leaveBehind(keeper);
     await remedies.recover(lost);
+  }
+
+  /** Two of three replicas are lost. While one stays away, the other returns or is replaced, and must get its vote. */
+  async lateReturn(): Promise<void> {
+    const { remedies, scene } = this;
+    const [survivor, back, away, heir = back] = this.#random.sample(remedies.brokers);
+    if (!survivor || !back || !away || !heir) return;
+    const name = await remedies.createTopic([survivor, back, away]);
+    await remedies.settle('a new topic');
+    // An empty node finds the cluster through the configured voters.
+    if (this.#isOnlyVoter(away)) return;
+    await remedies.recover([back, away], null, [back]);
+    const isRepaired = await scene.until(async () => {
+      const topic = remedies.topics.find((one) => one.name === name);
+      const partition = topic?.partitions[0];
+      if (topic === undefined || partition === undefined) return false;
+      if (!partition.replicas.includes(heir.nodeId)) await remedies.move(topic, [survivor, heir, away]);
+      const { inSyncReplicas } = remedies.metadata!.leadership(topic.id, 0);
+      return isSettled(partition) && inSyncReplicas.includes(heir.nodeId);
+    }, 5 * HEALS_WITHIN_MS);
+    check(isRepaired, () => `progress: ${name} waits for the lost node ${away.nodeId}`);
+    away.start();
   }
 
   /** A broker is lost while a partition with two replicas moves to it. The copy that is kept often starts last. */

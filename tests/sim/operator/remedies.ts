@@ -116,8 +116,17 @@ export class Remedies {
     await this.records.audit();
   }
 
-  /** "A lost majority" of the manual. `late`: a survivor that starts well after the others. */
-  async recover(lost: readonly SimulatedNode[], late: SimulatedNode | null = null): Promise<void> {
+  /**
+   * "A lost majority" of the manual.
+   *
+   * @param late  A survivor that starts well after the others.
+   * @param returning  The lost nodes that are started again.
+   */
+  async recover(
+    lost: readonly SimulatedNode[],
+    late: SimulatedNode | null = null,
+    returning = lost,
+  ): Promise<void> {
     const { nodes, records, scene } = this;
     const survivors = nodes.filter((node) => !lost.includes(node));
     await this.stopAll();
@@ -145,7 +154,7 @@ export class Remedies {
       const hasJoined = await scene.until(() => clusterOf(first) !== null, SETTLE_MS_MAX);
       check(hasJoined, () => `progress: node ${first.nodeId} does not join the survivors`);
     }
-    await this.startInAnyOrder(lost);
+    await this.startInAnyOrder(returning);
   }
 
   /** "Stray logs" of the manual, for one log of each broker. */

@@ -35,6 +35,7 @@ export const EPISODES = [
   'disaster',
   'emptyFounder',
   'lostMajority',
+  'lateReturn',
   'lostTarget',
   'oldDisk',
   'secondHistory',
