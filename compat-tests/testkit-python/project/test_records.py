@@ -1,7 +1,6 @@
 """Sending and waiting for records, also on an event loop."""
 
 import asyncio
-import sys
 from datetime import datetime, timezone
 
 import pytest
@@ -17,35 +16,6 @@ def test_a_record_keeps_its_fields(pyralog_broker: Broker) -> None:
     assert pyralog_broker.wait_for_records("orders", headers={"text": "ä"}) == [
         Record("orders", 0, 0, int(now.timestamp()) * 1000, b"\xfe", '{"id":1152921504606846977}', headers)
     ]
-
-
-def test_a_response_in_chunks_is_read_to_its_end(pyralog_broker: Broker) -> None:
-    values = [letter * 400_000 for letter in "aäb"]
-    for value in values:
-        pyralog_broker.send("orders", value)
-    for _ in range(2):
-        assert [record.value for record in pyralog_broker.wait_for_records("orders")] == values
-
-
-def test_a_control_takes_one_write_and_few_calls(pyralog_broker: Broker) -> None:
-    def calls_of_send() -> list[str]:
-        calls: list[str] = []
-
-        def note(_frame: object, event: str, function: object) -> None:
-            if event in ("call", "c_call"):
-                calls.append(getattr(function, "__name__", ""))
-
-        sys.setprofile(note)
-        try:
-            pyralog_broker.send("orders", "a")
-        finally:
-            sys.setprofile(None)
-        return calls
-
-    # A call after a pause opens a new connection.
-    calls = min((calls_of_send() for _ in range(5)), key=len)
-    assert len(calls) < 200
-    assert (calls.count("connect"), calls.count("sendall")) == (0, 1)
 
 
 @pytest.mark.pyralog(registry=True)

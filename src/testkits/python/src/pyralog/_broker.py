@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
 from datetime import timedelta
+from http.client import HTTPException
 from pathlib import Path
 from typing import Any, TypeAlias
 
@@ -218,11 +219,11 @@ class Broker(Controls):
     def _send(self, command: str, arguments: Mapping[str, object]) -> Any:
         has_own_limit = command.startswith("wait-for-") or command == "replay"
         timeout = None if has_own_limit else _CONTROL_SECONDS
-        headers = {"Authorization": f"Bearer {self._token}"} if self._token else {}
+        headers = {"Authorization": f"Bearer {self._token}".encode()} if self._token else {}
         url = f"{self.admin_url}/test/{command}"
         try:
             status, body = self._started.admin.post(url, json.dumps(arguments).encode(), headers, timeout)
-        except OSError as error:
+        except (OSError, HTTPException) as error:
             code = self._started.process.await_exit_code()
             state = f"did not respond: {error}" if code is None else f"has exited with code {code}"
             raise ControlError("\n".join([f"{command}: the broker {state}", *self.log()[-20:]])) from error
