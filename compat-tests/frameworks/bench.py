@@ -1,4 +1,4 @@
-"""Prints the seconds of each pair of runs as JSON: with the kit's calls, and with clients that stay open.
+"""Prints the seconds of one pair of runs as JSON: with the kit's calls, and with clients that stay open.
 
 The third number is the time in which those clients connect and join.
 """
@@ -13,7 +13,7 @@ from confluent_kafka import Consumer, Producer
 
 from pyralog import Broker
 
-TESTS, PAIRS = map(int, sys.argv[1:])
+TESTS = int(sys.argv[1])
 
 
 def connect(stack, broker, group, topic):
@@ -83,4 +83,4 @@ def measure_pair():
         return seconds
 
 
-print(json.dumps([measure_pair() for _ in range(PAIRS)]))
+print(json.dumps(measure_pair()))

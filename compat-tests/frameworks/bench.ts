@@ -1,7 +1,7 @@
 /**
- * Tests of a running application, each with a reset: with `send` and `wait-for-records` of the Python kit, and with a
- * producer and a consumer of librdkafka that stay open. The calls should take no longer. Each run has a new broker, and
- * the time in which its clients connect and join is shown, but not counted.
+ * Tests of a running application, each with a reset: with a kit's `send` and `wait-for-records`, and with a producer and a
+ * consumer that stay open. Those are KafkaJS for Node, and librdkafka for Python. The calls should take no longer. Each run
+ * has a new broker, and the time in which its clients connect and join is shown, but not counted.
  *
  *   --tests N   by default 100
  *   --pairs N   by default 5
@@ -16,21 +16,33 @@ import { PYTHON_KIT } from './python-kit';
 
 const NAME = 'frameworks';
 
+type Seconds = [calls: number, clients: number, joining: number];
+
 runProgram(async () => {
   const { pairs = 5, tests = 100 } = readOptions({ tests: 'number', pairs: 'number' });
   await prepareEnvironment(NAME);
-  const args = [join(sourceFolder(NAME), 'bench.py'), String(tests), String(pairs)];
-  const output = await runOk(pythonOf(NAME), args, { env: PYTHON_KIT, timeoutMs: 1_800_000 });
-  const seconds = JSON.parse(output) as [calls: number, clients: number, joining: number][];
-  console.log(
-    `| ${tests} tests with the calls | with open clients | ratio | opening the clients |\n| --: | --: | --: | --: |`,
-  );
-  for (const [calls, clients, joining] of seconds)
+  const kits = [
+    { name: 'Node', program: process.execPath, script: 'bench.cjs' },
+    { name: 'Python', program: pythonOf(NAME), script: 'bench.py' },
+  ];
+  let isMet = true;
+  for (const { name, program, script } of kits) {
     console.log(
-      `| ${calls.toFixed(2)} s | ${clients.toFixed(2)} s | ${(calls / clients).toFixed(2)} | ${joining.toFixed(2)} s |`,
+      `| ${tests} tests with the calls | with open clients | ratio | opening the clients |\n| --: | --: | --: | --: |`,
     );
-  const ratios = seconds.map(([calls, clients]) => calls / clients).sort((one, other) => one - other);
-  const median = ratios[pairs >> 1]!;
-  console.log(`The median ratio is ${median.toFixed(2)}, and the target is at most 1.`);
-  return median <= 1 ? 0 : 1;
+    const args = [join(sourceFolder(NAME), script), String(tests)];
+    const ratios: number[] = [];
+    while (ratios.length < pairs) {
+      const output = await runOk(program, args, { env: PYTHON_KIT, timeoutMs: 600_000 });
+      const [calls, clients, joining] = JSON.parse(output) as Seconds;
+      ratios.push(calls / clients);
+      console.log(
+        `| ${calls.toFixed(2)} s | ${clients.toFixed(2)} s | ${(calls / clients).toFixed(2)} | ${joining.toFixed(2)} s |`,
+      );
+    }
+    const median = ratios.sort((one, other) => one - other)[pairs >> 1]!;
+    console.log(`The median ratio for ${name} is ${median.toFixed(2)}, and the target is at most 1.\n`);
+    isMet &&= median <= 1;
+  }
+  return isMet ? 0 : 1;
 });
