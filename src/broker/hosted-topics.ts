@@ -8,7 +8,7 @@ import type { ClusterImage } from '../metadata/image';
 import type { LeaderTable } from '../metadata/leaders';
 import type { ImageDelta } from '../metadata/log/machine';
 import { isSuperseded, predatesRecovery } from '../metadata/strays';
-import { hostsOf, originOf, targetOf } from '../metadata/transitions';
+import { hostsOf, isSettled, originOf, targetOf } from '../metadata/transitions';
 import type { PartitionImage, TopicImage } from '../metadata/types';
 import type { Assignment } from '../partition/context';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
@@ -73,6 +73,8 @@ export class HostedTopics {
   readonly #openings: TurnQueue;
   /** Lets partitions with equal settings share them. It is renewed whenever topics or defaults change. */
   #resolveConfig: ReturnType<typeof topicConfigResolver>;
+  /** The brokers at the last call of `retargetAll`. */
+  #brokers: ReadonlyMap<number, { readonly incarnation: string }> = new Map();
 
   constructor(options: HostedTopicsOptions) {
     this.#options = options;
@@ -212,10 +214,20 @@ export class HostedTopics {
     return node.state.log.lastTerm === 0 || replica!.log.isDropped ? node.term : null;
   }
 
-  /** Brokers have registered with new disks: their replicas are lost and must be replaced. */
+  /** The nodes have changed. If a broker has registered with a new disk, its replicas are lost and must be replaced. */
   retargetAll(): void {
-    for (const topic of this.#options.image().topicsById.values()) {
-      for (const partition of this.#localPartitions(topic)) this.#retarget(topic, partition);
+    const { brokers, topicsById } = this.#options.image();
+    const before = this.#brokers;
+    this.#brokers = brokers;
+    const hasOtherDisk = (id: number): boolean =>
+      brokers.get(id)?.incarnation !== before.get(id)?.incarnation;
+    for (const topic of topicsById.values()) {
+      for (const partition of this.#localPartitions(topic)) {
+        // Pairs and moves may have something to report whenever a broker comes or goes.
+        const mayReport =
+          partition.replicas.length === 2 || partition.voters.length === 2 || !isSettled(partition);
+        if (mayReport || partition.replicas.some(hasOtherDisk)) this.#retarget(topic, partition);
+      }
     }
   }
 
