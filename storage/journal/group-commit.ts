@@ -444,18 +444,21 @@ export class GroupCommit implements LogCommit {
     return isSmall && bypassed.length === 0 && !this.#bypass.isBusy;
   }
 
+  #takesBeside(): boolean {
+    return !this.#parts.gate.isVolumeShared && this.#fitsBeside();
+  }
+
   /**
    * Whether a small write that waits for no segment can start while a similar one is in flight. There are
    * never more than two: the next starts when both are stored.
    */
-  #takesBeside(): boolean {
+  #fitsBeside(): boolean {
     const first = this.#writes[0];
     return (
       first !== undefined &&
       this.#writes.length === 1 &&
       this.#beside === null &&
       this.#held.length === 0 &&
-      !this.#parts.gate.isVolumeShared &&
       isInSegments(first) &&
       first.memory.length <= BESIDE_SIZE_BYTES_MAX &&
       this.#parts.journal.takesBeside(BESIDE_SIZE_BYTES_MAX)
@@ -463,7 +466,8 @@ export class GroupCommit implements LogCommit {
   }
 
   #writeBeside(write: JournalWrite): void {
-    assert(this.#takesBeside() && isInSegments(write));
+    // Forming the write may have started a bulk write, so the volume can be shared by now.
+    assert(this.#fitsBeside() && isInSegments(write));
     this.#beside = write;
     this.#isBesideWritten = this.#isMarked = false;
     const { onSyncedWrite, timers } = this.#options;
