@@ -216,13 +216,15 @@ export class DiskGate {
 
   /** Called when a write or a sync may have become urgent. */
   reconsider(): void {
+    this.#bufferedWrites.reconsider();
     this.#durableWrites.reconsider();
   }
 
   /** The store is closing, so nothing yields any more. */
   close(): void {
     this.#isClosing = true;
-    for (const lane of [this.#cachedReads, this.#coldReads, this.#durableWrites]) lane.reconsider();
+    for (const lane of [this.#cachedReads, this.#coldReads]) lane.reconsider();
+    this.reconsider();
   }
 }
 

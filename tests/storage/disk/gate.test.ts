@@ -175,6 +175,21 @@ test.each([
   expect(bench.calls).toHaveLength(count);
 });
 
+test.each([
+  ['reconsider', 2],
+  ['close', 5],
+] as const)('after %s, a buffered write that became urgent is among %i in flight', (method, count) => {
+  const { calls, file, gate } = new Bench([], 3);
+  let urgentPosition = -1;
+  for (let position = 0; position < 5; position++) {
+    const isUrgent = (): boolean => position === urgentPosition;
+    gate.write(file, { position, buffers: [Buffer.alloc(1)], isDirect: false, isUrgent }, () => {});
+  }
+  urgentPosition = 4;
+  gate[method]();
+  expect(calls).toHaveLength(count);
+});
+
 test('urgent syncs leave threads for reads', () => {
   const bench = new Bench();
   const waitsMs = bench.syncs(10, 20, () => true);
