@@ -24,7 +24,7 @@ step setup install 600 one 'npm ci'
 # Slow tests that the gate leaves out: those of the test, build and release programs, the longest, and the worst
 # requests.
 of_programs='tests/(differential/|fuzz/|mutants/|programs|release/(build|ci-run|scripts)|sim/inspect|support/)'
-longest='tests/parity/|/(commands|backup|full-disk|cut-segment|descriptor-plan|listed-leaders|server/budgets|link-matrix|send-window|many-partitions|admin/verify|mirror/mirror|memory-estimate|test-controls/records|common/every-cut)[.]slow'
+longest='tests/parity/|/(commands|backup|full-disk|cut-segment|descriptor-plan|listed-leaders|server/budgets|link-matrix|send-window|slow-volume|many-partitions|admin/verify|mirror/mirror|memory-estimate|test-controls/records|common/every-cut)[.]slow'
 worst='worst-(requests|listings)'
 
 step gate test 1200 jest 'npm test'

@@ -3,7 +3,7 @@
  * needs neither ticks nor heartbeats. Other hosts tick every group and call nothing here.
  */
 import { sameReplica } from './membership';
-import { contactRenewed } from './progress';
+import { contactRenewed, isNarrowWindowFull } from './progress';
 import { jointVote } from './quorum';
 import { becomeFollower, type Raft, setRole } from './raft';
 import { sendHeartbeat } from './replication';
@@ -71,13 +71,15 @@ export function needsTime<E extends Entry>(raft: Raft<E>): boolean {
 export function awaitsOnlyResponses<E extends Entry>(raft: Raft<E>, awaitsProbes = false): boolean {
   const { commitIndex, lastIndex } = raft.log;
   const isNewLeader = commitIndex < raft.termStartIndex;
-  return raft.progress.every(({ id, inflight, isConnected, matchIndex, probeSent, readPending, state }) => {
+  return raft.progress.every((progress) => {
+    const { id, inflight, isConnected, matchIndex, probeSent, readPending, state } = progress;
     if (sameReplica(id, raft.self) || !isConnected) return true;
     if (awaitsProbes && (readPending || (state === 'probe' && (probeSent || raft.mustReplicate))))
       return true;
     if (state === 'probe') return isNewLeader && (probeSent || raft.mustReplicate);
     if (state !== 'replicate' || inflight.length >= raft.config.inflightMessagesMax) return false;
-    return raft.mustReplicate || matchIndex === lastIndex || inflight[inflight.length - 1] === lastIndex;
+    if (raft.mustReplicate && !isNarrowWindowFull(progress)) return true;
+    return matchIndex === lastIndex || inflight[inflight.length - 1] === lastIndex;
   });
 }
 

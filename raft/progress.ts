@@ -97,9 +97,12 @@ export function becomeSnapshot(progress: Progress): void {
 export function isPaused(progress: Progress, inflightMessagesMax: number): boolean {
   if (progress.readPending || progress.state === 'snapshot') return true;
   if (progress.state === 'probe') return progress.probeSent;
-  const { acksSinceLoss, inflight } = progress;
-  if (acksSinceLoss !== null && inflight.length * ACKS_PER_WIDENING > acksSinceLoss) return true;
-  return inflight.length >= inflightMessagesMax;
+  return progress.inflight.length >= inflightMessagesMax || isNarrowWindowFull(progress);
+}
+
+/** Whether a loss has narrowed the window to the appends in flight. */
+export function isNarrowWindowFull({ acksSinceLoss, inflight }: Progress): boolean {
+  return acksSinceLoss !== null && inflight.length * ACKS_PER_WIDENING > acksSinceLoss;
 }
 
 /** An append with entries up to `lastIndex` was sent. */

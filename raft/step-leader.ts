@@ -117,6 +117,12 @@ function onHeartbeatResponse<E extends Entry>(
     progress.readSequence = message.readSequence;
     confirmReads(raft);
   }
+  // The disk of a learner, or of a replica that has dropped appends, may take many heartbeats to store the probe's entries.
+  const isSlow = !progress.isVoter || progress.acksSinceLoss !== null;
+  if (progress.state === 'probe' && progress.probeSent && isSlow) {
+    requestAgain(raft, progress);
+    return;
+  }
   progress.probeSent = false;
   if (progress.state === 'replicate' && progress.matchIndex < raft.log.lastIndex) {
     if (progress.nextIndex > raft.log.lastIndex || isPaused(progress, raft.config.inflightMessagesMax)) {

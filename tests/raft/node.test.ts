@@ -534,3 +534,34 @@ test('a snapshot discards the acknowledgements that wait for the disk, but not a
   node.hardStateStored({ term: 2, votedFor: 2, votedForIncarnation: '1' });
   expect(node.ready()!.messages.map(({ kind }) => kind)).toEqual(['vote-response']);
 });
+
+describe('after a follower has dropped appends', () => {
+  /** The probe with the entries from index 3 on is in flight. */
+  function probing(): Node<Entry> {
+    const base = options(1, [0], 0);
+    const node = new Node({ ...base, host: { ...base.host, isConnected: ({ nodeId }) => nodeId === 2 } });
+    node.campaign();
+    step(node, { kind: 'pre-vote-response', term: 1, granted: true });
+    node.hardStateStored({ term: 1, votedFor: 1, votedForIncarnation: '1' });
+    step(node, { kind: 'vote-response', term: 1, granted: true });
+    node.propose(entry(3, 1));
+    step(node, { kind: 'append-accepted', term: 1, matchIndex: 2 });
+    step(node, { kind: 'append-rejected', term: 1, rejectedIndex: 3, hintIndex: 2, hintTerm: 1 });
+    return node;
+  }
+
+  test('the leader repeats its probe without the entries', () => {
+    const node = probing();
+    node.step({ kind: 'heartbeat-response', from: other, to: self, term: 1, readSequence: 0 });
+    expect(node.ready()!.messages).toMatchObject([{ kind: 'append', previousIndex: 2, entries: [] }]);
+  });
+
+  // No later append would reveal the loss of the only one in flight.
+  test('a proposal that the narrow window holds back does not count as sent', () => {
+    const node = probing();
+    step(node, { kind: 'append-accepted', term: 1, matchIndex: 2 });
+    expect(node.awaitsOnlyResponses).toBe(true);
+    node.propose(entry(4, 1));
+    expect(node.awaitsOnlyResponses).toBe(false);
+  });
+});

@@ -50,6 +50,7 @@ export class SimulatedNetwork {
   readonly #bindings = new Map<string, Binding>();
   /** Pieces of streams that arrived. */
   deliveries = 0;
+  deliveredSizeBytes = 0;
   #portLast = 20_000;
   #streamIdLast = 0;
   readonly #endpoints = new Set<Endpoint>();
@@ -367,6 +368,7 @@ export class Endpoint implements Stream {
       peer.#receive(() => {
         if (peer.#isClosed) return;
         network.deliveries++;
+        network.deliveredSizeBytes += piece?.length ?? 0;
         if (piece === null) peer.#peerEnded = true;
         else if (piece.length > 0) {
           network.scheduler.traceBytes(piece);

@@ -144,8 +144,9 @@ export class MovingCluster extends ClusterWorld {
     return this.leaders[0]!;
   }
 
-  async write(text: string): Promise<string> {
-    const topicData = [{ name: 't', partitionData: [{ index: 0, records: textBatch(text) }] }];
+  /** Another partition must have the same leader as the first. */
+  async write(text: string, index = 0): Promise<string> {
+    const topicData = [{ name: 't', partitionData: [{ index, records: textBatch(text) }] }];
     const request = { transactionalId: null, acks: -1, timeoutMs: 5_000, topicData };
     const { responses } = await this.request(
       await this.#leader(),
