@@ -42,10 +42,12 @@ export const executableSuite: Suite = {
         async () => {
           const runWith = (more: Record<string, string>) =>
             run(program, ['--version'], { env: { ...env, ...more } });
-          assert.match(
-            (await runWith({ NODE_DEBUG: 'pyralog', NODE_OPTIONS: '' })).stderr,
-            /code cache accepted/,
-          );
+          // The image sets this flag in a container of 512 MiB.
+          for (const NODE_OPTIONS of ['', '--max-semi-space-size=4'])
+            assert.match(
+              (await runWith({ NODE_DEBUG: 'pyralog', NODE_OPTIONS })).stderr,
+              /code cache accepted/,
+            );
           const { code, stderr } = await runWith({ NODE_OPTIONS: '--max-old-space-size=300' });
           assert.deepEqual([code, stderr], [0, '']);
         },

@@ -5,6 +5,10 @@
 import { debuglog } from 'node:util';
 import { Script } from 'node:vm';
 import { embeddedFile } from '../../protocol/batch/embedded-files';
+import { resetSemiSpaceFlag } from '../../protocol/batch/v8-internals';
+
+// docker/tune-malloc.sh sets this for the main thread only.
+if (process.env.NODE_OPTIONS === '--max-semi-space-size=4') resetSemiSpaceFlag();
 
 const options = { filename: 'pyralog.js', cachedData: embeddedFile('pyralog.code')! };
 const script = new Script(embeddedFile('pyralog.js')!.toString(), options);

@@ -22,6 +22,12 @@ export function openCollectorFlag(name: string, initial: number): ((value: numbe
   }
 }
 
+/**
+ * This thread keeps the size with which it started. If the flag stayed set, it would override the `resourceLimits` of new
+ * threads, and older versions of V8 would reject a code cache that was written without it.
+ */
+export const resetSemiSpaceFlag = (): void => loadV8().setFlagsFromString('--max-semi-space-size=0');
+
 /** For flags that only tune the compilers. V8 reports an unknown one on standard error, and continues. */
 export function setCompilerFlags(flags: string): void {
   try {

@@ -5,13 +5,13 @@ import { buildSync } from 'esbuild';
 import { loadCollector, openCollectorFlag, setCompilerFlags } from '../../../protocol/batch/v8-internals';
 
 /** In a new process, because a changed flag would apply to the other tests of this one. */
-function run(program: string): string {
-  const contents = `import { freeCompilerJobs, loadCollector, openCollectorFlag, setCompilerFlags } from './protocol/batch/v8-internals';
-    import { getHeapSpaceStatistics } from 'node:v8';
+function run(program: string, flags: readonly string[] = []): string {
+  const contents = `import { freeCompilerJobs, loadCollector, openCollectorFlag, resetSemiSpaceFlag, setCompilerFlags } from './protocol/batch/v8-internals';
+    import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
     ${program}`;
   const stdin = { contents, resolveDir: process.cwd() };
   const { outputFiles } = buildSync({ stdin, bundle: true, platform: 'node', write: false });
-  return spawnSync(process.execPath, { input: outputFiles[0]!.text, encoding: 'utf8' }).stdout.trim();
+  return spawnSync(process.execPath, flags, { input: outputFiles[0]!.text, encoding: 'utf8' }).stdout.trim();
 }
 
 test('this Node has the flag that limits the old generation, and an unknown flag is detected', () => {
@@ -29,6 +29,17 @@ test('the young generation grows only while its flag allows that', () => {
     setFactor(8);
     console.log([before, isLargeAfterWork()].join());`);
   expect(output).toBe('false,true');
+});
+
+test('after a reset of the semi-space flag, the main thread keeps its size and a new thread gets its own', () => {
+  const program = `const limit = () => getHeapStatistics().heap_size_limit;
+    const before = limit();
+    resetSemiSpaceFlag();
+    console.log(String(limit() - before));
+    const resourceLimits = { maxYoungGenerationSizeMb: 3, maxOldGenerationSizeMb: 20 };
+    const source = 'console.log(String(require("node:v8").getHeapStatistics().heap_size_limit >> 20))';
+    new (require('node:worker_threads').Worker)(source, { eval: true, resourceLimits });`;
+  expect(run(program, ['--max-semi-space-size=4'])).toBe('0\n23');
 });
 
 test.each([
