@@ -22,6 +22,11 @@ import type { Operator } from './operator';
 
 const NAME = 'old';
 const QUIET_MS = 1_000;
+/**
+ * The copy must contain none of the target's next producer ids, up to this count. It may contain ids that are higher
+ * still, because the source may have been restored or have had a mirror itself: see `mirrorTargetFloor`.
+ */
+const UNUSED_IDS_MIN = 50_000;
 
 /** Afterwards, the ledgers describe the topics of `target`. */
 export async function mirrorAndPromote(history: History, target: readonly SimulatedNode[]): Promise<void> {
@@ -84,10 +89,11 @@ async function verify({ scene }: Operator, source: Cluster, here: Cluster): Prom
     });
     check(difference === null, () => `mirror: ${partitionName(at)}: ${difference}`);
     for await (const { batches } of new PartitionReader(here, at).read(startOffset, endOffset))
-      check(
-        batches.every((batch) => producerIdOf(batch, 0) < producerId),
-        () => `ids: the new producer id ${producerId} is not above those in ${partitionName(at)}`,
-      );
+      for (const id of batches.map((batch) => producerIdOf(batch, 0)))
+        check(
+          id < producerId || id >= producerId + UNUSED_IDS_MIN,
+          () => `ids: new producer ids start at ${producerId}, and ${partitionName(at)} already has ${id}`,
+        );
   }
   const { groups } = await readGroups(source, ['*'], () => true);
   const { differences } = await compareGroups({ source, here, isPromoted: true, wait }, groups);
