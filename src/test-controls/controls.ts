@@ -277,11 +277,17 @@ export class TestControls implements Controlled {
   }
 
   endSetup(): Promise<void> {
-    return this.#next(async () => this.#clients.watch.setup.end());
+    return this.#next(async () => {
+      await this.#clients.watch.setup.awaitClients();
+      this.#clients.watch.setup.end();
+    });
   }
 
   beginTest(): Promise<void> {
-    return this.#next(async () => this.#clients.watch.setup.beginTest());
+    return this.#next(async () => {
+      await this.#clients.watch.setup.awaitClients();
+      this.#clients.watch.setup.beginTest();
+    });
   }
 
   /** Waits for a `reset` or `restore` in progress, but not for other nodes that are starting or stopping. */

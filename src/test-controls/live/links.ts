@@ -18,6 +18,8 @@ export const RestartRisk = {
     'may hang when it next sends offsets to a transaction: librdkafka can lose the group coordinator in a restart, unless metadata.recovery.strategy is none',
 } as const;
 
+export const isLibrdkafka = (softwareName = ''): boolean => /rdkafka|^confluent-kafka/.test(softwareName);
+
 /** The last Fetch request that named a partition. Times are on the monotonic clock. */
 export interface Reading {
   readonly topic: string;
@@ -55,7 +57,7 @@ export class Link {
     this.#activities = broker.counters.clients;
     const software = connection.activity && this.#activities.open.get(connection.activity)?.software;
     this.isClientUnique = software?.name === 'apache-kafka-java';
-    this.isLibrdkafka = /rdkafka|^confluent-kafka/.test(software?.name ?? '');
+    this.isLibrdkafka = isLibrdkafka(software?.name);
     this.hasOneGroupConnection =
       this.isClientUnique || this.isLibrdkafka || software?.name === 'kafka-python';
   }

@@ -4,9 +4,14 @@
  * each `reset` or `restore` begins one.
  */
 import type { MetadataImage, TopicImage } from '../../metadata/types';
+import type { ClientActivity } from '../../telemetry/client-activity';
 import { areEqual } from './clear-settings';
+import { isLibrdkafka } from './links';
 import { isStreamsTopic, type LiveGroup } from './members';
 import type { Operations } from './operations';
+
+/** librdkafka connects and looks for its group on threads of its own, when the application's start has already returned. */
+const CONNECTING_MS = 500;
 
 const isSame = (one: TopicImage, other: TopicImage | undefined): boolean =>
   one.partitions.length === other?.partitions.length && areEqual(one.configs, other.configs);
@@ -23,6 +28,7 @@ export class Setup {
   /** At the first start, with the seeds. */
   #initial: MetadataImage | null = null;
   #atBeginning: MetadataImage | null = null;
+  #connectingAtBeginning: readonly ClientActivity[] = [];
 
   constructor(private readonly operations: Operations) {}
 
@@ -48,8 +54,32 @@ export class Setup {
 
   begin(): void {
     this.#isExplicit = true;
-    if (!this.#isOpen) this.#atBeginning = this.operations.metadata.image;
+    if (this.#isOpen) return;
+    this.#atBeginning = this.operations.metadata.image;
+    this.#connectingAtBeginning = this.#connecting();
     this.#isOpen = true;
+  }
+
+  /** Call before the setup ends, so that its consumers are not taken for those of the first test. */
+  async awaitClients(): Promise<void> {
+    const isSettled = (): boolean =>
+      this.#connecting().every((one) => this.#connectingAtBeginning.includes(one));
+    if (this.#isOpen && !isSettled()) await this.operations.until(isSettled, 2 * CONNECTING_MS);
+    this.#connectingAtBeginning = [];
+  }
+
+  /** librdkafka closes its first connection before it opens the next one. */
+  #connecting(): ClientActivity[] {
+    return this.operations
+      .brokers()
+      .flatMap(({ services: { counters, host } }) =>
+        [...counters.clients.open, ...counters.clients.closed]
+          .filter(
+            ([{ openedMs }, { software }]) =>
+              isLibrdkafka(software?.name) && host.monotonic.nowMs() < openedMs + CONNECTING_MS,
+          )
+          .map(([activity]) => activity),
+      );
   }
 
   /** Declares the topics that were created or altered since the beginning. */

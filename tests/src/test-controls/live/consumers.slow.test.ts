@@ -1,4 +1,6 @@
 import {
+  ApiVersionsRequest,
+  ApiVersionsResponse,
   ErrorCode,
   encodeConsumerProtocolSubscription,
   HeartbeatRequest,
@@ -51,6 +53,12 @@ async function joinModern(client: Cluster, memberId: string): Promise<() => Prom
   const { memberEpoch } = await heartbeat(client, { memberId });
   return async () => (await heartbeat(client, { memberId, memberEpoch })).errorCode;
 }
+
+const connectAsLibrdkafka = async (client: Cluster) =>
+  (await client.any()).send(
+    { request: ApiVersionsRequest, response: ApiVersionsResponse },
+    { clientSoftwareName: 'librdkafka', clientSoftwareVersion: '2.0.0' },
+  );
 
 async function offsetFor(client: Cluster): Promise<number> {
   const { topics } = await (await client.any()).send(
@@ -116,6 +124,14 @@ test.each<[string, (site: ControlledSite, app: Cluster) => Promise<unknown>]>([
     },
   ],
   [
+    'was still connecting in the background at the end of the setup',
+    async (site, app) => {
+      await connectAsLibrdkafka(app);
+      await Promise.all([site.controls.endSetup(), site.pass(200).then(() => app.coordinator('g'))]);
+      await heartbeat(app);
+    },
+  ],
+  [
     'was restarted by a test',
     async (site, app) => {
       await heartbeat(app);
@@ -140,6 +156,23 @@ test.each<[string, (site: ControlledSite, app: Cluster) => Promise<unknown>]>([
     expect(memberCount(site)).toBe(2);
   }),
 );
+
+test('a test waits only for the librdkafka clients that have connected during its setup', () =>
+  onSite(true, async (site) => {
+    const { monotonic } = site.operations.services.host;
+    const waitMs = async (): Promise<number> => {
+      const startMs = monotonic.nowMs();
+      await site.controls.beginTest();
+      return monotonic.nowMs() - startMs;
+    };
+    await site.once(connectAsLibrdkafka);
+    expect(await waitMs()).toBeGreaterThan(400);
+    await connectAsLibrdkafka(site.connect('of a test'));
+    expect(await waitMs()).toBeLessThan(100);
+    await site.controls.beginSetup();
+    await site.connect('other').any();
+    expect(await waitMs()).toBeLessThan(100);
+  }));
 
 test.each([true, false])(
   "a test's member leaves the application's group if the test failed: %s",

@@ -1,5 +1,7 @@
 """Fixtures for pytest, which loads this module by its entry point. Each xdist worker has its own broker."""
 
+import sys
+import time
 from collections.abc import Callable, Generator, Iterator, Mapping
 from contextlib import ExitStack, suppress
 from typing import Any
@@ -10,6 +12,8 @@ from ._broker import Broker
 from ._errors import PyralogError, StartError
 
 _LOG_LINES_SHOWN = 20
+# The broker waits for the librdkafka clients of a setup, but only once their threads have connected.
+_CONNECTING_SECONDS = 0.1
 _USED_BROKER = pytest.StashKey[Broker]()
 # The shared brokers, and whether each is in a setup.
 _IN_SETUP = pytest.StashKey[dict[Broker, bool]]()
@@ -105,6 +109,8 @@ def _mark_test(item: pytest.Item, *, uses_broker: bool = False) -> None:
     fixtures = getattr(item, "fixturenames", ())
     uses_broker = uses_broker or "pyralog_broker" in fixtures or "pyralog_session_broker" in fixtures
     states, begun = item.config.stash[_IN_SETUP], item.stash.setdefault(_BEGUN, set())
+    if any(states.values()) and "confluent_kafka" in sys.modules:
+        time.sleep(_CONNECTING_SECONDS)
     for broker, is_in_setup in states.items():
         states[broker] = False
         with suppress(PyralogError):
