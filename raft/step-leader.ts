@@ -113,10 +113,9 @@ function onHeartbeatResponse<E extends Entry>(
   progress: Progress,
   message: HeartbeatResponse,
 ): void {
-  if (message.readSequence > progress.readSequence) {
-    progress.readSequence = message.readSequence;
-    confirmReads(raft);
-  }
+  progress.readSequence = Math.max(progress.readSequence, message.readSequence);
+  // A repeated response may decide a round too, if the voters have changed since the first one.
+  confirmReads(raft);
   // The disk of a learner, or of a replica that has dropped appends, may take many heartbeats to store the probe's entries.
   const isSlow = !progress.isVoter || progress.acksSinceLoss !== null;
   if (progress.state === 'probe' && progress.probeSent && isSlow) {

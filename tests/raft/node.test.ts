@@ -565,3 +565,25 @@ describe('after a follower has dropped appends', () => {
     expect(node.awaitsOnlyResponses).toBe(false);
   });
 });
+
+test('a read that only the new voters have confirmed completes when the old ones have left', () => {
+  const node = new Node(options(1, [0], 0));
+  const fourth = { nodeId: 4, incarnation: '1' };
+  node.campaign();
+  step(node, { kind: 'pre-vote-response', term: 1, granted: true });
+  node.hardStateStored({ term: 1, votedFor: 1, votedForIncarnation: '1' });
+  step(node, { kind: 'vote-response', term: 1, granted: true });
+  node.stored(2, 1);
+  step(node, { kind: 'append-accepted', term: 1, matchIndex: 2 });
+  expect(node.changeMembership({ voters: [self, fourth], learners: [] })).toBeNull();
+  node.readIndex(7);
+  node.ready();
+  node.stored(3, 1);
+  const response = { kind: 'heartbeat-response', from: fourth, to: self, term: 1, readSequence: 1 } as const;
+  step(node, response);
+  expect(node.state.pendingReads).toHaveLength(1);
+  for (const from of [other, fourth]) step(node, { kind: 'append-accepted', from, term: 1, matchIndex: 3 });
+  expect(node.membership!.outgoing).toEqual([]);
+  node.step(response);
+  expect(node.ready()?.readStates).toEqual([{ context: 7, index: 2 }]);
+});

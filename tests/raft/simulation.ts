@@ -335,7 +335,20 @@ export class Simulation {
     if (message.kind === 'append' || message.kind === 'heartbeat')
       this.#silenceTicks[message.to.nodeId - 1] = 0;
     target.node.step(message);
+    if (message.kind === 'heartbeat-response') this.#checkReads(target, message);
     this.#drain(target);
+  }
+
+  /** A host requests one read at a time, so no later round would complete a read that was overlooked. */
+  #checkReads({ node }: Replica, { from, term }: Message<Entry>): void {
+    const { membership, pendingReads, progress, self } = node!.state;
+    const [read] = pendingReads;
+    const roundOf = ({ nodeId }: ReplicaId) => progress.find(({ id }) => id.nodeId === nodeId)?.readSequence;
+    if (read === undefined || read.index < 0 || term !== node!.term || roundOf(from) === undefined) return;
+    const hasConfirmed = (id: ReplicaId) => id.nodeId === self.nodeId || roundOf(id)! >= read.sequence;
+    const isAwaited = (ids: readonly ReplicaId[]) =>
+      ids.length > 0 && 2 * ids.filter(hasConfirmed).length <= ids.length;
+    assert(isAwaited(membership!.voters) || isAwaited(membership!.outgoing), 'a confirmed read still waits');
   }
 
   #drain(replica: Replica): void {
@@ -375,11 +388,12 @@ export class Simulation {
     assert.fail('no progress after all faults ended');
   }
 
-  /** Has every member of the newest configuration applied an entry that was committed since? */
+  /** Has the leader completed its reads, and has every member applied an entry that was committed since? */
   #isHealed(goal: number): boolean {
     const leader = this.#replicas.find(({ node }) => node?.role === 'leader' && node.commitIndex >= goal);
     const membership = leader?.node?.membership;
     if (membership == null || membership.outgoing.length > 0) return false;
+    if (leader!.node!.state.pendingReads.length > 0) return false;
     return [...membership.voters, ...membership.learners].every(
       ({ nodeId }) => this.#replicas[nodeId - 1]!.node!.commitIndex >= goal,
     );

@@ -6,6 +6,7 @@ import { SCHEMAS_TOPIC_NAME } from '../../../src/metadata/schemas-topic';
 import { ReplicatedStore } from '../../../src/services/registry/replicated/store';
 import type { WriteCommand, WriteResult } from '../../../src/services/registry/state/commands';
 import { RegistryError } from '../../../src/services/registry/state/errors';
+import { describeReplicas } from '../brokers/inside';
 import { Ledger } from '../brokers/ledger';
 import { SimulatedNode } from '../brokers/node';
 import { drawPlan, FAULTS, type FaultKind, type Plan } from '../brokers/plan';
@@ -349,6 +350,7 @@ export async function runRegistry(seed: number, isTracing = false): Promise<Seed
     traceHash: scheduler.traceHash,
     failure: failure === null ? null : isBug ? (failure as Error).stack! : String(failure),
     counts: { ...run.counts, faults },
-    lines: run.scene.lines,
+    lines:
+      failure !== null && isTracing ? [...run.scene.lines, ...describeReplicas(run.nodes)] : run.scene.lines,
   };
 }
