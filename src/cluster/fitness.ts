@@ -55,6 +55,8 @@ export class Fitness implements FitnessView {
   #isStopping = false;
   #cutOffMs = 0;
   #cutOffReason: UnfitReason | null = null;
+  /** How long the checks have found no sign that this node is cut off. */
+  #clearMs = 0;
   #loggedReason: UnfitReason | null = null;
   #timer: Timer | null = null;
   #isClosed = false;
@@ -184,13 +186,11 @@ export class Fitness implements FitnessView {
 
   #planCheck(): void {
     if (this.#isClosed) return;
-    const { disk, graceMs, host } = this.#options;
+    const { disk, host } = this.#options;
     this.#timer = host.monotonic.after(CHECK_MS, () => {
       disk.advance(CHECK_MS);
       this.#checkLinks();
-      const reason = this.#findCutOff(this.#cluster!);
-      this.#cutOffMs = reason === null ? 0 : this.#cutOffMs + CHECK_MS;
-      this.#cutOffReason = this.#cutOffMs > graceMs ? reason : null;
+      this.#checkCutOff(this.#cluster!);
       this.#publish();
       this.#planCheck();
     });
@@ -203,6 +203,18 @@ export class Fitness implements FitnessView {
       if (!this.reaches(this.#options.nodeId, id) && this.isReachedByPeer(id))
         this.#unlinkedMs.set(id, (before.get(id) ?? 0) + CHECK_MS);
     }
+  }
+
+  #checkCutOff(cluster: FitnessCluster): void {
+    const { graceMs, nodeId } = this.#options;
+    const reason = this.#findCutOff(cluster);
+    this.#clearMs = reason === null ? this.#clearMs + CHECK_MS : 0;
+    // The count only pauses for an election whose winner may be out of reach again.
+    const isElection = reason === null && !cluster.hasController() && this.#clearMs <= graceMs;
+    if (isElection && cluster.voterIds().some((id) => !this.reaches(nodeId, id) && this.isReachedByPeer(id)))
+      return;
+    this.#cutOffMs = reason === null ? 0 : this.#cutOffMs + CHECK_MS;
+    this.#cutOffReason = this.#cutOffMs > graceMs ? reason : null;
   }
 
   /** A node without a controller is not isolated if it reaches most brokers and they have none either. */

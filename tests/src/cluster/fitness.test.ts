@@ -241,3 +241,30 @@ test('the other peers learn of a lost link before the next check', () => {
   fitness.onPeerDown(identityOf(3));
   expect(sent).toMatchObject([[2, { reached: [[2, null]] }]]);
 });
+
+test.each([
+  ['lacks a link to a voter stays isolated', [2], 'isolated'],
+  ['reaches all voters is fit', [2, 3], null],
+])('while the others elect one controller after another, a node that %s', async (_name, peerIds, reason) => {
+  const { fitness, hear, own, pass } = nodeOne([1, 2, 3], peerIds);
+  fitness.onRegistered();
+  own.hasController = false;
+  const reasons = [];
+  for (const hasController of [true, false, true, false, true, false, false]) {
+    hear(2, { hasController });
+    await pass(2_000);
+    reasons.push(fitness.reason);
+  }
+  expect(reasons).toEqual([null, null, reason, reason, reason, reason, null]);
+});
+
+test('a node that lacks a link to a voter is fit as soon as it has a controller', async () => {
+  const { fitness, hear, own, pass } = nodeOne([1, 2, 3], [2]);
+  own.hasController = false;
+  hear(2, {});
+  await pass(3_350);
+  expect(fitness.reason).toBe('isolated');
+  own.hasController = true;
+  await pass(250);
+  expect(fitness.reason).toBeNull();
+});
