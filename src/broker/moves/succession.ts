@@ -22,10 +22,14 @@ const STOP_TIMEOUT_MS = 3_000;
 /** After its last transfer, a stopping broker names the new leaders to its clients for this long. */
 const REDIRECT_MS = 100;
 const STOP_CHECK_MS = 25;
+/** A successor with a slow disk may lose every election, so a fit leader doubles its pause after each one that is lost. */
+const PAUSE_MS_MIN = 4_000;
+const PAUSE_MS_MAX = 60_000;
 
 export class Succession {
   readonly #options: SuccessionOptions;
   readonly #moving = new Set<PartitionReplica>();
+  readonly #pauses = new WeakMap<PartitionReplica, { readonly durationMs: number; readonly endMs: number }>();
   #movedAtMs = Number.NEGATIVE_INFINITY;
   #balanceTimer: Timer | null = null;
   #balanceIntervalMs: number | null = null;
@@ -80,13 +84,22 @@ export class Succession {
       const successors = (): number[] => this.#betterLeaders(replica);
       if (successors().length === 0) continue;
       this.#moving.add(replica);
+      const { leaderEpoch } = replica;
       transfers.moveToAny(replica, successors, timeoutMs, (isMoved) => {
         this.#moving.delete(replica);
+        if (isMoved) this.#pauses.delete(replica);
+        else if (replica.leaderEpoch > leaderEpoch) this.#pause(replica);
         if (isMoved) this.#movedAtMs = clock.nowMs();
         else if (replica.isLeader && this.#isStuck(replica) && successors().length > 0)
           replica.membership.member!.stepDown();
       });
     }
+  }
+
+  #pause(replica: PartitionReplica): void {
+    const last = this.#pauses.get(replica);
+    const durationMs = last === undefined ? PAUSE_MS_MIN : Math.min(2 * last.durationMs, PAUSE_MS_MAX);
+    this.#pauses.set(replica, { durationMs, endMs: this.#options.clock.nowMs() + durationMs });
   }
 
   /** Without a working disk or majority, a leader may never bring a successor up to date. */
@@ -126,11 +139,13 @@ export class Succession {
 
   #betterLeaders(replica: PartitionReplica): number[] {
     const own = this.#rankOf(replica);
-    if (own === LeaderRank.fit)
-      return replica.topicId === METADATA_TOPIC_ID
-        ? this.#betterControllers(replica)
-        : this.#betterLinked(replica);
-    return this.#successorsOf(replica).filter((id) => this.#rankOf(replica, id) > own);
+    if (own !== LeaderRank.fit)
+      return this.#successorsOf(replica).filter((id) => this.#rankOf(replica, id) > own);
+    const pause = this.#pauses.get(replica);
+    if (pause !== undefined && this.#options.clock.nowMs() < pause.endMs) return [];
+    return replica.topicId === METADATA_TOPIC_ID
+      ? this.#betterControllers(replica)
+      : this.#betterLinked(replica);
   }
 
   /** Without a link to one replica, every commit waits for the slowest disk of the others. */
