@@ -127,6 +127,10 @@ export class Connection implements StreamHandler, ConnectionDetails, OutboxOwner
     return this.#outbox.count === 0 && (this.#inbox.count === 0 || this.#outbox.unsentSizeBytes > 0);
   }
 
+  get owesFetch(): boolean {
+    return this.#outbox.owesFetch;
+  }
+
   get isClosed(): boolean {
     return this.#state === 'closed';
   }

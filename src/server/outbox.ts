@@ -51,6 +51,11 @@ export class Outbox {
       .some(({ apiKey, buffers }) => (apiKey === PRODUCE_KEY || apiKey === FETCH_KEY) && buffers === null);
   }
 
+  /** The response to a Fetch request was not handed to the stream yet. */
+  get owesFetch(): boolean {
+    return this.#slots.toArray().some(({ apiKey }) => apiKey === FETCH_KEY);
+  }
+
   add(slot: Slot): void {
     this.#slots.push(slot);
     this.count++;

@@ -313,8 +313,19 @@ class RunningServer implements Server {
         late.cancel();
         resolve();
       };
-      for (const connection of this.#connections) connection.end();
+      this.#endConnections(this.#context.host.monotonic.nowMs() + graceMs / 2);
     });
+  }
+
+  /**
+   * Idle connections stay open until the running fetches are answered, or until `latestMs`. A KafkaJS consumer can hang
+   * for good if it loses the connection of its heartbeats, and then gets a Fetch response from the same broker.
+   */
+  #endConnections(latestMs: number): void {
+    const { monotonic } = this.#context.host;
+    const waits = monotonic.nowMs() < latestMs && [...this.#connections].some(({ owesFetch }) => owesFetch);
+    for (const connection of this.#connections) if (!waits || !connection.isIdle) connection.end();
+    if (waits) monotonic.after(1, () => this.#endConnections(latestMs));
   }
 }
 

@@ -315,6 +315,25 @@ test('stop answers the requests that were read, and closes slow connections afte
   expect(stuck.frames).toHaveLength(0);
 });
 
+test.each([
+  ['is answered', true, 20],
+  ['has taken half of the grace period', false, 200],
+])('stop keeps idle connections open until a running fetch %s', async (_, isAnswered, withinMs) => {
+  const fetch = scripted(1);
+  const { world, server, connect } = await startServer([fetch.handler]);
+  const idle = await connect();
+  const fetching = await connect();
+  fetching.send(FetchRequest, 12, { maxWaitMs: 5_000, minBytes: 1, topics: [] });
+  await elapseUntil(world, () => fetch.finish.length === 1);
+  void server.stop(500);
+  await elapse(world, 100);
+  expect(idle.isClosed).toBe(false);
+  if (isAnswered) fetch.finish[0]!({ throttleTimeMs: 0, responses: [] });
+  await elapseUntil(world, () => idle.isClosed, withinMs);
+  await elapse(world, 5);
+  expect([fetching.frames.length, fetching.isClosed]).toEqual([Number(isAnswered), isAnswered]);
+});
+
 test('a port in use is an error with the address', async () => {
   const { world, server } = await startServer([]);
   const again = server.listen().then(
