@@ -50,6 +50,16 @@ export class Scenario {
     });
   }
 
+  /** Share locks time out, so a record that has arrived but is not acknowledged yet would rightly come again. */
+  async advance(duration: string): Promise<void> {
+    const { brokers, timeoutMs } = this;
+    await this.forAll(async ({ client, name }) => {
+      if (brokers.options.isLive && client.protocol === 'share')
+        await brokers.control('wait-for-zero-lag', { group: name, timeout: timeoutMs });
+    });
+    await brokers.control('advance', { duration });
+  }
+
   async waitUntilConsuming(): Promise<void> {
     await this.waitForGroups('wait-for-stable-group', START_TIMEOUT_MS);
     await this.forAll((application) => this.#waitForPositions(application));

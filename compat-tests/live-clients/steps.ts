@@ -73,14 +73,14 @@ export const STEPS: readonly Step[] = [
   {
     // Beyond the session timeout, the poll interval, and the expiry of producer ids.
     name: 'advance',
-    run: ({ brokers }, random) => brokers.control('advance', { duration: random.pick(['1m', '1h', '25h']) }),
+    run: (scenario, random) => scenario.advance(random.pick(['1m', '1h', '25h'])),
   },
   {
     name: 'freeze',
     async run(scenario) {
       await scenario.brokers.control('freeze');
       await scenario.sendAndReceive();
-      await scenario.brokers.control('advance', { duration: '1m' });
+      await scenario.advance('1m');
       await scenario.sendAndReceive();
       await scenario.brokers.control('resume');
     },
