@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startKafka, startOurs } from '../../tests/differential/peer';
 import { certificatePath } from '../../tests/support/certificates';
+import { jwkOf } from '../../tests/support/jwt';
 import { freePort } from '../../tests/support/ports';
 import { buildCode } from '../build-code';
 import { goSuite } from '../go';
@@ -98,7 +99,7 @@ function tokenOf(user: string, key: KeyObject): string {
 async function runIn(folder: string, report: Report): Promise<void> {
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   const keys = pathToFileURL(join(folder, 'keys.json'));
-  writeFileSync(keys, JSON.stringify({ keys: [{ ...publicKey.export({ format: 'jwk' }), kid: 'one' }] }));
+  writeFileSync(keys, JSON.stringify({ keys: [{ ...jwkOf(publicKey), kid: 'one' }] }));
   const [ssl, saslSsl, saslPlaintext] = await Promise.all([freePort(), freePort(), freePort()]);
   const ports = { SSL: ssl, SASL_SSL: saslSsl, SASL_PLAINTEXT: saslPlaintext };
   const settings = [

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
-import { signedJwt } from '../support/jwt';
+import { jwkOf, signedJwt } from '../support/jwt';
 import { makePackageFolder } from '../support/package-folder';
 
 test('the package verifies tokens without ES modules and without the globals of Node', () => {
@@ -8,7 +8,7 @@ test('the package verifies tokens without ES modules and without the globals of 
   const token = signedJwt({ alg: 'ES256' }, { sub: 'alice', iat: 1, exp: 4e9 }, privateKey);
   const folder = makePackageFolder({ types: false });
   try {
-    folder.write('keys.json', JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] }));
+    folder.write('keys.json', JSON.stringify({ keys: [jwkOf(publicKey)] }));
     folder.write(
       'login.cjs',
       `const { readFileSync } = require('node:fs');

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { jwkOf } from '../../../tests/support/jwt';
 
 export const CLAIMS = { iss: 'tests', aud: 'brokers', sub: 'alice', client_id: 'alice' };
 export const SCOPE = 'test';
@@ -32,7 +33,7 @@ export async function startIdentityProvider(clientKey: KeyObject): Promise<Ident
   const respond = async (request: IncomingMessage): Promise<object | null> => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://127.0.0.1');
     const form = new URLSearchParams(await text(request));
-    if (pathname === '/keys') return { keys: [{ ...publicKey.export({ format: 'jwk' }), kid: 'one' }] };
+    if (pathname === '/keys') return { keys: [{ ...jwkOf(publicKey), kid: 'one' }] };
     if (pathname === '/expired') return { access_token: token(-1) };
     if (pathname === '/corrupt') return { access_token: `${token(LIFETIME_SECONDS)}invalid` };
     const isGranted =

@@ -21,7 +21,7 @@ import { MemoryDisk } from '../../../../storage';
 import { certificatePath, certificateText } from '../../../support/certificates';
 import { lineLogger } from '../../../support/fixtures';
 import { httpRequest } from '../../../support/http-request';
-import { signedJwt } from '../../../support/jwt';
+import { jwkOf, signedJwt } from '../../../support/jwt';
 import { PLAIN } from '../../../support/secured-listener';
 
 const folder = mkdtempSync(join(tmpdir(), 'pyralog-http-security-'));
@@ -34,7 +34,7 @@ let clockAheadMs = 0;
 
 beforeAll(async () => {
   const keys = join(folder, 'keys.json');
-  writeFileSync(keys, JSON.stringify({ keys: [{ ...publicKey.export({ format: 'jwk' }), kid: 'k' }] }));
+  writeFileSync(keys, JSON.stringify({ keys: [{ ...jwkOf(publicKey), kid: 'k' }] }));
   broker = await startBroker({
     host: nodeHost(new MemoryDisk((run) => void setImmediate(run))),
     logger: lineLogger(log),

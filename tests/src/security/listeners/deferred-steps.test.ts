@@ -7,7 +7,7 @@ import {
   SaslAuthenticateResponse,
 } from '../../../../protocol';
 import { createWorld, SimulatedMachine } from '../../../sim/host';
-import { bearerMessage, signedJwt } from '../../../support/jwt';
+import { bearerMessage, jwkOf, signedJwt } from '../../../support/jwt';
 import { decodeReply, elapse, type MemoryClient } from '../../../support/memory-client';
 import { exchange, handshakeApi } from '../../../support/sasl';
 import { type SimulatedBroker, startOn } from '../../../support/simulated-broker';
@@ -19,7 +19,7 @@ const machine = new SimulatedMachine(world);
 let broker: SimulatedBroker;
 
 beforeAll(async () => {
-  const keySet = JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] });
+  const keySet = JSON.stringify({ keys: [jwkOf(publicKey)] });
   Object.assign(machine.host.files, { read: () => Buffer.from(keySet) });
   broker = await startOn(world, machine, {
     listeners: 'SASL_PLAINTEXT://:9092',

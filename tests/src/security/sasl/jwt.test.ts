@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { checkUnsecuredToken, type TokenRules, verifyToken } from '../../../../src/security/sasl/jwt';
 import { parseKeySet } from '../../../../src/security/sasl/key-set';
 import type { TokenResult } from '../../../../src/security/sasl/oauth-bearer';
-import { jwtPart, signedJwt } from '../../../support/jwt';
+import { jwkOf, jwtPart, signedJwt } from '../../../support/jwt';
 
 const NOW_MS = 1_700_000_000_000;
 const NOW = NOW_MS / 1000;
@@ -14,14 +14,14 @@ const otherEc = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const { keys, skipped } = parseKeySet(
   JSON.stringify({
     keys: [
-      { ...rsa.publicKey.export({ format: 'jwk' }), kid: 'one', use: 'sig' },
-      otherEc.publicKey.export({ format: 'jwk' }),
-      { ...ec.publicKey.export({ format: 'jwk' }), kid: 'two', alg: 'ES256' },
-      { ...rsa.publicKey.export({ format: 'jwk' }), kid: 'three', use: 'enc' },
-      { ...rsa.publicKey.export({ format: 'jwk' }), kid: 'three', key_ops: ['encrypt'] },
+      { ...jwkOf(rsa.publicKey), kid: 'one', use: 'sig' },
+      jwkOf(otherEc.publicKey),
+      { ...jwkOf(ec.publicKey), kid: 'two', alg: 'ES256' },
+      { ...jwkOf(rsa.publicKey), kid: 'three', use: 'enc' },
+      { ...jwkOf(rsa.publicKey), kid: 'three', key_ops: ['encrypt'] },
       { kty: 'oct', k: 'c2VjcmV0', kid: 'four' },
-      { ...weak.publicKey.export({ format: 'jwk' }), kid: 'weak' },
-      { ...ec.publicKey.export({ format: 'jwk' }), kid: { toString: 0 } },
+      { ...jwkOf(weak.publicKey), kid: 'weak' },
+      { ...jwkOf(ec.publicKey), kid: { toString: 0 } },
       null,
     ],
   }),

@@ -3,6 +3,7 @@ import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { mechanismsOf } from '../../../../src/security/sasl/mechanisms';
 import { createWorld, SimulatedMachine } from '../../../sim/host';
 import { lineLogger } from '../../../support/fixtures';
+import { jwkOf } from '../../../support/jwt';
 
 const signer = generateKeyPairSync('ed25519');
 
@@ -10,7 +11,7 @@ const files: Readonly<Record<string, string>> = {
   '/jaas': 'KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_a="b"; };',
   '/keys': '{"keys":[]}',
   'C:/keys': '{"keys":[]}',
-  '/signer': JSON.stringify({ keys: [signer.publicKey.export({ format: 'jwk' })] }),
+  '/signer': JSON.stringify({ keys: [jwkOf(signer.publicKey)] }),
 };
 const host = {
   ...new SimulatedMachine(createWorld(1)).host,

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { Kafka, logLevel } from 'kafkajs';
 import { PACKAGE } from '../../../../src/security/sasl/oauth-settings';
 import { startBrokerProcess } from '../../../support/broker-process';
-import { signedJwt } from '../../../support/jwt';
+import { jwkOf, signedJwt } from '../../../support/jwt';
 
 const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
 const iat = Math.floor(Date.now() / 1_000);
@@ -19,7 +19,7 @@ const token = signedJwt(
 const provider = createServer(async (request, response) => {
   const { headers, method, url } = request;
   const grant = [method, headers.authorization, headers['content-type'], await text(request)].join();
-  if (url === '/keys') response.end(JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] }));
+  if (url === '/keys') response.end(JSON.stringify({ keys: [jwkOf(publicKey)] }));
   else if (grant === 'POST,Basic YTpi,application/x-www-form-urlencoded,grant_type=client_credentials')
     response.end(JSON.stringify({ access_token: token }));
   else response.writeHead(401).end();

@@ -12,6 +12,7 @@ import { Cluster, parseBootstrap } from '../../../../../src/client/cluster';
 import { Broker } from '../../../../../src/embedded';
 import { certificatePath } from '../../../../support/certificates';
 import { ConsoleClient } from '../../../../support/console-client';
+import { jwkOf } from '../../../../support/jwt';
 import { securedListener } from '../../../../support/secured-listener';
 
 type Config = Readonly<Record<string, string>>;
@@ -95,7 +96,7 @@ test('with a listener on one host, other machines are accepted only at its addre
 const folder = mkdtempSync(join(tmpdir(), 'pyralog-console-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const keys = join(folder, 'keys.json');
-const key = generateKeyPairSync('ec', { namedCurve: 'P-256' }).publicKey.export({ format: 'jwk' });
+const key = jwkOf(generateKeyPairSync('ec', { namedCurve: 'P-256' }).publicKey);
 writeFileSync(keys, JSON.stringify({ keys: [{ ...key, kid: 'k' }] }));
 
 const mutualTls = {
