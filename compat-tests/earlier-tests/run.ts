@@ -60,6 +60,8 @@ async function main(): Promise<void> {
     }
   }
   if (count === 0) throw new Error(`No part matches ${only}.`);
+  // .ci/run counts this line.
+  if (!options.list) console.log(`earlier-tests: ${count - failed.length} passed, ${failed.length} failed`);
   if (failed.length > 0)
     throw new Error(`${failed.length} of ${count} parts have failed:\n${failed.join('\n')}`);
   if (!options.list) console.log(`All failures in ${count} parts are explained.`);
