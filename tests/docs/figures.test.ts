@@ -13,9 +13,7 @@ test('README.md has six headlines', () => {
 });
 
 test('the published results are a whole headline run', () => {
-  // That commit had no steady loads. Any later run must include them.
-  const existed = (name: string): boolean => results.commit !== '06d502cb' || !name.startsWith('steady-');
-  expect(Object.keys(results.measured)).toEqual(HEADLINE_SCENARIOS.filter(existed));
+  expect(Object.keys(results.measured)).toEqual(HEADLINE_SCENARIOS);
 });
 
 test('docs/reference/performance.md has the notes, the chart and the table', () => {
