@@ -56,11 +56,89 @@
   differs: and 232 MiB are set aside for its data
   wording: The log no longer calls the planned size of the storage its maximum.
 
-- releases: 69c7f60 8038d06
-  part: commands/commands.test
+- releases: 69c7f60 8038d06 ff6f9f6b
+  part: commands/commands.
   test: what each command prints
   differs: '^(- (.*)\n\+ \2\n)?(\+ (Deleted 1 offset|Dry run:|\w+ had) .*\n)+$'
   added: Deletions and dry runs print a note to standard error.
+
+- releases: 69c7f60 8038d06 ff6f9f6b
+  part: compat-tests/pyralog/
+  test: pyralog
+  differs: ' 0,\n +\+ +''(Deleted 4 offsets of|\S+ had) .*\n +- +''''\n'
+  added: Deletions print a note to standard error, which the tests of 0.3.0 require.
+
+- releases: ff6f9f6b
+  part: commands/commands.
+  test: what each command prints
+  differs: '^- (.*)\n\+ \1,\n\+ +"memory": null\n$'
+  added: The JSON of `health` has the field `memory`.
+
+- releases: 69c7f60 8038d06
+  part: commands/log.test
+  test: a table, and an exit code
+  differs: '^- (.*)closed in order.*\n\+ \1closed cleanly.*\n$'
+  wording: The line about the journal says "closed cleanly" instead of "closed in order".
+
+- releases: 69c7f60 8038d06
+  part: commands/log.test
+  test: one line
+  differs: '^- (.*)only one of them\n\+ \1use only one of these options\n$'
+  wording: The error for conflicting options was reworded.
+
+- releases: 8038d06 ff6f9f6b
+  part: kafka-tools/tools.
+  test: .txt
+  differs: '^- (\tFetch\(1\): )4(.*)\n\+ \1[0]\2\n- (\tListOffsets\(2\): )1(.*)\n\+ \3[0]\4\n$'
+  added: The broker also serves the oldest versions of Fetch and ListOffsets.
+
+- releases: 8038d06
+  part: kafka-tools/tools.
+  test: own.txt
+  differs: '^- (.*)(is not served by|; of the classes).*\n\+ \1(is not supported by|\. Available classes).*\n$'
+  wording: The errors for unknown classes and for `group.protocol` were reworded.
+
+- releases: 8038d06
+  part: kafka-tools/tools.
+  test: own.txt
+  differs: '^- .*bootstrap-controller.* is not served .*\n\+ ! Only one of --bootstrap-server .*\n$'
+  added: The option --bootstrap-controller works. As in Kafka, it cannot be combined with --bootstrap-server.
+
+- releases: 8038d06
+  part: seed/seeding.
+  test: a program gives seeds
+  differs: 'Received message: "seed\[1\]: offset: unknown field'
+  wording: The error says "unknown field" instead of "there is no such field".
+
+- releases: 8038d06
+  part: test-controls/controls.
+  test: wrong words are named
+  differs: 'Received message: +"eror: unknown field; did you mean error\?\nthe fault has no action'
+  wording: Two errors about a fault's fields were reworded.
+
+- releases: 8038d06
+  part: test-controls/controls.
+  test: a reader that is behind
+  differs: read_committed consumers are blocked at offset 2, where an open transaction
+  wording: The explanation says "read_committed consumers" instead of "readers of committed records".
+
+- releases: 8038d06
+  part: test-controls/door.
+  test: ': '
+  differs: '^- ( +"error": .*)(?:word|value|such)(.*)\n\+ \1(?:command|argument|a duration such)\2\n$'
+  wording: The errors say "command", "argument" and "duration".
+
+- releases: 8038d06
+  part: test-controls/door.
+  test: a body that is no JSON
+  differs: '^- .*is no JSON.*\n\+ .*is not valid JSON.*\n$'
+  wording: The error says "is not valid JSON".
+
+- releases: 8038d06
+  part: test-controls/explain.
+  test: a share group stands still
+  differs: member slow was removed, because its session has ended
+  wording: The explanation says "was removed" instead of "is out".
 
 - releases: 69c7f60
   part: commands/commands.test
@@ -163,3 +241,27 @@
   test: connectors.txt
   differs: '^- (.*)(?:null|\[hidden\])(.*)(.*)\n\+ \1''?jdbc://\[hidden\]@db''?\2(sinks: \[\], )?\3\n$'
   corrected: A whole URL was hidden although only its credentials are secret. A connector also has the new field `sinks`.
+
+- releases: ff6f9f6b
+  part: console/console.
+  test: loses a header with a schema id
+  differs: '^- +"headers": Array \[\],\n(\+.*\n){2}\+ +"name": "__value_schema_id",\n(\+.*\n){9}$'
+  corrected: Encoded values always got Confluent's prefix. A record that names its schema in a header now gets a new header.
+
+- releases: ff6f9f6b
+  part: console/groups.
+  test: the list and the page agree
+  differs: '^\+ +"isLagEstimate": false,\n$'
+  added: A group's lag has the field `isLagEstimate`.
+
+- releases: ff6f9f6b
+  part: console/groups.
+  test: a list with more positions
+  differs: '^(\+ (?!.*"lagMs": null).*\n)+$'
+  internal: The test also lists the group `slow`, which the test of the previous entry deletes only if it passes.
+
+- releases: ff6f9f6b
+  part: kafka-dir/import.
+  test: the first start imports
+  differs: '^- +"leaderEpoch": 9,\n\+ +"leaderEpoch": \d{8,},\n$'
+  corrected: A second import of the same directory issued the same epochs again. They now continue from a floor that the clock gives.
