@@ -186,19 +186,26 @@ export class Reader extends SimulatedClient {
     for (let index = 0; index < view.leaders.length; index++) {
       const bounds = await this.insist(() => this.#readLeader(topicName, index));
       if (bounds === null) return;
-      for (const node of view.replicas[index]!) {
-        const ledger = this.scene.ledger.partition(topicName, { topicId: view.topicId, index });
-        const at = {
-          topicName,
-          topicId: view.topicId,
-          index,
-          node,
-          ledger,
-          mayLag: node !== view.leaders[index],
-        };
-        await this.insist(() => this.readWhole(at, bounds.startOffset, bounds.endOffset, false));
-      }
+      await this.#readReplicas(topicName, index, view, bounds);
     }
+  }
+
+  /** The controller may move a replica at any time, so each retry looks up where the replicas are now. */
+  async #readReplicas(topicName: string, index: number, view: TopicView, bounds: Bounds): Promise<void> {
+    const { topicId } = view;
+    const ledger = this.scene.ledger.partition(topicName, { topicId, index });
+    const readIds = new Set<number>();
+    let attempts = 0;
+    await this.insist(async () => {
+      const { leaders, replicas } = attempts++ === 0 ? view : await this.steadyView(topicName);
+      const nodeIds = replicas[index];
+      if (nodeIds === undefined) throw new LostError(`${ledger.name} is not known there`);
+      for (const node of nodeIds.filter((nodeId) => !readIds.has(nodeId))) {
+        const at = { topicName, topicId, index, node, ledger, mayLag: node !== leaders[index] };
+        await this.readWhole(at, bounds.startOffset, bounds.endOffset, false);
+        readIds.add(node);
+      }
+    });
   }
 
   /** @throws LostError, ResponseError */
