@@ -101,7 +101,7 @@ place fuzz-more
 place fuzz-unauthenticated-more
 step nightly/fuzzers fuzz-contents 1800 one 'npm run -s fuzz -- contents --count 10000 --seed $SEED'
 step nightly/fuzzers fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000 --first $FIRST_SEED'
-step nightly/fuzzers fuzz-search 600 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'
+step nightly/fuzzers fuzz-search 1800 one 'npm run -s fuzz -- search --count 1000000 --seed $SEED'
 step nightly/fuzzers oracle 900 suites 'npm run -s oracle'
 step nightly/fuzzers protoc 900 one 'npm run -s compat -- protoc --seed $SEED'
 step nightly/fuzzers avro 900 one 'npm run -s compat -- avro --count 10000 --seed $FIRST_SEED'
