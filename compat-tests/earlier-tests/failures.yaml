@@ -265,3 +265,15 @@
   test: the first start imports
   differs: '^- +"leaderEpoch": 9,\n\+ +"leaderEpoch": \d{8,},\n$'
   corrected: A second import of the same directory issued the same epochs again. They now continue from a floor that the clock gives.
+
+- releases: ff6f9f6b f9bbe1c9
+  part: mirror/mirror.slow
+  test: fails if its source is truncated
+  differs: 'Received message: +"orders-0, offset 1: the partition was truncated'
+  corrected: After a snapshot was restored, a client could read on from its old position and miss records. That position is now rejected.
+
+- releases: ff6f9f6b
+  part: test-controls/storage.
+  test: saving and clearing a directory
+  differs: '^\+ +"last-write",\n$'
+  internal: The test clears the directory with the release's own source, which does not know the file `last-write`.
