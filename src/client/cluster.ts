@@ -49,6 +49,7 @@ export interface ClusterOptions extends ConnectionOptions {
 /** Exponential backoff. The first pause is short, since most causes clear at once. */
 const RETRY_PAUSE_MS_MIN = 5;
 const RETRY_PAUSE_MS_MAX = 100;
+const BRIEF_RETRY_MS = 3_000;
 
 const metadataExchange = { request: MetadataRequest, response: MetadataResponse };
 const clusterExchange = { request: DescribeClusterRequest, response: DescribeClusterResponse };
@@ -279,9 +280,10 @@ export class Cluster {
   async retrying<T>(
     operation: () => Promise<T>,
     retriesUnknownTopics: () => boolean = () => false,
+    timeoutMs = this.#options.timeoutMs,
   ): Promise<T> {
     const clock = this.#clock;
-    const deadlineMs = clock.nowMs() + this.#options.timeoutMs;
+    const deadlineMs = clock.nowMs() + timeoutMs;
     for (let pauseMs = RETRY_PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, RETRY_PAUSE_MS_MAX)) {
       try {
         return await operation();
@@ -298,6 +300,11 @@ export class Cluster {
         await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
       }
     }
+  }
+
+  /** Retries only for as long as an election may take. This suits reports, which must not hang during an outage. */
+  retryingBriefly<T>(operation: () => Promise<T>): Promise<T> {
+    return this.retrying(operation, undefined, Math.min(BRIEF_RETRY_MS, this.#options.timeoutMs));
   }
 
   /** Whether a broker was lost that may come back, or whose work others may take over. */

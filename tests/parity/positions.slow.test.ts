@@ -138,16 +138,18 @@ async function cliJson(line: string, ...more: string[]) {
   return JSON.parse(output.replace(/^! .*\n/gm, '') || 'null');
 }
 
-async function consumerGroups(...args: string[]): Promise<string> {
+async function kafkaTool(name: string, ...args: string[]): Promise<string> {
   let output = '';
   const print = async (text: string | Uint8Array): Promise<boolean> => {
     output += text;
     return true;
   };
   const terminal = { print, tell: print, input: Readable.from([]), isTyped: false };
-  await runNamed('kafka-consumer-groups', ['--bootstrap-server', broker.bootstrapServers, ...args], terminal);
+  await runNamed(name, ['--bootstrap-server', broker.bootstrapServers, ...args], terminal);
   return output;
 }
+
+const consumerGroups = (...args: string[]) => kafkaTool('kafka-consumer-groups', ...args);
 
 async function rest(path: string, body?: object) {
   const post = {
@@ -396,6 +398,32 @@ describe('lag', () => {
     await cliJson('topic delete wide');
   });
 });
+
+describe.each(['OFFSET_NOT_AVAILABLE', 'NOT_LEADER_OR_FOLLOWER'] as const)(
+  '%s during an election',
+  (error) => {
+    test.each(
+      Object.entries({
+        'topic describe': () => cli('topic describe t'),
+        'topic delete': () => cli('topic delete t --dry-run'),
+        'group describe': () => cli('group describe g'),
+        consume: () => cli('consume t -e'),
+        'kafka-get-offsets': () => kafkaTool('kafka-get-offsets', '--topic', 't'),
+        'kafka-consumer-groups': () => consumerGroups('--describe', '--group', 'g'),
+        'the HTTP API': () => rest('/topics/t/partitions/0/offsets'),
+      }),
+    )('does not change the output of %s', async (_, report) => {
+      const expected = await report();
+      const id = broker.test.fault({ api: 'ListOffsets', error, times: 2 });
+      try {
+        expect(await report()).toEqual(expected);
+        expect(broker.test.faults()).toMatchObject([{ hits: 2 }]);
+      } finally {
+        broker.test.removeFault(id);
+      }
+    });
+  },
+);
 
 // This is the last test, because it resets the broker.
 test('commands that delete print what they have changed', async () => {

@@ -187,7 +187,8 @@ interface DescribedTopic {
   readonly ends: ReadonlyMap<number, number>;
 }
 
-async function describeOne(cluster: Cluster, topic: Topic): Promise<DescribedTopic> {
+async function describeOne(cluster: Cluster, name: string): Promise<DescribedTopic> {
+  const topic = (await cluster.describe([name])).topics[0]!;
   check(topic.errorCode, `Topic ${topic.name}`);
   // Offsets are known to leaders only.
   const led = topic.partitions.filter(({ leaderId }) => leaderId >= 0).map(({ index }) => index);
@@ -200,11 +201,13 @@ async function describeOne(cluster: Cluster, topic: Topic): Promise<DescribedTop
 }
 
 async function describe(session: Session, topics: readonly string[], allConfigs: boolean): Promise<void> {
-  const view = await session.cluster.describe(topics);
+  const { cluster } = session;
+  // An unreachable cluster is reported once, and not for each topic.
+  await cluster.describe([]);
   const described: DescribedTopic[] = [];
   for (const name of topics) {
     try {
-      described.push(await describeOne(session.cluster, view.topics.find((topic) => topic.name === name)!));
+      described.push(await cluster.retryingBriefly(() => describeOne(cluster, name)));
     } catch (error) {
       session.failed(error);
     }

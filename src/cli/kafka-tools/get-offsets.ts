@@ -2,7 +2,7 @@
 
 import { listOffsets } from '../../client/admin/offsets';
 import type { Cluster, Topic } from '../../client/cluster';
-import { AuthenticationError } from '../../client/errors';
+import { AuthenticationError, check } from '../../client/errors';
 import { exceptionText, JavaError, sentenceOf, traceText, wrapped } from './java/errors';
 import { type PartitionFilter, partitionFilter } from './partition-filter';
 import { adminSettings } from './shell/client-settings';
@@ -138,8 +138,13 @@ async function offsetsOf(
       `Skip getting offsets for topic-partition ${topic.name}-${index} due to error: ${reason}\n`,
     );
   for (const index of indexes) if (!led.includes(index)) skip(index, 'it has no leader');
+  let current: Topic | null = null;
   try {
-    return await listOffsets(cluster, topic, timestamp, led);
+    return await cluster.retryingBriefly(async () => {
+      current = current === null ? topic : (await cluster.describe([topic.name])).topics[0]!;
+      check(current.errorCode, `Topic ${topic.name}`);
+      return listOffsets(cluster, current, timestamp, led);
+    });
   } catch {
     // At least one partition failed: query them one by one.
   }

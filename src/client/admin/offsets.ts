@@ -125,7 +125,13 @@ export const endOffsets = (cluster: Cluster, partitions: readonly TopicPartition
   offsetsForTimestamp(cluster, partitions, latestTimestamp);
 
 /** Like `offsetsForTimestamp`, but omits partitions that do not exist or have no leader. */
-export async function availableOffsets(
+export const availableOffsets = (
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+  timestamp: number,
+): Promise<Offsets> => cluster.retryingBriefly(() => askCurrentLeaders(cluster, partitions, timestamp));
+
+async function askCurrentLeaders(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
   timestamp: number,

@@ -25,7 +25,7 @@ function unpack(): void {
 }
 
 async function valuesOf(cluster: Cluster, topic: string): Promise<readonly string[]> {
-  const ends = await listOffsets(cluster, await cluster.topic(topic), latestTimestamp, [0, 1]);
+  const ends = await cluster.retryingOn(topic, (one) => listOffsets(cluster, one, latestTimestamp, [0, 1]));
   const positions = [0, 1].map((partition) => ({
     topic,
     partition,

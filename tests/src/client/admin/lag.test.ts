@@ -85,6 +85,14 @@ describe('partitionLags', () => {
       { topic, partition: 0, offset, leaderEpoch: null, endOffset, lag },
     ]);
   });
+
+  test('asks again if a new leader does not know the end offset yet', async () => {
+    const errors = [ErrorCode.OFFSET_NOT_AVAILABLE];
+    const partition = () => ({ partitionIndex: 0, errorCode: errors.pop() ?? 0, offset: END_OFFSET });
+    const cluster = await clusterWith({ 2: () => ({ topics: [{ name: 't', partitions: [partition()] }] }) });
+    const offsets = committed('t', 4);
+    expect(await partitionLags(cluster, offsets, offsets)).toMatchObject([{ lag: 6 }]);
+  });
 });
 
 describe('partitionLagsFromStart', () => {
