@@ -19,6 +19,7 @@ import {
 import { coverageOf } from '../../migration/mirror/admin/coverage';
 import { compareGroups } from '../../migration/mirror/admin/group-offsets';
 import { Standstill } from '../../migration/mirror/admin/standstill';
+import { isStartSettled } from '../../migration/mirror/admin/start-outcome';
 import { type Verification, verifyPartition } from '../../migration/mirror/admin/verify';
 import { counted } from '../../text/counted';
 import { printable } from '../../text/printable';
@@ -29,7 +30,7 @@ import type { Session } from './session';
 
 const POLL_MS = 100;
 /** Longer than a broker tries to reach the source. */
-const FIRST_ROUND_MS_MAX = 30_000;
+const ROUND_MS_MAX = 30_000;
 const PROGRESS_INTERVAL_MS = 2_000;
 
 interface Named {
@@ -69,13 +70,18 @@ export async function start(session: Session, argv: StartArguments): Promise<voi
     settings.set(key, patternsOf(text).join());
   if (argv.replicas !== undefined) settings.set('replication.factor', String(argv.replicas));
   await defineMirror(cluster, name, settings);
-  const mirror = await watch(
-    cluster,
-    name,
-    FIRST_ROUND_MS_MAX,
-    ({ settings: stored, sync }) =>
-      sync?.generation === Number(stored[MIRROR_GENERATION]) && (sync.error !== null || sync.ageMs >= 0),
-  );
+  const { timeoutMs } = cluster;
+  const startedMs = performance.now();
+  let isTold = false;
+  const mirror = await watch(cluster, name, timeoutMs + ROUND_MS_MAX, (seen, requestedMs) => {
+    if (seen.sync?.generation !== Number(seen.settings[MIRROR_GENERATION])) return false;
+    if (isStartSettled(seen.sync, requestedMs - startedMs, timeoutMs)) return true;
+    const [problem] = seen.sync.problems;
+    if (problem === undefined || isTold) return false;
+    isTold = true;
+    tell(`Waiting: ${printable(problem)}\n`);
+    return false;
+  });
   const { partitions, sync } = mirror;
   if (sync?.error) {
     const isRemoved =

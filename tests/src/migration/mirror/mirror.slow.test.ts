@@ -321,6 +321,15 @@ describe('mirror', () => {
     expect(await read(here, 'users')).toBe('0..1 0:x=1');
   });
 
+  test('starts without a failure if a problem of the first round passes', async () => {
+    const [source, here] = [await sites.start(), await sites.start()];
+    await create(source, 'orders');
+    source.broker.test.fault({ api: 'DescribeConfigs', error: 'UNKNOWN_TOPIC_OR_PARTITION', times: 2 });
+    expect(await here.run(`mirror start old --source ${source.broker.bootstrapServers} --groups=`)).toMatch(
+      /^! Waiting: Settings of topic orders.*\nMirror old is started, and copies 1 partition.*\n$/,
+    );
+  });
+
   test('names groups that the source hides, and copies the others', async () => {
     const [source, here] = [await sites.start(), await sites.start()];
     await fill(source);

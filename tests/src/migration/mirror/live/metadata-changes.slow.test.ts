@@ -8,6 +8,7 @@ import { ResourceType } from '../../../../../src/config/config-entry';
 import { mirrorPartitionKey } from '../../../../../src/config/mirror-config';
 import type { Metadata, MetadataImage } from '../../../../../src/metadata/types';
 import { beginPromotion, defineMirror } from '../../../../../src/migration/mirror/admin/control';
+import { isStartSettled } from '../../../../../src/migration/mirror/admin/start-outcome';
 import { ownClient, sourceClient } from '../../../../../src/migration/mirror/live/clients';
 import { alteration, Definition } from '../../../../../src/migration/mirror/live/definition';
 import { GroupSync, type LastSeen } from '../../../../../src/migration/mirror/live/group-sync';
@@ -336,6 +337,33 @@ test('the copied offsets are remembered only for current groups, and not for a p
   const { problems } = await source.run(groups.sync([groupOf('new')]));
   expect([problems, remembered()]).toEqual([['Group new: t-0 has no leader here'], [['new']]]);
 });
+
+describe.each([0, 4_000])(
+  'a start with a timeout of 3 s, whose requests to the controller take %d ms,',
+  (delayMs) => {
+    test.each([
+      [500, []],
+      [2_900, []],
+      [Infinity, ['Group g: u-0 has no leader here']],
+    ])('and whose new partition has no leader for %d ms, reports %j', async (electionMs, problems) => {
+      const { services } = context;
+      const startedMs = timers.nowMs();
+      const elapsedMs = () => timers.nowMs() - startedMs;
+      const endOffsets: typeof services.endOffsets = (partitions, done) =>
+        elapsedMs() < delayMs + electionMs
+          ? done(partitions.map(() => -1))
+          : services.endOffsets(partitions, done);
+      context = { ...context, services: { ...services, endOffsets } };
+      link.delayMs = delayMs;
+      source.add('u', { log: '0:ab' });
+      source.groups = [{ groupId: 'g', offsets: { 'u-0': 1 } }];
+      const supervisor = supervise();
+      const isSettled = () => isStartSettled(supervisor.status!, elapsedMs(), 3_000);
+      while (!isSettled() && elapsedMs() < 15_000) await source.pass(100);
+      expect([isSettled(), supervisor.status]).toMatchObject([true, { error: null, problems }]);
+    });
+  },
+);
 
 test('only mirrors are run, and closing them ends their reports, requests and connections', async () => {
   const defaults = alteration(ResourceType.broker, '', [['log.retention.ms', '100000']]);
