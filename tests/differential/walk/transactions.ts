@@ -29,6 +29,8 @@ interface Transactional extends Producer {
 }
 
 const SEQUENCE_END = 2 ** 31;
+/** Longer than any walk, because the two brokers would abort an expired transaction at different steps. */
+const TIMEOUT_MS = 900_000;
 
 /** By walk. */
 const producers = new WeakMap<World, { plain: Producer[]; transactional: Transactional[] }>();
@@ -96,7 +98,7 @@ async function beginTransactional(world: World): Promise<void> {
   const { transactional } = producersOf(world);
   const [name, id, epoch] = [`~${world.fresh('x')}`, world.fresh('p'), world.fresh('e')];
   await world.request(
-    `a InitProducerId ${world.version('InitProducerId', 3)} { transactionalId: ${name}, producerId: -1, producerEpoch: -1 } until errorCode = 0; keep ${id} = producerId; keep ${epoch} = producerEpoch`,
+    `a InitProducerId ${world.version('InitProducerId', 3)} { transactionalId: ${name}, transactionTimeoutMs: ${TIMEOUT_MS}, producerId: -1, producerEpoch: -1 } until errorCode = 0; keep ${id} = producerId; keep ${epoch} = producerEpoch`,
   );
   transactional.push({
     name,
@@ -208,7 +210,7 @@ async function fence(world: World): Promise<void> {
   if (producer === null) return;
   const [id, epoch] = [world.fresh('p'), world.fresh('e')];
   await world.request(
-    `a InitProducerId ${world.version('InitProducerId', 3)} { transactionalId: ${producer.name}, producerId: -1, producerEpoch: -1 } until errorCode = 0; keep ${id} = producerId; keep ${epoch} = producerEpoch`,
+    `a InitProducerId ${world.version('InitProducerId', 3)} { transactionalId: ${producer.name}, transactionTimeoutMs: ${TIMEOUT_MS}, producerId: -1, producerEpoch: -1 } until errorCode = 0; keep ${id} = producerId; keep ${epoch} = producerEpoch`,
   );
   const partition = somewhere(world, ({ isDated }) => !isDated);
   if (partition !== null) {
