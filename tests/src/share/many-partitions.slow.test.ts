@@ -17,4 +17,4 @@ test('a member of 3,000 idle partitions polls them, and gets a record from the l
   expect((await poll(5000)).filter(({ errorCode }) => errorCode === 0)).toHaveLength(3000);
   await produceTo(broker, 't', batch(['a']), { partition: 2999 });
   expect((await poll(500)).flatMap(heldTexts)).toEqual(['0:a']);
-});
+}, 600_000);

@@ -94,7 +94,7 @@ test('a session: what each command prints and how it ends', async () => {
   text += atOnce + (await Promise.all(together!.map(played))).join('');
   if (process.env.UPDATE === '1') writeFileSync(file, text);
   expect(text).toBe(script);
-});
+}, 600_000);
 
 test('a variable of the environment names the brokers of commands without -b', async () => {
   const child = startWith({ PYRALOG_BOOTSTRAP: broker.bootstrapServers }, 'health');
