@@ -200,7 +200,7 @@
   differs: '\{"replicas":1\}: \n'
   added: A single replica works without also setting voters.
 
-- releases: f9bbe1c9 6bcc529e
+- releases: ff6f9f6b f9bbe1c9 6bcc529e
   part: kubernetes
   test: the ports of the registry and the HTTP API
   differs: 'AssertionError.*: ---\n'
@@ -242,8 +242,8 @@
   differs: '^- (.*)(?:null|\[hidden\])(.*)(.*)\n\+ \1''?jdbc://\[hidden\]@db''?\2(sinks: \[\], )?\3\n$'
   corrected: A whole URL was hidden although only its credentials are secret. A connector also has the new field `sinks`.
 
-- releases: ff6f9f6b
-  part: console/console.
+- releases: ff6f9f6b f9bbe1c9
+  part: /console.slow
   test: loses a header with a schema id
   differs: '^- +"headers": Array \[\],\n(\+.*\n){2}\+ +"name": "__value_schema_id",\n(\+.*\n){9}$'
   corrected: Encoded values always got Confluent's prefix. A record that names its schema in a header now gets a new header.
@@ -277,3 +277,9 @@
   test: saving and clearing a directory
   differs: '^\+ +"last-write",\n$'
   internal: The test clears the directory with the release's own source, which does not know the file `last-write`.
+
+- releases: f9bbe1c9
+  part: kafka-dir/import.
+  test: the first start imports
+  differs: 'Expected substring: "Skipping the setting message.format.version'
+  added: Topics accept the setting `message.format.version`, so an import no longer warns of it.
