@@ -381,6 +381,8 @@ export interface StoredLog {
   read(request: ReadRequest, done: LogDone<ReadResult>): void;
   /** The next read of this entry opens its files again: an open file stays readable after it is deleted or replaced. */
   closeFilesOf(index: number): void;
+  /** The position in `segments` of the last one whose first index is not above `index`, or -1. */
+  segmentOfIndex(index: number): number;
   /** Entries from `fromIndex` on, at least one if present, up to about `sizeBytesMax`. */
   readEntries(fromIndex: number, sizeBytesMax: number, done: LogDone<readonly LogEntry[]>): void;
   /** Like `readEntries`, but damage is only returned as an error, and does not quarantine the log. */

@@ -57,7 +57,9 @@ export class PartitionScan {
   /** A comparison that has begun continues, even if the leader changes. `done` may be called before this returns. */
   step(beginsComparison: boolean, done: (result: ScanResult | null, cost: ScanCost) => void): void {
     const { fromIndex } = this.#range;
-    const segment = this.replica.log.segments.find(({ nextIndex }) => nextIndex > fromIndex);
+    const { log } = this.replica;
+    const segment =
+      fromIndex > log.lastIndex ? undefined : log.segments[Math.max(0, log.segmentOfIndex(fromIndex))];
     const opensSegment =
       segment !== undefined && segment.sizeBytes > 0 && segment.baseOffset !== this.#segmentOffset;
     if (opensSegment) this.#segmentOffset = segment.baseOffset;

@@ -1,5 +1,6 @@
 /** The measured operations. A row that begins with the name of an API covers that API. */
 import { zeroUuid } from '../../../protocol';
+import { PartitionScan } from '../../../src/partition/verify/partition-scan';
 import { RUN_LENGTH } from '../../../storage/store/manifest';
 import { elapse } from '../../support/memory-client';
 import {
@@ -256,6 +257,13 @@ export const rows: Readonly<Record<string, Row>> = {
     await fillLastChunk(target);
     await target.succeed('Produce', 11, [produce(AGED_TOPIC, batchAt(target.machine.brokerTime.nowMs()))]);
     return () => checkpoint(target);
+  },
+  'scan step': async ({ target }) => {
+    const replica = target.replica(AGED_TOPIC);
+    await target.succeed('Produce', 11, [produce(AGED_TOPIC, batchAt(target.machine.brokerTime.nowMs()))]);
+    await checkpoint(target);
+    const scan = new PartitionScan(target.broker.services, replica, { fromIndex: replica.log.lastIndex });
+    return () => target.until(new Promise<void>((done) => scan.step(false, () => done())));
   },
   // The step does not divide the registry's poll of 10 s, or rounding would decide how many polls there are.
   'idle for ten minutes': plain(({ target }) => elapse(target.world, 600_000, 6_000)),

@@ -30,6 +30,8 @@ const CONFIG = {
   'super.users': 'User:alice',
   // The elections that add epochs take a long simulated time.
   'connections.max.idle.ms': '86400000',
+  // The scan has its own row. Its steps would otherwise be counted in whichever row is running.
+  'cluster.verify.rate': '0',
   'registry.port': '0',
   'journal.file.bytes': String(4 << 20),
   'transaction.partition.verification.enable': 'false',
