@@ -37,11 +37,10 @@ test('this Node optimizes nothing during a pause, and catches up afterwards', ()
   queue.pass(PAUSE_MS);
   const script = `
     const { setFlagsFromString } = require('node:v8');
-    const TURBOFANNED = 64;
     function sum(count) { let total = 0; for (let at = 0; at < count; at++) total += at % 7; return total; }
     function isOptimizedAfter(calls) {
       for (let call = 0; call < calls; call++) sum(50);
-      return (%GetOptimizationStatus(sum) & TURBOFANNED) !== 0;
+      return %ActiveTierIsTurbofan(sum);
     }
     %NeverOptimizeFunction(isOptimizedAfter);
     setFlagsFromString(process.argv[1]);
