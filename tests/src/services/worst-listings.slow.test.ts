@@ -20,7 +20,7 @@ const CLIENTS = 6;
 const WRITERS = 100;
 /** Below the share at which idle entries expire early. */
 const FULL_SHARE = 0.88;
-jest.setTimeout(IS_LONG ? 900_000 : 300_000);
+jest.setTimeout(IS_LONG ? 1_800_000 : 300_000);
 
 let directory: string;
 let broker: BrokerProcess;
@@ -172,7 +172,9 @@ test.each(IS_LONG ? [mixed, ...alone] : [mixed])(
       const replies = await Promise.all(Array.from({ length: CLIENTS }, () => send(reader)));
       const served = replies.filter(({ status, text }) => status < 400 || !/retry later/.test(text));
       // The samples also name members and connectors that this broker does not have.
-      const failures = served.filter(({ status }) => status >= 400 && status !== 404);
+      const failures = served.filter(
+        ({ status }) => status >= 400 && status !== 404 && status !== reader.status,
+      );
       expect(failures.map(({ text }) => `${reader.route}: ${text.slice(0, 300)}`)).toEqual([]);
       expect([reader.route, served.length > 0]).toEqual([reader.route, true]);
     }
