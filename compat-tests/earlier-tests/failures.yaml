@@ -283,3 +283,21 @@
   test: the first start imports
   differs: 'Expected substring: "Skipping the setting message.format.version'
   added: Topics accept the setting `message.format.version`, so an import no longer warns of it.
+
+- releases: f9bbe1c9
+  part: testkit-java
+  test: whatCannotBeAppliedIsRejected
+  differs: Expecting code to raise a throwable
+  added: The annotation accepts attributes of Spring's that it used to reject, and warns of those without effect.
+
+- releases: f9bbe1c9
+  part: testkit-java
+  test: ': mvn'
+  differs: exit code 1 after 1[12] tests
+  internal: Maven fails because of the test in the previous entry.
+
+- releases: f9bbe1c9
+  part: secured-cluster.md
+  test: pyralog cluster restore
+  differs: The command printed the text above
+  added: A restore prints one more line, about running consumers. The tutorial of 0.4.0 checks the whole output.
