@@ -24,7 +24,7 @@ export const TEXT_FACTOR = 4;
 export interface MemoryTimes {
   /** The longest wait for memory. */
   readonly waitMs: number;
-  /** A request that has kept others waiting for this long is disconnected if it waits for its own client. */
+  /** A request is disconnected when it has waited for its own client for this long in all, while others waited for memory. */
   readonly stallMs: number;
 }
 
@@ -50,7 +50,7 @@ export const requestBytesMaxOf = (heapBytes: number, bufferBytes: number): numbe
 
 export class HttpMemory {
   readonly #shares = new Shares(() => this.sharedBytesMax);
-  readonly #holders = new Map<MemoryAccount, { readonly bytes: number; readonly sinceMs: number }>();
+  readonly #holders = new Map<MemoryAccount, { readonly bytes: number; stalledMs: number }>();
   readonly #waiters = new Set<Waiter>();
   /** The responses that were built without a reservation and wait for their readers, oldest first. */
   readonly #unsent = new Map<MemoryAccount, number>();
@@ -106,7 +106,7 @@ export class HttpMemory {
       this.#shares.release(account.principal, heldBytes);
     }
     if (bytes === 0) this.#holders.delete(account);
-    else this.#holders.set(account, { bytes, sinceMs: held?.sinceMs ?? this.#contendedMs });
+    else this.#holders.set(account, { bytes, stalledMs: held?.stalledMs ?? 0 });
     if (bytes < heldBytes) this.#wake(account.principal);
     return true;
   }
@@ -157,8 +157,11 @@ export class HttpMemory {
     this.#contendedMs += elapsedMs;
     const nowMs = this.#contendedMs;
     const { stallMs, waitMs } = this.times;
-    for (const [account, { sinceMs }] of this.#holders)
-      if (account.isWaitingForClient && nowMs - sinceMs >= stallMs) account.disconnect();
+    for (const [account, held] of this.#holders) {
+      if (!account.isWaitingForClient) continue;
+      held.stalledMs += elapsedMs;
+      if (held.stalledMs >= stallMs) account.disconnect();
+    }
     const message = `Other requests have used the limit of ${this.sharedBytesMax} bytes of memory for ${waitMs} ms; retry later`;
     for (const { settle, sinceMs } of this.#waiters)
       if (nowMs - sinceMs >= waitMs) settle(new RejectedRequestError(503, message));

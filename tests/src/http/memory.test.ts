@@ -107,6 +107,34 @@ test('a wait ends with its timeout or its request, or when a stalled client has 
   await expect(memory.open('b').reserve('body', MB)).resolves.toBeUndefined();
 });
 
+test('only the time spent waiting for a client counts against it, and a trickle does not reset that time', async () => {
+  jest.useFakeTimers();
+  try {
+    const memory = new HttpMemory(() => MB);
+    const disconnect = jest.fn();
+    const [first, upload] = [memory.open('a'), memory.open('a', disconnect)];
+    await first.reserve('body', MB);
+    await upload.reserve('body', 0.1 * MB);
+    const growing = upload.reserve('body', 0.6 * MB);
+    const last = memory.open('a').reserve('body', MB);
+    jest.advanceTimersByTime(10_000);
+    first.close();
+    await growing;
+    for (let second = 1; second <= 5; second++) {
+      expect(disconnect).not.toHaveBeenCalled();
+      await upload.reserve('body', 0.6 * MB + second);
+      upload.isWaitingForClient = true;
+      jest.advanceTimersByTime(1_000);
+      upload.isWaitingForClient = false;
+    }
+    expect(disconnect).toHaveBeenCalledTimes(1);
+    upload.close();
+    await last;
+  } finally {
+    jest.useRealTimers();
+  }
+});
+
 test('a large value is printed in bounded pieces', () => {
   const value = {
     absent: undefined,
