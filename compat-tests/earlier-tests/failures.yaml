@@ -272,12 +272,6 @@
   differs: 'Received message: +"orders-0, offset 1: the partition was truncated'
   corrected: After a snapshot was restored, a client could read on from its old position and miss records. That position is now rejected.
 
-- releases: ff6f9f6b
-  part: test-controls/storage.
-  test: saving and clearing a directory
-  differs: '^\+ +"last-write",\n$'
-  internal: The test clears the directory with the release's own source, which does not know the file `last-write`.
-
 - releases: f9bbe1c9
   part: kafka-dir/import.
   test: the first start imports
