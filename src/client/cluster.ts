@@ -50,6 +50,7 @@ export interface ClusterOptions extends ConnectionOptions {
 const RETRY_PAUSE_MS_MIN = 5;
 const RETRY_PAUSE_MS_MAX = 100;
 const BRIEF_RETRY_MS = 3_000;
+const BRIEF_RETRY_INTERVAL_MS = 30_000;
 
 const metadataExchange = { request: MetadataRequest, response: MetadataResponse };
 const clusterExchange = { request: DescribeClusterRequest, response: DescribeClusterResponse };
@@ -73,6 +74,8 @@ export class Cluster {
    */
   readonly #leftMs = new Map<string, number>();
   #isDestroyed = false;
+  /** When `retryingBriefly` last used up its time. */
+  #outageMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ClusterOptions) {
     this.#options = options;
@@ -302,9 +305,21 @@ export class Cluster {
     }
   }
 
-  /** Retries only for as long as an election may take. This suits reports, which must not hang during an outage. */
-  retryingBriefly<T>(operation: () => Promise<T>): Promise<T> {
-    return this.retrying(operation, undefined, Math.min(BRIEF_RETRY_MS, this.#options.timeoutMs));
+  /**
+   * Retries only for as long as an election may take. This suits reports, which must not hang during an outage. Once that
+   * time was not enough, calls make a single attempt for a while, so that a report does not wait again for each topic.
+   */
+  async retryingBriefly<T>(operation: () => Promise<T>): Promise<T> {
+    const startMs = this.#clock.nowMs();
+    if (startMs < this.#outageMs + BRIEF_RETRY_INTERVAL_MS) return this.retrying(operation, undefined, 0);
+    const timeoutMs = Math.min(BRIEF_RETRY_MS, this.#options.timeoutMs);
+    try {
+      return await this.retrying(operation, undefined, timeoutMs);
+    } catch (error) {
+      const nowMs = this.#clock.nowMs();
+      if (nowMs + RETRY_PAUSE_MS_MAX > startMs + timeoutMs) this.#outageMs = nowMs;
+      throw error;
+    }
   }
 
   /** Whether a broker was lost that may come back, or whose work others may take over. */

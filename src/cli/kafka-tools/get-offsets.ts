@@ -138,11 +138,12 @@ async function offsetsOf(
       `Skip getting offsets for topic-partition ${topic.name}-${index} due to error: ${reason}\n`,
     );
   for (const index of indexes) if (!led.includes(index)) skip(index, 'it has no leader');
-  let current: Topic | null = null;
+  let current = topic;
   try {
     return await cluster.retryingBriefly(async () => {
-      current = current === null ? topic : (await cluster.describe([topic.name])).topics[0]!;
-      check(current.errorCode, `Topic ${topic.name}`);
+      const latest = (await cluster.describe([topic.name])).topics[0]!;
+      check(latest.errorCode, `Topic ${topic.name}`);
+      current = latest;
       return listOffsets(cluster, current, timestamp, led);
     });
   } catch {
@@ -151,7 +152,7 @@ async function offsetsOf(
   const offsets = new Map<number, number>();
   for (const index of led) {
     try {
-      for (const [one, offset] of await listOffsets(cluster, topic, timestamp, [index]))
+      for (const [one, offset] of await listOffsets(cluster, current, timestamp, [index]))
         offsets.set(one, offset);
     } catch (error) {
       skip(index, exceptionText(error));

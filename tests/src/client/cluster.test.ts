@@ -1,9 +1,11 @@
 // Errors between a client and its brokers.
 
+import { ErrorCode } from '../../../protocol';
 import { buildBatch, buildEndMarker, CompressionCode } from '../../../protocol/batch';
 import { listOffsets } from '../../../src/client/admin/offsets';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
 import { Reader } from '../../../src/client/consume/reader';
+import { ResponseError } from '../../../src/client/errors';
 import { Producer } from '../../../src/client/produce/producer';
 import { type Script, type ScriptedBroker, scriptedBroker } from '../../support/scripted-broker';
 
@@ -385,4 +387,31 @@ test('after the loss of a broker, the next leader takes the same batch and retur
   const read: { value: Buffer | null; offset: number }[] = [];
   while (!reader.isAtEnd) read.push(...(await reader.poll()));
   expect(text(read)).toBe('0=v');
+});
+
+test('a report on many topics waits once for an outage, and a later report waits again', async () => {
+  let nowMs = 0;
+  const after = (delayMs: number, run: () => void) => {
+    nowMs += delayMs;
+    run();
+    return { cancel() {} };
+  };
+  const clock = { nowMs: () => nowMs, after };
+  const cluster = new Cluster({ bootstrap: [], clientId: 'test', timeoutMs: 10_000, clock });
+  const secondsOfReport = async (): Promise<number> => {
+    const startMs = nowMs;
+    for (let topic = 0; topic < 20; topic++) {
+      expect(await cluster.retryingBriefly(async () => topic)).toBe(topic);
+      for (const code of [ErrorCode.TOPIC_AUTHORIZATION_FAILED, ErrorCode.NOT_LEADER_OR_FOLLOWER]) {
+        const error = new ResponseError(code, `Topic ${topic}`);
+        await expect(cluster.retryingBriefly(() => Promise.reject(error))).rejects.toBe(error);
+      }
+    }
+    return Math.round((nowMs - startMs) / 1_000);
+  };
+  expect(await secondsOfReport()).toBe(3);
+  nowMs += 29_000;
+  expect(await secondsOfReport()).toBe(0);
+  nowMs += 1_000;
+  expect(await secondsOfReport()).toBe(3);
 });
