@@ -1,3 +1,5 @@
+import { withoutRecursion } from './without-recursion';
+
 /** Each pending write holds a batch and a ticket, which are a hundred times the size of its item in the request. */
 const PENDING_MAX = 2_000;
 
@@ -11,11 +13,7 @@ export function inOrder<Item, Result = void>(
   const responses: Result[] = [];
   let startedCount = 0;
   let finishedCount = 0;
-  let isStarting = false;
-  const startMore = (): void => {
-    // A synchronous result must not nest another loop.
-    if (isStarting) return;
-    isStarting = true;
+  const startMore = withoutRecursion(() => {
     while (startedCount < items.length && startedCount - finishedCount < pendingMax) {
       const at = startedCount++;
       request(items[at]!, (response) => {
@@ -25,8 +23,7 @@ export function inOrder<Item, Result = void>(
         else startMore();
       });
     }
-    isStarting = false;
-  };
+  });
   if (items.length === 0) done(responses);
   startMore();
 }

@@ -1,4 +1,5 @@
 import { ErrorCode, type FetchRequest, type FetchResponse, type InputOf } from '../../protocol';
+import { withoutRecursion } from '../base/without-recursion';
 import type { RecordConverter } from '../old-formats/converter';
 import { EvictableBatch } from '../partition/evictable-batch';
 import { ResponseBudget } from '../partition/fetch-memory';
@@ -196,36 +197,29 @@ class Fetch {
     return Math.max(0, this.#parts.findIndex(isSkipped));
   }
 
-  /**
-   * Reads each partition within the bytes that are left; with `nothing` it only finds errors. A loop, because
-   * most reads complete before they return.
-   */
+  /** Reads each partition within the bytes that are left; with `nothing` it only finds errors. */
   #fetch(what: 'data' | 'nothing', done: () => void): void {
     let remaining = what === 'data' ? this.#sizeBytesMax : 0;
     const budget = this.#budget;
     const first = this.#firstPosition();
     let next = 0;
-    let isLooping = false;
-    let isWaiting = false;
     const took = (part: Part, outcome: FetchOutcome): void => {
       part.outcome = outcome;
       const sizeBytes = part.storedSizeBytes ?? outcome.sizeBytes;
       budget.add(outcome.sizeBytes);
       if (sizeBytes === 0) this.#noteEmpty(part, outcome, remaining);
       remaining -= sizeBytes;
-      isWaiting = false;
-      if (!isLooping) loop();
+      loop();
     };
     const loop = (): void => {
       try {
-        readParts();
+        readNext();
       } catch (error) {
         this.#fail(error);
       }
     };
-    const readParts = (): void => {
-      isLooping = true;
-      while (!isWaiting && next < this.#parts.length) {
+    const readNext = withoutRecursion(() => {
+      while (next < this.#parts.length) {
         const part = this.#parts[(first + next++) % this.#parts.length]!;
         if (part.partition === undefined) continue;
         part.preferredReplica = this.#preferredReplica(part);
@@ -233,7 +227,6 @@ class Fetch {
           part.outcome = sentNearby(part.partition);
           continue;
         }
-        isWaiting = true;
         const { currentLeaderEpoch, lastFetchedEpoch, partitionMaxBytes } = part.requested;
         const read = {
           offset: part.offset,
@@ -247,10 +240,10 @@ class Fetch {
         };
         if (this.#converter === null) part.partition.fetch(read, (outcome) => took(part, outcome));
         else this.#readConverted(part, read, took);
+        return;
       }
-      isLooping = false;
-      if (!isWaiting) done();
-    };
+      done();
+    });
     loop();
   }
 

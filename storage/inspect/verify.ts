@@ -1,5 +1,6 @@
 /** Verifies a data directory: all checksums, and that manifest, journal, rows and batches agree. */
 import { maxTimestampOf, nextOffsetOf, recordCountOf } from '../../protocol/batch';
+import { repeatedly } from '../../src/base/without-recursion';
 import type { Disk } from '../disk/disk';
 import { RESERVE_PATH } from '../disk/reserve';
 import type { Log } from '../log/log';
@@ -9,7 +10,7 @@ import { MANIFEST_PATH } from '../store/manifest';
 import { EntryKind, type LogKey } from '../types';
 import { type Damage, MISSING } from './damage';
 import type { Inspection } from './inspect';
-import { LogWalk, repeatedly, type WalkedDamage, type WalkedEntry } from './walk';
+import { LogWalk, type WalkedDamage, type WalkedEntry } from './walk';
 
 export interface VerifiedLog {
   readonly key: LogKey;

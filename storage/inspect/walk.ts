@@ -3,6 +3,7 @@
  * damage. It holds only some rows and a piece of the data file in memory.
  */
 
+import { repeatedly } from '../../src/base/without-recursion';
 import type { Disk, DiskError, DiskFile } from '../disk/disk';
 import { ROW_SIZE_BYTES } from '../format/rows';
 import type { Log } from '../log/log';
@@ -429,21 +430,4 @@ function fileBounds(log: Log, segment: Segment): Bounds {
   }
   const { firstIndex, baseOffset } = segment;
   return { slots, nextIndex: firstIndex, nextOffset: baseOffset, sizeBytes: 0 };
-}
-
-/** Repeats `step` each time it calls `again`, in a loop, so that the stack does not grow. */
-export function repeatedly(step: (again: () => void) => void): void {
-  let isRunning = false;
-  let isDue = false;
-  const again = (): void => {
-    isDue = true;
-    if (isRunning) return;
-    isRunning = true;
-    while (isDue) {
-      isDue = false;
-      step(again);
-    }
-    isRunning = false;
-  };
-  again();
 }

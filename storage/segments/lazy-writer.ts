@@ -4,6 +4,7 @@
  * syncs all logs. The gate decides when their operations reach the disk.
  */
 
+import { withoutRecursion } from '../../src/base/without-recursion';
 import type { DiskGate } from '../disk/gate';
 import type { Log } from '../log/log';
 import type { Segment } from '../log/segment';
@@ -53,8 +54,6 @@ export class LazyWriter {
   readonly #entryCounts = new Map<Log, number>();
   #entryCount = 0;
   #isStopped = false;
-  #isKicking = false;
-  #mustKickAgain = false;
   #whenStopped: (() => void) | null = null;
 
   /** @param written  Called after a write, which has freed memory. */
@@ -122,20 +121,11 @@ export class LazyWriter {
 
   kick(): void {
     const isRequested = this.#logSync !== null || this.#isStopped || this.#large.length > 0;
-    if (!isRequested && !this.#memory.isPressed) return;
-    // A loop and not a recursion: thousands of logs may have nothing left to write and end at once.
-    this.#mustKickAgain = true;
-    if (this.#isKicking) return;
-    this.#isKicking = true;
-    while (this.#mustKickAgain) {
-      this.#mustKickAgain = false;
-      this.#begin();
-    }
-    this.#isKicking = false;
+    if (isRequested || this.#memory.isPressed) this.#begin();
   }
 
-  /** Starts the next log, if possible. */
-  #begin(): void {
+  /** Starts the next log, if possible. Thousands of logs may have nothing left to write and end at once. */
+  readonly #begin = withoutRecursion(() => {
     if (this.#isStopped) {
       if (this.#active.size > 0) return;
       const whenStopped = this.#whenStopped;
@@ -154,7 +144,7 @@ export class LazyWriter {
     if (log.files.isBusy) log.files.after(process);
     else process();
     this.kick();
-  }
+  });
 
   /** How many more logs may be written at once. */
   get #extraCount(): number {

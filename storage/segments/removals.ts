@@ -1,4 +1,6 @@
 /** Deletes the files of dropped segments and the directories of deleted logs, after the journal has durably recorded that. */
+
+import { withoutRecursion } from '../../src/base/without-recursion';
 import type { Disk } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
 import type { LogDirectories } from '../disk/log-directories';
@@ -99,23 +101,21 @@ export class Removals {
     this.#begin();
   }
 
-  #begin(): void {
+  /** A removal that needs no I/O ends at once, and there may be thousands. */
+  readonly #begin = withoutRecursion(() => {
     const countMax = this.#isStopped ? Number.POSITIVE_INFINITY : AT_ONCE_MAX;
     while (this.#runningCount < countMax && this.#due.length > 0) {
       this.#runningCount++;
-      // A removal that needs no I/O ends at once, and thousands of them must not recurse.
-      let isInLoop = true;
       this.#remove(this.#due.pop()!, () => {
         this.#runningCount--;
-        if (!isInLoop) this.#begin();
+        this.#begin();
       });
-      isInLoop = false;
     }
     if (this.#runningCount > 0) return;
     const whenStopped = this.#whenStopped;
     this.#whenStopped = null;
     whenStopped?.();
-  }
+  });
 
   /** If this fails, a later start removes the file as an orphan. */
   #remove({ log, segment }: Removal, done: () => void): void {

@@ -6,6 +6,7 @@
  */
 import { type ReplicaId, sameReplica } from '../../../raft';
 import type { LogEntry, StoredLog } from '../../../storage';
+import { withoutRecursion } from '../../base/without-recursion';
 import type { Peers } from '../../cluster/types';
 import type { Host } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
@@ -61,7 +62,6 @@ export class RebuildSource {
   readonly #waiting: Copy[] = [];
   readonly #running: Copy[] = [];
   #copyLast = 0;
-  #isBeginning = false;
 
   constructor(
     host: Pick<Host, 'monotonic'>,
@@ -99,18 +99,15 @@ export class RebuildSource {
     return this.#running.some((copy) => copy.replica === replica && copy.to.nodeId === nodeId);
   }
 
-  #begin(): void {
-    // Thousands of copies may end at once, and must not recurse.
-    if (this.#isBeginning) return;
-    this.#isBeginning = true;
+  /** Thousands of copies may end at once. */
+  readonly #begin = withoutRecursion(() => {
     while (this.#running.length < COPIES_MAX && this.#waiting.length > 0) {
       const copy = this.#waiting.shift()!;
       this.#running.push(copy);
       copy.replica.onCopyBegun();
       this.#run(copy);
     }
-    this.#isBeginning = false;
-  }
+  });
 
   #run(copy: Copy): void {
     const { log, membership } = copy.replica;

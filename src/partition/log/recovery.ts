@@ -6,6 +6,7 @@ import type { LogEntry, StoredLog } from '../../../storage';
 import { EntryKind } from '../../../storage';
 import { assert } from '../../base/assert';
 import { NOTHING } from '../../base/lists';
+import { withoutRecursion } from '../../base/without-recursion';
 import { infoOf } from '../producers/producer-entry';
 import { decodeProducerExpiry } from '../producers/producer-snapshot';
 import { ProducerState } from '../producers/producer-state';
@@ -108,11 +109,8 @@ export function visitEntries(
 ): void {
   let nextIndex = fromIndex;
   let failure: Error | null = null;
-  let isReading = false;
-  let isLooping = false;
 
   const take = (error: Error | null, entries: readonly LogEntry[]) => {
-    isReading = false;
     failure = error;
     // A read finds nothing only if compaction has removed the last entries of a copy.
     if (error === null && entries.length === 0) {
@@ -127,17 +125,11 @@ export function visitEntries(
     } catch (fault) {
       failure = fault as Error;
     }
-    if (!isLooping) loop();
+    readNext();
   };
-  // Reads from memory complete at once: a loop instead of a call per piece keeps the stack flat.
-  const loop = () => {
-    isLooping = true;
-    while (!isReading && failure === null && nextIndex <= log.lastIndex) {
-      isReading = true;
-      read(nextIndex, take);
-    }
-    isLooping = false;
-    if (!isReading) done(failure);
-  };
-  loop();
+  const readNext = withoutRecursion(() => {
+    if (failure === null && nextIndex <= log.lastIndex) read(nextIndex, take);
+    else done(failure);
+  });
+  readNext();
 }

@@ -1,5 +1,6 @@
 import { baseOffsetOf, batchEnd, nextOffsetOf } from '../../../protocol/batch';
 import type { ReadResult, StoredLog } from '../../../storage';
+import { withoutRecursion } from '../../base/without-recursion';
 import { type TurnHost, TurnQueue } from '../../host/turn-queue';
 
 /** The replay of one read blocks the event loop, so reads are small. */
@@ -14,7 +15,6 @@ export class ReplayLimits {
   readonly turns: TurnQueue;
   readonly #waiting: (() => void)[] = [];
   #readCount = 0;
-  #isStarting = false;
 
   constructor(host: TurnHost) {
     this.turns = new TurnQueue(host, REPLAYED_BYTES_PER_TURN);
@@ -29,11 +29,12 @@ export class ReplayLimits {
 
   endRead(): void {
     this.#readCount--;
-    if (this.#isStarting) return;
-    this.#isStarting = true;
-    while (this.#readCount < READS_MAX && this.#waiting.length > 0) this.beginRead(this.#waiting.shift()!);
-    this.#isStarting = false;
+    this.#beginWaiting();
   }
+
+  readonly #beginWaiting = withoutRecursion(() => {
+    while (this.#readCount < READS_MAX && this.#waiting.length > 0) this.beginRead(this.#waiting.shift()!);
+  });
 }
 
 /** See `MachinePartition.replayCommitted`. */
@@ -46,8 +47,6 @@ export function replayCommitted(
 ): void {
   let offset = Math.max(fromOffset, replica.startOffset);
   let failure: Error | null = null;
-  let isReading = false;
-  let isLooping = false;
 
   const visitBuffer = (buffer: Buffer) => {
     for (let at = 0, next = batchEnd(buffer, 0); next > 0; at = next, next = batchEnd(buffer, at)) {
@@ -62,7 +61,6 @@ export function replayCommitted(
       const sizeBytes = error === null ? result.buffers.reduce((sum, { length }) => sum + length, 0) : 0;
       limits.endRead();
       limits.turns.run(sizeBytes, () => {
-        isReading = false;
         failure = error;
         if (error === null) {
           const before = offset;
@@ -71,20 +69,14 @@ export function replayCommitted(
           // Compaction has removed everything in this range.
           if (offset === before) offset = endOffset;
         }
-        if (!isLooping) loop();
+        readNext();
       });
     });
     replica.log.read(request, take);
   };
-  // Reads from memory complete at once: a loop instead of a call per piece keeps the stack flat.
-  const loop = () => {
-    isLooping = true;
-    while (!isReading && failure === null && offset < replica.highWatermark) {
-      isReading = true;
-      limits.beginRead(read);
-    }
-    isLooping = false;
-    if (!isReading) done(failure, offset);
-  };
-  loop();
+  const readNext = withoutRecursion(() => {
+    if (failure === null && offset < replica.highWatermark) limits.beginRead(read);
+    else done(failure, offset);
+  });
+  readNext();
 }
