@@ -188,23 +188,17 @@
   differs: '^- \| `kafka-console-producer` \| 14 of 23 .*--request-timeout-ms.*\n\+ .*\n$'
   corrected: The help claimed an effect for --request-timeout-ms, which the tool never read.
 
-- releases: ff6f9f6b f9bbe1c9 6bcc529e
+- releases: f9bbe1c9 6bcc529e
   part: kubernetes
   test: kubernetes
-  differs: 'The rest of this case needs pods|git archive[^]*not a git repository'
-  internal: The release's stand-in for the kubelet depends on the command of the container, and one case on the git history.
+  differs: 'git archive[^]*not a git repository'
+  internal: One case depends on the git history.
 
 - releases: ff6f9f6b f9bbe1c9 6bcc529e
   part: kubernetes
   test: values that cannot work are rejected
   differs: '\{"replicas":1\}: \n'
   added: A single replica works without also setting voters.
-
-- releases: ff6f9f6b f9bbe1c9 6bcc529e
-  part: kubernetes
-  test: the ports of the registry and the HTTP API
-  differs: 'AssertionError.*: ---\n'
-  internal: The test expects quotation marks around the arguments in the YAML. Today's version makes the same check without them.
 
 - releases: 6bcc529e
   part: kubernetes
@@ -289,9 +283,3 @@
   test: ': mvn'
   differs: exit code 1 after 1[12] tests
   internal: Maven fails because of the test in the previous entry.
-
-- releases: f9bbe1c9
-  part: secured-cluster.md
-  test: pyralog cluster restore
-  differs: The command printed the text above
-  added: A restore prints one more line, about running consumers. The tutorial of 0.4.0 checks the whole output.

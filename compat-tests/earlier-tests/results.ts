@@ -5,12 +5,18 @@ import type { Finished } from '../process';
 
 export interface Result {
   readonly test: string;
-  /** Null if the test has passed. */
+  /** Null if the test has passed or was skipped. */
   readonly failure: string | null;
+  readonly isSkipped?: true;
 }
 
 /** The name under which a failure outside any test is reported. */
 export const WHOLE_PART = '(all)';
+
+/** The error with which a case of the chart ends early. The case counts as skipped. */
+export const NEEDS_PODS = 'The rest of this case needs pods.';
+
+const skipped = (test: string): Result => ({ test, failure: null, isSkipped: true });
 
 const KINDS = ['corrected', 'wording', 'added', 'internal'] as const;
 
@@ -50,7 +56,7 @@ export function problemsOf(
   results: readonly Result[],
   explanations: readonly Explanation[],
 ): readonly string[] {
-  if (results.length === 0) return ['No test has run.'];
+  if (results.every(({ isSkipped }) => isSkipped)) return ['No test has run.'];
   const unused = new Set(explanations);
   const problems: string[] = [];
   for (const { failure, test } of results) {
@@ -76,25 +82,24 @@ interface JestFile {
 
 export function resultsOfJest(json: string): readonly Result[] {
   return (JSON.parse(json).testResults as JestFile[]).flatMap(({ assertionResults, message, status }) => {
-    const results = assertionResults
-      .filter((one) => one.status === 'passed' || one.status === 'failed')
-      .map((one) => ({
-        test: one.fullName,
-        failure: one.status === 'passed' ? null : stripVTControlCharacters(one.failureMessages.join('\n')),
-      }));
+    const results = assertionResults.map(({ failureMessages, fullName: test, status }) => {
+      if (status === 'failed') return { test, failure: stripVTControlCharacters(failureMessages.join('\n')) };
+      return status === 'passed' ? { test, failure: null } : skipped(test);
+    });
     return withOutcome(results, status === 'failed' ? message : null);
   });
 }
 
 /** Reads what compat-tests/report.ts prints. */
 export function resultsOfSuite({ code, stderr, stdout }: Finished): readonly Result[] {
-  const results = [...stdout.matchAll(/^ {2}(not )?ok (.*)\n((?: {6}.*\n)*)/gm)].map(
-    ([, not, test, reason]) => ({
-      test: test!,
-      failure: not === undefined ? null : reason!,
-    }),
+  const results = [...stdout.matchAll(/^ {2}(ok|not ok|skipped) (.*)\n((?: {6}.*\n)*)/gm)].map(
+    ([, outcome, test, reason]) =>
+      outcome === 'skipped' ? skipped(test!) : { test: test!, failure: outcome === 'ok' ? null : reason! },
   );
-  return withOutcome(results, code === 0 ? null : `Exit code ${code}\n${(stdout + stderr).slice(-4_000)}`);
+  const failure = code === 0 ? null : `Exit code ${code}\n${(stdout + stderr).slice(-4_000)}`;
+  return withOutcome(results, failure).map((one) =>
+    one.failure?.includes(NEEDS_PODS) ? skipped(one.test) : one,
+  );
 }
 
 /** Adds the failure of a whole run, unless one of its tests accounts for it. */

@@ -14,7 +14,7 @@ import { earlierReleases } from '../../tests/support/releases';
 import { selectByName } from '../../tests/support/selection';
 import { runOk } from '../process';
 import { type Part, partsOf } from './parts';
-import { parseExplanations, problemsOf, WHOLE_PART } from './results';
+import { parseExplanations, problemsOf, type Result, WHOLE_PART } from './results';
 import { prepareTree } from './tree';
 
 const options = readOptions({
@@ -25,13 +25,19 @@ const options = readOptions({
   'no-build': 'flag',
 });
 const explanations = parseExplanations(readFileSync('compat-tests/earlier-tests/failures.yaml', 'utf8'));
+/** The number of skipped tests in each part. */
+const skippedCounts = new Map<Part, number>();
 
 async function passes(commit: string, part: Part): Promise<boolean> {
-  const results = await part.run().catch((error: Error) => [{ test: WHOLE_PART, failure: error.message }]);
+  const results: readonly Result[] = await part
+    .run()
+    .catch((error: Error) => [{ test: WHOLE_PART, failure: error.message }]);
   const own = explanations.filter((one) => one.releases.includes(commit) && part.name.includes(one.part));
   const problems = problemsOf(results, own);
   const failedCount = results.filter(({ failure }) => failure !== null).length;
-  const counts = `${results.length - failedCount} passed, ${failedCount} failed`;
+  const skippedCount = results.filter(({ isSkipped }) => isSkipped).length;
+  skippedCounts.set(part, skippedCount);
+  const counts = `${results.length - failedCount - skippedCount} passed, ${failedCount} failed, ${skippedCount} skipped`;
   console.log(`${problems.length === 0 ? 'ok' : 'not ok'} ${commit} ${part.name}: ${counts}`);
   for (const problem of problems) console.log(`  ${problem.trimEnd().replaceAll('\n', '\n      ')}`);
   return problems.length === 0;
@@ -60,8 +66,12 @@ async function main(): Promise<void> {
     }
   }
   if (count === 0) throw new Error(`No part matches ${only}.`);
+  const skippedCount = [...skippedCounts.values()].reduce((sum, one) => sum + one, 0);
   // .ci/run counts this line.
-  if (!options.list) console.log(`earlier-tests: ${count - failed.length} passed, ${failed.length} failed`);
+  if (!options.list)
+    console.log(
+      `earlier-tests: ${count - failed.length} passed, ${failed.length} failed, ${skippedCount} skipped`,
+    );
   if (failed.length > 0)
     throw new Error(`${failed.length} of ${count} parts have failed:\n${failed.join('\n')}`);
   if (!options.list) console.log(`All failures in ${count} parts are explained.`);

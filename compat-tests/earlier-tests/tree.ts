@@ -26,6 +26,18 @@ export const ENTRY_POINTS: Readonly<Record<string, string>> = {
 
 const BUILD_SCRIPTS = ['docker/build.mjs', 'docker/build/build.mjs'];
 
+/** Differences that an entry in failures.yaml could not tell from a real failure of the same test. */
+const EDITS: readonly { path: string; from: RegExp; to: string }[] = [
+  // The chart no longer puts quotation marks around these arguments in its YAML.
+  { path: 'compat-tests/kubernetes/suite.ts', from: /port=8082\)"/, to: 'port=8082)\\b' },
+  // Since 0.4.0, `cluster restore` prints one more line.
+  {
+    path: 'docs/start/secured-cluster.md',
+    from: /yes +data\/3\n(?=\$ )/,
+    to: '$&Running consumers will join their groups again, and may get records twice. Restart consumers without a group\n',
+  },
+];
+
 /** The paths of the files below `folder`, relative to `tree`. */
 export function filesBelow(tree: string, folder: string): readonly string[] {
   if (!existsSync(join(tree, folder))) return [];
@@ -78,6 +90,9 @@ export async function prepareTree(release: EarlierRelease, tree: string): Promis
     scripts[name] = `node ${BUILD_SCRIPTS[0]} --outdir=dist`;
   scripts.testkits = "sh -c 'ls -d dist/testkits/*'";
   write('package.json', JSON.stringify({ ...today, jest, scripts }));
+
+  for (const { from, path, to } of EDITS)
+    if (existsSync(join(tree, path))) write(path, read(path).replace(from, to));
 
   // This is the one edit that users make when they upgrade.
   const version = new RegExp(`(?<![\\d.])${release.version.replaceAll('.', '\\.')}(?!\\d)`, 'g');

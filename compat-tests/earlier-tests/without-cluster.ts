@@ -4,6 +4,7 @@
  */
 import { condaProgram } from '../conda';
 import { type Finished, run } from '../process';
+import { NEEDS_PODS } from './results';
 
 /** The files of the release that this one replaces. */
 export const CLUSTER_FILES = [
@@ -14,7 +15,7 @@ export const CLUSTER_FILES = [
 export const installKubernetes = (): Promise<string> => condaProgram('helm', ['kubernetes-helm=4.2']);
 
 function needsPods(): never {
-  throw new Error('The rest of this case needs pods.');
+  throw new Error(NEEDS_PODS);
 }
 
 export const podAddress = needsPods;

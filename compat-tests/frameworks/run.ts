@@ -149,14 +149,15 @@ const jestSuite = (mode: 'live' | 'plain'): Suite => ({
       const results = resultsOfJest(
         (await run(process.execPath, [...jest, `--seed=${seed}`], options)).stdout,
       );
-      for (const { failure, test } of results) {
+      for (const { failure, isSkipped, test } of results) {
         const isRight = test.startsWith('fails')
           ? failure?.startsWith('Error: on purpose')
           : failure === null;
-        if (isRight) report.pass(`seed ${seed}: ${test}`);
+        if (isSkipped) report.skip(`seed ${seed}: ${test}`, 'jest skipped it');
+        else if (isRight) report.pass(`seed ${seed}: ${test}`);
         else report.fail(`seed ${seed}: ${test}`, failure ?? 'it passed');
       }
-      if (results.length === 0) report.fail(`seed ${seed}`, 'no test ran');
+      if (results.every(({ isSkipped }) => isSkipped)) report.fail(`seed ${seed}`, 'no test ran');
     }
   },
 });

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { isBlackBox } from '../../compat-tests/earlier-tests/parts';
 import {
+  NEEDS_PODS,
   parseExplanations,
   problemsOf,
   resultsOfJest,
@@ -38,6 +39,19 @@ test('the failure of a suite has its reason', () => {
     { test: 'a', failure: '      why\n' },
     { test: 'b', failure: null },
   ]);
+});
+
+test('skipped tests and cases that need pods do not count as passed', () => {
+  const pending = {
+    testResults: [{ status: 'passed', assertionResults: [{ fullName: 'a', status: 'pending' }] }],
+  };
+  const stdout = `  skipped b\n  not ok c\n      Error: ${NEEDS_PODS}\n`;
+  const results = [
+    ...resultsOfJest(JSON.stringify(pending)),
+    ...resultsOfSuite({ code: 1, stdout, stderr: '' }),
+  ];
+  expect(results).toEqual(['a', 'b', 'c'].map((test) => ({ test, failure: null, isSkipped: true })));
+  expect(problemsOf(results, [])).toEqual(['No test has run.']);
 });
 
 test('metrics and labels may be added, but not removed', () => {
