@@ -15,6 +15,7 @@ import {
   type MirrorDescription,
   recordDifference,
   removeMirror,
+  sourceOfMirror,
 } from '../../migration/mirror/admin/control';
 import { coverageOf } from '../../migration/mirror/admin/coverage';
 import { compareGroups } from '../../migration/mirror/admin/group-offsets';
@@ -69,6 +70,7 @@ export async function start(session: Session, argv: StartArguments): Promise<voi
   ] as const)
     settings.set(key, patternsOf(text).join());
   if (argv.replicas !== undefined) settings.set('replication.factor', String(argv.replicas));
+  const previous = await sourceOfMirror(cluster, name);
   await defineMirror(cluster, name, settings);
   const { timeoutMs } = cluster;
   const startedMs = performance.now();
@@ -90,8 +92,15 @@ export async function start(session: Session, argv: StartArguments): Promise<voi
         () => true,
         () => false,
       ));
+    const problem = sourceProblem(sync.error, argv);
+    const hasChanged = previous !== null && previous !== settings.get('bootstrap.servers');
+    const change = hasChanged ? `; the previous source was ${printable(previous)}` : '';
+    if (isRemoved) {
+      const removal = previous === null ? '' : `. It had no topics, and is removed${change}`;
+      throw new CopyError(`Mirror ${name} was not started: ${problem}${removal}`);
+    }
     throw new CopyError(
-      `${isRemoved ? `Mirror ${name} was not started` : `Mirror ${name} keeps trying`}: ${sourceProblem(sync.error, argv)}`,
+      `Mirror ${name} keeps trying: ${problem}. The new settings are stored${change}. To correct them, run mirror start again with all options`,
     );
   }
   await session.show(mirror, async () => {

@@ -55,6 +55,17 @@ export async function listMirrors(cluster: Cluster): Promise<readonly string[]> 
   return configs!.map(({ name }) => name).sort();
 }
 
+/** The bootstrap servers of a mirror's source. null: there is no such mirror, or the broker does not describe it. */
+export async function sourceOfMirror(cluster: Cluster, name: string): Promise<string | null> {
+  try {
+    const [configs] = await describeConfigs(cluster, [resourceOf(name)]);
+    return configs!.find((one) => one.name === 'bootstrap.servers')?.value ?? null;
+  } catch (error) {
+    if (error instanceof ResponseError) return null;
+    throw error;
+  }
+}
+
 export const defineMirror = (
   cluster: Cluster,
   name: string,

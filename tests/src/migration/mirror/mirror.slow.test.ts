@@ -22,6 +22,7 @@ import { exportKafka, importKafka } from '../../../../src/migration/kafka-dir/bu
 import { recordDifference } from '../../../../src/migration/mirror/admin/control';
 import { openTransaction } from '../../../support/admin-broker';
 import { certificatePath } from '../../../support/certificates';
+import { freePort } from '../../../support/ports';
 import { securedListener } from '../../../support/secured-listener';
 import { SequencedProducer } from '../../../support/surviving-clients';
 import { waitUntil } from '../../../support/wait';
@@ -65,6 +66,24 @@ async function fill(source: Site) {
 const SHOP = [{ topic: 'orders', partition: 0, offset: 2, metadata: 'note', leaderEpoch: -1 }];
 
 describe('mirror', () => {
+  test('a failed start of a running mirror says that its settings were replaced', async () => {
+    const [source, here] = [await sites.start(), await sites.start()];
+    const [right, wrong] = [source.broker.bootstrapServers, `127.0.0.1:${await freePort()}`];
+    const start = (servers: string) => here.run(`mirror start old --source ${servers}`);
+    expect(await start(right)).toContain('copies 0 partitions');
+    expect(await start(wrong)).toContain(
+      `It had no topics, and is removed; the previous source was ${right}`,
+    );
+    await create(source, 'orders');
+    expect(await start(right)).toContain('copies 1 partition');
+    const printed = await start(wrong);
+    expect(printed).toMatch(/Mirror old keeps trying: Cannot reach .*\nexit 1/);
+    expect(printed).toContain(`The new settings are stored; the previous source was ${right}.`);
+    expect(await here.run('mirror status old')).toContain(`source ${wrong}`);
+    expect(await start(wrong)).toContain('The new settings are stored. ');
+    expect(await start(right)).toContain('is started, and copies 1 partition');
+  }, 60_000);
+
   test('follows a source with TLS and SASL, rejects writes, and is promoted once the source stands still', async () => {
     const settings = new Map(
       Object.entries({
