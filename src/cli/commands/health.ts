@@ -30,7 +30,7 @@ export function healthCommand(command: Argv): Argv {
     .option('bootstrap', {
       alias: ['b', 'bootstrap-server'],
       type: 'string',
-      describe: 'The broker as host:port',
+      describe: 'The broker as host:port; only the first of a list is checked',
       defaultDescription: `$${BOOTSTRAP_VARIABLE}`,
     })
     .option('host', { type: 'string', describe: 'Address of the broker', defaultDescription: 'localhost' })
@@ -45,12 +45,12 @@ export function healthCommand(command: Argv): Argv {
     .option('json', { type: 'boolean', default: false, describe: 'Print JSON' }) as Argv;
 }
 
-/** Only the first bootstrap server is checked. null: the option is not a valid address. */
-function addressOf({ bootstrap, host, port }: HealthArguments): Address | null {
+/** Empty if the option is not a valid list of addresses. */
+function addressesOf({ bootstrap, host, port }: HealthArguments): readonly Address[] {
   const isNamed = host !== undefined || port !== undefined;
   const text = bootstrap ?? (isNamed ? undefined : process.env[BOOTSTRAP_VARIABLE]);
-  if (text) return parseBootstrap(text)?.[0] ?? null;
-  return { host: host ?? 'localhost', port: port ?? 9092 };
+  if (text) return parseBootstrap(text) ?? [];
+  return [{ host: host ?? 'localhost', port: port ?? 9092 }];
 }
 
 /**
@@ -60,7 +60,8 @@ function addressOf({ bootstrap, host, port }: HealthArguments): Address | null {
  */
 export async function runHealth(argv: HealthArguments): Promise<void> {
   const { json, timeout: timeoutMs } = argv;
-  const address = addressOf(argv);
+  // Trying the others would report a broker that is down as healthy.
+  const [address = null, ...unchecked] = addressesOf(argv);
   if (address === null || address.port < 1 || address.port > 65_535) {
     const wrong =
       address === null
@@ -105,6 +106,10 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
     );
   else if (problem === null) await write(`${at} is healthy, responded in ${answerMs} ms\n`);
   else tell(`pyralog: ${at}: ${problem}\n`);
+  if (!json && respondedMs === null && unchecked.length > 0)
+    tell(
+      'Only the first broker of the list is checked. For the whole cluster, run: pyralog cluster status\n',
+    );
   for (const [topic, partitions, effect, message] of json ? [] : problemRows(partitionProblems))
     tell(`${printable(`${topic} [${partitions}]: ${effect}: ${message}`)}\n`);
   if (!json && respondedMs !== null) await printMemory(memory, argv.memory);

@@ -2,6 +2,13 @@ import { Kafka, logLevel } from 'kafkajs';
 import { healthCommand, runHealth } from '../../../../src/cli/commands/health';
 import { Broker } from '../../../../src/embedded';
 import { runCommand } from '../../../support/admin-broker';
+import { freePort } from '../../../support/ports';
+
+const health = (servers: string) =>
+  runCommand(
+    (command) => command.command('health', '', healthCommand, (argv) => runHealth(argv as never)),
+    ['health', '-b', servers, '--timeout', '30000'],
+  );
 
 test.each([
   ['full', /is healthy/],
@@ -23,11 +30,7 @@ test.each([
       await send();
       broker.test.fault({ disk });
       await expect(send()).rejects.toThrow();
-      const printed = await runCommand(
-        (command) => command.command('health', '', healthCommand, (argv) => runHealth(argv as never)),
-        ['health', '-b', address, '--timeout', '30000'],
-      );
-      expect(printed).toMatch(output);
+      expect(await health(address)).toMatch(output);
     } finally {
       await producer.disconnect();
       // A stop reports the failed disk.
@@ -36,3 +39,15 @@ test.each([
   },
   60_000,
 );
+
+test('health checks the first broker of a list, and says so if that one does not respond', async () => {
+  const broker = await Broker.start();
+  try {
+    const [up, down] = [`127.0.0.1:${broker.port}`, `127.0.0.1:${await freePort()}`];
+    expect(await health(`${up},${down}`)).toMatch(/^\S+ is healthy.*\n$/);
+    expect(await health(`${down},${up}`)).toMatch(/refused\n! Only the first broker .*\nexit 1\n$/);
+    expect(await health(down)).toMatch(/refused\nexit 1\n$/);
+  } finally {
+    await broker.stop();
+  }
+}, 60_000);
