@@ -52,6 +52,12 @@ export const executableSuite: Suite = {
           assert.deepEqual([code, stderr], [0, '']);
         },
       );
+      await report.case('its help is wrapped between words, like that of the npm package', async () => {
+        for (const command of ['start', 'test']) {
+          const expected = await runOk(process.execPath, ['dist/pyralog.js', command, '--help']);
+          assert.equal(await ok([command, '--help']), expected);
+        }
+      });
       await report.case('every codec, with its library', async () => {
         const codecs = ['gzip', 'snappy', 'lz4', 'zstd'];
         const line = 'many words that are like many words '.repeat(100);

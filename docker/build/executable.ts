@@ -143,6 +143,8 @@ async function main(): Promise<void> {
     logLevel: 'error',
     // Node keeps compiled code only of programs without `import()`.
     supported: { 'dynamic-import': false },
+    // The ES module of yargs wraps help inside words. The npm package has the CommonJS build too.
+    alias: { yargs: './node_modules/yargs/index.cjs' },
     inject: ['src/host/node/globals.ts'],
     plugins: [embed(files)],
     outdir: mapFolder,
