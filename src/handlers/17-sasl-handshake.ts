@@ -9,6 +9,9 @@ import type { Handler } from './handler';
 
 type Response = InputOf<typeof SaslHandshakeResponse>;
 
+/** Pyralog's client requests this after a rejected connection, to learn the enabled mechanisms. */
+const PROBE_MECHANISM = 'ANY';
+
 /**
  * SaslHandshake: v0-1.
  *
@@ -26,11 +29,13 @@ export const saslHandshake: Handler<SaslHandshakeRequest, Response> = {
     const { closes, errorCode, mechanisms } = sasl.handshake(mechanism, header.apiVersion);
     if (closes) {
       const { remoteAddress } = connection;
+      const reason =
+        mechanism === PROBE_MECHANISM ? 'the client did not authenticate' : `${mechanism} is not enabled`;
       logEvent(
         broker.logger,
         'warn',
         { kind: 'authentication-failed' },
-        `Closing the connection from ${remoteAddress}: ${mechanism} is not enabled`,
+        `Closing the connection from ${remoteAddress}: ${reason}; this listener requires SASL with ${mechanisms.join(' or ')}`,
       );
     }
     return { response: { errorCode, mechanisms }, closes };

@@ -52,3 +52,12 @@ test('before the handshake, the broker accepts only one ApiVersions request', as
   expect(await exchange(world, other, metadataApi, 9, { topics: null })).toBeNull();
   expect(lines.at(-1)).toMatch('a request with API key 3 before authentication');
 });
+
+test.each([
+  ['GSSAPI', 'GSSAPI is not enabled'],
+  ['ANY', 'the client did not authenticate'],
+])('the log says what the listener requires instead of %s', async (mechanism, reason) => {
+  const { connect, lines, world } = await startSimulatedBroker(plainListener);
+  await exchange(world, await connect(), handshakeApi, 1, { mechanism });
+  expect(lines.at(-1)).toContain(`: ${reason}; this listener requires SASL with PLAIN`);
+});
