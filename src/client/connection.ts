@@ -280,7 +280,9 @@ export class ClientConnection {
       if (this.#chunks[0]!.length < LENGTH_PREFIX_BYTES) this.#chunks = [Buffer.concat(this.#chunks)];
       const sizeBytes = this.#chunks[0]!.readInt32BE(0);
       if (sizeBytes < CORRELATION_ID_BYTES || sizeBytes > RESPONSE_SIZE_BYTES_MAX) {
-        this.#fail('CLOSED', `not a Kafka response: it announces a size of ${sizeBytes} bytes`);
+        const isHttp = this.#chunks[0]!.toString('latin1', 0, LENGTH_PREFIX_BYTES) === 'HTTP';
+        const advice = isHttp ? "; this port speaks HTTP, so use the broker's Kafka port" : '';
+        this.#fail('CLOSED', `not a Kafka response: it announces a size of ${sizeBytes} bytes${advice}`);
         return;
       }
       if (this.#receivedBytes - LENGTH_PREFIX_BYTES < sizeBytes) return;
