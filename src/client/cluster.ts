@@ -22,6 +22,10 @@ export interface TopicPartition {
   readonly offlineReplicas: readonly number[];
 }
 
+/** Whether it lacks a leader while a replica is down. A new partition lacks one only until its first election. */
+export const isOffline = ({ leaderId, offlineReplicas }: TopicPartition): boolean =>
+  leaderId < 0 && offlineReplicas.length > 0;
+
 export interface Topic {
   readonly name: string;
   /** 22 characters, as in Kafka's tools. */
@@ -208,15 +212,21 @@ export class Cluster {
     this.#view = null;
   }
 
-  /** Returns a topic once all its partitions have leaders, within the timeout. @throws ResponseError */
-  async topic(name: string, allowAutoTopicCreation = false): Promise<Topic> {
+  /**
+   * Returns a topic once the needed partitions have leaders, within the timeout.
+   *
+   * @param needed  All partitions by default. Those that the topic lacks are ignored.
+   * @throws ResponseError
+   */
+  async topic(name: string, allowAutoTopicCreation = false, needed?: readonly number[]): Promise<Topic> {
     return this.retrying(
       async () => {
         const view = await this.describe([name], allowAutoTopicCreation);
         const topic = view.topics[0]!;
         check(topic.errorCode, `Topic ${name}`);
         for (const { index, leaderId } of topic.partitions)
-          if (leaderId < 0) check(ErrorCode.LEADER_NOT_AVAILABLE, `Topic ${name}, partition ${index}`);
+          if (leaderId < 0 && (needed?.includes(index) ?? true))
+            check(ErrorCode.LEADER_NOT_AVAILABLE, `Topic ${name}, partition ${index}`);
         return topic;
       },
       () => allowAutoTopicCreation,
@@ -224,12 +234,16 @@ export class Cluster {
   }
 
   /** Retries an operation on a topic, each time with its current leaders. A leader may not know the topic yet. */
-  async retryingOn<T>(name: string, operation: (topic: Topic) => Promise<T>): Promise<T> {
+  async retryingOn<T>(
+    name: string,
+    operation: (topic: Topic) => Promise<T>,
+    needed?: readonly number[],
+  ): Promise<T> {
     let isKnown = false;
     return this.retrying(
       async () => {
         isKnown = false;
-        const topic = await this.topic(name);
+        const topic = await this.topic(name, false, needed);
         isKnown = true;
         return operation(topic);
       },

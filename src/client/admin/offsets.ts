@@ -118,6 +118,21 @@ export async function offsetsForTimestamp(
   return offsets;
 }
 
+/** Those of `partitions` that exist and whose current metadata matches. */
+export async function partitionsWhere<T extends TopicPartition>(
+  cluster: Cluster,
+  partitions: readonly T[],
+  matches: (partition: Topic['partitions'][number]) => boolean,
+): Promise<readonly T[]> {
+  if (partitions.length === 0) return [];
+  const { topics } = await cluster.describe([...byTopic(partitions).keys()]);
+  const byName = new Map(topics.map((topic) => [topic.name, topic]));
+  return partitions.filter(({ partition, topic }) => {
+    const described = byName.get(topic)?.partitions[partition];
+    return described !== undefined && matches(described);
+  });
+}
+
 export const startOffsets = (cluster: Cluster, partitions: readonly TopicPartition[]): Promise<Offsets> =>
   offsetsForTimestamp(cluster, partitions, earliestTimestamp);
 

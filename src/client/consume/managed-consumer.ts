@@ -15,10 +15,11 @@ import {
   offsetsForTimestamp,
   partitionKey,
   partitionName,
+  partitionsWhere,
   type TopicPartition,
 } from '../admin/offsets';
 import { locate } from '../admin/points';
-import { type Cluster, pause } from '../cluster';
+import { type Cluster, isOffline, pause } from '../cluster';
 import { check, ResponseError } from '../errors';
 import { GroupMember } from './group-member';
 
@@ -274,7 +275,11 @@ export class ManagedConsumer {
     if (unknown().length === 0) return;
     const committed = await committedOffsets(this.#control, this.#options.group);
     this.#move(committed.filter((one) => this.#assigned.get(partitionKey(one))?.offset === null));
-    await this.#reset(unknown());
+    // An offline partition gets its position in a later read.
+    const offline = new Set(
+      await this.#control.retrying(() => partitionsWhere(this.#control, unknown(), isOffline)),
+    );
+    await this.#reset(unknown().filter((one) => !offline.has(one)));
   }
 
   async #reset(partitions: readonly TopicPartition[]): Promise<void> {

@@ -98,7 +98,7 @@ interface Fetched {
 export class Reader {
   readonly #cluster: Cluster;
   readonly #options: ReaderOptions;
-  readonly #positions: readonly Position[];
+  readonly #positions: Position[];
   readonly #fetched: Fetched[] = [];
 
   constructor(cluster: Cluster, positions: readonly Position[], options: ReaderOptions) {
@@ -109,6 +109,11 @@ export class Reader {
 
   get positions(): readonly Position[] {
     return this.#positions;
+  }
+
+  /** Also reads this partition from the next fetch on. */
+  add(position: Position): void {
+    this.#positions.push(position);
   }
 
   /** Every position has reached its end offset. */
@@ -229,7 +234,7 @@ export class Reader {
 
   /** If the log start offset has passed the position, continues from there. A position beyond the end is an error. */
   async #moveIntoLog(position: Position, about: string): Promise<void> {
-    const topic = await this.#cluster.topic(position.topic);
+    const topic = await this.#cluster.topic(position.topic, false, [position.partition]);
     const first = (await listOffsets(this.#cluster, topic, earliestTimestamp, [position.partition])).get(
       position.partition,
     )!;

@@ -6,6 +6,7 @@ import { ErrorCode } from '../../../protocol';
 import { buildBatch, type NewRecord } from '../../../protocol/batch';
 import type { Cluster, Topic } from '../cluster';
 import { check, ResponseError } from '../errors';
+import { keylessPartition } from './keyless';
 import { type ProducerIdentity, requestProducerId, sendBatch } from './send-batch';
 
 /** Half of the default `max.message.bytes`. */
@@ -82,19 +83,19 @@ export class BatchingProducer {
   /**
    * Creates the topic if the broker does that automatically.
    *
-   * @param partition  A cached count that lacks this partition is refreshed.
+   * @param partition  A cached list that lacks this partition is refreshed.
    * @throws ResponseError, BrokerConnectionError
    */
-  async partitionCount(topic: string, partition = 0): Promise<number> {
-    const count = (await this.#topic(topic)).partitions.length;
-    if (partition < count) return count;
+  async partitions(topic: string, partition = 0): Promise<Topic['partitions']> {
+    const { partitions } = await this.#topic(topic);
+    if (partition < partitions.length) return partitions;
     this.#topics.delete(topic);
-    return (await this.#topic(topic)).partitions.length;
+    return (await this.#topic(topic)).partitions;
   }
 
   /** The partition for the next records without a key. */
-  nextPartition(partitionCount: number): number {
-    return this.#turn++ % partitionCount;
+  nextPartition(partitions: Topic['partitions']): number {
+    return keylessPartition(partitions, this.#turn++);
   }
 
   /**

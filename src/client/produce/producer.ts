@@ -2,8 +2,9 @@
 import { ErrorCode } from '../../../protocol';
 import { buildBatch, type CompressionCode, lastOffsetDeltaOf, type NewRecord } from '../../../protocol/batch';
 import { describeTopicConfig } from '../admin/topics';
-import type { Cluster, Topic } from '../cluster';
+import { type Cluster, isOffline, type Topic } from '../cluster';
 import { check, ResponseError } from '../errors';
+import { keylessPartition } from './keyless';
 import { partitionOf } from './partitioner';
 import { producerIdExchange, requestProducerId, sendBatch } from './send-batch';
 import type { TransactionSession } from './transaction-session';
@@ -86,7 +87,8 @@ export class Producer {
   /** Finds the topic, unless it is `known`. @throws ResponseError, BrokerConnectionError */
   async start(known?: Topic): Promise<void> {
     const { topic, partition, acks, allowAutoTopicCreation } = this.#options;
-    this.#topic = known ?? (await this.#cluster.topic(topic, allowAutoTopicCreation));
+    const needed = partition === null ? [] : [partition];
+    this.#topic = known ?? (await this.#cluster.topic(topic, allowAutoTopicCreation, needed));
     const count = this.#topic.partitions.length;
     if (partition !== null && partition >= count) {
       throw new ResponseError(
@@ -114,13 +116,17 @@ export class Producer {
    */
   async write(records: readonly ProducedRecord[]): Promise<readonly Written[]> {
     const byPartition = new Map<number, ProducedRecord[]>();
+    const turn = this.#turn++;
+    // Nothing is sent to an offline partition, so no response would show that it has returned.
+    if (this.#options.partition === null && isOffline(this.#topic!.partitions[turn % this.partitionCount]!))
+      await this.#cluster.retrying(() => this.#metadata(true));
     const count = this.partitionCount;
-    const turn = this.#turn++ % count;
+    const keyless = keylessPartition(this.#topic!.partitions, turn);
     for (const record of records) {
       const partition =
         this.#options.partition ??
         record.partition ??
-        (record.key === null ? turn : partitionOf(record.key, count));
+        (record.key === null ? keyless : partitionOf(record.key, count));
       const list = byPartition.get(partition);
       if (list === undefined) byPartition.set(partition, [record]);
       else list.push(record);

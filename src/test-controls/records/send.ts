@@ -33,7 +33,8 @@ export async function sendRecord(values: Sending, context: SendContext): Promise
     topic,
     acks: -1,
     compression: CompressionCode.none,
-    partition: record.partition ?? null,
+    // Records without a key keep their order, even while partition 0 is offline.
+    partition: record.partition ?? (record.key === null ? 0 : null),
     allowAutoTopicCreation: true,
     isIdempotent: context.mayFailOver,
   });

@@ -94,12 +94,13 @@ export async function serveLogs(logs: Readonly<Record<string, readonly Log[]>>, 
           const offset = Number(fetchOffset);
           fetches.push({ topic, offset, maxBytes });
           const all = recordsOf(topic, partition);
+          const records = all.slice(offset, offset + recordsPerFetch);
           return {
             partitionIndex: partition,
             errorCode: errors[`Fetch ${topic}`] ?? 0,
             highWatermark: all.length,
             abortedTransactions: null,
-            records: buildBatch({ baseOffset: offset, records: all.slice(offset, offset + recordsPerFetch) }),
+            records: records.length === 0 ? Buffer.alloc(0) : buildBatch({ baseOffset: offset, records }),
           };
         }),
       })),

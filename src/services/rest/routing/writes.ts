@@ -62,8 +62,9 @@ export async function writeAll(
     (max, write) => (write instanceof Error ? max : Math.max(max, write.partition ?? 0)),
     0,
   );
-  const count = await producer.partitionCount(topic, highest);
-  const keyless = producer.nextPartition(count);
+  const partitions = await producer.partitions(topic, highest);
+  const count = partitions.length;
+  const keyless = producer.nextPartition(partitions);
   const results = new Array<Acknowledgement | Error>(writes.length);
   let missingCount = writes.length;
   let onComplete = (): void => {};

@@ -67,19 +67,19 @@ async function produce(call: Call): Promise<ApiResponse> {
   const partition = named === null ? null : Number(named);
   return call.clients.use(call.caller, async ({ producer }) => {
     // Before a schema is registered for the topic.
-    const count = await producer.partitionCount(topic, partition ?? 0).catch((error) => {
+    const partitions = await producer.partitions(topic, partition ?? 0).catch((error) => {
       const failure = restErrorOf(error);
       if (failure.errorCode === RestErrorCode.FORBIDDEN) return failure;
       if (failure.errorCode !== RestErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw failure;
       throw new RestError(RestErrorCode.TOPIC_NOT_FOUND, `Topic ${topic} does not exist`);
     });
-    if (count instanceof Error)
+    if (partitions instanceof Error)
       return responseFor(
         call,
-        elements.map(() => count),
+        elements.map(() => partitions),
         { key: null, value: null },
       );
-    if (partition !== null && partition >= count) throw partitionNotFound(topic, partition);
+    if (partition !== null && partition >= partitions.length) throw partitionNotFound(topic, partition);
     const framings = { key: framingIn(body, 'key_framing'), value: framingIn(body, 'value_framing') };
     if (schemaTypeOf(format) === null && (framings.key ?? framings.value) !== null)
       throw badRequest('A framing needs a format that has a schema');
