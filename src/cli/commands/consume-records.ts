@@ -1,14 +1,12 @@
 /** Consumes topics indefinitely, standalone or as a group member, across broker restarts. */
 
-import { committedOffsets } from '../../client/admin/groups';
-import { latestTimestamp, listOffsets, offsetsByKey, partitionKey } from '../../client/admin/offsets';
 import type { Point } from '../../client/admin/points';
 import { type Cluster, pause } from '../../client/cluster';
-import { GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/consume/group-member';
-import { type Position, Reader, type ReadRecord } from '../../client/consume/reader';
+import { type Assigned, GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/consume/group-member';
+import { Reader, type ReadRecord } from '../../client/consume/reader';
 import { OutageRetry } from './outage-retry';
 import { readersOfOutput } from './pipe-readers';
-import { offsetsAt } from './points';
+import { StartPositions } from './start-positions';
 import { chosenPartitions } from './topic';
 
 export interface Consuming {
@@ -37,7 +35,7 @@ const POLL_MS = 500;
 const COMMIT_INTERVAL_MS = 5_000;
 
 /** What a loop needs to know about its end. */
-type Stop = Pick<Ending, 'begin' | 'isReached' | 'pollMs' | 'stop' | 'take'>;
+type Stop = Pick<Ending, 'begin' | 'isReached' | 'pollMs' | 'stop' | 'take' | 'unlessStopped'>;
 
 /** Decides when to stop: after a record count, an idle timeout, an interrupt, or when the output is closed. */
 export class Ending {
@@ -47,9 +45,11 @@ export class Ending {
   #left: number;
   #lastMs = performance.now();
   #signalNumber: number | null = null;
+  #onStop: (() => void) | null = null;
   readonly stop = (_signal?: string, signalNumber?: number): void => {
     this.#isStopped = true;
     this.#signalNumber = signalNumber ?? null;
+    this.#onStop?.();
   };
 
   /** @param idleMs  No idle timeout by default. */
@@ -84,6 +84,15 @@ export class Ending {
     this.#lastMs = performance.now();
   }
 
+  /** null: `stop` came first. The work then continues until its client is destroyed. Calls must not overlap. */
+  async unlessStopped<T>(work: () => Promise<T>): Promise<T | null> {
+    if (this.#isStopped) return null;
+    return new Promise<T | null>((resolve, reject) => {
+      this.#onStop = () => resolve(null);
+      work().then(resolve, reject);
+    });
+  }
+
   /** The leading records that fit within the remaining count. */
   take<T>(records: readonly T[]): readonly T[] {
     const taken = records.length > this.#left ? records.slice(0, this.#left) : records;
@@ -103,6 +112,7 @@ export class Ending {
       stop: this.stop,
       begin: () => this.begin(),
       take: (records) => records,
+      unlessStopped: (work) => this.unlessStopped(work),
     };
   }
 
@@ -123,19 +133,27 @@ export async function consumeRecords(
 }
 
 async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, ending: Stop): Promise<void> {
-  const { createsTopics, endsAtEnd, group, isolation, partitions, point, topics } = what;
+  const { createsTopics, endsAtEnd, isolation, partitions, topics } = what;
   const chosen = [];
   for (const name of topics) {
-    const topic = await cluster.topic(name, createsTopics);
+    const topic = await ending.unlessStopped(() => cluster.topic(name, createsTopics, []));
+    if (topic === null) return;
     chosen.push({ topic: name, partitions: chosenPartitions(topic, '--partitions', partitions) });
   }
-  const positions = await positionsOf(cluster, group, chosen, point, endsAtEnd);
+  const starts = new StartPositions(cluster, what, chosen);
+  const positions = await ending.unlessStopped(() => starts.find());
+  if (positions === null) return;
   await cluster.describe(topics);
   ending.begin();
   const reader = new Reader(cluster, positions, { isolation, waitMs: ending.pollMs });
   const retry = maxWaitOf(cluster, what);
-  while (!ending.isReached && !reader.isAtEnd) {
-    const records = await retry.attempt(() => reader.poll());
+  const poll = async (): Promise<readonly ReadRecord[]> => {
+    for (const position of await starts.find()) reader.add(position);
+    if (reader.positions.length === 0) await pause(ending.pollMs);
+    return reader.poll();
+  };
+  while (!ending.isReached && !(endsAtEnd && reader.isAtEnd)) {
+    const records = await retry.attempt(() => ending.unlessStopped(poll));
     if (!(await show(ending.take(records ?? [])))) ending.stop();
   }
 }
@@ -151,23 +169,33 @@ async function consumeInGroup(
   show: Show,
   ending: Stop,
 ): Promise<void> {
-  const { createsTopics, endsAtEnd, isolation, point, topics } = what;
-  for (const name of topics) await cluster.topic(name, createsTopics);
+  const { createsTopics, endsAtEnd, isolation, topics } = what;
+  // A consumer that cannot reach the end fails before it makes the group rebalance.
+  const needed = endsAtEnd ? undefined : [];
+  for (const name of topics) await ending.unlessStopped(() => cluster.topic(name, createsTopics, needed));
   const member = new GroupMember(cluster, group, topics);
   const retry = maxWaitOf(cluster, what);
   const printed: Printed = new Map();
   const readOnce = async (): Promise<boolean> => {
     const assigned = await member.join();
+    forgetUnassigned(printed, assigned);
+    const starts = new StartPositions(cluster, what, assigned);
+    const reader = new Reader(cluster, [], { isolation, waitMs: ending.pollMs });
+    const addPositions = async (): Promise<void> => {
+      for (const position of (await ending.unlessStopped(() => starts.find())) ?? []) {
+        const { partition, topic } = position;
+        // This skips records that were printed but not committed before an outage.
+        const offset = Math.max(position.offset, printed.get(`${topic} ${partition}`)?.offset ?? 0);
+        // Commit even if nothing was read, so that the next member starts here and not at a later end offset.
+        printed.set(`${topic} ${partition}`, { topic, partition, offset });
+        reader.add({ ...position, offset });
+      }
+    };
+    await addPositions();
     retry.found();
-    const positions = await positionsOf(cluster, group, assigned, point, endsAtEnd);
-    continueBehind(printed, positions);
-    // Commit even if nothing was read, so that the next member starts here and not at a later end offset.
-    for (const { offset, partition, topic } of positions)
-      printed.set(`${topic} ${partition}`, { topic, partition, offset });
     await cluster.describe(topics);
     ending.begin();
-    const reader = new Reader(cluster, positions, { isolation, waitMs: ending.pollMs });
-    return readGeneration(member, reader, what, show, ending, printed);
+    return readGeneration(member, reader, addPositions, what, show, ending, printed);
   };
   try {
     let isAtEnd = false;
@@ -181,23 +209,19 @@ async function consumeInGroup(
 /** Uncommitted offsets just past the printed records, by topic and partition. */
 type Printed = Map<string, { readonly topic: string; readonly partition: number; readonly offset: number }>;
 
-/**
- * Skips records that were printed but not committed before an outage. Partitions that now belong to another
- * member are left to that member.
- */
-function continueBehind(printed: Printed, positions: readonly Position[]): void {
-  const keys = new Set(positions.map(({ partition, topic }) => `${topic} ${partition}`));
+/** Partitions that now belong to another member are left to that member. */
+function forgetUnassigned(printed: Printed, assigned: readonly Assigned[]): void {
+  const keys = new Set(
+    assigned.flatMap(({ partitions, topic }) => partitions.map((index) => `${topic} ${index}`)),
+  );
   for (const key of printed.keys()) if (!keys.has(key)) printed.delete(key);
-  for (const position of positions) {
-    const { offset = 0 } = printed.get(`${position.topic} ${position.partition}`) ?? {};
-    position.offset = Math.max(position.offset, offset);
-  }
 }
 
 /** Reads until the generation ends (false) or all is done (true), and commits the printed records. */
 async function readGeneration(
   member: GroupMember,
   reader: Reader,
+  addPositions: () => Promise<void>,
   { commits = true, endsAtEnd }: Consuming,
   show: Show,
   ending: Stop,
@@ -212,6 +236,7 @@ async function readGeneration(
   let commitAtMs = performance.now() + COMMIT_INTERVAL_MS;
   // A member without partitions waits in case other members release some.
   while (!ending.isReached && !(endsAtEnd && reader.isAtEnd)) {
+    await addPositions();
     const records = ending.take(await reader.poll());
     if (await show(records)) {
       for (const { topic, partition, offset } of records)
@@ -230,26 +255,4 @@ async function readGeneration(
   }
   await commit();
   return true;
-}
-
-async function positionsOf(
-  cluster: Cluster,
-  group: string | null,
-  assigned: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
-  point: Point,
-  endsAtEnd: boolean,
-): Promise<readonly Position[]> {
-  const committed = offsetsByKey(group === null ? [] : await committedOffsets(cluster, group));
-  const positions: Position[] = [];
-  for (const { topic: name, partitions } of assigned) {
-    const [defaults, ends] = await cluster.retryingOn(name, async (topic) => [
-      await offsetsAt(cluster, topic, point, partitions),
-      endsAtEnd ? await listOffsets(cluster, topic, latestTimestamp, partitions) : null,
-    ]);
-    for (const partition of partitions) {
-      const offset = committed.get(partitionKey({ topic: name, partition })) ?? defaults.get(partition)!;
-      positions.push({ topic: name, partition, offset, endOffset: ends?.get(partition) ?? null });
-    }
-  }
-  return positions;
 }

@@ -41,10 +41,12 @@ export async function printTable(
   decoder: RecordDecoder | null,
   ending: Ending,
 ): Promise<void> {
-  const partitions = (await cluster.topic(topic)).partitions.map(({ index }) => ({
-    topic,
-    partition: index,
-  }));
+  const described = await ending.unlessStopped(() => cluster.topic(topic));
+  if (described === null) {
+    process.exitCode ||= ending.signalCode;
+    return;
+  }
+  const partitions = described.partitions.map(({ index }) => ({ topic, partition: index }));
   const sorter = new FileSorter(tmpdir(), SORT_SIZE_BYTES_MAX);
   const table = new TableFold(new SortingStore(sorter, ROWS_SIZE_BYTES_MAX), {
     atMs,

@@ -140,9 +140,11 @@ async function consume(
   try {
     if (argv.table) await printTable(session.cluster, topics[0]!, tableTimeOf(argv), decoder, ending);
     else await consumeRecords(session.cluster, what, show, ending);
+    if (endsAtEnd) process.exitCode ||= ending.signalCode;
     if (what.isDryRun) tellDryRun();
   } finally {
     ending.close();
+    session.cluster.destroy();
   }
 }
 

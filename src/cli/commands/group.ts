@@ -125,6 +125,7 @@ async function describe(session: Session, names: readonly string[]): Promise<voi
   for (const { group, partitions } of groups) {
     const all = await partitionsOfTopics(session.cluster, partitions);
     tellOmitted(group, all, partitions, () => 'the list and the lag leave out');
+    tellUnknownLag(group, partitions);
   }
 }
 
@@ -141,6 +142,17 @@ async function partitionsOfTopics(
 
 const NAMED_PARTITIONS_MAX = 10;
 
+const shortList = (names: readonly (number | string)[]): string =>
+  names.slice(0, NAMED_PARTITIONS_MAX).join(', ') + (names.length > NAMED_PARTITIONS_MAX ? ', ...' : '');
+
+function tellUnknownLag(group: string, partitions: GroupLag['partitions']): void {
+  const unknown = partitions.filter(({ endOffset, offset }) => offset !== null && endOffset === null);
+  if (unknown.length === 0) return;
+  tell(
+    `Warning: the lag of group ${group} leaves out ${counted(unknown.length, 'partition')} whose end offset is unavailable (${shortList(unknown.map(partitionName))})\n`,
+  );
+}
+
 /** As in `kafka-consumer-groups`, a partition without an offset gets no row. This names them on standard error. */
 function tellOmitted(
   group: string,
@@ -153,10 +165,8 @@ function tellOmitted(
   for (const { partition, topic } of all.filter((one) => !shownKeys.has(partitionKey(one))))
     omitted.set(topic, (omitted.get(topic) ?? new Set<number>()).add(partition));
   for (const [topic, indexes] of omitted) {
-    const named = [...indexes].slice(0, NAMED_PARTITIONS_MAX).join(', ');
-    const more = indexes.size > NAMED_PARTITIONS_MAX ? ', ...' : '';
     tell(
-      `Group ${group} has no committed offset in ${counted(indexes.size, 'partition')} of ${topic} (${named}${more}), which ${effectOn(topic)}\n`,
+      `Group ${group} has no committed offset in ${counted(indexes.size, 'partition')} of ${topic} (${shortList([...indexes])}), which ${effectOn(topic)}\n`,
     );
   }
 }
@@ -276,7 +286,7 @@ async function partitionsNamed(
 ): Promise<readonly TopicPartition[]> {
   const lists = args.map(async (word) => {
     const colon = word.indexOf(':');
-    const topic = await cluster.topic(colon < 0 ? word : word.slice(0, colon));
+    const topic = await cluster.topic(colon < 0 ? word : word.slice(0, colon), false, []);
     const indexes = chosenPartitions(topic, '--topic', colon < 0 ? undefined : word.slice(colon + 1));
     return indexes.map((partition) => ({ topic: topic.name, partition }));
   });

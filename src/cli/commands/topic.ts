@@ -328,7 +328,7 @@ async function addPartitions(
   if (num === undefined && total === undefined)
     throw new ArgumentError('Missing count: --num (partitions to add) or --total (the new total)');
   await eachTopic(session, argv.name, 'altered', async (name) => {
-    const { partitions } = await session.cluster.topic(name);
+    const { partitions } = await session.cluster.topic(name, false, []);
     await createPartitions(session.cluster, name, total ?? partitions.length + num!);
   });
 }
@@ -344,7 +344,11 @@ async function trim(
 ): Promise<void> {
   const { cluster } = session;
   const point = parseTarget(argv.to);
-  const topic = await cluster.topic(argv.name);
+  const topic = await cluster.topic(
+    argv.name,
+    false,
+    parsePartitions('--partitions', argv.partitions) ?? undefined,
+  );
   const indexes = chosenPartitions(topic, '--partitions', argv.partitions);
   const plan = await planTrim(cluster, topic, point, indexes);
   const trimmed = await (argv.dryRun ? checkTrim : applyTrim)(cluster, topic, plan);

@@ -92,7 +92,7 @@ export const consoleConsumerTool: Tool = {
     } finally {
       terminal.tell(`Processed a total of ${printer.count} messages\n`);
       if (options.has('enable-systest-events')) await terminal.print('shutdown_complete\n');
-      await cluster.close();
+      cluster.destroy();
     }
   },
 };

@@ -1,6 +1,7 @@
 /** `kafka-consumer-groups --reset-offsets`: plans new offsets, prints or exports them, and commits them. */
 
 import { readFile } from 'node:fs/promises';
+import { ErrorCode } from '../../../../protocol';
 import { describeConsumerGroup } from '../../../client/admin/group-descriptions';
 import { committedOffsets } from '../../../client/admin/groups';
 import {
@@ -8,6 +9,8 @@ import {
   logRanges,
   offsetsByKey,
   partitionKey,
+  partitionName,
+  partitionsWhere,
   type TopicPartition,
 } from '../../../client/admin/offsets';
 import { locate, type Target } from '../../../client/admin/points';
@@ -161,7 +164,7 @@ export async function partitionsNamed(
 ): Promise<readonly TopicPartition[]> {
   const partitions: TopicPartition[] = args.filter((word) => word.includes(':')).flatMap(partitionsIn);
   for (const word of args.filter((one) => !one.includes(':'))) {
-    const topic = await cluster.topic(word);
+    const topic = await cluster.topic(word, false, []);
     partitions.push(...topic.partitions.map(({ index }) => ({ topic: word, partition: index })));
   }
   return partitions;
@@ -171,6 +174,14 @@ export async function partitionsNamed(
 const within = (cluster: Cluster, moves: readonly Move[], terminal: Terminal): Promise<readonly Move[]> =>
   locateWithWarnings(cluster, moves, { kind: 'offsets', offsets: offsetsByKey(moves) }, terminal);
 
+/** As in Kafka's tool, the error names every partition without a leader. */
+async function checkLeaders(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<void> {
+  const leaderless = await partitionsWhere(cluster, partitions, ({ leaderId }) => leaderId < 0);
+  if (leaderless.length === 0) return;
+  const message = `The partitions "${leaderless.map(partitionName).join(',')}" have no leader`;
+  throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, 'Offset reset', message);
+}
+
 /** Prints the warnings in Kafka's words. */
 async function locateWithWarnings(
   cluster: Cluster,
@@ -178,6 +189,7 @@ async function locateWithWarnings(
   target: Target,
   terminal: Terminal,
 ): Promise<readonly Move[]> {
+  await cluster.retrying(() => checkLeaders(cluster, partitions));
   const moves = await locate(cluster, await logRanges(cluster, partitions), target);
   for (const { isAfterLastRecord, offset, outsideOffset, partition, topic } of moves) {
     if (isAfterLastRecord)

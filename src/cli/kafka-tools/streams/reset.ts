@@ -64,7 +64,10 @@ async function scopeOf(
     if (word.includes(':')) partitions.push(...partitionsIn(word));
     else
       partitions.push(
-        ...(await cluster.topic(word)).partitions.map(({ index }) => ({ topic: word, partition: index })),
+        ...(await cluster.topic(word, false, [])).partitions.map(({ index }) => ({
+          topic: word,
+          partition: index,
+        })),
       );
   }
   const known = new Set((await committedOffsets(cluster, group)).map(partitionKey));

@@ -178,7 +178,7 @@ async function alter(cluster: Cluster, options: TopicsArgs): Promise<void> {
   const total = options.whole('partitions')!;
   const assignment = assignmentOf(options.text('replica-assignment'));
   for (const name of await existing(cluster, options)) {
-    const { partitions } = await cluster.topic(name);
+    const { partitions } = await cluster.topic(name, false, []);
     const own = assignment.length === 0 ? null : assignment.slice(partitions.length);
     await createPartitions(cluster, name, total, own);
   }

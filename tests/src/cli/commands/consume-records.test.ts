@@ -1,0 +1,60 @@
+import type { EventEmitter } from 'node:events';
+import { consumeCommand, runConsume } from '../../../../src/cli/commands/consume';
+import { type Consuming, consumeRecords, Ending } from '../../../../src/cli/commands/consume-records';
+import { runCommand } from '../../../support/admin-broker';
+import { waitUntil } from '../../../support/wait';
+import { closeLogs, type Log, serveLogs } from '../../client/scripted-logs';
+
+afterEach(closeLogs);
+
+/** Returns the partition of each record. Partition 0 has no leader until a record is shown. */
+async function consume(options: Partial<Consuming>, ending: Ending): Promise<number[]> {
+  const logs: Log[] = [null, [1]];
+  const { cluster } = await serveLogs({ t: logs });
+  const what: Consuming = {
+    topics: ['t'],
+    partitions: undefined,
+    point: { kind: 'start', plus: 0 },
+    endsAtEnd: false,
+    isolation: 'read_uncommitted',
+    group: null,
+    ...options,
+  };
+  const shown: number[] = [];
+  const show = async (records: readonly { partition: number }[]): Promise<boolean> => {
+    shown.push(...records.map(({ partition }) => partition));
+    if (shown.length > 0) logs[0] = [1];
+    return true;
+  };
+  try {
+    await consumeRecords(cluster, what, show, ending);
+    return shown;
+  } finally {
+    ending.close();
+    cluster.destroy();
+  }
+}
+
+test('a consumer needs only the leaders of its own partitions', async () => {
+  expect(await consume({ partitions: '1', endsAtEnd: true }, new Ending())).toEqual([1]);
+});
+
+test('a consumer without an end adds a partition when it gets a leader', async () => {
+  expect(await consume({}, new Ending(2))).toEqual([1, 0]);
+});
+
+test.each(['-e', '-e -g g', '--table'])(
+  'a signal makes consume %s fail while it waits for a leader',
+  async (options) => {
+    const { cluster } = await serveLogs({ t: [null, [1]] });
+    const { port } = (await cluster.any()).address;
+    const listeners = process.listenerCount('SIGTERM');
+    const output = runCommand(
+      (all) => all.command('consume <topic...>', '', consumeCommand, (argv) => runConsume(argv as never)),
+      `consume t ${options} -b 127.0.0.1:${port}`.split(' '),
+    );
+    await waitUntil('the signal handler', () => process.listenerCount('SIGTERM') > listeners);
+    (process as EventEmitter).emit('SIGTERM', 'SIGTERM', 15);
+    expect(await output).toBe('exit 143\n');
+  },
+);
