@@ -40,6 +40,7 @@ type Stop = Pick<Ending, 'begin' | 'isReached' | 'pollMs' | 'stop' | 'take' | 'u
 /** Decides when to stop: after a record count, an idle timeout, an interrupt, or when the output is closed. */
 export class Ending {
   #isStopped = false;
+  #hasBegun = false;
   readonly #readers = readersOfOutput();
   readonly #idleMs: number;
   #left: number;
@@ -79,8 +80,13 @@ export class Ending {
     return Math.min(POLL_MS, this.#idleMs);
   }
 
-  /** Resets the idle timeout. */
+  get hasBegun(): boolean {
+    return this.#hasBegun;
+  }
+
+  /** Notes that reading begins, and resets the idle timeout. */
   begin(): void {
+    this.#hasBegun = true;
     this.#lastMs = performance.now();
   }
 

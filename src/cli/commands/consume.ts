@@ -140,7 +140,8 @@ async function consume(
   try {
     if (argv.table) await printTable(session.cluster, topics[0]!, tableTimeOf(argv), decoder, ending);
     else await consumeRecords(session.cluster, what, show, ending);
-    if (endsAtEnd) process.exitCode ||= ending.signalCode;
+    // Scripts of earlier releases get 0 when they stop a consumer that is reading.
+    if (endsAtEnd && !ending.hasBegun) process.exitCode ||= ending.signalCode;
     if (what.isDryRun) tellDryRun();
   } finally {
     ending.close();

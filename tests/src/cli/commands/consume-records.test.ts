@@ -1,6 +1,8 @@
 import type { EventEmitter } from 'node:events';
 import { consumeCommand, runConsume } from '../../../../src/cli/commands/consume';
 import { type Consuming, consumeRecords, Ending } from '../../../../src/cli/commands/consume-records';
+import { StartPositions } from '../../../../src/cli/commands/start-positions';
+import type { Cluster } from '../../../../src/client/cluster';
 import { runCommand } from '../../../support/admin-broker';
 import { waitUntil } from '../../../support/wait';
 import { closeLogs, type Log, serveLogs } from '../../client/scripted-logs';
@@ -43,18 +45,41 @@ test('a consumer without an end adds a partition when it gets a leader', async (
   expect(await consume({}, new Ending(2))).toEqual([1, 0]);
 });
 
+test('the first positions include a partition whose election is under way', async () => {
+  let readCount = 0;
+  const { cluster } = await serveLogs({
+    get t() {
+      return [++readCount < 4 ? null : [1]];
+    },
+  });
+  const options = { group: null, point: { kind: 'start', plus: 0 }, endsAtEnd: false } as const;
+  const starts = new StartPositions(cluster, options, [{ topic: 't', partitions: [0] }]);
+  expect(await starts.find()).toEqual([{ topic: 't', partition: 0, offset: 0, endOffset: null }]);
+});
+
+async function interrupt(cluster: Cluster, options: string, isDue: () => boolean): Promise<string> {
+  const { port } = (await cluster.any()).address;
+  const output = runCommand(
+    (all) => all.command('consume <topic...>', '', consumeCommand, (argv) => runConsume(argv as never)),
+    `consume t ${options} -b 127.0.0.1:${port}`.split(' '),
+  );
+  await waitUntil('the moment for the signal', isDue);
+  (process as EventEmitter).emit('SIGTERM', 'SIGTERM', 15);
+  return output;
+}
+
 test.each(['-e', '-e -g g', '--table'])(
   'a signal makes consume %s fail while it waits for a leader',
   async (options) => {
     const { cluster } = await serveLogs({ t: [null, [1]] });
-    const { port } = (await cluster.any()).address;
     const listeners = process.listenerCount('SIGTERM');
-    const output = runCommand(
-      (all) => all.command('consume <topic...>', '', consumeCommand, (argv) => runConsume(argv as never)),
-      `consume t ${options} -b 127.0.0.1:${port}`.split(' '),
+    expect(await interrupt(cluster, options, () => process.listenerCount('SIGTERM') > listeners)).toBe(
+      'exit 143\n',
     );
-    await waitUntil('the signal handler', () => process.listenerCount('SIGTERM') > listeners);
-    (process as EventEmitter).emit('SIGTERM', 'SIGTERM', 15);
-    expect(await output).toBe('exit 143\n');
   },
 );
+
+test('a signal ends consume -e with 0 once it reads, as in earlier releases', async () => {
+  const { cluster, fetches } = await serveLogs({ t: [[1]] }, { recordsPerFetch: 0 });
+  expect(await interrupt(cluster, '-e', () => fetches.length > 0)).toBe('');
+});
