@@ -81,7 +81,11 @@ async function topicLines({ bootstrapServers }: Broker): Promise<string[]> {
       ).map(({ configName, configValue }) => `${configName}=${configValue}`);
       lines.push(`topic ${topic} ${configs.sort().join(' ')}`);
       const { partitions } = (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]!;
-      const committed = (await admin.fetchOffsets({ groupId: 'shipping', topics: [topic] }))[0]!.partitions;
+      // After a rewind, the coordinator waits for the leaders, and KafkaJS's admin client does not retry that error.
+      const [fetched] = await waitUntil('the committed offsets', () =>
+        admin.fetchOffsets({ groupId: 'shipping', topics: [topic] }),
+      );
+      const committed = fetched!.partitions;
       const ranges = (await admin.fetchTopicOffsets(topic)).sort((a, b) => a.partition - b.partition);
       for (const { high, low, partition } of ranges) {
         const { replicas } = partitions.find(({ partitionId }) => partitionId === partition)!;

@@ -32,4 +32,6 @@ testIf(isLinux)(
     expect(storedBytes).toBeGreaterThan(1.1 * storageBytes);
     expect(peakKib * 1024).toBeLessThan(TOTAL_BYTES);
   },
+  // KafkaJS computes the checksums of hundreds of megabytes in JavaScript.
+  600_000,
 );
