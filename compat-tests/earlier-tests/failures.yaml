@@ -283,3 +283,9 @@
   test: ': mvn'
   differs: exit code 1 after 1[12] tests
   internal: Maven fails because of the test in the previous entry.
+
+- releases: ff6f9f6b
+  part: src/main.slow
+  test: errors of the user have a message of one line
+  differs: '^- (directory in use: exit 1 .* running broker): (stop it .*)\n\+ \1 or command: wait for it, \2\n$'
+  wording: A command can hold the lock of a data directory too.
