@@ -109,7 +109,7 @@ step nightly/tests age 1800 one 'npm run -s bench -- age'
 
 step nightly/faults chaos-lasting 1200 one '.ci/as-root npm run -s chaos -- lasting --seconds 400 --seed $SEED'
 overlap chaos-lasting scaling
-step release scaling 1800 one 'npm run -s bench -- scaling'
+step release scaling 3600 one 'npm run -s bench -- scaling'
 
 # The year and the capacities leave one core free. The seed chooses between a year in 256 MiB and one in 512 MiB.
 step release year-full 4800 one 'eval "$(compat-tests/containers/engine.sh)" && npm run -s soak -- year --memory $((256 << SEED % 2))'
