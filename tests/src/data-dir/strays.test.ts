@@ -3,6 +3,7 @@ import { NO_IDENTITY, promised, withStore } from '../../../src/data-dir/offline-
 import { dropStrays, listStrays, planRestoration, restoreStrays } from '../../../src/data-dir/strays';
 import { strayTopicId } from '../../../src/metadata/strays';
 import { copyLog } from '../../../src/partition/copies/local-copy';
+import { savedStateOf } from '../../../src/partition/log/saved-state';
 import { type Inspection, inspectDirectory } from '../../../storage';
 import { MovingCluster } from '../../support/moving-cluster';
 
@@ -131,4 +132,24 @@ test('a topic that is deleted while a broker is down is deleted there, also afte
   await cluster.until(cluster.launch(3));
   await cluster.stop(3);
   expect((await inspect(cluster, 3)).inspection.logs).toHaveLength(1);
+});
+
+test('a copy of a log keeps whether its transactions were checked', async () => {
+  const cluster = await withReturnedDisk();
+  const opened = await inspect(cluster, 3);
+  const [plan] = await cluster.until(planRestoration(opened, listStrays(opened), { topicName: 't' }));
+  const marks: boolean[] = [];
+  await cluster.until(
+    withStore(cluster.node(3).machine.host, NO_IDENTITY, async (store) => {
+      const from = store.log(plan!.stray)!;
+      for (const isChecked of [false, true]) {
+        from.saveState(from.lastIndex, savedStateOf(from).bytes, isChecked);
+        const to = store.create({ ...from.key, topicId: strayTopicId(from, 1 + marks.length) }, from.config);
+        store.flush();
+        await promised((done) => copyLog({ from, to }, null, (error) => done(error, undefined)));
+        marks.push(to.savedState!.isChecked === true);
+      }
+    }),
+  );
+  expect(marks).toEqual([false, true]);
 });
