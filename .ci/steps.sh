@@ -45,7 +45,7 @@ seeded nightly/fuzzers fuzz 900 one 'npm run -s fuzz -- frames --oracle' '--coun
 seeded nightly/fuzzers fuzz-unauthenticated 900 one 'npm run -s fuzz -- unauthenticated --oracle' '--frames 25000 --seed 1' '--frames 125000 --seed $SEED'
 # With so few seeds, a second worker would spend most of its time compiling the broker's code.
 seeded nightly/sim-cluster sim-brokers 1800 seeds 'npm run -s sim -- brokers' '--seeds 6 --workers 1' '--seeds 60 --first $FIRST_SEED'
-seeded nightly/sim-general sim-general 3000 seeds 'npm run -s sim -- general' '--seeds 12 --workers 1' '--seconds 1800 --first $FIRST_SEED --coverage'
+seeded nightly/sim-general sim-general 3000 seeds 'npm run -s sim -- general' '--seeds 12 --workers 1' '--seeds 800 --first $FIRST_SEED --coverage'
 seeded nightly/sim-features sim-shares 1800 seeds 'npm run -s sim -- shares' '--seeds 2 --workers 1' '--seeds 12 --first $FIRST_SEED'
 seeded nightly/sim-features sim-storage 1800 seeds 'npm run -s sim -- storage' '--seeds 120 --workers 1' '--seeds 500 --first $FIRST_SEED'
 seeded nightly/sim-cluster sim-liveness 1800 seeds 'npm run -s sim -- liveness' '--seeds 5 --workers 1' '--seeds 40 --first $FIRST_SEED'
