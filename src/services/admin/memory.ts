@@ -12,7 +12,7 @@ const LISTING_FACTORS: Readonly<Record<Listing, readonly (readonly [MemoryLimitK
   subjects: [['max.registry.memory.bytes', 0.5]],
   // A scrape is written in pieces, and keeps only the ids of groups and a few values for each partition.
   metrics: [
-    ['max.group.memory.bytes', 0.08],
+    ['max.group.memory.bytes', 0.2],
     ['max.topic.memory.bytes', 0.08],
   ],
 };

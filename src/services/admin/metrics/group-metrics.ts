@@ -1,6 +1,5 @@
 /** Metrics of the consumer groups that the brokers of this process coordinate, with the names of kafka_exporter. */
 import type { RunningBroker } from '../../../broker/broker';
-import type { GroupView } from '../../../coordinator/group/types';
 import { type ExportedGroup, ExportedGroups } from './exported-groups';
 import { type Family, type Sample, single } from './exposition';
 
@@ -94,8 +93,8 @@ function* each(
 const lags = ({ broker, group }: ExportedGroup): boolean =>
   [...placesOf(broker, group)].some(({ lag }) => lag > 0);
 
-function* placesOf(broker: RunningBroker, group: GroupView): Generator<PartitionKey> {
-  for (const [topic, offsets] of group.offsets) {
+function* placesOf(broker: RunningBroker, group: ExportedGroup['group']): Generator<PartitionKey> {
+  for (const [topic, offsets] of broker.services.groups.storedOffsets(group.groupId) ?? []) {
     const id = broker.services.metadata.image.topicsByName.get(topic)?.id;
     for (const [partition, { offset }] of offsets) {
       const end = id === undefined ? -1 : endOf(broker, id, partition);

@@ -1,3 +1,5 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import type { RunningBroker } from '../../../../../src/broker/broker';
 import { defaultBrokerConfig } from '../../../../../src/config/broker-config';
 import { ExportedGroups } from '../../../../../src/services/admin/metrics/exported-groups';
@@ -60,4 +62,26 @@ test.each([0, 1, 4, 5])('with a limit of %d offsets, no group that lags is omitt
   const whole = [...groups.values()].filter(({ hasOnlyTotals }) => !hasOnlyTotals);
   expect(idsOf(groups)).toBe('abcdevwxyz'.slice(0, 5 + limit));
   expect(whole.map(({ group }) => group.groupId).join('')).toBe('vwxyz'.slice(0, limit));
+});
+
+test('by default a scrape keeps less than 80 bytes for an empty group', () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  const liveBytes = (): number => {
+    collect();
+    return process.memoryUsage().heapUsed;
+  };
+  const ids = Array.from({ length: 250_000 }, (_, at) => `g${at}`);
+  const offsets = new Map();
+  function* views() {
+    for (const groupId of ids) yield { groupId, state: 'Empty', memberCount: 0, offsets };
+  }
+  const groups = new ExportedGroups(
+    defaultBrokerConfig().int('admin.metrics.empty.group.offsets'),
+    () => false,
+  );
+  const beforeBytes = liveBytes();
+  Array.from(groups.choose([{ services: { groups: { views } } } as unknown as RunningBroker]));
+  expect((liveBytes() - beforeBytes) / ids.length).toBeLessThan(80);
+  expect(groups.countByState.get('Empty')).toBe(ids.length);
 });
