@@ -153,6 +153,7 @@ const jestSuite = (mode: 'live' | 'plain'): Suite => ({
         const isRight = test.startsWith('fails')
           ? failure?.startsWith('Error: on purpose')
           : failure === null;
+        // This only counts a test that jest did not run, which would otherwise be reported as passed.
         if (isSkipped) report.skip(`seed ${seed}: ${test}`, 'jest skipped it');
         else if (isRight) report.pass(`seed ${seed}: ${test}`);
         else report.fail(`seed ${seed}: ${test}`, failure ?? 'it passed');
