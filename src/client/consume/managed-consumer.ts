@@ -57,6 +57,7 @@ export interface Snapshot {
 
 /** Another member's join waits for the next heartbeat. */
 const HEARTBEAT_MS = 1_000;
+const LOOK_UP_MS = 250;
 const AUTO_COMMIT_MS = 5_000;
 const CLOSE_TIMEOUT_MS = 5_000;
 
@@ -79,6 +80,7 @@ export class ManagedConsumer {
   #describedMs = 0;
   #committedMs = performance.now();
   #timer: NodeJS.Timeout | null = null;
+  #lookUpTimer: NodeJS.Timeout | null = null;
   /** Operations run one at a time. */
   #last: Promise<unknown> = Promise.resolve();
 
@@ -216,6 +218,7 @@ export class ManagedConsumer {
     this.#isClosed = true;
     this.#version++;
     clearTimeout(this.#timer ?? undefined);
+    clearTimeout(this.#lookUpTimer ?? undefined);
     const destroy = (): void => {
       this.#control.destroy();
       this.fetcher.destroy();
@@ -274,12 +277,24 @@ export class ManagedConsumer {
     const unknown = () => [...this.#assigned.values()].filter(({ offset }) => offset === null);
     if (unknown().length === 0) return;
     const committed = await committedOffsets(this.#control, this.#options.group);
-    this.#move(committed.filter((one) => this.#assigned.get(partitionKey(one))?.offset === null));
-    // An offline partition gets its position in a later read.
+    const found = committed.filter((one) => this.#assigned.get(partitionKey(one))?.offset === null);
+    if (found.length > 0) this.#move(found);
     const offline = new Set(
       await this.#control.retrying(() => partitionsWhere(this.#control, unknown(), isOffline)),
     );
+    if (offline.size > 0 && this.#options.offsetReset === 'latest') this.#scheduleLookUp();
     await this.#reset(unknown().filter((one) => !offline.has(one)));
+  }
+
+  /** Finds the end of an offline partition when it returns. Waiting for the next read would skip the records until then. */
+  #scheduleLookUp(): void {
+    if (this.#lookUpTimer !== null || this.#isClosed) return;
+    const lookUp = (): void => {
+      this.#lookUpTimer = null;
+      // A lasting error is reported by the next read.
+      this.#run(() => this.#findPositions()).catch(() => this.#scheduleLookUp());
+    };
+    this.#lookUpTimer = setTimeout(lookUp, LOOK_UP_MS).unref();
   }
 
   async #reset(partitions: readonly TopicPartition[]): Promise<void> {

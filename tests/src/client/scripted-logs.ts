@@ -2,8 +2,11 @@
 import {
   ErrorCode,
   type FetchRequest,
+  type JoinGroupRequest,
   type ListOffsetsRequest,
   type MetadataRequest,
+  type OffsetCommitRequest,
+  type SyncGroupRequest,
   type ValueOf,
   zeroUuid,
 } from '../../../protocol';
@@ -16,11 +19,17 @@ import { type Script, scriptedBroker } from '../../support/scripted-broker';
 export type Log = readonly (NewRecord | number)[] | null;
 
 export interface LogOptions {
-  /** Error codes by request, such as `Fetch orders`. `close` drops the connection of a ListOffsets request. */
+  /**
+   * Error codes by request, such as `Fetch orders`, or `Fetch orders-0` for one partition. `close` drops the connection of
+   * a ListOffsets or Fetch request.
+   */
   readonly errors?: Readonly<Record<string, number | 'close'>>;
   /** The offsets of every group in the topic `in`, by partition. */
   readonly committed?: readonly number[];
   readonly recordsPerFetch?: number;
+  readonly timeoutMs?: number;
+  /** Whether a partition lacks its leader because a broker is down, instead of during an election. */
+  readonly isOffline?: boolean;
 }
 
 type Bytes = string | Buffer | null;
@@ -52,14 +61,14 @@ function offsetIn(records: readonly NewRecord[], timestamp: number): number {
     : records.findIndex((one) => one.timestamp >= timestamp);
 }
 
-const describePartitions = (logs: readonly Log[] = []) =>
+const describePartitions = (logs: readonly Log[] = [], isOffline = false) =>
   logs.map((log, partitionIndex) => ({
     errorCode: 0,
     partitionIndex,
     leaderId: log === null ? -1 : 1,
     replicaNodes: [1],
     isrNodes: [1],
-    offlineReplicas: [],
+    offlineReplicas: log === null && isOffline ? [1] : [],
   }));
 
 function groupScripts(node: object, { committed = [], errors = {} }: LogOptions): Record<number, Script> {
@@ -78,33 +87,66 @@ function groupScripts(node: object, { committed = [], errors = {} }: LogOptions)
   };
 }
 
+/** A group with one member. `events` receives its joins, commits and departures. */
+function memberScripts(events: string[]): Record<number, Script> {
+  const noted = (event: string, response: object): object => {
+    events.push(event);
+    return { errorCode: 0, ...response };
+  };
+  return {
+    8: ({ topics }: ValueOf<typeof OffsetCommitRequest>) => {
+      const offsets = topics[0]!.partitions.map((one) => `${one.partitionIndex}:${one.committedOffset}`);
+      return noted(`commit ${offsets.sort()}`, { topics: [] });
+    },
+    11: ({ protocols: [protocol] }: ValueOf<typeof JoinGroupRequest>) => {
+      const members = [{ memberId: 'm', metadata: protocol!.metadata }];
+      return noted('join', {
+        generationId: 1,
+        protocolName: protocol!.name,
+        leader: 'm',
+        memberId: 'm',
+        members,
+      });
+    },
+    12: () => ({ errorCode: 0 }),
+    13: () => noted('leave', { members: [] }),
+    14: ({ assignments }: ValueOf<typeof SyncGroupRequest>) => ({ errorCode: 0, ...assignments[0] }),
+  };
+}
+
 export async function serveLogs(logs: Readonly<Record<string, readonly Log[]>>, options: LogOptions = {}) {
-  const { errors = {}, recordsPerFetch = 10_000 } = options;
+  const { errors = {}, recordsPerFetch = 10_000, timeoutMs = 30_000 } = options;
+  const groupEvents: string[] = [];
   const node = { nodeId: 1, host: '127.0.0.1', port: 0 };
   const fetches: { topic: string; offset: number; maxBytes: number }[] = [];
   const recordsOf = (topic: string, partition: number) =>
     logs[topic]![partition]!.map((one) => (typeof one === 'number' ? record(one, null) : one));
   const broker = await scriptedBroker({
     ...groupScripts(node, options),
-    1: ({ maxBytes, topics }: ValueOf<typeof FetchRequest>) => ({
-      errorCode: 0,
-      responses: topics.map(({ partitions, topic }) => ({
-        topic,
-        partitions: partitions.map(({ fetchOffset, partition }) => {
-          const offset = Number(fetchOffset);
-          fetches.push({ topic, offset, maxBytes });
-          const all = recordsOf(topic, partition);
-          const records = all.slice(offset, offset + recordsPerFetch);
-          return {
-            partitionIndex: partition,
-            errorCode: errors[`Fetch ${topic}`] ?? 0,
-            highWatermark: all.length,
-            abortedTransactions: null,
-            records: records.length === 0 ? Buffer.alloc(0) : buildBatch({ baseOffset: offset, records }),
-          };
-        }),
-      })),
-    }),
+    ...memberScripts(groupEvents),
+    1: ({ maxBytes, topics }: ValueOf<typeof FetchRequest>) =>
+      errors[`Fetch ${topics[0]!.topic}`] === 'close'
+        ? 'close'
+        : {
+            errorCode: 0,
+            responses: topics.map(({ partitions, topic }) => ({
+              topic,
+              partitions: partitions.map(({ fetchOffset, partition }) => {
+                const offset = Number(fetchOffset);
+                fetches.push({ topic, offset, maxBytes });
+                const all = recordsOf(topic, partition);
+                const records = all.slice(offset, offset + recordsPerFetch);
+                return {
+                  partitionIndex: partition,
+                  errorCode: errors[`Fetch ${topic}-${partition}`] ?? errors[`Fetch ${topic}`] ?? 0,
+                  highWatermark: all.length,
+                  abortedTransactions: null,
+                  records:
+                    records.length === 0 ? Buffer.alloc(0) : buildBatch({ baseOffset: offset, records }),
+                };
+              }),
+            })),
+          },
     2: ({ topics }: ValueOf<typeof ListOffsetsRequest>) => {
       const { name, partitions } = topics[0]!;
       const errorCode = errors[`ListOffsets ${name}`] ?? 0;
@@ -124,12 +166,12 @@ export async function serveLogs(logs: Readonly<Record<string, readonly Log[]>>, 
         topicId: `${Object.keys(logs).indexOf(name) + 1}`.padStart(zeroUuid.length, zeroUuid),
         isInternal: name.endsWith('.internal'),
         errorCode: errors[`Metadata ${name}`] ?? (name in logs ? 0 : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
-        partitions: describePartitions(logs[name]),
+        partitions: describePartitions(logs[name], options.isOffline),
       })),
     }),
   });
   node.port = broker.port;
-  const cluster = new Cluster({ bootstrap: [node], clientId: 'test', timeoutMs: 30_000 });
+  const cluster = new Cluster({ bootstrap: [node], clientId: 'test', timeoutMs });
   open.push(cluster, broker);
-  return { cluster, fetches };
+  return { cluster, fetches, groupEvents, requests: broker.requests };
 }

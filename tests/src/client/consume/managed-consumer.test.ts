@@ -1,0 +1,69 @@
+import { ErrorCode } from '../../../../protocol';
+import { ManagedConsumer } from '../../../../src/client/consume/managed-consumer';
+import { waitUntil } from '../../../support/wait';
+import { closeLogs, type Log, serveLogs } from '../scripted-logs';
+
+const consumers: ManagedConsumer[] = [];
+afterEach(async () => {
+  for (const consumer of consumers.splice(0)) await consumer.close();
+  await closeLogs();
+});
+
+const [LIST_OFFSETS, OFFSET_FETCH] = ['2 ', '9 '];
+
+/** Starts at the end of a topic whose partition 0 is offline. */
+async function startConsumer(way: 'subscription' | 'assignment') {
+  const logs: Log[] = [null, [1]];
+  const errors: Record<string, number> = {};
+  const { cluster, requests } = await serveLogs({ t: logs }, { errors, isOffline: true });
+  const options = {
+    group: 'g',
+    offsetReset: 'latest',
+    isAutoCommit: false,
+    metadataAgeMsMax: 5_000,
+  } as const;
+  const consumer = new ManagedConsumer(cluster, cluster, options);
+  consumers.push(consumer);
+  if (way === 'subscription') await consumer.subscribe(['t']);
+  else await consumer.assign([0, 1].map((partition) => ({ topic: 't', partition })));
+  const snapshot = await consumer.snapshot();
+  const awaitRequests = (api: string, count: number) => {
+    const from = requests.length;
+    return waitUntil(
+      'more requests',
+      () => requests.slice(from).filter((one) => one.startsWith(api)).length >= count,
+    );
+  };
+  return { awaitRequests, consumer, errors, logs, snapshot };
+}
+
+test.each(['subscription', 'assignment'] as const)(
+  'a consumer with a %s gets what is written between the return of a partition and its next read',
+  async (way) => {
+    const { awaitRequests, consumer, logs } = await startConsumer(way);
+    logs[0] = [1];
+    await awaitRequests(LIST_OFFSETS, 1);
+    logs[0] = [1, 2];
+    expect((await consumer.snapshot()).positions.map(({ offset }) => offset)).toEqual([1, 1]);
+  },
+);
+
+test('waiting for an offline partition does not cancel a read of the others', async () => {
+  const { awaitRequests, snapshot } = await startConsumer('assignment');
+  await awaitRequests(OFFSET_FETCH, 2);
+  expect([snapshot.positions, snapshot.isStale()]).toEqual([
+    [{ topic: 't', partition: 1, offset: 1 }],
+    false,
+  ]);
+});
+
+test('a failed look-up of the position is repeated', async () => {
+  const { awaitRequests, consumer, errors, logs } = await startConsumer('assignment');
+  errors['ListOffsets t'] = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  logs[0] = [1];
+  await awaitRequests(LIST_OFFSETS, 1);
+  errors['ListOffsets t'] = ErrorCode.NONE;
+  await awaitRequests(LIST_OFFSETS, 1);
+  logs[0] = [1, 2];
+  expect((await consumer.snapshot()).positions.map(({ offset }) => offset)).toEqual([1, 1]);
+});
