@@ -156,12 +156,19 @@ async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, endin
   const poll = async (): Promise<readonly ReadRecord[]> => {
     for (const position of await starts.find()) reader.add(position);
     if (reader.positions.length === 0) await pause(ending.pollMs);
-    return reader.poll();
+    return pollReader(reader, what);
   };
   while (!ending.isReached && !(endsAtEnd && reader.isAtEnd)) {
     const records = await retry.attempt(() => ending.unlessStopped(poll));
     if (!(await show(ending.take(records ?? [])))) ending.stop();
   }
+}
+
+/** A consumer with an end cannot finish without its last partitions, so their absence counts as an outage. */
+async function pollReader(reader: Reader, { endsAtEnd }: Consuming): Promise<readonly ReadRecord[]> {
+  const records = await reader.poll();
+  if (endsAtEnd && records.length === 0 && reader.outage !== null) throw reader.outage;
+  return records;
 }
 
 /** A consumer that follows the log waits for its brokers indefinitely. */
@@ -182,7 +189,7 @@ async function consumeInGroup(
   const member = new GroupMember(cluster, group, topics);
   const retry = maxWaitOf(cluster, what);
   const printed: Printed = new Map();
-  const readOnce = async (): Promise<boolean> => {
+  const readOnce = async (): Promise<Outcome> => {
     const assigned = await member.join();
     forgetUnassigned(printed, assigned);
     const starts = new StartPositions(cluster, what, assigned);
@@ -201,11 +208,18 @@ async function consumeInGroup(
     retry.found();
     await cluster.describe(topics);
     ending.begin();
-    return readGeneration(member, reader, addPositions, what, show, ending, printed);
+    // A failed fetch is no reason to join again: the other partitions may still be readable.
+    const fetching = maxWaitOf(cluster, what);
+    const poll = async (): Promise<readonly ReadRecord[]> => {
+      await addPositions();
+      return pollReader(reader, what);
+    };
+    return readGeneration(member, reader, () => fetching.attempt(poll), what, show, ending, printed);
   };
   try {
-    let isAtEnd = false;
-    while (!ending.isReached && !isAtEnd) isAtEnd = (await retry.attempt(readOnce)) ?? false;
+    let outcome: Outcome = 'rejoin';
+    while (!ending.isReached && outcome === 'rejoin') outcome = (await retry.attempt(readOnce)) ?? 'rejoin';
+    if (typeof outcome === 'object') throw outcome.error;
   } finally {
     // An unreachable broker removes the member after the session timeout.
     if (!retry.isWaiting) await member.leave();
@@ -223,16 +237,19 @@ function forgetUnassigned(printed: Printed, assigned: readonly Assigned[]): void
   for (const key of printed.keys()) if (!keys.has(key)) printed.delete(key);
 }
 
-/** Reads until the generation ends (false) or all is done (true), and commits the printed records. */
+/** An error is final: the fetches have used up their retries. */
+type Outcome = 'rejoin' | 'done' | { readonly error: unknown };
+
+/** Reads until the generation ends, all is done or a poll fails, and commits the printed records. */
 async function readGeneration(
   member: GroupMember,
   reader: Reader,
-  addPositions: () => Promise<void>,
+  poll: () => Promise<readonly ReadRecord[] | null>,
   { commits = true, endsAtEnd }: Consuming,
   show: Show,
   ending: Stop,
   printed: Printed,
-): Promise<boolean> {
+): Promise<Outcome> {
   const commit = async (): Promise<void> => {
     if (!commits) return;
     await member.commit([...printed.values()]);
@@ -242,8 +259,13 @@ async function readGeneration(
   let commitAtMs = performance.now() + COMMIT_INTERVAL_MS;
   // A member without partitions waits in case other members release some.
   while (!ending.isReached && !(endsAtEnd && reader.isAtEnd)) {
-    await addPositions();
-    const records = ending.take(await reader.poll());
+    let records: readonly ReadRecord[];
+    try {
+      records = ending.take((await poll()) ?? []);
+    } catch (error) {
+      await commit();
+      return { error };
+    }
     if (await show(records)) {
       for (const { topic, partition, offset } of records)
         printed.set(`${topic} ${partition}`, { topic, partition, offset: offset + 1 });
@@ -257,8 +279,8 @@ async function readGeneration(
     heartbeatAtMs = performance.now() + HEARTBEAT_INTERVAL_MS;
     if (await member.heartbeat()) continue;
     await commit();
-    return false;
+    return 'rejoin';
   }
   await commit();
-  return true;
+  return 'done';
 }

@@ -18,7 +18,7 @@ import {
 import { earliestTimestamp, listOffsets } from '../admin/offsets';
 import type { Cluster } from '../cluster';
 import { pause } from '../cluster';
-import { check } from '../errors';
+import { check, ResponseError } from '../errors';
 import { BatchKinds, type FetchedPartition, fetchBatches } from './fetch-batches';
 
 export interface ReadRecord extends PlainRecord {
@@ -95,11 +95,17 @@ interface Fetched {
   readonly kinds: BatchKinds;
 }
 
+const isUnfinished = ({ endOffset, offset }: Position): boolean => endOffset === null || offset < endOffset;
+const subjectOf = ({ partition, topic }: Position): string => `Topic ${topic}, partition ${partition}`;
+const noLeader = (position: Position): Error =>
+  new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, subjectOf(position));
+
 export class Reader {
   readonly #cluster: Cluster;
   readonly #options: ReaderOptions;
   readonly #positions: Position[];
   readonly #fetched: Fetched[] = [];
+  readonly #unavailable = new Map<Position, Error>();
 
   constructor(cluster: Cluster, positions: readonly Position[], options: ReaderOptions) {
     this.#cluster = cluster;
@@ -118,7 +124,19 @@ export class Reader {
 
   /** Every position has reached its end offset. */
   get isAtEnd(): boolean {
-    return this.#positions.every(({ offset, endOffset }) => endOffset !== null && offset >= endOffset);
+    return !this.#positions.some(isUnfinished);
+  }
+
+  /** The partitions that the last fetch could not read. Later polls try them again. */
+  get unavailable(): readonly Position[] {
+    return [...this.#unavailable.keys()];
+  }
+
+  /** Why reading cannot go on, if only unavailable partitions are left to read; otherwise null. */
+  get outage(): Error | null {
+    const unfinished = this.#positions.filter(isUnfinished);
+    if (unfinished.length === 0 || unfinished.some((one) => !this.#unavailable.has(one))) return null;
+    return this.#unavailable.get(unfinished[0]!)!;
   }
 
   /**
@@ -159,7 +177,8 @@ export class Reader {
   }
 
   async #fetchAll(waitMs: number): Promise<void> {
-    const open = this.#positions.filter(({ offset, endOffset }) => endOffset === null || offset < endOffset);
+    this.#unavailable.clear();
+    const open = this.#positions.filter(isUnfinished);
     if (open.length === 0) return;
     const topics = [...new Set(open.map(({ topic }) => topic))];
     const view = await this.#cluster.describeOnce(topics);
@@ -171,6 +190,7 @@ export class Reader {
       if (!byLeader.has(leaderId)) byLeader.set(leaderId, []);
       byLeader.get(leaderId)!.push(position);
     }
+    for (const position of byLeader.get(-1) ?? []) this.#unavailable.set(position, noLeader(position));
     if (byLeader.delete(-1)) {
       this.#cluster.forget();
       this.#cluster.rotate();
@@ -178,21 +198,31 @@ export class Reader {
     }
     // With several leaders, one without new records must not delay those of the others.
     const fetchWaitMs = byLeader.size > 1 ? Math.min(waitMs, RETRY_PAUSE_MS) : waitMs;
-    await Promise.all(
+    const failures = await Promise.all(
       [...byLeader].map(async ([leaderId, positions]) => {
         try {
-          await this.#fetch(leaderId, positions, fetchWaitMs);
+          return await this.#fetch(leaderId, positions, fetchWaitMs);
         } catch (error) {
           // Another broker will soon lead these partitions.
           if (!this.#cluster.isReplaceable(error)) throw error;
+          for (const position of positions) this.#unavailable.set(position, error as Error);
           this.#cluster.forget();
           await pause(RETRY_PAUSE_MS);
+          return null;
         }
       }),
     );
+    // The records of the other partitions come first. A later fetch meets the error again.
+    const failure = failures.find((one) => one !== null);
+    if (failure !== undefined && this.#fetched.length === 0) throw failure;
   }
 
-  async #fetch(leaderId: number, positions: readonly Position[], waitMs: number): Promise<void> {
+  /** Returns the first retriable error of a partition, such as that of a damaged log. */
+  async #fetch(
+    leaderId: number,
+    positions: readonly Position[],
+    waitMs: number,
+  ): Promise<ResponseError | null> {
     const connection = await this.#cluster.broker(leaderId);
     const { isolation, partitionSizeBytesMax = PARTITION_SIZE_BYTES_MAX, sizeBytesMax } = this.#options;
     const { partitions } = await fetchBatches(connection, positions, {
@@ -201,11 +231,22 @@ export class Reader {
       sizeBytesMax: sizeBytesMax ?? Math.max(FETCH_SIZE_BYTES_MAX, partitionSizeBytesMax),
       partitionSizeBytesMax,
     });
-    for (const data of partitions) if (data.position !== undefined) await this.#take(data.position, data);
+    let failure: ResponseError | null = null;
+    for (const data of partitions) {
+      if (data.position === undefined) continue;
+      try {
+        await this.#take(data.position, data);
+      } catch (error) {
+        if (!(error instanceof ResponseError && error.isRetriable)) throw error;
+        this.#unavailable.set(data.position, error);
+        failure ??= error;
+      }
+    }
+    return failure;
   }
 
   async #take(position: Position, data: FetchedPartition): Promise<void> {
-    const about = `Topic ${position.topic}, partition ${position.partition}`;
+    const about = subjectOf(position);
     switch (data.errorCode) {
       case ErrorCode.NONE:
         break;
@@ -217,6 +258,7 @@ export class Reader {
       case ErrorCode.OFFSET_NOT_AVAILABLE:
       // A deleted topic is missing in the next view too.
       case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
+        this.#unavailable.set(position, noLeader(position));
         this.#cluster.forget();
         await pause(RETRY_PAUSE_MS);
         return;

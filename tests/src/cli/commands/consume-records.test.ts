@@ -1,4 +1,5 @@
 import type { EventEmitter } from 'node:events';
+import { ErrorCode } from '../../../../protocol';
 import { consumeCommand, runConsume } from '../../../../src/cli/commands/consume';
 import { type Consuming, consumeRecords, Ending } from '../../../../src/cli/commands/consume-records';
 import { StartPositions } from '../../../../src/cli/commands/start-positions';
@@ -9,19 +10,20 @@ import { closeLogs, type Log, serveLogs } from '../../client/scripted-logs';
 
 afterEach(closeLogs);
 
+const FROM_START: Consuming = {
+  topics: ['t'],
+  partitions: undefined,
+  point: { kind: 'start', plus: 0 },
+  endsAtEnd: false,
+  isolation: 'read_uncommitted',
+  group: null,
+};
+
 /** Returns the partition of each record. Partition 0 has no leader until a record is shown. */
 async function consume(options: Partial<Consuming>, ending: Ending): Promise<number[]> {
   const logs: Log[] = [null, [1]];
   const { cluster } = await serveLogs({ t: logs });
-  const what: Consuming = {
-    topics: ['t'],
-    partitions: undefined,
-    point: { kind: 'start', plus: 0 },
-    endsAtEnd: false,
-    isolation: 'read_uncommitted',
-    group: null,
-    ...options,
-  };
+  const what = { ...FROM_START, ...options };
   const shown: number[] = [];
   const show = async (records: readonly { partition: number }[]): Promise<boolean> => {
     shown.push(...records.map(({ partition }) => partition));
@@ -43,6 +45,55 @@ test('a consumer needs only the leaders of its own partitions', async () => {
 
 test('a consumer without an end adds a partition when it gets a leader', async () => {
   expect(await consume({}, new Ending(2))).toEqual([1, 0]);
+});
+
+/** Partition 0 fails after its first record, and returns when `returnsAfter` records have been shown. */
+async function consumeWithFault(options: Partial<Consuming>, errorCode: number, returnsAfter: number) {
+  const errors: Record<string, number> = {};
+  const logs = {
+    t: [
+      [1, 2],
+      [1, 2, 3, 4],
+    ],
+  };
+  const timeoutMs = returnsAfter === Number.POSITIVE_INFINITY ? 1_000 : 30_000;
+  const { cluster, groupEvents } = await serveLogs(logs, { errors, recordsPerFetch: 1, timeoutMs });
+  const shown: string[] = [];
+  const show = async (records: readonly { partition: number; offset: number }[]): Promise<boolean> => {
+    shown.push(...records.map(({ offset, partition }) => `${partition}:${offset}`));
+    errors['Fetch t-0'] = shown.length > 0 && shown.length < returnsAfter ? errorCode : 0;
+    return true;
+  };
+  const ending = new Ending(6);
+  const error = await consumeRecords(cluster, { ...FROM_START, ...options }, show, ending).catch(String);
+  ending.close();
+  return { error, shown: shown.join(' '), groupEvents };
+}
+
+describe.each([null, 'g'])('with the group %j', (group) => {
+  const faults = [
+    [ErrorCode.NOT_LEADER_OR_FOLLOWER, 'LEADER_NOT_AVAILABLE'],
+    [ErrorCode.KAFKA_STORAGE_ERROR, 'KAFKA_STORAGE_ERROR'],
+  ] as const;
+
+  test.each(faults)(
+    'consume -e reads the rest and fails if a partition keeps returning %i',
+    async (code, name) => {
+      expect(await consumeWithFault({ group, endsAtEnd: true }, code, Number.POSITIVE_INFINITY)).toEqual({
+        error: expect.stringMatching(`Topic t, partition 0: .*${name}`),
+        shown: '0:0 1:0 1:1 1:2 1:3',
+        groupEvents: group === null ? [] : ['join', 'commit 0:1,1:4', 'leave'],
+      });
+    },
+  );
+
+  test.each(faults)('a consumer continues a partition that has returned %i for a while', async (code) => {
+    for (const endsAtEnd of [true, false]) {
+      const { error, groupEvents, shown } = await consumeWithFault({ group, endsAtEnd }, code, 5);
+      expect([error, shown]).toEqual([undefined, '0:0 1:0 1:1 1:2 1:3 0:1']);
+      expect(groupEvents.filter((event) => event === 'join')).toHaveLength(group === null ? 0 : 1);
+    }
+  });
 });
 
 test('the first positions include a partition whose election is under way', async () => {
