@@ -73,6 +73,10 @@ test.each([
   ['produce written --json', 0, /"partition": ?1/],
   ['produce read -p 0 --timeout 2000', 1, NO_LEADER],
   ['kafka-console-producer --topic written', 0, /^$/],
+  ['perf produce written --records 20 --size 9000 --timeout 2000', 0, /\b20\b/],
+  ['perf consume read --records 2 --timeout 2000', 0, /\b2\b/],
+  ['perf consume read --timeout 2000', 1, NO_LEADER],
+  ['kafka-consumer-perf-test --topic read --num-records 2 --command-config FILE', 0, /, 2, /],
   ['topic trim written --partitions 2 --to 1', 0, /written +2 +1/],
   ['topic trim read --to end --timeout 2000', 1, NO_LEADER],
   ['topic add-partitions written --num 1', 0, /altered/],
@@ -102,6 +106,15 @@ test.each([
     { offsets: [{ partition: 1 }] },
   ],
   ['the HTTP API reads a partition', () => rest('/topics/read/partitions/1/records'), [{ value: 1 }]],
+  [
+    'the HTTP API reads a topic, and names the partition that is missing',
+    () => rest('/topics/read/records'),
+    {
+      records: [expect.anything(), expect.anything()],
+      cursor: expect.stringContaining('0:0'),
+      unavailable_partitions: [0],
+    },
+  ],
   [
     'a consumer of the HTTP API reads the other partitions',
     async () => {

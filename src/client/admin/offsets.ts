@@ -172,6 +172,19 @@ export const availableEndOffsets = (
   partitions: readonly TopicPartition[],
 ): Promise<Offsets> => availableOffsets(cluster, partitions, latestTimestamp);
 
+/**
+ * Where a read from the start begins. A partition without a leader begins at 0, and a `Reader` moves on to the start of
+ * its log when it returns. If none has a leader, this waits like `startOffsets`.
+ */
+export async function firstReadOffsets(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+): Promise<Offsets> {
+  const known = await cluster.retrying(() => askCurrentLeaders(cluster, partitions, earliestTimestamp));
+  if (known.size === 0) return startOffsets(cluster, partitions);
+  return new Map(partitions.map((one) => [partitionKey(one), known.get(partitionKey(one)) ?? 0]));
+}
+
 /** Both ends of each log, in the given order. Leaves out the partitions that `lookUp` omits. */
 export async function logRanges(
   cluster: Cluster,

@@ -1,7 +1,7 @@
 /** Consumes records as fast as possible and counts them. */
 
 import { committedOffsets } from '../admin/groups';
-import { endOffsets, partitionKey, startOffsets } from '../admin/offsets';
+import { endOffsets, firstReadOffsets, partitionKey } from '../admin/offsets';
 import { type Cluster, pause } from '../cluster';
 import { type Assigned, GroupMember, HEARTBEAT_INTERVAL_MS } from '../consume/group-member';
 import { type Position, Reader, type ReaderOptions } from '../consume/reader';
@@ -72,6 +72,7 @@ export async function consumeLoad(cluster: Cluster, load: ConsumeLoad): Promise<
       }
       const result = isDone(reader) ? since(start) : null;
       if (load.commits) await member?.commit(reader.positions);
+      if (count === null && result !== null && reader.outage !== null) throw reader.outage;
       if (result !== null) return result;
     }
   } finally {
@@ -80,7 +81,7 @@ export async function consumeLoad(cluster: Cluster, load: ConsumeLoad): Promise<
 }
 
 async function allPartitions(cluster: Cluster, topics: readonly string[]): Promise<readonly Assigned[]> {
-  const described = await Promise.all(topics.map((name) => cluster.topic(name)));
+  const described = await Promise.all(topics.map((name) => cluster.topic(name, false, [])));
   return described.map(({ name, partitions }) => ({
     topic: name,
     partitions: partitions.map(({ index }) => index),
@@ -96,9 +97,10 @@ async function positionsOf(
     partitions.map((partition) => ({ topic, partition })),
   );
   const committed = group === null ? [] : await committedOffsets(cluster, group);
-  const ends = await cluster.retrying(() => endOffsets(cluster, all));
+  const needsEnds = count === null || from === 'latest';
+  const ends = needsEnds ? await endOffsets(cluster, all) : new Map<string, number>();
   const offsets = new Map([
-    ...(from === 'latest' ? ends : await cluster.retrying(() => startOffsets(cluster, all))),
+    ...(from === 'latest' ? ends : await firstReadOffsets(cluster, all)),
     ...committed.map((one) => [partitionKey(one), one.offset] as const),
   ]);
   return all.map((one) => ({

@@ -70,7 +70,7 @@ class LoadRun {
   #window = new Meter(performance.now());
   #steady: Meter | null = null;
   #bufferedBytes = 0;
-  #keylessBytes = 0;
+  readonly #keyless = { sizeBytes: 0, turn: -1, partition: 0 };
   /** The generator waits for acknowledgements, so lingering would gain nothing. */
   #isBlocked = false;
   #wake = (): void => {};
@@ -124,10 +124,7 @@ class LoadRun {
   #enqueue(index: number): number {
     const [key, value] = [this.#load.keyAt(index), this.#load.valueAt(index)];
     const sizeBytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + value.length;
-    const { length } = this.#queues;
-    const partition =
-      key === null ? Math.floor(this.#keylessBytes / STICKY_SIZE_BYTES) % length : partitionOf(key, length);
-    if (key === null) this.#keylessBytes += Math.min(sizeBytes, STICKY_SIZE_BYTES);
+    const partition = key === null ? this.#placeKeyless(sizeBytes) : partitionOf(key, this.#queues.length);
     const queue = this.#queues[partition]!;
     let batch = queue.batches.at(-1);
     if (batch === undefined || batch.sizeBytes + sizeBytes > this.#batchSizeBytes) {
@@ -148,6 +145,16 @@ class LoadRun {
     this.#bufferedBytes += sizeBytes;
     if (!queue.isSending) void this.#send(queue);
     return sizeBytes;
+  }
+
+  #placeKeyless(sizeBytes: number): number {
+    const keyless = this.#keyless;
+    const turn = Math.floor(keyless.sizeBytes / STICKY_SIZE_BYTES);
+    // Partitions that were added since the start have no queue.
+    if (turn > keyless.turn) keyless.partition = this.#producer.keylessPartition(turn) % this.#queues.length;
+    keyless.turn = turn;
+    keyless.sizeBytes += Math.min(sizeBytes, STICKY_SIZE_BYTES);
+    return keyless.partition;
   }
 
   /** @throws  the error of a failed write */

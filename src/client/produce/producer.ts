@@ -84,6 +84,11 @@ export class Producer {
     return this.#topic!.partitions.length;
   }
 
+  /** The partition for records without a key in this turn, from the last known metadata. */
+  keylessPartition(turn: number): number {
+    return keylessPartition(this.#topic!.partitions, turn);
+  }
+
   /** Finds the topic, unless it is `known`. @throws ResponseError, BrokerConnectionError */
   async start(known?: Topic): Promise<void> {
     const { topic, partition, acks, allowAutoTopicCreation } = this.#options;
@@ -121,7 +126,7 @@ export class Producer {
     if (this.#options.partition === null && isOffline(this.#topic!.partitions[turn % this.partitionCount]!))
       await this.#cluster.retrying(() => this.#metadata(true));
     const count = this.partitionCount;
-    const keyless = keylessPartition(this.#topic!.partitions, turn);
+    const keyless = this.keylessPartition(turn);
     for (const record of records) {
       const partition =
         this.#options.partition ??

@@ -1,9 +1,11 @@
 import { ErrorCode, type ProduceRequest, type ValueOf, zeroUuid } from '../../../protocol';
+import { firstReadOffsets } from '../../../src/client/admin/offsets';
 import { Cluster } from '../../../src/client/cluster';
 import { Reader } from '../../../src/client/consume/reader';
+import { consumeLoad } from '../../../src/client/perf/consume-load';
 import { Producer } from '../../../src/client/produce/producer';
 import { scriptedBroker } from '../../support/scripted-broker';
-import { closeLogs, record, serveLogs } from './scripted-logs';
+import { closeLogs, type Log, record, serveLogs } from './scripted-logs';
 
 type State = 'led' | 'electing' | 'offline';
 
@@ -72,4 +74,54 @@ test('a reader checks an offset that is out of range without the leaders of othe
   const position = { topic: 't', partition: 1, offset: 0, endOffset: null };
   const reader = new Reader(cluster, [position], { isolation: 'read_uncommitted', waitMs: 0 });
   await expect(reader.poll()).rejects.toMatchObject({ code: 'OFFSET_OUT_OF_RANGE' });
+});
+
+const positionOf = (partition: number) => ({ topic: 't', partition, offset: 0, endOffset: 1 });
+
+test('a reader has an outage only while all unfinished partitions are unavailable', async () => {
+  const logs: Log[] = [null, []];
+  const { cluster } = await serveLogs({ t: logs });
+  const reader = new Reader(cluster, [0, 1].map(positionOf), { isolation: 'read_uncommitted', waitMs: 0 });
+  const poll = async () => {
+    await reader.poll();
+    return [reader.unavailable.map(({ partition }) => partition), reader.outage?.message];
+  };
+  expect(await poll()).toEqual([[0], undefined]);
+  logs[1] = [1];
+  expect(await poll()).toEqual([[0], expect.stringMatching(/partition 0: .*LEADER_NOT_AVAILABLE/)]);
+  logs[0] = [1];
+  expect(await poll()).toEqual([[], undefined]);
+  expect(reader.isAtEnd).toBe(true);
+});
+
+test('the outage of a reader names a leader that closes its connections', async () => {
+  const { cluster } = await serveLogs({ t: [[1]] }, { errors: { 'Fetch t': 'close' } });
+  const reader = new Reader(cluster, [positionOf(0)], { isolation: 'read_uncommitted', waitMs: 0 });
+  await reader.poll();
+  expect(reader.outage).toMatchObject({ name: 'BrokerConnectionError', code: 'CLOSED' });
+});
+
+test('a read from the start needs the leader of one partition', async () => {
+  const { cluster } = await serveLogs({ t: [null, [1]] }, { timeoutMs: 1_000 });
+  expect([...(await firstReadOffsets(cluster, [0, 1].map(positionOf))).keys()]).toEqual(['t 0', 't 1']);
+  await expect(firstReadOffsets(cluster, [positionOf(0)])).rejects.toMatchObject({
+    code: 'LEADER_NOT_AVAILABLE',
+  });
+});
+
+test('a load that reads to the end fails if a partition is lost on the way', async () => {
+  const errors = { 'Fetch t-0': ErrorCode.NOT_LEADER_OR_FOLLOWER };
+  const { cluster } = await serveLogs({ t: [[1]] }, { errors });
+  const load = consumeLoad(cluster, {
+    topics: ['t'],
+    count: null,
+    group: null,
+    commits: false,
+    from: 'earliest',
+    isolation: 'read_uncommitted',
+    idleMs: 1_000,
+    reportIntervalMs: Number.POSITIVE_INFINITY,
+    report: () => {},
+  });
+  await expect(load).rejects.toMatchObject({ code: 'LEADER_NOT_AVAILABLE' });
 });

@@ -70,7 +70,7 @@ function columnsText(window: Consumed, total: Consumed): string {
 }
 
 async function topicsOf(cluster: Cluster, options: PerfArgs): Promise<readonly string[]> {
-  if (options.has('topic')) return [(await cluster.topic(options.text('topic')!, true)).name];
+  if (options.has('topic')) return [(await cluster.topic(options.text('topic')!, true, [])).name];
   const matches = patternOf(options.text('include'));
   const { topics } = await cluster.describe(null);
   return topics.filter(({ isInternal, name }) => !isInternal && matches(name)).map(({ name }) => name);

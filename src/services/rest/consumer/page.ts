@@ -51,6 +51,8 @@ export interface Page {
   readonly records: readonly PageRecord[];
   /** After the records. */
   readonly positions: readonly PartitionOffset[];
+  /** Partitions that could not be read, and may have more records. */
+  readonly unavailable: readonly PartitionOffset[];
 }
 
 export const READ_TIMEOUT_MS_MAX = 60_000;
@@ -137,7 +139,7 @@ async function collect(
   } catch (error) {
     if (page.records.length === 0) throw error;
   }
-  return { records: page.records, positions: [...page.positions.values()] };
+  return { records: page.records, positions: [...page.positions.values()], unavailable: reader.unavailable };
 }
 
 class PageBuilder {

@@ -1,6 +1,6 @@
 /** Reads a topic or a partition without a group: one page, or a stream of events. The client keeps the position. */
 
-import { earliestTimestamp, latestTimestamp } from '../../../client/admin/offsets';
+import { firstReadOffsets, latestTimestamp, partitionKey } from '../../../client/admin/offsets';
 import type { Cluster } from '../../../client/cluster';
 import { offsetsAt, type PartitionOffset } from '../../../client/consume/managed-consumer';
 import { type ApiResponse, whenEnded } from '../../../http/api';
@@ -62,12 +62,10 @@ async function read(call: Call): Promise<ApiResponse> {
     // Redpanda's HTTP Proxy has this route, and its clients accept a format's media type.
     if (call.params.partition !== undefined && formatAccepted(accepted) !== undefined)
       return responseOf(200, accepted, [jsonList(page.records)]);
-    const body = jsonList(
-      page.records,
-      '{"records":',
-      `,"cursor":"${cursorOf(rotated(page.positions, 1))}"}`,
-    );
-    return responseOf(200, accepted, [body]);
+    const unavailable = page.unavailable.map(({ partition }) => partition).sort((one, other) => one - other);
+    const gaps = unavailable.length === 0 ? '' : `,"unavailable_partitions":[${unavailable.join()}]`;
+    const suffix = `,"cursor":"${cursorOf(rotated(page.positions, 1))}"${gaps}}`;
+    return responseOf(200, accepted, [jsonList(page.records, '{"records":', suffix)]);
   }
   let describedMs = performance.now();
   const nextEvents = async (waitMs: number): Promise<string> => {
@@ -168,7 +166,10 @@ async function startOf(call: Call, cluster: Cluster): Promise<readonly Partition
   const time = query.text('timestamp')?.replace(/(?<=:\d\d(?:\.\d{1,9})?) (?=\d\d(?::?\d\d)?$)/, '+');
   if (time !== undefined) return offsetsAt(cluster, partitions, timestampOf(time, 'timestamp'));
   const text = query.text('offset') ?? (accepted === EVENT_STREAM ? 'latest' : 'earliest');
-  if (text === 'earliest') return offsetsAt(cluster, partitions, earliestTimestamp);
+  if (text === 'earliest') {
+    const offsets = await firstReadOffsets(cluster, partitions);
+    return partitions.map((one) => ({ ...one, offset: offsets.get(partitionKey(one))! }));
+  }
   if (text === 'latest') return offsetsAt(cluster, partitions, latestTimestamp);
   const limit = Number.MAX_SAFE_INTEGER;
   const offset = integerOf(text, 'offset, unless it is earliest or latest,', -limit, limit);
