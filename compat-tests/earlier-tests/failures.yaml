@@ -11,6 +11,7 @@
 # wording    the text for people that differs
 # added      what is new, beside everything that the test expects
 # internal   the detail that the test relies on, and that no program could use
+# conflict   two releases expect opposite results, so the promise holds for only one; the changelog names the remedy
 
 - releases: ff6f9f6b f9bbe1c9
   part: kafka-tools/admin.
@@ -34,9 +35,9 @@
   part: parity/records
   test: drops its copied schema headers
   differs: '^(\+ +("name": "__value_schema_id",|"value": "AAAAA..=",|\},|Object \{)\n)+$'
-  corrected: >-
-    Encoded values always got Confluent's prefix, which consumers of another framing cannot read. A record that names
-    its schema in a header now gets a new header.
+  conflict: &framing >-
+    A record that names its schema in a header got Confluent's prefix until 0.3.0, and gets a new header since 0.4.0. The
+    latter is kept.
 
 - releases: ff6f9f6b f9bbe1c9
   part: docs/kafka-tools
@@ -204,7 +205,7 @@
   part: kubernetes
   test: brokers plan for the memory limit
   differs: '\+ \[\]\n[^]*requests\.memory'
-  corrected: Without a limit, brokers planned for their memory request, and refused connections that 0.3.0 accepted.
+  conflict: Without a limit, the brokers of 0.4.0 planned for their memory request, and refused connections that 0.3.0 accepted. The behaviour of 0.3.0 is kept.
 
 - releases: f9bbe1c9 6bcc529e
   part: console/server/transcripts
@@ -240,7 +241,7 @@
   part: /console.slow
   test: loses a header with a schema id
   differs: '^- +"headers": Array \[\],\n(\+.*\n){2}\+ +"name": "__value_schema_id",\n(\+.*\n){9}$'
-  corrected: Encoded values always got Confluent's prefix. A record that names its schema in a header now gets a new header.
+  conflict: *framing
 
 - releases: ff6f9f6b
   part: console/groups.

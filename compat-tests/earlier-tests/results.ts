@@ -18,7 +18,7 @@ export const NEEDS_PODS = 'The rest of this case needs pods.';
 
 const skipped = (test: string): Result => ({ test, failure: null, isSkipped: true });
 
-const KINDS = ['corrected', 'wording', 'added', 'internal'] as const;
+const KINDS = ['corrected', 'wording', 'added', 'internal', 'conflict'] as const;
 
 /** An entry of failures.yaml, whose header describes the fields. */
 export interface Explanation {
