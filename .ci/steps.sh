@@ -164,4 +164,6 @@ step nightly/faults chaos-overload 1200 one 'npm run -s chaos -- overload --minu
 step release worst-requests 3600 jest "TMPDIR=/dev/shm WORST_REQUESTS=all npm run -s test:slow -- --testPathPatterns '$worst'"
 step nightly/containers containers 3600 suites '.ci/containers'
 step nightly/containers tutorials 3600 suites '.ci/servers && eval "$(compat-tests/containers/engine.sh --for-compose)" && npm run -s compat -- tutorials'
-step nightly/kubernetes kubernetes 3400 suites 'eval "$(compat-tests/containers/engine.sh)" && npm run -s compat -- kubernetes'
+step nightly/containers chart-templates 600 suites 'npm run -s compat -- kubernetes templates'
+# Hosted runners cannot start its pods.
+step release kubernetes 3400 suites 'eval "$(compat-tests/containers/engine.sh)" && npm run -s compat -- kubernetes'
