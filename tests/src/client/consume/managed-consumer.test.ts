@@ -38,7 +38,7 @@ async function startConsumer(way: 'subscription' | 'assignment') {
 }
 
 test.each(['subscription', 'assignment'] as const)(
-  'a consumer with a %s gets what is written between the return of a partition and its next read',
+  'a consumer with its %s gets what is written between the return of a partition and its next read',
   async (way) => {
     const { awaitRequests, consumer, logs } = await startConsumer(way);
     logs[0] = [1];
