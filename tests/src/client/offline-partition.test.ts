@@ -2,7 +2,8 @@ import { ErrorCode, type ProduceRequest, type ValueOf, zeroUuid } from '../../..
 import { firstReadOffsets } from '../../../src/client/admin/offsets';
 import { Cluster } from '../../../src/client/cluster';
 import { Reader } from '../../../src/client/consume/reader';
-import { consumeLoad } from '../../../src/client/perf/consume-load';
+import { type ConsumeLoad, consumeLoad } from '../../../src/client/perf/consume-load';
+import { produceLoad } from '../../../src/client/perf/produce-load';
 import { Producer } from '../../../src/client/produce/producer';
 import { scriptedBroker } from '../../support/scripted-broker';
 import { closeLogs, type Log, record, serveLogs } from './scripted-logs';
@@ -16,12 +17,13 @@ afterEach(async () => {
 });
 
 /** An election ends after the first Metadata request. */
-async function startProducer(states: State[], partition: number | null = null): Promise<Producer> {
+async function serve(states: State[], written: number[] = []): Promise<Cluster> {
   const node = { nodeId: 1, host: '127.0.0.1', port: 0 };
   let requests = 0;
   const broker = await scriptedBroker({
     0: ({ topicData }: ValueOf<typeof ProduceRequest>) => {
       const { index } = topicData[0]!.partitionData[0]!;
+      written.push(index);
       return { responses: [{ name: 't', partitionResponses: [{ index, errorCode: 0, baseOffset: 0 }] }] };
     },
     3: () => {
@@ -40,6 +42,11 @@ async function startProducer(states: State[], partition: number | null = null): 
   node.port = broker.port;
   const cluster = new Cluster({ bootstrap: [node], clientId: 'test', timeoutMs: 10_000 });
   open.push(cluster, broker);
+  return cluster;
+}
+
+async function startProducer(states: State[], partition: number | null = null): Promise<Producer> {
+  const cluster = await serve(states);
   const options = { topic: 't', acks: 1, compression: 0, partition, allowAutoTopicCreation: false } as const;
   const producer = new Producer(cluster, options);
   await producer.start();
@@ -109,19 +116,59 @@ test('a read from the start needs the leader of one partition', async () => {
   });
 });
 
-test('a load that reads to the end fails if a partition is lost on the way', async () => {
-  const errors = { 'Fetch t-0': ErrorCode.NOT_LEADER_OR_FOLLOWER };
-  const { cluster } = await serveLogs({ t: [[1]] }, { errors });
-  const load = consumeLoad(cluster, {
-    topics: ['t'],
-    count: null,
-    group: null,
-    commits: false,
-    from: 'earliest',
-    isolation: 'read_uncommitted',
-    idleMs: 1_000,
-    reportIntervalMs: Number.POSITIVE_INFINITY,
-    report: () => {},
+test('a reader reports a storage error when the other partitions have no more records', async () => {
+  const { cluster } = await serveLogs(
+    { t: [[1], [1]] },
+    { errors: { 'Fetch t-0': ErrorCode.KAFKA_STORAGE_ERROR } },
+  );
+  const positions = [0, 1].map((partition) => ({ ...positionOf(partition), endOffset: null }));
+  const reader = new Reader(cluster, positions, { isolation: 'read_uncommitted', waitMs: 0 });
+  expect(await reader.poll()).toMatchObject([{ partition: 1 }]);
+  expect(reader.unavailable).toMatchObject([{ partition: 0 }]);
+  await expect(reader.poll().then(() => reader.poll())).rejects.toMatchObject({
+    code: 'KAFKA_STORAGE_ERROR',
   });
-  await expect(load).rejects.toMatchObject({ code: 'LEADER_NOT_AVAILABLE' });
+});
+
+const UNREPORTED = { reportIntervalMs: Number.POSITIVE_INFINITY, report: () => {} };
+const READ_TO_END: ConsumeLoad = {
+  ...UNREPORTED,
+  topics: ['t'],
+  count: null,
+  group: null,
+  commits: false,
+  from: 'earliest',
+  isolation: 'read_uncommitted',
+  idleMs: 1_000,
+};
+
+test('a load that reads to the end fails if a partition is lost on the way', async () => {
+  const { cluster } = await serveLogs(
+    { t: [[1]] },
+    { errors: { 'Fetch t-0': ErrorCode.NOT_LEADER_OR_FOLLOWER } },
+  );
+  await expect(consumeLoad(cluster, READ_TO_END)).rejects.toMatchObject({ code: 'LEADER_NOT_AVAILABLE' });
+});
+
+test('a load with a count reads the partitions that have a leader', async () => {
+  const { cluster } = await serveLogs({ t: [null, [1, 2]] });
+  expect(await consumeLoad(cluster, { ...READ_TO_END, count: 2, idleMs: 30_000 })).toMatchObject({
+    records: 2,
+  });
+});
+
+test('a load without keys spreads its records over the partitions that are online', async () => {
+  const written: number[] = [];
+  await produceLoad(await serve(['offline', 'led', 'led'], written), {
+    ...UNREPORTED,
+    topic: 't',
+    acks: 1,
+    compression: 0,
+    count: 4,
+    recordsPerSecond: Number.POSITIVE_INFINITY,
+    batchSizeBytes: 1,
+    keyAt: () => null,
+    valueAt: () => Buffer.alloc(20_000),
+  });
+  expect(written.sort()).toEqual([1, 1, 2, 2]);
 });
