@@ -69,7 +69,10 @@ export function joinGroup(
       if (errorCode === ErrorCode.NONE) {
         if (early !== null) respond(early);
       } else if (early !== null) {
+        const { memberId: unsentId } = early;
         respond(joinError('', coordinatorErrorOf(errorCode)));
+        // The client never learns this id, so the next rebalances must not wait for it.
+        context.run(() => expirePending(context, group, unsentId));
       } else {
         withdraw(context, group, coordinatorErrorOf(errorCode));
       }

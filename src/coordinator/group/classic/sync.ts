@@ -1,6 +1,6 @@
 /** SyncGroup: the leader sends the assignments, and each member gets its own. */
 
-import { ErrorCode } from '../../../../protocol';
+import { ErrorCode, errorName } from '../../../../protocol';
 import { coordinatorErrorOf } from '../../errors';
 import { type GroupContext, nothingToWrite, type Step } from '../context';
 import { type ClassicGroup, syncError } from './group';
@@ -62,7 +62,11 @@ function assign(context: GroupContext, group: ClassicGroup, { assignments, membe
       refuseAll(context, group, coordinatorErrorOf(errorCode));
       context.run(() =>
         group.state === 'CompletingRebalance'
-          ? prepareRebalance(context, group, `the assignment of ${memberId} could not be stored`)
+          ? prepareRebalance(
+              context,
+              group,
+              `the assignment of ${memberId} could not be stored (${errorName(errorCode)})`,
+            )
           : nothingToWrite,
       );
     },
