@@ -190,7 +190,11 @@ async function consumeInGroup(
   const retry = maxWaitOf(cluster, what);
   const printed: Printed = new Map();
   const readOnce = async (): Promise<Outcome> => {
-    const assigned = await member.join();
+    const assigned = await ending.unlessStopped(() => member.join());
+    if (assigned === null) {
+      await member.cancelJoin();
+      return 'done';
+    }
     forgetUnassigned(printed, assigned);
     const starts = new StartPositions(cluster, what, assigned);
     const reader = new Reader(cluster, [], { isolation, waitMs: ending.pollMs });

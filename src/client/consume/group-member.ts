@@ -16,7 +16,8 @@ import {
   type ValueOf,
 } from '../../../protocol';
 import { commitOffsets, type GroupMembership, type OffsetToCommit } from '../admin/groups';
-import type { Cluster } from '../cluster';
+import { type Cluster, pause } from '../cluster';
+import type { ClientConnection } from '../connection';
 import { check, ResponseError } from '../errors';
 
 export interface Assigned {
@@ -28,6 +29,7 @@ const ASSIGNOR = 'range';
 const SESSION_TIMEOUT_MS = 45_000;
 const REBALANCE_TIMEOUT_MS = 60_000;
 export const HEARTBEAT_INTERVAL_MS = 3_000;
+const FAILED_SYNC_PAUSE_MS = 500;
 /** Version of the consumer protocol for subscriptions and assignments; all clients can read it. */
 const SUBSCRIPTION_VERSION = 1;
 
@@ -47,6 +49,7 @@ export class GroupMember {
   #userData: Buffer | null = null;
   #memberId = '';
   #generationId = -1;
+  #isCancelled = false;
 
   constructor(cluster: Cluster, group: string, topics: readonly string[]) {
     this.#cluster = cluster;
@@ -66,13 +69,31 @@ export class GroupMember {
 
   /** Enters the next generation; resolves when it is assigned. @throws ResponseError, BrokerConnectionError */
   async join(): Promise<readonly Assigned[]> {
+    let deadlineMs: number | null = null;
     for (;;) {
       const joined = await this.#cluster.retrying(() => this.#join());
       if (joined === null) continue;
       const assignments = joined.leader === joined.memberId ? await this.#assign(joined) : [];
-      const assigned = await this.#cluster.retrying(() => this.#sync(joined, assignments));
+      let failure: unknown = null;
+      const assigned = await this.#cluster.retrying(() =>
+        this.#sync(joined, assignments).catch((error) => {
+          failure = error;
+          throw error;
+        }),
+      );
       if (assigned !== null) return assigned;
+      if (failure === null) continue;
+      // A coordinator that cannot store an assignment ends the generation, and the next one would fail at once too.
+      deadlineMs ??= performance.now() + this.#cluster.timeoutMs;
+      if (performance.now() >= deadlineMs) throw failure;
+      await pause(FAILED_SYNC_PAUSE_MS);
     }
+  }
+
+  /** Makes this and all later joins fail. It closes the client's connections, because a join would block `leave`. */
+  cancelJoin(): Promise<void> {
+    this.#isCancelled = true;
+    return this.#cluster.close();
   }
 
   /** false: the group is rebalancing, join again. */
@@ -117,9 +138,15 @@ export class GroupMember {
     this.#memberId = '';
   }
 
+  async #coordinatorForJoin(): Promise<ClientConnection> {
+    const connection = await this.#cluster.coordinator(this.#group);
+    if (this.#isCancelled) throw new Error(`Group ${this.#group}: the join was cancelled`);
+    return connection;
+  }
+
   /** null: the coordinator has assigned a member id, join again with it. */
   async #join(): Promise<Joined | null> {
-    const connection = await this.#cluster.coordinator(this.#group);
+    const connection = await this.#coordinatorForJoin();
     const metadata = encodeConsumerProtocolSubscription(
       { topics: this.#topics, userData: this.#userData, ownedPartitions: [] },
       SUBSCRIPTION_VERSION,
@@ -155,7 +182,7 @@ export class GroupMember {
     joined: Joined,
     assignments: readonly { readonly memberId: string; readonly assignment: Buffer }[],
   ): Promise<readonly Assigned[] | null> {
-    const connection = await this.#cluster.coordinator(this.#group);
+    const connection = await this.#coordinatorForJoin();
     const { errorCode, assignment } = await connection.send(
       { request: SyncGroupRequest, response: SyncGroupResponse },
       {

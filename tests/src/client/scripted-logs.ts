@@ -28,6 +28,8 @@ export interface LogOptions {
   readonly committed?: readonly number[];
   readonly recordsPerFetch?: number;
   readonly timeoutMs?: number;
+  /** JoinGroup gets no response. */
+  readonly isJoinBlocked?: boolean;
   /** Whether a partition lacks its leader because a broker is down, instead of during an election. */
   readonly isOffline?: boolean;
 }
@@ -88,7 +90,8 @@ function groupScripts(node: object, { committed = [], errors = {} }: LogOptions)
 }
 
 /** A group with one member. `events` receives its joins, commits and departures. */
-function memberScripts(events: string[]): Record<number, Script> {
+function memberScripts(events: string[], { errors = {}, isJoinBlocked }: LogOptions): Record<number, Script> {
+  let hasSynced = false;
   const noted = (event: string, response: object): object => {
     events.push(event);
     return { errorCode: 0, ...response };
@@ -99,6 +102,8 @@ function memberScripts(events: string[]): Record<number, Script> {
       return noted(`commit ${offsets.sort()}`, { topics: [] });
     },
     11: ({ protocols: [protocol] }: ValueOf<typeof JoinGroupRequest>) => {
+      if (isJoinBlocked) return null;
+      hasSynced = false;
       const members = [{ memberId: 'm', metadata: protocol!.metadata }];
       return noted('join', {
         generationId: 1,
@@ -110,7 +115,12 @@ function memberScripts(events: string[]): Record<number, Script> {
     },
     12: () => ({ errorCode: 0 }),
     13: () => noted('leave', { members: [] }),
-    14: ({ assignments }: ValueOf<typeof SyncGroupRequest>) => ({ errorCode: 0, ...assignments[0] }),
+    14: ({ assignments }: ValueOf<typeof SyncGroupRequest>) => {
+      // A failure ends the generation.
+      const errorCode = hasSynced ? ErrorCode.REBALANCE_IN_PROGRESS : (errors.SyncGroup ?? 0);
+      hasSynced = true;
+      return { errorCode, ...assignments[0] };
+    },
   };
 }
 
@@ -123,7 +133,7 @@ export async function serveLogs(logs: Readonly<Record<string, readonly Log[]>>, 
     logs[topic]![partition]!.map((one) => (typeof one === 'number' ? record(one, null) : one));
   const broker = await scriptedBroker({
     ...groupScripts(node, options),
-    ...memberScripts(groupEvents),
+    ...memberScripts(groupEvents, options),
     1: ({ maxBytes, topics }: ValueOf<typeof FetchRequest>) =>
       errors[`Fetch ${topics[0]!.topic}`] === 'close'
         ? 'close'

@@ -130,6 +130,11 @@ test.each(['-e', '-e -g g', '--table'])(
   },
 );
 
+test('a signal ends a consumer that waits for its group', async () => {
+  const { cluster, requests } = await serveLogs({ t: [[1]] }, { isJoinBlocked: true });
+  expect(await interrupt(cluster, '-g g', () => requests.some((one) => one.startsWith('11 ')))).toBe('');
+});
+
 test('a signal ends consume -e with 0 once it reads, as in earlier releases', async () => {
   const { cluster, fetches } = await serveLogs({ t: [[1]] }, { recordsPerFetch: 0 });
   expect(await interrupt(cluster, '-e', () => fetches.length > 0)).toBe('');

@@ -1,5 +1,6 @@
 // Group members with a broker in this process: partitions are shared, positions outlive members.
 
+import { ErrorCode } from '../../../../protocol';
 import { describeAnyGroup } from '../../../../src/client/admin/group-descriptions';
 import {
   commitOffsets,
@@ -11,6 +12,8 @@ import { createTopics } from '../../../../src/client/admin/topics';
 import { Cluster } from '../../../../src/client/cluster';
 import { assignRanges, GroupMember } from '../../../../src/client/consume/group-member';
 import { Broker } from '../../../../src/embedded';
+import { waitUntil } from '../../../support/wait';
+import { closeLogs, serveLogs } from '../scripted-logs';
 
 const assigned = (
   members: Readonly<Record<string, readonly string[]>>,
@@ -38,6 +41,28 @@ test('range assignor: members that subscribe to a topic share it, the first ones
   expect(assigned({ a: ['missing'] }, { missing: 0 })).toEqual({ a: '' });
 });
 
+describe('with a coordinator that cannot store assignments', () => {
+  afterEach(closeLogs);
+
+  test('a member pauses between its joins, and reports the cause after the timeout', async () => {
+    const errors = { SyncGroup: ErrorCode.COORDINATOR_NOT_AVAILABLE };
+    const { cluster, groupEvents } = await serveLogs({ t: [[]] }, { errors, timeoutMs: 1_000 });
+    await expect(new GroupMember(cluster, 'g', ['t']).join()).rejects.toMatchObject({
+      code: 'COORDINATOR_NOT_AVAILABLE',
+    });
+    expect(groupEvents.length).toBeLessThanOrEqual(4);
+  });
+
+  test('a member joins when the fault has ended', async () => {
+    const errors: Record<string, number> = { SyncGroup: ErrorCode.COORDINATOR_NOT_AVAILABLE };
+    const { cluster, groupEvents } = await serveLogs({ t: [[]] }, { errors });
+    const joining = new GroupMember(cluster, 'g', ['t']).join();
+    await waitUntil('the second join', () => groupEvents.length > 1);
+    errors.SyncGroup = ErrorCode.NONE;
+    expect(await joining).toEqual([{ topic: 't', partitions: [0] }]);
+  });
+});
+
 describe('with a broker', () => {
   let broker: Broker;
   let cluster: Cluster;
@@ -50,6 +75,23 @@ describe('with a broker', () => {
   afterAll(async () => {
     await cluster.close();
     await broker.stop();
+  });
+
+  test('a member can cancel its join and leave while the group waits for another member', async () => {
+    const first = new GroupMember(cluster, 'cancelled', ['t']);
+    await first.join();
+    const { host, port } = broker;
+    const others = new Cluster({ bootstrap: [{ host, port }], clientId: 'other', timeoutMs: 60_000 });
+    const second = new GroupMember(others, 'cancelled', ['t']);
+    const joining = second.join().catch(String);
+    while (await first.heartbeat());
+    await second.cancelJoin();
+    await second.leave();
+    expect(await joining).toMatch('the join was cancelled');
+    expect(await first.join()).toEqual([{ topic: 't', partitions: [0, 1, 2, 3] }]);
+    await others.close();
+    await first.leave();
+    await deleteGroup(cluster, 'cancelled');
   });
 
   test('a member alone, with a second one, and alone again', async () => {
