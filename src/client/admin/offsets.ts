@@ -59,6 +59,7 @@ export async function listOffsets(
   const byLeader = new Map<number, number[]>();
   for (const index of partitions) {
     const leaderId = topic.partitions[index]!.leaderId;
+    if (leaderId < 0) check(ErrorCode.LEADER_NOT_AVAILABLE, `Topic ${topic.name}, partition ${index}`);
     if (!byLeader.has(leaderId)) byLeader.set(leaderId, []);
     byLeader.get(leaderId)!.push(index);
   }
@@ -105,9 +106,6 @@ export async function offsetsForTimestamp(
         `Topic ${name}`,
         `The partitions "${missing.map((index) => `${name}-${index}`).join(',')}" do not exist`,
       );
-    for (const index of indexes)
-      if (topic.partitions[index]!.leaderId < 0)
-        check(ErrorCode.LEADER_NOT_AVAILABLE, `Topic ${name}, partition ${index}`);
     for (const [partition, offset] of await listOffsets(cluster, topic, timestamp, indexes))
       offsets.set(partitionKey({ topic: name, partition }), offset);
   };

@@ -61,6 +61,8 @@ export class RegistryError extends Error {
 }
 
 const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json';
+/** A registry gives up a write after our default timeout. Its error names the cause, so the client waits a little longer. */
+const WRITE_GRACE_MS = 2_000;
 const RESPONSE_BYTES_MAX = 64 * 1024 * 1024;
 
 type Check = (body: unknown) => boolean;
@@ -212,7 +214,8 @@ export class RegistryClient {
   }
 
   async #send(url: URL, method: string, target: string, body: object | null) {
-    const { authorization, timeoutMs, tls } = this.options;
+    const { authorization, tls } = this.options;
+    const timeoutMs = this.options.timeoutMs + (method === 'GET' ? 0 : WRITE_GRACE_MS);
     const isSecure = url.protocol === 'https:';
     const http = isSecure ? await import('node:https') : await import('node:http');
     const secure =

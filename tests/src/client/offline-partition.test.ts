@@ -1,5 +1,5 @@
 import { ErrorCode, type ProduceRequest, type ValueOf, zeroUuid } from '../../../protocol';
-import { firstReadOffsets } from '../../../src/client/admin/offsets';
+import { firstReadOffsets, latestTimestamp, listOffsets } from '../../../src/client/admin/offsets';
 import { Cluster } from '../../../src/client/cluster';
 import { Reader } from '../../../src/client/consume/reader';
 import { type ConsumeLoad, consumeLoad } from '../../../src/client/perf/consume-load';
@@ -171,4 +171,12 @@ test('a load without keys spreads its records over the partitions that are onlin
     valueAt: () => Buffer.alloc(20_000),
   });
   expect(written.sort()).toEqual([1, 1, 2, 2]);
+});
+
+test('the look-up of an offset names a partition that has no leader', async () => {
+  const { cluster } = await serveLogs({ t: [null] });
+  const topic = await cluster.topic('t', false, []);
+  await expect(listOffsets(cluster, topic, latestTimestamp)).rejects.toThrow(
+    /Topic t, partition 0: .*LEADER_NOT_AVAILABLE/,
+  );
 });

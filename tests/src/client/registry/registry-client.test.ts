@@ -84,6 +84,17 @@ test('a response that does not end times out', async () => {
   await expect(client.subjects()).rejects.toThrow('no response within 20 ms');
 });
 
+test("a write waits for the error of a registry whose timeout equals the client's", async () => {
+  const timeoutMs = 50;
+  const body = '{"error_code":50001,"message":"Too few replicas"}';
+  // The delay is the registry's own timeout.
+  const address = await serve(
+    (_, response) => void setTimeout(() => response.writeHead(500).end(body), timeoutMs),
+  );
+  const client = await connect(address, {}, timeoutMs);
+  await expect(client.deleteSubject('s')).rejects.toMatchObject({ errorCode: 50001 });
+});
+
 test('a schema is fetched once, with the references of its context', async () => {
   const urls: string[] = [];
   const address = await serve(({ url }, response) => {
