@@ -5,6 +5,7 @@ import { endOffsets, firstReadOffsets, partitionKey } from '../admin/offsets';
 import { type Cluster, pause } from '../cluster';
 import { type Assigned, GroupMember, HEARTBEAT_INTERVAL_MS } from '../consume/group-member';
 import { type Position, Reader, type ReaderOptions } from '../consume/reader';
+import { BrokerConnectionError } from '../errors';
 import { type Throughput, throughputOf } from './meter';
 
 export interface ConsumeLoad extends Pick<ReaderOptions, 'isolation' | 'partitionSizeBytesMax'> {
@@ -50,11 +51,12 @@ export async function consumeLoad(cluster: Cluster, load: ConsumeLoad): Promise<
       const assigned = (await member?.join()) ?? (await allPartitions(cluster, topics));
       const joinMs = member === null ? 0 : performance.now() - joinStartMs;
       sum.rebalanceMs += joinMs;
-      lastRecordMs += joinMs;
       const reader = new Reader(cluster, await positionsOf(cluster, load, assigned), {
         ...load,
         waitMs: POLL_MS,
       });
+      // The time for joining and for finding the positions does not count as idle.
+      lastRecordMs += performance.now() - joinStartMs;
       for (let heartbeatAtMs = performance.now() + HEARTBEAT_INTERVAL_MS; !isDone(reader); ) {
         if (reader.positions.length === 0) await pause(POLL_MS);
         const records = await reader.poll();
@@ -72,7 +74,11 @@ export async function consumeLoad(cluster: Cluster, load: ConsumeLoad): Promise<
       }
       const result = isDone(reader) ? since(start) : null;
       if (load.commits) await member?.commit(reader.positions);
-      if (count === null && result !== null && reader.outage !== null) throw reader.outage;
+      if (count === null && result !== null && !reader.isAtEnd)
+        throw (
+          reader.outage ??
+          new BrokerConnectionError('TIMED_OUT', `No record arrived for ${idleMs} ms before the end`)
+        );
       if (result !== null) return result;
     }
   } finally {

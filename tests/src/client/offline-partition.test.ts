@@ -150,6 +150,13 @@ test('a load that reads to the end fails if a partition is lost on the way', asy
   await expect(consumeLoad(cluster, READ_TO_END)).rejects.toMatchObject({ code: 'LEADER_NOT_AVAILABLE' });
 });
 
+test('a load that reads to the end fails if the records stop before it', async () => {
+  const { cluster } = await serveLogs({ t: [[1]] }, { recordsPerFetch: 0 });
+  await expect(consumeLoad(cluster, { ...READ_TO_END, idleMs: 100 })).rejects.toMatchObject({
+    code: 'TIMED_OUT',
+  });
+});
+
 test('a load with a count reads the partitions that have a leader', async () => {
   const { cluster } = await serveLogs({ t: [null, [1, 2]] });
   expect(await consumeLoad(cluster, { ...READ_TO_END, count: 2, idleMs: 30_000 })).toMatchObject({
