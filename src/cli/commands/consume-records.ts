@@ -4,9 +4,11 @@ import type { Point } from '../../client/admin/points';
 import { type Cluster, pause } from '../../client/cluster';
 import { type Assigned, GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/consume/group-member';
 import { Reader, type ReadRecord } from '../../client/consume/reader';
+import { ResponseError } from '../../client/errors';
 import { OutageRetry } from './outage-retry';
+import { tell } from './output';
 import { readersOfOutput } from './pipe-readers';
-import { StartPositions } from './start-positions';
+import { ELECTION_WAIT_MS, StartPositions } from './start-positions';
 import { chosenPartitions } from './topic';
 
 export interface Consuming {
@@ -152,11 +154,12 @@ async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, endin
   await cluster.describe(topics);
   ending.begin();
   const reader = new Reader(cluster, positions, { isolation, waitMs: ending.pollMs });
-  const retry = maxWaitOf(cluster, what);
+  const retry = new OutageRetry(maxWaitOf(cluster, what));
+  const pollReader = pollerOf(reader);
   const poll = async (): Promise<readonly ReadRecord[]> => {
     for (const position of await starts.find()) reader.add(position);
     if (reader.positions.length === 0) await pause(ending.pollMs);
-    return pollReader(reader, what);
+    return pollReader();
   };
   while (!ending.isReached && !(endsAtEnd && reader.isAtEnd)) {
     const records = await retry.attempt(() => ending.unlessStopped(poll));
@@ -164,16 +167,24 @@ async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, endin
   }
 }
 
-/** A consumer with an end cannot finish without its last partitions, so their absence counts as an outage. */
-async function pollReader(reader: Reader, { endsAtEnd }: Consuming): Promise<readonly ReadRecord[]> {
-  const records = await reader.poll();
-  if (endsAtEnd && records.length === 0 && reader.outage !== null) throw reader.outage;
-  return records;
+/** Polls wait for a partition that has lost its leader. The user is told when nothing else is left to read. */
+function pollerOf(reader: Reader): () => Promise<readonly ReadRecord[]> {
+  let warnAtMs = performance.now() + ELECTION_WAIT_MS;
+  return async () => {
+    const records = await reader.poll();
+    const { outage } = reader;
+    if (outage === null) warnAtMs = performance.now() + ELECTION_WAIT_MS;
+    else if (performance.now() >= warnAtMs) {
+      warnAtMs = Number.POSITIVE_INFINITY;
+      tell(`pyralog: ${outage.message}; waiting for it\n`);
+    }
+    return records;
+  };
 }
 
 /** A consumer that follows the log waits for its brokers indefinitely. */
-const maxWaitOf = (cluster: Cluster, { endsAtEnd }: Consuming): OutageRetry =>
-  new OutageRetry(endsAtEnd ? cluster.timeoutMs : Number.POSITIVE_INFINITY);
+const maxWaitOf = (cluster: Cluster, { endsAtEnd }: Consuming): number =>
+  endsAtEnd ? cluster.timeoutMs : Number.POSITIVE_INFINITY;
 
 async function consumeInGroup(
   cluster: Cluster,
@@ -187,11 +198,13 @@ async function consumeInGroup(
   const needed = endsAtEnd ? undefined : [];
   for (const name of topics) await ending.unlessStopped(() => cluster.topic(name, createsTopics, needed));
   const member = new GroupMember(cluster, group, topics);
-  const retry = maxWaitOf(cluster, what);
+  const retry = new OutageRetry(maxWaitOf(cluster, what));
   const printed: Printed = new Map();
+  let isStoppedInOutage = false;
   const readOnce = async (): Promise<Outcome> => {
     const assigned = await ending.unlessStopped(() => member.join());
     if (assigned === null) {
+      isStoppedInOutage = retry.isWaiting;
       await member.cancelJoin();
       return 'done';
     }
@@ -212,11 +225,12 @@ async function consumeInGroup(
     retry.found();
     await cluster.describe(topics);
     ending.begin();
-    // A failed fetch is no reason to join again: the other partitions may still be readable.
-    const fetching = maxWaitOf(cluster, what);
+    // The error of one partition is no reason to join again, because the others may still be readable.
+    const fetching = new OutageRetry(maxWaitOf(cluster, what), { waitsForBrokers: false });
+    const pollReader = pollerOf(reader);
     const poll = async (): Promise<readonly ReadRecord[]> => {
       await addPositions();
-      return pollReader(reader, what);
+      return pollReader();
     };
     return readGeneration(member, reader, () => fetching.attempt(poll), what, show, ending, printed);
   };
@@ -226,7 +240,7 @@ async function consumeInGroup(
     if (typeof outcome === 'object') throw outcome.error;
   } finally {
     // An unreachable broker removes the member after the session timeout.
-    if (!retry.isWaiting) await member.leave();
+    if (!retry.isWaiting && !isStoppedInOutage) await member.leave();
   }
 }
 
@@ -242,7 +256,7 @@ function forgetUnassigned(printed: Printed, assigned: readonly Assigned[]): void
 }
 
 /** An error is final: the fetches have used up their retries. */
-type Outcome = 'rejoin' | 'done' | { readonly error: unknown };
+type Outcome = 'rejoin' | 'done' | { readonly error: ResponseError };
 
 /** Reads until the generation ends, all is done or a poll fails, and commits the printed records. */
 async function readGeneration(
@@ -267,7 +281,9 @@ async function readGeneration(
     try {
       records = ending.take((await poll()) ?? []);
     } catch (error) {
-      await commit();
+      if (!(error instanceof ResponseError)) throw error;
+      // The fetch's error is the one to report. Without the commit, the next member only repeats some records.
+      await commit().catch(() => {});
       return { error };
     }
     if (await show(records)) {

@@ -7,12 +7,17 @@ const PAUSE_MS = 250;
 
 export class OutageRetry {
   readonly #limitMs: number;
+  readonly #waitsForBrokers: boolean;
   #lostAtMs: number | null = null;
   /** One partition may keep failing while others make progress. */
   readonly #toldRefusals = new Set<string>();
 
-  /** @param limitMs  A longer outage ends the command. */
-  constructor(limitMs: number) {
+  /**
+   * @param limitMs  A longer outage ends the command.
+   * @param waitsForBrokers  false: only error responses are retried.
+   */
+  constructor(limitMs: number, { waitsForBrokers = true } = {}) {
+    this.#waitsForBrokers = waitsForBrokers;
     this.#limitMs = limitMs;
   }
 
@@ -33,7 +38,7 @@ export class OutageRetry {
       this.found();
       return result;
     } catch (error) {
-      if (!isLoss(error) && !isRetriable(error)) throw error;
+      if (!(this.#waitsForBrokers && isLoss(error)) && !isRetriable(error)) throw error;
       const nowMs = performance.now();
       if (this.#lostAtMs === null && !this.#toldRefusals.has(error.message))
         tell(`pyralog: ${error.message}; waiting for it\n`);

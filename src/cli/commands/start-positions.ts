@@ -17,7 +17,7 @@ import { offsetsAt } from './points';
 
 const LOOK_UP_INTERVAL_MS = 250;
 /** A position such as `end` is looked up directly after an election, as in a new topic, so that no record is missed. */
-const ELECTION_WAIT_MS = 2_000;
+export const ELECTION_WAIT_MS = 2_000;
 const ELECTION_POLL_MS = 20;
 
 interface StartOptions {

@@ -82,7 +82,10 @@ export class GroupMember {
         }),
       );
       if (assigned !== null) return assigned;
-      if (failure === null) continue;
+      if (failure === null) {
+        deadlineMs = null;
+        continue;
+      }
       // A coordinator that cannot store an assignment ends the generation, and the next one would fail at once too.
       deadlineMs ??= performance.now() + this.#cluster.timeoutMs;
       if (performance.now() >= deadlineMs) throw failure;
@@ -127,13 +130,16 @@ export class GroupMember {
   async leave(cluster = this.#cluster): Promise<void> {
     if (this.#memberId === '') return;
     try {
-      const connection = await cluster.coordinator(this.#group);
+      const { connection } = await cluster.retryingBriefly(() =>
+        cluster.findCoordinator('group', this.#group),
+      );
       await connection.send(
         { request: LeaveGroupRequest, response: LeaveGroupResponse },
         { groupId: this.#group, memberId: this.#memberId, members: [{ memberId: this.#memberId }] },
       );
     } catch (error) {
-      if (!cluster.isReplaceable(error)) throw error;
+      if (!cluster.isReplaceable(error) && !(error instanceof ResponseError && error.isRetriable))
+        throw error;
     }
     this.#memberId = '';
   }

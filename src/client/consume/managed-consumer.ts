@@ -58,6 +58,7 @@ export interface Snapshot {
 /** Another member's join waits for the next heartbeat. */
 const HEARTBEAT_MS = 1_000;
 const LOOK_UP_MS = 250;
+const FAILED_LOOK_UP_MS = 2_000;
 const AUTO_COMMIT_MS = 5_000;
 const CLOSE_TIMEOUT_MS = 5_000;
 
@@ -287,14 +288,14 @@ export class ManagedConsumer {
   }
 
   /** Finds the end of an offline partition when it returns. Waiting for the next read would skip the records until then. */
-  #scheduleLookUp(): void {
+  #scheduleLookUp(delayMs = LOOK_UP_MS): void {
     if (this.#lookUpTimer !== null || this.#isClosed) return;
     const lookUp = (): void => {
       this.#lookUpTimer = null;
       // A lasting error is reported by the next read.
-      this.#run(() => this.#findPositions()).catch(() => this.#scheduleLookUp());
+      this.#run(() => this.#findPositions()).catch(() => this.#scheduleLookUp(FAILED_LOOK_UP_MS));
     };
-    this.#lookUpTimer = setTimeout(lookUp, LOOK_UP_MS).unref();
+    this.#lookUpTimer = setTimeout(lookUp, delayMs).unref();
   }
 
   async #reset(partitions: readonly TopicPartition[]): Promise<void> {

@@ -84,7 +84,9 @@ function groupScripts(node: object, { committed = [], errors = {} }: LogOptions)
     9: () => ({
       groups: [{ groupId: '', errorCode: errors.OffsetFetch ?? 0, topics: [{ name: 'in', partitions }] }],
     }),
-    10: () => ({ coordinators: [{ ...node, key: '', errorCode: 0, errorMessage: null }] }),
+    10: () => ({
+      coordinators: [{ ...node, key: '', errorCode: errors.FindCoordinator ?? 0, errorMessage: null }],
+    }),
     16: () => ({ errorCode: 0, groups: [] }),
   };
 }

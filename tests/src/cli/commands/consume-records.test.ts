@@ -71,21 +71,39 @@ async function consumeWithFault(options: Partial<Consuming>, errorCode: number, 
 }
 
 describe.each([null, 'g'])('with the group %j', (group) => {
-  const faults = [
-    [ErrorCode.NOT_LEADER_OR_FOLLOWER, 'LEADER_NOT_AVAILABLE'],
-    [ErrorCode.KAFKA_STORAGE_ERROR, 'KAFKA_STORAGE_ERROR'],
-  ] as const;
+  const faults = [ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.KAFKA_STORAGE_ERROR];
 
-  test.each(faults)(
-    'consume -e reads the rest and fails if a partition keeps returning %i',
-    async (code, name) => {
-      expect(await consumeWithFault({ group, endsAtEnd: true }, code, Number.POSITIVE_INFINITY)).toEqual({
-        error: expect.stringMatching(`Topic t, partition 0: .*${name}`),
-        shown: '0:0 1:0 1:1 1:2 1:3',
-        groupEvents: group === null ? [] : ['join', 'commit 0:1,1:4', 'leave'],
-      });
-    },
-  );
+  test('consume -e reads the rest and fails if a partition stays damaged', async () => {
+    const options = { group, endsAtEnd: true };
+    expect(await consumeWithFault(options, ErrorCode.KAFKA_STORAGE_ERROR, Number.POSITIVE_INFINITY)).toEqual({
+      error: expect.stringMatching('Topic t, partition 0: .*KAFKA_STORAGE_ERROR'),
+      shown: '0:0 1:0 1:1 1:2 1:3',
+      groupEvents: group === null ? [] : ['join', 'commit 0:1,1:4', 'leave'],
+    });
+  });
+
+  test('consume -e names a partition that has lost its leader, and waits for it beyond the timeout', async () => {
+    const errors: Record<string, number> = { 'Fetch t-0': ErrorCode.NOT_LEADER_OR_FOLLOWER };
+    const { cluster } = await serveLogs({ t: [[1], [1]] }, { errors, timeoutMs: 1_000 });
+    const warnings: unknown[] = [];
+    const stderr = jest.spyOn(process.stderr, 'write').mockImplementation((text) => {
+      warnings.push(text);
+      errors['Fetch t-0'] = ErrorCode.NONE;
+      return true;
+    });
+    const shown: number[] = [];
+    const show = async (records: readonly { partition: number }[]): Promise<boolean> =>
+      shown.push(...records.map(({ partition }) => partition)) >= 0;
+    const ending = new Ending();
+    await consumeRecords(cluster, { ...FROM_START, group, endsAtEnd: true }, show, ending).finally(() => {
+      stderr.mockRestore();
+      ending.close();
+    });
+    expect([shown, warnings]).toEqual([
+      [1, 0],
+      [expect.stringMatching(/partition 0: .*LEADER_NOT_AVAILABLE.*waiting/)],
+    ]);
+  });
 
   test.each(faults)('a consumer continues a partition that has returned %i for a while', async (code) => {
     for (const endsAtEnd of [true, false]) {
@@ -133,6 +151,16 @@ test.each(['-e', '-e -g g', '--table'])(
 test('a signal ends a consumer that waits for its group', async () => {
   const { cluster, requests } = await serveLogs({ t: [[1]] }, { isJoinBlocked: true });
   expect(await interrupt(cluster, '-g g', () => requests.some((one) => one.startsWith('11 ')))).toBe('');
+});
+
+test('a signal ends a member with 0 while its group has no coordinator', async () => {
+  const errors: Record<string, number> = { SyncGroup: ErrorCode.COORDINATOR_NOT_AVAILABLE };
+  const { cluster, groupEvents } = await serveLogs({ t: [[1]] }, { errors });
+  const isDue = (): boolean => {
+    if (groupEvents.length > 0) errors.FindCoordinator = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    return groupEvents.length > 0;
+  };
+  expect(await interrupt(cluster, '-g g', isDue)).toBe('');
 });
 
 test('a signal ends consume -e with 0 once it reads, as in earlier releases', async () => {
