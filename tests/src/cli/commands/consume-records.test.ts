@@ -88,12 +88,15 @@ describe.each([null, 'g'])('with the group %j', (group) => {
     const warnings: unknown[] = [];
     const stderr = jest.spyOn(process.stderr, 'write').mockImplementation((text) => {
       warnings.push(text);
-      errors['Fetch t-0'] = ErrorCode.NONE;
       return true;
     });
     const shown: number[] = [];
-    const show = async (records: readonly { partition: number }[]): Promise<boolean> =>
-      shown.push(...records.map(({ partition }) => partition)) >= 0;
+    const returnAtMs = performance.now() + 2 * cluster.timeoutMs;
+    const show = async (records: readonly { partition: number }[]): Promise<boolean> => {
+      shown.push(...records.map(({ partition }) => partition));
+      if (warnings.length > 0 && performance.now() > returnAtMs) errors['Fetch t-0'] = ErrorCode.NONE;
+      return true;
+    };
     const ending = new Ending();
     await consumeRecords(cluster, { ...FROM_START, group, endsAtEnd: true }, show, ending).finally(() => {
       stderr.mockRestore();
