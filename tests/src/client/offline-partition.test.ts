@@ -98,7 +98,7 @@ test('a reader has an outage only while all unfinished partitions are unavailabl
   expect(await poll()).toEqual([[0], expect.stringMatching(/partition 0: .*LEADER_NOT_AVAILABLE/)]);
   logs[0] = [1];
   expect(await poll()).toEqual([[], undefined]);
-  expect(reader.isAtEnd).toBe(true);
+  expect([reader.isAtEnd, reader.outage]).toEqual([true, null]);
 });
 
 test('the outage of a reader names a leader that closes its connections', async () => {
@@ -110,7 +110,10 @@ test('the outage of a reader names a leader that closes its connections', async 
 
 test('a read from the start needs the leader of one partition', async () => {
   const { cluster } = await serveLogs({ t: [null, [1]] }, { timeoutMs: 1_000 });
-  expect([...(await firstReadOffsets(cluster, [0, 1].map(positionOf))).keys()]).toEqual(['t 0', 't 1']);
+  expect([...(await firstReadOffsets(cluster, [0, 1].map(positionOf)))]).toEqual([
+    ['t 0', 0],
+    ['t 1', 0],
+  ]);
   await expect(firstReadOffsets(cluster, [positionOf(0)])).rejects.toMatchObject({
     code: 'LEADER_NOT_AVAILABLE',
   });
@@ -141,6 +144,11 @@ const READ_TO_END: ConsumeLoad = {
   isolation: 'read_uncommitted',
   idleMs: 1_000,
 };
+
+test('a load reads to the end', async () => {
+  const { cluster } = await serveLogs({ t: [[1], [1, 2]] });
+  expect(await consumeLoad(cluster, { ...READ_TO_END, idleMs: 30_000 })).toMatchObject({ records: 3 });
+});
 
 test('a load that reads to the end fails if a partition is lost on the way', async () => {
   const { cluster } = await serveLogs(

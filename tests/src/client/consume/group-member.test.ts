@@ -53,6 +53,15 @@ describe('with a coordinator that cannot store assignments', () => {
     expect(groupEvents.length).toBeLessThanOrEqual(4);
   });
 
+  test('ordinary rebalances do not count as such a fault', async () => {
+    const errors: Record<string, number> = { SyncGroup: ErrorCode.REBALANCE_IN_PROGRESS };
+    const { cluster, groupEvents } = await serveLogs({ t: [[]] }, { errors, timeoutMs: 3_000 });
+    const joining = new GroupMember(cluster, 'g', ['t']).join();
+    await Promise.race([joining, waitUntil('ten joins', () => groupEvents.length >= 10)]);
+    errors.SyncGroup = ErrorCode.NONE;
+    expect(await joining).toEqual([{ topic: 't', partitions: [0] }]);
+  });
+
   test('a member joins when the fault has ended', async () => {
     const errors: Record<string, number> = { SyncGroup: ErrorCode.COORDINATOR_NOT_AVAILABLE };
     const { cluster, groupEvents } = await serveLogs({ t: [[]] }, { errors });

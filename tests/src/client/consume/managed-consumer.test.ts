@@ -12,10 +12,10 @@ afterEach(async () => {
 const [LIST_OFFSETS, OFFSET_FETCH] = ['2 ', '9 '];
 
 /** Starts at the end of a topic whose partition 0 is offline. */
-async function startConsumer(way: 'subscription' | 'assignment') {
+async function startConsumer(way: 'subscription' | 'assignment', committed: number[] = []) {
   const logs: Log[] = [null, [1]];
   const errors: Record<string, number> = {};
-  const { cluster, requests } = await serveLogs({ t: logs }, { errors, isOffline: true });
+  const { cluster, requests } = await serveLogs({ in: logs }, { committed, errors, isOffline: true });
   const options = {
     group: 'g',
     offsetReset: 'latest',
@@ -24,8 +24,8 @@ async function startConsumer(way: 'subscription' | 'assignment') {
   } as const;
   const consumer = new ManagedConsumer(cluster, cluster, options);
   consumers.push(consumer);
-  if (way === 'subscription') await consumer.subscribe(['t']);
-  else await consumer.assign([0, 1].map((partition) => ({ topic: 't', partition })));
+  if (way === 'subscription') await consumer.subscribe(['in']);
+  else await consumer.assign([0, 1].map((partition) => ({ topic: 'in', partition })));
   const snapshot = await consumer.snapshot();
   const awaitRequests = (api: string, count: number) => {
     const from = requests.length;
@@ -52,17 +52,22 @@ test('waiting for an offline partition does not cancel a read of the others', as
   const { awaitRequests, snapshot } = await startConsumer('assignment');
   await awaitRequests(OFFSET_FETCH, 2);
   expect([snapshot.positions, snapshot.isStale()]).toEqual([
-    [{ topic: 't', partition: 1, offset: 1 }],
+    [{ topic: 'in', partition: 1, offset: 1 }],
     false,
   ]);
 });
 
+test('a committed offset is the position even while its partition is offline', async () => {
+  const { snapshot } = await startConsumer('assignment', [7]);
+  expect(snapshot.positions.map(({ offset }) => offset)).toEqual([7, 1]);
+});
+
 test('a failed look-up of the position is repeated', async () => {
   const { awaitRequests, consumer, errors, logs } = await startConsumer('assignment');
-  errors['ListOffsets t'] = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  errors['ListOffsets in'] = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   logs[0] = [1];
   await awaitRequests(LIST_OFFSETS, 1);
-  errors['ListOffsets t'] = ErrorCode.NONE;
+  errors['ListOffsets in'] = ErrorCode.NONE;
   await awaitRequests(LIST_OFFSETS, 1);
   logs[0] = [1, 2];
   expect((await consumer.snapshot()).positions.map(({ offset }) => offset)).toEqual([1, 1]);
