@@ -21,6 +21,8 @@ import { type Case, cases, requestsOf } from './cases';
 import { CountedBroker, type Counts, type FunctionCalls } from './counted-broker';
 
 const BUDGETS_FILE = 'tests/bench/cost/budgets.json';
+/** Several early samples can include allocations for warming up, and still agree with each other. */
+const SAMPLES_MIN = 10;
 /** Sampling ends when two samples in a row agree, or after this many. */
 const SAMPLES_MAX = 20;
 /** A new budget relative to the measured figure. The figures differ a little between versions of Node. */
@@ -43,7 +45,7 @@ const mapFigures = (value: (figure: Figure) => number): Cost =>
   Object.fromEntries(FIGURES.map((figure) => [figure, Number(value(figure).toFixed(1))])) as Cost;
 
 function isSteady(samples: readonly Counts[]): boolean {
-  if (samples.length < 3) return false;
+  if (samples.length < SAMPLES_MIN) return false;
   const [before, last] = samples.slice(-2).map(costOf) as [Cost, Cost];
   const change = (figure: Figure): number => Math.abs(last[figure] / before[figure] - 1);
   // Allocations can settle a sample later than calls.
