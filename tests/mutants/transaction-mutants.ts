@@ -15,7 +15,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     name: 'a decision from before the crash is forgotten',
     rule: 'transactions end as decided',
     file: 'src/coordinator/transaction/coordinator.ts',
-    find: 'for (const transaction of waiting) this.#end(led, transaction);',
+    find: 'for (const ending of endings) this.#end(led, ending);',
     replace: '',
     simulation: decisionOrder,
   },
@@ -31,12 +31,8 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     name: 'markers are written before the decision is kept',
     rule: 'transactions end as decided',
     file: 'src/coordinator/transaction/coordinator.ts',
-    find: 'if (isPrepared(next)) shard.endings.set(transactionalId, this.#newEnding());',
-    replace:
-      'if (isPrepared(next)) {\n' +
-      '              shard.endings.set(transactionalId, this.#newEnding());\n' +
-      '              this.#options.host.monotonic.after(0, () => this.#end(led, next));\n' +
-      '            }',
+    find: 'if (ending !== null) this.#endWhenPlaced(led, ending);',
+    replace: 'if (ending !== null) this.#options.host.monotonic.after(0, () => this.#end(led, ending!));',
     simulation: decisionOrder,
   },
   {

@@ -384,6 +384,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     const transactionVersion = this.#options.transactionVersion();
     const { idFloors, issuedIds } = this.#options.host;
     const producerIdFloor = idFloors?.producerId;
+    let ending: Ending | null = null;
     led.runtime.operate(
       (shard, nowMs): Outcome<Decided | null> => {
         const present = shard.transactions.get(transactionalId);
@@ -399,30 +400,41 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
           apply: () => {
             shard.take(next, this.#elapsedMs());
             issuedIds?.noteProducer(transactionalId, heldBy(next));
-            if (isPrepared(next)) shard.endings.set(transactionalId, this.#newEnding());
-            if (this.#isEndedHere(led, next)) led.log.whenPlaced(() => this.#end(led, next));
+            if (isPrepared(next)) ending = this.#newEnding(led, next);
+            if (ending !== null) this.#endWhenPlaced(led, ending);
           },
         };
       },
       ({ refused, response }) => {
         if (refused === null) done(response);
         else done({ errorCode: coordinatorErrorOf(refused.errorCode as ErrorCode), transaction: undefined });
-        const next = response?.transaction;
-        if (next !== undefined && isPrepared(next)) this.#end(led, next);
+        if (ending !== null) this.#endWhenCommitted(led, ending, refused);
       },
       respondWhen,
     );
   }
 
   /**
-   * Is the only replica of every log in the transaction on this disk? If so, the markers may be written
-   * together with the decision, because the journal never persists them without it.
+   * If the only replica of every log in the transaction is on this disk, the markers may be written together with
+   * the decision, because the journal never persists them without it.
    */
-  #isEndedHere({ log }: Led, transaction: Transaction): boolean {
-    if (!isPrepared(transaction) || !log.isOnlyCopy) return false;
-    for (const one of eachPartition(transaction.partitions))
-      if (!this.#options.brokers.isOnlyHere(one)) return false;
-    return true;
+  #endWhenPlaced(led: Led, ending: Ending): void {
+    if (!led.log.isOnlyCopy) return;
+    led.log.whenPlaced(() => {
+      for (const one of eachPartition(ending.transaction.partitions))
+        if (!this.#options.brokers.isOnlyHere(one)) return;
+      if (led.log.isOnlyCopy) this.#end(led, ending);
+    });
+  }
+
+  /** A write that has timed out may still be committed. After any other failure, the shard is loaded again. */
+  #endWhenCommitted(led: Led, ending: Ending, refused: Rejection | null): void {
+    if (refused === null) return this.#end(led, ending);
+    if (refused.errorCode !== ErrorCode.REQUEST_TIMED_OUT || ending.isOver) return;
+    led.runtime.operate(
+      () => ({ records: [], response: null }),
+      (result) => this.#endWhenCommitted(led, ending, result.refused),
+    );
   }
 
   /** Refuses a step for which there is no memory. */
@@ -433,26 +445,26 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     return isRefused ? { kind: 'answer', errorCode: ErrorCode.POLICY_VIOLATION } : decision;
   }
 
-  #newEnding(): Ending {
-    return new Ending(this.#options.host.monotonic);
+  #newEnding({ runtime }: Led, transaction: Transaction): Ending {
+    const ending = new Ending(transaction, this.#options.host.monotonic);
+    runtime.machine.endings.set(transaction.transactionalId, ending);
+    return ending;
   }
 
   /** This node has become the coordinator: it ends the prepared transactions. */
   #lead(led: Led): void {
-    const { endings, transactions } = led.runtime.machine;
+    const { transactions } = led.runtime.machine;
     led.runtime.machine.lead(this.#options.host.brokerTime.nowMs(), this.#elapsedMs());
     const { issuedIds } = this.#options.host;
     if (issuedIds !== undefined)
       for (const one of transactions.values()) issuedIds.noteProducer(one.transactionalId, heldBy(one));
-    const waiting = [...transactions.inProgress()].filter(isPrepared);
-    for (const { transactionalId } of waiting) endings.set(transactionalId, this.#newEnding());
-    for (const transaction of waiting) this.#end(led, transaction);
+    const endings = [...transactions.inProgress()].filter(isPrepared).map((one) => this.#newEnding(led, one));
+    for (const ending of endings) this.#end(led, ending);
   }
 
   /** Writes the markers of a decided transaction. No effect if that has begun. */
-  #end(led: Led, transaction: Transaction): void {
-    const ending = led.runtime.machine.endings.get(transaction.transactionalId);
-    if (ending === undefined || ending.markers !== null || ending.isOver) return;
+  #end(led: Led, ending: Ending): void {
+    if (ending.markers !== null || ending.isOver) return;
     const { brokers, host, logger } = this.#options;
     const respondWhen = led.log.isOnlyCopy ? 'placed' : 'committed';
     const context = {
@@ -462,14 +474,15 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
       logger,
       retryMs: this.#settings.retryMs,
     } as const;
-    const written = (): void => this.#complete(led, transaction, ending);
-    ending.markers = new Markers(transaction, led.log.leaderEpoch, context, written);
+    const written = (): void => this.#complete(led, ending);
+    ending.markers = new Markers(ending.transaction, led.log.leaderEpoch, context, written);
     ending.markers.send();
   }
 
   /** Waiting requests continue before the record is committed: their own records come after it. */
-  #complete(led: Led, transaction: Transaction, ending: Ending): void {
+  #complete(led: Led, ending: Ending): void {
     if (ending.isOver) return;
+    const { transaction } = ending;
     const { transactionalId } = transaction;
     const transactionVersion = this.#options.transactionVersion();
     let isApplied = false;
@@ -490,7 +503,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
       () => {},
     );
     if (isApplied) ending.finish();
-    else ending.wait(LOG_PAUSE_MS, () => this.#complete(led, transaction, ending));
+    else ending.wait(LOG_PAUSE_MS, () => this.#complete(led, ending));
   }
 
   #planSweeps(): void {

@@ -1,19 +1,23 @@
 /** The end of a prepared transaction, and the requests that wait for it. */
 import type { MonotonicClock, Timer } from '../../host/host';
 import type { Markers } from './markers';
+import type { Transaction } from './transaction';
 
 interface Waiter {
   readonly timer: Timer;
   readonly go: () => void;
 }
 
+/** Callbacks hold the `Ending` itself: after a wait, its transactional id may have another one. */
 export class Ending {
+  readonly transaction: Transaction;
   markers: Markers | null = null;
   readonly #clock: MonotonicClock;
   readonly #waiters = new Set<Waiter>();
   isOver = false;
 
-  constructor(clock: MonotonicClock) {
+  constructor(transaction: Transaction, clock: MonotonicClock) {
+    this.transaction = transaction;
     this.#clock = clock;
   }
 

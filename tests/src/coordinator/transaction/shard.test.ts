@@ -54,7 +54,7 @@ function operation(
     records: [transactionRecord(next, 2)],
     apply: () => {
       shard.take(next, nowMs);
-      if (isPrepared(next)) shard.endings.set(transactionalId, new Ending(clock));
+      if (isPrepared(next)) shard.endings.set(transactionalId, new Ending(next, clock));
       else shard.endings.delete(transactionalId);
     },
   };
