@@ -166,6 +166,10 @@ paths:
         - name: isolation_level
           in: query
           schema: { type: string, enum: [ read_uncommitted, read_committed ] }
+        - name: allow_partial
+          in: query
+          description: Leaves out the partitions that have no leader, instead of failing.
+          schema: { type: boolean }
         - { name: Last-Event-ID, in: header, schema: { type: string } }
       responses:
         '200':
@@ -214,6 +218,10 @@ paths:
         - name: isolation_level
           in: query
           schema: { type: string, enum: [ read_uncommitted, read_committed ] }
+        - name: allow_partial
+          in: query
+          description: Leaves out the partitions that have no leader, instead of failing.
+          schema: { type: boolean }
         - { name: Last-Event-ID, in: header, schema: { type: string } }
       responses:
         '200':
@@ -1150,6 +1158,7 @@ components:
       properties:
         records: { type: array, items: { $ref: '#/components/schemas/Record' } }
         cursor: { type: string, description: Continues after these records. }
+        unavailable_partitions: { type: array, items: { type: integer }, description: The partitions that allow_partial has left out. }
     InstanceConfig:
       type: object
       properties:

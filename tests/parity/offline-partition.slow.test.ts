@@ -107,8 +107,8 @@ test.each([
   ],
   ['the HTTP API reads a partition', () => rest('/topics/read/partitions/1/records'), [{ value: 1 }]],
   [
-    'the HTTP API reads a topic, and names the partition that is missing',
-    () => rest('/topics/read/records'),
+    'the HTTP API reads a part of a topic on request, and names the partition that is missing',
+    () => rest('/topics/read/records?allow_partial=true'),
     {
       records: [expect.anything(), expect.anything()],
       cursor: expect.stringContaining('0:0'),
@@ -134,6 +134,22 @@ test.each([
   expect(await request()).toMatchObject(expected);
 });
 
+test('an incomplete HTTP read fails, wherever it starts', async () => {
+  const paths = [
+    'records',
+    'records?offset=0',
+    'records?cursor=0:0,1:1,2:1',
+    'partitions/0/records?offset=0',
+  ];
+  const failure = {
+    error_code: 50003,
+    message: expect.stringMatching(/read, partition 0: .*allow_partial=true/),
+  };
+  expect(await Promise.all(paths.map((path) => rest(`/topics/read/${path}`)))).toEqual(
+    paths.map(() => failure),
+  );
+}, 90_000);
+
 test('SIGTERM ends a consumer that waits for the partition', async () => {
   const { child, exitCode, output } = start('kafka-console-consumer --topic read --partition 0');
   await waitUntil('the warning', () => output.stderr.includes('read-0'));
@@ -152,7 +168,9 @@ test('consumers without an end read the other partitions, and this one when it r
       'two records and a warning',
       () => output.stdout.length === 4 && /read-0/.test(output.stderr),
     );
+  const page = rest('/topics/read/records');
   await broker.nodes[2]!.start();
+  expect((await page).records).toHaveLength(3);
   for (const { exitCode, output } of consumers)
     expect([await exitCode, output.stdout]).toEqual([0, expect.stringMatching(/^(1\n2|2\n1)\n0\n$/)]);
   expect((await committedOffsets(cluster, 'following')).map(({ offset }) => offset)).toEqual([1, 1, 1]);

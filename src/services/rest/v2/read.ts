@@ -1,8 +1,10 @@
 /** Reads a topic or a partition without a group: one page, or a stream of events. The client keeps the position. */
 
+import { ErrorCode } from '../../../../protocol';
 import { firstReadOffsets, latestTimestamp, partitionKey } from '../../../client/admin/offsets';
 import type { Cluster } from '../../../client/cluster';
 import { offsetsAt, type PartitionOffset } from '../../../client/consume/managed-consumer';
+import { ResponseError } from '../../../client/errors';
 import { type ApiResponse, whenEnded } from '../../../http/api';
 import { principalText } from '../../../security/principal';
 import { newClient } from '../client-pool';
@@ -25,6 +27,8 @@ import { describeTopic, findPartition, partitionNotFound } from '../topic-info';
 
 /** With more partitions a cursor is long, so only the last event of each read has one as its id. */
 const PARTITIONS_FOR_ALL_IDS_MAX = 16;
+/** The timeout of a read that is repeated because a partition was unavailable. The caller's own has been used once. */
+const REPEATED_READ_MS = 1_000;
 
 export const readRoutes: readonly RestRoute[] = [
   '/topics/:topic/records',
@@ -48,6 +52,7 @@ async function read(call: Call): Promise<ApiResponse> {
   const { signal } = request;
   const options = pageOptionsOf(call);
   const timeoutMs = query.integer('timeout', 0, READ_TIMEOUT_MS_MAX) ?? context.settings.readTimeoutMs;
+  const allowsPartial = query.boolean('allow_partial') ?? false;
   const denial = readDenial(call.permissions, 'topic', call.params.topic!);
   if (denial !== null) throw denial;
   const cluster = openReader(call);
@@ -58,7 +63,9 @@ async function read(call: Call): Promise<ApiResponse> {
     });
   let positions = await startOf(call, cluster);
   if (accepted !== EVENT_STREAM) {
-    const page = await next(positions, timeoutMs);
+    let page = await next(positions, timeoutMs);
+    if (page.unavailable.length > 0 && !allowsPartial)
+      page = await cluster.retrying(async () => complete(await next(positions, REPEATED_READ_MS)));
     // Redpanda's HTTP Proxy has this route, and its clients accept a format's media type.
     if (call.params.partition !== undefined && formatAccepted(accepted) !== undefined)
       return responseOf(200, accepted, [jsonList(page.records)]);
@@ -83,6 +90,17 @@ async function read(call: Call): Promise<ApiResponse> {
   // the headers, so that a missing permission has its status.
   const first = `id: ${cursorOf(positions)}\n\n`;
   return eventStream(signal, first + (await nextEvents(0)), () => nextEvents(KEEP_ALIVE_MS));
+}
+
+/** @throws ResponseError  if the page leaves out a partition, which a caller could take for the end of its records. */
+function complete(page: Page): Page {
+  const [missing] = page.unavailable;
+  if (missing === undefined) return page;
+  throw new ResponseError(
+    ErrorCode.LEADER_NOT_AVAILABLE,
+    `Topic ${missing.topic}, partition ${missing.partition}`,
+    'The partition is unavailable. To read only the available partitions, set allow_partial=true',
+  );
 }
 
 function pageOptionsOf({
