@@ -107,6 +107,8 @@ async function electOne(
     broker.metadata.electLeader({ topicId: topic.id, index, nodeId, timeoutMs }, respond(asIs));
   });
   if (errorCode === ErrorCode.NONE) return result(index, errorCode, null);
+  if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+    return result(index, errorCode, `Topic ${topic.name} has been deleted.`);
   const isLate = errorCode === ErrorCode.REQUEST_TIMED_OUT;
   return result(index, errorCode, isLate ? `The election of ${name} has not completed yet.` : noneAble);
 }

@@ -407,7 +407,8 @@ export interface Metadata {
   unregisterBroker(request: { readonly brokerId: number }, done: (result: Result) => void): void;
   /**
    * Makes the replica on `nodeId` the leader of a partition. NONE when it leads; REQUEST_TIMED_OUT if that is
-   * unknown after `timeoutMs`; PREFERRED_LEADER_NOT_AVAILABLE when it is unavailable or not in sync.
+   * unknown after `timeoutMs`; PREFERRED_LEADER_NOT_AVAILABLE when it is unavailable, not in sync, or no longer
+   * preferred; UNKNOWN_TOPIC_OR_PARTITION when the topic has been deleted.
    */
   electLeader(
     request: {

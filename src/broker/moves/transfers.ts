@@ -12,6 +12,7 @@ export type Movable = Pick<
   | 'isInUse'
   | 'isHandingOver'
   | 'isLeader'
+  | 'isRemoved'
   | 'leaderId'
   | 'transferLeadership'
   | 'writtenAtMs'
@@ -62,7 +63,7 @@ export class Transfers {
 
   /**
    * Transfers leadership to the replica on `nodeId` when its turn comes. `done(true)` when it leads; false when it will
-   * not: it is not in sync, another replica was elected, or `timeoutMs` has passed.
+   * not: it is not in sync, another replica was elected, `replica` was removed, or `timeoutMs` has passed.
    */
   move(replica: Movable, nodeId: number, timeoutMs: number, done: (isMoved: boolean) => void): void {
     this.moveToAny(replica, () => [nodeId], timeoutMs, done);
@@ -118,7 +119,6 @@ export class Transfers {
     const nowMs = this.#clock.nowMs();
     let runningCount = 0;
     for (const transfer of queue) {
-      // A replica that was removed meanwhile never hears of the next leader.
       if (isOver(transfer) || nowMs >= transfer.deadlineMs) {
         queue.delete(transfer);
         transfer.done(transfer.nodeIds.includes(transfer.replica.leaderId));
@@ -138,6 +138,8 @@ export class Transfers {
 }
 
 function isOver({ isRunning, nodeIds, replica }: Transfer): boolean {
+  // A replica that was removed never hears of the next leader.
+  if (replica.isRemoved) return true;
   if (replica.isHandingOver) return false;
   if (isRunning) return replica.isLeader || replica.leaderId >= 0;
   return !replica.isLeader || nodeIds.length === 0;

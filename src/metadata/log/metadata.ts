@@ -353,11 +353,13 @@ export class BrokerMetadata implements Metadata {
       done(result);
     };
     this.#change(voterChange, request, request.timeoutMs, (result) => {
+      const { isVoter, nodeId } = request;
       // The operator may stop a node as soon as the response says that it is no longer a voter.
       const look = (): void =>
         this.describeQuorum((quorum) => {
-          const votes = quorum?.replicas.some(({ isVoter, nodeId }) => isVoter && nodeId === request.nodeId);
-          if (votes === request.isVoter) end(result);
+          const votes = quorum?.replicas.some((replica) => replica.isVoter && replica.nodeId === nodeId);
+          if (votes === isVoter) end(result);
+          else if (this.image.voterIds?.includes(nodeId) === !isVoter) end(undoneVoterChange(request));
           else within.after(CONTROLLER_RETRY_MS, look);
         });
       if (result.errorCode === ErrorCode.NONE) look();
@@ -390,16 +392,21 @@ export class BrokerMetadata implements Metadata {
     const { nodeId: self, peers, transfer } = this.#options;
     const { topicId, index, nodeId, timeoutMs } = request;
     const within = this.#deadline(timeoutMs, () => done(ErrorCode.REQUEST_TIMED_OUT));
-    const look = (): void => {
-      if (within.isOver) return;
-      if (this.leadership(topicId, index).leaderId !== nodeId) return within.after(LEADER_LOOK_MS, look);
-      within.end();
-      done(ErrorCode.NONE);
+    /** null: this broker has yet to hear of the leader that follows `knownEpoch`. */
+    const outcomeOf = (isMoved: boolean, knownEpoch: number): ErrorCode | null => {
+      const partition = this.image.topicsById.get(topicId)?.partitions[index];
+      if (partition === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      const { leaderEpoch, leaderId } = this.leadership(topicId, index);
+      if (leaderId === nodeId) return ErrorCode.NONE;
+      const isOvertaken = partition.replicas[0] !== nodeId || (leaderId >= 0 && leaderEpoch > knownEpoch);
+      return isMoved && !isOvertaken ? null : ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE;
     };
-    const goOn = (isMoved: boolean): void => {
-      if (isMoved || within.isOver) return look();
+    const goOn = (isMoved: boolean, knownEpoch = this.leadership(topicId, index).leaderEpoch): void => {
+      if (within.isOver) return;
+      const errorCode = outcomeOf(isMoved, knownEpoch);
+      if (errorCode === null) return within.after(LEADER_LOOK_MS, () => goOn(isMoved, knownEpoch));
       within.end();
-      done(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE);
+      done(errorCode);
     };
     const { leaderId } = this.leadership(topicId, index);
     if (leaderId === self || peers === null) transfer(request, goOn);
@@ -652,6 +659,11 @@ interface Ways<Response> {
 }
 
 const NO_REPLICAS: readonly number[] = [];
+
+const undoneVoterChange = ({ isVoter, nodeId }: VoterChange): Result =>
+  isVoter
+    ? refused(ErrorCode.VOTER_NOT_FOUND, `Another request has removed node ${nodeId} from the voters again.`)
+    : refused(ErrorCode.DUPLICATE_VOTER, `Another request has added node ${nodeId} to the voters again.`);
 
 /** The changes that clients repeat at another broker after a retriable error. */
 const REDIRECTED: readonly string[] = [

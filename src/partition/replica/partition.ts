@@ -555,6 +555,11 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     return this.membership.isInUse;
   }
 
+  /** This replica was closed, because its partition was deleted or has moved to other brokers. */
+  get isRemoved(): boolean {
+    return this.#partitionLog.isDeleted;
+  }
+
   get isHandingOver(): boolean {
     return this.membership.isHandingOver;
   }

@@ -92,6 +92,14 @@ test('a transfer that has begun has no result until the next leader is known', (
   expect(results).toEqual(['true at 15']);
 });
 
+test('a transfer that has begun ends when its replica is removed', () => {
+  const { cluster, replica, results, scheduler } = planned('u');
+  scheduler.advance(5);
+  cluster.node(1).partitions!.delete(replica.topicId);
+  scheduler.advance(5);
+  expect([results, scheduler.step()]).toEqual([['false at 10'], false]);
+});
+
 test('a close from a callback leaves no timer', () => {
   const { replica, scheduler, transfers } = planned('i');
   transfers.move(replica, 2, 5, () => transfers.close());
