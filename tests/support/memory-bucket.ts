@@ -7,7 +7,7 @@ export const memoryBucket = (objects: Map<string, Buffer>): Bucket => ({
         .filter(([key]) => key.startsWith(folder))
         .map(([key, bytes]) => [key.slice(folder.length), bytes.length]),
     ),
-  get: async (key) => objects.get(key)!,
+  get: async (key) => objects.get(key) ?? Promise.reject(new Error(`There is no object ${key}`)),
   put: async (key, bytes) => objects.set(key, Buffer.from(bytes)),
   delete: async (key) => objects.delete(key),
   close() {},

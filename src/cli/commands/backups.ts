@@ -1,9 +1,9 @@
 /** `pyralog cluster backups …`: lists, verifies and deletes existing backups. */
 import type { Argv } from 'yargs';
-import { verifiedExpiredBackups, verifyBackups } from '../../data-dir/s3/backups';
+import { planVerifiedPrune, verifyBackups } from '../../data-dir/s3/backups';
 import type { Bucket } from '../../data-dir/s3/bucket';
 import { chooseBackup, isSameHistory, listBackups, timeOf } from '../../data-dir/s3/indexes';
-import { deleteBackups, readSummaries } from '../../data-dir/s3/prune';
+import { deleteBackups, planDeletion, readSummaries } from '../../data-dir/s3/prune';
 import { listFolders, verifyFolder } from '../../migration/backup/folders';
 import { printable } from '../../text/printable';
 import { checkCount } from './backup';
@@ -66,7 +66,7 @@ export const backupsCommand = (command: Argv): Argv =>
 
 async function listBucket(bucket: Bucket) {
   const histories: { readonly rewinds: readonly number[] }[] = [];
-  return (await readSummaries(bucket)).map(({ rewinds, ...backup }) => {
+  return (await readSummaries(bucket)).map(({ owner: _, rewinds, ...backup }) => {
     const known = histories.findIndex((other) => isSameHistory(other, { rewinds }));
     return {
       ...backup,
@@ -121,11 +121,11 @@ async function prune(argv: BackupsArguments): Promise<void> {
   if ((keep ?? backup) === undefined) throw new ArgumentError('Specify --keep or --backup');
   checkCount('--keep', keep);
   await withBucket(address, argv, async (bucket) => {
-    const expired =
-      keep === undefined
-        ? [chooseBackup(await listBackups(bucket), backup!)]
-        : await verifiedExpiredBackups(bucket, keep, warn);
-    if (!dryRun) await deleteBackups(bucket, expired, warn);
+    const plan = await (keep === undefined
+      ? planDeletion(bucket, backup!)
+      : planVerifiedPrune(bucket, keep, warn));
+    if (!dryRun) await deleteBackups(bucket, plan, warn);
+    const { expired } = plan;
     const text = `Backups that ${dryRun ? 'would be' : 'were'} deleted: ${expired.join(', ') || 'none'}\n`;
     await write(argv.json ? jsonText({ expired }) : text);
     if (dryRun) tellDryRun();

@@ -11,7 +11,7 @@ import { inParallel, transfersAtOnce } from '../files';
 import { markRewound } from '../rewind';
 import { buildDirectory, withScratchPath } from '../staging';
 import { verifyReport } from '../verify';
-import type { Bucket } from './bucket';
+import { type Bucket, inconsistency } from './bucket';
 import {
   chooseBackup,
   chunksOf,
@@ -20,12 +20,13 @@ import {
   idAt,
   isSameHistory,
   listBackups,
+  readChunk,
   readIndex,
   readIndexes,
   writeIndex,
 } from './indexes';
-import { deleteBackups, expiredBackups, readSummaries } from './prune';
-import { announced, isRunning } from './runs';
+import { deleteBackups, expiredBackups, type PrunePlan, readSummaries } from './prune';
+import { announced } from './runs';
 
 const CHUNK_SIZE_BYTES = 8 << 20;
 const PRUNE_POLL_MS = 500;
@@ -60,10 +61,16 @@ export async function uploadBackup(
   });
   // The upload has checked the chunks of this backup. If it is incomplete, no backup is known to be intact.
   if (keptCount === null || uploaded.problems.length > 0) return { ...uploaded, id, deletedCount: 0 };
+  const summaries = await readSummaries(bucket);
+  const known = summaries.map((backup) => backup.id);
+  if (!known.includes(id))
+    throw new RescueError(
+      `Backup ${id} was uploaded, but is not listed: another run has deleted it, or the listing is wrong. Nothing was deleted`,
+    );
   // A run that began later may have finished first.
-  const backups = (await readSummaries(bucket)).filter((backup) => backup.id <= id);
+  const backups = summaries.filter((backup) => backup.id <= id);
   const expired = expiredBackups(backups, keptCount, uploaded);
-  await deleteBackups(bucket, expired, warn);
+  await deleteBackups(bucket, { known, expired }, warn);
   if (backups.length - expired.length > keptCount)
     warn(
       '--keep does not count backups that are incomplete, unreadable or of another history: see pyralog cluster backups list',
@@ -87,17 +94,17 @@ function uploadFolder(
       );
     }
   };
-  return announced(bucket, 'upload', async (checkAnnounced) => {
+  return announced(bucket, 'upload', async ({ checkAnnounced, isOtherRunning }) => {
     await checkOwner();
-    for (let count = 0; await isRunning(bucket, 'prune'); count++) {
+    for (let count = 0; await isOtherRunning(); count++) {
       if (count === 0) warn('Waiting for a run that deletes chunks; for up to ten minutes if it was killed');
       await delay(PRUNE_POLL_MS);
     }
-    const { uploadedSizeBytes, ...contents } = await uploadFiles(folder, bucket);
+    const { chunkSizes, uploadedSizeBytes, ...contents } = await uploadFiles(folder, bucket);
     const present = await bucket.list('chunks/');
-    if (!chunksOf(contents).every((hash) => present.has(hash)))
+    if (![...chunkSizes].every(([hash, sizeBytes]) => present.get(hash) === sizeBytes))
       throw new RescueError(
-        'Chunks of this backup were deleted meanwhile, by a lifecycle rule or by the backup of an earlier release',
+        'Chunks of this backup were deleted meanwhile, by a lifecycle rule or by the backup of an earlier release, or the server has lost them',
       );
     await checkOwner();
     checkAnnounced();
@@ -129,7 +136,7 @@ async function uploadFiles(copy: string, bucket: Bucket) {
     sizes.get(hash) === bytes.length &&
     (tags?.get(hash) === createHash('md5').update(bytes).digest('hex') ||
       (await bucket.get(`chunks/${hash}`).catch(() => null))?.equals(bytes) === true);
-  const seen = new Set<string>();
+  const chunkSizes = new Map<string, number>();
   let uploadedSizeBytes = 0;
   // New buffers of this size would leave gaps that malloc does not return.
   const freeBuffers: Buffer[] = [];
@@ -142,15 +149,18 @@ async function uploadFiles(copy: string, bucket: Bucket) {
       throw new RescueError(`${join(copy, file.path)} changed while it was uploaded`);
     const hash = hashOf(bytes);
     file.chunks[position / CHUNK_SIZE_BYTES] = hash;
-    const isFirst = !seen.has(hash);
-    seen.add(hash);
+    const isFirst = !chunkSizes.has(hash);
+    chunkSizes.set(hash, sizeBytes);
     if (isFirst && !(await isStored(hash, bytes))) {
       await bucket.put(`chunks/${hash}`, bytes);
+      // The size in a listing cannot tell the new chunk from the damaged one that it replaces.
+      if (sizes.get(hash) === sizeBytes && (await readChunk(bucket, hash)) === null)
+        throw inconsistency(`chunks/${hash} differs from what was uploaded`, 'Nothing was deleted');
       uploadedSizeBytes += sizeBytes;
     }
     freeBuffers.push(buffer);
   });
-  return { folders, files, uploadedSizeBytes };
+  return { folders, files, chunkSizes, uploadedSizeBytes };
 }
 
 const chunkProblem = (hash: string, path: string): string =>
@@ -163,7 +173,7 @@ export async function verifyBackups(bucket: Bucket, ids: readonly string[]): Pro
   const problemsOf = async (index: Index): Promise<string[]> => {
     const unread = [...new Set(chunksOf(index))].filter((hash) => stored.has(hash) && !isIntact.has(hash));
     await inParallel(unread, transfersAtOnce(), async (hash) =>
-      isIntact.set(hash, hashOf(await bucket.get(`chunks/${hash}`)) === hash),
+      isIntact.set(hash, (await readChunk(bucket, hash)) !== null),
     );
     const ofChunks = index.files.flatMap(({ chunks, path }) =>
       chunks
@@ -181,11 +191,11 @@ export async function verifyBackups(bucket: Bucket, ids: readonly string[]): Pro
 }
 
 /** Like `expiredBackups`, but downloads the backups that stay in their place, and counts only the intact ones. */
-export async function verifiedExpiredBackups(
+export async function planVerifiedPrune(
   bucket: Bucket,
   keptCount: number,
   warn: (message: string) => void,
-): Promise<string[]> {
+): Promise<PrunePlan> {
   let backups = await readSummaries(bucket);
   const verified = new Set<string>();
   for (;;) {
@@ -195,7 +205,7 @@ export async function verifiedExpiredBackups(
       .filter(({ id, problems }) => problems.length === 0 && !expired.includes(id) && !verified.has(id))
       .filter((backup) => replaced.some((other) => isSameHistory(backup, other)))
       .map(({ id }) => id);
-    if (unverified.length === 0) return expired;
+    if (unverified.length === 0) return { known: backups.map(({ id }) => id), expired };
     const found = await verifyBackups(bucket, unverified);
     for (const [id, [problem]] of found) {
       verified.add(id);
@@ -226,8 +236,8 @@ export async function downloadFiles(bucket: Bucket, { files, folders }: Index, t
     const handle = await open(join(to, path), 'ax');
     try {
       for (const hash of chunks) {
-        const bytes = await bucket.get(`chunks/${hash}`);
-        if (hashOf(bytes) !== hash) throw new RescueError(chunkProblem(hash, path));
+        const bytes = await readChunk(bucket, hash);
+        if (bytes === null) throw new RescueError(chunkProblem(hash, path));
         await handle.appendFile(bytes);
       }
     } finally {

@@ -3,7 +3,7 @@ import { RescueError } from '../errors';
 
 /** Keys are relative to the prefix. An object is written completely or not at all. */
 export interface Bucket {
-  /** The sizes of the objects whose keys begin with `folder`, by the rest of their keys. */
+  /** The sizes of the objects whose keys begin with `folder`, by the rest of their keys. Fails unless the listing is complete. */
   list(folder: string): Promise<ReadonlyMap<string, number>>;
   /** Like `list`, with the entity tags. Unless the server encrypts with other keys than its own, a tag is the MD5 hash. */
   entityTags?(folder: string): Promise<ReadonlyMap<string, string | undefined>>;
@@ -22,6 +22,23 @@ export interface BucketOptions {
   /** null: Amazon's. */
   readonly endpoint: string | null;
 }
+
+/**
+ * Returns null if `parse` rejects the object twice. A single response may be empty or cut short, and is no evidence of damage.
+ *
+ * @param parse  Returns null for damaged contents.
+ */
+export const readIntact = async <T>(
+  bucket: Bucket,
+  key: string,
+  parse: (bytes: Buffer) => T | null,
+): Promise<T | null> => parse(await bucket.get(key)) ?? parse(await bucket.get(key));
+
+/** The responses of the server contradict each other. */
+export const inconsistency = (what: string, outcome: string): RescueError =>
+  new RescueError(
+    `${what}, so the server has lost a write or sent a wrong response. ${outcome}: run the command again`,
+  );
 
 /** @throws RescueError */
 export function parseAddress(address: string): Pick<BucketOptions, 'name' | 'prefix'> {

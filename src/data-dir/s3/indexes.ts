@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import type { SavedBackup } from '../backup';
 import { RescueError } from '../errors';
 import { CLUSTER_BACKUP_FILE } from '../location';
-import type { Bucket } from './bucket';
+import { type Bucket, inconsistency, readIntact } from './bucket';
 
 export const HASH = /^[\da-f]{64}$/;
 const ID = /^(\d{8}T\d{9}Z)\.json$/;
@@ -54,24 +54,27 @@ export function chooseBackup(ids: readonly string[], wantedId: string | null): s
   return id;
 }
 
-/** @throws RescueError */
-export async function readIndex(bucket: Bucket, id: string): Promise<Index> {
-  const text = (await bucket.get(`backups/${id}.json`)).toString();
+function parseIndex(bytes: Buffer): Index | null {
   try {
     // Release 0.2.0 wrote none of these three fields.
-    const { sha256, ...stored } = JSON.parse(text);
+    const { sha256, ...stored } = JSON.parse(bytes.toString());
     const index: Index = { rewinds: [], problems: [], ...stored };
     const paths = [...index.folders, ...index.files.map(({ path }) => path)];
-    if (
+    const isValid =
       index.version === 1 &&
       (sha256 === undefined || sha256 === checksumOf(stored)) &&
       chunksOf(index).every((hash) => HASH.test(hash)) &&
-      paths.every((path) => typeof path === 'string' && PATH.test(path))
-    )
-      return index;
+      paths.every((path) => typeof path === 'string' && PATH.test(path));
+    return isValid ? index : null;
   } catch {
-    // Reported below.
+    return null;
   }
+}
+
+/** @throws RescueError */
+export async function readIndex(bucket: Bucket, id: string): Promise<Index> {
+  const index = await readIntact(bucket, `backups/${id}.json`, parseIndex);
+  if (index !== null) return index;
   throw new RescueError(
     `The index of backup ${id} is damaged, or of a newer release. To give that backup up, delete backups/${id}.json`,
   );
@@ -80,9 +83,9 @@ export async function readIndex(bucket: Bucket, id: string): Promise<Index> {
 /** Oldest first. Skips a backup that another run deletes meanwhile. @throws RescueError */
 export async function* readIndexes(
   bucket: Bucket,
-  ids?: readonly string[],
+  ids: readonly string[],
 ): AsyncGenerator<Index & { readonly id: string }> {
-  for (const id of ids ?? (await listBackups(bucket))) {
+  for (const id of ids) {
     const index = await readIndex(bucket, id).catch(async (error: unknown) =>
       (await listBackups(bucket)).includes(id) ? Promise.reject(error) : null,
     );
@@ -92,5 +95,15 @@ export async function* readIndexes(
 
 const checksumOf = (index: Index): string => hashOf(Buffer.from(JSON.stringify(index)));
 
-export const writeIndex = (bucket: Bucket, id: string, index: Index): Promise<unknown> =>
-  bucket.put(`backups/${id}.json`, Buffer.from(JSON.stringify({ ...index, sha256: checksumOf(index) })));
+/** Reads the index back, because older backups are deleted on the strength of it. @throws RescueError */
+export async function writeIndex(bucket: Bucket, id: string, index: Index): Promise<void> {
+  const key = `backups/${id}.json`;
+  const bytes = Buffer.from(JSON.stringify({ ...index, sha256: checksumOf(index) }));
+  await bucket.put(key, bytes);
+  if ((await readIntact(bucket, key, (stored) => stored.equals(bytes) || null)) === null)
+    throw inconsistency(`${key} differs from what was uploaded`, 'Nothing was deleted');
+}
+
+/** Returns null if the chunk is damaged. */
+export const readChunk = (bucket: Bucket, hash: string): Promise<Buffer | null> =>
+  readIntact(bucket, `chunks/${hash}`, (bytes) => (hashOf(bytes) === hash ? bytes : null));

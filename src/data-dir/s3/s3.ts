@@ -4,8 +4,9 @@ import {
   type _Object,
   DeleteObjectCommand,
   GetObjectCommand,
+  ListObjectsV2Command,
+  type ListObjectsV2Output,
   PutObjectCommand,
-  paginateListObjectsV2,
   S3Client,
 } from '@aws-sdk/client-s3';
 import type { Bucket, BucketOptions } from './bucket';
@@ -15,6 +16,18 @@ const ATTEMPTS_MAX = 8;
 const CONNECT_TIMEOUT_MS = 10_000;
 const IDLE_TIMEOUT_MS = 60_000;
 const BODY_ATTEMPTS_MAX = 3;
+
+/** Status 200 does not guarantee a valid body, and the SDK reads an empty or foreign one as a page without objects. */
+function flawOf(page: ListObjectsV2Output, prefix: string, tokens: ReadonlySet<string>): string | null {
+  const { Contents = [], IsTruncated, KeyCount = 0, NextContinuationToken } = page;
+  if (IsTruncated === undefined) return 'does not say whether it is complete';
+  if (IsTruncated && !NextContinuationToken) return 'is truncated, but has no continuation token';
+  if (NextContinuationToken && tokens.has(NextContinuationToken)) return 'repeats a page';
+  if (Contents.length < KeyCount) return `has ${Contents.length} of its ${KeyCount} objects`;
+  if (!Contents.every(({ Key, Size }) => Key?.startsWith(prefix) && Number.isInteger(Size)))
+    return 'has an object without a size, or with a key that was not requested';
+  return null;
+}
 
 /** Credentials come from the SDK's usual sources: variables, profiles, or the role of the pod or instance. */
 export function openBucket({ endpoint, name: Bucket, prefix, region }: BucketOptions): Bucket {
@@ -35,12 +48,17 @@ export function openBucket({ endpoint, name: Bucket, prefix, region }: BucketOpt
   };
   const list = async <T>(folder: string, read: (object: _Object) => T): Promise<ReadonlyMap<string, T>> => {
     const found = new Map<string, T>();
-    for await (const { Contents = [] } of paginateListObjectsV2(
-      { client },
-      { Bucket, Prefix: prefix + folder },
-    ))
-      for (const object of Contents)
-        found.set(object.Key!.slice(prefix.length + folder.length), read(object));
+    const [Prefix, tokens] = [prefix + folder, new Set<string>()];
+    let ContinuationToken: string | undefined;
+    do {
+      const page = await client.send(new ListObjectsV2Command({ Bucket, Prefix, ContinuationToken }));
+      const flaw = flawOf(page, Prefix, tokens);
+      if (flaw !== null)
+        throw Object.assign(new Error(`The server's listing ${flaw}`), { name: 'InvalidListing' });
+      for (const object of page.Contents ?? []) found.set(object.Key!.slice(Prefix.length), read(object));
+      ContinuationToken = page.NextContinuationToken;
+      if (ContinuationToken) tokens.add(ContinuationToken);
+    } while (ContinuationToken);
     return found;
   };
   // The SDK does not retry once the response has begun.

@@ -1,52 +1,9 @@
-import { createHash } from 'node:crypto';
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { buffer } from 'node:stream/consumers';
 import { useSites } from '../../../support/backup-sites';
+import { useS3Server } from '../../../support/s3-server';
 import { Members } from '../../../support/surviving-members';
 
 const { run, start } = useSites();
-const objects = new Map<string, Buffer>();
-const downloads: string[] = [];
-const md5 = (bytes: Buffer): Buffer => createHash('md5').update(bytes).digest();
-
-// Like a bucket with Object Lock, it refuses uploads without a checksum. `npm run compat -- s3` has a real server.
-const server = createServer(async (request, response) => {
-  const { pathname, searchParams } = new URL(request.url!, 'http://127.0.0.1');
-  const [key, body] = [pathname.slice('/b/'.length), await buffer(request)];
-  if (searchParams.has('prefix')) {
-    const contents = [...objects]
-      .filter(([name]) => name.startsWith(searchParams.get('prefix')!))
-      .map(
-        ([name, bytes]) =>
-          `<Contents><Key>${name}</Key><Size>${bytes.length}</Size><ETag>"${md5(bytes).toString('hex')}"</ETag></Contents>`,
-      );
-    response.write(`<ListBucketResult>${contents.join('')}</ListBucketResult>`);
-  } else if (request.method === 'GET') {
-    downloads.push(key);
-    response.write(objects.get(key));
-  } else if (request.method === 'DELETE') objects.delete(key);
-  else if (request.headers['content-md5'] === md5(body).toString('base64')) objects.set(key, body);
-  else response.statusCode = 400;
-  response.end();
-});
-
-beforeEach(async () => {
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  jest.replaceProperty(process, 'env', {
-    AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    AWS_ACCESS_KEY_ID: 'id',
-    AWS_SECRET_ACCESS_KEY: 'secret',
-    AWS_EC2_METADATA_DISABLED: 'true',
-  });
-});
-afterEach(async () => {
-  objects.clear();
-  downloads.length = 0;
-  jest.restoreAllMocks();
-  await once(server.close(), 'close');
-});
+const { calls, objects } = useS3Server();
 
 test.each(['cluster', 'directory'])('no member survives the restore of a %s from a bucket', async (kind) => {
   const members = new Members();
@@ -65,7 +22,7 @@ test('the backups of a cluster are uploaded, listed, verified, restored and prun
   await original.create('t');
   await original.write('t', ['precious']);
   const ids = [await backUp(), await backUp()];
-  expect(downloads.filter((key) => key.startsWith('chunks/'))).toEqual([]);
+  expect(calls.filter(({ action, key }) => action === 'get' && key.startsWith('chunks/'))).toEqual([]);
   [...objects.values()].find((bytes) => bytes.includes('precious'))!.fill(0);
   expect(await run('backups verify s3://b')).toMatch(/is damaged.*\n.*is damaged.*\nexit 1\n$/);
   ids.push(await backUp());

@@ -1,7 +1,4 @@
-import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
@@ -12,10 +9,13 @@ import { listBackups } from '../../../../src/data-dir/s3/indexes';
 import { Broker } from '../../../../src/embedded';
 import { runCommand } from '../../../support/admin-broker';
 import { memoryBucket } from '../../../support/memory-bucket';
+import { useS3Server } from '../../../support/s3-server';
 
 // `npm run compat -- s3` has a real server.
 const objects = new Map<string, Buffer>();
 const bucket = memoryBucket(objects);
+
+const server = useS3Server();
 
 test('an address has a bucket and an optional prefix', () => {
   expect(['s3://b', 's3://b/x//y/'].map(parseAddress)).toEqual([
@@ -32,31 +32,14 @@ const declare = (all: Argv): Argv =>
 
 test('a dry run names the backups that --keep would delete, and only reads the bucket', async () => {
   const ids = ['20250101T000000000Z', '20250102T000000000Z'];
-  const methods = new Set<string | undefined>();
-  const server = createServer((request, response) => {
-    methods.add(request.method);
-    const contents = ids.map((id) => `<Contents><Key>backups/${id}.json</Key><Size>1</Size></Contents>`);
-    if (request.url!.includes('.json')) response.end('{"version":1,"folders":[],"files":[]}');
-    else response.end(`<ListBucketResult>${contents.join('')}</ListBucketResult>`);
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const endpoint = `--endpoint=http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const env = jest.replaceProperty(process, 'env', {
-    AWS_ACCESS_KEY_ID: 'id',
-    AWS_SECRET_ACCESS_KEY: 'secret',
-    AWS_EC2_METADATA_DISABLED: 'true',
-  });
+  for (const id of ids)
+    server.objects.set(`backups/${id}.json`, Buffer.from('{"version":1,"folders":[],"files":[]}'));
   const run = (...args: string[]) =>
-    runCommand(declare, ['backup', 'data', 's3://b', '--dry-run', endpoint, ...args]);
-  try {
-    for (const [at, expired] of [ids.join(', '), ids[0], 'none', 'none'].entries())
-      expect(await run(`--keep=${at + 1}`)).toContain(`would be deleted: ${expired}\n`);
-    expect(await run()).toContain('--dry-run needs --keep');
-    expect([...methods]).toEqual(['GET']);
-  } finally {
-    env.restore();
-    server.close();
-  }
+    runCommand(declare, ['backup', 'data', 's3://b', '--dry-run', `--endpoint=${server.endpoint}`, ...args]);
+  for (const [at, expired] of [ids.join(', '), ids[0], 'none', 'none'].entries())
+    expect(await run(`--keep=${at + 1}`)).toContain(`would be deleted: ${expired}\n`);
+  expect(await run()).toContain('--dry-run needs --keep');
+  expect(new Set(server.calls.map(({ action }) => action))).toEqual(new Set(['list', 'get']));
 });
 
 test('an address with another scheme does not become a local folder', async () => {
@@ -78,7 +61,10 @@ test('backups share their chunks, belong to one directory, and restore only insi
     expect(await upload('one', 2)).toMatchObject({ uploadedSizeBytes: 0, deletedCount: 1 });
     await expect(upload('one', 1)).rejects.toThrow('check the clock');
     await expect(upload('other', 3)).rejects.toThrow('backups of another data directory');
-    const pruned: Bucket = { ...bucket, put: async () => {} };
+    const pruned: Bucket = {
+      ...bucket,
+      put: async (key, bytes) => key.startsWith('chunks/') || bucket.put(key, bytes),
+    };
     const all = [...objects];
     objects.clear();
     await expect(

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import type { SavedBackup } from '../../../../src/data-dir/backup';
 import {
   backupToRestore,
+  planVerifiedPrune,
   uploadBackup,
-  verifiedExpiredBackups,
   verifyBackups,
 } from '../../../../src/data-dir/s3/backups';
 import type { Bucket } from '../../../../src/data-dir/s3/bucket';
 import { hashOf, idAt, listBackups, timeOf } from '../../../../src/data-dir/s3/indexes';
-import { deleteBackups, readSummaries } from '../../../../src/data-dir/s3/prune';
+import { deleteBackups, planDeletion, readSummaries } from '../../../../src/data-dir/s3/prune';
 import { memoryBucket } from '../../../support/memory-bucket';
 
 const objects = new Map<string, Buffer>();
@@ -89,7 +89,7 @@ test('a backup waits for a run that is deleting chunks', async () => {
     }
     return bucket.delete(key);
   };
-  await deleteBackups({ ...bucket, delete: remove }, [idAt(1)], () => {});
+  await deleteBackups({ ...bucket, delete: remove }, await planDeletion(bucket, idAt(1)), () => {});
   await second;
   expect([await times(), await problems()]).toEqual([[2], []]);
 });
@@ -117,14 +117,14 @@ test.each(['{', '{"version":2}'])('the unreadable index %s stays, with its chunk
   await upload(3, 'new', { warn });
   expect([await times(), objects.has(chunkOf('text 1'))]).toEqual([[1, 3], true]);
   expect(warn).toHaveBeenCalledWith(expect.stringContaining('no chunks are deleted'));
-  expect(await verifiedExpiredBackups(bucket, 1, warn)).toEqual([]);
+  expect((await planVerifiedPrune(bucket, 1, warn)).expired).toEqual([]);
 });
 
 test('backups with a damaged chunk do not replace the last intact one', async () => {
   for (const nowMs of [1, 2, 3, 4]) await upload(nowMs, `text ${nowMs}`, { keptCount: null });
   for (const text of ['text 3', 'text 4']) objects.get(chunkOf(text))!.fill(0);
   const warn = jest.fn();
-  expect(await verifiedExpiredBackups(bucket, 1, warn)).toEqual([idAt(1)]);
+  expect((await planVerifiedPrune(bucket, 1, warn)).expired).toEqual([idAt(1)]);
   expect(warn).toHaveBeenCalledTimes(2);
   expect((await upload(5, 'part', { problems: ['damaged'] })).deletedCount).toBe(0);
 });
@@ -135,4 +135,103 @@ test('a restore needs an id if the latest backup may be that of a trial copy', a
   await upload(2, 'trial', { rewinds: [8] });
   await expect(backupToRestore(bucket, null)).rejects.toThrow(new RegExp(`${idAt(2)}.*${idAt(1)}`));
   expect((await backupToRestore(bucket, idAt(2))).id).toBe(idAt(2));
+});
+
+/** Changes the listings of `folder` from the one with the number `from` on, counted from 1. */
+function withListings(folder: string, from: number, isShown: (name: string) => boolean): Bucket {
+  let count = 0;
+  const list: Bucket['list'] = async (name) => {
+    const all = await bucket.list(name);
+    return name === folder && ++count >= from ? new Map([...all].filter(([key]) => isShown(key))) : all;
+  };
+  return { ...bucket, list };
+}
+
+const prune = async (to: Bucket, warn = () => {}) =>
+  deleteBackups(to, await planVerifiedPrune(to, 2, warn), warn);
+
+describe('with two backups', () => {
+  let before: Map<string, Buffer>;
+  beforeEach(async () => {
+    for (const nowMs of [1, 2]) await upload(nowMs, `text ${nowMs}`, { keptCount: null });
+    objects.set(chunkOf('unused'), Buffer.from('unused'));
+    before = new Map(objects);
+  });
+  const deletedKeys = (): string[] => [...before.keys()].filter((key) => !objects.has(key));
+
+  test('no chunk is deleted if a listing lacks a backup that is kept', async () => {
+    const stale = withListings('backups/', 2, (name) => !name.startsWith(idAt(2)));
+    await expect(prune(stale)).rejects.toThrow(`Backup ${idAt(2)} exists, but is not listed`);
+    expect(deletedKeys()).toEqual([]);
+  });
+
+  test('no chunk is deleted if every listing of the backups is empty', async () => {
+    const empty = withListings('backups/', 1, () => false);
+    await expect(prune(empty)).rejects.toThrow('the server lists no backup');
+    await expect(upload(3, 'new', { to: empty })).rejects.toThrow('was uploaded, but is not listed');
+    expect(deletedKeys()).toEqual([]);
+  });
+
+  test('chunks stay if a kept backup is deleted by another run', async () => {
+    const plan = await planVerifiedPrune(bucket, 2, () => {});
+    objects.delete(`backups/${idAt(1)}.json`);
+    const warn = jest.fn();
+    await deleteBackups(bucket, plan, warn);
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining(`Backup ${idAt(1)} is gone`));
+    expect(deletedKeys()).toEqual([`backups/${idAt(1)}.json`]);
+  });
+
+  test.each(['', '17'])('an announcement that is read as "%s" has not expired', async (text) => {
+    objects.set('running/upload-x', Buffer.from(text));
+    await expect(prune(bucket)).rejects.toThrow('running/upload-x is damaged');
+    expect([deletedKeys(), objects.has('running/upload-x')]).toEqual([[], true]);
+  });
+
+  test('no chunk is deleted if the listing of the runs is stale', async () => {
+    await expect(prune(withListings('running/', 1, () => false))).rejects.toThrow('is not listed');
+    expect(deletedKeys()).toEqual([]);
+  });
+
+  test.each(['backups/', 'chunks/'])(
+    'an upload to %s that is stored in part replaces no backup',
+    async (folder) => {
+      const put: Bucket['put'] = (key, bytes) =>
+        bucket.put(key, bytes.subarray(key.startsWith(folder) ? 1 : 0));
+      await expect(upload(3, 'new', { to: { ...bucket, put } })).rejects.toThrow('the server has lost');
+      expect(deletedKeys()).toEqual([]);
+    },
+  );
+
+  test('a backup that could not repair a damaged chunk replaces no backup', async () => {
+    objects.set(chunkOf('text 2'), Buffer.from('test 2'));
+    const put: Bucket['put'] = async (key, bytes) => key.startsWith('chunks/') || bucket.put(key, bytes);
+    await expect(upload(3, 'text 2', { to: { ...bucket, put } })).rejects.toThrow('the server has lost');
+    expect(deletedKeys()).toEqual([]);
+  });
+
+  test('a backup that was not deleted keeps its chunks, and is not reported as deleted', async () => {
+    await expect(upload(3, 'new', { to: { ...bucket, delete: async () => {} } })).rejects.toThrow(
+      'is still listed',
+    );
+  });
+
+  test('the backup of another cluster replaces none, even if a listing let it in', async () => {
+    await upload(3, 'other', {
+      owner: 'other',
+      keptCount: null,
+      to: withListings('backups/', 1, () => false),
+    });
+    await upload(4, 'other', { owner: 'other' });
+    expect(await times()).toEqual([1, 2, 4]);
+  });
+
+  test('one response that is cut short does not make an object damaged', async () => {
+    const seen = new Set<string>();
+    const get: Bucket['get'] = async (key) => {
+      const skipped = seen.has(key) ? 0 : 1;
+      seen.add(key);
+      return (await bucket.get(key)).subarray(skipped);
+    };
+    expect([...(await verifyBackups({ ...bucket, get }, [idAt(1)])).values()]).toEqual([[]]);
+  });
 });
