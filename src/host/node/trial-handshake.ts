@@ -3,7 +3,10 @@ import type { TlsSettings } from '../host';
 import { checkClient, contextOptions, tls } from './secure-server';
 import { trustOf } from './trust';
 
-/** Only ends a handshake that hangs, as on a runtime whose TLS needs real sockets. */
+/**
+ * Only ends a handshake that hangs, as on a runtime whose TLS needs real sockets. The time begins again whenever bytes
+ * have moved, so that an overloaded machine gets the same result as an idle one.
+ */
 const TIMEOUT_MS = 5_000;
 
 /** See `Network.tryHandshake`. */
@@ -13,24 +16,30 @@ export function tryHandshake(
   nowMs: number,
   done: (problem: string | null) => void,
 ): void {
+  let hasMoved = false;
   const ends: readonly Duplex[] = [1, 0].map(
     (other) =>
       new Duplex({
         read() {},
         write(chunk, _encoding, written) {
+          hasMoved = true;
           setImmediate(() => {
+            hasMoved = true;
             ends[other]!.push(chunk);
             written();
           });
         },
       }),
   );
-  const late = setTimeout(() => finish(`the handshake took more than ${TIMEOUT_MS} ms`), TIMEOUT_MS);
+  const watchdog = setInterval(() => {
+    if (!hasMoved) finish(`the handshake has made no progress for ${TIMEOUT_MS} ms`);
+    hasMoved = false;
+  }, TIMEOUT_MS);
   let missingSides = 2;
   const finish = (problem: string | null): void => {
     if (missingSides === 0 || (problem === null && --missingSides > 0)) return;
     missingSides = 0;
-    clearTimeout(late);
+    clearInterval(watchdog);
     setImmediate(() => {
       for (const end of ends) end.destroy();
       done(problem);

@@ -17,6 +17,8 @@ import { type CurrentTls, isSameTls, type LinkRequirements, runTrial, type Trial
 
 /** A certificate that is not valid yet, or has failed its trial, is tried again after this time at the latest. */
 const RETRY_MS_MAX = 3_600_000;
+/** The pause after a failed trial, whose cause may soon pass. It doubles with each failure. */
+const RETRY_MS_MIN = 2_000;
 /** The dates of certificates have whole seconds. */
 const EXPIRY_MARGIN_MS = 1_000;
 
@@ -134,7 +136,8 @@ export class WatchedTls {
     });
   }
 
-  #reload(done: () => void = () => {}): void {
+  /** @param pauseMs  Before the next attempt, if the trial fails. */
+  #reload(done: () => void = () => {}, pauseMs = RETRY_MS_MIN): void {
     if (this.#isClosed) return done();
     const reloading = { waiting: [...(this.#reloading?.waiting ?? []), done] };
     this.#reloading = reloading;
@@ -144,7 +147,7 @@ export class WatchedTls {
       if (this.#reloading !== reloading) return;
       const isAltered = alteredFingerprint(decrypted.config, this.#listener.name) !== this.#applied;
       if (isAltered) this.#applyAltered(decrypted);
-      else this.#renew(decrypted);
+      else this.#renew(decrypted, pauseMs);
     });
     this.#paths = snapshot.paths();
     if (this.#replace !== null) this.#watchFiles();
@@ -169,7 +172,7 @@ export class WatchedTls {
     this.#endReload();
   }
 
-  #renew(snapshot: TlsSnapshot): void {
+  #renew(snapshot: TlsSnapshot, pauseMs: number): void {
     const { name } = this.#listener;
     const reloading = this.#reloading;
     const keep = (reason: string): void => {
@@ -186,8 +189,11 @@ export class WatchedTls {
     this.#try(next, (failure) => {
       if (this.#reloading !== reloading) return;
       if (failure !== null) {
-        this.#retryAt((validityOf(this.settings)?.toMs ?? 0) + EXPIRY_MARGIN_MS);
-        return keep(failure.reason);
+        this.#retryAt((validityOf(this.settings)?.toMs ?? 0) + EXPIRY_MARGIN_MS, pauseMs);
+        // The first failure is logged, and after that about one an hour.
+        return pauseMs === RETRY_MS_MIN || pauseMs === RETRY_MS_MAX
+          ? keep(failure.reason)
+          : this.#endReload();
       }
       try {
         this.#adopt(next);
@@ -198,12 +204,14 @@ export class WatchedTls {
     });
   }
 
-  #retryAt(unixMs: number): void {
+  /** Reloads at this time, or after the pause if that is earlier or the time has passed. */
+  #retryAt(unixMs: number, pauseMs: number): void {
     const { clocks } = this.#options;
     if (clocks === undefined) return;
     const leftMs = unixMs - clocks.brokerTime.nowMs();
-    const delayMs = leftMs > 0 ? Math.min(leftMs, RETRY_MS_MAX) : RETRY_MS_MAX;
-    this.#retry = clocks.monotonic.after(delayMs, () => this.#reload());
+    const delayMs = leftMs > 0 ? Math.min(leftMs, pauseMs) : pauseMs;
+    const nextPauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX);
+    this.#retry = clocks.monotonic.after(delayMs, () => this.#reload(undefined, nextPauseMs));
   }
 
   #adopt({ rules, settings }: CurrentTls): void {
@@ -221,7 +229,7 @@ export class WatchedTls {
     if (nowMs < present.fromMs || nowMs > present.toMs) return;
     if (nowMs > next.toMs) throw new Error(`the new one expired at ${new Date(next.toMs).toISOString()}`);
     if (nowMs >= next.fromMs) return;
-    this.#retryAt(next.fromMs);
+    this.#retryAt(next.fromMs, RETRY_MS_MAX);
     throw new Error(
       `the new one will be used when it becomes valid, at ${new Date(next.fromMs).toISOString()}`,
     );

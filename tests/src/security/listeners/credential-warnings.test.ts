@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { defaultBrokerConfig, withDynamicSettings } from '../../../../src/config/broker-config';
 import type { BrokerServices } from '../../../../src/handlers/handler';
+import type { Network } from '../../../../src/host/host';
 import { ListenerSecurity } from '../../../../src/security/listeners/listener-security';
 import { certificateFamilies } from '../../../../src/services/admin/metrics/certificate-metrics';
 import { createWorld, SimulatedMachine } from '../../../sim/host';
@@ -22,14 +23,18 @@ const configWith = (name: string) =>
     'ssl.truststore.certificates': certificateText('ca'),
   });
 
-function started(name: string) {
+function started(name: string, trial: Pick<Network, 'tryHandshake'> = {}) {
   const world = createWorld(1);
   const { host } = new SimulatedMachine(world, { address: '10.0.0.1' });
   const lines: string[] = [];
   let nowMs = 0;
   const security = new ListenerSecurity({
     config: configWith(name),
-    host: { ...host, brokerTime: { ...host.brokerTime, nowMs: () => nowMs } },
+    host: {
+      ...host,
+      network: Object.assign(host.network!, trial),
+      brokerTime: { ...host.brokerTime, nowMs: () => nowMs },
+    },
     logger: lineLogger(lines),
     credentialOf: () => undefined,
   });
@@ -137,4 +142,27 @@ test('a certificate that is not valid yet is tried once an hour, until the liste
 
 test('links may depend on stored certificates', () => {
   expect(started('broker').security.needsStoredSettings).toBe(true);
+});
+
+test('a failed trial is repeated within seconds, then ever more rarely, and is logged once an hour', async () => {
+  let [isFailing, trials] = [true, 0];
+  const { lines, security, setClock, world } = started('broker', {
+    tryHandshake(_client, server, done) {
+      const isNew = certificateText('alice').startsWith(server.own!.key);
+      if (isNew) trials++;
+      done(isNew && isFailing ? 'the handshake hangs' : null);
+    },
+  });
+  const errors = (): number => lines.filter((line) => line.includes('keeps its certificates')).length;
+  setClock(startOf('alice'));
+  security.tls.reload(configWith('alice'));
+  await elapse(world, 3_600_000, 60_000);
+  expect([trials, errors()]).toEqual([11, 1]);
+  await elapse(world, 3_600_000, 60_000);
+  expect([trials, errors()]).toEqual([12, 2]);
+  security.tls.reload(configWith('alice'));
+  expect(errors()).toBe(3);
+  isFailing = false;
+  await elapse(world, 3_000, 1_000);
+  expect(lines.at(-1)).toBe('info Listener SSL has new certificates');
 });

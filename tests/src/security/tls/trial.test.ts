@@ -104,3 +104,19 @@ test.each<[string, string, string, LinkRequirements | null, RegExp]>([
   );
   expect(await outcome).toMatch(expected);
 });
+
+test('a handshake is not cut short on a machine that needs longer than the timeout for each step', async () => {
+  jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate'] });
+  try {
+    const { settings } = tlsOf('broker ca');
+    const done = jest.fn();
+    tryHandshake(settings, settings, Date.now(), done);
+    while (done.mock.calls.length === 0) {
+      jest.advanceTimersToNextTimer();
+      await new Promise(setImmediate);
+    }
+    expect(done.mock.calls).toEqual([[null]]);
+  } finally {
+    jest.useRealTimers();
+  }
+});
