@@ -8,9 +8,9 @@ import type { Context } from './context';
 import { ConsoleError } from './errors';
 
 export const URL_KEY = 'console.connect.url';
-const TIMEOUT_MS = 10_000;
-/** A connector validates its settings by connecting to its database. Connect itself gives up after 90 seconds. */
-const VALIDATION_TIMEOUT_MS = 100_000;
+const READ_TIMEOUT_MS = 10_000;
+/** A change may wait for a rebalance, a task or a database. Connect itself gives up after 90 seconds. */
+const CHANGE_TIMEOUT_MS = 100_000;
 const RESPONSE_SIZE_BYTES_MAX = 1024 * 1024;
 const MESSAGE_LENGTH_MAX = 600;
 
@@ -91,7 +91,7 @@ async function callWorker<Response>(
       },
       body: content ? JSON.stringify(content.body) : null,
       redirect: 'error',
-      signal: AbortSignal.timeout(content ? VALIDATION_TIMEOUT_MS : TIMEOUT_MS),
+      signal: AbortSignal.timeout(method === 'GET' ? READ_TIMEOUT_MS : CHANGE_TIMEOUT_MS),
     });
     status = response.status;
     for await (const chunk of response.body ?? []) {
@@ -101,10 +101,12 @@ async function callWorker<Response>(
       chunks.push(chunk);
     }
   } catch (error) {
-    const { cause, message } = error as Error;
+    const { cause, message, name } = error as Error;
     throw new ConsoleError(
       'unavailable',
-      `Cannot reach Connect at ${origin}: ${(cause as Error | undefined)?.message || message}`,
+      method !== 'GET' && name === 'TimeoutError'
+        ? `Connect at ${origin} has not responded within ${CHANGE_TIMEOUT_MS / 1000} s, and may still carry out the request`
+        : `Cannot reach Connect at ${origin}: ${(cause as Error | undefined)?.message || message}`,
     );
   }
   const json = parsed(Buffer.concat(chunks).toString());

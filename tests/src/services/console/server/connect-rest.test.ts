@@ -66,13 +66,25 @@ test('a message is cut after 600 characters', () => {
   expect([shownMessage(text, {}), shownMessage(`${text}y`, {})]).toEqual([text, `${text}…`]);
 });
 
-test('a request with settings has more time, because Connect validates them', async () => {
+test('a change has more time than Connect allows itself', async () => {
   reply = [204, ''];
   const timeout = jest.spyOn(AbortSignal, 'timeout');
-  for (const content of [undefined, CONTENT]) await callConnect(context, 'PUT', '/', content);
+  for (const method of ['GET', 'PUT', 'POST', 'DELETE']) await callConnect(context, method, '/');
   const timesMs = timeout.mock.calls.flat();
   timeout.mockRestore();
-  expect(timesMs).toEqual([10_000, 100_000]);
+  expect(timesMs).toEqual([10_000, 100_000, 100_000, 100_000]);
+});
+
+test('a change that times out is not reported as failed', async () => {
+  const expired = AbortSignal.abort(new DOMException('Too late', 'TimeoutError'));
+  const timeout = jest.spyOn(AbortSignal, 'timeout').mockReturnValue(expired);
+  const messageOf = (method: string) => callConnect(context, method, '/').catch(({ message }) => message);
+  const messages = [await messageOf('GET'), await messageOf('DELETE')];
+  timeout.mockRestore();
+  expect(messages).toEqual([
+    `Cannot reach Connect at http://${address()}: Too late`,
+    `Connect at http://${address()} has not responded within 100 s, and may still carry out the request`,
+  ]);
 });
 
 test('without a config topic, nobody may change connectors', async () => {
