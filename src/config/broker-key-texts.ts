@@ -167,6 +167,7 @@ http.allowed.hosts Public DNS names that requests to the registry and the HTTP A
 http.cors.allowed.headers Request headers that web pages of the allowed origins may send.
 http.cors.allowed.methods HTTP methods that web pages of the allowed origins may use.
 http.cors.allowed.origins Origins of the web pages that may use the registry and the HTTP API; * allows all.
+http.security.listener Listener whose users log in to the console, the schema registry and the HTTP API. The last two also use its TLS settings.
 ignore.foreign.data Whether to start although the data directory has data that the start does not read, such as Apache Kafka's.
 initial.broker.registration.timeout.ms How long a start waits for the first registration.
 initial.cluster.id Id of a new cluster if cluster.id is not set. An existing cluster keeps its id, and an empty node does not join nodes that are configured with another one.
@@ -275,7 +276,7 @@ registry.contexts.max Maximum number of contexts in the schema registry, besides
 registry.host Address of the schema registry's port; empty for all interfaces. By default, that of the client listeners.
 registry.mode.mutability Whether clients may change the registry's mode, for instance to IMPORT.
 registry.port HTTP port of the schema registry; -1 turns it off.
-registry.security.listener Listener whose TLS settings and users the schema registry uses; by default the best protected one.
+registry.security.listener Listener whose TLS settings and users the schema registry uses; by default that of http.security.listener, or else the best protected one.
 registry.security.protocol Security protocol of the schema registry, if it differs from that of registry.security.listener. SASL stands for passwords and bearer tokens.
 registry.subjects.max Maximum number of subjects in the schema registry, including soft-deleted ones.
 registry.topic.replication.factor Replicas of _schemas. With fewer brokers it gets fewer, and grows as brokers join.
@@ -327,7 +328,7 @@ rest.consumer.instance.timeout.ms Idle time after which a consumer instance of t
 rest.consumers.max Maximum number of HTTP consumer instances on this broker; a quarter more are reserved for principals that have few. Reads without a group have a separate limit of the same size.
 rest.host Address of the HTTP API's port; empty for all interfaces. By default, that of the client listeners.
 rest.port Port of the HTTP API for producing and consuming; -1 turns it off.
-rest.security.listener Listener whose TLS settings and users the HTTP API uses; by default the best protected one.
+rest.security.listener Listener whose TLS settings and users the HTTP API uses; by default that of http.security.listener, or else the best protected one.
 rest.security.protocol Security protocol of the HTTP API, if it differs from that of rest.security.listener. SASL stands for passwords and bearer tokens.
 sasl.client.callback.handler.class Class that supplies credentials to the broker as a client.
 sasl.enabled.mechanisms SASL mechanisms that clients may use.

@@ -109,6 +109,13 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
     invalid('security.inter.broker.protocol', protocol, `expected one of ${reachable.join(', ')}`);
   if (interBroker !== null && problems.length === 0 && !reachable.includes(normalized(interBroker)))
     invalid('inter.broker.listener.name', interBroker, `expected one of ${reachable.join(', ')}`);
+  const forHttp = value(HTTP_LISTENER_KEY)?.trim() ?? '';
+  if (forHttp !== '' && problems.length === 0 && !names.includes(normalized(forHttp)))
+    invalid(
+      HTTP_LISTENER_KEY,
+      forHttp,
+      `there is no such listener for clients; expected one of ${names.join(', ')}`,
+    );
   return {
     listeners,
     ...ofControllers,
@@ -120,6 +127,9 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
     problems,
   };
 }
+
+/** Names the listener whose users log in to the console, the schema registry and the HTTP API. */
+export const HTTP_LISTENER_KEY = 'http.security.listener';
 
 /** '' for a wildcard address, at which no client can reach a listener. */
 export const namedHost = (host: string): string => (/^[0.:]*$/.test(host) ? '' : host);

@@ -78,6 +78,7 @@ export const ownKeys = [
   ['registry.security.protocol', 'STRING', null, '[PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL]', 'read-only'],
   ['rest.security.listener', 'STRING', '', '', 'read-only'],
   ['rest.security.protocol', 'STRING', null, '[PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL]', 'read-only'],
+  ['http.security.listener', 'STRING', '', '', 'read-only'],
   ['http.allowed.hosts', 'LIST', '', '', 'read-only'],
   ['http.cors.allowed.origins', 'LIST', '', '', 'read-only'],
   ['http.cors.allowed.methods', 'LIST', 'GET,HEAD,POST,PUT,PATCH,DELETE', '', 'read-only'],

@@ -1,7 +1,7 @@
 /** The security of a broker's HTTP APIs. Each port takes the settings and the users of one Kafka listener. */
 import { integerValue } from '../../config/keys';
 import { listenerValue } from '../../config/listener-keys';
-import type { ListenerConfig } from '../../config/listeners';
+import { HTTP_LISTENER_KEY, type ListenerConfig } from '../../config/listeners';
 import type { BrokerServices } from '../../handlers/handler';
 import { hostPolicyOf } from '../../http/host-check';
 import { Authenticator } from '../../http/security/authenticator';
@@ -10,6 +10,7 @@ import { HttpSecurity } from '../../http/security/http-security';
 import { saslUsers } from '../../http/security/sasl-users';
 import { everyRight } from '../../security/authorizer/permissions';
 import { RefusedSettingError } from '../../security/refused-setting';
+import { httpListenersOf } from './http-listener';
 
 /** The prefix of the port's settings. */
 export type HttpPortName = 'registry' | 'rest';
@@ -48,7 +49,9 @@ export function httpSecurityOf(name: HttpPortName, services: Services): HttpSecu
       `${name}.security.protocol=SSL would drop the authentication of listener ${listener.name}: use SASL_SSL, or require client certificates`,
     );
   if (methods.length === 0 && config.listeners.some((one) => authenticates(one, services)))
-    logger.warn(`The ${name} port accepts anonymous clients, as its ${name}.security.* settings request`);
+    logger.warn(
+      `The ${name} port accepts anonymous clients, as its ${name}.security.* settings or ${HTTP_LISTENER_KEY} request`,
+    );
   return new HttpSecurity({
     name,
     description:
@@ -82,20 +85,16 @@ const authenticates = (listener: ListenerConfig, { security }: Services): boolea
 
 /** By default the best protected one, so that a port is anonymous only if all listeners are. */
 function listenerOf(name: HttpPortName, services: Services): ListenerConfig {
-  const { interBrokerListenerName, listeners, value } = services.config;
-  const key = `${name}.security.listener`;
-  const named = value(key)?.trim().toUpperCase() ?? '';
+  const { config } = services;
+  if (config.listeners.length === 0)
+    throw new RefusedSettingError(
+      `The ${name} port needs a listener for clients, whose security settings it uses; this node is a controller only`,
+    );
   const rank = (listener: ListenerConfig): number =>
     (authenticates(listener, services) ? 4 : 0) +
     (listener.securityProtocol.endsWith('SSL') ? 2 : 0) +
-    (listener.name === interBrokerListenerName ? 0 : 1);
-  const [best] = listeners
-    .filter((listener) => named === '' || listener.name === named)
-    .sort((one, other) => rank(other) - rank(one));
-  if (best !== undefined) return best;
-  throw new RefusedSettingError(
-    listeners.length === 0
-      ? `The ${name} port needs a listener for clients, whose security settings it uses; this node is a controller only`
-      : `${key}=${named}: there is no such listener for clients. This node has ${listeners.map((one) => one.name).join(', ')}`,
-  );
+    (listener.name === config.interBrokerListenerName ? 0 : 1);
+  return [...httpListenersOf(config, `${name}.security.listener`)].sort(
+    (one, other) => rank(other) - rank(one),
+  )[0]!;
 }

@@ -2,13 +2,14 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { isLoopback } from '../../base/loopback';
 import { connectUrlsIn } from '../../config/connect-urls';
-import type { ListenerConfig } from '../../config/listeners';
+import { HTTP_LISTENER_KEY, type ListenerConfig } from '../../config/listeners';
 import type { BrokerServices } from '../../handlers/handler';
 import type { ApiRequest, ApiResponse } from '../../http/api';
 import type { RequestError } from '../../http/response';
 import { Operation, Resource } from '../../security/authorizer/actions';
 import { anonymous } from '../../security/principal';
 import { adminHostOf, adminTokenOf, hasAdminTls } from './auth';
+import { httpListenersOf } from './http-listener';
 import type { CheckConnect } from './metrics/connect-watch';
 
 /** The two ends of a connection to the admin port. */
@@ -56,7 +57,8 @@ export function consolePolicyOf({
   const hasSasl = ({ securityProtocol }: ListenerConfig): boolean => securityProtocol.startsWith('SASL_');
   const rank = (listener: ListenerConfig): number =>
     (needsCertificates(listener) ? 2 : 0) + (listener.name === interBrokerListenerName ? 1 : 0);
-  const [loginListener = null] = listeners
+  const candidates = httpListenersOf(config);
+  const [loginListener = null] = candidates
     .filter(
       (one) =>
         hasSasl(one) && [...security.mechanismsOf(one).keys()].some((name) => /^(?:PLAIN|SCRAM)/.test(name)),
@@ -68,6 +70,11 @@ export function consolePolicyOf({
       : needsCertificates(loginListener);
   if (mode === 'auto') {
     const advice = 'set console.mode to on or read-only to serve it anyway';
+    if (lacksCredentials && loginListener === null && candidates.length < listeners.length)
+      return {
+        isOn: false,
+        reason: `${HTTP_LISTENER_KEY} names the listener ${candidates[0]!.name}, which has no passwords; ${advice}`,
+      };
     if (lacksCredentials)
       return {
         isOn: false,

@@ -220,11 +220,20 @@ test.each<[string, Record<string, string>, string, Record<string, string>, numbe
 
 test.each([
   [{ 'registry.security.listener': 'NONE' }, 'there is no such listener for clients'],
+  [{ 'http.security.listener': 'NONE' }, 'http.security.listener=NONE: there is no such listener'],
   [{ ...USERS, 'registry.security.protocol': 'SSL' }, 'would drop the authentication'],
   [{ ...OPEN, 'registry.security.protocol': 'SASL_PLAINTEXT' }, 'PLAIN has no users'],
   [{ 'http.cors.allowed.origins': 'example.com' }, 'http.cors.allowed.origins: example.com is not'],
 ])('%j is refused', (settings, message) => {
   expect(() => securityWith(settings)).toThrow(message);
+});
+
+test.each([
+  [{}, 'CERTIFICATES'],
+  [{ 'http.security.listener': 'users' }, 'USERS'],
+  [{ 'http.security.listener': 'users', 'registry.security.listener': 'certificates' }, 'CERTIFICATES'],
+])('with %j, the port uses the listener %s', (settings, name) => {
+  expect(securityWith(settings).description).toContain(`of listener ${name}`);
 });
 
 test('the hashing queue takes turns between clients and bounds their backlogs', async () => {

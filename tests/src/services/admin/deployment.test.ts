@@ -56,6 +56,7 @@ test("with SSL, the admin port presents a listener's certificate and refuses pla
 test.each([
   [{ 'admin.security.protocol': 'SSL' }, 'ssl.keystore'],
   [{ 'admin.security.protocol': 'SSL', 'admin.security.listener': 'none' }, 'there is no such listener'],
+  [{ 'http.security.listener': 'none' }, 'there is no such listener for clients'],
   [{ 'console.base.path': 'kafka' }, 'expected a path such as /kafka'],
   [{ 'console.base.path': '/console' }, 'expected a path such as /kafka'],
   [{ 'console.connect.url': 'connect:8083' }, 'expected a URL such as'],
@@ -118,3 +119,23 @@ test.each([
     expect(policy).toMatchObject({ isOn: true, localReason });
   },
 );
+
+test.each([
+  ['', { loginListener: { name: 'OUTSIDE' } }],
+  ['inside', { loginListener: { name: 'INSIDE' } }],
+  // The console must not become anonymous.
+  ['OPEN', { isOn: false, reason: expect.stringContaining('listener OPEN, which has no passwords') }],
+])('with http.security.listener=%s, the policy of the console is %j', async (name, expected) => {
+  const config = defaultBrokerConfig({
+    listeners: 'INSIDE://127.0.0.1:0,OUTSIDE://127.0.0.1:0,OPEN://127.0.0.1:0',
+    'listener.security.protocol.map': 'INSIDE:SASL_PLAINTEXT,OUTSIDE:SASL_PLAINTEXT,OPEN:PLAINTEXT',
+    'inter.broker.listener.name': 'INSIDE',
+    'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+    'http.security.listener': name,
+  });
+  const host = nodeHost(new MemoryDisk((run) => void setImmediate(run)));
+  const running = await startBroker({ host, logger: lineLogger(), config });
+  const policy = consolePolicyOf(running.services);
+  await running.stop();
+  expect(policy).toMatchObject(expected);
+});
