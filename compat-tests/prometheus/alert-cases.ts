@@ -39,9 +39,30 @@ const STALLED = {
   kafka_consumergroup_lag_sum: gauge(0, 4),
 };
 const SIZE_CAP = 'pyralog_warnings_total kind=size-cap';
+const FENCED = 'kafka_controller_kafkacontroller_fencedbrokercount';
+const ACTIVE = 'kafka_controller_kafkacontroller_activebrokercount';
+const UNDER_REPLICATED = 'kafka_server_replicamanager_underreplicatedpartitions';
+/** A series of a target that service discovery drops for the time of the fault. */
+const DROPPED = '1x9 stale _x19 1x69';
+const OF_THREE = { ...BROKER, up: '1x99', 'up instance=2': '1x99', 'up instance=3': '1x99' };
 
 const CASES: readonly Case[] = [
   ['BrokerDown', { up: gauge(1, 0), pyralog_build_info: '1x9 stale', 'up job=other': '0x99' }],
+  // The other job stands for a cluster of Apache Kafka, whose metrics have the same names.
+  ['BrokerMissing', { ...OF_THREE, [FENCED]: FLAG, [ACTIVE]: gauge(3, 2), [`${FENCED} job=other`]: '1x99' }],
+  [
+    'BrokerMissing',
+    { ...OF_THREE, 'up instance=2': DROPPED, 'up instance=3': DROPPED, [FENCED]: '0x99', [ACTIVE]: '3x99' },
+  ],
+  // A restart is no fault.
+  ['BrokerMissing', { ...OF_THREE, [FENCED]: '0x26 1x2 0x69', [ACTIVE]: '3x26 2x2 3x69' }, [0, 0, 0]],
+  ['ClusterMissing', { up: DROPPED, pyralog_build_info: DROPPED }],
+  // A new pod is a new target.
+  [
+    'ClusterMissing',
+    { up: '1x9 stale', pyralog_build_info: '1x9 stale', 'up instance=2': '_x10 1x89' },
+    [0, 0, 0],
+  ],
   ['BrokerNotReady', { 'pyralog_broker_unfit reason=disk-full': FLAG }],
   [
     'BrokerNotReady',
@@ -54,6 +75,16 @@ const CASES: readonly Case[] = [
   [
     'PartitionsUnwritable',
     { pyralog_unwritable_partitions: FLAG, 'pyralog_unwritable_partitions instance=2': FLAG },
+  ],
+  // The partition moves to another leader during the fault.
+  [
+    'PartitionsUnderReplicated',
+    {
+      ...BROKER,
+      [UNDER_REPLICATED]: '0x9 1x9 0x79',
+      [`${UNDER_REPLICATED} instance=2`]: '0x19 1x9 0x69',
+      [`${UNDER_REPLICATED} job=other`]: '1x99',
+    },
   ],
   ['PartitionsWithOneCopy', { pyralog_single_copy_partitions: FLAG }],
   ['ReplicasDiffer', { pyralog_divergent_partitions: FLAG }],

@@ -8,6 +8,25 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Broker {{ $labels.instance }} cannot be scraped.
+      # Service discovery drops the target of a pod that is gone, so the remaining brokers must report it.
+      - alert: PyralogBrokerMissing
+        expr: |
+          (
+            max by (job) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
+            # Without a majority of the voters, no broker is fenced.
+            or max by (job) (kafka_controller_kafkacontroller_activebrokercount) > count by (job) (up)
+          )
+          and on (job) pyralog_build_info
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: A broker of {{ $labels.job }} is fenced or has no target; pyralog cluster status lists the brokers.
+      - alert: PyralogClusterMissing
+        expr: count by (job) (max_over_time(pyralog_build_info[1d])) unless on (job) up
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: The cluster {{ $labels.job }} has no targets any more.
       - alert: PyralogBrokerNotReady
         expr: |
           pyralog_broker_unfit > 0
@@ -22,6 +41,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Partitions reject writes; pyralog cluster status lists them.
+      - alert: PyralogPartitionsUnderReplicated
+        expr: sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0 and on (job) pyralog_build_info
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Partitions have replicas that are not in sync; pyralog cluster status counts them.
       - alert: PyralogPartitionsWithOneCopy
         expr: sum by (job) (pyralog_single_copy_partitions) > 0
         for: 15m
