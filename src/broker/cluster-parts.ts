@@ -2,6 +2,7 @@
 
 import type { Fitness } from '../cluster/fitness';
 import type { BrokerServices } from '../handlers/handler';
+import type { ReportedLag } from '../metadata/log/lag';
 import { readUnappliedNodes } from '../metadata/log/unapplied-nodes';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
@@ -26,11 +27,13 @@ export class ClusterParts {
     {
       cluster,
       fitness,
+      lag,
       registry,
       services,
     }: {
       readonly cluster: BrokerCluster;
       readonly fitness: Fitness;
+      readonly lag: ReportedLag;
       readonly registry: PartitionRegistry;
       readonly services: BrokerServices;
     },
@@ -55,6 +58,8 @@ export class ClusterParts {
     driver.onWritten = this.generations.noteWrite;
     // First, so that a node announces its generation before it sends anything else.
     cluster.listen(this.generations);
+    // Before the replicas, whose messages must not overtake its report.
+    cluster.listen(lag);
     cluster.listen(fitness);
     cluster.listen(registry.peerListener);
     services.counters.links = peers.traffic;

@@ -26,6 +26,7 @@ import {
   SHARE_STATE_TOPIC_NAME,
   TRANSACTION_STATE_TOPIC_NAME,
 } from '../metadata/internal-topics';
+import type { ReportedLag } from '../metadata/log/lag';
 import type { MetadataImage, TopicImage } from '../metadata/types';
 import type { PartitionReplica } from '../partition/replica/partition';
 import type { CompactionHolds } from '../partition/upkeep/compaction-holds';
@@ -45,6 +46,7 @@ export interface CoordinatorsOptions {
   readonly services: () => BrokerServices;
   /** null: a single broker. */
   readonly peers: PeerRequester | null;
+  readonly lag: ReportedLag | null;
 }
 
 /** Version of AddPartitionsToTxn between brokers. */
@@ -79,11 +81,11 @@ export class Coordinators {
   readonly shares: SharePartitions;
   readonly #routedStates: RoutedShareStates;
 
-  constructor({ compactionHolds, config, host, logger, memory, peers, services }: CoordinatorsOptions) {
+  constructor({ compactionHolds, config, host, lag, logger, memory, peers, services }: CoordinatorsOptions) {
     const own = ownBroker(services);
     this.brokers = peers === null ? own : allBrokers(own, peers);
     const image = (): MetadataImage => services().metadata.image;
-    this.shareStates = new LocalShareStates({ host, config, logger, memory, image, compactionHolds });
+    this.shareStates = new LocalShareStates({ host, config, logger, memory, image, lag, compactionHolds });
     this.#routedStates = new RoutedShareStates({ host, local: this.shareStates, services, peers });
     this.groups = new LocalGroupCoordinator({
       host,
@@ -91,6 +93,7 @@ export class Coordinators {
       logger,
       memory,
       image,
+      lag,
       shareStates: this.#routedStates,
       deadlines: new DeadlineHeap(host.brokerTime),
     });
@@ -98,6 +101,7 @@ export class Coordinators {
       host,
       config,
       image,
+      lag,
       states: this.#routedStates,
       deadLetters: new DeadLetterWriter({
         host,

@@ -13,6 +13,7 @@ import { endpointsOf } from '../metadata/controller/brokers';
 import { MetadataLogDamagedError } from '../metadata/errors';
 import { configsOf } from '../metadata/image';
 import { LeaderTable } from '../metadata/leaders';
+import type { ReportedLag } from '../metadata/log/lag';
 import { type ImageDelta, MetadataMachine } from '../metadata/log/machine';
 import { BrokerMetadata } from '../metadata/log/metadata';
 import {
@@ -47,6 +48,8 @@ export interface MetadataPartsOptions extends BrokerPartsOptions {
   readonly services: Pick<BrokerServices, 'counters' | 'memory' | 'quotas'>;
   readonly registry: PartitionRegistry;
   readonly fitness: Fitness;
+  /** null: a single broker. */
+  readonly lag: ReportedLag | null;
   readonly coordinators: Coordinators;
   readonly housekeeping: Housekeeping;
   readonly mirrors: LazyMirrors;
@@ -337,7 +340,8 @@ export class MetadataParts {
   }
 
   #onImage(delta: ImageDelta): void {
-    const { clusterParts, host, mirrors, services } = this.#options;
+    const { clusterParts, host, lag, mirrors, services } = this.#options;
+    lag?.onImage(this.machine.committedImage.endOffset, delta);
     // At the end of the turn: a snapshot must not begin inside a commit.
     host.endOfTurn(() => this.#snapshots.onGrown());
     this.clusterServices?.onImage(this.machine.committedImage);

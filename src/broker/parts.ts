@@ -14,6 +14,7 @@ import { MemoryBudget } from '../config/memory-limits';
 import { joinTransaction } from '../coordinator/transaction/joining';
 import { FetchSessions, sessionPartitionsMax } from '../handlers/fetch/fetch-sessions';
 import type { BrokerServices } from '../handlers/handler';
+import { ReportedLag } from '../metadata/log/lag';
 import type { BrokerMetadata } from '../metadata/log/metadata';
 import { snapshotRecords } from '../metadata/log/snapshot';
 import { readStoredSettings, type StoredSettings } from '../metadata/log/stored-settings';
@@ -81,6 +82,8 @@ export class BrokerParts {
   readonly #options: BrokerPartsOptions;
   readonly #registry: PartitionRegistry;
   readonly #fitness: Fitness;
+  /** null: a single broker. */
+  readonly #lag: ReportedLag | null;
   readonly #housekeeping: Housekeeping;
   readonly #scan: BackgroundScan;
   readonly #tasks: readonly BackgroundTask[];
@@ -117,6 +120,14 @@ export class BrokerParts {
       // Leaderships have moved well before the controller fences this broker.
       graceMs: config.int('broker.session.timeout.ms') / 3,
     });
+    this.#lag =
+      peers &&
+      new ReportedLag({
+        clock: host.monotonic,
+        logger,
+        peers,
+        catchUp: (timeoutMs, done) => this.services.metadata.catchUp(timeoutMs, done),
+      });
     const relay = peers && new Relay(peers, this.#fitness);
     const memory = new MemoryBudget({ config, host, logger: levels.named('broker') });
     const producerMemory = new ProducerMemory(memory, host.monotonic, replicas);
@@ -158,12 +169,19 @@ export class BrokerParts {
       compactionHolds,
       services: () => this.services,
       peers: relay,
+      lag: this.#lag,
     });
     this.services = this.#newServices({ cluster, compactionHolds, memory, relay });
     const { services } = this;
     this.#clusterParts =
       cluster &&
-      new ClusterParts(options, { cluster, fitness: this.#fitness, registry: this.#registry, services });
+      new ClusterParts(options, {
+        cluster,
+        fitness: this.#fitness,
+        lag: this.#lag!,
+        registry: this.#registry,
+        services,
+      });
     this.inProcessClients = new InProcessClients(services, cluster);
     this.#scan = backgroundScan(services, this.#registry);
     this.#tasks = this.#newTasks(producerMemory, cleaner);
@@ -258,6 +276,7 @@ export class BrokerParts {
         services: this.services,
         registry: this.#registry,
         fitness: this.#fitness,
+        lag: this.#lag,
         coordinators: this.#coordinators,
         housekeeping: this.#housekeeping,
         mirrors: this.#mirrors,
@@ -380,7 +399,8 @@ export class BrokerParts {
       config.nodeId,
       config.int('delegation.token.expiry.check.interval.ms'),
     );
-    return [producers, earlyExpiry, this.#housekeeping, tokenSweep, cleaner, this.#scan, bottlenecks];
+    const tasks = [producers, earlyExpiry, this.#housekeeping, tokenSweep, cleaner, this.#scan, bottlenecks];
+    return this.#lag === null ? tasks : [...tasks, this.#lag];
   }
 
   #newServices({

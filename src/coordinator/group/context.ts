@@ -3,6 +3,7 @@
 import type { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { Random } from '../../host/host';
+import type { MetadataLag } from '../../metadata/log/lag';
 import type { MetadataImage } from '../../metadata/types';
 import type { MachineRecord } from '../../replicated/machine';
 import type { Logger } from '../../telemetry/logger';
@@ -47,6 +48,7 @@ export interface GroupContext {
   readonly logger: Logger;
   /** Topics, and the settings of groups. */
   image(): MetadataImage;
+  readonly lag?: MetadataLag | null | undefined;
   /** Runs the action of an expired deadline as an operation. */
   run(operation: () => Step): void;
 }

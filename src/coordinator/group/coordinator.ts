@@ -6,6 +6,7 @@ import type { BrokerConfig } from '../../config/broker-config';
 import type { MemoryBudget } from '../../config/memory-limits';
 import type { Host, MemberName, Timer } from '../../host/host';
 import { TurnQueue } from '../../host/turn-queue';
+import type { MetadataLag } from '../../metadata/log/lag';
 import type { MetadataImage } from '../../metadata/types';
 import type {
   MachineRecord,
@@ -61,6 +62,7 @@ export interface GroupOperationsOptions {
   readonly logger: Logger;
   /** Not called before the first partition is attached. */
   readonly image: () => MetadataImage;
+  readonly lag?: MetadataLag | null | undefined;
   /** Used only by this coordinator, in broker time. */
   readonly deadlines: DeadlineHeap;
 }
@@ -296,7 +298,7 @@ export class GroupOperations implements CommonGroups {
   }
 
   #newShard(partitionIndex: number): GroupShard {
-    const { config, host, image, logger } = this.#options;
+    const { config, host, image, lag, logger } = this.#options;
     const context: GroupContext = {
       config,
       settings: this.settings,
@@ -306,6 +308,7 @@ export class GroupOperations implements CommonGroups {
       fencedLeaderEpoch: host.idFloors?.fencedLeaderEpoch,
       logger,
       image,
+      lag,
       run: (operation) => {
         const shard = this.#shards.at(partitionIndex);
         if (shard !== undefined) this.step(shard.runtime, operation, () => {});

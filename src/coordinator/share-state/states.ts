@@ -4,6 +4,7 @@ import { ErrorCode, errorOf } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { MemoryBudget, MemoryTable } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
+import type { MetadataLag } from '../../metadata/log/lag';
 import { uuidToBase64 } from '../../metadata/topic-id';
 import type { MetadataImage } from '../../metadata/types';
 import type { MachineRecord, Outcome, Rejection } from '../../replicated/machine';
@@ -36,6 +37,7 @@ export interface LocalShareStatesOptions {
   readonly memory: MemoryBudget;
   readonly logger: Logger;
   readonly image: () => MetadataImage;
+  readonly lag?: MetadataLag | null | undefined;
   /** Pruning replaces older records with newer ones, as compaction does, so a backup suspends both. */
   readonly compactionHolds: { readonly isHeld: boolean };
 }

@@ -11,12 +11,17 @@ import { decodeMetadataRecord, type MetadataRecord } from '../records';
 import { collisionKey } from '../topic-names';
 import type { TopicImage } from '../types';
 
+/** Among the names of deleted topics, it stands for deletions whose names are unknown. */
+export const ANY_TOPIC = '';
+
 /** The difference between two published images. */
 export interface ImageDelta {
   /** New topics and those with new partitions or settings, in their new state. */
   readonly changed: readonly TopicImage[];
   /** Topics of the earlier image that were deleted. */
   readonly removed: readonly TopicImage[];
+  /** The names in all deletions between the images, even of topics that neither has. A snapshot adds `ANY_TOPIC`. */
+  readonly deletedNames: ReadonlySet<string>;
   /** Types (config-entry.ts) of other resources whose settings changed. */
   readonly configuredTypes: ReadonlySet<number>;
   /** The new image does not descend from the earlier one: see `MetadataMachine.changeHistory`. */
@@ -29,6 +34,7 @@ interface ImageVersion {
   /** Ids of topics. */
   readonly touched: Set<string>;
   readonly configured: Set<number>;
+  readonly deleted: Set<string>;
 }
 
 export class MetadataMachine implements Machine, ControllerState {
@@ -51,6 +57,8 @@ export class MetadataMachine implements Machine, ControllerState {
   #touched = new Set<string>();
   /** Types of resources whose settings the current batch changes. */
   #configured = new Set<number>();
+  /** Names of the topics that the current batch deletes. */
+  #deleted = new Set<string>();
   /** The current batch repeats known state. */
   #isRepeated = false;
   /** Uncommitted images, oldest first. */
@@ -116,19 +124,26 @@ export class MetadataMachine implements Machine, ControllerState {
   endBatch(endOffset: number): void {
     this.#isRepeated = false;
     this.image = (this.#edit ?? new ImageEdit(this.image)).done(endOffset);
-    this.#versions.push({ image: this.image, touched: this.#touched, configured: this.#configured });
+    this.#versions.push({
+      image: this.image,
+      touched: this.#touched,
+      configured: this.#configured,
+      deleted: this.#deleted,
+    });
     this.#edit = null;
     this.#touched = new Set();
     this.#configured = new Set();
+    this.#deleted = new Set();
   }
 
   /** Without this, loading a long log would keep the image of every batch in memory. */
   skipEarlierStates(): void {
     const [first, ...later] = this.#versions;
     if (first === undefined) return;
-    for (const { configured, touched } of later) {
+    for (const { configured, deleted, touched } of later) {
       for (const topicId of touched) first.touched.add(topicId);
       for (const type of configured) first.configured.add(type);
+      for (const name of deleted) first.deleted.add(name);
     }
     this.#versions = [{ ...first, image: this.image }];
   }
@@ -147,7 +162,8 @@ export class MetadataMachine implements Machine, ControllerState {
     this.committedImage = next;
     const touched = new Set(versions.flatMap((version) => [...version.touched]));
     const configuredTypes = new Set(versions.flatMap((version) => [...version.configured]));
-    this.#onImage(next, { ...deltaOf(touched, previous, next), configuredTypes });
+    const deletedNames = new Set(versions.flatMap((version) => [...version.deleted]));
+    this.#onImage(next, { ...deltaOf(touched, previous, next), configuredTypes, deletedNames });
   }
 
   /** The log was replaced by another history. Its image is published once it is committed up to `endOffset`. */
@@ -163,7 +179,13 @@ export class MetadataMachine implements Machine, ControllerState {
     const touched = new Set([...previous.topicsById.keys(), ...next.topicsById.keys()]);
     const resources = [...previous.resources.values(), ...next.resources.values()];
     const configuredTypes = new Set(resources.map(({ type }) => type));
-    this.#onImage(next, { ...deltaOf(touched, previous, next), configuredTypes, isOtherHistory: true });
+    const deletedNames = new Set([ANY_TOPIC]);
+    this.#onImage(next, {
+      ...deltaOf(touched, previous, next),
+      configuredTypes,
+      deletedNames,
+      isOtherHistory: true,
+    });
   }
 
   reset(): void {
@@ -176,11 +198,13 @@ export class MetadataMachine implements Machine, ControllerState {
     this.#versions = [];
     this.#touched = new Set();
     this.#configured = new Set();
+    this.#deleted = new Set();
   }
 
   /** A snapshot lists all existing topics. A topic of the published image that it omits was deleted before it. */
   #restore(deletedEpochs: Parameters<DeletedEpochs['restore']>[0]): void {
     this.deletedEpochs.restore(deletedEpochs);
+    this.#deleted.add(ANY_TOPIC);
     for (const topicId of this.committedImage.topicsById.keys()) this.#touched.add(topicId);
     for (const { type } of this.committedImage.resources.values()) this.#configured.add(type);
   }
@@ -196,6 +220,7 @@ export class MetadataMachine implements Machine, ControllerState {
   #forgetTopic({ topicId, leaderEpoch = -1 }: Extract<MetadataRecord, { kind: 'remove-topic' }>): void {
     const name = this.image.topicsById.get(topicId)?.name;
     if (name === undefined) return;
+    this.#deleted.add(name);
     this.deletedEpochs.deleted(name, leaderEpoch);
     const key = collisionKey(name);
     if (key !== null) this.namesByCollisionKey.get(key)?.delete(name);

@@ -47,6 +47,13 @@ const BODIES: readonly (readonly [topic: string, body: unknown])[] = [
     ],
   }),
   ['metadata.has', { endOffset: 30, timeoutMs: 50, partitions: [[TOPIC_ID, [0]]] }],
+  [
+    'metadata.changes',
+    [
+      ['/all', 30],
+      ['t', 30],
+    ],
+  ],
   ['metadata.leaders', [[TOPIC_ID, [[0, 9, 50, [9]]]]]],
   ['cluster.fitness-change', { reason: null, hasController: true, reached: [[2, null]], lost: [3] }],
   ['cluster.fitness', { reason: 'isolated', hasController: true, reached: [[2, 'disk-full']] }],

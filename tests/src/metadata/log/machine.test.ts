@@ -202,6 +202,27 @@ test('each image is told with what its own batches have changed', () => {
   expect(write([{ kind: 'feature-level', name: 'f', level: 1 }])).toBe('');
 });
 
+test('an image names the deletions that it has skipped, and a snapshot stands for any', () => {
+  const told: string[][] = [];
+  const newMachine = () =>
+    new MetadataMachine('cluster', (_image, delta) => told.push([...delta.deletedNames]));
+  const machine = newMachine();
+  const batches: MetadataRecord[][] = [
+    [brokerRecord(1)],
+    [...topicRecords('a', topicIdOf(1), 1, [1])],
+    [{ kind: 'remove-topic', topicId: topicIdOf(1) }],
+    [...topicRecords('a', topicIdOf(2), 1, [1])],
+  ];
+  for (const [at, records] of batches.entries()) {
+    replayBatch(machine, encodeMachineBatch({ records: encoded(records) }, 0), 10 * (at + 1));
+    machine.skipEarlierStates();
+  }
+  machine.committed(40);
+  applyRecords(machine, [brokerRecord(2)]);
+  applyRecords(newMachine(), [...snapshotRecords(machine)]);
+  expect(told).toEqual([['a'], [], ['']]);
+});
+
 // A read waits for what it has seen, so the same commit may be reported again while later changes are on their way.
 test('readers see the newest image that is committed, whatever has been applied since', () => {
   const random = new SeededRandom(1);

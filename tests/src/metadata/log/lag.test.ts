@@ -1,0 +1,114 @@
+import { ResourceType } from '../../../../src/config/config-entry';
+import { ReportedLag } from '../../../../src/metadata/log/lag';
+import { ANY_TOPIC, type ImageDelta } from '../../../../src/metadata/log/machine';
+import { createWorld, SimulatedMachine } from '../../../sim/host';
+import { lineLogger } from '../../../support/fixtures';
+import { peerGroup } from '../../broker/peer-group';
+
+const nothing: ImageDelta = { changed: [], removed: [], configuredTypes: new Set(), deletedNames: new Set() };
+const deleting = (...names: string[]): ImageDelta => ({ ...nothing, deletedNames: new Set(names) });
+const configuring = (type: number): ImageDelta => ({ ...nothing, configuredTypes: new Set([type]) });
+
+/** Three nodes whose images end at offset 10. Those from `reportingCount` on run an older release. */
+function start(reportingCount = 3) {
+  const world = createWorld(1);
+  const { peersOf, scheduler } = peerGroup(3, world.scheduler);
+  const controller = { isUp: false, delayMs: 1 };
+  const lines: string[] = [];
+  const lags = Array.from({ length: reportingCount }, (_, nodeId) => {
+    const clock = new SimulatedMachine(world, { address: `10.0.0.${nodeId}` }).host.monotonic;
+    const lag = new ReportedLag({
+      clock,
+      logger: lineLogger(nodeId === 0 ? lines : []),
+      peers: peersOf(nodeId),
+      catchUp: (_timeoutMs, done) => clock.after(controller.delayMs, () => done(controller.isUp)),
+    });
+    lag.start();
+    return lag;
+  });
+  for (const lag of lags) lag.onImage(10, configuring(ResourceType.broker));
+  const apply = (nodeId: number, endOffset: number, delta: ImageDelta): void => {
+    lags[nodeId]!.onImage(endOffset, delta);
+    scheduler.advance(100);
+  };
+  scheduler.advance(100);
+  return { apply, controller, lag: lags[0]!, lags, lines, peersOf, scheduler };
+}
+
+test('a node is behind until its image has the last reported change of topics or settings', () => {
+  const { apply, lag } = start();
+  apply(1, 11, nothing);
+  expect(lag.isBehind).toBe(false);
+  apply(1, 12, configuring(ResourceType.broker));
+  expect([lag.isBehind, lag.hasMissedGroupSettings]).toEqual([true, false]);
+  apply(1, 13, configuring(ResourceType.group));
+  apply(0, 12, configuring(ResourceType.broker));
+  expect([lag.isBehind, lag.hasMissedGroupSettings]).toEqual([true, true]);
+  apply(0, 13, configuring(ResourceType.group));
+  expect([lag.isBehind, lag.hasMissedGroupSettings]).toEqual([false, false]);
+});
+
+test('a missed deletion casts doubt only on its name, unless that is unknown or there were too many', () => {
+  const { apply, lag } = start();
+  const doubted = () => ['a', 'b'].filter((name) => lag.hasMissedDeletionOf(name));
+  apply(1, 11, deleting('a'));
+  expect(doubted()).toEqual(['a']);
+  apply(1, 12, deleting(...Array.from({ length: 1_000 }, (_, at) => `t${at}`)));
+  expect(doubted()).toEqual(['a', 'b']);
+  apply(0, 12, nothing);
+  expect(doubted()).toEqual([]);
+  apply(1, 13, deleting(ANY_TOPIC));
+  expect(doubted()).toEqual(['a', 'b']);
+});
+
+test('a node passes on what it has only heard, also to a new contact', () => {
+  const { lag, lags, peersOf, scheduler } = start();
+  peersOf(2).tell(1, 'metadata.changes', Buffer.from('[["/all",20]]'));
+  scheduler.advance(100);
+  expect(lag.isBehind).toBe(true);
+
+  const clock = { nowMs: () => 0, after: () => ({ cancel() {} }) };
+  const restarted = new ReportedLag({ clock, logger: lineLogger(), peers: peersOf(2), catchUp() {} });
+  restarted.onImage(19, nothing);
+  lags[1]!.onPeerUp(peersOf(2).self);
+  scheduler.advance(100);
+  expect(restarted.isBehind).toBe(true);
+});
+
+test('a deletion is final only if nothing later is reported, and all nodes report', () => {
+  const { apply, lag } = start();
+  apply(0, 11, deleting('a'));
+  expect(['a', 'b'].map((name) => lag.hasFinalDeletionOf(name))).toEqual([true, false]);
+  apply(1, 12, configuring(ResourceType.broker));
+  expect(lag.hasFinalDeletionOf('a')).toBe(false);
+
+  const mixed = start(2);
+  mixed.apply(0, 11, deleting('a'));
+  expect([mixed.lag.isBehind, mixed.lag.hasFinalDeletionOf('a')]).toEqual([false, false]);
+});
+
+test('only a controller voids the reports of a lost history, and later changes count again', () => {
+  const { apply, controller, lag, lines, peersOf, scheduler } = start();
+  peersOf(2).tell(0, 'metadata.changes', Buffer.from('[["/all",500],["a",500]]'));
+  scheduler.advance(5_000);
+  expect(lag.isBehind).toBe(true);
+  controller.isUp = true;
+  scheduler.advance(2_000);
+  expect([lag.isBehind, lag.hasMissedDeletionOf('a')]).toEqual([false, false]);
+  expect(lines).toEqual([
+    expect.stringContaining('ends at offset 10, but other nodes have reached 500'),
+    expect.stringContaining('current again'),
+  ]);
+  apply(1, 11, deleting('a'));
+  expect(lag.hasMissedDeletionOf('a')).toBe(true);
+});
+
+test('a response of the controller does not void a report that is newer than the request', () => {
+  const { apply, controller, lag, scheduler } = start();
+  Object.assign(controller, { isUp: true, delayMs: 500 });
+  apply(1, 11, deleting('a'));
+  scheduler.advance(1_100);
+  apply(1, 12, deleting('a'));
+  scheduler.advance(500);
+  expect([lag.isBehind, lag.hasMissedDeletionOf('a')]).toEqual([true, true]);
+});
