@@ -27,12 +27,14 @@ import {
   TRANSACTION_STATE_TOPIC_NAME,
 } from '../metadata/internal-topics';
 import type { ReportedLag } from '../metadata/log/lag';
+import type { BrokerMetadata } from '../metadata/log/metadata';
 import type { MetadataImage, TopicImage } from '../metadata/types';
 import type { PartitionReplica } from '../partition/replica/partition';
 import type { CompactionHolds } from '../partition/upkeep/compaction-holds';
 import { DeadLetterWriter } from '../share/dead-letter-writer';
 import { SharePartitions } from '../share/share-partitions';
 import type { Logger } from '../telemetry/logger';
+import { AbsentPartitions } from './absent-partitions';
 import { deadLetterRoute } from './dead-letter-route';
 import { RoutedShareStates } from './share-states';
 
@@ -43,7 +45,7 @@ export interface CoordinatorsOptions {
   readonly memory: MemoryBudget;
   readonly compactionHolds: CompactionHolds;
   /** Not called before the first partition is attached. */
-  readonly services: () => BrokerServices;
+  readonly services: () => BrokerServices & { readonly metadata: BrokerMetadata };
   /** null: a single broker. */
   readonly peers: PeerRequester | null;
   readonly lag: ReportedLag | null;
@@ -80,9 +82,11 @@ export class Coordinators {
   /** Partitions that this broker leads, as share groups read them. */
   readonly shares: SharePartitions;
   readonly #routedStates: RoutedShareStates;
+  readonly #absent: AbsentPartitions;
 
   constructor({ compactionHolds, config, host, lag, logger, memory, peers, services }: CoordinatorsOptions) {
-    const own = ownBroker(services);
+    this.#absent = new AbsentPartitions(host, () => services().metadata, lag);
+    const own = ownBroker(services, this.#absent);
     this.brokers = peers === null ? own : allBrokers(own, peers);
     const image = (): MetadataImage => services().metadata.image;
     this.shareStates = new LocalShareStates({ host, config, logger, memory, image, lag, compactionHolds });
@@ -145,13 +149,13 @@ export class Coordinators {
     else if (topicName === SHARE_STATE_TOPIC_NAME) this.shareStates.detach(index);
   }
 
-  topicsRemoved(topics: readonly TopicImage[]): void {
+  /** @param deleted  Those with a recorded deletion. The others may only be missing from metadata that was rolled back. */
+  topicsRemoved(topics: readonly TopicImage[], deleted: readonly TopicImage[]): void {
     for (const { name } of topics) this.detach(name);
     if (topics.length === 0) return;
-    const topicIds = new Set(topics.map(({ id }) => id));
-    this.shares.topicsRemoved(topicIds);
-    this.groups.forgetTopics(topics);
-    this.shareStates.forgetTopics(topicIds);
+    this.shares.topicsRemoved(new Set(topics.map(({ id }) => id)));
+    this.groups.forgetTopics(deleted);
+    this.shareStates.forgetTopics(new Set(deleted.map(({ id }) => id)));
   }
 
   stopWaiting(): void {
@@ -163,6 +167,7 @@ export class Coordinators {
   }
 
   close(): void {
+    this.#absent.close();
     this.groups.close();
     this.transactions.close();
     this.shareStates.close();
@@ -170,7 +175,7 @@ export class Coordinators {
 }
 
 /** Serves the requests of coordinators from this broker's own partitions. */
-function ownBroker(services: () => BrokerServices): TransactionBrokers {
+function ownBroker(services: () => BrokerServices, absent: AbsentPartitions): TransactionBrokers {
   return {
     leaderOf({ topic: name, partition }) {
       const { metadata } = services();
@@ -178,6 +183,7 @@ function ownBroker(services: () => BrokerServices): TransactionBrokers {
       if (topic?.partitions[partition] === undefined) return null;
       return metadata.leadership(topic.id, partition).leaderId;
     },
+    findDeleted: (partitions, done) => absent.findDeleted(partitions, done),
     isOnlyHere({ topic: name, partition }) {
       const { metadata, partitions } = services();
       const topic = metadata.image.topicsByName.get(name);

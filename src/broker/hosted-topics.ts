@@ -141,7 +141,10 @@ export class HostedTopics {
 
   onImage({ changed, isOtherHistory, removed }: ImageDelta): void {
     const { config, coordinators, deletedTraffic, isDeleted, leaders, registry, strays } = this.#options;
-    coordinators.topicsRemoved(removed);
+    coordinators.topicsRemoved(
+      removed,
+      removed.filter(({ id }) => isDeleted(id)),
+    );
     for (const topic of removed) {
       for (const { index } of topic.partitions) {
         const replica = registry.get(topic.id, index);

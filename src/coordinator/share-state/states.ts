@@ -153,7 +153,11 @@ export class LocalShareStates implements ShareStates {
       this.#options.image().topicsById.get(sharePartition.topicId)?.partitions[sharePartition.partition] ===
       undefined
     )
-      refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      refuse(
+        this.#options.lag?.isBehind
+          ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+          : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+      );
     else {
       runtime.operate(
         (shard, nowMs): Outcome<StateResult<Call>> => {

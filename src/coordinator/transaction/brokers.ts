@@ -14,8 +14,13 @@ import type { TopicPartition } from './types';
  * and it is unknown if the request had an effect. `done` is called once, possibly before the call returns.
  */
 export interface TransactionBrokers {
-  /** Node id; -1 without a leader, null if the partition does not exist. */
+  /** Node id; -1 without a leader, null if this broker does not know the partition. */
   leaderOf(partition: TopicPartition): number | null;
+  /** Of partitions that existed before this call, reports those that have certainly been deleted. */
+  findDeleted(
+    partitions: readonly TopicPartition[],
+    done: (deleted: readonly TopicPartition[]) => void,
+  ): void;
   /** `Partition.isOnlyCopy` of a partition on this broker. */
   isOnlyHere(partition: TopicPartition): boolean;
   /** Number of partitions of a topic; 0 if it does not exist. */

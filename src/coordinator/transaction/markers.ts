@@ -67,15 +67,19 @@ export class Markers {
   send(): void {
     this.#timer = null;
     const byLeader = new Map<number, TopicPartition[]>();
-    for (const partition of [...eachPartition(this.#missing)]) {
+    const unknown: TopicPartition[] = [];
+    for (const partition of eachPartition(this.#missing)) {
       const leaderId = this.#context.brokers.leaderOf(partition);
-      // The topic was deleted meanwhile.
-      if (leaderId === null) this.#done(partition);
+      if (leaderId === null) unknown.push(partition);
       else if (leaderId >= 0) byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), partition]);
     }
     this.#underWay = byLeader.size + 1;
     for (const [leaderId, partitions] of byLeader) this.#request(leaderId, partitions);
-    this.#responded();
+    if (unknown.length === 0) return this.#responded();
+    this.#context.brokers.findDeleted(unknown, (deleted) => {
+      for (const partition of deleted) this.#done(partition);
+      this.#responded();
+    });
   }
 
   /** Another coordinator continues, or this one starts again. */

@@ -56,7 +56,8 @@ export function advance(
   const members = isKnown ? group.members : membersWith(group, changed);
   let epoch = group.epoch;
   let { checkedImage } = group;
-  const isChecked = isHashCurrent(checkedImage, image);
+  // An old image would take partitions away from the members.
+  const isChecked = isHashCurrent(checkedImage, image) || context.lag?.isBehind === true;
   const mustAssign =
     haveNamesChanged ||
     pattern.isKnown ||

@@ -115,7 +115,9 @@ function stay(
   let isNewEpoch =
     !sameNames(before.subscribedTopicNames, profile.subscribedTopicNames) ||
     (group.assignmentEpoch >= epoch && isAnyUnassigned(group));
-  if (isNewEpoch || !isHashCurrent(group.checkedImage, image)) {
+  // An old image would take partitions away from the members.
+  const isBehind = context.lag?.isBehind === true;
+  if (isNewEpoch || !(isBehind || isHashCurrent(group.checkedImage, image))) {
     const hash = hashOfTopics(names, image);
     isNewEpoch ||= hash !== group.topicsHash;
     if (isNewEpoch) {
@@ -157,7 +159,7 @@ function stay(
           `Group ${groupId}: member ${memberId} has joined.`,
         );
       timeouts.renewSession(table, kept, member);
-      kept.checkedImage = image;
+      if (!isBehind) kept.checkedImage = image;
       if (toBegin !== null) kept.waitForStates(nowMs);
     },
   };

@@ -70,6 +70,17 @@ export function advance(
   }
 
   const found = configure(group, topology, context.image());
+  // Applications shut down when they are told that a topic is missing, or has the wrong number of partitions.
+  if (
+    context.lag?.isBehind &&
+    (found instanceof GroupError ||
+      found.configured.topology.trouble !== null ||
+      (stored.validatedTopologyEpoch >= 0 && found.topicsHash !== stored.topicsHash))
+  )
+    return new GroupError(
+      ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+      'The coordinator is waiting for newer metadata.',
+    );
   if (found instanceof GroupError) return found;
   const { configured, topicsHash } = found;
   const isReady = configured.topology.trouble === null;

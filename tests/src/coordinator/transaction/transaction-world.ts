@@ -99,6 +99,7 @@ export class TransactionWorld {
         const leaderId = this.leaders.get(`${topic}-${partition}`);
         return leaderId === undefined ? 0 : leaderId;
       },
+      findDeleted: (partitions, done) => done(partitions),
       isOnlyHere: () => false,
       partitionCountOf: () => 1,
       writeTxnMarkers: (nodeId, request, _answersWhen, done) => this.#write(nodeId, request, done),

@@ -1,0 +1,47 @@
+/**
+ * Decides whether partitions that the metadata image lacks were deleted. They may also have been created while this
+ * broker was behind (docs/internals/decisions/0035-old-metadata.md).
+ */
+import type { TopicPartition } from '../coordinator/transaction/types';
+import type { Host } from '../host/host';
+import type { ReportedLag } from '../metadata/log/lag';
+import type { BrokerMetadata } from '../metadata/log/metadata';
+import { RequestBatcher } from './moves/request-batcher';
+
+const RESPONSE_MS = 1_000;
+
+type CurrentMetadata = Pick<BrokerMetadata, 'catchUp' | 'image'>;
+
+export class AbsentPartitions {
+  readonly #metadata: () => CurrentMetadata;
+  readonly #lag: ReportedLag | null;
+  readonly #catchUps: RequestBatcher<null>;
+
+  /** @param lag  null for a single broker. */
+  constructor(host: Pick<Host, 'endOfTurn'>, metadata: () => CurrentMetadata, lag: ReportedLag | null) {
+    this.#metadata = metadata;
+    this.#lag = lag;
+    this.#catchUps = new RequestBatcher(host, Number.POSITIVE_INFINITY, (_all, done) =>
+      metadata().catchUp(RESPONSE_MS, done),
+    );
+  }
+
+  /** See `TransactionBrokers`. Without a recorded deletion, only the controller can confirm that the image is complete. */
+  findDeleted(
+    partitions: readonly TopicPartition[],
+    done: (deleted: readonly TopicPartition[]) => void,
+  ): void {
+    const absent = (): TopicPartition[] =>
+      partitions.filter(
+        ({ partition, topic }) =>
+          this.#metadata().image.topicsByName.get(topic)?.partitions[partition] === undefined,
+      );
+    const isProven = ({ topic }: TopicPartition): boolean => this.#lag?.hasFinalDeletionOf(topic) ?? true;
+    if (absent().every(isProven)) done(absent());
+    else this.#catchUps.add(null, (isNewest) => done(isNewest ? absent() : absent().filter(isProven)));
+  }
+
+  close(): void {
+    this.#catchUps.close();
+  }
+}
