@@ -28,6 +28,7 @@ import {
 } from '../metadata/internal-topics';
 import type { ReportedLag } from '../metadata/log/lag';
 import type { BrokerMetadata } from '../metadata/log/metadata';
+import { isInternalTopicName } from '../metadata/topic-names';
 import type { MetadataImage, TopicImage } from '../metadata/types';
 import type { PartitionReplica } from '../partition/replica/partition';
 import type { CompactionHolds } from '../partition/upkeep/compaction-holds';
@@ -87,7 +88,7 @@ export class Coordinators {
   constructor({ compactionHolds, config, host, lag, logger, memory, peers, services }: CoordinatorsOptions) {
     this.#absent = new AbsentPartitions(host, () => services().metadata, lag);
     const own = ownBroker(services, this.#absent);
-    this.brokers = peers === null ? own : allBrokers(own, peers);
+    this.brokers = peers === null ? own : allBrokers(own, peers, lag!);
     const image = (): MetadataImage => services().metadata.image;
     this.shareStates = new LocalShareStates({ host, config, logger, memory, image, lag, compactionHolds });
     this.#routedStates = new RoutedShareStates({ host, local: this.shareStates, services, peers });
@@ -200,7 +201,7 @@ function ownBroker(services: () => BrokerServices, absent: AbsentPartitions): Tr
 }
 
 /** Sends each request to the broker that it names; that broker serves it like its own. */
-function allBrokers(own: TransactionBrokers, peers: PeerRequester): TransactionBrokers {
+function allBrokers(own: TransactionBrokers, peers: PeerRequester, lag: ReportedLag): TransactionBrokers {
   const { nodeId: self } = peers.self;
   writeMarkersCall.handle(peers, (request, respond) =>
     own.writeTxnMarkers(self, request, 'committed', respond),
@@ -210,6 +211,11 @@ function allBrokers(own: TransactionBrokers, peers: PeerRequester): TransactionB
   );
   return {
     ...own,
+    leaderOf(partition) {
+      // The deleted topic would accept a marker that belongs to its successor.
+      const isInDoubt = lag.hasMissedDeletionOf(partition.topic) && !isInternalTopicName(partition.topic);
+      return isInDoubt ? -1 : own.leaderOf(partition);
+    },
     writeTxnMarkers(nodeId, request, respondWhen, done) {
       if (nodeId === self) own.writeTxnMarkers(nodeId, request, respondWhen, done);
       else

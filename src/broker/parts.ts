@@ -141,6 +141,7 @@ export class BrokerParts {
       intervalMs: config.int('log.retention.check.interval.ms'),
       initialDelayMs: config.int('log.initial.task.delay.ms'),
       totalSizeBytesMax: () => config.int('log.total.retention.bytes'),
+      lag: this.#lag,
       isDiskFull: () => trouble.isFull,
       isSpaceAwaited: () => trouble.isFull || this.#fitness.hasFullPeer,
       schedule: () => driver.schedule(),
@@ -155,6 +156,7 @@ export class BrokerParts {
       host,
       replicas: () => (compactionHolds.isHeld ? [] : replicas()),
       bounds: this.#registry.compactionBounds,
+      lag: this.#lag,
       settings: () => cleanerSettingsOf(config),
       isReplayed: isInternalTopicName,
       logger: levels.named('cleaner'),
@@ -383,7 +385,14 @@ export class BrokerParts {
   #newTasks(producerMemory: ProducerMemory, cleaner: Cleaner): readonly BackgroundTask[] {
     const { bottlenecks, config, host, levels, replicasPerTurn } = this.#options;
     const replicas = () => this.#registry.all();
-    const producers = new ProducerExpiry({ host, config, memory: producerMemory, replicas, replicasPerTurn });
+    const producers = new ProducerExpiry({
+      host,
+      config,
+      lag: this.#lag,
+      memory: producerMemory,
+      replicas,
+      replicasPerTurn,
+    });
     const earlyExpiry = new EarlyExpiry({
       host,
       logger: levels.named('broker'),

@@ -58,6 +58,8 @@ export class ShareFetch {
   readonly #context: ShareFetchContext;
   readonly #request: FetchRequest;
   readonly #isolation: Isolation;
+  /** The group's start offset, isolation and delivery limit may have changed, so this fetch acquires nothing. */
+  readonly #hasOldSettings: boolean;
   readonly #untilMs: number;
   #done: ((partitions: readonly Fetched[]) => void) | null;
   readonly #onError: (error: unknown) => void;
@@ -80,6 +82,7 @@ export class ShareFetch {
     this.#context = context;
     this.#request = request;
     this.#isolation = isolationOf(context.source, request.groupId);
+    this.#hasOldSettings = context.source.lag?.hasMissedGroupSettings === true;
     this.#untilMs = context.host.monotonic.nowMs() + request.waitMs;
     this.#done = done;
     this.#onError = onError;
@@ -96,7 +99,7 @@ export class ShareFetch {
       if (typeof served === 'number') this.#fail({ topicId, partition }, refusalOf(served));
       else this.#served.push(served);
     }
-    for (const served of [...this.#served])
+    for (const served of this.#hasOldSettings ? [] : [...this.#served])
       served.load((refusal) => {
         this.#fail(served.place, refusal);
         this.#look();
@@ -141,6 +144,7 @@ export class ShareFetch {
 
   /** Partitions that have records for this member, or are at the end of the log. */
   #ready(): readonly ServedPartition[] {
+    if (this.#hasOldSettings) return [];
     return this.#served.filter(
       ({ isFenced, isReading, limits, share }) =>
         !isFenced && !isReading && share?.canAcquire(limits) === true,

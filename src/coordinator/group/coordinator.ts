@@ -175,14 +175,14 @@ export class GroupOperations implements CommonGroups {
   commitOffsets(request: CommitOffsets, done: (response: CommittedOffsets) => void): void {
     this.operate(
       request.groupId,
-      (shard, nowMs) =>
-        this.memory.check(
-          commitGrowthBytes(shard, request),
-          shard.groups.has(request.groupId),
-          request.client,
-        ) === null
+      (shard, nowMs) => {
+        if (this.#mayMistake(request.topics))
+          return { records: [], response: refusedCommit(request, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) };
+        const growthBytes = commitGrowthBytes(shard, request);
+        return this.memory.check(growthBytes, shard.groups.has(request.groupId), request.client) === null
           ? commitOffsets(shard.context, shard, request, nowMs)
-          : { records: [], response: refusedCommit(request, ErrorCode.INVALID_COMMIT_OFFSET_SIZE) },
+          : { records: [], response: refusedCommit(request, ErrorCode.INVALID_COMMIT_OFFSET_SIZE) };
+      },
       done,
       (errorCode) => done(refusedCommit(request, commitErrorOf(errorCode))),
     );
@@ -210,10 +210,26 @@ export class GroupOperations implements CommonGroups {
   fetchOffsets(request: FetchOffsets, done: (response: FetchedOffsets) => void): void {
     this.operate(
       request.groupId,
-      (shard) => ({ records: [], response: fetchOffsets(shard, request) }),
+      (shard) => ({
+        records: [],
+        response: this.#mayMistake(request.topics)
+          ? { errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, topics: [] }
+          : fetchOffsets(shard, request),
+      }),
       done,
       (errorCode) => done({ errorCode: commitErrorOf(errorCode), topics: [] }),
     );
+  }
+
+  /**
+   * Whether a name may mean another topic than in the image. Offsets belong to topic ids: a fetch would find none, and a
+   * commit would be deleted with the old topic.
+   *
+   * @param topics  null: all.
+   */
+  #mayMistake(topics: readonly { readonly name: string }[] | null): boolean {
+    const { lag } = this.#options;
+    return lag?.isBehind === true && (topics?.some(({ name }) => lag.hasMissedDeletionOf(name)) ?? true);
   }
 
   storedOffsets(groupId: string): GroupOffsets | undefined {
@@ -409,7 +425,9 @@ export class GroupOperations implements CommonGroups {
     return this.#shards.repeat(retentionCheckIntervalMs, {
       run: ({ runtime }) => {
         removeRewoundMembers(runtime);
-        sweepExpired(runtime, offsetsRetentionMs, this.#options.host.endOfTurn);
+        // Subscriptions by pattern protect offsets, and depend on the image.
+        if (!this.#options.lag?.isBehind)
+          sweepExpired(runtime, offsetsRetentionMs, this.#options.host.endOfTurn);
       },
       hasWorkIn: ({ runtime }, aheadMs) =>
         hasExpired(runtime.machine, offsetsRetentionMs, brokerTime.nowMs() + aheadMs),

@@ -103,6 +103,8 @@ export interface HousekeepingOptions extends SizeCapOptions {
   readonly intervalMs: number;
   /** Broker time before the first check. */
   readonly initialDelayMs: number;
+  /** See `MetadataLag`; the settings of the replicas may be outdated. A single broker has none. */
+  readonly lag?: { readonly isBehind: boolean } | null;
   isDiskFull(): boolean;
   /**
    * This broker or a peer has a full disk: checks run more often, and files are removed without delay. Peers count because
@@ -114,7 +116,7 @@ export interface HousekeepingOptions extends SizeCapOptions {
 }
 
 const REPLICAS_PER_TURN = 500;
-const FULL_DISK_INTERVAL_MS = 1_000;
+const SHORT_INTERVAL_MS = 1_000;
 /** A new segment uses a few disk blocks itself. */
 const COMPACTABLE_SIZE_BYTES_MIN = 1 << 20;
 
@@ -127,13 +129,18 @@ export class Housekeeping {
   #beat: Timer | null = null;
   #freeing: Timer | null = null;
   #freeingAtMs = Number.POSITIVE_INFINITY;
+  /** The last check had to keep records, because the metadata was old. */
+  #isDeferred = false;
   #isClosed = false;
 
   constructor(options: HousekeepingOptions) {
     this.#options = options;
     this.#sizeCap = new SizeCap(options, {
       now: () => momentOf(options.host),
-      logOf: cappedLogOf,
+      logOf: (replica, now) => {
+        const log = cappedLogOf(replica, now);
+        return this.#mayDelete() ? log : { ...log, isEvictable: false };
+      },
       moveStart: (replica, startOffset) => this.#moveStart(replica, startOffset),
       freeLater: (replica) => this.#freeLater(replica),
     });
@@ -169,14 +176,24 @@ export class Housekeeping {
   }
 
   #after(delayMs: number): void {
-    const look = (): void => this.#look(this.#options.replicas()[Symbol.iterator]());
+    const look = (): void => {
+      this.#isDeferred = false;
+      this.#look(this.#options.replicas()[Symbol.iterator]());
+    };
     const check = { intervalMs: this.#intervalMs, hasWorkIn: (aheadMs: number) => this.#hasWorkIn(aheadMs) };
     this.#beat = this.#options.host.brokerTime.after(delayMs, look, check);
   }
 
   get #intervalMs(): number {
     const { intervalMs } = this.#options;
-    return this.#options.isSpaceAwaited() ? Math.min(intervalMs, FULL_DISK_INTERVAL_MS) : intervalMs;
+    const isUrgent = this.#isDeferred || this.#options.isSpaceAwaited();
+    return isUrgent ? Math.min(intervalMs, SHORT_INTERVAL_MS) : intervalMs;
+  }
+
+  #mayDelete(): boolean {
+    const isBehind = this.#options.lag?.isBehind === true;
+    this.#isDeferred ||= isBehind;
+    return !isBehind;
   }
 
   /** See `PeriodicCheck`. It follows the steps of `#lookAt`. */
@@ -218,7 +235,7 @@ export class Housekeeping {
       return this.#moveStart(replica, startOffset);
     }
     const newStartOffset = startAfterRetention(replica, now);
-    if (newStartOffset > startOffset) this.#moveStart(replica, newStartOffset);
+    if (newStartOffset > startOffset && this.#mayDelete()) this.#moveStart(replica, newStartOffset);
   }
 
   #moveStart(replica: PartitionReplica, newStartOffset: number): void {

@@ -21,8 +21,13 @@ const unchanged = <Reply>(response: Reply): Change<Reply> => ({
 
 export const textOf = (errorCode: ErrorCode): string | null => errorOf(errorCode)?.description ?? null;
 
-function isEmpty(group: ShareGroup): GroupError | null {
-  const errorCode = group.checkDeletion();
+/** The image provides the topic ids and partitions of the states that are replaced or deleted. */
+function checkChange({ context }: GroupTable, group: ShareGroup): ErrorCode {
+  return context.lag?.isBehind ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : group.checkDeletion();
+}
+
+function refusalOf(table: GroupTable, group: ShareGroup): GroupError | null {
+  const errorCode = checkChange(table, group);
   return errorCode === ErrorCode.NONE ? null : new GroupError(errorCode, textOf(errorCode) ?? '');
 }
 
@@ -60,7 +65,7 @@ export function alterOffsets(
   const known = table.groups.get(groupId);
   if (known !== undefined && !(known instanceof ShareGroup)) return unchanged(unknownGroup(groupId));
   const group = known ?? new ShareGroup(groupId);
-  const refusal = isEmpty(group);
+  const refusal = refusalOf(table, group);
   if (refusal !== null) return unchanged(refusal);
   const { topicsByName } = table.context.image();
   const places: RequestedState<'initialize'>[] = [];
@@ -130,7 +135,7 @@ export function deleteOffsets(
 ): Change<Deletion | GroupError> {
   const group = table.groups.get(groupId);
   if (!(group instanceof ShareGroup)) return unchanged(unknownGroup(groupId));
-  const refusal = isEmpty(group);
+  const refusal = refusalOf(table, group);
   if (refusal !== null) return unchanged(refusal);
   const image = table.context.image();
   const { topics } = group;
@@ -180,7 +185,7 @@ export function beginDeletion(
 ): Change<readonly SharePartitionId[] | ErrorCode | null> {
   const group = table.groups.get(groupId);
   if (!(group instanceof ShareGroup)) return unchanged(null);
-  const errorCode = group.checkDeletion();
+  const errorCode = checkChange(table, group);
   if (errorCode !== ErrorCode.NONE) return unchanged(errorCode);
   const { topics } = group;
   const topicPartitions = placesIn(group, table.context.image(), () => true);
