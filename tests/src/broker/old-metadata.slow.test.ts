@@ -1,0 +1,368 @@
+/** Broker 1 leads and coordinates everything, but has no link to the controller, node 9. */
+import {
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponse,
+  CreatePartitionsRequest,
+  CreatePartitionsResponse,
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+  DeleteGroupsRequest,
+  DeleteGroupsResponse,
+  DeleteTopicsRequest,
+  DeleteTopicsResponse,
+  ElectLeadersRequest,
+  ElectLeadersResponse,
+  ErrorCode,
+  errorName,
+  OffsetFetchRequest,
+  OffsetFetchResponse,
+  StreamsGroupHeartbeatRequest,
+  StreamsGroupHeartbeatResponse,
+  zeroUuid,
+} from '../../../protocol';
+import { ResourceType } from '../../../src/config/config-entry';
+import { ClusterWorld } from '../../support/cluster-world';
+import { alterConfigs } from '../../support/configs';
+import { commitOffsets, committedOffsets } from '../../support/groups';
+import { MemoryClient } from '../../support/memory-client';
+import { heldTexts, ShareMember } from '../../support/share-groups';
+import type { SimulatedBroker } from '../../support/simulated-broker';
+import { joiningStreams } from '../../support/streams-members';
+import { batch, produceTo } from '../../support/topics';
+import { committedValues, TransactionalWriter } from '../../support/transactions';
+
+type Settings = Readonly<Record<string, string>>;
+
+const INTERNAL_TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state'];
+
+class LaggingCluster extends ClusterWorld {
+  static async with(config: Settings = {}): Promise<LaggingCluster> {
+    const cluster = new LaggingCluster({
+      nodeIds: [9, 1, 2, 3],
+      config: {
+        'controller.quorum.voters': '9@10.0.0.9:9093',
+        // Broker 1 stays fit, as it does when no broker has a controller.
+        'broker.session.timeout.ms': '3600000',
+        'auto.leader.rebalance.enable': 'false',
+        'cluster.balance': 'false',
+        'log.initial.task.delay.ms': '0',
+        'log.retention.check.interval.ms': '2000',
+        'log.cleaner.backoff.ms': '500',
+        'group.share.assignment.interval.ms': '0',
+        'group.consumer.assignment.interval.ms': '0',
+        ...config,
+      },
+    });
+    await cluster.start();
+    for (const name of INTERNAL_TOPICS) await cluster.create(name, [1, 2, 3]);
+    return cluster;
+  }
+
+  /** The part of a single broker that the helpers of tests use. */
+  at(nodeId: number): SimulatedBroker {
+    const request: SimulatedBroker['request'] = (...sent) => this.request(nodeId, ...sent);
+    const connect = () => MemoryClient.connect(this.world, 9092, `10.0.0.${nodeId}`);
+    return { world: this.world, request, connect } as SimulatedBroker;
+  }
+
+  /** Runs `change`, which broker 1 hears of but does not get. */
+  async miss(change: () => Promise<unknown>): Promise<void> {
+    this.world.network.block('10.0.0.1', '10.0.0.9');
+    await this.pass(1_000);
+    await change();
+  }
+
+  async heal(): Promise<void> {
+    this.world.network.heal();
+    await this.pass(6_000);
+  }
+
+  async create(name: string, brokerIds: number[], settings: Settings = {}): Promise<void> {
+    const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }));
+    const assignments = [{ partitionIndex: 0, brokerIds }];
+    const { topics } = await this.request(2, CreateTopicsRequest, CreateTopicsResponse, 7, {
+      topics: [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs }],
+      timeoutMs: 10_000,
+    });
+    expect(topics[0]!.errorMessage).toBeNull();
+  }
+
+  async delete(name: string): Promise<void> {
+    const request = { topics: [{ name, topicId: zeroUuid }], timeoutMs: 10_000 };
+    const { responses } = await this.request(2, DeleteTopicsRequest, DeleteTopicsResponse, 6, request);
+    expect(responses[0]!.errorMessage).toBeNull();
+  }
+
+  async configure(type: number, name: string, settings: Settings): Promise<void> {
+    expect(await alterConfigs(this.at(2), type, name, settings)).toBe(ErrorCode.NONE);
+  }
+
+  /** Makes broker 2 the coordinator for the time of `work`, and then broker 1 again. */
+  async coordinateElsewhere(topic: string, work: () => Promise<void>): Promise<void> {
+    for (const other of [2, 3]) this.world.network.block('10.0.0.1', `10.0.0.${other}`);
+    await this.pass(2_000);
+    await work();
+    for (const other of [2, 3]) {
+      this.world.network.heal('10.0.0.1', `10.0.0.${other}`);
+      this.world.network.heal(`10.0.0.${other}`, '10.0.0.1');
+    }
+    await this.pass(4_000);
+    const request = { electionType: 0, topicPartitions: [{ topic, partitions: [0] }], timeoutMs: 5_000 };
+    await this.request(2, ElectLeadersRequest, ElectLeadersResponse, 2, request);
+    await this.pass(500);
+    expect(this.replica(1, topic).isReady).toBe(true);
+  }
+
+  replica(nodeId: number, topic: string) {
+    return this.broker(nodeId)
+      .upkeep.replicas()
+      .find(({ topicName }) => topicName === topic)!;
+  }
+
+  /** A producer whose requests go to the broker in `route`. */
+  async writer() {
+    const route = { nodeId: 1 };
+    const request: SimulatedBroker['request'] = (...sent) => this.request(route.nodeId, ...sent);
+    const writer = new TransactionalWriter({ ...this.at(1), request }, 'app');
+    expect(await writer.init()).toBe('NONE');
+    return (nodeId: number): TransactionalWriter => {
+      route.nodeId = nodeId;
+      return writer;
+    };
+  }
+}
+
+describe('markers', () => {
+  test.each([
+    ['created', 0, (cluster: LaggingCluster) => cluster.create('u', [2, 3])],
+    [
+      'enlarged',
+      1,
+      (cluster: LaggingCluster) =>
+        cluster.request(2, CreatePartitionsRequest, CreatePartitionsResponse, 3, {
+          topics: [{ name: 'u', count: 2, assignments: [{ brokerIds: [2] }] }],
+          timeoutMs: 10_000,
+          validateOnly: false,
+        }),
+    ],
+    ['recreated', 0, (cluster: LaggingCluster) => cluster.delete('u').then(() => cluster.create('u', [2]))],
+    ['created after a known deletion', 0, (cluster: LaggingCluster) => cluster.create('u', [2])],
+  ])('a commit reaches a topic that was %s while its coordinator was behind', async (kind, index, change) => {
+    const cluster = await LaggingCluster.with();
+    if (kind !== 'created') await cluster.create('u', [1]);
+    if (kind.endsWith('deletion')) await cluster.delete('u');
+    const writerAt = await cluster.writer();
+    await cluster.miss(() => change(cluster));
+    await cluster.coordinateElsewhere('__transaction_state', async () => {
+      expect(await writerAt(2).write('u', 'a', index)).toBe('NONE');
+    });
+    expect(await writerAt(1).commit()).toBe('NONE');
+    await cluster.pass(3_000);
+    await cluster.heal();
+    expect(await committedValues(cluster.at(2), 'u', index)).toBe('a | 2');
+  });
+
+  test('without a controller, transactions end in known and in deleted topics', async () => {
+    const cluster = await LaggingCluster.with();
+    for (const name of ['t', 'u', 'other']) await cluster.create(name, [1, 2]);
+    const writer = (await cluster.writer())(1);
+    expect([await writer.write('t', 'a'), await writer.write('u', 'a')]).toEqual(['NONE', 'NONE']);
+    await cluster.delete('u');
+    await cluster.miss(async () => expect(await writer.commit()).toBe('NONE'));
+    await cluster.delete('other');
+    expect([await writer.write('t', 'b'), await writer.commit()]).toEqual(['NONE', 'NONE']);
+    await cluster.pass(100);
+    expect(await committedValues(cluster.at(1), 't')).toBe('a b | 4');
+  });
+
+  test('the controller confirms a deletion that is no longer remembered', async () => {
+    const cluster = await LaggingCluster.with();
+    await cluster.create('t', [1]);
+    await cluster.create('u', [1]);
+    const writer = (await cluster.writer())(1);
+    expect(await writer.write('u', 'a')).toBe('NONE');
+    await cluster.delete('u');
+    for (let count = 0; count < 100; count++) {
+      await cluster.create(`other-${count}`, [2]);
+      await cluster.delete(`other-${count}`);
+    }
+    expect([await writer.commit(), await writer.write('t', 'b')]).toEqual(['NONE', 'NONE']);
+  });
+});
+
+describe('logs', () => {
+  const segmentOf = (key: string): Buffer => batch([{ key: Buffer.from(key), value: Buffer.alloc(600_000) }]);
+  const small = { 'segment.bytes': '1048576' };
+
+  test.each([
+    ['retention', { ...small, 'retention.bytes': '1' }, { 'retention.bytes': '-1' }, {}],
+    ['compaction', { ...small, 'cleanup.policy': 'compact' }, { 'cleanup.policy': 'delete' }, {}],
+    ['the size cap', small, { 'cleanup.policy': 'compact' }, { 'log.total.retention.bytes': '1048576' }],
+  ])('%s waits for a setting that the leader has missed', async (_name, before, after, config) => {
+    const cluster = await LaggingCluster.with(config);
+    await cluster.create('t', [1, 2, 3], before);
+    await cluster.create('unchanged', [1], before);
+    await cluster.miss(() =>
+      cluster.configure(ResourceType.topic, 't', { ...after, 'min.compaction.lag.ms': String(2 ** 50) }),
+    );
+    for (const topic of ['t', 'unchanged'])
+      for (let count = 0; count < 4; count++) await produceTo(cluster.at(1), topic, segmentOf('k'));
+    const isWhole = (topic: string): boolean => {
+      const { cleanedOffset, endOffset, startOffset } = cluster.replica(1, topic).log;
+      return endOffset === 4 && startOffset === 0 && cleanedOffset === 0;
+    };
+    await cluster.pass(5_000);
+    await cluster.heal();
+    expect([isWhole('t'), isWhole('unchanged')]).toEqual([true, false]);
+  });
+
+  test('producers do not expire by a setting that the leader has missed', async () => {
+    const cluster = await LaggingCluster.with({
+      'producer.id.expiration.ms': '1000',
+      'producer.id.expiration.check.interval.ms': '1000',
+    });
+    await cluster.create('t', [1, 2, 3]);
+    const writer = (await cluster.writer())(1);
+    await cluster.miss(() =>
+      cluster.configure(ResourceType.broker, '', { 'producer.id.expiration.ms': '2000000000' }),
+    );
+    expect([await writer.write('t', 'a'), await writer.commit()]).toEqual(['NONE', 'NONE']);
+    await cluster.pass(5_000);
+    expect(cluster.replica(1, 't').producers.expiredCount).toBe(0);
+  });
+});
+
+describe('groups', () => {
+  const fetchOffset = async (cluster: LaggingCluster, name: string): Promise<number | string> => {
+    const { groups } = await cluster.request(1, OffsetFetchRequest, OffsetFetchResponse, 8, {
+      groups: [{ groupId: 'g', topics: [{ name, partitionIndexes: [0] }] }],
+    });
+    return groups[0]!.topics[0]?.partitions[0]?.committedOffset ?? errorName(groups[0]!.errorCode);
+  };
+
+  test('the offsets of a recreated topic wait, and those of other topics are served', async () => {
+    const cluster = await LaggingCluster.with();
+    for (const name of ['t', 'u']) await cluster.create(name, [2]);
+    await cluster.miss(() => cluster.delete('u').then(() => cluster.create('u', [2])));
+    await cluster.coordinateElsewhere('__consumer_offsets', async () => {
+      expect(await commitOffsets(cluster.at(2), 'g', 'u', { 0: 5 })).toEqual([0]);
+    });
+    expect(await fetchOffset(cluster, 'u')).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+    expect(await commitOffsets(cluster.at(1), 'g', 'u', { 0: 6 })).toEqual([
+      ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+    ]);
+    expect(await commitOffsets(cluster.at(1), 'g', 't', { 0: 7 })).toEqual([0]);
+    expect(await fetchOffset(cluster, 't')).toBe(7);
+    await cluster.heal();
+    expect(await committedOffsets(cluster.at(1), 'g')).toEqual(['t-0: 7', 'u-0: 5']);
+  });
+
+  test('offsets expire only when the coordinator is current', async () => {
+    const cluster = await LaggingCluster.with({
+      'offsets.retention.minutes': '1',
+      'offsets.retention.check.interval.ms': '1000',
+    });
+    await cluster.create('t', [2]);
+    await commitOffsets(cluster.at(1), 'g', 't', { 0: 7 });
+    await cluster.miss(() => cluster.create('u', [2]));
+    await cluster.pass(62_000);
+    expect(await fetchOffset(cluster, 't')).toBe(7);
+    await cluster.heal();
+    expect(await fetchOffset(cluster, 't')).toBe(-1);
+  });
+
+  test('members keep the partitions of a topic that their new coordinator lacks', async () => {
+    const cluster = await LaggingCluster.with();
+    const beat = (nodeId: number, groupId: string, body: object) =>
+      cluster.request(nodeId, ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, 1, {
+        groupId,
+        memberId: 'm',
+        memberEpoch: 0,
+        ...body,
+      });
+    const subscriptions = {
+      named: { subscribedTopicNames: ['u'] },
+      matching: { subscribedTopicRegex: 'u+' },
+    };
+    const epochs = new Map<string, number>();
+    await cluster.miss(() => cluster.create('u', [2]));
+    await cluster.coordinateElsewhere('__consumer_offsets', async () => {
+      for (const [groupId, subscription] of Object.entries(subscriptions)) {
+        const joined = await beat(2, groupId, {
+          ...subscription,
+          rebalanceTimeoutMs: 1,
+          topicPartitions: [],
+        });
+        await cluster.pass(100);
+        epochs.set(groupId, (await beat(2, groupId, { memberEpoch: joined.memberEpoch })).memberEpoch);
+      }
+      epochs.set('g', (await ShareMember.join(cluster.at(2), 'm', ['u'])).memberEpoch);
+    });
+    await cluster.pass(10_000);
+    for (const groupId of ['named', 'matching', 'matching']) {
+      const memberEpoch = epochs.get(groupId)!;
+      expect(await beat(1, groupId, { memberEpoch })).toMatchObject({
+        errorCode: 0,
+        memberEpoch,
+        assignment: null,
+      });
+      await cluster.pass(100);
+    }
+    const sharing = await ShareMember.connect(cluster.at(1), 'm');
+    sharing.memberEpoch = epochs.get('g')!;
+    expect(await sharing.beat({})).toMatchObject({
+      errorCode: 0,
+      memberEpoch: epochs.get('g'),
+      assignment: null,
+    });
+  });
+
+  test('a streams application is not told that its topic is missing', async () => {
+    const cluster = await LaggingCluster.with();
+    await cluster.miss(() => cluster.create('u', [2]));
+    const { errorCode } = await cluster.request(
+      1,
+      StreamsGroupHeartbeatRequest,
+      StreamsGroupHeartbeatResponse,
+      0,
+      {
+        groupId: 'app',
+        memberId: 'm',
+        memberEpoch: 0,
+        endpointInformationEpoch: 0,
+        ...joiningStreams('u', 'app'),
+      },
+    );
+    expect(errorName(errorCode)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+  });
+
+  test('a share group starts where its newest setting says, and is not deleted by an old image', async () => {
+    const cluster = await LaggingCluster.with();
+    await cluster.create('t', [1]);
+    await produceTo(cluster.at(1), 't', batch(['a']));
+    const member = await ShareMember.join(cluster.at(1), 'm');
+    const idle = await ShareMember.join(cluster.at(1), 'm', ['t'], 'idle');
+    await idle.beat({ memberEpoch: -1 });
+    const topicId = cluster.replica(1, 't').topicId;
+    await cluster.miss(() =>
+      cluster.configure(ResourceType.group, 'g', { 'share.auto.offset.reset': 'earliest' }),
+    );
+    await member.send(topicId, { maxWaitMs: 100 })();
+    const { results } = await cluster.request(1, DeleteGroupsRequest, DeleteGroupsResponse, 2, {
+      groupsNames: ['idle'],
+    });
+    expect(errorName(results[0]!.errorCode)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+    await cluster.heal();
+    expect(heldTexts(await member.fetch(topicId, { maxWaitMs: 1_000 }))).toEqual(['0:a']);
+  });
+
+  test('a share coordinator does not deny a partition that it has not heard of', async () => {
+    const cluster = await LaggingCluster.with();
+    await cluster.miss(() => cluster.create('u', [2]));
+    const place = { groupId: 'g', topicId: cluster.replica(2, 'u').topicId, partition: 0 };
+    const errors: string[] = [];
+    const { shareStates } = cluster.broker(1).services;
+    shareStates.request('summarize', place, null, ({ errorCode }) => errors.push(errorName(errorCode)));
+    expect(errors).toEqual(['COORDINATOR_LOAD_IN_PROGRESS']);
+  });
+});
