@@ -2,7 +2,7 @@
 import { HEADER_SIZE_BYTES } from '../../protocol/batch';
 import { EntryKind, type LogEntry } from '../../storage';
 import { LinkFormatError } from '../cluster/frame-reader';
-import { decodeLogStart } from '../partition/log/recovery';
+import { decodeLogStart } from '../partition/log/log-start';
 import { decodeProducerExpiry } from '../partition/producers/producer-snapshot';
 
 /** @throws LinkFormatError */

@@ -45,6 +45,8 @@ import { CatchUp } from './catch-up';
 import { BrokerCluster } from './cluster';
 import { ClusterParts } from './cluster-parts';
 import { Coordinators } from './coordinators';
+import { PassedGroups } from './deletions/passed-groups';
+import { DeletionTrace } from './deletions/trace';
 import { EarlyExpiry } from './early-expiry';
 import { epochEndOffsets } from './epoch-end-offsets';
 import { InProcessClients } from './in-process-clients';
@@ -85,6 +87,7 @@ export class BrokerParts {
   /** null: a single broker. */
   readonly #lag: ReportedLag | null;
   readonly #housekeeping: Housekeeping;
+  readonly #deletionTrace: DeletionTrace;
   readonly #scan: BackgroundScan;
   readonly #tasks: readonly BackgroundTask[];
   readonly #coordinators: Coordinators;
@@ -131,6 +134,7 @@ export class BrokerParts {
     const relay = peers && new Relay(peers, this.#fitness);
     const memory = new MemoryBudget({ config, host, logger: levels.named('broker') });
     const producerMemory = new ProducerMemory(memory, host.monotonic, replicas);
+    this.#deletionTrace = this.#newDeletionTrace(peers);
     this.#registry = this.#newRegistry(peers, producerMemory);
     this.#housekeeping = new Housekeeping({
       host,
@@ -141,6 +145,7 @@ export class BrokerParts {
       intervalMs: config.int('log.retention.check.interval.ms'),
       initialDelayMs: config.int('log.initial.task.delay.ms'),
       totalSizeBytesMax: () => config.int('log.total.retention.bytes'),
+      isByAge: () => config.value('log.total.retention.order') === 'age',
       lag: this.#lag,
       isDiskFull: () => trouble.isFull,
       isSpaceAwaited: () => trouble.isFull || this.#fitness.hasFullPeer,
@@ -321,6 +326,7 @@ export class BrokerParts {
   close(): Promise<void> {
     this.#isClosed = true;
     for (const task of this.#tasks) task.close();
+    this.#deletionTrace.close();
     this.services.verifier.close();
     this.#mirrors.close();
     this.services.schemaLog.close();
@@ -336,10 +342,28 @@ export class BrokerParts {
     return new Promise((resolve, reject) => {
       const close = (): void =>
         this.#scan.whenSaved(() =>
-          this.#options.store.close((error) => (error === null ? resolve() : reject(error))),
+          this.#housekeeping.sizeCap.whenIdle(() =>
+            this.#options.store.close((error) => (error === null ? resolve() : reject(error))),
+          ),
         );
       if (this.#clusterParts === null) close();
       else this.#clusterParts.generations.close(close);
+    });
+  }
+
+  #newDeletionTrace(peers: Peers | null): DeletionTrace {
+    const { host, levels } = this.#options;
+    const logger = levels.named('broker');
+    const groups = new PassedGroups({
+      logger,
+      peers,
+      topicNameOf: (topicId) => this.#metadataParts?.machine.committedImage.topicsById.get(topicId)?.name,
+      offsetsOf: (topic) => this.#coordinators.groups.offsetsOfTopic(topic),
+    });
+    return new DeletionTrace({
+      host,
+      logger,
+      onDeleted: (topicId, cause, ranges) => groups.onDeleted(topicId, cause, ranges),
     });
   }
 
@@ -352,6 +376,12 @@ export class BrokerParts {
       logger: levels.named('partition'),
       ...(peers === null ? {} : { peers, fitness: replicaFitness(this.#fitness, store, config) }),
       producerMemory,
+      onDeleting: (replica, rule, endOffset) => {
+        if (rule === 'cap') this.#housekeeping.sizeCap.onShortened(replica);
+        this.#deletionTrace.onDeleting(replica, rule, endOffset);
+      },
+      onExpiredBatch: (side, timestamp, clientId) =>
+        this.#deletionTrace.onExpiredBatch(side, timestamp, clientId),
       schemaChecker: lazySchemaChecker(() => this.services, loadSchemaChecker),
       replicaLagMsMax: config.int('replica.lag.time.max.ms'),
       announcedInSync: ({ partition, topicId }) =>

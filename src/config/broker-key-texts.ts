@@ -210,8 +210,9 @@ log.retention.hours Hours that data is kept for, where neither log.retention.min
 log.retention.minutes Minutes that data is kept for, where log.retention.ms is not set.
 log.roll.hours Age in hours at which a segment is closed, where log.roll.ms is not set.
 log.roll.jitter.hours Hours taken off at random from log.roll.hours, where log.roll.jitter.ms is not set.
-max.connection.creation.rate Maximum size of new connections per second.
-log.total.retention.bytes Maximum total size of a broker's logs; above it, the oldest closed segments of topics with cleanup.policy=delete are deleted. Topics with their own unlimited retention.ms come last. -1 for no limit.
+max.connection.creation.rate Maximum number of new connections per second.
+log.total.retention.bytes Maximum total size of a broker's logs; above it, the oldest closed segments of topics with cleanup.policy=delete are deleted. -1 for no limit.
+log.total.retention.order Which segments log.total.retention.bytes deletes first. unlimited-last spares topics with their own unlimited retention.ms, until it has had to shorten them; age deletes the oldest segments of all topics.
 max.connections Maximum number of connections; further clients wait. The default is lowered to what memory and the limit on open files allow.
 max.connections.per.ip Maximum number of connections from one address at a time.
 max.connections.per.ip.overrides Limits for individual addresses or host names, as address:count.

@@ -140,6 +140,7 @@ export const ownKeys = [
   ['cluster.tls.optional', 'BOOLEAN', 'false', '', 'read-only'],
   // Sum over all partitions of a broker. Above it the oldest closed segments are deleted. -1: no limit.
   ['log.total.retention.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
+  ['log.total.retention.order', 'STRING', 'unlimited-last', '[unlimited-last, age]', 'cluster-wide'],
   ...ownTopicRows.map(
     ([name, type, defaultValue, validValues]): BrokerKeyRow => [
       name,

@@ -13,7 +13,7 @@ import { decodeMembership, renderMembership } from '../../raft';
 import { EntryKind, type LogEntry } from '../../storage';
 import { mirrorSecretKeys } from '../config/mirror-config';
 import { METADATA_TOPIC_NAME } from '../metadata/topic-names';
-import { decodeLogStart } from '../partition/log/recovery';
+import { decodeLogStart } from '../partition/log/log-start';
 import { decodeProducerExpiry } from '../partition/producers/producer-snapshot';
 
 export interface Decoded {

@@ -147,6 +147,9 @@ function seesEvent(event: BrokerEvent, context: RequestContext): boolean {
     case 'records-rejected':
     case 'schema-rejected':
       return isOwn || permissions.sees(Operation.read, Resource.topic, topic!);
+    // Without a topic, the message may name any.
+    case 'retention':
+      return topic !== undefined || seesCluster(context, Operation.alter);
     // A plain log line may name anything, so it is for those who can change ACLs.
     case 'broker':
       return seesCluster(context, Operation.alter);

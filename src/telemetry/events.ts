@@ -10,6 +10,9 @@ export type EventKind =
   | 'schema-rejected'
   | 'leader-changed'
   | 'size-cap'
+  | 'records-deleted'
+  /** Records are, or will be, deleted earlier than a user may expect. */
+  | 'retention'
   | 'transaction'
   | 'authentication-failed'
   | 'access-denied'
@@ -78,6 +81,8 @@ const MERGED: readonly EventKind[] = [
   'schema-rejected',
   'leader-changed',
   'size-cap',
+  'records-deleted',
+  'retention',
   'authentication-failed',
   'access-denied',
   'connection-closed',
@@ -89,6 +94,13 @@ const FAILURES: readonly EventKind[] = [
   'access-denied',
   'authentication-failed',
 ];
+
+/** The part of a message that stays the same when its event is repeated. */
+function constantPartOf(kind: EventKind, message: string): string {
+  // A client that tries again comes from another port.
+  if (kind === 'connection-closed') return message.replace(/:\d+: /, ': ');
+  return kind === 'records-deleted' || kind === 'retention' ? message.split(':', 1)[0]! : message;
+}
 
 interface Entry {
   readonly event: BrokerEvent;
@@ -119,9 +131,7 @@ export class EventLog {
     this.#rings.set(ringName, ring);
     const { entries } = ring;
     const sequence = this.#sequence++;
-    // A client that tries again comes from another port.
-    const description = `${kind === 'connection-closed' ? message.replace(/:\d+: /, ': ') : message}\0${names}`;
-    const key = MERGED.includes(kind) ? description : sequence;
+    const key = MERGED.includes(kind) ? `${constantPartOf(kind, message)}\0${names}` : sequence;
     const earlier = entries.get(key);
     const event: BrokerEvent = {
       ...subject,
@@ -132,13 +142,14 @@ export class EventLog {
       count: (earlier?.event.count ?? 0) + 1,
     };
     if (event.level !== 'info') this.warningCounts.set(kind, (this.warningCounts.get(kind) ?? 0) + 1);
-    if (earlier === undefined) ring.characters += description.length;
-    else entries.delete(key);
-    entries.set(key, { event, sequence, characters: description.length });
+    const characters = message.length + names.length;
+    ring.characters += characters - (earlier?.characters ?? 0);
+    entries.delete(key);
+    entries.set(key, { event, sequence, characters });
     while (entries.size > EVENTS_MAX || ring.characters > CHARACTERS_MAX) {
-      const [oldest, { characters }] = entries.entries().next().value!;
-      entries.delete(oldest);
-      ring.characters -= characters;
+      const [oldestKey, oldest] = entries.entries().next().value!;
+      entries.delete(oldestKey);
+      ring.characters -= oldest.characters;
     }
   }
 

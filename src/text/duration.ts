@@ -1,4 +1,5 @@
 /** Durations as people write them. */
+import { counted } from './counted';
 
 const SECOND_MS = 1_000;
 const MINUTE_MS = 60 * SECOND_MS;
@@ -40,4 +41,13 @@ export function durationMs(value: unknown): number | null {
   } while (term.lastIndex < terms.length);
   // Removes the binary rounding error of terms such as 1.1s.
   return durationMs(Math.round(sumMs * 1_000) / 1_000);
+}
+
+/** Rounds down, to the largest unit of which there are at least two: `90 seconds`, `3 days`. */
+export function durationText(ms: number): string {
+  if (ms < 2 * MINUTE_MS) return counted(Math.floor(ms / SECOND_MS), 'second');
+  if (ms < 2 * HOUR_MS) return counted(Math.floor(ms / MINUTE_MS), 'minute');
+  return ms < 2 * DAY_MS
+    ? counted(Math.floor(ms / HOUR_MS), 'hour')
+    : counted(Math.floor(ms / DAY_MS), 'day');
 }

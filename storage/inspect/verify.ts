@@ -178,10 +178,11 @@ const ROOT_NAMES: ReadonlySet<string> = new Set([
   'lock',
   'lock.file',
   'scan',
+  'size-cap',
   RESERVE_PATH,
 ]);
 const ROOT_PATTERN =
-  /^(journal-\d+|generations|(identity|cluster|manifest|journals|clean|generations|scan)\.new)$/;
+  /^(journal-\d+|generations|(identity|cluster|manifest|journals|clean|generations|scan|size-cap)\.new)$/;
 const FILE_PATTERN = /^\d{10}\.(data|rows)$/;
 
 /** Finds files that no log uses. Reports no orphans if manifest or journal are damaged. */

@@ -47,7 +47,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // TLS, SASL and ACLs, for brokers and clients.
   security: [...ground, 'text'],
   cluster: ground,
-  partition: [...ground, 'cluster'],
+  partition: [...ground, 'text', 'cluster'],
   replicated: [...ground, 'partition'],
   metadata: [...ground, 'text', 'quotas', 'security', 'cluster', 'partition', 'replicated'],
   coordinator: [...ground, 'text', 'replicated', 'metadata'],

@@ -24,7 +24,7 @@ import { type CoordinatorShard, CoordinatorShards } from '../shards';
 import type { Change, GroupContext, Step } from './context';
 import { type DeletedTopicName, deleteGroup } from './expiry';
 import { GroupMemory } from './memory';
-import type { GroupOffsets } from './offset-store';
+import type { GroupOffsets, TopicOffsets } from './offset-store';
 import {
   commitErrorOf,
   commitOffsets,
@@ -161,6 +161,15 @@ export class GroupOperations implements CommonGroups {
       for (const group of groups.values()) {
         yield new LazyView(group, offsets);
       }
+    }
+  }
+
+  /** The groups of this broker that have committed an offset for the topic. */
+  *offsetsOfTopic(topic: string): Generator<readonly [groupId: string, TopicOffsets]> {
+    for (const { runtime } of this.#shards) {
+      if (!runtime.isReady) continue;
+      const { offsets } = runtime.machine;
+      for (const groupId of offsets.groupIdsOf(topic)) yield [groupId, offsets.group(groupId)!.get(topic)!];
     }
   }
 

@@ -54,6 +54,8 @@ export interface RegistryOptions {
   readonly uncommittedSizeBytesMax?: number;
   /** Absent: the number of producers has no limit. */
   readonly producerMemory?: ProducerMemory;
+  readonly onDeleting?: PartitionContext['onDeleting'];
+  readonly onExpiredBatch?: PartitionContext['onExpiredBatch'];
   /** Needed if a topic has schema validation. */
   readonly schemaChecker?: SchemaChecker;
   /** The other brokers, if there are any. Their messages go to `PartitionRegistry.peerListener`. */
@@ -182,6 +184,8 @@ export class PartitionRegistry implements Partitions {
       uncommittedSizeBytesMax: options.uncommittedSizeBytesMax ?? 256 << 20,
       producerMemory: options.producerMemory,
       schemaChecker: options.schemaChecker,
+      onDeleting: options.onDeleting,
+      onExpiredBatch: options.onExpiredBatch,
     };
     if (options.peers !== undefined && rebuilds !== null) {
       const find = ({ topicId, partition }: LogKey) => this.get(topicId, partition);

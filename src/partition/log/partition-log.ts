@@ -20,9 +20,10 @@ import { ProducerState } from '../producers/producer-state';
 import type { PartitionListener } from '../types';
 import { type AckOwner, Acks } from './acks';
 import { CommittedSizes } from './committed-sizes';
+import { type DeletionRule, decodeLogStart, deletionRuleOf } from './log-start';
 import { Awaiting, PendingEntry, pendingOf } from './pending';
 import { type FetchPark, Watchers } from './purgatory';
-import { decodeLogStart, noteAppended, type RecoveredState } from './recovery';
+import { noteAppended, type RecoveredState } from './recovery';
 import { decodeSavedState, hasCheckedState, savedAt } from './saved-state';
 
 const NO_BYTES = Buffer.alloc(0);
@@ -47,6 +48,8 @@ export interface PartitionLogOwner {
   isKept(index: number): boolean;
   /** The entry of the awaited state will never be committed, so the provisional state stays. */
   onAwaitedStateLost(): void;
+  /** A committed entry deletes the records below `endOffset`. The start of the log has not moved yet. */
+  onDeleting(rule: DeletionRule, endOffset: number): void;
 }
 
 export class PartitionLog implements AckOwner {
@@ -415,7 +418,9 @@ export class PartitionLog implements AckOwner {
         this.#sizes.note(entry.baseOffset, entry.nextOffset, entry.bytes.length);
         listener?.onCommitted(entry.bytes, entry.baseOffset, entry.nextOffset);
       } else if (entry.kind === EntryKind.logStart) {
-        this.#moveStart(decodeLogStart(entry.bytes));
+        const [rule, startOffset] = [deletionRuleOf(entry.bytes), decodeLogStart(entry.bytes)];
+        if (rule !== null) this.#owner.onDeleting(rule, startOffset);
+        this.#moveStart(startOffset);
       }
     }
     this.#producers.applyTo(commitIndex);

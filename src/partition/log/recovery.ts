@@ -10,6 +10,7 @@ import { withoutRecursion } from '../../base/without-recursion';
 import { infoOf } from '../producers/producer-entry';
 import { decodeProducerExpiry } from '../producers/producer-snapshot';
 import { ProducerState } from '../producers/producer-state';
+import { decodeLogStart } from './log-start';
 import { decodeSavedState } from './saved-state';
 
 export interface RecoveredState {
@@ -24,17 +25,6 @@ export interface RecoveredState {
    * instead of committed.
    */
   starts: readonly { readonly index: number; readonly startOffset: number }[];
-}
-
-/** The content of an entry of kind `logStart`: the first offset that stays readable. */
-export function encodeLogStart(startOffset: number): Buffer {
-  const bytes = Buffer.alloc(8);
-  bytes.writeDoubleBE(startOffset, 0);
-  return bytes;
-}
-
-export function decodeLogStart(bytes: Buffer): number {
-  return bytes.readDoubleBE(0);
 }
 
 /** Notes an entry in the appended view. It reads the header of a batch, and the record of a control batch. */

@@ -61,6 +61,10 @@ export interface AppendContext extends ReplicaContext {
   readonly producerMemory?: ProducerMemory | undefined;
   /** Needed if a topic has schema validation. */
   readonly schemaChecker?: SchemaChecker | undefined;
+  /** A client has appended a batch whose newest timestamp is already past the topic's retention. */
+  readonly onExpiredBatch?:
+    | ((side: AppendSide, timestamp: number, clientId: string | null) => void)
+    | undefined;
 }
 
 /** Notified when an internal entry is applied here and replicated, or when that has failed. */
@@ -263,6 +267,12 @@ export class Appends {
     this.#context.driver.proposed(batch.length);
     traffic.messagesIn += header.recordCount;
     traffic.bytesIn += batch.length;
+    if (isExpired(header.maxTimestamp, this.#side.config, this.#nowMs()))
+      this.#context.onExpiredBatch?.(
+        this.#side,
+        header.maxTimestamp,
+        request.client?.header.clientId ?? null,
+      );
     if (isConverted) traffic.messagesConverted += nextOffset - baseOffset;
     if (batch === request.records || batch.buffer === request.records.buffer) {
       request.lease.retain();
@@ -458,6 +468,12 @@ export class Appends {
 function detached(batch: Buffer): Buffer {
   return batch.length * SHARED_PART_MIN < batch.buffer.byteLength ? Buffer.from(batch) : batch;
 }
+
+const isExpired = (
+  timestamp: number,
+  { cleanupPolicies, retentionMs }: TopicConfig,
+  nowMs: number,
+): boolean => timestamp >= 0 && retentionMs >= 0 && nowMs - timestamp > retentionMs && cleanupPolicies.delete;
 
 /** Even acks=1 waits for the commit: a record that only the leader has is lost in the next election. */
 function awaitingOf(acks: -1 | 0 | 1): Awaiting {

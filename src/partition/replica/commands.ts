@@ -4,7 +4,7 @@ import { ErrorCode } from '../../../protocol';
 import { EntryKind } from '../../../storage';
 import { assert } from '../../base/assert';
 import type { TopicConfig } from '../../config/topic-config';
-import { encodeLogStart } from '../log/recovery';
+import { type DeletionRule, encodeLogStart } from '../log/log-start';
 import { encodeProducerExpiry } from '../producers/producer-snapshot';
 import type { ProducerState } from '../producers/producer-state';
 import type { DeleteRecordsOutcome, Partition } from '../types';
@@ -21,14 +21,17 @@ export interface CommandSide extends Partition {
 /**
  * Moves the start of the log on every replica, when the entry is committed. `startOffset` must not be above
  * the high watermark. Returns NONE, or why the entry cannot be proposed.
+ *
+ * @param rule  null: the entry deletes none of a user's records.
  */
 export function proposeLogStart(
   partition: CommandSide,
   startOffset: number,
   awaited: AwaitedCommand | null = null,
+  rule: DeletionRule | null = null,
 ): ErrorCode {
   assert(startOffset <= partition.highWatermark);
-  return partition.appends.proposeCommand(EntryKind.logStart, encodeLogStart(startOffset), awaited);
+  return partition.appends.proposeCommand(EntryKind.logStart, encodeLogStart(startOffset, rule), awaited);
 }
 
 /** Minimum timeout: Kafka moves the log start in memory and can respond at once, but here an fsync comes first. */
@@ -53,13 +56,14 @@ export function deleteRecords(
   if (startOffset <= partition.startOffset) {
     return done({ errorCode: ErrorCode.NONE, lowWatermark: partition.startOffset });
   }
-  const refusal = proposeLogStart(partition, startOffset, {
+  const awaited: AwaitedCommand = {
     timeoutMs: Math.max(request.timeoutMs, OWN_COPY_WAIT_MS),
     done: (errorCode) => {
       const isKnown = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REQUEST_TIMED_OUT;
       done({ errorCode, lowWatermark: isKnown ? partition.startOffset : -1 });
     },
-  });
+  };
+  const refusal = proposeLogStart(partition, startOffset, awaited, 'request');
   if (refusal !== ErrorCode.NONE) refuse(refusal);
 }
 

@@ -15,6 +15,7 @@ import type { Logger } from '../../telemetry/logger';
 import { droppedEdgeOf } from '../copies/dropped-log';
 import type { RebuildSource } from '../copies/rebuild-source';
 import { RepairRequest } from '../copies/repair';
+import type { DeletionRule } from '../log/log-start';
 import { PartitionLog } from '../log/partition-log';
 import type { Watchers } from '../log/purgatory';
 import { type RecoveredState, recoverState } from '../log/recovery';
@@ -60,6 +61,10 @@ export interface PartitionContext extends AppendContext {
   knownCommitOf(log: StoredLog): LogPosition | undefined;
   /** See `HistoryKeeper.onReplaced`. */
   onHistoryReplaced(partition: PartitionReplica): void;
+  /** See `PartitionLogOwner`. */
+  readonly onDeleting?:
+    | ((partition: PartitionReplica, rule: DeletionRule, endOffset: number) => void)
+    | undefined;
   /** See `MemberOwner`. */
   confirmTarget(partition: PartitionReplica, done: (isConfirmed: boolean) => void): void;
 }
@@ -592,6 +597,11 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
         'This replica may store a retried batch twice, and may treat records as committed whose commit marker was lost. ' +
         'Run `pyralog cluster verify`',
     );
+  }
+
+  /** See `PartitionLogOwner`. */
+  onDeleting(rule: DeletionRule, endOffset: number): void {
+    this.#context.onDeleting?.(this, rule, endOffset);
   }
 
   transferLeadership(nodeId: number): boolean {

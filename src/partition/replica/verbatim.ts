@@ -8,9 +8,10 @@ import {
   setLeaderEpoch,
 } from '../../../protocol/batch';
 import { EntryKind } from '../../../storage';
+import { encodeLogStart } from '../log/log-start';
 import type { PartitionLog } from '../log/partition-log';
 import { Awaiting } from '../log/pending';
-import { encodeLogStart, noteAppended } from '../log/recovery';
+import { noteAppended } from '../log/recovery';
 import { notAppended } from '../outcomes';
 import { encodeProducerExpiry } from '../producers/producer-snapshot';
 import type { RaftMembership } from '../raft/membership';

@@ -5,11 +5,11 @@
 import { ErrorCode } from '../../../protocol';
 import type { SegmentInfo } from '../../../storage';
 import type { Host, Timer } from '../../host/host';
+import type { DeletionRule } from '../log/log-start';
 import { proposeLogStart } from '../replica/commands';
 import type { PartitionReplica } from '../replica/partition';
 import { ageMsOf, type Moment, momentOf } from './segment-age';
-import { SizeCap, type SizeCapOptions } from './size-cap';
-import type { CappedLog } from './total-retention';
+import { type Retention, SizeCap, type SizeCapOptions } from './size-cap';
 
 export interface RetentionInfo {
   /** Oldest first. */
@@ -85,7 +85,7 @@ function isLastCompactable({ config, log }: PartitionReplica): boolean {
   return config.cleanupPolicies.compact && last !== undefined && last.sizeBytes >= COMPACTABLE_SIZE_BYTES_MIN;
 }
 
-const cappedLogOf = (replica: PartitionReplica, now: Moment): CappedLog => ({
+const cappedLogOf: Retention['logOf'] = (replica, now) => ({
   segments: replica.log.segments,
   // What retention has just decided to delete is still in the log.
   startOffset: startAfterRetention(replica, now),
@@ -96,7 +96,7 @@ const cappedLogOf = (replica: PartitionReplica, now: Moment): CappedLog => ({
 });
 
 export interface HousekeepingOptions extends SizeCapOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'endOfTurn'>;
+  readonly host: Pick<Host, 'brokerTime' | 'disk' | 'endOfTurn'>;
   /** Limit on replicas that are checked in one turn of the event loop. Default: 500. */
   readonly replicasPerTurn?: number | undefined;
   /** Broker time between two checks of all replicas. */
@@ -123,7 +123,7 @@ const COMPACTABLE_SIZE_BYTES_MIN = 1 << 20;
 /** Runs retention for all replicas of a broker, on broker time. */
 export class Housekeeping {
   readonly #options: HousekeepingOptions;
-  readonly #sizeCap: SizeCap;
+  readonly sizeCap: SizeCap;
   /** Elapsed broker time at which the files of a replica are removed. */
   readonly #due = new Map<PartitionReplica, number>();
   #beat: Timer | null = null;
@@ -135,13 +135,13 @@ export class Housekeeping {
 
   constructor(options: HousekeepingOptions) {
     this.#options = options;
-    this.#sizeCap = new SizeCap(options, {
+    this.sizeCap = new SizeCap(options, {
       now: () => momentOf(options.host),
       logOf: (replica, now) => {
         const log = cappedLogOf(replica, now);
         return this.#mayDelete() ? log : { ...log, isEvictable: false };
       },
-      moveStart: (replica, startOffset) => this.#moveStart(replica, startOffset),
+      moveStart: (replica, startOffset) => this.#moveStart(replica, startOffset, 'cap'),
       freeLater: (replica) => this.#freeLater(replica),
     });
   }
@@ -153,7 +153,7 @@ export class Housekeeping {
 
   close(): void {
     this.#isClosed = true;
-    this.#sizeCap.close();
+    this.sizeCap.close();
     this.#beat?.cancel();
     this.#freeing?.cancel();
     this.#due.clear();
@@ -205,7 +205,7 @@ export class Housekeeping {
       if (isLastDeleted(replica) || (this.#options.isDiskFull() && isLastCompactable(replica))) return true;
       if (startAfterRetention(replica, then) > replica.log.startOffset) return true;
     }
-    return this.#sizeCap.hasWork();
+    return this.sizeCap.hasWork();
   }
 
   /** Checks a part of the replicas in each turn, so that ten thousand of them do not block the event loop. */
@@ -217,7 +217,7 @@ export class Housekeeping {
     for (let count = 0; count < replicasPerTurn; count++) {
       const { done, value } = replicas.next();
       if (done === true) {
-        this.#sizeCap.apply();
+        this.sizeCap.apply();
         return this.#after(this.#intervalMs);
       }
       this.#lookAt(value, now);
@@ -235,16 +235,21 @@ export class Housekeeping {
       return this.#moveStart(replica, startOffset);
     }
     const newStartOffset = startAfterRetention(replica, now);
-    if (newStartOffset > startOffset && this.#mayDelete()) this.#moveStart(replica, newStartOffset);
+    if (newStartOffset <= startOffset || !this.#mayDelete()) return;
+    const { config, highWatermark, log } = replica;
+    const bySize = retainedFrom(
+      { segments: log.segments, startOffset, highWatermark },
+      { retentionBytes: config.retentionBytes, retentionMs: -1 },
+      now,
+    );
+    this.#moveStart(replica, newStartOffset, newStartOffset > bySize ? 'time' : 'size');
   }
 
-  #moveStart(replica: PartitionReplica, newStartOffset: number): void {
-    proposeLogStart(replica, newStartOffset, {
-      timeoutMs: -1,
-      done: (errorCode) => {
-        if (errorCode === ErrorCode.NONE && hasFreeable(replica)) this.#freeLater(replica);
-      },
-    });
+  #moveStart(replica: PartitionReplica, newStartOffset: number, rule: DeletionRule | null = null): void {
+    const done = (errorCode: ErrorCode): void => {
+      if (errorCode === ErrorCode.NONE && hasFreeable(replica)) this.#freeLater(replica);
+    };
+    proposeLogStart(replica, newStartOffset, { timeoutMs: -1, done }, rule);
   }
 
   /** Removes the files after `file.delete.delay.ms`. Files that are already scheduled keep their time. */

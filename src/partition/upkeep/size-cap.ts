@@ -1,10 +1,13 @@
 /** Applies `log.total.retention.bytes`. Only a leader can move the start of a log, so a follower asks its leader. */
+import type { Disk } from '../../../storage';
 import { json, peerCall } from '../../cluster/peer-message';
 import type { Peers } from '../../cluster/types';
 import { type EventLogger, logEvent } from '../../telemetry/events';
+import { durationText } from '../../text/duration';
 import type { PartitionReplica } from '../replica/partition';
 import type { Moment } from './segment-age';
-import { type CappedLog, evictedFrom, isDeletedLast } from './total-retention';
+import { ShortenedTopics } from './shortened-topics';
+import { type CappedLog, evictedFrom, sparedSizes, timeLeftMs } from './total-retention';
 
 /** Asks a leader to move the starts of logs, because the sender exceeds its size cap. A leader without a cap refuses. */
 const shortenLogsCall = peerCall({
@@ -16,10 +19,18 @@ const shortenLogsCall = peerCall({
 
 const TIMEOUT_MS = 10_000;
 const NO_LEADER = -1;
+const WARNING_INTERVAL_MS = 3_600_000;
+const TOPICS_NAMED_MAX = 3;
+
+/** The leaders that have not moved a start in this check. */
+type Unhelpful = ReadonlyMap<number, 'refused' | 'unreachable'>;
+
+const NO_LEADERS: Unhelpful = new Map([[NO_LEADER, 'unreachable']]);
 
 type NewStart = readonly [replica: PartitionReplica, startOffset: number];
 
 export interface SizeCapOptions {
+  readonly host: { readonly disk: Disk };
   readonly logger: EventLogger;
   /** null for a single broker. */
   readonly peers: Pick<Peers, 'onRequest' | 'request'> | null;
@@ -28,22 +39,27 @@ export interface SizeCapOptions {
   replicaOf(topicId: string, index: number): PartitionReplica | undefined;
   /** The current limit for all logs together; -1: none. */
   totalSizeBytesMax(): number;
+  /** Topics with unlimited retention do not come last. */
+  isByAge(): boolean;
 }
 
 export interface Retention {
   now(): Moment;
-  logOf(replica: PartitionReplica, now: Moment): CappedLog;
+  logOf(replica: PartitionReplica, now: Moment): Omit<CappedLog, 'isReachable' | 'isSpared'>;
   moveStart(replica: PartitionReplica, startOffset: number): void;
   freeLater(replica: PartitionReplica): void;
 }
 
 export class SizeCap {
+  readonly #shortened: ShortenedTopics;
+  #warnAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   constructor(
     private readonly options: SizeCapOptions,
     private readonly retention: Retention,
   ) {
+    this.#shortened = new ShortenedTopics(options.host.disk);
     shortenLogsCall.handle(options.peers, (request, respond, { nodeId }) => {
       if (this.#sizeBytesMax < 0) return respond(false);
       const starts = request.flatMap(([topicId, index, offset]): NewStart[] => {
@@ -59,27 +75,44 @@ export class SizeCap {
     this.#isClosed = true;
   }
 
-  hasWork(): boolean {
-    return this.#newStarts([NO_LEADER]).length > 0;
+  /** After `close`: calls `done` when the cap no longer uses the data directory. */
+  whenIdle(done: () => void): void {
+    this.#shortened.whenIdle(done);
   }
 
-  /** @param unhelpful  Leaders that have refused or failed in this check. Other logs are shortened in place of theirs. */
-  apply(unhelpful: readonly number[] = [NO_LEADER]): void {
+  /** Every replica learns from its log that the cap of some broker has shortened it. */
+  onShortened({ config, topicId }: PartitionReplica): void {
+    if (!this.#isClosed && config.unlimitedRetention === 'own') this.#shortened.add(topicId);
+  }
+
+  hasWork(): boolean {
+    return this.#newStarts(NO_LEADERS).length > 0;
+  }
+
+  apply(): void {
+    if (this.#sizeBytesMax < 0) return;
+    this.#shortened.whenRead(() => {
+      this.#warnOfSpared();
+      this.#apply(NO_LEADERS);
+    });
+  }
+
+  #apply(unhelpful: Unhelpful): void {
     const starts = this.#newStarts(unhelpful);
     this.#shorten(starts, `(${this.#sizeBytesMax})`);
     const { peers } = this.options;
     if (peers === null) return;
     const followed = starts.filter(([replica]) => !replica.isLeader);
     const awaited = new Set(followed.map(([replica]) => replica.leaderId));
-    const refusing: number[] = [];
+    const failed = new Map(unhelpful);
     for (const leaderId of [...awaited]) {
       const asked = followed.filter(([replica]) => replica.leaderId === leaderId);
       const request = asked.map(([{ index, topicId }, offset]) => [topicId, index, offset] as const);
-      shortenLogsCall.send(peers, leaderId, request, TIMEOUT_MS, (_error, isAccepted) => {
+      shortenLogsCall.send(peers, leaderId, request, TIMEOUT_MS, (error, isAccepted) => {
         if (isAccepted === true) for (const [replica] of asked) this.retention.freeLater(replica);
-        else refusing.push(leaderId);
+        else failed.set(leaderId, error === null || error.isUnsupported ? 'refused' : 'unreachable');
         awaited.delete(leaderId);
-        if (awaited.size === 0 && refusing.length > 0) this.apply([...unhelpful, ...refusing]);
+        if (awaited.size === 0 && failed.size > unhelpful.size) this.#apply(failed);
       });
     }
   }
@@ -88,20 +121,50 @@ export class SizeCap {
     return this.#isClosed ? -1 : this.options.totalSizeBytesMax();
   }
 
-  #newStarts(unhelpful: readonly number[]): NewStart[] {
+  #logs(unhelpful: Unhelpful, now: Moment): (CappedLog & { readonly replica: PartitionReplica })[] {
+    const isByAge = this.options.isByAge();
+    return Array.from(this.options.replicas(), (replica) => {
+      const log = this.retention.logOf(replica, now);
+      const failure = replica.isLeader ? undefined : unhelpful.get(replica.leaderId);
+      return {
+        ...log,
+        replica,
+        isSpared: !isByAge && log.unlimitedRetention === 'own' && !this.#shortened.has(replica.topicId),
+        isEvictable: log.isEvictable && failure !== 'refused',
+        isReachable: replica.isLeader ? replica.isReady : !replica.isQuarantined && failure === undefined,
+      };
+    });
+  }
+
+  #newStarts(unhelpful: Unhelpful): NewStart[] {
     if (this.#sizeBytesMax < 0) return [];
     const now = this.retention.now();
-    const logs = Array.from(this.options.replicas(), (replica) => {
-      const log = this.retention.logOf(replica, now);
-      const canMove = replica.isLeader
-        ? replica.isReady
-        : !replica.isQuarantined && !unhelpful.includes(replica.leaderId);
-      return { ...log, replica, isEvictable: log.isEvictable && canMove };
-    });
-    return Array.from(evictedFrom(logs, this.#sizeBytesMax, now), ([{ replica }, offset]) => [
-      replica,
-      offset,
-    ]);
+    const starts = evictedFrom(this.#logs(unhelpful, now), this.#sizeBytesMax, now);
+    return Array.from(starts, ([{ replica }, offset]) => [replica, offset]);
+  }
+
+  #warnOfSpared(): void {
+    const [capBytes, now] = [this.#sizeBytesMax, this.retention.now()];
+    if (capBytes <= 0 || now.elapsedMs < this.#warnAtMs) return;
+    const logs = this.#logs(NO_LEADERS, now);
+    const spared = sparedSizes(logs);
+    const sparedBytes = spared.reduce((sum, [, sizeBytes]) => sum + sizeBytes, 0);
+    if (sparedBytes <= capBytes / 2) return;
+    this.#warnAtMs = now.elapsedMs + WARNING_INTERVAL_MS;
+    const names = spared.slice(0, TOPICS_NAMED_MAX).map(([topic]) => topic);
+    const leftMs = timeLeftMs(logs, capBytes, now);
+    const outcome =
+      leftMs === null
+        ? ''
+        : ` That leaves the other topics room for about ${durationText(leftMs)} of records.`;
+    logEvent(
+      this.options.logger,
+      'warn',
+      { kind: 'retention' },
+      `Topics with unlimited retention take more than half of log.total.retention.bytes: ${sparedBytes} of ${capBytes} bytes, ` +
+        `most of them in ${names.join(', ')}. The cap deletes their records last.${outcome} ` +
+        'Raise the cap, or set log.total.retention.order=age to delete the oldest records first.',
+    );
   }
 
   /** Skips the logs that this broker does not lead. */
@@ -115,9 +178,10 @@ export class SizeCap {
       const { topic } = log;
       if (named.has(topic)) continue;
       named.add(topic);
-      const [level, remark] = isDeletedLast(log)
-        ? (['warn', ', although its retention is unlimited'] as const)
-        : (['info', ''] as const);
+      const [level, remark] =
+        log.unlimitedRetention === 'own'
+          ? (['warn', ', although its retention is unlimited'] as const)
+          : (['info', ''] as const);
       const message = `Deleting the oldest records of topic ${topic} to stay within log.total.retention.bytes ${whichLimit}${remark}`;
       logEvent(this.options.logger, level, { kind: 'size-cap', topic }, message);
     }

@@ -1,6 +1,7 @@
 /**
  * Limits the size of all logs of a broker together. The oldest closed segments are deleted first, whatever their topic
- * is. Topics that have asked for unlimited retention come last, because applications keep their state in them.
+ * is. Topics that have asked for unlimited retention come last, because applications keep their state in them, until the
+ * cap has had to shorten them.
  */
 import type { SegmentInfo } from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
@@ -13,15 +14,19 @@ export interface CappedLog {
   readonly segments: readonly SegmentInfo[];
   readonly startOffset: number;
   readonly highWatermark: number;
-  /** Its segments may be deleted: its topic has the cleanup policy `delete`, and it has a leader that cooperates. */
+  /** Its topic comes last: it has an unlimited retention of its own, and the cap has never had to shorten it. */
+  readonly isSpared: boolean;
+  /** Its segments may be deleted: its topic has the cleanup policy `delete`, and its leader has not refused. */
   readonly isEvictable: boolean;
+  /** Its leader can move its start now. Otherwise newer segments go in its place, but never those of a spared topic. */
+  readonly isReachable: boolean;
 }
 
 /** A topic is small if it would free at most this many bytes, or at most this share of the limit. */
 const SMALL_SIZE_BYTES_MAX = 1024 * 1024;
 const SMALL_SHARE_MAX = 0.01;
-/** For all spared topics together, so that many small ones cannot defeat the limit. */
-const SPARED_SHARE_MAX = 0.1;
+/** For all small topics together, so that many of them cannot defeat the limit. */
+const SMALL_TOTAL_SHARE_MAX = 0.1;
 
 /**
  * New starts of logs, so that all logs together have at most `sizeBytesMax` bytes, as far as closed segments
@@ -32,13 +37,14 @@ export function evictedFrom<L extends CappedLog>(
   sizeBytesMax: number,
   now: Moment,
 ): ReadonlyMap<L, number> {
-  let surplusBytes = -sizeBytesMax;
-  for (const { segments, startOffset } of logs) {
-    for (const { nextOffset, sizeBytes } of segments) if (nextOffset > startOffset) surplusBytes += sizeBytes;
-  }
+  let surplusBytes = logs.reduce((sum, log) => sum + sizeOf(log), 0) - sizeBytesMax;
   const starts = new Map<L, number>();
   if (surplusBytes <= 0) return starts;
-  for (const { log, nextOffset, sizeBytes } of deletionOrder(closedSegments(logs, now), sizeBytesMax)) {
+  const closed = closedSegments(logs, now);
+  const small = smallTopics(closed, sizeBytesMax);
+  const candidates = closed.filter(({ log }) => !small.has(log.topic));
+  for (const { log, nextOffset, sizeBytes } of withoutSpared(candidates, surplusBytes)) {
+    if (!log.isReachable) continue;
     if (surplusBytes <= 0) break;
     starts.set(log, nextOffset);
     surplusBytes -= sizeBytes;
@@ -46,51 +52,74 @@ export function evictedFrom<L extends CappedLog>(
   return starts;
 }
 
-export const isDeletedLast = (log: CappedLog): boolean => log.unlimitedRetention === 'own';
-
-function deletionOrder<L extends CappedLog>(
-  oldestFirst: readonly Candidate<L>[],
-  sizeBytesMax: number,
-): Candidate<L>[] {
-  const spared = sparedTopics(oldestFirst, sizeBytesMax);
-  const all = oldestFirst.filter(({ log }) => !spared.has(log.topic));
-  return [
-    ...all.filter(({ log }) => !isDeletedLast(log)),
-    ...largestTopicFirst(all.filter(({ log }) => isDeletedLast(log))),
-  ];
+/** The topics that come last, with the sizes of their logs, largest first. */
+export function sparedSizes(logs: readonly CappedLog[]): [topic: string, sizeBytes: number][] {
+  const spared = logs.filter(({ isEvictable, isSpared }) => isEvictable && isSpared);
+  return largestFirst(spared.map((log) => ({ log, sizeBytes: sizeOf(log) })));
 }
 
-function sizesByTopic(segments: readonly Candidate<CappedLog>[]): Map<string, number> {
+/** How long the topics that are not spared keep their records under the limit, at their rate so far; null if they have none. */
+export function timeLeftMs(logs: readonly CappedLog[], sizeBytesMax: number, now: Moment): number | null {
+  let [roomBytes, bytesPerMs] = [sizeBytesMax, 0];
+  for (const log of logs) {
+    const firstTimestamp =
+      log.segments.find(({ nextOffset }) => nextOffset > log.startOffset)?.firstTimestamp ?? -1;
+    if (!log.isEvictable || log.isSpared) roomBytes -= sizeOf(log);
+    else if (firstTimestamp >= 0) bytesPerMs += sizeOf(log) / Math.max(1, now.nowMs - firstTimestamp);
+  }
+  return bytesPerMs > 0 ? Math.max(0, roomBytes) / bytesPerMs : null;
+}
+
+function sizeOf({ segments, startOffset }: CappedLog): number {
+  return totalOf(segments.filter(({ nextOffset }) => nextOffset > startOffset));
+}
+
+interface Sized {
+  readonly log: CappedLog;
+  readonly sizeBytes: number;
+}
+
+const totalOf = (parts: readonly { readonly sizeBytes: number }[]): number =>
+  parts.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+
+const largestFirst = (parts: readonly Sized[]): [topic: string, sizeBytes: number][] =>
+  [...sizesByTopic(parts)].sort(([, left], [, right]) => right - left);
+
+/**
+ * Leaves out the spared topics, unless the others cannot free enough. Then it takes as few as possible, the largest first:
+ * by age, a slowly growing topic such as a schema history would always be the first to lose records.
+ */
+function withoutSpared<L extends CappedLog>(segments: Candidate<L>[], surplusBytes: number): Candidate<L>[] {
+  const kept = new Map(largestFirst(segments.filter(({ log }) => log.isSpared)));
+  let missingBytes = surplusBytes - totalOf(segments.filter(({ log }) => !log.isSpared));
+  for (const [topic, sizeBytes] of kept) {
+    if (missingBytes <= 0) break;
+    kept.delete(topic);
+    missingBytes -= sizeBytes;
+  }
+  return segments.filter(({ log }) => !kept.has(log.topic));
+}
+
+function sizesByTopic(segments: readonly Sized[]): Map<string, number> {
   const sizes = new Map<string, number>();
   for (const { log, sizeBytes } of segments) sizes.set(log.topic, (sizes.get(log.topic) ?? 0) + sizeBytes);
   return sizes;
 }
 
 /** The topics with unlimited retention that are too small to matter. */
-function sparedTopics(segments: readonly Candidate<CappedLog>[], sizeBytesMax: number): Set<string> {
+function smallTopics(segments: readonly Candidate<CappedLog>[], sizeBytesMax: number): Set<string> {
   const smallBytesMax = Math.max(SMALL_SIZE_BYTES_MAX, SMALL_SHARE_MAX * sizeBytesMax);
-  const spared = new Set<string>();
-  let bytesLeft = SPARED_SHARE_MAX * sizeBytesMax;
+  const small = new Set<string>();
+  let bytesLeft = SMALL_TOTAL_SHARE_MAX * sizeBytesMax;
   for (const origin of ['own', 'inherited']) {
     const sizes = sizesByTopic(segments.filter(({ log }) => log.unlimitedRetention === origin));
     for (const [topic, sizeBytes] of [...sizes].sort(([, left], [, right]) => left - right)) {
       if (sizeBytes > Math.min(smallBytesMax, bytesLeft)) break;
-      spared.add(topic);
+      small.add(topic);
       bytesLeft -= sizeBytes;
     }
   }
-  return spared;
-}
-
-/** By age, a slowly growing topic such as a schema history would always be the first to lose records. */
-function largestTopicFirst<L extends CappedLog>(oldestFirst: readonly Candidate<L>[]): Candidate<L>[] {
-  const sizes = sizesByTopic(oldestFirst);
-  const ranked = oldestFirst.map((segment) => {
-    const topicBytes = sizes.get(segment.log.topic)!;
-    sizes.set(segment.log.topic, topicBytes - segment.sizeBytes);
-    return { segment, topicBytes };
-  });
-  return ranked.sort((left, right) => right.topicBytes - left.topicBytes).map(({ segment }) => segment);
+  return small;
 }
 
 interface Candidate<L> {

@@ -12,7 +12,7 @@ import {
 import { type BatchShape, buildBatch } from '../../../protocol/batch';
 import { bootstrapMembership, encodeMembership } from '../../../raft';
 import { METADATA_TOPIC_ID } from '../../../src/metadata/topic-names';
-import { encodeLogStart } from '../../../src/partition/log/recovery';
+import { encodeLogStart } from '../../../src/partition/log/log-start';
 import { encodeProducerExpiry } from '../../../src/partition/producers/producer-snapshot';
 import { EntryKind, type LogStore, type StoredLog } from '../../../storage';
 import { closeStore, LOG_CONFIG, memoryDisk, openStore, payloadEntry } from '../../storage/store-fixture';

@@ -1,4 +1,4 @@
-import { durationMs } from '../../../src/text/duration';
+import { durationMs, durationText } from '../../../src/text/duration';
 
 test('durations are milliseconds, terms with units, or ISO 8601', () => {
   const expected = {
@@ -35,4 +35,11 @@ test('ambiguous and malformed durations are rejected', () => {
     ['1s'],
   ];
   expect(values.filter((value) => durationMs(value) !== null)).toEqual([]);
+});
+
+test('a duration is printed in the largest unit of which it has two', () => {
+  const seconds = [1, 119, 120, 7_199, 7_200, 172_799, 172_800];
+  expect(seconds.map((count) => durationText(count * 1_000)).join(', ')).toBe(
+    '1 second, 119 seconds, 2 minutes, 119 minutes, 2 hours, 47 hours, 2 days',
+  );
 });

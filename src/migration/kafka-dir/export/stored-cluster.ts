@@ -6,7 +6,7 @@ import { MetadataMachine } from '../../../metadata/log/machine';
 import { markedName } from '../../../metadata/strays';
 import { METADATA_TOPIC_ID } from '../../../metadata/topic-names';
 import type { PartitionImage } from '../../../metadata/types';
-import { decodeLogStart } from '../../../partition/log/recovery';
+import { decodeLogStart } from '../../../partition/log/log-start';
 import { replayBatch } from '../../../replicated/records';
 import { concerning, KafkaDirectoryError } from '../errors';
 import type { BatchChunk } from '../segments';

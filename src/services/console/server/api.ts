@@ -499,6 +499,9 @@ export type EventKind =
   | 'schema-rejected'
   | 'leader-changed'
   | 'size-cap'
+  | 'records-deleted'
+  /** Records are, or will be, deleted earlier than a user may expect. */
+  | 'retention'
   | 'transaction'
   | 'authentication-failed'
   | 'access-denied'

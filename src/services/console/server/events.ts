@@ -20,6 +20,8 @@ const KINDS: Readonly<Record<EventKind, true>> = {
   'schema-rejected': true,
   'leader-changed': true,
   'size-cap': true,
+  'records-deleted': true,
+  retention: true,
   transaction: true,
   'authentication-failed': true,
   'access-denied': true,

@@ -229,6 +229,48 @@ test.each(['-1', '9223372036854775807'])(
   },
 );
 
+describe('an archive with unlimited retention under a size cap of 12 batches', () => {
+  const cap = { 'log.total.retention.bytes': String(12 * valueSizeBytes) };
+  const startsAfter = async (batches: string): Promise<number[]> => {
+    for (const name of batches) {
+      await produceOne(name);
+      await pass(1_000);
+    }
+    await pass(10 * minuteMs);
+    const { metadata, partitions } = broker.broker.services;
+    return ['a', 'o'].map(
+      (name) => partitions.get(metadata.image.topicsByName.get(name)!.id, 0)!.startOffset,
+    );
+  };
+  beforeEach(async () => {
+    await createTopic(broker, 'a', { configs: { ...smallSegments, 'retention.ms': '-1' } });
+    await createTopic(broker, 'o', { configs: smallSegments });
+    await alterConfigs(broker, 4, '', cap);
+  });
+
+  test('goes by age once the cap has had to shorten it, also after a restart', async () => {
+    expect(await startsAfter('a'.repeat(13))).toEqual([3, 0]);
+    broker = await broker.restart('power');
+    expect(await startsAfter('oooo')).toEqual([6, 0]);
+  });
+
+  test('stays spared after DeleteRecords, and a warning says what that costs', async () => {
+    expect(await startsAfter('a'.repeat(11))).toEqual([0, 0]);
+    await deleteUpTo('a', 3);
+    await pass(hourMs);
+    expect(await startsAfter('oooo')).toEqual([3, 3]);
+    await pass(hourMs);
+    expect(broker.lines.at(-1)).toMatch(
+      /more than half .* most of them in a\. .* room for about \d+ hours of records/,
+    );
+  });
+
+  test('goes by age from the start with log.total.retention.order=age', async () => {
+    await alterConfigs(broker, 4, '', { ...cap, 'log.total.retention.order': 'age' });
+    expect(await startsAfter('aaaaaaaaoooo')).toEqual([3, 0]);
+  });
+});
+
 test('the size cap does not count what retention deletes in the same check', async () => {
   await createTopic(broker, 't', { configs: { ...smallSegments, 'retention.ms': '-1' } });
   await createTopic(broker, 'u', { configs: { 'retention.ms': '1' } });
@@ -346,6 +388,7 @@ test('retention announces its work to a clock that skips time, and runs on reque
     intervalMs: dayMs,
     initialDelayMs: dayMs,
     totalSizeBytesMax: () => -1,
+    isByAge: () => false,
     isDiskFull: () => false,
     isSpaceAwaited: () => false,
     schedule: () => world.driver.schedule(),

@@ -1,5 +1,6 @@
 import { json, peerCall } from '../../../../src/cluster/peer-message';
 import { ownedMemory } from '../../../../src/partition/types';
+import { readShortenedTopicIds } from '../../../../storage';
 import { ClusterWorld } from '../../../support/cluster-world';
 import { textBatch } from '../../../support/fixtures';
 
@@ -7,7 +8,10 @@ const batch = () => textBatch(`k=${'x'.repeat(600_000)}`);
 const CHECK_MS = 5_000;
 
 /** Each topic has four segments of one batch. Broker 1 holds both, and leads only `state`. */
-async function start(batchesByBroker: readonly (number | null)[], policy = 'delete') {
+async function start(
+  batchesByBroker: readonly (number | null)[],
+  ofEvents = { name: 'cleanup.policy', value: 'delete' },
+) {
   const cluster = new ClusterWorld({
     config: {
       'log.segment.bytes': '1048576',
@@ -27,7 +31,7 @@ async function start(batchesByBroker: readonly (number | null)[], policy = 'dele
     cluster.broker(nodeId).services.partitions.get(idOf(name), 0)!;
   for (const [name, brokerIds, config] of [
     ['state', [1], { name: 'retention.ms', value: '-1' }],
-    ['events', [2, 1, 3], { name: 'cleanup.policy', value: policy }],
+    ['events', [2, 1, 3], ofEvents],
   ] as const) {
     const assignments = [{ partitionIndex: 0, brokerIds }];
     const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [config] }];
@@ -57,7 +61,7 @@ test.each([
   ],
   [
     [4, 4, 4],
-    [1, 3],
+    [3, 1],
   ],
   [
     [6, null, null],
@@ -88,7 +92,7 @@ test.each([
 ])(
   'a leader with the policy %s checks the starts that it is asked for',
   async (policy, expected) => {
-    const { cluster, idOf, starts } = await start([9, 9, 9], policy);
+    const { cluster, idOf, starts } = await start([9, 9, 9], { name: 'cleanup.policy', value: policy });
     const call = peerCall({ name: 'shorten-logs', since: '', request: json(), response: json() });
     const request = [
       ...[5, -1, 2.5, '3', 1].map((offset) => [idOf('events'), 0, offset]),
@@ -107,3 +111,14 @@ test.each([
   },
   30_000,
 );
+
+test('every replica remembers that the cap has shortened a topic with unlimited retention', async () => {
+  const { cluster, idOf } = await start([null, 3, null], { name: 'retention.ms', value: '-1' });
+  await cluster.pass(CHECK_MS + 1_000);
+  for (const nodeId of [1, 2, 3]) {
+    const { disk } = cluster.broker(nodeId).services.host;
+    expect(await cluster.until(new Promise((done) => readShortenedTopicIds(disk, done)))).toEqual([
+      idOf('events'),
+    ]);
+  }
+}, 30_000);

@@ -18,6 +18,8 @@ export const EVENT_NAMES: Readonly<Record<EventKind, string>> = {
   'schema-rejected': 'Schema rejected',
   'leader-changed': 'Leader changed',
   'size-cap': 'Size cap',
+  'records-deleted': 'Records deleted',
+  retention: 'Retention',
   transaction: 'Transaction',
   'authentication-failed': 'Authentication failed',
   'access-denied': 'Access denied',

@@ -2,13 +2,14 @@ import { useState } from 'preact/hooks';
 import { commandLine } from '../../../../text/command-line';
 import type { TopicOutline } from '../../server/api';
 import { go, link, linkHere, parameter, replace } from '../core/router';
+import { useCall } from '../core/use-call';
 import { decodings } from '../records/decodings';
 import { DownloadDialog } from '../records/download';
 import { type Feed, parseAddress, type Source, useFeed } from '../records/feed';
 import { RecordList } from '../records/record-list';
 import { Box, Command, IconButton, Select, Toggle } from '../ui/controls';
 import { openDialog } from '../ui/dialog';
-import { Empty } from '../ui/states';
+import { Await, Empty } from '../ui/states';
 import { NoMatch, QUERY_EXAMPLE } from './search';
 
 function NoRecords({ topic, feed }: { topic: string; feed: Feed }) {
@@ -33,11 +34,35 @@ function NoRecords({ topic, feed }: { topic: string; feed: Feed }) {
       </Empty>
     );
   }
+  return <EmptyTopic topic={topic} />;
+}
+
+function EmptyTopic({ topic }: { topic: string }) {
+  const detail = useCall('topic', { topic }, 5000);
+  const deletions = useCall('events', { topic, kinds: ['records-deleted', 'retention'], limit: 5 }, 5000);
   return (
-    <Empty icon="topics" title="No records yet">
-      <p>Records appear here as they arrive.</p>
-      <Command text={`echo hello | ${commandLine('produce', [topic])}`} />
-    </Empty>
+    <Await of={detail}>
+      {({ partitions }) =>
+        partitions.some(({ startOffset }) => (startOffset ?? 0) > 0) ? (
+          <Empty icon="topics" title="The records were deleted">
+            <Await of={deletions}>
+              {({ events }) =>
+                events.length === 0 ? (
+                  <p>The brokers remember why only until they restart. Their logs have the reason.</p>
+                ) : (
+                  events.map(({ message }) => <p key={message}>{message}</p>)
+                )
+              }
+            </Await>
+          </Empty>
+        ) : (
+          <Empty icon="topics" title="No records yet">
+            <p>Records appear here as they arrive.</p>
+            <Command text={`echo hello | ${commandLine('produce', [topic])}`} />
+          </Empty>
+        )
+      }
+    </Await>
   );
 }
 

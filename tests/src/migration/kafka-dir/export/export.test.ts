@@ -22,7 +22,7 @@ import { importKafka } from '../../../../../src/migration/kafka-dir/import/impor
 import { KraftMetadata } from '../../../../../src/migration/kafka-dir/kraft-metadata';
 import { readLogDirectory } from '../../../../../src/migration/kafka-dir/log-directory';
 import { segmentName } from '../../../../../src/migration/kafka-dir/segments';
-import { encodeLogStart } from '../../../../../src/partition/log/recovery';
+import { encodeLogStart } from '../../../../../src/partition/log/log-start';
 import { clockEpoch, RECOVERY_TERM_GAP } from '../../../../../src/partition/raft/recovered';
 import { EntryKind, type LogEntry, type LogStore } from '../../../../../storage';
 import { unixTest } from '../../../../support/platform';

@@ -1,0 +1,62 @@
+/** Warns when records are deleted before a group has read them. Each broker checks the groups that it coordinates. */
+import { json, peerNotice } from '../../cluster/peer-message';
+import type { Peers } from '../../cluster/types';
+import type { TopicOffsets } from '../../coordinator/group/offset-store';
+import { type EventLogger, logEvent } from '../../telemetry/events';
+import { type OffsetRange, rangesText } from './trace';
+
+/** The offsets that a leader has deleted from one topic, and why. The receiver warns of its groups that had not read them. */
+const recordsDeletedNotice = peerNotice({
+  name: 'records-deleted',
+  since: '0.6.0',
+  body: json<{ readonly topicId: string; readonly cause: string; readonly ranges: readonly OffsetRange[] }>(),
+});
+
+/** For one deletion. Many abandoned groups would otherwise flood the log. */
+const GROUPS_LOGGED_MAX = 10;
+
+export interface PassedGroupsOptions {
+  readonly logger: EventLogger;
+  /** null for a single broker. */
+  readonly peers: Pick<Peers, 'onTold' | 'peers' | 'tell'> | null;
+  topicNameOf(topicId: string): string | undefined;
+  /** The committed offsets of this broker's groups. */
+  offsetsOf(topic: string): Iterable<readonly [groupId: string, TopicOffsets]>;
+}
+
+export class PassedGroups {
+  constructor(private readonly options: PassedGroupsOptions) {
+    recordsDeletedNotice.handle(options.peers, ({ cause, ranges, topicId }) =>
+      this.#check(topicId, cause, ranges),
+    );
+  }
+
+  onDeleted(topicId: string, cause: string, ranges: readonly OffsetRange[]): void {
+    this.#check(topicId, cause, ranges);
+    const { peers } = this.options;
+    if (peers === null) return;
+    const send = recordsDeletedNotice.prepare(peers, { topicId, cause, ranges });
+    for (const { identity } of peers.peers()) send(identity.nodeId);
+  }
+
+  /** A group that was already behind the start has had its warning. */
+  #check(topicId: string, cause: string, ranges: readonly OffsetRange[]): void {
+    const topic = this.options.topicNameOf(topicId);
+    if (topic === undefined) return;
+    let count = 0;
+    for (const [group, offsets] of this.options.offsetsOf(topic)) {
+      const unread = ranges.flatMap(([partition, startOffset, endOffset]): OffsetRange[] => {
+        const offset = offsets.get(partition)?.offset ?? -1;
+        return offset >= startOffset && offset < endOffset ? [[partition, offset, endOffset]] : [];
+      });
+      if (unread.length === 0) continue;
+      logEvent(
+        this.options.logger,
+        ++count > GROUPS_LOGGED_MAX ? 'debug' : 'warn',
+        { kind: 'retention', topic, group },
+        `${cause} deleted records of topic ${topic} that group ${group} had not committed: ${rangesText(unread)}. ` +
+          'Its consumers continue where their auto.offset.reset says.',
+      );
+    }
+  }
+}

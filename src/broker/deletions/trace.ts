@@ -1,0 +1,164 @@
+/**
+ * Tells users where their records went. Every deletion updates an event of its topic at once. The log gets a line for the
+ * first deletion by a rule, and one for all that follow within an hour.
+ */
+import type { Host, Timer } from '../../host/host';
+import { isInternalTopicName, METADATA_TOPIC_ID } from '../../metadata/topic-names';
+import type { DeletionRule } from '../../partition/log/log-start';
+import type { AppendSide } from '../../partition/replica/append';
+import type { PartitionReplica } from '../../partition/replica/partition';
+import { type EventLogger, logEvent } from '../../telemetry/events';
+import { counted } from '../../text/counted';
+import { wrongUnitOf } from '../../text/time';
+
+/** Offsets of one partition. The end is exclusive. */
+export type OffsetRange = readonly [partition: number, startOffset: number, endOffset: number];
+
+export interface DeletionTraceOptions {
+  readonly host: Pick<Host, 'endOfTurn' | 'monotonic'>;
+  readonly logger: EventLogger;
+  /** Gets the offsets that a consumer should have read, once for each topic, rule and turn. */
+  onDeleted(topicId: string, cause: string, ranges: readonly OffsetRange[]): void;
+}
+
+const QUIET_MS = 3_600_000;
+const PARTITIONS_NAMED_MAX = 3;
+
+/** What one rule has deleted from one topic since the last quiet period ended. */
+interface Deletions {
+  readonly topic: string;
+  readonly topicId: string;
+  cause: string;
+  readonly ranges: Map<number, OffsetRange>;
+  /** -1: the records have no timestamps. */
+  newestTimestamp: number;
+  /** False if a deletion ended inside a segment, whose later records count for `newestTimestamp` too. */
+  isExact: boolean;
+  /** The deletions of this turn. */
+  unreported: OffsetRange[];
+  logged: 'nothing' | 'part' | 'all';
+}
+
+export class DeletionTrace {
+  readonly #options: DeletionTraceOptions;
+  readonly #deletions = new Map<string, Deletions>();
+  /** The topics that have had their warning about expired records. */
+  readonly #warned = new Set<string>();
+  #quietPeriod: Timer | null = null;
+  #isClosed = false;
+
+  constructor(options: DeletionTraceOptions) {
+    this.#options = options;
+  }
+
+  /** Call it on every replica, before its start moves. */
+  onDeleting(replica: PartitionReplica, rule: DeletionRule, endOffset: number): void {
+    const { index, log, topicId, topicName: topic } = replica;
+    if (this.#isClosed || !replica.isLeader || endOffset <= log.startOffset) return;
+    if (topicId === METADATA_TOPIC_ID || isInternalTopicName(topic)) return;
+    const key = `${topicId} ${rule}`;
+    const deletions: Deletions = this.#deletions.get(key) ?? {
+      topic,
+      topicId,
+      cause: '',
+      ranges: new Map(),
+      newestTimestamp: -1,
+      isExact: true,
+      unreported: [],
+      logged: 'nothing',
+    };
+    this.#deletions.set(key, deletions);
+    this.#beginQuietPeriod();
+    deletions.cause = causeOf(rule, replica);
+    deletions.ranges.set(index, [index, deletions.ranges.get(index)?.[1] ?? log.startOffset, endOffset]);
+    for (const { baseOffset, maxTimestamp, nextOffset } of log.segments) {
+      if (baseOffset >= endOffset) break;
+      if (nextOffset <= log.startOffset) continue;
+      deletions.newestTimestamp = Math.max(deletions.newestTimestamp, maxTimestamp);
+      deletions.isExact &&= nextOffset <= endOffset;
+    }
+    // Many consumers stop at the offset of a transaction's marker, which is no record.
+    const mayEndWithMarker = [...replica.describeProducers()].some((one) => one.coordinatorEpoch >= 0);
+    const range: OffsetRange = [index, log.startOffset, mayEndWithMarker ? endOffset - 1 : endOffset];
+    if (deletions.unreported.push(range) === 1) this.#options.host.endOfTurn(() => this.#report(deletions));
+  }
+
+  /** @param timestamp  The newest one of a batch that is older than the topic's retention. */
+  onExpiredBatch({ config, topicName: topic }: AppendSide, timestamp: number, clientId: string | null): void {
+    if (this.#isClosed || this.#warned.has(topic)) return;
+    this.#warned.add(topic);
+    this.#beginQuietPeriod();
+    const hint =
+      wrongUnitOf(timestamp) === 'seconds'
+        ? ' The timestamp looks like seconds instead of milliseconds.'
+        : '';
+    logEvent(
+      this.#options.logger,
+      'warn',
+      { kind: 'retention', topic, ...(clientId === null ? {} : { clientId }) },
+      `Records of topic ${topic} are already past retention.ms=${config.retentionMs} when they arrive: they have ` +
+        `the timestamp ${timeText(timestamp)}, so the next check may delete them.${hint} ` +
+        'Correct the timestamps, raise retention.ms, or set message.timestamp.type=LogAppendTime.',
+    );
+  }
+
+  close(): void {
+    this.#quietPeriod?.cancel();
+    this.#endQuietPeriod();
+    this.#isClosed = true;
+  }
+
+  #beginQuietPeriod(): void {
+    this.#quietPeriod ??= this.#options.host.monotonic.after(QUIET_MS, () => this.#endQuietPeriod());
+  }
+
+  #endQuietPeriod(): void {
+    for (const deletions of this.#deletions.values())
+      if (deletions.logged !== 'all') this.#options.logger.info(messageOf(deletions));
+    this.#deletions.clear();
+    this.#warned.clear();
+    this.#quietPeriod = null;
+  }
+
+  #report(deletions: Deletions): void {
+    if (this.#isClosed) return;
+    const { cause, logged, topic, topicId, unreported } = deletions;
+    const level = logged === 'nothing' ? 'info' : 'debug';
+    logEvent(this.#options.logger, level, { kind: 'records-deleted', topic }, messageOf(deletions));
+    deletions.logged = logged === 'nothing' ? 'all' : 'part';
+    deletions.unreported = [];
+    this.#options.onDeleted(topicId, cause, unreported);
+  }
+}
+
+function causeOf(rule: DeletionRule, { config }: PartitionReplica): string {
+  switch (rule) {
+    case 'time':
+      return `Retention by time (retention.ms=${config.retentionMs})`;
+    case 'size':
+      return `Retention by size (retention.bytes=${config.retentionBytes})`;
+    case 'cap':
+      return 'The size cap (log.total.retention.bytes)';
+    case 'request':
+      return 'A DeleteRecords request';
+  }
+}
+
+/** A client can send a timestamp that is no date. */
+const timeText = (timestamp: number): string => new Date(timestamp).toJSON() ?? `${timestamp}`;
+
+export function rangesText(ranges: readonly OffsetRange[]): string {
+  const named = [...ranges]
+    .sort(([left], [right]) => left - right)
+    .slice(0, PARTITIONS_NAMED_MAX)
+    .map(([partition, start, end]) => `offsets ${start} to ${end - 1} of partition ${partition}`);
+  const otherCount = ranges.length - named.length;
+  return named.join(', ') + (otherCount > 0 ? `, and ${counted(otherCount, 'more partition')}` : '');
+}
+
+/** Events of this kind are merged if they agree up to the colon. */
+function messageOf({ cause, isExact, newestTimestamp, ranges, topic }: Deletions): string {
+  const newest = isExact ? 'The newest had the timestamp' : 'None had a timestamp after';
+  const time = newestTimestamp < 0 ? '' : ` ${newest} ${timeText(newestTimestamp)}.`;
+  return `${cause} deleted records of topic ${topic}: ${rangesText([...ranges.values()])}.${time}`;
+}
