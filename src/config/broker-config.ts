@@ -169,15 +169,16 @@ const shippedClusterValues: ReadonlyMap<string, string> = new Map([
   ['share.coordinator.state.topic.min.isr', '2'],
 ]);
 
-function isOfSeveral(overrides: ReadonlyMap<string, string>): boolean {
+/** One address is enough: any number of brokers can join through it. With fewer than three, the factors are clamped. */
+function isOfCluster(overrides: ReadonlyMap<string, string>): boolean {
   const addresses = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers'];
-  return addresses.some((key) => listElements(overrides.get(key) ?? '').length > 1);
+  return addresses.some((key) => listElements(overrides.get(key) ?? '').length > 0);
 }
 
 export function loadBrokerConfig(input: BrokerConfigInput): LoadedBrokerConfig {
   const { file, overrides, sources } = input;
   const errors: string[] = [];
-  const shipped = new Map(isOfSeveral(overrides) ? shippedClusterValues : shippedValues);
+  const shipped = new Map(isOfCluster(overrides) ? shippedClusterValues : shippedValues);
   // The shipped directory is a default, and log.dirs would override log.dir.
   if (overrides.has('log.dir')) shipped.delete('log.dirs');
   const layersGiven = [file ?? shipped, overrides];

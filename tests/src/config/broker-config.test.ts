@@ -213,3 +213,18 @@ test.each([
     loadBrokerConfig({ file: null, overrides: new Map([[key, value]]) }).errors === null;
   expect(['-1', '0', '1'].map(isValid)).toEqual(expected);
 });
+
+test.each([
+  ['controller.quorum.bootstrap.servers', 'one:9093'],
+  ['controller.quorum.voters', '1@one:9093'],
+  ['controller.quorum.voters', '1@one:9093,2@two:9093,3@three:9093'],
+])('without a file, a cluster with %s=%s gives topics up to three replicas', (key, value) => {
+  const overrides = new Map([
+    [key, value],
+    ['listeners', 'PLAINTEXT://:9092,CONTROLLER://:9093'],
+    ['controller.listener.names', 'CONTROLLER'],
+  ]);
+  const config = loadBrokerConfig({ file: null, overrides }).config!;
+  expect([config.int('default.replication.factor'), config.clampReplicationFactor]).toEqual([3, true]);
+  expect([config.int('transaction.state.log.min.isr'), config.bool('cluster.balance')]).toEqual([2, true]);
+});
