@@ -8,6 +8,7 @@ import { InputError } from '../../text/encoding';
 import { JsonStream } from '../../text/json-stream';
 import { plainValueOf } from '../../text/json-syntax';
 import { printable } from '../../text/printable';
+import { parseHttpAddress } from '../../text/url';
 import { ArgumentError, type Cell, errorText, jsonText, tableText, tell, write } from './output';
 
 interface TestArguments {
@@ -42,7 +43,7 @@ export function testCommand(command: Argv): Argv {
       type: 'string',
       default: process.env[ADMIN_VARIABLE] || DEFAULT_ADMIN,
       defaultDescription: `$${ADMIN_VARIABLE}, or ${DEFAULT_ADMIN}`,
-      describe: `Admin port of the broker, host:port or https://host:port. Put its admin.token, if any, in $${TOKEN_VARIABLE}`,
+      describe: `Admin port of the broker, as host:port or as a URL. Put its admin.token, if any, in $${TOKEN_VARIABLE}`,
     })
     .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
   for (const [word, { describe, first }] of Object.entries(words)) {
@@ -110,12 +111,15 @@ async function send(
   command: string,
   values: object,
 ): Promise<Readonly<Record<string, unknown>>> {
+  const url = parseHttpAddress(admin);
+  if (url === null)
+    throw new ArgumentError(`--admin ${admin}: expected host:port, or a URL such as http://${DEFAULT_ADMIN}`);
   const token = process.env[TOKEN_VARIABLE]?.trim() ?? '';
   if (/\p{Cc}/u.test(token)) throw new ArgumentError(`${TOKEN_VARIABLE} must not contain control characters`);
   // Headers are written as Latin-1, so this sends the bytes of UTF-8.
   const headers = token === '' ? {} : { authorization: `Bearer ${Buffer.from(token).toString('latin1')}` };
   const { status, body } = await post(
-    `${admin.startsWith('https://') ? '' : 'http://'}${admin}/test/${command}`,
+    `${url.href.replace(/\/$/, '')}/test/${command}`,
     headers,
     JSON.stringify(values),
   ).catch(({ code, message }: NodeJS.ErrnoException) => {

@@ -1,6 +1,8 @@
 /** Configures a `RegistryClient` from the settings of Confluent's serializers. */
+
 import { readFileSync } from 'node:fs';
 import type { TlsSettings } from '../../host/host';
+import { parseHttpAddress } from '../../text/url';
 import { ClientSecurityError, type ClientSettings } from '../security';
 import type { RegistryOptions } from './registry-client';
 
@@ -50,8 +52,8 @@ export async function registryOptions(settings: ClientSettings, timeoutMs: numbe
 
 function parseAddress(text: string): { readonly url: URL; readonly userInfo: string | null } {
   try {
-    const url = new URL(text.includes('://') ? text.trim() : `http://${text.trim()}`);
-    if (!/^https?:$/.test(url.protocol) || url.search !== '') throw new TypeError('not an HTTP address');
+    const url = parseHttpAddress(text);
+    if (url === null) throw new TypeError('not an HTTP address');
     const userInfo = url.username === '' ? null : decodeURIComponent(`${url.username}:${url.password}`);
     url.username = '';
     url.password = '';

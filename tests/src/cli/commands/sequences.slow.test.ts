@@ -121,7 +121,13 @@ test('`test` sends each command to the admin port, with a token that is not ASCI
   expect(await about('later')).toContain('there is no topic later');
   await say('replay', recording);
   expect(await about('later')).toContain('later-0');
-  const again = await attempt(testCommand, 'replay', recording, '--admin', `127.0.0.1:${broker.adminPort}`);
+  const again = await attempt(
+    testCommand,
+    'replay',
+    recording,
+    '--admin',
+    `http://127.0.0.1:${broker.adminPort}`,
+  );
   expect(again).toMatch(/TOPIC_ALREADY_EXISTS.*exit 1$/s);
   await say('reset');
   expect(await about('later')).toContain('there is no topic later');
