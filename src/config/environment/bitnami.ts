@@ -7,10 +7,13 @@ import { addMountedCertificates, IMAGE_FOLDER, valueOrFile } from './secrets';
 import { addUsers } from './users';
 import {
   addSetting,
+  BITNAMI_ESSENTIAL,
   type ContainerSources,
   type Dialect,
+  hasVariable,
   isLeftAlone,
   outputOf,
+  PLAIN_ESSENTIAL,
   propertiesAt,
   settingsOf,
 } from './variables';
@@ -113,10 +116,7 @@ export const bitnami: Dialect = {
       };
     }
     const named = settingsOf(variables, PREFIX, settingOf);
-    // If no variable uses this image's naming convention, all variables in another image's convention apply.
-    const others = [...variables.keys()].some((name) => name.startsWith(PREFIX))
-      ? new Map<string, string>()
-      : settingsByVariable(variables);
+    const others = mayBeForAnotherImage(sources) ? settingsByVariable(variables) : new Map<string, string>();
     // As in that image, an old name wins.
     for (const [variable, value] of variables) {
       if (!variable.startsWith('KAFKA_') || variable.startsWith(PREFIX) || isLeftAlone(variable, value))
@@ -151,11 +151,33 @@ function oldSettingOf(variable: string): string | null {
 const settingsByVariable = (variables: ReadonlyMap<string, string>): ReadonlyMap<string, string> =>
   new Map([...settingsOf(variables, 'KAFKA_').variableOf].map(([setting, variable]) => [variable, setting]));
 
+/** Then the variables in that image's convention apply too, so that a wrong choice of the image drops none of them. */
+function mayBeForAnotherImage(sources: ContainerSources): boolean {
+  if (![...sources.variables.keys()].some((name) => name.startsWith(PREFIX))) return true;
+  return (
+    hasVariable(sources, PLAIN_ESSENTIAL) &&
+    !hasVariable(sources, BITNAMI_ESSENTIAL) &&
+    !hasBitnamiVolume(sources)
+  );
+}
+
+const hasBitnamiVolume = ({ isVolume }: ContainerSources): boolean =>
+  bitnami.volumes.some(([mountPoint]) => isVolume(mountPoint));
+
+/** Data, settings or certificates are mounted where only this image looks for them. */
+export const hasBitnamiFiles = (sources: ContainerSources): boolean =>
+  hasBitnamiVolume(sources) ||
+  [CONFIG_FOLDER, IMAGE_FOLDER].some((folder) =>
+    ['jks', 'pem'].some((type) => sources.file(`${folder}/certs/kafka.keystore.${type}`) !== null),
+  ) ||
+  sources.file(`${CONFIG_FOLDER}/server.properties`) !== null;
+
 /**
- * ALLOW_PLAINTEXT_LISTENER is often left over in files for other images. It selects Bitnami only if that
- * image would read all the settings, or if there is other evidence for it.
+ * Whether anything points to this image. ALLOW_PLAINTEXT_LISTENER is often left over in files for other images, so it
+ * counts only if this image would read all the settings, or if there is other evidence.
  */
-export function isForBitnami({ file, isVolume, variables }: ContainerSources): boolean {
+export function hasBitnamiSigns(sources: ContainerSources): boolean {
+  const { file, variables } = sources;
   const names = [...variables.keys()];
   if (names.some((name) => /^(?:KAFKA_CFG_|BITNAMI_|KAFKA_ENABLE_KRAFT$|KAFKA_KRAFT_)/.test(name)))
     return true;
@@ -163,7 +185,7 @@ export function isForBitnami({ file, isVolume, variables }: ContainerSources): b
   const ofOthers = settingsByVariable(variables);
   return (
     [...ofOthers.keys()].every((variable) => oldSettingOf(variable) !== null) ||
-    bitnami.volumes.some(([mountPoint]) => isVolume(mountPoint)) ||
+    hasBitnamiVolume(sources) ||
     file(`${CONFIG_FOLDER}/server.properties`) !== null ||
     names.some((name) => !ofOthers.has(name) && isOfOthers(name))
   );

@@ -1,4 +1,5 @@
 /** The variables of `confluentinc/cp-kafka` and of the images that are built on it. */
+import { apache } from './apache';
 import { GENERATED_FILE } from './base-files';
 import { withSecrets } from './secrets';
 import { addSetting, type Dialect, listenersBehind, settingsOf } from './variables';
@@ -9,7 +10,8 @@ import { addSetting, type Dialect, listenersBehind, settingsOf } from './variabl
  */
 export const confluent: Dialect = {
   prefix: 'KAFKA_',
-  volumes: [],
+  // A leftover variable can make a file for Apache's image look like one for Confluent's.
+  volumes: apache.volumes,
   // Files for wurstmeister's image often have the same variables.
   baseFiles: [GENERATED_FILE, '/opt/kafka/config/server.properties'],
   read(sources) {

@@ -1,18 +1,13 @@
 /** The variables of `quay.io/debezium/kafka`. */
 import { sampleValues } from '../sample-values';
 import { withSecrets } from './secrets';
-import { addSetting, type ContainerSources, type Dialect, listenersBehind, settingsOf } from './variables';
+import { addSetting, type Dialect, listenersBehind, settingsOf } from './variables';
 
 const roles: ReadonlyMap<string, string> = new Map([
   ['combined', 'broker,controller'],
   ['broker', 'broker'],
   ['controller', 'controller'],
 ]);
-
-/** Files for other images sometimes have these variables beside the ones that count. */
-export const isForDebezium = ({ variables }: ContainerSources): boolean =>
-  (variables.has('NODE_ROLE') && !variables.has('KAFKA_PROCESS_ROLES')) ||
-  (variables.has('ZOOKEEPER_CONNECT') && !variables.has('KAFKA_ZOOKEEPER_CONNECT'));
 
 export const debezium: Dialect = {
   prefix: 'KAFKA_',

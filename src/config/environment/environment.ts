@@ -1,12 +1,14 @@
 /** Reads broker settings from a container's environment, following the conventions of the public Kafka images. */
 import { brokerKeys } from '../broker-config';
 import { baseKeyOfListenerKey } from '../listener-keys';
-import { apache, MOUNTED_FILE } from './apache';
+import { apache } from './apache';
 import { withBaseFiles } from './base-files';
-import { bitnami, isForBitnami } from './bitnami';
+import { bitnami } from './bitnami';
 import { confluent } from './confluent';
 import { confluentLocalDefaults } from './confluent-local';
-import { debezium, isForDebezium } from './debezium';
+import { debezium } from './debezium';
+import { ignoredVariables } from './ignored-variables';
+import { type DialectName, dialectOf, earlierDialectOf } from './image-choice';
 import { withSecurityVariables } from './security-variables';
 import { otherBrokers } from './several-brokers';
 import { withStagedUsers } from './staged-users';
@@ -18,10 +20,12 @@ import {
   type Volume,
   variableFor,
 } from './variables';
-import { ownVariables, wurstmeister } from './wurstmeister';
+import { wurstmeister } from './wurstmeister';
 
-export const dialects = { apache, confluent, bitnami, wurstmeister, debezium } as const;
-export type DialectName = keyof typeof dialects;
+export const dialects = { apache, confluent, bitnami, wurstmeister, debezium } as const satisfies Record<
+  DialectName,
+  Dialect
+>;
 
 export const isDialect = (name: string): name is DialectName => Object.hasOwn(dialects, name);
 
@@ -32,22 +36,6 @@ export interface Environment extends ImageSettings {
    * @param others  Settings from another source, which keep their names.
    */
   named(message: string, others?: ReadonlyMap<string, string>): string;
-}
-
-const ofConfluent = /^(?:(?:KAFKA_)?CONFLUENT_|KAFKA_ZOOKEEPER_CONNECT$)/;
-
-/**
- * Detects the image that the variables were written for. The Apache and Confluent images read most variables
- * alike, so confusing the two matters little.
- */
-export function dialectOf(sources: ContainerSources): DialectName {
-  const { file, variables } = sources;
-  const has = (pattern: RegExp): boolean => [...variables.keys()].some((name) => pattern.test(name));
-  if (isForBitnami(sources)) return 'bitnami';
-  if (file(MOUNTED_FILE) !== null) return 'apache';
-  if (isForDebezium(sources)) return 'debezium';
-  if (ownVariables.some((name) => variables.has(name))) return 'wurstmeister';
-  return variables.get('KAFKA_ADVERTISED_LISTENERS') && has(ofConfluent) ? 'confluent' : 'apache';
 }
 
 /** @param name  null: detected from the variables. */
@@ -62,12 +50,17 @@ export function readEnvironment(sources: ContainerSources, name: DialectName | n
     dialect === 'apache' || dialect === 'confluent' ? confluentLocalDefaults(read.settings) : [];
   const image = { ...read, settings: new Map([...read.settings, ...defaults]) };
   const settings = new Map(image.settings);
-  if (!settings.has('log.dirs') && !settings.has('log.dir'))
-    settings.set('log.dirs', directoryOf(sources, dialect));
+  const ignored = ignoredVariables(image, sources, dialect, dialects[dialect].prefix);
+  const wanted = directoryOf(sources, dialect, settings);
+  const directory = hasData(sources, wanted) ? wanted : (earlierDirectoryOf(sources, name) ?? wanted);
+  if (directory !== wanted)
+    ignored.warnings.push(
+      `The data stays in ${directory}, where an earlier release stored it; ${wanted} is not used`,
+    );
+  if (directory !== settings.get('log.dir')) settings.set('log.dirs', directory);
   // As in all images, the id applies only to a new directory; an existing one keeps its id.
-  const directory = settings.get('log.dirs') ?? settings.get('log.dir');
-  if (sources.file(`${directory}/identity`) !== null) settings.delete('cluster.id');
-  const cluster = otherBrokers(image, sources, directory!);
+  if (hasData(sources, directory)) settings.delete('cluster.id');
+  const cluster = otherBrokers(image, sources, directory);
   for (const [key, value] of cluster.settings) settings.set(key, value);
   const named: Environment['named'] = (message, others) =>
     inVariables(message, dialects[dialect], image, others ?? new Map());
@@ -76,7 +69,8 @@ export function readEnvironment(sources: ContainerSources, name: DialectName | n
     settings,
     dialect,
     named,
-    warnings: [...image.warnings, ...cluster.warnings.map((line) => named(line))],
+    unknown: ignored.unknown,
+    warnings: [...image.warnings, ...ignored.warnings, ...cluster.warnings.map((line) => named(line))],
     problems: [...image.problems, ...cluster.problems.map((line) => named(line))],
   };
 }
@@ -95,12 +89,34 @@ function withLoginFile(image: ImageSettings, sources: ContainerSources): ImageSe
 /** The volume path that all images share, including ours. */
 const commonVolume: Readonly<Volume> = ['/var/lib/kafka/data', '/var/lib/kafka/data'];
 
-/** The data directory in the first mounted volume, or the usual default if none is mounted. */
-function directoryOf({ file, isVolume }: ContainerSources, dialect: DialectName): string {
-  // Earlier releases did not know Debezium's volume, and stored the data in the common one.
-  if (dialect === 'debezium' && file(`${commonVolume[1]}/identity`) !== null) return commonVolume[1];
+const hasData = ({ file }: ContainerSources, directory: string): boolean =>
+  file(`${directory}/identity`) !== null;
+
+/** The configured data directory, or the one in the first mounted volume, or the usual default if none is mounted. */
+function directoryOf(
+  sources: ContainerSources,
+  dialect: DialectName,
+  settings: ReadonlyMap<string, string>,
+): string {
+  const configured = settings.get('log.dirs') ?? settings.get('log.dir');
+  if (configured !== undefined) return configured;
+  // Earlier releases did not know the volumes of these images, and stored the data in the common one.
+  if ((dialect === 'debezium' || dialect === 'confluent') && hasData(sources, commonVolume[1]))
+    return commonVolume[1];
   const volumes = [...dialects[dialect].volumes, commonVolume];
-  return volumes.find(([mountPoint]) => isVolume(mountPoint))?.[1] ?? './data';
+  return volumes.find(([mountPoint]) => sources.isVolume(mountPoint))?.[1] ?? './data';
+}
+
+/** The directory that a release before 0.6.0 has used for these variables, if it took them for another image's. */
+function earlierDirectoryOf(sources: ContainerSources, chosen: DialectName | null): string | null {
+  const dialect = earlierDialectOf(sources);
+  if (chosen !== null || dialect === dialectOf(sources)) return null;
+  const directory = directoryOf(
+    sources,
+    dialect,
+    dialects[dialect].read({ ...sources, run: () => '' }).settings,
+  );
+  return hasData(sources, directory) ? directory : null;
 }
 
 /** Matches setting names such as `log.dirs`. Only one relevant name has no dot. */

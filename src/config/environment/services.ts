@@ -1,4 +1,5 @@
 /** The variables of `confluentinc/cp-schema-registry` and `confluentinc/cp-kafka-rest`. */
+import { hasEmptyValue } from '../empty-values';
 import { REST_PROXY_SIGN, settingOf } from './variables';
 
 /** What runs without a broker of its own. */
@@ -78,8 +79,8 @@ export function serviceVariables(
     const name = variable.slice(prefix.length);
     if (!variable.startsWith(prefix) || IGNORED.test(name)) continue;
     if (variable.endsWith('_PORT') && value.startsWith('tcp://')) continue;
-    // Compose expands an unset `${NAME}` to an empty string. Only one setting has a meaning when it is empty.
-    if (value.trim() === '' && !name.endsWith('ENDPOINT_IDENTIFICATION_ALGORITHM')) continue;
+    // Compose expands an unset `${NAME}` to an empty string.
+    if (value.trim() === '' && !hasEmptyValue(settingOf(name))) continue;
     // The images write the value to a properties file, where a backslash continues the line.
     settings.set(settingOf(name), value.replace(/\\\r?\n[ \t]*/g, ''));
     variableOf.set(settingOf(name), variable);

@@ -1,5 +1,6 @@
 /** Code shared by the conventions of all public images: variables that name broker settings. */
 import { brokerKeys } from '../broker-config';
+import { hasEmptyValue } from '../empty-values';
 import { type Properties, readProperties } from '../properties';
 import { isForeignKey } from '../served-keys';
 
@@ -51,6 +52,16 @@ const ofSeeds = /^KAFKA_CREATE_TOPICS(?:_SEPARATOR)?$/;
 const ofKubernetes =
   /^KAFKA_(?:\w+_)?(?:SERVICE_HOST|SERVICE_PORT(?:_\w+)?|PORT_\d+_(?:TCP|UDP)(?:_[A-Z]+)?)$/;
 
+/** The settings that a broker cannot do without. */
+const ESSENTIAL =
+  '(?:(?:ADVERTISED_)?LISTENERS|PROCESS_ROLES|(?:NODE|BROKER)_ID|CONTROLLER_(?:LISTENER_NAMES|QUORUM_VOTERS)|ZOOKEEPER_CONNECT)';
+export const BITNAMI_ESSENTIAL = new RegExp(`^KAFKA_(?:CFG_${ESSENTIAL}|ENABLE_KRAFT|KRAFT_CLUSTER_ID)$`);
+export const PLAIN_ESSENTIAL = new RegExp(`^KAFKA_${ESSENTIAL}$`);
+
+/** Whether a variable whose name matches has a value. */
+export const hasVariable = ({ variables }: ContainerSources, pattern: RegExp): boolean =>
+  [...variables].some(([name, value]) => pattern.test(name) && value.trim() !== '');
+
 export function isLeftAlone(name: string, value: string): boolean {
   if (ofJava.test(name) || ofSeeds.test(name) || ofKubernetes.test(name)) return true;
   return name.endsWith('_PORT') && /^(?:tcp|udp):\/\//.test(value);
@@ -95,9 +106,9 @@ export function settingsOf(
   return found;
 }
 
-/** An empty variable counts as unset: Compose expands an unset `${NAME}` to an empty string. */
+/** Most empty variables count as unset, because Compose expands an unset `${NAME}` to an empty string. */
 export function addSetting(found: NamedSettings, setting: string, value: string, variable: string): void {
-  if (value.trim() === '') return;
+  if (value.trim() === '' && !hasEmptyValue(setting)) return;
   // Kafka's sentinel for an id that ZooKeeper assigns.
   if (setting === 'broker.id' && value.trim() === '-1') return;
   // The images write the value to a properties file, where a backslash continues the line.

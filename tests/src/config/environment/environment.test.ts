@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { loadBrokerConfig } from '../../../../src/config/broker-config';
-import { type DialectName, readEnvironment } from '../../../../src/config/environment/environment';
+import { readEnvironment } from '../../../../src/config/environment/environment';
+import type { DialectName } from '../../../../src/config/environment/image-choice';
 import type { ContainerSources } from '../../../../src/config/environment/variables';
 import type { ListenerConfig } from '../../../../src/config/listeners';
 import { sampleValues } from '../../../../src/config/sample-values';

@@ -1,0 +1,12 @@
+/** The settings for which an empty value differs from none. Readers of variables drop all other empty values. */
+
+/** A name may have the prefix of a listener or a client. `docker/configure` has the same list. */
+export const KEYS_WITH_EMPTY_VALUE: readonly string[] = [
+  // No check of host names.
+  'ssl.endpoint.identification.algorithm',
+  // Neither retention nor compaction.
+  'log.cleanup.policy',
+];
+
+export const hasEmptyValue = (name: string): boolean =>
+  KEYS_WITH_EMPTY_VALUE.some((key) => name === key || name.endsWith(`.${key}`));

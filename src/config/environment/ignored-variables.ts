@@ -1,0 +1,35 @@
+/** Says why a variable that names a real setting has no effect. */
+import { brokerKeys } from '../broker-config';
+import { baseKeyOfListenerKey } from '../listener-keys';
+import { type ContainerSources, type ImageSettings, settingOf, variableFor } from './variables';
+
+/** @param prefix  That of the variables which the image reads. */
+export function ignoredVariables(
+  image: ImageSettings,
+  { variables }: ContainerSources,
+  imageName: string,
+  prefix: string,
+): { readonly unknown: string[]; readonly warnings: string[] } {
+  const warnings: string[] = [];
+  const unknown = image.unknown.filter((variable) => {
+    const setting = realSettingOf(variable);
+    if (setting === null || variable === variableFor(prefix, setting)) return true;
+    warnings.push(
+      `${variable} is ignored, as in the ${imageName} image, whose conventions these variables follow. ` +
+        `To apply it, rename it to ${variableFor(prefix, setting)}`,
+    );
+    return false;
+  });
+  const used = new Set([...image.variableOf.values(), ...image.unknown]);
+  const empty = [...variables]
+    .filter(([name, value]) => value.trim() === '' && !used.has(name) && realSettingOf(name) !== null)
+    .map(([name]) => name);
+  if (empty.length > 0) warnings.push(`Ignoring variables that are empty: ${empty.join(', ')}`);
+  return { unknown, warnings };
+}
+
+/** The setting that a variable names in the convention of any image. */
+function realSettingOf(variable: string): string | null {
+  const name = settingOf(/^KAFKA_(?:CFG_)?(.+)/.exec(variable)?.[1] ?? '');
+  return brokerKeys.has(baseKeyOfListenerKey(name) ?? name) ? name : null;
+}

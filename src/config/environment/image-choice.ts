@@ -1,0 +1,72 @@
+/**
+ * Detects the image that a container's variables were written for. Files often keep variables of an image that they used
+ * before, so the settings that a broker cannot do without decide: its listeners, its roles or ZooKeeper, and its id.
+ */
+import { MOUNTED_FILE } from './apache';
+import { hasBitnamiFiles, hasBitnamiSigns } from './bitnami';
+import { loginFileOf } from './users';
+import { BITNAMI_ESSENTIAL, type ContainerSources, hasVariable, PLAIN_ESSENTIAL } from './variables';
+import { ownVariables } from './wurstmeister';
+
+export type DialectName = 'apache' | 'confluent' | 'bitnami' | 'wurstmeister' | 'debezium';
+
+/** The spellings of Debezium's and wurstmeister's images. */
+const OTHER_ESSENTIAL = /^(?:NODE_ROLE|ZOOKEEPER_CONNECT|KAFKA_ADVERTISED_HOST_NAME)$/;
+
+export function dialectOf(sources: ContainerSources): DialectName {
+  const has = (pattern: RegExp): boolean => hasVariable(sources, pattern);
+  if (hasBitnamiSigns(sources) && !isForAnotherImage(sources)) return 'bitnami';
+  if (sources.file(MOUNTED_FILE) !== null) return 'apache';
+  // Wurstmeister's image has no KRaft, and Debezium's has its own variable for the roles.
+  if (has(/^KAFKA_PROCESS_ROLES$/)) return apacheOrConfluent(sources);
+  if (has(/^(?:NODE_ROLE|ZOOKEEPER_CONNECT)$/) && !has(/^KAFKA_ZOOKEEPER_CONNECT$/)) return 'debezium';
+  return hasWurstmeisterSigns(sources) ? 'wurstmeister' : apacheOrConfluent(sources);
+}
+
+/** The choice of releases before 0.6.0, which any variable could decide. Their data is where that image keeps it. */
+export function earlierDialectOf(sources: ContainerSources): DialectName {
+  const { file, variables } = sources;
+  if (hasBitnamiSigns(sources)) return 'bitnami';
+  if (file(MOUNTED_FILE) !== null) return 'apache';
+  const hasOnly = (own: string, usual: string): boolean => variables.has(own) && !variables.has(usual);
+  if (hasOnly('NODE_ROLE', 'KAFKA_PROCESS_ROLES') || hasOnly('ZOOKEEPER_CONNECT', 'KAFKA_ZOOKEEPER_CONNECT'))
+    return 'debezium';
+  return hasWurstmeisterSigns(sources) ? 'wurstmeister' : apacheOrConfluent(sources);
+}
+
+const hasWurstmeisterSigns = ({ variables }: ContainerSources): boolean =>
+  ownVariables.some((name) => variables.has(name));
+
+/** With advertised listeners, these two images give the variables the same meaning. */
+const apacheOrConfluent = (sources: ContainerSources): DialectName =>
+  hasVariable(sources, /^KAFKA_ADVERTISED_LISTENERS$/) &&
+  hasVariable(sources, /^(?:(?:KAFKA_)?CONFLUENT_|KAFKA_ZOOKEEPER_CONNECT$)/)
+    ? 'confluent'
+    : 'apache';
+
+/** Bitnami's image also reads most of the essential settings without `CFG`, so these alone prove nothing. */
+function isForAnotherImage(sources: ContainerSources): boolean {
+  const has = (pattern: RegExp): boolean => hasVariable(sources, pattern);
+  const isKraft = (prefix: string): boolean =>
+    ['PROCESS_ROLES', 'CONTROLLER_LISTENER_NAMES'].every((name) => has(new RegExp(`^${prefix}${name}$`)));
+  if (isKraft('KAFKA_CFG_')) return false;
+  // That image ignores the controller's listener in this spelling.
+  if (isKraft('KAFKA_')) return true;
+  if (hasBitnamiFiles(sources)) return false;
+  const hasMountedFile = sources.file(MOUNTED_FILE) !== null;
+  if (!hasMountedFile && needsBitnami(sources)) return false;
+  const isComplete =
+    has(/^(?:NODE_ROLE|(?:KAFKA_)?ZOOKEEPER_CONNECT)$/) && has(/^KAFKA_ADVERTISED_(?:LISTENERS|HOST_NAME)$/);
+  if (hasMountedFile || isComplete) return true;
+  return !has(BITNAMI_ESSENTIAL) && (has(PLAIN_ESSENTIAL) || has(OTHER_ESSENTIAL));
+}
+
+/** Without KRaft, that image does not start unless plaintext is allowed, or its own variables name the users for SASL. */
+function needsBitnami(sources: ContainerSources): boolean {
+  if (hasVariable(sources, /^ALLOW_PLAINTEXT_LISTENER$/)) return true;
+  const hasLogins = loginFileOf(sources) !== '' || hasVariable(sources, /^KAFKA_(?!CFG_)\w*JAAS_CONFIG$/);
+  const hasSasl = [...sources.variables].some(
+    ([name, value]) => name.includes('LISTENER') && value.includes('SASL_'),
+  );
+  return hasSasl && !hasLogins && hasVariable(sources, /^KAFKA_(?:CLIENT_USERS|BROKER_USER)$/);
+}
