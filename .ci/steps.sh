@@ -16,7 +16,7 @@
 # a block of 10,000 seeds that is new each night.
 
 # The gate upgrades from this commit, and a nightly job from all earlier releases.
-last_release=6bcc529e
+last_release=2c27d5b5
 
 step setup programs 600 one '.ci/programs'
 step setup install 600 one 'npm ci'

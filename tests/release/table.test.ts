@@ -45,13 +45,14 @@ describe('the current row', () => {
   });
 });
 
-test('the table keeps the first five releases', () => {
-  expect(releases.slice(0, 5).map(({ commit }) => commit)).toEqual([
+test('the table keeps the first six releases', () => {
+  expect(releases.slice(0, 6).map(({ commit }) => commit)).toEqual([
     '69c7f60',
     '8038d06',
     'ff6f9f6b',
     'f9bbe1c9',
     '6bcc529e',
+    '2c27d5b5',
   ]);
 });
 

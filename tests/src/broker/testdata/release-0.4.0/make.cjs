@@ -10,7 +10,7 @@ const { fillProducers, kill, makeBackup } = require('../release-0.3.0/make.cjs')
 
 const program = join(checkout, 'dist/pyralog.js');
 const offline = (line) => execFileSync(process.execPath, [program, ...line.split(' ')], { stdio: 'inherit' });
-const save = (directory, name) => pack(directory, Date.now(), join(__dirname, `${name}.json.gz`));
+const save = (directory, name, folder = __dirname) => pack(directory, Date.now(), join(folder, `${name}.json.gz`));
 
 function propertiesFile(settings) {
   const file = join(scratch, `${settings['node.id']}.properties`);
@@ -26,6 +26,27 @@ const nodeSettings = (nodeId, directory) => ({
   'controller.listener.names': 'CONTROLLER',
 });
 
+/** Starts one of three nodes, in a folder below `directory`. */
+function startNode(directory, nodeId, more = {}) {
+  const file = propertiesFile({
+    ...nodeSettings(nodeId, join(directory, `${nodeId}`)),
+    'controller.quorum.voters': [1, 2, 3].map((id) => `${id}@127.0.0.1:${PORT + 30 + id}`),
+    'journal.file.bytes': 1 << 20,
+    'log.cleaner.backoff.ms': 500,
+    'log.retention.check.interval.ms': 500,
+    ...more,
+  });
+  const broker = spawn(process.execPath, [program, 'start', '--config', file, '--admin-port', '-1']);
+  for (const stream of [broker.stdout, broker.stderr]) stream.pipe(process.stdout);
+  running.push(broker);
+  return broker;
+}
+
+const logged = (broker, text) =>
+  new Promise((resolve) => {
+    for (const stream of [broker.stdout, broker.stderr]) stream.on('data', (chunk) => chunk.includes(text) && resolve());
+  });
+
 function makeFormatted() {
   const directory = join(scratch, 'formatted');
   const file = propertiesFile({ ...nodeSettings(1, directory), 'controller.quorum.bootstrap.servers': `127.0.0.1:${PORT + 31}` });
@@ -37,24 +58,7 @@ function makeFormatted() {
 async function makeDropped() {
   const directory = join(scratch, 'dropped');
   const small = join(directory, '3');
-  const start = (nodeId, more = {}) => {
-    const file = propertiesFile({
-      ...nodeSettings(nodeId, join(directory, `${nodeId}`)),
-      'controller.quorum.voters': [1, 2, 3].map((id) => `${id}@127.0.0.1:${PORT + 30 + id}`),
-      'journal.file.bytes': 1 << 20,
-      'log.cleaner.backoff.ms': 500,
-      'log.retention.check.interval.ms': 500,
-      ...more,
-    });
-    const broker = spawn(process.execPath, [program, 'start', '--config', file, '--admin-port', '-1']);
-    for (const stream of [broker.stdout, broker.stderr]) stream.pipe(process.stdout);
-    running.push(broker);
-    return broker;
-  };
-  const logged = (broker, text) =>
-    new Promise((resolve) => {
-      for (const stream of [broker.stdout, broker.stderr]) stream.on('data', (chunk) => chunk.includes(text) && resolve());
-    });
+  const start = (nodeId, more) => startNode(directory, nodeId, more);
   // The drafts make compaction change every segment, so that they all belong to the copy.
   const fill = (value) =>
     pyralog(OWN, 'produce table --key-delimiter =', Array.from({ length: 40 }, (_, row) => `row-${row}=draft\nrow-${row}=${value.padEnd(100_000, '.')}\n`).join(''));
@@ -88,21 +92,22 @@ async function makeDropped() {
 }
 
 /** Only the backup of a cluster that was restored before has a `fencedLeaderEpoch` above 0. */
-async function makeSecondBackup(restored) {
+async function makeSecondBackup(restored, folder) {
   const [backup, rewound] = [join(scratch, 'second-backup'), join(scratch, 'rewound')];
   running.push(await startBroker(restored, {}));
   pyralog(OWN, `cluster backup ${backup}`);
   await kill(running.pop());
-  save(backup, 'second-backup');
+  save(backup, 'second-backup', folder);
   offline(`cluster restore ${backup} ${rewound}`);
-  save(rewound, 'rewound');
+  save(rewound, 'rewound', folder);
 }
 
 async function main() {
   makeFormatted();
   await makeDropped();
-  await makeSecondBackup(await makeBackup(__dirname));
+  await makeSecondBackup(await makeBackup(__dirname), __dirname);
   await makeAll(__dirname, 'src/data-dir/s3/backups', fillProducers);
 }
 
-void main();
+module.exports = { logged, makeSecondBackup, save, startNode };
+if (require.main === module) void main();
