@@ -259,8 +259,13 @@ export interface BrokerTest {
   ): Promise<ReceivedRecord<Json>[]>;
   /** Call when the application has started: its topics and consumers outlive resets, unlike those of tests. */
   endSetup(): Promise<void>;
-  /** Call before an application starts between tests. A new broker is in a setup already. */
-  beginSetup(): Promise<void>;
+  /**
+   * Call before an application starts between tests. A new broker is in a setup already. `name` is for `releaseSetup`,
+   * and `afterFailure` says that the last test failed.
+   */
+  beginSetup(options?: { readonly name?: string; readonly afterFailure?: boolean }): Promise<void>;
+  /** Call when the application of a named setup has stopped: its topics then no longer outlive resets. */
+  releaseSetup(name: string): Promise<void>;
   /** Ends the setup or the last test. Call it before the first reset of every test, or use `Broker.isolateTests`. */
   beginTest(): Promise<void>;
   /** The broker's current time, in Unix milliseconds. */
@@ -333,6 +338,11 @@ export interface BrokerTest {
 export interface TestHooks {
   beforeEach(hook: () => Promise<void>): unknown;
   afterEach(hook: () => Promise<void>): unknown;
+  /** With these two, or with `before` and `after`, what the current block has set up ends with it. */
+  beforeAll?(hook: () => Promise<void>): unknown;
+  afterAll?(hook: () => Promise<void>): unknown;
+  before?(hook: () => Promise<void>): unknown;
+  after?(hook: () => Promise<void>): unknown;
 }
 
 /** One broker of a cluster in this process. */

@@ -175,7 +175,9 @@ export const STEPS: readonly Step[] = [
     name: 'records',
     async run(scenario, random) {
       const { brokers, timeoutMs } = scenario;
-      for (const command of ['begin-setup', 'end-setup', 'begin-test']) await brokers.control(command);
+      for (const command of ['begin-setup', 'release-setup'])
+        await brokers.control(command, { name: 'empty' });
+      for (const command of ['end-setup', 'begin-test']) await brokers.control(command);
       await scenario.forAll(async (application) => {
         const [topic, value] = [application.name, `sent-${random.between(0, 1_000_000)}`];
         await brokers.control('send', { topic, key: value, value });

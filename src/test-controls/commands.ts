@@ -30,6 +30,8 @@ const group = value('text', 'Group id');
 const node = value('number', 'Its node.id');
 const faultId = value('number', 'The id that `fault` returned');
 const dryRun = value('flag', 'List the partitions with records that are affected, and change nothing');
+const setupName = value('text', 'Name of the setup');
+const afterFailure = value('flag', 'The last test failed, and may have left work and clients behind');
 const timeout = value(
   'duration',
   'Real time to wait: milliseconds, or a duration such as 5s; by default 30s',
@@ -159,14 +161,20 @@ export const words: Readonly<Record<string, TestCommand>> = {
       disk: value('flag', 'Disk usage by topic'),
     },
   },
-  'begin-setup': { describe: "Count new topics and consumers as the application's", values: {} },
+  'begin-setup': {
+    describe: "Count new topics and consumers as the application's",
+    first: '[name]',
+    values: { name: setupName, afterFailure },
+  },
   'end-setup': { describe: "Count new topics and consumers as a test's again", values: {} },
+  'release-setup': {
+    describe: "Stop counting the topics of a setup as the application's",
+    first: 'name',
+    values: { name: setupName },
+  },
   'begin-test': { describe: 'End the setup or the last test; resets then no longer end tests', values: {} },
   reset: {
     describe: 'Delete all data and faults, and return to real time',
-    values: {
-      dryRun,
-      afterFailure: value('flag', 'The last test failed, and may have left work and clients behind'),
-    },
+    values: { dryRun, afterFailure },
   },
 };

@@ -44,6 +44,11 @@ export { TestControlError };
 /** The result of a command that may affect running clients; undefined if there is nothing to say. */
 export type Warned = { readonly warnings: readonly string[] } | undefined;
 
+interface SetupOptions {
+  readonly name?: string | undefined;
+  readonly afterFailure?: boolean | undefined;
+}
+
 /** Wraps the hosts and handlers of brokers to put them under test control. See `BrokerOptions`. */
 export interface Controlled {
   host(real: Host, nodeId: number): Host;
@@ -75,6 +80,7 @@ export class TestControls implements Controlled {
     host: () => this.#host,
     brokers: () => this.#brokers.brokers,
   });
+  readonly #operations = new Operations(() => this.#brokers.brokers);
   readonly #clients: RunningClients;
   readonly #records: RecordControls;
   readonly #explanations: Explanations;
@@ -114,7 +120,7 @@ export class TestControls implements Controlled {
       },
     });
     const brokers = () => this.#brokers.brokers;
-    this.#records = new RecordControls(new Operations(brokers), this.#waits, loadSchemas);
+    this.#records = new RecordControls(this.#operations, this.#waits, loadSchemas);
     this.#explanations = new Explanations(brokers, this.#faults, this.#clients);
   }
 
@@ -148,8 +154,7 @@ export class TestControls implements Controlled {
 
   /** See `Controlled`. */
   handlers(real: readonly Handler[]): readonly Handler[] {
-    const { inheritedSettings } = this.#clients.watch;
-    const recorded = real.map((handler) => this.#recorder.handler(inheritedSettings.handler(handler)));
+    const recorded = real.map((handler) => this.#recorder.handler(handler));
     return faultyHandlers(recorded, {
       faults: this.#faults,
       clock: this.#host.monotonic,
@@ -272,8 +277,15 @@ export class TestControls implements Controlled {
   }
 
   /** See `Setup`. */
-  beginSetup(): Promise<void> {
-    return this.#next(async () => this.#clients.watch.setup.begin());
+  beginSetup({ afterFailure, name }: SetupOptions = {}): Promise<void> {
+    return this.#next(() => this.#clients.beginSetup(name ?? '', afterFailure === true));
+  }
+
+  releaseSetup(name: string): Promise<void> {
+    return this.#next(async () => {
+      if (!name) throw new TestControlError('release-setup: expected the name of a setup');
+      this.#clients.watch.setup.release(name);
+    });
   }
 
   endSetup(): Promise<void> {
@@ -540,10 +552,11 @@ export class TestControls implements Controlled {
       // A client that has just closed its connections must not count as running.
       await this.#settling.still();
       await this.#finishWork(hasFailed);
-      return await this.#clients.rewind(name === null ? 'reset' : 'restore', async (stopped) => {
+      const warnings = await this.#clients.rewind(name === null ? 'reset' : 'restore', async (stopped) => {
         await this.#brokers.restart(() => this.#replaceData(name).then(stopped), name === null);
         for (const disk of this.#disks.values()) disk.sharesFiles = name !== null;
       });
+      return [...warnings, ...(await this.#operations.awaitCommits())];
     } finally {
       this.#faults.isSuspended = false;
       this.#ignoresDiskFailure = false;

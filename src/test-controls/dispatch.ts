@@ -45,12 +45,16 @@ const commands: Readonly<
     ...(await controls.awaitRecords(topic as string, options)),
   }),
   'begin-setup': action(
-    (controls) => controls.beginSetup(),
+    (controls, values) => controls.beginSetup(values),
     () => 'Began a setup',
   ),
   'end-setup': action(
     (controls) => controls.endSetup(),
     () => 'Ended the setup',
+  ),
+  'release-setup': action(
+    (controls, { name }) => controls.releaseSetup(name as string),
+    ({ name }) => `Released setup ${name}`,
   ),
   'begin-test': action(
     (controls) => controls.beginTest(),

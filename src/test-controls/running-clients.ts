@@ -116,6 +116,15 @@ export class RunningClients {
     return this.#advise('advance', 'ended the sessions of', [...this.#evicted]);
   }
 
+  async beginSetup(name: string, isAfterFailure: boolean): Promise<void> {
+    const { consumers, setup } = this.watch;
+    if (isAfterFailure) consumers.noteFailure();
+    setup.begin(name);
+    // The faults of the last test are still in place. If they prevent this, the next reset deletes the topics.
+    if (name !== '')
+      await this.#clearing?.deleteReleased().catch((error: Error) => this.options.warn(error.message));
+  }
+
   /** Call before `rewind` or `clear`. Returns the groups whose work may still reach the next test. */
   beforeReset(hasFailed: boolean): readonly string[] {
     const { consumers, lateStarts, members, setup } = this.watch;
@@ -152,8 +161,8 @@ export class RunningClients {
     await watch.consumers.beforeStop();
     const rewind = new Rewind(watch, this.#operations);
     // A reset that restarts the brokers keeps only the topics of running consumers.
-    for (const name of command === 'reset' ? watch.setup.topics.keys() : [])
-      if (!rewind.topics.some((topic) => topic.name === name)) watch.setup.topics.delete(name);
+    if (command === 'reset')
+      watch.setup.withdraw((name) => !rewind.topics.some((topic) => topic.name === name));
     const risks = this.#producerRisks();
     this.#jump = null;
     this.#clearing?.forget();

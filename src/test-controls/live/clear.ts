@@ -3,6 +3,7 @@ import { ErrorCode } from '../../../protocol';
 import { offsetsByKey, partitionKey } from '../../client/admin/offsets';
 import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
 import type { MetadataImage, TopicImage } from '../../metadata/types';
+import { isRunning } from '../common/control-client';
 import { TestControlError } from '../common/errors';
 import type { Reseeding } from '../common/reseeding';
 import { removeAccess, restoreConfigs, restoreQuotas } from './clear-settings';
@@ -58,6 +59,10 @@ export class Clearing {
     const seedNames = (await seeds?.topicNames()) ?? new Set();
     const used = this.#usedTopics(groups);
     const isPristine = (topic: TopicImage): boolean => seedNames.has(topic.name) && this.#isPristine(topic);
+    const links = watch.links.live();
+    const hasClient = (name: string): boolean =>
+      used.some((topic) => topic.name === name) || links.some(({ namedTopics }) => namedTopics.has(name));
+    watch.setup.withdraw((name, isMarked) => !isMarked && !hasClient(name));
     const declared = watch.setup.topics;
     const stays = (topic: TopicImage): boolean =>
       used.includes(topic) ||
@@ -103,6 +108,20 @@ export class Clearing {
     // They would appear in the explanation of a later test's failure.
     for (const { services } of operations.brokers()) services.events.forgetFailures();
     return [...warnings, ...ofTests.flatMap(lostSettings)];
+  }
+
+  /**
+   * Deletes the topics that have outlived the last reset only for a setup that has since been released. The next setup
+   * might otherwise find them, and so not declare them.
+   */
+  async deleteReleased(): Promise<void> {
+    const { operations, watch } = this;
+    const released = operations
+      .topics()
+      .filter(({ id, name }) => watch.keptTopics.ids.has(id) && watch.setup.isReleased(name));
+    if (released.length === 0 || !operations.brokers().every(isRunning)) return;
+    const used = this.#usedTopics(watch.members.survey(operations.brokers()));
+    await this.#deleteTopics(released.filter((topic) => !used.includes(topic)));
   }
 
   /** A test may have deleted the topic, and a client may have created it again with the default partitions. */

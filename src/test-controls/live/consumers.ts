@@ -146,8 +146,15 @@ export class Consumers {
     group.consumers = group.consumers.filter((one) => one !== leaving);
   }
 
+  /** The test that has run since the last reset has failed. */
+  noteFailure(): void {
+    for (const { consumers } of this.#groups.values())
+      for (const one of consumers) one.isOfFailedTest ||= one.test >= this.#testAtLastReset;
+  }
+
   /** Call before the data is cleared or replaced. */
   beforeReset(hasFailed: boolean): void {
+    if (hasFailed) this.noteFailure();
     this.#sweep();
     for (const [key, { client }] of this.#expected)
       if (!this.links.hasClient(client)) this.#expected.delete(key);
@@ -159,7 +166,6 @@ export class Consumers {
       if (!hasFailed || application.length > 0)
         application.push(...ofTest.splice(0, group.applicationCount - application.length));
       for (const one of application) one.isOfApplication = true;
-      for (const one of fresh) one.isOfFailedTest ||= hasFailed;
       group.applicationCount = application.length;
       // The consumer of a test that has passed may be an application after all, which the next test needs.
       for (const one of group.consumers)
@@ -341,7 +347,9 @@ export class Consumers {
     // A setup can follow a test without a reset. After a restart, only consumers that are polled have joined again.
     const mayBeStuck = (one: Consumer): boolean =>
       this.setup.isOpen ? !one.isOfApplication : this.hasLiveClients && this.#isLeftOver(one);
-    const earlier = members.filter((one) => one.state === 'member' && mayBeStuck(one));
+    // Any other may be an application that is just slow.
+    const unwanted = members.filter((one) => one.isOfFailedTest || this.setup.isLeak(false));
+    const earlier = unwanted.filter((one) => one.state === 'member' && mayBeStuck(one));
     if (earlier.length > 0) this.#limitRebalance(newcomer, earlier);
   }
 

@@ -9,6 +9,8 @@ export const RECONNECT_MS = 15_000;
 const IDLE_MS_MIN = 15_000;
 /** How long the topics of such a producer count as used. */
 const DORMANT_MS = 30 * 60_000;
+const NAMED_TOPICS_MAX = 10_000;
+const TOPIC_NAME_LENGTH_MAX = 249;
 
 /** What a restart does to some producers, and no broker can prevent. Each completes "Producer X …". */
 export const RestartRisk = {
@@ -41,6 +43,8 @@ export class Link {
   readonly connection: ConnectionInfo;
   /** By `partitionKey`. */
   readonly readings = new Map<string, Reading>();
+  /** The topics that it has created or looked up. */
+  readonly namedTopics = new Set<string>();
   activeUntilMs = 0;
   /** The last one that it has used. */
   transactionalId: string | null = null;
@@ -84,6 +88,12 @@ export class Link {
 
   get writtenTopics(): readonly string[] {
     return [...(this.connection.activity?.writes?.keys() ?? [])];
+  }
+
+  noteTopics(topics: readonly { readonly name: string | null }[]): void {
+    for (const { name } of topics)
+      if (name !== null && name.length <= TOPIC_NAME_LENGTH_MAX && this.namedTopics.size < NAMED_TOPICS_MAX)
+        this.namedTopics.add(name);
   }
 
   /** Call before a control closes the connection. */

@@ -195,6 +195,22 @@ export class Operations {
     return ranges;
   }
 
+  /** After a start, a log's high watermark may be too low until it has a leader. Returns a warning for those that get none. */
+  async awaitCommits(): Promise<readonly string[]> {
+    const late = (): readonly string[] =>
+      this.brokers()
+        .filter(isRunning)
+        .flatMap(({ upkeep }) => upkeep.replicas())
+        .filter(({ endOffset, highWatermark }) => highWatermark < endOffset)
+        .map(({ index, topicName }) => ({ topic: topicName, partition: index }))
+        .filter((partition) => this.logOf(partition) === undefined)
+        .map(partitionName);
+    if (!this.hasWholeCluster || (await this.until(() => late().length === 0))) return [];
+    return [
+      `Partition ${late()[0]} has no leader after ${TIMEOUT_MS / 1000} s, so its records cannot be counted yet`,
+    ];
+  }
+
   /** Like `run`, on the coordinator of a group. */
   onCoordinator(
     goal: string,

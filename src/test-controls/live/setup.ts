@@ -1,7 +1,7 @@
 /**
  * The rule that separates tests: what is created during a setup belongs to the application, and everything else to the
  * test that created it. The brokers start in a setup, and a test begins with `begin-test`. Until that is first used,
- * each `reset` or `restore` begins one.
+ * each `reset` or `restore` begins one. A setup declares its topics until it is released.
  */
 import type { MetadataImage, TopicImage } from '../../metadata/types';
 import type { ClientActivity } from '../../telemetry/client-activity';
@@ -16,9 +16,22 @@ const CONNECTING_MS = 500;
 const isSame = (one: TopicImage, other: TopicImage | undefined): boolean =>
   one.partitions.length === other?.partitions.length && areEqual(one.configs, other.configs);
 
+interface Declaration {
+  /** As it was at the end of its setup. */
+  readonly topic: TopicImage;
+  /** The name of that setup; '' if it has none, and null if it was not marked. */
+  readonly setup: string | null;
+  isReleased: boolean;
+}
+
 export class Setup {
-  /** By name: the application's topics, as they were at the end of their setup. */
-  readonly topics = new Map<string, TopicImage>();
+  /** Oldest first. Those that are released are forgotten at the next reset. */
+  #declarations: Declaration[] = [];
+  #name = '';
+  /** The topics of other setups that a client has tried to create during this one. */
+  readonly #requested = new Set<string>();
+  /** The topics that have existed ever since the first reset; null before it. */
+  #firstIds: ReadonlySet<string> | null = null;
   #isOpen = true;
   #isExplicit = false;
   #marksTests = false;
@@ -31,6 +44,12 @@ export class Setup {
   #connectingAtBeginning: readonly ClientActivity[] = [];
 
   constructor(private readonly operations: Operations) {}
+
+  /** By name: the application's topics, each as its latest setup has declared it. */
+  get topics(): ReadonlyMap<string, TopicImage> {
+    const current = this.#declarations.filter(({ isReleased }) => !isReleased);
+    return new Map(current.map(({ topic }) => [topic.name, topic]));
+  }
 
   get isOpen(): boolean {
     return this.#isOpen;
@@ -52,12 +71,37 @@ export class Setup {
     this.#atBeginning = this.#initial;
   }
 
-  begin(): void {
-    this.#isExplicit = true;
-    if (this.#isOpen) return;
+  begin(name: string): void {
+    if (!this.#isOpen) this.#connectingAtBeginning = this.#connecting();
+    this.end();
     this.#atBeginning = this.operations.metadata.image;
-    this.#connectingAtBeginning = this.#connecting();
+    this.#name = name;
     this.#isOpen = true;
+  }
+
+  /** Ends the declarations of the setups with this name. One that is still open continues without a name. */
+  release(name: string): void {
+    if (this.#isOpen && this.#name === name) this.begin('');
+    for (const one of this.#declarations) one.isReleased ||= one.setup === name;
+  }
+
+  /** Whether all setups that have declared this topic have been released since the last reset. */
+  isReleased(name: string): boolean {
+    const own = this.#declarations.filter(({ topic }) => topic.name === name);
+    return own.length > 0 && own.every(({ isReleased }) => isReleased);
+  }
+
+  /** A setup also declares a topic that it would have created if another had not done so. */
+  noteCreation(name: string): void {
+    if (this.#isOpen && this.#declarations.some(({ topic }) => topic.name === name))
+      this.#requested.add(name);
+  }
+
+  /** Ends the declarations that match. */
+  withdraw(matches: (topicName: string, isMarked: boolean) => boolean): void {
+    this.#declarations = this.#declarations.filter(
+      ({ setup, topic }) => !matches(topic.name, setup !== null),
+    );
   }
 
   /** Call before the setup ends, so that its consumers are not taken for those of the first test. */
@@ -88,10 +132,16 @@ export class Setup {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     const { topicsById, topicsByName } = this.#atBeginning!;
-    for (const name of topicsByName.keys())
-      if (!this.operations.metadata.image.topicsByName.has(name)) this.topics.delete(name);
+    this.withdraw((name) => topicsByName.has(name) && !this.operations.metadata.image.topicsByName.has(name));
     for (const topic of this.operations.topics())
-      if (!isSame(topic, topicsById.get(topic.id))) this.topics.set(topic.name, topic);
+      if (this.#requested.has(topic.name) || !isSame(topic, topicsById.get(topic.id)))
+        this.#declare(topic, this.#name);
+    this.#requested.clear();
+  }
+
+  #declare(topic: TopicImage, setup: string | null): void {
+    const others = this.#declarations.filter((one) => one.setup !== setup || one.topic.name !== topic.name);
+    this.#declarations = [...others, { topic, setup, isReleased: false }];
   }
 
   beginTest(): void {
@@ -102,11 +152,19 @@ export class Setup {
 
   beforeReset(hasFailed: boolean): void {
     this.#isAfterFailure = hasFailed;
+    this.#declarations = this.#declarations.filter(({ isReleased }) => !isReleased);
+    this.#firstIds ??= new Set(this.operations.metadata.image.topicsById.keys());
     if (hasFailed || !this.#marksTests) this.#test++;
   }
 
   afterReset(): void {
-    this.#afterLastReset = this.operations.metadata.image;
+    const { image } = this.operations.metadata;
+    this.#afterLastReset = image;
+    this.#firstIds = new Set([...(this.#firstIds ?? [])].filter((id) => image.topicsById.has(id)));
+  }
+
+  predatesResets({ id }: TopicImage): boolean {
+    return this.#firstIds?.has(id) !== false;
   }
 
   /**
@@ -125,7 +183,8 @@ export class Setup {
   }
 
   /**
-   * Ends a setup that is still open at a reset. Unless it was marked, a test may have run already.
+   * Ends a setup that is still open at a reset. Unless it was marked, a test may have run already, so its declarations
+   * last only as long as their clients.
    *
    * @param declaredAs  The form in which a new topic is declared in that case; null if it counts as a test's.
    */
@@ -135,7 +194,7 @@ export class Setup {
     this.#isOpen = false;
     for (const topic of this.operations.topics()) {
       const declared = this.#initial!.topicsByName.has(topic.name) ? null : declaredAs(topic);
-      if (declared !== null) this.topics.set(topic.name, declared);
+      if (declared !== null) this.#declare(declared, null);
     }
   }
 

@@ -10,6 +10,7 @@ import {
   type LeaveGroupRequest,
   type ListOffsetsRequest,
   type ListOffsetsResponse,
+  type MetadataRequest,
   type OffsetFetchRequest,
   type OffsetFetchResponse,
 } from '../../../protocol';
@@ -27,7 +28,6 @@ import type { TopicImage } from '../../metadata/types';
 import { isControlRequest, SEED_CLIENT_ID } from '../common/control-client';
 import { Key } from './api-keys';
 import { Consumers, type MemberRequest } from './consumers';
-import { InheritedSettings } from './inherited-settings';
 import { KeptTopics } from './kept-topics';
 import { LateStarts } from './late-starts';
 import { type Link, Links, RestartRisk } from './links';
@@ -56,7 +56,6 @@ export class ClientWatch {
   readonly consumers: Consumers;
   readonly lateStarts: LateStarts;
   readonly keptTopics: KeptTopics;
-  readonly inheritedSettings: InheritedSettings;
   readonly stalePositions = new StalePositions(() => this.links.nowMs());
   readonly topicIds = new TopicIds();
   /** By id: topics as they were before the first request that could alter them. */
@@ -74,7 +73,6 @@ export class ClientWatch {
     this.links = new Links(nowMs);
     this.members = new Members(this.links);
     this.keptTopics = new KeptTopics(operations, this.topicIds);
-    this.inheritedSettings = new InheritedSettings(operations, this.keptTopics, warn);
     this.setup = new Setup(operations);
     this.consumers = new Consumers(this.setup, this.links, operations, clears, warn);
     this.lateStarts = new LateStarts(operations);
@@ -92,10 +90,14 @@ export class ClientWatch {
     this.#openGate();
   }
 
-  /** Like `Setup.settingsOf`, but a topic in use loses its settings only if it is known to be a leak. */
+  /**
+   * Like `Setup.settingsOf`, but another topic in use keeps its settings too, unless it is known to be a leak. Without live
+   * clients, applications start before the first reset, so it must also be that old.
+   */
   keptSettingsOf(topic: TopicImage, groups: readonly LiveGroup[]): TopicImage['configs'] | undefined {
     const declared = this.setup.settingsOf(topic, groups);
-    if (this.setup.isLeakedTopic(topic)) return declared;
+    if (this.setup.isLeakedTopic(topic) || !(this.clears || this.setup.predatesResets(topic)))
+      return declared;
     return declared ?? (this.originals.get(topic.id) ?? topic).configs;
   }
 
@@ -124,7 +126,12 @@ export class ClientWatch {
         return inner.handle(this.#fetch(body as FetchRequest, context), context);
       case Key.listOffsets:
         return this.#listOffsets(body as ListOffsetsRequest, context, inner.handle(body, context));
+      case Key.metadata:
+        this.links.of(context).noteTopics((body as MetadataRequest).topics ?? []);
+        break;
       case Key.createTopics:
+        this.links.of(context).noteTopics((body as CreateTopicsRequest).topics);
+        for (const { name } of (body as CreateTopicsRequest).topics) this.setup.noteCreation(name);
         if (this.keptTopics.ids.size === 0) break;
         return withResponse<CreateTopicsResponse>(inner.handle(body, context), (response) =>
           this.keptTopics.adopt(

@@ -99,14 +99,14 @@ test.each([
   [true, 'other', 6],
   [false, 'orders', 6],
 ])(
-  'with two partitions and a marked setup %s, a member of %s that is no longer polled costs %d s',
+  'with two partitions and a marked setup (%s) or else a failure, a member of %s that is no longer polled costs %d s',
   (isMarked, topic, seconds) =>
     onSite(true, async (site) => {
       await site.grow('orders', 2);
       if (isMarked) await site.controls.endSetup();
       await site.controls.reset();
       await joinClassic(site.connect('old'), topic);
-      await site.controls.reset();
+      await site.controls.reset({ afterFailure: !isMarked });
       expect(await site.outcomeOf(joinClassic(site.connect('new')).then(() => undefined))).toEqual([seconds]);
       expect(site.lines).toContainEqual(named('old', 'removed'));
     }),
@@ -231,6 +231,7 @@ test('a reset removes the prompt result of a record for which the test did not w
   onSite(true, async (site) => {
     const app = site.connect();
     await site.create('shipped');
+    await app.describe(['shipped']);
     await heartbeat(app);
     await site.controls.reset();
     await site.controls.sendRecord({ topic: 'orders', value: 'a' });
@@ -241,6 +242,7 @@ test('a reset removes the prompt result of a record for which the test did not w
 test('an application that was starting at the reset gets the records of the test', () =>
   onSite(true, async (site) => {
     const app = site.connect();
+    await app.describe(['orders']);
     await app.coordinator('g');
     await site.controls.reset();
     await site.once(produce);
@@ -252,6 +254,7 @@ test.each([0, 1, 'share'] as const)(
   "a test's group that starts at %s is reported if it skips a record",
   (start) =>
     onSite(true, async (site) => {
+      await site.controls.endSetup();
       await site.controls.reset();
       await site.once(produce);
       const app = site.connect();
@@ -337,11 +340,32 @@ test.each([
   }),
 );
 
-test("a test's member that is no longer polled costs the next setup 6 s", () =>
+test.each([
+  [['reset'], ['reset']],
+  [
+    ['beginTest', 'reset'],
+    ['beginTest', 'reset'],
+  ],
+  [['beginTest'], ['beginSetup']],
+] as const)(
+  'a rebalance waits for a slow member that a passing test has started between %j and %j',
+  (before, after) =>
+    onSite(true, async (site) => {
+      for (const command of before) await site.controls[command]();
+      await joinClassic(site.connect('slow'));
+      for (const command of after) await site.controls[command]();
+      await site.pass(10);
+      joinClassic(site.connect('second')).catch(() => {});
+      await site.pass(13_000);
+      expect(memberCount(site)).toBe(2);
+    }),
+);
+
+test("a failed test's member that is no longer polled costs the next setup 6 s", () =>
   onSite(false, async (site) => {
     await site.controls.beginTest();
     await joinClassic(site.connect('old'));
-    await site.controls.beginSetup();
+    await site.controls.beginSetup({ afterFailure: true });
     await site.pass(10);
     expect(await site.outcomeOf(joinClassic(site.connect()).then(() => undefined))).toEqual([6]);
   }));

@@ -464,3 +464,19 @@ test('a snapshot waits for the disk operations in progress', () =>
     expect(await site.outcomeOf(site.controls.snapshot('saved').then(() => undefined))).toEqual([1]);
     await producing;
   }));
+
+test('a restore on three nodes returns when its records are committed again', () =>
+  onSite(
+    false,
+    async (site) => {
+      await site.create('wide', 12);
+      for (let partition = 0; partition < 12; partition++)
+        await site.controls.sendRecord({ topic: 'wide', partition, value: 'a' });
+      await site.controls.snapshot('saved');
+      await site.controls.restore('saved');
+      expect(site.controls.logsWithRecords('wide').map(({ endOffset }) => endOffset)).toEqual(
+        Array(12).fill(1),
+      );
+    },
+    [1, 2, 3],
+  ));

@@ -1,5 +1,6 @@
 import { ResourceType } from '../../../../src/client/admin/configs';
 import { createTopic } from '../../../../src/client/admin/topics';
+import type { Cluster } from '../../../../src/client/cluster';
 import { type ControlledSite, heartbeat, onSite, produce } from './controlled-site';
 
 const KEY = 'retention.bytes';
@@ -18,6 +19,7 @@ function shapeOf(site: ControlledSite, name: string): string {
 }
 
 const AS_CREATED = '3 1000000';
+const PRICED = { name: 'priced', partitions: 3, replicationFactor: 1, configs: [[KEY, '1000000']] } as const;
 
 test('a declared topic returns after each pair of things that a test can do to it', () =>
   onSite(true, async (site) => {
@@ -29,6 +31,7 @@ test('a declared topic returns after each pair of things that a test can do to i
       () => remove().then(() => site.create('priced')),
     ];
     await create(site, 'priced');
+    await site.controls.endSetup();
     await site.controls.reset();
     for (const first of changes)
       for (const second of [...changes, remove]) {
@@ -44,7 +47,7 @@ test('a declared topic returns after each pair of things that a test can do to i
 
 test.each([
   [true, true, [AS_CREATED, AS_CREATED, AS_CREATED]],
-  [true, false, [AS_CREATED, 'gone', AS_CREATED]],
+  [true, false, ['gone', 'gone', AS_CREATED]],
   [false, true, ['gone', 'gone', AS_CREATED]],
   [false, false, ['gone', 'gone', AS_CREATED]],
 ])(
@@ -83,8 +86,70 @@ test.each([true, false])(
     }),
 );
 
+test.each<[string, (client: Cluster) => Promise<unknown>]>([
+  ['created', (client) => createTopic(client, PRICED, false).catch(() => {})],
+  ['looked up', (client) => client.describe(['priced'])],
+  ['read', (client) => heartbeat(client, { topics: ['priced'] })],
+])('without marks, a topic outlives resets only while a client that has %s it is connected', (_name, use) =>
+  onSite(true, async (site) => {
+    await create(site, 'priced');
+    const [app, other] = [site.connect(), site.connect()];
+    await Promise.all([use(app), other.describe(['orders'])]);
+    for (let round = 0; round < 2; round++) await site.controls.reset();
+    expect(shapeOf(site, 'priced')).toBe(AS_CREATED);
+    await app.close();
+    await site.pass(10);
+    await site.controls.reset();
+    expect(shapeOf(site, 'priced')).toBe('gone');
+  }),
+);
+
+describe('a setup that is released', () => {
+  async function runBlock(site: ControlledSite, name: string, setUp: () => Promise<unknown>): Promise<void> {
+    await site.controls.beginSetup({ name });
+    await setUp();
+    await site.controls.beginTest();
+    await site.controls.reset();
+  }
+
+  test('leaves the topics as the other setups have declared them', () =>
+    onSite(true, async (site) => {
+      const shapes = () => ['outer', 'inner'].map((name) => shapeOf(site, name));
+      await site.controls.beginSetup({ name: 'session' });
+      await create(site, 'outer');
+      await runBlock(site, 'module', () => create(site, 'inner').then(() => limit(site, 'outer', '2000000')));
+      expect(shapes()).toEqual(['3 2000000', AS_CREATED]);
+      await site.controls.releaseSetup('module');
+      await site.controls.reset();
+      expect(shapes()).toEqual([AS_CREATED, 'gone']);
+    }));
+
+  test('declares nothing if it was still open', () =>
+    onSite(true, async (site) => {
+      await site.controls.beginSetup({ name: 'module' });
+      await create(site, 'priced');
+      await site.controls.releaseSetup('module');
+      await site.controls.reset();
+      expect(shapeOf(site, 'priced')).toBe('gone');
+    }));
+
+  test.each(['before', 'after'])('does not take the topic of a setup that has asked for it %s that', (when) =>
+    onSite(true, async (site) => {
+      const createIfMissing = async () => site.topic('priced') ?? create(site, 'priced');
+      const createAgain = () => site.once((client) => createTopic(client, PRICED, false));
+      await runBlock(site, 'first', createIfMissing);
+      if (when === 'before') await runBlock(site, 'second', createAgain);
+      await site.controls.releaseSetup('first');
+      if (when === 'after') await runBlock(site, 'second', createIfMissing);
+      await site.controls.reset();
+      expect(shapeOf(site, 'priced')).toBe(AS_CREATED);
+    }),
+  );
+});
+
 test('a topic that a later setup deletes is no longer declared', () =>
   onSite(true, async (site) => {
+    await site.controls.endSetup();
     await site.controls.reset();
     await site.controls.beginSetup();
     await site.operations.deleteTopics([site.topic('orders')!]);
@@ -126,43 +191,38 @@ test.each([true, false])(
     }),
 );
 
-describe('settings that outlive a restart without a marked setup', () => {
+describe.each([
+  ['cleanup.policy', 'compact'],
+  ['max.message.bytes', '10'],
+  ['message.timestamp.before.max.ms', '10'],
+])('after a restart without a marked setup, a topic in use with %s=%s', (key, value) => {
   const send = (site: ControlledSite) =>
     site.controls.sendRecord({ topic: 'orders', value: 'a', timestamp: 1 });
 
-  async function consumeWith(site: ControlledSite, key: string, value: string): Promise<void> {
+  async function consume(site: ControlledSite): Promise<void> {
     await site.set({ type: ResourceType.topic, name: 'orders' }, key, value);
     await heartbeat(site.connect());
   }
 
-  test.each([
-    ['cleanup.policy', 'compact', 0],
-    ['max.message.bytes', '10', 0],
-    ['message.timestamp.before.max.ms', '10', 0],
-    ['max.message.bytes', '1000', 1],
-  ])('reject no record: with %s=%s, %d remain', (key, value, count) =>
+  test('rejects records in every test if it existed at the first reset', () =>
     onSite(false, async (site) => {
-      await consumeWith(site, key, value);
-      await site.controls.reset();
-      expect(site.topic('orders')!.configs.get(key)).toBe(value);
-      expect([(await send(site)).offset, site.topic('orders')!.configs.size]).toEqual([0, count]);
-    }),
-  );
+      await consume(site);
+      for (let round = 0; round < 2; round++) {
+        await site.controls.reset();
+        await expect(send(site)).rejects.toThrow(/INVALID_|TOO_LARGE/);
+      }
+    }));
 
-  test.each(['declared', 'altered', 'created again'])('do reject records if the topic was %s', (how) =>
+  test('loses the setting with a warning if it is newer', () =>
     onSite(false, async (site) => {
-      await consumeWith(site, 'cleanup.policy', 'compact');
-      if (how === 'declared') await site.controls.endSetup();
       await site.controls.reset();
-      if (how === 'altered') await limit(site, 'orders', '1000000');
-      const topic = { name: 'orders', partitions: 1, replicationFactor: 1 };
-      if (how === 'created again')
-        await site.once((client) =>
-          createTopic(client, { ...topic, configs: [['cleanup.policy', 'compact']] }, false),
-        );
-      await expect(send(site)).rejects.toThrow(/key/);
-    }),
-  );
+      await site.create('orders');
+      await consume(site);
+      expect((await site.controls.reset())!.warnings).toContainEqual(
+        expect.stringContaining(`settings (${key})`),
+      );
+      expect((await send(site)).offset).toBe(0);
+    }));
 });
 
 test('an explanation leaves out the rejected records of earlier tests', () =>
