@@ -1,13 +1,40 @@
-/** Jest has no public API through which a hook learns the result of its test. */
+/** Jest has no public API through which a hook learns the result of its test, or reaches other blocks. */
+
+interface JestBlock {
+  /** Tests and blocks. Only blocks have hooks. */
+  readonly children?: readonly JestBlock[];
+  readonly hooks?: object[];
+}
 
 interface CircusState {
   readonly currentlyRunningTest?: { readonly errors?: readonly unknown[] } | null;
+  readonly currentDescribeBlock?: JestBlock;
 }
 
-/** undefined outside a test of jest, or if jest no longer keeps its state in this way. */
-export function hasJestTestPassed(): boolean | undefined {
+/** undefined outside jest, or if jest no longer keeps its state in this way. */
+function circusState(): CircusState | undefined {
   const key = Object.getOwnPropertySymbols(globalThis).find((one) => one.description === 'JEST_STATE_SYMBOL');
-  const state: CircusState | undefined = key && Reflect.get(globalThis, key);
-  const errors = state?.currentlyRunningTest?.errors;
+  return key && Reflect.get(globalThis, key);
+}
+
+/** undefined outside a test of jest. */
+export function hasJestTestPassed(): boolean | undefined {
+  const errors = circusState()?.currentlyRunningTest?.errors;
   return errors && errors.length === 0;
+}
+
+/** The `describe` block or file that is being defined. */
+export const currentJestBlock = (): JestBlock | undefined => circusState()?.currentDescribeBlock;
+
+/** Gives each block inside this one a first `beforeAll` and a last `afterAll`. Call it before they run. */
+export function surroundJestBlocks(
+  outer: JestBlock | undefined,
+  enter: () => unknown,
+  leave: () => unknown,
+): void {
+  for (const parent of outer?.children ?? []) {
+    parent.hooks?.unshift({ type: 'beforeAll', fn: enter, parent, asyncError: new Error() });
+    parent.hooks?.push({ type: 'afterAll', fn: leave, parent, asyncError: new Error() });
+    surroundJestBlocks(parent, enter, leave);
+  }
 }

@@ -1,7 +1,8 @@
 /** `Broker.isolateTests`: tells the controls through a test runner's hooks when tests begin, end and fail. */
 import timers from 'node:timers/promises';
 import { TestControlError } from '../test-controls/common/errors';
-import { hasJestTestPassed } from './jest-internals';
+import { currentJestBlock, hasJestTestPassed, surroundJestBlocks } from './jest-internals';
+import { type MochaSuite, surroundMochaBlocks } from './mocha-internals';
 
 /** A reset after a failure can take longer than the runners allow a hook by default. */
 const HOOK_TIMEOUT_MS = 60_000;
@@ -9,9 +10,12 @@ const HOOK_TIMEOUT_MS = 60_000;
 const STARTING_MS = 1_000;
 /** This is taken before a test can replace it with a fake timer. */
 const delay = timers.setTimeout;
+/** Several calls of `isolateTests` may share a broker, so they count their blocks together. */
+let blockCount = 0;
 
 interface Marks {
-  beginSetup(): Promise<void>;
+  beginSetup(options: { readonly name: string; readonly afterFailure: boolean }): Promise<void>;
+  releaseSetup(name: string): Promise<void>;
   beginTest(): Promise<void>;
   reset(options: { readonly afterFailure: boolean }): Promise<void>;
 }
@@ -19,6 +23,7 @@ interface Marks {
 /** The `this` of a hook in Mocha. */
 interface MochaContext {
   readonly currentTest?: { readonly state?: string };
+  readonly test?: { readonly parent?: MochaSuite };
   timeout?(timeoutMs: number): void;
 }
 
@@ -39,7 +44,14 @@ function hasPassed(mocha: MochaContext | undefined, context: TestContext | undef
 }
 
 export function isolateTests(broker: () => { readonly test: Marks } | undefined, hooks: object): void {
-  const { afterEach, beforeEach } = hooks as Record<string, unknown>;
+  const {
+    after,
+    afterAll = after,
+    afterEach,
+    before,
+    beforeAll = before,
+    beforeEach,
+  } = hooks as Record<string, unknown>;
   if (typeof broker !== 'function')
     throw new TestControlError('isolateTests: expected a function that returns the broker');
   if (typeof beforeEach !== 'function' || typeof afterEach !== 'function')
@@ -47,6 +59,36 @@ export function isolateTests(broker: () => { readonly test: Marks } | undefined,
   let afterFailure = false;
   /** node:test also runs the hooks for subtests, which are parts of their parent. */
   let outermost: TestContext | undefined;
+
+  /** The names of the setups of the blocks that are running, outermost first. */
+  const blocks: string[] = [];
+
+  /** The hooks of a block may run before the broker exists. */
+  function marksIfAny(): Marks | undefined {
+    try {
+      return broker()?.test;
+    } catch {
+      return undefined;
+    }
+  }
+
+  async function enterBlock(): Promise<void> {
+    blocks.push(`block ${++blockCount}`);
+    await marksIfAny()?.beginSetup({ name: blocks.at(-1)!, afterFailure });
+  }
+
+  async function leaveBlock(): Promise<void> {
+    const name = blocks.pop();
+    if (name !== undefined) await marksIfAny()?.releaseSetup(name);
+  }
+
+  const jestBlock = currentJestBlock();
+  function enterOwnBlock(this: MochaContext | undefined): Promise<void> {
+    // The inner blocks are all known only now.
+    surroundJestBlocks(jestBlock, enterBlock, leaveBlock);
+    surroundMochaBlocks(this?.test?.parent, enterBlock, leaveBlock);
+    return enterBlock();
+  }
 
   async function beginTest(this: MochaContext | undefined, ...args: TestContext[]): Promise<void> {
     if (outermost?.signal?.aborted === false) return;
@@ -66,9 +108,12 @@ export function isolateTests(broker: () => { readonly test: Marks } | undefined,
     afterFailure = !hasPassed(this, args[0]);
     if (afterFailure) await delay(STARTING_MS);
     // The next group of tests may start an application of its own.
-    await broker()?.test.beginSetup();
+    await broker()?.test.beginSetup({ name: blocks.at(-1) ?? '', afterFailure });
   }
   // Jest takes a named parameter for a callback. Vitest looks for fixtures in a hook's source, which the proxy hides.
   beforeEach(new Proxy(beginTest, {}), HOOK_TIMEOUT_MS);
   afterEach(new Proxy(endTest, {}));
+  if (typeof beforeAll !== 'function' || typeof afterAll !== 'function') return;
+  beforeAll(enterOwnBlock);
+  afterAll(leaveBlock);
 }

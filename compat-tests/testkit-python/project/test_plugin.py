@@ -85,3 +85,60 @@ def test_a_shared_broker_that_has_ended_is_started_again(pytester: pytest.Pytest
         """
     )
     pytester.runpytest_subprocess(timeout=60).assert_outcomes(passed=3)
+
+
+def test_tests_without_the_broker_send_it_no_requests(pytester: pytest.Pytester) -> None:
+    pytester.makepyfile(
+        test_a="""
+        import pytest
+
+        requests = []
+
+        @pytest.fixture(scope="module")
+        def application(pyralog_session_broker):
+            pass
+
+        def test_broker(application, pyralog_broker):
+            pyralog_broker._send = lambda command, arguments: requests.append(command)
+        """,
+        test_b="""
+        import pytest
+        from test_a import requests
+
+        @pytest.fixture(scope="module")
+        def prices():
+            pass
+
+        def test_unit(prices, tmp_path):
+            assert requests == []
+        """,
+    )
+    pytester.runpytest_subprocess().assert_outcomes(passed=2)
+
+
+def test_the_topics_of_a_fixture_end_with_it(pytester: pytest.Pytester) -> None:
+    pytester.makeconftest(
+        """
+        import pytest
+
+        @pytest.fixture(scope="session")
+        def pyralog_options():
+            return {"live_clients": True}
+
+        @pytest.fixture(scope="session")
+        def lasting(pyralog_session_broker):
+            pyralog_session_broker.send("lasting", "a")
+
+        @pytest.fixture(scope="module")
+        def orders(pyralog_session_broker):
+            pyralog_session_broker.send("orders", "a")
+        """
+    )
+    test = "def test_it(pyralog_broker, {}): assert pyralog_broker.send('{}', 'b').offset == {}"
+    pytester.makepyfile(
+        test_a=test.format("lasting, orders", "orders", 1),
+        test_b=test.format("orders", "orders", 1),
+        test_c=test.format("lasting", "orders", 0),
+        test_d=test.format("lasting", "lasting", 1),
+    )
+    pytester.runpytest_subprocess().assert_outcomes(passed=4)

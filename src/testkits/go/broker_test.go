@@ -106,6 +106,14 @@ func (b *Broker) Addresses() []string {
 	return strings.Split(b.BootstrapServers, ",")
 }
 
+// BeginSetup is for a test that starts an application for its subtests on a shared broker.
+// What it creates before the next BeginTest belongs to that application, until the test ends.
+func (b *Broker) BeginSetup(t testing.TB) {
+	t.Helper()
+	b.Control(t, "begin-setup", Args{"name": t.Name(), "afterFailure": b.hasFailedTest})
+	t.Cleanup(func() { b.Control(t, "release-setup", Args{"name": t.Name()}) })
+}
+
 // BeginTest resets the broker for a subtest. What exists at the first call belongs to the application.
 func (b *Broker) BeginTest(t testing.TB) {
 	t.Helper()

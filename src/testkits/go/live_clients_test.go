@@ -63,3 +63,20 @@ func TestEachSubtestGetsOnlyItsOwnRecords(t *testing.T) {
 		})
 	}
 }
+
+func TestTheTopicsOfASetupEndWithItsTest(t *testing.T) {
+	t.Parallel()
+	broker := StartBroker(t, LiveClients)
+	expectOffset := func(t *testing.T, offset float64) {
+		broker.BeginTest(t)
+		if got := broker.Control(t, "send", Args{"topic": "orders"})["offset"]; got != offset {
+			t.Fatalf("got offset %v", got)
+		}
+	}
+	t.Run("with the application", func(t *testing.T) {
+		broker.BeginSetup(t)
+		broker.Send(t, "orders", nil)
+		expectOffset(t, 1)
+	})
+	expectOffset(t, 0)
+}

@@ -23,8 +23,32 @@ test.concurrent.each([
   const note = async (call: unknown) => void calls.push(call);
   const hooks: ((context: unknown) => Promise<void>)[] = [];
   const add = (hook: () => Promise<void>) => hooks.push(hook);
-  const marks = { beginSetup: () => note('setup'), beginTest: () => note('test'), reset: note };
+  const marks = {
+    releaseSetup: note,
+    beginSetup: () => note('setup'),
+    beginTest: () => note('test'),
+    reset: note,
+  };
   isolateTests(() => ({ test: marks }), { beforeEach: add, afterEach: add });
   for (const index of [0, 1, 0]) await hooks[index]!.call(self, context);
   expect(calls).toEqual(['test', { afterFailure: false }, 'setup', 'test', { afterFailure }]);
+});
+
+describe('in jest, the setup of each block', () => {
+  const open: string[] = [];
+  const ignore = async () => {};
+  const marks = {
+    beginSetup: async ({ name }: { name: string }) => void (open.includes(name) || open.push(name)),
+    releaseSetup: async (name: string) => void open.splice(open.indexOf(name), 1),
+    beginTest: ignore,
+    reset: ignore,
+  };
+  isolateTests(() => ({ test: marks }), globalThis);
+
+  describe.each([1, 2])('such as block %d', () => {
+    const counts: number[] = [];
+    beforeAll(() => void counts.push(open.length));
+    afterAll(() => expect(open).toHaveLength(2));
+    test('begins before its hooks, and ends after them', () => expect(counts).toEqual([2]));
+  });
 });

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.logging.Logger;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import pyralog.junit.PyralogBroker;
 import pyralog.junit.PyralogOptions;
@@ -62,5 +65,27 @@ class LiveClientsTest {
         } finally {
             logger.setFilter(null);
         }
+    }
+
+    /** Whichever class runs second must not find the topic of the first. */
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    abstract class WithItsOwnTopic {
+        @BeforeAll
+        void setUp(PyralogBroker broker) {
+            broker.send("own", "of the setup");
+        }
+
+        @Test
+        void theTopicLastsAsLongAsItsClass(PyralogBroker broker) throws Exception {
+            assertEquals(1, Clients.send(broker, "own"));
+        }
+    }
+
+    @Nested
+    class OneClass extends WithItsOwnTopic {
+    }
+
+    @Nested
+    class AnotherClass extends WithItsOwnTopic {
     }
 }

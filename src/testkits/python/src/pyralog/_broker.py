@@ -19,6 +19,9 @@ from ._http import AdminClient
 from ._process import BrokerProcess
 from ._seed import Seed, seed_arguments, seed_sources
 
+# pytest leaves the frames of this module out of the tracebacks of failed tests.
+__tracebackhide__ = True
+
 _Path: TypeAlias = str | os.PathLike[str]
 _Setting: TypeAlias = str | int | float | bool | Sequence[str]
 

@@ -19,6 +19,9 @@ from ._records import (
     schema_argument,
 )
 
+# pytest leaves the frames of this module out of the tracebacks of failed tests.
+__tracebackhide__ = True
+
 Duration: TypeAlias = timedelta | float | str
 """A number is in seconds. A string has a unit, as in `"500ms"`, `"2h"` or `"7d"`."""
 
@@ -101,9 +104,13 @@ class Controls(ABC):
                 return matching
             rejected, remaining = len(records) - len(matching), result["remainingMs"]
 
-    def begin_setup(self) -> None:
+    def begin_setup(self, name: str | None = None, *, after_failure: bool = False) -> None:
         """Counts new topics and consumers as the application's. The pytest fixtures call this themselves."""
-        self._run("begin-setup")
+        self._run("begin-setup", name=name, afterFailure=after_failure or None)
+
+    def release_setup(self, name: str) -> None:
+        """Stops counting the topics of this setup as the application's."""
+        self._run("release-setup", name=name)
 
     def end_setup(self) -> None:
         """Counts new topics and consumers as a test's. A new broker is in a setup until this is called."""

@@ -4,7 +4,9 @@ import sys
 import time
 from collections.abc import Callable, Generator, Iterator, Mapping
 from contextlib import ExitStack, suppress
+from dataclasses import dataclass, field
 from typing import Any
+from uuid import uuid4
 
 import pytest
 
@@ -15,14 +17,29 @@ _LOG_LINES_SHOWN = 20
 # The broker waits for the librdkafka clients of a setup, but only once their threads have connected.
 _CONNECTING_SECONDS = 0.1
 _USED_BROKER = pytest.StashKey[Broker]()
-# The shared brokers, and whether each is in a setup.
-_IN_SETUP = pytest.StashKey[dict[Broker, bool]]()
-# The brokers that know that this test has begun.
-_BEGUN = pytest.StashKey[set[Broker]]()
+_BROKER_FIXTURES = frozenset(["pyralog_broker", "pyralog_session_broker"])
+
+
+@dataclass
+class _Marks:
+    """What a shared broker knows about the setups and tests."""
+
+    is_in_setup: bool = True
+    test_has_begun: bool = False
+    # The names of the setups that it has not released, by fixture.
+    setups: dict[object, str] = field(default_factory=dict)
+    # Those whose fixtures have ended. That may happen in a test that must not use the network, so it is told later.
+    ended: list[str] = field(default_factory=list)
+
+
+_MARKS = pytest.StashKey[dict[Broker, _Marks]]()
+# The fixtures with a wider scope that are being set up. There are several if one requests another dynamically.
+_STARTING = pytest.StashKey[list[object]]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.stash[_IN_SETUP] = {}
+    config.stash[_MARKS] = {}
+    config.stash[_STARTING] = []
     config.addinivalue_line(
         "markers", "pyralog(**options): give the test a broker of its own, with these arguments of Broker"
     )
@@ -46,7 +63,7 @@ def _pyralog_shared(pytestconfig: pytest.Config) -> Iterator[Callable[[Mapping[s
                 if known == options:
                     return broker
             running.append((options, stack.enter_context(_start(options))))
-            pytestconfig.stash[_IN_SETUP][running[-1][1]] = True
+            pytestconfig.stash[_MARKS][running[-1][1]] = _Marks()
             return running[-1][1]
 
         yield broker_with
@@ -71,7 +88,7 @@ def pyralog_broker(request: pytest.FixtureRequest, pyralog_options: Mapping[str,
             shared.stop()
             shared.start()
             shared.begin_test()
-        _mark_test(request.node, uses_broker=True)
+        _mark_test(request.config)
         shared.reset()
         request.node.stash[_USED_BROKER] = shared
         yield shared
@@ -95,51 +112,77 @@ def _start(options: Mapping[str, Any]) -> Broker:
         raise StartError(str(error)) from None
 
 
-def _mark_setup(config: pytest.Config) -> None:
-    states = config.stash[_IN_SETUP]
-    for broker, is_in_setup in states.items():
-        states[broker] = True
-        # A test may have stopped the broker, which must not fail an unrelated fixture.
-        with suppress(PyralogError):
-            if not is_in_setup:
-                broker.begin_setup()
+def _uses_broker(requester: object) -> bool:
+    return not _BROKER_FIXTURES.isdisjoint(getattr(requester, "fixturenames", ()))
 
 
-def _mark_test(item: pytest.Item, *, uses_broker: bool = False) -> None:
-    fixtures = getattr(item, "fixturenames", ())
-    uses_broker = uses_broker or "pyralog_broker" in fixtures or "pyralog_session_broker" in fixtures
-    states, begun = item.config.stash[_IN_SETUP], item.stash.setdefault(_BEGUN, set())
-    if any(states.values()) and "confluent_kafka" in sys.modules:
+def _release_ended(broker: Broker, marks: _Marks) -> None:
+    while marks.ended:
+        broker.release_setup(marks.ended[-1])
+        marks.ended.pop()
+
+
+def _mark_setup(config: pytest.Config, fixture: object) -> None:
+    for broker, marks in config.stash[_MARKS].items():
+        marks.is_in_setup = True
+        name = marks.setups.setdefault(fixture, str(uuid4()))
+        # A test may have stopped the broker or forbidden the network, which must not fail a fixture.
+        with suppress(Exception):
+            _release_ended(broker, marks)
+            broker.begin_setup(name, after_failure=broker._has_failed_test)
+
+
+def _mark_test(config: pytest.Config) -> None:
+    brokers = config.stash[_MARKS]
+    if any(marks.is_in_setup for marks in brokers.values()) and "confluent_kafka" in sys.modules:
         time.sleep(_CONNECTING_SECONDS)
-    for broker, is_in_setup in states.items():
-        states[broker] = False
-        with suppress(PyralogError):
-            if uses_broker and broker not in begun:
-                begun.add(broker)
+    for broker, marks in brokers.items():
+        has_begun, was_in_setup = marks.test_has_begun, marks.is_in_setup
+        marks.test_has_begun, marks.is_in_setup = True, False
+        with suppress(Exception):
+            _release_ended(broker, marks)
+            if not has_begun:
                 broker.begin_test()
-            elif is_in_setup:
+            elif was_in_setup:
                 broker.end_setup()
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_setup(item: pytest.Item) -> Generator[None, Any, None]:
-    item.stash[_BEGUN] = set()
+    for marks in item.config.stash[_MARKS].values():
+        marks.test_has_begun = False
     yield
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_fixture_setup(request: pytest.FixtureRequest) -> Generator[None, Any, None]:
+def pytest_fixture_setup(fixturedef: object, request: pytest.FixtureRequest) -> Generator[None, Any, None]:
     """What a fixture creates belongs to the application if the fixture outlives the test."""
+    config, starting = request.config, request.config.stash[_STARTING]
+    uses_broker = _uses_broker(request) or request.fixturename in _BROKER_FIXTURES
     if request.scope == "function":
-        _mark_test(request.node)
-    else:
-        _mark_setup(request.config)
+        if uses_broker:
+            _mark_test(config)
+        yield
+        return
+    if uses_broker:
+        _mark_setup(config, fixturedef)
+    starting.append(fixturedef)
     yield
+    starting.pop()
+    if uses_broker and starting:
+        _mark_setup(config, starting[-1])
+
+
+def pytest_fixture_post_finalizer(fixturedef: object, request: pytest.FixtureRequest) -> None:
+    for marks in request.config.stash[_MARKS].values():
+        if fixturedef in marks.setups:
+            marks.ended.append(marks.setups.pop(fixturedef))
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
-    _mark_test(item)
+    if _uses_broker(item):
+        _mark_test(item.config)
     yield
 
 

@@ -72,6 +72,16 @@ public interface Controls {
         control("begin-setup", Map.of());
     }
 
+    /** Like {@link #beginSetup()}, with a name for {@link #releaseSetup}. */
+    default void beginSetup(String name) {
+        control("begin-setup", Map.of("name", name));
+    }
+
+    /** Stops counting the topics of this setup as the application's. */
+    default void releaseSetup(String name) {
+        control("release-setup", Map.of("name", name));
+    }
+
     /** Counts new topics and consumers as a test's. The extensions for JUnit and Spring call this themselves. */
     default void endSetup() {
         control("end-setup", Map.of());

@@ -122,6 +122,11 @@ public final class PyralogBroker implements Controls, AutoCloseable {
     }
 
     @Override
+    public void beginSetup(String name) {
+        control("begin-setup", Map.of("name", name, "afterFailure", hasFailedTest.get()));
+    }
+
+    @Override
     public void reset() {
         control("reset", hasFailedTest.getAndSet(false) ? Map.of("afterFailure", true) : Map.of());
         process.forgetLog();

@@ -1,10 +1,12 @@
 package pyralog.junit;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -23,7 +25,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * test.
  */
 public final class PyralogExtension implements BeforeAllCallback, BeforeEachCallback, AfterTestExecutionCallback,
-        AfterEachCallback, LifecycleMethodExecutionExceptionHandler, ParameterResolver {
+        AfterEachCallback, AfterAllCallback, LifecycleMethodExecutionExceptionHandler, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(PyralogExtension.class);
 
     /** null if they come from the annotation. */
@@ -57,10 +59,25 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
         return broker;
     }
 
-    /** What is created before the first test of a class belongs to the application. */
+    /** What is created before the first test of a class belongs to the application, until the class ends. */
     @Override
     public void beforeAll(ExtensionContext context) {
-        running(context).broker.beginSetup();
+        PyralogBroker shared = running(context).broker;
+        shared.beginSetup(context.getUniqueId());
+        context.getStore(NAMESPACE).put(List.of(this, context.getUniqueId()), new Setup(shared));
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        Setup setup = context.getStore(NAMESPACE).remove(List.of(this, context.getUniqueId()), Setup.class);
+        try {
+            if (setup != null) {
+                setup.broker().releaseSetup(context.getUniqueId());
+            }
+        } catch (PyralogException e) {
+            // The class may have closed the broker.
+            System.getLogger("pyralog").log(System.Logger.Level.DEBUG, e.getMessage());
+        }
     }
 
     @Override
@@ -153,6 +170,10 @@ public final class PyralogExtension implements BeforeAllCallback, BeforeEachCall
             result.liveClients();
         }
         return result.args(annotation.args());
+    }
+
+    /** JUnit would close a broker that is itself in a store. */
+    private record Setup(PyralogBroker broker) {
     }
 
     private static final class Running {
