@@ -1,5 +1,6 @@
 /**
- * The stored state that release 0.4.0 added, which no listing shows: its golden directories hold it, and it still has its effect.
+ * The stored state that releases 0.4.0 and 0.5.0 added, which no listing shows: their golden directories hold it, and it
+ * still has its effect.
  *
  * @jest-environment ./tests/support/jest/broker-environment.cjs
  */
@@ -9,12 +10,12 @@ import { join } from 'node:path';
 import { describeFeatures } from '../../src/client/admin/features';
 import { electPreferredLeaders, reassign } from '../../src/client/admin/membership';
 import { Reader } from '../../src/client/consume/reader';
-import { promised } from '../../src/data-dir/offline-store';
+import { NO_IDENTITY, promised, withStore } from '../../src/data-dir/offline-store';
 import { readSurvivor } from '../../src/data-dir/recovery-survey';
 import { knownFloors } from '../../src/data-dir/rewind';
 import { isCordoned } from '../../src/metadata/cordoned';
 import { restoreFolder } from '../../src/migration/backup/folders';
-import { type Inspection, inspectDirectory, nodeDisk } from '../../storage';
+import { type Inspection, inspectDirectory, nodeDisk, readScanPosition } from '../../storage';
 import { clusterAt, persist } from '../chaos/clients';
 import { filesOf, unpack } from '../src/broker/golden-files';
 import { startBrokerProcess } from '../support/broker-process';
@@ -27,9 +28,9 @@ watchBrokers();
 const scratch = mkdtempSync(join(tmpdir(), 'pyralog-release-'));
 afterAll(() => rmSync(scratch, { recursive: true }));
 
-const unpacked = (name: string): string =>
+const unpacked = (name: string, version = '0.4.0'): string =>
   unpack(
-    filesOf(join(__dirname, '../src/broker/testdata/release-0.4.0', name)),
+    filesOf(join(__dirname, `../src/broker/testdata/release-${version}`, name)),
     mkdtempSync(join(scratch, name)),
   );
 
@@ -137,4 +138,58 @@ test('a replica that has dropped its log gets a copy, and serves all rows as the
     await cluster.close();
     await fleet.end();
   }
+});
+
+describe('release 0.5.0', () => {
+  test('the position of the scan is read', async () => {
+    const disk = nodeDisk(join(unpacked('copied', '0.5.0'), '1'), () => 0);
+    expect(await new Promise((done) => readScanPosition(disk, done))).toEqual({
+      topicId: expect.any(String),
+      partition: 0,
+      fromIndex: expect.any(Number),
+      endIndex: expect.any(Number),
+    });
+  });
+
+  test('a cluster backup has the epochs of its coordinators', () => {
+    const manifest = JSON.parse(
+      readFileSync(join(unpacked('backup', '0.5.0'), 'pyralog-backup.json'), 'utf8'),
+    );
+    expect(Object.keys(manifest.coordinatorEpochs)).not.toEqual([]);
+  });
+
+  test("a checked copy that awaits the leader's state serves the committed rows as the leader", async () => {
+    const overrides = { 'journal.file.bytes': '1048576' };
+    const folder = unpacked('copied', '0.5.0');
+    const fleet = await Fleet.create({ size: 3, folder, overrides, isDirect: true });
+    const awaiting: unknown[] = [];
+    const disk = nodeDisk(join(unpacked('copied', '0.5.0'), '3'), () => 0);
+    await withStore(
+      { disk, monotonic: { nowMs: () => 0, after: () => ({ cancel() {} }) } },
+      NO_IDENTITY,
+      async (store) => {
+        for (const { savedState } of store.logs())
+          if (savedState?.awaited) awaiting.push(savedState.isChecked);
+      },
+    );
+    expect(awaiting).toEqual([true]);
+    const cluster = clusterAt(fleet.addresses);
+    try {
+      await fleet.start(fleet.nodeIds);
+      await waitUntil('broker 3 to lead', async () => {
+        await reassign(cluster, 'ledger', 0, [3, 1, 2]);
+        await electPreferredLeaders(cluster);
+        return (await cluster.describe(['ledger'])).topics[0]!.partitions[0]!.leaderId === 3;
+      });
+      const range = { topic: 'ledger', partition: 0, offset: 80, endOffset: 119 };
+      const reader = new Reader(cluster, [range], { isolation: 'read_committed', waitMs: 100 });
+      const keys: string[] = [];
+      while (!reader.isAtEnd)
+        for (const { key } of await persist(() => reader.poll())) keys.push(String(key));
+      expect(keys).toEqual(Array.from({ length: 10 }, (_, at) => `new-${2 * at}`));
+    } finally {
+      await cluster.close();
+      await fleet.end();
+    }
+  });
 });
