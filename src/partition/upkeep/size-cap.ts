@@ -25,7 +25,7 @@ const TOPICS_NAMED_MAX = 3;
 /** The leaders that have not moved a start in this check. */
 type Unhelpful = ReadonlyMap<number, 'refused' | 'unreachable'>;
 
-const NO_LEADERS: Unhelpful = new Map([[NO_LEADER, 'unreachable']]);
+const NO_LEADERS: ReadonlyMap<number, 'unreachable'> = new Map([[NO_LEADER, 'unreachable']]);
 
 type NewStart = readonly [replica: PartitionReplica, startOffset: number];
 
