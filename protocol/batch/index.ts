@@ -4,6 +4,7 @@
  * knows no message and no file. Other folders import this file only.
  */
 export * from './batch';
+export { type AbortedTransaction, BatchKinds } from './batch-kinds';
 export { OFFLOADED_SIZE_BYTES_MIN } from './codec-load';
 export { compressSteps, copySteps, decompressPayloadSteps, decompressSteps, type Step } from './codec-steps';
 export type { Codecs, ProducedBatch } from './codecs';

@@ -1,15 +1,12 @@
 /** Inspects the record batches that a share group has read from the log. */
 import {
+  BatchKinds,
   baseOffsetOf,
   batchPositions,
   CompressionCode,
   compressionOf,
-  isControl,
-  isTransactional,
   nextOffsetOf,
-  producerIdOf,
   RecordCursor,
-  readEndMarker,
   recordCountOf,
   sizeBytesOf,
 } from '../../protocol/batch';
@@ -76,16 +73,8 @@ export function abortedBatches(
   aborted: readonly AbortedTransaction[],
 ): readonly ShareBatch[] {
   if (aborted.length === 0) return [];
-  const open = new Set<number>();
-  let next = 0;
-  return batches.filter(({ at, bytes, lastOffset }) => {
-    while (next < aborted.length && aborted[next]!.firstOffset <= lastOffset)
-      open.add(aborted[next++]!.producerId);
-    const producerId = producerIdOf(bytes, at);
-    if (!isControl(bytes, at)) return isTransactional(bytes, at) && open.has(producerId);
-    if (readEndMarker(bytes, at)?.isCommit === false) open.delete(producerId);
-    return false;
-  });
+  const kinds = new BatchKinds(aborted);
+  return batches.filter(({ at, bytes }) => kinds.of(bytes, at) === 'aborted');
 }
 
 /** Removes the offsets of the given batches from the acquired records. */

@@ -1,17 +1,19 @@
 /** Sends Fetch requests, and tells which of the fetched batches belong to aborted transactions. */
 import { ErrorCode, FetchRequest, FetchResponse, zeroUuid } from '../../../protocol';
 import {
+  type AbortedTransaction,
+  BatchKinds,
   batchPositions,
   isControl,
   isTransactional,
-  nextOffsetOf,
   producerIdOf,
-  readEndMarker,
   sizeBytesOf,
 } from '../../../protocol/batch';
 import { byTopic, partitionKey, type TopicPartition } from '../admin/offsets';
 import type { ClientConnection } from '../connection';
 import { check } from '../errors';
+
+export { BatchKinds };
 
 const exchangeById = { request: FetchRequest, response: FetchResponse };
 // From version 13 on topics are named by id; names work with brokers of every version.
@@ -35,11 +37,6 @@ export interface FetchOptions {
   readonly sizeBytesMax: number;
   /** By default `sizeBytesMax`. */
   readonly partitionSizeBytesMax?: number;
-}
-
-export interface AbortedTransaction {
-  readonly producerId: number;
-  readonly firstOffset: number;
 }
 
 export interface FetchedPartition {
@@ -128,31 +125,6 @@ export async function fetchPartition(
   if (throttleTimeMs > 0 && !data?.records.length) return 'throttled';
   if (data === undefined) check(ErrorCode.OFFSET_NOT_AVAILABLE, about, 'the response lacks the partition');
   return data!;
-}
-
-/** Classifies the batches of one partition in one response, as a read_committed consumer does (KIP-98). */
-export class BatchKinds {
-  readonly #aborted: readonly AbortedTransaction[];
-  /** The producers whose current transaction is aborted. */
-  readonly #aborting = new Set<number>();
-  #next = 0;
-
-  constructor(aborted: readonly AbortedTransaction[]) {
-    this.#aborted = aborted.toSorted((left, right) => left.firstOffset - right.firstOffset);
-  }
-
-  /** Must be called for every batch, in offset order. */
-  of(records: Buffer, at: number): 'record' | 'aborted' | 'commit' | 'abort' {
-    const endOffset = nextOffsetOf(records, at);
-    for (; (this.#aborted[this.#next]?.firstOffset ?? endOffset) < endOffset; this.#next++)
-      this.#aborting.add(this.#aborted[this.#next]!.producerId);
-    const producerId = producerIdOf(records, at);
-    if (!isControl(records, at))
-      return isTransactional(records, at) && this.#aborting.has(producerId) ? 'aborted' : 'record';
-    if (readEndMarker(records, at)?.isCommit !== false) return 'commit';
-    this.#aborting.delete(producerId);
-    return 'abort';
-  }
 }
 
 export interface Batch {

@@ -5,36 +5,31 @@
 import {
   baseOffsetOf,
   buildEndMarker,
-  isControl,
-  isTransactional,
   leaderEpochOf,
   maxTimestampOf,
   producerEpochOf,
-  producerIdOf,
   readEndMarker,
 } from '../../../protocol/batch';
+import { TransactionTracker } from '../common/transaction-tracker';
 
 export class OpenTransactions {
-  /** By producer id. */
-  readonly #open = new Map<number, { readonly firstOffset: number; spansLoss: boolean }>();
+  readonly #tracker = new TransactionTracker();
 
   constructor(private readonly onProblem: (problem: string) => void) {}
 
   noteLoss(): void {
-    for (const transaction of this.#open.values()) transaction.spansLoss = true;
+    this.#tracker.noteGap();
   }
 
   /** Must be called for every batch of a partition, in order. Returns the batch to save in its place. */
   add(batch: Buffer): Buffer {
-    if (!isTransactional(batch, 0)) return batch;
-    const [producerId, baseOffset] = [producerIdOf(batch, 0), baseOffsetOf(batch, 0)];
-    const transaction = this.#open.get(producerId) ?? { firstOffset: baseOffset, spansLoss: false };
-    const marker = readEndMarker(batch, 0);
-    if (isControl(batch, 0)) this.#open.delete(producerId);
-    else this.#open.set(producerId, transaction);
-    if (!marker?.isCommit || !transaction.spansLoss) return batch;
+    const transaction = this.#tracker.add(batch);
+    const marker = transaction?.spansGap ? readEndMarker(batch, 0) : null;
+    if (transaction === null || !marker?.isCommit) return batch;
+    const { producerId, transactionStartOffset } = transaction;
+    const baseOffset = baseOffsetOf(batch, 0);
     this.onProblem(
-      `the records of producer ${producerId} at offsets ${transaction.firstOffset} to ${baseOffset - 1} are saved as aborted, because an abort marker may have been lost`,
+      `the records of producer ${producerId} at offsets ${transactionStartOffset} to ${baseOffset - 1} are saved as aborted, because an abort marker may have been lost`,
     );
     return buildEndMarker({
       isCommit: false,

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import {
+  BatchKinds,
   baseOffsetOf,
   isControl,
   isTransactional,
   maxTimestampOf,
   nextOffsetOf,
-  producerEpochOf,
   producerIdOf,
   recordCountOf,
 } from '../../../protocol/batch';
@@ -17,17 +17,17 @@ import {
 } from '../../client/admin/offsets';
 import { isConfigTopic } from '../../client/cdc/connect-topics';
 import type { Cluster, Topic } from '../../client/cluster';
-import { BatchKinds } from '../../client/consume/fetch-batches';
 import type { RegistryClient } from '../../client/registry/registry-client';
 import { writeDurably } from '../../data-dir/files';
 import { buildDirectory, removeTree } from '../../data-dir/staging';
 import { isInternalTopicName } from '../../metadata/topic-names';
-import { Continuation, type TransactionOwner } from '../common/batches';
+import { Continuation } from '../common/batches';
 import { CopyError, REPLICA_ATTEMPTS_MAX, ReplicaChangedError } from '../common/errors';
 import { readGroups } from '../common/groups';
 import { type FetchedBatches, PartitionReader } from '../common/partition-reader';
 import { matcherOf } from '../common/patterns';
 import { describeSettings, isCompacted } from '../common/settings';
+import { TransactionTracker } from '../common/transaction-tracker';
 import { checkDistinctFolders } from '../kafka-dir/letter-case';
 import { SegmentWriter } from '../kafka-dir/segment-writer';
 import {
@@ -205,12 +205,12 @@ class CloneWriter {
     startOffset: number,
     wantedEndOffset: number,
   ): Promise<ClonedPartition> {
-    const open = new Map<
+    const transactions = new TransactionTracker();
+    /** By producer id, for its latest transaction. */
+    const outcomes = new Map<
       number,
-      TransactionOwner & { readonly isCommit: boolean; readonly timestampMs: number }
+      { isCommit: boolean; hasAbortedRecords: boolean; timestampMs: number }
     >();
-    /** The producers whose aborted records were copied, but not yet their marker. */
-    const aborting = new Set<number>();
     let [endOffset, sizeBytes, recordCount] = [wantedEndOffset, 0, 0];
     const add = (batches: readonly Buffer[]): Promise<void> => {
       const bytes = Buffer.concat(batches);
@@ -225,19 +225,16 @@ class CloneWriter {
         endOffset = Math.max(endOffset, nextOffsetOf(batch, 0));
         const kind = kinds.of(batch, 0);
         const isCommit = kind === 'record' || kind === 'commit';
-        if (isCommit && isTransactional(batch, 0) && aborting.has(producerId))
+        const transaction = transactions.addCompacted(batch);
+        const followsAborted = transaction !== null && outcomes.get(producerId)!.hasAbortedRecords;
+        if (isCommit && followsAborted && transaction.spansGap)
           throw new ReplicaChangedError(
             `Compaction removed an abort marker of ${partitionName(at)} while it was read. Raise delete.retention.ms of the topic`,
           );
-        if (kind === 'aborted' && recordCountOf(batch, 0) > 0) aborting.add(producerId);
-        if (isControl(batch, 0)) {
-          aborting.delete(producerId);
-          open.delete(producerId);
-          continue;
-        }
-        const outcome = { isCommit, timestampMs: maxTimestampOf(batch, 0) };
+        if (isControl(batch, 0)) continue;
+        const hasAbortedRecords = followsAborted || (!isCommit && recordCountOf(batch, 0) > 0);
         if (isTransactional(batch, 0))
-          open.set(producerId, { producerId, producerEpoch: producerEpochOf(batch, 0), ...outcome });
+          outcomes.set(producerId, { isCommit, hasAbortedRecords, timestampMs: maxTimestampOf(batch, 0) });
         recordCount += Math.max(
           0,
           recordCountOf(batch, 0) - Math.max(0, startOffset - baseOffsetOf(batch, 0)),
@@ -248,8 +245,10 @@ class CloneWriter {
     }
     // The markers of these transactions lie beyond the range.
     const markers = new Continuation(endOffset);
-    for (const transaction of open.values())
-      markers.endTransaction(transaction, transaction.isCommit, transaction.timestampMs);
+    for (const transaction of transactions.open) {
+      const { isCommit, timestampMs } = outcomes.get(transaction.producerId)!;
+      markers.endTransaction(transaction, isCommit, timestampMs);
+    }
     await add(markers.batches);
     await writer.finish(markers.endOffset);
     this.#recordCount += recordCount;

@@ -1,14 +1,15 @@
 /** Reads the batches of one partition as they are stored, as a consumer without a group. */
 import { ErrorCode, ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol';
-import { baseOffsetOf, nextOffsetOf, processMemoryBytes } from '../../../protocol/batch';
+import {
+  type AbortedTransaction,
+  baseOffsetOf,
+  nextOffsetOf,
+  processMemoryBytes,
+} from '../../../protocol/batch';
 import { partitionName, type TopicPartition } from '../../client/admin/offsets';
 import type { Cluster } from '../../client/cluster';
 import type { ClientConnection } from '../../client/connection';
-import {
-  type AbortedTransaction,
-  type FetchedPartition,
-  fetchPartition,
-} from '../../client/consume/fetch-batches';
+import { type FetchedPartition, fetchPartition } from '../../client/consume/fetch-batches';
 import { check } from '../../client/errors';
 import { checkedBatches } from './batches';
 import { compareBatches } from './compare';

@@ -1,6 +1,6 @@
 /** Reads one partition of two clusters side by side, with one response of each in memory. */
-import { baseOffsetOf, nextOffsetOf } from '../../../../protocol/batch';
-import { type Batch, BatchKinds } from '../../../client/consume/fetch-batches';
+import { BatchKinds, baseOffsetOf, nextOffsetOf } from '../../../../protocol/batch';
+import type { Batch } from '../../../client/consume/fetch-batches';
 import { isEmpty } from '../../common/compare';
 import type { PartitionReader } from '../../common/partition-reader';
 

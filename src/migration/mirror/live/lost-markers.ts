@@ -6,29 +6,15 @@
  * one of these batches after it has sent the response. If it has none, they were all aborted, superseded or deleted, and
  * the copy aborts them at an offset that the source no longer uses.
  */
-import { baseOffsetOf, isTransactional, nextOffsetOf, producerIdOf } from '../../../../protocol/batch';
-import { infoOf } from '../../../partition/producers/producer-entry';
-import { Continuation, type TransactionOwner } from '../../common/batches';
-import { isEmpty } from '../../common/compare';
-
-export interface OpenTransaction extends TransactionOwner {
-  readonly transactionStartOffset: number;
-}
-
-/** Updates the open transactions, by producer id, with the next batches of a log. */
-export function noteTransactions(open: Map<number, OpenTransaction>, batches: readonly Buffer[]): void {
-  for (const batch of batches) {
-    const info = isTransactional(batch, 0) ? infoOf(batch, 0) : null;
-    if (info === null) continue;
-    const { firstOffset, marker, producerEpoch, producerId } = info;
-    const transactionStartOffset = open.get(producerId)?.transactionStartOffset ?? firstOffset;
-    if (marker === null) open.set(producerId, { producerId, producerEpoch, transactionStartOffset });
-    else open.delete(producerId);
-  }
-}
-
-/** A filler, or a marker that compaction has emptied. */
-const isGap = (batch: Buffer): boolean => isEmpty(batch) && infoOf(batch, 0) === null;
+import {
+  baseOffsetOf,
+  isTransactional,
+  nextOffsetOf,
+  producerIdOf,
+  readEndMarker,
+} from '../../../../protocol/batch';
+import { Continuation } from '../../common/batches';
+import { isGap, type OpenTransaction, TransactionTracker } from '../../common/transaction-tracker';
 
 interface Suspect extends OpenTransaction {
   /** Its marker must precede this offset, where its producer writes again or the response ends. */
@@ -45,23 +31,21 @@ export class LostMarkers {
 
   /** @param response  Begins at `baseOffset`, the end of the copy. */
   constructor(
-    open: ReadonlyMap<number, OpenTransaction>,
+    open: readonly OpenTransaction[],
     readonly baseOffset: number,
     private readonly response: Continuation,
     sourceStartOffset: number,
   ) {
     this.#isDeleted = sourceStartOffset >= baseOffset;
     this.#searchedOffset = this.#isDeleted ? response.endOffset : sourceStartOffset;
-    if (open.size === 0 || !response.batches.some(isGap)) return;
-    const silent = new Map(open);
-    let followsGap = false;
+    if (open.length === 0 || !response.batches.some(isGap)) return;
+    const silent = new Map(open.map((one) => [one.producerId, one]));
+    const tracker = new TransactionTracker(open);
     for (const batch of response.batches) {
-      followsGap ||= isGap(batch);
-      const transaction = silent.get(producerIdOf(batch, 0));
-      if (transaction === undefined || !isTransactional(batch, 0)) continue;
-      silent.delete(transaction.producerId);
+      const transaction = tracker.addCompacted(batch);
+      if (transaction === null || !silent.delete(transaction.producerId)) continue;
       if (isGap(batch)) this.#suspect(transaction, nextOffsetOf(batch, 0));
-      else if (followsGap && !this.#isDeleted && infoOf(batch, 0)?.marker?.isCommit !== false)
+      else if (transaction.spansGap && !this.#isDeleted && readEndMarker(batch, 0)?.isCommit !== false)
         this.#suspect(transaction, baseOffsetOf(batch, 0));
     }
     for (const transaction of silent.values()) this.#suspect(transaction, response.endOffset);

@@ -11,8 +11,9 @@ import type { Logger } from '../../../telemetry/logger';
 import { Continuation, checkedBatches } from '../../common/batches';
 import { compareBatches } from '../../common/compare';
 import type { PartitionStatus } from '../../common/status';
+import { TransactionTracker } from '../../common/transaction-tracker';
 import { FollowedTime } from './followed-time';
-import { LostMarkers, noteTransactions, type OpenTransaction } from './lost-markers';
+import { LostMarkers } from './lost-markers';
 import { problemOf } from './problems';
 
 /** The leader in the source. Each assignment is a new object, so that late responses can be recognized. */
@@ -71,8 +72,8 @@ export class PartitionCopy {
   /** Settles when the last write has. */
   written: Promise<void> = Promise.resolve();
   #writeCount = 0;
-  /** By producer id. Unlike the replica's, they include the writes in flight. */
-  #open = new Map<number, OpenTransaction>();
+  /** Unlike the replica's, they include the writes in flight. */
+  #transactions = new TransactionTracker();
   /** Waits while the leader that sent it is searched. */
   #held: Received | null = null;
   #isChecked = false;
@@ -245,7 +246,7 @@ export class PartitionCopy {
     }
     this.#wasTruncated = false;
     this.#isChecked = true;
-    this.#open = new Map(this.#openTransactions().map((open) => [open.producerId, open]));
+    this.#transactions = new TransactionTracker(this.#openTransactions());
     return true;
   }
 
@@ -260,7 +261,7 @@ export class PartitionCopy {
     for (const batch of batches) next.add(batch);
     next.skipTo(emptyEndOffset);
     if (hasOlderRecords && sourceStartOffset < baseOffset && !this.#keepsTombstones(next)) return;
-    const markers = new LostMarkers(this.#open, baseOffset, next, sourceStartOffset);
+    const markers = new LostMarkers(this.#transactions.open, baseOffset, next, sourceStartOffset);
     this.#appendOrHold({ markers, sourceStartOffset, isSkipping, atMs: this.host.brokerTime.nowMs() });
   }
 
@@ -300,7 +301,7 @@ export class PartitionCopy {
       .map((id) => replica.admitProducer(id))
       .find(Boolean);
     if (full) return this.retry(full);
-    if (hasOlderRecords && sourceStartOffset >= baseOffset && this.#open.size > 0) {
+    if (hasOlderRecords && sourceStartOffset >= baseOffset && this.#transactions.open.length > 0) {
       // The records go first, because the next marker of their producer may belong to another transaction.
       this.written = this.#write({
         baseOffset,
@@ -310,7 +311,7 @@ export class PartitionCopy {
       }).then(() => {});
       if (this.leader === null) return;
     }
-    noteTransactions(this.#open, next.batches);
+    for (const batch of next.batches) this.#transactions.add(batch);
     if (!hasOlderRecords) this.followed.restart(atMs);
     const sourceEndOffset = this.#sourceEndOffset;
     const finish = (): void => {
