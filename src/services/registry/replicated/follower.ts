@@ -3,6 +3,7 @@
  * works alike on brokers with and without a replica, and never sees an uncommitted record.
  */
 import { ErrorCode } from '../../../../protocol';
+import { crcOf, nextOffsetOf } from '../../../../protocol/batch';
 import {
   type LogRequest,
   type LogRequestKind,
@@ -26,6 +27,8 @@ export class Follower {
   readonly #onChange: (current: LogState) => void;
   /** The log no longer continues `current`. */
   #isOutdated = false;
+  /** The source whose log is known to contain `current`; see `#sourceOf`. */
+  #confirmedSource = '';
   #loading: Promise<void> | null = null;
 
   constructor(client: LogClient, topic: SchemasTopic, onChange: (current: LogState) => void) {
@@ -57,6 +60,16 @@ export class Follower {
       const { current } = this;
       const timeoutMs = REQUEST_TIMEOUT_MS + (kind === 'poll' ? POLL_MS : 0);
       const response = await this.#client.send(requestAt(current, kind), timeoutMs);
+      const source = this.#sourceOf(response);
+      if (source !== this.#confirmedSource && response.errorCode === ErrorCode.NONE) {
+        const isContained = await this.#isInLog(current);
+        if (current !== this.current) continue;
+        if (!isContained) {
+          this.#isOutdated = true;
+          continue;
+        }
+        this.#confirmedSource = source;
+      }
       if (this.take(current, response) && current.offset >= response.highWatermark)
         return response.leaderEpoch;
     }
@@ -71,14 +84,30 @@ export class Follower {
     return isContinued;
   }
 
+  /** Stays the same while one leader responds without interruption. */
+  #sourceOf({ leaderEpoch }: LogResponse): string {
+    return `${this.#client.interruptionCount} ${leaderEpoch}`;
+  }
+
+  /** Two histories can have the same offsets and leader epochs, so the last batch is compared. */
+  async #isInLog(state: LogState): Promise<boolean> {
+    const { lastCrc, offset } = state;
+    if (offset === 0) return true;
+    const request = { ...requestAt(state, 'read'), offset: offset - 1, lastEpoch: -1 };
+    const { batches } = await this.#client.send(request, REQUEST_TIMEOUT_MS);
+    return batches.length > 0 && nextOffsetOf(batches, 0) === offset && crcOf(batches, 0) === lastCrc;
+  }
+
   /** Reads the whole log from one leader, between two compactions: otherwise a tombstone could be missed. */
   async #load(topicId: string): Promise<void> {
     const loaded = new LogState(topicId);
     let source: string | undefined;
+    let firstSource: string | undefined;
     while (!loaded.isLoaded) {
       const response = await this.#client.send(requestAt(loaded, 'read'), REQUEST_TIMEOUT_MS);
       const from = `${response.leaderEpoch} ${response.cleanedOffset}`;
       source ??= from;
+      firstSource ??= this.#sourceOf(response);
       if (response.errorCode !== ErrorCode.NONE || from !== source)
         throw new TransientError(
           RegistryErrorCode.STORE_ERROR,
@@ -88,6 +117,7 @@ export class Follower {
       loaded.isLoaded = loaded.offset >= response.highWatermark;
     }
     this.current = loaded;
+    this.#confirmedSource = firstSource!;
     this.#isOutdated = false;
     this.#onChange(loaded);
   }

@@ -25,6 +25,9 @@ const noLeader = (): TransientError =>
 const stopping = (): RegistryError => storeError('The broker is stopping');
 
 export class LogClient {
+  /** Rises when a request fails or goes to another broker. The log may have been replaced each time. */
+  interruptionCount = 0;
+  #leaderId = -1;
   readonly #services: StoreServices;
   /** Each ends a wait with an error. */
   readonly #waits = new Set<() => void>();
@@ -39,10 +42,19 @@ export class LogClient {
   }
 
   /** Resolves with NONE or OFFSET_OUT_OF_RANGE. @throws RegistryError */
-  async send(request: LogRequest, timeoutMs: number): Promise<LogResponse> {
+  send(request: LogRequest, timeoutMs: number): Promise<LogResponse> {
+    return this.#send(request, timeoutMs).catch((error: unknown) => {
+      this.interruptionCount++;
+      throw error;
+    });
+  }
+
+  async #send(request: LogRequest, timeoutMs: number): Promise<LogResponse> {
     const { metadata, nodeId, schemaLog } = this.#services;
     const { leaderId } = metadata.leadership(request.topicId, 0);
     if (leaderId < 0) throw noLeader();
+    if (leaderId !== this.#leaderId) this.interruptionCount++;
+    this.#leaderId = leaderId;
     const response = await this.wait<LogResponse>(timeoutMs, (resolve, reject) => {
       if (leaderId === nodeId) return schemaLog.serve(nodeId, request, resolve);
       logCall.send(schemaLog.peers!, leaderId, request, timeoutMs, (error, result) => {

@@ -2,6 +2,7 @@
 import {
   baseOffsetOf,
   batchEnd,
+  crcOf,
   isControl,
   leaderEpochOf,
   nextOffsetOf,
@@ -16,6 +17,8 @@ export class LogState {
   offset = 0;
   /** Leader epoch of the batch before `offset`; -1 if unknown. */
   lastEpoch = -1;
+  /** Checksum of the batch before `offset`; null if unknown. */
+  lastCrc: number | null = null;
   /** The epoch of the leader that the last response came from. */
   leaderEpoch = -1;
   /** Called for each batch before it is applied. */
@@ -36,6 +39,7 @@ export class LogState {
       if (this.isLoaded) return false;
       this.offset = highWatermark;
       this.lastEpoch = -1;
+      this.lastCrc = null;
     }
     for (let at = 0, end = batchEnd(batches, 0); end > 0; at = end, end = batchEnd(batches, at)) {
       const batch = batches.subarray(at, end);
@@ -49,6 +53,7 @@ export class LogState {
       for (const record of records ?? []) this.state.apply(record, record.offset, record.timestamp);
       this.offset = nextOffset;
       this.lastEpoch = leaderEpochOf(batch, 0);
+      this.lastCrc = crcOf(batch, 0);
     }
     return true;
   }

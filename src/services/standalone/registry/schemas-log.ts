@@ -12,6 +12,7 @@ import { ErrorCode } from '../../../../protocol';
 import {
   batchPositions,
   buildBatch,
+  crcOf,
   isControl,
   lastSequenceOf,
   nextOffsetOf,
@@ -21,7 +22,8 @@ import {
 } from '../../../../protocol/batch';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../client/admin/offsets';
 import type { Cluster, Topic } from '../../../client/cluster';
-import { fetchPartition } from '../../../client/consume/fetch-batches';
+import type { ClientConnection } from '../../../client/connection';
+import { type FetchedPartition, fetchPartition } from '../../../client/consume/fetch-batches';
 import { check, ResponseError } from '../../../client/errors';
 import { sendBatch } from '../../../client/produce/send-batch';
 import { randomOctets } from '../../../client/random';
@@ -59,6 +61,10 @@ interface Replica {
   readonly topicId: string;
   readonly state: RegistryState;
   nextOffset: number;
+  /** Checksum of the batch before `nextOffset`. */
+  lastCrc: number | null;
+  /** The leader whose log is known to contain that batch. */
+  source: { readonly connection: ClientConnection; readonly leaderEpoch: number } | null;
   turn: Turn;
   readAtMs: number;
 }
@@ -67,6 +73,8 @@ const emptyReplica = (topicId: string): Replica => ({
   topicId,
   state: new RegistryState(),
   nextOffset: 0,
+  lastCrc: null,
+  source: null,
   turn: { epoch: 0, sequence: 0 },
   readAtMs: Date.now(),
 });
@@ -191,7 +199,12 @@ export class SchemasLog {
     // Unlike a fetch, ListOffsets never reports the lower high watermark of a new leader (KIP-207).
     const endOffset = (await listOffsets(this.#cluster, topic, latestTimestamp, [0])).get(0)!;
     const { nextOffset, readAtMs, topicId } = this.#rebuilt ?? this.#replica;
-    if (topicId !== topic.id || nextOffset > endOffset || Date.now() - readAtMs > ABSENCE_MS_MAX)
+    if (
+      topicId !== topic.id ||
+      nextOffset > endOffset ||
+      Date.now() - readAtMs > ABSENCE_MS_MAX ||
+      !(await this.#isInLog(topic, this.#rebuilt ?? this.#replica))
+    )
       this.#rebuilt = emptyReplica(topic.id);
     const replica = this.#rebuilt ?? this.#replica;
     while (replica.nextOffset < endOffset) await this.#fetch(topic, replica, endOffset);
@@ -201,18 +214,39 @@ export class SchemasLog {
     [this.#replica, this.#rebuilt] = [replica, null];
   }
 
-  async #fetch(topic: Topic, replica: Replica, endOffset: number): Promise<void> {
-    const connection = await this.#cluster.broker(topic.partitions[0]!.leaderId);
-    const fetchOffset = replica.nextOffset;
+  /** After an election or a new connection the log may be another history, even with the same offsets and epochs. */
+  async #isInLog(topic: Topic, replica: Replica): Promise<boolean> {
+    const { leaderEpoch, leaderId } = topic.partitions[0]!;
+    const connection = await this.#cluster.broker(leaderId);
+    const { lastCrc, nextOffset, source } = replica;
+    if (lastCrc === null || (source?.connection === connection && source.leaderEpoch === leaderEpoch))
+      return true;
+    const { records } = await this.#fetchAt(topic, nextOffset - 1, 1);
+    const isSame =
+      records.length > 0 && nextOffsetOf(records, 0) === nextOffset && crcOf(records, 0) === lastCrc;
+    if (isSame) replica.source = { connection, leaderEpoch };
+    return isSame;
+  }
+
+  async #fetchAt(topic: Topic, offset: number, sizeBytesMax: number): Promise<FetchedPartition> {
     const data = await fetchPartition(
-      connection,
-      { topic: topic.name, partition: 0, offset: fetchOffset },
-      { isCommittedOnly: false, waitMs: 0, sizeBytesMax: FETCH_SIZE_BYTES },
+      await this.#cluster.broker(topic.partitions[0]!.leaderId),
+      { topic: topic.name, partition: 0, offset },
+      { isCommittedOnly: false, waitMs: 0, sizeBytesMax },
     );
-    const about = `Topic ${topic.name}, offset ${fetchOffset}`;
+    if (data !== 'throttled') return data;
     // The caller retries OFFSET_NOT_AVAILABLE.
-    if (data === 'throttled')
-      throw new ResponseError(ErrorCode.OFFSET_NOT_AVAILABLE, about, 'a quota throttles the reads');
+    throw new ResponseError(
+      ErrorCode.OFFSET_NOT_AVAILABLE,
+      `Topic ${topic.name}, offset ${offset}`,
+      'a quota throttles the reads',
+    );
+  }
+
+  async #fetch(topic: Topic, replica: Replica, endOffset: number): Promise<void> {
+    const fetchOffset = replica.nextOffset;
+    const data = await this.#fetchAt(topic, fetchOffset, FETCH_SIZE_BYTES);
+    const about = `Topic ${topic.name}, offset ${fetchOffset}`;
     if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       const startOffset = (await listOffsets(this.#cluster, topic, earliestTimestamp, [0])).get(0)!;
       replica.nextOffset = Math.max(fetchOffset, startOffset);
@@ -235,6 +269,7 @@ export class SchemasLog {
       if (own !== null && record.headers.some(({ value }) => value?.equals(own.id))) own.isInLog = true;
     }
     replica.nextOffset = nextOffsetOf(batches, at);
+    replica.lastCrc = crcOf(batches, at);
     if (producerIdOf(batches, at) === PRODUCER_ID)
       replica.turn = {
         epoch: producerEpochOf(batches, at),

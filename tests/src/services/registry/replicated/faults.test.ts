@@ -167,7 +167,8 @@ describe('the follower', () => {
 
   test('reads up to the high watermark, and reports only loaded states', async () => {
     const { changes, faults, follower } = connect();
-    faults.read = [part(0, 2), part(1, 2), part(2, 4), part(3, 4, { leaderEpoch: 7 })];
+    // After the election, it reads its last batch again.
+    faults.read = [part(0, 2), part(1, 2), part(2, 4), part(3, 4, { leaderEpoch: 7 }), part(2, 4)];
     expect([await cluster.until(follower.read('read')), changes]).toEqual([7, [2, 3, 4]]);
   });
 
@@ -391,7 +392,7 @@ describe('the store', () => {
 
   test.each([
     ['NONE', true, 'poll'],
-    ['NOT_ENOUGH_REPLICAS', false, 'read poll'],
+    ['NOT_ENOUGH_REPLICAS', false, 'read read poll'],
   ] as const)(
     'polls at once after loading, and pauses after an empty poll with %s',
     async (name, isUp, next) => {
@@ -401,7 +402,9 @@ describe('the store', () => {
           .splice(0)
           .map(({ kind }) => kind)
           .join(' ');
-      faults.poll = [failWith(ErrorCode[name])];
+      faults.poll = [
+        ({ leaderEpoch }, respond) => respond({ ...EMPTY, leaderEpoch, errorCode: ErrorCode[name] }),
+      ];
       const store = await open();
       expect([kinds(), store.metrics().isUp]).toEqual(['read read poll', isUp]);
       await cluster.pass(300);
@@ -432,4 +435,23 @@ describe('the store', () => {
     }
     expect(cluster.running[0]!.lines.filter((line) => line.includes('has 2 partitions'))).toHaveLength(2);
   });
+});
+
+test.each([
+  ['is replaced by another with the same epochs', 'b', 'b'],
+  ['is unchanged', 'a', 'same state'],
+])('after an interruption, the follower notices whether the log %s', async (_title, alias, expected) => {
+  const { faults, follower } = connect();
+  const logWith = (name: string): Fault[] =>
+    Array(4).fill(({ offset }: LogRequest, respond: Respond) =>
+      respond({ ...EMPTY, highWatermark: 1, batches: offset === 0 ? batchAt(0, name) : NO_BATCHES }),
+    );
+  faults.read = logWith('a');
+  await cluster.until(follower.read('read'));
+  const before = follower.current;
+  faults.read = [failWith(ErrorCode.NOT_LEADER_OR_FOLLOWER), ...logWith(alias)];
+  await outcomeOf(follower.read('read'));
+  await cluster.until(follower.read('read'));
+  const { current } = follower;
+  expect(current === before ? 'same state' : current.state.config('s')?.alias).toBe(expected);
 });
