@@ -193,7 +193,7 @@ export const restoreCommand = (command: Argv) =>
     })
     .option('skip-damaged', {
       type: 'boolean',
-      describe: 'Leave partitions empty whose files in a local cluster backup are damaged, and exit with 1',
+      describe: 'Leave partitions empty whose files in the backup are damaged, and exit with 1',
     })
     .option('staging', stagingOption);
 
@@ -247,8 +247,6 @@ export const runRestore = (argv: RestoreArguments): Promise<void> =>
       throw new ArgumentError(
         `${dir} already exists: name a new directory, or on a mounted volume a subdirectory`,
       );
-    if (argv.skipDamaged && isBucketAddress(from, {}))
-      throw new ArgumentError('--skip-damaged applies only to a backup in a directory');
     const restored = isBucketAddress(from, { endpoint, region, backup, staging })
       ? await withBucket(from, argv, (bucket) => restoreFromBucket(bucket, argv, options))
       : {
@@ -274,16 +272,17 @@ export const runRestore = (argv: RestoreArguments): Promise<void> =>
 
 async function restoreFromBucket(
   bucket: Bucket,
-  { backup, dir, staging = tmpdir() }: RestoreArguments,
+  { backup, dir, skipDamaged: skipsDamaged = false, staging = tmpdir() }: RestoreArguments,
   options: LayoutOptions,
 ): Promise<Restored & { readonly id: string }> {
   const { id, index } = await backupToRestore(bucket, backup ?? null);
   if (kindOf(index) === 'node') {
     checkNoLayout(options);
-    return restoreBackup(bucket, dir, id);
+    if (!skipsDamaged) return restoreBackup(bucket, dir, id);
   }
   return withScratchPath(staging, async (folder) => {
-    await downloadFiles(bucket, index, folder);
-    return { id, ...(await restoreFolder(folder, dir, options, warn)) };
+    const skipped = await downloadFiles(bucket, index, folder, { skipsDamaged });
+    const restored = await restoreFolder(folder, dir, { ...options, skipsDamaged }, warn);
+    return { id, ...restored, problems: [...skipped, ...restored.problems] };
   });
 }

@@ -19,6 +19,7 @@ import {
   type Index,
   idAt,
   isSameHistory,
+  kindOf,
   listBackups,
   readChunk,
   readIndex,
@@ -229,21 +230,45 @@ export async function backupToRestore(bucket: Bucket, wantedId: string | null) {
   return { id, index };
 }
 
-/** @throws RescueError */
-export async function downloadFiles(bucket: Bucket, { files, folders }: Index, to: string): Promise<void> {
-  for (const folder of ['', ...folders]) await mkdir(join(to, folder), { recursive: true });
-  await inParallel(files, transfersAtOnce(), async ({ chunks, path }) => {
+/**
+ * @param skipsDamaged  Leaves the damage in the files of partitions, where the checks of a restore find it.
+ * @returns  A sentence about each chunk that was skipped.
+ * @throws RescueError
+ */
+export async function downloadFiles(
+  bucket: Bucket,
+  index: Index,
+  to: string,
+  { skipsDamaged = false } = {},
+): Promise<string[]> {
+  const problems: string[] = [];
+  const stored = skipsDamaged ? await bucket.list('chunks/') : null;
+  // Only the owner can read it: a backup holds credentials.
+  await mkdir(to, { recursive: true, mode: 0o700 });
+  for (const folder of index.folders) await mkdir(join(to, folder), { recursive: true });
+  await inParallel(index.files, transfersAtOnce(), async ({ chunks, path }) => {
+    const isOfPartition = kindOf(index) === 'node' ? path.startsWith('logs/') : path.endsWith('.log');
     const handle = await open(join(to, path), 'ax');
     try {
-      for (const hash of chunks) {
-        const bytes = await readChunk(bucket, hash);
-        if (bytes === null) throw new RescueError(chunkProblem(hash, path));
-        await handle.appendFile(bytes);
+      for (const [at, hash] of chunks.entries()) {
+        const maySkip = isOfPartition && stored !== null;
+        // A failed download is no evidence of a loss, unless the listing lacks the chunk too.
+        const bytes = await readChunk(bucket, hash).catch((error: unknown) =>
+          maySkip && !stored.has(hash) ? null : Promise.reject(error),
+        );
+        if (bytes === null && !maySkip)
+          throw new RescueError(
+            `${chunkProblem(hash, path)}${isOfPartition ? '. To restore all but the damaged partitions, add --skip-damaged' : ''}`,
+          );
+        if (bytes === null) problems.push(`chunks/${hash}, a part of ${path}, is damaged or missing`);
+        // Zeros keep the later chunks at their positions.
+        await handle.appendFile(bytes ?? Buffer.alloc(at < chunks.length - 1 ? CHUNK_SIZE_BYTES : 0));
       }
     } finally {
       await handle.close();
     }
   });
+  return problems;
 }
 
 /** Restores the backup of one data directory. `to` appears once it is verified and synced. */

@@ -3,7 +3,8 @@ import { useS3Server } from '../../../support/s3-server';
 import { Members } from '../../../support/surviving-members';
 
 const { run, start } = useSites();
-const { calls, objects } = useS3Server();
+const server = useS3Server();
+const { calls, objects } = server;
 
 test.each(['cluster', 'directory'])('no member survives the restore of a %s from a bucket', async (kind) => {
   const members = new Members();
@@ -43,6 +44,33 @@ test('the backups of a cluster are uploaded, listed, verified, restored and prun
     { id: ids[1], kind: 'cluster', history: 1, problems: [] },
     { history: 2, problems: [] },
   ]);
+});
+
+test.each([
+  ['cluster', 'damaged'],
+  ['cluster', 'missing'],
+  ['directory', 'damaged'],
+])('--skip-damaged restores a %s without the partition whose chunk is %s', async (kind, fault) => {
+  const original = await start('data');
+  for (const topic of ['good', 'bad']) {
+    await original.create(topic);
+    await original.write(topic, [`${topic} record`]);
+  }
+  if (kind === 'directory') await original.stop();
+  await run(kind === 'cluster' ? `backup s3://b -b ${original.address}` : 'backup @data s3://b');
+  const [key, bytes] = [...objects].find(
+    ([, one]) => one.includes('bad record') && !one.includes('good record'),
+  )!;
+
+  server.respond = (call, serve) => (call.key === key ? { status: 403, body: '' } : serve(call));
+  expect(await run('restore s3://b @new --skip-damaged')).toMatch(/^! pyralog: Cannot read.*\nexit 1\n$/);
+  server.respond = null;
+
+  bytes.fill(0);
+  expect(await run('restore s3://b @new')).toMatch(/add --skip-damaged\nexit 1\n$/);
+  if (fault === 'missing') objects.delete(key);
+  expect(await run('restore s3://b @new --skip-damaged')).toMatch(/is damaged or missing.*bad-0.*exit 1\n$/s);
+  expect(await (await start('new')).read('good')).toEqual(['good record']);
 });
 
 test.each([
