@@ -1,8 +1,10 @@
 /** `pyralog tools install DIR`: links with the names of Kafka's tools, so that scripts find them. */
 import {
   chmodSync,
+  existsSync,
   lstatSync,
   mkdirSync,
+  readFileSync,
   readlinkSync,
   rmSync,
   statSync,
@@ -11,6 +13,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { ownProgram } from './program';
+
+/** The one line that the installer writes on Windows. */
+const WRAPPER = /^@(?:"[^"\n]*" )+[\w-]+ %\*\r\n$/;
 
 /** A file that the installer did not create is in the way. */
 export class OccupiedError extends Error {
@@ -33,6 +38,9 @@ export function installTools(
   mkdirSync(directory, { recursive: true });
   if (platform === 'win32') {
     const files = names.map((name) => `${name}.bat`);
+    for (const path of files.map((file) => join(directory, file)))
+      if (existsSync(path) && !WRAPPER.test(readFileSync(path, 'utf8')))
+        throw new OccupiedError(`${path} exists and is not a wrapper of Pyralog: remove it first`);
     for (const [at, file] of files.entries())
       writeFileSync(
         join(directory, file),

@@ -211,6 +211,10 @@ function tasksOf(image: MetadataImage, cluster: StoredCluster, { warn }: Reporte
   return tasks;
 }
 
+/** What an interrupted export leaves. It excludes `meta.properties`, because Kafka may have used a directory with that file. */
+const isLeftover = (name: string): boolean =>
+  [UNFINISHED, START_OFFSETS, GROUP_OFFSETS].includes(name) || /^[\w.-]+-\d+$/.test(name);
+
 /** The directory may be a mount point, so it is filled in place. After a failure it is empty again. */
 async function inNewDirectory(directory: string, mode: number, work: () => Promise<void>): Promise<void> {
   const written = (): string[] =>
@@ -221,8 +225,7 @@ async function inNewDirectory(directory: string, mode: number, work: () => Promi
     for (const path of written()) await removeTree(path);
   };
   const prepare = async (names: readonly string[]): Promise<void> => {
-    // Kafka may have used a directory that has its identity.
-    if (names.length > 0 && (!names.includes(UNFINISHED) || names.includes(META_PROPERTIES)))
+    if (names.length > 0 && !(names.includes(UNFINISHED) && names.every(isLeftover)))
       throw new KafkaDirectoryError(`${directory} is not empty. An export needs a new directory`);
     await clear();
     await writeDurably(join(directory, UNFINISHED), '');

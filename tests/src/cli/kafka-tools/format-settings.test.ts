@@ -111,3 +111,14 @@ test('info sorts the metadata, and leaves out the initial settings', async () =>
     'version',
   ]);
 });
+
+test.each(['meta.properties', 'identity'])(
+  'a directory with %s is not formatted, even if that file is empty',
+  async (name) => {
+    writeFileSync(join(folder, name), '');
+    expect(await format('-s')).toMatchObject({
+      code: 1,
+      errors: expect.stringContaining('already formatted'),
+    });
+  },
+);

@@ -74,6 +74,15 @@ test('a tool of Kafka is not replaced', () => {
   expect(readFileSync(own, 'utf8')).toBe('exec java');
 });
 
+test('on Windows, a wrapper is replaced, but a script of Kafka is not', () => {
+  const install = (name: string) => installTools(folder, [name], ['C:\\pyralog.exe'], 'win32');
+  expect([install('kafka-acls'), install('kafka-acls')].flat()).toEqual(['kafka-acls.bat', 'kafka-acls.bat']);
+  const own = join(folder, 'kafka-configs.bat');
+  writeFileSync(own, '@echo off\r\n');
+  expect(() => install('kafka-configs')).toThrow('is not a wrapper of Pyralog');
+  expect(readFileSync(own, 'utf8')).toBe('@echo off\r\n');
+});
+
 test('Windows has files that call the program', () => {
   installTools(folder, ['kafka-topics'], ['C:\\node.exe', 'C:\\100%\\pyralog.js'], 'win32');
   expect(readFileSync(join(folder, 'kafka-topics.bat'), 'utf8')).toBe(

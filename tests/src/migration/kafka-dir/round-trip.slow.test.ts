@@ -344,7 +344,8 @@ test('the leftovers of an interrupted run are replaced, unless the directory has
     [IMPORT_STAGING, ZOOKEEPER_IMPORT, 'logs/x', 'x'].filter((name) => existsSync(join(source, name))),
   ).toEqual([]);
   expect(readdirSync((await exportTo({ 'old-0/x': '' })).directory)).not.toContain('old-0');
-  await expect(exportTo(node())).rejects.toThrow('is not empty');
+  for (const files of [node(), { 'notes.txt': '' }])
+    await expect(exportTo(files)).rejects.toThrow('is not empty');
   for (const name of ['identity', 'own'])
     await expect(importTo({ [name]: '' })).rejects.toThrow('is not empty');
 });
