@@ -28,12 +28,13 @@ class _Marks:
     test_has_begun: bool = False
     # The names of the setups that it has not released, by fixture.
     setups: dict[object, str] = field(default_factory=dict)
-    # Those whose fixtures have ended. That may happen in a test that must not use the network, so it is told later.
+    # Those whose fixtures have ended. That may happen in a test that must not use the network,
+    # so they are released with the next mark.
     ended: list[str] = field(default_factory=list)
 
 
 _MARKS = pytest.StashKey[dict[Broker, _Marks]]()
-# The fixtures with a wider scope that are being set up. There are several if one requests another dynamically.
+# The wider fixtures that are being set up. There are several if one requests another dynamically.
 _STARTING = pytest.StashKey[list[object]]()
 
 
