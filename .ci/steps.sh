@@ -150,7 +150,6 @@ step nightly/packages testkit-go 900 suites 'npm run -s compat -- testkit-go'
 step nightly/packages runtimes 900 suites 'npm run -s compat -- platforms bun deno'
 step nightly/packages package-managers 900 suites 'npm run -s compat -- platforms npm pnpm yarn git-url'
 step release librdkafka-security 3600 suites 'npm run -s compat -- suites librdkafka-{acls,tls,plain,scram,oidc,unsecured-tokens}'
-step nightly/earlier-tests earlier-tests 3300 suites 'npm run -s compat -- earlier-tests'
 step release earlier-tests-all 10800 suites 'npm run -s compat -- earlier-tests --release all'
 step nightly/upgrades upgrade-all 2700 suites "npm run -s chaos -- upgrade --except $last_release"
 step nightly/faults chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
