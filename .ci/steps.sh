@@ -116,6 +116,7 @@ step release year-full 4800 one 'eval "$(compat-tests/containers/engine.sh)" && 
 overlap year-full s3
 step nightly/kafka moving 3600 suites '.ci/servers && npm run -s compat -- moving'
 step nightly/kafka differential-tls 900 one 'npm run -s differential -- tls'
+step nightly/kafka differential-variables 600 suites 'npm run -s differential -- variables'
 step nightly/kafka differential-3.9 900 suites 'npm run -s differential -- --release 3.9'
 # The seed is fixed, because others meet defects of java.util.regex, such as a lookbehind whose length overflows.
 step nightly/kafka differential-patterns 600 one 'npm run -s differential -- patterns --count 20000 --seed 1'

@@ -36,6 +36,7 @@ import { Report } from './report';
 import { servedBy, untilCoordinators, untilTogether } from './served';
 import { Side } from './side';
 import { compareTls } from './tls/run';
+import { compareVariables } from './variables/run';
 import { Walks } from './walk/walk';
 
 /** Scenarios that run in parallel: they mostly wait. */
@@ -315,6 +316,7 @@ const others = new Map([
   ['configs', compareConfigs],
   ['patterns', comparePatterns],
   ['tls', compareTls],
+  ['variables', compareVariables],
 ]);
 (
   others
