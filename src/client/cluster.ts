@@ -65,6 +65,8 @@ const keyOf = ({ host, port }: Address): string => `${host}:${port}`;
 export class Cluster {
   readonly #options: ClusterOptions;
   readonly #connections = new Map<string, Promise<ClientConnection>>();
+  /** One for each connection that is being opened. */
+  readonly #attempts = new Set<AbortController>();
   #view: ClusterView | null = null;
   /** Kept when the cached view is dropped: one of these brokers may outlive the bootstrap servers. */
   #brokers: ClusterView['brokers'] = [];
@@ -83,6 +85,16 @@ export class Cluster {
 
   constructor(options: ClusterOptions) {
     this.#options = options;
+  }
+
+  /** Another client with its own connections. It starts with what this one knows about the brokers. */
+  fork(): Cluster {
+    const other = new Cluster(this.#options);
+    other.#brokers = this.#brokers;
+    other.#isFound = this.#isFound;
+    other.#isDestroyed = this.#isDestroyed;
+    for (const [key, leftMs] of this.#leftMs) other.#leftMs.set(key, leftMs);
+    return other;
   }
 
   get timeoutMs(): number {
@@ -356,6 +368,7 @@ export class Cluster {
   /** Unlike `close`, also ends the operations in progress: they can no longer reconnect. */
   destroy(): void {
     this.#isDestroyed = true;
+    for (const attempt of this.#attempts) attempt.abort();
     void this.close();
   }
 
@@ -368,7 +381,11 @@ export class Cluster {
       if (this.#connections.get(key) === known) this.#connections.delete(key);
     }
     if (this.#isDestroyed) throw new BrokerConnectionError('CLOSED', 'The client is closed');
-    const opening = ClientConnection.open({ host, port }, this.#options);
+    const attempt = new AbortController();
+    this.#attempts.add(attempt);
+    const opening = ClientConnection.open({ host, port }, this.#options, attempt.signal).finally(() =>
+      this.#attempts.delete(attempt),
+    );
     this.#connections.set(key, opening);
     try {
       const connection = await opening;
@@ -385,6 +402,12 @@ export class Cluster {
 export function uuidText(uuid: string): string {
   return Buffer.from(uuid.replaceAll('-', ''), 'hex').toString('base64url');
 }
+
+/** The inverse of `uuidText`. */
+export const uuidOf = (text: string): string =>
+  Buffer.from(text, 'base64url')
+    .toString('hex')
+    .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 
 export function pause(durationMs: number): Promise<void> {
   return new Promise((over) => setTimeout(over, durationMs));

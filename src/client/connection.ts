@@ -55,8 +55,8 @@ export interface ConnectionOptions {
   readonly clientId: string;
   /** Timeout for connecting, and for a response unless the request allows more. */
   readonly timeoutMs: number;
-  /** Connects to an address; by default over the network. */
-  readonly dial?: (address: Address, timeoutMs: number) => Promise<ClientSocket>;
+  /** Connects to an address; by default over the network. The signal cancels the attempt. */
+  readonly dial?: (address: Address, timeoutMs: number, signal?: AbortSignal) => Promise<ClientSocket>;
   /** Authenticates each new connection. @throws AuthenticationError, BrokerConnectionError */
   readonly login?: (connection: ClientConnection) => Promise<void>;
   /** Determines why a broker dropped the connection before its first response. null: unknown. */
@@ -97,6 +97,7 @@ export class ClientConnection {
   #failure: BrokerConnectionError | null = null;
   /** The broker has responded to a request that requires authentication. */
   #isAccepted = false;
+  #isClosedByClient = false;
 
   private constructor(
     readonly address: Address,
@@ -111,18 +112,25 @@ export class ClientConnection {
     socket.on('close', () => this.#fail('CLOSED', 'the broker closed the connection'));
   }
 
-  /** @throws BrokerConnectionError, AuthenticationError */
-  static async open(address: Address, options: ConnectionOptions): Promise<ClientConnection> {
+  /** The signal cancels the attempt. @throws BrokerConnectionError, AuthenticationError */
+  static async open(
+    address: Address,
+    options: ConnectionOptions,
+    signal?: AbortSignal,
+  ): Promise<ClientConnection> {
     let connection: ClientConnection | null = null;
+    const close = (): void => connection?.close();
+    signal?.addEventListener('abort', close);
     try {
-      const socket = await (options.dial ?? dial)(address, options.timeoutMs);
+      const socket = await (options.dial ?? dial)(address, options.timeoutMs, signal);
       connection = new ClientConnection(address, socket, options);
+      if (signal?.aborted) close();
       await connection.#agree();
       await options.login?.(connection);
       return connection;
     } catch (error) {
-      connection?.close();
-      throw await explained(error, address, options);
+      close();
+      throw signal?.aborted ? error : await explained(error, address, options);
     }
   }
 
@@ -167,7 +175,7 @@ export class ClientConnection {
       this.#isAccepted = true;
       return response;
     } catch (error) {
-      throw await explained(error, this.address, this.#options);
+      throw this.#isClosedByClient ? error : await explained(error, this.address, this.#options);
     }
   }
 
@@ -194,6 +202,7 @@ export class ClientConnection {
 
   /** Written requests are still flushed; those awaiting a response fail. */
   close(): void {
+    this.#isClosedByClient = true;
     this.#failure ??= new BrokerConnectionError('CLOSED', `${this.#at}: the connection is closed`);
     this.#failWaiting(this.#failure);
     this.#socket.destroySoon();
@@ -328,8 +337,8 @@ function versionOfResponse(apiKey: number, frame: Buffer, version: number): numb
   return frame.readInt16BE(4) === ErrorCode.UNSUPPORTED_VERSION ? 0 : version;
 }
 
-const dial = ({ host, port }: Address, timeoutMs: number): Promise<ClientSocket> =>
-  whenConnected(connect({ host, port }), 'connect', { host, port }, timeoutMs);
+const dial = ({ host, port }: Address, timeoutMs: number, signal?: AbortSignal): Promise<ClientSocket> =>
+  whenConnected(connect({ host, port }), 'connect', { host, port }, timeoutMs, signal);
 
 /** Waits until the socket emits `event`. @throws BrokerConnectionError, AuthenticationError */
 export function whenConnected<S extends Socket>(
@@ -337,13 +346,17 @@ export function whenConnected<S extends Socket>(
   event: 'connect' | 'secureConnect',
   { host, port }: Address,
   timeoutMs: number,
+  signal?: AbortSignal,
 ): Promise<S> {
   return new Promise((resolve, reject) => {
     const at = addressText({ host, port });
-    const timer = setTimeout(() => {
+    const giveUp = (reason: string): void => {
+      clearTimeout(timer);
       socket.destroy();
-      reject(new BrokerConnectionError('UNREACHABLE', `Cannot reach ${at}: timed out after ${timeoutMs} ms`));
-    }, timeoutMs);
+      reject(new BrokerConnectionError('UNREACHABLE', `Cannot reach ${at}: ${reason}`));
+    };
+    const timer = setTimeout(giveUp, timeoutMs, `timed out after ${timeoutMs} ms`);
+    signal?.addEventListener('abort', () => giveUp('the client is closed'));
     const failed = (error: NodeJS.ErrnoException): void => {
       clearTimeout(timer);
       const code = isUnknownHost(error) ? 'UNKNOWN_HOST' : 'UNREACHABLE';

@@ -62,12 +62,13 @@ export async function tlsOf(settings: ClientSettings): Promise<TlsSettings> {
 
 const secureDial =
   (settings: TlsSettings): NonNullable<ClientSecurity['dial']> =>
-  (address, timeoutMs) =>
+  (address, timeoutMs, signal) =>
     whenConnected(
       connectSecurely(settings, address, () => {}),
       'secureConnect',
       address,
       timeoutMs,
+      signal,
     );
 
 const NONCE_BYTES = 24;

@@ -92,6 +92,7 @@ export class RegistryClient {
   readonly #agents = new Map<string, Agent>();
   /** The index of the address that responded last. */
   #current = 0;
+  #isClosed = false;
 
   constructor(private readonly options: RegistryOptions) {}
 
@@ -208,7 +209,9 @@ export class RegistryClient {
     throw new RegistryError(`Cannot reach the schema registry at ${failures.join('; ')}`);
   }
 
+  /** Also ends the requests in progress. */
   close(): void {
+    this.#isClosed = true;
     for (const agent of this.#agents.values()) agent.destroy();
     this.#agents.clear();
   }
@@ -220,6 +223,7 @@ export class RegistryClient {
     const http = isSecure ? await import('node:https') : await import('node:http');
     const secure =
       isSecure && tls !== null ? (await import('../../host/node/secure-server')).clientOptions : null;
+    if (this.#isClosed) throw new RegistryError('The client of the schema registry is closed');
     let agent = this.#agents.get(url.protocol);
     if (agent === undefined) {
       // With a timeout the agent drops idle connections before the server does.

@@ -8,6 +8,7 @@ import { Reader } from '../../../src/client/consume/reader';
 import { ResponseError } from '../../../src/client/errors';
 import { Producer } from '../../../src/client/produce/producer';
 import { type Script, type ScriptedBroker, scriptedBroker } from '../../support/scripted-broker';
+import { waitUntil } from '../../support/wait';
 
 const open: { close(): Promise<void> }[] = [];
 afterEach(async () => {
@@ -414,4 +415,23 @@ test('a report on many topics waits once for an outage, and a later report waits
   expect(await secondsOfReport()).toBe(0);
   nowMs += 1_000;
   expect(await secondsOfReport()).toBe(3);
+});
+
+test('destroying a client ends its attempt to connect to a broker that does not respond', async () => {
+  const silent = await broker({ 18: () => null });
+  const diagnose = jest.fn(async () => null);
+  const bootstrap = [{ host: '127.0.0.1', port: silent.port }];
+  const cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 3_600_000, diagnose });
+  const connecting = cluster.any();
+  await waitUntil('the first request', () => silent.requests.length > 0);
+  cluster.destroy();
+  await expect(connecting).rejects.toMatchObject({ code: 'CLOSED' });
+  expect(diagnose).not.toHaveBeenCalled();
+});
+
+test('destroying a client ends its attempt to open a socket', async () => {
+  const cluster = clusterOf([(await broker({})).port]);
+  const connecting = cluster.any();
+  cluster.destroy();
+  await expect(connecting).rejects.toThrow('the client is closed');
 });

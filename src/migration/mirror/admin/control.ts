@@ -3,7 +3,7 @@
 import { DescribeConfigsRequest, DescribeConfigsResponse, ErrorCode } from '../../../../protocol';
 import { alterConfigs, describeConfigs, type Resource } from '../../../client/admin/configs';
 import { comparePartitions, type TopicPartition } from '../../../client/admin/offsets';
-import { type Cluster, uuidText } from '../../../client/cluster';
+import { type Cluster, uuidOf, uuidText } from '../../../client/cluster';
 import { BrokerConnectionError, check, ResponseError } from '../../../client/errors';
 import {
   MIRROR_RESOURCE_TYPE,
@@ -19,7 +19,6 @@ import {
   type SyncStatus,
   TOPIC_STATUS,
 } from '../../common/status';
-import { uuidOf } from '../../common/uuid';
 
 export interface MirroredPartition extends TopicPartition {
   /** null: no broker reports it. */

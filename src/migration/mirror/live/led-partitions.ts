@@ -5,11 +5,11 @@
 import { ErrorCode } from '../../../../protocol';
 import type { MirrorContext } from '../../../broker/mirrors';
 import type { Cluster, ClusterView } from '../../../client/cluster';
+import { uuidOf } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
 import { MIRROR_SOURCE_TOPIC_ID, MIRROR_STATE, mirrorPartitionKey } from '../../../config/mirror-config';
 import type { MirroredPartitionMetrics } from '../../../telemetry/mirrors';
 import type { PartitionStatus } from '../../common/status';
-import { uuidOf } from '../../common/uuid';
 import type { Change, Definition } from './definition';
 import { Fetcher } from './fetcher';
 import { PartitionCopy } from './partition-copy';

@@ -108,3 +108,11 @@ test('a schema is fetched once, with the references of its context', async () =>
   expect(schema.print('resolved', new Budget(1000))).toBe('[{"type":"fixed","name":"F","size":1}]');
   expect(urls).toEqual(['/schemas/ids/7?subject=%3A.c%3As', '/subjects/%3A.c%3Af/versions/2?deleted=true']);
 });
+
+test('a request does not move on to the next URL when the client is closed', async () => {
+  const silent = await serve(() => client.close());
+  const client: RegistryClient = await connect(
+    `${silent},${await serve((_, response) => response.end('[]'))}`,
+  );
+  await expect(client.subjects({})).rejects.toThrow('is closed');
+});

@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { commitOffsets, committedOffsets } from '../../../../src/client/admin/groups';
+import { uuidOf } from '../../../../src/client/cluster';
 import { offlineHost } from '../../../../src/data-dir/directory';
 import { storeDirectory } from '../../../../src/data-dir/location';
 import type { RecoveryStep } from '../../../../src/data-dir/recovery-plan';
 import { applyRecovery } from '../../../../src/data-dir/recovery-steps';
-import { uuidOf } from '../../../../src/migration/common/uuid';
 import { clockEpoch } from '../../../../src/partition/raft/recovered';
 import { useSites } from '../../../support/backup-sites';
 

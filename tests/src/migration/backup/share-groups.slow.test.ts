@@ -1,7 +1,7 @@
 import { ShareFetchRequest, ShareFetchResponse } from '../../../../protocol';
 import { moveShareGroup, shareOffsets } from '../../../../src/client/admin/share-groups';
 import type { Cluster } from '../../../../src/client/cluster';
-import { uuidOf } from '../../../../src/migration/common/uuid';
+import { uuidOf } from '../../../../src/client/cluster';
 import { useSites } from '../../../support/backup-sites';
 import { waitUntil } from '../../../support/wait';
 
