@@ -19,6 +19,7 @@ import {
 import { kafkaGoSuite } from './kafka-go/suite';
 import { kafkaJavascriptSuite } from './kafka-javascript/suite';
 import { kafkaPythonSuite } from './kafka-python/suite';
+import { consumerEventsSuite } from './kafka-tools/consumer-events';
 import { adminKafkaToolsSuite, kafkaToolsSuite, securedKafkaToolsSuite } from './kafka-tools/suite';
 import { kafkajsSuite } from './kafkajs/suite';
 import { kcatSuite } from './kcat/suite';
@@ -67,6 +68,7 @@ const suites: readonly Suite[] = [
   prometheusSuite,
   securedKafkaToolsSuite,
   adminKafkaToolsSuite,
+  consumerEventsSuite,
   securitySuite,
   testingSuite,
   standaloneSuite,

@@ -1,9 +1,7 @@
 /** The topics of `pyralog start --demo`, and its clients, which run until the process exits. This is a bundle of its own. */
 import type { NewRecord } from '../../protocol/batch';
-import { committedOffsets } from '../client/admin/groups';
 import { Cluster, type ClusterOptions, pause } from '../client/cluster';
-import { GroupMember } from '../client/consume/group-member';
-import { Reader } from '../client/consume/reader';
+import { PollingConsumer } from '../client/consume/polling-consumer';
 import { Producer } from '../client/produce/producer';
 import type { Logger } from '../telemetry/logger';
 import { ORDER_SCHEMA, ORDER_SCHEMA_ID, order, stockChange } from './shop';
@@ -83,31 +81,25 @@ function producerOf(topic: string, recordOf: (index: number, timestamp: number) 
   };
 }
 
-function consumerOf(group: string, pollRecordsMax: number): Client {
+export function consumerOf(group: string, pollRecordsMax: number): Client {
   const limits = { pollRecordsMax, batchSizeBytesMax: 16 * 1024 * 1024, headersMax: 1_000 };
   return async (cluster) => {
-    const member = new GroupMember(cluster, group, [ORDERS]);
+    const consumer = await PollingConsumer.open(cluster, {
+      topics: [await cluster.topic(ORDERS, false, [])],
+      group,
+      offsetReset: 'earliest',
+      resetsInvalidOffsets: true,
+      isAutoCommit: true,
+      backgroundCommitMs: 0,
+      reader: { isolation: 'read_committed', waitMs: 0, limits },
+    });
     try {
       for (;;) {
-        // Without the topic, the member would get no partitions and never notice its return.
-        await cluster.topic(ORDERS, false);
-        const partitions = (await member.join()).flatMap((assigned) => assigned.partitions);
-        const committed = (await committedOffsets(cluster, group)).filter(({ topic }) => topic === ORDERS);
-        const positions = partitions.map((partition) => ({
-          topic: ORDERS,
-          partition,
-          offset: committed.find((each) => each.partition === partition)?.offset ?? 0,
-          endOffset: null,
-        }));
-        const reader = new Reader(cluster, positions, { isolation: 'read_committed', waitMs: 0, limits });
-        while (await member.heartbeat()) {
-          await reader.poll();
-          await member.commit(reader.positions);
-          await pause(POLL_INTERVAL_MS);
-        }
+        consumer.advance(await consumer.poll());
+        await pause(POLL_INTERVAL_MS);
       }
     } finally {
-      await member.leave();
+      await consumer.close(TIMEOUT_MS);
     }
   };
 }

@@ -1,22 +1,21 @@
 /** Consumes topics indefinitely, standalone or as a group member, across broker restarts. */
 
 import type { Point } from '../../client/admin/points';
-import { type Cluster, pause } from '../../client/cluster';
-import { type Assigned, GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/consume/group-member';
-import { Reader, type ReadRecord } from '../../client/consume/reader';
-import { ResponseError } from '../../client/errors';
-import { OutageRetry } from './outage-retry';
+import type { Cluster, Topic } from '../../client/cluster';
+import type { TopicFilter } from '../../client/consume/managed-consumer';
+import { PollingConsumer } from '../../client/consume/polling-consumer';
+import type { ReadRecord } from '../../client/consume/reader';
+import { isOutage, OutageRetry } from './outage-retry';
 import { tell } from './output';
 import { readersOfOutput } from './pipe-readers';
-import { ELECTION_WAIT_MS, StartPositions } from './start-positions';
 import { chosenPartitions } from './topic';
 
 export interface Consuming {
-  readonly topics: readonly string[];
+  readonly topics: readonly string[] | TopicFilter;
   /** For example `0,2,5-7`; all by default. */
   readonly partitions: string | undefined;
-  /** Start position. In a group it applies only to partitions without a committed offset. */
-  readonly point: Point;
+  /** Start position. In a group it applies only to partitions without a committed offset; `none` makes those an error. */
+  readonly point: Point | 'none';
   /** Stop at the current end offsets. */
   readonly endsAtEnd: boolean;
   readonly isolation: 'read_committed' | 'read_uncommitted';
@@ -27,14 +26,22 @@ export interface Consuming {
   readonly commits?: boolean;
   /** Whether the broker may auto-create a missing topic; false by default. */
   readonly createsTopics?: boolean;
+  /** Whether to wait for a topic that is deleted later; false by default. */
+  readonly waitsForTopics?: boolean;
+  /** How often to look for new topics and partitions. */
+  readonly metadataAgeMsMax?: number;
 }
 
 /** Outputs records. false: the output was closed after only some of them. */
 export type Show = (records: readonly ReadRecord[]) => Promise<boolean>;
 
-/** Limit for one poll, and therefore for the delay until an interrupt is noticed. */
+/** Limit for one poll, and therefore for the delay until a closed pipe is noticed. */
 const POLL_MS = 500;
-const COMMIT_INTERVAL_MS = 5_000;
+/** After an interrupt, the output and then the commit get this long, so that the command ends within two seconds. */
+const SHOW_GRACE_MS = 300;
+const CLOSE_GRACE_MS = 1_200;
+/** An outage that is already known gets no second timeout. */
+const OUTAGE_CLOSE_MS = 3_000;
 
 /** What a loop needs to know about its end. */
 type Stop = Pick<Ending, 'begin' | 'isReached' | 'pollMs' | 'stop' | 'take' | 'unlessStopped'>;
@@ -92,12 +99,24 @@ export class Ending {
     this.#lastMs = performance.now();
   }
 
-  /** null: `stop` came first. The work then continues until its client is destroyed. Calls must not overlap. */
-  async unlessStopped<T>(work: () => Promise<T>): Promise<T | null> {
-    if (this.#isStopped) return null;
+  /**
+   * Calls must not overlap.
+   *
+   * @param graceMs  How long the work may go on after `stop`.
+   * @returns  null if it took longer. The work then continues until its client is destroyed.
+   */
+  async unlessStopped<T>(work: () => Promise<T>, graceMs = 0): Promise<T | null> {
+    if (this.#isStopped && graceMs === 0) return null;
+    let timer: NodeJS.Timeout | undefined;
     return new Promise<T | null>((resolve, reject) => {
-      this.#onStop = () => resolve(null);
+      this.#onStop = () => {
+        timer ??= setTimeout(resolve, graceMs, null);
+      };
+      if (this.#isStopped) this.#onStop();
       work().then(resolve, reject);
+    }).finally(() => {
+      this.#onStop = null;
+      clearTimeout(timer);
     });
   }
 
@@ -120,7 +139,7 @@ export class Ending {
       stop: this.stop,
       begin: () => this.begin(),
       take: (records) => records,
-      unlessStopped: (work) => this.unlessStopped(work),
+      unlessStopped: (work, graceMs) => this.unlessStopped(work, graceMs),
     };
   }
 
@@ -136,171 +155,48 @@ export async function consumeRecords(
   show: Show,
   ending: Stop,
 ): Promise<void> {
-  if (what.group === null || what.isDryRun) await consumeAlone(cluster, what, show, ending);
-  else await consumeInGroup(cluster, what, what.group, show, ending);
-}
-
-async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, ending: Stop): Promise<void> {
-  const { createsTopics, endsAtEnd, isolation, partitions, topics } = what;
-  const chosen = [];
-  for (const name of topics) {
-    const topic = await ending.unlessStopped(() => cluster.topic(name, createsTopics, []));
-    if (topic === null) return;
-    chosen.push({ topic: name, partitions: chosenPartitions(topic, '--partitions', partitions) });
-  }
-  const starts = new StartPositions(cluster, what, chosen);
-  const positions = await ending.unlessStopped(() => starts.find());
-  if (positions === null) return;
-  await cluster.describe(topics);
-  ending.begin();
-  const reader = new Reader(cluster, positions, { isolation, waitMs: ending.pollMs });
-  const retry = new OutageRetry(maxWaitOf(cluster, what));
-  const pollReader = pollerOf(reader);
-  const poll = async (): Promise<readonly ReadRecord[]> => {
-    for (const position of await starts.find()) reader.add(position);
-    if (reader.positions.length === 0) await pause(ending.pollMs);
-    return pollReader();
-  };
-  while (!ending.isReached && !(endsAtEnd && reader.isAtEnd)) {
-    const records = await retry.attempt(() => ending.unlessStopped(poll));
-    if (!(await show(ending.take(records ?? [])))) ending.stop();
-  }
-}
-
-/** Polls wait for a partition that has lost its leader. The user is told when nothing else is left to read. */
-function pollerOf(reader: Reader): () => Promise<readonly ReadRecord[]> {
-  let warnAtMs = performance.now() + ELECTION_WAIT_MS;
-  return async () => {
-    const records = await reader.poll();
-    const { outage } = reader;
-    if (outage === null) warnAtMs = performance.now() + ELECTION_WAIT_MS;
-    else if (performance.now() >= warnAtMs) {
-      warnAtMs = Number.POSITIVE_INFINITY;
-      tell(`pyralog: ${outage.message}; waiting for it\n`);
-    }
-    return records;
-  };
-}
-
-/** A consumer that follows the log waits for its brokers indefinitely. */
-const maxWaitOf = (cluster: Cluster, { endsAtEnd }: Consuming): number =>
-  endsAtEnd ? cluster.timeoutMs : Number.POSITIVE_INFINITY;
-
-async function consumeInGroup(
-  cluster: Cluster,
-  what: Consuming,
-  group: string,
-  show: Show,
-  ending: Stop,
-): Promise<void> {
-  const { createsTopics, endsAtEnd, isolation, topics } = what;
-  // A consumer that cannot reach the end fails before it makes the group rebalance.
-  const needed = endsAtEnd ? undefined : [];
-  for (const name of topics) await ending.unlessStopped(() => cluster.topic(name, createsTopics, needed));
-  const member = new GroupMember(cluster, group, topics);
-  const retry = new OutageRetry(maxWaitOf(cluster, what));
-  const printed: Printed = new Map();
-  let isStoppedInOutage = false;
-  const readOnce = async (): Promise<Outcome> => {
-    const assigned = await ending.unlessStopped(() => member.join());
-    if (assigned === null) {
-      isStoppedInOutage = retry.isWaiting;
-      await member.cancelJoin();
-      return 'done';
-    }
-    forgetUnassigned(printed, assigned);
-    const starts = new StartPositions(cluster, what, assigned);
-    const reader = new Reader(cluster, [], { isolation, waitMs: ending.pollMs });
-    const addPositions = async (): Promise<void> => {
-      for (const position of (await ending.unlessStopped(() => starts.find())) ?? []) {
-        const { partition, topic } = position;
-        // This skips records that were printed but not committed before an outage.
-        const offset = Math.max(position.offset, printed.get(`${topic} ${partition}`)?.offset ?? 0);
-        // Commit even if nothing was read, so that the next member starts here and not at a later end offset.
-        printed.set(`${topic} ${partition}`, { topic, partition, offset });
-        reader.add({ ...position, offset });
-      }
-    };
-    await addPositions();
-    retry.found();
-    await cluster.describe(topics);
-    ending.begin();
-    // The error of one partition is no reason to join again, because the others may still be readable.
-    const fetching = new OutageRetry(maxWaitOf(cluster, what), { waitsForBrokers: false });
-    const pollReader = pollerOf(reader);
-    const poll = async (): Promise<readonly ReadRecord[]> => {
-      await addPositions();
-      return pollReader();
-    };
-    return readGeneration(member, reader, () => fetching.attempt(poll), what, show, ending, printed);
-  };
+  const consumer = await ending.unlessStopped(() => open(cluster, what, ending));
+  if (consumer === null) return;
+  // A consumer that follows the log waits for its brokers indefinitely.
+  const retry = new OutageRetry(what.endsAtEnd ? cluster.timeoutMs : Number.POSITIVE_INFINITY);
+  let commitFailure: Error | null;
   try {
-    let outcome: Outcome = 'rejoin';
-    while (!ending.isReached && outcome === 'rejoin') outcome = (await retry.attempt(readOnce)) ?? 'rejoin';
-    if (typeof outcome === 'object') throw outcome.error;
+    while (!ending.isReached && !consumer.isAtEnd) {
+      const polled = await ending.unlessStopped(() => retry.attempt(() => consumer.poll()));
+      const records = ending.take(polled ?? []);
+      if (!(await ending.unlessStopped(() => show(records), SHOW_GRACE_MS))) break;
+      if (polled !== null) consumer.advance(records);
+    }
   } finally {
-    // An unreachable broker removes the member after the session timeout.
-    if (!retry.isWaiting && !isStoppedInOutage) await member.leave();
+    // The commit gives up first, and so reports its own error.
+    const closing = consumer.close(retry.isWaiting ? OUTAGE_CLOSE_MS : cluster.timeoutMs + POLL_MS);
+    await ending.unlessStopped(() => closing, CLOSE_GRACE_MS);
+    consumer.destroy();
+    commitFailure = await closing;
   }
+  if (commitFailure === null) return;
+  if (!isOutage(commitFailure) || (what.endsAtEnd && !ending.isReached)) throw commitFailure;
+  tell(`pyralog: the last offsets were not committed: ${commitFailure.message}\n`);
 }
 
-/** Uncommitted offsets just past the printed records, by topic and partition. */
-type Printed = Map<string, { readonly topic: string; readonly partition: number; readonly offset: number }>;
-
-/** Partitions that now belong to another member are left to that member. */
-function forgetUnassigned(printed: Printed, assigned: readonly Assigned[]): void {
-  const keys = new Set(
-    assigned.flatMap(({ partitions, topic }) => partitions.map((index) => `${topic} ${index}`)),
-  );
-  for (const key of printed.keys()) if (!keys.has(key)) printed.delete(key);
-}
-
-/** An error is final: the fetches have used up their retries. */
-type Outcome = 'rejoin' | 'done' | { readonly error: ResponseError };
-
-/** Reads until the generation ends, all is done or a poll fails, and commits the printed records. */
-async function readGeneration(
-  member: GroupMember,
-  reader: Reader,
-  poll: () => Promise<readonly ReadRecord[] | null>,
-  { commits = true, endsAtEnd }: Consuming,
-  show: Show,
-  ending: Stop,
-  printed: Printed,
-): Promise<Outcome> {
-  const commit = async (): Promise<void> => {
-    if (!commits) return;
-    await member.commit([...printed.values()]);
-    printed.clear();
-  };
-  let heartbeatAtMs = performance.now() + HEARTBEAT_INTERVAL_MS;
-  let commitAtMs = performance.now() + COMMIT_INTERVAL_MS;
-  // A member without partitions waits in case other members release some.
-  while (!ending.isReached && !(endsAtEnd && reader.isAtEnd)) {
-    let records: readonly ReadRecord[];
-    try {
-      records = ending.take((await poll()) ?? []);
-    } catch (error) {
-      if (!(error instanceof ResponseError)) throw error;
-      // The fetch's error is the one to report. Without the commit, the next member only repeats some records.
-      await commit().catch(() => {});
-      return { error };
-    }
-    if (await show(records)) {
-      for (const { topic, partition, offset } of records)
-        printed.set(`${topic} ${partition}`, { topic, partition, offset: offset + 1 });
-    } else ending.stop();
-    if (reader.positions.length === 0) await pause(POLL_MS);
-    if (performance.now() >= commitAtMs) {
-      await commit();
-      commitAtMs = performance.now() + COMMIT_INTERVAL_MS;
-    }
-    if (performance.now() < heartbeatAtMs) continue;
-    heartbeatAtMs = performance.now() + HEARTBEAT_INTERVAL_MS;
-    if (await member.heartbeat()) continue;
-    await commit();
-    return 'rejoin';
+async function open(cluster: Cluster, what: Consuming, ending: Stop): Promise<PollingConsumer> {
+  const { commits = true, createsTopics, isDryRun, isolation, point, topics } = what;
+  const listed: Topic[] = [];
+  let partitions: readonly number[] | undefined;
+  for (const name of typeof topics === 'function' ? [] : topics) {
+    listed.push(await cluster.topic(name, createsTopics, []));
+    if (what.partitions !== undefined)
+      partitions = chosenPartitions(listed.at(-1)!, '--partitions', what.partitions);
   }
-  await commit();
-  return 'done';
+  return PollingConsumer.open(cluster, {
+    ...what,
+    topics: typeof topics === 'function' ? topics : listed,
+    partitions,
+    joins: !isDryRun,
+    isAutoCommit: commits,
+    offsetReset: point,
+    reader: { isolation, waitMs: ending.pollMs },
+    warn: (message) => tell(`pyralog: ${message}\n`),
+    onPositions: () => ending.begin(),
+  });
 }

@@ -33,6 +33,17 @@ async function isCompacted(cluster: Cluster, name: string): Promise<boolean | nu
   }
 }
 
+async function describeTable(cluster: Cluster, topic: string) {
+  const partitions = (await cluster.topic(topic)).partitions.map(({ index }) => ({
+    topic,
+    partition: index,
+  }));
+  return {
+    isCompacted: await isCompacted(cluster, topic),
+    isTrimmed: (await logRanges(cluster, partitions)).some(({ startOffset }) => startOffset > 0),
+  };
+}
+
 /** @param atMs  null: the current rows. */
 export async function printTable(
   cluster: Cluster,
@@ -41,17 +52,15 @@ export async function printTable(
   decoder: RecordDecoder | null,
   ending: Ending,
 ): Promise<void> {
-  const described = await ending.unlessStopped(() => cluster.topic(topic));
-  if (described === null) {
+  const about = await ending.unlessStopped(() => describeTable(cluster, topic));
+  if (about === null) {
     process.exitCode ||= ending.signalCode;
     return;
   }
-  const partitions = described.partitions.map(({ index }) => ({ topic, partition: index }));
   const sorter = new FileSorter(tmpdir(), SORT_SIZE_BYTES_MAX);
   const table = new TableFold(new SortingStore(sorter, ROWS_SIZE_BYTES_MAX), {
+    ...about,
     atMs,
-    isCompacted: await isCompacted(cluster, topic),
-    isTrimmed: (await logRanges(cluster, partitions)).some(({ startOffset }) => startOffset > 0),
     keyChangesSizeBytesMax: KEY_CHANGES_SIZE_BYTES_MAX,
   });
   try {

@@ -7,17 +7,12 @@ const PAUSE_MS = 250;
 
 export class OutageRetry {
   readonly #limitMs: number;
-  readonly #waitsForBrokers: boolean;
   #lostAtMs: number | null = null;
   /** One partition may keep failing while others make progress. */
   readonly #toldRefusals = new Set<string>();
 
-  /**
-   * @param limitMs  A longer outage ends the command.
-   * @param waitsForBrokers  false: only error responses are retried.
-   */
-  constructor(limitMs: number, { waitsForBrokers = true } = {}) {
-    this.#waitsForBrokers = waitsForBrokers;
+  /** @param limitMs  A longer outage ends the command. */
+  constructor(limitMs: number) {
     this.#limitMs = limitMs;
   }
 
@@ -26,19 +21,14 @@ export class OutageRetry {
     return this.#lostAtMs !== null;
   }
 
-  /** Marks the brokers as reachable again. Long-running work calls this itself. */
-  found(): void {
-    this.#lostAtMs = null;
-  }
-
   /** null: the brokers are unavailable, so retry. @throws  all other errors */
   async attempt<T>(work: () => Promise<T>): Promise<T | null> {
     try {
       const result = await work();
-      this.found();
+      this.#lostAtMs = null;
       return result;
     } catch (error) {
-      if (!(this.#waitsForBrokers && isLoss(error)) && !isRetriable(error)) throw error;
+      if (!isOutage(error)) throw error;
       const nowMs = performance.now();
       if (this.#lostAtMs === null && !this.#toldRefusals.has(error.message))
         tell(`pyralog: ${error.message}; waiting for it\n`);
@@ -50,6 +40,8 @@ export class OutageRetry {
     }
   }
 }
+
+export const isOutage = (error: unknown): error is Error => isLoss(error) || isRetriable(error);
 
 function isLoss(error: unknown): error is BrokerConnectionError {
   return error instanceof BrokerConnectionError && error.code !== 'UNSUPPORTED';

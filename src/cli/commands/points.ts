@@ -1,6 +1,6 @@
 /** Log positions as arguments: `start`, `end`, an offset, a record count from either end, or a time. */
 
-import { logRanges, offsetsForTimestamp } from '../../client/admin/offsets';
+import { logRanges } from '../../client/admin/offsets';
 import { locate, type Point, pointOf } from '../../client/admin/points';
 import type { Cluster, Topic } from '../../client/cluster';
 import { ArgumentError, tell } from './output';
@@ -22,24 +22,16 @@ export function parseTarget(text: string): Point {
   return point;
 }
 
-/** The offset of `point` in each partition, kept within its log. Leaves out the partitions that `lookUp` omits. */
+/** The offset of `point` in each partition, kept within its log. */
 export async function offsetsWithin(
   cluster: Cluster,
   { name: topic }: Topic,
   point: Point,
   indexes: readonly number[],
-  lookUp = offsetsForTimestamp,
 ): Promise<ReadonlyMap<number, number>> {
   const logs = await logRanges(
     cluster,
     indexes.map((partition) => ({ topic, partition })),
-    lookUp,
   );
   return new Map((await locate(cluster, logs, point)).map(({ offset, partition }) => [partition, offset]));
 }
-
-/** Where a consumer starts. An explicit offset stays as it is, so that the fetch reports one that is after the end. */
-export const offsetsAt: typeof offsetsWithin = async (cluster, topic, point, indexes, lookUp) =>
-  point.kind === 'offset'
-    ? new Map(indexes.map((index) => [index, point.offset]))
-    : offsetsWithin(cluster, topic, point, indexes, lookUp);

@@ -139,6 +139,7 @@ export async function commitOffsets(
   group: string,
   offsets: readonly OffsetToCommit[],
   { generationId, memberId }: GroupMembership = noMembership,
+  timeoutMs = cluster.timeoutMs,
 ): Promise<void> {
   const byTopic = new Map<
     string,
@@ -149,8 +150,8 @@ export async function commitOffsets(
     byTopic.set(topic, list);
     list.push({ partitionIndex: partition, committedOffset: offset, committedMetadata: metadata ?? '' });
   }
-  await cluster.retrying(async () => {
-    const connection = await cluster.coordinator(group);
+  const commit = async (): Promise<void> => {
+    const { connection } = await cluster.findCoordinator('group', group);
     const response = await connection.send(
       // From version 10 on topics are named by id.
       { request: OffsetCommitRequest, response: OffsetCommitResponse, versionMax: 9 },
@@ -168,7 +169,8 @@ export async function commitOffsets(
         check(errorCode, `Group ${group}, topic ${name}, partition ${partitionIndex}`, message);
       }
     }
-  });
+  };
+  await cluster.retrying(commit, undefined, timeoutMs);
 }
 
 export async function deleteGroup(cluster: Cluster, group: string): Promise<Result> {

@@ -17,7 +17,6 @@ import {
 } from '../../../protocol';
 import { commitOffsets, type GroupMembership, type OffsetToCommit } from '../admin/groups';
 import { type Cluster, pause } from '../cluster';
-import type { ClientConnection } from '../connection';
 import { check, ResponseError } from '../errors';
 
 export interface Assigned {
@@ -28,7 +27,6 @@ export interface Assigned {
 const ASSIGNOR = 'range';
 const SESSION_TIMEOUT_MS = 45_000;
 const REBALANCE_TIMEOUT_MS = 60_000;
-export const HEARTBEAT_INTERVAL_MS = 3_000;
 const FAILED_SYNC_PAUSE_MS = 500;
 /** Version of the consumer protocol for subscriptions and assignments; all clients can read it. */
 const SUBSCRIPTION_VERSION = 1;
@@ -46,10 +44,9 @@ export class GroupMember {
   readonly #cluster: Cluster;
   readonly #group: string;
   #topics: readonly string[];
-  #userData: Buffer | null = null;
+  #partitionCounts: ReadonlyMap<string, number> | null = null;
   #memberId = '';
   #generationId = -1;
-  #isCancelled = false;
 
   constructor(cluster: Cluster, group: string, topics: readonly string[]) {
     this.#cluster = cluster;
@@ -61,10 +58,10 @@ export class GroupMember {
     return { generationId: this.#generationId, memberId: this.#memberId };
   }
 
-  /** Takes effect with the next `join`. */
-  subscribe(topics: readonly string[], userData: Buffer | null): void {
-    this.#topics = topics;
-    this.#userData = userData;
+  /** Takes effect with the next `join`. The counts are those that the member knows of its topics. */
+  subscribe(partitionCounts: ReadonlyMap<string, number>): void {
+    this.#topics = [...partitionCounts.keys()];
+    this.#partitionCounts = partitionCounts;
   }
 
   /** Enters the next generation; resolves when it is assigned. @throws ResponseError, BrokerConnectionError */
@@ -93,12 +90,6 @@ export class GroupMember {
     }
   }
 
-  /** Makes this and all later joins fail. It closes the client's connections, because a join would block `leave`. */
-  cancelJoin(): Promise<void> {
-    this.#isCancelled = true;
-    return this.#cluster.close();
-  }
-
   /** false: the group is rebalancing, join again. */
   async heartbeat(): Promise<boolean> {
     return this.#cluster.retrying(async () => {
@@ -115,10 +106,10 @@ export class GroupMember {
   }
 
   /** false: too late, another member may own the partitions. */
-  async commit(offsets: readonly OffsetToCommit[]): Promise<boolean> {
+  async commit(offsets: readonly OffsetToCommit[], timeoutMs?: number): Promise<boolean> {
     if (offsets.length === 0 || this.#memberId === '') return true;
     try {
-      await commitOffsets(this.#cluster, this.#group, offsets, this.membership);
+      await commitOffsets(this.#cluster, this.#group, offsets, this.membership, timeoutMs);
       return true;
     } catch (error) {
       if (error instanceof ResponseError && rejoinCodes.has(error.errorCode)) return false;
@@ -144,17 +135,13 @@ export class GroupMember {
     this.#memberId = '';
   }
 
-  async #coordinatorForJoin(): Promise<ClientConnection> {
-    const connection = await this.#cluster.coordinator(this.#group);
-    if (this.#isCancelled) throw new Error(`Group ${this.#group}: the join was cancelled`);
-    return connection;
-  }
-
   /** null: the coordinator has assigned a member id, join again with it. */
   async #join(): Promise<Joined | null> {
-    const connection = await this.#coordinatorForJoin();
+    const connection = await this.#cluster.coordinator(this.#group);
+    // A coordinator rebalances when a member's metadata has changed, so the counts are part of it.
+    const userData = this.#partitionCounts && Buffer.from([...this.#partitionCounts.values()].join());
     const metadata = encodeConsumerProtocolSubscription(
-      { topics: this.#topics, userData: this.#userData, ownedPartitions: [] },
+      { topics: this.#topics, userData, ownedPartitions: [] },
       SUBSCRIPTION_VERSION,
     );
     const joined = await connection.send(
@@ -188,7 +175,7 @@ export class GroupMember {
     joined: Joined,
     assignments: readonly { readonly memberId: string; readonly assignment: Buffer }[],
   ): Promise<readonly Assigned[] | null> {
-    const connection = await this.#coordinatorForJoin();
+    const connection = await this.#cluster.coordinator(this.#group);
     const { errorCode, assignment } = await connection.send(
       { request: SyncGroupRequest, response: SyncGroupResponse },
       {
@@ -220,7 +207,13 @@ export class GroupMember {
         if (errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) check(errorCode, `Topic ${name}`);
       return described;
     });
-    const counts = new Map(view.map(({ name, partitions }) => [name, partitions.length]));
+    // This response may be older than what the member knows, and nothing would make the group rebalance again.
+    const counts = new Map(
+      view.map(({ name, partitions }) => [
+        name,
+        Math.max(partitions.length, this.#partitionCounts?.get(name) ?? 0),
+      ]),
+    );
     const byMember = assignRanges(members, counts);
     return members.map(({ memberId }) => ({
       memberId,

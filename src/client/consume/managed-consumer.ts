@@ -1,65 +1,79 @@
 /**
- * A consumer that stays in its group between reads: it heartbeats and rejoins in the background. It keeps positions
- * and no records, so an idle one takes little memory.
+ * The consumer behind every front end. It follows the changes of its topics, keeps its place in a group, finds positions and
+ * commits them. It keeps no records, so an idle one takes little memory.
  */
 import { ErrorCode } from '../../../protocol';
-import { PatternTooExpensiveError } from '../../text/regex/backtracking';
-import { matchForOneTurn, type Pattern } from '../../text/regex/re2';
 import { type CommittedOffset, commitOffsets, committedOffsets, type OffsetToCommit } from '../admin/groups';
 import {
   earliestTimestamp,
   endOffsets,
   latestTimestamp,
-  logRanges,
   offsetsByKey,
-  offsetsForTimestamp,
   partitionKey,
   partitionName,
   partitionsWhere,
   type TopicPartition,
 } from '../admin/offsets';
-import { locate } from '../admin/points';
-import { type Cluster, isOffline, pause } from '../cluster';
-import { check, ResponseError } from '../errors';
+import { type Cluster, isOffline, pause, type Topic, uuidOf } from '../cluster';
+import { BrokerConnectionError, check, ResponseError } from '../errors';
+import { Assignment, type PartitionOffset } from './assignment';
+import { ConsumerStateError, isUnknownTopic, NoOffsetError } from './consumer-errors';
 import { GroupMember } from './group-member';
-
-export class ConsumerStateError extends Error {
-  override readonly name = 'ConsumerStateError';
-
-  constructor(
-    readonly code: 'CLOSED' | 'ILLEGAL_STATE',
-    message: string,
-  ) {
-    super(message);
-  }
-}
+import { offsetsAt, type Start, startsOf } from './start-offsets';
+import { type TopicChange, WatchedTopics } from './watched-topics';
 
 export interface ManagedConsumerOptions {
-  readonly group: string;
-  readonly offsetReset: 'earliest' | 'latest' | 'none';
+  /** Its committed offsets are the first positions. */
+  readonly group: string | null;
+  /** false: a subscription takes all partitions without joining the group. True by default if there is a group. */
+  readonly joins?: boolean;
+  /** Without joining, a subscription takes only these partitions of each topic. */
+  readonly partitions?: readonly number[] | undefined;
+  /** For partitions without a committed offset. Unless it is `none`, one that is created later is read from its start. */
+  readonly offsetReset: Start | 'none';
   readonly isAutoCommit: boolean;
   /** How often a subscription looks for new topics and partitions. */
   readonly metadataAgeMsMax: number;
+  /**
+   * For a caller that reads continuously and advances the positions only after processing the records. Its positions are
+   * committed in the background at this interval, and it keeps its partitions until it takes the next snapshot. Other
+   * callers may be away for long, so their consumer rejoins in the background, and commits when they return.
+   */
+  readonly backgroundCommitMs?: number;
+  onTopicChange?(change: TopicChange): void;
+  /** Receives the failures of automatic commits and of background work. */
+  onError?(error: Error): void;
 }
 
-/** A pattern is compiled for each use, because a compiled one may grow to megabytes. */
-export type Subscription = readonly string[] | (() => Pattern);
+/** Chooses among all topics of the cluster. */
+export type TopicFilter = (topics: readonly Topic[]) => readonly Topic[] | Promise<readonly Topic[]>;
+export type Subscription = readonly string[] | TopicFilter;
 
-export interface PartitionOffset extends TopicPartition {
-  readonly offset: number;
-}
-
-/** The positions at one moment. They are stale after a seek, a rebalance or another read. */
+/** The positions at one moment. They are stale after a seek, a rebalance or a change of the topics. */
 export interface Snapshot {
-  readonly positions: readonly PartitionOffset[];
+  /** The topic id makes a broker reject the position for another topic of the same name. */
+  readonly positions: readonly (PartitionOffset & { readonly topicId?: string })[];
+  /** Assigned partitions that have no position until they get a leader. */
+  readonly leaderless: readonly TopicPartition[];
+  /** Assigned partitions that the last Metadata response lacked. */
+  readonly missing: readonly TopicPartition[];
   isStale(): boolean;
+  /** Moves the consumer past records that were read. */
+  advance(positions: readonly PartitionOffset[]): void;
 }
 
-/** Another member's join waits for the next heartbeat. */
-const HEARTBEAT_MS = 1_000;
+export const METADATA_AGE_MS_MAX = 5_000;
+export const AUTO_COMMIT_MS = 5_000;
+/** A position such as the end is looked up directly after an election, as in a new topic, so that no record is missed. */
+export const ELECTION_WAIT_MS = 2_000;
+const ELECTION_POLL_MS = 20;
 const LOOK_UP_MS = 250;
 const FAILED_LOOK_UP_MS = 2_000;
-const AUTO_COMMIT_MS = 5_000;
+/** Another member's join waits for the next heartbeat. */
+const HEARTBEAT_MS = 1_000;
+const RETRY_PAUSE_MS = 100;
+/** Heartbeats and reads wait behind a periodic commit, and the next one makes up for its failure. */
+const PERIODIC_COMMIT_TIMEOUT_MS = 3_000;
 const CLOSE_TIMEOUT_MS = 5_000;
 
 export class ManagedConsumer {
@@ -68,52 +82,61 @@ export class ManagedConsumer {
   /** For the caller's fetches. */
   readonly fetcher: Cluster;
   readonly #options: ManagedConsumerOptions;
-  readonly #member: GroupMember;
+  readonly #member: GroupMember | null;
+  readonly #topics: WatchedTopics;
+  readonly #assigned = new Assignment();
   #subscription: Subscription | null = null;
-  /** The subscribed topics with their partition counts, as of the last join. */
-  #topics: ReadonlyMap<string, number> = new Map();
-  /** By `partitionKey`. A null offset is not known yet. */
-  #assigned = new Map<string, TopicPartition & { offset: number | null }>();
+  /** The membership and the partition counts for which the partitions were assigned. */
+  #assignedFor = { memberId: '', generationId: -1, counts: '' };
   #version = 0;
   #needsJoin = false;
   #isJoining = false;
   #isClosed = false;
-  #describedMs = 0;
+  /** null: not since the subscription or assignment changed. */
+  #describedMs: number | null = null;
   #committedMs = performance.now();
+  /** null while no position waits for a leader. */
+  #electionEndMs: number | null = null;
   #timer: NodeJS.Timeout | null = null;
   #lookUpTimer: NodeJS.Timeout | null = null;
   /** Operations run one at a time. */
   #last: Promise<unknown> = Promise.resolve();
 
-  /** Takes ownership of two clients. */
+  /** Takes ownership of two clients. They may be the same one if the consumer joins no group. */
   constructor(control: Cluster, fetcher: Cluster, options: ManagedConsumerOptions) {
+    const { group, joins = true } = options;
     this.#control = control;
     this.fetcher = fetcher;
     this.#options = options;
-    this.#member = new GroupMember(control, options.group, []);
+    this.#member = group !== null && joins ? new GroupMember(control, group, []) : null;
+    this.#topics = new WatchedTopics(control.timeoutMs);
   }
 
-  /** For a pattern, the topics that matched at the last join. */
+  /** For a pattern, the topics that matched when the consumer last looked. */
   get topics(): readonly string[] {
-    return Array.isArray(this.#subscription) ? this.#subscription : [...this.#topics.keys()];
+    if (typeof this.#subscription !== 'function') return this.#subscription ?? [];
+    return [...this.#topics.partitionCounts.keys()].filter((topic) => this.#exists({ topic, partition: 0 }));
   }
 
   get assignment(): readonly TopicPartition[] {
-    return [...this.#assigned.values()].map(({ partition, topic }) => ({ topic, partition }));
+    return this.#assigned.partitions.filter((one) => this.#exists(one));
   }
 
   /** Whether `snapshot` will wait for the group. */
   get needsJoin(): boolean {
-    return this.#needsJoin;
+    return this.#needsJoin && this.#member !== null;
   }
 
-  /** The consumer joins its group when it first needs positions. */
-  subscribe(subscription: Subscription): Promise<void> {
+  /**
+   * The consumer joins its group when it first needs positions.
+   *
+   * @param described  The topics, if the caller has already seen them.
+   */
+  subscribe(subscription: Subscription, described?: readonly Topic[]): Promise<void> {
     return this.#run(async () => {
-      if (this.#subscription === null && this.#assigned.size > 0) throw exclusive();
-      this.#subscription = subscription;
-      this.#needsJoin = true;
-      this.#version++;
+      if (this.#subscription === null && this.#assigned.partitions.length > 0) throw exclusive();
+      this.#watch(subscription);
+      if (described !== undefined) this.#topics.update(described, performance.now());
     });
   }
 
@@ -121,11 +144,9 @@ export class ManagedConsumer {
   unsubscribe(): Promise<void> {
     return this.#run(async () => {
       await this.#autoCommit();
-      await this.#member.leave();
-      this.#subscription = null;
-      this.#topics = new Map();
-      this.#needsJoin = false;
-      this.#setAssigned([], false);
+      await this.#member?.leave();
+      this.#assigned.replace([], 'none', () => false);
+      this.#watch(null);
     });
   }
 
@@ -134,7 +155,8 @@ export class ManagedConsumer {
     return this.#run(async () => {
       if (this.#subscription !== null) throw exclusive();
       await this.#autoCommit();
-      this.#setAssigned(partitions, true);
+      this.#assigned.replace(partitions, 'all', () => false);
+      this.#watch(null);
     });
   }
 
@@ -144,8 +166,7 @@ export class ManagedConsumer {
     times: readonly (TopicPartition & { timestamp: number })[],
   ): Promise<void> {
     return this.#run(async () => {
-      await this.#joinIfNeeded();
-      this.#checkAssigned([...offsets, ...times]);
+      await this.#prepareSeek([...offsets, ...times]);
       const targets = [...offsets];
       for (const { timestamp, ...partition } of times)
         targets.push(...(await offsetsAt(this.#control, [partition], timestamp)));
@@ -156,8 +177,7 @@ export class ManagedConsumer {
   /** An empty list stands for all assigned partitions. */
   seekTo(end: 'earliest' | 'latest', partitions: readonly TopicPartition[]): Promise<void> {
     return this.#run(async () => {
-      await this.#joinIfNeeded();
-      this.#checkAssigned(partitions);
+      await this.#prepareSeek(partitions);
       const targets = partitions.length === 0 ? this.assignment : partitions;
       this.#move(
         await offsetsAt(this.#control, targets, end === 'earliest' ? earliestTimestamp : latestTimestamp),
@@ -168,71 +188,100 @@ export class ManagedConsumer {
   /** null: the current positions. */
   commit(offsets: readonly OffsetToCommit[] | null): Promise<void> {
     return this.#run(async () => {
-      if (offsets !== null) await this.#joinIfNeeded();
-      if (await this.#commit(offsets ?? this.#positions())) return;
+      await (offsets === null ? this.#refresh() : this.#joinIfNeeded());
+      if (await this.#commit(offsets ?? this.#assigned.positions.filter((one) => this.#exists(one)))) return;
       throw new ConsumerStateError('ILLEGAL_STATE', 'The group has rebalanced; read again before you commit');
     });
   }
 
   committed(): Promise<readonly CommittedOffset[]> {
-    return this.#run(() => committedOffsets(this.#control, this.#options.group));
+    return this.#run(() => this.#committed());
   }
 
   /** Starts a read. With automatic commits, this acknowledges the records of earlier reads. */
   snapshot(): Promise<Snapshot> {
     return this.#run(async () => {
-      if (this.#subscription === null && this.#assigned.size === 0)
+      if (this.#subscription === null && this.#assigned.partitions.length === 0)
         throw new ConsumerStateError('ILLEGAL_STATE', 'The consumer has no subscription and no assignment');
-      if (performance.now() - this.#committedMs >= AUTO_COMMIT_MS) await this.#autoCommit();
+      if (!this.#isContinuous) await this.#commitIfDue();
       await this.#joinIfNeeded();
-      await this.#findPositions();
+      if (this.#subscription === null) await this.#refreshIfDue();
+      await this.#control.retrying(() => this.#findPositions());
       const version = this.#version;
-      return { positions: this.#positions(), isStale: () => version !== this.#version };
+      return {
+        positions: this.#assigned.positions.flatMap((position) => {
+          const id = this.#topics.idOf(position);
+          if (id !== null) return { ...position, topicId: uuidOf(id) };
+          return this.#exists(position) ? position : [];
+        }),
+        leaderless: this.#unpositioned(),
+        missing: this.#assigned.partitions.filter((one) => !this.#exists(one)),
+        isStale: () => version !== this.#version || this.#needsJoin,
+        advance: this.#assigned.mover(),
+      };
     });
   }
 
-  /** Ends a read whose snapshot is not stale. */
-  advance(positions: readonly PartitionOffset[]): void {
-    this.#move(positions);
-  }
-
-  /** Returns whether a read that failed with this error may succeed with a new snapshot. */
+  /** Returns whether a read that failed with this error may succeed, with a new snapshot if the last one is stale. */
   async maybeRecover(error: unknown): Promise<boolean> {
     if (this.#isClosed) throw closed();
-    if (!(error instanceof ResponseError)) return false;
-    if (error.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && this.#subscription !== null) {
-      this.#needsJoin = true;
+    if (isUnknownTopic(error)) {
+      // A partition that was assigned by hand must exist.
+      if (this.#subscription === null && error.errorCode !== ErrorCode.UNKNOWN_TOPIC_ID) return false;
+      await pause(RETRY_PAUSE_MS);
+      await this.#run(() => this.#refresh());
       return true;
     }
-    if (error.errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE) return false;
+    if (!(error instanceof ResponseError && error.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)) return false;
     await this.#run(async () => {
-      const positions = this.#positions();
-      const ends = await this.#control.retrying(() => endOffsets(this.#control, positions));
+      const positions = this.#assigned.positions.filter((one) => this.#exists(one));
+      const ends = await endOffsets(this.#control, positions);
       await this.#reset(positions.filter((position) => position.offset > ends.get(partitionKey(position))!));
     });
     return true;
   }
 
-  /** Commits if that is automatic, and leaves the group, as far as the brokers respond in time. Never rejects. */
-  async close(): Promise<void> {
-    if (this.#isClosed) return;
+  /**
+   * Commits if that is automatic, and leaves the group, as far as the brokers respond in time. Never rejects.
+   *
+   * @returns  Why the commit failed, or null.
+   */
+  async close(timeoutMs = CLOSE_TIMEOUT_MS): Promise<Error | null> {
+    if (this.#isClosed) return null;
     this.#isClosed = true;
     this.#version++;
     clearTimeout(this.#timer ?? undefined);
     clearTimeout(this.#lookUpTimer ?? undefined);
-    const destroy = (): void => {
-      this.#control.destroy();
-      this.fetcher.destroy();
-    };
     // Fails the requests below if a broker does not respond.
-    const timer = setTimeout(destroy, CLOSE_TIMEOUT_MS);
+    const timer = setTimeout(() => this.destroy(), timeoutMs);
     const isJoining = this.#isJoining;
-    if (isJoining) this.#control.destroy();
+    if (isJoining || this.#member === null) this.#control.destroy();
     await this.#last;
-    await this.#autoCommit().catch(() => {});
-    await this.#member.leave(isJoining ? this.fetcher : this.#control).catch(() => {});
+    // A join begins with a commit.
+    const failure = isJoining ? null : await this.#commitPositions().catch((error: Error) => error);
+    await this.#member?.leave(isJoining ? this.fetcher : this.#control).catch(() => {});
     clearTimeout(timer);
-    destroy();
+    this.destroy();
+    if (!(failure instanceof BrokerConnectionError && failure.code === 'CLOSED')) return failure ?? null;
+    return new BrokerConnectionError(
+      'TIMED_OUT',
+      `Group ${this.#options.group}: no broker responded in time`,
+    );
+  }
+
+  /** Makes a `close` in progress give up. */
+  destroy(): void {
+    this.#control.destroy();
+    this.fetcher.destroy();
+  }
+
+  get #isContinuous(): boolean {
+    return this.#options.backgroundCommitMs !== undefined;
+  }
+
+  /** The position of a partition that the consumer has seen come into being; a fetch moves it into the log. */
+  get #newOffset(): number | null {
+    return this.#options.offsetReset === 'none' ? null : 0;
   }
 
   #run<T>(operation: () => Promise<T>): Promise<T> {
@@ -243,19 +292,29 @@ export class ManagedConsumer {
     return result;
   }
 
-  #positions(): readonly PartitionOffset[] {
-    return [...this.#assigned.values()].flatMap(({ offset, partition, topic }) =>
-      offset === null ? [] : [{ topic, partition, offset }],
-    );
-  }
-
-  #move(targets: readonly PartitionOffset[]): void {
-    for (const target of targets) this.#assigned.get(partitionKey(target))!.offset = target.offset;
+  #watch(subscription: Subscription | null): void {
+    this.#subscription = subscription;
+    this.#needsJoin = subscription !== null;
+    this.#topics.restart();
+    this.#describedMs = null;
     this.#version++;
   }
 
-  #checkAssigned(partitions: readonly TopicPartition[]): void {
-    const other = partitions.find((partition) => !this.#assigned.has(partitionKey(partition)));
+  /** A partition that was assigned by hand is taken to exist, so that a request reports why it does not. */
+  #exists(partition: TopicPartition): boolean {
+    return this.#subscription === null || this.#topics.idOf(partition) !== null;
+  }
+
+  #move(targets: readonly PartitionOffset[]): void {
+    this.#assigned.mover()(targets);
+    if (targets.length > 0) this.#version++;
+  }
+
+  /** A seek applies to the topic that has the name now. */
+  async #prepareSeek(partitions: readonly TopicPartition[]): Promise<void> {
+    if (!this.#needsJoin) await this.#refresh();
+    await this.#joinIfNeeded();
+    const other = partitions.find((partition) => !this.#assigned.has(partition));
     if (other !== undefined)
       throw new ConsumerStateError(
         'ILLEGAL_STATE',
@@ -263,37 +322,52 @@ export class ManagedConsumer {
       );
   }
 
-  #setAssigned(partitions: readonly TopicPartition[], keepsPositions: boolean): void {
-    const before = this.#assigned;
-    this.#assigned = new Map();
-    for (const { partition, topic } of partitions) {
-      const key = partitionKey({ topic, partition });
-      const offset = keepsPositions ? (before.get(key)?.offset ?? null) : null;
-      this.#assigned.set(key, { topic, partition, offset });
-    }
-    this.#version++;
+  #unpositioned(): readonly TopicPartition[] {
+    return this.#assigned.withoutPosition.filter((one) => this.#exists(one));
   }
 
+  async #committed(): Promise<readonly CommittedOffset[]> {
+    const { group } = this.#options;
+    return group === null ? [] : committedOffsets(this.#control, group);
+  }
+
+  /** Waits briefly for elections. The partitions that still have no leader are looked up in the background. */
   async #findPositions(): Promise<void> {
-    const unknown = () => [...this.#assigned.values()].filter(({ offset }) => offset === null);
-    if (unknown().length === 0) return;
-    const committed = await committedOffsets(this.#control, this.#options.group);
-    const found = committed.filter((one) => this.#assigned.get(partitionKey(one))?.offset === null);
-    if (found.length > 0) this.#move(found);
-    const offline = new Set(
-      await this.#control.retrying(() => partitionsWhere(this.#control, unknown(), isOffline)),
-    );
-    if (offline.size > 0 && this.#options.offsetReset === 'latest') this.#scheduleLookUp();
-    await this.#reset(unknown().filter((one) => !offline.has(one)));
+    const wanted = this.#unpositioned();
+    if (wanted.length > 0) {
+      this.#assigned.resume(wanted, offsetsByKey(await this.#committed()));
+      if (this.#unpositioned().length < wanted.length) this.#version++;
+    }
+    while (this.#unpositioned().length > 0) {
+      await this.#reset(this.#unpositioned());
+      const left = this.#unpositioned();
+      if (left.length === 0) break;
+      // This fails for a partition that was assigned by hand and does not exist.
+      await endOffsets(
+        this.#control,
+        left.filter((one) => this.#topics.idOf(one) === null),
+      );
+      this.#electionEndMs ??= performance.now() + ELECTION_WAIT_MS;
+      const isRecent = performance.now() < this.#electionEndMs;
+      if (!isRecent || (await partitionsWhere(this.#control, left, isOffline)).length === left.length) {
+        this.#control.rotate();
+        return this.#scheduleLookUp(isRecent ? ELECTION_POLL_MS : LOOK_UP_MS);
+      }
+      await pause(ELECTION_POLL_MS);
+    }
+    this.#electionEndMs = null;
   }
 
   /** Finds the end of an offline partition when it returns. Waiting for the next read would skip the records until then. */
-  #scheduleLookUp(delayMs = LOOK_UP_MS): void {
+  #scheduleLookUp(delayMs: number): void {
     if (this.#lookUpTimer !== null || this.#isClosed) return;
     const lookUp = (): void => {
       this.#lookUpTimer = null;
       // A lasting error is reported by the next read.
-      this.#run(() => this.#findPositions()).catch(() => this.#scheduleLookUp(FAILED_LOOK_UP_MS));
+      this.#run(() => this.#findPositions()).catch((error) => {
+        this.#options.onError?.(error);
+        this.#scheduleLookUp(FAILED_LOOK_UP_MS);
+      });
     };
     this.#lookUpTimer = setTimeout(lookUp, delayMs).unref();
   }
@@ -301,33 +375,47 @@ export class ManagedConsumer {
   async #reset(partitions: readonly TopicPartition[]): Promise<void> {
     if (partitions.length === 0) return;
     const { offsetReset } = this.#options;
-    if (offsetReset === 'none') {
-      const message = `${partitionName(partitions[0]!)} has no valid offset, and auto.offset.reset is none`;
-      throw new ConsumerStateError('ILLEGAL_STATE', message);
-    }
-    const timestamp = offsetReset === 'earliest' ? earliestTimestamp : latestTimestamp;
-    this.#move(await offsetsAt(this.#control, partitions, timestamp));
+    if (offsetReset === 'none') throw new NoOffsetError(partitions);
+    this.#move(await startsOf(this.#control, partitions, offsetReset));
   }
 
-  async #autoCommit(): Promise<void> {
-    this.#committedMs = performance.now();
-    if (!this.#options.isAutoCommit) return;
+  async #commitIfDue(): Promise<void> {
+    if (performance.now() - this.#committedMs >= (this.#options.backgroundCommitMs ?? AUTO_COMMIT_MS))
+      await this.#autoCommit(Math.min(PERIODIC_COMMIT_TIMEOUT_MS, this.#control.timeoutMs));
+  }
+
+  async #autoCommit(timeoutMs?: number): Promise<void> {
     try {
-      await this.#commit(this.#positions());
+      await this.#commitPositions(timeoutMs);
     } catch (error) {
       // As in Kafka's consumer, this does not fail the read: the topic may be gone, or the group may have members.
       if (!(error instanceof ResponseError)) throw error;
+      this.#options.onError?.(error);
+    } finally {
+      this.#committedMs = performance.now();
     }
   }
 
+  async #commitPositions(timeoutMs?: number): Promise<void> {
+    // The offsets of a group without members expire unless they are committed again.
+    const due = () => (this.#subscription === null ? this.#assigned.positions : this.#assigned.uncommitted);
+    if (!this.#options.isAutoCommit || this.#member === null || due().length === 0) return;
+    // A commit names its topics, so it would also apply to one that has replaced them.
+    await this.#refresh();
+    await this.#commit(due(), timeoutMs);
+  }
+
   /** false: the consumer has lost its membership. */
-  async #commit(offsets: readonly OffsetToCommit[]): Promise<boolean> {
-    if (offsets.length === 0) return true;
-    if (this.#subscription === null) await commitOffsets(this.#control, this.#options.group, offsets);
-    else if (this.#member.membership.memberId === '' || !(await this.#member.commit(offsets))) {
+  async #commit(offsets: readonly OffsetToCommit[], timeoutMs?: number): Promise<boolean> {
+    const member = this.#member;
+    if (offsets.length === 0 || member === null) return true;
+    if (this.#subscription === null)
+      await commitOffsets(this.#control, this.#options.group!, offsets, undefined, timeoutMs);
+    else if (member.membership.memberId === '' || !(await member.commit(offsets, timeoutMs))) {
       this.#needsJoin = true;
       return false;
     }
+    this.#assigned.markCommitted(offsets);
     return true;
   }
 
@@ -335,71 +423,99 @@ export class ManagedConsumer {
     if (!this.#needsJoin) return;
     this.#version++;
     await this.#autoCommit();
-    const topics = await this.#describe();
-    const before = this.#member.membership;
-    // A coordinator rebalances when a member's metadata has changed, so the counts are part of it.
-    this.#member.subscribe([...topics.keys()], Buffer.from([...topics.values()].join()));
+    await this.#refresh();
+    const counts = this.#partitionCounts();
+    const assigned = await this.#assignedTopics(counts);
+    const before = this.#assignedFor;
+    const { generationId, memberId } = this.#member?.membership ?? before;
+    // Otherwise another member may have owned the partitions in between.
+    const isSuccessor = memberId === before.memberId && generationId <= before.generationId + 1;
+    this.#assigned.replace(
+      assigned.flatMap(({ partitions, topic }) => partitions.map((partition) => ({ topic, partition }))),
+      isSuccessor ? 'all' : this.#isContinuous ? 'uncommitted' : 'none',
+      (partition) => this.#newOffset !== null && this.#topics.isNew(partition),
+    );
+    this.#topics.markAssigned();
+    this.#assignedFor = { memberId, generationId, counts: [...counts].join() };
+    this.#needsJoin = false;
+    this.#scheduleUpkeep();
+  }
+
+  async #assignedTopics(counts: ReadonlyMap<string, number>) {
+    if (this.#member === null)
+      return Array.from(counts, ([topic, length]) => ({
+        topic,
+        partitions: this.#options.partitions?.filter((index) => index < length) ?? [...Array(length).keys()],
+      }));
+    this.#member.subscribe(counts);
     if (this.#isClosed) throw closed();
     this.#isJoining = true;
-    const assigned = await this.#member.join().finally(() => {
+    return this.#member.join().finally(() => {
       this.#isJoining = false;
     });
-    const { generationId, memberId } = this.#member.membership;
-    this.#setAssigned(
-      assigned.flatMap(({ partitions, topic }) => partitions.map((partition) => ({ topic, partition }))),
-      // Otherwise another member may have owned the partitions in between.
-      memberId === before.memberId && generationId <= before.generationId + 1,
-    );
-    this.#topics = topics;
-    this.#needsJoin = false;
-    this.#scheduleHeartbeat();
   }
 
-  #scheduleHeartbeat(): void {
+  /** Keeps the membership alive between reads, and looks for changes of the topics. */
+  #scheduleUpkeep(): void {
     if (this.#timer !== null || this.#isClosed) return;
-    const heartbeat = async (): Promise<void> => {
+    const upkeep = async (): Promise<void> => {
       this.#timer = null;
-      if (this.#subscription === null || this.#member.membership.memberId === '') return;
+      if (this.#subscription === null || this.#member?.membership.memberId === '') return;
       try {
-        if (!(await this.#member.heartbeat()) || (await this.#haveTopicsChanged())) this.#needsJoin = true;
-        await this.#joinIfNeeded();
-        this.#scheduleHeartbeat();
-      } catch {
-        // The next read joins again, and reports the error if it persists.
-        this.#needsJoin = true;
-        this.#version++;
+        if ((await this.#member?.heartbeat()) === false) this.#needsJoin = true;
+        await this.#refreshIfDue();
+        await (this.#isContinuous ? this.#commitIfDue() : this.#joinIfNeeded());
+      } catch (error) {
+        this.#options.onError?.(error as Error);
+        if (!this.#isContinuous) {
+          // The next read joins again, and reports the error if it persists.
+          this.#needsJoin = true;
+          return;
+        }
       }
+      this.#scheduleUpkeep();
     };
-    const delayMs = Math.min(HEARTBEAT_MS, this.#options.metadataAgeMsMax);
-    // Keeps the membership alive between reads.
-    this.#timer = setTimeout(() => this.#run(heartbeat).catch(() => {}), delayMs).unref();
+    const delayMs = Math.min(HEARTBEAT_MS, Math.max(RETRY_PAUSE_MS, this.#options.metadataAgeMsMax));
+    this.#timer = setTimeout(() => this.#run(upkeep).catch(() => {}), delayMs).unref();
   }
 
-  async #haveTopicsChanged(): Promise<boolean> {
-    const awaitsTopic = [...this.#topics.values()].includes(0);
-    if (!awaitsTopic && performance.now() - this.#describedMs < this.#options.metadataAgeMsMax) return false;
-    const topics = await this.#describe();
-    return (
-      topics.size !== this.#topics.size ||
-      [...topics].some(([name, count]) => this.#topics.get(name) !== count)
-    );
+  /** The subscribed topics; 0 for one that does not exist. */
+  #partitionCounts(): ReadonlyMap<string, number> {
+    const known = this.#topics.partitionCounts;
+    const names = typeof this.#subscription === 'function' ? [...known.keys()] : this.topics;
+    return new Map(names.map((name) => [name, known.get(name) ?? 0]));
   }
 
-  /** The subscribed topics and their partition counts; 0 for one that does not exist. */
-  async #describe(): Promise<ReadonlyMap<string, number>> {
-    const subscription = this.#subscription!;
-    const isPattern = typeof subscription === 'function';
-    const view = await this.#control.retrying(() => this.#control.describe(isPattern ? null : subscription));
+  async #refreshIfDue(): Promise<void> {
+    const awaitsTopic = this.#topics.hasMissing || [...this.#partitionCounts().values()].includes(0);
+    const ageMs = performance.now() - (this.#describedMs ?? Number.NEGATIVE_INFINITY);
+    if (awaitsTopic || ageMs >= this.#options.metadataAgeMsMax) await this.#refresh();
+  }
+
+  async #refresh(): Promise<void> {
+    const described = await this.#control.retrying(() => this.#describe());
     this.#describedMs = performance.now();
-    let { topics } = view;
-    if (isPattern) {
-      const names = topics.flatMap(({ isInternal, name }) => (isInternal ? [] : [name]));
-      const matching = await namesMatching(subscription, names);
-      topics = topics.filter(({ name }) => matching.has(name));
+    for (const change of this.#topics.update(described, this.#describedMs)) {
+      const { kind, topic } = change;
+      if (kind === 'recreated' || kind === 'deleted') this.#assigned.forget(topic, this.#newOffset);
+      this.#version++;
+      this.#options.onTopicChange?.(change);
     }
-    for (const { errorCode, name } of topics)
-      if (errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) check(errorCode, `Topic ${name}`);
-    return new Map(topics.map(({ name, partitions }) => [name, partitions.length]));
+    // Another broker may know the topic.
+    if (this.#topics.hasMissing) this.#control.rotate();
+    if (this.#subscription !== null && [...this.#partitionCounts()].join() !== this.#assignedFor.counts)
+      this.#needsJoin = true;
+  }
+
+  /** The subscribed or assigned topics that exist. */
+  async #describe(): Promise<readonly Topic[]> {
+    const wanted = this.#subscription ?? [...new Set(this.#assigned.partitions.map(({ topic }) => topic))];
+    const view = await this.#control.describe(typeof wanted === 'function' ? null : wanted);
+    const topics = typeof wanted === 'function' ? await wanted(view.topics) : view.topics;
+    if (this.#subscription !== null)
+      for (const { errorCode, name } of topics)
+        if (errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) check(errorCode, `Topic ${name}`);
+    return topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
   }
 }
 
@@ -409,34 +525,3 @@ const exclusive = (): Error =>
     'ILLEGAL_STATE',
     'A consumer has either a subscription or an assignment; unsubscribe first',
   );
-
-async function namesMatching(compile: () => Pattern, names: readonly string[]): Promise<ReadonlySet<string>> {
-  const matching = new Set<string>();
-  try {
-    for (let next = 0; next < names.length; await pause(0))
-      next = matchForOneTurn(compile(), names, next, (name) => matching.add(name));
-  } catch (error) {
-    if (!(error instanceof PatternTooExpensiveError)) throw error;
-    throw new ConsumerStateError('ILLEGAL_STATE', `The topic pattern is too costly: ${error.message}`);
-  }
-  return matching;
-}
-
-/** The offsets for a timestamp or one of the two ends. A partition without such a record has its end offset. */
-export async function offsetsAt(
-  cluster: Cluster,
-  partitions: readonly TopicPartition[],
-  timestampMs: number,
-): Promise<readonly PartitionOffset[]> {
-  const offsets =
-    timestampMs < 0
-      ? await offsetsForTimestamp(cluster, partitions, timestampMs)
-      : offsetsByKey(
-          await locate(cluster, await logRanges(cluster, partitions), { kind: 'time', timestampMs }),
-        );
-  return partitions.map(({ partition, topic }) => ({
-    topic,
-    partition,
-    offset: offsets.get(partitionKey({ topic, partition }))!,
-  }));
-}

@@ -32,6 +32,8 @@ export interface ReadRecord extends PlainRecord {
 export interface Position {
   readonly topic: string;
   readonly partition: number;
+  /** With it, a fetch from another topic of the same name fails with UNKNOWN_TOPIC_ID. */
+  readonly topicId?: string;
   offset: number;
   /** Exclusive; null: no end. */
   readonly endOffset: number | null;
@@ -103,7 +105,7 @@ const noLeader = (position: Position): Error =>
 export class Reader {
   readonly #cluster: Cluster;
   readonly #options: ReaderOptions;
-  readonly #positions: Position[];
+  readonly #positions: readonly Position[];
   readonly #fetched: Fetched[] = [];
   readonly #unavailable = new Map<Position, Error>();
 
@@ -115,11 +117,6 @@ export class Reader {
 
   get positions(): readonly Position[] {
     return this.#positions;
-  }
-
-  /** Also reads this partition from the next fetch on. */
-  add(position: Position): void {
-    this.#positions.push(position);
   }
 
   /** Every position has reached its end offset. */

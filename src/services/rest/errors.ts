@@ -1,6 +1,6 @@
 /** REST Proxy's error codes, and how the failures of the client and of schemas map to them. */
 
-import { ConsumerStateError } from '../../client/consume/managed-consumer';
+import { ConsumerStateError } from '../../client/consume/consumer-errors';
 import { ReadLimitError } from '../../client/consume/reader';
 import { AuthenticationError, BrokerConnectionError, ResponseError } from '../../client/errors';
 import { RejectedRequestError } from '../../http/errors';

@@ -32,6 +32,8 @@ export interface LogOptions {
   readonly isJoinBlocked?: boolean;
   /** Whether a partition lacks its leader because a broker is down, instead of during an election. */
   readonly isOffline?: boolean;
+  /** Numbers that stand for the ids of topics. By default, a topic has its position among the logs. */
+  readonly ids?: Readonly<Record<string, number>>;
 }
 
 type Bytes = string | Buffer | null;
@@ -133,30 +135,41 @@ export async function serveLogs(logs: Readonly<Record<string, readonly Log[]>>, 
   const fetches: { topic: string; offset: number; maxBytes: number }[] = [];
   const recordsOf = (topic: string, partition: number) =>
     logs[topic]![partition]!.map((one) => (typeof one === 'number' ? record(one, null) : one));
+  const idOf = (name: string): string =>
+    `${options.ids?.[name] ?? Object.keys(logs).indexOf(name) + 1}`.padStart(zeroUuid.length, zeroUuid);
+  const nameOf = ({ topic, topicId }: { topic: string; topicId: string }) =>
+    topic || Object.keys(logs).find((name) => idOf(name) === topicId);
+  const fetchOne = (topic: string | undefined, partition: number, offset: number, maxBytes: number) => {
+    const empty = {
+      partitionIndex: partition,
+      highWatermark: 0,
+      abortedTransactions: null,
+      records: Buffer.alloc(0),
+    };
+    if (topic === undefined) return { ...empty, errorCode: ErrorCode.UNKNOWN_TOPIC_ID };
+    fetches.push({ topic, offset, maxBytes });
+    const all = recordsOf(topic, partition);
+    const records = all.slice(offset, offset + recordsPerFetch);
+    return {
+      ...empty,
+      errorCode: errors[`Fetch ${topic}-${partition}`] ?? errors[`Fetch ${topic}`] ?? 0,
+      highWatermark: all.length,
+      records: records.length === 0 ? empty.records : buildBatch({ baseOffset: offset, records }),
+    };
+  };
   const broker = await scriptedBroker({
     ...groupScripts(node, options),
     ...memberScripts(groupEvents, options),
     1: ({ maxBytes, topics }: ValueOf<typeof FetchRequest>) =>
-      errors[`Fetch ${topics[0]!.topic}`] === 'close'
+      errors[`Fetch ${nameOf(topics[0]!)}`] === 'close'
         ? 'close'
         : {
             errorCode: 0,
-            responses: topics.map(({ partitions, topic }) => ({
-              topic,
-              partitions: partitions.map(({ fetchOffset, partition }) => {
-                const offset = Number(fetchOffset);
-                fetches.push({ topic, offset, maxBytes });
-                const all = recordsOf(topic, partition);
-                const records = all.slice(offset, offset + recordsPerFetch);
-                return {
-                  partitionIndex: partition,
-                  errorCode: errors[`Fetch ${topic}-${partition}`] ?? errors[`Fetch ${topic}`] ?? 0,
-                  highWatermark: all.length,
-                  abortedTransactions: null,
-                  records:
-                    records.length === 0 ? Buffer.alloc(0) : buildBatch({ baseOffset: offset, records }),
-                };
-              }),
+            responses: topics.map((one) => ({
+              ...one,
+              partitions: one.partitions.map(({ fetchOffset, partition }) =>
+                fetchOne(nameOf(one), partition, Number(fetchOffset), maxBytes),
+              ),
             })),
           },
     2: ({ topics }: ValueOf<typeof ListOffsetsRequest>) => {
@@ -175,7 +188,7 @@ export async function serveLogs(logs: Readonly<Record<string, readonly Log[]>>, 
       controllerId: 1,
       topics: (topics?.map(({ name }) => name!) ?? Object.keys(logs)).map((name) => ({
         name,
-        topicId: `${Object.keys(logs).indexOf(name) + 1}`.padStart(zeroUuid.length, zeroUuid),
+        topicId: idOf(name),
         isInternal: name.endsWith('.internal'),
         errorCode: errors[`Metadata ${name}`] ?? (name in logs ? 0 : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
         partitions: describePartitions(logs[name], options.isOffline),

@@ -2,6 +2,8 @@
 
 import type { Point } from '../../../client/admin/points';
 import type { Cluster } from '../../../client/cluster';
+import { NoOffsetError } from '../../../client/consume/consumer-errors';
+import { METADATA_AGE_MS_MAX } from '../../../client/consume/managed-consumer';
 import type { ReadRecord } from '../../../client/consume/reader';
 import { AuthenticationError, ResponseError } from '../../../client/errors';
 import { type Consuming, consumeRecords, Ending } from '../../commands/consume-records';
@@ -20,9 +22,9 @@ import { flag, OptionError, type ParsedOptions, require, text, UsageError, whole
 import { pairsOf } from '../shell/pairs';
 import { logLine, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
-import { patternOf } from '../topics/names';
+import { topicFilterOf } from '../topics/names';
 import { type Format, formatOf } from './formatter';
-import { END, missingOffsets, resetPoint, START } from './offset-reset';
+import { END, noOffsetText, resetPoint, START } from './offset-reset';
 import { Properties } from './properties';
 
 const FORMATTER = 'org.apache.kafka.tools.consumer.DefaultMessageFormatter';
@@ -117,6 +119,7 @@ const appliedKeys: readonly string[] = [
   'group.id',
   'group.protocol',
   'isolation.level',
+  'metadata.max.age.ms',
 ];
 
 async function planOf(options: ConsumerArgs, servers: string, terminal: Terminal): Promise<Plan> {
@@ -189,8 +192,6 @@ function check(options: ConsumerArgs): void {
 interface Reading extends Omit<Consuming, 'topics'> {
   /** Whether `--include` leaves out internal topics. */
   readonly skipsInternal: boolean;
-  /** A partition without a committed offset is an error. */
-  readonly needsOffsets: boolean;
 }
 
 function readingOf(options: ConsumerArgs, settings: Settings): Reading {
@@ -222,14 +223,15 @@ function readingOf(options: ConsumerArgs, settings: Settings): Reading {
     endsAtEnd: false,
     createsTopics: isEnabled(settings, 'allow.auto.create.topics'),
     skipsInternal: isEnabled(settings, 'exclude.internal.topics'),
-    needsOffsets: !options.has('offset') && settings.get('auto.offset.reset')?.trim() === 'none',
+    waitsForTopics: true,
+    metadataAgeMsMax: durationOf(settings, 'metadata.max.age.ms', METADATA_AGE_MS_MAX),
     partitions: partition === null ? undefined : String(partition),
     point: pointOf(options, settings),
     commits: isEnabled(settings, 'enable.auto.commit'),
   };
 }
 
-function pointOf(options: ConsumerArgs, settings: Settings): Point {
+function pointOf(options: ConsumerArgs, settings: Settings): Point | 'none' {
   const reset = settings.get('auto.offset.reset')?.trim();
   if (options.has('from-beginning') && (reset ?? 'earliest') !== 'earliest')
     throw new OptionError(
@@ -279,36 +281,19 @@ async function read(
   const most = options.whole('max-messages') ?? -1;
   const ending = new Ending(most < 0 ? undefined : most, idleMs < 0 ? undefined : idleMs);
   try {
-    while (!ending.isReached && !(await awaitBroker(cluster, terminal, ending.pollMs, SOURCE)));
-    const topics = ending.isReached ? [] : await topicsOf(cluster, options, reading, ending);
-    const missing =
-      reading.needsOffsets && topics.length > 0 ? await missingOffsets(cluster, reading.group, topics) : null;
-    if (missing !== null) terminal.tell(endLine(missing));
-    else if (topics.length > 0)
+    const isReachable = () => awaitBroker(cluster, terminal, ending.pollMs, SOURCE);
+    while (!ending.isReached && !(await ending.unlessStopped(isReachable)));
+    if (!ending.isReached) {
+      const topic = options.text('topic');
+      const topics = topic === null ? topicFilterOf(options.text('include'), reading.skipsInternal) : [topic];
       await consumeRecords(cluster, { ...reading, topics }, (records) => printer.show(records), ending);
+    }
     if (ending.isIdle) terminal.tell(endLine('org.apache.kafka.common.errors.TimeoutException'));
-    return ending.signalCode;
+  } catch (error) {
+    if (!(error instanceof NoOffsetError)) throw error;
+    terminal.tell(endLine(noOffsetText(error)));
   } finally {
     ending.close();
   }
-}
-
-/** Waits until there is a topic that matches. */
-async function topicsOf(
-  cluster: Cluster,
-  options: ConsumerArgs,
-  { skipsInternal }: Reading,
-  ending: Ending,
-): Promise<readonly string[]> {
-  const topic = options.text('topic');
-  if (topic !== null) return [topic];
-  const matches = patternOf(options.text('include'));
-  for (;;) {
-    const { topics } = await cluster.describe(null);
-    const found = topics
-      .filter(({ isInternal, name }) => !(isInternal && skipsInternal) && matches(name))
-      .map(({ name }) => name);
-    if (found.length > 0 || ending.isReached) return found;
-    await new Promise((over) => setTimeout(over, ending.pollMs));
-  }
+  return ending.signalCode;
 }

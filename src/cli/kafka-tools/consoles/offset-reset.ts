@@ -1,8 +1,8 @@
 /** `auto.offset.reset`: where the console consumer starts without a committed offset. */
 
-import { committedOffsets } from '../../../client/admin/groups';
+import { partitionName } from '../../../client/admin/offsets';
 import type { Point } from '../../../client/admin/points';
-import type { Cluster } from '../../../client/cluster';
+import type { NoOffsetError } from '../../../client/consume/consumer-errors';
 import { JavaError } from '../java/errors';
 import { durationOf } from '../java/time';
 import { CONFIG_EXCEPTION } from '../shell/connect';
@@ -10,10 +10,11 @@ import { CONFIG_EXCEPTION } from '../shell/connect';
 export const START: Point = { kind: 'start', plus: 0 };
 export const END: Point = { kind: 'end', minus: 0 };
 
-/** With `none` the result is never used: see `missingOffsets`. @throws JavaError */
-export function resetPoint(strategy: string, nowMs: number): Point {
+/** @throws JavaError */
+export function resetPoint(strategy: string, nowMs: number): Point | 'none' {
   if (strategy === 'earliest') return START;
-  if (strategy === 'latest' || strategy === 'none') return END;
+  if (strategy === 'latest') return END;
+  if (strategy === 'none') return strategy;
   const ageMs = strategy.startsWith(BY_DURATION) ? ageOf(strategy.slice(BY_DURATION.length)) : -1;
   // Negative timestamps have special meanings in ListOffsets.
   if (ageMs >= 0) return { kind: 'time', timestampMs: Math.max(0, nowMs - ageMs) };
@@ -33,17 +34,6 @@ function ageOf(text: string): number {
   }
 }
 
-/** The error of a consumer with the strategy `none`; null if the group has an offset for every partition. */
-export async function missingOffsets(
-  cluster: Cluster,
-  group: string | null,
-  topics: readonly string[],
-): Promise<string | null> {
-  const committed = group === null ? [] : await committedOffsets(cluster, group);
-  const known = new Set(committed.map(({ partition, topic }) => `${topic}-${partition}`));
-  const missing = (await cluster.describe(topics)).topics
-    .flatMap(({ name, partitions }) => partitions.map((_, index) => `${name}-${index}`))
-    .filter((name) => !known.has(name));
-  if (missing.length === 0) return null;
-  return `org.apache.kafka.clients.consumer.NoOffsetForPartitionException: Undefined offset with no reset policy for partitions: [${missing.join(', ')}]`;
-}
+/** The error of Kafka's consumer with the strategy `none`. */
+export const noOffsetText = ({ partitions }: NoOffsetError): string =>
+  `org.apache.kafka.clients.consumer.NoOffsetForPartitionException: Undefined offset with no reset policy for partitions: [${partitions.map(partitionName).join(', ')}]`;

@@ -1,7 +1,7 @@
 /** `kafka-consumer-perf-test`: consumes records in a group and prints the throughput as CSV. */
 
 import type { Cluster } from '../../../client/cluster';
-import { type Consumed, consumeLoad } from '../../../client/perf/consume-load';
+import { type Consumed, type ConsumeLoad, consumeLoad } from '../../../client/perf/consume-load';
 import { MEBIBYTE, throughputOf } from '../../../client/perf/meter';
 import { randomOctets } from '../../../client/random';
 import { illegal } from '../java/errors';
@@ -13,7 +13,7 @@ import { flag, type ParsedOptions, require, text, UsageError, whole } from '../s
 import { pairsOf } from '../shell/pairs';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
-import { patternOf } from '../topics/names';
+import { topicFilterOf } from '../topics/names';
 import { metricsText, withPerfClient } from './settings';
 
 const options = {
@@ -69,11 +69,9 @@ function columnsText(window: Consumed, total: Consumed): string {
   ].join(', ');
 }
 
-async function topicsOf(cluster: Cluster, options: PerfArgs): Promise<readonly string[]> {
+async function topicsOf(cluster: Cluster, options: PerfArgs): Promise<ConsumeLoad['topics']> {
   if (options.has('topic')) return [(await cluster.topic(options.text('topic')!, true, [])).name];
-  const matches = patternOf(options.text('include'));
-  const { topics } = await cluster.describe(null);
-  return topics.filter(({ isInternal, name }) => !isInternal && matches(name)).map(({ name }) => name);
+  return topicFilterOf(options.text('include'), true);
 }
 
 async function run(options: PerfArgs, terminal: Terminal): Promise<void> {

@@ -1,6 +1,7 @@
 /** The options of `kafka-topics`, and the topics that they name. */
 
 import type { Cluster } from '../../../client/cluster';
+import type { TopicFilter } from '../../../client/consume/managed-consumer';
 import { UnsupportedPatternError } from '../../../text/regex/java-parser';
 import { JavaPattern } from '../../../text/regex/java-pattern';
 import { illegal, JavaError } from '../java/errors';
@@ -65,6 +66,12 @@ export function patternOf(list: string | null): (name: string) => boolean {
     const reason = error instanceof UnsupportedPatternError ? ` Here, ${error.message}.` : '';
     throw new JavaError('java.lang.RuntimeException', `${source} is an invalid regex.${reason}`);
   }
+}
+
+/** The topics of a consumer's `--include`. @throws JavaError */
+export function topicFilterOf(list: string | null, skipsInternal: boolean): TopicFilter {
+  const matches = patternOf(list);
+  return (topics) => topics.filter(({ isInternal, name }) => !(isInternal && skipsInternal) && matches(name));
 }
 
 /** @throws JavaError  if there is none, unless `--if-exists` is given */

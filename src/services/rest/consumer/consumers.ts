@@ -61,7 +61,7 @@ export class Consumers {
   readonly #entries = new Map<string, Entry>();
   readonly #instances = new Shares(() => this.#context.settings.consumersMax);
   readonly #stateBytes = new Shares(() => this.#context.memory.sharedBytesMax);
-  readonly #closing = new Set<Promise<void>>();
+  readonly #closing = new Set<Promise<unknown>>();
   /** Node ids by instance key; oldest first. */
   readonly #owners = new Map<string, number>();
   #isClosed = false;

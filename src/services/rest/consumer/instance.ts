@@ -1,11 +1,19 @@
 /** A consumer instance: its settings, and the operations under its URL. */
 
 import { comparePartitions, partitionKey, type TopicPartition } from '../../../client/admin/offsets';
-import { ManagedConsumer, type PartitionOffset } from '../../../client/consume/managed-consumer';
+import { pause } from '../../../client/cluster';
+import type { PartitionOffset } from '../../../client/consume/assignment';
+import { ConsumerStateError } from '../../../client/consume/consumer-errors';
+import {
+  ManagedConsumer,
+  METADATA_AGE_MS_MAX,
+  type TopicFilter,
+} from '../../../client/consume/managed-consumer';
 import { negotiate } from '../../../http/media-types';
 import type { MemoryAccount } from '../../../http/memory';
 import type { Caller } from '../../../security/principal';
-import { compileJavaPattern, type Pattern } from '../../../text/regex/re2';
+import { PatternTooExpensiveError } from '../../../text/regex/backtracking';
+import { compileJavaPattern, matchForOneTurn, type Pattern } from '../../../text/regex/re2';
 import { newClient } from '../client-pool';
 import type { RestContext, RestSettings } from '../context';
 import { readDenial } from '../denials';
@@ -96,7 +104,8 @@ export function instanceConfigOf(body: Fields, settings: RestSettings) {
     defaultTimeoutMs: settings.readTimeoutMs,
     timeoutMsMax: either('consumer.request.timeout.ms', 'requestWaitMs', 0, INT32_MAX),
     // Karapace's option.
-    metadataAgeMsMax: body.integer('topic.metadata.refresh.interval.ms', 100, 3_600_000) ?? 5_000,
+    metadataAgeMsMax:
+      body.integer('topic.metadata.refresh.interval.ms', 100, 3_600_000) ?? METADATA_AGE_MS_MAX,
   };
 }
 
@@ -203,7 +212,7 @@ export class Instance {
         const page = await readPage(consumer.fetcher, from, { ...options, deadlineMs, isCancelled });
         await input.checkCredentials();
         if (!isCancelled()) {
-          consumer.advance(page.positions);
+          snapshot.advance(page.positions);
           return page.records;
         }
       } catch (error) {
@@ -261,8 +270,26 @@ function subscribe({ consumer }: Instance, input: InstanceInput): Promise<void> 
     return topics.length === 0 ? consumer.unsubscribe() : consumer.subscribe([...new Set(topics)]);
   const compiled = compileJavaPattern(pattern ?? body.missing('topics or topic_pattern'));
   if (typeof compiled === 'string') throw badRequest(`topic_pattern is not valid: ${compiled}`);
-  return consumer.subscribe(() => compileJavaPattern(pattern!) as Pattern);
+  return consumer.subscribe(matching(pattern!));
 }
+
+/** The pattern is compiled for each use, because a compiled one may grow to megabytes. */
+const matching =
+  (pattern: string): TopicFilter =>
+  async (topics) => {
+    const names = topics.flatMap(({ isInternal, name }) => (isInternal ? [] : [name]));
+    const found = new Set<string>();
+    try {
+      for (let next = 0; next < names.length; await pause(0))
+        next = matchForOneTurn(compileJavaPattern(pattern) as Pattern, names, next, (name) =>
+          found.add(name),
+        );
+    } catch (error) {
+      if (!(error instanceof PatternTooExpensiveError)) throw error;
+      throw new ConsumerStateError('ILLEGAL_STATE', `The topic pattern is too costly: ${error.message}`);
+    }
+    return topics.filter(({ name }) => found.has(name));
+  };
 
 const seekTo =
   (end: 'earliest' | 'latest') =>

@@ -3,7 +3,7 @@
 import { partitionKey } from '../../../client/admin/offsets';
 import type { Cluster } from '../../../client/cluster';
 import { pause } from '../../../client/cluster';
-import type { PartitionOffset } from '../../../client/consume/managed-consumer';
+import type { PartitionOffset } from '../../../client/consume/assignment';
 import { Reader, type ReaderOptions, type ReadLimits, type ReadRecord } from '../../../client/consume/reader';
 import { dataSizeOf } from '../../../client/produce/record-json';
 import { chargedCodecs } from '../../../http/charged-codecs';

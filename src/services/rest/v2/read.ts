@@ -3,7 +3,8 @@
 import { ErrorCode } from '../../../../protocol';
 import { firstReadOffsets, latestTimestamp, partitionKey } from '../../../client/admin/offsets';
 import type { Cluster } from '../../../client/cluster';
-import { offsetsAt, type PartitionOffset } from '../../../client/consume/managed-consumer';
+import type { PartitionOffset } from '../../../client/consume/assignment';
+import { offsetsAt } from '../../../client/consume/start-offsets';
 import { ResponseError } from '../../../client/errors';
 import { type ApiResponse, whenEnded } from '../../../http/api';
 import { principalText } from '../../../security/principal';

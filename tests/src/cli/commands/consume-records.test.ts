@@ -2,7 +2,6 @@ import type { EventEmitter } from 'node:events';
 import { ErrorCode } from '../../../../protocol';
 import { consumeCommand, runConsume } from '../../../../src/cli/commands/consume';
 import { type Consuming, consumeRecords, Ending } from '../../../../src/cli/commands/consume-records';
-import { StartPositions } from '../../../../src/cli/commands/start-positions';
 import type { Cluster } from '../../../../src/client/cluster';
 import { runCommand } from '../../../support/admin-broker';
 import { waitUntil } from '../../../support/wait';
@@ -117,16 +116,91 @@ describe.each([null, 'g'])('with the group %j', (group) => {
   });
 });
 
-test('the first positions include a partition whose election is under way', async () => {
-  let readCount = 0;
-  const { cluster } = await serveLogs({
-    get t() {
-      return [++readCount < 4 ? null : [1]];
-    },
+describe.each([null, 'g'])('when the topic changes, with the group %j', (group) => {
+  type Change = (world: { logs: { t: Log[] }; ids: { t: number }; errors: Record<string, number> }) => void;
+
+  /** Partition 0 begins with two records, and `change` follows the first. */
+  async function consumeThrough(
+    options: Partial<Consuming>,
+    count: number,
+    change: Change,
+    timeoutMs = 30_000,
+  ) {
+    const world = { logs: { t: [[1, 2]] as Log[] }, ids: { t: 1 }, errors: {} };
+    const { cluster, groupEvents } = await serveLogs(world.logs, { ...world, recordsPerFetch: 1, timeoutMs });
+    const shown: string[] = [];
+    const show = async (records: readonly { partition: number; timestamp: number }[]): Promise<boolean> => {
+      if (shown.length === 0 && records.length > 0) change(world);
+      shown.push(...records.map(({ partition, timestamp }) => `${partition}:${timestamp}`));
+      return true;
+    };
+    const what = { ...FROM_START, group, metadataAgeMsMax: 100, ...options };
+    const ending = new Ending(count);
+    const stderr = jest.spyOn(process.stderr, 'write').mockImplementation(() => true);
+    const error = await consumeRecords(cluster, what, show, ending).catch(({ code }) => code);
+    stderr.mockRestore();
+    ending.close();
+    return { error, shown: shown.join(' '), commit: groupEvents.findLast((one) => one.startsWith('commit')) };
+  }
+
+  const grow: Change = ({ logs }) => logs.t.splice(0, 1, [1, 2, 3], [4, 5]);
+  const recreate: Change = ({ ids, logs }) => {
+    ids.t = 2;
+    logs.t = [[7, 8, 9]];
+  };
+  /** The Metadata responses for which `isLacking` holds lack the topic. */
+  const hide =
+    (isLacking: (count: number) => boolean): Change =>
+    ({ errors }) => {
+      let count = 0;
+      const get = () => (isLacking(++count) ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : undefined);
+      Object.defineProperty(errors, 'Metadata t', { get });
+      Object.defineProperty(errors, 'Fetch t-0', { get });
+    };
+
+  test('a new partition is read from its start, wherever the others began', async () => {
+    const point = { kind: 'end', minus: 1 } as const;
+    expect(await consumeThrough({ point }, 4, grow)).toMatchObject({ shown: '0:2 0:3 1:4 1:5' });
   });
-  const options = { group: null, point: { kind: 'start', plus: 0 }, endsAtEnd: false } as const;
-  const starts = new StartPositions(cluster, options, [{ topic: 't', partitions: [0] }]);
-  expect(await starts.find()).toEqual([{ topic: 't', partition: 0, offset: 0, endOffset: null }]);
+
+  test('consume -e ends at the offsets that it saw when it began', async () => {
+    expect(await consumeThrough({ endsAtEnd: true }, 9, grow)).toMatchObject({
+      error: undefined,
+      shown: '0:1 0:2',
+    });
+  });
+
+  test('a recreated topic is read from its start, although it is longer than the position', async () => {
+    expect(await consumeThrough({}, 4, recreate)).toMatchObject({ shown: '0:1 0:7 0:8 0:9' });
+  });
+
+  test('a position in the old topic is not committed for the new one', async () => {
+    expect(await consumeThrough({}, 1, recreate)).toEqual({ shown: '0:1' });
+  });
+
+  test('consume -e fails if its topic is recreated', async () => {
+    const result = await consumeThrough({ endsAtEnd: true }, 9, recreate);
+    expect(result).toEqual({ error: 'UNKNOWN_TOPIC_OR_PARTITION', shown: '0:1' });
+  });
+
+  test('a topic that a few responses lack is continued at its position', async () => {
+    const result = await consumeThrough(
+      { endsAtEnd: true },
+      9,
+      hide((count) => count <= 3),
+    );
+    expect(result).toMatchObject({ error: undefined, shown: '0:1 0:2' });
+  });
+
+  test('a topic that stays missing for the timeout is an error', async () => {
+    const result = await consumeThrough(
+      {},
+      9,
+      hide(() => true),
+      500,
+    );
+    expect(result).toMatchObject({ error: 'UNKNOWN_TOPIC_OR_PARTITION', shown: '0:1' });
+  });
 });
 
 async function interrupt(cluster: Cluster, options: string, isDue: () => boolean): Promise<string> {

@@ -8,12 +8,9 @@ const PERMANENT = new ResponseError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'Topic
 
 afterEach(() => jest.restoreAllMocks());
 
-test.each([
-  [undefined, [null, null, PERMANENT]],
-  [{ waitsForBrokers: false }, [LOST, null, PERMANENT]],
-])('with the options %j, only some failures are retried', async (options, expected) => {
+test('only the loss of a broker and retriable errors are retried', async () => {
   jest.spyOn(process.stderr, 'write').mockImplementation(() => true);
   const attempt = (failure: Error) =>
-    new OutageRetry(60_000, options).attempt(() => Promise.reject(failure)).catch((error) => error);
-  expect(await Promise.all([LOST, RETRIABLE, PERMANENT].map(attempt))).toEqual(expected);
+    new OutageRetry(60_000).attempt(() => Promise.reject(failure)).catch((error) => error);
+  expect(await Promise.all([LOST, RETRIABLE, PERMANENT].map(attempt))).toEqual([null, null, PERMANENT]);
 });

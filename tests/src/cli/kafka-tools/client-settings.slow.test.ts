@@ -77,7 +77,7 @@ test.each([
   ],
   [
     `kafka-console-consumer ${CONFIG} --topic t --max-messages 0`,
-    'allow.auto.create.topics auto.offset.reset default.api.timeout.ms enable.auto.commit exclude.internal.topics group.id group.protocol isolation.level',
+    'allow.auto.create.topics auto.offset.reset default.api.timeout.ms enable.auto.commit exclude.internal.topics group.id group.protocol isolation.level metadata.max.age.ms',
   ],
   [
     `kafka-producer-perf-test ${CONFIG} --topic perf --num-records 1 --record-size 1 --throughput -1`,

@@ -11,6 +11,7 @@ import {
 import { createTopics } from '../../../../src/client/admin/topics';
 import { Cluster } from '../../../../src/client/cluster';
 import { assignRanges, GroupMember } from '../../../../src/client/consume/group-member';
+import { ManagedConsumer } from '../../../../src/client/consume/managed-consumer';
 import { Broker } from '../../../../src/embedded';
 import { waitUntil } from '../../../support/wait';
 import { closeLogs, serveLogs } from '../scripted-logs';
@@ -86,19 +87,23 @@ describe('with a broker', () => {
     await broker.stop();
   });
 
-  test('a member can cancel its join and leave while the group waits for another member', async () => {
+  test('a consumer ends its join and leaves while the group waits for another member', async () => {
     const first = new GroupMember(cluster, 'cancelled', ['t']);
     await first.join();
     const { host, port } = broker;
     const others = new Cluster({ bootstrap: [{ host, port }], clientId: 'other', timeoutMs: 60_000 });
-    const second = new GroupMember(others, 'cancelled', ['t']);
-    const joining = second.join().catch(String);
+    const second = new ManagedConsumer(others, others.fork(), {
+      group: 'cancelled',
+      offsetReset: 'earliest',
+      isAutoCommit: true,
+      metadataAgeMsMax: 5_000,
+    });
+    await second.subscribe(['t']);
+    const joining = second.snapshot().catch(String);
     while (await first.heartbeat());
-    await second.cancelJoin();
-    await second.leave();
-    expect(await joining).toMatch('the join was cancelled');
+    await second.close();
+    expect(await joining).toMatch('The consumer was closed');
     expect(await first.join()).toEqual([{ topic: 't', partitions: [0, 1, 2, 3] }]);
-    await others.close();
     await first.leave();
     await deleteGroup(cluster, 'cancelled');
   });

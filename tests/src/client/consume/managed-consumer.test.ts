@@ -51,7 +51,7 @@ test.each(['subscription', 'assignment'] as const)(
 test('waiting for an offline partition does not cancel a read of the others', async () => {
   const { awaitRequests, snapshot } = await startConsumer('assignment');
   await awaitRequests(OFFSET_FETCH, 2);
-  expect([snapshot.positions, snapshot.isStale()]).toEqual([
+  expect([snapshot.positions, snapshot.isStale()]).toMatchObject([
     [{ topic: 'in', partition: 1, offset: 1 }],
     false,
   ]);
@@ -60,6 +60,24 @@ test('waiting for an offline partition does not cancel a read of the others', as
 test('a committed offset is the position even while its partition is offline', async () => {
   const { snapshot } = await startConsumer('assignment', [7]);
   expect(snapshot.positions.map(({ offset }) => offset)).toEqual([7, 1]);
+});
+
+test('the first positions include a partition whose election is under way', async () => {
+  let readCount = 0;
+  const { cluster } = await serveLogs({
+    get t() {
+      return [++readCount < 8 ? null : [1]];
+    },
+  });
+  const options = {
+    group: null,
+    offsetReset: 'latest',
+    isAutoCommit: false,
+    metadataAgeMsMax: 5_000,
+  } as const;
+  consumers.push(new ManagedConsumer(cluster, cluster, options));
+  await consumers[0]!.subscribe(['t']);
+  expect((await consumers[0]!.snapshot()).positions).toMatchObject([{ topic: 't', partition: 0, offset: 1 }]);
 });
 
 test('a failed look-up of the position is repeated', async () => {

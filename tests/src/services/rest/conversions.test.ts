@@ -1,5 +1,5 @@
 // The errors, permissions and size limits of the HTTP API's conversions, at their boundaries.
-import { ConsumerStateError } from '../../../../src/client/consume/managed-consumer';
+import { ConsumerStateError } from '../../../../src/client/consume/consumer-errors';
 import { ReadLimitError, type ReadRecord } from '../../../../src/client/consume/reader';
 import { AuthenticationError } from '../../../../src/client/errors';
 import { RejectedRequestError } from '../../../../src/http/errors';

@@ -250,11 +250,11 @@ describe('an instance', () => {
   ])(
     'whose read of %i ms is interrupted every 10 ms, with error %i, makes %i attempts',
     async (timeoutMs, errorCode, count) => {
-      const instance = await assigned();
+      const instance = await assigned('auto.commit.enable=false');
       rest.results = Array(5).fill(errorCode || [ONE]);
       rest.onFetch = () => {
         rest.nowMs += 10;
-        if (rest.fetches.length < 5) instance.consumer.advance([]);
+        if (rest.fetches.length < 5) void instance.consumer.assign(instance.consumer.assignment);
       };
       expect([await instance.read(inputOf(), timeoutMs), rest.fetches.length]).toEqual([[], count]);
     },
